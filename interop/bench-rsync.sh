@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Compares zyre with rsync. They take turns to send a large file to one receiver on loopback.
 # Measures the time from the start of the sending program until the receiver has the file
-# under its name, and the processor time of both ends.
+# under its name, and the processor time of both ends. zyre flushes a file to the disk before
+# it gets its name, so rsync is told to do the same. In memory, that costs nothing.
 #   interop/bench-rsync.sh [ROUNDS [MIB]]      7 rounds of 1024 MiB by default
 # The files are in a folder of TMPDIR, by default /dev/shm. ZYRE is the program to measure; if
 # it is unset, the script builds one. If rsync is missing, root on Debian installs it.
@@ -60,7 +61,7 @@ by_rsync() (
 	trap 'kill $! 2>/dev/null || true' EXIT
 	await listening
 	begin=$EPOCHREALTIME
-	rsync "$dir/file" "rsync://127.0.0.1:$port/in/"
+	rsync --fsync "$dir/file" "rsync://127.0.0.1:$port/in/"
 	end=$EPOCHREALTIME
 	kill $!
 	wait || true
@@ -73,7 +74,7 @@ for ((i = 1; i <= rounds; i++)); do
 		cmp "$dir/file" "$dir/in/file"
 		rm -rf "$dir/in" "$dir/log"
 	done
-done | tee /dev/stderr >"$dir/times"
+done | tee "$dir/times" >&2
 median() { awk -v p="$1" -v n="$2" '$1 == p { print $n }' "$dir/times" | sort -n | sed -n "$(((rounds + 1) / 2))p"; }
 awk -v z="$(median zyre 2)" -v r="$(median rsync 2)" -v zc="$(median zyre 3)" -v rc="$(median rsync 3)" 'BEGIN {
 	printf "zyre_seconds %s\nrsync_seconds %s\nzyre_to_rsync %.2f\n", z, r, z / r

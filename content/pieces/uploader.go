@@ -11,10 +11,9 @@ import (
 )
 
 const (
-	// chunk is how many bytes of a piece one message has. Each message costs both ends
-	// some system calls, so it is large, but smaller than a piece, so that one end can read
-	// while the other writes, and a kill loses less.
-	chunk = 128 << 10
+	// chunk is the most bytes of a piece that one message has. Each message costs both ends
+	// some system calls, so messages grow to this size during a long transfer.
+	chunk = 256 << 10
 	// firstChunk is the size of the first message: a message that has arrived in part is
 	// lost if either end is killed.
 	firstChunk = 16 << 10
@@ -194,7 +193,7 @@ func (g *uploader) piece(p pieceRange, buf *[swarm.PieceHead + chunk]byte) error
 		return errOffset
 	}
 	for at, n := p.from, int64(0); at < size && g.room(); at += n {
-		n = min(max(firstChunk, g.sentBytes/64), chunk, size-at)
+		n = min(max(firstChunk, g.sentBytes/128), chunk, size-at)
 		g.sentBytes += n
 		m := swarm.Msg{Kind: swarm.Piece, Piece: uint32(p.piece), Offset: uint32(at)}
 		m.Append(buf[:0])

@@ -30,23 +30,28 @@ func (q *queue) pop() (p int, ok bool) {
 
 // window returns how many pieces may be requested from a source at a time. It starts with
 // one if there is no other source, because requested pieces are sent again after a kill.
+// It grows with what has arrived, which keeps that loss a small share of the transfer.
 func (f *Fetch) window(s *source) int {
 	for i := range f.sources {
 		if other := &f.sources[i]; other != s && other.state != lost {
 			return Pending
 		}
 	}
-	return min(1+s.got/16, Pending)
+	return max(min(1+s.got/16, Pending), min(s.got/32, maxPending))
 }
 
 // requestMore requests as many pieces from each source as its window allows.
 func (f *Fetch) requestMore(now mono.Time, fx *Effects) {
 	for i := range f.sources {
 		s := &f.sources[i]
-		if len(s.asked) > Pending-refill {
+		if s.state != up {
 			continue
 		}
-		for s.state == up && len(s.asked) < f.window(s) {
+		window := f.window(s)
+		if len(s.asked) > max(Pending-refill, window/2) {
+			continue
+		}
+		for len(s.asked) < window {
 			p, need, ok := f.pick(s)
 			if !ok {
 				break

@@ -12,6 +12,9 @@ import (
 const (
 	// Pending is how many pieces one source is asked for at a time, after it has sent some.
 	Pending = 8
+	// maxPending replaces Pending for an only source that has sent a thousand pieces, so that
+	// neither end waits when the other pauses. Earlier versions refuse more than 48.
+	maxPending = 32
 	// Window is how many pieces earlier versions asked for.
 	//
 	// Deprecated: use Pending.

@@ -173,6 +173,24 @@ func TestWhoIsAloneAsksForMoreAsMoreComes(t *testing.T) {
 	}
 }
 
+// Publishers of the last release close a connection with more than 8*Window requests.
+func TestALongTransferAsksForMorePiecesInFewerMessages(t *testing.T) {
+	f := NewFetch(make([]bool, 3000), 0)
+	var fx Effects
+	i := f.Publisher(1, Holder{}, &fx)
+	most, refills := 0, 0
+	for got := range 2100 {
+		before := len(fx.Asks)
+		most = max(most, before-got)
+		if f.Got(1, i, fx.Asks[got].Piece, &fx); got >= 1100 && len(fx.Asks) > before {
+			refills++
+		}
+	}
+	if most <= Pending || most > 8*Window || refills > 100 {
+		t.Errorf("up to %d pieces are requested, and the last 1000 in %d steps", most, refills)
+	}
+}
+
 func TestWithoutAnybodyAFetchIsStuck(t *testing.T) {
 	f := NewFetch(make([]bool, 3), 1)
 	var fx Effects

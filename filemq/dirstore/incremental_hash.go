@@ -16,9 +16,9 @@ const parallelHashFrom = 1 << 20
 type incrementalHash struct {
 	sha1  bool // compute SHA-1 too
 	alone bool // write with one goroutine
-	ctx  context.Context
-	stop context.CancelFunc // stops the goroutine
-	work sync.WaitGroup
+	ctx   context.Context
+	stop  context.CancelFunc // stops the goroutine
+	work  sync.WaitGroup
 
 	mu         sync.Mutex
 	sum        *digester // guarded by mu; used only by the goroutine while it runs

@@ -27,10 +27,15 @@ type partial struct {
 	have  []filemq.Span // guarded by mu
 	ended bool          // guarded by mu
 
-	hash *incrementalHash
+	hash  *incrementalHash
+	dirty int // number of bytes since startWriteback; used only by the goroutine that writes
 
 	partMeta
 }
+
+// writebackEvery is the number of bytes after which the disk begins to write them, so that
+// it works while the rest arrives.
+const writebackEvery = 8 << 20
 
 // Have implements filemq.Partial.
 func (p *partial) Have() []filemq.Span {
@@ -58,6 +63,10 @@ func (p *partial) WriteAt(b []byte, off int64) (int, error) {
 		return 0, wrap(want.Path, err)
 	}
 	n, err := p.hash.write(b, off, func() (int, error) { return p.file.WriteAt(b, off) })
+	if p.dirty += n; p.dirty >= writebackEvery {
+		p.dirty = 0
+		startWriteback(p.file)
+	}
 	if n > 0 {
 		if err2 := p.add(b[:n], off); err == nil {
 			err = err2

@@ -107,13 +107,7 @@ func (b *Box) open(path string) (err error) {
 	if err := b.load(); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	b.stop = b.mesh.Node().Observe(zyre.Observer{Event: b.event})
-	for _, p := range b.mesh.Node().Peers() {
-		b.enter(p.ID, p.Name)
-		for _, g := range p.Groups {
-			b.joined(p.ID, g)
-		}
-	}
+	b.stop = b.mesh.Node().Observe(zyre.Observer{Event: b.event, Present: true})
 	b.done.Go(b.run)
 	return nil
 }

@@ -74,17 +74,7 @@ func Attach(node *zyre.Node, opts Options) (*Mesh, error) {
 		}
 		m.stop = append(m.stop, stop)
 	}
-	// Events that come before the list of peers was read are applied after it.
-	m.mu.Lock()
-	m.stop = append(m.stop, node.Observe(zyre.Observer{Event: m.event}))
-	for _, p := range node.Peers() {
-		for _, g := range p.Groups {
-			if name, ok := engine.ServiceOf(g); ok {
-				m.engine.Joined(p.ID, name)
-			}
-		}
-	}
-	m.mu.Unlock()
+	m.stop = append(m.stop, node.Observe(zyre.Observer{Event: m.event, Present: true}))
 	return m, nil
 }
 

@@ -108,16 +108,13 @@ func (sm *Map) open(opts Options) error {
 		return err
 	}
 	node := sm.mesh.Node()
-	sm.stop = append(sm.stop, stop, node.Observe(zyre.Observer{Event: sm.event}))
+	sm.stop = append(sm.stop, stop, node.Observe(zyre.Observer{Event: sm.event, Present: true}))
 	for endpoint, h := range map[string]service.Handler{"sync": sm.serveSync, "get": sm.serveGet, "write": sm.serveWrite} {
 		s, err := sm.mesh.Serve("map/"+sm.name+"."+endpoint, h, service.Parallel(4))
 		if err != nil {
 			return err
 		}
 		sm.services = append(sm.services, s)
-	}
-	for _, p := range node.PeersByGroup(sm.group) {
-		sm.joined(p.ID)
 	}
 	sm.done.Go(sm.synchronize)
 	return nil

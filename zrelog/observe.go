@@ -54,27 +54,20 @@ func (r *Reporter) event(ev *zyre.Event) {
 	}
 }
 
-// track records the present peers and collectors. It reports false for an Enter that is
-// already known: see start.
+// track records the present peers and collectors. It reports false if reporting is off.
 func (r *Reporter) track(ev *zyre.Event) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.on {
 		return false
 	}
-	_, there := r.peers[ev.Peer]
-	switch {
-	case ev.Kind == zyre.Enter && there:
-		return false
-	case ev.Kind == zyre.Enter:
+	switch ev.Kind {
+	case zyre.Enter:
 		r.peers[ev.Peer] = r.addPeer(ev)
-	case ev.Kind == zyre.Exit:
+	case zyre.Exit:
 		r.dropPeer(r.peers[ev.Peer], ev.Peer)
 		delete(r.peers, ev.Peer)
 		delete(r.quiet, ev.Peer)
-		if r.goneMeanwhile != nil {
-			r.goneMeanwhile[ev.Peer] = true
-		}
 	}
 	return true
 }

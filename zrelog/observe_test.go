@@ -15,7 +15,6 @@ func TestEventsBecomeRecords(t *testing.T) {
 	r, records := tapped(t, Options{Level: Debug})
 	for _, ev := range []zyre.Event{
 		{Kind: zyre.Enter, Name: "bob", Endpoint: "tcp://10.0.0.2:1", Headers: map[string]string{"H": "v"}},
-		{Kind: zyre.Enter, Name: "bob again"},
 		{Kind: zyre.Join, Name: "bob", Group: "G"},
 		{Kind: zyre.Whisper, Name: "bob"},
 		{Kind: zyre.Leader, Name: "bob", Group: "G"},

@@ -40,20 +40,19 @@ type Reporter struct {
 	quit          chan struct{} // ends reportStatus; may be nil; guarded by switchMu
 
 	// mu is only locked for short times, because the node waits for it.
-	mu            sync.Mutex
-	on            bool
-	ring          ring
-	peers         map[zre.ID]*recordSender // the present peers; nil for a peer that does not collect
-	goneMeanwhile map[zre.ID]bool          // peers that exited during a call of Node.Peers; otherwise nil
-	quiet         map[zre.ID]string        // names of peers that are Evasive or Silent; nil while nothing watches them
-	done          chan struct{}            // closed when reporting ends
-	senders       []*recordSender
-	waiting       []waiter // collectors for which there was no room, in order
-	dropped       uint64
-	sent          uint64
-	reported      uint64
-	lastLine      uint64 // the Seq of the last line of the application
-	scratch       []byte // a RECORD, to avoid allocations
+	mu       sync.Mutex
+	on       bool
+	ring     ring
+	peers    map[zre.ID]*recordSender // the present peers; nil for a peer that does not collect
+	quiet    map[zre.ID]string        // names of peers that are Evasive or Silent; nil while nothing watches them
+	done     chan struct{}            // closed when reporting ends
+	senders  []*recordSender
+	waiting  []waiter // collectors for which there was no room, in order
+	dropped  uint64
+	sent     uint64
+	reported uint64
+	lastLine uint64 // the Seq of the last line of the application
+	scratch  []byte // a RECORD, to avoid allocations
 }
 
 // Attach starts to send the log of n to the collectors of its mesh, until Close or until
@@ -172,7 +171,7 @@ func (r *Reporter) start() {
 		return
 	}
 	r.mu.Lock()
-	r.on, r.peers, r.goneMeanwhile = true, map[zre.ID]*recordSender{}, map[zre.ID]bool{}
+	r.on, r.peers = true, map[zre.ID]*recordSender{}
 	r.quiet, r.done = nil, make(chan struct{})
 	r.mu.Unlock()
 	if r.opt.Status > 0 {
@@ -180,24 +179,8 @@ func (r *Reporter) start() {
 		r.quit = quit
 		r.work.Go(func() { r.reportStatus(quit) })
 	}
-	r.stopEvents = r.node.Observe(zyre.Observer{Event: r.event, Group: r.groupChanged})
+	r.stopEvents = r.node.Observe(zyre.Observer{Event: r.event, Group: r.groupChanged, Present: true})
 	r.observeMessages()
-	for _, group := range r.node.Groups() {
-		r.groupChanged(zyre.Join, group)
-	}
-	peers := r.node.Peers()
-	r.mu.Lock()
-	left := r.goneMeanwhile
-	r.goneMeanwhile = nil
-	r.mu.Unlock()
-	for i := range peers {
-		if p := &peers[i]; !left[p.ID] {
-			r.event(&zyre.Event{Kind: zyre.Enter, Peer: p.ID, Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint})
-			for _, group := range p.Groups {
-				r.event(&zyre.Event{Kind: zyre.Join, Peer: p.ID, Name: p.Name, Group: group})
-			}
-		}
-	}
 }
 
 // halt stops observing the node. why is the error for the senders. The caller must hold

@@ -21,6 +21,10 @@ type Observer struct {
 	// Message is called for every whisper and shout, sent or received. It makes
 	// messages slower; an Observer without it does not.
 	Message func(m Message)
+	// Present makes Observe begin with what is there already: it calls Group for
+	// each group of this node, and Event with an Enter for each peer and a Join for
+	// each of its groups. Unlike with a call of Node.Peers, no change can come between.
+	Present bool
 }
 
 // Message describes a whisper or a shout to an Observer.
@@ -45,11 +49,32 @@ type observerList struct {
 func (n *Node) Observe(o Observer) (stop func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if o.Present {
+		n.notifyPresent(&o)
+	}
 	n.observe(append(slices.Clone(n.observers), &o))
 	return func() {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		n.observe(slices.DeleteFunc(slices.Clone(n.observers), func(other *Observer) bool { return other == &o }))
+	}
+}
+
+// notifyPresent passes the present groups and peers to o. The caller must hold mu.
+func (n *Node) notifyPresent(o *Observer) {
+	if o.Group != nil {
+		for _, group := range n.engine.Groups() {
+			o.Group(Join, group)
+		}
+	}
+	if o.Event == nil {
+		return
+	}
+	for _, p := range n.engine.Peers() {
+		o.Event(&Event{Kind: Enter, Peer: p.ID, Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint})
+		for _, group := range p.Groups {
+			o.Event(&Event{Kind: Join, Peer: p.ID, Name: p.Name, Group: group})
+		}
 	}
 }
 

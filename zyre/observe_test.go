@@ -148,3 +148,21 @@ func TestObserversComeAndGoWhileTheNodeWorks(t *testing.T) {
 		awaitEvent(t, bob, Whisper, alice)
 	}
 }
+
+func TestAnObserverCanBeginWithWhatIsPresent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLAN()
+		alice := l.start(t, Config{Name: "alice", Groups: []string{"A"}})
+		bob := l.start(t, Config{Name: "bob", Groups: []string{"G"}})
+		awaitEvent(t, alice, Join, bob)
+		var notes notebook
+		o := notes.observer()
+		o.Present = true
+		defer alice.Observe(o)()
+		send(t, bob.Leave("G"))
+		awaitEvent(t, alice, Leave, bob)
+		if got := notes.take(); !slices.Equal(got, []string{"own JOIN A", "ENTER bob", "JOIN bobG", "LEAVE bobG"}) {
+			t.Errorf("told %q", got)
+		}
+	})
+}

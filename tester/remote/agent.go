@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -20,7 +21,8 @@ import (
 type AgentConfig struct {
 	// Name is the agent's name in plans: up to 64 letters, digits and -_.
 	Name string
-	// Team names the controllers that the agent obeys. They sign with Token.
+	// Team names the controllers that the agent obeys. They sign with Token. If that is
+	// shorter than MinToken, the agent and its nodes use loopback only.
 	Team, Token string
 	// Node is the configuration of the agent's own node. The nodes under test use its
 	// Interface too.
@@ -42,6 +44,9 @@ func Serve(ctx context.Context, cfg AgentConfig) error {
 		return fmt.Errorf("remote: agent name %q: want 1 to 64 letters, digits, dots, - and _", cfg.Name)
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
+	if err := cfg.confine(); err != nil {
+		return err
+	}
 	a := &agent{cfg: cfg, log: cfg.Logger, secret: signer{token: cfg.Token, nonce: rand.Text()}, last: map[zre.ID]uint64{}}
 	node := cfg.Node
 	node.Headers = withHeaders(node.Headers, agentHeader, cfg.Name, nonceHeader, a.secret.nonce, wordsHeader, "1")
@@ -83,6 +88,15 @@ type agent struct {
 	run    *agentRun         // nil if the agent is free
 	last   map[zre.ID]uint64 // highest message number of each controller
 	parts  sync.WaitGroup    // counts runs that are ending
+
+	refusals loglimit.Limiter[string]
+}
+
+// refuse logs a refused message. Strangers can't fill the log with them.
+func (a *agent) refuse(from zre.ID, why string) {
+	if _, ok := a.refusals.Allow(why, time.Now()); ok {
+		a.log.Warn("refused a message", "from", from.String(), "why", why)
+	}
 }
 
 const leaveTimeout = 5 * time.Second
@@ -120,9 +134,11 @@ func (a *agent) handleEvent(ev *zyre.Event) {
 		}
 		switch {
 		case err != nil:
-			a.log.Warn("refused a message", "from", ev.Peer.String(), "why", err.Error())
+			a.refuse(ev.Peer, err.Error())
 		case e.N <= a.last[ev.Peer]:
-			a.log.Warn("refused a message", "from", ev.Peer.String(), "why", "it is outdated")
+			a.refuse(ev.Peer, "it is outdated")
+		case a.last[ev.Peer] == 0 && len(a.last) >= maxControllers:
+			a.refuse(ev.Peer, "this agent has had too many controllers: restart it")
 		default:
 			a.last[ev.Peer] = e.N
 			a.handle(ev.Peer, secret, e, body)
@@ -137,7 +153,7 @@ func (a *agent) handle(from zre.ID, secret signer, e envelope, body []byte) {
 		return
 	}
 	if a.run == nil || a.run.controller != from || a.run.id != e.Run {
-		a.log.Warn("refused a message", "from", from.String(), "why", "it belongs to another run")
+		a.refuse(from, "it belongs to another run")
 		return
 	}
 	switch e.Kind {

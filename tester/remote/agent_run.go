@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/tester/actor"
@@ -24,13 +25,15 @@ type agentRun struct {
 	ctx        context.Context // ends with the run
 	stop       context.CancelFunc
 	working    sync.WaitGroup // counts requests in progress, and the sender of records
+	requests   atomic.Int32   // number of requests in progress
 
 	sendMu sync.Mutex // held while a message is sent, so that numbers are in order
 	n      uint64     // guarded by sendMu; number of the last message
 
-	mu    sync.Mutex
-	homes map[string]actor.Home   // guarded by mu; the home of each node
-	procs map[string]*nodeProcess // guarded by mu; nodes with a process of their own
+	mu     sync.Mutex
+	homes  map[string]actor.Home   // guarded by mu; the home of each node
+	procs  map[string]*nodeProcess // guarded by mu; nodes with a process of their own; nil after close
+	roster roster                  // guarded by mu
 
 	house *actor.House
 	out   *outbox
@@ -45,6 +48,7 @@ type nodeProcess struct {
 func newAgentRun(a *agent, controller zre.ID, secret signer, id string) *agentRun {
 	p := &agentRun{
 		a: a, controller: controller, secret: secret, id: id, homes: map[string]actor.Home{}, procs: map[string]*nodeProcess{},
+		roster: roster{nodes: map[string]*rosterNode{}},
 	}
 	p.ctx, p.stop = context.WithCancel(context.Background())
 	p.out = newOutbox(p.ctx, p.sendRecords)
@@ -88,7 +92,13 @@ func (p *agentRun) answer(n int, v any, err error) {
 
 // ask carries out a request in a goroutine of its own.
 func (p *agentRun) ask(e envelope, ask actor.Ask) {
+	if p.requests.Load() >= maxRequests {
+		p.answer(e.Ask, nil, fmt.Errorf("remote: %d requests are in progress: wait for their answers", maxRequests))
+		return
+	}
+	p.requests.Add(1)
 	p.working.Go(func() {
+		defer p.requests.Add(-1)
 		v, err := p.do(ask, e.Apart)
 		p.out.flush() // its records go before the answer
 		p.answer(e.Ask, v, err)
@@ -116,31 +126,49 @@ func (p *agentRun) do(ask actor.Ask, apart bool) (any, error) {
 	return nil, home.Do(p.ctx, ask, nil)
 }
 
-// start starts a node. A node with a process of its own keeps it until that is killed.
+// start starts a node.
 func (p *agentRun) start(ask actor.Ask, apart bool) (any, error) {
-	if ask.Spec == nil {
-		return nil, errors.New("remote: start needs a spec")
+	if err := checkSpec(ask.Spec); err != nil {
+		return nil, err
 	}
 	s := *ask.Spec
 	s.Interface = p.a.cfg.Node.Interface
 	p.mu.Lock()
-	home := p.homes[s.Name]
-	if home == nil {
-		home = p.house
+	node, err := p.roster.admit(s.Name, apart)
+	p.mu.Unlock()
+	if err != nil {
+		return nil, err
 	}
-	if proc := p.procs[s.Name]; apart && proc == nil {
+	defer func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		node.starting = false
+	}()
+	home, err := p.home(s.Name, apart)
+	if err != nil {
+		return nil, err
+	}
+	return actor.Launch(p.ctx, home, s)
+}
+
+// home returns where a node runs. A node with a process of its own keeps it until that is killed.
+func (p *agentRun) home(name string, apart bool) (actor.Home, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch {
+	case p.procs == nil:
+		return nil, errors.New("remote: the run has ended")
+	case !apart:
+		p.homes[name] = p.house
+	case p.procs[name] == nil:
 		out := p.out.source()
 		started, err := p.a.cfg.Process(out)
 		if err != nil {
-			p.mu.Unlock()
 			return nil, err
 		}
-		p.procs[s.Name] = &nodeProcess{started, out}
-		home = started
+		p.procs[name], p.homes[name] = &nodeProcess{started, out}, started
 	}
-	p.homes[s.Name] = home
-	p.mu.Unlock()
-	return actor.Launch(p.ctx, home, s)
+	return p.homes[name], nil
 }
 
 // signal kills, suspends or wakes the process of a node.
@@ -169,7 +197,7 @@ func (p *agentRun) signal(ask actor.Ask) error {
 func (p *agentRun) close(politely bool) error {
 	p.mu.Lock()
 	procs := p.procs
-	p.procs = map[string]*nodeProcess{}
+	p.procs = nil
 	p.mu.Unlock()
 	var ending sync.WaitGroup
 	for _, proc := range procs {

@@ -208,7 +208,11 @@ func (c *controller) claimAgents(ctx context.Context) error {
 		select {
 		case <-c.agentsChanged:
 		case <-late.C:
-			return fmt.Errorf("%w: found %d of %d agents of team %s within %v", ErrNoAgents, len(team), c.plan.Agents, c.cfg.Team, wait)
+			err := fmt.Errorf("%w: found %d of %d agents of team %s within %v", ErrNoAgents, len(team), c.plan.Agents, c.cfg.Team, wait)
+			if isWeak(c.cfg.Token) {
+				err = fmt.Errorf("%w; without a token of %d bytes or more, agents serve loopback only", err, MinToken)
+			}
+			return err
 		case <-ctx.Done():
 			return ctx.Err()
 		}

@@ -8,7 +8,7 @@
 // program, and reads and writes no file. It obeys every controller that knows its team
 // and token. Messages are signed with the token, but not encrypted. Use it only on
 // networks that you trust, because an agent can be told to load the network and its own
-// machine.
+// machine, with up to MaxNodes nodes. Without a token of MinToken bytes, it serves loopback only.
 //
 // # Messages
 //

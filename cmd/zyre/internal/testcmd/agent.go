@@ -26,8 +26,11 @@ pause them. No other program is run, and no file is read or written.
 
 Controllers find agents by the mesh. The token, in $ZYRE_TESTER_TOKEN, signs
 what is said, and does not hide it. It is a tool for networks whose users you
-trust: whoever has the token can load this machine and its network.`,
-		Example: `  ZYRE_TESTER_TOKEN=secret zyre tester agent --name lab1
+trust: anybody with the token can load this machine and its network.
+
+Without a token of 16 bytes or more, the agent and its nodes use loopback only.`,
+		Example: `  zyre keygen --passphrase lab.token   # once; copy the file to all machines
+  ZYRE_TESTER_TOKEN=$(cat lab.token) zyre tester agent --name lab1
   zyre tester agent --name here --interface lo --team mine`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -1,0 +1,100 @@
+package remote
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"reflect"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/tester/actor"
+	"github.com/zyremesh/go-zyre/tester/plan"
+)
+
+// The limits of an agent.
+const (
+	// MinToken is the length of a token, in bytes, from which an agent serves other computers.
+	MinToken = 16
+	// MaxNodes is the number of nodes that an agent starts in one run.
+	MaxNodes = 1000
+	// MaxProcesses is how many of them may have a process of their own.
+	MaxProcesses = plan.MaxNodes
+
+	maxRequests    = 4 * MaxNodes // in progress
+	maxControllers = 1 << 16      // remembered against replays
+)
+
+// isWeak reports whether a token is too short to keep strangers out.
+func isWeak(token string) bool { return len(textfile.Passphrase(token)) < MinToken }
+
+// confine keeps an agent with a weak token, and its nodes, on loopback. Requests only arrive
+// where its node listens.
+func (cfg *AgentConfig) confine() error {
+	if !isWeak(cfg.Token) {
+		return nil
+	}
+	advice := fmt.Sprintf("to serve other computers, set a token of %d bytes or more", MinToken)
+	if host, _, err := net.SplitHostPort(cfg.Node.Listen); err == nil && host != "" && host != "*" && !isLoopback(host) {
+		return fmt.Errorf("remote: this agent may not listen at %s: %s", cfg.Node.Listen, advice)
+	}
+	if !slices.Contains([]string{"lo", "127.0.0.1", "::1"}, cfg.Node.Interface) {
+		cfg.Node.Interface = "lo"
+		cfg.Logger.Warn("this agent serves loopback only: " + advice)
+	}
+	return nil
+}
+
+func isLoopback(host string) bool {
+	addr, err := netip.ParseAddr(host)
+	return err == nil && addr.IsLoopback() || host == "localhost"
+}
+
+// checkSpec refuses a node that no plan describes, such as one that dials an address. The node
+// checks the values when it starts.
+func checkSpec(s *actor.Spec) error {
+	if s == nil || s.Name == "" || len(s.Name) > 255 {
+		return errors.New("remote: start needs a spec with a name of 1 to 255 bytes")
+	}
+	planned := actor.Spec{
+		Name: s.Name, ID: s.ID, Life: s.Life, Mesh: s.Mesh, Groups: s.Groups, Contest: s.Contest,
+		BeaconPort: s.BeaconPort, Interval: s.Interval, Evasive: s.Evasive, Expired: s.Expired, Seed: s.Seed, Talk: s.Talk,
+	}
+	if !reflect.DeepEqual(*s, planned) || s.BeaconPort < 0 {
+		return fmt.Errorf("remote: node %q: an agent starts only what a plan can say: beacons, and no interface, address or peers", s.Name)
+	}
+	return nil
+}
+
+// roster counts the nodes of a run. A node keeps its place while it is stopped.
+type roster struct {
+	nodes     map[string]*rosterNode
+	processes int
+}
+
+type rosterNode struct {
+	apart    bool // it has a process of its own
+	starting bool
+}
+
+// admit marks a node as starting, unless that would exceed a limit.
+func (r *roster) admit(name string, apart bool) (*rosterNode, error) {
+	n := r.nodes[name]
+	switch {
+	case n != nil && (n.starting || n.apart != apart):
+		return nil, fmt.Errorf("remote: node %q exists already", name)
+	case n != nil:
+	case len(r.nodes) >= MaxNodes:
+		return nil, fmt.Errorf("remote: an agent runs at most %d nodes: use more agents", MaxNodes)
+	case apart && r.processes >= MaxProcesses:
+		return nil, fmt.Errorf("remote: an agent kills or suspends at most %d nodes, as each needs a process: use more agents", MaxProcesses)
+	default:
+		n = &rosterNode{apart: apart}
+		if r.nodes[name] = n; apart {
+			r.processes++
+		}
+	}
+	n.starting = true
+	return n, nil
+}

@@ -1,0 +1,86 @@
+package remote
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/tester/actor"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestAWeakTokenServesLoopbackOnly(t *testing.T) {
+	const strong = "0123456789abcdef"
+	for _, c := range []struct{ token, iface, listen, want string }{
+		{"", "", "", "lo"},
+		{strong[1:], "wlan9", ":4000", "lo"},
+		{"short" + strings.Repeat(" ", 20), "*", "", "lo"},
+		{"", "::1", "[::1]:0", "::1"},
+		{"", "lo", "0.0.0.0:4000", "refused"},
+		{"", "lo", "[::]:4000-4010", "refused"},
+		{strong, "wlan9", "0.0.0.0:4000", "wlan9"},
+	} {
+		cfg := AgentConfig{Token: c.token, Node: zyre.Config{Interface: c.iface, Listen: c.listen}, Logger: slog.New(slog.DiscardHandler)}
+		got := "refused"
+		if cfg.confine() == nil {
+			got = cfg.Node.Interface
+		}
+		if got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	must(t, Serve(ctx, AgentConfig{Name: "lab", Node: zyre.Config{Interface: "wlan9", BeaconPort: -1}, Ready: func(n *zyre.Node) {
+		if at := n.Endpoints(); len(at) != 1 || !strings.HasPrefix(at[0], "tcp://127.0.0.1:") {
+			t.Errorf("the agent is at %q", at)
+		}
+		stop()
+	}}))
+}
+
+// claimed returns a run of an agent whose controller is not there, and whose processes don't start.
+func claimed(t *testing.T) *agentRun {
+	cfg := agentConfig("lab", 0)
+	cfg.Process = func(actor.Sink) (*actor.Process, error) { return nil, errors.ErrUnsupported }
+	a := &agent{cfg: cfg, log: slog.New(slog.DiscardHandler), node: zyretest.Start(t, zyre.Config{})}
+	run := newAgentRun(a, zre.ID{1}, signer{}, "run")
+	t.Cleanup(run.abandon)
+	return run
+}
+
+func TestAnAgentRefusesWhatNoPlanSays(t *testing.T) {
+	run, port := claimed(t), freePort(t)
+	for _, s := range []actor.Spec{
+		{BeaconPort: port, Peers: run.a.node.Endpoints()}, {BeaconPort: port, Listen: "127.0.0.1:0"}, {BeaconPort: port, Interface: "lo"}, {BeaconPort: -1},
+	} {
+		s.Name, s.ID = "a", zre.ID{2}.String()
+		if _, err := run.do(actor.Ask{Do: actor.Start, Spec: &s}, false); err == nil || !strings.Contains(err.Error(), "what a plan can say") {
+			t.Errorf("%+v: %v", s, err)
+		}
+	}
+	for _, do := range []string{actor.Say, actor.Waste, actor.Greetings} {
+		if _, err := run.do(actor.Ask{Do: do}, false); err == nil || !strings.Contains(err.Error(), "don't support") {
+			t.Errorf("%s: %v", do, err)
+		}
+	}
+}
+
+// The nodes have no ID, so they take their places and don't start.
+func TestAnAgentBoundsNodesAndProcesses(t *testing.T) {
+	for apart, most := range map[bool]int{false: MaxNodes, true: MaxProcesses} {
+		run := claimed(t)
+		for i := range most + 2 {
+			name := i % (most + 1) // the last one is the first one again
+			_, err := run.do(actor.Ask{Do: actor.Start, Spec: &actor.Spec{Name: strconv.Itoa(name)}}, apart)
+			if err == nil || strings.Contains(err.Error(), "use more agents") != (name == most) {
+				t.Fatalf("node %d, with a process %v: %v", i, apart, err)
+			}
+		}
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"sync"
@@ -19,6 +18,10 @@ const (
 	sendersTemp = ".senders.new"
 )
 
+// maxOldLines is how many outdated lines the file may have, besides one for each name. A peer
+// adds two whenever it publishes a file and retracts it.
+const maxOldLines = 1000
+
 // senders records which sender has delivered each file of an inbox: a key, or the name of
 // a node. It is stored in a file with one JSON object on each line. The last line of a
 // name counts.
@@ -30,6 +33,7 @@ type senders struct {
 	of      map[string]string // guarded by mu; the sender of each name in the inbox
 	present map[string]bool   // guarded by mu; senders that are connected
 	file    *os.File          // guarded by mu
+	lines   int               // guarded by mu; lines appended since the file was last rewritten
 }
 
 // line is one line of the file. An empty sender means that the name is free.
@@ -110,15 +114,13 @@ func (s *senders) rewrite() error {
 	if e := file.Sync(); !errors.Is(e, errors.ErrUnsupported) && !errors.Is(e, syscall.EINVAL) { // else the file system can't flush
 		err = errors.Join(err, e)
 	}
-	if err == nil {
-		err = s.root.Rename(sendersTemp, sendersName)
+	if err = errors.Join(err, file.Close()); err != nil {
+		return err
 	}
-	if err != nil {
-		return errors.Join(err, file.Close())
-	}
-	s.file = file
-	_, err = file.Seek(0, io.SeekEnd)
-	return err
+	_ = s.file.Close() // Windows does not replace an open file; it is nil at first
+	renamed := s.root.Rename(sendersTemp, sendersName)
+	s.file, err = s.root.OpenFile(sendersName, os.O_WRONLY|os.O_APPEND, 0)
+	return errors.Join(renamed, err)
 }
 
 // get returns the sender of a file, or "".
@@ -143,6 +145,10 @@ func (s *senders) set(name, sender string) error {
 		return fmt.Errorf("content: %q: its sender cannot be recorded: %w", name, err)
 	}
 	s.put(line{name, sender})
+	if s.lines++; s.lines > 2*len(s.of)+maxOldLines {
+		s.lines = 0
+		_ = s.rewrite() // the old file has the line, too
+	}
 	return nil
 }
 

@@ -189,11 +189,14 @@ func (l *Lease) parent(a engine.Ask) context.Context {
 	return l.ctx
 }
 
+// maxStrangers is how many unknown voters are logged and remembered.
+const maxStrangers = 16
+
 // checkStrangers logs voters that are not on the list, because another node must have
 // another list. The caller must hold mu.
 func (l *Lease) checkStrangers() {
 	for _, p := range l.mesh.Node().PeersByGroup("@lease/" + l.name) {
-		if !slices.Contains(l.voters, p.ID) && !l.strangers[p.ID] {
+		if !slices.Contains(l.voters, p.ID) && !l.strangers[p.ID] && len(l.strangers) < maxStrangers {
 			l.strangers[p.ID] = true
 			l.log.Warn("a node votes for a lease and is not on the list of voters: all nodes must have the same list", "lease", l.name, "peer", p.ID, "name", p.Name)
 		}

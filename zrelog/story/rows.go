@@ -205,6 +205,17 @@ func (s *Story) partsChanged(split bool) {
 	s.row(row)
 }
 
+// maxGroups is the number of groups that a Story remembers of one node.
+const maxGroups = 1024
+
+// join adds a group to those of n, and reports whether there was room for it.
+func (n *node) join(group string) bool {
+	if len(n.groups) < maxGroups {
+		n.groups[group] = true
+	}
+	return n.groups[group]
+}
+
 // tell adds rows for changes that are not about the connections of nodes.
 func (s *Story) tell(n, about *node, c *Change) {
 	row := Row{At: s.now, Level: c.Level, Group: c.Group, Nodes: []zre.ID{about.id}, Names: []string{about.name}}
@@ -212,7 +223,7 @@ func (s *Story) tell(n, about *node, c *Change) {
 	within := expired
 	switch c.Event {
 	case zrelog.Join:
-		about.groups[c.Group] = true
+		about.join(c.Group)
 		row.Kind = InGroup
 		if s.now-about.first < int64(meeting) {
 			return
@@ -227,7 +238,9 @@ func (s *Story) tell(n, about *node, c *Change) {
 		for _, other := range s.order {
 			delete(other.leads, c.Group)
 		}
-		about.groups[c.Group], about.leads[c.Group] = true, true
+		if about.join(c.Group) {
+			about.leads[c.Group] = true
+		}
 		if known {
 			return
 		}

@@ -317,6 +317,18 @@ func TestNodesAreBounded(t *testing.T) {
 	}
 }
 
+func TestGroupsAreBounded(t *testing.T) {
+	for _, event := range []zrelog.Event{zrelog.Join, zrelog.Leader} {
+		s, id := New(), zre.ID{1}
+		for i := range 2 * maxGroups {
+			s.Add(&Change{At: begin, Node: id, Run: 1, Event: event, Group: string(rune('A' + i))})
+		}
+		if n := s.nodes[id]; len(n.groups) != maxGroups || len(n.leads) > maxGroups {
+			t.Errorf("%v: %d groups, leads %d", event, len(n.groups), len(n.leads))
+		}
+	}
+}
+
 func BenchmarkJudge150(b *testing.B) {
 	w := meet(150)
 	for b.Loop() {

@@ -37,6 +37,8 @@ const (
 	askTime = 2 * time.Second
 	// mapKeys and mapBytes bound how much of a map is read to count it.
 	mapKeys, mapBytes = 100_000, 32 << 20
+	// maxMaps is how many maps are read. Peers choose their names.
+	maxMaps = 64
 	// underWay is how long a change may take to reach all members.
 	underWay = 2 * time.Second
 )
@@ -72,7 +74,7 @@ func (o *offers) ask(ctx context.Context) page.Shared {
 	}
 	seen := map[string]*watchedMap{}
 	for _, group := range m.Node().PeerGroups() {
-		if name, ok := strings.CutPrefix(group, "@"+mapPrefix); ok {
+		if name, ok := strings.CutPrefix(group, "@"+mapPrefix); ok && len(seen) < maxMaps {
 			w := o.maps[name]
 			if w == nil {
 				w = &watchedMap{content: engine.NewMap(m.Node().ID(), engine.Limits{Entries: mapKeys, Bytes: mapBytes})}

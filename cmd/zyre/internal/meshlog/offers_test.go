@@ -2,11 +2,13 @@ package meshlog
 
 import (
 	"context"
+	"strconv"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zrelog/page"
+	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -61,5 +63,23 @@ func TestOffersOfNodes(t *testing.T) {
 	}
 	if m := got.Maps[0]; m.Name != "settings" || m.Keys != 2 || m.More || m.By != nodes[1].ID().String() || m.Behind[0] != nodes[2].ID().String() {
 		t.Errorf("%+v", m)
+	}
+}
+
+func TestWatchedMapsAreBounded(t *testing.T) {
+	var groups []string
+	for i := range maxMaps + 10 {
+		groups = append(groups, "@"+mapPrefix+strconv.Itoa(i))
+	}
+	node := zyretest.Start(t, zyre.Config{}, zyretest.Start(t, zyre.Config{Groups: groups}))
+	var o offers
+	if err := o.attach(node); err != nil {
+		t.Fatal(err)
+	}
+	defer o.close()
+	ended, cancel := context.WithCancel(t.Context())
+	cancel() // the peer answers no calls
+	if o.ask(ended); len(o.maps) != maxMaps {
+		t.Errorf("%d maps are kept", len(o.maps))
 	}
 }

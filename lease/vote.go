@@ -37,7 +37,10 @@ func Vote(m *service.Mesh, name, file string) (*Voter, error) {
 		return nil, err
 	}
 	v := &Voter{path: file}
-	lock, err := os.OpenFile(file+".lock", os.O_RDWR|os.O_CREATE, 0o600)
+	lock, err := filelock.Beside(file)
+	if errors.Is(err, filelock.ErrInUse) {
+		err = fmt.Errorf("%w: a voter must not run twice", err)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -57,9 +60,6 @@ func Vote(m *service.Mesh, name, file string) (*Voter, error) {
 func now() mono.Time { return mono.Time(bootTime()) }
 
 func (v *Voter) read() (engine.Kept, error) {
-	if err := filelock.Lock(v.lock); err != nil {
-		return engine.Kept{}, fmt.Errorf("%s: %w: a voter must not run twice", v.path, err)
-	}
 	data, err := os.ReadFile(v.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return engine.Kept{}, v.save(engine.Kept{})
@@ -106,7 +106,7 @@ func (v *Voter) handle(_ context.Context, r *service.Request) ([]byte, error) {
 	case engine.Free:
 		s = v.state.Free(now(), r.Caller, epoch)
 	}
-	if s.Kept != v.saved {
+	if _, err := os.Stat(v.path); err != nil || s.Kept != v.saved { // a user may have moved the file
 		if err := v.save(s.Kept); err != nil {
 			return nil, service.Fail(500, "the promise cannot be saved: "+err.Error())
 		}

@@ -44,14 +44,11 @@ func lockStore(path string) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	f, err := os.OpenFile(path+".lock", os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
-		return nil, err
+	f, err := filelock.Beside(path)
+	if errors.Is(err, filelock.ErrInUse) {
+		err = fmt.Errorf("%s: %w", path, ErrInUse)
 	}
-	if err := filelock.Lock(f); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s: %w", path, ErrInUse), f.Close())
-	}
-	return f, nil
+	return f, err
 }
 
 // nodeID returns the ID of the box's node, which is id if there was none.

@@ -1,11 +1,14 @@
 package letters_test
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // A box that is open only for a moment knows the peers that it has met.
@@ -33,4 +36,26 @@ func TestALinkToABoxIsTheSameBox(t *testing.T) {
 	if busy, err := letters.InUse(link); err != nil || !busy {
 		t.Errorf("in use: %v, %v", busy, err)
 	}
+}
+
+// A box that is moved takes no more letters, and has all that it took.
+func TestABoxThatIsMoved(t *testing.T) {
+	t.Parallel()
+	ann := newPerson(t, "ann")
+	letter := letters.Letter{To: zyre.ID{1}, Body: []byte("before the move")}
+	ann.posts(letter)
+	moved := filepath.Join(t.TempDir(), "moved.db")
+	if err := os.Rename(ann.path, moved); err != nil {
+		t.Skip("this system moves no open file: ", err)
+	}
+	if _, err := ann.box.Post(t.Context(), letter); err == nil || !strings.Contains(err.Error(), "move it back") {
+		t.Errorf("Post: %v", err)
+	}
+	if data, err := os.ReadFile(moved); err != nil || !bytes.Contains(data, letter.Body) {
+		t.Errorf("the moved file lacks the letter: %v", err)
+	}
+	if err := os.Rename(moved, ann.path); err != nil {
+		t.Fatal(err)
+	}
+	ann.posts(letter)
 }

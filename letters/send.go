@@ -27,7 +27,10 @@ func (b *Box) run() {
 	for failed := false; ; {
 		if now := time.Now(); now.Sub(looked) >= lookEvery {
 			looked = now
-			err := errors.Join(b.notice(), b.remember(), b.expire(now))
+			err := b.store.checkPath()
+			if err == nil {
+				err = errors.Join(b.notice(), b.remember(), b.expire(now))
+			}
 			if err == nil && now.Sub(tidied) >= tidyEvery {
 				tidied = now
 				err = b.tidy(now)

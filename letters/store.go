@@ -52,7 +52,8 @@ CREATE TABLE names(seq INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT NOT NULL UNI
 // store is the file of a box. Writes that gather while the disk is busy share a transaction.
 type store struct {
 	path   string
-	write  *sql.DB // one connection
+	file   os.FileInfo // what path named at the start
+	write  *sql.DB     // one connection
 	read   *sql.DB
 	hot    map[string]*sql.Stmt // by their text
 	lanes  map[string]*lane     // by chain; used in transactions
@@ -77,15 +78,10 @@ func openStore(path string) (_ *store, err error) {
 			err = fmt.Errorf("%s: %w", path, errors.Join(err, s.closeDatabases()))
 		}
 	}()
-	if s.path, err = savefile.Store(path); err != nil {
+	if s.path, err = savefile.Database(path); err != nil {
 		return nil, err
 	}
-	// Letters are not for everybody on this computer. SQLite gives its other files the same mode.
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	if err := f.Close(); err != nil {
+	if s.file, err = os.Stat(s.path); err != nil {
 		return nil, err
 	}
 	if s.write, err = sql.Open("sqlite", source(path, "synchronous(FULL)")+"&_txlock=immediate"); err != nil {
@@ -191,7 +187,23 @@ func (s *store) run() {
 	}
 }
 
+// checkPath returns an error while the path does not name the open file. It completes that file,
+// because SQLite finds the last commits by the path.
+func (s *store) checkPath() error {
+	if !savefile.Moved(s.path, s.file) {
+		return nil
+	}
+	var err error
+	if _, other := os.Stat(s.path); other != nil { // otherwise, the commits there may be those of another box
+		_, err = s.write.Exec("PRAGMA wal_checkpoint(TRUNCATE)")
+	}
+	return errors.Join(fmt.Errorf("%s was moved, removed or replaced: move it back, or open the box again", s.path), err)
+}
+
 func (s *store) transact(all []*change) error {
+	if err := s.checkPath(); err != nil {
+		return err
+	}
 	tx, err := s.write.Begin()
 	if err != nil {
 		return err
@@ -207,6 +219,7 @@ func (s *store) transact(all []*change) error {
 func (s *store) close() error {
 	close(s.writes)
 	<-s.ended
+	_ = s.checkPath() // to complete a file that was moved
 	return s.closeDatabases()
 }
 

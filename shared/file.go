@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io/fs"
 	"log/slog"
 	"os"
 	"time"
@@ -40,10 +41,13 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 type file struct {
 	path, name string
 	log        *slog.Logger
+	lock       *os.File // beside the file: Windows neither reads a locked file nor replaces an open one
 	f          *os.File
+	info       fs.FileInfo // of f, when it was opened
 	size, live int64
 	buf        []byte
-	flushed    time.Time
+	checked    time.Time
+	unflushed  bool
 	failed     bool      // something is missing in the file
 	tried      time.Time // when it was last rewritten
 }
@@ -54,21 +58,33 @@ func openFile(path, name string, log *slog.Logger, load func([]byte) error) (*fi
 	if err != nil {
 		return nil, err
 	}
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
+	s := &file{path: path, name: name, log: log}
+	if s.lock, err = filelock.Beside(path); err != nil {
 		return nil, err
 	}
-	s := &file{path: path, name: name, log: log, f: f}
+	if err := s.open(os.O_CREATE); err != nil {
+		return nil, errors.Join(err, s.lock.Close())
+	}
 	if err := s.read(load); err != nil {
-		return nil, errors.Join(err, f.Close())
+		return nil, errors.Join(err, s.f.Close(), s.lock.Close())
 	}
 	return s, nil
 }
 
-func (s *file) read(load func([]byte) error) error {
-	if err := filelock.Lock(s.f); err != nil {
-		return fmt.Errorf("%s: %w", s.path, err)
+func (s *file) open(flag int) error {
+	f, err := os.OpenFile(s.path, os.O_RDWR|flag, 0o600)
+	if err != nil {
+		return err
 	}
+	info, err := f.Stat()
+	if err != nil {
+		return errors.Join(err, f.Close())
+	}
+	s.f, s.info = f, info
+	return nil
+}
+
+func (s *file) read(load func([]byte) error) error {
 	data, err := os.ReadFile(s.path)
 	if err != nil {
 		return err
@@ -154,49 +170,62 @@ func (s *file) append(entries []*engine.Entry) {
 	}
 	n, err := s.f.Write(s.buf)
 	s.size += int64(n)
-	if err == nil && time.Since(s.flushed) > flushTime {
-		err, s.flushed = s.f.Sync(), time.Now()
-	}
+	s.unflushed = true
+	s.fail(err)
+	s.check(time.Now())
+}
+
+// fail notes that something is missing in the file, unless err is nil.
+func (s *file) fail(err error) {
 	if err != nil && !s.failed {
+		s.failed = true
 		s.log.Error("a shared map cannot be kept on disk", "map", s.name, "error", err)
 	}
-	s.failed = err != nil
+}
+
+// check flushes the file, and notices if it was moved or removed.
+func (s *file) check(now time.Time) {
+	if now.Sub(s.checked) < flushTime {
+		return
+	}
+	if s.checked = now; s.unflushed {
+		s.unflushed = false
+		s.fail(s.f.Sync())
+	}
+	if !s.failed && savefile.Moved(s.path, s.info) {
+		s.failed = true
+		s.log.Warn("the file of a shared map was moved, removed or replaced", "map", s.name, "file", s.path)
+	}
 }
 
 // retryTime is the time between two tries to write to a full disk.
 const retryTime = 10 * time.Second
 
-// tidy rewrites the file if most of it is outdated, or if entries are missing.
+// tidy rewrites the file if most of it is outdated, or if entries are missing. Call it
+// at least once in flushTime.
 func (s *file) tidy(m *engine.Map, now time.Time) error {
+	s.check(now)
 	if !s.failed && s.live >= 0 && s.size-m.Bytes() < rewriteAbove+m.Bytes() || now.Sub(s.tried) < retryTime {
 		return nil
 	}
 	s.tried = now
+	if _, err := os.Stat(s.path); err == nil && savefile.Moved(s.path, s.info) {
+		return fmt.Errorf("%s is another file now, and stays as it is: remove it, or open the map again to read it", s.path)
+	}
 	data := []byte(fileForm + s.name + "\n")
 	for _, e := range m.Shared() {
 		data = appendRecord(data, e)
 	}
-	temp := s.path + ".new"
-	f, err := os.OpenFile(temp, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
+	_ = s.f.Close() // data has all that it may lack
+	saved := savefile.Bytes(s.path, 0o600, data)
+	if saved == nil {
+		s.size, s.live, s.failed = int64(len(data)), 0, false
 	}
-	old, _ := os.Stat(s.path) // nil if a user has moved it
-	if err = savefile.Like(temp, old); err == nil {
-		_, err = f.Write(data)
-	}
-	if err = errors.Join(err, f.Sync(), filelock.Lock(f)); err == nil {
-		err = os.Rename(temp, s.path)
-	}
-	if err != nil {
-		return errors.Join(err, f.Close(), os.Remove(temp))
-	}
-	replaced := s.f
-	s.f, s.size, s.live, s.failed = f, int64(len(data)), 0, false
-	return replaced.Close()
+	s.fail(s.open(os.O_APPEND))
+	return saved
 }
 
 func (s *file) close(m *engine.Map) error {
-	s.tried = time.Time{}
-	return errors.Join(s.tidy(m, time.Now()), s.f.Sync(), s.f.Close())
+	s.tried, s.checked = time.Time{}, time.Time{}
+	return errors.Join(s.tidy(m, time.Now()), s.f.Close(), s.lock.Close())
 }

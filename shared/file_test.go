@@ -38,6 +38,10 @@ func TestAFileRecovers(t *testing.T) {
 	if !f.failed {
 		t.Fatal("a write to a closed file succeeds")
 	}
+	if err := f.open(os.O_APPEND); err != nil {
+		t.Fatal(err)
+	}
+	write("between") // a write that succeeds does not bring back the lost one
 	now := time.Now()
 	if err := f.tidy(m, now); err != nil && f.failed {
 		t.Fatal(err)
@@ -51,7 +55,7 @@ func TestAFileRecovers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if keys := read.Keys(""); len(keys) != 3 {
+	if keys := read.Keys(""); len(keys) != 4 {
 		t.Errorf("the file has %q", keys)
 	}
 	if err := f.close(read); err != nil {
@@ -72,7 +76,7 @@ func TestFilesOfOtherKinds(t *testing.T) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 		if err == nil {
-			_ = f.f.Close() // nothing was written
+			_ = errors.Join(f.f.Close(), f.lock.Close()) // nothing was written
 		}
 	}
 }
@@ -110,5 +114,29 @@ func TestARewrittenFileKeepsLinkAndMode(t *testing.T) {
 	}
 	if after, err := os.Stat(path); err != nil || after.Mode() != before.Mode() || os.SameFile(before, after) {
 		t.Errorf("the file is %v, %v, was %v", after, err, before)
+	}
+}
+
+// A file that is moved away is written again. One that a user has put in its place stays.
+func TestAFileThatIsMoved(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "x.map")
+	f, err := openFile(path, "x", slog.New(slog.DiscardHandler), nil)
+	m := engine.NewMap(zyre.ID{1}, engine.Limits{})
+	if err := errors.Join(err, m.Set(1_800_000_000_000, "key", []byte("value"), 0, false)); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Rename(path, path+".1"); err != nil {
+		t.Skip("this system moves no open file: ", errors.Join(err, f.close(m)))
+	}
+	err = f.tidy(m, time.Now())
+	if text, _ := os.ReadFile(path); err != nil || !strings.Contains(string(text), "value") {
+		t.Errorf("the new file has %q, %v", text, err)
+	}
+	if err := errors.Join(os.Rename(path, path+".2"), os.WriteFile(path, []byte("a backup"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	err = f.close(m)
+	if text, _ := os.ReadFile(path); err == nil || !strings.Contains(err.Error(), "another file now") || string(text) != "a backup" {
+		t.Errorf("the user's file has %q, %v", text, err)
 	}
 }

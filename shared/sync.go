@@ -34,6 +34,9 @@ func (sm *Map) synchronize() {
 		if at, ok := sm.state.Next(); ok {
 			next = next.Min(sm.now().Add(time.Duration(at-sm.wall()) * time.Millisecond))
 		}
+		if sm.file != nil {
+			next = next.Min(sm.now().Add(flushTime))
+		}
 		sm.sleeps = next
 		sm.mu.Unlock()
 		if ask {

@@ -105,16 +105,6 @@ func finish(f *os.File, content []byte) error {
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-// Store returns the path of the file in which a program keeps its state, behind all symbolic
-// links: files beside it, such as a lock, belong there. The file may be missing. Anything
-// but a regular file is an error.
-func Store(path string) (string, error) {
-	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return "", fmt.Errorf("%s is not a regular file: want one, or the name of a new one", path)
-	}
-	return follow(path)
-}
-
 // Check returns an error if Write can't write to path now, for a program that has its
 // content much later. It changes nothing.
 func Check(path string) error {
@@ -175,7 +165,7 @@ func isDescriptor(path string) bool {
 // the file if that is not possible. old is nil if there is no file yet.
 func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Writer) error) error {
 	if old != nil {
-		perm = 0o600 // until Like: the old content may be secret
+		perm = 0o600 // until like: the old content may be secret
 	}
 	temp, err := createTemp(filepath.Dir(path), perm)
 	beside := err == nil
@@ -189,7 +179,7 @@ func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Write
 	if err != nil {
 		return errors.Join(named(err, temp.Name(), path), os.Remove(temp.Name()))
 	}
-	if beside && Like(temp.Name(), old) == nil && os.Rename(temp.Name(), path) == nil {
+	if beside && like(temp.Name(), old) == nil && os.Rename(temp.Name(), path) == nil {
 		syncFolder(filepath.Dir(path))
 		return nil
 	}
@@ -221,9 +211,9 @@ func fill(f *os.File, write func(io.Writer) error) error {
 	return f.Sync()
 }
 
-// Like gives a new file the owner and the mode of the one that it replaces, or nothing if
+// like gives a new file the owner and the mode of the one that it replaces, or nothing if
 // old is nil.
-func Like(path string, old fs.FileInfo) error {
+func like(path string, old fs.FileInfo) error {
 	if old == nil {
 		return nil
 	}

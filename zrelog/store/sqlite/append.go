@@ -68,16 +68,9 @@ const (
 func newWriter(ctx context.Context, path string, o Options) (w *writer, err error) {
 	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, ids: newIDs(), next: map[int64]int64{}, count: map[minute]tally{}, came: map[hour]int64{}, last: map[int64]int64{}}
 	if !o.Existing {
-		// Other users of this computer must not read the log. SQLite gives its other
-		// files the same mode.
-		if _, err := savefile.Store(path); err != nil {
+		if _, err := savefile.Database(path); err != nil {
 			return nil, err
 		}
-		f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-		if err != nil {
-			return nil, err
-		}
-		_ = f.Close()
 	}
 	if w.db, err = sql.Open("sqlite", dataSource(path, "rw")); err != nil {
 		return nil, err

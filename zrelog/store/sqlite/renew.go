@@ -13,10 +13,7 @@ import (
 
 // moved reports whether the path no longer names the open file, because a user has moved
 // the log to start a new one, or has mounted another disk.
-func (w *writer) moved() bool {
-	now, err := os.Stat(w.path)
-	return errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(now, w.file)
-}
+func (w *writer) moved() bool { return savefile.Moved(w.path, w.file) }
 
 // renew completes the file that was moved, and continues in the file at the path, which
 // it creates if necessary. The caller must hold mu.

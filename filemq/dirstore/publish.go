@@ -47,11 +47,15 @@ func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 // waiting reports whether a file will soon be published as it is now. It warns of those
 // that keep changing.
 func (l *scanner) waiting(now time.Time) (soon bool) {
+	patience := maxUnquiet
+	if l.s.cfg.Snapshot > 0 { // such a file is published anyway
+		patience = min(patience, 2*max(l.s.cfg.Quiet, DefaultQuiet))
+	}
 	for name, w := range l.pending {
 		r := l.s.index.get(name)
 		switch {
 		case r != nil && r.at == w.at: // already published, and only checked once more
-		case w.at == missing || !w.due.After(now) || now.Sub(w.since) < maxUnquiet:
+		case w.at == missing || !w.due.After(now) || now.Sub(w.since) < patience:
 			soon = true
 		case l.s.cfg.Snapshot == 0:
 			l.logTrouble(name, "file is not published until it stays the same for a while", errKeepsChanging)

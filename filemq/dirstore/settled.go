@@ -7,8 +7,8 @@ import (
 )
 
 // Settle waits until the present content of all known files, including those of Link, is
-// published. It does not wait for a file that keeps changing for more than 10 s. The
-// error is ctx.Err(), or matches fs.ErrClosed.
+// published. It does not wait for a file that keeps changing for more than 10 s, or with
+// Config.Snapshot by default 2 s. The error is ctx.Err(), or matches fs.ErrClosed.
 func (s *Store) Settle(ctx context.Context) error {
 	for {
 		s.mu.Lock()

@@ -264,6 +264,9 @@ func (c *Client) kept(now mono.Time, in *Kept, fx *Effects) {
 
 // commitFailed handles a file that the inbox refuses, for now or forever.
 func (c *Client) commitFailed(now mono.Time, a *incomingFile, in *Kept, fx *Effects) {
+	if a.link == 0 && !a.entry.SHA256.IsZero() { // only servers of this library send that digest
+		c.report(&incomingFile{link: c.server.link, path: a.path, entry: a.entry}, false, fx)
+	}
 	if !in.Never {
 		c.fileFailed(now, a, in.Err, fx)
 		return

@@ -33,7 +33,11 @@ func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 			return
 		}
 		records = rest
-		if sha256, ok := c.inPieces[h.path]; !ok || sha256 != h.sha256 {
+		sha256, inPieces := c.inPieces[h.path]
+		if !inPieces && !h.complete {
+			s.notStored(c, &h, fx)
+		}
+		if !inPieces || sha256 != h.sha256 {
 			continue // the file has changed since
 		}
 		delete(c.inPieces, h.path)
@@ -49,6 +53,18 @@ func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 		}
 		c.emit(ev, fx)
 	}
+}
+
+// notStored handles a client's report that it has dropped a file that the server sent itself.
+func (s *Server) notStored(c *client, h *heldFile, fx *Effects) {
+	f := s.tree.byPath[h.path]
+	if f == nil || f.entry.Deleted || f.entry.SHA256 != h.sha256 {
+		return
+	}
+	if c.cur != nil && c.cur.entry.Path == h.path && c.cur.entry.SHA256 == h.sha256 {
+		c.cur.dropped = true
+	}
+	c.emit(Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: "the client has not stored it"}, fx)
 }
 
 // piecesPort returns the port for the pieces of a file, or 0 if the server sends the file

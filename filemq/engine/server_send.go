@@ -13,6 +13,7 @@ type outgoingFile struct {
 	from    int64 // offset at which this transfer began
 	at      int64 // number of bytes sent
 	started bool  // its first CHEEZBURGER was sent
+	dropped bool  // the client has reported that it does not store it
 	tries   int   // number of failed tries
 }
 
@@ -89,9 +90,11 @@ func (s *Server) sendChunk(c *client, m wire.Msg, fx *Effects) {
 func (s *Server) finish(c *client, fx *Effects) {
 	cur := c.cur
 	s.sendChunk(c, wire.Msg{Offset: uint64(cur.at), EOF: true}, fx)
-	s.stats.Sent++
 	fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: cur.entry})
-	c.emit(Event{Kind: Sent, Path: cur.entry.Path, Entry: cur.entry, Offset: cur.from}, fx)
+	if !cur.dropped {
+		s.stats.Sent++
+		c.emit(Event{Kind: Sent, Path: cur.entry.Path, Entry: cur.entry, Offset: cur.from}, fx)
+	}
 	c.cur = nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/internal/units"
@@ -41,6 +42,17 @@ type pathValue string
 func (p *pathValue) Set(text string) error { *p = pathValue(ExpandHome(text)); return nil }
 func (p *pathValue) Type() string          { return "string" }
 func (p *pathValue) String() string        { return string(*p) }
+
+// Paths is like Wants for arguments that are paths, in which it replaces ~: the shells of
+// Windows leave that to programs.
+func Paths(least, most int, form string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		for i := range args {
+			args[i] = ExpandHome(args[i])
+		}
+		return Wants(least, most, form)(cmd, args)
+	}
+}
 
 // ExpandHome replaces ~ at the start of a path by the home folder, unless a file or
 // folder has that exact name.

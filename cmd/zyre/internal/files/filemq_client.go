@@ -108,7 +108,7 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 
 func (f *filemqClient) subscribeAll(c *filemq.Client, open *folders) error {
 	for i, path := range f.subscribe {
-		inbox, err := open.inbox(f.inbox[i])
+		inbox, err := open.inbox(cli.ExpandHome(f.inbox[i]))
 		if err != nil {
 			return fmt.Errorf("--inbox %s: %w", f.inbox[i], err)
 		}

@@ -47,6 +47,9 @@ type folders struct {
 // published opens a folder to publish from.
 func (f *folders) published(dir string, cfg dirstore.Config) (*dirstore.Store, error) {
 	cfg.Dir = dir
+	for i, folder := range cfg.Links {
+		cfg.Links[i] = cli.ExpandHome(folder)
+	}
 	return f.get(cfg)
 }
 

@@ -7,7 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
+	"net/netip"
 	"os"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -45,7 +49,7 @@ give it as the second argument: if there is no such file, it is a name.
 
 The command ends when every receiver has the files. With --stay it continues:
 receivers that come later get them too, and all receivers get the changes. The
-exit code is 1 if no receiver comes within --wait.
+exit code is 1 if no receiver comes within --wait, or if none takes a file.
 
 With --to, only that peer gets the files. The command waits until the peer is
 there and receives, and ends when it has them. If the command was interrupted,
@@ -57,7 +61,7 @@ An interrupted transfer resumes when you start it again.`,
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # and its changes
   zyre publish holiday.mp4 --to ann     # when she is back`,
-		Args: cli.Wants(1, -1, "FILE..., or FILE NAME"),
+		Args: cli.Paths(1, -1, "FILE..., or FILE NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := p.take(args); err != nil {
 				return err
@@ -109,12 +113,12 @@ func (p *publishJob) run(ctx context.Context, c *content.Content, events <-chan 
 	}
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
-	state := publicationState{since: time.Now()}
+	state := publicationState{since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
 	for {
 		select {
 		case ev := <-events:
-			if ev.Kind == content.Failed {
-				state.refused++
+			if !p.keepRunning && (ev.Kind == content.Sent || ev.Kind == content.Failed) {
+				state.note(&ev)
 			}
 			if err := out.event(&ev); err != nil {
 				return err
@@ -132,7 +136,7 @@ func (p *publishJob) run(ctx context.Context, c *content.Content, events <-chan 
 			}
 		case <-ctx.Done():
 			out.clear()
-			if st := c.Stats(); p.keepRunning || state.sent(&st) && st.Behind == 0 {
+			if st := c.Stats(); p.keepRunning || state.sent(&st) && st.Behind == 0 && state.failed() == nil {
 				return nil
 			}
 			return fmt.Errorf("stopped before everybody had %s; start it again to resume", p.title())
@@ -142,9 +146,29 @@ func (p *publishJob) run(ctx context.Context, c *content.Content, events <-chan 
 
 // publicationState is what checkDone remembers.
 type publicationState struct {
-	since   time.Time     // the last change, or the start while there are no receivers
-	last    content.Stats // then
-	refused int           // how often a receiver could not be sent a file
+	since time.Time     // the last change, or the start while there are no receivers
+	last  content.Stats // then
+	// has says for each file which receivers have it, and is false for those that have failed.
+	has map[string]map[netip.AddrPort]bool
+}
+
+// note records the end of a transfer. A small file can fail after it was sent.
+func (s *publicationState) note(ev *content.Event) {
+	if s.has[ev.File.Path] == nil {
+		s.has[ev.File.Path] = map[netip.AddrPort]bool{}
+	}
+	s.has[ev.File.Path][ev.Remote] = ev.Kind == content.Sent
+}
+
+// failed returns the files that no receiver they were sent to has stored.
+func (s *publicationState) failed() (names []string) {
+	for name, has := range s.has {
+		if !slices.Contains(slices.Collect(maps.Values(has)), true) {
+			names = append(names, cli.Escape(name))
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // sent reports whether any receiver has a file.
@@ -163,12 +187,13 @@ func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.T
 		return nil
 	}
 	quiet := now.Sub(s.since)
-	switch {
+	switch failed := s.failed(); {
 	case p.keepRunning:
+	case failed != nil && quiet >= p.wait:
+		return fmt.Errorf("no peer could receive %s: its zyre receive prints the reason", strings.Join(failed, ", "))
+	case failed != nil: // the receiver may ask again
 	case s.sent(&st) && quiet >= cli.QuietTime:
 		return cli.ErrEnough
-	case !s.sent(&st) && quiet >= p.wait && s.refused > 0:
-		return fmt.Errorf("no peer could receive %s: its zyre receive prints the reason", p.title())
 	case !s.sent(&st) && quiet >= p.wait:
 		return fmt.Errorf("waited %v: nobody receives %s; is there a zyre receive?", p.wait, p.audience())
 	}

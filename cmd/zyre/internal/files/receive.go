@@ -45,7 +45,7 @@ An interrupted transfer resumes when you start the command again.`,
 		Example: `  zyre receive inbox
   zyre receive inbox --group DEPLOY --count 1   # wait for one file
   zyre receive inbox --ask                      # decide about each file`,
-		Args: cli.Wants(1, 1, "DIR"),
+		Args: cli.Paths(1, 1, "DIR"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if r.limit < 0 || r.count < 0 {
 				return cli.Usagef("--for and --count must not be negative")

@@ -54,7 +54,7 @@ The two are a server and a client of FILEMQ on this computer, encrypted, which
 talk to nobody else.`,
 		Example: `  zyre track photos /mnt/backup/photos
   zyre track --read-only /srv/reports reports --for 1h`,
-		Args: cli.Wants(2, 2, "SRC DST"),
+		Args: cli.Paths(2, 2, "SRC DST"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			t.src, t.dst = args[0], args[1]
 			return t.run(cmd)

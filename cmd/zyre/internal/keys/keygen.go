@@ -34,9 +34,9 @@ It is printed, or written to FILE, which can only be read by you.`,
   zyre keygen --passphrase mesh.secret`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if passphrase {
-				return cli.Wants(0, 1, "at most one FILE")(cmd, args)
+				return cli.Paths(0, 1, "at most one FILE")(cmd, args)
 			}
-			return cli.Wants(1, 1, "FILE")(cmd, args)
+			return cli.Paths(1, 1, "FILE")(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if passphrase {

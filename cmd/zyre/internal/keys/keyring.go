@@ -36,7 +36,7 @@ disconnected.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	list := &cobra.Command{
-		Use: "list KEYRING", Short: "Print the allowed keys", Args: cli.Wants(1, 1, "KEYRING"),
+		Use: "list KEYRING", Short: "Print the allowed keys", Args: cli.Paths(1, 1, "KEYRING"),
 		Long:    "Print the keys of a file or folder, with their names, a line each.",
 		Example: "  zyre keyring list friends",
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -60,7 +60,7 @@ disconnected.`,
 func newKeyringAllow() *cobra.Command {
 	return &cobra.Command{
 		Use: "allow KEYRING KEY|CERTIFICATE [NAME]", Short: "Allow a key",
-		Args: cli.Wants(2, 3, "KEYRING, a key or a certificate, and perhaps a NAME"),
+		Args: cli.Paths(2, 3, "KEYRING, a key or a certificate, and perhaps a NAME"),
 		Long: `Add a public key to a keyring: 40 characters, or the file that has it. A missing
 keyring is created as a file. A key that is already on it does not change.`,
 		Example: `  zyre keyring allow friends bob
@@ -86,7 +86,7 @@ keyring is created as a file. A key that is already on it does not change.`,
 func newKeyringRevoke() *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke KEYRING KEY|CERTIFICATE|NAME", Short: "Revoke a key",
-		Args: cli.Wants(2, 2, "KEYRING and a key, a certificate or a name"),
+		Args: cli.Paths(2, 2, "KEYRING and a key, a certificate or a name"),
 		Long: `Remove a public key from a keyring, or all keys of a name. If there is a file
 of that name too, its key is removed as well. Nodes that use the keyring close
 their connections with the owner of the key within two seconds, unless the owner

@@ -124,7 +124,7 @@ meanwhile are included. A file is replaced once it is complete.`,
 		Example: `  zyre log export --db mesh.db mesh.jsonl
   zyre log export --db mesh.db --csv --since 7d week.csv
   zyre log export --db mesh.db --event exit | jq -r .attrs.reason`,
-		Args: cli.Wants(0, 1, "at most one FILE"),
+		Args: cli.Paths(0, 1, "at most one FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			form.json = !form.csv
 			return from.reading(cmd, func(ctx context.Context, s store.Store) error {

@@ -69,7 +69,7 @@ into the environment variable NATS_URL to keep it out of the list of processes.`
 	fs.StringArrayVar(&cfg.Export, "export", nil, "let other sites call this `service`; may be repeated")
 	fs.StringArrayVar(&cfg.Import, "import", nil, "call this `service` at other sites while this mesh has\nnone; may be repeated")
 	fs.StringVar(&cfg.URL, "nats", "", "`URL` of the NATS server (default: $NATS_URL)")
-	fs.StringVar(&at, "hub", "", "run a NATS server at this `address`, host:port, or with\nthis configuration file")
+	cli.PathVar(fs, &at, "hub", "run a NATS server at this `address`, host:port, or with\nthis configuration file")
 	flags.Add(cmd)
 	return cmd
 }

@@ -39,9 +39,9 @@ and the result is one report. If an agent is lost, the run continues, and the
 report says what is not known.
 
 docs/testing.md describes plans. Progress goes to standard error.`,
-		Example: `  ZYRE_TESTER_TOKEN=secret zyre tester run kitchen.yaml --html report.html
+		Example: `  ZYRE_TESTER_TOKEN=$(cat lab.token) zyre tester run plan.yaml --html run.html
   zyre tester run - --interface lo --team mine --json <plan.yaml`,
-		Args: cli.Wants(1, 1, "PLAN"),
+		Args: cli.Paths(1, 1, "PLAN"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p, err := readPlan(cmd, args[0])
 			if err != nil {

@@ -42,7 +42,7 @@ LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`,
   zyre tester show 42.trace --pair na,nb
   zyre tester show 42.trace --pair na,nb --svg pair.svg
   zyre tester show 42.trace --check --simulated`,
-		Args: cli.Wants(1, 1, "FILE"),
+		Args: cli.Paths(1, 1, "FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(o.pair) != 0 && len(o.pair) != 2 {
 				return cli.Usagef("--pair wants two nodes, as in na,nb")

@@ -52,7 +52,9 @@ func (m *Mesh) Instances(name string) []Instance {
 				in.Version, in.Metadata = said.Version, said.Metadata
 			}
 			m.mu.Lock()
-			m.details[key] = *in
+			if _, there := m.engine.Instances(name)[in.Peer]; there {
+				m.details[key] = *in
+			}
 			m.mu.Unlock()
 		})
 	}

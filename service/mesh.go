@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"sync"
 	"time"
 
@@ -134,10 +135,16 @@ func (m *Mesh) event(ev *zyre.Event) {
 	case ev.Kind == zyre.Join && service:
 		m.do(func(e *engine.Engine, _ mono.Time) { e.Joined(ev.Peer, name) })
 	case ev.Kind == zyre.Leave && service:
-		m.do(func(e *engine.Engine, _ mono.Time) { e.Left(ev.Peer, name) })
+		m.do(func(e *engine.Engine, _ mono.Time) {
+			e.Left(ev.Peer, name)
+			delete(m.details, detailKey{ev.Peer, name})
+		})
 	case ev.Kind == zyre.Exit:
 		m.outboxes.Delete(ev.Peer)
-		m.do(func(e *engine.Engine, now mono.Time) { e.Exited(now, ev.Peer) })
+		m.do(func(e *engine.Engine, now mono.Time) {
+			e.Exited(now, ev.Peer)
+			maps.DeleteFunc(m.details, func(key detailKey, _ Instance) bool { return key.peer == ev.Peer })
+		})
 	case ev.Kind == zyre.Stop:
 		m.end()
 	}

@@ -37,7 +37,9 @@ func (c *chat) handleEvent(ev *zyre.Event) {
 	case zyre.Shout:
 		who := c.peerName(ev)
 		if ev.Group != c.group {
-			c.unread[ev.Group]++
+			if slices.Contains(c.node.Groups(), ev.Group) { // a peer can name any group
+				c.unread[ev.Group]++
+			}
 			who += c.screen.palette().Faint(" in " + cli.Escape(ev.Group))
 		}
 		c.showMessage(who, ev.Frames)

@@ -1,0 +1,30 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// Peers choose the names of their services, so nothing may stay of one that has ended.
+func TestDetailsEndWithTheirInstances(t *testing.T) {
+	nodes := zyretest.Mesh(t, 2)
+	m, err := Attach(nodes[0], Options{})
+	if err := errors.Join(err, nodes[1].Join("@a"), nodes[1].Join("@b")); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = m.Close(context.Background()) }()
+	zyretest.Wait(t, func() bool { return len(m.Instances("a"))+len(m.Instances("b")) == 2 }, "no instances")
+	for ended, end := range []func() error{func() error { return nodes[1].Leave("@a") }, func() error { return nodes[1].Close(t.Context()) }} {
+		if err := end(); err != nil {
+			t.Fatal(err)
+		}
+		zyretest.Wait(t, func() bool {
+			m.mu.Lock()
+			defer m.mu.Unlock()
+			return len(m.details) == 1-ended
+		}, "the details of instance %d are kept", ended)
+	}
+}

@@ -9,6 +9,9 @@ import (
 
 // Terminals obey U+009B, which encoding/json leaves as it is.
 func TestAnswersHaveNoControlCharacters(t *testing.T) {
+	if got := string(message("x", "a\u009b")); got != "event: x\ndata: \"a\\u009b\"\n\n" {
+		t.Errorf("in the stream: %q", got)
+	}
 	p := &Page{opt: Options{Log: slog.New(slog.DiscardHandler)}}
 	w := httptest.NewRecorder()
 	p.answer(w, httptest.NewRequest("GET", "/", nil), func(context.Context) (any, error) { return "a\u009b31mb", nil })

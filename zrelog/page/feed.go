@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/safetext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -316,5 +317,5 @@ func message(event string, v any) []byte {
 	if err != nil {
 		b = []byte("null")
 	}
-	return fmt.Appendf(nil, "event: %s\ndata: %s\n\n", event, b)
+	return fmt.Appendf(nil, "event: %s\ndata: %s\n\n", event, safetext.JSON(b))
 }

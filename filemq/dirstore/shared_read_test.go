@@ -38,7 +38,7 @@ func TestAFileIsDigestedAsItIsSent(t *testing.T) {
 		file io.ReaderAt
 	}{
 		"all":     {func(s *sharedRead) { send(s, 0, size) }, unreadable{t}},
-		"slowly":  {func(s *sharedRead) { send(s, 0, 3*step); time.Sleep(time.Second); send(s, 3*step, size) }, bytes.NewReader(data)},
+		"slowly":  {func(s *sharedRead) { send(s, 0, 3*step); <-time.After(time.Second); send(s, 3*step, size) }, bytes.NewReader(data)},
 		"in part": {func(s *sharedRead) { send(s, 0, 2*sharedBytes) }, bytes.NewReader(data)},
 		"a gap":   {func(s *sharedRead) { send(s, 0, sharedBytes); send(s, 2*sharedBytes, size) }, bytes.NewReader(data)},
 		"twice":   {func(s *sharedRead) { send(s, 0, 2*step); send(s, 0, size) }, bytes.NewReader(data)},

@@ -3,6 +3,7 @@ package sqlite_test
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"testing"
 
 	"go.uber.org/goleak"
@@ -22,7 +23,11 @@ func TestMain(m *testing.M) {
 // open makes a log in a new file, closed with the test.
 func open(t *testing.T) *sqlite.Store {
 	t.Helper()
-	return openFile(t, filepath.Join(t.TempDir(), "log 100%?#.db"), sqlite.Options{})
+	name := "log 100%?#.db"
+	if runtime.GOOS == "windows" {
+		name = "log 100%#.db" // Windows has no ? in names
+	}
+	return openFile(t, filepath.Join(t.TempDir(), name), sqlite.Options{})
 }
 
 func openFile(t *testing.T, path string, o sqlite.Options) *sqlite.Store {

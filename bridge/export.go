@@ -29,6 +29,7 @@ const (
 	plainTimeout  = 30 * time.Second // of requests that name none
 	maxCallTime   = time.Hour
 	partSize      = 512 << 10 // larger pieces are split
+	maxEndpoints  = 256       // of one service, as its instances name them
 )
 
 // local returns the instances of a service in this mesh that are no bridges.
@@ -95,6 +96,10 @@ func (b *Bridge) export(all map[string]*offered, name string) error {
 	for _, endpoint := range append([]string{"default"}, b.endpoints(name, here[0])...) {
 		if o.endpoints[endpoint] {
 			continue
+		}
+		if len(o.endpoints) >= maxEndpoints {
+			errs = append(errs, fmt.Errorf("only %d endpoints of a service cross", maxEndpoints))
+			break
 		}
 		full, subject := name, b.subject("call", name)
 		if endpoint != "default" {

@@ -90,7 +90,7 @@ func (b *Bridge) findRemote(name string) map[string]string {
 			if e.Name == "default" || i == 0 && found[name] == "" {
 				found[name] = e.Subject
 			}
-			if e.Name != "default" && service.CheckName(full) == nil {
+			if e.Name != "default" && service.CheckName(full) == nil && len(found) < maxEndpoints {
 				found[full] = e.Subject
 			}
 		}

@@ -106,7 +106,10 @@ func (v *Voter) handle(_ context.Context, r *service.Request) ([]byte, error) {
 	case engine.Free:
 		s = v.state.Free(now(), r.Caller, epoch)
 	}
-	if _, err := os.Stat(v.path); err != nil || s.Kept != v.saved { // a user may have moved the file
+	if _, err := os.Stat(v.path); err != nil {
+		v.saved = engine.Kept{} // a user has moved the file
+	}
+	if s.Kept != v.saved {
 		if err := v.save(s.Kept); err != nil {
 			return nil, service.Fail(500, "the promise cannot be saved: "+err.Error())
 		}

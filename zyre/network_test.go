@@ -110,7 +110,9 @@ func TestAddressChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newLAN().start(t, Config{})
 		port := n.inbox.Addr().Port()
+		n.mu.Lock() // the node is reading its own first beacon
 		n.inbox = anywhere{n.inbox}
+		n.mu.Unlock()
 		air := beaconHandler{n}
 		air.Changed(nil, nil)
 		if eps := n.Endpoints(); len(eps) != 0 {

@@ -27,9 +27,10 @@ func TestACollectorIsToldWhatANodeSees(t *testing.T) {
 		line.Node != node.ID() || line.Name != "node" || line.Attrs["n"] != int64(1) || time.Since(line.When()).Abs() > time.Minute {
 		t.Errorf("the first record is %+v", line)
 	}
+	// The node dials while it writes this record, which may or may not be replayed.
 	enter := s.until(t, "ENTER", func(r *Record) bool { return r.Event == Enter })
 	if enter.Peer != collector.ID() || enter.Text != "collector" || enter.Level != Info || enter.Attrs[AttrEndpoint] != collector.Endpoints()[0] ||
-		enter.Attrs[AttrHeaders].(map[string]any)[Header] != s.endpoint() || !enter.Replayed || enter.Run != line.Run {
+		enter.Attrs[AttrHeaders].(map[string]any)[Header] != s.endpoint() || enter.Run != line.Run {
 		t.Errorf("ENTER is %+v", enter)
 	}
 

@@ -23,6 +23,7 @@ func TestLobbyOfTwo(t *testing.T) {
 	ann, bob := newGuest(ctx, t, nodes[0]), newGuest(ctx, t, nodes[1])
 	ann.sees(fmt.Sprintf("%q is here", nodes[1].Name()))
 	ann.types("topic lunch at one")
+	ann.sees(`"board/topic": "lunch at one"`) // a slow watcher misses a key that comes and goes
 	bob.sees(`"board/topic": "lunch at one"`)
 	bob.types("topic")
 	ann.sees(`"board/topic" is wiped off`)

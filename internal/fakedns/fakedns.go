@@ -47,7 +47,8 @@ func Start(t *testing.T) *Server {
 }
 
 func (s *Server) dial(ctx context.Context, addr string) (net.Conn, error) {
-	var d net.Dialer
+	// A lookup can outlive its test, so it must not read net.DefaultResolver.
+	d := net.Dialer{Resolver: new(net.Resolver)}
 	c, err := d.DialContext(ctx, "udp", addr)
 	s.mu.Lock()
 	defer s.mu.Unlock()

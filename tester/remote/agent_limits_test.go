@@ -71,6 +71,34 @@ func TestAnAgentRefusesWhatNoPlanSays(t *testing.T) {
 	}
 }
 
+func TestAnAgentBoundsControllers(t *testing.T) {
+	var log lockedBuffer
+	a := claimed(t).a
+	a.log, a.last = slog.New(slog.NewTextHandler(&log, nil)), map[zre.ID]uint64{}
+	for i := range maxControllers {
+		a.last[zre.ID{byte(i), byte(i >> 8)}] = 1
+	}
+	from := zre.ID{15: 1}
+	frames, err := a.secret.seal(from, a.node.ID(), envelope{Kind: kindClaim, N: 1}, nil)
+	must(t, err)
+	a.handleEvent(&zyre.Event{Kind: zyre.Whisper, Peer: from, Frames: frames})
+	if len(a.last) != maxControllers || !strings.Contains(log.String(), "too many controllers") {
+		t.Errorf("%d controllers, and the log has %q", len(a.last), log.String())
+	}
+}
+
+func TestAnAgentBoundsRequests(t *testing.T) {
+	run := claimed(t)
+	for _, inProgress := range []int32{maxRequests, maxRequests - 1} {
+		run.requests.Store(inProgress)
+		run.ask(envelope{}, actor.Ask{Do: actor.Start, Spec: &actor.Spec{Name: "a"}})
+		zyretest.Wait(t, func() bool { return run.requests.Load() == inProgress }, "the request is still in progress")
+		if taken := len(run.roster.nodes) > 0; taken != (inProgress < maxRequests) {
+			t.Errorf("beside %d requests: taken is %v", inProgress, taken)
+		}
+	}
+}
+
 // The nodes have no ID, so they take their places and don't start.
 func TestAnAgentBoundsNodesAndProcesses(t *testing.T) {
 	for apart, most := range map[bool]int{false: MaxNodes, true: MaxProcesses} {

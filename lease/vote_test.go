@@ -1,0 +1,38 @@
+package lease_test
+
+import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/servicetest"
+	"github.com/zyremesh/go-zyre/lease"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// Renewals don't change the promise, but they bring back its file.
+func TestAVoterWritesAMovedFileAgain(t *testing.T) {
+	t.Parallel()
+	node, file := zyretest.Start(t, zyre.Config{}), filepath.Join(t.TempDir(), "primary.lease")
+	m := servicetest.Attach(t, node)
+	v, err := lease.Vote(m, "primary", file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	servicetest.Close(t, v)
+	term, err := open(t, m, []zyre.ID{node.ID()}).Hold(servicetest.Context(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	servicetest.Close(t, term)
+	if err := os.Rename(file, file+".old"); err != nil {
+		t.Fatal(err)
+	}
+	zyretest.Wait(t, func() bool {
+		text, _ := os.ReadFile(file) // empty while it is missing
+		return strings.HasPrefix(string(text), strconv.FormatUint(term.Epoch(), 10)+" ")
+	}, "%s does not have the promise", file)
+}

@@ -84,4 +84,11 @@ func TestATildeIsTheHomeFolder(t *testing.T) {
 			t.Error(err)
 		}
 	}
+	if err := os.WriteFile(filepath.Join(home, "a"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var p publishJob
+	if err := p.take([]string{"~/a", "~/b"}); err != nil || len(p.files) != 1 || p.files[0].name != "~/b" {
+		t.Errorf("a name is not a path: %+v, %v", p.files, err)
+	}
 }

@@ -61,7 +61,7 @@ An interrupted transfer resumes when you start it again.`,
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # and its changes
   zyre publish holiday.mp4 --to ann     # when she is back`,
-		Args: cli.Paths(1, -1, "FILE..., or FILE NAME"),
+		Args: cli.Wants(1, -1, "FILE..., or FILE NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := p.take(args); err != nil {
 				return err

@@ -33,7 +33,7 @@ func (p *publishJob) take(args []string) error {
 	case name != "" && len(args) > 1:
 		return cli.Usagef("--as %q names one file or folder, but got %d of them", name, len(args))
 	case len(args) == 2:
-		info, err := os.Stat(args[1])
+		info, err := os.Stat(cli.ExpandHome(args[1]))
 		switch {
 		case err != nil && !strings.HasSuffix(args[1], "/"):
 			name, args = args[1], args[:1]
@@ -45,7 +45,7 @@ func (p *publishJob) take(args []string) error {
 		return cli.Usagef("publish as %q: the name is a path in the inboxes of others, and must not begin with a slash", name)
 	}
 	for _, arg := range args {
-		if err := p.add(arg, name); err != nil {
+		if err := p.add(cli.ExpandHome(arg), name); err != nil {
 			return err
 		}
 	}

@@ -60,7 +60,7 @@ disconnected.`,
 func newKeyringAllow() *cobra.Command {
 	return &cobra.Command{
 		Use: "allow KEYRING KEY|CERTIFICATE [NAME]", Short: "Allow a key",
-		Args: cli.Paths(2, 3, "KEYRING, a key or a certificate, and perhaps a NAME"),
+		Args: cli.Wants(2, 3, "KEYRING, a key or a certificate, and perhaps a NAME"),
 		Long: `Add a public key to a keyring: 40 characters, or the file that has it. A missing
 keyring is created as a file. A key that is already on it does not change.`,
 		Example: `  zyre keyring allow friends bob
@@ -73,7 +73,7 @@ keyring is created as a file. A key that is already on it does not change.`,
 			if len(args) > 2 {
 				who.Name = args[2]
 			}
-			ring := keyringFile(args[0])
+			ring := keyringFile(cli.ExpandHome(args[0]))
 			added, err := ring.allow(who)
 			if err == nil && !added {
 				_, err = fmt.Fprintln(cmd.ErrOrStderr(), "the key is already on the keyring")
@@ -86,7 +86,7 @@ keyring is created as a file. A key that is already on it does not change.`,
 func newKeyringRevoke() *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke KEYRING KEY|CERTIFICATE|NAME", Short: "Revoke a key",
-		Args: cli.Paths(2, 2, "KEYRING and a key, a certificate or a name"),
+		Args: cli.Wants(2, 2, "KEYRING and a key, a certificate or a name"),
 		Long: `Remove a public key from a keyring, or all keys of a name. If there is a file
 of that name too, its key is removed as well. Nodes that use the keyring close
 their connections with the owner of the key within two seconds, unless the owner
@@ -95,7 +95,7 @@ knows their passphrase.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			who, err := keyOf(args[1])
 			isKey := err == nil
-			revoked, err := keyringFile(args[0]).revoke(func(l curve.Listed) bool {
+			revoked, err := keyringFile(cli.ExpandHome(args[0])).revoke(func(l curve.Listed) bool {
 				return isKey && l.Key == who.Key || cli.SameName(l.Name, args[1])
 			})
 			if err == nil && len(revoked) == 0 {
@@ -117,7 +117,7 @@ func keyOf(text string) (curve.Listed, error) {
 	if err == nil {
 		return curve.Listed{Key: key}, nil
 	}
-	c, failed := curve.Load(text)
+	c, failed := curve.Load(cli.ExpandHome(text))
 	switch {
 	case errors.Is(failed, fs.ErrNotExist):
 		return curve.Listed{}, cli.Usagef("%q is neither a file nor a key: %w", text, err)

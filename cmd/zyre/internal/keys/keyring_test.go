@@ -250,3 +250,14 @@ func TestKeygenMakesPassphrases(t *testing.T) {
 	}
 	must(t, "peers", "--secret-file", file, "--interface", "lo", "--port", clitest.Port(t), "--wait", "10ms")
 }
+
+func TestATildeIsTheHomeFolderExceptInNames(t *testing.T) {
+	home, _ := keyPairs(t, "bob")
+	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home)
+	must(t, "keyring", "allow", "~/friends", "~/bob", "~")
+	if list := must(t, "keyring", "list", filepath.Join(home, "friends")); !strings.Contains(list, "~") {
+		t.Errorf("the keyring has %q", list)
+	}
+	must(t, "keyring", "revoke", "~/friends", "~")
+}

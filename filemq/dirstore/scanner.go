@@ -159,7 +159,7 @@ func (l *scanner) stat(name string) (at fileState, ok bool) {
 // checkFolder warns once if the folder was moved or replaced.
 func (l *scanner) checkFolder() {
 	if err := l.s.Moved(); err != nil {
-		l.logTrouble(movedFolder, "open the folder again: what is in the new place is neither published nor delivered to", err)
+		l.logTrouble(movedFolder, "the folder at this path is not used until it is opened again", err)
 	} else {
 		delete(l.lastTrouble, movedFolder)
 	}

@@ -11,7 +11,7 @@ import (
 
 var (
 	// packageNames matches what errors say to programmers: the packages that they come from.
-	packageNames = regexp.MustCompile(`(^|: |; )(?:(?:zyre|zre|curve|beacon|link|gossip|swim|filemq|dirstore|content|pieces|zrelog|collector|history): )+`)
+	packageNames = regexp.MustCompile(`(^|: |; )(?:(?:zyre|zre|curve|beacon|link|gossip|swim|filemq|dirstore|content|pieces|zrelog|collector|history|remote|actor|netlab): )+`)
 	// configField matches a field of zyre.Config.
 	configField = regexp.MustCompile(`\bConfig\.([A-Z][A-Za-z.]*[A-Za-z])`)
 )

@@ -13,12 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/units"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/page"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// pruneEvery is how often old records, and those above the size limit, are removed.
-const pruneEvery = time.Minute
 
 // defaultSize is the default of --max-size.
 const defaultSize = "4GB"
@@ -118,7 +114,8 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 		c.bytes = max(c.bytes, st.Bytes)
 	}
-	cfg.Sink = s
+	pruned := newPrunedStore(s, c.bytes, c.age)
+	cfg.Sink = pruned
 	web := ""
 	var offers offers
 	if addr != "" {
@@ -130,7 +127,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 			return err
 		}
 		defer p.close()
-		cfg.Sink, web = shownSink{s, p.page}, p.url
+		cfg.Sink, web = shownSink{pruned, p.page}, p.url
 	}
 	col, err := collector.Start(ctx, cfg)
 	if err != nil {
@@ -156,7 +153,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 	}
 	if err = out.Flush(); err == nil {
-		c.prune(ctx, s, cfg.Logger)
+		pruned.run(ctx, cfg.Logger)
 	}
 	end, stop := context.WithTimeout(context.Background(), cli.CloseTimeout)
 	defer stop()
@@ -178,29 +175,4 @@ type jsonCollected struct {
 type jsonPage struct {
 	Type string `json:"type"`
 	URL  string `json:"url"`
-}
-
-// prune removes old records regularly until ctx ends. It logs a failure and tries again,
-// because the collector must continue to store records.
-func (c *logCollect) prune(ctx context.Context, s store.Store, log *slog.Logger) {
-	if c.age == 0 && c.bytes == 0 {
-		<-ctx.Done()
-		return
-	}
-	every := time.NewTicker(pruneEvery)
-	defer every.Stop()
-	for {
-		n, err := s.Prune(ctx, store.Retention{Bytes: c.bytes, Keep: c.age, Now: time.Now()})
-		switch {
-		case err != nil && ctx.Err() == nil:
-			log.Warn("old records were not removed", "err", err)
-		case n > 0:
-			log.Info("removed old records", "records", n)
-		}
-		select {
-		case <-every.C:
-		case <-ctx.Done():
-			return
-		}
-	}
 }

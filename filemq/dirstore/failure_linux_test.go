@@ -147,7 +147,8 @@ func TestAnInboxThatCannotBeWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := unix.Unmount(filepath.Join(dir, "ro"), 0); err != nil {
+		// s is still open, and may be scanning the folder.
+		if err := unix.Unmount(filepath.Join(dir, "ro"), unix.MNT_DETACH); err != nil {
 			t.Error(err)
 		}
 	})

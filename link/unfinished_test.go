@@ -71,8 +71,14 @@ func TestBudgetClosesTheConnectionWithoutProgress(t *testing.T) {
 	body := strings.Repeat("x", 700_000)
 	wire := encode(frames("head", body))
 	begin := func() (net.Conn, *tape) {
-		client, _, r := foreign(t, cfg)
-		write(t, client, wire[:600_000])
+		client, server := pipe(t)
+		d, a := shake(t, client, server, dealer, cfg)
+		t.Cleanup(func() { a.Close(); d.Close() })
+		r := newTape()
+		a.Start(r)
+		// A pipe has no buffer: when the last byte is written, the others have counted as progress.
+		write(t, client, wire[:599_999])
+		write(t, client, wire[599_999:600_000])
 		return client, r
 	}
 	_, stalled := begin()

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/link"
@@ -36,6 +37,17 @@ func (l *lan) start(t *testing.T, cfg Config) *Node {
 	}
 	t.Cleanup(func() { _ = n.Close(context.Background()) })
 	return n
+}
+
+// startAfter starts a node later. Peers can meet it before start returns, so the end of the
+// test waits for that.
+func (l *lan) startAfter(t *testing.T, delay time.Duration, cfg Config) {
+	started := make(chan struct{})
+	time.AfterFunc(delay, func() {
+		defer close(started)
+		l.start(t, cfg)
+	})
+	t.Cleanup(func() { <-started })
 }
 
 // kill makes a node vanish like a killed process, without a goodbye. The node can't be

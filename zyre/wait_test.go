@@ -13,8 +13,8 @@ func TestWaitPeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
-		time.AfterFunc(time.Minute, func() { l.start(t, Config{Name: "carol"}) })
-		time.AfterFunc(time.Hour, func() { l.start(t, Config{Name: "bob"}) })
+		l.startAfter(t, time.Minute, Config{Name: "carol"})
+		l.startAfter(t, time.Hour, Config{Name: "bob"})
 		began := time.Now()
 		bob, err := alice.WaitPeer(t.Context(), "bob")
 		send(t, err)
@@ -104,7 +104,7 @@ func TestWaitForDoesNotPoll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
-		time.AfterFunc(time.Hour, func() { l.start(t, Config{Name: "bob", Groups: []string{"G"}}) })
+		l.startAfter(t, time.Hour, Config{Name: "bob", Groups: []string{"G"}})
 		asked := 0
 		send(t, alice.WaitFor(t.Context(), func() bool {
 			asked++

@@ -141,6 +141,21 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	}
 	flags.WarnOpen(cmd.ErrOrStderr())
 	out, pal := cli.NewPrinter(cmd.OutOrStdout(), flags.JSON), cli.PaletteOf(cmd.OutOrStdout())
+	printCollecting(out, pal, col, web)
+	if err = out.Flush(); err == nil {
+		pruned.run(ctx, cfg.Logger)
+	}
+	end, stop := context.WithTimeout(context.Background(), cli.CloseTimeout)
+	defer stop()
+	err = errors.Join(err, col.Close(end))
+	st := col.Stats()
+	out.Object(jsonCollected{"COLLECTED", st.Stored, st.Lost})
+	out.Linef("%s stored %d records, %d more are missing", pal.Faint(out.Clock()), st.Stored, st.Lost)
+	return errors.Join(err, out.Flush())
+}
+
+// printCollecting prints where the collector listens, and the address of its page, if any.
+func printCollecting(out *cli.Printer, pal cli.Palette, col *collector.Collector, web string) {
 	if out.JSON {
 		out.Ready(col.Node())
 		if web != "" {
@@ -152,16 +167,6 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 			out.Linef("%s the mesh is shown at %s", pal.Faint(out.Clock()), web)
 		}
 	}
-	if err = out.Flush(); err == nil {
-		pruned.run(ctx, cfg.Logger)
-	}
-	end, stop := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer stop()
-	err = errors.Join(err, col.Close(end))
-	st := col.Stats()
-	out.Object(jsonCollected{"COLLECTED", st.Stored, st.Lost})
-	out.Linef("%s stored %d records, %d more are missing", pal.Faint(out.Clock()), st.Stored, st.Lost)
-	return errors.Join(err, out.Flush())
 }
 
 // jsonCollected is the last line of --json.

@@ -193,7 +193,7 @@ func (g *uploader) piece(p pieceRange, buf *[swarm.PieceHead + chunk]byte) error
 		return errOffset
 	}
 	for at, n := p.from, int64(0); at < size && g.room(); at += n {
-		n = min(max(firstChunk, g.sentBytes/128), chunk, size-at)
+		n = min(max(firstChunk, g.sentBytes/64), chunk, size-at)
 		g.sentBytes += n
 		m := swarm.Msg{Kind: swarm.Piece, Piece: uint32(p.piece), Offset: uint32(at)}
 		m.Append(buf[:0])

@@ -37,7 +37,7 @@ func (f *Fetch) window(s *source) int {
 			return Pending
 		}
 	}
-	return max(min(1+s.got/16, Pending), min(s.got/32, maxPending))
+	return min(1+s.got/32, maxPending)
 }
 
 // requestMore requests as many pieces from each source as its window allows.

@@ -165,7 +165,7 @@ func TestWhoIsAloneAsksForMoreAsMoreComes(t *testing.T) {
 	var fx Effects
 	i := f.Publisher(1, Holder{}, &fx)
 	for got := range 100 {
-		most := min(1+got/16, Pending)
+		most := min(1+got/32, Pending)
 		if under := len(fx.Asks) - got; under > most || under < min(most, Pending-refill+1) {
 			t.Errorf("%d pieces are requested after %d have arrived", under, got)
 		}

@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testport"
 )
 
 // userPages lists the pages whose sh blocks run as printed. Blocks on other pages, and blocks
@@ -99,12 +100,12 @@ func run(t *testing.T, bin string, b *block) {
 // interfere, and puts background before commands that don't end by themselves.
 func scriptOf(t *testing.T, text string) string {
 	t.Helper()
-	beacons := fmt.Sprintf("--port %d ", freePort(t))
+	beacons := fmt.Sprintf("--port %d ", testport.Free(t))
 	ports := map[string]string{}
 	text = fixedPort.ReplaceAllStringFunc(text, func(match string) string {
 		m := fixedPort.FindStringSubmatch(match)
 		if ports[m[2]] == "" {
-			ports[m[2]] = fmt.Sprint(freePort(t))
+			ports[m[2]] = fmt.Sprint(testport.Free(t))
 		}
 		return m[1] + ports[m[2]]
 	})
@@ -120,26 +121,6 @@ func scriptOf(t *testing.T, text string) string {
 		script.WriteString(line + "\n")
 	}
 	return script.String()
-}
-
-// freePort returns a port that was free for TCP and UDP a moment ago.
-func freePort(t *testing.T) int {
-	t.Helper()
-	for range 100 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		at := l.Addr().(*net.TCPAddr)
-		u, err := net.ListenPacket("udp", at.String())
-		_ = l.Close()
-		if err == nil {
-			_ = u.Close()
-			return at.Port
-		}
-	}
-	t.Fatal("no port is free for TCP and UDP")
-	return 0
 }
 
 // TestScriptOf shows how scriptOf changes a recipe.

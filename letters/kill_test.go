@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +19,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/testport"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -132,7 +132,7 @@ func TestKilledAtAnyMoment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ports := freePorts(t)
+	ports := [2]string{strconv.Itoa(testport.Free(t)), strconv.Itoa(testport.Free(t))}
 	receiver := &side{t: t, role: "receiver", args: []string{paths[1], "", ports[1], ports[0]}}
 	sender := &side{t: t, role: "sender", args: []string{paths[0], id.String(), ports[0], ports[1]}}
 	receiver.start()
@@ -187,19 +187,6 @@ func TestKilledAtAnyMoment(t *testing.T) {
 		t.Errorf("lost: %v", confirmed)
 	}
 	t.Logf("%d letters, each side killed %d times", n, *kills)
-}
-
-func freePorts(t *testing.T) (ports [2]string) {
-	t.Helper()
-	for i := range ports {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer func() { _ = l.Close() }()
-		ports[i] = strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
-	}
-	return ports
 }
 
 func arrived(t *testing.T, path string) (all []int) {

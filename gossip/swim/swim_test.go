@@ -14,6 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/gossip/swim"
+	"github.com/zyremesh/go-zyre/internal/testport"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -125,7 +126,7 @@ func TestAllWaysAddUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = hub.Close(context.Background()) }()
-	port := freePort(t)
+	port := testport.Free(t)
 	one := start(t, zyre.Config{BeaconPort: port, GossipConnect: hub.Endpoints()}, zyre.SwimConfig{})
 	two := start(t, zyre.Config{BeaconPort: port, GossipConnect: hub.Endpoints(), Peers: one.Endpoints()[:1]},
 		zyre.SwimConfig{Seeds: []string{one.SwimAddr()}})
@@ -146,17 +147,6 @@ func TestAllWaysAddUp(t *testing.T) {
 			t.Errorf("%+v", s)
 		}
 	}
-}
-
-// freePort returns an unused UDP port for beacons.
-func freePort(t *testing.T) int {
-	t.Helper()
-	c, err := net.ListenUDP("udp", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	return c.LocalAddr().(*net.UDPAddr).Port
 }
 
 func TestKeysAndClustersKeepApart(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/testport"
 )
 
 // AsProgram is an environment variable that makes the test binary behave as zyre itself,
@@ -77,11 +78,7 @@ func Context(t *testing.T) context.Context {
 // Port returns a value for --port that nobody else uses.
 func Port(t *testing.T) string {
 	t.Helper()
-	port, err := cli.FreePort()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strconv.Itoa(port)
+	return strconv.Itoa(testport.Free(t))
 }
 
 // OnLoopback appends the flags of a private mesh.

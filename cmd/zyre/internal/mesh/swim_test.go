@@ -1,7 +1,6 @@
 package mesh
 
 import (
-	"net"
 	"strings"
 	"syscall"
 	"testing"
@@ -34,12 +33,7 @@ func TestWrongUsageOfSwim(t *testing.T) {
 // freeAddress returns an address on which no program listens.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
+	return "127.0.0.1:" + clitest.Port(t)
 }
 
 // Two nodes meet without beacons: the second one knows the address of the first. A third node

@@ -161,10 +161,10 @@ func TestWhatNobodyHasIsGivenUp(t *testing.T) {
 // A single receiver requests few pieces at first, because they would be sent again after
 // a kill.
 func TestWhoIsAloneAsksForMoreAsMoreComes(t *testing.T) {
-	f := NewFetch(make([]bool, 200), 0)
+	f := NewFetch(make([]bool, 400), 0)
 	var fx Effects
 	i := f.Publisher(1, Holder{}, &fx)
-	for got := range 100 {
+	for got := range 200 {
 		most := min(1+got/32, Pending)
 		if under := len(fx.Asks) - got; under > most || under < min(most, Pending-refill+1) {
 			t.Errorf("%d pieces are requested after %d have arrived", under, got)

@@ -87,6 +87,8 @@ linters:
       - {linters: [errcheck], text: 'Close. is not checked'}
       - {linters: [forbidigo], path-except: _test\.go, text: time\.Sleep}
       - {linters: [forbidigo], path: '(^|/)(cmd|examples|interop|play)/|_test\.go', text: library|invariant}
+      # In a simulation, sleeping is exact and takes no time.
+      - {linters: [forbidigo], path: '^(zyretest|internal/(soak|virtual))/|simulated_test\.go', text: time\.Sleep}
       - {linters: [forbidigo], source: 'invariant: '}
       # ZeroMQ's CURVE needs these.
       - {linters: [staticcheck], path: ^curve/, text: 'x/crypto/(poly1305|salsa20/salsa) is deprecated'}

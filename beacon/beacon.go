@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/netif"
 	"github.com/zyremesh/go-zyre/internal/preset"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 // DefaultPort is the UDP port of beacons, registered as ZRE-DISC
@@ -109,6 +110,9 @@ type Beacon struct {
 func Open(cfg Config, h Handler) (*Beacon, error) {
 	if h == nil {
 		return nil, errors.New("beacon: Open needs a Handler")
+	}
+	if virtual.Active() {
+		return nil, fmt.Errorf("beacon: %w", virtual.ErrRealNetwork)
 	}
 	port := cfg.Port
 	port = cmp.Or(port, DefaultPort)

@@ -2,8 +2,6 @@ package bridge
 
 import (
 	"context"
-	crand "crypto/rand"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -16,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -89,13 +88,13 @@ func (c *Config) Check() error {
 
 // Connect connects to the server and starts the bridge, which takes about 4 seconds. The
 // node joins the groups. ctx bounds the start only; when the server is lost later, the
-// bridge reconnects by itself.
+// bridge reconnects by itself. If the node has a zyre.Config.Network, the bridge reaches the
+// server through it, unless Options has nats.SetCustomDialer.
 func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) {
 	if err := cfg.Check(); err != nil {
 		return nil, fmt.Errorf("bridge: %w", err)
 	}
-	var seed [8]byte
-	crand.Read(seed[:]) // never fails
+	seed := virtual.Seed(node.Network(), "bridge")
 	b := &Bridge{
 		cfg: cfg, node: node, log: cfg.Logger, fromServer: make(chan *nats.Msg, maxPending), toServer: newQueue(), toMesh: newQueue(),
 		calls: newCalls(),
@@ -105,7 +104,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 	}
 	b.moved.L = &b.mu
 	b.ctx, b.end = context.WithCancel(context.Background())
-	b.engine = engine.New(now(), engine.Config{ID: node.ID(), Site: cfg.Site, Groups: cfg.Groups, Seed: binary.BigEndian.Uint64(seed[:])})
+	b.engine = engine.New(now(), engine.Config{ID: node.ID(), Site: cfg.Site, Groups: cfg.Groups, Seed: seed})
 	if err := b.open(ctx); err != nil {
 		b.end()
 		if b.nc != nil {
@@ -138,7 +137,7 @@ func (b *Bridge) open(ctx context.Context) (err error) {
 	options := append([]nats.Option{
 		nats.Name("zyre bridge " + b.cfg.Site), nats.Timeout(wait), nats.MaxReconnects(-1), nats.ReconnectWait(redialTime),
 		nats.ReconnectBufSize(-1), nats.PingInterval(pingTime), nats.MaxPingsOutstanding(2), nats.IgnoreAuthErrorAbort(),
-		nats.SetCustomDialer(dialer{net.Dialer{Timeout: wait}}), nats.CustomInboxPrefix("_INBOX." + engine.Encode(b.cfg.Site)),
+		dialer{b.node.Network(), wait}.install, nats.CustomInboxPrefix("_INBOX." + engine.Encode(b.cfg.Site)),
 		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) { b.linked(false, err) }),
 		nats.ReconnectHandler(func(*nats.Conn) { b.linked(true, nil) }),
 		nats.ErrorHandler(b.natsError),
@@ -168,12 +167,28 @@ func (b *Bridge) open(ctx context.Context) (err error) {
 
 // dialer makes connections that forget what they have not sent when they are closed. It
 // would arrive once the link is back, beside the copy of another bridge.
-type dialer struct{ net.Dialer }
+type dialer struct {
+	network zyre.Network // nil for the operating system
+	timeout time.Duration
+}
+
+// install is the nats.Option that makes a connection use d.
+func (d dialer) install(o *nats.Options) error {
+	o.CustomDialer = d
+	o.SkipHostLookup = d.network != nil // a Network resolves names itself
+	return nil
+}
 
 // Dial connects to the server.
 func (d dialer) Dial(network, address string) (net.Conn, error) {
-	c, err := d.Dialer.Dial(network, address)
-	if tcp, ok := c.(*net.TCPConn); ok && err == nil {
+	dial := new(net.Dialer).DialContext
+	if d.network != nil {
+		dial = d.network.Dial
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), d.timeout)
+	defer cancel()
+	c, err := dial(ctx, network, address)
+	if tcp, ok := c.(interface{ SetLinger(seconds int) error }); ok && err == nil {
 		err = tcp.SetLinger(0)
 	}
 	return c, err

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"sync"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 // maxCommits is how many files are committed at a time. They share the flushes of the
@@ -140,7 +140,7 @@ func (k *inboxWriter) carryOut(op *engine.Keep) {
 	case engine.KeepDiscard:
 		err = part.Discard()
 	case engine.KeepDelete:
-		err = inbox.Delete(k.c.ctx, op.Entry.Path, time.Now())
+		err = inbox.Delete(k.c.ctx, op.Entry.Path, virtual.Now(k.c.cfg.Network))
 	}
 	if err != nil && op.Op == engine.KeepWrite {
 		_ = part.Close() // keep the first error

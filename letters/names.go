@@ -7,10 +7,9 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/google/uuid"
-
 	"github.com/zyremesh/go-zyre/internal/filelock"
 	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -34,7 +33,7 @@ func nodeID(path string, open func(string) (*store, error)) (zyre.ID, error) {
 	if err != nil {
 		return zyre.ID{}, err
 	}
-	id, err := s.nodeID(zyre.ID(uuid.New()))
+	id, err := s.nodeID(virtual.UUID(virtual.Owner(path)))
 	return id, errors.Join(err, s.close())
 }
 

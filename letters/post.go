@@ -2,13 +2,12 @@ package letters
 
 import (
 	"context"
-	crand "crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/letters/engine"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -78,7 +77,7 @@ func (b *Box) Post(ctx context.Context, l Letter) (key string, err error) {
 	if err := errors.Join(ctx.Err(), b.ctx.Err()); err != nil {
 		return "", err
 	}
-	if err := l.check(time.Now(), b.opts.Life); err != nil {
+	if err := l.check(b.store.wall(), b.opts.Life); err != nil {
 		return "", err
 	}
 	b.mu.Lock()
@@ -110,12 +109,6 @@ type lane struct {
 	number int64
 }
 
-func newLane() *lane {
-	l := &lane{}
-	crand.Read(l.id[:]) // never fails
-	return l
-}
-
 const insertLetter = "INSERT INTO letters(key, chain, peer, service, posted, expires, state, size, body) VALUES (?, ?, ?, ?, ?, ?, 'waiting', ?, ?)"
 
 // insert writes a letter to disk, and returns its number in the store, its chain and its key.
@@ -124,7 +117,7 @@ const insertLetter = "INSERT INTO letters(key, chain, peer, service, posted, exp
 func (s *store) insert(ctx context.Context, l *Letter) (seq int64, chain, key string, err error) {
 	name := "=" + l.Lane
 	if l.Lane == Unordered {
-		name = fmt.Sprintf("*%d", rand.IntN(unorderedLanes))
+		name = fmt.Sprintf("*%d", virtual.Seed(s.host, "unordered")%unorderedLanes)
 	}
 	chain = formatID(l.To) + " " + l.Service + " " + name
 	err = s.commit(ctx, func(tx *sql.Tx) error {
@@ -133,12 +126,12 @@ func (s *store) insert(ctx context.Context, l *Letter) (seq int64, chain, key st
 			if len(s.lanes) >= maxKnown {
 				clear(s.lanes)
 			}
-			own = newLane()
+			own = &lane{id: virtual.Random(s.host, chain)}
 			s.lanes[chain] = own
 		}
 		own.number++
 		key = engine.Key(own.id, own.number)
-		r, err := s.exec(tx, insertLetter, key, chain, formatID(l.To), l.Service, time.Now().UnixMilli(), l.Expires.UnixMilli(), len(l.Body), l.Body)
+		r, err := s.exec(tx, insertLetter, key, chain, formatID(l.To), l.Service, s.wall().UnixMilli(), l.Expires.UnixMilli(), len(l.Body), l.Body)
 		if err == nil {
 			seq, err = r.LastInsertId()
 		}
@@ -150,13 +143,15 @@ func (s *store) insert(ctx context.Context, l *Letter) (seq int64, chain, key st
 // Add posts a letter into a box that another program has open, which sends it within a
 // second. If none has, the letter waits until one does.
 func Add(ctx context.Context, path string, l Letter) (key string, err error) {
-	if err := l.check(time.Now(), 30*24*time.Hour); err != nil {
+	host := virtual.Owner(path)
+	if err := l.check(virtual.Now(host), 30*24*time.Hour); err != nil {
 		return "", err
 	}
 	s, err := openStore(path)
 	if err != nil {
 		return "", err
 	}
+	s.host = host
 	seq, _, key, err := s.insert(ctx, &l)
 	if err == nil {
 		err = s.commit(ctx, func(tx *sql.Tx) error {

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/zyremesh/go-zyre/letters/engine"
 	"github.com/zyremesh/go-zyre/service"
@@ -116,7 +115,7 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 		return nil, service.Fail(413, fmt.Sprintf("the answer has %d bytes, and at most %d are kept", len(answer), maxAnswer))
 	}
 	receipt := func(tx *sql.Tx) error {
-		_, err := b.store.exec(tx, insertReceipt, lane, number, time.Now().UnixMilli(), answer)
+		_, err := b.store.exec(tx, insertReceipt, lane, number, b.store.wall().UnixMilli(), answer)
 		return err
 	}
 	if d.tx == nil {

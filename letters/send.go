@@ -29,11 +29,11 @@ func (b *Box) run() {
 			looked = now
 			err := b.store.checkPath()
 			if err == nil {
-				err = errors.Join(b.notice(), b.remember(), b.expire(now))
+				err = errors.Join(b.notice(), b.remember(), b.expire(b.store.wall()))
 			}
 			if err == nil && now.Sub(tidied) >= tidyEvery {
 				tidied = now
-				err = b.tidy(now)
+				err = b.tidy(b.store.wall())
 			}
 			if err != nil && !failed && b.ctx.Err() == nil {
 				b.log.Error("the box of letters cannot be read or written", "file", b.store.path, "error", err)

@@ -9,10 +9,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	_ "modernc.org/sqlite" // registers the driver "sqlite"
 
 	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 // version is that of the schema. applicationID marks the file: "ZLTR".
@@ -52,8 +54,9 @@ CREATE TABLE names(seq INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT NOT NULL UNI
 // store is the file of a box. Writes that gather while the disk is busy share a transaction.
 type store struct {
 	path   string
-	file   os.FileInfo // what path named at the start
-	write  *sql.DB     // one connection
+	host   virtual.Network // leads to the clock and the random numbers of a simulated host
+	file   os.FileInfo     // what path named at the start
+	write  *sql.DB         // one connection
 	read   *sql.DB
 	hot    map[string]*sql.Stmt // by their text
 	lanes  map[string]*lane     // by chain; used in transactions
@@ -103,6 +106,9 @@ func openStore(path string) (_ *store, err error) {
 	go s.run()
 	return s, nil
 }
+
+// wall reads the wall clock.
+func (s *store) wall() time.Time { return virtual.Now(s.host) }
 
 func source(path string, pragmas ...string) string {
 	if abs, err := filepath.Abs(path); err == nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/netif"
 )
 
 // Handler receives the messages and the progress of a Conn. Receive runs on the reader
@@ -111,19 +112,10 @@ func (c *Conn) PeerSocket() SocketType { return c.remote.socket }
 func (c *Conn) PeerKey() curve.Key { return c.remote.key }
 
 // Local returns our address, the zero AddrPort if the connection is not TCP.
-func (c *Conn) Local() netip.AddrPort { return addrPort(c.nc.LocalAddr()) }
+func (c *Conn) Local() netip.AddrPort { return netif.AddrPort(c.nc.LocalAddr()) }
 
 // Remote returns the peer's address, the zero AddrPort if the connection is not TCP.
-func (c *Conn) Remote() netip.AddrPort { return addrPort(c.nc.RemoteAddr()) }
-
-func addrPort(a net.Addr) netip.AddrPort {
-	tcp, ok := a.(*net.TCPAddr)
-	if !ok {
-		return netip.AddrPort{}
-	}
-	ap := tcp.AddrPort()
-	return netip.AddrPortFrom(ap.Addr().Unmap(), ap.Port())
-}
+func (c *Conn) Remote() netip.AddrPort { return netif.AddrPort(c.nc.RemoteAddr()) }
 
 // Start begins to read, and to write what was queued before. Call it once, or call Close
 // instead. It calls no method of h itself, so the caller may hold a lock that h takes. If

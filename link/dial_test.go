@@ -21,7 +21,7 @@ func silent(t *testing.T) (zre.Endpoint, net.Listener) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { nl.Close() })
-	return zre.Endpoint{Host: "127.0.0.1", Port: addrPort(nl.Addr()).Port()}, nl
+	return zre.Endpoint{Host: "127.0.0.1", Port: netif.AddrPort(nl.Addr()).Port()}, nl
 }
 
 // nobody returns an endpoint whose listener is closed.

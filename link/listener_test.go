@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/netif"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -297,7 +298,7 @@ func TestListenOnARangeOfPorts(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer taken.Close()
-	port := int(addrPort(taken.Addr()).Port())
+	port := int(netif.AddrPort(taken.Addr()).Port())
 	if port > 65_000 {
 		t.Skip("the system's port leaves no room above it")
 	}

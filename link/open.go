@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/go-zeromq/zmq4"
+
+	"github.com/zyremesh/go-zyre/internal/netif"
 )
 
 // Open performs the ZMTP handshake over nc, which may be any connection. It returns
@@ -35,7 +37,7 @@ func open(nc net.Conn, server bool, cfg *Config) (*Conn, error) {
 	}
 	// zmq4.Open exchanges the greetings and frames the commands. RFC 23, "Formal
 	// Grammar"; RFC 37 has the same handshake. Our identity is in the session's READY.
-	w := &recordedSession{session: cfg.mechanism.session(cfg, addrPort(nc.RemoteAddr()))}
+	w := &recordedSession{session: cfg.mechanism.session(cfg, netif.AddrPort(nc.RemoteAddr()))}
 	_, err := zmq4.Open(g, w, zmq4.SocketType(cfg.Socket), nil, server, nil)
 	if err != nil {
 		if errors.Is(w.failure, ErrUnauthorized) {

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"runtime/debug"
 	"slices"
-	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
@@ -20,7 +20,7 @@ type execution struct {
 	ctx       context.Context
 	cancel    context.CancelFunc
 	request   Request
-	sending   sync.Mutex // one piece at a time
+	sending   virtual.Mutex // one piece at a time
 }
 
 func newExecution(m *Mesh, r *engine.Run) *execution {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -113,7 +114,7 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 	}
 	g := m.services[service]
 	if g == nil {
-		g = &group{name: service, started: time.Now()}
+		g = &group{name: service, started: virtual.Now(m.node.Network())}
 	}
 	if !m.offer(g, s) {
 		m.mu.Unlock()

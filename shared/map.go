@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -65,7 +66,7 @@ type Map struct {
 	done     sync.WaitGroup
 	services []*service.Service
 
-	writing sync.Mutex // keeps shouts in the order of their stamps
+	writing virtual.Mutex // keeps shouts in the order of their stamps
 	writes  int
 	stuck   map[zyre.ID]bool // members whose queue does not get shorter: nobody waits for them
 }
@@ -78,7 +79,8 @@ const aloneTime = 2 * time.Second
 func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map, error) {
 	sm := &Map{
 		mesh: m, name: name, group: "@map/" + name, log: opts.Logger, start: time.Now(),
-		state: engine.NewMap(m.Node().ID(), opts.Limits), schedule: engine.NewSchedule(uint64(time.Now().UnixNano())),
+		state:    engine.NewMap(m.Node().ID(), opts.Limits),
+		schedule: engine.NewSchedule(virtual.Seed(m.Node().Network(), "map "+name)),
 		watchers: map[*watcher]bool{}, wake: make(chan struct{}, 1), refused: map[zyre.ID]bool{}, synced: make(chan struct{}), stuck: map[zyre.ID]bool{},
 	}
 	if sm.log == nil {
@@ -145,7 +147,7 @@ func (sm *Map) complete(ctx context.Context) error {
 }
 
 // wall is the clock of this computer in milliseconds since 1970.
-func (sm *Map) wall() int64 { return time.Now().UnixMilli() }
+func (sm *Map) wall() int64 { return virtual.Now(sm.mesh.Node().Network()).UnixMilli() }
 
 func (sm *Map) now() mono.Time { return mono.Time(time.Since(sm.start)) }
 

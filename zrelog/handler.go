@@ -10,6 +10,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 // Handler returns a slog.Handler that sends log lines to the collectors, as records with
@@ -88,7 +90,7 @@ func (h *handler) Handle(_ context.Context, line slog.Record) error {
 	rec, root := &d.rec, d.attrs
 	rec.Level, rec.Text = levelOf(line.Level), line.Message
 	if !line.Time.IsZero() {
-		rec.Time = line.Time.UnixNano()
+		rec.Time = line.Time.Add(virtual.Skew(h.reporter.network)).UnixNano()
 	}
 	at, path := root, []string(nil)
 	for _, s := range h.scopes {

@@ -1,8 +1,6 @@
 package zrelog
 
 import (
-	"time"
-
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -25,7 +23,7 @@ func (r *Reporter) event(ev *zyre.Event) {
 		return
 	}
 	rec := Record{
-		Time: time.Now().UnixNano(), Peer: ev.Peer, Level: Info, Event: kind, Group: ev.Group, Text: ev.Name,
+		Time: r.now(), Peer: ev.Peer, Level: Info, Event: kind, Group: ev.Group, Text: ev.Name,
 	}
 	switch kind {
 	case Enter:
@@ -74,13 +72,13 @@ func (r *Reporter) track(ev *zyre.Event) bool {
 
 // groupChanged handles a group that the node itself has joined or left.
 func (r *Reporter) groupChanged(kind zyre.EventKind, group string) {
-	r.report(&Record{Time: time.Now().UnixNano(), Level: Info, Event: eventOf[kind], Group: group, Text: r.name})
+	r.report(&Record{Time: r.now(), Level: Info, Event: eventOf[kind], Group: group, Text: r.name})
 }
 
 // message handles a whisper or shout, which waits for it.
 func (r *Reporter) message(m zyre.Message) {
 	rec := Record{
-		Time: time.Now().UnixNano(), Level: Info, Event: Recv, Peer: m.Peer, Group: m.Group, Text: m.Kind.String(),
+		Time: r.now(), Level: Info, Event: Recv, Peer: m.Peer, Group: m.Group, Text: m.Kind.String(),
 		Attrs: map[string]any{AttrFrames: int64(m.Frames), AttrBytes: int64(m.Bytes)},
 	}
 	if m.Sent {

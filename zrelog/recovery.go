@@ -38,7 +38,7 @@ func (r *Reporter) watchRecovery(done <-chan struct{}) {
 		}
 		for id, name := range r.quietPeers() {
 			if p, ok := r.node.Peer(id); ok && p.State == zyre.Ready && r.forgetQuiet(id) {
-				r.report(&Record{Time: time.Now().UnixNano(), Peer: id, Level: Info, Event: Heard, Text: name})
+				r.report(&Record{Time: r.now(), Peer: id, Level: Info, Event: Heard, Text: name})
 			}
 		}
 		r.mu.Lock()

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"sync"
 	"sync/atomic"
-	"time"
 
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -22,13 +22,14 @@ import (
 // A Reporter has a goroutine for each collector that dials and sends, those of package
 // link for each connection, and one for Status records.
 type Reporter struct {
-	node  *zyre.Node
-	id    zre.ID
-	name  string
-	run   int64
-	opt   Options
-	level atomic.Uint32 // a Level
-	work  sync.WaitGroup
+	network zyre.Network // that of node
+	node    *zyre.Node
+	id      zre.ID
+	name    string
+	run     int64
+	opt     Options
+	level   atomic.Uint32 // a Level
+	work    sync.WaitGroup
 
 	// switchMu is locked while the observers change. It comes before the node's lock,
 	// which comes before mu.
@@ -59,12 +60,16 @@ type Reporter struct {
 // n is closed.
 func Attach(n *zyre.Node, o Options) *Reporter {
 	o = o.withDefaults()
-	r := &Reporter{node: n, id: n.ID(), name: n.Name(), run: time.Now().UnixNano(), opt: o, wantsMessages: o.Messages}
+	r := &Reporter{node: n, network: n.Network(), id: n.ID(), name: n.Name(), opt: o, wantsMessages: o.Messages}
+	r.run = r.now()
 	r.level.Store(uint32(o.Level))
 	r.ring = newRing(o.Records, o.Bytes)
 	r.Switch(!o.Off)
 	return r
 }
+
+// now reads the wall clock, in nanoseconds since 1970.
+func (r *Reporter) now() int64 { return virtual.Now(r.network).UnixNano() }
 
 // Switch turns reporting on or off. While it is off, nothing is reported, and no
 // collector is connected. When it is turned on, it first reports the present groups of
@@ -103,7 +108,7 @@ func (r *Reporter) SetMessages(on bool) {
 // Log reports a line of the application. Values in attrs that Record.Attrs does not allow
 // are converted. The caller must not change attrs, nor its values, afterwards.
 func (r *Reporter) Log(level Level, text string, attrs map[string]any) {
-	r.report(&Record{Time: time.Now().UnixNano(), Level: level, Text: text, Attrs: attrs})
+	r.report(&Record{Time: r.now(), Level: level, Text: text, Attrs: attrs})
 }
 
 // Stats returns the counters and the present state.

@@ -23,7 +23,7 @@ func (r *Reporter) reportStatus(quit <-chan struct{}) {
 			return
 		case s.Collectors > 0:
 			r.report(&Record{
-				Time: time.Now().UnixNano(), Level: Info, Event: Status, Text: r.name, Attrs: statusOf(r.node.Peers(), r.node.Stats(), s.Dropped),
+				Time: r.now(), Level: Info, Event: Status, Text: r.name, Attrs: statusOf(r.node.Peers(), r.node.Stats(), s.Dropped),
 			})
 		}
 	}

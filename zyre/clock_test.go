@@ -23,10 +23,10 @@ func TestSleepWatch(t *testing.T) {
 	// readings to drift.
 	start := time.Now()
 	var w sleepWatch
-	if w.slept(start) {
+	if w.slept(start, 0) {
 		t.Fatal("slept before the first look")
 	}
-	if w.slept(start.Add(time.Hour)) {
+	if w.slept(start.Add(time.Hour), 0) {
 		t.Fatal("an hour on both clocks is no sleep")
 	}
 	if w.jumped(drift(start, start.Add(time.Minute), time.Minute), start) {
@@ -44,7 +44,7 @@ func TestSleepWatch(t *testing.T) {
 
 func TestClockWall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := startClock()
+		c := startClock(nil)
 		then, at := time.Now(), c.now()
 		<-time.After(time.Hour)
 		if got := c.wall(at); !got.Equal(then) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -20,7 +21,7 @@ func (n *Node) Diagnose() Report {
 	n.mu.Lock()
 	now := n.clock.now()
 	r := Report{
-		Time: time.Now(), ID: n.id, Name: n.name, Cluster: n.cluster,
+		Time: virtual.Now(n.network), ID: n.id, Name: n.name, Cluster: n.cluster,
 		Uptime: time.Duration(now), Endpoints: n.endpoints(), Hubs: hubs, Swim: members,
 		Clock: n.sleep.report,
 	}
@@ -63,7 +64,7 @@ func (n *Node) hubReports() []HubReport {
 	for _, h := range n.gossip.relay.Hubs() {
 		r := HubReport{Endpoint: h.Endpoint.Local(), Connected: h.Connected, Own: h.Own, Error: h.Failed}
 		if h.Failed != "" {
-			r.ErrorAt = time.Now().Add(-h.Ago)
+			r.ErrorAt = virtual.Now(n.network).Add(-h.Ago)
 		}
 		list = append(list, r)
 	}

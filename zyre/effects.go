@@ -5,6 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/internal/alarm"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -74,7 +75,7 @@ func (n *Node) onAlarm() {
 	}
 	now := n.clock.now()
 	n.alarm.Rang(now)
-	if n.sleep.slept(time.Now()) {
+	if n.sleep.slept(time.Now(), virtual.Skew(n.network)) {
 		n.stepLocked(&node.Woke{})
 	}
 	if now >= n.engine.Next() {

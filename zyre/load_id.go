@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/savefile"
 	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 // maxIDFile bounds an ID file in bytes. Every form of an ID fits, with blanks around
@@ -33,7 +34,8 @@ func LoadID(file string) (ID, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return id, err
 	}
-	if err := savefile.Create(file, 0o600, []byte(randomID().String()+"\n")); err != nil && !errors.Is(err, fs.ErrExist) {
+	id = virtual.UUID(virtual.Owner(file))
+	if err := savefile.Create(file, 0o600, []byte(id.String()+"\n")); err != nil && !errors.Is(err, fs.ErrExist) {
 		return ID{}, fmt.Errorf("zyre: cannot create the ID file: %w", err)
 	}
 	return readID(file) // another process may have created it first

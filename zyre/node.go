@@ -35,6 +35,7 @@ type Node struct {
 	limits      Limits
 	codec       zre.Limits
 	transport   transport
+	network     Network      // nil for the operating system
 	unfinished  *link.Budget // for messages that have arrived in part
 	dialLimiter *dialLimiter
 	auth        *authorizer // nil without security

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -285,3 +286,5 @@ func TestSecureBeaconsAreIgnored(t *testing.T) {
 		}
 	})
 }
+
+func randomID() ID { return virtual.UUID(nil) }

@@ -2,15 +2,14 @@ package pieces
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 var (
@@ -136,11 +135,11 @@ func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
 		g.file = g.h.file(fileID{g.job.Name, g.job.Want.SHA256})
 		g.servesIncoming, ok = g.file.serveWhileIncoming(g.job.Part, g.layout, g.have, sums)
 	}
-	var seed [8]byte
+	var seed uint64
 	if company {
-		rand.Read(seed[:]) // never fails
+		seed = virtual.Seed(g.h.cfg.Network, "pieces")
 	}
-	fetch := swarm.NewFetch(g.have, binary.NativeEndian.Uint64(seed[:]))
+	fetch := swarm.NewFetch(g.have, seed)
 	g.mu.Lock()
 	g.fetch, g.sums = fetch, sums
 	g.mu.Unlock()

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -69,9 +70,9 @@ type Get struct {
 	start  time.Time
 	work   sync.WaitGroup // dials and open connections
 
-	asking         sync.Mutex // locked while a publisher is added
-	file           *file      // written under asking, before fetch is set
-	servesIncoming bool       // written with file; true if other peers may download what has arrived
+	asking         virtual.Mutex // locked while a publisher is added
+	file           *file         // written under asking, before fetch is set
+	servesIncoming bool          // written with file; true if other peers may download what has arrived
 
 	writing  sync.Mutex
 	have     []bool      // guarded by writing

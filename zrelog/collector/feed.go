@@ -3,6 +3,7 @@ package collector
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -13,7 +14,8 @@ const (
 	lastRetry  = 5 * time.Second
 )
 
-func now() int64 { return time.Now().UnixNano() }
+// now reads the wall clock, in nanoseconds since 1970.
+func (c *Collector) now() int64 { return virtual.Now(c.cfg.Node.Network).UnixNano() }
 
 // feedSink passes records to the Sink until the queue is closed and empty.
 func (c *Collector) feedSink() {

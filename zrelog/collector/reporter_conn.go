@@ -90,7 +90,7 @@ func (c *Collector) hangUp() {
 func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 	c := in.c
 	list := in.list[:0]
-	bytes, at := 0, now()
+	bytes, at := 0, c.now()
 	for i := range b.Len() {
 		frame := b.Head(i)
 		list = append(list, zrelog.Record{})

@@ -20,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/zyremesh/go-zyre/internal/safetext"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -121,7 +122,7 @@ func (m *Metrics) counters() []prometheus.Collector {
 // Collect implements prometheus.Collector.
 func (m *Metrics) Collect(to chan<- prometheus.Metric) {
 	m.stats(to)
-	m.peers(to, m.node.Peers(), time.Now())
+	m.peers(to, m.node.Peers(), virtual.Now(m.node.Network()))
 	for _, c := range m.counters() {
 		c.Collect(to)
 	}

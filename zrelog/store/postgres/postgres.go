@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -45,6 +46,9 @@ var _ store.Store = (*Store)(nil)
 // libpq. The environment variables of libpq (PGHOST, PGPASSWORD, …) apply too. Errors do
 // not contain the password.
 func Open(ctx context.Context, dsn string, o Options) (*Store, error) {
+	if virtual.Active() {
+		return nil, errors.New("postgres: a simulation has no real network: use the store of package sqlite")
+	}
 	cfg, err := pgxpool.ParseConfig(dsn)
 	if err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)

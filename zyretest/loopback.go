@@ -1,11 +1,8 @@
-// Package zyretest starts nodes on loopback, for the tests of programs that use a mesh.
-// They need no network, send no beacons, and meet only the nodes that a test names.
-//
-//	nodes := zyretest.Mesh(t, 3)
 package zyretest
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -17,14 +14,18 @@ const meetTime = time.Minute
 
 // Start starts a node with cfg on loopback, and returns once it has met peers and they it.
 // The node is closed when the test ends. Its discovery, Interface and BeaconPort are set
-// here.
+// here. If cfg has Security, the peers need it too. In a simulation, use LAN.Host instead.
 func Start(t testing.TB, cfg zyre.Config, peers ...*zyre.Node) *zyre.Node {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), meetTime)
 	defer cancel()
 	cfg.Interface, cfg.BeaconPort = "lo", -1
 	for _, p := range peers {
-		cfg.Peers = append(cfg.Peers, p.Endpoints()[0])
+		endpoint := p.Endpoints()[0]
+		if secure := p.Curve(); secure != nil {
+			endpoint += "|" + secure.Cert.PublicKey().String()
+		}
+		cfg.Peers = append(slices.Clip(cfg.Peers), endpoint)
 	}
 	node, err := zyre.Start(ctx, cfg)
 	if err != nil {
@@ -55,7 +56,8 @@ func Mesh(t testing.TB, n int) []*zyre.Node {
 	return nodes
 }
 
-// Wait waits until ok returns true. After a minute it ends the test with a message.
+// Wait waits until ok returns true. After a minute it ends the test with a message. In a
+// simulation, the minute is virtual.
 func Wait(t testing.TB, ok func() bool, format string, args ...any) {
 	t.Helper()
 	for end := time.Now().Add(meetTime); !ok(); time.Sleep(time.Millisecond) {

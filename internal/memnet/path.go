@@ -1,0 +1,65 @@
+package memnet
+
+import "time"
+
+// cable is the least delay. Without one, two programs that answer each other would stop time.
+const cable = 100 * time.Microsecond
+
+// A Link is the quality of one direction between two hosts.
+type Link struct {
+	Delay, Jitter time.Duration
+	Rate          int // bytes a second; 0 means no limit
+	Loss          float64
+}
+
+type route struct{ from, to *Host }
+
+// path is the state of one direction between two hosts.
+type path struct {
+	Link
+	cut  bool
+	busy time.Time // until then, earlier bytes use up the rate
+}
+
+// healthy is every path without a fault. It never changes.
+var healthy path
+
+func (h *Host) pathTo(to *Host) *path {
+	if p := h.net.paths[route{h, to}]; p != nil {
+		return p
+	}
+	return &healthy
+}
+
+// faultyPath returns a path that the caller may change.
+func (n *Net) faultyPath(from, to *Host) *path {
+	r := route{from, to}
+	if n.paths[r] == nil {
+		n.paths[r] = new(path)
+	}
+	return n.paths[r]
+}
+
+func (h *Host) reaches(to *Host) bool { return !h.off && !to.off && !h.pathTo(to).cut }
+
+// delay returns how long a packet of a flow travels if it leaves now.
+func (h *Host) delay(to *Host, flow int) time.Duration {
+	p := h.pathTo(to)
+	return cable + p.Delay + time.Duration(h.net.draw(h.index, flow)*float64(cable+p.Jitter))
+}
+
+// loses reports whether the link loses a packet of a flow now.
+func (h *Host) loses(to *Host, flow int) bool {
+	loss := h.pathTo(to).Loss
+	return loss > 0 && h.net.draw(h.index, to.index, flow) < loss
+}
+
+// takeTurn reserves a path with a rate for up to want bytes. It returns their number, and the
+// time until they have left. A turn is one packet, but lasts between 10 and 250 ms.
+func (p *path) takeTurn(want int) (size int, wait time.Duration) {
+	const packet = 1460
+	size = min(want, max(packet, p.Rate/100), p.Rate/4+1)
+	wait = max(0, time.Until(p.busy)) + time.Duration(size)*time.Second/time.Duration(p.Rate)
+	p.busy = time.Now().Add(wait)
+	return size, wait
+}

@@ -1,0 +1,163 @@
+package memnet
+
+import (
+	"bytes"
+	"syscall"
+	"time"
+)
+
+// These are the times of TCP as package link sets them on Linux.
+const (
+	firstRetry = 200 * time.Millisecond
+	lastRetry  = time.Second
+	giveUp     = 15 * time.Minute // on data that is not confirmed
+	probeIdle  = 15 * time.Second // until the first keep-alive of an accepted connection
+	probeEvery = 5 * time.Second
+	maxProbes  = 3
+)
+
+// segment is a number of bytes on their way. A segment without bytes ends the stream.
+type segment struct {
+	size    int
+	arrival time.Time
+}
+
+// sender is the sending half of a conn.
+type sender struct {
+	out    bytes.Buffer // the bytes of flight, and then the unsent ones
+	unsent int
+	flight []segment
+
+	inTurn  bool // a segment waits for the rate of the link
+	stalled bool // the path is cut, so nothing more leaves
+	broken  bool // nothing arrives anymore
+	ending  bool // the program writes nothing more
+	ended   bool // the last segment has left
+
+	unconfirmedSince time.Time // zero while the peer confirms what it gets
+}
+
+// send puts unsent bytes on their way. Connections share the rate of a link by turns.
+func (c *conn) send() {
+	if c.inTurn || c.stalled || c.broken {
+		return
+	}
+	if p := c.host.pathTo(c.peer.host); p.Rate > 0 && c.unsent > 0 {
+		size, wait := p.takeTurn(c.unsent)
+		c.inTurn = true
+		c.net.after(wait, func() {
+			c.inTurn = false
+			c.launch(size)
+			c.send()
+		})
+		return
+	}
+	if c.unsent > 0 {
+		c.launch(c.unsent)
+	}
+	if c.ending && !c.ended {
+		c.ended = true
+		c.launch(0)
+	}
+}
+
+func (c *conn) launch(size int) {
+	c.unsent -= size
+	delay := c.host.delay(c.peer.host, c.flow)
+	c.flight = append(c.flight, segment{size, time.Now().Add(delay)})
+	if len(c.flight) == 1 {
+		c.net.after(delay, c.arrive)
+	}
+}
+
+// arrive delivers the segments that are due, or tries again later. One call is pending while
+// there are segments in flight.
+func (c *conn) arrive() {
+	if c.broken {
+		return
+	}
+	if c.unconfirmedSince.IsZero() {
+		c.unconfirmedSince = time.Now()
+	}
+	to := c.peer
+	waited := time.Since(c.unconfirmedSince)
+	there := c.host.reaches(to.host)
+	back := to.host.reaches(c.host)
+	passes := there && !c.host.loses(to.host, c.flow)
+	refused := to.err != nil || to.closed && c.flight[0].size > 0
+	switch {
+	case waited >= giveUp:
+		c.fail(syscall.ETIMEDOUT)
+	case passes && !refused && back:
+		c.unconfirmedSince = time.Time{}
+		c.deliver()
+	case passes && !refused && waited < firstRetry:
+		c.deliver() // TCP has not missed the confirmation yet
+	default:
+		if passes && refused {
+			to.abort()
+		}
+		c.stalled = !there || !back
+		c.net.after(min(firstRetry+waited, lastRetry), c.arrive)
+	}
+}
+
+func (c *conn) deliver() {
+	now := time.Now()
+	for len(c.flight) > 0 && !c.flight[0].arrival.After(now) {
+		size := c.flight[0].size
+		c.flight = c.flight[1:]
+		c.peer.in.Write(c.out.Next(size))
+		c.peer.eof = size == 0
+	}
+	c.peer.readers.Broadcast()
+	if len(c.flight) > 0 {
+		c.net.after(c.flight[0].arrival.Sub(now), c.arrive)
+	} else if !c.unconfirmedSince.IsZero() {
+		c.awaitConfirmation()
+	}
+	c.stalled = false
+	c.send()
+	c.forgetIfDone()
+}
+
+// awaitConfirmation repeats bytes that have arrived while the way back is cut. It leaves the job
+// to arrive when more bytes follow.
+func (c *conn) awaitConfirmation() {
+	c.net.after(lastRetry, func() {
+		switch {
+		case c.broken || len(c.flight) > 0 || c.unconfirmedSince.IsZero():
+		case c.connected():
+			c.unconfirmedSince = time.Time{}
+		case time.Since(c.unconfirmedSince) >= giveUp:
+			c.fail(syscall.ETIMEDOUT)
+		default:
+			c.awaitConfirmation()
+		}
+	})
+}
+
+// connected reports whether packets pass in both directions.
+func (c *conn) connected() bool { return c.host.reaches(c.peer.host) && c.peer.host.reaches(c.host) }
+
+// keepAlive begins to probe an accepted connection that may have lost its other end. Healthy
+// connections are not probed, which saves their timers.
+func (c *conn) keepAlive() {
+	if c.accepted && !c.probing && !c.closed {
+		c.probing = true
+		c.net.after(probeIdle+c.host.delay(c.host, c.flow), func() { c.probe(0) })
+	}
+}
+
+func (c *conn) probe(unanswered int) {
+	switch {
+	case unanswered == maxProbes:
+		c.fail(syscall.ETIMEDOUT)
+	case !c.connected():
+		c.net.after(probeEvery, func() { c.probe(unanswered + 1) })
+	case c.peer.err != nil:
+		c.fail(syscall.ECONNRESET)
+	default:
+		c.probing = false
+	}
+}

@@ -1,0 +1,169 @@
+package zyre
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+)
+
+const (
+	// networkRescan is the time between two calls of Network.Addrs, and before the next read
+	// after one has failed.
+	networkRescan = time.Second
+	// networkSendTime bounds the wait for room in the socket. The next beacon follows anyway.
+	networkSendTime = 10 * time.Millisecond
+	// A Network appears in reports as one interface.
+	networkIndex = 1
+	networkName  = "Config.Network"
+)
+
+var limitedBroadcast = netip.AddrFrom4([4]byte{255, 255, 255, 255})
+
+// networkBeacon is the broadcaster of a Network.
+type networkBeacon struct {
+	network Network
+	conn    net.PacketConn // nil without beacons
+	port    int
+	handler beacon.Handler
+	stop    context.CancelFunc
+	running sync.WaitGroup
+
+	mu      sync.Mutex
+	own     []netip.Prefix
+	counts  beacon.AddressReport // all addresses share the socket
+	readErr error                // of the last read
+}
+
+func openNetworkBeacon(network Network, port int, h beacon.Handler) (broadcaster, error) {
+	b := &networkBeacon{network: network, port: port, handler: h, own: slices.Clone(network.Addrs())}
+	ctx, stop := context.WithCancel(context.Background())
+	b.stop = stop
+	if port >= 0 {
+		conn, err := network.ListenPacket("udp4", ":"+strconv.Itoa(port))
+		if err != nil {
+			stop()
+			return nil, fmt.Errorf("%w: if the Network has no broadcasts, set BeaconPort to -1 and name Peers", err)
+		}
+		b.conn = conn
+		b.running.Go(func() { b.receive(ctx) })
+	}
+	if _, simulated := network.(*virtual.Process); !simulated { // a simulated host keeps its address
+		b.running.Go(func() { b.watchAddrs(ctx) })
+	}
+	return b, nil
+}
+
+// awaitRescan waits for networkRescan, and reports false if ctx ends first.
+func awaitRescan(ctx context.Context) bool {
+	select {
+	case <-time.After(networkRescan):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func (b *networkBeacon) receive(ctx context.Context) {
+	buf := make([]byte, beacon.MaxPayload)
+	for {
+		n, from, err := b.conn.ReadFrom(buf)
+		b.countRead(err)
+		if err != nil {
+			if !awaitRescan(ctx) {
+				return
+			}
+		} else if sender := netif.AddrPort(from); sender.IsValid() {
+			b.handler.Heard(beacon.Packet{Data: buf[:n], From: sender, Interface: networkIndex})
+		}
+	}
+}
+
+func (b *networkBeacon) countRead(err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.readErr = err
+	if err == nil {
+		b.counts.Heard++
+		b.counts.LastHeard = virtual.Now(b.network)
+	}
+}
+
+func (b *networkBeacon) watchAddrs(ctx context.Context) {
+	for awaitRescan(ctx) {
+		own := b.network.Addrs()
+		if slices.Equal(own, b.Own()) {
+			continue
+		}
+		b.mu.Lock()
+		b.own = slices.Clone(own)
+		b.mu.Unlock()
+		b.handler.Changed(nil, b.Own())
+	}
+}
+
+func (b *networkBeacon) Send(payload []byte) {
+	if b.conn == nil {
+		return
+	}
+	err := b.conn.SetWriteDeadline(time.Now().Add(networkSendTime))
+	if err == nil {
+		_, err = b.conn.WriteTo(payload, &net.UDPAddr{IP: limitedBroadcast.AsSlice(), Port: b.port})
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if err != nil {
+		b.counts.Failed++
+		b.counts.LastError = err.Error()
+		b.counts.LastErrorAt = virtual.Now(b.network)
+		return
+	}
+	b.counts.Sent++
+	b.counts.LastSent = virtual.Now(b.network)
+}
+
+func (b *networkBeacon) Own() []netip.Prefix {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Clone(b.own)
+}
+
+func (b *networkBeacon) Serves(netip.Addr) bool { return true }
+
+func (b *networkBeacon) Report() beacon.Report {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	r := beacon.Report{Port: b.port, Listening: b.conn != nil && b.readErr == nil}
+	if b.readErr != nil {
+		r.ListenError = b.readErr.Error()
+	}
+	for _, prefix := range b.own {
+		a := beacon.AddressReport{Why: "has no broadcast"}
+		if prefix.Addr().Is4() {
+			a = b.counts
+			a.Chosen = true
+			a.Why = "is configured"
+		}
+		a.Own = true
+		a.Path = beacon.Path{Name: networkName, Index: networkIndex, Prefix: prefix, Broadcast: limitedBroadcast}
+		r.Addresses = append(r.Addresses, a)
+	}
+	return r
+}
+
+func (b *networkBeacon) Close() error {
+	defer b.running.Wait()
+	b.stop()
+	if b.conn == nil {
+		return nil
+	}
+	return b.conn.Close()
+}

@@ -1,0 +1,126 @@
+package zyretest
+
+import (
+	"context"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing/synctest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/memnet"
+)
+
+// A Program is the main function of a host. It starts its nodes with ctx or a context derived
+// from it, keeps its files in dir, and returns when ctx has ended. It may return nil earlier.
+// An error fails the test unless ctx has ended.
+type Program func(ctx context.Context, dir string) error
+
+// A Host is a computer with one address and one program.
+type Host struct {
+	lan     *LAN
+	name    string
+	net     *memnet.Host
+	program Program
+	dir     string
+	skew    atomic.Int64 // nanoseconds by which the wall clock is ahead
+	starts  int
+	run     *run // the latest
+}
+
+// Host adds a host and starts its program. Endpoints can have its name, as in tcp://name:5000.
+// Hosts get the addresses 10.0.0.1, 10.0.0.2 and so on.
+func (l *LAN) Host(name string, program Program) *Host {
+	l.t.Helper()
+	taken := slices.ContainsFunc(l.hosts, func(h *Host) bool { return strings.EqualFold(h.name, name) })
+	if name == "" || taken {
+		l.t.Fatalf("zyretest: host %q: want a name that no other host has", name)
+	}
+	if program == nil {
+		l.t.Fatalf("zyretest: host %s: want a program, not nil", name)
+	}
+	h := &Host{lan: l, name: name, net: l.net.Add(name), program: program, dir: l.newDir()}
+	h.Start()
+	l.hosts = append(l.hosts, h)
+	return h
+}
+
+func (l *LAN) newDir() string {
+	dir, err := os.MkdirTemp(l.dir, "")
+	if err != nil {
+		l.t.Fatalf("zyretest: no folder for a host: %v", err)
+	}
+	return dir
+}
+
+// String returns the name of the host.
+func (h *Host) String() string { return h.name }
+
+func (h *Host) running() bool { return h.run != nil && h.run.ctx.Err() == nil }
+
+// Start starts the program again, unless it runs, and returns when the program waits for the
+// first time. The host has the same address, clock and files, but dir may have another path.
+func (h *Host) Start() {
+	l := h.lan
+	// Programs that began at the same instant would race at each of their timers.
+	time.Sleep(time.Duration(1 + l.rng.Int64N(int64(time.Millisecond))))
+	if h.running() {
+		return
+	}
+	l.note("start %s", h)
+	h.starts++
+	h.run = startRun(h)
+	l.runs = append(slices.DeleteFunc(l.runs, (*run).returned), h.run)
+	synctest.Wait()
+	l.checkSockets(h)
+}
+
+// Stop ends the context of the program, and waits until it has returned. The test fails if that
+// takes five minutes of virtual time.
+func (h *Host) Stop() {
+	h.lan.note("stop %s", h)
+	if h.running() {
+		h.run.cancel()
+		h.run.wait()
+	}
+}
+
+// Kill ends the program like SIGKILL: its connections close without a goodbye, and its ports
+// refuse. The next run gets the files as they are now.
+//
+// Goroutines cannot be killed. So the program's context ends, and its deferred code runs, but
+// without a network and with files that are thrown away.
+func (h *Host) Kill() { h.crash("kill", h.run.process.Exit) }
+
+// PowerOff is like Kill, but the host is silent until Start. Peers then find their old
+// connections reset.
+func (h *Host) PowerOff() { h.crash("power off", h.run.process.PowerOff) }
+
+func (h *Host) crash(what string, end func(stop func())) {
+	synctest.Wait()
+	h.lan.note("%s %s", what, h)
+	if h.running() {
+		dir := h.lan.newDir()
+		if err := copyDir(dir, h.dir); err != nil {
+			h.lan.t.Fatalf("zyretest: cannot copy the files of host %s: %v", h, err)
+		}
+		h.dir = dir
+		h.run.crashed.Store(true)
+	}
+	end(h.run.cancel)
+	synctest.Wait()
+}
+
+// SetClock sets the wall clock that this library reads on the host, for the stamps of maps, the
+// expiry of letters and the times of logs. The clock runs on from there, also across restarts.
+// Timers, the times of files and the program's own time.Now do not change.
+func (h *Host) SetClock(now time.Time) {
+	h.lan.t.Helper()
+	if now.Year() < 1900 || now.Year() > 2200 {
+		h.lan.t.Fatalf("zyretest: clock of host %s: %v: want a year from 1900 to 2200", h, now)
+	}
+	synctest.Wait()
+	h.lan.note("set the clock of %s to %s", h, now.UTC().Format(time.RFC3339))
+	h.skew.Store(int64(time.Until(now)))
+}

@@ -1,0 +1,72 @@
+package zyretest
+
+import (
+	"context"
+	"io/fs"
+	"net/http/httptrace"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// Go has no hook for the sockets that a program opens itself. Three checks find them: refuseDials
+// stops a dial with the host's context, socketWatch sees a socket that stays open, and the
+// watchdog sees a goroutine that waits for one.
+
+const useNetwork = "use the sockets of Node.Network, or replace this part in the test"
+
+// refuseDials returns a context with which package net neither dials nor resolves a name. Its
+// hooks cannot return an error, so they end the program, and the goroutine as t.Fatal does.
+func (r *run) refuseDials(ctx context.Context) context.Context {
+	refuse := func(address string) {
+		r.fail("the program opens a real socket to %s: %s", address, useNetwork)
+		r.cancel()
+		runtime.Goexit()
+	}
+	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		DNSStart:     func(query httptrace.DNSStartInfo) { refuse(query.Host) },
+		ConnectStart: func(_, address string) { refuse(address) },
+	})
+}
+
+// socketWatch counts the sockets of the process. It is off if anything runs beside the
+// simulation, because a socket does not tell which goroutine has opened it.
+type socketWatch struct {
+	on    bool
+	count int
+}
+
+// watchSockets must be called by the goroutine of the test, before the simulation.
+func watchSockets() socketWatch {
+	othersRun := slices.ContainsFunc(goroutines()[1:], func(g goroutine) bool {
+		_, frames, _ := strings.Cut(g.stack, "\n")
+		waitsForTests := g.state == "chan receive" && strings.HasPrefix(frames, "testing.")
+		return !waitsForTests
+	})
+	return socketWatch{on: !othersRun, count: countSockets()}
+}
+
+// countSockets returns the number of open sockets, or 0 on a system that does not list them.
+func countSockets() int {
+	entries, _ := os.ReadDir("/dev/fd")
+	count := 0
+	for _, entry := range entries {
+		if info, err := os.Stat("/dev/fd/" + entry.Name()); err == nil && info.Mode()&fs.ModeSocket != 0 {
+			count++
+		}
+	}
+	return count
+}
+
+// checkSockets fails the test if there is a new socket, which one of the suspects has opened.
+func (l *LAN) checkSockets(suspects ...*Host) {
+	if !l.sockets.on {
+		return
+	}
+	before := l.sockets.count
+	l.sockets.count = countSockets()
+	if l.sockets.count > before {
+		l.t.Errorf("by %s, a real socket was opened by the test or by a host of %v: %s", l.story.now(), suspects, useNetwork)
+	}
+}

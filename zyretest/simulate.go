@@ -1,0 +1,107 @@
+package zyretest
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"runtime/pprof"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/memnet"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+)
+
+// Simulate runs test with an empty LAN, and then stops all programs. It runs in a bubble of
+// testing/synctest: time begins in the year 2000, and jumps ahead whenever all goroutines wait.
+// So time.Sleep costs no real time. Call t.Run and t.Parallel outside of Simulate.
+//
+// The seed decides the faults of Chaos, the delays of the network and the random choices of this
+// library. If the test fails, Simulate logs the seed, the faults and the command that repeats
+// them. The order of goroutines can still differ between runs, least often with go test -cpu 1.
+//
+// A program fails the test if it panics, ignores the end of its context, leaves a goroutine
+// behind, or uses a real socket.
+func Simulate(t *testing.T, seed uint64, test func(t *testing.T, lan *LAN)) {
+	t.Helper()
+	showLabels()
+	l := &LAN{
+		seed:    seed,
+		dir:     t.TempDir(),
+		net:     memnet.New(seed),
+		rng:     rand.New(rand.NewPCG(seed, 0)),
+		sockets: watchSockets(),
+	}
+	// The bubble gets a goroutine of its own, which the test can abandon if time stops.
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		defer virtual.Begin()()
+		defer l.recoverDeadlock(t)
+		l.labels = pprof.WithLabels(context.Background(), pprof.Labels("seed", fmt.Sprint(seed), "test", t.Name()))
+		pprof.SetGoroutineLabels(l.labels)
+		synctest.Test(t, func(t *testing.T) { l.play(t, test) })
+	}()
+	deadline, _ := t.Deadline()
+	if err := l.watchdog.wait(ended, deadline); err != nil {
+		t.Error(err)
+	}
+	if t.Failed() {
+		t.Fatal(l.story.report(seed, t.Name()))
+	}
+}
+
+// play runs the test within the bubble.
+func (l *LAN) play(t *testing.T, test func(*testing.T, *LAN)) {
+	l.t = t
+	l.story.began = time.Now()
+	l.watchdog.start()
+	t.Cleanup(l.checkLeaks) // it runs after the cleanups of the test
+	defer l.stopAll()
+	defer func() {
+		if cause := recover(); cause != nil {
+			t.Errorf("the test panics: %s", describePanic(cause))
+		}
+	}()
+	test(t, l)
+}
+
+// recoverDeadlock turns the panic of synctest about waiting goroutines into a failure.
+func (l *LAN) recoverDeadlock(t *testing.T) {
+	cause := recover()
+	if cause == nil || l.leaked.Load() {
+		return
+	}
+	t.Errorf("%v\n%s", cause, describe(l.watchdog.goroutines()))
+}
+
+// stopAll stops all programs at the same time.
+func (l *LAN) stopAll() {
+	synctest.Wait()
+	l.note("end of the test")
+	for _, r := range l.runs {
+		r.cancel()
+	}
+	for _, r := range l.runs {
+		r.wait()
+	}
+}
+
+// checkLeaks fails the test if goroutines are left, after time for them to end.
+func (l *LAN) checkLeaks() {
+	time.Sleep(stopTime)
+	synctest.Wait()
+	var left []goroutine
+	for _, g := range l.watchdog.goroutines() {
+		if !strings.Contains(g.stack, "zyretest.(*LAN).checkLeaks") {
+			left = append(left, g)
+		}
+	}
+	if len(left) > 0 {
+		l.leaked.Store(true)
+		l.t.Errorf("goroutines have leaked: they still run %v after the end of all programs. "+
+			"Close what a program opens, and end goroutines with its context.\n%s", stopTime, describe(left))
+	}
+}

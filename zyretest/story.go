@@ -1,0 +1,37 @@
+package zyretest
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"sync"
+	"time"
+)
+
+// story is the list of faults that a failed test shows.
+type story struct {
+	began time.Time
+
+	mu    sync.Mutex
+	lines []string
+}
+
+// now returns the virtual time since the beginning.
+func (s *story) now() string { return fmt.Sprintf("%.3f s", time.Since(s.began).Seconds()) }
+
+func (s *story) add(text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lines = append(s.lines, fmt.Sprintf("%12s  %s", s.now(), text))
+}
+
+// report returns the faults, and the command that repeats the test with the given name.
+func (s *story) report(seed uint64, test string) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
+	pattern = strings.ReplaceAll(pattern, "'", `\x27`)
+	return fmt.Sprintf("the simulation failed with seed %d, after these events:\n%s\n"+
+		"to repeat it, pass seed %[1]d to Simulate, and run: go test -cpu 1 -run '%[3]s'",
+		seed, strings.Join(s.lines, "\n"), pattern)
+}

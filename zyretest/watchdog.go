@@ -1,0 +1,86 @@
+package zyretest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// The watchdog looks once in each real second. It counts looks and not time, so a debugger or a
+// suspended computer raises no alarm. The variables let its own tests run faster.
+var (
+	lookInterval = time.Second
+	blockedLooks = 5   // at a simulation in which nothing runs
+	workingLooks = 120 // at a simulation that computes
+)
+
+// watchdog notices from outside the bubble that virtual time stands still.
+type watchdog struct {
+	bubble atomic.Pointer[string]
+	beats  atomic.Int64 // grows with virtual time
+}
+
+// start begins the beats. It must be called in the bubble.
+func (w *watchdog) start() {
+	w.bubble.Store(&goroutines()[0].bubble)
+	w.beat()
+}
+
+func (w *watchdog) beat() {
+	w.beats.Add(1)
+	time.AfterFunc(time.Second, w.beat)
+}
+
+// goroutines returns the goroutines of the bubble, without those of synctest itself.
+func (w *watchdog) goroutines() []goroutine {
+	bubble := w.bubble.Load()
+	return slices.DeleteFunc(goroutines(), func(g goroutine) bool {
+		ofSynctest := strings.Contains(g.stack, "\ninternal/synctest.Run(") ||
+			strings.Contains(g.stack, "\ntesting/synctest.testingSynctestTest(")
+		return bubble == nil || g.bubble != *bubble || ofSynctest
+	})
+}
+
+// wait waits until ended is closed. If time stands still before, it names the goroutines that
+// hold it up. It also gives up just before the deadline of go test, if that is not zero.
+func (w *watchdog) wait(ended <-chan struct{}, deadline time.Time) error {
+	var beats int64
+	var still, blocked int // looks in a row
+	for {
+		select {
+		case <-ended:
+			return nil
+		case <-time.After(lookInterval):
+		}
+		if !deadline.IsZero() && time.Until(deadline) < 2*lookInterval {
+			return fmt.Errorf("go test times out at %d s of virtual time: the test waits for something that never "+
+				"happens, or needs a longer -timeout\n%s", w.beats.Load(), describe(w.goroutines()))
+		}
+		if now := w.beats.Load(); now != beats {
+			beats = now
+			still = 0
+			blocked = 0
+			continue
+		}
+		culprits := slices.DeleteFunc(w.goroutines(), goroutine.idle)
+		still++
+		blocked++
+		if len(culprits) == 0 || slices.ContainsFunc(culprits, goroutine.working) {
+			blocked = 0
+		}
+		var reason string
+		switch {
+		case slices.ContainsFunc(culprits, goroutine.usesSocket):
+			reason = "a goroutine uses a real socket: " + useNetwork
+		case blocked >= blockedLooks:
+			reason = "a goroutine waits for a mutex whose holder waits too, or for something outside the simulation"
+		case still >= workingLooks:
+			reason = "a goroutine never waits, or stays in a system call"
+		default:
+			continue
+		}
+		return fmt.Errorf("virtual time stands still at %d s, because %s\n%s", beats-1, reason, describe(culprits))
+	}
+}

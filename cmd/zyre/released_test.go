@@ -11,23 +11,25 @@ import (
 	"github.com/spf13/pflag"
 )
 
-var released = flag.Bool("released", false, "after a release: write the list that TestReleased compares with")
+var released = flag.Bool("released", false, "after a release: add to the list that TestReleased compares with")
 
-// TestReleased fails if a command or flag of the last release is missing, or if a flag now
-// needs a value.
+// TestReleased fails if a command or flag of any release is missing, or if a flag now
+// needs a value. The list has a line for each released form of a command.
 func TestReleased(t *testing.T) {
 	const file = "testdata/released.txt"
-	if *released {
-		lines := strings.Join(commandLine(newRoot(), false), "\n") + "\n"
-		if err := os.WriteFile(file, []byte(lines), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	then := strings.Split(strings.TrimSpace(string(text)), "\n")
+	if *released {
+		then = append(then, commandLine(newRoot(), false)...)
+		slices.Sort(then)
+		then = slices.Compact(then)
+		if err := os.WriteFile(file, []byte(strings.Join(then, "\n")+"\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
 	for _, gone := range missing(then, commandLine(newRoot(), true)) {
 		t.Errorf("released, and gone: %s", gone)
 	}

@@ -13,14 +13,14 @@ import (
 	"strings"
 )
 
-// releasedList is the surface of the last release.
+// releasedList is the surface of all releases.
 const releasedList = "internal/tidy/testdata/released.txt"
 
-// variable matches environment variables.
-var variable = regexp.MustCompile(`^"(ZYRE_[A-Z_]+|NO_COLOR)"$`)
+// variable matches environment variables. Those that are set for a child process end in "=".
+var variable = regexp.MustCompile(`^"((?:ZYRE|ZSYS)_[A-Z0-9_]+=?|NO_COLOR)(?:%[a-z])?"$`)
 
-// Surface lists the environment variables that a tree reads and the JSON that it writes,
-// one a line:
+// Surface lists the environment variables that a tree reads or sets, and the JSON that it
+// writes, one a line:
 //
 //	env ZYRE_INTERFACE
 //	json zyre.SeedReport: answered error error_at seed
@@ -33,7 +33,7 @@ func Surface(t *Tree) []string {
 	declared := t.structs()
 	for _, f := range t.Go {
 		folder, _, _ := strings.Cut(f.Dir(), "/")
-		if f.Test || slices.Contains([]string{"interop", "examples", "internal"}, folder) {
+		if f.Test || f.AST.Name.Name == "clitest" || slices.Contains([]string{"interop", "examples", "internal"}, folder) {
 			continue
 		}
 		names := map[*ast.StructType]string{}

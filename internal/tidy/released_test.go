@@ -4,29 +4,45 @@ import (
 	"flag"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 )
 
-var released = flag.Bool("released", false, "after a release: write the list that TestReleased compares with")
+var released = flag.Bool("released", false, "after a release: add to the list that TestReleased compares with")
 
-// TestReleased fails if an environment variable or a JSON field of the last release is missing.
+// TestReleased fails if an environment variable or a JSON field of any release is missing.
 func TestReleased(t *testing.T) {
 	tree, err := Load(os.DirFS(root))
 	if err != nil {
 		t.Fatal(err)
 	}
 	file := path.Join(root, releasedList)
-	if *released {
-		if err := os.WriteFile(file, []byte(strings.Join(Surface(tree), "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	report(t, Lost(tree, strings.Split(strings.TrimSpace(string(text)), "\n")))
+	then := strings.Split(strings.TrimSpace(string(text)), "\n")
+	if *released {
+		then = append(then, Surface(tree)...)
+		slices.Sort(then)
+		then = slices.Compact(then)
+		if err := os.WriteFile(file, []byte(strings.Join(then, "\n")+"\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	report(t, Lost(tree, then))
+}
+
+func TestSurfaceHasVariablesOfChildrenAndOfC(t *testing.T) {
+	tree := treeOf(t, map[string]string{
+		"cmd/zyre/a.go":                  `package main; var a, b, c = "ZYRE_EPOCH=%d", "ZSYS_IPV6", "ZYRE_PORT is wrong"`,
+		"cmd/zyre/internal/clitest/b.go": `package clitest; var d = "ZYRE_TEST"`,
+	})
+	want := []string{"env ZSYS_IPV6", "env ZYRE_EPOCH="}
+	if got := Surface(tree); !slices.Equal(got, want) {
+		t.Errorf("surface: %q, want %q", got, want)
+	}
 }
 
 func TestLostFindsVariablesAndFields(t *testing.T) {

@@ -1,0 +1,46 @@
+package dirstore
+
+import (
+	"crypto/sha256"
+	"log/slog"
+	"os"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/filemq"
+)
+
+// The test reads the journal without a Store, whose scan would hide lost records. See
+// testdata/README.md.
+func TestReleasedJournal(t *testing.T) {
+	data, err := os.ReadFile("testdata/v1.journal")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, fstest.MapFS{".filemq/journal": {Data: data}}); err != nil {
+		t.Fatal(err)
+	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer root.Close()
+	entries := map[string]filemq.Entry{}
+	j, err := openJournal(folder{root}, slog.New(slog.DiscardHandler), func(r *record) {
+		entries[r.entry.Path] = r.entry
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer j.close(nil)
+	kept := entries["sub/kept.txt"]
+	modified := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	if kept.Size != 4 || kept.SHA256 != sha256.Sum256([]byte("kept")) || !kept.ModTime.Equal(modified) {
+		t.Errorf("sub/kept.txt: %+v", kept)
+	}
+	if len(entries) != 2 || !entries["gone.txt"].Deleted {
+		t.Errorf("want one file and one deletion: %+v", entries)
+	}
+}

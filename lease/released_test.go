@@ -1,0 +1,45 @@
+package lease_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/servicetest"
+	"github.com/zyremesh/go-zyre/lease"
+	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// The sample has seen seven terms. See testdata/README.md.
+func TestReleasedVoter(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata")); err != nil {
+		t.Fatal(err)
+	}
+	node := zyretest.Start(t, zyre.Config{ID: zyre.ID{1}})
+	v, err := lease.Vote(servicetest.Attach(t, node), "primary", filepath.Join(dir, "v1.lease"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	servicetest.Close(t, v)
+	candidate := servicetest.Attach(t, zyretest.Start(t, zyre.Config{}, node))
+	answer, err := candidate.Call(servicetest.Context(t), "lease/primary.show", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := engine.Kept{Highest: 7, Epoch: 7, Holder: node.ID()}
+	if state, err := engine.ParseState(string(answer)); err != nil || state.Kept != want {
+		t.Errorf("the voter shows %q, want %v: %v", answer, want, err)
+	}
+	term, err := open(t, candidate, []zyre.ID{node.ID()}).Hold(servicetest.Context(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	servicetest.Close(t, term)
+	if term.Epoch() <= want.Highest {
+		t.Errorf("epoch %d follows %d", term.Epoch(), want.Highest)
+	}
+}

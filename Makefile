@@ -1,6 +1,6 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync page page-test interop postgres chaos kills demo dist ci
+.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync page page-test releases interop postgres chaos kills demo dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -12,7 +12,7 @@ test: ## all tests that need no root, network or installs
 race: ## the same tests under the race detector
 	.ci/run race
 
-lint: ## go.mod, golangci-lint, govulncheck, the API of the last release
+lint: ## go.mod, golangci-lint, govulncheck, the API of all releases
 	.ci/run modules lint vuln api
 
 fuzz: ## each fuzzer for a few seconds
@@ -44,6 +44,9 @@ page: ## rebuild the live page of zyre log collect (npm)
 
 page-test: ## test the live page in Chromium (Debian package, npm)
 	interop/page/run.sh
+
+releases: ## test in one mesh with the program of each release
+	.ci/run releases
 
 interop: ## test with zyre.js, libzmq and zmq4; needs root on Linux
 	interop/run.sh

@@ -1,0 +1,126 @@
+package releases
+
+import (
+	"bytes"
+	"crypto/rand"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// wait gives a command enough time to find its peer on a busy machine.
+const wait = "--wait=1m"
+
+func TestMessagesBetweenReleases(t *testing.T) {
+	talk := func(m *mesh, a, b string) {
+		ann := m.join(a, "listen", "--name=ann", "--group=CHAT")
+		m.start(b, "whisper", "ann", "grüß dich", "--name=bob", "--group=OTHER", wait).finish()
+		ann.expect(fields{"type": "ENTER", "name": "bob"})
+		ann.expect(fields{"type": "JOIN", "group": "OTHER"})
+		ann.expect(fields{"type": "WHISPER", "frames": []string{"grüß dich"}})
+		ann.expect(fields{"type": "EXIT", "reason": "goodbye"})
+		m.start(b, "shout", "CHAT", "lunch", wait).finish()
+		ann.expect(fields{"type": "SHOUT", "group": "CHAT", "frames": []string{"lunch"}})
+	}
+	t.Run("open", func(t *testing.T) { bothWays(t, "listen", talk) })
+	t.Run("encrypted", func(t *testing.T) {
+		bothWays(t, "listen", func(m *mesh, a, b string) {
+			m.write("secret", []byte(rand.Text()))
+			m.flags = append(m.flags, "--secret-file=secret")
+			m.secure = true
+			talk(m, a, b)
+		})
+	})
+}
+
+func TestCallsBetweenReleases(t *testing.T) {
+	bothWays(t, "call", func(m *mesh, a, b string) {
+		upper := m.join(a, "serve", "upper", "--", "tr", "a-z", "A-Z")
+		m.start(b, "call", "upper", "hello", wait).finish(fields{"type": "ANSWER", "text": "HELLO", "peer": upper.id})
+		m.join(a, "serve", "broken", "--", "false")
+		m.start(b, "call", "broken", wait).expect(fields{"type": "FAILED", "code": 500})
+	})
+}
+
+func TestMapsBetweenReleases(t *testing.T) {
+	bothWays(t, "map", func(m *mesh, a, b string) {
+		first := m.join(a, "map", "watch", "lobby")
+		first.expect(fields{"type": "READY"}) // the map is open
+		m.start(b, "map", "set", "lobby", "color", "blue").finish()
+		first.expect(fields{"type": "SET", "key": "color", "value": "blue"})
+		// The writer has left, so a newcomer gets the entry from the other program.
+		second := m.join(b, "map", "watch", "lobby")
+		second.expect(fields{"key": "color", "value": "blue"})
+		m.start(a, "map", "del", "lobby", "color").finish()
+		second.expect(fields{"type": "DELETE", "key": "color"})
+	})
+}
+
+func TestLettersBetweenReleases(t *testing.T) {
+	bothWays(t, "post", func(m *mesh, a, b string) {
+		for _, text := range []string{"one", "two"} {
+			m.start(a, "post", "@print", text, "--box=ann.db", "--wait=1ms").finish(fields{"state": "waiting"})
+		}
+		bob := m.join(b, "inbox", "--service=print", "--box=bob.db")
+		m.start(a, "post", "@print", "three", "--box=ann.db", wait).finish(fields{"state": "done"})
+		// The sender upgrades, or stays current, and keeps its box.
+		m.start(current, "post", "@print", "four", "--box=ann.db", wait).finish(fields{"state": "done"})
+		for _, want := range []string{"one", "two", "three", "four"} {
+			if got := bob.expect(fields{"type": "LETTER"}); got["text"] != want {
+				m.Errorf("got %v, want %q", got, want)
+			}
+		}
+	})
+}
+
+func TestLeaseBetweenReleases(t *testing.T) {
+	bothWays(t, "lease", func(m *mesh, a, b string) {
+		one := m.join(a, "lease", "vote", "job", "--file=one")
+		two := m.join(b, "lease", "vote", "job", "--file=two")
+		absent := strings.Repeat("3", 32) // so a majority needs both programs
+		hold := []string{"lease", "hold", "job", "--voter", one.id, "--voter", two.id, "--voter", absent, "--"}
+		// The first job outlasts a promise, so it needs renewals. The second fails if it starts early.
+		first := m.start(a, slices.Concat(hold, []string{"sh", "-c", "sleep 6 && touch ended"})...)
+		before, _ := first.expect(fields{"type": "HOLD"})["epoch"].(float64)
+		second := m.start(b, slices.Concat(hold, []string{"test", "-e", "ended"})...)
+		first.finish()
+		after, _ := second.expect(fields{"type": "HOLD"})["epoch"].(float64)
+		second.finish()
+		if before < 1 || after <= before {
+			m.Errorf("epoch %v follows %v", after, before)
+		}
+	})
+}
+
+func TestFilesBetweenReleases(t *testing.T) {
+	bothWays(t, "publish", func(m *mesh, a, b string) {
+		inboxes := map[string]*process{
+			"one": m.join(a, "receive", "one"),
+			"two": m.join(b, "receive", "two"),
+		}
+		for name, size := range map[string]int{"small": 100, "large": 20<<20 + 1} {
+			data := make([]byte, size)
+			rand.Read(data)
+			m.write(name, data)
+			m.start(a, "publish", name, "--stay")
+			for dir, receiver := range inboxes {
+				receiver.expect(fields{"type": "DELIVERED"})
+				if got, err := os.ReadFile(filepath.Join(m.dir, dir, name)); err != nil || !bytes.Equal(got, data) {
+					m.Errorf("%s/%s differs, and has %d of %d bytes: %v", dir, name, len(got), size, err)
+				}
+			}
+		}
+	})
+}
+
+func TestLogBetweenReleases(t *testing.T) {
+	bothWays(t, "log", func(m *mesh, a, b string) {
+		collector := m.join(a, "log", "tail", "--history")
+		reporter := m.join(b, "listen", "--name=bob")
+		collector.expect(fields{"event": "ENTER", "node": reporter.id, "name": "bob", "peer": collector.id})
+		guest := m.join(a, "listen", "--group=CHAT")
+		collector.expect(fields{"event": "JOIN", "node": reporter.id, "peer": guest.id, "group": "CHAT"})
+	})
+}

@@ -60,7 +60,6 @@ type host struct {
 	reading   node.Read
 	greets    []int // number of HELLOs to each host
 	talkerApp *app
-	disk      letterDisk
 }
 
 // linkState is a link of the engine, as the driver knows it.

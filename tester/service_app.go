@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/wire"
-	shared "github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -30,8 +29,6 @@ type serviceApp struct {
 	over   map[string]bool     // such calls after which nothing may be sent
 	own    map[string]*simCall // by id
 	unsent map[zre.ID][][]byte // messages for peers whose queue is full
-	maps   *mapApp
-	letter *letterApp
 }
 
 // simRun is a handler at work.
@@ -48,9 +45,7 @@ type simCall struct {
 	stream     bool
 	probe      bool // has to succeed
 	ended      bool
-	unread     []int        // sizes of PARTs that were not taken
-	piece      func([]byte) // if not nil, takes the pieces
-	done       func(error)  // if not nil, is told of the end instead of being checked
+	unread     []int // sizes of PARTs that were not taken
 }
 
 // The services of a world. Places are so few, and credit so small, that both run out.
@@ -64,10 +59,9 @@ const (
 
 // servicesSeen is what the services of all hosts have done.
 type servicesSeen struct {
-	begun   map[string]int // handlers that a request has reached
-	calls   int
-	ended   int
-	letters int // that have arrived
+	begun map[string]int // handlers that a request has reached
+	calls int
+	ended int
 }
 
 func newServiceApp(a *app) *serviceApp {
@@ -84,8 +78,6 @@ func newServiceApp(a *app) *serviceApp {
 			s.offer(workService, 2, 4)
 		}
 		s.offer(probeService, 100, 100)
-		s.maps = newMapApp(s)
-		s.letter = newLetterApp(s)
 		s.act()
 	})
 	return s
@@ -107,14 +99,8 @@ func (s *serviceApp) offer(name string, parallel, waiting int) {
 	s.settle()
 }
 
-// event takes what concerns services. It reports whether the message was one of theirs.
+// event takes what concerns services.
 func (s *serviceApp) event(ev *node.Event) {
-	if s.maps != nil {
-		s.maps.event(ev)
-	}
-	if s.letter != nil {
-		s.letter.event(ev)
-	}
 	name, service := engine.ServiceOf(ev.Group)
 	switch {
 	case ev.Kind == node.Join && service:
@@ -141,9 +127,9 @@ func (s *serviceApp) event(ev *node.Event) {
 	s.soon(0, s.settle)
 }
 
-// isLayer reports whether a message belongs to services or maps.
+// isLayer reports whether a message belongs to services.
 func isLayer(frames [][]byte) bool {
-	return len(frames) > 1 && (bytes.HasPrefix(frames[0], []byte(engine.Magic+" ")) || bytes.HasPrefix(frames[0], []byte(shared.Magic+" ")))
+	return len(frames) > 1 && bytes.HasPrefix(frames[0], []byte(engine.Magic+" "))
 }
 
 func (s *serviceApp) receive(from zre.ID, data []byte) {
@@ -155,9 +141,7 @@ func (s *serviceApp) receive(from zre.ID, data []byte) {
 	key := from.String() + m.Word(0)
 	switch string(m.Verb) {
 	case "CALL":
-		if m.Word(1) != mapSync {
-			s.tokens[key] = string(m.Body)
-		}
+		s.tokens[key] = string(m.Body)
 		delete(s.over, key) // an idempotent call may come back after an exit
 	case "STOP":
 		defer s.callEnds(key)
@@ -245,6 +229,9 @@ func (s *serviceApp) advance(call *engine.Call) {
 			if head, err := wire.Parse(engine.Magic, m.Data); err == nil {
 				s.own[head.Word(0)] = c
 			}
+			if m.Begins != nil {
+				c.unread = nil // the engine has dropped the pieces of an earlier attempt
+			}
 			if !s.tell(m) {
 				s.e.Unsent(m)
 			}
@@ -254,10 +241,7 @@ func (s *serviceApp) advance(call *engine.Call) {
 			s.soon(between(s.rng, 0, 50*time.Millisecond), func() { s.advance(call) })
 			return
 		}
-		if data, ok := call.Piece(); ok {
-			if c.piece != nil && len(data) > 0 {
-				c.piece(data)
-			}
+		if _, ok := call.Piece(); ok {
 			c.unread = c.unread[min(1, len(c.unread)):]
 			continue
 		}
@@ -268,8 +252,6 @@ func (s *serviceApp) advance(call *engine.Call) {
 		c.ended = true
 		s.services.ended++
 		switch {
-		case c.done != nil:
-			c.done(err)
 		case err == nil && len(answer) > 0 && !bytes.HasPrefix(answer, []byte("re "+c.token)):
 			s.fail("service-answer", s.host, "the answer to %s is wrong: %q", c.token, answer)
 		case err != nil && c.probe:
@@ -286,14 +268,7 @@ func (s *serviceApp) settle() {
 			break
 		}
 		for _, r := range fx.Begin {
-			switch {
-			case r.Name == mapSync:
-				s.maps.serve(r)
-			case isLetters(r.Name):
-				s.letter.serve(r)
-			default:
-				s.begin(r)
-			}
+			s.begin(r)
 		}
 		for _, r := range fx.Cancel {
 			r.Ref.(*simRun).canceled = true
@@ -383,9 +358,7 @@ func (w *World) checkServicesIdle() {
 	if !w.sc.Services {
 		return
 	}
-	w.run(w.now.Add(mapRepair)) // calls made before the quiet end, too
-	w.checkMaps()
-	w.checkLetters()
+	w.run(w.now.Add(2 * maxWait)) // calls made before the quiet end, too
 	for _, h := range w.hosts {
 		if h.alive && h.talkerApp.layer != nil && !h.talkerApp.layer.e.Idle() {
 			w.fail("service-idle", h, "all calls have ended, but the engine still holds state")

@@ -20,6 +20,9 @@ func (s *serviceApp) tell(m engine.Message) bool {
 		})
 		return true
 	}
+	if s.parting {
+		return false
+	}
 	if len(s.unsent[m.Peer]) > 0 {
 		s.unsent[m.Peer] = append(s.unsent[m.Peer], m.Data)
 		return true

@@ -1,12 +1,16 @@
 package tester
 
-import "testing"
+import (
+	"flag"
+	"testing"
+)
 
-// TestServiceWorlds plays worlds in which nodes call each other's services, write to a
-// shared map, and post letters.
+var serviceSeeds = flag.Uint64("services", 24, "number of worlds that TestServiceWorlds plays")
+
+// TestServiceWorlds plays worlds in which nodes call each other's services.
 func TestServiceWorlds(t *testing.T) {
-	calls, ended, letters := 0, 0, 0
-	for seed := range uint64(8) {
+	var calls, ended int
+	for seed := range *serviceSeeds {
 		sc, err := Draw(seed+1, Options{Services: true})
 		if err != nil {
 			t.Fatal(err)
@@ -17,10 +21,9 @@ func TestServiceWorlds(t *testing.T) {
 			t.Errorf("seed %d: %v", seed+1, w.failure)
 		}
 		calls, ended = calls+w.services.calls, ended+w.services.ended
-		letters += w.services.letters
 	}
-	if calls < 1000 || ended == 0 || letters < 100 {
-		t.Errorf("%d calls, %d ended, %d letters: too few to show anything", calls, ended, letters)
+	if calls < 1000 || ended == 0 {
+		t.Errorf("%d calls, %d ended: too few to show anything", calls, ended)
 	}
-	t.Logf("%d calls, %d ended, %d letters", calls, ended, letters)
+	t.Logf("%d calls, %d ended", calls, ended)
 }

@@ -8,6 +8,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"log"
 	"os"
 	"os/signal"
@@ -25,12 +26,13 @@ type job struct{ Number int }
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	if err := run(ctx, os.Args[1:]); err != nil {
+	if err := run(ctx, os.Args[1:], os.Stdout); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func run(ctx context.Context, args []string) error {
+func run(ctx context.Context, args []string, stdout io.Writer) error {
+	out := log.New(stdout, "", 0) // jobs print at the same time
 	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
 	if err != nil {
 		return err
@@ -42,7 +44,7 @@ func run(ctx context.Context, args []string) error {
 	}
 	defer m.Close(context.Background())
 	if len(args) == 1 && args[0] == "worker" {
-		return work(ctx, m)
+		return work(ctx, m, out)
 	}
 	count := 10
 	if len(args) == 1 {
@@ -50,13 +52,13 @@ func run(ctx context.Context, args []string) error {
 			return fmt.Errorf("want \"worker\" or a number of jobs, not %q", args[0])
 		}
 	}
-	return give(ctx, m, count)
+	return give(ctx, m, count, out)
 }
 
 // work does two jobs at a time until ctx ends.
-func work(ctx context.Context, m *service.Mesh) error {
+func work(ctx context.Context, m *service.Mesh, out *log.Logger) error {
 	_, err := m.Serve("square", service.Func(func(ctx context.Context, j job) (int, error) {
-		log.Println("job", j.Number)
+		out.Println("job", j.Number)
 		time.Sleep(100 * time.Millisecond)
 		return j.Number * j.Number, nil
 	}), service.Parallel(2), service.Waiting(0))
@@ -69,7 +71,7 @@ func work(ctx context.Context, m *service.Mesh) error {
 
 // give sends all jobs at once. Those for which no worker is free wait, and a job whose
 // worker vanishes goes to another.
-func give(ctx context.Context, m *service.Mesh, count int) error {
+func give(ctx context.Context, m *service.Mesh, count int, out *log.Logger) error {
 	var jobs sync.WaitGroup
 	for n := range count {
 		jobs.Go(func() {
@@ -78,7 +80,7 @@ func give(ctx context.Context, m *service.Mesh, count int) error {
 				log.Println("job", n, "failed:", err)
 				return
 			}
-			fmt.Println(n, "squared is", result)
+			out.Println(n, "squared is", result)
 		})
 	}
 	jobs.Wait()

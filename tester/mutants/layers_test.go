@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// layers are mutants of the protocols above ZRE, with the tests that find them: worlds of the
-// simulator, or similar models in the engine's own package.
+// layers are mutants of the protocols above ZRE, with the tests that find them: simulations
+// of the real drivers, worlds of the simulator, or models in the engine's own package.
 var layers = []scripted{
 	{
 		"service-resends", "without idempotent, no request reaches two handlers", "service/engine/Engine.afterExit",
@@ -59,22 +59,22 @@ var layers = []scripted{
 		`return <-c.done`, `return nil`, "letters.TestALetterWaits",
 	}, {
 		"letter-repeated", "a letter has its effect once", "letters/engine/Lane.Repeats",
-		`if number == l.Number {`, `if false {`, "tester.TestServiceWorlds",
+		`if number == l.Number {`, `if false {`, "letters.TestALostAnswerRepeatsNoEffect",
 	}, {
 		"letter-overtakes", "letters arrive in the order of Post", "letters/engine/Outbox.Has",
-		`chains[chain] != nil`, `chains[chain] == nil`, "tester.TestServiceWorlds",
+		`chains[chain] != nil`, `chains[chain] == nil`, "internal/soak.TestChaos",
 	}, {
-		"letter-lane-kept", "letters that are posted from an old copy of a box arrive", "letters/newLane",
-		`crand.Read(l.id[:])`, `crand.Read(l.id[:0])`, "letters.TestABackupIsRestored",
+		"letter-lane-kept", "letters that are posted from an old copy of a box arrive", "letters/store.insert",
+		`virtual.Random(host, chain)`, `[16]byte{}`, "letters.TestABackupIsRestored",
 	}, {
 		"letter-exit-fails", "a letter fails only if it is refused", "letters/engine/Refusal",
-		`return nil`, `return &service.Failure{Code: 410}`, "tester.TestServiceWorlds",
+		`return nil`, `return &service.Failure{Code: 410}`, "internal/soak.TestChaos",
 	}, {
 		"letter-join-unheard", "letters are sent when their receiver joins", "letters/engine/Outbox.Joined",
-		`enqueue(c, now)`, ``, "tester.TestServiceWorlds",
+		`enqueue(c, now)`, ``, "internal/soak.TestChaos",
 	}, {
 		"letter-key-kept", "a receiver remembers lanes, not letters", "letters/Box.deliver",
-		`lane, number, time.Now().UnixMilli(), answer)`, `lane+time.Now().String(), number, time.Now().UnixMilli(), answer)`, "letters.TestEffectAndReceiptAreOne",
+		`insertReceipt, lane, number,`, `insertReceipt, lane+fmt.Sprint(number), number,`, "letters.TestEffectAndReceiptAreOne",
 	}, {
 		"lease-counts-late", "a promise counts from the question", "lease/engine/Candidate.Answered",
 		`max(until[a.Voter], sent.Add(s.Left))`, `max(until[a.Voter], now.Add(s.Left))`, "lease/engine.TestOneHolder",
@@ -111,6 +111,21 @@ var layers = []scripted{
 	}, {
 		"lease-keep-renews", "a voter that was away supports the holder soon", "lease/engine/Voter.Keep",
 		`if until <= now || kept.Holder == caller && kept.Epoch == epoch {`, `if kept.Holder == caller && kept.Epoch == epoch {`, "lease/engine.TestOneHolder",
+	}, {
+		"lease-driver-counts-late", "a promise counts from the question", "lease/Lease.ask",
+		`Answered(now(), a, sent, s,`, `Answered(now(), a, max(sent, now()), s,`, "lease.TestLateAnswersDoNotLengthenATerm",
+	}, {
+		"map-clocks-ignored", "the time of a map is that of most members", "shared/Map.serveSync",
+		`Line("clock")`, `Line("other")`, "shared.TestAMemberAdoptsTheTimeOfMost",
+	}, {
+		"map-unflushed", "an entry is on disk within a second", "shared/file.check",
+		`fail(f.Sync())`, ``, "shared.TestTheFileIsFlushed",
+	}, {
+		"letter-unflushed", "a letter survives a loss of power", "letters/openStore",
+		`"synchronous(FULL)"`, `"synchronous(OFF)"`, "letters.TestCommitsAreFlushed",
+	}, {
+		"letter-forgotten", "settled letters are kept for 30 days", "letters/Box.tidy",
+		`-keepTime`, `-time.Minute`, "letters.TestSettledLettersStayThirtyDays",
 	},
 }
 

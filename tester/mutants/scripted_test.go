@@ -59,7 +59,7 @@ func TestScripted(t *testing.T) {
 func (s *scripted) play(t *testing.T) {
 	m := s.mutant()
 	pkg, test := s.where()
-	args := []string{"test", "-count=1", "-vet=off", "-timeout=1m", "-overlay", m.overlay(t, t.TempDir()), "-run", test, "./" + pkg}
+	args := []string{"test", "-count=1", "-vet=off", "-failfast", "-timeout=2m", "-overlay", m.overlay(t, t.TempDir()), "-run", test, "./" + pkg}
 	cmd := exec.CommandContext(t.Context(), "go", args...)
 	cmd.Dir = filepath.Join("..", "..")
 	out, err := cmd.CombinedOutput()

@@ -1,0 +1,51 @@
+package servicetest
+
+import (
+	"context"
+
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// A Host is a simulated host with a node and its services, which the test uses itself. Its
+// fields belong to the latest run.
+type Host struct {
+	*zyretest.Host
+	Mesh *service.Mesh
+	Dir  string
+}
+
+// AddHost adds a host whose node keeps its ID across restarts.
+func AddHost(lan *zyretest.LAN, name string) *Host {
+	h := new(Host)
+	h.Host = lan.Host(name, func(ctx context.Context, dir string) error {
+		cfg := zyre.Config{Name: name, Discard: true}
+		copy(cfg.ID[:], name)
+		node, err := zyre.Start(ctx, cfg)
+		if err != nil {
+			return err
+		}
+		defer node.Close(ctx)
+		mesh, err := service.Attach(node, service.Options{})
+		if err != nil {
+			return err
+		}
+		h.Mesh = mesh
+		h.Dir = dir
+		<-ctx.Done()
+		return mesh.Close(ctx)
+	})
+	return h
+}
+
+// ID returns the ID of the node.
+func (h *Host) ID() zyre.ID { return h.Mesh.Node().ID() }
+
+// Must returns v. It panics if err is not nil, which fails a simulation with a stack trace.
+func Must[T any](v T, err error) T {
+	if err != nil {
+		panic("invariant: a step of the test succeeds: " + err.Error())
+	}
+	return v
+}

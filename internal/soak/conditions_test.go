@@ -1,0 +1,192 @@
+package soak
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// layers has all layers, in the order in which a member starts them.
+var layers = []struct {
+	name string
+	make func() layer
+}{
+	{"talk", func() layer { return new(talk) }},
+	{"log", newMeshLog},
+	{"calls", newCalls},
+	{"lease", func() layer { return new(leases) }},
+	{"letters", newMail},
+	{"files", newFiles},
+	{"map", newSharedMap},
+}
+
+// A condition is what happens to a world. What play does not undo lasts while the layers settle.
+type condition struct {
+	name   string
+	play   func(w *world)
+	hosts  int           // 5 by default
+	pace   time.Duration // a second by default
+	config func(host int, cfg *zyre.Config)
+	known  map[string]string // why a layer fails; it then takes part only with -known
+}
+
+func TestChaos(t *testing.T) {
+	chaos := func(w *world) { w.lan.Chaos(3*time.Minute, zyretest.AllFaults) }
+	playAll(t, []condition{
+		{name: "beacons", play: chaos},
+		{name: "secure", play: chaos, config: secure},
+		{name: "gossip", play: chaos, config: gossip},
+		{name: "peers", play: chaos, config: namedPeers},
+	})
+}
+
+func TestLasting(t *testing.T) {
+	playAll(t, []condition{
+		{name: "1Mbit", play: links(zyretest.Link{Rate: 125_000, Delay: 5 * time.Millisecond, Loss: 0.01})},
+		{name: "64kbit", play: links(zyretest.Link{Rate: 8000})},
+		{name: "rtt400ms", play: links(zyretest.Link{Delay: 200 * time.Millisecond})},
+		{name: "rtt1s", play: links(zyretest.Link{Delay: 500 * time.Millisecond}), known: map[string]string{
+			"talk": "nodes that meet slowly end their sessions again and again",
+		}},
+		{name: "hourApart", play: hourApart, pace: time.Minute},
+		{name: "hourApartWithGossip", play: hourApart, pace: time.Minute, config: gossip, known: map[string]string{
+			"talk": "nodes that keep their hub do not meet again",
+		}},
+		{name: "clocksIn1970", play: clocks(time.Unix(0, 0), 1, 2)},
+		{name: "clockAhead", play: clocks(threeHoursAhead, 2)},
+		{name: "clockIsSet", play: clockIsSet, known: map[string]string{
+			"letters": "letters that were posted in 1970 expire when the clock is set",
+		}},
+		{name: "allAtOnce", play: allAtOnce, hosts: 16},
+	})
+}
+
+func playAll(t *testing.T, conditions []condition) {
+	for _, c := range conditions {
+		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
+			w := &world{t: t, lan: lan, seed: seed, began: time.Now(), config: c.config, pace: cmp.Or(c.pace, time.Second)}
+			skipKnown(t, c.known["talk"]) // all layers need it
+			for _, l := range layers {
+				if reason := c.known[l.name]; reason != "" && !*known {
+					t.Logf("without %s, which is known to fail: %s", l.name, reason)
+					continue
+				}
+				w.layers = append(w.layers, l.make())
+			}
+			w.addHosts(cmp.Or(c.hosts, 5))
+			c.play(w)
+			w.settle()
+		})
+	}
+}
+
+// secure gives each host a key that lasts across restarts.
+func secure(host int, cfg *zyre.Config) {
+	cert := must(curve.New(rand.NewChaCha8([32]byte{byte(host)})))
+	cfg.Security = &zyre.Security{Cert: cert, Allow: zyre.AllowAny}
+}
+
+func gossip(host int, cfg *zyre.Config) {
+	cfg.BeaconPort = -1
+	if host == 0 {
+		cfg.GossipBind = []string{"tcp://*:7000"}
+	} else {
+		cfg.GossipConnect = []string{"tcp://h0:7000"}
+	}
+}
+
+func namedPeers(host int, cfg *zyre.Config) {
+	cfg.BeaconPort = -1
+	cfg.Listen = fmt.Sprint(5000 + host)
+	for other := range host {
+		cfg.Peers = append(cfg.Peers, fmt.Sprintf("tcp://h%d:%d", other, 5000+other))
+	}
+}
+
+func setLinks(lan *zyretest.LAN, hosts []*zyretest.Host, link zyretest.Link) {
+	for i, a := range hosts {
+		for _, b := range hosts[:i] {
+			lan.SetLink(a, b, link)
+			lan.SetLink(b, a, link)
+		}
+	}
+}
+
+// links slows down all links. One host joins over them, and then nothing may fail.
+func links(link zyretest.Link) func(*world) {
+	return func(w *world) {
+		setLinks(w.lan, w.hosts, link)
+		w.hosts[3].Stop()
+		time.Sleep(40 * time.Second)
+		w.hosts[3].Start()
+		w.locked(func() { w.calm = true })
+		time.Sleep(2 * time.Minute)
+	}
+}
+
+func hourApart(w *world) {
+	time.Sleep(time.Minute)
+	w.lan.Cut(w.hosts[1], w.hosts[2])
+	w.lan.Partition(w.hosts[3])
+	w.hosts[4].PowerOff()
+	time.Sleep(time.Hour)
+	w.lan.Heal()
+	w.hosts[4].Start()
+}
+
+var threeHoursAhead = time.Date(2000, 1, 1, 3, 0, 0, 0, time.UTC)
+
+// clocks boots hosts with a wrong clock. Then each host restarts once.
+func clocks(wrong time.Time, hosts ...int) func(*world) {
+	return func(w *world) {
+		time.Sleep(10 * time.Second)
+		for _, i := range hosts {
+			w.hosts[i].PowerOff()
+			w.hosts[i].SetClock(wrong)
+			w.hosts[i].Start()
+		}
+		for _, h := range w.hosts {
+			time.Sleep(20 * time.Second)
+			h.Stop()
+			h.Start()
+		}
+	}
+}
+
+// clockIsSet has a host work in 1970 without a network, until it gets the network and the time.
+func clockIsSet(w *world) {
+	h := w.hosts[2]
+	h.PowerOff()
+	h.SetClock(time.Unix(0, 0))
+	w.lan.Partition(h)
+	h.Start()
+	time.Sleep(time.Minute)
+	h.SetClock(time.Now())
+	w.lan.Heal()
+	time.Sleep(time.Minute)
+}
+
+// allAtOnce has all members close at one instant. Later they open their layers, post, call and
+// publish at one instant.
+func allAtOnce(w *world) {
+	time.Sleep(10 * time.Second)
+	w.locked(func() {
+		w.gate = make(chan struct{})
+		for _, m := range w.members {
+			m.end()
+		}
+	})
+	time.Sleep(time.Minute)
+	for _, h := range w.hosts {
+		h.Start()
+	}
+	time.Sleep(3 * time.Second)
+	close(w.gate)
+	time.Sleep(10 * time.Second)
+}

@@ -1,0 +1,41 @@
+package lease_test
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/servicetest"
+	"github.com/zyremesh/go-zyre/lease"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// A voter's promise runs while its answer travels. A holder that counted from the answer would
+// still work when the next one begins.
+func TestLateAnswersDoNotLengthenATerm(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ctx := t.Context()
+		voter := servicetest.AddHost(lan, "voter")
+		ann := servicetest.AddHost(lan, "ann")
+		bob := servicetest.AddHost(lan, "bob")
+		defer servicetest.Must(lease.Vote(voter.Mesh, "job", filepath.Join(voter.Dir, "votes"))).Close(ctx)
+		opts := lease.Options{Voters: []zyre.ID{voter.ID()}}
+		first := servicetest.Must(lease.Open(ann.Mesh, "job", opts))
+		defer first.Close(ctx)
+		second := servicetest.Must(lease.Open(bob.Mesh, "job", opts))
+		defer second.Close(ctx)
+
+		term := servicetest.Must(first.Hold(ctx))
+		lan.SetLink(voter.Host, ann.Host, zyretest.Link{Delay: 2500 * time.Millisecond})
+		time.Sleep(10 * time.Second)
+		if term.Context().Err() != nil {
+			t.Fatal("the term has ended though the answers come in time")
+		}
+		lan.SetLink(ann.Host, voter.Host, zyretest.Link{Delay: time.Minute})
+		servicetest.Must(second.Hold(ctx))
+		if term.Context().Err() == nil {
+			t.Error("two nodes hold the lease")
+		}
+	})
+}

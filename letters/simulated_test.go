@@ -1,0 +1,66 @@
+package letters_test
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/servicetest"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// boxOn opens the box of a host, whose handler counts its letters and answers "thanks".
+func boxOn(t *testing.T, h *servicetest.Host, handled *atomic.Int32) *letters.Box {
+	box := servicetest.Must(letters.Open(h.Mesh, filepath.Join(h.Dir, "box.db"), letters.Options{}))
+	t.Cleanup(func() { box.Close(context.Background()) })
+	box.Receive("inbox", func(context.Context, *letters.Delivery) ([]byte, error) {
+		handled.Add(1)
+		return []byte("thanks"), nil
+	})
+	return box
+}
+
+func TestSettledLettersStayThirtyDays(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := servicetest.AddHost(lan, "ann")
+		box := boxOn(t, ann, new(atomic.Int32))
+		key := servicetest.Must(box.Post(t.Context(), letters.Letter{To: ann.ID()}))
+		servicetest.Must(box.Answer(t.Context(), key))
+		answerAfter := func(days int) ([]byte, error) {
+			ann.SetClock(time.Now().AddDate(0, 0, days))
+			time.Sleep(61 * time.Minute)
+			return box.Answer(t.Context(), key)
+		}
+		if answer, err := answerAfter(29); string(answer) != "thanks" {
+			t.Errorf("after 29 days: %q, %v", answer, err)
+		}
+		if _, err := answerAfter(31); !errors.Is(err, letters.ErrUnknown) {
+			t.Errorf("after 31 days: %v", err)
+		}
+	})
+}
+
+func TestALostAnswerRepeatsNoEffect(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		var handled atomic.Int32
+		ann := servicetest.AddHost(lan, "ann")
+		bob := servicetest.AddHost(lan, "bob")
+		box := boxOn(t, ann, &handled)
+		boxOn(t, bob, &handled)
+		time.Sleep(time.Second)
+		lan.Cut(bob.Host, ann.Host)
+		key := servicetest.Must(box.Post(t.Context(), letters.Letter{To: bob.ID()}))
+		zyretest.Wait(t, func() bool { return handled.Load() == 1 }, "the letter does not arrive")
+		bob.PowerOff()
+		lan.Heal()
+		bob.Start()
+		boxOn(t, bob, &handled)
+		if answer, err := box.Answer(t.Context(), key); string(answer) != "thanks" || handled.Load() != 1 {
+			t.Errorf("the letter was handled %d times, and the answer is %q, %v", handled.Load(), answer, err)
+		}
+	})
+}

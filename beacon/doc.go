@@ -13,6 +13,10 @@
 // source address of a beacon. A [Selector] chooses the paths. [Beacon.Report] has the
 // choice and its reason for every address of the host.
 //
+// A process tests once whether loopback carries broadcasts, which delays its first Open by
+// at most 100 ms. If it does not, beacons on loopback also go to the multicast group
+// 239.255.56.70.
+//
 // # Failure
 //
 // No state of the network is an error. A Beacon opens without any interface, and survives

@@ -11,17 +11,21 @@ import (
 	"time"
 )
 
-// envLink marks the child process of TestOverALink.
+// envLink marks the child process of runInNamespace.
 const envLink = "BEACON_TEST_LINK"
 
 // TestOverALink runs the tests below in a new network namespace, whose interfaces one and
 // two are the ends of a cable. So their datagrams reach no other host.
-func TestOverALink(t *testing.T) {
+func TestOverALink(t *testing.T) { runInNamespace(t, "^TestLink") }
+
+// runInNamespace runs the tests that match a pattern in a new network namespace.
+func runInNamespace(t *testing.T, pattern string) {
+	t.Helper()
 	exe, err := os.Executable()
 	if err != nil {
 		t.Skipf("cannot start itself: %v", err)
 	}
-	cmd := exec.Command(exe, "-test.run=^TestLink", "-test.v")
+	cmd := exec.Command(exe, "-test.run="+pattern, "-test.v")
 	cmd.Env = append(os.Environ(), envLink+"=1")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 	if os.Getuid() != 0 {

@@ -2,6 +2,7 @@ package beacon
 
 import (
 	"errors"
+	"net/netip"
 	"slices"
 	"strconv"
 	"sync"
@@ -67,13 +68,11 @@ func (h *portSockets) members() []*Beacon {
 // acquire returns the sending socket of a path, and joins its multicast group. Each call
 // needs a release.
 func (h *portSockets) acquire(p Path) *sender {
+	group := multicastOf(p)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	// The zone is a number, because to find a name needs AF_NETLINK.
-	key := senderKey{addr: zoned(p.Prefix.Addr(), strconv.Itoa(p.Index)), index: p.Index}
-	if p.Broadcast.Is6() {
-		key.group = p.Broadcast.WithZone("")
-	}
+	key := senderKey{addr: zoned(p.Prefix.Addr(), strconv.Itoa(p.Index)), index: p.Index, group: group}
 	s := h.senders[key]
 	if s == nil {
 		s = &sender{key: key}
@@ -93,20 +92,28 @@ func (h *portSockets) release(s *sender) {
 		delete(h.senders, s.key)
 		s.close()
 		if s.key.group.IsValid() {
-			h.v6.leave(membership{s.key.group, s.key.index})
+			h.receiverOf(s.key.group).leave(membership{s.key.group, s.key.index})
 		}
 	}
 }
 
 // joinGroup joins a multicast group. The caller must hold h.mu.
 func (h *portSockets) joinGroup(m membership) {
-	if h.v6 == nil {
+	if m.group.Is6() && h.v6 == nil {
 		h.v6 = newReceiver(h, "udp6")
 		h.v6.join(m)
 		h.v6.start()
 		return
 	}
-	h.v6.join(m)
+	h.receiverOf(m.group).join(m)
+}
+
+// receiverOf returns the receiver of a group's address family. The caller must hold h.mu.
+func (h *portSockets) receiverOf(group netip.Addr) *receiver {
+	if group.Is4() {
+		return h.v4
+	}
+	return h.v6
 }
 
 // receivers returns the open receivers.

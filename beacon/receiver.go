@@ -126,10 +126,24 @@ func (r *receiver) rejoin() {
 	}
 }
 
+// groupMember has the multicast options of a socket.
+type groupMember interface {
+	JoinGroup(*net.Interface, net.Addr) error
+	LeaveGroup(*net.Interface, net.Addr) error
+}
+
+// member returns the multicast options of the open socket. The caller must hold mu.
+func (r *receiver) member() groupMember {
+	if r.network == "udp4" {
+		return ipv4.NewPacketConn(r.conn)
+	}
+	return ipv6.NewPacketConn(r.conn)
+}
+
 // tryJoin joins a group. Some systems need that even for ff02::1, which every host has
 // joined. The caller must hold mu.
 func (r *receiver) tryJoin(m membership) bool {
-	return r.conn != nil && ipv6.NewPacketConn(r.conn).JoinGroup(
+	return r.conn != nil && r.member().JoinGroup(
 		&net.Interface{Index: m.index}, &net.UDPAddr{IP: m.group.AsSlice()}) == nil
 }
 
@@ -138,7 +152,7 @@ func (r *receiver) leave(m membership) {
 	defer r.mu.Unlock()
 	if r.groups[m] && r.conn != nil {
 		// This fails if the interface is gone, which has ended the membership.
-		_ = ipv6.NewPacketConn(r.conn).LeaveGroup(
+		_ = r.member().LeaveGroup(
 			&net.Interface{Index: m.index}, &net.UDPAddr{IP: m.group.AsSlice()})
 	}
 	delete(r.groups, m)

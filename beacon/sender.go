@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/net/ipv4"
 	"golang.org/x/net/ipv6"
 )
 
@@ -30,7 +31,7 @@ var errPayload = errors.New("a payload has 1 to 512 bytes")
 type senderKey struct {
 	addr  netip.Addr // with its zone
 	index int
-	group netip.Addr // the IPv6 group without a zone; invalid for IPv4
+	group netip.Addr // the result of multicastOf
 }
 
 // sender is the sending socket of one local address, shared by all Beacons of the process
@@ -60,6 +61,9 @@ func (s *sender) send(payload []byte, to netip.AddrPort, now time.Time) error {
 	}
 	n := copy(s.buf[:], payload)
 	err := deliver(s.out.send, s.buf[:n], to)
+	if s.key.group == loopbackGroup && s.out.send(s.buf[:n], netip.AddrPortFrom(loopbackGroup, to.Port())) == nil {
+		err = nil // the system may refuse the broadcast that it does not carry
+	}
 	switch {
 	case err == nil:
 		s.backoff = 0
@@ -146,6 +150,12 @@ func openSendSocket(key senderKey) (*sendSocket, error) {
 		_ = ipv6.NewPacketConn(conn).SetMulticastInterface(&net.Interface{Index: key.index})
 	} else {
 		bindInterface(raw, key.index)
+	}
+	if key.group == loopbackGroup {
+		// Each of these settings keeps the datagrams inside the host.
+		options := ipv4.NewPacketConn(conn)
+		_ = options.SetMulticastInterface(&net.Interface{Index: key.index})
+		_ = options.SetMulticastTTL(0)
 	}
 	return newSendSocket(conn, raw, key.index), nil
 }

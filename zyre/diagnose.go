@@ -134,7 +134,7 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 		p.State = k.State.String()
 	case k.Refused:
 		p.State = stateRefused
-	case k.Connected && !k.Helloed && (k.Unanswered > 1 || now.Sub(k.Greeted) >= slowAnswer):
+	case k.Connected && !k.Helloed && (k.Unanswered > 1 || now.Sub(k.Greeted) >= slowAnswer+answerTrips*k.RTT):
 		p.State = stateUnanswered
 	case k.Attempt.Failed != "" || k.Attempt.Dialling && now.Sub(k.Attempt.Since) >= slowAnswer:
 		p.State = stateUnreachable
@@ -150,6 +150,9 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 
 // slowAnswer is how long an answer may take: a working network needs milliseconds.
 const slowAnswer = time.Second
+
+// answerTrips is how many round trips a peer may need to dial back and say HELLO.
+const answerTrips = 6
 
 // The states of peers that have not entered.
 const (

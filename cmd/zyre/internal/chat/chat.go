@@ -152,23 +152,23 @@ func (c *chat) run(ctx context.Context, wait time.Duration) error {
 
 	beat := time.NewTicker(sideInterval)
 	defer beat.Stop()
-	lines, patience := make(chan input), time.After(wait)
+	lines := make(chan input)
+	group := c.group
 	// Nothing interrupts a read of standard input: the reader ends with the
 	// next line, or with the process.
-	read := sync.OnceFunc(func() { go c.readLines(ctx, lines) })
+	events.Go(func() {
+		if awaitListeners(ctx, c.node, group, wait) == nil {
+			go c.readLines(ctx, lines)
+		}
+	})
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-patience:
-			read()
 		case <-beat.C:
 			c.updateSide()
 		case ev := <-heard:
 			c.handleEvent(&ev)
-			if wait > 0 && len(c.node.PeersByGroup(c.group)) > 0 {
-				wait, patience = 0, time.After(min(wait, cli.QuietTime)) // others may come
-			}
 		case ev := <-c.files.events.Events:
 			c.seeFile(&ev)
 		case in := <-lines:
@@ -182,6 +182,16 @@ func (c *chat) run(ctx context.Context, wait time.Duration) error {
 			}
 		}
 	}
+}
+
+// awaitListeners waits for the first member of a group, and then for others that may come.
+func awaitListeners(ctx context.Context, node *zyre.Node, group string, wait time.Duration) error {
+	isHere := func() bool { return len(node.PeersByGroup(group)) > 0 }
+	if err := cli.AwaitFirst(ctx, node, wait, isHere); err != nil || !isHere() {
+		return errors.Join(err, ctx.Err())
+	}
+	cli.AwaitOthers(ctx, node, wait)
+	return cli.Pause(ctx, min(wait, cli.QuietTime))
 }
 
 // inputEnded returns an error if a line of a script was not sent. A person has seen it on

@@ -13,8 +13,17 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// sendTimeout bounds how long a line may wait for room in the queue of a slow peer.
+// sendTimeout bounds how long a typed line may wait for room in the queue of a slow peer.
 const sendTimeout = 3 * time.Second
+
+// sendContext returns the context for sending one line. Piped lines wait as long as the
+// peer stays, because a script is easily faster than a link.
+func (c *chat) sendContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, piped := c.screen.(*plainScreen); piped {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, sendTimeout)
+}
 
 const chatHelp = `/w NAME TEXT   whisper; "Ann Lee" in quotes, or an ID's first digits
 /join GROUP    join a group and make it the current one
@@ -113,7 +122,7 @@ func (c *chat) sendText(ctx context.Context, text string) {
 		c.notSent("Nobody else is in %s, so it was not sent.", cli.Escape(c.group))
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	ctx, cancel := c.sendContext(ctx)
 	defer cancel()
 	if err := c.node.Shout(ctx, c.group, []byte(text)); err != nil {
 		c.notSent("Not sent: %s", cli.Escape(err.Error()))
@@ -140,7 +149,7 @@ func (c *chat) whisper(ctx context.Context, rest string) {
 		c.notSent("Not sent: %v", err)
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	ctx, cancel := c.sendContext(ctx)
 	defer cancel()
 	if err := c.node.Whisper(ctx, peer.ID, []byte(text)); err != nil {
 		c.notSent("Not sent: %s", cli.Escape(err.Error()))

@@ -22,7 +22,7 @@ func AwaitPeer(ctx context.Context, node *zyre.Node, out *Printer, who string, w
 		_, err := FindPeer(node.Peers(), who)
 		return !errors.Is(err, errNoPeer) // one, or too many
 	}
-	if err := await(ctx, node, out, wait, isHere); err != nil {
+	if err := await(ctx, node, out, wait, isHere, false); err != nil {
 		return zyre.Peer{}, err
 	}
 	peer, err := FindPeer(node.Peers(), who)
@@ -49,7 +49,7 @@ func FindGroup(node *zyre.Node, name string) string {
 // then until the mesh has settled. It returns the group as its members write it.
 func AwaitMembers(ctx context.Context, node *zyre.Node, out *Printer, name string, wait time.Duration) (group string, members []zyre.Peer, err error) {
 	isHere := func() bool { return len(node.PeersByGroup(FindGroup(node, name))) > 0 }
-	if err := await(ctx, node, out, wait, isHere); err != nil {
+	if err := await(ctx, node, out, wait, isHere, true); err != nil {
 		return "", nil, err
 	}
 	group = FindGroup(node, name)
@@ -61,13 +61,17 @@ func AwaitMembers(ctx context.Context, node *zyre.Node, out *Printer, name strin
 }
 
 // await waits until isHere returns true and then until nothing has happened for
-// settleTime, but no longer than wait. It prints the events afterwards. It returns the
-// error of ctx or of the output.
-func await(ctx context.Context, node *zyre.Node, out *Printer, wait time.Duration, isHere func() bool) error {
+// QuietTime, but no longer than wait and the meetings under way. If all is true, it also
+// waits for delayed peers. It prints the events afterwards. It returns the error of ctx or
+// of the output.
+func await(ctx context.Context, node *zyre.Node, out *Printer, wait time.Duration, isHere func() bool, all bool) error {
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	if err := node.WaitFor(waiting, isHere); err != nil && waiting.Err() == nil {
+	if err := AwaitFirst(ctx, node, wait, isHere); err != nil {
 		return err
+	}
+	if all && isHere() {
+		AwaitOthers(ctx, node, wait)
 	}
 	buf := make([]zyre.Event, 64)
 	show := func(ev *zyre.Event) error {

@@ -38,6 +38,7 @@ RTT is the round trip of the last PING, "-" before the first one.`,
 				if err != nil {
 					return err
 				}
+				cli.FinishMeetings(ctx, node, wait, cli.SlowDial)
 				peers := node.Peers()
 				if out.JSON {
 					for _, p := range peers {

@@ -54,11 +54,42 @@ const (
 	answer   = "Hello, pong "
 )
 
-// greetingState is the last greeting of one peer.
+// maxOpenGreetings is how many unanswered greetings to one peer are remembered. A round trip
+// may be much longer than the time between greetings.
+const maxOpenGreetings = 256
+
+// openGreeting is a greeting that has no answer yet.
+type openGreeting struct {
+	number int
+	sent   time.Time
+}
+
+// greetingState has the greetings to one peer.
 type greetingState struct {
-	number   int
-	sent     time.Time
-	answered bool // its own greeting has been answered
+	open     []openGreeting // the oldest first
+	answered bool           // its own greeting has been answered
+}
+
+// add remembers a greeting.
+func (q *greetingState) add(number int, sent time.Time) {
+	if len(q.open) == maxOpenGreetings {
+		q.open = q.open[1:]
+	}
+	q.open = append(q.open, openGreeting{number, sent})
+}
+
+// take returns when a greeting was sent, and forgets it and earlier ones. q may be nil.
+func (q *greetingState) take(number int) (sent time.Time, ok bool) {
+	if q == nil {
+		return time.Time{}, false
+	}
+	for i, g := range q.open {
+		if g.number == number {
+			q.open = q.open[i+1:]
+			return g.sent, true
+		}
+	}
+	return time.Time{}, false
 }
 
 // pinger greets and answers. Only one goroutine may use it.
@@ -122,8 +153,8 @@ func (p *pinger) handleGreeting(ctx context.Context, ev *zyre.Event) {
 		return
 	}
 	if number, ok := numberAfter(text, answer); ok {
-		if q != nil && number == q.number {
-			p.pong(ev, time.Since(q.sent))
+		if sent, ok := q.take(number); ok {
+			p.pong(ev, time.Since(sent))
 		}
 		return
 	}
@@ -151,7 +182,7 @@ func (p *pinger) greet(ctx context.Context, peer zyre.ID) {
 		return
 	}
 	p.number++
-	q.number, q.sent = p.number, time.Now()
+	q.add(p.number, time.Now())
 	p.whisper(ctx, peer, fmt.Sprint(greeting, p.number))
 }
 

@@ -30,6 +30,7 @@ type diagCounters struct {
 	troubles []trouble // the latest last
 	foreign  []foreignPacket
 	ifaces   []ifaceBeacons
+	doctors  []*doctor
 }
 
 type trouble struct {

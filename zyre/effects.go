@@ -129,6 +129,7 @@ func (n *Node) deliver() {
 		case Enter:
 			n.counts.peers++
 			n.auth.entered(&events[i])
+			n.noticeDoctor(&events[i])
 		case Exit:
 			n.counts.peers--
 			n.signalRoom() // callers that wait for room at this peer have to give up

@@ -20,7 +20,7 @@ func TestCodesAreDocumented(t *testing.T) {
 	for line := range strings.Lines(string(doc)) {
 		code, _, ok := strings.Cut(strings.TrimPrefix(line, "| `"), "` | ")
 		severity := strings.Contains(line, "| problem |") || strings.Contains(line, "| warning |") || strings.Contains(line, "| remark |")
-		if ok && severity && !tested[code] && code != "other-port" {
+		if ok && severity && !tested[code] && !strings.Contains(line, "(doctor only)") {
 			t.Errorf("docs/discovery.md has %s, which is never found", code)
 		}
 	}

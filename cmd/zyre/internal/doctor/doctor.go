@@ -11,12 +11,19 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/peerview"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+// secondLook is how long two nodes have to stay apart before the doctor reports it.
+const secondLook = 3 * time.Second
+
+// askForViews has the header that makes peers tell which peers they have.
+var askForViews = map[string]string{peerview.Header: peerview.Format}
+
 // New returns the command "doctor".
 func New() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, ExtraHeaders: askForViews}
 	var wait time.Duration
 	var check bool
 	cmd := &cobra.Command{
@@ -24,8 +31,8 @@ func New() *cobra.Command {
 		Short: "Find out why nodes do not see each other",
 		Long: `Join the mesh for --wait, and report what is wrong and how to mend it: unused
 interfaces, firewalls, other clusters, ports or security, and peers that cannot
-be reached. Run it on the host of the node that has the problem, and with the
-flags of that node.`,
+be reached or do not see each other. Run it on the host of the node that has the
+problem, and with the flags of that node.`,
 		Example: `  zyre doctor
   zyre doctor --cluster PLANT --port 5671
   zyre doctor --check || echo "see to the network"
@@ -38,12 +45,18 @@ flags of that node.`,
 			ears := listenAround(flags.Port, flags.Interface)
 			defer ears.close()
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-				report, err := diagnose(ctx, node, out, wait, ears)
+				told := views{}
+				report, err := diagnose(ctx, node, out, wait, told)
 				if err != nil {
 					return err
 				}
+				ears.conclude(report)
 				if err := show(out, report, cli.PaletteOf(cmd.OutOrStdout())); err != nil {
 					return err
+				}
+				if silent := len(metPeers(report)) - len(told); silent > 0 {
+					out.Linef("")
+					out.Linef("Not checked: which nodes %s. Other versions do not tell.", counted(silent, "peer sees", "peers see"))
 				}
 				if check && slices.ContainsFunc(report.Findings, func(f zyre.Finding) bool { return f.Severity == zyre.Problem }) {
 					return &cli.ExitError{Code: cli.ExitFailure}
@@ -58,15 +71,33 @@ flags of that node.`,
 	return cmd
 }
 
-// diagnose lets the node run for a while and returns its report.
-func diagnose(ctx context.Context, node *zyre.Node, out *cli.Printer, wait time.Duration, ears *portListener) (*zyre.Report, error) {
-	round, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	if err := cli.Follow(round, node, out, func(*zyre.Event) error { return nil }); err != nil {
+// diagnose lets the node run for a while and returns its report. It collects the views of
+// peers in told.
+func diagnose(ctx context.Context, node *zyre.Node, out *cli.Printer, wait time.Duration, told views) (*zyre.Report, error) {
+	var report zyre.Report
+	observe := func(d time.Duration) error {
+		round, cancel := context.WithTimeout(ctx, d)
+		defer cancel()
+		err := cli.Follow(round, node, out, told.handleEvent)
+		cli.FinishMeetings(ctx, node, wait, cli.SlowDial)
+		report = node.Diagnose()
+		return err
+	}
+	if err := observe(wait); err != nil {
 		return nil, err
 	}
-	report := node.Diagnose()
-	ears.conclude(&report)
+	if len(told) < len(metPeers(&report)) {
+		// The view of a peer that has just entered is still on its way.
+		if err := observe(min(wait, cli.QuietTime+2*cli.LongestTrip(&report))); err != nil {
+			return nil, err
+		}
+	}
+	if gaps := told.gaps(&report); len(gaps) > 0 {
+		if err := observe(min(wait, secondLook)); err != nil {
+			return nil, err
+		}
+		told.conclude(&report, gaps)
+	}
 	return &report, nil
 }
 

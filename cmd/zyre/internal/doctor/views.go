@@ -1,0 +1,117 @@
+package doctor
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/peerview"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// maxNamed is how many nodes or pairs a finding names.
+const maxNamed = 6
+
+const gapAdvice = "Messages are not relayed, so nodes that do not meet miss each other's shouts. " +
+	"If they are in different networks or on different ports, use gossip or name the peers (--peer). " +
+	"Otherwise, look for a firewall or an access point that isolates its clients, and run the doctor on their hosts."
+
+// views has the peers of each peer that has told them.
+type views map[zyre.ID]map[zyre.ID]peerview.Peer
+
+// handleEvent keeps the latest view of each peer that is here.
+func (v views) handleEvent(ev *zyre.Event) error {
+	if ev.Kind == zyre.Exit {
+		delete(v, ev.Peer)
+	}
+	if ev.Kind != zyre.Whisper || len(ev.Frames) != 1 {
+		return nil
+	}
+	if peers, ok := peerview.Decode(ev.Frames[0]); ok {
+		v[ev.Peer] = map[zyre.ID]peerview.Peer{}
+		for _, p := range peers {
+			v[ev.Peer][p.ID] = p
+		}
+	}
+	return nil
+}
+
+// A gap is two nodes that have not met. If one of them is this node, it is the first.
+type gap struct{ first, second zyre.ID }
+
+// gaps returns the gaps that no other finding explains, each with its description.
+func (v views) gaps(r *zyre.Report) map[gap]string {
+	gaps := map[gap]string{}
+	explained := map[zyre.ID]bool{r.ID: true}
+	for _, f := range r.Findings {
+		explained[f.Peer] = true
+	}
+	met := metPeers(r)
+	for _, p := range met {
+		explained[p.ID] = true
+	}
+	for i, a := range met {
+		name := cli.NameWithID(a.Name, a.ID)
+		for _, p := range v[a.ID] {
+			if p.Ready && !explained[p.ID] {
+				gaps[gap{r.ID, p.ID}] = fmt.Sprintf("%s sees %s at %s", name, cli.NameWithID(p.Name, p.ID), p.Endpoint)
+			}
+		}
+		for _, b := range met[:i] {
+			otherCluster := a.Cluster != "" && b.Cluster != "" && a.Cluster != b.Cluster
+			if !otherCluster && (v.misses(a.ID, b.ID) || v.misses(b.ID, a.ID)) {
+				gaps[gap{a.ID, b.ID}] = name + " and " + cli.NameWithID(b.Name, b.ID)
+			}
+		}
+	}
+	return gaps
+}
+
+// misses reports whether a has told its peers, and b is not among them.
+func (v views) misses(a, b zyre.ID) bool {
+	view, told := v[a]
+	_, sees := view[b]
+	return told && !sees
+}
+
+// metPeers returns the peers that are connected in both directions.
+func metPeers(r *zyre.Report) []zyre.PeerReport {
+	return slices.DeleteFunc(slices.Clone(r.Peers), func(p zyre.PeerReport) bool { return !p.ReachesUs || !p.Reached })
+}
+
+// conclude adds findings about the gaps that were there earlier too. Others may be nodes
+// that are just starting or leaving.
+func (v views) conclude(r *zyre.Report, earlier map[gap]string) {
+	gaps := v.gaps(r)
+	maps.DeleteFunc(gaps, func(g gap, _ string) bool { return earlier[g] == "" })
+	var unseen, apart []string
+	for g, text := range gaps {
+		if g.first == r.ID {
+			unseen = append(unseen, text)
+		} else {
+			apart = append(apart, text)
+		}
+	}
+	warn(r, "unseen-node", "Peers see nodes that this node does not see", unseen)
+	warn(r, "peers-apart", "Peers of this node do not see each other", apart)
+}
+
+// warn adds a warning that lists gaps, if there are any. It comes before the remarks.
+func warn(r *zyre.Report, code, text string, gaps []string) {
+	if len(gaps) == 0 {
+		return
+	}
+	slices.Sort(gaps)
+	if more := len(gaps) - maxNamed; more > 0 {
+		gaps = append(gaps[:maxNamed], fmt.Sprintf("%d more", more))
+	}
+	at := slices.IndexFunc(r.Findings, func(f zyre.Finding) bool { return f.Severity == zyre.Remark })
+	if at < 0 {
+		at = len(r.Findings)
+	}
+	r.Findings = slices.Insert(r.Findings, at, zyre.Finding{
+		Severity: zyre.Warning, Code: code, Text: text + ": " + strings.Join(gaps, "; ") + ".", Advice: gapAdvice,
+	})
+}

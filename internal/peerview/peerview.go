@@ -1,0 +1,85 @@
+// Package peerview is the format in which a node tells zyre doctor which peers it has.
+//
+// The doctor asks with a header of its HELLO, so other nodes never get a view, and no node
+// gets a message that it does not know. A view is a whisper of one frame: [Format], then for
+// each peer its ID, a byte that is 1 if it is ready, its name and its endpoint. One byte
+// before each text is its length.
+package peerview
+
+import (
+	"bytes"
+	"math"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	// Header is the header of a node that asks for views. Its value is Format.
+	Header = "X-DOCTOR"
+	// Format begins every view.
+	Format = "zyre-peers/1"
+	// MaxPeers is the most peers in a view. A node with more sends none, as the views of
+	// a mesh grow with the square of its size.
+	MaxPeers = 256
+)
+
+// A Peer is one entry of a view.
+type Peer struct {
+	ID       zre.ID
+	Ready    bool // false if the peer is evasive or silent
+	Name     string
+	Endpoint string
+}
+
+// Encode returns the view of a node with these peers. It cuts texts to 255 bytes.
+func Encode(peers []Peer) []byte {
+	b := []byte(Format)
+	for _, p := range peers {
+		var ready byte
+		if p.Ready {
+			ready = 1
+		}
+		b = append(b, p.ID[:]...)
+		b = append(b, ready)
+		b = appendText(b, p.Name)
+		b = appendText(b, p.Endpoint)
+	}
+	return b
+}
+
+func appendText(b []byte, text string) []byte {
+	size := min(len(text), math.MaxUint8)
+	b = append(b, byte(size))
+	return append(b, text[:size]...)
+}
+
+// Decode returns the peers of a view. It reports false if b is no valid view.
+func Decode(b []byte) (peers []Peer, ok bool) {
+	if b, ok = bytes.CutPrefix(b, []byte(Format)); !ok {
+		return nil, false
+	}
+	for len(b) > 0 {
+		var p Peer
+		if len(b) <= len(p.ID) || len(peers) == MaxPeers {
+			return nil, false
+		}
+		b = b[copy(p.ID[:], b):]
+		p.Ready = b[0] == 1
+		if p.Name, b, ok = cutText(b[1:]); !ok {
+			return nil, false
+		}
+		if p.Endpoint, b, ok = cutText(b); !ok {
+			return nil, false
+		}
+		peers = append(peers, p)
+	}
+	return peers, true
+}
+
+func cutText(b []byte) (text string, rest []byte, ok bool) {
+	if len(b) == 0 || len(b) <= int(b[0]) {
+		return "", nil, false
+	}
+	end := 1 + int(b[0])
+	return string(b[1:end]), b[end:], true
+}

@@ -1,0 +1,80 @@
+package zyre
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/peerview"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+const (
+	// maxDoctors is how many peers at a time get views of this node's peers.
+	maxDoctors = 4
+	// viewInterval is the least time between two views to one doctor.
+	viewInterval = 500 * time.Millisecond
+)
+
+// A doctor is a peer that has asked which peers this node has. Guarded by Node.mu.
+type doctor struct {
+	id   ID
+	told []byte // the last view of this session
+}
+
+// noticeDoctor starts to send views to a peer that has entered, if its headers ask for
+// them. The caller must hold mu.
+func (n *Node) noticeDoctor(enter *Event) {
+	if enter.Headers[peerview.Header] != peerview.Format {
+		return
+	}
+	for _, d := range n.diag.doctors {
+		if d.id == enter.Peer {
+			d.told = nil
+			return
+		}
+	}
+	if len(n.diag.doctors) == maxDoctors {
+		return
+	}
+	d := &doctor{id: enter.Peer}
+	n.diag.doctors = append(n.diag.doctors, d)
+	n.work.Go(func() { n.informDoctor(d) })
+}
+
+// informDoctor sends views until the doctor exits or the node stops.
+func (n *Node) informDoctor(d *doctor) {
+	tick := time.NewTicker(viewInterval)
+	defer tick.Stop()
+	for n.sendView(d) {
+		select {
+		case <-tick.C:
+		case <-n.stopping:
+			return
+		}
+	}
+}
+
+// sendView sends the view if it has changed and no earlier message waits. If the doctor has
+// exited, sendView forgets it and returns false.
+func (n *Node) sendView(d *doctor) bool {
+	n.mu.Lock()
+	defer n.unlock()
+	info, here := n.engine.Peer(d.id)
+	if !here || info.Headers[peerview.Header] != peerview.Format {
+		n.diag.doctors = slices.DeleteFunc(n.diag.doctors, func(other *doctor) bool { return other == d })
+		return false
+	}
+	if info.QueuedMsgs > 0 && d.told != nil || n.counts.peers > peerview.MaxPeers {
+		return true
+	}
+	var peers []peerview.Peer
+	for _, p := range n.engine.Peers() {
+		peers = append(peers, peerview.Peer{ID: p.ID, Ready: p.State == Ready, Name: p.Name, Endpoint: p.Endpoint})
+	}
+	view := peerview.Encode(peers)
+	if !bytes.Equal(view, d.told) && n.request(&node.WhisperTo{Peer: d.id, Content: [][]byte{view}}) == nil {
+		d.told = view
+	}
+	return true
+}

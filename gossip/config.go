@@ -93,8 +93,12 @@ const (
 	// hubTupleGrace is how long a tuple is kept while its hub is away.
 	hubTupleGrace = 10 * time.Minute
 
-	// A doubted tuple is tried again after tupleRetry, which doubles up to its maximum,
-	// and is forgotten in the end.
+	// relistInterval is the least time from a HELLO to one that asks for forgotten tuples.
+	relistInterval = 30 * time.Second
+
+	// A doubted tuple is tried again after tupleRetry, and is forgotten in the end. With
+	// more than fewDoubted of them, the time doubles up to its maximum.
+	fewDoubted         = 32
 	tupleRetry         = 30 * time.Second
 	untriedRetry       = 1 * time.Second        // the same while the node has no room to try it
 	untriedStep        = 100 * time.Millisecond // such tuples are tried together, because each time looks at all tuples

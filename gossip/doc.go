@@ -42,8 +42,9 @@
 // A tuple is shown, which means that it is sent to others, while its leaf is connected,
 // its hub has it, or this node is in session with its node. It is hidden when its leaf
 // has gone, and soon forgotten. It is doubted when its node can't be reached, and is then
-// tried less and less often. It is dead when its node has left: for a while, a later
-// connection has to publish it twice to restore it.
+// tried at intervals. After 15 minutes it is forgotten, and returns if a hub still has it.
+// It is dead when its node has left: for a while, a later connection has to publish it
+// twice to restore it.
 //
 // The source is the observed behavior of CZMQ 4.2. docs/design/discovery.md describes the
 // differences.

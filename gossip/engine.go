@@ -29,6 +29,7 @@ type Engine struct {
 
 	next    mono.Time // the earliest deadline, or earlier
 	tableAt mono.Time // the earliest deadline of a tuple, or earlier
+	doubted int       // number of unreachable tuples at the last check of the table
 	stats   Stats
 }
 

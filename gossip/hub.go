@@ -21,6 +21,7 @@ type hub struct {
 	lastSent    mono.Time // time of the last PING, HELLO or PUBLISH
 	pinged      mono.Time
 	republishAt mono.Time // when to publish this node's tuple again
+	relistDue   bool      // send HELLO as soon as relistInterval allows
 	greetDue    bool      // send HELLO as soon as helloInterval allows
 
 	why   string // why the last connection has ended, or the last dial failed
@@ -83,6 +84,8 @@ func (e *Engine) keepAlive(now mono.Time, h *hub, fx *Effects) {
 		e.greet(now, h, fx) // this process did not run, so the hub has forgotten this node
 	case h.greetDue && now >= ln.hello.Add(helloInterval):
 		e.greet(now, h, fx)
+	case h.relistDue && now >= ln.hello.Add(relistInterval):
+		e.greet(now, h, fx)
 	case now >= h.republishAt && e.own != "":
 		e.send(now, ln, e.ownMsg(), fx)
 		h.lastSent, h.republishAt = now, now.Add(republishInterval)
@@ -104,9 +107,17 @@ func (e *Engine) keepAlive(now mono.Time, h *hub, fx *Effects) {
 	e.wake(at)
 }
 
+// relist asks the hubs for their tuples again, with one of the next PINGs. A hub sends a tuple
+// only once, so a node that was forgotten would otherwise never be dialed again.
+func (e *Engine) relist() {
+	for _, h := range e.hubs {
+		h.relistDue = true
+	}
+}
+
 // greet sends HELLO and publishes all tuples.
 func (e *Engine) greet(now mono.Time, h *hub, fx *Effects) {
-	h.greetDue = false
+	h.greetDue, h.relistDue = false, false
 	h.lastSent, h.pinged = now, now
 	h.republishAt = now.Add(republishInterval)
 	e.send(now, h.conn, Msg{Kind: KindHello}, fx)

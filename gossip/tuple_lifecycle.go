@@ -113,6 +113,9 @@ func (e *Engine) gone(now mono.Time, c *Gone, fx *Effects) {
 		t.retryAt -= t.retryAt % mono.Time(untriedStep)
 	} else {
 		t.retry = min(max(2*t.retry, tupleRetry), tupleRetryMax)
+		if e.doubted <= fewDoubted {
+			t.retry = tupleRetry
+		}
 		t.retryAt = now.Add(t.retry)
 	}
 	e.wakeTable(t.retryAt.Min(t.until))
@@ -127,13 +130,20 @@ func (e *Engine) tickTable(now mono.Time, fx *Effects) {
 	e.tableAt = mono.Never
 	e.tickWaiting(now, fx)
 	e.tickVouching(now, fx)
+	e.doubted = 0
 	for _, t := range slices.Clone(e.table.sorted) { // tuples may be removed
 		if now >= t.until && !e.hasSource(now, t) {
 			e.remove(t)
 			if !t.dead {
 				e.emitFind(t, true, fx)
 			}
+			if t.unreachable {
+				e.relist()
+			}
 			continue
+		}
+		if t.unreachable {
+			e.doubted++
 		}
 		if now >= t.retryAt {
 			t.retryAt = mono.Never // wait for the result of the node

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/link"
@@ -17,6 +18,8 @@ const (
 	// firstChunk is the size of the first message: a message that has arrived in part is
 	// lost if either end is killed.
 	firstChunk = 16 << 10
+	// chunkTime is how long a larger message may take at the average rate of its connection.
+	chunkTime = 250 * time.Millisecond
 	// maxQueued is how many bytes may wait to be written to one connection.
 	maxQueued = 256 << 10
 	// maxBacklog is how many bytes of answers may wait if a receiver does not read them:
@@ -31,6 +34,7 @@ type uploader struct {
 	h      *Host
 	conn   *link.Conn
 	number uint64
+	since  time.Time // when the receiver connected
 
 	// Used only by the callbacks.
 	file        *file
@@ -193,7 +197,7 @@ func (g *uploader) piece(p pieceRange, buf *[swarm.PieceHead + chunk]byte) error
 		return errOffset
 	}
 	for at, n := p.from, int64(0); at < size && g.room(); at += n {
-		n = min(max(firstChunk, g.sentBytes/64), chunk, size-at)
+		n = min(g.chunkSize(), size-at)
 		g.sentBytes += n
 		m := swarm.Msg{Kind: swarm.Piece, Piece: uint32(p.piece), Offset: uint32(at)}
 		m.Append(buf[:0])
@@ -210,6 +214,13 @@ func (g *uploader) piece(p pieceRange, buf *[swarm.PieceHead + chunk]byte) error
 		g.conn.QueueLarge(buf[:swarm.PieceHead+n], nil).FlushBlocking()
 	}
 	return nil
+}
+
+// chunkSize returns the size of the next message. The receiver sees progress only in whole
+// messages, so one should not take longer than chunkTime.
+func (g *uploader) chunkSize() int64 {
+	parts := max(64, int64(time.Since(g.since)/chunkTime))
+	return min(max(firstChunk, g.sentBytes/parts), chunk)
 }
 
 // room waits for room in the queue. It reports false if the connection has ended.

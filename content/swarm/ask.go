@@ -31,11 +31,15 @@ func (q *queue) pop() (p int, ok bool) {
 // window returns how many pieces may be requested from a source at a time. It starts with
 // one if there is no other source, because requested pieces are sent again after a kill.
 // It grows with what has arrived, which keeps that loss a small share of the transfer.
+// For a distant source it doubles with each round trip, or the link would mostly be idle.
 func (f *Fetch) window(s *source) int {
 	for i := range f.sources {
 		if other := &f.sources[i]; other != s && other.state != lost {
 			return Pending
 		}
+	}
+	if s.far {
+		return min(1+s.got, maxPending)
 	}
 	return min(1+s.got/32, maxPending)
 }
@@ -64,7 +68,7 @@ func (f *Fetch) requestMore(now mono.Time, fx *Effects) {
 func (f *Fetch) ask(now mono.Time, i, p int, need Need, fx *Effects) {
 	s := &f.sources[i]
 	if len(s.asked) == 0 {
-		s.lastAnswer = now
+		s.lastAnswer, s.wokenAt = now, now
 	}
 	s.asked = append(s.asked, p)
 	f.pieces[p].requested++
@@ -89,30 +93,17 @@ func (f *Fetch) pick(s *source) (p int, need Need, ok bool) {
 			return p, First, true
 		}
 	}
+	if f.pace.allowed == 0 {
+		return 0, First, false
+	}
 	for p, ok = f.late.pop(); ok; p, ok = f.late.pop() {
 		if is := &f.pieces[p]; !is.there && !is.askedAgain && !slices.Contains(s.asked, p) {
 			is.askedAgain, is.extraRequests = true, 1
+			f.pace.allowed--
 			return p, Again, true
 		}
 	}
 	return 0, First, false
-}
-
-// requestLateAgain requests late pieces once more: from a publisher, or from other
-// holders if there is no publisher.
-func (f *Fetch) requestLateAgain(now mono.Time) {
-	alone := f.Alone()
-	for _, p := range f.order {
-		is := &f.pieces[p]
-		switch {
-		case is.there || is.named == 0 || now < is.named.Add(Late):
-		case !alone && !is.askedAgain:
-			f.late.push(p)
-		case alone && is.extraRequests < maxMore:
-			is.extraRequests, is.named = is.extraRequests+1, now
-			f.queue(p)
-		}
-	}
 }
 
 // Tick drops sources that send nothing, and requests late pieces from publishers.
@@ -128,10 +119,6 @@ func (f *Fetch) Tick(now mono.Time, fx *Effects) {
 		}
 	}
 	f.retryRefused(now, fx)
-	f.late = queue{}
-	if f.recentPieces < minRecentPieces {
-		f.requestLateAgain(now)
-	}
-	f.recentPieces = 0
+	f.tickLate(now)
 	f.requestMore(now, fx)
 }

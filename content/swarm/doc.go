@@ -10,8 +10,9 @@
 // have something to send from the beginning. If a peer is still waiting for a piece,
 // requests for it wait too.
 //
-// If a piece from other peers is late, the receiver asks the publisher for its second
-// copy. So the publisher sends no piece more than twice, however slow the others are. A
+// If data from other peers nearly stops, the receiver asks the publisher for the second
+// copy of one piece, and for more while such copies are much faster than the rest.
+// So the publisher sends no piece more than twice, however slow the others are. A
 // receiver reports holders that are slow, unreachable or wrong, and they are not named to
 // it again. The publisher sends more copies only if all holders of a piece were reported.
 //

@@ -24,13 +24,15 @@ const (
 	refill = 3
 	// MaxSources is how many sources a file can have over its whole transfer.
 	MaxSources = 1024
-	// Late is how long a piece may take from the holders that a source has named. Then a
-	// publisher is asked for its second copy, if fewer than minRecentPieces have arrived
-	// within lateCheckInterval.
+	// Late is the least time that a piece may take from the holders that a source has
+	// named. Then a publisher may be asked for its second copy, if fewer than
+	// minRecentPieces have arrived within lateCheckInterval.
 	Late            = 2 * time.Second
 	minRecentPieces = 4
-	// Stall is how long a source may take to send a piece, after the last one.
+	// Stall is how long a source that was asked may take to answer, or to send 16 KiB more.
 	Stall = 2 * time.Minute
+	// nearAnswer is the time within which a source on a fast network begins to answer.
+	nearAnswer = 10 * time.Millisecond
 	// maxHops is how often a request for a piece may be passed on to other holders before
 	// the last source is dropped.
 	maxHops = 64
@@ -47,10 +49,11 @@ type Fetch struct {
 	publisherOnly queue // pieces that only publishers are known to have
 	late          queue // pieces that other holders have not sent in time
 	recentPieces  int   // number of pieces that have arrived since the last Tick
+	pace          pace
 	next          mono.Time
 	peers         []Holder  // other receivers that were named and are not sources yet
 	refused       []refusal // refusals since the last Tick
-	progressAt    mono.Time // when the last piece arrived, or the last publisher was lost
+	progressAt    mono.Time // when pieces last made progress, or the last publisher was lost
 }
 
 // piece is the state of one piece.
@@ -76,6 +79,10 @@ type source struct {
 	got        int   // number of pieces that it has sent
 	todo       queue // pieces that it should have
 	lastAnswer mono.Time
+	progress   int       // bytes of pieces that have not yet counted for lastAnswer
+	wokenAt    mono.Time // when it was asked while idle; 0 once data has come
+	near       bool      // it has once answered within nearAnswer
+	far        bool      // it has answered, but never within nearAnswer
 }
 
 type sourceState uint8
@@ -149,6 +156,7 @@ func (f *Fetch) Publisher(now mono.Time, h Holder, fx *Effects) int {
 	f.sources = append(f.sources, source{
 		Holder: h, publishes: true, state: up, lastAnswer: now, todo: queue{list: slices.Clone(f.order)},
 	})
+	f.pace.flowedAt, f.pace.triedAt = now, now
 	f.next = f.next.Min(now.Add(lateCheckInterval))
 	f.requestMore(now, fx)
 	return len(f.sources) - 1
@@ -221,6 +229,9 @@ func (f *Fetch) arrived(now mono.Time, p int) {
 		f.left--
 		f.recentPieces++
 		f.progressAt = now
+		if is.askedAgain {
+			f.pace.judge()
+		}
 	}
 }
 

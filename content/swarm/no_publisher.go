@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// Patience is how long a Fetch without a publisher continues while no piece arrives.
+// Patience is how long a Fetch without a publisher continues while no data arrives.
 const Patience = 30 * time.Second
 
 // Lonely is how long it continues without any source. Other receivers may be about to

@@ -232,6 +232,7 @@ func (w *world) give(from, to *peer, piece int) {
 				return
 			}
 			to.from[from.number] = true
+			to.fetch.Arriving(w.now, i, piece, minPiece)
 			to.fetch.Got(w.now, i, piece, fx)
 			for _, link := range to.share.Got(piece) {
 				w.give(to, w.peers[link], piece)

@@ -1,0 +1,148 @@
+package swarm
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// A second copy helps if a holder is slow, and harms if the network is. So a receiver tries
+// one when its data has nearly stopped, and asks for more only while second copies are much
+// faster than the other pieces.
+
+const (
+	// minProgress is how many bytes of pieces show that a source is not stalled.
+	minProgress = 16 << 10
+	// trickleRatio says when data has nearly stopped: below this part of the best rate.
+	trickleRatio = 16
+	// winRatio is how many times faster than all other pieces second copies have to be.
+	winRatio = 4
+	// lullPieces is the length of a lull, as the number of pieces that the best rate brings.
+	lullPieces = 4
+	// maxLull leaves time to ask other holders before a Fetch without a publisher gives up.
+	maxLull = Patience / 2
+	// trialLulls is the time between two trials while data flows, in lulls. Such a trial finds
+	// holders that were slow from the start.
+	trialLulls = 15
+)
+
+// pace measures how fast pieces arrive, and limits the second copies.
+type pace struct {
+	recent   int64     // bytes since the last Tick
+	best     int64     // most bytes between two Ticks
+	flowedAt mono.Time // the last Tick with more than a trickle, or the end of the last lull
+	triedAt  mono.Time // when the last trial began
+	allowed  int       // number of second copies that may be requested
+
+	// These count bytes since the trial began, or since the last second copy arrived.
+	firstBytes, secondBytes int64
+}
+
+// lull returns how long data may pause before a holder is suspected.
+func (p *pace) lull() time.Duration {
+	if p.best == 0 {
+		return Late
+	}
+	pieceTime := lateCheckInterval * minPiece / time.Duration(p.best)
+	return min(max(Late, lullPieces*pieceTime), maxLull)
+}
+
+// tick ends an interval, and reports whether data has nearly stopped for a lull.
+func (p *pace) tick(now mono.Time) (stopped bool) {
+	p.best = max(p.best, p.recent)
+	if p.recent > p.best/trickleRatio {
+		p.flowedAt = now
+	}
+	p.recent = 0
+	return now >= p.flowedAt.Add(p.lull())
+}
+
+// beginTrial allows one second copy.
+func (p *pace) beginTrial(now mono.Time) {
+	p.flowedAt, p.triedAt = now, now
+	p.firstBytes, p.secondBytes = 0, 0
+	p.allowed = max(p.allowed, 1)
+}
+
+// judge handles the arrival of a piece that was requested twice. A fast one allows two more.
+func (p *pace) judge() {
+	if p.secondBytes >= winRatio*p.firstBytes {
+		p.allowed = min(p.allowed+2, Pending)
+	} else {
+		p.allowed = 0
+	}
+	p.firstBytes, p.secondBytes = 0, 0
+}
+
+// Arriving reports that n more bytes of the requested piece p have come from source i.
+// Without these reports, a slow network looks like a stalled source.
+func (f *Fetch) Arriving(now mono.Time, i, p, n int) {
+	f.pace.recent += int64(n)
+	if is := &f.pieces[p]; is.askedAgain && !is.there {
+		f.pace.secondBytes += int64(n)
+	} else {
+		f.pace.firstBytes += int64(n)
+	}
+	s := &f.sources[i]
+	if s.wokenAt != 0 {
+		s.near = s.near || now.Sub(s.wokenAt) < nearAnswer
+		s.far = !s.near
+		s.wokenAt = 0
+	}
+	s.progress += n
+	if s.progress >= minProgress {
+		s.progress = 0
+		s.lastAnswer, f.progressAt = now, now
+	}
+}
+
+// isLate reports whether the holders of a missing piece have had their time.
+func (p *piece) isLate(now mono.Time) bool {
+	return !p.there && p.named != 0 && now >= p.named.Add(Late)
+}
+
+// tickLate decides which late pieces to request once more.
+func (f *Fetch) tickLate(now mono.Time) {
+	stopped := f.pace.tick(now)
+	f.late = queue{}
+	switch {
+	case f.recentPieces >= minRecentPieces:
+	case !f.Alone():
+		f.queueSecondCopies(now, stopped)
+	case stopped:
+		f.askMoreHolders(now)
+	}
+	f.recentPieces = 0
+}
+
+// queueSecondCopies queues the late pieces for publishers, and begins a trial if one is due.
+func (f *Fetch) queueSecondCopies(now mono.Time, stopped bool) {
+	// Holders are least likely to have begun with the last pieces.
+	for _, p := range slices.Backward(f.order) {
+		if is := &f.pieces[p]; is.isLate(now) && !is.askedAgain {
+			f.late.push(p)
+		}
+	}
+	publisherIdle := slices.ContainsFunc(f.sources, func(s source) bool {
+		return s.publishes && s.state == up && len(s.asked) == 0
+	})
+	trialDue := stopped || now >= f.pace.triedAt.Add(trialLulls*f.pace.lull())
+	switch {
+	case len(f.late.list) == 0:
+		f.pace.allowed = 0
+	case publisherIdle && trialDue:
+		f.pace.beginTrial(now)
+	}
+}
+
+// askMoreHolders requests each late piece from one more holder.
+func (f *Fetch) askMoreHolders(now mono.Time) {
+	for _, p := range f.order {
+		if is := &f.pieces[p]; is.isLate(now) && is.extraRequests < maxMore {
+			is.extraRequests++
+			is.named = now
+			f.queue(p)
+		}
+	}
+}

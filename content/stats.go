@@ -6,7 +6,7 @@ import "github.com/zyremesh/go-zyre/filemq"
 type Stats struct {
 	Files   int // published files
 	Clients int // connected clients
-	Behind  int // clients that have not been sent everything yet
+	Behind  int // clients that have not received everything yet
 	// Sent is how often a file was sent completely. Had is how often it was not sent
 	// because the receiver had it.
 	Sent, Had uint64
@@ -17,8 +17,8 @@ type Stats struct {
 	PassedBytes uint64
 }
 
-// Stats returns the counters. A receiver that was sent a file may still be writing it,
-// because FILEMQ has no acknowledgment.
+// Stats returns the counters. A receiver that is no longer behind may still be writing a
+// small file.
 func (c *Content) Stats() Stats {
 	c.mu.Lock()
 	servers := []*filemq.Server{c.server, c.groups}

@@ -77,6 +77,7 @@ func (c *Client) up(now mono.Time, in *Up, fx *Effects) {
 	}
 	s.state, s.lastHeard, s.granted, s.pendingSub = greeting, now, false, nil
 	s.flow = newFlowControl(c.cfg.Limits.Window)
+	s.flow.askedAt = now
 	c.send(now, wire.Hello(), fx)
 	c.wake(now.Add(silentIntervals * c.cfg.Interval))
 }
@@ -144,6 +145,7 @@ func (c *Client) handleMessage(now mono.Time, m *wire.Msg, fx *Effects) {
 	case wire.OHAIOK:
 		if s.state == greeting {
 			s.state = open
+			s.flow.rtt = now.Sub(s.flow.askedAt)
 			c.stats.Connects++
 			fx.Events = append(fx.Events, Event{Kind: Connected, Link: s.link})
 			for _, w := range c.subs {

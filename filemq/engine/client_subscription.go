@@ -136,6 +136,7 @@ func (c *Client) sendSubscribe(now mono.Time, fx *Effects) {
 		if w.state == ready {
 			w.state = asked
 			c.server.pendingSub = w
+			c.server.flow.askedAt = now
 			c.send(now, w.message, fx)
 			w.message = wire.Msg{}
 			return
@@ -147,6 +148,8 @@ func (c *Client) sendSubscribe(now mono.Time, fx *Effects) {
 func (c *Client) subscribed(now mono.Time, fx *Effects) {
 	w := c.server.pendingSub
 	c.server.pendingSub = nil
+	flow := &c.server.flow
+	flow.rtt = min(flow.rtt, now.Sub(flow.askedAt))
 	fx.Events = append(fx.Events, Event{Kind: Subscribed, Link: c.server.link, Sub: w.sub, Path: w.path})
 	c.server.backoff = dialBackoff
 	if !c.server.granted {

@@ -25,6 +25,11 @@ type flowControl struct {
 
 	grantedAt   mono.Time // when credit was granted to a server that had too little; mono.Never if it had enough
 	slowAnswers int       // number of consecutive slow answers to that; -1 after a fast one
+
+	askedAt   mono.Time     // when OHAI or the last ICANHAZ was sent
+	rtt       time.Duration // the shortest time to an answer to those
+	roundAt   mono.Time     // when the present measurement of the rate began
+	roundFrom int64         // received at that time
 }
 
 const (
@@ -35,9 +40,12 @@ const (
 	midWindow = 1 << 20
 	maxWindow = 8 << 20
 	// slowAnswer is the time from which an answer counts as slow. Then the window doubles
-	// while the server waits for credit, up to farWindow bytes.
+	// while the server waits for credit, up to slowWindow bytes.
 	slowAnswer = 2 * time.Millisecond
 	slowWindow = 16 << 20
+	// From a round trip of farRTT on, the window holds what arrives in farRounds round trips.
+	farRTT    = 10 * time.Millisecond
+	farRounds = 4
 )
 
 func newFlowControl(window int) flowControl {
@@ -51,6 +59,7 @@ func leastCredit(window int64) int64 { return max(window/4, 1) }
 // arrived counts bytes of content.
 func (p *flowControl) arrived(now mono.Time, n int) {
 	p.received += int64(n)
+	p.followRate(now)
 	if p.grantedAt == mono.Never || n == 0 {
 		return
 	}
@@ -64,6 +73,17 @@ func (p *flowControl) arrived(now mono.Time, n int) {
 		}
 	}
 	p.grantedAt = mono.Never
+}
+
+// followRate widens the window to a distant server, at most once in a round trip.
+func (p *flowControl) followRate(now mono.Time) {
+	elapsed := now.Sub(p.roundAt)
+	if p.rtt < farRTT || elapsed < p.rtt {
+		return
+	}
+	perRound := float64(p.received-p.roundFrom) * float64(p.rtt) / float64(elapsed)
+	p.window = max(p.window, int64(min(farRounds*perRound, slowWindow)))
+	p.roundAt, p.roundFrom = now, p.received
 }
 
 // Ahead returns how many bytes would be sent again if the client were killed now.

@@ -25,7 +25,7 @@ type Malformed struct {
 }
 
 // Wrote means that the network has accepted frames of a link with that number of bytes; 0
-// if it has accepted a part of a frame.
+// if it has moved a part of a frame, in either direction.
 type Wrote struct {
 	Link  Link
 	Bytes int
@@ -39,8 +39,8 @@ type Lost struct {
 
 // Tick means that the time of Next has come.
 type Tick struct {
-	// Busy means that the client has stopped reading because its inbox is slow. The
-	// server then does not count as silent.
+	// Busy means that the client has stopped reading because its inbox is slow, or that
+	// a long message is moving. The server then does not count as silent.
 	Busy bool
 }
 

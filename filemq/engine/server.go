@@ -22,7 +22,7 @@ type Server struct {
 // ServerStats has counters since the start, and the present state.
 type ServerStats struct {
 	Clients   int // clients that have sent OHAI
-	Behind    int // clients that have not been sent everything yet
+	Behind    int // clients that have not received everything yet
 	Files     int
 	Deletions int // remembered deletions
 
@@ -58,9 +58,11 @@ func (s *Server) Stats() ServerStats {
 	return st
 }
 
-// behind reports whether there is something to send to c, or the network has not accepted
-// what was sent.
+// behind reports whether there is something to send to c, or something is still on its way.
 func (s *Server) behind(c *client) bool {
+	if c.greeting || c.confirm.pending() {
+		return true
+	}
 	return c.cur != nil || c.loading || c.queued > 0 || len(c.retries) > 0 || len(c.inPieces) > 0 ||
 		slices.ContainsFunc(c.subs, func(sub *sub) bool { return sub.position < min(s.tree.rev, sub.until) })
 }

@@ -16,6 +16,7 @@ type client struct {
 	remote     netip.AddrPort
 	clientName string    // the name that it has sent
 	ready      bool      // it has sent OHAI
+	greeting   bool      // its first OHAI is its last message, so a subscription may be on its way
 	refused    bool      // a request was refused, and all later ones are ignored
 	lastHeard  mono.Time // when it last sent or accepted something
 	queued     int       // bytes that the network has not accepted yet
@@ -28,6 +29,7 @@ type client struct {
 	loading   bool  // waits for a Loaded
 	digesting Entry // whose SHA-1 it loads; without a Path, it loads content
 	retries   []retry
+	confirm   confirmation
 	inPieces  map[string]SHA256 // files that it gets in pieces
 }
 
@@ -59,6 +61,7 @@ func (c *client) emit(ev Event, fx *Effects) {
 // handleMessage handles a message of a client. Like C servers ("fmq_server.xml"), it
 // answers an unexpected message with RTFM, and the client has to start again.
 func (s *Server) handleMessage(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
+	c.greeting = !c.ready
 	switch {
 	case m.Kind == wire.OHAI && m.Protocol == wire.Protocol && m.Version == wire.Version:
 		// A second OHAI is allowed, and changes nothing.
@@ -79,6 +82,8 @@ func (s *Server) handleMessage(now mono.Time, c *client, m *wire.Msg, fx *Effect
 		s.sendMore(now, c, fx)
 	case m.Kind == wire.HUGZ:
 		s.send(c, wire.Msg{Kind: wire.HUGZOK}, fx)
+	case m.Kind == wire.HUGZOK && c.confirm.open > 0:
+		c.confirm.open--
 	case m.Kind == wire.KTHXBAI:
 		s.forget(c, "goodbye", fx)
 	default:
@@ -98,6 +103,7 @@ func (s *Server) refuse(c *client, kind wire.Kind, reason string, fx *Effects) {
 
 // forget resets c to a client that has sent nothing. Its connection stays open.
 func (s *Server) forget(c *client, why string, fx *Effects) {
+	c.failUnconfirmed(fx)
 	if c.ready {
 		c.emit(Event{Kind: Disconnected, Reason: why}, fx)
 	}

@@ -28,6 +28,7 @@ type retry struct {
 // sendMore sends as much as credit and queue allow. Without credit, it does not even send
 // deletions and end marks, as in C. It uses credit for less than a chunk too.
 func (s *Server) sendMore(now mono.Time, c *client, fx *Effects) {
+	defer s.requestConfirmation(c, fx)
 	for c.ready && c.credit > 0 && !c.loading && (c.queued == 0 || c.queued < s.cfg.Limits.QueueBytes) {
 		if c.cur == nil && !s.nextFile(now, c, fx) {
 			return
@@ -93,6 +94,8 @@ func (s *Server) finish(c *client, fx *Effects) {
 	fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: cur.entry})
 	if !cur.dropped {
 		s.stats.Sent++
+		c.confirm.last = cur.entry
+		c.confirm.due = c.minCredit > 0
 		c.emit(Event{Kind: Sent, Path: cur.entry.Path, Entry: cur.entry, Offset: cur.from}, fx)
 	}
 	c.cur = nil

@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -31,6 +32,7 @@ type publishJob struct {
 	wait        time.Duration
 	to          string        // the flag --to
 	patience    time.Duration // how long to wait for that peer
+	waitGiven   bool          // the user has set --wait
 }
 
 // NewPublish returns the command "publish".
@@ -76,6 +78,7 @@ An interrupted transfer resumes when you start it again.`,
 			if err != nil {
 				return err
 			}
+			p.waitGiven = cmd.Flags().Changed("wait")
 			p.groups = flags.Groups
 			if len(p.groups) == 0 {
 				p.groups = []string{""}
@@ -84,7 +87,7 @@ An interrupted transfer resumes when you start it again.`,
 				opt := content.Options{Quiet: -1, Logger: log}
 				show := newTransferPrinter(out, cmd.OutOrStdout())
 				return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-					return p.run(ctx, c, events, show)
+					return p.run(ctx, node, c, events, show)
 				})
 			})
 		},
@@ -101,7 +104,7 @@ An interrupted transfer resumes when you start it again.`,
 const publishCheckInterval = 50 * time.Millisecond
 
 // run publishes, and waits until all receivers have the files.
-func (p *publishJob) run(ctx context.Context, c *content.Content, events <-chan content.Event, out *transferPrinter) error {
+func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transferPrinter) error {
 	for _, group := range p.groups {
 		for _, f := range p.files {
 			if err := c.PublishTo(group, f.path, f.name); errors.Is(err, engine.ErrName) {
@@ -125,6 +128,8 @@ func (p *publishJob) run(ctx context.Context, c *content.Content, events <-chan 
 			}
 		case <-tick.C:
 			st := c.Stats()
+			state.connectTime = reach.ConnectTime(node)
+			state.meeting = reach.Meeting(node)
 			if err := p.progress(out, &st); err != nil {
 				return err
 			}
@@ -146,8 +151,10 @@ func (p *publishJob) run(ctx context.Context, c *content.Content, events <-chan 
 
 // publicationState is what checkDone remembers.
 type publicationState struct {
-	since time.Time     // the last change, or the start while there are no receivers
-	last  content.Stats // then
+	since       time.Time     // the last change, or the start while there are no receivers
+	last        content.Stats // then
+	connectTime time.Duration // how long the most distant peer may take to subscribe
+	meeting     bool          // a node has been found, and has not entered yet
 	// has says for each file which receivers have it, and is false for those that have failed.
 	has map[string]map[netip.AddrPort]bool
 }
@@ -186,7 +193,7 @@ func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.T
 		s.last, s.since = st, now
 		return nil
 	}
-	quiet := now.Sub(s.since)
+	quiet := now.Sub(s.since) - s.connectTime
 	switch failed := s.failed(); {
 	case p.keepRunning:
 	case failed != nil && quiet >= p.wait:
@@ -194,6 +201,7 @@ func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.T
 	case failed != nil: // the receiver may ask again
 	case s.sent(&st) && quiet >= cli.QuietTime:
 		return cli.ErrEnough
+	case s.meeting && !p.waitGiven && quiet < reach.MeetingTime: // that node may receive
 	case !s.sent(&st) && quiet >= p.wait:
 		return fmt.Errorf("waited %v: nobody receives %s; is there a zyre receive?", p.wait, p.audience())
 	}

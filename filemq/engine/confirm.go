@@ -1,0 +1,34 @@
+package engine
+
+import "github.com/zyremesh/go-zyre/filemq/wire"
+
+// FILEMQ has no acknowledgment, and a slow network holds a file long after it has accepted
+// it. So a server sends HUGZ after its last file, and the answer shows that the client has
+// read everything. RFC 35 allows that, but only clients that send X-CREDIT are known to answer.
+
+// confirmation records what a client has yet to confirm.
+type confirmation struct {
+	last Entry // the file that was sent last
+	due  bool  // no HUGZ has followed it yet
+	open int   // number of HUGZ without an answer
+}
+
+// pending reports whether the last file may still be on its way.
+func (c *confirmation) pending() bool { return c.due || c.open > 0 }
+
+// requestConfirmation sends HUGZ if a file has ended and no other follows it.
+func (s *Server) requestConfirmation(c *client, fx *Effects) {
+	if c.confirm.due && c.cur == nil {
+		c.confirm.due = false
+		c.confirm.open++
+		s.send(c, wire.Msg{Kind: wire.HUGZ}, fx)
+	}
+}
+
+// failUnconfirmed reports the last file of a client that leaves before it has answered.
+func (c *client) failUnconfirmed(fx *Effects) {
+	if last := c.confirm.last; c.confirm.open > 0 {
+		c.emit(Event{Kind: Failed, Path: last.Path, Entry: last, Reason: "the client left before it confirmed the file"}, fx)
+	}
+	c.confirm = confirmation{}
+}

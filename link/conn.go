@@ -57,6 +57,7 @@ type Conn struct {
 	pollSlot    pollSlot
 	takenReader *reader // of the caller of AcquireReader
 
+	traffic    traffic
 	budget     *Budget      // nil: none
 	progressAt atomic.Int64 // when much of a large message last arrived, since epoch
 
@@ -78,8 +79,9 @@ type Conn struct {
 	readerTaken     bool    // a caller of AcquireReader has it
 	readInterrupted bool    // InterruptRead was called, and the read deadline has passed
 
-	writing atomic.Bool // there is a writer, which owns w; set under mu, and unset under queueMu too
-	w       *writer
+	writing  atomic.Bool // there is a writer, which owns w; set under mu, and unset under queueMu too
+	slowLink bool        // see adaptKernel; owned by the writer
+	w        *writer
 	// Messages, and their bytes, that a writer has taken and the kernel has not.
 	takenMsgs, takenBytes atomic.Int64
 	write                 func() // writeLoop: starting a goroutine with a stored func allocates nothing
@@ -177,7 +179,10 @@ func (c *Conn) Close() { c.closeBy(true) }
 // CloseAfterFlush writes what is queued, tells the peer that nothing follows, and closes the
 // connection when the peer has closed its side, or at the deadline. From then on, nothing is
 // queued and nothing is delivered. It does not wait.
-func (c *Conn) CloseAfterFlush(deadline time.Time) {
+func (c *Conn) CloseAfterFlush(deadline time.Time) { c.drain(time.Until(deadline), c.Close) }
+
+// drain begins to close the connection, and calls expired if that takes longer than limit.
+func (c *Conn) drain(limit time.Duration, expired func()) {
 	c.mu.Lock()
 	if c.state.Load() != stateOpen {
 		c.mu.Unlock()
@@ -185,7 +190,7 @@ func (c *Conn) CloseAfterFlush(deadline time.Time) {
 	}
 	c.state.Store(stateDraining)
 	c.closedByUs = true
-	c.timer = time.AfterFunc(time.Until(deadline), c.Close)
+	c.timer = time.AfterFunc(limit, expired)
 	start := !c.writing.Load()
 	if start {
 		c.startWriting()

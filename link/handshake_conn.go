@@ -31,8 +31,10 @@ type handshakeConn struct {
 	net.Conn
 	cfg       *Config
 	mechanism string
-	maxBody   uint64    // of a command
-	end       time.Time // deadline of the handshake
+	maxBody   uint64 // of a command
+	began     time.Time
+	end       time.Time // deadline of the present step
+	lenient   bool      // see readLate
 
 	buf     [handshakeBuffer]byte // buf[r:w] was read and not yet passed on
 	r, w    int
@@ -95,6 +97,7 @@ func (g *handshakeConn) checkNext() error {
 		}
 		if err != nil || g.allowed > 0 {
 			g.greeted = true
+			g.nextStep()
 			return err
 		}
 		if err := g.fill(); err != nil {
@@ -161,11 +164,28 @@ func (g *handshakeConn) fill() error {
 		return err
 	}
 	n, err := g.Conn.Read(g.buf[g.w:])
+	if n == 0 && g.lenient && !time.Now().Before(g.end) {
+		n = g.readLate()
+	}
 	g.w += n
 	if n > 0 {
 		return nil
 	}
 	return err
+}
+
+// nextStep gives the peer Limits.Handshake for its greeting or its next command.
+func (g *handshakeConn) nextStep() {
+	g.end = time.Now().Add(g.cfg.Limits.Handshake)
+	_ = g.Conn.SetDeadline(g.end) // fails if the connection is closed, as reading will
+}
+
+// readLate reads, once, what has arrived on an accepted connection while this process was held
+// up. The peer has finished its handshake with those bytes, and may have begun a session.
+func (g *handshakeConn) readLate() int {
+	g.lenient = false
+	g.nextStep()
+	return readReady(g.direct.raw, g.buf[g.w:])
 }
 
 // send starts to write what was collected, and does not wait for the end: both peers write
@@ -223,8 +243,9 @@ func newHandshakeConn(nc net.Conn, server bool, cfg *Config) *handshakeConn {
 	g.Conn, g.cfg, g.mechanism, g.maxBody = nc, cfg, cfg.mechanism.name(), uint64(cfg.Limits.Command)
 	g.direct.nc, g.direct.raw = nc, rawConn(nc)
 	g.early = server && g.direct.raw != nil
-	g.end = time.Now().Add(cfg.Limits.Handshake)
-	_ = nc.SetDeadline(g.end) // fails if nc is closed, as reading will
+	g.began = time.Now()
+	g.lenient = g.early
+	g.nextStep()
 	return g
 }
 

@@ -10,8 +10,9 @@ import (
 // Limits bounds what a peer can make this end hold or wait for. If a field is
 // zero, its default is used.
 type Limits struct {
-	// Handshake is the time from the TCP connection to READY; Dial bounds the
-	// connecting of each candidate by it too.
+	// Handshake is the time for each step from the TCP connection to READY: the
+	// greeting, and one or two commands. Dial bounds the connecting of each
+	// candidate by it too.
 	Handshake time.Duration
 	// Command is the largest command body in bytes, during the handshake and
 	// after.
@@ -69,9 +70,6 @@ const (
 	// dialStagger is how long Dial gives a candidate before it tries the next
 	// one as well.
 	dialStagger = 250 * time.Millisecond
-	// writeStallTimeout is how long one blocking write lasts before its progress is
-	// reported and the next begins.
-	writeStallTimeout = 2 * time.Second
 	// brokenGrace is how long reading continues after a write has failed: the peer may
 	// have sent something before the connection broke.
 	brokenGrace = 250 * time.Millisecond

@@ -77,6 +77,10 @@ func (g *handshakeConn) open(s session, withFirst bool) (*Conn, error) {
 		return nil, g.fail(err)
 	}
 	c := newConn(g.Conn, g.cfg, s, g.surplus())
+	c.traffic.roundTrip = time.Since(g.began)
+	if c.records != nil {
+		c.traffic.roundTrip /= 3 // greeting, WELCOME and READY
+	}
 	if !c.remote.membership.opened(c) {
 		c.Close()
 		return nil, ErrUnauthorized

@@ -114,6 +114,7 @@ func (r *reader) read() error {
 	err := r.readSurplus()
 	for err == nil {
 		r.noteUnfinished()
+		r.noteReceiving()
 		if r.onData != nil {
 			if r.served {
 				r.served = false
@@ -172,6 +173,7 @@ func (r *reader) readFrames() error {
 	if err != nil {
 		return err
 	}
+	r.c.traffic.read.Add(int64(n - len(r.partial)))
 	r.shortRead = n < room
 	if err := r.setTTL(0); err != nil {
 		return err
@@ -196,6 +198,7 @@ func (r *reader) readBody(space []byte) error {
 	if err := r.setTTL(0); err != nil {
 		return err
 	}
+	r.c.traffic.read.Add(int64(n))
 	r.noteProgress(n)
 	r.shortRead = n < len(space)+len(after)
 	after = after[:max(0, n-len(space))]

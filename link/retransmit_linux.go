@@ -4,6 +4,8 @@ import (
 	"net"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 const (
@@ -35,9 +37,27 @@ func setRetransmit(nc net.Conn) {
 	}
 	_ = raw.Control(func(fd uintptr) { // fails only if it was closed
 		if syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpUserTimeout, int(retransmitTimeout.Milliseconds())) == nil {
-			_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpRTOMax, int(maxRetransmitInterval.Milliseconds()))
+			_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpRTOMax, int(retransmitInterval(int(fd)).Milliseconds()))
 		}
 	})
+}
+
+// retransmitInterval returns maxRetransmitInterval, or more on a link whose confirmations take
+// about as long: TCP would send everything twice there.
+func retransmitInterval(fd int) time.Duration {
+	info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
+	if err != nil {
+		return maxRetransmitInterval
+	}
+	return max(maxRetransmitInterval, 3*time.Duration(info.Rtt)*time.Microsecond)
+}
+
+// followRoundTrip raises the limit of setRetransmit when a link has become slow.
+func followRoundTrip(fd int) {
+	want := int(retransmitInterval(fd).Milliseconds())
+	if have, err := syscall.GetsockoptInt(fd, syscall.IPPROTO_TCP, tcpRTOMax); err == nil && have < want {
+		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, tcpRTOMax, want) // the connection works without it
+	}
 }
 
 // Stranded tells the connection whether this host has lost the local address that it uses, as
@@ -49,11 +69,11 @@ func (c *Conn) Stranded(yes bool) {
 	if raw == nil {
 		return
 	}
-	gap := maxRetransmitInterval
-	if yes {
-		gap = strandedInterval
-	}
 	_ = raw.Control(func(fd uintptr) { // fails only if it was closed
+		gap := retransmitInterval(int(fd))
+		if yes {
+			gap = max(gap, strandedInterval)
+		}
 		if syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpRTOMax, int(gap.Milliseconds())) == nil && !yes {
 			// Send what waits now, instead of after the interval.
 			_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1)

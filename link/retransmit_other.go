@@ -9,3 +9,5 @@ func setRetransmit(net.Conn) {}
 
 // Stranded does nothing: only Linux can.
 func (c *Conn) Stranded(bool) {}
+
+func followRoundTrip(int) {}

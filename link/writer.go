@@ -209,6 +209,9 @@ func (c *Conn) writeSome() error {
 func (c *Conn) writeVector(patience time.Duration) error {
 	v := c.vector()
 	n, err := c.w.raw.wait(&v, patience)
+	if patience == writeStallTimeout && err == nil {
+		c.adaptKernel(n, len(v) > 0)
+	}
 	clear(c.w.vector[:cap(c.w.vector)])
 	if n > 0 {
 		c.advance(int(n))
@@ -231,6 +234,7 @@ func (c *Conn) vector() net.Buffers {
 // handler.
 func (c *Conn) advance(n int) {
 	c.w.moved.Add(int64(n))
+	c.traffic.written.Add(int64(n))
 	var msgs, bytes int
 	for n > 0 {
 		s := &c.w.batch[c.w.next]

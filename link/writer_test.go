@@ -81,7 +81,7 @@ func TestSlowIsToldFromDead(t *testing.T) {
 				a.Flush()
 				<-time.After(10*time.Second + time.Millisecond)
 				synctest.Wait()
-				if progress := len(r.wrote); name == "slow" && progress != 5 || name == "dead" && progress != 0 {
+				if progress := len(r.wrote); name == "slow" && progress < 5 || name == "dead" && progress != 0 {
 					t.Errorf("progress reported %d times in 10 s", progress)
 				}
 				if msgs, bytes := a.Queued(); msgs != 1 || bytes != 1004 {

@@ -38,6 +38,14 @@ type ShoutTo struct {
 	Partial bool
 }
 
+// ShoutLatest is like ShoutTo, but holds a copy of Content for members whose links are busy. It
+// replaces the held message with the same Group and Key. If the held messages of a member would
+// exceed the limits of a queue, that member misses this one, and Do returns ErrSlowPeer.
+type ShoutLatest struct {
+	Group, Key string
+	Content    [][]byte
+}
+
 // ConnectTo adds a static endpoint, which is dialed forever, with backoff. Key is the key of
 // the node there; zero unless Config.Key is set.
 type ConnectTo struct {
@@ -50,14 +58,18 @@ type ConnectTo struct {
 // not know GOODBYE get a moment to read what was sent to them.
 type StopNode struct {
 	Now bool // do not wait for those peers
+	// Flush first waits until all peers have confirmed what they were sent, for as long as bytes
+	// move. Engine.Unconfirmed returns the rest.
+	Flush bool
 }
 
-func (*JoinGroup) command()  {}
-func (*LeaveGroup) command() {}
-func (*WhisperTo) command()  {}
-func (*ShoutTo) command()    {}
-func (*ConnectTo) command()  {}
-func (*StopNode) command()   {}
+func (*JoinGroup) command()   {}
+func (*LeaveGroup) command()  {}
+func (*WhisperTo) command()   {}
+func (*ShoutTo) command()     {}
+func (*ShoutLatest) command() {}
+func (*ConnectTo) command()   {}
+func (*StopNode) command()    {}
 
 func (c *JoinGroup) String() string  { return "join " + c.Group }
 func (c *LeaveGroup) String() string { return "leave " + c.Group }
@@ -79,6 +91,13 @@ func (c *ShoutTo) String() string {
 	return b.String()
 }
 
+func (c *ShoutLatest) String() string {
+	var b strings.Builder
+	b.WriteString("latest " + c.Group + " " + c.Key)
+	writeFrames(&b, c.Content)
+	return b.String()
+}
+
 func (c *ConnectTo) String() string {
 	s := "connect " + c.Endpoint.String()
 	if !c.Key.IsZero() {
@@ -90,6 +109,9 @@ func (c *ConnectTo) String() string {
 func (c *StopNode) String() string {
 	if c.Now {
 		return "stop now"
+	}
+	if c.Flush {
+		return "stop flush"
 	}
 	return "stop"
 }

@@ -41,7 +41,7 @@ func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 	if !ok {
 		to, ok = e.redialSuspect(now, p)
 	}
-	if ok && now >= p.dial.last.Add(p.dial.backoff) {
+	if ok && now >= p.dial.last.Add(p.dial.backoff) && !e.keepsMailbox(now, p, to) {
 		why := "the peer's beacon has another endpoint: dialing that"
 		if to == p.box.remote {
 			why = "the peer sends beacons but does not answer: dialing it again"
@@ -110,8 +110,12 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		p.profile.sameLib, p.recv.seqWrap = true, wrap65536
 		e.bind(p, d.box.key, fx)
 	}
+	p.link.connected(in.RoundTrip)
 	switch {
-	case p.newBox == d.box && e.migrationObsolete(p):
+	case p.newBox == d.box && p.repeatsHello():
+		e.greetAgain(now, p, in.Local, fx)
+		return
+	case p.newBox == d.box && (e.migrationObsolete(p) || p.profile.sameLib && e.keepsMailbox(now, p, d.box.remote)):
 		e.dropMailbox(p.newBox, "the connection in use works again", fx)
 		p.newBox = nil
 		return
@@ -197,12 +201,13 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	broken := p.box
 	if !p.visible() {
+		e.cancelRepeat(p, "the first connection has ended", fx)
 		p.box = nil
 		e.scheduleDial(now, p)
 		return
 	}
 	p.phase = phaseReconnecting
-	p.due.reconnect = now.Add(reconnectTimeout)
+	p.due.reconnect = now.Add(p.patience(reconnectTimeout, dialTrips))
 	e.markActive(p, p.due.reconnect)
 	eps := []zre.Endpoint{endpointOf(broken.remote)}
 	if e.secure() { // a false beacon may have led to a relay, which proves nothing by closing

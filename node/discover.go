@@ -95,7 +95,7 @@ func (e *Engine) leavingBeacon(now mono.Time, p *peer, fx *Effects) {
 		e.exit(now, p, ReasonGoodbye, fx)
 		return
 	}
-	p.due.leave = p.due.leave.Min(now.Add(leaveGrace))
+	p.due.leave = p.due.leave.Min(e.leaveDeadline(now, p))
 	e.markActive(p, p.due.leave)
 }
 

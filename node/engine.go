@@ -16,8 +16,9 @@ type Engine struct {
 	cfg      Config
 	rng      *rand.Rand
 	tokens   *rand.ChaCha8 // source of session tokens, see sessionInfo
-	stopping bool          // StopNode was called
-	stopped  bool          // the node has left
+	flush    flushState
+	stopping bool // the node says goodbye
+	stopped  bool // the node has left
 
 	tellsLimits bool // HELLO has room for limitsHeader
 
@@ -59,6 +60,7 @@ type Engine struct {
 
 	// scratch is reused by every call: what Effects point to is valid until the next one.
 	scratch zre.Msg
+	ready   []*peer // the receivers of the present ShoutLatest
 }
 
 // outbound is where an outgoing link leads: to a peer's mailbox, or to a static endpoint whose
@@ -179,6 +181,8 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	switch in := in.(type) {
 	case *Read:
 		e.read(now, in, fx)
+	case *Receiving:
+		e.receiving(now, in, fx)
 	case *Wrote:
 		e.wrote(now, in, fx)
 	case *Heard:
@@ -209,15 +213,23 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	if len(e.elections.dirty) > 0 {
 		e.reviewElections(now, fx)
 	}
+	if e.flush.on {
+		e.tickFlush(now, fx)
+	}
 }
 
-// Do executes a command. If it returns an error, it has done nothing.
+// Do executes a command. If it returns an error, it has done nothing, except as
+// ShoutLatest says.
 func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
-	if stop, ok := c.(*StopNode); ok && !e.stopped && (stop.Now || !e.stopping) {
-		e.stop(now, stop.Now, fx)
+	if stop, ok := c.(*StopNode); ok && !e.stopped && (stop.Now || !e.closing()) {
+		if stop.Flush && !stop.Now {
+			e.startFlush(now, fx)
+		} else {
+			e.stop(now, stop.Now, fx)
+		}
 		return nil
 	}
-	if e.stopping {
+	if e.closing() {
 		return ErrClosed
 	}
 	err := e.do(now, c, fx)
@@ -231,6 +243,8 @@ func (e *Engine) do(now mono.Time, c Command, fx *Effects) error {
 		return e.whisper(now, c, fx)
 	case *ShoutTo:
 		return e.shout(now, c, fx)
+	case *ShoutLatest:
+		return e.shoutLatest(now, c, fx)
 	case *JoinGroup:
 		return e.join(now, c.Group, fx)
 	case *LeaveGroup:

@@ -27,9 +27,11 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 	visible := p.visible()
 	if visible {
 		fx.Events = append(fx.Events, Event{
-			Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: box.unacked(),
+			Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: box.unacked() + p.held.len(),
 		})
+		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)
 	}
+	p.held = nil
 	for _, g := range p.profile.groups {
 		e.groups.remove(g, p)
 		e.memberLeft(p, g)
@@ -49,7 +51,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 	}
 	p.recv.helloed, p.live.state = false, StateReady
 	e.takePending(p)
-	p.live.openPings, p.live.rtt, p.live.mailboxSuspectAt = 0, 0, mono.Never
+	p.live.openPings, p.live.mailboxSuspectAt = 0, mono.Never
 	p.due.reconnect, p.due.leave, p.recv.lostAt = mono.Never, mono.Never, mono.Never
 	p.live.lastHeard = now
 	e.markActive(p, mono.Never)

@@ -103,12 +103,17 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	e.bind(p, l.key, fx)
 	e.adoptGreeted(now, p, greeted, fx)
 	said = slices.DeleteFunc(said, func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), l.id) })
+	e.cancelRepeat(p, "the peer has answered", fx)
 	t := parseSessionInfo(m.Hello)
 	if t.peerToken != 0 && p.box != nil && p.box.token == t.peerToken {
 		p.box.ack(t.received)
 	}
 	if t.resumes {
 		e.acceptResume(now, p, l, m, &t, said, fx)
+		return
+	}
+	if p.isRepeat(&t, m.Hello) {
+		e.continueSession(now, p, l, m, &t, said, fx)
 		return
 	}
 	p.recv.token, p.recv.box = t.token, t.box
@@ -120,7 +125,8 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 // answer to ours. If that is uncertain, a PING tells. A HELLO from a new run of the peer is
 // never an answer: what we sent went to the run before.
 func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, said []zre.Endpoint, fx *Effects) {
-	answer := now.Sub(p.hello.last) < answerWindow && !p.restarted(m.Hello) && !(p.canSend() && p.box.resumePending)
+	answer := now.Sub(p.hello.last) < p.patience(answerWindow, dialTrips) &&
+		!p.restarted(m.Hello) && !(p.canSend() && p.box.resumePending)
 	redialled := p.canSend() && p.newBox != nil
 	if p.recv.helloed {
 		box := p.box

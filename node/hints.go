@@ -69,7 +69,7 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 	}):
 		// The peer may have moved: see migrateToHint.
 		e.ping(now, p, fx)
-		p.dial.at = now.Add(e.answerGrace())
+		p.dial.at = now.Add(e.answerGrace(p))
 		e.markActive(p, p.dial.at)
 	}
 	e.markActive(p, e.deadline(p))
@@ -99,7 +99,7 @@ func (e *Engine) withdrawHint(now mono.Time, p *peer, source string, fx *Effects
 		if p.live.openPings == 0 {
 			e.ping(now, p, fx)
 		}
-		p.due.reportedGoneAt, p.due.goneCheck = now, now.Add(2*e.answerGrace())
+		p.due.reportedGoneAt, p.due.goneCheck = now, now.Add(2*e.answerGrace(p))
 		e.markActive(p, p.due.goneCheck)
 	case !p.visible() && !p.recv.helloed && !p.canSend() && len(e.endpoints(p)) == 0:
 		e.exit(now, p, ReasonExpired, fx)
@@ -113,7 +113,7 @@ func (e *Engine) tickReportedGone(now mono.Time, p *peer, fx *Effects) bool {
 	if !p.visible() || p.recv.paused || p.live.lastHeard > p.due.reportedGoneAt {
 		return false
 	}
-	if grace := e.answerGrace(); p.canSend() && p.box.pingQueued(now, grace) {
+	if grace := e.answerGrace(p); p.canSend() && p.box.pingQueued(now, grace) {
 		p.due.goneCheck = now.Add(grace)
 		return false
 	}
@@ -229,7 +229,7 @@ func (e *Engine) migrateToHint(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if !p.canSend() || p.newBox != nil || p.live.openPings == 0 {
 		return netip.AddrPort{}, false
 	}
-	if grace := e.answerGrace(); now.Sub(p.live.lastPingAt) < grace || now.Sub(p.live.lastHeard) < grace || p.box.pingQueued(now, grace) {
+	if grace := e.answerGrace(p); now.Sub(p.live.lastPingAt) < grace || now.Sub(p.live.lastHeard) < grace || p.box.pingQueued(now, grace) {
 		return netip.AddrPort{}, false
 	}
 	for _, h := range p.addrs.hints {

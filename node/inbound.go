@@ -84,7 +84,7 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound) {
 	if p.hello.unconfirmed {
 		p.recv.lostAt = now.Add(-inboundGrace) // it has dropped our HELLO
 	}
-	e.markActive(p, p.recv.lostAt.Add(inboundGrace))
+	e.markActive(p, p.inboundDeadline())
 }
 
 // markHelloUnconfirmed makes a PING confirm our HELLO before the peer may enter. The peer's

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/zre"
@@ -46,6 +47,8 @@ type Up struct {
 	// Peer is the ID that the ROUTER announced in READY. It is zero if there was none, the
 	// default of libzmq.
 	Peer zre.ID
+	// RoundTrip is the time of one round trip in the handshake, or 0 if it is not known.
+	RoundTrip time.Duration
 }
 
 // Accepted is a new connection of a peer's DEALER to our inbox. Peer comes from its ZMTP
@@ -63,6 +66,10 @@ type Read struct {
 	Link Link
 	Msgs []zre.Msg
 }
+
+// Receiving means that a part of a message has arrived on a link. The driver reports it after
+// 1 KiB at least, so that single bytes are no sign of life.
+type Receiving struct{ Link Link }
 
 // Malformed means that a link carried what no ZRE implementation sends: a truncated message,
 // or a field that exceeds a limit.
@@ -126,6 +133,7 @@ func (*Heard) input()     {}
 func (*Up) input()        {}
 func (*Accepted) input()  {}
 func (*Read) input()      {}
+func (*Receiving) input() {}
 func (*Malformed) input() {}
 func (*Lost) input()      {}
 func (*Wrote) input()     {}
@@ -149,6 +157,9 @@ func (i *Up) String() string {
 	if !i.Peer.IsZero() {
 		s += " peer " + short(i.Peer)
 	}
+	if i.RoundTrip > 0 {
+		s += " rtt " + i.RoundTrip.String()
+	}
 	return s
 }
 
@@ -169,6 +180,8 @@ func (i *Read) String() string {
 	}
 	return b.String()
 }
+
+func (i *Receiving) String() string { return "receiving " + i.Link.String() }
 
 func (i *Malformed) String() string { return fmt.Sprintf("malformed %s %q", i.Link, i.What) }
 

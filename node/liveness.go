@@ -11,12 +11,13 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	if now >= p.due.goneCheck && e.tickReportedGone(now, p, fx) {
 		return
 	}
+	e.excuseOutage(now, p)
 	switch {
 	case now >= p.due.leave:
 		e.exit(now, p, ReasonGoodbye, fx)
 	case now >= p.due.reconnect:
 		e.exit(now, p, ReasonClosed, fx)
-	case p.canSend() && now >= p.box.overflowAt(e.cfg.SlowPeer):
+	case p.canSend() && now >= p.box.overflowAt(&e.cfg):
 		limit := e.cfg.SlowPeer
 		if now >= p.box.fullAt.Add(limit) {
 			limit = e.slow.patience(now, p.id, &e.cfg)
@@ -24,7 +25,7 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 		e.note(p.id, "peer accepts no data", limit.String(), fx)
 		e.slow.overflowed(now, p.id, &e.cfg)
 		e.exit(now, p, ReasonOverflow, fx)
-	case now >= p.recv.lostAt.Add(inboundGrace):
+	case now >= p.inboundDeadline():
 		// The peer closed its connection to us and did not return: it has forgotten this
 		// node, or is about to end. Start over.
 		box := p.box
@@ -37,6 +38,7 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 		e.tickReconnect(now, p, fx)
 	case p.visible():
 		e.tickSilence(now, p, fx)
+		e.releaseHeld(now, p, fx)
 	default:
 		e.tickNotEntered(now, p, fx)
 	}
@@ -54,7 +56,7 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	}
 	p.resetBackoff(now)
 	quiet := now.Sub(e.silentSince(p))
-	grace := e.answerGrace()
+	grace := e.answerGrace(p)
 	if quiet >= e.cfg.Expired {
 		e.exit(now, p, ReasonExpired, fx)
 		return
@@ -98,8 +100,8 @@ func (e *Engine) answerDueSince(p *peer) mono.Time {
 }
 
 // answerGrace returns the time from a PING to SILENT.
-func (e *Engine) answerGrace() time.Duration {
-	return min(silentAfter, e.cfg.Evasive, (e.cfg.Expired-e.cfg.Evasive)/2)
+func (e *Engine) answerGrace(p *peer) time.Duration {
+	return min(p.patience(min(silentAfter, e.cfg.Evasive), 3), (e.cfg.Expired-e.cfg.Evasive)/2)
 }
 
 // tickNotEntered handles a peer that has not entered. It sends HELLO again if the peer does
@@ -109,12 +111,8 @@ func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
 		e.exit(now, p, ReasonExpired, fx)
 		return
 	}
-	if p.canSend() && (!p.recv.helloed || p.hello.unconfirmed) && now >= p.hello.last.Add(p.hello.backoff) {
-		e.note(p.id, "peer does not answer HELLO", p.box.remote.String(), fx)
-		e.dropMailbox(p.box, "no HELLO", fx)
-		p.box, p.live.openPings = nil, 0
-		p.hello.backoff = min(2*p.hello.backoff, helloTimeoutMax)
-		p.requestDial(now)
+	if now >= p.helloDeadline() {
+		e.repeatHello(now, p, fx)
 	}
 	e.tickDial(now, p, fx)
 }
@@ -124,16 +122,14 @@ func (e *Engine) deadline(p *peer) mono.Time {
 	if p.reconnecting() {
 		return p.due.leave.Min(p.due.reconnect).Min(p.dial.at).Min(p.due.goneCheck)
 	}
-	at := p.due.leave.Min(p.dial.at).Min(p.recv.lostAt.Add(inboundGrace)).Min(p.due.goneCheck)
+	at := p.due.leave.Min(p.dial.at).Min(p.inboundDeadline()).Min(p.due.goneCheck)
 	if p.canSend() {
-		at = at.Min(p.box.overflowAt(e.cfg.SlowPeer))
+		at = at.Min(p.box.overflowAt(&e.cfg))
 	}
 	switch {
 	case !p.visible():
 		at = at.Min(max(p.live.lastHeard, p.lastSign()).Add(e.cfg.Expired))
-		if p.canSend() && (!p.recv.helloed || p.hello.unconfirmed) {
-			at = at.Min(p.hello.last.Add(p.hello.backoff))
-		}
+		at = at.Min(p.helloDeadline())
 	case p.recv.paused:
 		at = at.Min(p.live.keepAliveAt)
 	default:
@@ -144,7 +140,7 @@ func (e *Engine) deadline(p *peer) mono.Time {
 
 // silenceDeadline returns when the next step of tickSilence is due.
 func (e *Engine) silenceDeadline(p *peer) mono.Time {
-	grace, since := e.answerGrace(), e.silentSince(p)
+	grace, since := e.answerGrace(p), e.silentSince(p)
 	at := since.Add(e.cfg.Expired).Min(e.keepAliveDue(p))
 	switch {
 	case p.live.openPings == 0:
@@ -190,7 +186,7 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 		return // none is open, or the answer is for the mailbox before this one
 	}
 	if p.live.firstPingAt != mono.Never {
-		p.live.rtt = now.Sub(p.live.firstPingAt)
+		p.link.measured(now.Sub(p.live.firstPingAt))
 		p.box.ack(p.box.sentAtPing)
 		p.live.firstPingAt = mono.Never
 	}

@@ -35,12 +35,18 @@ type mailbox struct {
 	fullAt   mono.Time
 	fullNeed int
 
+	bulkAt      mono.Time // when the network last accepted bulkBytes, or a part of a message
+	confirmedAt mono.Time // when the peer last reported that bytes arrive
+	excusedAt   mono.Time // see excuseOutage
+	window      *window   // nil before the first ShoutLatest
+
 	sendState
 	pingsSent int // PINGs sent by this mailbox
 
 	// The peer has not confirmed yet that it resumes the session over this mailbox. Until
 	// then, PING-OKs answer PINGs of the mailbox before.
 	resumePending bool
+	repeatsHello  bool // repeatHello has dialed it
 }
 
 // sendState is what this node has sent to a peer in one session. A session that resumes keeps
@@ -51,10 +57,14 @@ type sendState struct {
 	// confirmed to be read.
 	sent, sentAtPing, acked int64
 	copies                  copyList
+	unconfirmedBytes        int64 // written since everything was last confirmed
 }
 
 func newMailbox(now mono.Time, link Link, eps []zre.Endpoint) *mailbox {
-	return &mailbox{link: link, eps: eps, since: now, fullAt: mono.Never, askedAt: longAgo}
+	return &mailbox{
+		link: link, eps: eps, since: now, fullAt: mono.Never,
+		askedAt: longAgo, bulkAt: longAgo, confirmedAt: longAgo, excusedAt: longAgo,
+	}
 }
 
 // port returns the peer's port, or that of the first endpoint during a dial.
@@ -86,6 +96,7 @@ func (f *sendState) ack(n int64) {
 	f.acked = max(f.acked, min(n, f.sent))
 	if f.acked == f.sent {
 		f.copies.refs = nil
+		f.unconfirmedBytes = 0
 	}
 }
 
@@ -102,6 +113,10 @@ func (b *mailbox) wrote(msgs, bytes int, now mono.Time, l *Limits) {
 	b.msgs = max(0, b.msgs-msgs)
 	b.bytes = max(0, b.bytes-bytes)
 	b.progressAt = now
+	b.unconfirmedBytes += int64(bytes)
+	if msgs == 0 || bytes >= bulkBytes {
+		b.bulkAt = now
+	}
 	if b.queuedBeforePing > 0 {
 		if b.queuedBeforePing = max(0, b.queuedBeforePing-msgs); b.queuedBeforePing == 0 {
 			b.askedAt = now
@@ -128,10 +143,13 @@ func (b *mailbox) pingQueued(now mono.Time, grace time.Duration) bool {
 }
 
 // overflowAt returns when to close the mailbox if the network accepts nothing until then.
-func (b *mailbox) overflowAt(limit time.Duration) mono.Time {
-	at := b.fullAt.Add(limit)
+// An outage, or the peer's word that bytes arrive, extends SlowPeer up to Expired. Neither helps
+// a peer that holds up a shout.
+func (b *mailbox) overflowAt(cfg *Config) mono.Time {
+	at := b.fullAt.Add(cfg.SlowPeer)
 	if b.msgs > 0 {
-		at = at.Min(b.progressAt.Add(limit))
+		extended := max(b.confirmedAt, b.excusedAt).Add(cfg.SlowPeer).Min(b.progressAt.Add(cfg.Expired))
+		at = at.Min(max(b.progressAt.Add(cfg.SlowPeer), extended))
 	}
 	return at
 }

@@ -22,7 +22,7 @@ func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, 
 		if p.live.openPings == 0 {
 			e.ping(now, p, fx)
 		}
-		p.dial.at = p.dial.at.Min(now.Add(e.answerGrace())) // see migrateTo
+		p.dial.at = p.dial.at.Min(now.Add(e.answerGrace(p))) // see migrateTo
 		e.markActive(p, p.dial.at)
 	case p.box.remote.Port() != addr.Port():
 		e.scheduleDial(now, p)
@@ -61,6 +61,7 @@ func (e *Engine) redial(now mono.Time, p *peer, b *mailbox, eps []zre.Endpoint, 
 	switch {
 	case b == p.newBox:
 		p.newBox = e.dialLink(now, eps, &outbound{peer: p}, fx)
+		p.newBox.repeatsHello = b.repeatsHello
 	case p.reconnecting():
 		e.reconnect(now, p, b, eps, fx)
 	default:
@@ -98,7 +99,7 @@ func (e *Engine) migrateTo(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if otherPort && !e.secure() {
 		return best.addr, true
 	}
-	grace := e.answerGrace()
+	grace := e.answerGrace(p)
 	if p.box.pingQueued(now, grace) {
 		return netip.AddrPort{}, false // and the network still accepts what is before it
 	}
@@ -206,13 +207,13 @@ func (e *Engine) migrateDeadline(p *peer) mono.Time {
 // leftAddrDeadline returns until when a peer that sends messages and seems to have left the
 // address in use has time to answer.
 func (e *Engine) leftAddrDeadline(p *peer) mono.Time {
-	return p.oldestPingAt().Add(leftAddrGrace * e.answerGrace())
+	return p.oldestPingAt().Add(leftAddrGrace * e.answerGrace(p))
 }
 
 // recoveryDeadline returns until when TCP has time to recover. The time counts from the return
 // of the beacons, or from the PING if that was later.
 func (e *Engine) recoveryDeadline(p *peer, c *beaconAddr) mono.Time {
-	return max(c.since, p.oldestPingAt()).Add(e.recoveryTime(p))
+	return max(c.since, p.oldestPingAt()).Add(p.patience(e.recoveryTime(p), 3))
 }
 
 // oldestPingAt returns when the first open PING was sent or, if that is not known, the last

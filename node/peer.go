@@ -53,7 +53,9 @@ type peer struct {
 	recv    recvState
 	profile profile
 	live    liveness
+	link    linkState
 	due     deadlines
+	held    *heldShouts // nil unless messages of ShoutLatest wait
 }
 
 // addresses is where a peer may be.
@@ -125,7 +127,6 @@ type liveness struct {
 	lastPingAt      mono.Time     // when the last PING was sent
 	quietBeforePing time.Duration // the silence before the first of them: see silentSince
 	allAnsweredAt   mono.Time     // when no PING was open anymore
-	rtt             time.Duration // of the last PING
 
 	mailboxSuspectAt mono.Time // since when the peer's lost mailbox casts doubt on ours; mono.Never if not
 }
@@ -137,6 +138,8 @@ type deadlines struct {
 	reportedGoneAt mono.Time // when a source said that the peer has gone
 	goneCheck      mono.Time // EXIT then, unless the peer was heard since reportedGoneAt
 	check          mono.Time // when a tick looks at the peer; longAgo if every tick does
+
+	flushTime time.Duration // how long progress can extend a flush
 }
 
 // longAgo is before any time that a driver reports, and far from an overflow.
@@ -158,6 +161,7 @@ func newPeer(id zre.ID) *peer {
 		hello: helloState{backoff: helloTimeout, last: longAgo},
 		recv:  recvState{lostAt: mono.Never},
 		live:  liveness{lastBeacon: longAgo, keepAliveAt: mono.Never, mailboxSuspectAt: mono.Never},
+		link:  linkState{receivingAt: longAgo, ackedAt: longAgo},
 		due:   deadlines{leave: mono.Never, reconnect: mono.Never, goneCheck: mono.Never, check: longAgo},
 	}
 }

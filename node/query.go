@@ -18,7 +18,7 @@ type PeerInfo struct {
 	Headers     map[string]string
 	Groups      []string // sorted
 	State       State
-	RTT         time.Duration // of the last PING; 0 before the first
+	RTT         time.Duration // of the last PING or handshake
 	LastHeard   mono.Time
 	QueuedMsgs  int // not yet accepted by the network
 	QueuedBytes int
@@ -126,10 +126,11 @@ func peerInfos(peers []*peer) []PeerInfo {
 func (p *peer) info() PeerInfo {
 	i := PeerInfo{
 		ID: p.id, Name: p.profile.name, Endpoint: p.profile.endpoint, Headers: headerMap(p.profile.headers),
-		Groups: slices.Clone(p.profile.groups), State: p.live.state, RTT: p.live.rtt, LastHeard: p.live.lastHeard,
+		Groups: slices.Clone(p.profile.groups), State: p.live.state, RTT: p.link.sample, LastHeard: p.live.lastHeard,
 	}
 	if p.box != nil {
-		i.QueuedMsgs, i.QueuedBytes = p.box.msgs, p.box.bytes
+		i.QueuedMsgs = p.box.msgs + p.held.len()
+		i.QueuedBytes = p.box.bytes + p.held.size()
 	}
 	return i
 }

@@ -117,11 +117,11 @@ func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID,
 	return p.id, p.profile.name, true
 }
 
-// recordAlive records that p has sent a message.
+// recordAlive records that p has sent a message, or a part of one.
 func (e *Engine) recordAlive(now mono.Time, p *peer) {
 	p.live.lastHeard, p.live.state = now, StateReady
 	if p.due.leave != mono.Never {
-		p.due.leave = now.Add(leaveGrace) // its stream has not ended yet
+		p.due.leave = e.leaveDeadline(now, p) // its stream has not ended yet
 	}
 }
 
@@ -141,6 +141,7 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		}
 	case zre.KindPingOK:
 		e.pingOK(now, p)
+		e.releaseHeld(now, p, fx)
 	case zre.KindGoodbye:
 		e.exit(now, p, ReasonGoodbye, fx)
 	case zre.KindElect, zre.KindLeader:

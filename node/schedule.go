@@ -56,7 +56,7 @@ func (e *Engine) scheduleCheck(p *peer) {
 // tick is too early, once.
 func (p *peer) isIdle() bool {
 	return p.phase == phaseEntered && p.canSend() && p.box.msgs == 0 && p.recv.link != 0 && p.live.state == StateReady && p.live.openPings == 0 &&
-		!p.recv.paused && !p.hello.unconfirmed && p.newBox == nil &&
+		!p.recv.paused && !p.hello.unconfirmed && p.newBox == nil && p.held == nil &&
 		p.dial.at == mono.Never && p.due.leave == mono.Never && p.due.goneCheck == mono.Never
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/zre"
@@ -111,11 +112,15 @@ func parseInput(text string, ids map[string]zre.ID) (in Input, err error) {
 		u.Local = addrPort(w.next())
 		w.expect("remote")
 		u.Remote = addrPort(w.next())
-		if w.more() {
+		if strings.HasPrefix(w.rest, "peer") {
 			w.expect("peer")
 			u.Peer = w.id()
 		}
-		return u, nil
+		if w.more() {
+			w.expect("rtt")
+			u.RoundTrip, err = time.ParseDuration(w.next())
+		}
+		return u, err
 	case "accepted":
 		a := &Accepted{Link: w.link()}
 		w.expect("peer")
@@ -138,6 +143,8 @@ func parseInput(text string, ids map[string]zre.ID) (in Input, err error) {
 // parseOther reads the inputs that parseInput does not.
 func parseOther(w *words, word string) (Input, error) {
 	switch word {
+	case "receiving":
+		return &Receiving{Link: w.link()}, nil
 	case "malformed":
 		return &Malformed{Link: w.link(), What: w.next()}, nil
 	case "lost":
@@ -263,7 +270,9 @@ func parseCommand(text string, ids map[string]zre.ID) Command {
 	case "connect":
 		return &ConnectTo{Endpoint: endpoint(w.next()), Key: w.key()}
 	case "stop":
-		return &StopNode{Now: w.more()}
+		return &StopNode{Now: w.rest == "now", Flush: w.rest == "flush"}
+	case "latest":
+		return &ShoutLatest{Group: w.next(), Key: w.next(), Content: w.frames()}
 	}
 	return nil
 }

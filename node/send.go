@@ -17,7 +17,7 @@ const shortContent = 255
 // others, it calls Append or Do.
 func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.stopping || !p.canSend() || p.profile.limits.bytes < shortContent {
+	if p == nil || !p.visible() || e.closing() || !p.canSend() || p.profile.limits.bytes < shortContent {
 		return 0, 0, 0
 	}
 	b := p.box
@@ -103,7 +103,7 @@ func (e *Engine) keepCopy(p *peer, content [][]byte) {
 // false, Append has done nothing, and the caller uses Do.
 func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.stopping || !p.canSend() {
+	if p == nil || !p.visible() || e.closing() || !p.canSend() {
 		return 0, 0, false
 	}
 	b, l := p.box, &e.cfg.Limits
@@ -143,18 +143,23 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 		return ErrSlowPeer
 	}
 	e.scratch = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
+	e.sendShout(now, members, &e.scratch, fx)
+	return nil
+}
+
+// sendShout sends m to members that have room for it.
+func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effects) {
 	at, kept := copyRef(0), slices.ContainsFunc(members, (*peer).keepsCopies)
 	if kept {
-		at, kept = e.resendBuffer.add(c.Group, content)
+		at, kept = e.resendBuffer.add(m.Group, m.Content)
 	}
 	for _, p := range members {
 		p.box.sent++
 		if kept && p.keepsCopies() {
 			p.box.copies.add(p.box.sent, at)
 		}
-		e.send(now, p, &e.scratch, fx)
+		e.send(now, p, m, fx)
 	}
-	return nil
 }
 
 // awaitRoom reports whether a member has no room for size bytes. That member has SlowPeer to
@@ -169,7 +174,7 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, size int) (full bool)
 			if b.fullAt == mono.Never {
 				// As if it had been full for as long as it is given less time than others.
 				b.fullAt, b.fullNeed = now.Add(e.slow.patience(now, p.id, &e.cfg)-e.cfg.SlowPeer), size
-				e.markActive(p, b.overflowAt(e.cfg.SlowPeer))
+				e.markActive(p, b.overflowAt(&e.cfg))
 			}
 		}
 	}
@@ -252,8 +257,11 @@ func (e *Engine) queue(now mono.Time, b *mailbox, m *zre.Msg, seq uint16, fx *Ef
 }
 
 // wrote removes from a queue what the network has accepted.
-func (e *Engine) wrote(now mono.Time, in *Wrote, _ *Effects) {
+func (e *Engine) wrote(now mono.Time, in *Wrote, fx *Effects) {
 	if d := e.outs[in.Link]; d != nil {
 		d.box.wrote(in.Msgs, in.Bytes, now, &e.cfg.Limits)
+		if d.peer != nil && d.peer.held != nil {
+			e.releaseHeld(now, d.peer, fx)
+		}
 	}
 }

@@ -32,7 +32,7 @@ func (e *Engine) resumeSession(now mono.Time, p *peer, before *mailbox, local ne
 	again := e.unackedMsgs(b)
 	t := e.sessionInfo(p)
 	t.resumes, t.sent, t.resent = true, b.sent, int64(len(again))
-	if grace := e.answerGrace(); p.live.openPings > 0 && now.Sub(p.live.lastHeard) >= grace && now.Sub(p.oldestPingAt()) >= grace {
+	if grace := e.answerGrace(p); p.live.openPings > 0 && now.Sub(p.live.lastHeard) >= grace && now.Sub(p.oldestPingAt()) >= grace {
 		t.unanswered = 1
 	}
 	asked := p.live.openPings > 0
@@ -109,6 +109,11 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, l *inbound, m *zre.Msg, t 
 		}
 		return
 	}
+	e.continueSession(now, p, l, m, t, said, fx)
+}
+
+// continueSession makes l the connection of p's session, after the HELLO m.
+func (e *Engine) continueSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, t *sessionInfo, said []zre.Endpoint, fx *Effects) {
 	if p.recv.link != 0 && p.recv.link != l.link {
 		e.closeInbound(p.recv.link, "session resumed on "+l.link.String(), fx)
 	}
@@ -194,7 +199,7 @@ func overlap(a, b []zre.Endpoint) bool {
 // redialSuspect reports whether to dial p again at the same address: p has lost its mailbox to
 // us and did not answer over ours in time.
 func (e *Engine) redialSuspect(now mono.Time, p *peer) (netip.AddrPort, bool) {
-	if at := e.redialSuspectAt(p); now < at || p.box.pingQueued(now, e.answerGrace()) {
+	if at := e.redialSuspectAt(p); now < at || p.box.pingQueued(now, e.answerGrace(p)) {
 		return netip.AddrPort{}, false
 	}
 	return p.box.remote, true
@@ -206,7 +211,7 @@ func (e *Engine) redialSuspectAt(p *peer) mono.Time {
 	if p.live.mailboxSuspectAt == mono.Never || !p.canSend() || p.newBox != nil {
 		return mono.Never
 	}
-	return max(p.live.mailboxSuspectAt, p.box.pingSentAt()).Add(e.answerGrace())
+	return max(p.live.mailboxSuspectAt, p.box.pingSentAt()).Add(e.answerGrace(p))
 }
 
 // sendAck confirms what this node has read from p: which of p's mailboxes carries the session,
@@ -234,6 +239,9 @@ func (e *Engine) handleAck(now mono.Time, p *peer, text string) {
 	b := p.box
 	b.resumePending = false
 	b.ack(read)
+	if strings.HasSuffix(text, movingSuffix) {
+		b.confirmedAt = now
+	}
 	open := max(0, b.pingsSent-asked)
 	if open >= p.live.openPings {
 		return // these PINGs are still unanswered

@@ -25,7 +25,7 @@ func (e *Engine) shiftDeadlines(late time.Duration) {
 		shift(late, &el.since, &el.nextLeaderAt, &el.wave.timeoutAt)
 	}
 	e.slow.shift(late)
-	shift(late, &e.noHintRoomUntil, &e.hintsCountedAt, &e.ownIDHeard.since, &e.ownIDHeard.last, &e.ownIDDialAt)
+	shift(late, &e.noHintRoomUntil, &e.hintsCountedAt, &e.ownIDHeard.since, &e.ownIDHeard.last, &e.ownIDDialAt, &e.flush.since)
 }
 
 func (s slowPeers) shift(late time.Duration) {
@@ -40,7 +40,7 @@ func (p *peer) shift(late time.Duration) {
 	p.due.shift(late)
 	p.box.shift(late)
 	p.newBox.shift(late)
-	shift(late, &p.dial.last, &p.dial.at, &p.hello.last, &p.recv.lostAt)
+	shift(late, &p.dial.last, &p.dial.at, &p.hello.last, &p.recv.lostAt, &p.link.receivingAt, &p.link.ackedAt)
 }
 
 func (a *addresses) shift(late time.Duration) {
@@ -63,7 +63,10 @@ func (d *deadlines) shift(late time.Duration) {
 // shift does nothing without a mailbox.
 func (b *mailbox) shift(late time.Duration) {
 	if b != nil {
-		shift(late, &b.since, &b.progressAt, &b.queuedAt, &b.askedAt, &b.fullAt)
+		shift(late, &b.since, &b.progressAt, &b.queuedAt, &b.askedAt, &b.fullAt, &b.bulkAt, &b.confirmedAt, &b.excusedAt)
+		if b.window != nil {
+			shift(late, &b.window.probedAt)
+		}
 	}
 }
 

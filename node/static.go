@@ -22,7 +22,8 @@ type staticEndpoint struct {
 	attempt   Attempt
 	box       *mailbox // a dial, or a connection to a node that has not answered HELLO yet
 	greetedAt mono.Time
-	peer      *peer // the node there; the endpoint is dialed again when it has left
+	patience  time.Duration // for the answer to that HELLO
+	peer      *peer         // the node there; the endpoint is dialed again when it has left
 
 	// hasOwnID is true if no user has named the endpoint, but a hint for this node's ID. It
 	// is dialed for as long as a node with that ID answers.
@@ -68,13 +69,13 @@ func (e *Engine) connect(now mono.Time, to Target) error {
 
 func (e *Engine) tickStatic(now mono.Time, s *staticEndpoint, fx *Effects) {
 	switch {
-	case s.awaitingHello() && now >= s.greetedAt.Add(helloTimeout):
+	case s.awaitingHello() && now >= s.greetedAt.Add(s.patience):
 		e.note(zre.ID{}, "static endpoint does not answer HELLO", s.ep.String(), fx)
 		s.attempt.failed(now, s.box, &Lost{Why: "no answer to HELLO"})
 		e.dropMailbox(s.box, "no HELLO", fx)
 		e.retry(now, s)
 	case s.awaitingHello():
-		e.wake(s.greetedAt.Add(helloTimeout))
+		e.wake(s.greetedAt.Add(s.patience))
 	case s.box == nil && s.peer == nil && now >= s.dialAt:
 		switch p := e.dialingPeer(s); {
 		case p == nil:
@@ -114,7 +115,8 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 		e.sendHello(now, s.box, in.Local, nil, fx)
 		s.box.seq++
 		e.queue(now, s.box, &pingMsg, s.box.seq, fx) // see adoptAnswered
-		e.wake(now.Add(helloTimeout))
+		s.patience = max(helloTimeout, dialTrips*min(in.RoundTrip, maxLag))
+		e.wake(now.Add(s.patience))
 	case p == nil:
 		if p = e.discover(now, in.Peer, fx); p == nil {
 			e.dropMailbox(s.box, "too many peers", fx)
@@ -163,6 +165,7 @@ func (e *Engine) giveStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up, f
 		p.profile.sameLib, p.recv.seqWrap = true, wrap65536
 		e.bind(p, box.key, fx)
 	}
+	p.link.connected(in.RoundTrip)
 	e.greet(now, p, box, in.Local, fx)
 	e.enter(now, p, fx)
 }

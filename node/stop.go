@@ -13,6 +13,7 @@ import (
 // read, for stopTimeout at most. Then the node leaves.
 func (e *Engine) stop(now mono.Time, atOnce bool, fx *Effects) {
 	if !e.stopping {
+		e.endFlush(fx)
 		e.startStopping(now, fx)
 	}
 	if atOnce {

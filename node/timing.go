@@ -2,7 +2,8 @@ package node
 
 import "time"
 
-// The times that users do not set.
+// The times that users do not set. Those that wait for a peer grow with its round trip: see
+// peer.patience.
 const (
 	// minBeaconInterval is the least time between two beacons, and the first step of a
 	// burst: a datagram that Wi-Fi lost is repeated soon. minBeaconIntervalPerPeer times

@@ -3,7 +3,10 @@ package zyre
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/node"
@@ -15,7 +18,7 @@ type phase uint8
 const (
 	phaseStarting phase = iota // Start has not started the engine
 	phaseRunning
-	phaseClosing // Close was called, and the engine says goodbye
+	phaseClosing // Close was called, and the engine flushes and says goodbye
 	phaseStopped // the engine has stopped
 )
 
@@ -26,16 +29,20 @@ func (p phase) active() bool { return p == phaseRunning || p == phaseClosing }
 type lifecycle struct {
 	phase    phase         // guarded by Node.mu
 	stopping chan struct{} // closed when Close begins
+	stopped  chan struct{} // closed when the engine has stopped
+	reported atomic.Bool   // Close has returned an error for lost messages
 	done     chan struct{} // closed when everything of the node has ended
 	// work counts goroutines, open connections and pending alarms; mailboxes counts
 	// connected mailboxes. Both grow only while the node is active.
 	work, mailboxes sync.WaitGroup
 }
 
-// Close sends what is queued, says goodbye to every peer, and ends the node. It
-// gives up peers that accept no data after one second. Peers of other
-// implementations get up to 0.2 s to read what was sent to them, because they
-// drop it when they hear the goodbye.
+// Close waits until peers have confirmed what they were sent, says goodbye, and
+// ends the node. It waits for as long as bytes move, and gives up a peer after
+// Config.SlowPeer without progress. If it gives up messages, or their receiver
+// exits meanwhile, the error matches ErrUnconfirmed and names the peers. Messages
+// to a peer that has exited before, or that says goodbye at the same moment, are
+// counted only by its Exit.
 //
 // After Close, no goroutine, socket or timer of the node is left. Recv still
 // returns the remaining events, of which Stop is the last. Peers and similar
@@ -45,16 +52,13 @@ type lifecycle struct {
 // returns ctx.Err(). If ctx is canceled, before the call or during it, Close
 // still takes up to a second, so that the context whose end stops the program
 // can be passed. The node has ended in either case. Close may be called several times, also
-// concurrently: every call waits for the end.
+// concurrently: every call waits for the end, and one of them returns ErrUnconfirmed.
 func (n *Node) Close(ctx context.Context) error {
 	n.stop(false)
-	if n.gossip != nil {
-		n.gossip.relay.Stop() // says farewell
-	}
-	n.leaveSwim(false)
 	if n.flushed(ctx) {
-		return nil
+		return n.unconfirmed()
 	}
+	n.reported.Store(true)
 	n.stop(true)
 	n.leaveSwim(true)
 	n.closeLinks()
@@ -63,6 +67,25 @@ func (n *Node) Close(ctx context.Context) error {
 	}
 	<-n.done
 	return ctx.Err()
+}
+
+// unconfirmed returns the error of a node that has ended.
+func (n *Node) unconfirmed() error {
+	const maxNamed = 8
+	n.mu.Lock()
+	all := n.engine.Unconfirmed()
+	n.mu.Unlock()
+	if len(all) == 0 || n.reported.Swap(true) {
+		return nil
+	}
+	var parts []string
+	for _, u := range all[:min(len(all), maxNamed)] {
+		parts = append(parts, fmt.Sprintf("%d to %q", u.Messages, u.Name))
+	}
+	if len(all) > maxNamed {
+		parts = append(parts, fmt.Sprintf("and some to %d more peers", len(all)-maxNamed))
+	}
+	return fmt.Errorf("%w: %s: the peer has left, does not read, or cannot be reached", ErrUnconfirmed, strings.Join(parts, ", "))
 }
 
 // flushed waits until the node has ended, and reports false if ctx ended before. A
@@ -102,13 +125,14 @@ func (n *Node) stop(atOnce bool) {
 		close(n.stopping)
 		n.signalRoom()
 	}
-	_ = n.request(&node.StopNode{Now: atOnce}) // fails if it is stopping already
+	_ = n.request(&node.StopNode{Now: atOnce, Flush: true}) // fails if it is stopping already
 }
 
 // engineStopped ends a node whose engine has stopped; the rest happens in the background.
 // The caller must hold mu.
 func (n *Node) engineStopped() {
 	n.phase = phaseStopped
+	close(n.stopped)
 	n.alarm.Stop()
 	n.events.close()
 	n.deferred.finish = true
@@ -118,6 +142,10 @@ func (n *Node) engineStopped() {
 // the node. Connections to the inbox stay open until then: if they closed first, peers
 // would see a crash before they read GOODBYE.
 func (n *Node) shutdown() {
+	if n.gossip != nil {
+		n.gossip.relay.Stop() // says farewell
+	}
+	n.leaveSwim(false)
 	n.endDials()
 	_ = n.inbox.Close()
 	n.mailboxes.Wait()

@@ -67,7 +67,7 @@ func TestCloseIsBounded(t *testing.T) {
 		within time.Duration
 		want   error
 	}{
-		{"by itself", 0, flushTimeout, nil},
+		{"by itself", 0, 32 * time.Second, ErrUnconfirmed},
 		{"by its context", 100 * time.Millisecond, 100 * time.Millisecond, context.DeadlineExceeded},
 		{"by a context that has ended", -1, 0, context.DeadlineExceeded},
 	} {
@@ -89,7 +89,7 @@ func TestCloseIsBounded(t *testing.T) {
 					defer cancel()
 				}
 				began := time.Now()
-				if err := alice.Close(ctx); err != c.want {
+				if err := alice.Close(ctx); !errors.Is(err, c.want) {
 					t.Errorf("close: %v, want %v", err, c.want)
 				}
 				if took := time.Since(began); took > c.within {
@@ -125,7 +125,9 @@ func TestCloseWakesEverybody(t *testing.T) {
 			}
 		}()
 		synctest.Wait()
-		send(t, alice.Close(t.Context()))
+		if err := alice.Close(t.Context()); !errors.Is(err, ErrUnconfirmed) {
+			t.Errorf("bob does not read, but Close returns %v", err)
+		}
 		for range cap(errs) {
 			if err := <-errs; !errors.Is(err, ErrClosed) {
 				t.Errorf("%v, want ErrClosed", err)
@@ -185,6 +187,10 @@ func TestEverythingDuringClose(t *testing.T) {
 				t.Error(err)
 			}
 		}
+		go func() {
+			for range bob.Events(t.Context()) {
+			}
+		}()
 		for range 4 {
 			closers.Go(func() { send(t, alice.Close(ctx)) })
 		}

@@ -16,7 +16,8 @@ const (
 	// connection: that is as fast, and the content travels in one piece with its header.
 	sharedContent = 16 << 10
 
-	// flushTimeout bounds how long Close waits for peers to take what is queued.
+	// flushTimeout bounds how long Close waits for peers to take the goodbye, and how
+	// long it takes with a canceled context.
 	flushTimeout = 1 * time.Second
 )
 

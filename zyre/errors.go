@@ -23,6 +23,9 @@ var (
 	// ErrAmbiguousName means that several peers have that name. Choose one by
 	// its ID.
 	ErrAmbiguousName = errors.New("zyre: ambiguous name")
+	// ErrUnconfirmed means that Close has given up messages that peers had not
+	// confirmed. They may or may not have arrived.
+	ErrUnconfirmed = errors.New("zyre: messages may not have arrived")
 	// ErrSlowPeer means that the queue of a peer was full until the context
 	// ended. The same error also matches the error of the context.
 	ErrSlowPeer = node.ErrSlowPeer

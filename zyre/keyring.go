@@ -108,7 +108,7 @@ func (n *Node) watchKeyring() {
 	defer tick.Stop()
 	for {
 		select {
-		case <-n.stopping:
+		case <-n.stopped:
 			return
 		case <-tick.C:
 		}

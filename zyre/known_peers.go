@@ -224,7 +224,7 @@ func (n *Node) keepKnown() {
 	defer tick.Stop()
 	for running := true; running; {
 		select {
-		case <-n.stopping:
+		case <-n.stopped:
 			running = false
 		case <-k.wake:
 		case <-tick.C:

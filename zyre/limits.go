@@ -38,7 +38,7 @@ type Limits struct {
 	EventBytes int // 64 MiB
 
 	// The addresses of an IPv6 /64 network count as one address.
-	Handshake       time.Duration // time for TCP and ZMTP to connect: 5 s
+	Handshake       time.Duration // time for each step of TCP and ZMTP to connect: 5 s
 	Command         int           // size of one ZMTP command, in a handshake or later: 8 KiB
 	HalfOpen        int           // accepted connections in their handshake: 256
 	HalfOpenPerAddr int           // accepted connections in their handshake from one address: 64

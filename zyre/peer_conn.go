@@ -82,13 +82,17 @@ func (n *Node) startDial(d *node.Dial) {
 	}
 }
 
+// dialSteps is how many steps a dial has, each of which may take Limits.Handshake: TCP, the
+// greeting, and two commands of CURVE.
+const dialSteps = 4
+
 // dial waits for a connection and tells the engine the result.
 func (n *Node) dial(w *peerConn, k *dialRequest, eps []zre.Endpoint, key curve.Key) {
 	defer n.work.Done()
 	defer n.dialLimiter.done(k)
 	cfg := n.linkConfig(link.Dealer)
 	cfg.PeerKey = key
-	ctx, cancel := context.WithTimeout(n.dials.ctx, cfg.Limits.Handshake)
+	ctx, cancel := context.WithTimeout(n.dials.ctx, dialSteps*cfg.Limits.Handshake)
 	n.mu.Lock()
 	n.contacts.dialing(w.peer, nil)
 	if w.cancel = cancel; w.closed { // closeLink was called meanwhile
@@ -126,7 +130,9 @@ func (n *Node) dial(w *peerConn, k *dialRequest, eps []zre.Endpoint, key curve.K
 		n.mailboxes.Add(1)
 		n.startLink(w, conn)
 		peer, _ := zre.ParseIdentity(conn.PeerIdentity()) // zero: libzmq announces none
-		n.stepLocked(&node.Up{Link: w.link, Local: conn.Local(), Remote: conn.Remote(), Peer: peer})
+		n.stepLocked(&node.Up{
+			Link: w.link, Local: conn.Local(), Remote: conn.Remote(), Peer: peer, RoundTrip: conn.RoundTrip(),
+		})
 	}
 }
 
@@ -248,6 +254,9 @@ func (w *peerConn) ended() <-chan struct{} {
 	}
 	return w.done
 }
+
+// Receiving tells the engine that a part of a message has arrived.
+func (w *peerConn) Receiving(*link.Conn) { w.n.step(&node.Receiving{Link: w.link}) }
 
 // Wrote tells the engine how much the network has accepted, and wakes callers that wait
 // for room.

@@ -14,7 +14,7 @@ type Peer struct {
 	Headers  map[string]string // the headers of its Enter event
 	Groups   []string          // sorted
 	State    PeerState         // Ready, Evasive or Silent
-	RTT      time.Duration     // round-trip time of the last PING; 0 before the first
+	RTT      time.Duration     // round-trip time of the last PING, or of the handshake before the first
 	LastSeen time.Time         // when its last message arrived
 	Queued   int               // messages to it that the network has not accepted yet
 }

@@ -195,7 +195,7 @@ func (w *peerConn) awaitEntry() {
 		case <-changed:
 		case <-ended:
 			return
-		case <-n.stopping:
+		case <-n.stopped:
 			return
 		case <-patience.C:
 			return
@@ -214,6 +214,6 @@ func (w *peerConn) awaitRoom() {
 	n.stepLocked(&node.Paused{Link: w.link, On: true})
 	ended := w.ended()
 	n.unlock()
-	n.events.waitRoom(ended, n.stopping)
+	n.events.waitRoom(ended, n.stopped)
 	n.step(&node.Paused{Link: w.link})
 }

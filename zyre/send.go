@@ -16,6 +16,7 @@ type sendScratch struct {
 	frames       [][]byte
 	whisper      node.WhisperTo
 	shout        node.ShoutTo
+	latest       node.ShoutLatest
 	missed       []ID // the members that the last TryShout skipped
 	read         node.Read
 	wrote        node.Wrote
@@ -109,8 +110,8 @@ func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error 
 	waited, err := n.retryWhileFull(ctx, ID{}, func() error {
 		n.shout = node.ShoutTo{Group: group, Content: n.content(frames)}
 		err := n.request(&n.shout)
-		if err == nil && n.observesMessages {
-			n.notifyMessage(Message{Sent: true, Kind: Shout, Group: group, Frames: len(n.frames), Bytes: contentSize(n.frames)})
+		if err == nil {
+			n.notifyShout(group)
 		}
 		return err
 	})
@@ -134,12 +135,41 @@ func (n *Node) TryShout(group string, frames ...[]byte) (missed []ID, err error)
 	n.shout = node.ShoutTo{Group: group, Content: n.content(frames), Partial: true}
 	if err = n.request(&n.shout); err == nil {
 		missed = slices.Clone(n.missed)
-		if n.observesMessages {
-			n.notifyMessage(Message{Sent: true, Kind: Shout, Group: group, Frames: len(n.frames), Bytes: contentSize(n.frames)})
-		}
+		n.notifyShout(group)
 	}
 	n.release()
 	return missed, err
+}
+
+// ShoutLatest sends a reading that the next one outdates, and never waits. For each
+// member, it replaces an earlier message with the same group and key that has not
+// begun to leave. The last one arrives at every member that stays. So a member
+// on a slow link gets fewer readings, and fresh ones. Receivers see ordinary
+// shouts, without the key.
+//
+// Messages with one key keep their order. Waiting keys take turns, and other
+// messages may overtake them. The frames may be reused once the call returns.
+//
+// After an error that matches ErrInvalidGroup, ErrTooLarge or ErrClosed, nothing was
+// sent. ErrSlowPeer means that a member misses this message, because the keys that
+// wait for it exceed Limits.QueueMsgs or QueueBytes. The other members get it.
+func (n *Node) ShoutLatest(group, key string, frames ...[]byte) error {
+	n.mu.Lock()
+	defer n.unlock()
+	defer n.release()
+	n.latest = node.ShoutLatest{Group: group, Key: key, Content: n.content(frames)}
+	err := n.request(&n.latest)
+	if err == nil || errors.Is(err, ErrSlowPeer) {
+		n.notifyShout(group)
+	}
+	return err
+}
+
+// notifyShout tells observers that the current frames were shouted. The caller must hold mu.
+func (n *Node) notifyShout(group string) {
+	if n.observesMessages {
+		n.notifyMessage(Message{Sent: true, Kind: Shout, Group: group, Frames: len(n.frames), Bytes: contentSize(n.frames)})
+	}
 }
 
 // content returns frames in the form that the engine needs, valid until release. It has
@@ -156,4 +186,5 @@ func (n *Node) content(frames [][]byte) [][]byte {
 func (n *Node) release() {
 	clear(n.frames)
 	n.whisper.Content, n.shout.Content = nil, nil
+	n.latest.Content = nil
 }

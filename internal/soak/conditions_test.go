@@ -52,7 +52,7 @@ func TestLasting(t *testing.T) {
 		{name: "64kbit", play: links(zyretest.Link{Rate: 8000})},
 		{name: "rtt400ms", play: links(zyretest.Link{Delay: 200 * time.Millisecond})},
 		{name: "rtt1s", play: links(zyretest.Link{Delay: 500 * time.Millisecond}), known: map[string]string{
-			"talk": "nodes that meet slowly end their sessions again and again",
+			"lease": "no lease beyond a round trip of 500 ms",
 		}},
 		{name: "hourApart", play: hourApart, pace: time.Minute},
 		{name: "hourApartWithGossip", play: hourApart, pace: time.Minute, config: gossip, known: map[string]string{

@@ -1,0 +1,110 @@
+package link
+
+import (
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// A ProgressHandler is called after receivingBytes, and once in receivingInterval at most.
+	// So a peer that trickles single bytes makes no progress.
+	receivingBytes    = 1 << 10
+	receivingInterval = 50 * time.Millisecond
+
+	// slowUnsent is how many unsent bytes the kernel keeps for a slow link. What it has cannot be
+	// replaced or counted anymore.
+	slowUnsent = 16 << 10
+	// A link is slow once a write has blocked for writeStallTimeout. It is fast again when one
+	// write of fastWrite bytes ends in time.
+	fastWrite = 1 << 20
+)
+
+// A ProgressHandler is a Handler that also learns of messages that take long to arrive.
+type ProgressHandler interface {
+	// Receiving is called like Receive, when a read has ended within a message. At least 1 KiB
+	// and 50 ms lie between two calls.
+	Receiving(c *Conn)
+}
+
+// traffic counts the bytes of a connection after its handshake.
+type traffic struct {
+	read, written atomic.Int64
+	// The reader last called Receiving after noticedBytes, at the time noticedAt since epoch.
+	noticedBytes int64
+	noticedAt    time.Duration
+	roundTrip    time.Duration
+}
+
+// Moved returns the number of bytes that were received and sent. On Linux and macOS, bytes count
+// as sent when the peer's host has confirmed them; elsewhere, when the kernel has accepted them.
+// Only a change of these numbers has a meaning.
+func (c *Conn) Moved() (in, out int64) {
+	out = c.traffic.written.Load()
+	if simulated, ok := c.nc.(interface{ Unconfirmed() int }); ok {
+		out -= int64(simulated.Unconfirmed())
+	} else if c.raw != nil {
+		_ = c.raw.Control(func(fd uintptr) { out -= int64(unconfirmed(int(fd))) }) // fails only if it was closed
+	}
+	return c.traffic.read.Load(), out
+}
+
+// RoundTrip returns the time of one round trip in the handshake.
+func (c *Conn) RoundTrip() time.Duration { return c.traffic.roundTrip }
+
+// CloseWhenFlushed is like CloseAfterFlush, but gives up only when less than 1 KiB was sent in a
+// period of patience. Three round trips are added to patience.
+func (c *Conn) CloseWhenFlushed(patience time.Duration) {
+	patience += 3 * c.RoundTrip()
+	_, before := c.Moved()
+	c.drain(patience, func() {
+		_, sent := c.Moved()
+		c.mu.Lock()
+		moves := sent-before >= receivingBytes && c.state.Load() == stateDraining
+		if moves {
+			before = sent
+			c.timer.Reset(patience)
+		}
+		c.mu.Unlock()
+		if !moves {
+			c.Close()
+		}
+	})
+}
+
+// noteReceiving tells a ProgressHandler that a message has arrived in part.
+func (r *reader) noteReceiving() {
+	if len(r.partial) == 0 && !r.dec.midMessage() {
+		return
+	}
+	t := &r.c.traffic
+	read := t.read.Load()
+	if read-t.noticedBytes < receivingBytes {
+		return
+	}
+	now := time.Since(epoch)
+	if t.noticedBytes > 0 && now-t.noticedAt < receivingInterval {
+		return
+	}
+	t.noticedBytes = read
+	t.noticedAt = now
+	if h, ok := r.c.handler.(ProgressHandler); ok && r.c.state.Load() == stateOpen {
+		h.Receiving(r.c)
+	}
+}
+
+// adaptKernel tunes the socket after a blocking write of n bytes. Only the writer calls it.
+func (c *Conn) adaptKernel(n int64, stalled bool) {
+	slow := n < fastWrite && (stalled || c.slowLink)
+	if c.raw == nil || !stalled && slow == c.slowLink {
+		return
+	}
+	c.slowLink = slow
+	limit := 0 // the default of the system
+	if slow {
+		limit = slowUnsent
+	}
+	_ = c.raw.Control(func(fd uintptr) { // fails only if it was closed
+		limitUnsent(int(fd), limit)
+		followRoundTrip(int(fd))
+	})
+}

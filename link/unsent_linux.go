@@ -1,0 +1,14 @@
+package link
+
+import "golang.org/x/sys/unix"
+
+// unconfirmed returns how many written bytes the peer's host has not confirmed.
+func unconfirmed(fd int) int {
+	n, _ := unix.IoctlGetUint32(fd, unix.SIOCOUTQ) // 0 after an error
+	return int(n)
+}
+
+// limitUnsent bounds the bytes that the kernel has accepted and not sent.
+func limitUnsent(fd, limit int) {
+	_ = unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, limit) // the connection works without it
+}

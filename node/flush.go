@@ -1,0 +1,106 @@
+package node
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	// bulkBytes is the least write that counts as progress. PINGs and their answers are smaller.
+	bulkBytes = 1 << 10
+	// flushByteTime is the longest that a flush waits for one byte, on average: 4 kbit/s. So a peer
+	// that only claims progress cannot keep this node from stopping.
+	flushByteTime = 2 * time.Millisecond
+)
+
+// Unconfirmed is a number of whispers and shouts that may not have reached a peer.
+type Unconfirmed struct {
+	Peer     zre.ID
+	Name     string
+	Messages int
+}
+
+// flushState is the time from StopNode with Flush until the goodbye. The engine takes no commands
+// then, but works as before, so that sessions survive and peers can confirm.
+type flushState struct {
+	on          bool
+	since       mono.Time
+	unconfirmed []Unconfirmed
+}
+
+// Unconfirmed returns what peers have not confirmed by the end of StopNode with Flush.
+func (e *Engine) Unconfirmed() []Unconfirmed { return slices.Clone(e.flush.unconfirmed) }
+
+// closing reports whether the engine refuses commands.
+func (e *Engine) closing() bool { return e.stopping || e.flush.on }
+
+// unconfirmed returns how many whispers and shouts p has not confirmed.
+func (p *peer) unconfirmed() int { return p.box.unacked() + p.held.len() }
+
+func (e *Engine) startFlush(now mono.Time, fx *Effects) {
+	e.flush = flushState{on: true, since: now}
+	for _, p := range e.peers.sorted {
+		if p.box != nil {
+			bytes := p.box.unconfirmedBytes + int64(p.box.bytes+p.held.size())
+			p.due.flushTime = time.Duration(min(bytes, 1<<32)) * flushByteTime
+		}
+	}
+	e.tickFlush(now, fx)
+}
+
+// tickFlush asks peers to confirm what they were sent, and stops the node when no peer is worth
+// waiting for. Every implementation answers a PING after it has read what came before.
+func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
+	waits := false
+	for i := len(e.peers.sorted) - 1; i >= 0; i-- { // a PING may remove its peer
+		p := e.peers.sorted[i]
+		if !p.visible() || p.unconfirmed() == 0 || now >= e.flushDeadline(p) {
+			continue
+		}
+		waits = true
+		e.wake(e.flushDeadline(p))
+		if p.canSend() && p.live.openPings == 0 {
+			e.ping(now, p, fx)
+		}
+	}
+	if !waits {
+		e.stop(now, false, fx)
+	}
+}
+
+// flushDeadline returns when to give up p unless more bytes move.
+func (e *Engine) flushDeadline(p *peer) mono.Time {
+	movedAt := max(e.flush.since, p.box.bulkAt, p.box.confirmedAt, p.link.receivingAt)
+	movedAt = movedAt.Min(e.flush.since.Add(p.due.flushTime))
+	return movedAt.Add(p.patience(min(e.cfg.SlowPeer, e.cfg.Expired), dialTrips))
+}
+
+// endFlush records the peers that have not confirmed everything.
+func (e *Engine) endFlush(fx *Effects) {
+	for _, p := range e.peers.sorted {
+		if p.visible() {
+			e.noteUnconfirmed(p, p.unconfirmed(), fx)
+		}
+	}
+	e.flush.on = false
+}
+
+// exitDuringFlush records what a peer that exits has lost. Messages that merely cross its goodbye
+// do not count: nodes that are closed together would all fail.
+func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effects) {
+	crossed := exit.Reason == ReasonGoodbye && now.Sub(e.flush.since) < p.patience(stopTimeout, 2)
+	if !crossed {
+		e.noteUnconfirmed(p, exit.Lost, fx)
+	}
+}
+
+func (e *Engine) noteUnconfirmed(p *peer, messages int, fx *Effects) {
+	if e.flush.on && messages > 0 {
+		e.flush.unconfirmed = append(e.flush.unconfirmed, Unconfirmed{p.id, p.profile.name, messages})
+		e.note(p.id, "the node stops before the peer has confirmed all messages", strconv.Itoa(messages), fx)
+	}
+}

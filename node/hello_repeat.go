@@ -1,0 +1,67 @@
+package node
+
+import (
+	"net/netip"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// helloDeadline returns when to repeat our HELLO to a peer that has not entered, or mono.Never.
+func (p *peer) helloDeadline() mono.Time {
+	if !p.canSend() || p.recv.helloed && !p.hello.unconfirmed || p.repeatsHello() {
+		return mono.Never
+	}
+	return p.hello.last.Add(p.patience(p.hello.backoff, dialTrips))
+}
+
+// repeatsHello reports whether the dial of repeatHello is under way.
+func (p *peer) repeatsHello() bool { return p.newBox != nil && p.newBox.repeatsHello }
+
+// repeatHello dials a peer again that has not answered our HELLO. It may only be held up, and
+// have begun the session. So at the first meeting with a node of this library, the mailbox stays
+// until the next one is open, and both HELLOs have the same token.
+func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
+	e.note(p.id, "peer does not answer HELLO", p.box.remote.String(), fx)
+	p.hello.backoff = min(2*p.hello.backoff, helloTimeoutMax)
+	firstMeeting := p.box.token != 0 && p.recv.token == 0 && !p.recv.helloed
+	if eps := e.endpoints(p); firstMeeting && p.newBox == nil && p.phase == phaseKnown && len(eps) > 0 {
+		e.recordDial(now, p)
+		p.hello.last = now
+		p.newBox = e.dialLink(now, eps, &outbound{peer: p}, fx)
+		p.newBox.repeatsHello = true
+		return
+	}
+	e.dropMailbox(p.box, "no HELLO", fx)
+	p.box = nil
+	p.live.openPings = 0
+	p.requestDial(now)
+}
+
+// greetAgain sends the repeated HELLO over the new mailbox.
+func (e *Engine) greetAgain(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
+	e.dropMailbox(p.box, "no HELLO", fx)
+	p.newBox.token = p.box.token
+	p.box = p.newBox
+	p.newBox = nil
+	p.box.up = true
+	p.live.openPings = 0
+	p.hello.unconfirmed = false
+	p.hello.last = now
+	e.sendHello(now, p.box, local, e.sessionInfo(p), fx)
+	e.markActive(p, p.helloDeadline())
+}
+
+// cancelRepeat ends the dial of repeatHello, if there is one.
+func (e *Engine) cancelRepeat(p *peer, why string, fx *Effects) {
+	if p.repeatsHello() {
+		e.dropMailbox(p.newBox, why, fx)
+		p.newBox = nil
+	}
+}
+
+// isRepeat reports whether a HELLO repeats the one with which p has entered.
+func (p *peer) isRepeat(t *sessionInfo, h *zre.Hello) bool {
+	return p.visible() && t.token != 0 && t.token == p.recv.token && t.box > p.recv.box &&
+		p.recv.count == 0 && !p.restarted(h)
+}

@@ -1,0 +1,130 @@
+package node
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+type heldKey struct{ group, key string }
+
+// heldShouts has the newest message of ShoutLatest for each key, until the link to one member
+// has room. A nil *heldShouts is empty.
+type heldShouts struct {
+	order []heldKey // by the time at which they began to wait
+	byKey map[heldKey]*zre.Msg
+	bytes int
+}
+
+func (h *heldShouts) len() int {
+	if h == nil {
+		return 0
+	}
+	return len(h.order)
+}
+
+func (h *heldShouts) size() int {
+	if h == nil {
+		return 0
+	}
+	return h.bytes
+}
+
+func shoutSize(m *zre.Msg) int { return headerAllowance + len(m.Group) + contentSize(m.Content) }
+
+// put holds m. It reports false if that exceeds the limits.
+func (h *heldShouts) put(k heldKey, m *zre.Msg, l *Limits) bool {
+	others := len(h.order)
+	size := h.bytes + len(k.key) + shoutSize(m)
+	old := h.byKey[k]
+	if old != nil {
+		others--
+		size -= len(k.key) + shoutSize(old)
+	}
+	if others > 0 && (others >= l.QueueMsgs || size > l.QueueBytes) {
+		return false
+	}
+	if old == nil {
+		h.order = append(h.order, k)
+	}
+	h.byKey[k] = m
+	h.bytes = size
+	return true
+}
+
+// shoutLatest sends a message to the members whose links keep up, and holds it for the others.
+func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
+	if err := checkGroup(c.Group); err != nil {
+		return err
+	}
+	content := orEmptyFrame(c.Content)
+	size, err := e.checkContent(content)
+	if err == nil {
+		err = checkMembers(e.groups[c.Group], len(content), size-headerAllowance)
+	}
+	if err != nil {
+		return err
+	}
+	e.scratch = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
+	var held *zre.Msg // one copy serves all members
+	ready := e.ready[:0]
+	for _, p := range e.groups[c.Group] {
+		if p.held == nil && e.takeWindow(p, shoutSize(&e.scratch)) {
+			ready = append(ready, p)
+			continue
+		}
+		if held == nil {
+			held = cloneShout(&e.scratch)
+		}
+		if p.held == nil {
+			p.held = &heldShouts{byKey: map[heldKey]*zre.Msg{}}
+			e.markActive(p, mono.Never)
+		}
+		if !p.held.put(heldKey{c.Group, c.Key}, held, &e.cfg.Limits) {
+			err = fmt.Errorf("%w: %d keys with %d bytes wait for %s", ErrSlowPeer, p.held.len(), p.held.bytes, p.profile.name)
+		}
+	}
+	e.sendShout(now, ready, &e.scratch, fx)
+	for _, p := range ready {
+		e.probeWindow(now, p, fx)
+	}
+	clear(ready)
+	e.ready = ready
+	return err
+}
+
+func cloneShout(m *zre.Msg) *zre.Msg {
+	content := make([][]byte, len(m.Content))
+	for i, frame := range m.Content {
+		content[i] = bytes.Clone(frame)
+	}
+	return &zre.Msg{Kind: zre.KindShout, Group: m.Group, Content: content}
+}
+
+// releaseHeld sends as many held messages as the window of p allows.
+func (e *Engine) releaseHeld(now mono.Time, p *peer, fx *Effects) {
+	if !p.visible() || !p.canSend() {
+		return
+	}
+	e.updateWindow(now, p)
+	for h := p.held; h.len() > 0; {
+		k := h.order[0]
+		m := h.byKey[k]
+		if _, member := slices.BinarySearch(p.profile.groups, k.group); member {
+			if !e.takeWindow(p, shoutSize(m)) {
+				break
+			}
+			e.sendShout(now, []*peer{p}, m, fx)
+		}
+		h.order = h.order[1:]
+		h.bytes -= len(k.key) + shoutSize(m)
+		delete(h.byKey, k)
+	}
+	if p.held.len() == 0 {
+		p.held = nil
+	}
+	e.probeWindow(now, p, fx)
+}

@@ -1,0 +1,91 @@
+package node
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+const (
+	minWindow   = 1 << 10
+	firstWindow = 16 << 10
+	maxWindow   = 4 << 20
+	// windowDelay is how long messages of ShoutLatest should wait in the queues of the network.
+	windowDelay = 80 * time.Millisecond
+)
+
+// window bounds the bytes of ShoutLatest that are on their way, because those cannot be replaced
+// anymore. A PING tells when they have arrived. That works with every implementation and every
+// system, and also sees the queues of routers.
+type window struct {
+	size     int
+	flight   int // bytes that were sent and not confirmed
+	probed   int // the part of flight that precedes the open PING; 0 without one
+	probedAt mono.Time
+	least    time.Duration // the shortest time of such a PING lately
+}
+
+// takeWindow counts a message of size bytes as on its way to p, if there is room for it.
+func (e *Engine) takeWindow(p *peer, size int) bool {
+	if !p.canSend() {
+		return false
+	}
+	b := p.box
+	if b.window == nil {
+		b.window = &window{size: firstWindow, least: p.link.lag}
+	}
+	w := b.window
+	if w.flight >= w.size || b.bytes >= w.size || !b.room(size, &e.cfg.Limits) {
+		return false
+	}
+	w.flight += size
+	return true
+}
+
+// probeWindow sends a PING once half of the window is in use.
+func (e *Engine) probeWindow(now mono.Time, p *peer, fx *Effects) {
+	w := p.box.window
+	if w != nil && w.probed == 0 && w.flight >= w.size/2 && p.live.openPings == 0 {
+		w.probed = w.flight
+		w.probedAt = now
+		e.ping(now, p, fx)
+	}
+}
+
+// updateWindow frees the part of the window that has arrived.
+func (e *Engine) updateWindow(now mono.Time, p *peer) {
+	w := p.box.window
+	if w == nil {
+		return
+	}
+	took := now.Sub(w.probedAt)
+	grace := e.answerGrace(p)
+	answerWaits := p.recv.paused || now.Sub(p.link.receivingAt) < grace
+	switch {
+	case p.live.openPings == 0 && w.probed > 0:
+		w.flight -= w.probed
+		w.probed = 0
+		w.resize(took, p.held != nil)
+	case p.live.openPings > 0 && answerWaits && took >= grace && p.box.msgs == 0:
+		// The answer is stuck behind the peer's own messages, so it says nothing about ours.
+		w.flight = 0
+		w.probed = 0
+		w.probedAt = now
+	}
+}
+
+// resize adapts the window to the time of a PING. limited is true if messages wait for it.
+func (w *window) resize(took time.Duration, limited bool) {
+	if took < w.least || w.size == minWindow {
+		w.least = took // the smallest window causes no queue, so the link itself has changed
+	}
+	target := w.least + windowDelay
+	switch {
+	case took > target:
+		w.size = max(minWindow, int(float64(w.size)*float64(target)/float64(took)))
+	case limited:
+		w.size = min(maxWindow, 2*w.size)
+	case w.size > firstWindow:
+		w.size -= w.size / 8 // an unused window would fill a link that gets slow
+	}
+}

@@ -1,0 +1,144 @@
+package node
+
+import (
+	"net/netip"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+const (
+	// maxLag bounds the round trip that timeouts allow for, so that a peer cannot buy more
+	// patience by answering late.
+	maxLag = 2 * time.Second
+	// dialTrips is how many round trips a new connection may take until its HELLO arrives. TCP
+	// and CURVE need four and a half.
+	dialTrips = 7
+	// movingSuffix ends an acknowledgment that reports progress. Older releases ignore it.
+	movingSuffix = ",moving"
+)
+
+// linkState is what is known of the way to a peer. It outlasts sessions.
+type linkState struct {
+	sample time.Duration // the last round trip
+	// lag is the smaller one of the last two round trips. A single slow answer means that the
+	// peer was held up, and not that it is far away.
+	lag         time.Duration
+	receivingAt mono.Time // when a part of a message last arrived
+	ackedAt     mono.Time // when this node last reported that
+}
+
+// measured records a round trip.
+func (l *linkState) measured(rtt time.Duration) {
+	l.lag = min(rtt, l.sample, maxLag)
+	l.sample = rtt
+}
+
+// connected records the round trip of a handshake, if it is known. It needs no second one.
+func (l *linkState) connected(rtt time.Duration) {
+	if rtt > 0 {
+		l.sample = rtt
+		l.measured(rtt)
+	}
+}
+
+// patience returns least, or the time of a number of round trips if that is longer.
+func (p *peer) patience(least time.Duration, trips int) time.Duration {
+	return max(least, time.Duration(trips)*p.link.lag)
+}
+
+// inboundDeadline returns until when a peer whose connection to us has ended may open another.
+func (p *peer) inboundDeadline() mono.Time {
+	if p.hello.unconfirmed {
+		return p.recv.lostAt.Add(inboundGrace)
+	}
+	return p.recv.lostAt.Add(p.patience(inboundGrace, dialTrips))
+}
+
+// leaveDeadline returns how long to wait for the rest of the stream of a peer that is leaving.
+func (e *Engine) leaveDeadline(now mono.Time, p *peer) mono.Time {
+	return max(now.Add(p.patience(leaveGrace, 2)), p.link.receivingAt.Add(e.cfg.Evasive))
+}
+
+// receiving handles a part of a message, which is a sign of life. The peer's PING waits behind
+// that message, so this node gives a sign of life without being asked.
+func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
+	l := e.ins[in.Link]
+	if l == nil || l.peer == nil || l.peer.recv.link != l.link || !l.peer.recv.helloed {
+		return
+	}
+	p := l.peer
+	p.link.receivingAt = now
+	e.recordAlive(now, p)
+	switch {
+	case !p.visible() || !p.canSend() || p.box.msgs > 0:
+	case p.recv.box == 0:
+		if now.Sub(p.box.queuedAt) >= keepAliveInterval {
+			e.ping(now, p, fx)
+		}
+	case now.Sub(p.link.ackedAt) >= min(silentAfter, e.cfg.Evasive)/2:
+		p.link.ackedAt = now
+		ack := p.ackMsg()
+		ack.Node += movingSuffix
+		e.sendControl(now, p, ack, fx)
+	}
+}
+
+// excuseOutage gives a peer more time to accept data while neither its messages nor its beacons
+// arrive. The network is down then, and Expired applies instead of SlowPeer.
+func (e *Engine) excuseOutage(now mono.Time, p *peer) {
+	const gap = keepAliveInterval * 5 / 4 // a node of this library that does not read still sends PINGs
+	givesSigns := p.profile.sameLib || len(p.addrs.beacons) > 0
+	silent := now.Sub(max(p.live.lastHeard, p.live.lastBeacon)) > gap
+	if p.visible() && p.canSend() && givesSigns && silent {
+		p.box.excusedAt = now
+	}
+}
+
+// keepsMailbox reports whether p's mailbox stays although a PING is unanswered, instead of a new
+// one to the address to. The answer may wait behind other bytes. A mailbox whose messages cannot
+// be sent again gets more time, because replacing it ends the session.
+func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
+	b := p.box
+	if !p.visible() || !p.canSend() || to.Port() != b.remote.Port() || b.localOwned && !e.ownsAddr(b.local) {
+		return false
+	}
+	movedAt := b.confirmedAt
+	if p.live.mailboxSuspectAt == mono.Never {
+		movedAt = max(movedAt, p.link.receivingAt)
+	}
+	switch {
+	case now.Sub(movedAt) < leftAddrGrace*e.answerGrace(p):
+		return true
+	case e.canResendAll(b):
+		return false
+	case now.Sub(movedAt) < e.cfg.Evasive:
+		return true
+	case p.recv.token == 0:
+		return now.Sub(b.bulkAt) < e.cfg.Evasive && !e.hasMoved(now, p, to)
+	}
+	return now.Sub(p.oldestPingAt()) < e.cfg.Expired && !e.hasMoved(now, p, to)
+}
+
+// hasMoved reports whether p has left the address of its mailbox for the address to. A second
+// address, whose beacons are lost less often, is no move.
+func (e *Engine) hasMoved(now mono.Time, p *peer, to netip.AddrPort) bool {
+	used := p.beaconAddr(p.box.remote, p.key)
+	other := p.beaconAddr(to, p.key)
+	switch {
+	case to == p.box.remote:
+		return false
+	case used == nil || other == nil:
+		return true
+	case !other.returned && other.since > used.last:
+		return true // it has appeared in place of the used one
+	}
+	return now.Sub(max(used.last, other.since)) > 2*e.beaconTimeout()
+}
+
+// canResendAll reports whether there is a copy of every message that b's peer has not confirmed.
+func (e *Engine) canResendAll(b *mailbox) bool {
+	n := b.unacked()
+	refs := b.copies.refs
+	return n == 0 || b.copies.end == b.sent && n <= len(refs) && e.resendBuffer.has(refs[len(refs)-n])
+}

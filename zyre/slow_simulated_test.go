@@ -1,0 +1,181 @@
+package zyre_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+var slowLinks = map[string]zyretest.Link{
+	"1Mbit":  {Rate: 125_000, Delay: 5 * time.Millisecond, Loss: 0.01},
+	"64kbit": {Rate: 8000},
+	"rtt1s":  {Rate: 125_000, Delay: 500 * time.Millisecond},
+}
+
+// station is a simulated node in the group G that keeps its events.
+type station struct {
+	host *zyretest.Host
+	*zyre.Node
+	mu     sync.Mutex
+	events []zyre.Event
+}
+
+func addStation(lan *zyretest.LAN, name string, cfg zyre.Config) *station {
+	s := new(station)
+	cfg.Name = name
+	cfg.Groups = []string{"G"}
+	s.host = lan.Host(name, func(ctx context.Context, _ string) error {
+		node, err := zyre.Start(ctx, cfg)
+		if err != nil {
+			return err
+		}
+		defer node.Close(ctx)
+		s.Node = node
+		for ev := range node.Events(ctx) {
+			s.mu.Lock()
+			s.events = append(s.events, ev)
+			s.mu.Unlock()
+		}
+		return nil
+	})
+	return s
+}
+
+func (s *station) got(kind zyre.EventKind) (events []zyre.Event) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, ev := range s.events {
+		if ev.Kind == kind {
+			events = append(events, ev)
+		}
+	}
+	return events
+}
+
+func (s *station) want(t *testing.T, kind zyre.EventKind, count int) {
+	t.Helper()
+	if got := s.got(kind); len(got) != count {
+		t.Errorf("%s has %d events %v, want %d", s.Name(), len(got), kind, count)
+	}
+}
+
+type pairTest func(t *testing.T, lan *zyretest.LAN, ann, bob *station)
+
+// overLink runs a test with two nodes that have met over a link.
+func overLink(t *testing.T, link zyretest.Link, cfg zyre.Config, test pairTest) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addStation(lan, "ann", cfg)
+		bob := addStation(lan, "bob", cfg)
+		lan.SetLink(ann.host, bob.host, link)
+		lan.SetLink(bob.host, ann.host, link)
+		time.Sleep(15 * time.Second)
+		test(t, lan, ann, bob)
+	})
+}
+
+// overSlowLinks runs a test on each slow link, with and without security.
+func overSlowLinks(t *testing.T, test pairTest) {
+	for name, link := range slowLinks {
+		for _, security := range []*zyre.Security{nil, {Allow: zyre.AllowAny}} {
+			t.Run(fmt.Sprint(name, "/secure=", security != nil), func(t *testing.T) {
+				overLink(t, link, zyre.Config{Security: security}, test)
+			})
+		}
+	}
+}
+
+func TestCloseWaitsWhileBytesMove(t *testing.T) {
+	overSlowLinks(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
+		ann.Whisper(t.Context(), bob.ID(), make([]byte, 2<<20))
+		for range 3000 {
+			ann.Whisper(t.Context(), bob.ID(), make([]byte, 100))
+		}
+		if err := ann.Close(t.Context()); err != nil {
+			t.Error(err)
+		}
+		bob.want(t, zyre.Whisper, 3001)
+		time.Sleep(2 * time.Second)
+		if exits := bob.got(zyre.Exit); len(exits) != 1 || exits[0].Reason != zyre.ReasonGoodbye {
+			t.Errorf("exits: %v", exits)
+		}
+		ann.want(t, zyre.Evasive, 0)
+		bob.want(t, zyre.Evasive, 0)
+	})
+}
+
+func TestCloseReportsWhatHasNotArrived(t *testing.T) {
+	for _, end := range []func(*zyretest.Host){(*zyretest.Host).Stop, (*zyretest.Host).Kill, (*zyretest.Host).PowerOff} {
+		overLink(t, slowLinks["1Mbit"], zyre.Config{}, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
+			ann.Whisper(t.Context(), bob.ID(), make([]byte, 200_000)) // the network accepts it at once
+			closed := make(chan error)
+			go func() { closed <- ann.Close(t.Context()) }()
+			time.Sleep(time.Second)
+			end(bob.host)
+			ended := time.Now()
+			err := <-closed
+			if !errors.Is(err, zyre.ErrUnconfirmed) || !strings.Contains(err.Error(), `1 to "bob"`) {
+				t.Errorf("Close returns %v", err)
+			}
+			if took := time.Since(ended); took > 12*time.Second {
+				t.Errorf("Close waits %v without progress", took)
+			}
+		})
+	}
+}
+
+func TestLongMessagesInBothDirections(t *testing.T) {
+	overSlowLinks(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
+		ann.Whisper(t.Context(), bob.ID(), make([]byte, 5<<20))
+		bob.Whisper(t.Context(), ann.ID(), make([]byte, 2<<20))
+		time.Sleep(12 * time.Minute)
+		for _, s := range []*station{ann, bob} {
+			s.want(t, zyre.Whisper, 1)
+			s.want(t, zyre.Evasive, 0)
+			s.want(t, zyre.Exit, 0)
+		}
+	})
+}
+
+func TestABusySenderSurvivesAnOutage(t *testing.T) {
+	overSlowLinks(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
+		for range 30 {
+			ann.Whisper(t.Context(), bob.ID(), make([]byte, 100_000))
+		}
+		time.Sleep(3 * time.Second)
+		lan.Partition(ann.host)
+		time.Sleep(25 * time.Second)
+		lan.Heal()
+		time.Sleep(time.Minute)
+		bob.want(t, zyre.Whisper, 30)
+		ann.want(t, zyre.Exit, 0)
+	})
+}
+
+func TestSessionsResumeOverSlowLinks(t *testing.T) {
+	overSlowLinks(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
+		ann.Whisper(t.Context(), bob.ID(), []byte("hello"))
+		lan.Reset(ann.host, bob.host)
+		time.Sleep(time.Minute)
+		bob.want(t, zyre.Whisper, 1)
+		bob.want(t, zyre.Exit, 0)
+		ann.want(t, zyre.Exit, 0)
+	})
+}
+
+func TestATrickleIsNoSignOfLife(t *testing.T) {
+	overLink(t, zyretest.Link{}, zyre.Config{}, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
+		lan.SetLink(ann.host, bob.host, zyretest.Link{Rate: 10})
+		ann.Whisper(t.Context(), bob.ID(), make([]byte, 100_000))
+		time.Sleep(31 * time.Second)
+		if exits := bob.got(zyre.Exit); len(exits) != 1 || exits[0].Reason != zyre.ReasonExpired {
+			t.Errorf("exits: %v", exits)
+		}
+	})
+}

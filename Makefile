@@ -1,6 +1,6 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync page page-test releases interop postgres chaos kills demo dist ci
+.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-wifi page page-test releases interop postgres chaos kills demo dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -38,6 +38,9 @@ bench-libzmq: ## compare zyre bench all with libzmq's sockets; needs a C compile
 
 bench-rsync: ## compare zyre publish with rsync for a large file; installs rsync on Debian
 	interop/bench-rsync.sh
+
+bench-wifi: ## messages, calls and files on emulated WiFi, or only ROWS (six minutes; root, Linux)
+	go run ./tester/internal/cmd/benchwifi $(ROWS)
 
 page: ## rebuild the live page of zyre log collect (npm)
 	cd zrelog/page/web && npm ci --no-progress --loglevel=error && npm run --silent build

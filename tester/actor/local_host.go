@@ -8,12 +8,14 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/tester/impostor"
+	"github.com/zyremesh/go-zyre/tester/internal/workload"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // House is a Home in this process. One Recorder gets the records of its actors.
 type House struct {
-	rec *Recorder
+	rec     *Recorder
+	station workload.Station // runs instead of actors in scenarios on slow links
 
 	mu     sync.Mutex
 	actors map[string]*actor // guarded by mu
@@ -46,6 +48,10 @@ func (h *House) do(ctx context.Context, ask Ask) (any, error) {
 		return h.start(ctx, ask.Spec)
 	case Greetings, Beacons, Waste:
 		return runImpostor(ctx, ask)
+	case workload.Request:
+		ctx, cancel := context.WithTimeout(ctx, ask.Within)
+		defer cancel()
+		return h.station.Do(ctx, workload.Step(ask.Name), ask.Count)
 	}
 	a, err := h.find(ask.Name)
 	if err != nil {
@@ -158,7 +164,7 @@ func (h *House) Close() error {
 		})
 	}
 	closing.Wait()
-	return errors.Join(errs...)
+	return errors.Join(append(errs, h.station.Close())...)
 }
 
 // runImpostor carries out the requests of package impostor.

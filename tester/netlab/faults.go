@@ -21,8 +21,9 @@ const (
 
 // faults describes what the bridges do to packets.
 type faults struct {
-	cut  map[portPair]bool
-	loss int // packets lost of 1000, at each bridge
+	cut          map[portPair]bool
+	loss         int // packets lost of 1000, at each bridge
+	datagramLoss int // UDP datagrams lost of 1000, in addition
 }
 
 // portPair is one direction through a bridge, between two ports. An empty name is any
@@ -61,10 +62,32 @@ func (h *Host) Mend(ctx context.Context, iface string) error {
 // Lose drops this many of 1000 packets at random on their way through a bridge. 0 ends
 // the loss.
 func (l *Lab) Lose(ctx context.Context, of1000 int) error {
+	return l.setLoss(ctx, &l.faults.loss, of1000)
+}
+
+// LoseDatagrams is like Lose, but drops only UDP datagrams, such as beacons.
+func (l *Lab) LoseDatagrams(ctx context.Context, of1000 int) error {
+	return l.setLoss(ctx, &l.faults.datagramLoss, of1000)
+}
+
+// setLoss sets a field of l.faults.
+func (l *Lab) setLoss(ctx context.Context, field *int, of1000 int) error {
 	if of1000 < 0 || of1000 > 1000 {
 		return fmt.Errorf("netlab: losing %d of 1000 packets: want 0 to 1000", of1000)
 	}
-	return l.change(ctx, func(f *faults) { f.loss = of1000 })
+	return l.change(ctx, func(*faults) { *field = of1000 })
+}
+
+// Limit lets an interface send at most rate bits a second. It queues 100 ms of data and
+// 8 KiB, and drops the rest. The kernel needs the queueing discipline tbf.
+func (h *Host) Limit(ctx context.Context, iface string, rate int) error {
+	// Without this, the queue would accept or drop up to 64 KiB as one packet.
+	if err := ip(ctx, h.ns, "link set "+iface+" gso_max_segs 1"); err != nil {
+		return err
+	}
+	_, err := pipe(ctx, "", "tc", "-n", h.ns, "qdisc", "replace", "dev", iface, "root",
+		"tbf", "rate", fmt.Sprintf("%dbit", rate), "burst", "8k", "latency", "100ms")
+	return err
 }
 
 // MendAll ends all cuts and losses.
@@ -111,6 +134,9 @@ func (f *faults) rules() string {
 	}
 	if f.loss > 0 {
 		fmt.Fprintf(&b, "  numgen random mod 1000 <= %d drop\n", f.loss-1)
+	}
+	if f.datagramLoss > 0 {
+		fmt.Fprintf(&b, "  meta l4proto udp numgen random mod 1000 <= %d drop\n", f.datagramLoss-1)
 	}
 	b.WriteString(" }\n}\n")
 	return b.String()

@@ -36,6 +36,9 @@ func (h *Host) Plug(ctx context.Context, iface string, b *Bridge, addr netip.Pre
 	if h.ipv4Only {
 		up = append([]string{"link set " + iface + " addrgenmode none"}, up...)
 	}
+	if b.relay != nil {
+		return b.relay.plug(ctx, h, iface, addr, up)
+	}
 	err := errors.Join(
 		ip(ctx, h.ns, fmt.Sprintf("link add %s type veth peer name %s netns %s", iface, port, h.lab.bridgeNamespace)),
 		ip(ctx, h.lab.bridgeNamespace, fmt.Sprintf("link set %s master %s", port, b.name), "link set "+port+" up"),

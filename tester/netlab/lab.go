@@ -27,6 +27,7 @@ type Lab struct {
 	namespaces []string // guarded by mu; namespaces to remove
 	hosts      int      // guarded by mu
 	bridges    int      // guarded by mu
+	relays     []*relay // guarded by mu
 	faults     faults   // guarded by mu
 }
 
@@ -71,7 +72,12 @@ func (l *Lab) Close() error {
 	l.mu.Lock()
 	spaces := l.namespaces
 	l.namespaces = nil
+	relays := l.relays
+	l.relays = nil
 	l.mu.Unlock()
+	for _, r := range relays {
+		r.close()
+	}
 	var errs []error
 	for _, name := range spaces {
 		errs = append(errs, removeNamespace(ctx, name))
@@ -81,8 +87,9 @@ func (l *Lab) Close() error {
 
 // Bridge is a network to which hosts are connected.
 type Bridge struct {
-	lab  *Lab
-	name string
+	lab   *Lab
+	name  string
+	relay *relay // nil unless Lab.Radio made the network
 }
 
 // Bridge adds a network.

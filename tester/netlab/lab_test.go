@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"go.uber.org/goleak"
 )
 
 // envServe is an environment variable with an address at which the test binary then
@@ -23,7 +25,7 @@ func TestMain(m *testing.M) {
 		serve(addr)
 		return
 	}
-	os.Exit(m.Run())
+	goleak.VerifyTestMain(m)
 }
 
 // serve accepts connections, and prints when it is ready. It reads addresses from

@@ -39,7 +39,8 @@ func newTesterCluster() *cobra.Command {
 computer, with virtual cables, and a process with a node on each. Cables are cut
 in one direction or both and lose packets, interfaces go down and up, addresses
 change, processes sleep and are killed. Each scenario has an expected result,
-and all events are checked against the promises of a mesh.
+and all events are checked against the promises of a mesh. The scenarios slow-*
+and wifi-* limit the rate, and have their own number of hosts.
 
 It needs root on Linux, with iproute2 and nftables. It changes nothing outside
 its namespaces, and removes them at the end, also after Ctrl-C. The next run
@@ -205,7 +206,11 @@ func printScenario(p *cli.Printer, o *cluster.Outcome) {
 		Delivered  int            `json:"delivered"`
 		Lost       int            `json:"lost"`
 	}{"SCENARIO", o.Scenario, o.OK(), failed, o.Notes, o.Took.Seconds(), o.Violations, o.Figures.Delivered, o.Figures.Lost})
-	p.Linef("%-7s%-17s %s, %d messages delivered, %d reported lost", word, o.Scenario, cli.FormatDuration(o.Took), o.Figures.Delivered, o.Figures.Lost)
+	messages := ""
+	if o.Figures.Starts > 0 { // scenarios on slow links record no history
+		messages = fmt.Sprintf(", %d messages delivered, %d reported lost", o.Figures.Delivered, o.Figures.Lost)
+	}
+	p.Linef("%-7s%-17s %s%s", word, o.Scenario, cli.FormatDuration(o.Took), messages)
 	for _, n := range o.Notes {
 		p.Linef("         %s: %s", n.Name, n.Value)
 	}

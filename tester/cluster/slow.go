@@ -1,0 +1,210 @@
+package cluster
+
+import (
+	"context"
+	"net/netip"
+	"time"
+
+	"github.com/zyremesh/go-zyre/tester/internal/workload"
+	"github.com/zyremesh/go-zyre/tester/netlab"
+)
+
+const (
+	mbit = 1_000_000 // bits a second
+	mib  = 1 << 20   // bytes
+)
+
+// The shared media. docs/performance.md calls the first two W and S.
+var (
+	goodWiFi = netlab.Radio{Rate: 20 * mbit, Delay: 5 * time.Millisecond, Loss: 0.01, BroadcastLoss: 0.3}
+	weakWiFi = netlab.Radio{Rate: mbit, Delay: 5 * time.Millisecond, Loss: 0.01, BroadcastLoss: 0.3}
+	longPipe = netlab.Radio{Rate: 100 * mbit, Delay: 25 * time.Millisecond}
+	farLink  = netlab.Radio{Rate: mbit, Delay: 490 * time.Millisecond}
+)
+
+// slowLinks are the scenarios on slow links. Their bounds are wide, so that they also hold on
+// a busy computer.
+var slowLinks = []slowScenario{
+	{
+		name: "slow-goodbye", quick: true, takes: 7 * time.Second, cable: mbit, steps: lastWords,
+		about: "at 1 Mbit/s, a node whispers 300 kB and closes at once; Close succeeds, and the message arrives",
+	},
+	{
+		name: "slow-message", takes: 20 * time.Second, cable: 64_000, steps: longMessage(120_000),
+		about: "at 64 kbit/s, a whisper takes 16 s; it arrives, and no node reports EVASIVE or EXIT",
+	},
+	{
+		name: "slow-second-address", takes: 25 * time.Second, cable: mbit, steps: secondAddress,
+		about: "during a whisper of 2 MiB at 1 Mbit/s, both hosts get another address, and 70 % of beacons are lost; it arrives without EVASIVE or EXIT",
+	},
+	{
+		name: "slow-outage", takes: 25 * time.Second, cable: 20 * mbit, steps: busyOutage,
+		about: "no packet passes for 10 s while the queue of a sender is full; all messages arrive, and no node reports EXIT",
+	},
+	{
+		name: "slow-map", takes: 10 * time.Second, cable: mbit, steps: mapNewcomer,
+		about: "at 1 Mbit/s, a newcomer opens a map with a value of 400 kB; it has the value when Open returns",
+	},
+	{
+		name: "slow-lease", takes: 30 * time.Second, radio: farLink, steps: farLease,
+		about: "at a round trip of almost 1 s, two nodes meet; one gets a lease from the other, and keeps it for 10 s",
+	},
+	{
+		name: "wifi-message", takes: 20 * time.Second, radio: goodWiFi, steps: longMessage(16 * mib),
+		about: "a whisper of 16 MiB crosses WiFi of 20 Mbit/s; no node reports EVASIVE or EXIT",
+	},
+	{
+		name: "wifi-message-weak", takes: 25 * time.Second, radio: weakWiFi, steps: longMessage(2 * mib),
+		about: "the same with 2 MiB at 1 Mbit/s",
+	},
+	{
+		name: "wifi-message-long", takes: 160 * time.Second, radio: weakWiFi, steps: longMessage(16 * mib),
+		about: "the same with 16 MiB at 1 Mbit/s",
+	},
+	{
+		name: "wifi-calls", takes: 35 * time.Second, radio: goodWiFi, steps: smallBesideLarge(16_000_000),
+		about: "the holder of a lease makes a call of 16 MB over WiFi of 20 Mbit/s; it keeps the lease, and most small calls take under a second",
+	},
+	{
+		name: "wifi-calls-weak", takes: 45 * time.Second, radio: weakWiFi, steps: smallBesideLarge(2_000_000),
+		about: "the same with 2 MB at 1 Mbit/s",
+	},
+	{
+		name: "wifi-readings", takes: 20 * time.Second, radio: weakWiFi, steps: freshReadings,
+		about: "a sensor offers 250 kB/s to ShoutLatest at 1 Mbit/s; the newest reading is mostly under 2 s old, and the last one arrives",
+	},
+	{
+		name: "wifi-stream", takes: 25 * time.Second, radio: longPipe, steps: fastStream,
+		about: "at 100 Mbit/s and a round trip of 50 ms, a stream of 100 MB has over half the rate of TCP",
+	},
+	{
+		name: "wifi-files", takes: 30 * time.Second, radio: goodWiFi, clients: 8, steps: fileToAll,
+		about: "8 receivers on WiFi of 20 Mbit/s get a file of 5 MiB; the medium carries at most 10 times its size",
+	},
+}
+
+func slowScenarios() []Scenario {
+	var all []Scenario
+	for _, sc := range slowLinks {
+		all = append(all, sc.scenario())
+	}
+	return all
+}
+
+func lastWords(ctx context.Context, m *slowMesh) {
+	const size = 300_000
+	m.do(ctx, m.client, workload.Whisper, size)
+	left := m.do(ctx, m.client, workload.Leave, 0)
+	m.figure("closed after", "%.1f s", left.Took.Seconds())
+	m.do(ctx, m.server, workload.Receive, size)
+}
+
+func longMessage(size int) func(context.Context, *slowMesh) {
+	return func(ctx context.Context, m *slowMesh) {
+		began := time.Now()
+		m.do(ctx, m.client, workload.Whisper, size)
+		m.awaitMessage(ctx, size, began)
+	}
+}
+
+// awaitMessage expects that a message arrives, and that both nodes stay ready.
+func (m *slowMesh) awaitMessage(ctx context.Context, size int, sent time.Time) {
+	m.do(ctx, m.server, workload.Receive, size)
+	m.figure("delivered after", "%.1f s", time.Since(sent).Seconds())
+	for _, h := range m.all {
+		evasive := m.do(ctx, h, workload.Events, 0).Evasive
+		m.expect(evasive == 0, "%s reported EVASIVE %d times", h.spec.Name, evasive)
+	}
+}
+
+func secondAddress(ctx context.Context, m *slowMesh) {
+	const size = 2 * mib
+	began := time.Now()
+	m.check(m.lab.LoseDatagrams(ctx, 700))
+	m.do(ctx, m.client, workload.Whisper, size)
+	m.check(m.pause(ctx, 3*time.Second))
+	m.check(m.server.AddAddr(ctx, eth, netip.MustParsePrefix("10.2.0.1/24")))
+	m.check(m.client.AddAddr(ctx, eth, netip.MustParsePrefix("10.2.0.2/24")))
+	m.awaitMessage(ctx, size, began)
+}
+
+func busyOutage(ctx context.Context, m *slowMesh) {
+	const size = 15_000_000 // twice what the queue holds
+	sent := m.begin(ctx, m.client, workload.Flood, size)
+	m.check(m.pause(ctx, 500*time.Millisecond))
+	m.check(m.server.Cut(ctx, eth, netlab.Both))
+	m.check(m.pause(ctx, 10*time.Second))
+	m.check(m.lab.MendAll(ctx))
+	m.check(<-sent)
+	m.do(ctx, m.server, workload.Receive, size)
+}
+
+// begin starts a step. The caller must receive its error.
+func (m *slowMesh) begin(ctx context.Context, h *host, step workload.Step, n int) <-chan error {
+	done := make(chan error, 1)
+	go func() {
+		_, err := m.ask(ctx, h, step, n)
+		done <- err
+	}()
+	return done
+}
+
+func mapNewcomer(ctx context.Context, m *slowMesh) {
+	const size = 400_000
+	m.do(ctx, m.server, workload.SetValue, size)
+	opened := m.do(ctx, m.client, workload.GetValue, size)
+	m.figure("opened after", "%.1f s", opened.Took.Seconds())
+}
+
+func farLease(ctx context.Context, m *slowMesh) {
+	held := m.do(ctx, m.client, workload.Hold, 0)
+	m.figure("held after", "%.1f s", held.Took.Seconds())
+	m.do(ctx, m.client, workload.Keep, 10)
+}
+
+func smallBesideLarge(size int) func(context.Context, *slowMesh) {
+	return func(ctx context.Context, m *slowMesh) {
+		tcp := m.do(ctx, m.client, workload.TCP, size)
+		m.do(ctx, m.client, workload.Hold, 0)
+		calls := m.do(ctx, m.client, workload.Call, size)
+		m.figure("small calls, median", "%d ms", calls.Median.Milliseconds())
+		m.compareRates(size, calls.Took, tcp.Took)
+		m.do(ctx, m.client, workload.Keep, 0)
+		m.figure("lease", "kept")
+		m.expect(calls.Median < time.Second, "small calls wait behind the large one")
+	}
+}
+
+// compareRates notes the rate of a transfer, and its share of the rate of plain TCP.
+func (m *slowMesh) compareRates(size int, ours, tcp time.Duration) {
+	m.figure("rate", "%.3g Mbit/s, %.2f of TCP", float64(size)*8/mbit/ours.Seconds(), tcp.Seconds()/ours.Seconds())
+}
+
+func freshReadings(ctx context.Context, m *slowMesh) {
+	const readings = int(15 * time.Second / workload.ReadingInterval)
+	sent := m.begin(ctx, m.client, workload.Sense, readings)
+	age := m.do(ctx, m.server, workload.Watch, readings).Median
+	m.check(<-sent)
+	m.figure("age, median", "%.2f s", age.Seconds())
+	m.expect(age < 2*time.Second, "the readings are stale")
+}
+
+func fastStream(ctx context.Context, m *slowMesh) {
+	const size = 100_000_000
+	tcp := m.do(ctx, m.client, workload.TCP, size)
+	stream := m.do(ctx, m.client, workload.Stream, size)
+	m.compareRates(size, stream.Took, tcp.Took)
+	m.expect(stream.Took < 2*tcp.Took, "the stream does not fill the link")
+}
+
+func fileToAll(ctx context.Context, m *slowMesh) {
+	const size = 5 * mib
+	receivers := m.all[1:]
+	m.allDo(ctx, receivers, workload.Inbox, 0)
+	before, began := m.lab.Airborne(), time.Now()
+	m.do(ctx, m.server, workload.Publish, size)
+	m.allDo(ctx, receivers, workload.HaveFile, size)
+	carried := m.lab.Airborne() - before
+	m.figure("on the medium", "%.1f MB in %.0f s", float64(carried)/1e6, time.Since(began).Seconds())
+	m.expect(carried <= 10*size, "pieces were sent more than once")
+}

@@ -1,0 +1,145 @@
+// Package air is the model of a shared medium, such as WiFi: one frame is on the air at a
+// time, and stations take turns. It has no sockets and no clock.
+package air
+
+import (
+	"math/rand/v2"
+	"time"
+)
+
+const (
+	// queueTime is how much data a station queues, and minQueue the least number of bytes.
+	queueTime = 100 * time.Millisecond
+	minQueue  = 30_000
+	// headerSize is the size of an Ethernet header.
+	headerSize = 14
+)
+
+// Quality describes a medium.
+type Quality struct {
+	Rate          int           // bits a second, of all stations together
+	Delay         time.Duration // in one direction
+	Loss          float64       // share of lost unicast frames
+	BroadcastLoss float64       // share of UDP broadcasts and multicasts that each station misses
+}
+
+// A Medium carries Ethernet frames between stations. It is not safe for concurrent use.
+type Medium struct {
+	quality  Quality
+	rng      *rand.Rand
+	stations []*station
+	turn     int       // the station that sent last
+	freeAt   time.Time // when the frame on the air ends
+	flying   []frame   // in the order of arrival; rate times delay is the bound
+	carried  int64
+}
+
+type station struct {
+	receive func([]byte)
+	address [6]byte // the source of its last frame
+	queue   []frame
+	queued  int // bytes
+}
+
+type frame struct {
+	data []byte
+	from *station
+	at   time.Time // in a queue, when it was sent; afterwards, when it arrives
+}
+
+// New returns a medium without stations.
+func New(q Quality, seed uint64) *Medium {
+	return &Medium{quality: q, rng: rand.New(rand.NewPCG(seed, 0))}
+}
+
+// Add adds a station and returns its number. Advance calls receive for each frame to it.
+func (m *Medium) Add(receive func(frame []byte)) int {
+	m.stations = append(m.stations, &station{receive: receive})
+	return len(m.stations) - 1
+}
+
+// Carried returns the bytes of all frames that were on the air, including lost ones.
+func (m *Medium) Carried() int64 { return m.carried }
+
+// Send queues a frame, or drops it if the station's queue is full. It keeps data.
+func (m *Medium) Send(now time.Time, from int, data []byte) {
+	m.transmit(now)
+	s := m.stations[from]
+	if len(data) < headerSize || s.queued > minQueue && m.airTime(s.queued) > queueTime {
+		return
+	}
+	s.address = [6]byte(data[6:])
+	s.queue = append(s.queue, frame{data, s, now})
+	s.queued += len(data)
+}
+
+// Advance delivers the frames that have arrived by now. It returns when the next one
+// arrives, or false if the medium is idle.
+func (m *Medium) Advance(now time.Time) (next time.Time, busy bool) {
+	m.transmit(now)
+	for len(m.flying) > 0 {
+		f := m.flying[0]
+		if f.at.After(now) {
+			return f.at, true
+		}
+		m.flying = m.flying[1:]
+		m.deliver(f)
+	}
+	return time.Time{}, false
+}
+
+func (m *Medium) airTime(bytes int) time.Duration {
+	return time.Duration(bytes) * 8 * time.Second / time.Duration(m.quality.Rate)
+}
+
+// transmit puts frames on the air whose turn has come by now. A late call loses no air time.
+func (m *Medium) transmit(now time.Time) {
+	for idle := 0; idle < len(m.stations) && !m.freeAt.After(now); {
+		m.turn = (m.turn + 1) % len(m.stations)
+		s := m.stations[m.turn]
+		if len(s.queue) == 0 {
+			idle++
+			continue
+		}
+		idle = 0
+		f := s.queue[0]
+		s.queue = s.queue[1:]
+		s.queued -= len(f.data)
+		if m.freeAt.Before(f.at) {
+			m.freeAt = f.at
+		}
+		m.freeAt = m.freeAt.Add(m.airTime(len(f.data)))
+		f.at = m.freeAt.Add(m.quality.Delay)
+		m.flying = append(m.flying, f)
+		m.carried += int64(len(f.data))
+	}
+}
+
+func (m *Medium) deliver(f frame) {
+	to := [6]byte(f.data)
+	toAll := to[0]&1 != 0
+	loss := m.quality.Loss
+	if toAll && isUDP(f.data) {
+		// ARP and neighbor discovery are spared, as many access points answer them.
+		loss = m.quality.BroadcastLoss
+	}
+	for _, s := range m.stations {
+		if s != f.from && (toAll || s.address == to) && m.rng.Float64() >= loss {
+			s.receive(f.data)
+		}
+	}
+}
+
+// isUDP reports whether a frame carries UDP over IPv4 or IPv6.
+func isUDP(data []byte) bool {
+	const (
+		ipv4, protocolAt   = "\x08\x00", headerSize + 9
+		ipv6, nextHeaderAt = "\x86\xdd", headerSize + 6
+		udp                = 17
+	)
+	if len(data) <= protocolAt {
+		return false
+	}
+	kind := string(data[headerSize-2 : headerSize])
+	return kind == ipv4 && data[protocolAt] == udp || kind == ipv6 && data[nextHeaderAt] == udp
+}

@@ -20,6 +20,7 @@ type clientConn struct {
 	conn   *link.Conn         // nil during the dial
 	cancel context.CancelFunc // ends the dial
 	closed bool               // the engine no longer needs the link
+	moved  int64              // bytes that conn had moved at its last progress
 
 	msgs []wire.Msg // used only by Receive, to avoid allocations
 }
@@ -65,7 +66,7 @@ func (ln *clientConn) close(cl *engine.Close) {
 	case ln.conn == nil:
 		ln.cancel()
 	case cl.Flush:
-		ln.conn.CloseAfterFlush(time.Now().Add(flushTimeout))
+		ln.conn.CloseAfterFlush(time.Now().Add(goodbyeTimeout))
 	default:
 		ln.conn.Close()
 	}

@@ -24,7 +24,7 @@ type stateMachine interface {
 type driver struct {
 	engine        stateMachine
 	perform       func()      // performs fx except events and notes; the caller must hold mu
-	writing       func() bool // sets Tick.Busy; may be nil; the caller must hold mu
+	isBusy        func() bool // sets Tick.Busy; may be nil; the caller must hold mu
 	describeEvent func(*Event, engine.Link)
 	notify        func(Event)
 	log           *slog.Logger
@@ -107,7 +107,7 @@ func (c *driver) onAlarm() {
 	now := c.now()
 	c.alarm.Rang(now)
 	if now >= c.engine.Next() {
-		c.step(&engine.Tick{Busy: c.writing != nil && c.writing()})
+		c.step(&engine.Tick{Busy: c.isBusy != nil && c.isBusy()})
 	}
 	c.alarm.Set(now, c.engine.Next())
 }
@@ -196,5 +196,10 @@ func (c *driver) await(ctx context.Context, hurry func()) error {
 	return ctx.Err()
 }
 
-// flushTimeout bounds how long Close waits for the other end to accept queued messages.
-const flushTimeout = 1 * time.Second
+const (
+	// flushPatience is how long a server that closes waits for a client that accepts nothing.
+	flushPatience = 3 * time.Second
+	// goodbyeTimeout is how long a client that closes waits for its server to close too. The
+	// system still sends the few last bytes after that.
+	goodbyeTimeout = time.Second
+)

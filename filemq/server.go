@@ -73,7 +73,7 @@ func (s *Server) early(in *engine.Early) {
 }
 
 // Close sends what is queued and ends the server. Clients that accept no data are
-// disconnected after a second, or when ctx ends; Close then returns ctx.Err(). It waits
+// disconnected after 3 s, or when ctx ends; Close then returns ctx.Err(). It waits
 // for calls of Sources and Notify. It may be called more than once.
 func (s *Server) Close(ctx context.Context) error {
 	s.mu.Lock()

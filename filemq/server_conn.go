@@ -1,8 +1,6 @@
 package filemq
 
 import (
-	"time"
-
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/link"
@@ -38,7 +36,7 @@ func (s *Server) accept(conn *link.Conn) {
 // close closes a connection that the engine no longer needs.
 func (ln *serverConn) close(c *engine.Close) {
 	if c.Flush {
-		ln.conn.CloseAfterFlush(time.Now().Add(flushTimeout))
+		ln.conn.CloseWhenFlushed(flushPatience)
 		return
 	}
 	ln.conn.Close()

@@ -94,6 +94,7 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
+	feed.client = c
 	open := folders{log: cfg.Logger}
 	err = f.subscribeAll(c, &open)
 	if err == nil {

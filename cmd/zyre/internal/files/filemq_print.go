@@ -169,12 +169,14 @@ func barText(ev *filemq.Event, rate int64, width int) string {
 
 // fileFeed passes events from a server or client to the printer.
 type fileFeed struct {
+	client *filemq.Client // nil for a server
+	moved  int64          // bytes that its connection had moved at the last look
 	events chan filemq.Event
 	ended  chan struct{}
 }
 
 func newFileFeed() *fileFeed {
-	return &fileFeed{make(chan filemq.Event, 64), make(chan struct{})}
+	return &fileFeed{events: make(chan filemq.Event, 64), ended: make(chan struct{})}
 }
 
 // notify waits until the event is taken, or the printer has ended.
@@ -203,11 +205,30 @@ func (f *fileFeed) follow(ctx context.Context, idle time.Duration, see func(*fil
 			// not restart it.
 			if idle > 0 && (quiet == nil || ev.Kind != filemq.Disconnected) {
 				quiet = time.After(idle)
+				f.movedSince()
 			}
 		case <-quiet:
-			return nil
+			if f.movedSince() < minMoved+int64(idle/time.Second)*heartbeatRate {
+				return nil
+			}
+			quiet = time.After(idle)
 		case <-ctx.Done():
 			return nil
 		}
 	}
+}
+
+// A client is not idle while a long message moves: minMoved bytes more than heartbeats
+// explain, which take less than heartbeatRate bytes a second.
+const (
+	minMoved      = 1 << 10
+	heartbeatRate = 32
+)
+
+// movedSince returns how many bytes the client has moved since the last call.
+func (f *fileFeed) movedSince() int64 {
+	before := f.moved
+	in, out := f.client.Moved()
+	f.moved = in + out
+	return f.moved - before
 }

@@ -118,5 +118,6 @@ func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fi
 	}
 	goodbye, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
 	defer cancel()
-	return errors.Join(err, s.Close(goodbye))
+	_ = s.Close(goodbye) // clients that were too slow for the rest resume with the next server
+	return err
 }

@@ -32,7 +32,6 @@ type publishJob struct {
 	wait        time.Duration
 	to          string        // the flag --to
 	patience    time.Duration // how long to wait for that peer
-	waitGiven   bool          // the user has set --wait
 }
 
 // NewPublish returns the command "publish".
@@ -78,7 +77,6 @@ An interrupted transfer resumes when you start it again.`,
 			if err != nil {
 				return err
 			}
-			p.waitGiven = cmd.Flags().Changed("wait")
 			p.groups = flags.Groups
 			if len(p.groups) == 0 {
 				p.groups = []string{""}
@@ -114,6 +112,13 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			}
 		}
 	}
+	meetings, met := context.WithCancel(ctx)
+	defer met()
+	go func() {
+		defer met()
+		_ = cli.AwaitFirst(meetings, node, p.wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports that nobody came
+		cli.AwaitOthers(meetings, node, p.wait)
+	}()
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
 	state := publicationState{since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
@@ -128,8 +133,8 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			}
 		case <-tick.C:
 			st := c.Stats()
-			state.connectTime = reach.ConnectTime(node)
-			state.meeting = reach.Meeting(node)
+			state.notePeers(node)
+			state.meeting = meetings.Err() == nil
 			if err := p.progress(out, &st); err != nil {
 				return err
 			}
@@ -154,9 +159,18 @@ type publicationState struct {
 	since       time.Time     // the last change, or the start while there are no receivers
 	last        content.Stats // then
 	connectTime time.Duration // how long the most distant peer may take to subscribe
-	meeting     bool          // a node has been found, and has not entered yet
+	meeting     bool          // the first peers are still being met
+	mostPeers   int           // the largest number of peers so far
 	// has says for each file which receivers have it, and is false for those that have failed.
 	has map[string]map[netip.AddrPort]bool
+}
+
+// notePeers gives new and distant peers the time to subscribe.
+func (s *publicationState) notePeers(node *zyre.Node) {
+	s.connectTime = reach.ConnectTime(node)
+	if peers := node.Stats().Peers; peers > s.mostPeers {
+		s.mostPeers, s.since = peers, time.Now()
+	}
 }
 
 // note records the end of a transfer. A small file can fail after it was sent.
@@ -195,13 +209,12 @@ func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.T
 	}
 	quiet := now.Sub(s.since) - s.connectTime
 	switch failed := s.failed(); {
-	case p.keepRunning:
+	case p.keepRunning, s.meeting:
 	case failed != nil && quiet >= p.wait:
 		return fmt.Errorf("no peer could receive %s: its zyre receive prints the reason", strings.Join(failed, ", "))
 	case failed != nil: // the receiver may ask again
 	case s.sent(&st) && quiet >= cli.QuietTime:
 		return cli.ErrEnough
-	case s.meeting && !p.waitGiven && quiet < reach.MeetingTime: // that node may receive
 	case !s.sent(&st) && quiet >= p.wait:
 		return fmt.Errorf("waited %v: nobody receives %s; is there a zyre receive?", p.wait, p.audience())
 	}

@@ -56,7 +56,11 @@ func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work
 	close(t.Ended)
 	goodbye, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
 	defer cancel()
-	return errors.Join(err, c.Close(goodbye))
+	closeErr := c.Close(goodbye)
+	if errors.Is(closeErr, context.DeadlineExceeded) {
+		closeErr = errors.New("stopped while files were on their way; start it again to resume")
+	}
+	return errors.Join(err, closeErr)
 }
 
 // jsonTransfer is an event of a file as --json prints it.

@@ -1,0 +1,44 @@
+package filemq
+
+import (
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/link"
+)
+
+// The engines see whole messages. On a slow link, one chunk or one list of files takes longer
+// than their timeouts, so the drivers tell them that bytes move.
+
+// minProgress is how many bytes count as progress. Heartbeats alone stay below it.
+const minProgress = 1 << 10
+
+// busy reports whether the server has a reason to seem silent. The caller must hold mu.
+func (c *Client) busy() bool {
+	if ln := c.conn; ln != nil && ln.conn != nil {
+		if in, out := ln.conn.Moved(); in+out >= ln.moved+minProgress {
+			ln.moved = in + out
+			return true
+		}
+	}
+	return c.writer.working()
+}
+
+// Moved returns the bytes that the latest connection has received and sent. Unlike Stats and
+// events, it shows progress within a message.
+func (c *Client) Moved() (in, out int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.conn == nil || c.conn.conn == nil {
+		return 0, 0
+	}
+	return c.conn.conn.Moved()
+}
+
+// Receiving implements link.ProgressHandler.
+func (ln *serverConn) Receiving(*link.Conn) {
+	s := ln.s
+	s.mu.Lock()
+	defer s.unlock()
+	if !s.stopped {
+		s.step(&engine.Wrote{Link: ln.link})
+	}
+}

@@ -3,14 +3,17 @@ package zrelog
 import (
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/reach"
 )
 
 const (
 	// discoveryTime is how long finding a collector may take after Attach. Close waits
 	// until then if the application has logged a line and no collector is known.
 	discoveryTime = time.Second
-	// connectTime is how long Close waits for a known collector to subscribe.
-	connectTime = time.Second
+	// connectTime is how long Close waits for a known collector to subscribe, in addition
+	// to the round trips that this takes.
+	connectTime = 2 * time.Second
 	// deliveryInterval is how often Close checks whether the last line was sent.
 	deliveryInterval = 5 * time.Millisecond
 )
@@ -18,13 +21,24 @@ const (
 // awaitDelivery waits, for a limited time, until the last line of the application was
 // sent to a collector.
 func (r *Reporter) awaitDelivery() {
-	found := time.Unix(0, r.run).Add(discoveryTime)
-	end := time.Now().Add(discoveryTime + connectTime)
+	searchedAt := time.Now()
 	tick := time.NewTicker(deliveryInterval)
 	defer tick.Stop()
-	for now := time.Now(); now.Before(end) && r.lineWaits(now.Before(found)); {
-		now = <-tick.C
+	for searching := r.searching(); r.lineWaits(searching); searching = r.searching() {
+		if searching {
+			searchedAt = time.Now()
+		}
+		if time.Since(searchedAt) >= connectTime+reach.ConnectTime(r.node) {
+			return
+		}
+		<-tick.C
 	}
+}
+
+// searching reports whether the node is so new that it may be about to find a collector.
+func (r *Reporter) searching() bool {
+	age := time.Since(r.attached)
+	return age < discoveryTime || age < reach.MeetingTime && reach.Meeting(r.node)
 }
 
 // lineWaits reports whether a line of the application was sent to no collector yet and

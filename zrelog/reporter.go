@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zre"
@@ -22,14 +23,15 @@ import (
 // A Reporter has a goroutine for each collector that dials and sends, those of package
 // link for each connection, and one for Status records.
 type Reporter struct {
-	network zyre.Network // that of node
-	node    *zyre.Node
-	id      zre.ID
-	name    string
-	run     int64
-	opt     Options
-	level   atomic.Uint32 // a Level
-	work    sync.WaitGroup
+	network  zyre.Network // that of node
+	node     *zyre.Node
+	id       zre.ID
+	name     string
+	run      int64
+	attached time.Time
+	opt      Options
+	level    atomic.Uint32 // a Level
+	work     sync.WaitGroup
 
 	// switchMu is locked while the observers change. It comes before the node's lock,
 	// which comes before mu.
@@ -62,6 +64,7 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 	o = o.withDefaults()
 	r := &Reporter{node: n, network: n.Network(), id: n.ID(), name: n.Name(), opt: o, wantsMessages: o.Messages}
 	r.run = r.now()
+	r.attached = time.Now()
 	r.level.Store(uint32(o.Level))
 	r.ring = newRing(o.Records, o.Bytes)
 	r.Switch(!o.Off)
@@ -129,9 +132,9 @@ func (r *Reporter) Stats() Stats {
 	return s
 }
 
-// Close ends the Reporter. Collectors get the records that were reported before, if they
-// accept them within a second. So that the last lines of a program arrive, Close also
-// waits up to two seconds for a collector that is still being found or connected. When it
+// Close ends the Reporter. Collectors get the records that were reported before, as long
+// as they accept data, for up to two minutes. So that the last lines of a program arrive, Close
+// also waits some seconds for a collector that is still being found or connected. When it
 // returns, all goroutines have ended. The node stays open.
 func (r *Reporter) Close() {
 	r.awaitDelivery()

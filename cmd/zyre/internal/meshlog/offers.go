@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/calls"
+	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -33,7 +34,7 @@ type watchedMap struct {
 }
 
 const (
-	// askTime is how long all members of a map may take to answer.
+	// askTime is how long all members of a map may take to answer, beside the round trips.
 	askTime = 2 * time.Second
 	// mapKeys and mapBytes bound how much of a map is read to count it.
 	mapKeys, mapBytes = 100_000, 32 << 20
@@ -92,7 +93,7 @@ const mapPrefix = "map/"
 
 // look reads the changes, and asks all members whether they have the last one.
 func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) page.SharedMap {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, askTime+reach.ConnectTime(m.Node()))
 	defer cancel()
 	now := time.Now().UnixMilli()
 	var members []zyre.ID

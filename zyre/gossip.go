@@ -66,9 +66,13 @@ func (t gossipTransport) Listen(
 	return l, nil
 }
 
+// hubDialSteps counts the steps of a dial that may each take Limits.Handshake: the name, TCP,
+// the greeting, and two commands.
+const hubDialSteps = 5
+
 func (t gossipTransport) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error) {
 	cfg.Curve, cfg.PeerKey = t.curve, t.keys[eps[0]]
-	ctx, cancel := context.WithTimeout(ctx, cfg.Limits.Handshake)
+	ctx, cancel := context.WithTimeout(ctx, hubDialSteps*cfg.Limits.Handshake)
 	defer cancel()
 	return t.dial(ctx, eps, cfg)
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// flushTimeout bounds how long Close waits for hubs and leaves to accept queued messages.
+// flushTimeout bounds how long Close waits for hubs and leaves to accept queued messages,
+// beside two round trips. Farewells are only hints, so they are not worth a longer wait.
 const flushTimeout = 1 * time.Second
 
 // relayConn is a link of the engine: a connection, or a dial that may become one. It
@@ -110,7 +111,7 @@ func (r *Relay) closeLink(c *gossip.Close) {
 	case w.conn == nil:
 		w.cancel()
 	case c.Flush:
-		w.conn.CloseAfterFlush(time.Now().Add(flushTimeout))
+		w.conn.CloseAfterFlush(time.Now().Add(flushTimeout + 2*w.conn.RoundTrip()))
 	default:
 		w.conn.Close()
 	}

@@ -5,9 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
+	"math"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -44,13 +45,18 @@ type Bridge struct {
 	end   context.CancelFunc
 	tasks sync.WaitGroup
 
+	uplink     *uplink
+	unpinged   atomic.Int64 // bytes that send has published since its last PING
+	maxPayload atomic.Int64 // of the server; asking the client could wait for a write
+
 	fromServer chan *nats.Msg
 	toServer   *queue
 	toMesh     *queue
 
-	mu     sync.Mutex
-	moved  sync.Cond // signaled after each call of the engine
-	engine *engine.Engine
+	mu      sync.Mutex
+	moved   sync.Cond // signaled after each call of the engine
+	engine  *engine.Engine
+	closing bool // new shouts of the mesh are left to the other bridges
 
 	calls *calls
 }
@@ -58,7 +64,7 @@ type Bridge struct {
 const (
 	maxPending  = 65_536                 // messages from the server that wait
 	maxBehind   = 1024                   // of these, before the bridge counts as behind
-	pingTime    = 2 * time.Second        // a dead link is noticed after three of these
+	aliveTime   = 10 * time.Second       // between PINGs that show the server our life during a long download
 	redialTime  = 500 * time.Millisecond // between attempts to reach the server
 	connectTime = 5 * time.Second
 	maxSite     = 64
@@ -97,7 +103,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 	seed := virtual.Seed(node.Network(), "bridge")
 	b := &Bridge{
 		cfg: cfg, node: node, log: cfg.Logger, fromServer: make(chan *nats.Msg, maxPending), toServer: newQueue(), toMesh: newQueue(),
-		calls: newCalls(),
+		calls: newCalls(), uplink: newUplink(),
 	}
 	if b.log == nil {
 		b.log = slog.New(slog.DiscardHandler)
@@ -118,9 +124,10 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 				b.member(now, p.ID, g, true)
 			}
 		}
+		b.engine.Confirmed(now, now)
 		b.engine.Link(now, b.nc.IsConnected())
 	})
-	for _, task := range []func(){b.readMesh, b.readServer, b.toMesh.run, b.toServer.run, b.tick} {
+	for _, task := range []func(){b.readMesh, b.readServer, b.toMesh.run, b.toServer.run, b.tick, b.pingLoop} {
 		b.tasks.Go(task)
 	}
 	if b.mesh != nil {
@@ -136,12 +143,13 @@ func (b *Bridge) open(ctx context.Context) (err error) {
 	}
 	options := append([]nats.Option{
 		nats.Name("zyre bridge " + b.cfg.Site), nats.Timeout(wait), nats.MaxReconnects(-1), nats.ReconnectWait(redialTime),
-		nats.ReconnectBufSize(-1), nats.PingInterval(pingTime), nats.MaxPingsOutstanding(2), nats.IgnoreAuthErrorAbort(),
+		nats.ReconnectBufSize(-1), nats.PingInterval(aliveTime), nats.MaxPingsOutstanding(math.MaxInt), nats.IgnoreAuthErrorAbort(),
 		dialer{b.node.Network(), wait}.install, nats.CustomInboxPrefix("_INBOX." + engine.Encode(b.cfg.Site)),
 		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) { b.linked(false, err) }),
 		nats.ReconnectHandler(func(*nats.Conn) { b.linked(true, nil) }),
 		nats.ErrorHandler(b.natsError),
 	}, b.cfg.Options...)
+	options = append(options, b.uplink.install)
 	host := strings.TrimPrefix(b.cfg.URL[strings.LastIndexByte(b.cfg.URL, '@')+1:], "nats://") // without the password
 	switch b.nc, err = nats.Connect(b.cfg.URL, options...); {
 	case errors.Is(err, nats.ErrNoServers):
@@ -151,7 +159,8 @@ func (b *Bridge) open(ctx context.Context) (err error) {
 	case err != nil:
 		return fmt.Errorf("connect to the NATS server at %s: %w", host, err)
 	}
-	for _, g := range b.cfg.Groups {
+	b.maxPayload.Store(b.nc.MaxPayload())
+	for _, g := range append([]string{busyGroup}, b.cfg.Groups...) {
 		if err := b.node.Join(g); err != nil {
 			return fmt.Errorf("join group %q: %w", g, err)
 		}
@@ -163,35 +172,6 @@ func (b *Bridge) open(ctx context.Context) (err error) {
 		return err
 	}
 	return b.control()
-}
-
-// dialer makes connections that forget what they have not sent when they are closed. It
-// would arrive once the link is back, beside the copy of another bridge.
-type dialer struct {
-	network zyre.Network // nil for the operating system
-	timeout time.Duration
-}
-
-// install is the nats.Option that makes a connection use d.
-func (d dialer) install(o *nats.Options) error {
-	o.CustomDialer = d
-	o.SkipHostLookup = d.network != nil // a Network resolves names itself
-	return nil
-}
-
-// Dial connects to the server.
-func (d dialer) Dial(network, address string) (net.Conn, error) {
-	dial := new(net.Dialer).DialContext
-	if d.network != nil {
-		dial = d.network.Dial
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), d.timeout)
-	defer cancel()
-	c, err := dial(ctx, network, address)
-	if tcp, ok := c.(interface{ SetLinger(seconds int) error }); ok && err == nil {
-		err = tcp.SetLinger(0)
-	}
-	return c, err
 }
 
 func (b *Bridge) linked(up bool, err error) {
@@ -236,16 +216,22 @@ func (b *Bridge) Acting() bool {
 	return b.ctx.Err() == nil && b.engine.Acting()
 }
 
-// Close leaves the other bridges, which take over, and disconnects from the server. Calls
-// under way are finished until ctx ends. The node stays open.
+// Close leaves the other bridges, which take over, and disconnects from the server. Shouts
+// and calls under way are finished until ctx ends. The node stays open.
 func (b *Bridge) Close(ctx context.Context) error {
 	if b.ctx.Err() != nil {
 		return nil
 	}
+	// The next bridge would repeat the shouts that are still on their way to the server.
+	b.do(func(mono.Time) { b.closing = true })
+	err := b.flush(ctx)
 	b.do(func(now mono.Time) { b.engine.Link(now, false) }) // leaves the other bridges
-	var err error
+	b.toMesh.put(0, func() { _ = b.node.Leave(busyGroup) }) // fails only if the node is closed
 	if b.mesh != nil {
-		err = b.mesh.Close(ctx)
+		err = errors.Join(err, b.mesh.Close(ctx))
+	}
+	if err == nil {
+		err = b.flush(ctx)
 	}
 	for _, q := range []*queue{b.toMesh, b.toServer} {
 		q.close()
@@ -256,6 +242,9 @@ func (b *Bridge) Close(ctx context.Context) error {
 		}
 	}
 	b.end()
+	if ctx.Err() != nil {
+		b.uplink.abort()
+	}
 	b.tasks.Wait()
 	if b.nc.IsConnected() {
 		last, cancel := context.WithTimeout(ctx, connectTime)

@@ -53,7 +53,7 @@ type offered struct {
 func (b *Bridge) watchServices() {
 	exports, imports := map[string]*offered{}, map[string]*imported{}
 	for _, name := range b.cfg.Import {
-		imports[name] = &imported{name: name, endpoints: map[string]*service.Service{}}
+		imports[name] = &imported{name: name, endpoints: map[string]*service.Service{}, remote: map[string]remote{}}
 	}
 	t := time.NewTicker(watchTime)
 	defer t.Stop()
@@ -113,9 +113,7 @@ func (b *Bridge) export(all map[string]*offered, name string) error {
 
 // endpoints asks an instance for the endpoints of its service.
 func (b *Bridge) endpoints(name string, at zyre.ID) (all []string) {
-	ctx, cancel := context.WithTimeout(b.ctx, time.Second)
-	defer cancel()
-	answer, err := b.mesh.Call(ctx, name+".$info", nil, service.To(at), service.NoWait())
+	answer, err := b.mesh.Call(b.ctx, name+".$info", nil, service.To(at), service.NoWait(), service.Patience(time.Second))
 	var info micro.Info
 	if err != nil || json.Unmarshal(answer, &info) != nil {
 		return nil // a small service tells nothing

@@ -10,17 +10,20 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
 
 	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
 )
 
 const (
-	infoTime = 300 * time.Millisecond // for answers of other sites
+	infoTime = 300 * time.Millisecond // for answers of near sites; later ones count in the next round
+	maxInfos = 1024                   // answers that wait for the next round
 	patience = 3                      // questions without an answer, before an import ends
 	credit   = 256 << 10              // bytes of an answer under way
 )
@@ -29,31 +32,42 @@ const (
 type imported struct {
 	name      string
 	endpoints map[string]*service.Service // that this node offers, by full name
-	silent    int                         // questions without an answer
+	remote    map[string]remote           // endpoints at other sites, by full name
+	answers   *nats.Subscription
+	asked     mono.Time // when the last question was sent
+	round     int       // number of that question
+
+	running atomic.Int64 // calls
+	paused  atomic.Bool  // no site answers, so new calls are refused
+}
+
+// remote is an endpoint at another site.
+type remote struct {
+	subject string
+	round   int // in which a site last named it
 }
 
 // importService offers a service in this mesh while only other sites have it.
 func (b *Bridge) importService(in *imported) error {
-	found := map[string]string{}
-	if len(b.local(in.name)) == 0 && b.nc.IsConnected() {
-		found = b.findRemote(in.name)
-		if in.silent++; len(found) > 0 {
-			in.silent = 0
-		}
-		if in.silent > 0 && in.silent < patience {
-			return nil
-		}
+	wanted := len(b.local(in.name)) == 0 && b.nc.IsConnected()
+	if wanted {
+		b.findRemote(in)
+	}
+	maps.DeleteFunc(in.remote, func(_ string, r remote) bool { return !wanted || in.round-r.round >= patience })
+	in.paused.Store(len(in.remote) == 0)
+	if wanted && len(in.remote) == 0 && in.running.Load() > 0 {
+		return nil // the answers of the other site may wait behind these calls
 	}
 	var errs []error
 	for name, s := range in.endpoints {
-		if found[name] == "" {
+		if _, ok := in.remote[name]; !ok {
 			delete(in.endpoints, name)
 			b.tasks.Go(func() { _ = s.Close(b.ctx) }) // calls that run are finished
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(found)) { // the service comes before its endpoints
-		if subject := found[name]; in.endpoints[name] == nil {
-			s, err := b.mesh.Serve(name, b.relay(name, subject), service.Parallel(maxCalls/4), service.Waiting(0), service.Metadata(map[string]string{"bridge": b.cfg.Site}))
+	for _, name := range slices.Sorted(maps.Keys(in.remote)) { // the service comes before its endpoints
+		if in.endpoints[name] == nil {
+			s, err := b.mesh.Serve(name, b.relay(in, name), service.Parallel(maxCalls/4), service.Waiting(0), service.Metadata(map[string]string{"bridge": b.cfg.Site}))
 			if errs = append(errs, err); err == nil {
 				in.endpoints[name] = s
 			}
@@ -62,47 +76,64 @@ func (b *Bridge) importService(in *imported) error {
 	return errors.Join(errs...)
 }
 
-// findRemote returns the subjects of a service's endpoints at other sites, by full name.
-func (b *Bridge) findRemote(name string) map[string]string {
-	found := map[string]string{}
-	inbox := b.nc.NewInbox()
-	sub, err := b.nc.SubscribeSync(inbox)
-	if err != nil {
-		return found
+// findRemote asks other sites for the endpoints of a service, and notes the answers to this
+// question and to earlier ones. It asks no new question while the last one is in a busy link.
+func (b *Bridge) findRemote(in *imported) {
+	if in.answers == nil {
+		sub, err := b.nc.SubscribeSync(b.nc.NewInbox())
+		if err != nil || sub.SetPendingLimits(maxInfos, maxQueue) != nil {
+			return // the connection has closed
+		}
+		in.answers = sub
 	}
-	defer func() { _ = sub.Unsubscribe() }() // the connection has closed
-	if b.nc.PublishRequest("$SRV.INFO."+name, inbox, nil) != nil {
-		return found
+	if b.uplink.confirms(in.asked) {
+		in.asked = now()
+		in.round++
+		b.publish(&nats.Msg{Subject: "$SRV.INFO." + in.name, Reply: in.answers.Subject})
 	}
 	ctx, cancel := context.WithTimeout(b.ctx, infoTime)
 	defer cancel()
 	for {
-		m, err := sub.NextMsgWithContext(ctx)
+		m, err := in.answers.NextMsgWithContext(ctx)
 		if err != nil {
-			return found
+			if waiting, _, _ := in.answers.Pending(); waiting > 0 && errors.Is(err, nats.ErrNoResponders) {
+				continue // that was the answer to an earlier question
+			}
+			return
 		}
 		var info micro.Info
-		if json.Unmarshal(m.Data, &info) != nil || info.Metadata[siteLine] == b.cfg.Site {
-			continue
+		if json.Unmarshal(m.Data, &info) == nil && info.Metadata[siteLine] != b.cfg.Site {
+			in.note(info.Endpoints)
 		}
-		for i, e := range info.Endpoints {
-			full := name + "." + e.Name
-			if e.Name == "default" || i == 0 && found[name] == "" {
-				found[name] = e.Subject
-			}
-			if e.Name != "default" && service.CheckName(full) == nil && len(found) < maxEndpoints {
-				found[full] = e.Subject
-			}
+	}
+}
+
+// note records the endpoints that another site has named.
+func (in *imported) note(endpoints []micro.EndpointInfo) {
+	for i, e := range endpoints {
+		if e.Name == "default" || i == 0 && in.remote[in.name].round != in.round {
+			in.remote[in.name] = remote{e.Subject, in.round}
+		}
+		full := in.name + "." + e.Name
+		_, known := in.remote[full]
+		if e.Name != "default" && service.CheckName(full) == nil && (known || len(in.remote) < maxEndpoints) {
+			in.remote[full] = remote{e.Subject, in.round}
 		}
 	}
 }
 
 // relay passes calls of this mesh to another site.
-func (b *Bridge) relay(name, subject string) service.Handler {
-	ctl := b.subject("ctl", engine.Encode(strings.SplitN(name, ".", 2)[0]))
+func (b *Bridge) relay(in *imported, name string) service.Handler {
+	subject := in.remote[name].subject
+	ctl := b.subject("ctl", engine.Encode(in.name))
 	return func(ctx context.Context, r *service.Request) ([]byte, error) {
+		if in.paused.Load() {
+			return nil, service.ErrBusy
+		}
+		in.running.Add(1)
+		defer in.running.Add(-1)
 		link := b.calls.current()
-		if r.Line(siteLine) != "" || link.Err() != nil || len(b.local(strings.SplitN(name, ".", 2)[0])) > 0 {
+		if r.Line(siteLine) != "" || link.Err() != nil || len(b.local(in.name)) > 0 {
 			return nil, service.ErrBusy // it came from another site, or an instance is nearer
 		}
 		if most := b.nc.MaxPayload() - headerSpace; int64(len(r.Body)) > most {
@@ -123,7 +154,7 @@ func (b *Bridge) relay(name, subject string) service.Handler {
 			return nil, service.ErrBusy
 		}
 		defer func() { _ = sub.Unsubscribe() }() // the connection has closed
-		if b.nc.PublishMsg(m) != nil {
+		if b.send(m) != nil {
 			return nil, service.ErrBusy
 		}
 		both, cancel := context.WithCancel(ctx)

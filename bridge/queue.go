@@ -1,6 +1,9 @@
 package bridge
 
-import "sync"
+import (
+	"context"
+	"sync"
+)
 
 // maxQueue is how many bytes may wait on one side. Above it, the other side is not read.
 const maxQueue = 16 << 20
@@ -41,6 +44,19 @@ func (q *queue) room() {
 		q.moved.Wait()
 	}
 	q.mu.Unlock()
+}
+
+// wait waits until the jobs that are queued now are done.
+func (q *queue) wait(ctx context.Context) error {
+	reached := make(chan struct{})
+	q.put(0, func() { close(reached) })
+	select {
+	case <-reached:
+	case <-q.done:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	return nil
 }
 
 // run does all jobs until the queue is closed and empty.

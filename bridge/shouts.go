@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"strconv"
@@ -26,6 +27,8 @@ const (
 
 const (
 	groupPrefix = "@bridge/"
+	busyGroup   = "@bridges/busy" // has the bridges that understand busyMessage
+	busyMessage = engine.Magic + " BUSY\n\n"
 	maxBatch    = 256
 )
 
@@ -88,12 +91,22 @@ func (b *Bridge) event(now mono.Time, ev *zyre.Event) {
 		b.engine.Member(now, ev.Peer, b.cfg.Site, false)
 		b.engine.Member(now, ev.Peer, "", false)
 	case zyre.Shout:
+		if ev.Group == busyGroup {
+			b.engine.Busy(now, ev.Peer)
+			b.uplink.heardBusy(now)
+			return
+		}
+		if b.closing {
+			if _, crossed := Origin(*ev); !crossed {
+				return
+			}
+		}
 		s := engine.Shout{Group: ev.Group, Peer: ev.Peer, Name: ev.Name, Frames: ev.Frames}
 		size := headerSpace
 		for _, f := range ev.Frames {
 			size += len(f) + 8
 		}
-		if most := b.nc.MaxPayload(); most > 0 && int64(size) > most {
+		if most := b.maxPayload.Load(); most > 0 && int64(size) > most {
 			b.log.Error("a shout is too large for the NATS server and does not leave this site", "group", ev.Group, "peer", ev.Peer, "bytes", size-headerSpace, "most", most-headerSpace)
 			return
 		}
@@ -134,6 +147,8 @@ func (b *Bridge) received(now mono.Time, m *nats.Msg) {
 	words := strings.Split(strings.TrimPrefix(m.Subject, b.subject("")), ".")
 	var err error
 	switch {
+	case m.Subject == "": // from pingLoop
+		b.engine.Confirmed(now, mono.Time(binary.BigEndian.Uint64(m.Data)))
 	case words[0] == "ask" && len(words) == 2:
 		site, ok := engine.Decode(words[1])
 		ago, err := strconv.Atoi(m.Header.Get(agoHeader))
@@ -247,6 +262,15 @@ func (b *Bridge) queueEffects(fx engine.Effects) {
 		frames := append(s.Frames[:len(s.Frames):len(s.Frames)], s.Mark())
 		b.toMesh.put(len(frames[0]), func() { b.report("shout", b.node.Shout(b.ctx, s.Group, frames...)) })
 	}
+	if fx.Busy {
+		b.toMesh.put(0, func() { _, _ = b.node.TryShout(busyGroup, []byte(busyMessage)) }) // the next one follows soon
+	}
+	if fx.Ping {
+		select {
+		case b.uplink.wake <- struct{}{}:
+		default:
+		}
+	}
 }
 
 func (b *Bridge) subscribe() {
@@ -263,7 +287,7 @@ func (b *Bridge) subscribe() {
 
 // publish sends a message. What a broken link loses is held by the engine, and sent again.
 func (b *Bridge) publish(m *nats.Msg) {
-	if err := b.nc.PublishMsg(m); err != nil && b.nc.IsConnected() {
+	if err := b.send(m); err != nil && b.nc.IsConnected() {
 		b.report("publish", err)
 	}
 }
@@ -282,7 +306,12 @@ func (b *Bridge) tick() {
 		case <-b.ctx.Done():
 			return
 		case <-t.C:
-			b.do(b.engine.Tick)
+			b.do(func(now mono.Time) {
+				b.engine.Tick(now)
+				if carrying, loaded := b.uplink.check(now); carrying {
+					b.engine.Carrying(now, loaded)
+				}
+			})
 		}
 	}
 }

@@ -42,6 +42,8 @@ type Effects struct {
 	Publish   []Shout // to the server
 	Again     []Again // publish these to one site
 	Deliver   []Shout // shout these in the mesh, with their marks
+	Busy      bool    // tell the other bridges of the site that shouts are under way
+	Ping      bool    // send a PING to the server, and call Confirmed with its answer
 }
 
 // Again is a shout that a site has missed.
@@ -54,7 +56,8 @@ type Again struct {
 type member struct {
 	id     zre.ID
 	since  mono.Time
-	passed bool // it did not act when it should have
+	busy   mono.Time // when it last said that shouts are under way
+	passed bool      // it did not act when it should have
 }
 
 // Engine is one bridge. Its methods must not be called at the same time.
@@ -71,6 +74,10 @@ type Engine struct {
 	behind bool      // messages wait that the driver has not passed on yet
 	missed mono.Time // since when this bridge was away, and has not asked yet; or Never
 	gap    mono.Time // when it noticed a missing shout, and has not asked yet; or Never
+
+	confirmed mono.Time // when the last answered PING was sent; Never if the driver sends none
+	published mono.Time // when this bridge last sent a shout to the server
+	saidBusy  mono.Time
 
 	members []member // sorted by ID
 	foreign map[zre.ID]bool
@@ -96,20 +103,18 @@ func New(now mono.Time, cfg Config) *Engine {
 	e := &Engine{
 		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 0)), last: now, begin: now, heed: mono.Never, joinAt: mono.Never, missed: mono.Never, gap: mono.Never,
 		foreign: map[zre.ID]bool{}, out: newHeld(stuckTime), in: newHeld(keepTime), own: map[string]*ownRun{}, runs: newRuns(),
+		confirmed: mono.Never,
 	}
 	e.renumber(now)
 	return e
 }
 
-// renumber begins new runs. Numbers that went into a broken link would be gaps, for which
-// other bridges wait. What did reach the server comes again before this bridge acts.
+// renumber begins new runs. Numbers that went into a broken link would be gaps if another
+// bridge sends their shouts.
 func (e *Engine) renumber(now mono.Time) {
 	for _, g := range e.cfg.Groups {
 		e.own[g] = &ownRun{id: fmt.Sprintf("%016x", e.rng.Uint64())}
 		e.runs.add(now, e.cfg.Site, e.own[g].id).next = 1
-	}
-	for _, it := range e.out.waiting() {
-		it.shout.Run, it.shout.Number = "", 0
 	}
 }
 
@@ -126,7 +131,8 @@ func (e *Engine) Acting() bool { return e.acting }
 // Congested reports whether more than 256 KiB of shouts are on their way to the server and
 // back. The driver should then take no more from the mesh.
 func (e *Engine) Congested(now mono.Time) bool {
-	return e.acting && e.out.bytes > maxUnderWay && now.Sub(e.out.last) < stuckTime
+	underWay := e.published > e.confirmed || now.Sub(e.out.last) < stuckTime
+	return e.acting && e.out.bytes > maxUnderWay && underWay
 }
 
 // Member notes that a bridge joined or left the group of the bridges of site.
@@ -155,7 +161,7 @@ func (e *Engine) Link(now mono.Time, up bool) {
 	e.link = up
 	switch {
 	case !up:
-		e.away = now
+		e.away = now.Min(e.confirmed)
 		for i := range e.members {
 			e.members[i].passed = false // perhaps it was this bridge that did not hear
 		}
@@ -204,18 +210,18 @@ func (e *Engine) Tick(now mono.Time) {
 		e.fx.Subscribe = true
 		e.heed, e.joinAt = now.Add(ignoreTime), now.Add(joinTime)
 	}
-	if now >= e.joinAt {
+	if e.reached(now, e.heed) && now >= e.joinAt {
 		e.joinAt, e.fx.Join = mono.Never, true
 		e.Member(now, e.cfg.ID, e.cfg.Site, true)
 	}
 	e.ask(now)
-	for _, s := range e.runs.overdue(now) {
+	for _, s := range e.runs.overdue(now, e.serverTime(now)) {
 		e.arrive(now, s)
 	}
 	e.advance(now)
 	e.checkProgress(now)
-	e.out.expire(now)
-	e.in.expire(now)
+	e.out.expire(now, e.serverTime(now))
+	e.in.expire(e.serverTime(now), e.serverTime(now))
 	e.kept.expire(now)
 }
 
@@ -242,32 +248,14 @@ func (e *Engine) advance(now mono.Time) {
 		e.actor, e.since, e.from = actor, now, now.Add(takeoverTime)
 	}
 	acted := e.acting
-	quiet := now.Sub(max(e.out.last, e.in.last)) >= takeoverTime // all that the last one sent has arrived
-	e.acting = actor == e.cfg.ID && e.link && len(e.foreign) == 0 && now >= e.from && (acted || quiet)
+	e.acting = actor == e.cfg.ID && e.link && len(e.foreign) == 0 && (acted || e.mayTakeOver(now))
+	if acted && !e.acting {
+		e.fx.Ping = true // shows whether the next bridge has to wait
+	}
 	if e.acting && !acted {
-		for _, it := range e.out.waiting() {
-			e.publish(it)
-		}
+		e.publishHeld(now)
 		for _, it := range e.in.waiting() {
 			e.deliver(now, it)
-		}
-	}
-}
-
-// checkProgress passes over the acting bridge if it does not handle what is held.
-func (e *Engine) checkProgress(now mono.Time) {
-	if e.actor == e.cfg.ID || e.actor.IsZero() || !e.link || now.Sub(e.since) < stuckTime || len(e.foreign) > 0 {
-		return
-	}
-	for _, h := range []*held{&e.out, &e.in} {
-		if now.Sub(h.last) <= stuckTime {
-			continue
-		}
-		if waiting := h.waiting(); len(waiting) > 0 && now.Sub(waiting[0].at) > stuckTime {
-			at := slices.IndexFunc(e.members, func(m member) bool { return m.id == e.actor })
-			e.members[at].passed = true
-			e.advance(now)
-			return
 		}
 	}
 }
@@ -280,12 +268,12 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 		e.heardMark(now, marked)
 		return
 	}
-	if now < e.heed || e.own[s.Group] == nil || len(s.Frames) == 0 || ofLayer(s.Frames[0]) {
+	if e.serverTime(now) < e.heed || e.own[s.Group] == nil || len(s.Frames) == 0 || ofLayer(s.Frames[0]) {
 		return
 	}
 	s.Site = e.cfg.Site
 	if it := e.out.hold(now, contentKey(&s), s); it != nil && e.acting {
-		e.publish(it)
+		e.publish(now, it)
 	}
 }
 
@@ -306,7 +294,8 @@ func (e *Engine) doubled(now mono.Time) {
 }
 
 // publish sends a shout to the server. Repeated, it has the same number.
-func (e *Engine) publish(it *item) {
+func (e *Engine) publish(now mono.Time, it *item) {
+	e.published = now
 	if it.shout.Run == "" {
 		run := e.own[it.shout.Group]
 		run.last++
@@ -332,7 +321,7 @@ func (e *Engine) Received(now mono.Time, s Shout, again bool) {
 			e.fx.Deliver = append(e.fx.Deliver, s)
 		}
 	default:
-		ready, gap := e.runs.receive(now, s)
+		ready, gap := e.runs.receive(now, e.serverTime(now), s)
 		for _, s := range ready {
 			e.arrive(now, s)
 		}

@@ -84,17 +84,30 @@ func (h *held) end(it *item) {
 
 // expire drops what has waited too long or is too much. A process that stood still calls it
 // after it has handled what came meanwhile.
-func (h *held) expire(now mono.Time) {
+// Early items age up to earlyNow, and the others up to now.
+func (h *held) expire(earlyNow, now mono.Time) {
+	var transfer time.Duration // for the early shouts so far, which still travel in the mesh
 	h.queue = slices.DeleteFunc(h.queue, func(it *item) bool {
-		life := keepTime
+		old := now.Sub(it.at) > keepTime
 		if it.early {
-			life = h.earlyTime
+			transfer = min(transfer+transferTime(len(it.key)), maxTransfer)
+			old = earlyNow.Sub(it.at) > h.earlyTime+transfer
 		}
-		if !it.over && (now.Sub(it.at) > life || h.bytes > keepBytes) {
+		if !it.over && (old || h.bytes > keepBytes) {
 			h.end(it)
 		}
 		return it.over
 	})
+}
+
+// oldest returns the first item of waiting, or nil.
+func (h *held) oldest() *item {
+	for _, it := range h.queue {
+		if !it.over && !it.early {
+			return it
+		}
+	}
+	return nil
 }
 
 // waiting returns what this bridge has heard and nobody has handled, in order.

@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	gapTime   = 3 * time.Second        // shouts wait for missing ones before them
-	firstTime = 500 * time.Millisecond // the same for a run that is new to this bridge
-	askTime   = 5 * time.Second        // between two questions about gaps
-	idleTime  = 10 * time.Minute       // after which a run is forgotten
-	askMargin = 10 * time.Second       // a dead link is noticed late
+	gapTime   = 10 * time.Second // shouts wait for the next of the missing ones before them
+	firstTime = 3 * time.Second  // the same for a run that is new to this bridge
+	askTime   = 5 * time.Second  // between two questions about gaps
+	idleTime  = 10 * time.Minute // after which a run is forgotten
+	askMargin = 10 * time.Second // a dead link is noticed late
 	maxRuns   = 4096
 	maxAhead  = 65536 // shouts of a run that wait for a missing one
 )
@@ -50,10 +50,10 @@ func (r *runs) add(now mono.Time, site, id string) *run {
 
 // receive returns the shouts that are complete up to their number, and whether some are
 // missing.
-func (r *runs) receive(now mono.Time, s Shout) (ready []Shout, gap bool) {
+func (r *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap bool) {
 	key := runKey(Encode(s.Site), s.Run)
 	known := r.all[key]
-	catching := now < r.catching
+	catching := serverTime < r.catching
 	if known == nil {
 		if s.again && !catching || len(r.all) >= maxRuns {
 			return nil, false
@@ -82,6 +82,10 @@ func (r *runs) receive(now mono.Time, s Shout) (ready []Shout, gap bool) {
 		return nil, true
 	}
 	known.next++
+	known.gap = now
+	if s.again {
+		r.asked = now // the answer is still arriving
+	}
 	return known.follow([]Shout{s}), false
 }
 
@@ -100,17 +104,17 @@ func (r *run) follow(ready []Shout) []Shout {
 }
 
 // overdue gives up what is missing for too long, and returns what waited for it.
-func (r *runs) overdue(now mono.Time) (ready []Shout) {
+func (r *runs) overdue(now, serverTime mono.Time) (ready []Shout) {
 	for _, key := range r.sorted() {
 		run := r.all[key]
-		if now.Sub(run.used) > idleTime {
+		if serverTime.Sub(run.used) > idleTime {
 			delete(r.all, key)
 		}
 		wait := gapTime
 		if run.next == 0 {
 			wait = firstTime
 		}
-		if len(run.ahead) == 0 || now.Sub(run.gap) < wait {
+		if len(run.ahead) == 0 || serverTime.Sub(run.gap) < wait {
 			continue
 		}
 		first := uint64(0)
@@ -154,7 +158,7 @@ func (e *Engine) ask(now mono.Time) {
 		e.runs.catching = now.Add(gapTime)
 		e.since = now // what is held may have been handled: the answer tells
 	}
-	if since == mono.Never || e.behind || e.missed == mono.Never && now.Sub(e.runs.asked) < askTime {
+	if since == mono.Never || e.behind || e.missed == mono.Never && !e.reached(now, e.runs.asked.Add(askTime)) {
 		return
 	}
 	e.missed, e.gap, e.runs.asked = mono.Never, mono.Never, now
@@ -172,6 +176,7 @@ func (e *Engine) Asked(now mono.Time, site string, a Ask) {
 	for _, s := range e.kept.since(now, a.Ago) {
 		if s.Number > a.Have[runKey(Encode(s.Site), s.Run)] {
 			e.fx.Again = append(e.fx.Again, Again{site, s})
+			e.published = now
 		}
 	}
 }

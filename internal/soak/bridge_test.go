@@ -1,11 +1,14 @@
 package soak
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"runtime"
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,10 +27,12 @@ type site struct {
 	port        int // of beacons, which separates the sites
 	bridges     []*zyretest.Host
 	mesh        *service.Mesh
+	connections atomic.Int32 // that its bridges have made to the server
 
 	mu    sync.Mutex
 	quiet bool
 	said  int
+	load  int   // bytes that the next shout carries beside its number
 	heard []int // from the other site
 }
 
@@ -36,13 +41,16 @@ func (s *site) member(ctx context.Context, _ string) error {
 	defer node.Close(ctx)
 	s.mesh = must(service.Attach(node, service.Options{}))
 	defer s.mesh.Close(ctx)
-	must(s.mesh.Serve(s.name, func(context.Context, *service.Request) ([]byte, error) { return []byte(s.name), nil }))
+	must(s.mesh.Serve(s.name, func(_ context.Context, r *service.Request) ([]byte, error) {
+		return append([]byte(s.name), r.Body...), nil
+	}))
 	go func() {
 		for sleep(ctx, 15*time.Second); ctx.Err() == nil; sleep(ctx, 700*time.Millisecond) {
 			s.mu.Lock()
 			if !s.quiet {
 				s.said++
-				node.TryShout(talkGroup, []byte(strconv.Itoa(s.said)))
+				node.TryShout(talkGroup, []byte(strconv.Itoa(s.said)), make([]byte, s.load))
+				s.load = 0
 			}
 			s.mu.Unlock()
 		}
@@ -63,7 +71,7 @@ func (s *site) bridge(ctx context.Context, _ string) error {
 	cfg := bridge.Config{
 		URL: "nats://" + natsAddress, Site: s.name,
 		Groups: []string{talkGroup}, Export: []string{s.name}, Import: []string{s.other},
-		Options: []nats.Option{nats.SetCustomDialer(&natsDialer{network: node.Network()})},
+		Options: []nats.Option{nats.SetCustomDialer(&natsDialer{network: node.Network(), connections: &s.connections})},
 	}
 	for ; ctx.Err() == nil; sleep(ctx, 100*time.Millisecond) {
 		if b, err := bridge.Connect(ctx, node, cfg); err == nil {
@@ -76,6 +84,7 @@ func (s *site) bridge(ctx context.Context, _ string) error {
 
 // sites are two sites and their server.
 type sites struct {
+	t    *testing.T
 	lan  *zyretest.LAN
 	hub  *zyretest.Host
 	a, b *site
@@ -88,6 +97,69 @@ func uplinks(link zyretest.Link) func(*sites) {
 			setLinks(w.lan, []*zyretest.Host{h, w.hub}, link)
 		}
 		inTurn((*zyretest.Host).Stop)(w)
+	}
+}
+
+// shoutLarge makes the next shout a large one.
+func (s *site) shoutLarge(size int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.load = size
+}
+
+// busy sends large shouts and calls both ways while some bridges of the first site have 64 kbit/s.
+func busy(slow ...int) func(*sites) {
+	return func(w *sites) {
+		for _, i := range slow {
+			setLinks(w.lan, []*zyretest.Host{w.a.bridges[i], w.hub}, zyretest.Link{Rate: 8000})
+		}
+		body := make([]byte, 600_000)
+		for _, s := range []*site{w.a, w.b} {
+			s.shoutLarge(len(body))
+			time.Sleep(3 * time.Minute)
+			ctx, cancel := context.WithTimeout(w.t.Context(), 4*time.Minute)
+			if answer, err := s.mesh.Call(ctx, s.other, body); !bytes.HasSuffix(answer, body) {
+				w.t.Errorf("a large call from site %s returns %d bytes, %v", s.name, len(answer), err)
+			}
+			cancel()
+		}
+		if n := w.a.connections.Load(); n != 2 {
+			w.t.Errorf("two bridges have connected %d times", n)
+		}
+	}
+}
+
+// busyHandovers stops and starts each bridge of the first site while a large shout is leaving.
+func busyHandovers(w *sites) {
+	for _, h := range w.a.bridges {
+		setLinks(w.lan, []*zyretest.Host{h, w.hub}, zyretest.Link{Rate: 8000})
+	}
+	for _, h := range w.a.bridges {
+		for _, change := range []func(){h.Stop, h.Start} {
+			w.a.shoutLarge(100_000)
+			time.Sleep(2 * time.Second)
+			change()
+			time.Sleep(time.Minute)
+		}
+	}
+}
+
+// lostEchoes breaks the link of a site's only bridge when the server has shouts whose copies
+// have not come back yet.
+func lostEchoes(w *sites) {
+	w.a.bridges[1].Stop()
+	w.lan.SetLink(w.hub, w.a.bridges[0], zyretest.Link{Delay: time.Second})
+	for range 3 {
+		time.Sleep(20 * time.Second)
+		w.lan.Reset(w.hub, w.a.bridges[0])
+	}
+}
+
+// farOutage is an outage at a round trip of a second.
+func farOutage(w *sites) {
+	outage(30 * time.Second)(w)
+	for _, h := range slices.Concat(w.a.bridges, w.b.bridges) {
+		setLinks(w.lan, []*zyretest.Host{h, w.hub}, zyretest.Link{Delay: 500 * time.Millisecond})
 	}
 }
 
@@ -128,13 +200,18 @@ func TestBridges(t *testing.T) {
 		name  string
 		play  func(*sites)
 		lossy bool
-		known string
 	}{
 		{name: "kills", play: inTurn((*zyretest.Host).Kill)},
 		{name: "powerOffs", play: inTurn((*zyretest.Host).PowerOff)},
 		{name: "64kbit", play: uplinks(zyretest.Link{Rate: 8000})},
 		{name: "1Mbit", play: uplinks(zyretest.Link{Rate: 125_000, Delay: 50 * time.Millisecond})},
-		{name: "rtt1s", play: uplinks(zyretest.Link{Delay: 500 * time.Millisecond}), known: "far services are not imported"},
+		{name: "rtt1s", play: uplinks(zyretest.Link{Delay: 500 * time.Millisecond})},
+		{name: "busy", play: busy(0, 1)},
+		{name: "firstBusy", play: busy(0)},
+		{name: "secondBusy", play: busy(1)},
+		{name: "busyHandovers", play: busyHandovers},
+		{name: "lostEchoes", play: lostEchoes},
+		{name: "farOutage", play: farOutage},
 		{name: "clocks", play: wrongClocks},
 		{name: "outage", play: outage(40 * time.Second)},
 		{name: "hourApart", play: outage(time.Hour), lossy: true},
@@ -143,9 +220,11 @@ func TestBridges(t *testing.T) {
 		}},
 	} {
 		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, _ uint64) {
-			skipKnown(t, c.known)
+			// The NATS client pools timers of earlier simulations. Two collections empty a pool.
+			runtime.GC()
+			runtime.GC()
 			w := &sites{
-				lan: lan, hub: lan.Host("hub", natsHub),
+				t: t, lan: lan, hub: lan.Host("hub", natsHub),
 				a: &site{name: "a", other: "b", port: 6001},
 				b: &site{name: "b", other: "a", port: 6002},
 			}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -62,8 +63,9 @@ func forward(to io.WriteCloser, from io.Reader) {
 // while it connects. The dial and the server's INFO take their time in the background, and the
 // client's next attempt gets that connection. Only the PONG that ends the handshake comes early.
 type natsDialer struct {
-	network zyre.Network
-	attempt chan net.Conn // nil unless a dial is under way; it yields nil after an error
+	network     zyre.Network
+	connections *atomic.Int32 // counts those that it returns
+	attempt     chan net.Conn // nil unless a dial is under way; it yields nil after an error
 }
 
 func (d *natsDialer) Dial(_, _ string) (net.Conn, error) {
@@ -76,6 +78,7 @@ func (d *natsDialer) Dial(_, _ string) (net.Conn, error) {
 	case conn := <-d.attempt:
 		d.attempt = nil
 		if conn != nil {
+			d.connections.Add(1)
 			return conn, nil
 		}
 	default:
@@ -111,7 +114,7 @@ func (s skipLine) Read([]byte) (int, error) {
 	return 0, io.EOF
 }
 
-// natsConn is the client's end. Its writes wait only beyond the 256 KiB of a connection.
+// natsConn is the client's end.
 type natsConn struct {
 	net.Conn
 	in io.Reader

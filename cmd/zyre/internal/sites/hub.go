@@ -1,6 +1,7 @@
 package sites
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"os"
@@ -16,6 +17,7 @@ import (
 const (
 	natsPort  = 4222
 	startTime = 10 * time.Second
+	loginTime = 10 * time.Second // for TLS, and again for the password
 )
 
 // startHub starts a NATS server at an address, or with a configuration file.
@@ -38,6 +40,10 @@ func startHub(cmd *cobra.Command, at string) (*server.Server, error) {
 		}
 	}
 	opts.NoSigs = true
+	// By default, the server drops clients whose link is slow or far.
+	opts.WriteTimeout = cmp.Or(opts.WriteTimeout, server.WriteTimeoutPolicyRetry)
+	opts.TLSTimeout = cmp.Or(opts.TLSTimeout, loginTime.Seconds())
+	opts.AuthTimeout = cmp.Or(opts.AuthTimeout, opts.TLSTimeout+loginTime.Seconds())
 	s, err := server.NewServer(opts)
 	if err != nil {
 		return nil, fmt.Errorf("--hub: %w", err)

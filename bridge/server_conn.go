@@ -1,0 +1,173 @@
+package bridge
+
+import (
+	"context"
+	"net"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	unackedTime = 30 * time.Second // the system gives up on data that the server does not acknowledge
+	maxSpare    = 1 << 20          // bytes of a write buffer that is used again
+)
+
+// dialer makes connections that forget what they have not sent when they are closed. It
+// would arrive once the link is back, beside the copy of another bridge.
+type dialer struct {
+	network zyre.Network // nil for the operating system
+	timeout time.Duration
+}
+
+// install is the nats.Option that makes a connection use d.
+func (d dialer) install(o *nats.Options) error {
+	o.CustomDialer = d
+	o.SkipHostLookup = d.network != nil // a Network resolves names itself
+	return nil
+}
+
+// Dial connects to the server.
+func (d dialer) Dial(network, address string) (net.Conn, error) {
+	dial := new(net.Dialer).DialContext
+	if d.network != nil {
+		dial = d.network.Dial
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), d.timeout)
+	defer cancel()
+	c, err := dial(ctx, network, address)
+	if tcp, ok := c.(interface{ SetLinger(seconds int) error }); ok && err == nil {
+		err = tcp.SetLinger(0)
+	}
+	return c, err
+}
+
+// watchedDialer reports the traffic on the connections of another dialer to an uplink.
+type watchedDialer struct {
+	inner  nats.CustomDialer
+	uplink *uplink
+}
+
+// install is the nats.Option that lets u watch the connection. It must be the last option.
+func (u *uplink) install(o *nats.Options) error {
+	inner := o.CustomDialer
+	if inner == nil {
+		inner = dialer{timeout: o.Timeout}
+	}
+	o.CustomDialer = watchedDialer{inner, u}
+	return nil
+}
+
+// SkipTLSHandshake reports whether the inner dialer does TLS itself.
+func (d watchedDialer) SkipTLSHandshake() bool {
+	inner, ok := d.inner.(interface{ SkipTLSHandshake() bool })
+	return ok && inner.SkipTLSHandshake()
+}
+
+// Dial connects to the server.
+func (d watchedDialer) Dial(network, address string) (net.Conn, error) {
+	inner, err := d.inner.Dial(network, address)
+	if err != nil {
+		return nil, err
+	}
+	if tcp, ok := inner.(*net.TCPConn); ok {
+		if raw, err := tcp.SyscallConn(); err == nil {
+			_ = raw.Control(limitUnacked) // fails only if the connection is closed
+		}
+	}
+	c := &serverConn{Conn: inner, uplink: d.uplink}
+	c.moved.L = &c.mu
+	d.uplink.connected(c)
+	go c.writeLoop()
+	return c, nil
+}
+
+// serverConn is a connection to the server that writes in the background. The NATS client
+// holds its mutex while it writes, so a slow write would also keep it from reading.
+type serverConn struct {
+	net.Conn
+	uplink *uplink
+
+	mu     sync.Mutex
+	moved  sync.Cond
+	unsent []byte
+	err    error // why the connection has ended
+}
+
+func (c *serverConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if n > 0 {
+		c.uplink.read(now(), n)
+	}
+	if err != nil {
+		err = c.fail(err)
+	}
+	return n, err
+}
+
+// Write waits only while maxQueue bytes are unsent.
+func (c *serverConn) Write(b []byte) (int, error) {
+	c.uplink.wrote(len(b))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for len(c.unsent) > maxQueue && c.err == nil {
+		c.moved.Wait()
+	}
+	if c.err != nil {
+		return 0, c.err
+	}
+	c.unsent = append(c.unsent, b...)
+	c.moved.Broadcast()
+	return len(b), nil
+}
+
+// SetWriteDeadline does nothing, because the uplink decides when a write has taken too long.
+func (c *serverConn) SetWriteDeadline(time.Time) error { return nil }
+
+func (c *serverConn) writeLoop() {
+	for b := c.take(nil); b != nil; b = c.take(b) {
+		if _, err := c.Conn.Write(b); err != nil {
+			_ = c.fail(err) // Read reports it
+		}
+	}
+}
+
+// take waits for unsent bytes, and swaps them for a spare buffer. It returns nil at the end.
+func (c *serverConn) take(spare []byte) []byte {
+	if cap(spare) > maxSpare {
+		spare = nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for len(c.unsent) == 0 && c.err == nil {
+		c.moved.Wait()
+	}
+	b := c.unsent
+	c.unsent = spare[:0]
+	c.moved.Broadcast()
+	if c.err != nil {
+		return nil
+	}
+	return b
+}
+
+// Close ends the connection, and drops what is unsent.
+func (c *serverConn) Close() error {
+	_ = c.fail(net.ErrClosed) // an earlier reason is no failure of Close
+	return nil
+}
+
+// fail ends the connection, and returns the first reason that it was given.
+func (c *serverConn) fail(err error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.err == nil {
+		c.err = err
+		c.moved.Broadcast()
+		_ = c.Conn.Close() // err says more
+	}
+	return c.err
+}

@@ -1,0 +1,6 @@
+//go:build !linux && !darwin && !windows
+
+package bridge
+
+// limitUnacked does nothing on this system.
+func limitUnacked(uintptr) {}

@@ -35,7 +35,7 @@ func (l *LAN) Host(name string, program Program) *Host {
 	l.t.Helper()
 	taken := slices.ContainsFunc(l.hosts, func(h *Host) bool { return strings.EqualFold(h.name, name) })
 	if name == "" || taken {
-		l.t.Fatalf("zyretest: host %q: want a name that no other host has", name)
+		l.t.Fatalf("zyretest: host %q: want a name that is not empty, and that no other host has", name)
 	}
 	if program == nil {
 		l.t.Fatalf("zyretest: host %s: want a program, not nil", name)
@@ -90,7 +90,8 @@ func (h *Host) Stop() {
 // refuse. The next run gets the files as they are now.
 //
 // Goroutines cannot be killed. So the program's context ends, and its deferred code runs, but
-// without a network and with files that are thrown away.
+// without a network and with files that are thrown away. Kill does not wait for that, and
+// ignores a panic in it.
 func (h *Host) Kill() { h.crash("kill", h.run.process.Exit) }
 
 // PowerOff is like Kill, but the host is silent until Start. Peers then find their old
@@ -114,7 +115,8 @@ func (h *Host) crash(what string, end func(stop func())) {
 
 // SetClock sets the wall clock that this library reads on the host, for the stamps of maps, the
 // expiry of letters and the times of logs. The clock runs on from there, also across restarts.
-// Timers, the times of files and the program's own time.Now do not change.
+// Timers, the times of files and the program's own time.Now do not change. The year must be
+// between 1900 and 2200.
 func (h *Host) SetClock(now time.Time) {
 	h.lan.t.Helper()
 	if now.Year() < 1900 || now.Year() > 2200 {

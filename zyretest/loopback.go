@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -17,6 +18,9 @@ const meetTime = time.Minute
 // here. If cfg has Security, the peers need it too. In a simulation, use LAN.Host instead.
 func Start(t testing.TB, cfg zyre.Config, peers ...*zyre.Node) *zyre.Node {
 	t.Helper()
+	if virtual.Active() {
+		t.Fatal("zyretest: Start and Mesh use real sockets: in a simulation, call zyre.Start in a program of LAN.Host")
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), meetTime)
 	defer cancel()
 	cfg.Interface, cfg.BeaconPort = "lo", -1

@@ -2,19 +2,39 @@ package zyretest
 
 import (
 	"context"
+	"fmt"
 	"io/fs"
+	"net"
+	"net/http"
 	"net/http/httptrace"
 	"os"
 	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 // Go has no hook for the sockets that a program opens itself. Three checks find them: refuseDials
 // stops a dial with the host's context, socketWatch sees a socket that stays open, and the
 // watchdog sees a goroutine that waits for one.
 
-const useNetwork = "use the sockets of Node.Network, or replace this part in the test"
+const useNetwork = "in a simulation, use the sockets of Node.Network, or replace this part in the test"
+
+// init keeps http.Get and the like from dialing in a simulation. It changes nothing outside.
+func init() {
+	transport, ok := http.DefaultTransport.(*http.Transport)
+	if !ok || transport.DialContext == nil {
+		return
+	}
+	dial := transport.DialContext
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		if virtual.Active() && httptrace.ContextClientTrace(ctx) == nil {
+			return nil, fmt.Errorf("zyretest: no real socket to %s: %s", address, useNetwork)
+		}
+		return dial(ctx, network, address)
+	}
+}
 
 // refuseDials returns a context with which package net neither dials nor resolves a name. Its
 // hooks cannot return an error, so they end the program, and the goroutine as t.Fatal does.
@@ -61,6 +81,7 @@ func countSockets() int {
 
 // checkSockets fails the test if there is a new socket, which one of the suspects has opened.
 func (l *LAN) checkSockets(suspects ...*Host) {
+	l.watchdog.haltIfAbandoned()
 	if !l.sockets.on {
 		return
 	}

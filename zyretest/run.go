@@ -65,6 +65,7 @@ func describePanic(cause any) string { return fmt.Sprintf("%v\n%s", cause, debug
 
 func (r *run) fail(format string, args ...any) {
 	l := r.host.lan
+	l.watchdog.haltIfAbandoned()
 	l.t.Errorf("host %s, at %s: %s", r.host, l.story.now(), fmt.Sprintf(format, args...))
 }
 

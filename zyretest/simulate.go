@@ -23,16 +23,20 @@ import (
 // them. The order of goroutines can still differ between runs, least often with go test -cpu 1.
 //
 // A program fails the test if it panics, ignores the end of its context, leaves a goroutine
-// behind, or uses a real socket.
+// behind, or is caught with a real socket. The guide says which sockets go unnoticed.
 func Simulate(t *testing.T, seed uint64, test func(t *testing.T, lan *LAN)) {
 	t.Helper()
+	if virtual.Active() {
+		t.Fatal("zyretest: Simulate within a simulation: add hosts to its LAN instead")
+	}
 	showLabels()
 	l := &LAN{
-		seed:    seed,
-		dir:     t.TempDir(),
-		net:     memnet.New(seed),
-		rng:     rand.New(rand.NewPCG(seed, 0)),
-		sockets: watchSockets(),
+		seed:     seed,
+		dir:      t.TempDir(),
+		net:      memnet.New(seed),
+		rng:      rand.New(rand.NewPCG(seed, 0)),
+		sockets:  watchSockets(),
+		watchdog: watchdog{failedBefore: t.Failed(), never: make(chan struct{})},
 	}
 	// The bubble gets a goroutine of its own, which the test can abandon if time stops.
 	ended := make(chan struct{})
@@ -44,12 +48,15 @@ func Simulate(t *testing.T, seed uint64, test func(t *testing.T, lan *LAN)) {
 		pprof.SetGoroutineLabels(l.labels)
 		synctest.Test(t, func(t *testing.T) { l.play(t, test) })
 	}()
-	deadline, _ := t.Deadline()
-	if err := l.watchdog.wait(ended, deadline); err != nil {
+	if err := l.watchdog.wait(t, ended); err != nil {
+		l.watchdog.abandon()
 		t.Error(err)
 	}
 	if t.Failed() {
 		t.Fatal(l.story.report(seed, t.Name()))
+	}
+	if l.t.Skipped() {
+		t.SkipNow()
 	}
 }
 
@@ -102,6 +109,6 @@ func (l *LAN) checkLeaks() {
 	if len(left) > 0 {
 		l.leaked.Store(true)
 		l.t.Errorf("goroutines have leaked: they still run %v after the end of all programs. "+
-			"Close what a program opens, and end goroutines with its context.\n%s", stopTime, describe(left))
+			"Close each node and its layers, and end goroutines with the context.\n%s", stopTime, describe(left))
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -53,6 +54,11 @@ var badPrograms = map[string]struct {
 		_, err := new(net.Dialer).DialContext(ctx, "tcp", "127.0.0.1:0")
 		return err
 	}},
+	"http": {"no real socket to 127.0.0.1:0", func(context.Context) error {
+		_, err := http.Get("http://127.0.0.1:0/")
+		return err
+	}},
+	"unready": {"has failed and does not end", func(context.Context) error { return errors.New("not ready") }},
 	"listen": {"by a host of [culprit]", func(ctx context.Context) error {
 		l := must(net.Listen("tcp", "127.0.0.1:0"))
 		<-ctx.Done()
@@ -86,6 +92,9 @@ func TestBadPrograms(t *testing.T) {
 		Simulate(t, 42, func(_ *testing.T, lan *LAN) {
 			lan.Partition(addBare(lan, "good").Host)
 			lan.Host("culprit", func(ctx context.Context, _ string) error { return badPrograms[*badProgram].run(ctx) })
+			if *badProgram == "unready" {
+				select {}
+			}
 		})
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 )
 
@@ -29,9 +30,14 @@ func (s *story) add(text string) {
 func (s *story) report(seed uint64, test string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	const shown = 60
+	lines := s.lines
+	if hidden := len(lines) - shown; hidden > 0 && !testing.Verbose() {
+		lines = append([]string{fmt.Sprintf("(%d earlier events: -v shows all)", hidden)}, lines[hidden:]...)
+	}
 	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 	pattern = strings.ReplaceAll(pattern, "'", `\x27`)
 	return fmt.Sprintf("the simulation failed with seed %d, after these events:\n%s\n"+
 		"to repeat it, pass seed %[1]d to Simulate, and run: go test -cpu 1 -run '%[3]s'",
-		seed, strings.Join(s.lines, "\n"), pattern)
+		seed, strings.Join(lines, "\n"), pattern)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"testing"
 	"time"
 )
 
@@ -13,6 +14,7 @@ import (
 var (
 	lookInterval = time.Second
 	blockedLooks = 5   // at a simulation in which nothing runs
+	failedLooks  = 10  // at a simulation that runs on after a failure
 	workingLooks = 120 // at a simulation that computes
 )
 
@@ -20,6 +22,10 @@ var (
 type watchdog struct {
 	bubble atomic.Pointer[string]
 	beats  atomic.Int64 // grows with virtual time
+
+	failedBefore bool // the test had failed before the simulation
+	abandoned    atomic.Bool
+	never        chan struct{} // belongs to no bubble, so waiting for it stops virtual time
 }
 
 // start begins the beats. It must be called in the bubble.
@@ -28,7 +34,21 @@ func (w *watchdog) start() {
 	w.beat()
 }
 
+// abandon stops virtual time for good, so that the simulation does not outlive its test.
+func (w *watchdog) abandon() {
+	w.abandoned.Store(true)
+	time.Sleep(lookInterval) // for the next beat
+}
+
+// haltIfAbandoned never returns in a simulation that was abandoned.
+func (w *watchdog) haltIfAbandoned() {
+	if w.abandoned.Load() {
+		<-w.never
+	}
+}
+
 func (w *watchdog) beat() {
+	w.haltIfAbandoned()
 	w.beats.Add(1)
 	time.AfterFunc(time.Second, w.beat)
 }
@@ -44,10 +64,12 @@ func (w *watchdog) goroutines() []goroutine {
 }
 
 // wait waits until ended is closed. If time stands still before, it names the goroutines that
-// hold it up. It also gives up just before the deadline of go test, if that is not zero.
-func (w *watchdog) wait(ended <-chan struct{}, deadline time.Time) error {
+// hold it up. It also gives up a test that has failed and does not end, and just before go test
+// times out.
+func (w *watchdog) wait(t *testing.T, ended <-chan struct{}) error {
+	deadline, _ := t.Deadline()
 	var beats int64
-	var still, blocked int // looks in a row
+	var still, blocked, failed int // looks in a row
 	for {
 		select {
 		case <-ended:
@@ -59,6 +81,12 @@ func (w *watchdog) wait(ended <-chan struct{}, deadline time.Time) error {
 				"happens, or needs a longer -timeout\n%s", w.beats.Load(), describe(w.goroutines()))
 		}
 		if now := w.beats.Load(); now != beats {
+			if t.Failed() && !w.failedBefore {
+				failed++
+			}
+			if failed >= failedLooks {
+				return fmt.Errorf("the test has failed and does not end: giving up at %d s of virtual time", now)
+			}
 			beats = now
 			still = 0
 			blocked = 0

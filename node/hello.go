@@ -108,7 +108,7 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	if t.peerToken != 0 && p.box != nil && p.box.token == t.peerToken {
 		p.box.ack(t.received)
 	}
-	if t.resumes {
+	if t.resumes && !p.missedFirstHello(&t) {
 		e.acceptResume(now, p, l, m, &t, said, fx)
 		return
 	}
@@ -118,6 +118,9 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	}
 	p.recv.token, p.recv.box = t.token, t.box
 	e.startSession(now, p, l, m, said, fx)
+	if t.resumes {
+		e.sendAck(now, p, fx)
+	}
 }
 
 // startSession starts p's session over l. A second HELLO ends the session before it. Our

@@ -24,8 +24,7 @@ func (p *peer) repeatsHello() bool { return p.newBox != nil && p.newBox.repeatsH
 func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
 	e.note(p.id, "peer does not answer HELLO", p.box.remote.String(), fx)
 	p.hello.backoff = min(2*p.hello.backoff, helloTimeoutMax)
-	firstMeeting := p.box.token != 0 && p.recv.token == 0 && !p.recv.helloed
-	if eps := e.endpoints(p); firstMeeting && p.newBox == nil && p.phase == phaseKnown && len(eps) > 0 {
+	if eps := e.endpoints(p); p.atFirstMeeting() && p.newBox == nil && len(eps) > 0 {
 		e.recordDial(now, p)
 		p.hello.last = now
 		p.newBox = e.dialLink(now, eps, &outbound{peer: p}, fx)
@@ -64,4 +63,15 @@ func (e *Engine) cancelRepeat(p *peer, why string, fx *Effects) {
 func (p *peer) isRepeat(t *sessionInfo, h *zre.Hello) bool {
 	return p.visible() && t.token != 0 && t.token == p.recv.token && t.box > p.recv.box &&
 		p.recv.count == 0 && !p.restarted(h)
+}
+
+// missedFirstHello reports whether a HELLO resumes a session of which nothing has arrived here, and
+// of which everything follows again. Then it can begin that session.
+func (p *peer) missedFirstHello(t *sessionInfo) bool {
+	return p.atFirstMeeting() && p.box.token == t.peerToken && t.sent == t.resent
+}
+
+// atFirstMeeting reports whether p runs this library, has been greeted, and has never sent HELLO.
+func (p *peer) atFirstMeeting() bool {
+	return p.phase == phaseKnown && p.canSend() && p.box.token != 0 && p.recv.token == 0 && !p.recv.helloed
 }

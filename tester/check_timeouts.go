@@ -20,11 +20,14 @@ type timeouts struct {
 
 // silentPeer records how long nothing was read from a visible peer.
 type silentPeer struct {
-	since mono.Time // by the engine's clock
-	awake mono.Time // by that clock, without the time in which the process did not run
-	met   mono.Time // like awake: when our last HELLO was sent to a peer whose inbox runs
-	by    node.Link // the link of the last message
-	held  node.Link // the link that our engine does not read; see notReading
+	since    mono.Time // by the engine's clock
+	awake    mono.Time // by that clock, without the time in which the process did not run
+	met      mono.Time // like awake: when our last HELLO was sent to a peer whose inbox runs
+	returned mono.Time // like awake: when a silence of outageGap last ended
+	by       node.Link // the link of the last message
+	held     node.Link // the link that our engine does not read; see notReading
+
+	roundTrip time.Duration // see noteRoundTrip
 }
 
 // overdue is a visible peer that must be gone at a time.
@@ -41,8 +44,12 @@ const (
 	leaveGrace = 75 * time.Millisecond
 	// reconnectTimeout is how long a peer may stay after its connection broke.
 	reconnectTimeout = 900 * time.Millisecond
+	// dialTrips is that time in round trips, if these are long.
+	dialTrips = 7
 	// keepAlive is how often a peer gets a PING while it is not read.
 	keepAlive = 2 * time.Second
+	// outageGap is the silence from which a peer may be cut off, and not slow.
+	outageGap = 2500 * time.Millisecond
 	// leeway is how late an engine may be.
 	leeway = 1500 * time.Millisecond
 	// stallLeeway is how much of the time in which it did not run an engine may take for
@@ -54,6 +61,23 @@ func byDue(d overdue, id zre.ID) int { return d.id.Compare(id) }
 
 // awakeTime returns the engine's clock without the time in which its process did not run.
 func (w *checker) awakeTime() mono.Time { return w.h.clock() - mono.Time(w.h.slept) }
+
+// deadline returns the time after least, or after a number of round trips to a peer if that is later.
+// The longest round trip counts, because the engine may have set its deadline by an earlier one.
+func (w *checker) deadline(id zre.ID, least, trips time.Duration) mono.Time {
+	return w.awakeTime().Add(max(least, trips*w.noteRoundTrip(id)))
+}
+
+// noteRoundTrip returns the longest round trip that the engine has reported for a peer.
+func (w *checker) noteRoundTrip(id zre.ID) time.Duration {
+	s := w.timeouts.lastHeard[id]
+	if w.h.engine != nil {
+		info, _ := w.h.engine.Peer(id)
+		s.roundTrip = max(s.roundTrip, info.RTT)
+		w.timeouts.lastHeard[id] = s
+	}
+	return s.roundTrip
+}
 
 // noteInput sees an input before the engine does.
 func (w *checker) noteInput(in node.Input) {
@@ -69,7 +93,7 @@ func (w *checker) noteInput(in node.Input) {
 		}
 	case *node.Heard:
 		if in.Beacon.Port == 0 && !w.h.spec.Static && w.peerVisible(in.Beacon.ID) { // nodes without beacons ignore beacons
-			p.require(overdue{id: in.Beacon.ID, by: w.awakeTime().Add(leaveGrace), why: "the peer sent a leaving beacon"})
+			p.require(overdue{id: in.Beacon.ID, by: w.deadline(in.Beacon.ID, leaveGrace, 2), why: "the peer sent a leaving beacon"})
 		}
 	case *node.Woke: // all peers get a new chance
 		for _, k := range w.h.talkerApp.peers {
@@ -108,7 +132,7 @@ func closes(fx *node.Effects, link node.Link) bool {
 func (w *checker) noteLinkEnd(l *linkState, refused bool) {
 	switch w.refused = (zre.ID{}); {
 	case l.seen.greeted && w.peerVisible(w.mailboxPeer(l)):
-		w.timeouts.require(overdue{id: w.mailboxPeer(l), by: w.awakeTime().Add(reconnectTimeout), why: "the connection of the peer broke", hung: true})
+		w.timeouts.require(overdue{id: w.mailboxPeer(l), by: w.deadline(w.mailboxPeer(l), reconnectTimeout, dialTrips), why: "the connection of the peer broke", hung: true})
 	case refused:
 		w.refused = l.seen.peer
 	}
@@ -142,10 +166,13 @@ func (w *checker) notReading(s silentPeer) bool { return w.ins[s.held] != nil }
 func (w *checker) noteRead(id zre.ID) {
 	p := &w.timeouts
 	s := p.lastHeard[id]
+	if w.awakeTime().Sub(s.awake) > outageGap {
+		s.returned = w.awakeTime()
+	}
 	s.since, s.awake = w.h.clock(), w.awakeTime()
 	p.lastHeard[id] = s
 	if i, found := slices.BinarySearchFunc(p.due, id, byDue); found && !p.due[i].hung {
-		p.due[i].by = w.awakeTime().Add(leaveGrace)
+		p.due[i].by = w.deadline(id, leaveGrace, 2)
 	}
 }
 
@@ -193,7 +220,7 @@ func (w *checker) noteEvent(ev *node.Event) {
 func (w *checker) checkOverdue(in node.Input, fx *node.Effects) {
 	if w.disturbed || w.stopped {
 		for i := range w.timeouts.due {
-			w.timeouts.due[i].by = w.awakeTime().Add(reconnectTimeout)
+			w.timeouts.due[i].by = w.deadline(w.timeouts.due[i].id, reconnectTimeout, dialTrips)
 		}
 		return
 	}
@@ -261,7 +288,11 @@ func (w *checker) checkSilence() {
 		if l == nil || l.seen.queued == 0 {
 			continue
 		}
-		if stuck := now.Sub(l.seen.moved); stuck > orElse(spec.SlowPeer, node.DefaultSlowPeer)+leeway {
+		limit := orElse(spec.SlowPeer, node.DefaultSlowPeer)
+		if s := w.timeouts.lastHeard[w.mailboxPeer(l)]; now.Sub(s.awake) > outageGap || s.returned > l.seen.moved {
+			limit = max(limit, spec.expired()) // the network may have been down
+		}
+		if stuck := now.Sub(l.seen.moved); stuck > limit+leeway {
 			w.fail("slow", "%s has accepted nothing for %s but is still open", link, stuck)
 		}
 	}

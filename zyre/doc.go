@@ -57,6 +57,10 @@
 // An application that does not receive slows down those that send to it, while its
 // node continues to answer their PINGs.
 //
+// Slow links. A peer whose bytes move is alive, however long a message takes. Later
+// messages to that peer wait behind it. ShoutLatest replaces readings that wait. Close
+// waits while bytes move, and reports what peers have not confirmed.
+//
 // Do not send from the loop that receives: two nodes that do so can wait for each
 // other until one disconnects the other. Send from a second goroutine, as
 // examples/echo does.

@@ -23,10 +23,10 @@ var discovery = []mutant{
 		`if p = discover(…); p == nil {`, `if p == nil {`,
 	}, {
 		"leaving-ignored", "a beacon with port 0 of a known node disconnects it", "Engine.leavingBeacon",
-		`deadline = deadline.Min(now.Add(grace))`, ``,
+		`deadline = deadline.Min(until(now, p))`, ``,
 	}, {
-		"leaving-late", "a beacon with port 0 of a known node disconnects it", "Engine.leavingBeacon",
-		`now.Add(grace)`, `now.Add(20 * grace)`,
+		"leaving-late", "a beacon with port 0 of a known node disconnects it", "Engine.leaveDeadline",
+		`patience(grace, 2)`, `patience(20*grace, 2)`,
 	}, {
 		"never-dead", "a node from which nothing is heard for some time is dead", "Engine.tickSilence",
 		`heard = now
@@ -37,8 +37,8 @@ var discovery = []mutant{
 		heard = now`,
 	}, {
 		"dead-too-soon", "a node from which nothing is heard for some time is dead", "Engine.tickSilence",
-		`grace := answer()
-		if quiet >= cfg.Expired {`, `grace := answer()
+		`grace := answer(p)
+		if quiet >= cfg.Expired {`, `grace := answer(p)
 		if quiet >= cfg.Evasive+2*grace {`,
 	}, {
 		"beacons-are-life", "only messages count as a sign of life, not beacons", "Engine.heard",
@@ -69,12 +69,12 @@ var interconnection = []mutant{
 		`eps = append(eps, endpoint(addr))`, `eps = append(eps, endpoint(addr))
 		eps[len(eps)-1].Port++`,
 	}, {
-		"anothers-dealer", "all messages to a peer go by its DEALER", "Engine.shout",
+		"anothers-dealer", "all messages to a peer go by its DEALER", "Engine.sendShout",
 		`range members {
 		…
-		send(now, p, &m, fx)`, `range members {
+		send(now, p, m, fx)`, `range members {
 		…
-		send(now, members[0], &m, fx)`,
+		send(now, members[0], m, fx)`,
 	}, {
 		"link-twice", "a DEALER is connected to at most one peer", "Engine.dialLink",
 		`next += 2`, ``,

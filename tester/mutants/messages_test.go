@@ -68,7 +68,7 @@ var messages = []mutant{
 		"whisper-shouted", "a message to one peer is a WHISPER", "Engine.whisper",
 		`Kind: zre.KindWhisper`, `Kind: zre.KindShout`,
 	}, {
-		"shout-to-half", "a message to a group is sent to each member", "Engine.shout",
+		"shout-to-half", "a message to a group is sent to each member", "Engine.sendShout",
 		`range members {
 		sent++`, `range members[len(members)/2:] {
 		sent++`,

@@ -18,7 +18,7 @@ var sessions = []mutant{
 		`if … && in.Refused {`, `if false {`,
 	}, {
 		"reconnects-for-long", "a broken connection is EXIT within a second", "Engine.lostMailbox",
-		`deadline = now.Add(timeout)`, `deadline = now.Add(5 * timeout)`,
+		`now.Add(patience(timeout, trips))`, `now.Add(patience(5*timeout, trips))`,
 	}, {
 		"stall-is-silence", "time in which this process did not run is not silence", "Engine.Step",
 		`late > slack {`, `late > 1000*slack {`,
@@ -77,8 +77,8 @@ var promises = []mutant{
 		`Lost: unacked()`, `Lost: 0`,
 	}, {
 		"acked-too-much", "EXIT says how many messages may not have arrived", "Engine.pingOK",
-		`rtt = now.Sub(first)
-		ack(sent)`, `rtt = now.Sub(first)
+		`measured(now.Sub(first))
+		ack(sent)`, `measured(now.Sub(first))
 		ack(sent + 1<<20)`,
 	}, {
 		"reconnect-forgets", "EXIT says how many messages may not have arrived", "Engine.reconnect",

@@ -103,7 +103,7 @@ var scripts = []scripted{
 		if`, `dial(now, p, fx)
 		if`, "address-left",
 	}, {
-		"greets-once", greetings, "Engine.tickNotEntered",
+		"greets-once", greetings, "Engine.repeatHello",
 		`backoff = min(2*backoff, longest)`, `backoff = 50 * backoff`, "hello-never",
 	}, {
 		"undoubted", doubts, "Engine.markHelloUnconfirmed",

@@ -33,8 +33,9 @@
 // # Large requests and answers
 //
 // A request, and the answer that Call returns, may have 16 MiB. [Mesh.Stream] takes an
-// answer piece by piece without a bound on the whole. A large request holds up what
-// follows it to the same peer: send files with package content.
+// answer piece by piece without a bound on the whole. Between nodes of this library, large
+// requests and answers travel in pieces, so that small calls pass them. On a slow link, bound
+// a large call by [Patience] instead of a deadline.
 //
 // Other languages take part with a few lines: see the documentation of the protocol in
 // package engine.

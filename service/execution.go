@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/service/internal/pacer"
 )
 
 // execution is one run of a handler.
@@ -123,11 +124,12 @@ func (x *execution) send(ctx context.Context, pieces [][]byte) error {
 	defer x.sending.Unlock()
 	for len(pieces) > 0 {
 		some := pieces[:min(len(pieces), maxBatch)]
+		x.mesh.mu.Lock()
 		n, a, batch, err := x.take(some)
 		if len(batch) > 0 {
-			_, sent := x.mesh.node.WhisperBatch(ctx, a.Peer(), batch...)
-			err = errors.Join(sent, err)
+			err = errors.Join(x.mesh.transfer(ctx, x.engineRun.Caller, batch...), err)
 		}
+		x.mesh.mu.Unlock()
 		if err == nil && n < len(some) { // there is no credit for the next one
 			n++
 			err = x.mesh.pull(ctx, a, a.Pending)
@@ -144,10 +146,9 @@ func (x *execution) send(ctx context.Context, pieces [][]byte) error {
 }
 
 // take makes messages of the first n pieces. If there are more, the next one waits in a.
-func (x *execution) take(pieces [][]byte) (n int, a *engine.Answer, batch [][][]byte, err error) {
+// The caller must hold mu.
+func (x *execution) take(pieces [][]byte) (n int, a *engine.Answer, batch [][]byte, err error) {
 	m := x.mesh
-	m.mu.Lock()
-	defer m.mu.Unlock()
 	for ; n < len(pieces); n++ {
 		if a, err = m.engine.Part(x.engineRun, pieces[n]); err != nil {
 			return n, a, batch, err
@@ -165,7 +166,7 @@ func (x *execution) take(pieces [][]byte) (n int, a *engine.Answer, batch [][][]
 		if msg == nil {
 			return n, a, batch, nil
 		}
-		batch = append(batch, [][]byte{msg})
+		batch = append(batch, msg)
 	}
 	return n, a, batch, nil
 }
@@ -201,9 +202,17 @@ func (m *Mesh) pull(ctx context.Context, a *engine.Answer, more func() bool) err
 			}
 			continue
 		}
-		m.mu.Unlock()
-		err := m.send(ctx, engine.Message{Peer: a.Peer(), Data: msg})
-		m.mu.Lock()
+		var err error
+		if a.Peer() == m.node.ID() || last && len(msg) <= pacer.Small {
+			m.mu.Unlock()
+			err = m.send(ctx, engine.Message{Peer: a.Peer(), Data: msg})
+			m.mu.Lock()
+		} else {
+			err = m.transfer(ctx, a.Peer(), msg)
+		}
+		if err != nil && ctx.Err() != nil && m.ctx.Err() == nil {
+			return err // The handler has given up one Send, and still answers.
+		}
 		if last || err != nil {
 			m.engine.Sent(a)
 			m.perform()

@@ -30,11 +30,10 @@ type detailKey struct {
 const detailTime = time.Second
 
 // Instances returns who offers a service now, sorted by the names of the peers. It asks
-// those that it has not asked before for their version and metadata, for at most a second.
+// those that it has not asked before for their version and metadata, for at most a second
+// and a few round trips.
 func (m *Mesh) Instances(name string) []Instance {
 	all := m.instances(name)
-	ctx, cancel := context.WithTimeout(m.ctx, detailTime)
-	defer cancel()
 	var wait sync.WaitGroup
 	for i := range all {
 		in := &all[i]
@@ -47,6 +46,8 @@ func (m *Mesh) Instances(name string) []Instance {
 			continue
 		}
 		wait.Go(func() {
+			ctx, cancel := context.WithTimeout(m.ctx, detailTime+patientTrips*m.roundTrip(in.Peer))
+			defer cancel()
 			var said identity
 			if answer, err := m.Call(ctx, name+".$ping", nil, To(in.Peer), NoWait()); err == nil && json.Unmarshal(answer, &said) == nil {
 				in.Version, in.Metadata = said.Version, said.Metadata

@@ -149,7 +149,8 @@ func (m *Mesh) offer(g *group, s *Service) bool {
 }
 
 // Close ends the service: calls that wait or still come go to other instances. It returns
-// when running calls have ended, which are canceled after 30 s, or when ctx ends.
+// when running calls have ended, which are canceled after 30 s, or when ctx ends. The
+// answer of a handler that has returned continues for as long as its caller takes it.
 func (s *Service) Close(ctx context.Context) error {
 	m, g := s.mesh, s.group
 	m.mu.Lock()

@@ -13,18 +13,19 @@ import (
 // pure are the folders of packages that must be pure, besides those called engine and
 // wire, each with the files that may reach outside all the same.
 var pure = map[string][]string{
-	"content/swarm":     nil,
-	"curve":             {"system.go"}, // makes and loads keys in one line
-	"gossip":            nil,
-	"internal/errtext":  nil,
-	"internal/mono":     nil,
-	"internal/preset":   nil,
-	"internal/textfile": {"read.go"},
-	"node":              nil,
-	"tester":            nil,
-	"tester/check":      nil,
-	"tester/history":    nil,
-	"zre":               nil,
+	"content/swarm":          nil,
+	"curve":                  {"system.go"}, // makes and loads keys in one line
+	"gossip":                 nil,
+	"internal/errtext":       nil,
+	"internal/mono":          nil,
+	"internal/preset":        nil,
+	"internal/textfile":      {"read.go"},
+	"node":                   nil,
+	"service/internal/pacer": nil,
+	"tester":                 nil,
+	"tester/check":           nil,
+	"tester/history":         nil,
+	"zre":                    nil,
 }
 
 // isPure reports whether the package in a folder must be pure.

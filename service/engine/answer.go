@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
@@ -17,15 +18,16 @@ type Answer struct {
 	run    *Run
 	number uint64
 
-	streams bool  // the caller gives credit
-	credit  int64 // bytes of PARTs that it takes
-	part    []byte
-	hasPart bool // part is to be sent
-	rest    []byte
-	done    bool // rest or failure is the end
-	over    bool // nothing more may be sent
-	gone    bool // the caller has exited; the run continues for its key
-	timer   timer
+	streams  bool  // the caller gives credit
+	credit   int64 // bytes of PARTs that it takes
+	part     []byte
+	hasPart  bool // part is to be sent
+	rest     []byte
+	done     bool      // rest or failure is the end
+	over     bool      // nothing more may be sent
+	gone     bool      // the caller has exited; the run continues for its key
+	deadline mono.Time // of the caller
+	timer    timer
 }
 
 func (*Answer) owner() {}
@@ -36,8 +38,8 @@ func (e *Engine) newAnswer(now mono.Time, from zre.ID, id string, r *Run, m *wir
 	a := &Answer{id: id, peer: p, run: r, number: e.calls}
 	a.credit, a.streams = m.Number("credit")
 	a.timer.owner = a
-	a.timer.at = timeoutOf(now, m)
-	e.timers.set(&a.timer, a.timer.at)
+	a.deadline = timeoutOf(now, m)
+	e.timers.set(&a.timer, a.deadline)
 	p.answers[id] = a
 	r.answers = append(r.answers, a)
 	r.Offer.answers[a.number] = a
@@ -90,13 +92,14 @@ func (a *Answer) Peer() zre.ID { return a.peer.id }
 func (e *Engine) Sent(a *Answer) { e.drop(a) }
 
 // callerSays takes MORE and STOP.
-func (e *Engine) callerSays(a *Answer, verb, number string) {
+func (e *Engine) callerSays(now mono.Time, a *Answer, verb, number string) {
 	if verb == "STOP" {
 		e.drop(a)
 		return
 	}
 	if n, ok := wire.Number(number); ok && a.streams {
 		a.credit = min(a.credit+n, 1<<50)
+		a.peer.fed = now
 		e.fx.Wake = append(e.fx.Wake, a)
 	}
 }
@@ -112,8 +115,18 @@ func (e *Engine) callerExited(a *Answer) {
 	delete(a.peer.answers, a.id)
 }
 
-// expired is called when the caller waits no longer.
-func (a *Answer) expired(e *Engine, _ mono.Time) {
+// moving reports whether the handler has returned, and the caller has given credit within d.
+// Credit for its other calls counts too, since this one may wait for its turn behind them.
+func (a *Answer) moving(now mono.Time, d time.Duration) bool {
+	return a.done && now.Sub(a.peer.fed) < d
+}
+
+// expired ends an answer whose caller waits no longer, or takes nothing.
+func (a *Answer) expired(e *Engine, now mono.Time) {
+	if now < a.deadline && a.moving(now, stalledTime) {
+		e.timers.set(&a.timer, a.deadline.Min(a.peer.fed.Add(stalledTime)))
+		return
+	}
 	e.giveUp(a, &Failure{CodeTimeout, "the time of the call is up"})
 }
 

@@ -47,9 +47,10 @@ type Call struct {
 	element *list.Element // in service.waiting
 	timer   timer
 
-	window int64 // credit that was given at first
+	window int64 // credit that is under way at most
 	left   int64 // of the credit
 	taken  int64 // since the last MORE
+	pace   pace
 	answer []byte
 	pieces []piece
 	began  bool // a piece of the answer was taken
@@ -109,18 +110,23 @@ func (e *Engine) Pull(now mono.Time, c *Call) (m Message, ok bool) {
 		c.stop = false
 		return Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}, true
 	case c.phase == callSent && c.window > 0 && c.taken >= c.window/2:
-		n := c.taken
-		c.left, c.taken = c.left+n, 0
+		n := e.grant(now, c)
 		return Message{Peer: c.peer.id, Data: encode("MORE", nil, c.id, strconv.FormatInt(n, 10))}, true
 	}
 	return Message{}, false
 }
 
-// Unsent tells that a message which Pull returned could not be sent, since the peer has
-// left. If it begins a call, another instance may have that.
+// Unsent tells that a message could not be sent. If it begins a call, another instance may
+// have that. If it is a PART, its credit is free again.
 func (e *Engine) Unsent(m Message) {
 	if c := m.Begins; c != nil && c.phase == callSent && c.peer.id == m.Peer {
 		e.refused(c)
+	}
+	part, err := wire.Parse(Magic, m.Data)
+	if p := e.peers[m.Peer]; p != nil && err == nil && string(part.Verb) == "PART" {
+		if a := p.answers[string(part.ID())]; a != nil {
+			a.credit += int64(len(m.Data))
+		}
 	}
 }
 
@@ -208,7 +214,8 @@ func (e *Engine) release(c *Call) {
 	}
 	delete(c.peer.calls, c.id)
 	c.at.calls--
-	c.peer.credit -= c.window
+	c.peer.credit -= c.window - c.pace.extra
+	c.peer.extra -= c.pace.extra
 	c.peer.hungry = slices.DeleteFunc(c.peer.hungry, func(other *Call) bool { return other == c })
 	e.feed(c.peer)
 }
@@ -244,7 +251,7 @@ func (e *Engine) afterExit(c *Call) {
 }
 
 // answered takes an answer to a call from the instance that has it.
-func (e *Engine) answered(_ mono.Time, c *Call, verb string, m *wire.Message, size int) {
+func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, size int) {
 	c.at.late = false
 	switch verb {
 	case "BUSY":
@@ -262,6 +269,7 @@ func (e *Engine) answered(_ mono.Time, c *Call, verb string, m *wire.Message, si
 			return
 		}
 		c.left -= int64(size)
+		c.pace.arrived(now)
 		e.take(c, m.Body, size)
 	case "DONE":
 		if e.take(c, m.Body, size) {

@@ -25,7 +25,9 @@ type Config struct {
 	Limits Limits
 }
 
-// Limits bound what an engine holds. Zero fields mean the defaults named here.
+// Limits bound what an engine holds. Zero fields mean the defaults named here. If Credit
+// and PeerCredit are both zero, the credit of a call grows as far as the link needs it: up to
+// 8 MiB, and by 16 MiB for all calls to one peer.
 type Limits struct {
 	Parallel     int   // calls that run at once, for each service: 64
 	Waiting      int   // calls that wait, for each service: 1024
@@ -45,7 +47,7 @@ const (
 	maxReplies    = 4096                  // refusals that wait to be sent
 	keyTime       = 10 * time.Minute      // an answer is kept for its key
 	drainTime     = 30 * time.Second      // running calls may take once their service ends
-	stalledTime   = 10 * time.Minute      // a finished answer waits for credit
+	stalledTime   = 10 * time.Minute      // a finished answer waits for a caller that gives no credit
 	creditDelay   = 10 * time.Millisecond // after which a call without credit asks for some
 	firstBackoff  = 50 * time.Millisecond
 	longerBackoff = time.Second
@@ -74,6 +76,8 @@ type Engine struct {
 	timers   timers
 	calls    uint64 // made so far
 
+	growsCredit bool // the application has set no limit on credit
+
 	waitingBytes, unsentBytes, keptBytes int64
 
 	// Dropped counts messages that could not be read or belong to no call.
@@ -87,6 +91,8 @@ type peer struct {
 	calls   map[string]*Call   // under way there, by their ids
 	credit  int64              // given for these
 	hungry  []*Call            // that wait for credit
+	extra   int64              // by which the credit of calls has grown
+	fed     mono.Time          // when it last gave credit
 }
 
 // Effects is what the driver has to do after a call of the engine.
@@ -111,10 +117,11 @@ type Message struct {
 
 // New returns an engine for one run of a node.
 func New(cfg Config) *Engine {
+	growsCredit := cfg.Limits.Credit == 0 && cfg.Limits.PeerCredit == 0
 	cfg.Limits = cfg.Limits.withDefaults()
 	return &Engine{
 		cfg: cfg, idPrefix: fmt.Sprintf("%016x-", cfg.Run), rng: rand.New(rand.NewPCG(cfg.Seed, cfg.Run)), peers: map[zre.ID]*peer{},
-		services: map[string]*service{}, offers: map[string]*Offer{}, keys: map[string]*Run{},
+		services: map[string]*service{}, offers: map[string]*Offer{}, keys: map[string]*Run{}, growsCredit: growsCredit,
 	}
 }
 
@@ -215,7 +222,7 @@ func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 		e.called(now, from, &m)
 	case "MORE", "STOP":
 		if p := e.peers[from]; p != nil && p.answers[string(m.ID())] != nil {
-			e.callerSays(p.answers[string(m.ID())], verb, m.Word(1))
+			e.callerSays(now, p.answers[string(m.ID())], verb, m.Word(1))
 		}
 	case "PART", "DONE", "FAIL", "BUSY":
 		if p := e.peers[from]; p != nil && p.calls[string(m.ID())] != nil {
@@ -252,7 +259,7 @@ func encode(verb string, body []byte, words ...string) []byte {
 // Idle reports whether the engine holds nothing but what is offered and kept for keys.
 func (e *Engine) Idle() bool {
 	for _, p := range e.peers { // in any order
-		if len(p.answers)+len(p.calls) > 0 || p.credit != 0 {
+		if len(p.answers)+len(p.calls) > 0 || p.credit != 0 || p.extra != 0 {
 			return false
 		}
 	}

@@ -100,6 +100,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	in.calls++
 	c.peer.calls[c.id] = c
 	c.window, c.taken = 0, 0
+	c.pace = pace{sent: now}
 	if c.peer.credit+e.cfg.Limits.Credit <= e.cfg.Limits.PeerCredit {
 		c.window = e.cfg.Limits.Credit
 		c.peer.credit += c.window

@@ -67,9 +67,14 @@ func (e *Engine) Drain(now mono.Time, o *Offer) {
 	e.checkDrained(o)
 }
 
-// expired cancels what runs on after the end of the service.
-func (o *Offer) expired(e *Engine, _ mono.Time) {
+// expired cancels what runs on after the end of the service. Finished answers continue while
+// they move.
+func (o *Offer) expired(e *Engine, now mono.Time) {
 	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
+		if a.moving(now, drainTime) {
+			e.timers.set(&o.timer, now.Add(drainTime))
+			continue
+		}
 		e.giveUp(a, &Failure{CodeFailed, "the service has ended"})
 	}
 }

@@ -164,7 +164,7 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 			continue
 		}
 		a.finish(r)
-		e.timers.set(&a.timer, a.timer.at.Min(now.Add(stalledTime)))
+		e.timers.set(&a.timer, a.deadline.Min(now.Add(stalledTime)))
 	}
 	if len(r.answers) > 0 {
 		e.unsentBytes += int64(len(r.result))

@@ -1,6 +1,7 @@
 package calls
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -131,9 +132,11 @@ func (f *callFlags) await(ctx context.Context, node *zyre.Node, out *cli.Printer
 	if f.all {
 		_, _, err = cli.AwaitMembers(ctx, node, out, group, f.wait)
 	} else {
-		short, cancel := context.WithTimeout(ctx, f.wait)
-		defer cancel()
-		err = node.WaitFor(short, func() bool { return len(node.PeersByGroup(group)) > 0 })
+		offered := func() bool { return len(node.PeersByGroup(group)) > 0 }
+		err = cli.AwaitFirst(ctx, node, f.wait, offered)
+		if err == nil && !offered() {
+			err = cmp.Or(ctx.Err(), context.DeadlineExceeded)
+		}
 	}
 	if err != nil && ctx.Err() == nil && len(node.PeersByGroup(group)) == 0 {
 		return fmt.Errorf("waited %v: no node offers %q; \"zyre services\" lists what there is", f.wait, name)

@@ -71,12 +71,20 @@ type stats struct {
 	} `json:"endpoints"`
 }
 
-// tellTime is how long a node may take to answer a question about a service.
-const tellTime = time.Second
+// tellTime is how long a node may take to answer a question about a service, besides
+// tellTrips round trips.
+const (
+	tellTime  = time.Second
+	tellTrips = 4
+)
 
 // Collect asks every node about each service that it offers.
 func Collect(ctx context.Context, m *service.Mesh) []Offered {
-	ctx, cancel := context.WithTimeout(ctx, tellTime)
+	var trip time.Duration
+	for _, p := range m.Node().Peers() {
+		trip = max(trip, p.RTT)
+	}
+	ctx, cancel := context.WithTimeout(ctx, tellTime+tellTrips*trip)
 	defer cancel()
 	var all []Offered
 	var mu sync.Mutex

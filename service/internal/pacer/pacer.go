@@ -1,0 +1,183 @@
+// Package pacer sends the large messages of services in pieces, under a window that follows
+// the link to each peer. So little waits in a connection, and small messages pass large ones.
+// It has no clock, socket, goroutine or lock. Package service drives it, between its engine
+// and the node. docs/protocols/services.md has the messages and rules.
+package pacer
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/service/wire"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	// Line is the line of a CALL by which a caller announces that it takes pieces.
+	Line = "zsv-pieces"
+	// Small is the size in bytes up to which a request or a whole answer needs no Transfer.
+	Small = 2 << 10
+
+	announcement = Line + ": 1\n"
+	// probePrefix begins the id of a CALL that only asks whether a peer takes pieces.
+	probePrefix = Line + "-"
+	// A foreign peer may ignore a probe. So a request waits for at most probeTime, and for
+	// probeByteTime a byte, since a shorter one does less harm if it travels whole.
+	probeTime     = 3 * time.Second
+	probeByteTime = 20 * time.Microsecond
+	// overtakeTime is by how much an answer may overtake the reply to an announcement.
+	overtakeTime = 100 * time.Millisecond
+)
+
+// A Pacer has the windows and the unfinished messages of one node. Its methods must not be
+// called at the same time.
+type Pacer struct {
+	run        uint64
+	maxMessage int64 // bytes of a message in pieces, with its head
+	peers      map[zre.ID]*peer
+	numbers    int64 // of messages and probes so far
+	held       int64 // bytes of memory for the unfinished messages of all peers
+	fx         Effects
+}
+
+// Effects is what the driver has to do after a call of the Pacer.
+type Effects struct {
+	Replies  []engine.Message // short, and nobody waits until they are sent
+	Wake     []*Transfer      // call Next again
+	Failures []engine.Message // for the engine, as if Peer had sent them
+}
+
+// support says whether a peer takes pieces.
+type support uint8
+
+const (
+	unknown   support = iota
+	announced         // a CALL has told the peer that this node does
+	probed            // large requests wait for its answer
+	wholeOnly
+	takesPieces
+)
+
+type peer struct {
+	id       zre.ID
+	support  support
+	probeEnd mono.Time
+	moved    mono.Time // when a piece last arrived, or the window let a waiting message advance
+
+	window    window
+	queue     []*Transfer // wait for their turn; each has a goroutine of the driver
+	spare     int         // bytes that may pass the queue before the next turn
+	open      int         // messages of which some pieces are sent
+	openBytes int64       // their full size
+
+	partials map[int64]*partial // by the number of the message
+	held     int64              // bytes of memory for them
+}
+
+// New returns a Pacer that accepts bodies of up to maxBody bytes. run is drawn at random.
+func New(run uint64, maxBody int) *Pacer {
+	return &Pacer{run: run, maxMessage: min(int64(maxBody), 1<<50) + wire.MaxHead, peers: map[zre.ID]*peer{}}
+}
+
+// Effects returns what is to be done since the last call of Effects.
+func (e *Pacer) Effects() Effects {
+	fx := e.fx
+	e.fx = Effects{}
+	return fx
+}
+
+// Entered adds a peer.
+func (e *Pacer) Entered(id zre.ID) {
+	e.Exited(id)
+	e.peers[id] = &peer{id: id, window: window{size: firstWindow}}
+}
+
+// Exited forgets a peer, and ends its transfers with the state Gone.
+func (e *Pacer) Exited(id zre.ID) {
+	p := e.peers[id]
+	if p == nil {
+		return
+	}
+	for _, t := range p.queue {
+		t.state = Gone
+	}
+	e.fx.Wake = append(e.fx.Wake, p.queue...)
+	e.held -= p.held
+	delete(e.peers, id)
+}
+
+// Progress returns when pieces last moved to or from a peer, and the latest round trip of
+// one. paced is false if the peer is not known to take pieces.
+func (e *Pacer) Progress(id zre.ID) (moved mono.Time, rtt time.Duration, paced bool) {
+	p := e.peers[id]
+	if p == nil {
+		return 0, 0, false
+	}
+	return p.moved, p.window.rtt, p.support == takesPieces
+}
+
+// Announce returns call, with the announcement if it is the first CALL to a peer.
+func (e *Pacer) Announce(to zre.ID, call []byte) []byte {
+	p := e.peers[to]
+	if p == nil || p.support != unknown || len(call) > firstWindow {
+		return call
+	}
+	p.support = announced
+	second := bytes.IndexByte(call, '\n') + 1
+	return slices.Concat(call[:second], []byte(announcement), call[second:])
+}
+
+// probe asks a peer whether it takes pieces, by a call that is harmless if it does not.
+func (e *Pacer) probe(now mono.Time, p *peer, name string) {
+	service, _, _ := engine.Split(name)
+	e.numbers++
+	id := fmt.Sprintf("%s%x-%d", probePrefix, e.run, e.numbers)
+	head := wire.AppendFirst(nil, engine.Magic, "CALL", id, service+".$ping")
+	e.reply(p, wire.AppendBody(append(head, announcement...), nil))
+	p.support = probed
+	p.probeEnd = now.Add(probeTime)
+}
+
+// learn records whether a peer takes pieces.
+func (e *Pacer) learn(p *peer, s support) {
+	if p.support != s && p.support != takesPieces {
+		p.support = s
+		e.fx.Wake = append(e.fx.Wake, p.queue...)
+	}
+}
+
+func (e *Pacer) reply(p *peer, data []byte) {
+	e.fx.Replies = append(e.fx.Replies, engine.Message{Peer: p.id, Data: data})
+}
+
+// control returns the head of a message whose words are numbers.
+func control(verb string, numbers ...int64) []byte {
+	b := append(make([]byte, 0, 48), engine.Magic+" "...)
+	b = append(b, verb...)
+	for _, n := range numbers {
+		b = strconv.AppendInt(append(b, ' '), n, 10)
+	}
+	return append(b, "\n\n"...)
+}
+
+// peek returns the verb of a message and what follows it, without the cost of parsing. All
+// known verbs have four letters.
+func peek(data []byte) (verb, rest []byte) {
+	const begin = len(engine.Magic) + 1
+	const end = begin + 4
+	if len(data) <= end || data[end] != ' ' {
+		return nil, nil
+	}
+	return data[begin:end], data[end+1:]
+}
+
+// subject returns the id in a message, and whether the message is a request.
+func subject(data []byte) (id []byte, request bool) {
+	verb, rest := peek(data)
+	return rest[:max(0, bytes.IndexAny(rest, " \n"))], string(verb) == "CALL"
+}

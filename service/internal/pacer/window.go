@@ -1,0 +1,184 @@
+package pacer
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// The sizes of windows and pieces, in bytes.
+const (
+	minWindow   = 4 << 10  // half a second at 64 kbit/s
+	firstWindow = 8 << 10  // a lease outlasts it on the slowest link
+	idleWindow  = 64 << 10 // at most this is left after a pause, since the link may have changed
+	maxWindow   = 16 << 20
+	sampleBytes = 32 << 10 // the rate is an average over one window, and at least this much
+	minPiece    = 2 << 10
+	maxPiece    = 4 << 20
+)
+
+const (
+	// queueTime is how long data may wait on a fast and near link.
+	queueTime = 20 * time.Millisecond
+	// TCP needs some packets under way to notice a loss soon. So slackBytes may wait too, for
+	// at most slackTime.
+	slackBytes = 16 << 10
+	slackTime  = 150 * time.Millisecond
+	// The delay of the empty link is measured again after baseTime, but at most once in
+	// baseTrips round trips, since it costs one.
+	baseTime  = 5 * time.Second
+	baseTrips = 40
+	// Pieces leave at most headroom times as fast as the link carries them. On a far link, a
+	// whole window at once would delay other messages by a round trip.
+	headroom = 1.25
+	// idleTime is the shortest time without traffic that counts as a pause.
+	idleTime = time.Second
+	// repeatTime is the silence after which a MARK is repeated. A peer leaves out replies when
+	// too many wait, and makes none while it has no services attached.
+	repeatTime = 5 * time.Second
+)
+
+// A window bounds the bytes under way to one peer: what the link carries in a round trip,
+// and a short queue that keeps it busy.
+//
+// The rate comes from the times of arrival that the peer reports. The confirmations themselves
+// would mislead, since they wait behind the pieces of the other direction. Only differences
+// of these times count, so the clocks need not agree.
+type window struct {
+	size     int
+	flight   int       // bytes that are sent and not confirmed
+	unmarked int       // those of them that follow the last mark
+	began    mono.Time // when the first unmarked byte was sent
+	active   mono.Time // when something was last sent or confirmed
+	marks    []mark    // not confirmed, oldest first
+	serial   int64     // of the last mark
+
+	base   time.Duration // one-way delay of the empty link, plus the offset of the clocks
+	rebase mono.Time     // when base is to be measured again
+	rtt    time.Duration // of the last mark
+	share  float64       // the part of size that may wait; the rest fills the link
+	trip   time.Duration // shortest round trip since base was measured, without our own queue
+
+	arrived mono.Time // of the last mark, on the peer's clock
+	carried float64   // bytes of recent marks; older ones fade out
+	busy    float64   // seconds that the link needed for them
+	speed   float64   // bytes a second at which pieces may leave; zero if unknown
+	due     mono.Time // when the next piece may leave
+}
+
+// A mark asks the peer to confirm all that was sent before it.
+type mark struct {
+	bytes       int // since the mark before; zero if this one measures the empty link
+	began, sent mono.Time
+}
+
+// piece returns how many bytes are sent in one turn.
+func (w *window) piece() int {
+	return min(max(int(float64(w.size)*w.share/3), minPiece), maxPiece)
+}
+
+// hasRoom reports whether a piece may be sent. Before a measurement, the link runs empty.
+func (w *window) hasRoom(now mono.Time) bool {
+	return len(w.marks) == 0 || w.flight < w.size && now < w.rebase
+}
+
+// noticePause distrusts what was measured before a pause.
+func (w *window) noticePause(now mono.Time) {
+	if len(w.marks) == 0 && now.Sub(w.active) > idleTime+2*w.rtt {
+		w.size = min(w.size, idleWindow)
+		w.rebase = now
+		w.carried = 0
+		w.busy = 0
+	}
+}
+
+// measure returns a MARK that measures the empty link, if that is due.
+func (w *window) measure(now mono.Time) []byte {
+	if len(w.marks) > 0 || now < w.rebase {
+		return nil
+	}
+	w.flight = 0
+	w.unmarked = 0
+	w.rebase = now.Add(baseTime)
+	return control("MARK", w.mark(now))
+}
+
+// add counts bytes that are sent.
+func (w *window) add(now mono.Time, n int) {
+	if w.unmarked == 0 {
+		w.began = now
+	}
+	w.unmarked += n
+	w.flight += n
+	if w.speed > 0 {
+		takes := time.Duration(float64(n) / w.speed * float64(time.Second))
+		w.due = max(w.due, now.Add(-queueTime)).Add(min(takes, idleTime))
+	}
+	w.active = now
+}
+
+// mark returns the number of a new mark.
+func (w *window) mark(now mono.Time) int64 {
+	w.marks = append(w.marks, mark{bytes: w.unmarked, began: w.began, sent: now})
+	w.unmarked = 0
+	w.serial++
+	return w.serial
+}
+
+// confirm handles the news that a mark arrived when the peer's clock read arrived. It
+// reports whether the mark was under way.
+func (w *window) confirm(now mono.Time, serial int64, arrived mono.Time) bool {
+	later := w.serial - serial
+	if later < 0 || later >= int64(len(w.marks)) {
+		return false
+	}
+	count := len(w.marks) - int(later)
+	for _, m := range w.marks[:count] {
+		w.flight -= m.bytes
+		w.rtt = max(now.Sub(m.sent), time.Microsecond)
+		delay := arrived.Sub(m.sent)
+		if m.bytes == 0 {
+			w.base = delay
+			w.trip = w.rtt
+			w.arrived = arrived
+			w.rebase = now.Add(max(baseTime, baseTrips*min(w.rtt, time.Second)))
+			continue
+		}
+		w.base = min(w.base, delay)
+		w.adjust(m, arrived)
+	}
+	w.marks = w.marks[count:]
+	w.active = now
+	return true
+}
+
+// measureRate adds a mark to the estimate, and returns the link's bytes a second. Time in which
+// the link had nothing to carry does not count.
+func (w *window) measureRate(m mark, arrived mono.Time) float64 {
+	began := max(w.arrived, m.began.Add(w.base))
+	w.arrived = arrived
+	fade := max(1-float64(m.bytes)/float64(max(w.size, sampleBytes)), 0)
+	w.carried = fade*w.carried + float64(m.bytes)
+	w.busy = fade*w.busy + max(arrived.Sub(began), time.Microsecond).Seconds()
+	return w.carried / w.busy
+}
+
+// adjust moves the size toward what the link needs. Within one round trip, the size at most
+// doubles or halves, since a burst or a lost packet distorts the rate.
+func (w *window) adjust(m mark, arrived mono.Time) {
+	rate := w.measureRate(m, arrived)
+	waited := arrived.Sub(m.sent) - w.base
+	travel := min(max(w.rtt-waited, 0), w.rtt)
+	w.trip = min(w.trip, travel)
+	trip := w.trip.Seconds()
+	queue := queueTime.Seconds() + min(slackBytes/rate, slackTime.Seconds()) + trip/8
+	// The window also covers a short queue on the way back.
+	back := min(travel.Seconds()-trip, queue, slackTime.Seconds())
+	w.share = queue / (trip + back + queue)
+	needed := int(min(rate*(trip+back+queue), maxWindow))
+	w.size = max(min(needed, w.size+m.bytes), w.size-m.bytes/2, minWindow)
+	w.speed = max(rate, float64(w.size)/(trip+back+queue))
+	if waited.Seconds() < queue {
+		w.speed *= headroom
+	}
+}

@@ -11,9 +11,14 @@ import (
 
 const (
 	lookPause = 500 * time.Millisecond // and up to as much again, at random
-	takeTime  = 500 * time.Millisecond // to win a majority
+	takeTime  = 500 * time.Millisecond // to win a majority, besides two round trips
 	keepEvery = time.Second
 	restTime  = time.Second // after giving the lease back
+	// maxTrip is the longest round trip to a voter that can begin a term. Taking the lease and
+	// renewing it for the first time must both fit into PromiseTime less Margin.
+	maxTrip = 1800 * time.Millisecond
+	// maxLosses bounds how far the pause grows with lost rounds.
+	maxLosses = 4
 	// Margin is how long before the promises could run out a term ends.
 	Margin = time.Second
 )
@@ -61,6 +66,11 @@ type Candidate struct {
 	refused map[zre.ID]bool      // that did not promise in this round
 	until   map[zre.ID]mono.Time // promises count until then
 	asks    []Ask
+
+	trip    time.Duration // the longest round trip to the voters in free
+	lost    mono.Time     // when the last round was lost
+	losses  int           // rounds lost in a row
+	backoff float64       // round trips to wait after that round
 }
 
 // NewCandidate returns a candidate that does not want the lease yet.
@@ -129,7 +139,8 @@ func (c *Candidate) Tick(now mono.Time) {
 	switch c.phase {
 	case looking:
 		c.free = map[zre.ID]bool{}
-		c.all(Show, 0, takeTime)
+		c.trip = 0
+		c.all(Show, 0, maxTrip)
 		c.next = now.Add(c.pause())
 	case taking:
 		c.lose(now)
@@ -156,7 +167,10 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 	promised := ok && s.Holder == c.id && s.Epoch == a.Epoch && s.Left > 0
 	switch {
 	case a.Verb == Show && c.phase == looking:
-		if ok && s.Left == 0 {
+		trip := now.Sub(sent)
+		rested := sent.Sub(c.lost).Seconds() >= c.backoff*trip.Seconds()
+		if ok && s.Left == 0 && rested {
+			c.trip = max(c.trip, trip)
 			if c.free[a.Voter] = true; len(c.free) >= c.majority() {
 				c.take(now)
 			}
@@ -171,31 +185,40 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 		c.until[a.Voter] = sent.Add(s.Left)
 		if c.Limit().Add(-Margin) > now {
 			c.phase, c.next = holding, now
+			c.losses = 0
 		}
 	case a.Verb == Take && promised && (a.Epoch != c.epoch || c.phase <= looking):
-		c.asks = append(c.asks, Ask{a.Voter, Free, a.Epoch, takeTime}) // it came too late
+		c.asks = append(c.asks, Ask{a.Voter, Free, a.Epoch, c.patience()}) // it came too late
 	case (a.Verb == Take || a.Verb == Keep) && promised && c.phase == holding && a.Epoch == c.epoch:
 		c.until[a.Voter] = max(c.until[a.Voter], sent.Add(s.Left))
 	}
 }
 
+// patience returns how long voters have to answer take and free.
+func (c *Candidate) patience() time.Duration { return min(takeTime+2*c.trip, maxTrip) }
+
 func (c *Candidate) take(now mono.Time) {
 	c.highest++
-	c.phase, c.epoch, c.next = taking, c.highest, now.Add(takeTime)
+	c.phase, c.epoch, c.next = taking, c.highest, now.Add(c.patience())
 	c.refused, c.until = map[zre.ID]bool{}, map[zre.ID]mono.Time{}
-	c.all(Take, c.epoch, takeTime)
+	c.all(Take, c.epoch, c.patience())
 }
 
 // lose gives back the promises of a round that this node has not won.
 func (c *Candidate) lose(now mono.Time) {
-	c.all(Free, c.epoch, takeTime)
-	c.phase, c.next = looking, now.Add(c.pause())
+	c.all(Free, c.epoch, c.patience())
+	c.lost = now
+	c.losses = min(c.losses+1, maxLosses)
+	// Candidates split the votes if they ask within one trip, so far ones spread out more.
+	c.backoff = c.rng.Float64() * float64(2*c.losses)
+	c.phase = looking
+	c.next = now.Add(c.pause())
 }
 
 // Release gives the lease back, or stops waiting for it. The work must have stopped.
 func (c *Candidate) Release(now mono.Time) {
 	if c.phase != idle && c.phase != looking {
-		c.all(Free, c.epoch, takeTime)
+		c.all(Free, c.epoch, c.patience())
 	}
 	c.phase, c.next, c.rest = idle, mono.Never, now.Add(restTime)
 }

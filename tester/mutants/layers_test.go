@@ -104,7 +104,7 @@ var layers = []scripted{
 		`if s.Kept != saved {`, `if false {`, "lease.TestAVoterRemembers",
 	}, {
 		"lease-race-kept", "a lost race is given back", "lease/engine/Candidate.lose",
-		`all(Free, epoch, takeTime)`, ``, "lease/engine.TestOneHolder",
+		`all(Free, epoch, c.patience())`, ``, "lease/engine.TestOneHolder",
 	}, {
 		"lease-all-at-once", "candidates look at different moments", "lease/engine/Candidate.pause",
 		`return lookPause + …`, `return lookPause`, "lease/engine.TestOneHolder",

@@ -87,6 +87,9 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	if !ok {
 		return nil, service.Fail(400, "this service takes letters: a call needs a key of 32 hex digits, - and a number")
 	}
+	// A call with a key outlives its caller, so a handler that hangs would block its lane.
+	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	defer cancel()
 	done, err := b.takeTurn(ctx, lane)
 	if err != nil {
 		return nil, err

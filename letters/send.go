@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	answerTime = time.Hour           // after which a letter is sent again
+	answerTime = time.Hour           // without progress, after which a letter is sent again
 	lookEvery  = time.Second         // for letters that other programs have added
 	keepTime   = 30 * 24 * time.Hour // settled letters
 	tidyEvery  = time.Hour
@@ -43,7 +43,7 @@ func (b *Box) run() {
 		next := looked.Add(lookEvery)
 		b.mu.Lock()
 		for c := b.outbox.Ready(b.now()); c != nil; c = b.outbox.Ready(b.now()) {
-			ctx, cancel := context.WithTimeout(b.ctx, answerTime)
+			ctx, cancel := context.WithCancel(b.ctx)
 			b.flights[c.Letter.Seq] = cancel
 			b.done.Go(func() { b.send(ctx, c) })
 		}
@@ -119,7 +119,7 @@ func (b *Box) try(ctx context.Context, c *engine.Chain) (settled bool, err error
 			return false, err
 		}
 	}
-	answer, err := b.mesh.Call(ctx, l.Service, body, service.Key(key), service.To(c.Peer), service.NoWait())
+	answer, err := b.mesh.Call(ctx, l.Service, body, service.Key(key), service.To(c.Peer), service.NoWait(), service.Patience(answerTime))
 	end := ending{state: Done, answer: answer, to: to}
 	if refusal := engine.Refusal(err); refusal != nil {
 		end.state, end.reason = Failed, fmt.Sprintf("%d %s", refusal.Code, refusal.Text)

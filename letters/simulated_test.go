@@ -64,3 +64,21 @@ func TestALostAnswerRepeatsNoEffect(t *testing.T) {
 		}
 	})
 }
+
+// The letter gets half of 64 kbit/s, so it travels for more than an hour.
+func TestTheLargestLetterTravelsOnceOnASlowLink(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		const size = 16 << 20
+		const rate = 4000
+		var handled atomic.Int32
+		hosts := servicetest.AddLinked(lan, zyretest.Link{Rate: rate, Delay: 50 * time.Millisecond}, "ann", "bob")
+		box := boxOn(t, hosts[0], &handled)
+		boxOn(t, hosts[1], &handled)
+		ctx, cancel := context.WithTimeout(t.Context(), size/rate*1100*time.Millisecond)
+		defer cancel()
+		key := servicetest.Must(box.Post(ctx, letters.Letter{To: hosts[1].ID(), Body: make([]byte, size)}))
+		if _, err := box.Answer(ctx, key); err != nil || handled.Load() != 1 {
+			t.Errorf("the letter was handled %d times: %v", handled.Load(), err)
+		}
+	})
+}

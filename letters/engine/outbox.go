@@ -19,7 +19,7 @@ import (
 const (
 	firstPause = time.Second
 	lastPause  = 5 * time.Minute
-	// large letters hold up what follows them on a connection: one at a time is sent to a peer.
+	// Large letters occupy memory on both sides while they travel: one at a time is sent to a peer.
 	large = 64 << 10
 	// Parallel is how many letters are under way at once.
 	Parallel = 64

@@ -106,7 +106,7 @@ func send(ctx context.Context, b *letters.Box, node *zyre.Node, out *cli.Printer
 	if err != nil {
 		return err
 	}
-	short, cancel := context.WithTimeout(ctx, wait)
+	short, cancel := whileSending(ctx, node, len(l.Body), wait)
 	defer cancel()
 	answer, err := b.Answer(short, key)
 	state := letters.Done
@@ -130,6 +130,25 @@ func send(ctx context.Context, b *letters.Box, node *zyre.Node, out *cli.Printer
 		State letters.State `json:"state"`
 	}{"LETTER", key, state})
 	return err
+}
+
+// whileSending returns a context that ends after wait, not counting the time in which the
+// pieces of a letter of size bytes leave. Repetitions of the letter do not prolong it forever.
+func whileSending(ctx context.Context, node *zyre.Node, size int, wait time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	timer := time.AfterFunc(wait, cancel)
+	left := size + size/8 // Each piece has a head.
+	stop := node.Observe(zyre.Observer{Message: func(m zyre.Message) {
+		if m.Sent && left > 0 {
+			left -= m.Bytes
+			timer.Reset(wait)
+		}
+	}})
+	return ctx, func() {
+		stop()
+		timer.Stop()
+		cancel()
+	}
 }
 
 func suffix(answer []byte) string {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -51,8 +52,11 @@ func (r *register) add(c *computer, epoch uint64) {
 					return
 				}
 				r.value = next
+				// A write counts even if the world ends before its answer arrives.
+				i := len(r.added)
+				r.added = append(r.added, porcupine.Operation{ClientId: int(c.id[0]), Call: int64(call), Output: next, Return: math.MaxInt64})
 				r.travel(func() {
-					r.added = append(r.added, porcupine.Operation{ClientId: int(c.id[0]), Call: int64(call), Output: next, Return: int64(r.w.now)})
+					r.added[i].Return = int64(r.w.now)
 					c.soon(0, func() { r.add(c, epoch) })
 				})
 			})

@@ -11,7 +11,7 @@ const (
 	maxCredit = 8 << 20
 	// maxExtraCredit bounds the growth of all calls to one peer together, in bytes.
 	maxExtraCredit = 16 << 20
-	// creditTrips is for how many round trips credit should last. Half of it is used before
+	// creditTrips is the number of round trips that credit should last. Half of it is used before
 	// the caller gives more, and the rate may double meanwhile.
 	creditTrips = 4
 )

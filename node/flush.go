@@ -76,7 +76,12 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 func (e *Engine) flushDeadline(p *peer) mono.Time {
 	movedAt := max(e.flush.since, p.box.bulkAt, p.box.confirmedAt, p.link.receivingAt)
 	movedAt = movedAt.Min(e.flush.since.Add(p.due.flushTime))
-	return movedAt.Add(p.patience(min(e.cfg.SlowPeer, e.cfg.Expired), dialTrips))
+	patience := p.patience(min(e.cfg.SlowPeer, e.cfg.Expired), dialTrips)
+	transfers := e.flush.since < p.box.confirmedAt && p.box.confirmedAt <= movedAt
+	if transfers && p.box.excusedAt > movedAt {
+		patience = max(patience, e.cfg.Expired) // an outage has interrupted a transfer
+	}
+	return movedAt.Add(patience)
 }
 
 // endFlush records the peers that have not confirmed everything.

@@ -161,7 +161,9 @@ func (f *fuzzer) command() Command {
 		return &LeaveGroup{Group: pick(f, fuzzGroups)}
 	case 2, 3, 4:
 		return &WhisperTo{Peer: pick(f, fuzzIDs), Content: f.content()}
-	case 5, 6:
+	case 5:
+		return &ShoutLatest{Group: pick(f, fuzzGroups), Key: pick(f, fuzzGroups), Content: f.content()}
+	case 6:
 		return &ShoutTo{Group: pick(f, fuzzGroups), Content: f.content()}
 	case 7:
 		c := &ConnectTo{Endpoint: zre.Endpoint{Host: fuzzAddrs[f.n(3)].String(), Port: f.port()}}
@@ -171,7 +173,7 @@ func (f *fuzzer) command() Command {
 		return c
 	case 8:
 		if f.n(40) == 0 {
-			return &StopNode{}
+			return &StopNode{Flush: f.n(2) == 0}
 		}
 	}
 	return nil
@@ -208,6 +210,9 @@ func (f *fuzzer) input() Input {
 	case 12:
 		return &Wrote{Link: f.recent(f.outs), Msgs: f.n(5), Bytes: f.n(200)}
 	case 13:
+		if f.n(3) == 0 {
+			return &Receiving{Link: f.recent(f.ins)}
+		}
 		return &Paused{Link: f.recent(f.ins), On: f.n(2) == 0}
 	case 14:
 		return f.rare()

@@ -39,7 +39,8 @@ type lifecycle struct {
 
 // Close waits until peers have confirmed what they were sent, says goodbye, and
 // ends the node. It waits for as long as bytes move, and gives up a peer after
-// Config.SlowPeer without progress. If it gives up messages, or their receiver
+// Config.SlowPeer without progress, or after Config.Expired if an outage
+// interrupts a transfer. If it gives up messages, or their receiver
 // exits meanwhile, the error matches ErrUnconfirmed and names the peers. Messages
 // to a peer that has exited before, or that says goodbye at the same moment, are
 // counted only by its Exit.

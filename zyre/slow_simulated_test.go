@@ -123,7 +123,7 @@ func TestCloseReportsWhatHasNotArrived(t *testing.T) {
 			if !errors.Is(err, zyre.ErrUnconfirmed) || !strings.Contains(err.Error(), `1 to "bob"`) {
 				t.Errorf("Close returns %v", err)
 			}
-			if took := time.Since(ended); took > 12*time.Second {
+			if took := time.Since(ended); took > 32*time.Second {
 				t.Errorf("Close waits %v without progress", took)
 			}
 		})
@@ -148,11 +148,15 @@ func TestABusySenderSurvivesAnOutage(t *testing.T) {
 		for range 30 {
 			ann.Whisper(t.Context(), bob.ID(), make([]byte, 100_000))
 		}
+		closed := make(chan error, 1)
+		go func() { closed <- ann.Close(t.Context()) }()
 		time.Sleep(3 * time.Second)
 		lan.Partition(ann.host)
 		time.Sleep(25 * time.Second)
 		lan.Heal()
-		time.Sleep(time.Minute)
+		if err := <-closed; err != nil {
+			t.Error(err)
+		}
 		bob.want(t, zyre.Whisper, 30)
 		ann.want(t, zyre.Exit, 0)
 	})

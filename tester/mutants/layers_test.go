@@ -107,7 +107,7 @@ var layers = []scripted{
 		`all(Free, epoch, c.patience())`, ``, "lease/engine.TestOneHolder",
 	}, {
 		"lease-all-at-once", "candidates look at different moments", "lease/engine/Candidate.pause",
-		`return lookPause + …`, `return lookPause`, "lease/engine.TestOneHolder",
+		`return lookPause + time.Duration(c.rng.Int64N(int64(lookPause)))`, `return lookPause`, "lease/engine.TestCandidatesLookAtDifferentMoments",
 	}, {
 		"lease-keep-renews", "a voter that was away supports the holder soon", "lease/engine/Voter.Keep",
 		`if until <= now || kept.Holder == caller && kept.Epoch == epoch {`, `if kept.Holder == caller && kept.Epoch == epoch {`, "lease/engine.TestOneHolder",

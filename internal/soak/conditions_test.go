@@ -51,13 +51,9 @@ func TestLasting(t *testing.T) {
 		{name: "1Mbit", play: links(zyretest.Link{Rate: 125_000, Delay: 5 * time.Millisecond, Loss: 0.01})},
 		{name: "64kbit", play: links(zyretest.Link{Rate: 8000})},
 		{name: "rtt400ms", play: links(zyretest.Link{Delay: 200 * time.Millisecond})},
-		{name: "rtt1s", play: links(zyretest.Link{Delay: 500 * time.Millisecond}), known: map[string]string{
-			"lease": "no lease beyond a round trip of 500 ms",
-		}},
+		{name: "rtt1s", play: links(zyretest.Link{Delay: 500 * time.Millisecond})},
 		{name: "hourApart", play: hourApart, pace: time.Minute},
-		{name: "hourApartWithGossip", play: hourApart, pace: time.Minute, config: gossip, known: map[string]string{
-			"talk": "nodes that keep their hub do not meet again",
-		}},
+		{name: "hourApartWithGossip", play: hourApart, pace: time.Minute, config: gossip},
 		{name: "clocksIn1970", play: clocks(time.Unix(0, 0), 1, 2)},
 		{name: "clockAhead", play: clocks(threeHoursAhead, 2)},
 		{name: "clockIsSet", play: clockIsSet, known: map[string]string{
@@ -71,7 +67,6 @@ func playAll(t *testing.T, conditions []condition) {
 	for _, c := range conditions {
 		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
 			w := &world{t: t, lan: lan, seed: seed, began: time.Now(), config: c.config, pace: cmp.Or(c.pace, time.Second)}
-			skipKnown(t, c.known["talk"]) // all layers need it
 			for _, l := range layers {
 				if reason := c.known[l.name]; reason != "" && !*known {
 					t.Logf("without %s, which is known to fail: %s", l.name, reason)

@@ -51,13 +51,6 @@ func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.L
 	}
 }
 
-// skipKnown skips a test that fails for a known reason.
-func skipKnown(t *testing.T, reason string) {
-	if reason != "" && !*known {
-		t.Skip("known to fail: " + reason)
-	}
-}
-
 // A layer is a workload with its checks. world.mu guards its fields.
 type layer interface {
 	// start starts the workload of a member, which reports broken promises to world.broken.

@@ -77,13 +77,13 @@ var layers = []scripted{
 		`insertReceipt, lane, number,`, `insertReceipt, lane+fmt.Sprint(number), number,`, "letters.TestEffectAndReceiptAreOne",
 	}, {
 		"lease-counts-late", "a promise counts from the question", "lease/engine/Candidate.Answered",
-		`max(until[a.Voter], sent.Add(s.Left))`, `max(until[a.Voter], now.Add(s.Left))`, "lease/engine.TestOneHolder",
+		`max(until[a.Voter], sent.Add(s.Left))`, `max(until[a.Voter], now.Add(s.Left))`, "lease.TestLateAnswersDoNotLengthenATerm",
 	}, {
 		"lease-voter-forgets", "a restarted voter keeps its promise", "lease/engine/NewVoter",
 		`until: now.Add(PromiseTime)`, `until: now`, "lease/engine.TestOneHolder",
 	}, {
 		"lease-no-margin", "a term ends before its promises do", "lease/engine/Candidate.expire",
-		`Add(-Margin)`, `Add(Margin)`, "lease/engine.TestOneHolder",
+		`Add(-Margin)`, `Add(Margin)`, "lease/engine.TestATermEndsBeforeItsPromises",
 	}, {
 		"lease-half", "a majority of all voters grants a term", "lease/engine/Candidate.majority",
 		`len(voters)/2 + 1`, `len(voters) / 2`, "lease/engine.TestOneHolder",
@@ -95,7 +95,7 @@ var layers = []scripted{
 		`epoch > kept.Highest`, `epoch >= kept.Highest`, "lease/engine.TestOneHolder",
 	}, {
 		"lease-revived", "no later answer revives a term", "lease/engine/Candidate.expire",
-		`if phase == holding && now >= c.Limit().Add(-Margin) {`, `if false {`, "lease/engine.TestOneHolder",
+		`if phase == holding && now >= c.Limit().Add(-Margin) {`, `if false {`, "lease/engine.TestATermEndsBeforeItsPromises",
 	}, {
 		"lease-file-lost", "a voter keeps the highest epoch", "lease/engine/NewVoter",
 		`kept: kept, `, ``, "lease/engine.TestOneHolder",
@@ -104,7 +104,7 @@ var layers = []scripted{
 		`if s.Kept != saved {`, `if false {`, "lease.TestAVoterRemembers",
 	}, {
 		"lease-race-kept", "a lost race is given back", "lease/engine/Candidate.lose",
-		`all(Free, epoch, c.patience())`, ``, "lease/engine.TestOneHolder",
+		`all(Free, epoch, c.patience())`, ``, "lease/engine.TestALostRaceIsGivenBack",
 	}, {
 		"lease-all-at-once", "candidates look at different moments", "lease/engine/Candidate.pause",
 		`return lookPause + time.Duration(c.rng.Int64N(int64(lookPause)))`, `return lookPause`, "lease/engine.TestCandidatesLookAtDifferentMoments",

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -56,6 +57,10 @@ type Map struct {
 	mu       sync.Mutex // comes after the node's lock
 	state    *engine.Map
 	schedule *engine.Schedule
+	members  map[zyre.ID]*member
+	former   map[zyre.ID]bool // peers that have left the map
+	senders  int              // members with large entries under way
+	closing  bool
 	watchers map[*watcher]bool
 	file     *file
 	wake     chan struct{}    // for the goroutine that synchronizes
@@ -71,16 +76,15 @@ type Map struct {
 	stuck   map[zyre.ID]bool // members whose queue does not get shorter: nobody waits for them
 }
 
-// aloneTime is how long Open waits for other members to appear.
-const aloneTime = 2 * time.Second
-
 // Open joins a map and returns when it has what another member has or, after two seconds,
-// if there is no other. name has 1 to 64 letters, digits, hyphens and underscores.
+// if there is no other. It waits some seconds longer while the node is connecting with
+// peers. name has 1 to 64 letters, digits, hyphens and underscores.
 func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map, error) {
 	sm := &Map{
 		mesh: m, name: name, group: "@map/" + name, log: opts.Logger, start: time.Now(),
 		state:    engine.NewMap(m.Node().ID(), opts.Limits),
 		schedule: engine.NewSchedule(virtual.Seed(m.Node().Network(), "map "+name)),
+		members:  map[zyre.ID]*member{}, former: map[zyre.ID]bool{},
 		watchers: map[*watcher]bool{}, wake: make(chan struct{}, 1), refused: map[zyre.ID]bool{}, synced: make(chan struct{}), stuck: map[zyre.ID]bool{},
 	}
 	if sm.log == nil {
@@ -111,8 +115,10 @@ func (sm *Map) open(opts Options) error {
 	}
 	node := sm.mesh.Node()
 	sm.stop = append(sm.stop, stop, node.Observe(zyre.Observer{Event: sm.event, Present: true}))
-	for endpoint, h := range map[string]service.Handler{"sync": sm.serveSync, "get": sm.serveGet, "write": sm.serveWrite} {
-		s, err := sm.mesh.Serve("map/"+sm.name+"."+endpoint, h, service.Parallel(4))
+	handlers := map[string]service.Handler{"sync": sm.serveSync, "put": sm.servePut, "get": sm.serveGet, "write": sm.serveWrite}
+	// The first endpoint joins the group, and other members then call sync at once.
+	for _, name := range []string{"sync", "put", "get", "write"} {
+		s, err := sm.mesh.Serve(sm.endpoint(name), handlers[name], service.Parallel(4))
 		if err != nil {
 			return err
 		}
@@ -122,59 +128,12 @@ func (sm *Map) open(opts Options) error {
 	return nil
 }
 
-// complete waits until the map has what a member has.
-func (sm *Map) complete(ctx context.Context) error {
-	alone := time.NewTimer(aloneTime)
-	defer alone.Stop()
-	for {
-		select {
-		case <-sm.synced:
-			return nil
-		case <-alone.C:
-			sm.mu.Lock()
-			members := sm.schedule.Members()
-			sm.mu.Unlock()
-			if members == 0 {
-				return nil
-			}
-			alone.Reset(aloneTime)
-		case <-sm.ctx.Done():
-			return zyre.ErrClosed
-		case <-ctx.Done():
-			return fmt.Errorf("map %q: no member has sent its entries: %w", sm.name, ctx.Err())
-		}
-	}
-}
+func (sm *Map) endpoint(name string) string { return "map/" + sm.name + "." + name }
 
 // wall is the clock of this computer in milliseconds since 1970.
 func (sm *Map) wall() int64 { return virtual.Now(sm.mesh.Node().Network()).UnixMilli() }
 
 func (sm *Map) now() mono.Time { return mono.Time(time.Since(sm.start)) }
-
-// event handles an event of the node, and must not call the node.
-func (sm *Map) event(ev *zyre.Event) {
-	switch {
-	case ev.Kind == zyre.Join && ev.Group == sm.group:
-		sm.joined(ev.Peer)
-	case ev.Kind == zyre.Exit || ev.Kind == zyre.Leave && ev.Group == sm.group:
-		sm.mu.Lock()
-		sm.schedule.Left(sm.now(), ev.Peer)
-		sm.state.Exited(sm.wall(), ev.Peer)
-		delete(sm.refused, ev.Peer)
-		sm.changed()
-		sm.signal()
-		sm.mu.Unlock()
-	case ev.Kind == zyre.Stop:
-		sm.end()
-	}
-}
-
-func (sm *Map) joined(id zyre.ID) {
-	sm.mu.Lock()
-	sm.schedule.Joined(sm.now(), id)
-	sm.signal()
-	sm.mu.Unlock()
-}
 
 // signal wakes the goroutine that synchronizes.
 func (sm *Map) signal() {
@@ -187,17 +146,37 @@ func (sm *Map) signal() {
 // receive handles a message of the node, and must not call the node.
 func (sm *Map) receive(from zyre.ID, message []byte) {
 	sm.mu.Lock()
-	sm.take(from, message)
-	sm.changed()
-	sm.mu.Unlock()
+	defer sm.mu.Unlock()
+	sm.take(from, message, sm.former[from])
 }
 
-// take handles an entry. The caller must hold mu, and call changed next.
-func (sm *Map) take(from zyre.ID, message []byte) {
+// receiveByCall handles an entry of a request or an answer.
+func (sm *Map) receiveByCall(from zyre.ID, message []byte) {
+	sm.mu.Lock()
+	defer sm.mu.Unlock()
+	sm.take(from, message, sm.members[from] == nil)
+}
+
+// take handles an entry. If its sender has left the map meanwhile, a bound entry has ended
+// already. The caller must hold mu.
+func (sm *Map) take(from zyre.ID, message []byte, left bool) {
+	if left && isBound(message) {
+		return
+	}
 	if err := sm.state.Receive(sm.wall(), from, message); err != nil && !sm.refused[from] {
 		sm.refused[from] = true
 		sm.log.Warn("an entry of a shared map was refused, and is missing here", "map", sm.name, "peer", from, "error", err)
 	}
+	sm.changed()
+}
+
+func isBound(message []byte) bool {
+	m, err := wire.Parse(engine.Magic, message)
+	if err != nil {
+		return false
+	}
+	bound, _ := m.Line("bound")
+	return bound == "yes"
 }
 
 // changed passes changes to watchers and to the file. The caller must hold mu.
@@ -230,7 +209,8 @@ func TTL(d time.Duration) SetOption { return func(o *setOptions) { o.ttl = d } }
 func Bound() SetOption { return func(o *setOptions) { o.bound = true } }
 
 // Set writes a value, which Get returns from now on, and tells all members. A key has 1 to
-// 255 bytes without spaces. value may be reused.
+// 255 bytes without spaces. value may be reused. A member behind a slow link gets only the
+// newest value of a key, and writes to different keys may arrive in another order.
 func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOption) error {
 	var o setOptions
 	for _, opt := range opts {
@@ -253,10 +233,10 @@ func (sm *Map) write(ctx context.Context, do func() error) error {
 	sm.mu.Lock()
 	err := do()
 	sm.changed()
-	all := sm.state.Shouts()
+	all := sm.route(sm.state.Shouts())
 	sm.mu.Unlock()
 	for _, e := range all {
-		if err := sm.shout(ctx, e.Message()); err != nil {
+		if err := sm.shout(ctx, e); err != nil {
 			return err
 		}
 	}
@@ -278,12 +258,15 @@ const (
 
 // shout tells all members. A member whose queue is full misses the entry, and gets it by
 // sync; a fast writer waits a little so that this does not happen to members that read.
-func (sm *Map) shout(ctx context.Context, message []byte) error {
+func (sm *Map) shout(ctx context.Context, e *engine.Entry) error {
 	node := sm.mesh.Node()
 	if sm.writes++; sm.writes%paceEvery == 0 {
 		sm.pace(ctx)
 	}
-	_, err := node.TryShout(sm.group, message)
+	err := node.ShoutLatest(sm.group, slot(e), e.Message())
+	if errors.Is(err, zyre.ErrSlowPeer) {
+		return nil
+	}
 	return err
 }
 
@@ -344,8 +327,11 @@ func (sm *Map) All(prefix string) iter.Seq2[string, Entry] {
 	}
 }
 
-// Close leaves the map. Entries that are bound to this node end at all others.
+// Close leaves the map. Entries that are bound to this node end at all others. Close first
+// waits for large values under way. If they stand still or ctx ends, it leaves them to the
+// node, whose Close reports what did not arrive.
 func (sm *Map) Close(ctx context.Context) error {
+	sm.flush(ctx)
 	sm.end()
 	var errs []error
 	for _, s := range sm.services {

@@ -10,11 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/shared/engine"
-	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// silentTime is how long a member may send nothing before another one is asked.
-const silentTime = 2 * time.Second
 
 // synchronize asks other members for what they have, and ends entries whose time is over.
 func (sm *Map) synchronize() {
@@ -29,7 +25,7 @@ func (sm *Map) synchronize() {
 				sm.log.Error("the file of a shared map cannot be rewritten", "map", sm.name, "error", err)
 			}
 		}
-		id, ask := sm.schedule.Ask(sm.now())
+		sm.askNext()
 		next := sm.schedule.Next()
 		if at, ok := sm.state.Next(); ok {
 			next = next.Min(sm.now().Add(time.Duration(at-sm.wall()) * time.Millisecond))
@@ -39,13 +35,6 @@ func (sm *Map) synchronize() {
 		}
 		sm.sleeps = next
 		sm.mu.Unlock()
-		if ask {
-			answered := sm.ask(id)
-			sm.mu.Lock()
-			sm.schedule.Done(sm.now(), id, answered)
-			sm.mu.Unlock()
-			continue
-		}
 		if next != mono.Never {
 			timer.Reset(max(next.Sub(sm.now()), 0))
 		}
@@ -58,27 +47,18 @@ func (sm *Map) synchronize() {
 	}
 }
 
-// ask gets the entries of a member. Those that arrive count even if the answer is
-// incomplete.
-func (sm *Map) ask(id zyre.ID) bool {
-	ctx, cancel := context.WithCancel(sm.ctx)
-	defer cancel()
-	silent := time.AfterFunc(silentTime, cancel)
-	defer silent.Stop()
-	sm.mu.Lock()
-	request := sm.state.Digests()
-	sm.mu.Unlock()
-	for piece, err := range sm.mesh.Stream(ctx, "map/"+sm.name+".sync", request, service.To(id), service.NoWait(), sm.clockLine()) {
-		if err != nil {
-			return false
-		}
-		silent.Reset(silentTime)
-		if len(piece) > 0 {
-			sm.receive(id, piece)
-		}
+// greet notes that a member calls sync, and returns the entries that the answer needs. The
+// caller must hold mu.
+func (m *member) greet(r *service.Request, entries []*engine.Entry) []*engine.Entry {
+	m.takesPut = m.takesPut || r.Line(putLine) == "1"
+	if !m.known {
+		m.known = true
+		close(m.greeted)
 	}
-	sm.once.Do(func() { close(sm.synced) })
-	return true
+	if m.served && m.large.bytes > 0 {
+		return slices.DeleteFunc(entries, m.large.has) // These are on their way by put.
+	}
+	return entries
 }
 
 // serveSync answers with all entries that the caller lacks, and perhaps some more.
@@ -88,6 +68,16 @@ func (sm *Map) serveSync(ctx context.Context, r *service.Request) ([]byte, error
 		sm.state.Clock(sm.wall(), r.Caller, says)
 	}
 	entries, err := sm.state.Differing(r.Body)
+	if m := sm.members[r.Caller]; m != nil {
+		entries = m.greet(r, entries)
+		m.serving++
+		defer func() {
+			sm.mu.Lock()
+			defer sm.mu.Unlock()
+			m.serving--
+			m.served = m.served || ctx.Err() == nil
+		}()
+	}
 	sm.mu.Unlock()
 	if err != nil {
 		return nil, service.Fail(400, err.Error())

@@ -42,7 +42,9 @@ func (m *Map) Differing(request []byte) ([]*Entry, error) {
 	if len(request) != 0 && len(request) != digestSize {
 		return nil, fmt.Errorf("want no request, or one of %d bytes", digestSize)
 	}
-	m.countAll()
+	if len(request) > 0 {
+		m.countAll()
+	}
 	own := m.entries(func(e *Entry) bool { return e.Bound && e.Stamp.Writer == m.id })
 	return append(own, m.entries(func(e *Entry) bool {
 		return !e.Bound && (len(request) == 0 || binary.BigEndian.Uint64(request[8*int(e.bucket):]) != m.digests[e.bucket])

@@ -82,7 +82,15 @@ func (s *Schedule) Ask(now mono.Time) (id zre.ID, ok bool) {
 // Done reports whether the member has answered. If not, it is asked again later.
 func (s *Schedule) Done(now mono.Time, id zre.ID, answered bool) {
 	s.asking = false
-	if !answered && slices.Contains(s.members, id) {
+	if !answered {
+		s.Retry(now, id)
+	}
+}
+
+// Retry has a member asked again later, because its answer has failed after Done.
+func (s *Schedule) Retry(now mono.Time, id zre.ID) {
+	planned := slices.ContainsFunc(s.ask, func(q question) bool { return q.id == id })
+	if !planned && slices.Contains(s.members, id) {
 		s.ask = append(s.ask, question{id, now.Add(askAgain)})
 	}
 }

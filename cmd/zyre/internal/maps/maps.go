@@ -51,10 +51,11 @@ func calling(c *cobra.Command, work func(context.Context, *service.Mesh, []strin
 			return &cli.UsageError{Err: err}
 		}
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, _ *cli.Printer) error {
-			short, cancel := context.WithTimeout(ctx, memberWait)
-			defer cancel()
-			err := m.Node().WaitFor(short, func() bool { return len(m.Node().PeersByGroup("@map/"+args[0])) > 0 })
-			if err != nil && ctx.Err() == nil {
+			hasMember := func() bool { return len(m.Node().PeersByGroup("@map/"+args[0])) > 0 }
+			if err := cli.AwaitFirst(ctx, m.Node(), memberWait, hasMember); err != nil {
+				return err
+			}
+			if !hasMember() && ctx.Err() == nil {
 				return errors.New("no node has this map: start \"zyre map keep\" first")
 			}
 			return work(ctx, m, args)

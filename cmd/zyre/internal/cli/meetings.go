@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// SlowDial is how long a dial with its handshake may take at a round trip of 1 s.
-	SlowDial = dialTrips * time.Second
+	// slowDial is how long a secure dial may take at a round trip of 1 s.
+	slowDial = dialTrips * time.Second
 	// dialTrips is the number of round trips of a secure dial, rounded up.
 	dialTrips = 5
 	// oneRepeat is enough time for a lost SYN or beacon to be sent again.
@@ -25,8 +25,12 @@ const (
 )
 
 // FinishMeetings prolongs a wait while the node is meeting a peer that it has heard of. It
-// does not wait for a dial that has failed, or has taken longer than patience.
-func FinishMeetings(ctx context.Context, node *zyre.Node, wait, patience time.Duration) {
+// does not wait for a dial that has failed, or that is too slow for a round trip of 1 s.
+func (f *MeshFlags) FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration) {
+	patience := slowDial
+	if !f.secure {
+		patience -= time.Second // the handshake has a round trip less
+	}
 	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isMeeting(r, patience) })
 }
 
@@ -38,7 +42,7 @@ func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere
 	if err := node.WaitFor(waiting, isHere); err == nil || waiting.Err() == nil {
 		return err
 	}
-	prolong(ctx, node, wait, func(r *zyre.Report) bool { return !isHere() && isMeeting(r, SlowDial) })
+	prolong(ctx, node, wait, func(r *zyre.Report) bool { return !isHere() && isMeeting(r, slowDial) })
 	return nil
 }
 

@@ -46,7 +46,7 @@ problem, and with the flags of that node.`,
 			defer ears.close()
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
 				told := views{}
-				report, err := diagnose(ctx, node, out, wait, told)
+				report, err := diagnose(ctx, &flags, node, out, wait, told)
 				if err != nil {
 					return err
 				}
@@ -56,7 +56,7 @@ problem, and with the flags of that node.`,
 				}
 				if silent := len(metPeers(report)) - len(told); silent > 0 {
 					out.Linef("")
-					out.Linef("Not checked: which nodes %s. Other versions do not tell.", counted(silent, "peer sees", "peers see"))
+					out.Linef("Not checked: the peers of %s. Older and foreign nodes do not tell them.", counted(silent, "node", "nodes"))
 				}
 				if check && slices.ContainsFunc(report.Findings, func(f zyre.Finding) bool { return f.Severity == zyre.Problem }) {
 					return &cli.ExitError{Code: cli.ExitFailure}
@@ -73,13 +73,13 @@ problem, and with the flags of that node.`,
 
 // diagnose lets the node run for a while and returns its report. It collects the views of
 // peers in told.
-func diagnose(ctx context.Context, node *zyre.Node, out *cli.Printer, wait time.Duration, told views) (*zyre.Report, error) {
+func diagnose(ctx context.Context, flags *cli.MeshFlags, node *zyre.Node, out *cli.Printer, wait time.Duration, told views) (*zyre.Report, error) {
 	var report zyre.Report
 	observe := func(d time.Duration) error {
 		round, cancel := context.WithTimeout(ctx, d)
 		defer cancel()
 		err := cli.Follow(round, node, out, told.handleEvent)
-		cli.FinishMeetings(ctx, node, wait, cli.SlowDial)
+		flags.FinishMeetings(ctx, node, wait)
 		report = node.Diagnose()
 		return err
 	}

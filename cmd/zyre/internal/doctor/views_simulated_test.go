@@ -43,7 +43,7 @@ func (s scene) play(t *testing.T, lan *zyretest.LAN) {
 		}
 		defer node.Close(ctx)
 		told := views{}
-		r, err := diagnose(ctx, node, cli.NewPrinter(io.Discard, false), 4*time.Second, told)
+		r, err := diagnose(ctx, &cli.MeshFlags{}, node, cli.NewPrinter(io.Discard, false), 4*time.Second, told)
 		if err == nil {
 			s.check(t, r, told)
 		}

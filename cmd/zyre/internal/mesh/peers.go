@@ -22,7 +22,7 @@ func NewPeers() *cobra.Command {
 		Use:   "peers",
 		Short: "List the peers of the mesh",
 		Long: `Join the mesh, wait --wait for peers to be heard, and print a table of them.
-RTT is the round trip of the last PING, "-" before the first one.`,
+RTT is the round trip of the last PING or of the handshake.`,
 		Example: `  zyre peers
   zyre peers --wait 500ms --interface lo
   zyre peers --json | jq -r 'select(.type == "PEER").name'`,
@@ -38,7 +38,7 @@ RTT is the round trip of the last PING, "-" before the first one.`,
 				if err != nil {
 					return err
 				}
-				cli.FinishMeetings(ctx, node, wait, cli.SlowDial)
+				flags.FinishMeetings(ctx, node, wait)
 				peers := node.Peers()
 				if out.JSON {
 					for _, p := range peers {

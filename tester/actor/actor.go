@@ -16,7 +16,8 @@ import (
 const (
 	churnInterval = time.Second      // time between the steps of Talk.Churn
 	sendTimeout   = time.Second      // how long a message may wait for room
-	closeTimeout  = 10 * time.Second // how long a node may take to send what is queued
+	closeTimeout  = 10 * time.Second // how long an actor may take to end
+	flushTimeout  = 3 * time.Second  // how long its node waits for peers to confirm messages
 )
 
 // actor is a node and its application. The application is one goroutine, run: it handles
@@ -158,6 +159,18 @@ func (a *actor) do(ctx context.Context, task func()) error {
 	return nil
 }
 
+// closeNode closes the node. Tests cut off and kill peers on purpose, so unconfirmed
+// messages are no error here: package check judges what had to arrive.
+func (a *actor) closeNode(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
+	defer cancel()
+	err := a.node.Close(ctx)
+	if errors.Is(err, zyre.ErrUnconfirmed) || errors.Is(err, context.DeadlineExceeded) {
+		return nil
+	}
+	return err
+}
+
 // close closes the node, and waits until the application has handled all events.
 func (a *actor) close(ctx context.Context) error {
 	err := a.do(ctx, func() {
@@ -170,7 +183,7 @@ func (a *actor) close(ctx context.Context) error {
 		a.closed.Go(func() {
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 			defer cancel()
-			a.closeErr = errors.Join(a.node.Close(ctx), maps.close(ctx))
+			a.closeErr = errors.Join(a.closeNode(ctx), maps.close(ctx))
 		})
 	})
 	if err != nil && !errors.Is(err, errEnded) {

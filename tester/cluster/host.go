@@ -9,14 +9,15 @@ import (
 
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/impostor"
+	"github.com/zyremesh/go-zyre/tester/internal/workload"
 	"github.com/zyremesh/go-zyre/tester/ledger"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
-	eth        = "eth0"           // name of a host's interface
-	endTimeout = 10 * time.Second // how long a process may take to end politely
+	eth        = workload.Interface // name of a host's interface
+	endTimeout = 10 * time.Second   // how long a process may take to end politely
 )
 
 // host is a computer of the network. It has one process with one node.

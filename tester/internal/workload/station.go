@@ -19,6 +19,9 @@ import (
 // Request is the request to a process of package actor that carries a step.
 const Request = "workload"
 
+// Interface is the network interface of a station's host.
+const Interface = "eth0"
+
 // A Step is something that a station does. Most steps have a number, n.
 type Step string
 

@@ -95,6 +95,7 @@ func (e *Engine) leave(now mono.Time, name string, fx *Effects) error {
 		return err
 	}
 	if e.leaveOwn(name) {
+		e.releaseGroup(now, name, fx)
 		e.scratch = zre.Msg{Kind: zre.KindLeave, Group: name, Status: e.status}
 		e.broadcast(now, fx)
 		e.leftOwn(name)

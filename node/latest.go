@@ -55,6 +55,12 @@ func (h *heldShouts) put(k heldKey, m *zre.Msg, l *Limits) bool {
 	return true
 }
 
+// forget removes the message of a key. The caller removes the key from order.
+func (h *heldShouts) forget(k heldKey) {
+	h.bytes -= len(k.key) + shoutSize(h.byKey[k])
+	delete(h.byKey, k)
+}
+
 // shoutLatest sends a message to the members whose links keep up, and holds it for the others.
 func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
 	if err := checkGroup(c.Group); err != nil {
@@ -120,11 +126,31 @@ func (e *Engine) releaseHeld(now mono.Time, p *peer, fx *Effects) {
 			e.sendShout(now, []*peer{p}, m, fx)
 		}
 		h.order = h.order[1:]
-		h.bytes -= len(k.key) + shoutSize(m)
-		delete(h.byKey, k)
+		h.forget(k)
 	}
 	if p.held.len() == 0 {
 		p.held = nil
 	}
 	e.probeWindow(now, p, fx)
+}
+
+// releaseGroup queues the held messages for a group that this node leaves, as far as the queues
+// have room. Members then get them before the LEAVE.
+func (e *Engine) releaseGroup(now mono.Time, group string, fx *Effects) {
+	for _, p := range e.groups[group] {
+		h := p.held
+		if h == nil || !p.canSend() {
+			continue
+		}
+		rest := h.order[:0]
+		for _, k := range h.order {
+			if m := h.byKey[k]; k.group == group && p.box.room(shoutSize(m), &e.cfg.Limits) {
+				e.sendShout(now, []*peer{p}, m, fx)
+				h.forget(k)
+			} else {
+				rest = append(rest, k)
+			}
+		}
+		h.order = rest
+	}
 }

@@ -91,7 +91,8 @@ func Collect(ctx context.Context, m *service.Mesh) []Offered {
 	var wait sync.WaitGroup
 	for _, group := range m.Node().PeerGroups() {
 		name, ok := strings.CutPrefix(group, "@")
-		if !ok {
+		ofBridges := strings.HasPrefix(name, "bridge/") || strings.HasPrefix(name, "bridges/")
+		if !ok || ofBridges {
 			continue
 		}
 		wait.Go(func() {

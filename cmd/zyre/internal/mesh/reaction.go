@@ -58,8 +58,11 @@ func environment(ev *zyre.Event) []string {
 	if len(ev.Frames) > 0 {
 		text = string(cli.Truncate(ev.Frames[0], maxVariable))
 	}
-	for _, v := range [][2]string{{"PEER_NAME", ev.Name}, {"GROUP", ev.Group}, {"ENDPOINT", ev.Endpoint}, {"REASON", ev.Reason}, {"TEXT", text}} {
-		env = append(env, "ZYRE_"+v[0]+"="+execute.EnvironmentText(v[1]))
+	for _, v := range [][2]string{
+		{"ZYRE_PEER_NAME=", ev.Name}, {"ZYRE_GROUP=", ev.Group}, {"ZYRE_ENDPOINT=", ev.Endpoint},
+		{"ZYRE_REASON=", ev.Reason}, {"ZYRE_TEXT=", text},
+	} {
+		env = append(env, v[0]+execute.EnvironmentText(v[1]))
 	}
 	return env
 }

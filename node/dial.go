@@ -102,6 +102,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	}
 	p := d.peer
 	p.dial.attempt = Attempt{}
+	p.dial.hung = false
 	if !in.Peer.IsZero() && in.Peer != p.id {
 		e.wrongPeer(now, p, d.box, in.Peer, fx)
 		return
@@ -249,12 +250,13 @@ func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
 		e.markActive(p, p.dial.at)
 		return
 	}
+	pause := e.congestionPause(now, p)
 	p.box = nil
 	e.retryStatics(now, p)
 	e.note(p.id, "cannot reach peer", in.Why, fx)
 	if in.Refused && !p.recv.helloed && len(p.addrs.hints) == 0 {
 		return // the node has ended; its next beacon causes another dial
 	}
-	p.dial.at = e.retryAt(now, p)
+	p.dial.at = e.retryAt(now, p).Add(pause)
 	e.markActive(p, p.dial.at)
 }

@@ -78,8 +78,8 @@ func (e *Engine) flushDeadline(p *peer) mono.Time {
 	movedAt = movedAt.Min(e.flush.since.Add(p.due.flushTime))
 	patience := p.patience(min(e.cfg.SlowPeer, e.cfg.Expired), dialTrips)
 	transfers := e.flush.since < p.box.confirmedAt && p.box.confirmedAt <= movedAt
-	if transfers && p.box.excusedAt > movedAt {
-		patience = max(patience, e.cfg.Expired) // an outage has interrupted a transfer
+	if transfers {
+		patience = max(patience, e.cfg.Expired) // an outage or a crowded link may interrupt it
 	}
 	return movedAt.Add(patience)
 }

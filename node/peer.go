@@ -71,6 +71,7 @@ type dialState struct {
 	backoff time.Duration // least time between two dials
 	last    mono.Time
 	at      mono.Time // mono.Never if no dial is due
+	hung    bool      // see congestionPause
 	attempt Attempt   // the last dial that failed
 }
 

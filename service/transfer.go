@@ -2,12 +2,17 @@ package service
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"time"
 
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
 	"github.com/zyremesh/go-zyre/zyre"
 )
+
+// errExited means that the peer has exited during a transfer.
+var errExited = fmt.Errorf("%w: it has exited", zyre.ErrUnknownPeer)
 
 // transfer sends messages of one call in order, under the window of their peer. It returns
 // when the node has the last of them, or the peer has refused the call. After an error, the
@@ -39,6 +44,9 @@ func (m *Mesh) transfer(ctx context.Context, to zyre.ID, messages ...[]byte) err
 		} else {
 			err = m.awaitTurn(ctx, t, again.Sub(now))
 		}
+		if errors.Is(err, zyre.ErrUnknownPeer) && t.State() == pacer.Gone {
+			break
+		}
 		if err != nil && len(unsent) > 0 {
 			m.pacer.Cancel(m.now(), t)
 			m.performPacer()
@@ -47,7 +55,7 @@ func (m *Mesh) transfer(ctx context.Context, to zyre.ID, messages ...[]byte) err
 		}
 	}
 	if t.State() == pacer.Gone {
-		return zyre.ErrUnknownPeer
+		return errExited
 	}
 	return nil
 }

@@ -39,8 +39,8 @@ type lifecycle struct {
 
 // Close waits until peers have confirmed what they were sent, says goodbye, and
 // ends the node. It waits for as long as bytes move, and gives up a peer after
-// Config.SlowPeer without progress, or after Config.Expired if an outage
-// interrupts a transfer. If it gives up messages, or their receiver
+// Config.SlowPeer without progress, or after Config.Expired if the peer has
+// reported parts of messages since the call. If it gives up messages, or their receiver
 // exits meanwhile, the error matches ErrUnconfirmed and names the peers. Messages
 // to a peer that has exited before, or that says goodbye at the same moment, are
 // counted only by its Exit.
@@ -59,7 +59,6 @@ func (n *Node) Close(ctx context.Context) error {
 	if n.flushed(ctx) {
 		return n.unconfirmed()
 	}
-	n.reported.Store(true)
 	n.stop(true)
 	n.leaveSwim(true)
 	n.closeLinks()
@@ -67,6 +66,9 @@ func (n *Node) Close(ctx context.Context) error {
 		_ = n.gossip.relay.Close(ctx)
 	}
 	<-n.done
+	if n.unconfirmed() == nil && errors.Is(ctx.Err(), context.Canceled) {
+		return nil // only the goodbye was still on its way
+	}
 	return ctx.Err()
 }
 

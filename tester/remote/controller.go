@@ -91,7 +91,7 @@ func (c *controller) run(ctx context.Context) error {
 	}
 	leaving, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveTimeout)
 	defer cancel()
-	err = errors.Join(err, node.Close(leaving))
+	_ = node.Close(leaving) // agents that miss the last messages end their nodes anyway
 	stop()
 	listener.Wait()
 	return err

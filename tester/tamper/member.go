@@ -112,6 +112,9 @@ func (m *member) end() (err error) {
 		ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 		defer cancel()
 		err = m.node.Close(ctx)
+		if errors.Is(err, zyre.ErrUnconfirmed) {
+			err = nil // the proxies of other members are closing too
+		}
 	}
 	m.work.Wait()
 	return errors.Join(err, m.tap.Close(), m.proxy.Close())

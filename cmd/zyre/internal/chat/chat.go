@@ -106,7 +106,7 @@ func runChat(cmd *cobra.Command, flags *cli.MeshFlags, wait time.Duration, lines
 	if err == nil {
 		err = c.run(ctx, wait)
 	}
-	return errors.Join(err, c.files.close(), cli.Leave(node))
+	return errors.Join(err, c.files.close(), cli.Deliver(cmd, node))
 }
 
 // chat is one user's conversation. Its methods are called by one goroutine,

@@ -30,6 +30,7 @@ const BriefHeader = "X-BRIEF"
 
 // MeshFlags are the flags of every command that joins a mesh.
 type MeshFlags struct {
+	Delivers     bool // WithNode ends with Deliver instead of Leave
 	Name         string
 	idFile       string
 	Interface    string

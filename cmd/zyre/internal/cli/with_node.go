@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// CloseTimeout bounds how long a command takes to close its layers. Leave has no bound.
+// CloseTimeout bounds how long a command takes to close its layers.
 const CloseTimeout = 5 * time.Second
 
 // ErrEnough ends Follow: the command needs no more events.
@@ -39,34 +38,10 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	if err = out.Flush(); err == nil {
 		err = work(ctx, node, out)
 	}
-	return errors.Join(err, out.Flush(), leaveAloud(cmd, node))
-}
-
-// Leave waits until peers have confirmed all messages, for as long as bytes move, and says goodbye.
-func Leave(node *zyre.Node) error { return node.Close(context.Background()) }
-
-// quietLeave is how long a command leaves the mesh without saying what it waits for.
-const quietLeave = 3 * time.Second
-
-// leaveAloud is like Leave, but says when it takes long, and gives up at the next signal.
-func leaveAloud(cmd *cobra.Command, node *zyre.Node) error {
-	ctx := cmd.Context()
-	if ctx.Err() != nil {
-		ctx = context.Background() // the next signal ends the process
+	if f.Delivers {
+		return errors.Join(err, out.Flush(), Deliver(cmd, node))
 	}
-	closed := make(chan error, 1)
-	go func() { closed <- node.Close(ctx) }()
-	for slow := time.After(quietLeave); ; {
-		select {
-		case <-slow:
-			fmt.Fprintln(cmd.ErrOrStderr(), "zyre: waiting until the messages have arrived; Ctrl-C gives up")
-		case err := <-closed:
-			if errors.Is(err, context.Canceled) {
-				return fmt.Errorf("%w: the command was interrupted", zyre.ErrUnconfirmed)
-			}
-			return err
-		}
-	}
+	return errors.Join(err, out.Flush(), Leave(node))
 }
 
 // Follow hands every event to see, until ctx ends, the node closes or see

@@ -125,6 +125,10 @@ func newGet() *cobra.Command {
 	})
 }
 
+// memberPatience ends a call when the last member has left. It outlasts the outages that a
+// session survives.
+var memberPatience = service.Patience(45 * time.Second)
+
 func newSet() *cobra.Command {
 	var ttl time.Duration
 	c := &cobra.Command{
@@ -143,7 +147,7 @@ blanks; "-" alone takes what standard input holds.`,
 		if ttl != 0 {
 			request = wire.AppendNumber(request, "ttl", ttl.Milliseconds())
 		}
-		_, err = m.Call(ctx, "map/"+args[0]+".write", wire.AppendBody(request, value), service.Idempotent())
+		_, err = m.Call(ctx, "map/"+args[0]+".write", wire.AppendBody(request, value), service.Idempotent(), memberPatience)
 		return err
 	})
 	set := c.RunE
@@ -161,13 +165,13 @@ func newDelete() *cobra.Command {
 		Use: "del MAP KEY", Short: "Delete a key", Long: "Delete a key, and tell all members. It is an error if the map has no such key.", Args: cli.Wants(2, 2, "MAP KEY"), Example: "  zyre map del lobby color",
 	}, func(ctx context.Context, m *service.Mesh, args []string) error {
 		var failure *service.Failure
-		if _, err := m.Call(ctx, "map/"+args[0]+".get", []byte(args[1]), service.Idempotent()); errors.As(err, &failure) && failure.Code == 404 {
+		if _, err := m.Call(ctx, "map/"+args[0]+".get", []byte(args[1]), service.Idempotent(), memberPatience); errors.As(err, &failure) && failure.Code == 404 {
 			return fmt.Errorf("the map has no key %q", args[1])
 		} else if err != nil {
 			return err
 		}
 		request := wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "DEL", args[1]), nil)
-		_, err := m.Call(ctx, "map/"+args[0]+".write", request, service.Idempotent())
+		_, err := m.Call(ctx, "map/"+args[0]+".write", request, service.Idempotent(), memberPatience)
 		return err
 	})
 }

@@ -30,6 +30,7 @@ sends what standard input holds, byte for byte.`,
 			if err != nil {
 				return err
 			}
+			flags.Delivers = true
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
 				peer, err := cli.AwaitPeer(ctx, node, out, args[0], wait)
 				if err != nil {
@@ -72,6 +73,7 @@ alone sends what standard input holds, byte for byte.`,
 			if err != nil {
 				return err
 			}
+			flags.Delivers = true
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
 				group, members, err := cli.AwaitMembers(ctx, node, out, group, wait)
 				if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -106,6 +107,16 @@ func send(ctx context.Context, b *letters.Box, node *zyre.Node, out *cli.Printer
 	if err != nil {
 		return err
 	}
+	isThere := func() bool {
+		_, there := node.Peer(l.To)
+		return there || l.Service != "" && len(node.PeersByGroup("@"+l.Service)) > 0
+	}
+	_ = cli.AwaitFirst(ctx, node, wait, isThere) // the letter waits in the box in any case
+	if isThere() {
+		wait += reach.ConnectTime(node)
+	} else {
+		wait = 0
+	}
 	short, cancel := whileSending(ctx, node, len(l.Body), wait)
 	defer cancel()
 	answer, err := b.Answer(short, key)
@@ -113,8 +124,7 @@ func send(ctx context.Context, b *letters.Box, node *zyre.Node, out *cli.Printer
 	switch {
 	case short.Err() != nil && err != nil:
 		state, err = letters.Waiting, nil
-		_, there := node.Peer(l.To)
-		if there || l.Service != "" && len(node.PeersByGroup("@"+l.Service)) > 0 {
+		if isThere() {
 			out.Linef("the receiver has not acknowledged the letter yet: it waits in the box")
 		} else {
 			out.Linef("the receiver is not connected: the letter waits in the box")

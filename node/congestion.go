@@ -1,0 +1,37 @@
+package node
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+const (
+	// hungDial is the time from which a failed dial counts as unanswered, and not as rejected.
+	hungDial = 4 * time.Second
+	// congestedPeers is how many peers with such dials indicate a full link.
+	congestedPeers = 3
+	// maxCongestionPause bounds the pause before the next dial.
+	maxCongestionPause = 30 * time.Second
+)
+
+// congestionPause returns an extra wait after a dial of p has failed. If the beacons of several
+// peers arrive while dials to them hang, the dials themselves may fill the link. Spreading them lets
+// some through. A HELLO of the peer still causes a dial at once.
+func (e *Engine) congestionPause(now mono.Time, p *peer) time.Duration {
+	took := now.Sub(p.box.since)
+	p.dial.hung = took >= hungDial && !p.beaconsMissing(now, took)
+	if !p.dial.hung || p.recv.helloed {
+		return 0
+	}
+	hung := 0
+	for _, other := range e.peers.sorted {
+		if other.dial.hung && !other.canSend() {
+			hung++
+		}
+	}
+	if hung < congestedPeers {
+		return 0
+	}
+	return time.Duration(e.rng.Int64N(int64(min(time.Duration(hung)*took, maxCongestionPause))))
+}

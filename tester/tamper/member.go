@@ -25,7 +25,7 @@ const (
 	whisperAt    = 5 * time.Millisecond // time between two whispers
 	shoutEach    = 10                   // number of whispers between two shouts
 	sendTimeout  = time.Second          // how long a message may wait for room
-	closeTimeout = 10 * time.Second
+	closeTimeout = 40 * time.Second
 	group        = "TAMPER"
 	mark         = "X-TAMPER" // a header that repeats the name
 )

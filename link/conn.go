@@ -41,17 +41,17 @@ const (
 
 // Conn is an open connection. Its methods may be called by any goroutine.
 type Conn struct {
+	// Small fields stand together, because a mesh has thousands of connections.
+
 	nc      net.Conn
 	raw     syscall.RawConn // of nc, to read and write without blocking; nil if there is none
 	remote  peer
 	limits  frameLimits
-	pubsub  bool    // subscriptions are delivered as messages
 	release func()  // tells the Listener that the connection has ended, or nil
 	records records // nil if frames travel as they are
 
 	// Owned by the reader, and between two readers by the idle poller.
 	surplus     []byte        // bytes that came with the end of the handshake
-	pollsIdle   bool          // needs no goroutine while there is nothing to read
 	opening     *Opening      // nil once the peer has introduced itself
 	wokenAt     time.Duration // when something last came after a wait, since epoch
 	pollSlot    pollSlot
@@ -67,9 +67,11 @@ type Conn struct {
 
 	mu         sync.Mutex
 	state      atomic.Int32  // written under mu
+	closedByUs bool          // this end closed; guarded by mu
+	pubsub     bool          // subscriptions are delivered as messages
+	pollsIdle  bool          // needs no goroutine while there is nothing to read; owned by the reader
 	handler    Handler       // nil until Start; guarded by mu
 	failure    error         // what broke writing; guarded by mu
-	closedByUs bool          // this end closed; guarded by mu
 	timer      *time.Timer   // closes a draining or broken Conn; guarded by mu
 	wroteAt    time.Time     // end of the last write; guarded by mu
 	writerDone chan struct{} // closed when writing ends; nil if nothing waits for that; guarded by mu
@@ -79,8 +81,8 @@ type Conn struct {
 	readerTaken     bool    // a caller of AcquireReader has it
 	readInterrupted bool    // InterruptRead was called, and the read deadline has passed
 
-	writing  atomic.Bool // there is a writer, which owns w; set under mu, and unset under queueMu too
 	slowLink bool        // see adaptKernel; owned by the writer
+	writing  atomic.Bool // there is a writer, which owns w; set under mu, and unset under queueMu too
 	w        *writer
 	// Messages, and their bytes, that a writer has taken and the kernel has not.
 	takenMsgs, takenBytes atomic.Int64

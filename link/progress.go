@@ -22,17 +22,14 @@ const (
 // A ProgressHandler is a Handler that also learns of messages that take long to arrive.
 type ProgressHandler interface {
 	// Receiving is called like Receive, when a read has ended within a message. At least 1 KiB
-	// and 50 ms lie between two calls.
+	// lies between two calls, and within one message at least 50 ms.
 	Receiving(c *Conn)
 }
 
 // traffic counts the bytes of a connection after its handshake.
 type traffic struct {
 	read, written atomic.Int64
-	// The reader last called Receiving after noticedBytes, at the time noticedAt since epoch.
-	noticedBytes int64
-	noticedAt    time.Duration
-	roundTrip    time.Duration
+	roundTrip     time.Duration
 }
 
 // Moved returns the number of bytes that were received and sent. On Linux and macOS, bytes count
@@ -71,22 +68,23 @@ func (c *Conn) CloseWhenFlushed(patience time.Duration) {
 	})
 }
 
+// countRead counts n bytes that have arrived.
+func (r *reader) countRead(n int) {
+	r.c.traffic.read.Add(int64(n))
+	r.unnoticed = min(r.unnoticed+n, receivingBytes)
+}
+
 // noteReceiving tells a ProgressHandler that a message has arrived in part.
 func (r *reader) noteReceiving() {
-	if len(r.partial) == 0 && !r.dec.midMessage() {
-		return
-	}
-	t := &r.c.traffic
-	read := t.read.Load()
-	if read-t.noticedBytes < receivingBytes {
+	if r.unnoticed < receivingBytes || len(r.partial) == 0 && !r.dec.midMessage() {
 		return
 	}
 	now := time.Since(epoch)
-	if t.noticedBytes > 0 && now-t.noticedAt < receivingInterval {
+	if r.noticedAt != 0 && now-r.noticedAt < receivingInterval {
 		return
 	}
-	t.noticedBytes = read
-	t.noticedAt = now
+	r.unnoticed = 0
+	r.noticedAt = now
 	if h, ok := r.c.handler.(ProgressHandler); ok && r.c.state.Load() == stateOpen {
 		h.Receiving(r.c)
 	}

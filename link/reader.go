@@ -25,8 +25,10 @@ type reader struct {
 	afterLarge bool          // a large frame has just ended: see readAhead
 	expectMore bool          // more is likely to come soon: see warmWindow
 	after      [readAhead]byte
-	unfinished int64 // bytes that the Budget counts
-	progress   int   // bytes since the last progress: see noteProgress
+	unfinished int64         // bytes that the Budget counts
+	progress   int           // bytes since the last progress: see noteProgress
+	unnoticed  int           // bytes since the last call of Receiving, up to receivingBytes
+	noticedAt  time.Duration // time of that call, since epoch
 
 	batch   *Batch // being decoded; nil otherwise
 	handoff Relief // the handler, if it is one
@@ -173,7 +175,7 @@ func (r *reader) readFrames() error {
 	if err != nil {
 		return err
 	}
-	r.c.traffic.read.Add(int64(n - len(r.partial)))
+	r.countRead(n - len(r.partial))
 	r.shortRead = n < room
 	if err := r.setTTL(0); err != nil {
 		return err
@@ -198,7 +200,7 @@ func (r *reader) readBody(space []byte) error {
 	if err := r.setTTL(0); err != nil {
 		return err
 	}
-	r.c.traffic.read.Add(int64(n))
+	r.countRead(n)
 	r.noteProgress(n)
 	r.shortRead = n < len(space)+len(after)
 	after = after[:max(0, n-len(space))]

@@ -20,13 +20,13 @@ const (
 // some through. A HELLO of the peer still causes a dial at once.
 func (e *Engine) congestionPause(now mono.Time, p *peer) time.Duration {
 	took := now.Sub(p.box.since)
-	p.dial.hung = took >= hungDial && !p.beaconsMissing(now, took)
-	if !p.dial.hung || p.recv.helloed {
+	p.hung = took >= hungDial && !p.beaconsMissing(now, took)
+	if !p.hung || p.recv.helloed {
 		return 0
 	}
 	hung := 0
 	for _, other := range e.peers.sorted {
-		if other.dial.hung && !other.canSend() {
+		if other.hung && !other.canSend() {
 			hung++
 		}
 	}

@@ -102,7 +102,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	}
 	p := d.peer
 	p.dial.attempt = Attempt{}
-	p.dial.hung = false
+	p.hung = false
 	if !in.Peer.IsZero() && in.Peer != p.id {
 		e.wrongPeer(now, p, d.box, in.Peer, fx)
 		return

@@ -14,12 +14,12 @@ import (
 // used again, and the next one starts with its own HELLO.
 type mailbox struct {
 	link       Link
-	up         bool // the handshake is done, and HELLO sent
 	eps        []zre.Endpoint
 	since      mono.Time      // when the dial began
 	remote     netip.AddrPort // the address that it is connected to
 	local      netip.Addr     // this node's address on the connection
 	localOwned bool           // Addrs has listed local since; the connection may be older than that
+	up         bool           // the handshake is done, and HELLO sent
 	key        curve.Key      // the peer's key; zero unless secure
 	seq        uint16         // the last sequence number sent
 

@@ -43,6 +43,7 @@ type peer struct {
 	phase peerPhase
 	key   curve.Key // to dial it with; zero unless secure
 	bound bool      // a connection has proved that the ID belongs to key: see bind
+	hung  bool      // the last dial got no answer: see congestionPause
 
 	box    *mailbox // nil while there is neither a connection nor a dial
 	newBox *mailbox // a dial to a newer endpoint, beside box
@@ -71,7 +72,6 @@ type dialState struct {
 	backoff time.Duration // least time between two dials
 	last    mono.Time
 	at      mono.Time // mono.Never if no dial is due
-	hung    bool      // see congestionPause
 	attempt Attempt   // the last dial that failed
 }
 
@@ -86,9 +86,9 @@ type helloState struct {
 // recvState is the session in which a peer sends to this node.
 type recvState struct {
 	helloed bool      // its HELLO has arrived, and the session lasts
+	paused  bool      // the driver does not read link: the application is slow
 	link    Link      // the connection that carries it; 0 for none
 	lostAt  mono.Time // when the last connection ended; mono.Never while there is one
-	paused  bool      // the driver does not read link: the application is slow
 
 	lastSeq uint16 // the last sequence number received
 	seqWrap seqWrap

@@ -10,7 +10,7 @@ import (
 type Mutex struct {
 	mu    sync.Mutex
 	held  atomic.Bool // by a goroutine of a simulation, which does not keep mu
-	freed sync.Cond
+	freed *sync.Cond  // nil outside a simulation
 }
 
 // Lock locks m.
@@ -22,8 +22,8 @@ func (m *Mutex) Lock() {
 	if !Active() {
 		return
 	}
-	if m.freed.L == nil {
-		m.freed.L = &m.mu
+	if m.freed == nil {
+		m.freed = sync.NewCond(&m.mu)
 	}
 	m.held.Store(true)
 	m.mu.Unlock()

@@ -29,15 +29,18 @@ const (
 
 // setRetransmit makes the kernel deliver data within a second after a network outage. Without
 // it, TCP doubles the time between attempts, and may wait half a minute after an outage of
-// half a minute. Older kernels ignore the option.
-func setRetransmit(nc net.Conn) {
+// half a minute. Older kernels ignore the option. connecting is how long the dial took.
+func setRetransmit(nc net.Conn, connecting time.Duration) {
 	raw := rawConn(nc)
 	if raw == nil {
 		return
 	}
 	_ = raw.Control(func(fd uintptr) { // fails only if it was closed
 		if syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpUserTimeout, int(retransmitTimeout.Milliseconds())) == nil {
-			_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpRTOMax, int(retransmitInterval(int(fd)).Milliseconds()))
+			_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpRTOMax, int(maxRetransmitInterval.Milliseconds()))
+		}
+		if 3*connecting > maxRetransmitInterval {
+			followRoundTrip(int(fd))
 		}
 	})
 }

@@ -2,10 +2,13 @@
 
 package link
 
-import "net"
+import (
+	"net"
+	"time"
+)
 
 // setRetransmit does nothing: only Linux can.
-func setRetransmit(net.Conn) {}
+func setRetransmit(net.Conn, time.Duration) {}
 
 // Stranded does nothing: only Linux can.
 func (c *Conn) Stranded(bool) {}

@@ -82,17 +82,13 @@ func (n *Node) startDial(d *node.Dial) {
 	}
 }
 
-// dialSteps is how many steps a dial has, each of which may take Limits.Handshake: TCP, the
-// greeting, and two commands of CURVE.
-const dialSteps = 4
-
 // dial waits for a connection and tells the engine the result.
 func (n *Node) dial(w *peerConn, k *dialRequest, eps []zre.Endpoint, key curve.Key) {
 	defer n.work.Done()
 	defer n.dialLimiter.done(k)
 	cfg := n.linkConfig(link.Dealer)
 	cfg.PeerKey = key
-	ctx, cancel := context.WithTimeout(n.dials.ctx, dialSteps*cfg.Limits.Handshake)
+	ctx, cancel := context.WithCancel(n.dials.ctx)
 	n.mu.Lock()
 	n.contacts.dialing(w.peer, nil)
 	if w.cancel = cancel; w.closed { // closeLink was called meanwhile

@@ -184,7 +184,7 @@ func TestDialOverIPv6(t *testing.T) {
 
 // For a link-local address without a zone, every link is tried.
 func TestLinkLocalWithoutAZoneIsTriedOnEveryLink(t *testing.T) {
-	addrs, err := addresses(t.Context(), zre.Endpoint{Host: "fe80::5", Port: 1})
+	addrs, err := addresses(t.Context(), zre.Endpoint{Host: "fe80::5", Port: 1}, time.Second)
 	if err != nil && len(addrs) == 0 {
 		t.Skipf("no link on this system: %v", err)
 	}
@@ -199,7 +199,7 @@ func TestLinkLocalWithoutAZoneIsTriedOnEveryLink(t *testing.T) {
 		}
 	}
 	for _, host := range []string{"fe80::5%nowhere", "fd00::5", "10.0.0.5"} {
-		addrs, err := addresses(t.Context(), zre.Endpoint{Host: host, Port: 1})
+		addrs, err := addresses(t.Context(), zre.Endpoint{Host: host, Port: 1}, time.Second)
 		if err != nil || len(addrs) != 1 || addrs[0].String() != host {
 			t.Errorf("%s became %v, %v", host, addrs, err)
 		}

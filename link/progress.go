@@ -36,13 +36,19 @@ type traffic struct {
 // as sent when the peer's host has confirmed them; elsewhere, when the kernel has accepted them.
 // Only a change of these numbers has a meaning.
 func (c *Conn) Moved() (in, out int64) {
-	out = c.traffic.written.Load()
+	return c.traffic.read.Load(), c.traffic.written.Load() - int64(c.Unconfirmed())
+}
+
+// Unconfirmed returns how many bytes the kernel has accepted, and the peer's host has not confirmed.
+// It returns 0 on other systems than Linux and macOS.
+func (c *Conn) Unconfirmed() (n int) {
 	if simulated, ok := c.nc.(interface{ Unconfirmed() int }); ok {
-		out -= int64(simulated.Unconfirmed())
-	} else if c.raw != nil {
-		_ = c.raw.Control(func(fd uintptr) { out -= int64(unconfirmed(int(fd))) }) // fails only if it was closed
+		return simulated.Unconfirmed()
 	}
-	return c.traffic.read.Load(), out
+	if c.raw != nil {
+		_ = c.raw.Control(func(fd uintptr) { n = unconfirmed(int(fd)) }) // fails only if it was closed
+	}
+	return n
 }
 
 // RoundTrip returns the time of one round trip in the handshake.

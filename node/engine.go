@@ -185,6 +185,8 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 		e.receiving(now, in, fx)
 	case *Wrote:
 		e.wrote(now, in, fx)
+	case *Drained:
+		e.drained(in)
 	case *Heard:
 		e.heard(now, in, fx)
 	case *Up:

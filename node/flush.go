@@ -39,7 +39,26 @@ func (e *Engine) Unconfirmed() []Unconfirmed { return slices.Clone(e.flush.uncon
 func (e *Engine) closing() bool { return e.stopping || e.flush.on }
 
 // unconfirmed returns how many whispers and shouts p has not confirmed.
-func (p *peer) unconfirmed() int { return p.box.unacked() + p.held.len() }
+func (p *peer) unconfirmed() int {
+	if p.box.drained {
+		return 0
+	}
+	return p.box.unacked() + p.held.len()
+}
+
+// drained takes the word of TCP for a peer of another implementation that has never answered a
+// PING, as it may not know how.
+func (e *Engine) drained(in *Drained) {
+	d := e.outs[in.Link]
+	if d == nil || d.peer == nil || !e.flush.on {
+		return
+	}
+	p := d.peer
+	answers := p.profile.sameLib || d.box.pingsSent > p.live.openPings
+	if !answers && d.box.msgs == 0 && p.held.len() == 0 {
+		d.box.drained = true
+	}
+}
 
 func (e *Engine) startFlush(now mono.Time, fx *Effects) {
 	e.flush = flushState{on: true, since: now}
@@ -53,7 +72,7 @@ func (e *Engine) startFlush(now mono.Time, fx *Effects) {
 }
 
 // tickFlush asks peers to confirm what they were sent, and stops the node when no peer is worth
-// waiting for. Every implementation answers a PING after it has read what came before.
+// waiting for. A peer answers a PING after it has read what came before.
 func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 	waits := false
 	for i := len(e.peers.sorted) - 1; i >= 0; i-- { // a PING may remove its peer
@@ -95,9 +114,11 @@ func (e *Engine) endFlush(fx *Effects) {
 }
 
 // exitDuringFlush records what a peer that exits has lost. Messages that merely cross its goodbye
-// do not count: nodes that are closed together would all fail.
+// do not count: nodes that are closed together would all fail. Other implementations may leave
+// without a goodbye.
 func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effects) {
-	crossed := exit.Reason == ReasonGoodbye && now.Sub(e.flush.since) < p.patience(stopTimeout, 2)
+	leaves := exit.Reason == ReasonGoodbye || !p.profile.sameLib
+	crossed := leaves && now.Sub(e.flush.since) < p.patience(stopTimeout, 2)
 	if !crossed {
 		e.noteUnconfirmed(p, exit.Lost, fx)
 	}

@@ -98,6 +98,10 @@ type Wrote struct {
 	Bytes int
 }
 
+// Drained means that the peer's host has confirmed all that the network has accepted on a link.
+// It matters only after StopNode with Flush.
+type Drained struct{ Link Link }
+
 // Paused means that the driver has stopped reading a link (On), or resumed it, because the
 // application is slow.
 type Paused struct {
@@ -137,6 +141,7 @@ func (*Receiving) input() {}
 func (*Malformed) input() {}
 func (*Lost) input()      {}
 func (*Wrote) input()     {}
+func (*Drained) input()   {}
 func (*Paused) input()    {}
 func (*Addrs) input()     {}
 func (*Found) input()     {}
@@ -195,6 +200,8 @@ func (i *Lost) String() string {
 func (i *Wrote) String() string {
 	return fmt.Sprintf("wrote %s msgs %d bytes %d", i.Link, i.Msgs, i.Bytes)
 }
+
+func (i *Drained) String() string { return "drained " + i.Link.String() }
 
 func (i *Paused) String() string {
 	if i.On {

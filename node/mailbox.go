@@ -46,6 +46,7 @@ type mailbox struct {
 	// The peer has not confirmed yet that it resumes the session over this mailbox. Until
 	// then, PING-OKs answer PINGs of the mailbox before.
 	resumePending bool
+	drained       bool // see Engine.drained
 	repeatsHello  bool // repeatHello has dialed it
 }
 

@@ -145,6 +145,8 @@ func parseOther(w *words, word string) (Input, error) {
 	switch word {
 	case "receiving":
 		return &Receiving{Link: w.link()}, nil
+	case "drained":
+		return &Drained{Link: w.link()}, nil
 	case "malformed":
 		return &Malformed{Link: w.link(), What: w.next()}, nil
 	case "lost":

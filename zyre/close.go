@@ -126,9 +126,31 @@ func (n *Node) stop(atOnce bool) {
 	if n.phase == phaseRunning {
 		n.phase = phaseClosing
 		close(n.stopping)
+		n.work.Go(n.reportDrained)
 		n.signalRoom()
 	}
 	_ = n.request(&node.StopNode{Now: atOnce, Flush: true}) // fails if it is stopping already
+}
+
+// drainedPoll is the time between two questions to the kernel while the node closes.
+const drainedPoll = 50 * time.Millisecond
+
+// reportDrained tells the engine which mailboxes TCP has delivered, until it has stopped.
+func (n *Node) reportDrained() {
+	for {
+		select {
+		case <-n.stopped:
+			return
+		case <-time.After(drainedPoll):
+		}
+		n.mu.Lock()
+		for number, w := range n.links {
+			if number.Dialled() && w.conn != nil && !w.closed && w.conn.Unconfirmed() == 0 {
+				n.stepLocked(&node.Drained{Link: number})
+			}
+		}
+		n.unlock()
+	}
 }
 
 // engineStopped ends a node whose engine has stopped; the rest happens in the background.

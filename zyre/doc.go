@@ -108,6 +108,7 @@
 //   - one that writes shouts to many members, and one that writes to Config.Logger,
 //     while there is something to write;
 //   - one for each peer that is a zyre doctor, at most four;
+//   - one while Close waits for confirmations;
 //   - with gossip, one for each endpoint of GossipBind, one for each hub that is
 //     being dialed, a reader and a writer for each connection, and one while tuples
 //     wait to be handled;

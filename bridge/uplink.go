@@ -169,10 +169,25 @@ func (b *Bridge) ping(ctx context.Context) error {
 
 // flush waits until the server has all that is queued for it. Without a link it does nothing.
 func (b *Bridge) flush(ctx context.Context) error {
-	if err := b.toServer.wait(ctx); err != nil || !b.nc.IsConnected() {
+	if err := b.toServer.wait(ctx); err != nil {
 		return err
 	}
-	return b.ping(ctx)
+	// If the link breaks just before the PING, the client keeps it for the next connection.
+	lost := b.nc.StatusChanged(nats.RECONNECTING)
+	defer b.nc.RemoveStatusListener(lost)
+	if !b.nc.IsConnected() {
+		return nil
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	answer := make(chan error, 1)
+	b.tasks.Go(func() { answer <- b.ping(ctx) })
+	select {
+	case err := <-answer:
+		return err
+	case <-lost:
+		return nats.ErrConnectionClosed
+	}
 }
 
 // send publishes a message. It puts PINGs among many messages, whose answers show progress.

@@ -175,6 +175,17 @@ func inTurn(end func(*zyretest.Host)) func(*sites) {
 	}
 }
 
+// quickKills kills each bridge soon after the other one of its site has restarted.
+func quickKills(w *sites) {
+	for i := range 24 {
+		h := []*site{w.a, w.b}[i%2].bridges[i/2%2]
+		h.Kill()
+		time.Sleep(300 * time.Millisecond)
+		h.Start()
+		time.Sleep(2530 * time.Millisecond)
+	}
+}
+
 // outage cuts the first site off the server.
 func outage(d time.Duration) func(*sites) {
 	return func(w *sites) {
@@ -202,6 +213,7 @@ func TestBridges(t *testing.T) {
 		lossy bool
 	}{
 		{name: "kills", play: inTurn((*zyretest.Host).Kill)},
+		{name: "quickKills", play: quickKills},
 		{name: "powerOffs", play: inTurn((*zyretest.Host).PowerOff)},
 		{name: "64kbit", play: uplinks(zyretest.Link{Rate: 8000})},
 		{name: "1Mbit", play: uplinks(zyretest.Link{Rate: 125_000, Delay: 50 * time.Millisecond})},

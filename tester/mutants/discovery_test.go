@@ -90,9 +90,6 @@ var interconnection = []mutant{
 		"queue-unbounded", "a high-water mark", "mailbox.room",
 		`return queued == 0 ||`, `return queued >= 0 ||`,
 	}, {
-		"slow-for-ever", "a full send queue means that the peer does not respond", "mailbox.overflowAt",
-		`if queued > 0 {`, `if queued < 0 {`,
-	}, {
 		"stranger-refused", "a message of an unknown node, HELLO, makes it a new peer", "Engine.hello",
 		`if p = discover(…); p == nil {`, `if p == nil {`,
 	},

@@ -15,6 +15,7 @@ const (
 	doubts     = "whether a HELLO answers ours is asked by a PING"
 	unknownIDs = "unknown ids advance the sequence"
 	limits     = "limits of thousands: pending messages, groups, mute connections, peers"
+	stuck      = "a full send queue means that the peer does not respond"
 	secrecy    = "a secure mesh"
 	moves      = "a session with another node of this library outlasts its connections"
 )
@@ -131,6 +132,9 @@ var scripts = []scripted{
 		return fmt.Errorf(…, ErrMalformed, kind, err)`, `if err != nil || kind > KindGoodbye {
 		*m = Msg{}
 		return fmt.Errorf(…, ErrMalformed, kind, err)`, "zre.TestDecodeKeepsTheSequenceOfUnknownMessages",
+	}, {
+		"slow-for-ever", stuck, "mailbox.overflowAt",
+		`if queued > 0 {`, `if queued < 0 {`, "slow-peer",
 	}, {
 		"pending-unbounded", limits, "Engine.keepPending",
 		`len(pending) >= most ||`, ``, "pending-bounded",

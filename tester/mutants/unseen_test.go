@@ -24,6 +24,7 @@ var unseens = []unseen{
 	{greetings, "100 seeds do not tell an engine that greets once"},
 	{doubts, "600 seeds do not tell an engine that does not"},
 	{unknownIDs, "nobody sends them"},
+	{stuck, "in 100 seeds, no queue stands still for that long while its peer is heard"},
 	{limits, "worlds are too small to reach them"},
 	{secrecy, "worlds have none"},
 	{moves, "an EXIT that says what is lost breaks no promise"},

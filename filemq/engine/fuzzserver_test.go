@@ -42,8 +42,9 @@ type wildServer struct {
 
 // wildLine is the traffic of a connection.
 type wildLine struct {
-	queued  int // bytes
-	content int // bytes of CHEEZBURGERs in queued
+	queued  int  // bytes
+	content int  // bytes of CHEEZBURGERs in queued
+	ours    bool // it has sent X-CREDIT
 	granted uint64
 	load    *Load
 	path    string // path of the present file
@@ -107,6 +108,7 @@ func (w *wildServer) input(op, arg byte) Input {
 		m.Options.Add(optionHeld, string((&heldFile{complete: arg&8 == 8, bytes: int64(arg), sha256: SHA256{arg >> 4}, path: path}).append(nil)))
 		return &Read{Link: link, Msgs: []wire.Msg{m}}
 	case 13:
+		line.ours = true
 		if c := w.s.client(link); c != nil && c.ready && c.minCredit == 0 && arg > 0 {
 			line.granted = uint64(arg)
 			if line.load != nil { // a load that began with the earlier credit is still sent
@@ -139,6 +141,10 @@ func (w *wildServer) check() {
 		line := w.lines[w.fx.Sends[i].Link]
 		switch m.Kind {
 		case wire.OHAIOK, wire.ICANHAZOK, wire.HUGZOK:
+		case wire.HUGZ:
+			if !line.ours {
+				w.t.Fatal("sent HUGZ to a client without X-CREDIT")
+			}
 		case wire.SRSLY, wire.RTFM:
 			line.path = ""
 		case wire.CHEEZBURGER:

@@ -2,6 +2,7 @@ package zyretest
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -36,7 +37,8 @@ func Start(t testing.TB, cfg zyre.Config, peers ...*zyre.Node) *zyre.Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := node.Close(context.Background()); err != nil {
+		// A test may end while messages to a stopped peer are under way.
+		if err := node.Close(context.Background()); err != nil && !errors.Is(err, zyre.ErrUnconfirmed) {
 			t.Error(err)
 		}
 	})

@@ -29,7 +29,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 		fx.Events = append(fx.Events, Event{
 			Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: box.unacked() + p.held.len(),
 		})
-		e.exitDuringFlush(now, p, box, &fx.Events[len(fx.Events)-1], fx)
+		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)
 	}
 	p.held = nil
 	for _, g := range p.profile.groups {

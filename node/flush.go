@@ -116,14 +116,10 @@ func (e *Engine) endFlush(fx *Effects) {
 // exitDuringFlush records what a peer that exits has lost. Messages that merely cross its goodbye
 // do not count: nodes that are closed together would all fail. Other implementations may leave
 // without a goodbye.
-func (e *Engine) exitDuringFlush(now mono.Time, p *peer, box *mailbox, exit *Event, fx *Effects) {
-	const transfer = 64 << 10 // bytes that a long round trip alone does not explain
+func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effects) {
 	leaves := exit.Reason == ReasonGoodbye || !p.profile.sameLib
-	moment := p.patience(stopTimeout, 2)
-	if box != nil && box.unconfirmedBytes+int64(box.bytes) > transfer {
-		moment = stopTimeout
-	}
-	if !leaves || now.Sub(e.flush.since) >= moment {
+	crossed := leaves && now.Sub(e.flush.since) < p.patience(stopTimeout, 2)
+	if !crossed {
 		e.noteUnconfirmed(p, exit.Lost, fx)
 	}
 }

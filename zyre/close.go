@@ -30,7 +30,7 @@ type lifecycle struct {
 	phase    phase         // guarded by Node.mu
 	stopping chan struct{} // closed when Close begins
 	stopped  chan struct{} // closed when the engine has stopped
-	reported atomic.Bool   // Close has returned an error for lost messages
+	called   atomic.Bool   // Close was called
 	done     chan struct{} // closed when everything of the node has ended
 	// work counts goroutines, open connections and pending alarms; mailboxes counts
 	// connected mailboxes. Both grow only while the node is active.
@@ -53,10 +53,14 @@ type lifecycle struct {
 // returns ctx.Err(). If ctx is canceled, before the call or during it, Close
 // still takes up to a second, so that the context whose end stops the program
 // can be passed. The node has ended in either case. Close may be called several times, also
-// concurrently: every call waits for the end, and one of them returns ErrUnconfirmed.
+// concurrently: every call waits for the end, and only the first returns ErrUnconfirmed.
 func (n *Node) Close(ctx context.Context) error {
+	first := !n.called.Swap(true)
 	n.stop(false)
 	if n.flushed(ctx) {
+		if !first {
+			return nil
+		}
 		return n.unconfirmed()
 	}
 	n.stop(true)
@@ -66,7 +70,7 @@ func (n *Node) Close(ctx context.Context) error {
 		_ = n.gossip.relay.Close(ctx)
 	}
 	<-n.done
-	if n.unconfirmed() == nil && errors.Is(ctx.Err(), context.Canceled) {
+	if (!first || n.unconfirmed() == nil) && errors.Is(ctx.Err(), context.Canceled) {
 		return nil // only the goodbye was still on its way
 	}
 	return ctx.Err()
@@ -78,7 +82,7 @@ func (n *Node) unconfirmed() error {
 	n.mu.Lock()
 	all := n.engine.Unconfirmed()
 	n.mu.Unlock()
-	if len(all) == 0 || n.reported.Swap(true) {
+	if len(all) == 0 {
 		return nil
 	}
 	var parts []string

@@ -70,7 +70,7 @@ func (n *Node) Close(ctx context.Context) error {
 		_ = n.gossip.relay.Close(ctx)
 	}
 	<-n.done
-	if (!first || n.unconfirmed() == nil) && errors.Is(ctx.Err(), context.Canceled) {
+	if n.unconfirmed() == nil && errors.Is(ctx.Err(), context.Canceled) {
 		return nil // only the goodbye was still on its way
 	}
 	return ctx.Err()

@@ -19,7 +19,7 @@ const (
 // A doctor is a peer that has asked which peers this node has. Guarded by Node.mu.
 type doctor struct {
 	id   ID
-	told []byte // the last view of this session
+	told []byte // the last view since it entered
 }
 
 // noticeDoctor starts to send views to a peer that has entered, if its headers ask for

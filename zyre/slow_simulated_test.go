@@ -130,6 +130,23 @@ func TestCloseReportsWhatHasNotArrived(t *testing.T) {
 	}
 }
 
+func TestASecondCloseThatDropsMessagesFails(t *testing.T) {
+	overLink(t, slowLinks["1Mbit"], zyre.Config{}, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
+		ann.Whisper(t.Context(), bob.ID(), make([]byte, 2<<20))
+		first := make(chan error)
+		go func() { first <- ann.Close(t.Context()) }()
+		time.Sleep(time.Second)
+		canceled, cancel := context.WithCancel(t.Context())
+		cancel()
+		if err := ann.Close(canceled); !errors.Is(err, context.Canceled) {
+			t.Errorf("the second Close returns %v", err)
+		}
+		if err := <-first; !errors.Is(err, zyre.ErrUnconfirmed) {
+			t.Errorf("the first Close returns %v", err)
+		}
+	})
+}
+
 func TestLongMessagesInBothDirections(t *testing.T) {
 	overSlowLinks(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
 		ann.Whisper(t.Context(), bob.ID(), make([]byte, 5<<20))

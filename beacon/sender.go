@@ -154,8 +154,10 @@ func openSendSocket(key senderKey) (*sendSocket, error) {
 	if key.group == loopbackGroup {
 		// Each of these settings keeps the datagrams inside the host.
 		options := ipv4.NewPacketConn(conn)
-		_ = options.SetMulticastInterface(&net.Interface{Index: key.index})
-		_ = options.SetMulticastTTL(0)
+		interfaceErr := options.SetMulticastInterface(&net.Interface{Index: key.index})
+		if ttlErr := options.SetMulticastTTL(0); ttlErr != nil && interfaceErr != nil {
+			return nil, errors.Join(interfaceErr, ttlErr, conn.Close())
+		}
 	}
 	return newSendSocket(conn, raw, key.index), nil
 }

@@ -20,12 +20,15 @@ const (
 )
 
 // ConnectTime returns how long a new connection with the most distant peer may take.
-func ConnectTime(n *zyre.Node) time.Duration {
+func ConnectTime(n *zyre.Node) time.Duration { return connectTrips * min(LongestTrip(n), maxRTT) }
+
+// LongestTrip returns the round trip to the most distant peer.
+func LongestTrip(n *zyre.Node) time.Duration {
 	var longest time.Duration
 	for _, p := range n.Peers() {
 		longest = max(longest, p.RTT)
 	}
-	return connectTrips * min(longest, maxRTT)
+	return longest
 }
 
 // Meeting reports whether n is connecting with a node that has not entered yet.

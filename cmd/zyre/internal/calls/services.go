@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -80,18 +81,14 @@ const (
 
 // Collect asks every node about each service that it offers.
 func Collect(ctx context.Context, m *service.Mesh) []Offered {
-	var trip time.Duration
-	for _, p := range m.Node().Peers() {
-		trip = max(trip, p.RTT)
-	}
-	ctx, cancel := context.WithTimeout(ctx, tellTime+tellTrips*trip)
+	ctx, cancel := context.WithTimeout(ctx, tellTime+tellTrips*reach.LongestTrip(m.Node()))
 	defer cancel()
 	var all []Offered
 	var mu sync.Mutex
 	var wait sync.WaitGroup
 	for _, group := range m.Node().PeerGroups() {
 		name, ok := strings.CutPrefix(group, "@")
-		ofBridges := strings.HasPrefix(name, "bridge/") || strings.HasPrefix(name, "bridges/")
+		ofBridges := strings.HasPrefix(name, "bridge/") || name == "bridges/busy"
 		if !ok || ofBridges {
 			continue
 		}

@@ -1,6 +1,8 @@
 // Package content publishes files on a mesh, and receives those of other nodes. Every
 // node gets what one publishes, also if it joins later.
 //
+//	// Discard: this program reads no events, and unread ones would stop the node.
+//	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
 //	c, err := content.Attach(node, content.Options{Inbox: "inbox", Notify: func(ev content.Event) { … }})
 //	err = c.Publish("holiday.mp4", "holiday.mp4")
 //
@@ -17,7 +19,13 @@
 // Event, until the file is removed from the inbox. On a secure mesh, a sender is a key.
 // Otherwise, it is the name of a node. A restart may change that name, so the files of a
 // sender that has left then belong to the next sender that publishes one of those names.
-// The file .senders in the inbox records the senders.
+// The file .senders in the inbox records the senders, and what they have delivered.
+//
+// # Changed files
+//
+// A received file whose content was changed in the inbox is never replaced or deleted. Both
+// ends get the event Failed instead. A new version stays with its publisher, and arrives
+// when the changed file has been renamed or removed.
 //
 // # Large files
 //

@@ -62,19 +62,14 @@ func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 	}
 }
 
-// has reports whether an announced file has already been delivered by the same sender.
-func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) (is filemq.Entry, ok bool) {
-	if !b.senders.owns(name, b.sender) {
-		return is, false
+// has reports whether a file of the same sender already has the announced content. It then
+// counts as delivered.
+func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
+	present, err := b.check(ctx, name, want.SHA256, b.knownDigest)
+	if err != nil || present.IsZero() || present != want.SHA256 || b.Moved() != nil {
+		return false
 	}
-	f, err := b.Store.Open(ctx, name)
-	if err != nil {
-		return is, false
-	}
-	is = f.Entry()
-	_ = f.Close() // it was only read
-	is.Path = want.Path
-	return is, is.SameContent(want)
+	return b.senders.record(receipt{Name: name, Sender: b.sender, SHA256: present.String()}) == nil
 }
 
 // openWhole opens a published or delivered file, if it has that content.
@@ -84,7 +79,7 @@ func (c *Content) openWhole(name string, sha256 filemq.SHA256) (filemq.Content, 
 	}
 	out := c.outbox.get()
 	for _, store := range []*dirstore.Store{out, c.in} {
-		if store == nil || store == c.in && c.senders.get(name) == "" {
+		if store == nil || store == c.in && c.senders.receipt(name).Sender == "" {
 			continue
 		}
 		f, err := store.Open(c.ctx, name)

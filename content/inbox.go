@@ -12,23 +12,24 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/errtext"
+	"github.com/zyremesh/go-zyre/internal/fileguard"
 )
 
 // inbox is the part of a store that one sender can change, for everybody or for one
-// group. It refuses changes of files that belong to another sender.
+// group. It refuses changes of files that belong to another sender, or that the owner of
+// the inbox has changed.
 type inbox struct {
 	*dirstore.Store
 	senders  *senders
 	sender   string
+	foreign  bool   // the server of the sender may be another implementation
 	folder   string // "@group/", or "" for everybody
 	incoming *incomingFiles
 	slots    chan struct{}                                     // one for each file that arrives in pieces
 	ask      func(ctx context.Context, want filemq.Entry) bool // whether to receive a file; nil: yes
-	notify   func(filemq.Event)                                // reports events when the sender has left; may be nil
+	notify   func(filemq.Event)                                // reports events when the sender has left
 }
-
-// errTaken means that a name belongs to another sender, or to the owner of the inbox.
-var errTaken = errors.New("a file of that name did not come from this sender: remove it to receive this one")
 
 // name returns the name of a file in the whole store.
 func (b *inbox) name(path string) (string, error) {
@@ -49,15 +50,24 @@ func (b *inbox) localName(name string) (path string, ok bool) {
 	return strings.CutPrefix(name, b.folder)
 }
 
-// Snapshot implements filemq.Source. It has only the files that the sender needs to know.
+// Snapshot implements filemq.Source. It has only the files that the sender needs to know, as
+// they were delivered: a change by the owner of the inbox is no reason to send one again.
 func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	st, err := b.Store.Snapshot(ctx)
+	if b.Moved() != nil {
+		st.Entries = nil // the files then fail, which tells both ends
+	}
 	kept := st.Entries[:0]
 	for _, e := range st.Entries {
-		if path, ok := b.localName(e.Path); ok && !e.Deleted && b.senders.owns(e.Path, b.sender) && !b.justRemoved(e.Path) {
-			e.Path = path
-			kept = append(kept, e)
+		path, ok := b.localName(e.Path)
+		if !ok || e.Deleted || !b.senders.owns(e.Path, b.sender) || b.justRemoved(e.Path) {
+			continue
 		}
+		if r := b.senders.receipt(e.Path); !r.covers(e.SHA256) {
+			e = filemq.Entry{SHA256: r.digest()}
+		}
+		e.Path = path
+		kept = append(kept, e)
 	}
 	st.Entries = kept
 	return st, err
@@ -83,21 +93,6 @@ func (b *inbox) Partials(ctx context.Context) ([]filemq.Begun, error) {
 	return kept, err
 }
 
-// check returns errTaken if a file of that name belongs to another sender or to the owner
-// of the inbox. The store handles names that the system refuses.
-func (b *inbox) check(name string) error {
-	if b.senders.owns(name, b.sender) {
-		return nil
-	}
-	if _, err := b.senders.root.Lstat(filepath.FromSlash(name)); err != nil {
-		return nil
-	}
-	if err := b.Conflict(name); err != nil {
-		return err // the name has another spelling
-	}
-	return fmt.Errorf("content: %q: %w", name, errTaken)
-}
-
 // Create implements filemq.Store.
 func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
 	if name, err := b.name(want.Path); err == nil {
@@ -112,7 +107,7 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(conte
 	if err != nil {
 		return nil, err
 	}
-	if err := b.check(name); err != nil {
+	if err := b.precheck(ctx, name, want.SHA256); err != nil {
 		return nil, err
 	}
 	want.Path = name
@@ -139,10 +134,30 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if !b.senders.owns(name, b.sender) {
 		return fmt.Errorf("content: %q is not removed: it did not come from this sender", name)
 	}
-	if err := b.Store.Delete(ctx, name, at); err != nil {
+	if err := b.Moved(); err != nil {
 		return err
 	}
-	return b.senders.set(name, "")
+	guard := func(next [32]byte) error {
+		_, err := b.check(ctx, name, next, b.readDigest)
+		return err
+	}
+	err = b.Store.Delete(fileguard.With(ctx, guard), name, at)
+	if errors.Is(err, errChanged) {
+		err = b.notRemoved()
+	} else if err != nil {
+		return err
+	}
+	// A file that has stayed belongs to the owner of the inbox from now on.
+	return errors.Join(err, b.senders.record(receipt{Name: name}))
+}
+
+// notRemoved returns the final refusal to delete a changed file.
+func (b *inbox) notRemoved() error {
+	const text = "the file was changed here, so it stays"
+	if b.foreign { // a server in C would hang on the report that ErrKept causes
+		return errtext.New(text, filemq.ErrDeclined)
+	}
+	return errtext.New(text, filemq.ErrDeclined, fileguard.ErrKept)
 }
 
 // checkedPartial is a file that arrives from the sender.
@@ -156,20 +171,27 @@ type checkedPartial struct {
 func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	path := is.Path
 	is.Path = p.in.folder + path
-	before := p.in.senders.get(p.name)
-	err := p.in.check(p.name)
-	if err == nil {
-		// Record the sender before the file gets its name, so that a crash leaves no file
-		// without one.
-		err = p.in.senders.set(p.name, p.in.sender)
+	senders := p.in.senders
+	var before, after receipt
+	guard := func(next [32]byte) error {
+		present, err := p.in.check(ctx, p.name, next, p.in.readDigest)
+		if err != nil {
+			return err
+		}
+		// Record the file before it gets its name, so that a crash leaves none without a receipt.
+		before = senders.receipt(p.name)
+		after = receipt{Name: p.name, Sender: p.in.sender, SHA256: filemq.SHA256(next).String()}
+		during := after
+		if !present.IsZero() {
+			during.Before = present.String()
+		}
+		return senders.record(during)
 	}
-	if err != nil {
-		return filemq.Entry{}, errors.Join(err, p.Close())
-	}
-	got, err := p.Partial.Commit(ctx, is)
+	got, err := p.Partial.Commit(fileguard.With(ctx, guard), is)
 	if err != nil && got.Path == "" {
-		return filemq.Entry{}, errors.Join(err, p.in.senders.set(p.name, before))
+		return filemq.Entry{}, errors.Join(err, senders.record(before))
 	}
+	_ = senders.record(after) // the receipt that the guard has stored covers the file too
 	got.Path = path
 	return got, err
 }

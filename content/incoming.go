@@ -113,8 +113,9 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 	}
 	defer func() { <-a.in.slots }()
 	want := a.wanted()
-	if is, ok := a.in.has(a.ctx, a.name, &want); ok {
-		a.got, a.had = is, is.Size
+	if a.in.has(a.ctx, a.name, &want) {
+		a.got = want
+		a.had = want.Size
 		return nil
 	}
 	if a.digest != nil {
@@ -164,14 +165,12 @@ func (a *incomingFile) reportProgress(there int64) {
 func (a *incomingFile) notifyEnd() {
 	ev := filemq.Event{Kind: filemq.Delivered, Path: "/" + a.name, Entry: a.got}
 	if a.err != nil {
-		if a.in.notify == nil || a.isEarly() || errors.Is(context.Cause(a.ctx), errNotWanted) || errors.Is(context.Cause(a.ctx), filemq.ErrRetracted) {
+		if a.isEarly() || errors.Is(context.Cause(a.ctx), errNotWanted) || errors.Is(context.Cause(a.ctx), filemq.ErrRetracted) {
 			return
 		}
 		ev.Kind, ev.Entry, ev.Reason = filemq.Failed, a.wanted(), a.err.Error()
 	}
-	if a.in.notify != nil {
-		a.in.notify(ev)
-	}
+	a.in.notify(ev)
 }
 
 // await waits for the result. When ctx ends, the file continues to arrive, unless it was

@@ -19,6 +19,11 @@ const (
 	GroupPrefix = "X-FILEMQ-GROUPS " // a server of files for groups
 )
 
+// announcesServer reports whether a group is the announcement of a server.
+func announcesServer(group string) bool {
+	return strings.HasPrefix(group, Prefix) || strings.HasPrefix(group, GroupPrefix)
+}
+
 // folderOf returns the folder for the files of a group, in stores and in virtual paths:
 // an @ and the name. All bytes other than letters, digits, - and _ become %XX.
 func folderOf(group string) (string, error) {

@@ -90,7 +90,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 
 	in := c.inboxOf(&p)
 	in.folder = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the folder
-	if _, ok := in.has(ctx, o.File, &want); ok {
+	if in.has(ctx, o.File, &want) {
 		return nil
 	}
 	part, err := in.create(ctx, want, in.Store.Resume)
@@ -101,7 +101,12 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 		err = nil
 	case c.ctx.Err() != nil: // nobody has decided about it
 		err = ErrClosed
+	case ctx.Err() != nil:
+		err = ctx.Err()
 	default:
+		if !errors.Is(err, filemq.ErrDeclined) {
+			in.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + o.File, Entry: want, Reason: err.Error()})
+		}
 		err = fmt.Errorf("%w: %w", ErrNotTaken, err)
 	}
 	if err != nil {
@@ -117,15 +122,17 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 	defer context.AfterFunc(c.ctx, func() { cancel(ErrClosed) })()
 	tell := c.notifier(p)
 	notify := func(ev filemq.Event) {
-		if tell != nil {
-			tell(ev)
-		}
-		_, has := in.has(ctx, in.folder+want.Path, want)
+		tell(ev)
+		name := in.folder + want.Path
 		switch {
-		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && has: // it came by another way
+		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && in.has(ctx, name, want): // it came by another way
 			cancel(errArrived)
 		case ev.Kind == filemq.Refused:
 			cancel(fmt.Errorf("%w: %s", ErrNotTaken, ev.Reason))
+		case ev.Kind == filemq.Failed, ev.Kind == filemq.Subscribed: // the name may be in use by now
+			if err := errors.Join(in.Moved(), in.precheck(ctx, name, want.SHA256)); err != nil {
+				cancel(fmt.Errorf("%w: %w", ErrNotTaken, err))
+			}
 		}
 	}
 	client, err := c.connect(p, endpointOf(p, fmt.Sprintf("tcp://*:%d", port)), notify)

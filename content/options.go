@@ -52,8 +52,8 @@ type Options struct {
 	// peer are in order. While it runs, files of that peer may have to wait. It must not
 	// call Close. It may be nil.
 	Notify func(Event)
-	// Logger receives the files that can't be published, with the reason. If nil, nothing
-	// is logged.
+	// Logger receives the files that can't be published, with the reason, and the Failed
+	// events if Notify is nil. If nil, nothing is logged.
 	Logger *slog.Logger
 }
 
@@ -66,7 +66,7 @@ const (
 	Delivered                 // a file from Peer is complete and verified
 	Retracted                 // Peer has retracted a file, which was removed
 	Sent                      // this node has sent Peer a file
-	Failed                    // a file could not be received, stored or sent, and will be tried again
+	Failed                    // a file could not be received, stored or sent; with File.Deleted, it was not removed
 )
 
 func (k Kind) String() string {

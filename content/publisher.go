@@ -53,7 +53,7 @@ func (c *Content) followPeers() {
 func (c *Content) syncPublishers() {
 	var mine []string
 	for _, g := range c.node.Groups() {
-		if strings.HasPrefix(g, Prefix) || strings.HasPrefix(g, GroupPrefix) {
+		if announcesServer(g) {
 			continue
 		}
 		if folder, err := folderOf(g); err == nil {
@@ -144,6 +144,7 @@ func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 // inboxOf returns the inbox as a peer fills it with files for everybody.
 func (c *Content) inboxOf(p *zyre.Peer) *inbox {
 	in := &inbox{Store: c.in, senders: c.senders, sender: c.senderID(p), incoming: c.incoming, slots: make(chan struct{}, maxIncoming), notify: c.notifier(p)}
+	in.foreign = !slices.ContainsFunc(p.Groups, announcesServer)
 	if c.opt.Ask != nil {
 		id, name := p.ID, p.Name
 		in.ask = func(ctx context.Context, want filemq.Entry) bool {
@@ -184,9 +185,6 @@ func (c *Content) connect(p *zyre.Peer, endpoint string, notify func(filemq.Even
 
 // notifier returns a function that reports events of a peer's files.
 func (c *Content) notifier(p *zyre.Peer) func(filemq.Event) {
-	if c.opt.Notify == nil {
-		return nil
-	}
 	kinds := map[filemq.EventKind]Kind{
 		filemq.Progress: Progress, filemq.Delivered: Delivered, filemq.Deleted: Retracted, filemq.Failed: Failed, filemq.Refused: Failed,
 	}
@@ -201,7 +199,17 @@ func (c *Content) notifier(p *zyre.Peer) func(filemq.Event) {
 		if kind == Delivered {
 			out.Path = filepath.Join(c.opt.Inbox, filepath.FromSlash(strings.TrimPrefix(ev.Path, "/")))
 		}
-		c.opt.Notify(out)
+		c.notify(out)
+	}
+}
+
+// notify reports an event. Without Options.Notify, it logs failures.
+func (c *Content) notify(ev Event) {
+	switch {
+	case c.opt.Notify != nil:
+		c.opt.Notify(ev)
+	case ev.Kind == Failed:
+		c.log.Warn("transfer of a file failed", "file", ev.File.Path, "peer", ev.Name, "reason", ev.Reason)
 	}
 }
 

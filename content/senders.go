@@ -2,13 +2,17 @@ package content
 
 import (
 	"bufio"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"sync"
 	"syscall"
+
+	"github.com/zyremesh/go-zyre/filemq"
 )
 
 // sendersName is the file in the inbox that records the sender of each file. No peer can
@@ -22,24 +26,40 @@ const (
 // adds two whenever it publishes a file and retracts it.
 const maxOldLines = 1000
 
-// senders records which sender has delivered each file of an inbox: a key, or the name of
-// a node. It is stored in a file with one JSON object on each line. The last line of a
-// name counts.
+// senders records which sender has delivered each file of an inbox, and with which content.
+// It is stored in a file with one receipt in JSON on each line. The last line of a name counts.
 type senders struct {
 	root   *os.Root
 	secure bool // a sender is a key, which no other node can use
 
 	mu      sync.Mutex
-	of      map[string]string // guarded by mu; the sender of each name in the inbox
-	present map[string]bool   // guarded by mu; senders that are connected
-	file    *os.File          // guarded by mu
-	lines   int               // guarded by mu; lines appended since the file was last rewritten
+	of      map[string]receipt // guarded by mu; by name in the inbox
+	present map[string]bool    // guarded by mu; senders that are connected
+	file    *os.File           // guarded by mu
+	lines   int                // guarded by mu; lines appended since the file was last rewritten
+	torn    bool               // guarded by mu; the file may end within a line
 }
 
-// line is one line of the file. An empty sender means that the name is free.
-type line struct {
+// A receipt says what was delivered under a name.
+type receipt struct {
 	Name   string `json:"name"`
-	Sender string `json:"sender,omitempty"`
+	Sender string `json:"sender,omitempty"` // a key or the name of a node; empty if the name is free
+	SHA256 string `json:"sha256,omitempty"` // in hex, zeros if unknown; the first releases wrote none
+	// Before is the SHA-256 of the version that is being replaced. A crash may leave either.
+	Before string `json:"before,omitempty"`
+}
+
+// covers reports whether a file with that digest is as it was delivered.
+func (r receipt) covers(digest filemq.SHA256) bool {
+	text := digest.String()
+	return text == r.SHA256 || text == r.Before
+}
+
+// digest returns the SHA-256 of what was delivered, or zero if it is unknown.
+func (r receipt) digest() (digest filemq.SHA256) {
+	decoded, _ := hex.DecodeString(r.SHA256) // a damaged digest matches no file
+	copy(digest[:], decoded)
+	return digest
 }
 
 // loadSenders reads the file.
@@ -48,10 +68,10 @@ func loadSenders(dir string, secure bool) (*senders, error) {
 	if err != nil {
 		return nil, fmt.Errorf("content: inbox: %w", err)
 	}
-	s := &senders{root: root, secure: secure, of: map[string]string{}, present: map[string]bool{}}
+	s := &senders{root: root, secure: secure, of: map[string]receipt{}, present: map[string]bool{}}
 	err = s.read()
 	if err == nil {
-		err = s.rewrite()
+		err = s.rewriteOrAppend()
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("content: %s in %s: %w", sendersName, dir, err), root.Close())
@@ -59,7 +79,7 @@ func loadSenders(dir string, secure bool) (*senders, error) {
 	return s, nil
 }
 
-// read reads the file up to its end, or to where a crash has cut it.
+// read reads the file and skips lines that a crash or a full disk has cut.
 func (s *senders) read() error {
 	info, err := s.root.Lstat(sendersName)
 	switch {
@@ -75,27 +95,57 @@ func (s *senders) read() error {
 		return err
 	}
 	defer file.Close() // it was only read
-	dec := json.NewDecoder(bufio.NewReader(file))
+	lines := bufio.NewReader(file)
 	for {
-		var l line
-		err := dec.Decode(&l)
-		var path *fs.PathError
-		switch {
-		case errors.As(err, &path):
-			return err
-		case err != nil:
+		line, err := lines.ReadBytes('\n')
+		var r receipt
+		if json.Unmarshal(line, &r) == nil {
+			s.put(r)
+		}
+		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		s.put(l)
+		if err != nil {
+			return err
+		}
 	}
 }
 
-func (s *senders) put(l line) {
-	if l.Sender == "" {
-		delete(s.of, l.Name)
+func (s *senders) put(r receipt) {
+	if r.Sender == "" {
+		delete(s.of, r.Name)
 	} else {
-		s.of[l.Name] = l.Sender
+		s.of[r.Name] = r
 	}
+}
+
+// addDigests completes the receipts of the first releases. Their journal does not tell a
+// later delivery from an edit, so only the first version of a file counts as delivered.
+func (s *senders) addDigests(first map[string][32]byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	added := false
+	for name, r := range s.of {
+		if r.SHA256 == "" {
+			r.SHA256 = filemq.SHA256(first[name]).String()
+			s.of[name] = r
+			added = true
+		}
+	}
+	if added {
+		_ = s.rewrite() // otherwise, the next start adds them again
+	}
+}
+
+// rewriteOrAppend is like rewrite, but continues the old file if there is no room for a new
+// one. So an inbox opens on a full disk.
+func (s *senders) rewriteOrAppend() error {
+	err := s.rewrite()
+	if err != nil && s.file == nil {
+		s.torn = true
+		s.file, err = s.root.OpenFile(sendersName, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
+	}
+	return err
 }
 
 // rewrite replaces the file with one that has a line for each name, and appends to the
@@ -107,14 +157,15 @@ func (s *senders) rewrite() error {
 	}
 	w := bufio.NewWriter(file)
 	enc := json.NewEncoder(w)
-	for name, sender := range s.of {
-		_ = enc.Encode(line{name, sender}) // w keeps the error
+	for _, r := range s.of {
+		_ = enc.Encode(r) // w keeps the error
 	}
 	err = w.Flush()
 	if e := file.Sync(); !errors.Is(e, errors.ErrUnsupported) && !errors.Is(e, syscall.EINVAL) { // else the file system can't flush
 		err = errors.Join(err, e)
 	}
 	if err = errors.Join(err, file.Close()); err != nil {
+		_ = s.root.Remove(sendersTemp) // otherwise, the next rewrite replaces it
 		return err
 	}
 	_ = s.file.Close() // Windows does not replace an open file; it is nil at first
@@ -123,29 +174,35 @@ func (s *senders) rewrite() error {
 	return errors.Join(renamed, err)
 }
 
-// get returns the sender of a file, or "".
-func (s *senders) get(name string) string {
+// receipt returns the receipt of a name. It has no sender if the name is free.
+func (s *senders) receipt(name string) receipt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.of[name]
+	r := s.of[name]
+	r.Name = name
+	return r
 }
 
-// set records the sender of a file, or "" for none.
-func (s *senders) set(name, sender string) error {
+// record stores a receipt.
+func (s *senders) record(r receipt) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.of[name] == sender {
+	old, exists := s.of[r.Name]
+	if old == r || !exists && r.Sender == "" {
 		return nil
 	}
-	text, err := json.Marshal(line{name, sender})
-	if err == nil {
-		_, err = s.file.Write(append(text, '\n'))
+	text, _ := json.Marshal(r) // it has only strings
+	if s.torn {
+		text = append([]byte{'\n'}, text...)
 	}
+	_, err := s.file.Write(append(text, '\n'))
+	s.torn = err != nil
 	if err != nil {
-		return fmt.Errorf("content: %q: its sender cannot be recorded: %w", name, err)
+		return fmt.Errorf("the sender cannot be recorded: %w", err)
 	}
-	s.put(line{name, sender})
-	if s.lines++; s.lines > 2*len(s.of)+maxOldLines {
+	s.put(r)
+	s.lines++
+	if s.lines > 2*len(s.of)+maxOldLines {
 		s.lines = 0
 		_ = s.rewrite() // the old file has the line, too
 	}
@@ -165,7 +222,7 @@ func (s *senders) setPresent(present map[string]bool) {
 func (s *senders) owns(name, sender string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	owner := s.of[name]
+	owner := s.of[name].Sender
 	return owner == sender || owner != "" && !s.secure && !s.present[owner]
 }
 

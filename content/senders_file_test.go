@@ -15,11 +15,11 @@ func TestTheFileOfSendersShrinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = s.set("first", "ann")
+	err = s.record(receipt{Name: "first", Sender: "ann"})
 	for i := range 2 * maxOldLines {
-		err = errors.Join(err, s.set(strconv.Itoa(i), "eve"), s.set(strconv.Itoa(i), ""))
+		err = errors.Join(err, s.record(receipt{Name: strconv.Itoa(i), Sender: "eve"}), s.record(receipt{Name: strconv.Itoa(i)}))
 	}
-	if err := errors.Join(err, s.set("last", "bob"), s.close()); err != nil {
+	if err := errors.Join(err, s.record(receipt{Name: "last", Sender: "bob"}), s.close()); err != nil {
 		t.Fatal(err)
 	}
 	text, _ := os.ReadFile(filepath.Join(dir, sendersName))
@@ -29,7 +29,7 @@ func TestTheFileOfSendersShrinks(t *testing.T) {
 	if s, err = loadSenders(dir, false); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.close(); err != nil || len(s.of) != 2 || s.get("first") != "ann" || s.get("last") != "bob" {
+	if err := s.close(); err != nil || len(s.of) != 2 || s.receipt("first").Sender != "ann" || s.receipt("last").Sender != "bob" {
 		t.Errorf("%v, %v", s.of, err)
 	}
 }

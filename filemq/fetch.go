@@ -107,7 +107,8 @@ func (f *fetch) run(ctx context.Context, inbox Fetcher, from Origin) {
 	}
 	in := &engine.Kept{Serial: f.op.Serial, Entry: got, From: had, Ended: f.ended && err != nil}
 	if err != nil {
-		in.Err, in.Never, in.Plain = err.Error(), isFinal(err), errors.Is(err, ErrPieces)
+		setFailure(in, err)
+		in.Plain = errors.Is(err, ErrPieces)
 	}
 	k.c.step(in)
 	k.cond.Broadcast()

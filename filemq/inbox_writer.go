@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/fileguard"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
@@ -160,14 +161,18 @@ func (k *inboxWriter) carryOut(op *engine.Keep) {
 	}
 }
 
-// isFinal reports whether a file would fail in the same way if it came again.
-func isFinal(err error) bool { return errors.Is(err, engine.ErrName) || errors.Is(err, ErrDeclined) }
+// setFailure describes the error of an inbox for the engine.
+func setFailure(in *engine.Kept, err error) {
+	in.Err = err.Error()
+	in.Never = errors.Is(err, engine.ErrName) || errors.Is(err, ErrDeclined)
+	in.Edited = errors.Is(err, fileguard.ErrKept)
+}
 
 // report tells the engine the result of a Keep. The caller must hold mu.
 func (k *inboxWriter) report(serial uint64, e Entry, err error) {
 	in := &engine.Kept{Serial: serial, Entry: e}
 	if err != nil {
-		in.Err, in.Never = err.Error(), isFinal(err)
+		setFailure(in, err)
 	}
 	k.c.step(in)
 }

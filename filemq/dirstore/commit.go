@@ -1,6 +1,7 @@
 package dirstore
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -19,13 +20,17 @@ import (
 // commitFile gives a complete file its name. It flushes the file first, so that a crash
 // can't leave an incomplete one under the name. It sets entry.ModTime to that of the
 // file, and p.newFolders.
-func (s *Store) commitFile(p *partial, entry *filemq.Entry) error {
+func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry) error {
 	if t := entry.ModTime; t.Year() >= 1970 && t.Year() < 2262 { // the range of nanoseconds since 1970
 		if err := s.partDir.root.Chtimes(p.data, time.Time{}, t); err != nil {
 			return err
 		}
 	}
 	if err := flushed(p.file.Sync()); err != nil {
+		return err
+	}
+	recheck, err := s.askGuard(ctx, entry.Path, entry.SHA256)
+	if err != nil {
 		return err
 	}
 	s.names.Lock()
@@ -39,6 +44,9 @@ func (s *Store) commitFile(p *partial, entry *filemq.Entry) error {
 	made, err := s.files.makeFolders(entry.Path)
 	for _, dir := range made {
 		s.caseExact[dir] = true
+	}
+	if err == nil {
+		err = recheck()
 	}
 	if err == nil {
 		err = s.files.root.Rename(filepath.FromSlash(partFolder+"/"+p.data), filepath.FromSlash(entry.Path))

@@ -119,10 +119,11 @@ func (f folder) makeFolders(name string) (changed []string, err error) {
 	return changed, nil
 }
 
-// prune removes the folders of a removed file that are empty.
+// prune removes the folders of a removed file that are empty. A file or a link that has
+// taken the place of a folder stays.
 func (f folder) prune(name string) {
 	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
-		if f.root.Remove(filepath.FromSlash(dir)) != nil {
+		if !f.isFolder(dir) || f.root.Remove(filepath.FromSlash(dir)) != nil {
 			return
 		}
 	}

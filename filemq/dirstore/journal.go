@@ -61,24 +61,7 @@ func (j *journal) load(each func(*record)) error {
 	if !info.Mode().IsRegular() {
 		return fmt.Errorf("%s: %w", journalName, errNotFile)
 	}
-	r := bufio.NewReaderSize(j.file, 1<<16)
-	magic := make([]byte, len(journalMagic))
-	if _, err := io.ReadFull(r, magic); err == nil && bytes.Equal(magic, journalMagic) {
-		j.size = int64(len(magic))
-		for {
-			j.buf, err = readFrame(r, j.buf)
-			if err != nil {
-				break
-			}
-			rec, ok := parseRecord(j.buf)
-			if !ok {
-				break
-			}
-			j.size += 8 + int64(len(j.buf))
-			j.frames++
-			each(rec)
-		}
-	}
+	j.replay(bufio.NewReaderSize(j.file, 1<<16), each)
 	if lost := info.Size() - j.size; lost > 0 {
 		j.log.Warn("damaged end of the journal removed", "bytes", lost)
 	}
@@ -91,6 +74,29 @@ func (j *journal) load(each func(*record)) error {
 	_, err = j.file.WriteAt(journalMagic, 0)
 	j.size = int64(len(journalMagic))
 	return err
+}
+
+// replay passes the valid records to each, and counts their frames and bytes.
+func (j *journal) replay(r *bufio.Reader, each func(*record)) {
+	magic := make([]byte, len(journalMagic))
+	_, err := io.ReadFull(r, magic)
+	if err != nil || !bytes.Equal(magic, journalMagic) {
+		return
+	}
+	j.size = int64(len(magic))
+	for {
+		j.buf, err = readFrame(r, j.buf)
+		if err != nil {
+			return
+		}
+		rec, ok := parseRecord(j.buf)
+		if !ok {
+			return
+		}
+		j.size += 8 + int64(len(j.buf))
+		j.frames++
+		each(rec)
+	}
 }
 
 // append adds a record. It rewrites the file if most of it is outdated, or if records

@@ -167,7 +167,7 @@ func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, er
 		return filemq.Entry{}, errors.Join(err, p.discard())
 	}
 	if err == nil {
-		err = p.s.commitFile(p, &entry)
+		err = p.s.commitFile(ctx, p, &entry)
 	}
 	if err != nil {
 		return filemq.Entry{}, errors.Join(wrap(is.Path, err), p.keep())

@@ -239,12 +239,16 @@ func (s *Store) wait(ctx context.Context) error {
 }
 
 // Delete implements filemq.Store. For a file behind a link, it removes the link.
-func (s *Store) Delete(_ context.Context, name string, at time.Time) error {
+func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 	if err := s.rules.check(name); err != nil {
 		return err
 	}
 	if s.cfg.ReadOnly {
 		return errReadOnly
+	}
+	recheck, err := s.askGuard(ctx, name, filemq.SHA256{})
+	if err != nil {
+		return wrap(name, err)
 	}
 	s.names.Lock()
 	defer s.names.Unlock()
@@ -258,6 +262,9 @@ func (s *Store) Delete(_ context.Context, name string, at time.Time) error {
 	file := name
 	if r.at.link != "" {
 		file += linkSuffix
+	}
+	if err := recheck(); err != nil {
+		return wrap(name, err)
 	}
 	if err := s.files.root.Remove(filepath.FromSlash(file)); err != nil && !errors.Is(err, fs.ErrNotExist) && !s.files.pathBlocked(name) {
 		return fmt.Errorf("dirstore: %q not deleted: %w", name, err)

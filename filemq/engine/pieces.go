@@ -25,8 +25,11 @@ func (s *Server) announcePieces(c *client, e *Entry, fx *Effects) {
 	c.inPieces[e.Path] = e.SHA256
 }
 
+// reasonEdited is the Reason of a file or a deletion whose report has X-EDITED.
+const reasonEdited = "the receiver has changed its copy, and keeps it"
+
 // fetched handles a client's report on announced files.
-func (s *Server) fetched(c *client, records []byte, fx *Effects) {
+func (s *Server) fetched(c *client, records []byte, edited bool, fx *Effects) {
 	for {
 		h, rest, ok := parseHeldFile(records)
 		if !ok {
@@ -35,7 +38,7 @@ func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 		records = rest
 		sha256, inPieces := c.inPieces[h.path]
 		if !inPieces && !h.complete {
-			s.notStored(c, &h, fx)
+			s.notStored(c, &h, edited, fx)
 		}
 		if !inPieces || sha256 != h.sha256 {
 			continue // the file has changed since
@@ -46,25 +49,35 @@ func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 			continue
 		}
 		ev := Event{Kind: Sent, Path: h.path, Entry: f.entry, Offset: min(h.bytes, f.entry.Size)}
-		if h.complete {
+		switch {
+		case h.complete:
 			s.stats.Sent++
-		} else {
-			ev.Kind, ev.Reason = Failed, "the client could not get it in pieces"
+		case edited:
+			ev.Kind = Failed
+			ev.Reason = reasonEdited
+		default:
+			ev.Kind = Failed
+			ev.Reason = "the client could not get it in pieces"
 		}
 		c.emit(ev, fx)
 	}
 }
 
-// notStored handles a client's report that it has dropped a file that the server sent itself.
-func (s *Server) notStored(c *client, h *heldFile, fx *Effects) {
+// notStored handles a client's report that it has dropped a file that the server sent itself,
+// or a deletion.
+func (s *Server) notStored(c *client, h *heldFile, edited bool, fx *Effects) {
 	f := s.tree.byPath[h.path]
-	if f == nil || f.entry.Deleted || f.entry.SHA256 != h.sha256 {
+	if f == nil || f.entry.Deleted && !edited || f.entry.SHA256 != h.sha256 {
 		return
 	}
 	if c.cur != nil && c.cur.entry.Path == h.path && c.cur.entry.SHA256 == h.sha256 {
 		c.cur.dropped = true
 	}
-	c.emit(Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: "the client has not stored it"}, fx)
+	ev := Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: "the client has not stored it"}
+	if edited {
+		ev.Reason = reasonEdited
+	}
+	c.emit(ev, fx)
 }
 
 // piecesPort returns the port for the pieces of a file, or 0 if the server sends the file
@@ -90,7 +103,7 @@ func (c *Client) fetch(w *subscription, name string, port uint16, m *wire.Msg, f
 		fx.note("file ignored: it was announced without size or digest", m.Name)
 	case e.Size > c.cfg.Limits.File:
 		c.tooLarge(w, m.Name, e, fx)
-		c.report(a, false, fx)
+		c.report(a, &Kept{Err: "too large"}, fx)
 	default:
 		c.ending[a.serial] = a
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepFetch, Serial: a.serial, Sub: w.sub, Entry: e, Pieces: port})
@@ -110,19 +123,22 @@ func (c *Client) fetched(now mono.Time, a *incomingFile, in *Kept, fx *Effects) 
 			c.subs[i].plain = true
 		}
 	}
-	c.report(a, in.Err == "", fx)
+	c.report(a, in, fx)
 	c.server.sent = now
 	return true
 }
 
 // report tells the server that a file is complete, or has failed.
-func (c *Client) report(a *incomingFile, complete bool, fx *Effects) {
+func (c *Client) report(a *incomingFile, result *Kept, fx *Effects) {
 	if c.stopped || c.server.state != open || c.server.link != a.link {
 		return
 	}
-	h := heldFile{complete: complete, sha256: a.entry.SHA256, bytes: a.from, path: a.path}
+	h := heldFile{complete: result.Err == "", sha256: a.entry.SHA256, bytes: a.from, path: a.path}
 	m := wire.Msg{Kind: wire.ICANHAZ, Path: a.path}
 	m.Options.Add(optionHeld, string(h.append(nil)))
+	if result.Edited {
+		m.Options.Add(optionEdited, "1")
+	}
 	fx.Sends = append(fx.Sends, Send{Link: a.link, Msg: m})
 }
 

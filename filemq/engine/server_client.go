@@ -143,7 +143,8 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	value, _ := m.Options.Get(optionResync)
 	resync := string(value) == "1"
 	if held, ok := m.Options.Get(optionHeld); ok && !resync {
-		s.fetched(c, held, fx)
+		_, edited := m.Options.Get(optionEdited)
+		s.fetched(c, held, edited, fx)
 		return
 	}
 	news := &sub{path: path, position: s.tree.rev, cacheUntil: s.tree.rev, until: forever}

@@ -1,0 +1,138 @@
+package content
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+)
+
+// Publish publishes the file at path to everybody, until Retract or Close. name may
+// contain slashes. The file is not copied, and its changes are published too. Peers keep
+// their copies after Close. The error matches engine.ErrName, fs.ErrNotExist or
+// ErrClosed.
+func (c *Content) Publish(path, name string) error { return c.PublishTo("", path, name) }
+
+// PublishTo is like Publish, but only for the present and future members of a group. It
+// does not keep a secret: a peer that knows the name of the group can join it.
+func (c *Content) PublishTo(group, path, name string) error {
+	full, err := storeName(group, name)
+	if err != nil {
+		return err
+	}
+	out, err := c.openOutbox()
+	if err != nil {
+		return err
+	}
+	if err := out.Link(full, path); err != nil {
+		return err
+	}
+	return c.serveFor(group)
+}
+
+// serveFor starts the server for a group, or for everybody, unless it runs.
+func (c *Content) serveFor(group string) error {
+	if group == "" {
+		return c.serve()
+	}
+	return c.serveGroups()
+}
+
+// PublishReader publishes the content of r, up to its end, to everybody. It stores the
+// content in the outbox.
+func (c *Content) PublishReader(r io.Reader, name string) error {
+	is := filemq.Entry{Path: name, Size: filemq.Unknown, ModTime: virtual.Now(c.node.Network())}
+	return c.publishWritten("", is, func(w io.Writer) error {
+		_, err := io.Copy(w, r)
+		return err
+	})
+}
+
+// PublishCopy is like PublishTo, but publishes the file as it is now: it copies the file to
+// the outbox, so that later changes, renames and deletions reach nobody. An empty group
+// means everybody. ctx bounds the copying. The error matches filemq.ErrChanged if the file
+// changes meanwhile, unless it grows as a log does.
+func (c *Content) PublishCopy(ctx context.Context, group, path, name string) error {
+	before, err := os.Stat(path)
+	if err != nil {
+		return fmt.Errorf("content: %w", err)
+	}
+	if !before.Mode().IsRegular() {
+		return fmt.Errorf("content: %s is not a regular file", path)
+	}
+	is := filemq.Entry{Path: name, Size: before.Size(), ModTime: before.ModTime()}
+	return c.publishWritten(group, is, func(w io.Writer) error { return copyFile(ctx, w, path, before) })
+}
+
+// copyFile writes the content that a file had in the state before.
+func copyFile(ctx context.Context, w io.Writer, path string, before os.FileInfo) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close() // it was only read
+	if _, err := io.Copy(w, contextReader{ctx, io.LimitReader(f, before.Size())}); err != nil {
+		return err
+	}
+	after, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	same := after.Size() == before.Size() && after.ModTime().Equal(before.ModTime())
+	grown := after.Size() > before.Size() && os.SameFile(before, after)
+	if !same && !grown {
+		return filemq.ErrChanged
+	}
+	return nil
+}
+
+// publishWritten stores what write writes in the outbox, and publishes it.
+func (c *Content) publishWritten(group string, is filemq.Entry, write func(io.Writer) error) error {
+	name := is.Path
+	full, err := storeName(group, name)
+	if err != nil {
+		return err
+	}
+	out, err := c.openOutbox()
+	if err != nil {
+		return err
+	}
+	is.Path = full
+	p, err := out.Create(c.ctx, is)
+	if err != nil {
+		return err
+	}
+	if err := write(io.NewOffsetWriter(p, 0)); err != nil {
+		return errors.Join(fmt.Errorf("content: %q: %w", name, err), p.Discard())
+	}
+	if _, err := p.Commit(c.ctx, is); err != nil {
+		return err
+	}
+	out.Unlink(full) // otherwise, Retract would only end an earlier Publish of that name
+	return c.serveFor(group)
+}
+
+// Retract stops publishing a file to everybody. Peers remove their copies, also those
+// that return later, unless they have changed them.
+// A file of Publish stays on disk; a file in the outbox is removed.
+func (c *Content) Retract(name string) error { return c.RetractFrom("", name) }
+
+// RetractFrom is like Retract, for a file that was published to a group.
+func (c *Content) RetractFrom(group, name string) error {
+	full, err := storeName(group, name)
+	if err != nil {
+		return err
+	}
+	out, err := c.openOutbox()
+	if err != nil {
+		return err
+	}
+	if out.Unlink(full) {
+		return nil
+	}
+	return out.Delete(c.ctx, full, virtual.Now(c.node.Network()))
+}

@@ -1,0 +1,55 @@
+package dirstore
+
+import (
+	"bufio"
+	"context"
+	"os"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/fileguard"
+)
+
+func init() { fileguard.FirstDigests = firstDigests }
+
+// askGuard asks the guard of ctx, if there is one, whether a file may be replaced or deleted.
+// Call recheck right before that step: it fails if the guard has seen another state.
+func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (recheck func() error, err error) {
+	guard := fileguard.From(ctx)
+	if guard == nil {
+		return func() error { return nil }, nil
+	}
+	seen, _ := s.files.stamp(name) // zero without a file
+	recheck = func() error {
+		if now, _ := s.files.stamp(name); now != seen {
+			return filemq.ErrChanged
+		}
+		return nil
+	}
+	return recheck, guard(next)
+}
+
+// firstDigests implements fileguard.FirstDigests. Open reports a journal that can't be read.
+func firstDigests(dir string) map[string][32]byte {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return nil
+	}
+	defer root.Close() // it was only read
+	file, _, err := folder{root}.open(journalName)
+	if err != nil {
+		return nil
+	}
+	defer file.Close() // it was only read
+	first := map[string][32]byte{}
+	new(journal).replay(bufio.NewReader(file), func(r *record) {
+		_, known := first[r.entry.Path]
+		switch {
+		case known, r.entry.Deleted:
+		case r.at.stamp.mtime == r.at.stamp.ctime: // a delivered file has the mtime of its sender
+			first[r.entry.Path] = filemq.SHA256{}
+		default:
+			first[r.entry.Path] = r.entry.SHA256
+		}
+	})
+	return first
+}

@@ -1,0 +1,45 @@
+package mutants
+
+// leaseMutants break the rules of leases.
+var leaseMutants = []scripted{
+	{
+		"lease-counts-late", "a promise counts from the question", "lease/engine/Candidate.Answered",
+		`max(until[a.Voter], sent.Add(s.Left))`, `max(until[a.Voter], now.Add(s.Left))`, "lease.TestLateAnswersDoNotLengthenATerm",
+	}, {
+		"lease-voter-forgets", "a restarted voter keeps its promise", "lease/engine/NewVoter",
+		`until: now.Add(PromiseTime)`, `until: now`, "lease/engine.TestOneHolder",
+	}, {
+		"lease-no-margin", "a term ends before its promises do", "lease/engine/Candidate.expire",
+		`Add(-Margin)`, `Add(Margin)`, "lease/engine.TestATermEndsBeforeItsPromises",
+	}, {
+		"lease-half", "a majority of all voters grants a term", "lease/engine/Candidate.majority",
+		`len(voters)/2 + 1`, `len(voters) / 2`, "lease/engine.TestOneHolder",
+	}, {
+		"lease-freed-early", "the lease is given back when the work has stopped", "lease/engine/Candidate.Tick",
+		`all(Keep, `, `all(Free, `, "lease/engine.TestOneHolder",
+	}, {
+		"lease-epoch-again", "epochs grow from holder to holder", "lease/engine/Voter.Take",
+		`epoch > kept.Highest`, `epoch >= kept.Highest`, "lease/engine.TestOneHolder",
+	}, {
+		"lease-revived", "no later answer revives a term", "lease/engine/Candidate.expire",
+		`if phase == holding && now >= c.Limit().Add(-Margin) {`, `if false {`, "lease/engine.TestATermEndsBeforeItsPromises",
+	}, {
+		"lease-file-lost", "a voter keeps the highest epoch", "lease/engine/NewVoter",
+		`kept: kept, `, ``, "lease/engine.TestOneHolder",
+	}, {
+		"lease-unflushed", "a promise is on disk before it is given", "lease/Voter.handle",
+		`if s.Kept != saved {`, `if false {`, "lease.TestAVoterRemembers",
+	}, {
+		"lease-race-kept", "a lost race is given back", "lease/engine/Candidate.lose",
+		`all(Free, epoch, c.patience())`, ``, "lease/engine.TestALostRaceIsGivenBack",
+	}, {
+		"lease-all-at-once", "candidates look at different moments", "lease/engine/Candidate.pause",
+		`return lookPause + time.Duration(c.rng.Int64N(int64(lookPause)))`, `return lookPause`, "lease/engine.TestCandidatesLookAtDifferentMoments",
+	}, {
+		"lease-keep-renews", "a voter that was away supports the holder soon", "lease/engine/Voter.Keep",
+		`if until <= now || kept.Holder == caller && kept.Epoch == epoch {`, `if kept.Holder == caller && kept.Epoch == epoch {`, "lease/engine.TestOneHolder",
+	}, {
+		"lease-driver-counts-late", "a promise counts from the question", "lease/Lease.ask",
+		`Answered(now(), a, sent, s,`, `Answered(now(), a, max(sent, now()), s,`, "lease.TestLateAnswersDoNotLengthenATerm",
+	},
+}

@@ -14,9 +14,9 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
-	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -195,7 +195,7 @@ func (b *Bridge) natsError(_ *nats.Conn, _ *nats.Subscription, err error) {
 }
 
 // now returns the time of a clock that also runs while the computer sleeps.
-func now() mono.Time { return mono.Time(lease.Clock()) }
+func now() mono.Time { return mono.Time(bootclock.Now()) }
 
 // do calls the engine, and queues its effects.
 func (b *Bridge) do(f func(now mono.Time)) {

@@ -1,6 +1,4 @@
-//go:build darwin || freebsd
-
-package lease
+package bootclock
 
 import (
 	"time"
@@ -11,8 +9,8 @@ import (
 // bootTime is a clock that counts the time in which the computer sleeps.
 func bootTime() time.Duration {
 	var t unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &t); err != nil {
-		panic("invariant: the system has a CLOCK_MONOTONIC: " + err.Error())
+	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &t); err != nil {
+		panic("invariant: the system has a CLOCK_BOOTTIME: " + err.Error())
 	}
 	return time.Duration(t.Nano())
 }

@@ -1,4 +1,6 @@
-package lease
+//go:build darwin || freebsd
+
+package bootclock
 
 import (
 	"time"
@@ -9,8 +11,8 @@ import (
 // bootTime is a clock that counts the time in which the computer sleeps.
 func bootTime() time.Duration {
 	var t unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &t); err != nil {
-		panic("invariant: the system has a CLOCK_BOOTTIME: " + err.Error())
+	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &t); err != nil {
+		panic("invariant: the system has a CLOCK_MONOTONIC: " + err.Error())
 	}
 	return time.Duration(t.Nano())
 }

@@ -1,0 +1,18 @@
+// Package bootclock reads the time since the computer was started. Unlike Go's monotonic
+// clock it counts sleep, and it is the same in all programs of the computer.
+package bootclock
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/virtual"
+)
+
+// Now returns the time since this computer was started, sleep included. In a simulation it
+// returns the virtual time.
+func Now() time.Duration {
+	if virtual.Active() {
+		return time.Duration(time.Now().UnixNano())
+	}
+	return bootTime()
+}

@@ -61,7 +61,7 @@ func TestProgramsCompile(t *testing.T) {
 // parametersOf returns the variables that the text of a page gives its fragments.
 func parametersOf(page string) string {
 	return map[string]string{
-		"docs/lease.md":   ", m *service.Mesh, voters []zyre.ID, work func(context.Context, uint64) error",
+		"docs/lease.md":   ", voters []zyre.ID, work func(context.Context, uint64) error",
 		"docs/letters.md": ", ann zyre.ID",
 	}[page]
 }

@@ -1,5 +1,10 @@
 // Package lease lets one node at a time do a job that others stand by for.
 //
+//	// Discard: this program reads no events, and unread ones would stop the node.
+//	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
+//	...
+//	m, err := service.Attach(node, service.Options{})
+//	...
 //	l, err := lease.Open(m, "primary", lease.Options{Voters: []zyre.ID{a, b, c}})
 //	...
 //	term, err := l.Hold(ctx) // waits until this node holds the lease

@@ -96,7 +96,8 @@ func (c *Candidate) all(v Verb, epoch uint64, timeout time.Duration) {
 // Want begins to wait for the lease.
 func (c *Candidate) Want(now mono.Time) {
 	if c.phase == idle {
-		c.phase, c.free = looking, map[zre.ID]bool{}
+		c.phase = looking
+		c.free = map[zre.ID]bool{}
 		c.next = max(now, c.rest).Add(c.pause())
 	}
 }
@@ -153,7 +154,8 @@ func (c *Candidate) Tick(now mono.Time) {
 // expire ends a term that no majority has renewed. Only a new epoch can win the lease back.
 func (c *Candidate) expire(now mono.Time) {
 	if c.phase == holding && now >= c.Limit().Add(-Margin) {
-		c.phase, c.next = ended, mono.Never
+		c.phase = ended
+		c.next = mono.Never
 	}
 }
 
@@ -171,20 +173,23 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 		rested := sent.Sub(c.lost).Seconds() >= c.backoff*trip.Seconds()
 		if ok && s.Left == 0 && rested {
 			c.trip = max(c.trip, trip)
-			if c.free[a.Voter] = true; len(c.free) >= c.majority() {
+			c.free[a.Voter] = true
+			if len(c.free) >= c.majority() {
 				c.take(now)
 			}
 		}
 	case a.Verb == Take && c.phase == taking && a.Epoch == c.epoch:
 		if !promised {
-			if c.refused[a.Voter] = true; len(c.refused) > len(c.voters)-c.majority() {
+			c.refused[a.Voter] = true
+			if len(c.refused) > len(c.voters)-c.majority() {
 				c.lose(now)
 			}
 			return
 		}
 		c.until[a.Voter] = sent.Add(s.Left)
 		if c.Limit().Add(-Margin) > now {
-			c.phase, c.next = holding, now
+			c.phase = holding
+			c.next = now
 			c.losses = 0
 		}
 	case a.Verb == Take && promised && (a.Epoch != c.epoch || c.phase <= looking):
@@ -194,13 +199,19 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 	}
 }
 
-// patience returns how long voters have to answer take and free.
-func (c *Candidate) patience() time.Duration { return min(takeTime+2*c.trip, maxTrip) }
+// patience returns how long voters have to answer take and free. It grows with lost rounds,
+// because the round trip of show does not tell how long a voter needs to save a promise.
+func (c *Candidate) patience() time.Duration {
+	return min(time.Duration(1+c.losses)*takeTime+2*c.trip, maxTrip)
+}
 
 func (c *Candidate) take(now mono.Time) {
 	c.highest++
-	c.phase, c.epoch, c.next = taking, c.highest, now.Add(c.patience())
-	c.refused, c.until = map[zre.ID]bool{}, map[zre.ID]mono.Time{}
+	c.phase = taking
+	c.epoch = c.highest
+	c.next = now.Add(c.patience())
+	c.refused = map[zre.ID]bool{}
+	c.until = map[zre.ID]mono.Time{}
 	c.all(Take, c.epoch, c.patience())
 }
 
@@ -220,5 +231,9 @@ func (c *Candidate) Release(now mono.Time) {
 	if c.phase != idle && c.phase != looking {
 		c.all(Free, c.epoch, c.patience())
 	}
-	c.phase, c.next, c.rest = idle, mono.Never, now.Add(restTime)
+	if c.phase == holding || c.phase == ended {
+		c.rest = now.Add(restTime)
+	}
+	c.phase = idle
+	c.next = mono.Never
 }

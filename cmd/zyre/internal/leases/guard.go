@@ -26,6 +26,12 @@ const (
 	killBefore = 400 * time.Millisecond
 )
 
+// renewEvery is how often the guard learns the end of the term.
+const renewEvery = 200 * time.Millisecond
+
+// killedBySignal is the exit code of a guard that a signal has ended.
+const killedBySignal = -1
+
 // runGuarded runs a command under a guard: a second process, in one process group with the
 // command. Each of the two ends the group in time, even if the other is frozen. If one
 // dies, the other ends the group at once. runGuarded returns the command's exit code.
@@ -35,7 +41,7 @@ func runGuarded(ctx context.Context, term *lease.Term, cmd *cobra.Command, args 
 		return 0, err
 	}
 	guard := exec.Command(self, append([]string{"lease", "guard", "--"}, args...)...)
-	guard.Env = append(os.Environ(), environment(term.Epoch()))
+	guard.Env = append(os.Environ(), fmt.Sprintf("ZYRE_LEASE_EPOCH=%d", term.Epoch()))
 	guard.Stdout, guard.Stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
 	execute.OwnGroup(guard)
 	until, err := guard.StdinPipe()

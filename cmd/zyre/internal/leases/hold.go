@@ -1,11 +1,9 @@
-// Package leases has the commands of leases: lease hold and lease vote.
 package leases
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,27 +15,20 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// New returns the command "lease".
-func New() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "lease",
-		Short: "Let only one node at a time do a job",
-		Long: `A lease has one holder at a time, also while the network is split. Three or five
-nodes vote; a majority of them grants it. Two machines are not enough: add any
-third device as a voter.`,
-		Example: `  zyre lease vote backup                                  # on three devices
-  zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
-		Args: cli.NoSuchCommand,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newHold(), newVote(), newGuard())
-	return cmd
+// A holder is one run of "lease hold".
+type holder struct {
+	flags   cli.MeshFlags
+	voters  []string
+	wait    time.Duration
+	cmd     *cobra.Command
+	name    string
+	command []string
+	ran     bool // the command has been started in some term
 }
 
 func newHold() *cobra.Command {
-	var flags cli.MeshFlags
-	var voters []string
-	cmd := &cobra.Command{
+	var h holder
+	h.cmd = &cobra.Command{
 		Use:   "hold NAME --voter ID... -- COMMAND...",
 		Short: "Run a command while this node, and no other, holds the lease",
 		Long: `Wait for the lease, and run COMMAND while this node holds it. If a majority of
@@ -48,61 +39,86 @@ writes with a lower one than the highest it has seen.
 
 When COMMAND ends by itself, the lease is given back, and its exit code is that
 of zyre. All nodes must name the same voters: three or five IDs, as "zyre lease
-vote" prints them.`,
+vote" prints them.
+
+While it waits, zyre says why on standard error. If it gives up or is stopped
+before COMMAND has run, the exit code is 1.`,
 		Example: `  zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.ArgsLenAtDash() != 1 {
 				return cli.Usagef("want one NAME, --, and the command")
 			}
+			if err := checkName(args[0]); err != nil {
+				return err
+			}
 			return execute.Check(args[1:])
 		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var ids []zyre.ID
-			for _, v := range voters {
-				id, err := zyre.ParseID(v)
-				if err != nil {
-					return cli.Usagef("--voter %q: want an ID of 32 hex digits", v)
-				}
-				ids = append(ids, id)
-			}
-			if len(ids) == 0 {
-				return cli.Usagef("want the --voter of each node that votes: three or five IDs")
-			}
-			flags.Discard = true
-			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-				logger, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-				if err != nil {
-					return err
-				}
-				l, err := lease.Open(m, args[0], lease.Options{Voters: ids, Logger: logger})
-				if err != nil {
-					return err
-				}
-				err = holdAndRun(ctx, l, cmd, out, args)
-				last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-				defer cancel()
-				return errors.Join(err, l.Close(last))
-			})
+		RunE: func(_ *cobra.Command, args []string) error {
+			h.name = args[0]
+			h.command = args[1:]
+			return h.run()
 		},
 	}
-	cmd.Flags().StringArrayVar(&voters, "voter", nil, "`ID` of a node that votes; repeat it for each")
-	flags.Add(cmd)
-	return cmd
+	fs := h.cmd.Flags()
+	fs.StringArrayVar(&h.voters, "voter", nil, "`ID` of a node that votes; repeat it for each")
+	cli.DurationVar(fs, &h.wait, "wait", 0, "give up after waiting this `time` for a term\n(default: never)")
+	h.flags.Add(h.cmd)
+	return h.cmd
 }
 
-// holdAndRun runs the command in each term, until the command ends or ctx does.
-func holdAndRun(ctx context.Context, l *lease.Lease, cmd *cobra.Command, out *cli.Printer, args []string) error {
-	for {
-		term, err := l.Hold(ctx)
+// options checks the flags, and makes the options of the lease of them.
+func (h *holder) options() (opts lease.Options, err error) {
+	for _, v := range h.voters {
+		id, err := zyre.ParseID(v)
 		if err != nil {
-			if ctx.Err() != nil {
-				return nil
-			}
+			return opts, cli.Usagef("--voter %q: want an ID of 32 hex digits", v)
+		}
+		opts.Voters = append(opts.Voters, id)
+	}
+	if len(opts.Voters) == 0 {
+		return opts, cli.Usagef("want the --voter of each node that votes: three or five IDs")
+	}
+	level := "info" // a user also wants to know who holds the lease
+	if h.cmd.Flags().Changed("log-level") {
+		level = h.flags.LogLevel
+	}
+	opts.Logger, err = cli.NewLogger(h.cmd.ErrOrStderr(), level)
+	return opts, err
+}
+
+func (h *holder) run() error {
+	opts, err := h.options()
+	if err != nil {
+		return err
+	}
+	h.flags.Discard = true
+	return h.flags.WithServices(h.cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+		l, err := lease.Open(m, h.name, opts)
+		if err != nil {
 			return err
 		}
-		say(out, "HOLD", args[0], term.Epoch())
-		code, err := runGuarded(ctx, term, cmd, args[1:])
-		lost := context.Cause(term.Context())
+		err = h.runInTerms(ctx, l, out)
+		last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
+		defer cancel()
+		return errors.Join(err, l.Close(last))
+	})
+}
+
+// runInTerms runs the command in each term, until the command ends or ctx does.
+func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *cli.Printer) error {
+	for {
+		waiting, cancel := cli.ForAtMost(ctx, h.wait)
+		term, err := l.Hold(waiting)
+		cancel()
+		if err != nil {
+			return h.endOfWait(ctx, err)
+		}
+		say(out, "HOLD", h.name, term.Epoch())
+		code, err := runGuarded(ctx, term, h.cmd, h.command)
+		lost := errors.Is(context.Cause(term.Context()), lease.ErrLost)
+		// The guard ignores a request to stop, unless it has not started the command yet.
+		tooEarly := code == killedBySignal && ctx.Err() != nil && !lost
+		h.ran = h.ran || !tooEarly
 		last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
 		err = errors.Join(err, term.Close(last))
 		cancel()
@@ -110,16 +126,29 @@ func holdAndRun(ctx context.Context, l *lease.Lease, cmd *cobra.Command, out *cl
 		case err != nil:
 			return err
 		case ctx.Err() != nil:
-			return nil
-		case !errors.Is(lost, lease.ErrLost):
-			say(out, "END", args[0], term.Epoch())
+			return h.endOfWait(ctx, ctx.Err())
+		case !lost:
+			say(out, "END", h.name, term.Epoch())
 			if code != 0 {
 				return &cli.ExitError{Code: code}
 			}
 			return nil
 		}
-		say(out, "LOST", args[0], term.Epoch())
+		say(out, "LOST", h.name, term.Epoch())
 	}
+}
+
+// endOfWait returns the result of a run that gets no further term, because of err.
+func (h *holder) endOfWait(ctx context.Context, err error) error {
+	switch {
+	case ctx.Err() != nil && h.ran:
+		return nil
+	case ctx.Err() != nil:
+		return fmt.Errorf("stopped before the command has run: %w", err)
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("no term within %v: %w", h.wait, err)
+	}
+	return err
 }
 
 func say(out *cli.Printer, what, name string, epoch uint64) {
@@ -132,58 +161,3 @@ func say(out *cli.Printer, what, name string, epoch uint64) {
 	}{what, name, epoch})
 	_ = out.Flush() // reported at the end
 }
-
-func newVote() *cobra.Command {
-	var flags cli.MeshFlags
-	var file string
-	cmd := &cobra.Command{
-		Use:   "vote NAME",
-		Short: "Vote on who holds a lease",
-		Long: `Grant a lease to one node at a time. The promises are kept in a file, and this
-node's ID beside it: both can move to another computer together, but must never
-run twice. Never restore them from a backup.`,
-		Example: `  zyre lease vote backup`,
-		Args:    cli.Wants(1, 1, "NAME"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			name := args[0]
-			if err := service.CheckName(name); err != nil {
-				return &cli.UsageError{Err: err}
-			}
-			if file == "" {
-				file = name + ".lease"
-			}
-			if exists(file+".id") && !exists(file) {
-				cmd.PrintErrf("%s is missing, though this node has voted before: epochs may repeat. If it is lost, stop all voters and holders, and copy the file with the greatest first number among the other voters.\n", file)
-			}
-			flags.Discard = true
-			flags.DefaultIDFile(file + ".id")
-			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-				v, err := lease.Vote(m, name, file)
-				if err != nil {
-					return err
-				}
-				out.Linef("votes for %s: --voter %s", name, m.Node().ID())
-				if err := out.Flush(); err != nil {
-					return err
-				}
-				<-ctx.Done()
-				last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-				defer cancel()
-				return v.Close(last)
-			})
-		},
-	}
-	cli.PathVar(cmd.Flags(), &file, "file", "keep the promises in this `file` (default: NAME.lease)")
-	flags.Add(cmd)
-	return cmd
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
-}
-
-// renewEvery is how often the guard learns the end of the term.
-const renewEvery = 200 * time.Millisecond
-
-func environment(epoch uint64) string { return fmt.Sprintf("ZYRE_LEASE_EPOCH=%d", epoch) }

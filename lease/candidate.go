@@ -1,0 +1,307 @@
+package lease
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/alarm"
+	"github.com/zyremesh/go-zyre/internal/leasename"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/safetext"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	rules "github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/internal/engine"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// A candidate drives the engine for one lease of one Mesh. All its open Leases share it.
+type candidate struct {
+	candidateKey
+	voters []zyre.ID
+	ctx    context.Context // ends with the last Lease
+	end    context.CancelFunc
+	work   sync.WaitGroup // counts requests and rings of the alarm
+
+	mu      sync.Mutex // guards the fields below, and those of Lease and Term that say so
+	engine  *engine.Candidate
+	alarm   *alarm.Alarm
+	leases  []*Lease
+	tickets engine.Ticket
+	waits   map[engine.Ticket]*wait
+	term    *Term // nil unless a term has begun and is not closed
+}
+
+type candidateKey struct {
+	mesh *service.Mesh
+	name string
+}
+
+// A wait is a call of Hold.
+type wait struct {
+	lease *Lease
+	term  chan *Term // gets the term, or nil if the Lease or its Mesh is closed
+}
+
+// candidates has the candidates with open Leases. Its lock comes before that of a candidate.
+var candidates = struct {
+	sync.Mutex
+	of map[candidateKey]*candidate
+}{of: map[candidateKey]*candidate{}}
+
+// join gives a new Lease its candidate. voters must be sorted.
+func join(l *Lease, key candidateKey, voters []zyre.ID) error {
+	candidates.Lock()
+	defer candidates.Unlock()
+	c := candidates.of[key]
+	if c == nil {
+		c = newCandidate(key, voters)
+		candidates.of[key] = c
+	}
+	if !slices.Equal(c.voters, voters) {
+		return fmt.Errorf("lease %q is open in this node with the voters %v: want the same list", key.name, c.voters)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.leases = append(c.leases, l)
+	l.candidate = c
+	return nil
+}
+
+func newCandidate(key candidateKey, voters []zyre.ID) *candidate {
+	node := key.mesh.Node()
+	c := &candidate{
+		candidateKey: key,
+		voters:       voters,
+		engine:       engine.NewCandidate(node.ID(), voters, virtual.Seed(node.Network(), "lease "+key.name)),
+		waits:        map[engine.Ticket]*wait{},
+	}
+	c.ctx, c.end = context.WithCancel(context.Background())
+	c.alarm = alarm.New(c.ring, &c.work)
+	return c
+}
+
+// leave ends the waits and the term of a Lease, and the candidate with its last Lease.
+func (c *candidate) leave(l *Lease) {
+	candidates.Lock()
+	defer candidates.Unlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if l.left != nil {
+		return
+	}
+	var tickets []engine.Ticket
+	for ticket, w := range c.waits {
+		if w.lease == l {
+			tickets = append(tickets, ticket)
+			c.endWait(ticket, nil)
+		}
+	}
+	c.perform(c.engine.GiveUp(now(), tickets...), &l.frees)
+	l.held = c.term != nil && c.term.lease == l
+	if l.held {
+		c.release()
+	}
+	c.leases = slices.DeleteFunc(c.leases, func(other *Lease) bool { return other == l })
+	l.left = &l.frees
+	if len(c.leases) == 0 {
+		delete(candidates.of, c.candidateKey)
+		c.alarm.Stop()
+		c.end()
+		l.left = &c.work
+	}
+}
+
+func (c *candidate) ring() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.alarm.Rang(mono.Never) // timers follow another clock, so a ring may be early
+	c.perform(c.engine.Tick(now()), nil)
+}
+
+// perform performs effects. If frees is not nil, it counts the requests that give the lease
+// back. The caller must hold mu.
+func (c *candidate) perform(fx engine.CandidateEffects, frees *sync.WaitGroup) {
+	if fx.Lost {
+		c.term.end(ErrLost)
+	}
+	if fx.Begin != 0 {
+		c.term = newTerm(c.waits[fx.Begin].lease, fx.Epoch)
+		c.endWait(fx.Begin, c.term)
+	}
+	for _, ticket := range fx.Refused {
+		c.endWait(ticket, nil)
+	}
+	for _, a := range fx.Asks {
+		c.start(a, frees)
+	}
+	if fx.Waiting != nil || len(fx.Strangers) > 0 {
+		logs := c.loggers()
+		c.work.Go(func() { c.report(logs, fx) })
+	}
+	c.alarm.Set(now(), c.engine.Next())
+}
+
+// endWait lets a call of Hold return. The caller must hold mu.
+func (c *candidate) endWait(ticket engine.Ticket, t *Term) {
+	c.waits[ticket].term <- t
+	delete(c.waits, ticket)
+}
+
+// release ends the term and gives the lease back. The caller must hold mu.
+func (c *candidate) release() {
+	t := c.term
+	t.until = c.engine.Until()
+	t.end(nil)
+	c.perform(c.engine.Release(now()), &t.frees)
+	c.term = nil
+	t.lease.frees.Go(t.frees.Wait)
+}
+
+// start sends a request in a goroutine of its own, so that no voter delays another. The caller
+// must hold mu.
+func (c *candidate) start(a engine.Ask, frees *sync.WaitGroup) {
+	switch a.Verb {
+	case rules.Keep:
+		t := c.term
+		c.spawn(&t.keeps, func() { c.ask(t.ctx, a) })
+	case rules.Free:
+		t := c.term
+		c.spawn(frees, func() {
+			if t != nil && t.epoch == a.Epoch {
+				t.keeps.Wait() // they are canceled; one that came after free would renew the promise
+			}
+			c.ask(context.Background(), a) // the last Lease gives the lease back as it closes
+		})
+	default:
+		c.work.Go(func() { c.ask(c.ctx, a) })
+	}
+}
+
+// spawn runs f in a goroutine. If also is not nil, it counts that goroutine too.
+func (c *candidate) spawn(also *sync.WaitGroup, f func()) {
+	if also == nil {
+		c.work.Go(f)
+		return
+	}
+	also.Add(1)
+	c.work.Go(func() {
+		defer also.Done()
+		f()
+	})
+}
+
+// ask sends a request, and gives its result to the engine.
+func (c *candidate) ask(parent context.Context, a engine.Ask) {
+	ctx, cancel := context.WithTimeout(parent, a.Timeout)
+	defer cancel()
+	var body []byte
+	if a.Verb != rules.Show {
+		body = strconv.AppendUint(nil, a.Epoch, 10)
+	}
+	answer, err := c.mesh.Call(ctx, leasename.Endpoint(c.name, string(a.Verb)), body, service.To(a.Voter), service.NoWait())
+	result := c.resultOf(a.Voter, answer, err)
+	var voting []zyre.ID
+	for _, p := range c.mesh.Node().PeersByGroup(leasename.Group(c.name)) {
+		voting = append(voting, p.ID)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.perform(c.engine.Answered(now(), a, result), nil)
+	c.perform(c.engine.Voting(now(), voting), nil)
+}
+
+// resultOf describes the end of a call for the engine.
+func (c *candidate) resultOf(voter zyre.ID, answer []byte, err error) engine.Result {
+	var failure *service.Failure
+	switch {
+	case err == nil:
+		return engine.Result{Outcome: engine.Replied, Text: string(answer)}
+	case errors.Is(err, zyre.ErrClosed):
+		return engine.Result{Outcome: engine.Detached}
+	case errors.Is(err, context.DeadlineExceeded):
+		return engine.Result{Outcome: engine.TimedOut}
+	case errors.As(err, &failure):
+		return engine.Result{Outcome: engine.Failed, Text: failure.Text}
+	}
+	groups, connected := c.groupsOf(voter)
+	leases := leasename.InGroups(groups)
+	switch {
+	case !connected:
+		return engine.Result{Outcome: engine.Absent}
+	case !slices.Contains(leases, c.name):
+		return engine.Result{Outcome: engine.NotVoting, Text: strings.Join(leases, ", ")}
+	}
+	return engine.Result{Outcome: engine.Failed, Text: err.Error()}
+}
+
+// groupsOf returns the groups of a peer or of this node.
+func (c *candidate) groupsOf(id zyre.ID) (groups []string, connected bool) {
+	node := c.mesh.Node()
+	if id == node.ID() {
+		return node.Groups(), true
+	}
+	p, connected := node.Peer(id)
+	return p.Groups, connected
+}
+
+// loggers returns each logger of the Leases once. The caller must hold mu.
+func (c *candidate) loggers() []*slog.Logger {
+	var logs []*slog.Logger
+	for _, l := range c.leases {
+		if l.log != nil && !slices.Contains(logs, l.log) {
+			logs = append(logs, l.log)
+		}
+	}
+	return logs
+}
+
+// report logs effects. A logger may block, so the caller must hold no lock.
+func (c *candidate) report(logs []*slog.Logger, fx engine.CandidateEffects) {
+	for _, log := range logs {
+		switch reason := fx.Waiting; {
+		case reason == nil:
+		case reason.Trouble:
+			log.Warn("the lease cannot be taken", "lease", c.name, "error", c.describe(*reason))
+		default:
+			log.Info("waiting for the lease", "lease", c.name, "reason", c.describe(*reason))
+		}
+		for _, id := range fx.Strangers {
+			p, _ := c.mesh.Node().Peer(id) // a peer that has just left has no name
+			log.Warn("a node votes for a lease and is not on the list of voters: all nodes must have the same list",
+				"lease", c.name, "peer", id, "name", p.Name)
+		}
+	}
+}
+
+// describe returns the text of a reason, with the name of the holder if that is a peer.
+func (c *candidate) describe(reason engine.Reason) string {
+	p, connected := c.mesh.Node().Peer(reason.Holder)
+	if !connected {
+		return reason.Text
+	}
+	return fmt.Sprintf("%s (%s)", reason.Text, safetext.Line(p.Name))
+}
+
+func now() mono.Time { return mono.Time(Clock()) }
+
+// await waits for a group of goroutines, or until ctx ends.
+func await(ctx context.Context, group *sync.WaitGroup) error {
+	done := make(chan struct{})
+	go func() {
+		group.Wait()
+		close(done)
+	}()
+	select {
+	case <-done:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}

@@ -1,0 +1,31 @@
+package lease
+
+import (
+	"log/slog"
+
+	rules "github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// VoteOnDisk is like Vote, but calls disk before each write. Its error fails the write.
+func VoteOnDisk(m *service.Mesh, name, file string, log *slog.Logger, disk func() error) (*Voter, error) {
+	f, err := openVoterFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return startVoter(m, name, faultyFile{f, disk}, f.last, log)
+}
+
+type faultyFile struct {
+	*voterFile
+	disk func() error
+}
+
+func (f faultyFile) save(kept rules.Kept) (bool, error) {
+	if kept != f.last {
+		if err := f.disk(); err != nil {
+			return false, err
+		}
+	}
+	return f.voterFile.save(kept)
+}

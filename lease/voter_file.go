@@ -1,0 +1,132 @@
+package lease
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/filelock"
+	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/textfile"
+	rules "github.com/zyremesh/go-zyre/lease/engine"
+)
+
+// maxFileSize is how many bytes of a voter's file are read. Its line has at most 65.
+const maxFileSize = 4096
+
+// errEmpty is the cause of the damage of a file without content.
+var errEmpty = errors.New("it is empty")
+
+// A voterFile is the locked file of a voter. It is not for concurrent use.
+type voterFile struct {
+	path string
+	lock *os.File
+	last rules.Kept // what was last read or written
+}
+
+// openVoterFile locks and reads a file. It creates a missing one.
+func openVoterFile(path string) (*voterFile, error) {
+	path, err := savefile.Store(path)
+	if err != nil {
+		return nil, err
+	}
+	f := &voterFile{path: path}
+	// A file of another kind is refused before it gets a lock beside it.
+	if _, err := f.read(); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if err := f.takeLock(); err != nil {
+		return nil, err
+	}
+	f.last, err = f.read()
+	if errors.Is(err, fs.ErrNotExist) {
+		err = f.write(rules.Kept{})
+	}
+	if err != nil {
+		return nil, errors.Join(err, f.close())
+	}
+	return f, nil
+}
+
+// takeLock takes the lock, unless the one that f holds is still beside the file.
+func (f *voterFile) takeLock() error {
+	if f.lock != nil {
+		info, err := f.lock.Stat()
+		if err == nil && !savefile.Moved(f.lock.Name(), info) {
+			return nil
+		}
+	}
+	lock, err := filelock.Beside(f.path)
+	if errors.Is(err, filelock.ErrInUse) {
+		return fmt.Errorf("%w: a voter must not run twice", err)
+	}
+	if err != nil {
+		return err
+	}
+	_ = f.lock.Close() // it is nil at first, and nothing was written to it
+	f.lock = lock
+	return nil
+}
+
+func (f *voterFile) read() (rules.Kept, error) {
+	if _, err := savefile.Store(f.path); err != nil {
+		return rules.Kept{}, err // opening a named pipe would block
+	}
+	file, err := os.Open(f.path)
+	if err != nil {
+		return rules.Kept{}, err
+	}
+	defer file.Close() // it was only read
+	data, err := io.ReadAll(io.LimitReader(file, maxFileSize+1))
+	if err != nil {
+		return rules.Kept{}, err
+	}
+	text, _ := textfile.Decode(data) // people copy the file between voters; it is "" after an error
+	state, err := rules.ParseState(text + " 0")
+	switch {
+	case len(data) == 0:
+		return rules.Kept{}, f.damaged(errEmpty)
+	case err != nil, len(data) > maxFileSize, len(strings.Fields(text)) != 3:
+		return rules.Kept{}, f.damaged(errors.New("want a line with two numbers and an ID"))
+	}
+	return state.Kept, nil
+}
+
+func (f *voterFile) damaged(cause error) error {
+	return fmt.Errorf("%s is damaged, or is not the file of a voter: %w. To repair it, stop all voters and candidates, "+
+		"and copy the file with the greatest first number among the other voters", f.path, cause)
+}
+
+func (f *voterFile) write(kept rules.Kept) error {
+	err := savefile.Bytes(f.path, 0o600, fmt.Appendf(nil, "%d %d %s\n", kept.Highest, kept.Epoch, kept.Holder))
+	if err == nil {
+		f.last = kept
+	}
+	return err
+}
+
+// save makes the file contain kept. It reports whether it has restored a file that a user had
+// moved or changed. It does not overwrite a file of another kind.
+func (f *voterFile) save(kept rules.Kept) (restored bool, err error) {
+	if err := f.takeLock(); err != nil {
+		return false, err
+	}
+	found, err := f.read()
+	gone := errors.Is(err, fs.ErrNotExist) || errors.Is(err, errEmpty)
+	if err != nil && !gone {
+		return false, err
+	}
+	changed := gone || found != f.last
+	if !changed && found == kept {
+		return false, nil
+	}
+	if err := f.write(kept); err != nil {
+		return false, err
+	}
+	return changed, nil
+}
+
+func (f *voterFile) close() error { return f.lock.Close() }

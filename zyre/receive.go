@@ -2,6 +2,8 @@ package zyre
 
 import (
 	"errors"
+	"fmt"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -203,6 +205,18 @@ func (w *peerConn) awaitEntry() {
 	}
 }
 
+// unreadTime is how long the queue of the application is full before the log says so.
+const unreadTime = time.Second
+
+// noteUnread logs why the node reads nothing from its peers.
+func (n *Node) noteUnread() {
+	events, _ := n.events.size()
+	n.logLimiter.writeAt(slog.LevelWarn, &node.Note{
+		Text: "the node has stopped reading from peers, because the application does not receive its events",
+		Info: fmt.Sprintf("%d events wait: call Recv more often, or set Config.Discard if the program needs none", events),
+	})
+}
+
 // awaitRoom stops reading from a peer while the queue of the application is full. The
 // engine does not consider the peer silent meanwhile.
 func (w *peerConn) awaitRoom() {
@@ -214,6 +228,8 @@ func (w *peerConn) awaitRoom() {
 	n.stepLocked(&node.Paused{Link: w.link, On: true})
 	ended := w.ended()
 	n.unlock()
+	warning := time.AfterFunc(unreadTime, n.noteUnread)
 	n.events.waitRoom(ended, n.stopped)
+	warning.Stop()
 	n.step(&node.Paused{Link: w.link})
 }

@@ -2,6 +2,9 @@
 // service by name, and any peer calls it and gets an answer. No server stands between
 // them.
 //
+//	// Discard: this program reads no events, and unread ones would stop the node.
+//	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
+//	...
 //	m, err := service.Attach(node, service.Options{})
 //	...
 //	svc, err := m.Serve("reverse", func(ctx context.Context, r *service.Request) ([]byte, error) {
@@ -22,9 +25,11 @@
 //   - [ErrNoInstance]: nobody offers the service. The call did not run.
 //   - [ErrBusy]: all instances refused it. The call did not run.
 //   - [ErrInDoubt]: the instance left or did not answer in time. The call may have run.
-//   - a [*Failure]: the instance says that the call failed, or that it refused it.
+//   - a [*Failure]: the instance says that the call failed, or that it refused it. With code
+//     408, its time was up, and the error matches ErrInDoubt too.
 //
-// If the context ended first, the error matches the context's error as well.
+// If the context ended first, the error matches the context's error as well. A call whose
+// context has ended before it begins is not sent, and has only that error.
 //
 // Nobody can know whether a call ran whose instance vanished, so there is no "exactly
 // once". Idempotent calls are repeated until they have an answer. With [Key], one

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -30,49 +29,33 @@ func newExecution(m *Mesh, r *engine.Run) *execution {
 	return x
 }
 
-// startWorker starts a goroutine if there are executions to take, and none is about to do
-// that. The caller must hold mu.
-func (m *Mesh) startWorker() {
-	if len(m.begun) > 0 && !m.starting {
-		m.starting = true
-		go m.work()
-	}
-}
-
-// work runs handlers until none is left that waits for a goroutine. Each is started while
-// another goroutine is on its way to the next one. So one that takes its time delays no
-// other, and few goroutines run many short ones.
-func (m *Mesh) work() {
-	m.mu.Lock() // without a deferred Unlock, since a handler may end its goroutine
-	m.starting = false
-	for len(m.begun) > 0 {
-		x := m.begun[0]
-		m.begun = slices.Delete(m.begun, 0, 1)
-		m.startWorker()
-		m.mu.Unlock()
-		body, failure := x.run()
-		m.mu.Lock()
-		x.finish(body, failure)
-	}
-	m.mu.Unlock()
-}
-
+// run runs the handler. The caller must hold mu, which run unlocks meanwhile.
 func (x *execution) run() ([]byte, *Failure) {
+	x.mesh.mu.Unlock()
+	defer x.mesh.mu.Lock()
 	r := x.engineRun
 	began := time.Now()
 	x.request = Request{Name: r.Name, Key: r.Key, Caller: r.Caller, Body: r.Body, exec: x}
 	body, err := x.call(&x.request)
 	x.service.figures.add(time.Since(began), err)
 	x.cancel()
-	var failure *Failure
-	switch {
-	case err == nil:
-	case errors.Is(err, ErrBusy):
-		failure = engine.Busy
-	case !errors.As(err, &failure) || failure.Code < 400 || failure.Code > 599:
-		failure = &Failure{Code: engine.CodeFailed, Text: err.Error()}
+	return body, failureOf(err)
+}
+
+// failureOf returns what the caller is told about the error of a handler.
+func failureOf(err error) *Failure {
+	if err == nil {
+		return nil
 	}
-	return body, failure
+	_, nested := errors.AsType[*callError](err)
+	if errors.Is(err, ErrBusy) && !nested {
+		return engine.Busy
+	}
+	failure, ok := errors.AsType[*Failure](err)
+	if !ok || failure.Code < 400 || failure.Code > 599 {
+		return &Failure{Code: engine.CodeFailed, Text: err.Error()}
+	}
+	return failure
 }
 
 // finish sends the answer, or leaves that to other goroutines. The caller must hold mu,
@@ -96,10 +79,10 @@ func (x *execution) finish(body []byte, failure *Failure) {
 		m.perform()
 		switch {
 		case lead && len(m.begun) > 0: // this goroutine has more to do
-			go m.flush(m.ctx, o)
+			go m.flush(m.sending, o)
 		case lead:
 			m.mu.Unlock()
-			m.flush(m.ctx, o)
+			m.flush(m.sending, o)
 			m.mu.Lock()
 		}
 	}
@@ -173,7 +156,7 @@ func (x *execution) take(pieces [][]byte) (n int, a *engine.Answer, batch [][]by
 
 // answer sends an answer until it is complete or nobody wants it.
 func (m *Mesh) answer(a *engine.Answer) {
-	_ = m.pull(m.ctx, a, func() bool { return true }) // the caller has gone: nobody to tell
+	_ = m.pull(m.sending, a, func() bool { return true }) // the caller has gone: nobody to tell
 }
 
 // pull sends the messages of an answer while more reports true.
@@ -210,7 +193,7 @@ func (m *Mesh) pull(ctx context.Context, a *engine.Answer, more func() bool) err
 		} else {
 			err = m.transfer(ctx, a.Peer(), msg)
 		}
-		if err != nil && ctx.Err() != nil && m.ctx.Err() == nil {
+		if err != nil && ctx.Err() != nil && m.sending.Err() == nil {
 			return err // The handler has given up one Send, and still answers.
 		}
 		if last || err != nil {

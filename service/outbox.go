@@ -28,11 +28,12 @@ type outbox struct {
 	peer    zyre.ID
 	mu      sync.Mutex
 	parcels []engine.Message
-	busy    bool // a goroutine sends, which owns the fields below
-	lone    int  // messages in a row that were sent without others
-	sending []engine.Message
-	frames  [][]byte   // of the messages in sending
-	batch   [][][]byte // these frames, each alone
+	waiters []chan struct{}  // closed when the node has the parcels that were put before
+	busy    bool             // a goroutine sends, which owns the fields below
+	lone    int              // messages in a row that were sent without others
+	spare   []engine.Message // memory for the next parcels
+	frames  [][]byte         // of the messages that are being sent
+	batch   [][][]byte       // these frames, each alone
 }
 
 // put adds a message. If lead is true, the caller has to flush the outbox. If ok is false,
@@ -44,7 +45,8 @@ func (o *outbox) put(msg engine.Message) (lead, ok bool) {
 		return false, false
 	}
 	o.parcels = append(o.parcels, msg)
-	lead, o.busy = !o.busy, true
+	lead = !o.busy
+	o.busy = true
 	return lead, true
 }
 
@@ -70,12 +72,12 @@ func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 // reply sends a message that nobody waits for. If its peer does not read, it is left out.
 func (m *Mesh) reply(msg engine.Message) {
 	if msg.Peer == m.node.ID() {
-		go func() { _ = m.send(m.ctx, msg) }() // never fails
+		go func() { _ = m.send(m.sending, msg) }() // never fails
 		return
 	}
 	o := m.outboxOf(msg.Peer)
 	if lead, _ := o.put(msg); lead {
-		go m.flush(m.ctx, o)
+		go m.flush(m.sending, o)
 	}
 }
 
@@ -86,18 +88,22 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	}
 	o.mu.Lock()
 	parcels := o.parcels
-	o.parcels, o.sending = o.sending, parcels
+	waiters := o.waiters
+	o.parcels = o.spare
+	o.waiters = nil
 	o.mu.Unlock()
-	if o.lone++; len(parcels) > 1 {
+	o.lone++
+	if len(parcels) > 1 {
 		o.lone = 0
 	}
-	o.frames, o.batch = slices.Grow(o.frames, len(parcels)), o.batch[:0]
+	o.frames = slices.Grow(o.frames, len(parcels))
+	o.batch = o.batch[:0]
 	for _, msg := range parcels {
 		o.frames = append(o.frames, msg.Data)
 		o.batch = append(o.batch, o.frames[len(o.frames)-1:])
 	}
 	n, err := m.node.WhisperBatch(ctx, o.peer, o.batch...)
-	gaveUp := err != nil && ctx.Err() != nil && m.ctx.Err() == nil
+	gaveUp := err != nil && ctx.Err() != nil && m.sending.Err() == nil
 	if err != nil && !gaveUp {
 		m.do(func(e *engine.Engine, _ mono.Time) {
 			for _, msg := range parcels[n:] {
@@ -108,16 +114,46 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	o.mu.Lock()
 	if gaveUp { // the others still want theirs sent
 		o.parcels = slices.Insert(o.parcels, 0, parcels[n:]...)
+		o.waiters = append(o.waiters, waiters...)
+	} else {
+		for _, sent := range waiters {
+			close(sent)
+		}
 	}
 	clear(o.frames)
 	clear(parcels)
-	o.frames, o.sending = o.frames[:0], parcels[:0]
-	o.busy = len(o.parcels) > 0
+	o.frames = o.frames[:0]
+	o.spare = parcels[:0]
+	o.busy = len(o.parcels)+len(o.waiters) > 0
 	more := o.busy
 	o.mu.Unlock()
 	if more {
-		go m.flush(m.ctx, o)
+		go m.flush(m.sending, o)
 	}
+}
+
+// flushed waits until the node has all messages that are in outboxes now. It reports false if ctx
+// has ended before.
+func (m *Mesh) flushed(ctx context.Context) bool {
+	var waiters []chan struct{}
+	for _, value := range m.outboxes.Range {
+		o := value.(*outbox)
+		o.mu.Lock()
+		if o.busy {
+			sent := make(chan struct{})
+			o.waiters = append(o.waiters, sent)
+			waiters = append(waiters, sent)
+		}
+		o.mu.Unlock()
+	}
+	for _, sent := range waiters {
+		select {
+		case <-sent:
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return true
 }
 
 // outboxOf returns the outbox for a peer.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -14,8 +13,9 @@ import (
 
 // Handler answers a request. ctx ends when the caller gives up or exits, and when the
 // service has ended. The answer is then not sent. The caller gets an error made by Fail
-// unchanged. ErrBusy sends the call to another instance. Any other error is a failure
-// with code 500.
+// unchanged. ErrBusy says that the handler has not begun, and sends the call to another
+// instance. Any other error is a failure with code 500, also the ErrBusy of a call that the
+// handler has made itself.
 type Handler = func(ctx context.Context, r *Request) ([]byte, error)
 
 // Request is a call as its handler sees it.
@@ -76,7 +76,6 @@ type Service struct {
 	also              []string
 	offer             *engine.Offer
 	group             *group
-	drained           chan struct{}
 	figures           figures
 }
 
@@ -108,7 +107,7 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 		opt(s)
 	}
 	m.mu.Lock()
-	if m.closing || m.ctx.Err() != nil {
+	if !m.isOpen() {
 		m.mu.Unlock()
 		return nil, zyre.ErrClosed
 	}
@@ -129,7 +128,7 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 	m.engine.Joined(m.node.ID(), service)
 	m.perform()
 	m.mu.Unlock()
-	if err := m.node.Join(engine.Group(service)); err != nil {
+	if err := m.announce(service); err != nil {
 		return nil, errors.Join(err, s.Close(context.Background()))
 	}
 	return s, nil
@@ -137,8 +136,9 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 
 // offer offers a service. The caller must hold mu.
 func (m *Mesh) offer(g *group, s *Service) bool {
-	s.group, s.drained = g, make(chan struct{})
-	if s.offer = m.engine.Serve(s.name, s.parallel, s.waiting); s.offer == nil {
+	s.group = g
+	s.offer = m.engine.Serve(s.name, s.parallel, s.waiting)
+	if s.offer == nil {
 		return false
 	}
 	s.offer.Ref = s
@@ -146,38 +146,4 @@ func (m *Mesh) offer(g *group, s *Service) bool {
 		m.engine.Also(s.offer, g.name+"."+endpoint)
 	}
 	return true
-}
-
-// Close ends the service: calls that wait or still come go to other instances. It returns
-// when running calls have ended, which are canceled after 30 s, or when ctx ends. The
-// answer of a handler that has returned continues for as long as its caller takes it.
-func (s *Service) Close(ctx context.Context) error {
-	m, g := s.mesh, s.group
-	m.mu.Lock()
-	g.own = slices.DeleteFunc(g.own, func(other *Service) bool { return other == s })
-	last := len(g.own) == 0 && m.services[g.name] == g
-	if last {
-		delete(m.services, g.name)
-		m.engine.Left(m.node.ID(), g.name)
-		for _, sys := range g.system {
-			m.engine.Drain(m.now(), sys.offer)
-		}
-	}
-	m.engine.Drain(m.now(), s.offer)
-	m.perform()
-	m.mu.Unlock()
-	var err error
-	if last {
-		err = m.node.Leave(engine.Group(g.name))
-	}
-	select {
-	case <-s.drained:
-	case <-m.ctx.Done():
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	if errors.Is(err, zyre.ErrClosed) {
-		return nil
-	}
-	return err
 }

@@ -88,7 +88,7 @@ func (m *Mesh) awaitTurn(ctx context.Context, t *pacer.Transfer, limit time.Dura
 	defer timer.Stop()
 	m.mu.Unlock()
 	defer m.mu.Lock()
-	return m.await(ctx, wake)
+	return await(ctx, m.sending, wake)
 }
 
 // performPacer performs the effects of the pacer. The caller must hold mu.

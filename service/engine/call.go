@@ -2,9 +2,7 @@ package engine
 
 import (
 	"container/list"
-	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
@@ -35,6 +33,7 @@ type Call struct {
 	number uint64
 	phase  callPhase
 	lost   bool // the instance has exited
+	doubt  bool // an instance that has exited may have run it
 	stop   bool // STOP is to be sent
 	err    error
 
@@ -46,14 +45,16 @@ type Call struct {
 	service *service      // while it waits for an instance
 	element *list.Element // in service.waiting
 	timer   timer
+	ends    mono.Time // of req.Timeout, from the first Pull
 
 	window int64 // credit that is under way at most
+	share  int64 // the part of the window that counts against Limits.PeerCredit
 	left   int64 // of the credit
 	taken  int64 // since the last MORE
 	pace   pace
 	answer []byte
 	pieces []piece
-	began  bool // a piece of the answer was taken
+	output *output // nil unless the call is streamed and idempotent
 }
 
 type piece struct {
@@ -89,17 +90,26 @@ func (e *Engine) Call(req Request) (*Call, error) {
 	c := &Call{req: req, name: name, number: e.calls, backoff: firstBackoff}
 	c.id = string(strconv.AppendUint(append(make([]byte, 0, maxID), e.idPrefix...), c.number, 10))
 	c.timer.owner = c
-	e.wait(c)
+	if req.Stream && req.Idempotent {
+		c.output = newOutput()
+	}
 	return c, nil
 }
 
 // wait begins to wait for an instance.
 func (e *Engine) wait(c *Call) {
-	c.phase, c.lost, c.at, c.peer, c.answer = callWaiting, false, nil, nil, nil
+	c.phase = callWaiting
+	c.lost = false
+	c.at = nil
+	c.peer = nil
+	c.answer = nil
 }
 
 // Pull returns the next message of a call, if there is one to be sent now.
 func (e *Engine) Pull(now mono.Time, c *Call) (m Message, ok bool) {
+	if c.ends == 0 {
+		c.ends = now.Add(c.req.Timeout)
+	}
 	if c.phase == callSent && c.lost {
 		e.afterExit(c)
 	}
@@ -109,7 +119,7 @@ func (e *Engine) Pull(now mono.Time, c *Call) (m Message, ok bool) {
 	case c.stop:
 		c.stop = false
 		return Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}, true
-	case c.phase == callSent && c.window > 0 && c.taken >= c.window/2:
+	case c.phase == callSent && c.taken >= max(1, c.window/2):
 		n := e.grant(now, c)
 		return Message{Peer: c.peer.id, Data: encode("MORE", nil, c.id, strconv.FormatInt(n, 10))}, true
 	}
@@ -133,6 +143,7 @@ func (e *Engine) Unsent(m Message) {
 // refused has a call look for another instance.
 func (e *Engine) refused(c *Call) {
 	e.release(c)
+	e.homes.refused(c)
 	c.busy = append(c.busy, c.peer.id)
 	e.wait(c)
 	e.fx.Wake = append(e.fx.Wake, c)
@@ -152,50 +163,43 @@ func (c *Call) Piece() ([]byte, bool) {
 	c.pieces[0] = piece{}
 	c.pieces = c.pieces[1:]
 	c.taken += p.size
-	c.began = true
+	if c.output != nil {
+		c.output.add(p.body)
+	}
 	return p.body, true
+}
+
+// Waits returns why no instance has the call: ErrBusy or ErrNoInstance. It returns nil if one
+// has it, or if it has ended.
+func (c *Call) Waits() error {
+	switch {
+	case c.phase != callWaiting:
+		return nil
+	case len(c.busy) > 0 || c.backoff > firstBackoff:
+		return ErrBusy
+	}
+	return ErrNoInstance
 }
 
 // GiveUp ends a call whose caller does not wait anymore, and says what is known about
 // it. If late is set, its time was up, and other instances are preferred until this one
 // answers.
 func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error) {
-	switch {
-	case c.phase == callSent:
-		why, send = ErrInDoubt, !c.lost
+	why = c.Waits()
+	if c.phase == callSent {
+		why = ErrInDoubt
+		send = !c.lost
 		stop = Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}
 		c.at.late = c.at.late || late
-	case len(c.busy) > 0 || c.backoff > firstBackoff:
-		why = ErrBusy
-	default:
-		why = ErrNoInstance
 	}
 	e.end(c, why)
-	return stop, send, why
+	return stop, send, c.err
 }
 
-// expired ends a pause after which busy instances are asked again, or the time in which
-// small answers come without credit.
+// expired ends a pause after which busy instances are asked again.
 func (c *Call) expired(e *Engine, _ mono.Time) {
-	if c.phase == callWaiting {
-		c.busy = c.busy[:0]
-		e.fx.Wake = append(e.fx.Wake, c)
-		return
-	}
-	c.peer.hungry = append(c.peer.hungry, c)
-	e.feed(c.peer)
-}
-
-// feed gives credit to calls that wait for it, as far as there is any.
-func (e *Engine) feed(p *peer) {
-	for len(p.hungry) > 0 && p.credit+e.cfg.Limits.Credit <= e.cfg.Limits.PeerCredit {
-		c := p.hungry[0]
-		p.hungry = p.hungry[1:]
-		p.credit += e.cfg.Limits.Credit
-		c.window = e.cfg.Limits.Credit
-		c.taken = c.window // Pull makes it a MORE
-		e.fx.Wake = append(e.fx.Wake, c)
-	}
+	c.busy = c.busy[:0]
+	e.fx.Wake = append(e.fx.Wake, c)
 }
 
 func (e *Engine) leaveWaiting(c *Call) {
@@ -214,22 +218,25 @@ func (e *Engine) release(c *Call) {
 	}
 	delete(c.peer.calls, c.id)
 	c.at.calls--
-	c.peer.credit -= c.window - c.pace.extra
+	c.peer.credit -= c.share
 	c.peer.extra -= c.pace.extra
-	c.peer.hungry = slices.DeleteFunc(c.peer.hungry, func(other *Call) bool { return other == c })
-	e.feed(c.peer)
 }
 
+// end ends a call. After an attempt that may have run, the error does not deny that.
 func (e *Engine) end(c *Call, err error) {
 	if c.phase == callEnded {
 		return
+	}
+	if c.doubt && (err == ErrBusy || err == ErrNoInstance) {
+		err = fmt.Errorf("%w; it was not repeated: %v", ErrInDoubt, err)
 	}
 	if c.phase == callSent {
 		e.release(c)
 	}
 	e.timers.set(&c.timer, mono.Never)
 	e.leaveWaiting(c)
-	c.phase, c.err = callEnded, err
+	c.phase = callEnded
+	c.err = err
 	e.fx.Wake = append(e.fx.Wake, c)
 }
 
@@ -241,63 +248,16 @@ func (e *Engine) instanceExited(_ mono.Time, c *Call) {
 	e.fx.Wake = append(e.fx.Wake, c)
 }
 
+// afterExit repeats an idempotent call whose instance has exited, and ends any other.
 func (e *Engine) afterExit(c *Call) {
-	if c.req.Idempotent && !c.began {
-		c.pieces = nil
-		e.wait(c)
+	if !c.req.Idempotent {
+		e.end(c, ErrInDoubt)
 		return
 	}
-	e.end(c, ErrInDoubt)
-}
-
-// answered takes an answer to a call from the instance that has it.
-func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, size int) {
-	c.at.late = false
-	switch verb {
-	case "BUSY":
-		e.refused(c)
-	case "FAIL":
-		code, err := strconv.Atoi(m.Word(1))
-		if err != nil || code < 400 || code > 599 {
-			code = CodeFailed
-		}
-		e.end(c, &Failure{code, string(m.Body[:min(len(m.Body), maxText)])})
-	case "PART":
-		if c.left <= 0 || size > maxPart+wire.MaxHead {
-			c.stop = true
-			e.end(c, errOverCredit)
-			return
-		}
-		c.left -= int64(size)
-		c.pace.arrived(now)
-		e.take(c, m.Body, size)
-	case "DONE":
-		if e.take(c, m.Body, size) {
-			e.end(c, nil)
-		}
+	c.doubt = true
+	c.pieces = nil
+	if c.output != nil {
+		c.output.repeat()
 	}
-}
-
-var errOverCredit = errors.New("the instance sent more than it was allowed to")
-
-// take adds a piece to the answer; false if it became too large.
-func (e *Engine) take(c *Call, body []byte, size int) bool {
-	switch {
-	case len(c.answer)+len(body) > e.cfg.Limits.Message:
-		c.stop = true
-		e.end(c, tooLarge)
-		return false
-	case c.req.Stream:
-		c.pieces = append(c.pieces, piece{body, int64(size)})
-		e.fx.Wake = append(e.fx.Wake, c)
-		return true
-	case c.answer == nil:
-		c.answer = body // the whole, usually
-	default:
-		c.answer = append(c.answer, body...)
-	}
-	if c.taken += int64(size); c.taken >= c.window/2 {
-		e.fx.Wake = append(e.fx.Wake, c)
-	}
-	return true
+	e.wait(c)
 }

@@ -38,13 +38,38 @@ func (p *pace) arrived(now mono.Time) {
 	}
 }
 
+// open gives a call its first credit. If other calls hold all that their peer may have, it still
+// gets enough for one PART. So calls that are idle, or are not read, stop no other.
+func (e *Engine) open(now mono.Time, c *Call) {
+	c.pace = pace{sent: now}
+	c.window = min(partSize, e.cfg.Limits.Credit)
+	c.share = 0
+	c.taken = 0
+	e.widen(c)
+	c.left = c.window
+}
+
+// widen gives a call its full credit if its peer has room. It returns the bytes added.
+func (e *Engine) widen(c *Call) int64 {
+	full := e.cfg.Limits.Credit
+	if c.share > 0 || c.peer.credit+full > e.cfg.Limits.PeerCredit {
+		return 0
+	}
+	added := full - (c.window - c.pace.extra)
+	c.share = full
+	c.peer.credit += full
+	c.window += added
+	return added
+}
+
 // grant returns the bytes of the next MORE: what the application has taken, and more if the
 // credit holds the answer back.
 func (e *Engine) grant(now mono.Time, c *Call) int64 {
-	n := c.taken
-	lasts := now.Sub(c.pace.granted).Seconds() * float64(c.window) / float64(max(n, 1))
+	lasts := now.Sub(c.pace.granted).Seconds() * float64(c.window) / float64(max(c.taken, 1))
+	n := c.taken + e.widen(c)
 	if e.growsCredit && lasts < creditTrips*c.pace.trip.Seconds() {
-		more := min(max(c.window, 2*n), maxCredit-c.window, maxExtraCredit-c.peer.extra)
+		more := min(max(c.window, 2*c.taken), maxCredit-c.window, maxExtraCredit-c.peer.extra)
+		more = max(more, 0)
 		c.window += more
 		c.pace.extra += more
 		c.peer.extra += more

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"container/list"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -34,7 +35,7 @@ type Limits struct {
 	WaitingBytes int64 // of all requests that wait: 64 MiB
 	Message      int   // bytes of a request, and of an answer that is not streamed: 16 MiB
 	Credit       int64 // bytes of an answer under way, for each call: 256 KiB
-	PeerCredit   int64 // the same for all calls to one peer: 4 MiB
+	PeerCredit   int64 // the same for all calls to one peer: 4 MiB; each further call gets 64 KiB
 	Keys         int   // answers kept for repeated keys: 10 000
 	KeyBytes     int64 // of these answers: 64 MiB
 }
@@ -44,11 +45,10 @@ const (
 	partSize      = 64 << 10
 	maxText       = 1024 // bytes of the text of a FAIL
 	maxID         = 64
-	maxReplies    = 4096                  // refusals that wait to be sent
-	keyTime       = 10 * time.Minute      // an answer is kept for its key
-	drainTime     = 30 * time.Second      // running calls may take once their service ends
-	stalledTime   = 10 * time.Minute      // a finished answer waits for a caller that gives no credit
-	creditDelay   = 10 * time.Millisecond // after which a call without credit asks for some
+	maxReplies    = 4096             // refusals that wait to be sent
+	keyTime       = 10 * time.Minute // an answer is kept for its key
+	drainTime     = 30 * time.Second // running calls may take once their service ends
+	stalledTime   = 10 * time.Minute // a finished answer waits for a caller that gives no credit
 	firstBackoff  = 50 * time.Millisecond
 	longerBackoff = time.Second
 )
@@ -73,10 +73,12 @@ type Engine struct {
 	offers   map[string]*Offer   // by full name
 	keys     map[string]*Run     // by service, endpoint and key
 	kept     []*Run              // finished runs in keys, oldest first
+	homes    homes
 	timers   timers
 	calls    uint64 // made so far
 
 	growsCredit bool // the application has set no limit on credit
+	stopped     bool // calls do not wait for an instance to appear
 
 	waitingBytes, unsentBytes, keptBytes int64
 
@@ -90,7 +92,6 @@ type peer struct {
 	answers map[string]*Answer // to its calls, by their ids
 	calls   map[string]*Call   // under way there, by their ids
 	credit  int64              // given for these
-	hungry  []*Call            // that wait for credit
 	extra   int64              // by which the credit of calls has grown
 	fed     mono.Time          // when it last gave credit
 }
@@ -122,6 +123,7 @@ func New(cfg Config) *Engine {
 	return &Engine{
 		cfg: cfg, idPrefix: fmt.Sprintf("%016x-", cfg.Run), rng: rand.New(rand.NewPCG(cfg.Seed, cfg.Run)), peers: map[zre.ID]*peer{},
 		services: map[string]*service{}, offers: map[string]*Offer{}, keys: map[string]*Run{}, growsCredit: growsCredit,
+		homes: homes{byKey: map[string]*list.Element{}},
 	}
 }
 

@@ -25,13 +25,17 @@ type Failure struct {
 
 func (f *Failure) Error() string { return fmt.Sprintf("%s (%d)", f.Text, f.Code) }
 
-// Is makes the failure of an instance whose time was up match context.DeadlineExceeded.
+// Is makes the failure of a call whose time was up match ErrInDoubt and
+// context.DeadlineExceeded.
 func (f *Failure) Is(err error) bool {
-	return f.Code == CodeTimeout && err == context.DeadlineExceeded
+	return f.Code == CodeTimeout && (err == ErrInDoubt || err == context.DeadlineExceeded)
 }
 
 // Busy is the result of a handler that refuses a call before it has begun.
 var Busy = &Failure{Text: "busy"}
+
+// busyTooLate takes the place of Busy once a part of the answer has left.
+var busyTooLate = &Failure{CodeFailed, "the handler reported that it is busy after it had begun to answer"}
 
 // Codes that the protocol itself answers with.
 const (

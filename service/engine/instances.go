@@ -29,8 +29,21 @@ func (e *Engine) Joined(id zre.ID, name string) {
 		return
 	}
 	s.instances = append(s.instances, &instance{id: id})
+	e.wakeWaiting(s)
+}
+
+func (e *Engine) wakeWaiting(s *service) {
 	for el := s.waiting.Front(); el != nil; el = el.Next() {
 		e.fx.Wake = append(e.fx.Wake, el.Value.(*Call))
+	}
+}
+
+// Stop tells that this node is about to end. From now on, a call for which there is no
+// instance ends with ErrNoInstance.
+func (e *Engine) Stop() {
+	e.stopped = true
+	for _, s := range sorted(e.services, func(s *service) string { return s.name }) {
+		e.wakeWaiting(s)
 	}
 }
 
@@ -84,7 +97,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 			c.element = c.service.waiting.PushBack(c)
 		}
 		switch {
-		case len(c.busy) == 0 && c.req.NoWait:
+		case len(c.busy) == 0 && (c.req.NoWait || e.stopped):
 			e.end(c, ErrNoInstance)
 		case len(c.busy) > 0 && c.req.NoWait:
 			e.end(c, ErrBusy)
@@ -96,22 +109,18 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	}
 	e.timers.set(&c.timer, mono.Never)
 	e.leaveWaiting(c)
-	c.phase, c.at, c.peer, c.sentTo = callSent, in, e.peer(in.id), in.id
+	c.phase = callSent
+	c.at = in
+	c.peer = e.peer(in.id)
+	c.sentTo = in.id
 	in.calls++
 	c.peer.calls[c.id] = c
-	c.window, c.taken = 0, 0
-	c.pace = pace{sent: now}
-	if c.peer.credit+e.cfg.Limits.Credit <= e.cfg.Limits.PeerCredit {
-		c.window = e.cfg.Limits.Credit
-		c.peer.credit += c.window
-	} else {
-		e.timers.set(&c.timer, now.Add(creditDelay))
-	}
-	c.left = c.window
+	e.homes.sent(c, e.cfg.Limits.Keys)
+	e.open(now, c)
 	b := make([]byte, 0, 70+len(c.id)+len(c.req.Name)+len(c.req.Key)+len(c.req.Lines)+len(c.req.Body))
 	b = wire.AppendFirst(b, Magic, "CALL", c.id, c.req.Name)
 	if c.req.Timeout > 0 {
-		b = wire.AppendNumber(b, "timeout", max(1, c.req.Timeout.Milliseconds()))
+		b = wire.AppendNumber(b, "timeout", max(1, c.ends.Sub(now).Milliseconds()))
 	}
 	b = wire.AppendNumber(b, "credit", c.window)
 	if c.req.Key != "" {
@@ -127,8 +136,9 @@ func (e *Engine) pick(c *Call) *instance {
 	if s == nil {
 		return nil
 	}
+	to := e.homes.receiver(c, s)
 	fits := func(in *instance, late bool) bool {
-		return in.late == late && (c.req.To.IsZero() || c.req.To == in.id) && !slices.Contains(c.busy, in.id)
+		return in.late == late && (to.IsZero() || to == in.id) && !slices.Contains(c.busy, in.id)
 	}
 	for _, late := range [...]bool{false, true} {
 		n := 0

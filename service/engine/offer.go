@@ -18,14 +18,15 @@ type Offer struct {
 	answers  map[uint64]*Answer // that are not yet sent, by their numbers
 	callers  map[zre.ID]int
 	draining bool
+	drained  bool
 	timer    timer
 }
 
 // Serve offers an endpoint, whose name Split accepts. Zero limits are the engine's; a
 // negative number of waiting calls is none. It returns nil if the name is offered
-// already.
+// already. An offer that drains gives up its name, and finishes its calls.
 func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
-	if e.offers[name] != nil {
+	if e.offered(name) {
 		return nil
 	}
 	if parallel <= 0 {
@@ -43,11 +44,16 @@ func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 // Also offers an endpoint under another name too: all its names share one queue. It
 // returns false if the name is offered already.
 func (e *Engine) Also(o *Offer, name string) bool {
-	if e.offers[name] != nil {
+	if e.offered(name) {
 		return false
 	}
 	e.offers[name] = o
 	return true
+}
+
+func (e *Engine) offered(name string) bool {
+	o := e.offers[name]
+	return o != nil && !o.draining
 }
 
 // Drain ends an offer: calls that wait or still come are refused, running ones have
@@ -75,12 +81,27 @@ func (o *Offer) expired(e *Engine, now mono.Time) {
 			e.timers.set(&o.timer, now.Add(drainTime))
 			continue
 		}
-		e.giveUp(a, &Failure{CodeFailed, "the service has ended"})
+		e.giveUp(a, serviceEnded)
 	}
 }
 
+var serviceEnded = &Failure{CodeFailed, "the service has ended"}
+
+// Abort fails the calls of a draining offer whose handlers still run, and cancels the handlers.
+// If all is true, it also fails those whose answers are being sent. It returns their number.
+func (e *Engine) Abort(o *Offer, all bool) (failed int) {
+	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
+		if all || !a.done {
+			e.giveUp(a, serviceEnded)
+			failed++
+		}
+	}
+	return failed
+}
+
 func (e *Engine) checkDrained(o *Offer) {
-	if o.draining && o.running == 0 && len(o.answers) == 0 && e.offers[o.Name] == o {
+	if o.draining && o.running == 0 && len(o.answers) == 0 && !o.drained {
+		o.drained = true
 		for name, other := range e.offers { // in any order
 			if other == o {
 				delete(e.offers, name)

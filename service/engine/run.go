@@ -23,6 +23,7 @@ type Run struct {
 	lines    []byte // of the request's head
 	phase    runPhase
 	canceled bool
+	streamed bool               // a piece of the answer has been passed on
 	holds    bool               // keeps its place until its answer is sent
 	sum      *[sha256.Size]byte // of Body, with a key
 	answers  []*Answer
@@ -123,13 +124,15 @@ func (e *Engine) newRun(o *Offer, name string, from zre.ID, key string, m *wire.
 // pieces are gathered and there is nothing to pull.
 func (e *Engine) Part(r *Run, piece []byte) (*Answer, error) {
 	switch {
-	case r.canceled || r.phase != running:
+	case r.canceled && r.Key == "" || r.phase != running:
 		return nil, ErrCanceled
 	case len(piece) > maxPart:
 		return nil, &Failure{CodeTooLarge, "a piece of an answer has more than 2 MiB"}
 	case r.Key == "" && len(r.answers) == 1 && r.answers[0].streams:
 		a := r.answers[0]
-		a.part, a.hasPart = piece, true
+		a.part = piece
+		a.hasPart = true
+		r.streamed = true
 		return a, nil
 	case len(r.result)+len(piece) > e.cfg.Limits.Message:
 		return nil, tooLarge
@@ -143,17 +146,19 @@ var tooLarge = &Failure{CodeTooLarge, "the answer is too large"}
 // Finish takes the result of a handler that has returned, and returns the answers that
 // are to be sent now.
 func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []*Answer {
+	failure = r.verdict(failure, len(r.result)+len(body) > e.cfg.Limits.Message)
 	switch {
 	case failure != nil:
 		r.result = nil
-	case len(r.result)+len(body) > e.cfg.Limits.Message:
-		failure, r.result = tooLarge, nil
 	case len(r.result) == 0:
 		r.result = body
 	default:
 		r.result = append(r.result, body...)
 	}
-	r.failure, r.phase, r.Body, r.lines = failure, finished, nil, nil
+	r.failure = failure
+	r.phase = finished
+	r.Body = nil
+	r.lines = nil
 	if r.Key != "" {
 		e.keep(now, r)
 	}
@@ -170,10 +175,26 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 		e.unsentBytes += int64(len(r.result))
 	}
 	// The place is free at once, unless too much waits to be sent already.
-	if r.holds = len(r.answers) > 0 && e.unsentBytes > e.cfg.Limits.WaitingBytes; !r.holds {
+	r.holds = len(r.answers) > 0 && e.unsentBytes > e.cfg.Limits.WaitingBytes
+	if !r.holds {
 		e.leavePlace(r)
 	}
 	return slices.DeleteFunc(answers, func(a *Answer) bool { return a.gone })
+}
+
+// verdict returns the failure that callers are told, given that of the handler.
+func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
+	switch {
+	case failure == nil && oversized:
+		return tooLarge
+	case failure != nil && failure != tooLarge && r.canceled:
+		// Only calls that have repeated its key since then still wait. Nobody has canceled
+		// them, so they try again.
+		return Busy
+	case failure == Busy && r.streamed:
+		return busyTooLate
+	}
+	return failure
 }
 
 func (e *Engine) leavePlace(r *Run) {
@@ -185,9 +206,10 @@ func (e *Engine) leavePlace(r *Run) {
 	e.checkDrained(r.Offer)
 }
 
-// keep remembers the answer under its key. A failure is not kept: the next call runs.
+// keep remembers the answer under its key. A failure is not kept: the next call runs. An
+// answer that is too large comes from a handler that has succeeded, so it is kept.
 func (e *Engine) keep(now mono.Time, r *Run) {
-	if r.failure != nil || r.canceled {
+	if r.failure != nil && r.failure != tooLarge {
 		e.unkey(r)
 		return
 	}
@@ -216,14 +238,13 @@ func (e *Engine) unkey(r *Run) {
 	}
 }
 
-// cancel ends a run whose answer nobody wants.
+// cancel ends a run whose answer nobody wants. A handler that runs may still succeed, so it
+// keeps its key.
 func (e *Engine) cancel(r *Run) {
 	r.canceled = true
-	if r.Key != "" {
-		e.unkey(r)
-	}
 	switch r.phase {
 	case waiting:
+		e.unkey(r)
 		if i := slices.Index(r.Offer.queue, r); i >= 0 {
 			r.Offer.queue = slices.Delete(r.Offer.queue, i, i+1)
 			e.waitingBytes -= int64(len(r.Body))

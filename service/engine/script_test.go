@@ -9,13 +9,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/golden"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{t: t, calls: map[string]*Call{}, runs: map[string]*Run{}, offers: map[string]*Offer{}}
-		s.e = New(Config{ID: node("SELF"), Run: 0x9f3c1b7ad204e6f8, Seed: 1})
+		s.e = New(Config{ID: golden.ID("SELF"), Run: 0x9f3c1b7ad204e6f8, Seed: 1})
 		return s.do
 	})
 }
@@ -31,13 +30,6 @@ type script struct {
 	offers map[string]*Offer
 	out    strings.Builder
 }
-
-func node(name string) (id zre.ID) {
-	copy(id[:], name)
-	return id
-}
-
-func nameOf(id zre.ID) string { return strings.TrimRight(string(id[:]), "\x00") }
 
 func text(s string) []byte {
 	if what, times, ok := strings.Cut(s, "*"); ok {
@@ -57,8 +49,8 @@ func show(b []byte) string {
 
 func (s *script) do(line string) string {
 	s.out.Reset()
-	a := &arguments{t: s.t, line: line, rest: line}
-	verb := a.word()
+	a := golden.Read(s.t, line)
+	verb := a.Word()
 	if !s.presence(verb, a) && !s.instance(verb, a) && !s.caller(verb, a) {
 		s.t.Fatalf("unknown command: %s", line)
 	}
@@ -66,35 +58,11 @@ func (s *script) do(line string) string {
 	return s.out.String()
 }
 
-// arguments holds the words of a line.
-type arguments struct {
-	t          *testing.T
-	line, rest string
-}
-
-func (a *arguments) word() string {
-	var w string
-	w, a.rest, _ = strings.Cut(a.rest, " ")
-	return w
-}
-
-func (a *arguments) number() int {
-	n, err := strconv.Atoi(a.word())
-	if err != nil {
-		a.t.Fatalf("%s: %v", a.line, err)
-	}
-	return n
-}
-
 // presence runs commands about time, peers and groups.
-func (s *script) presence(verb string, a *arguments) bool {
+func (s *script) presence(verb string, a *golden.Line) bool {
 	switch verb {
 	case "wait":
-		d, err := time.ParseDuration(a.word())
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		for end := s.now.Add(d); ; s.settle() {
+		for end := s.now.Add(a.Duration()); ; s.settle() {
 			if s.e.Next() > end {
 				s.now = end
 				break
@@ -103,11 +71,13 @@ func (s *script) presence(verb string, a *arguments) bool {
 			s.e.Tick(s.now)
 		}
 	case "joins":
-		s.e.Joined(node(a.word()), a.word())
+		s.e.Joined(a.Node(), a.Word())
 	case "leaves":
-		s.e.Left(node(a.word()), a.word())
+		s.e.Left(a.Node(), a.Word())
 	case "exits":
-		s.e.Exited(s.now, node(a.word()))
+		s.e.Exited(s.now, a.Node())
+	case "stop":
+		s.e.Stop()
 	case "idle":
 		s.line("%v", s.e.Idle())
 	default:
@@ -117,34 +87,36 @@ func (s *script) presence(verb string, a *arguments) bool {
 }
 
 // instance runs commands of a node that offers services.
-func (s *script) instance(verb string, a *arguments) bool {
+func (s *script) instance(verb string, a *golden.Line) bool {
 	switch verb {
 	case "serve": // NAME PARALLEL WAITING
-		name := a.word()
-		s.offers[name] = s.e.Serve(name, a.number(), a.number())
+		name := a.Word()
+		s.offers[name] = s.e.Serve(name, a.Number(), a.Number())
 	case "drain":
-		s.e.Drain(s.now, s.offers[a.word()])
+		s.e.Drain(s.now, s.offers[a.Word()])
+	case "abort": // NAME [all]
+		s.line("%d failed", s.e.Abort(s.offers[a.Word()], a.Word() == "all"))
 	case "from": // PEER MESSAGE
-		peer := node(a.word())
-		s.e.Receive(s.now, peer, text(a.rest))
+		peer := a.Node()
+		s.e.Receive(s.now, peer, text(a.Rest()))
 	case "flood": // PEER COUNT NAME
-		peer, n, name := node(a.word()), a.number(), a.word()
+		peer, n, name := a.Node(), a.Number(), a.Word()
 		for i := range n {
 			s.e.Receive(s.now, peer, encode("CALL", nil, fmt.Sprintf("flood-%d", i), name))
 		}
 	case "part": // RUN TEXT
-		answer, err := s.e.Part(s.runs[a.word()], text(a.rest))
+		answer, err := s.e.Part(s.runs[a.Word()], text(a.Rest()))
 		s.note("error", err)
 		if answer != nil {
 			s.pull(answer)
 		}
 	case "returns": // RUN TEXT
-		for _, answer := range s.e.Finish(s.now, s.runs[a.word()], text(a.rest), nil) {
+		for _, answer := range s.e.Finish(s.now, s.runs[a.Word()], text(a.Rest()), nil) {
 			s.pull(answer)
 		}
 	case "fails": // RUN CODE TEXT
-		r, code := s.runs[a.word()], a.number()
-		f := &Failure{code, a.rest}
+		r, code := s.runs[a.Word()], a.Number()
+		f := &Failure{code, a.Rest()}
 		if code == 0 {
 			f = Busy
 		}
@@ -158,34 +130,44 @@ func (s *script) instance(verb string, a *arguments) bool {
 }
 
 // caller runs commands of a node that calls services.
-func (s *script) caller(verb string, a *arguments) bool {
+func (s *script) caller(verb string, a *golden.Line) bool {
 	switch verb {
 	case "call": // CALL NAME [idempotent|nowait|stream|to=PEER|key=KEY|timeout=D]… TEXT
-		name, req := a.word(), Request{Name: a.word()}
-		s.options(&req, &a.rest)
-		req.Body = text(a.rest)
+		name, req := a.Word(), Request{Name: a.Word()}
+		rest := a.Rest()
+		s.options(&req, &rest)
+		req.Body = text(rest)
 		c, err := s.e.Call(req)
 		s.note("error", err)
 		if c != nil {
 			c.Ref, s.calls[name] = name, c
 			s.advance(c)
 		}
+	case "crowd": // COUNT NAME: calls that get no answer
+		count, name := a.Number(), a.Word()
+		for range count {
+			c, _ := s.e.Call(Request{Name: name})
+			s.e.Pull(s.now, c)
+		}
+	case "sends": // PEER ID BYTES: a PART
+		peer, id := a.Node(), a.Word()
+		s.e.Receive(s.now, peer, encode("PART", make([]byte, a.Number()), id))
 	case "unsent":
-		c := s.calls[a.word()]
+		c := s.calls[a.Word()]
 		s.e.Unsent(Message{Peer: c.Instance(), Begins: c})
 		s.advance(c)
 	case "takes":
-		name := a.word()
+		name := a.Word()
 		c := s.calls[name]
 		if p, ok := c.Piece(); ok {
 			s.line("%s takes %s", name, show(p))
 		}
 		s.advance(c)
 	case "gives-up":
-		stop, send, why := s.e.GiveUp(s.calls[a.word()], a.word() == "late")
+		stop, send, why := s.e.GiveUp(s.calls[a.Word()], a.Word() == "late")
 		s.note("why", why)
 		if send {
-			s.line("to %s: %s", nameOf(stop.Peer), show(stop.Data))
+			s.line("to %s: %s", golden.Name(stop.Peer), show(stop.Data))
 		}
 	default:
 		return false
@@ -205,7 +187,7 @@ func (s *script) options(req *Request, rest *string) {
 		case "stream":
 			req.Stream = true
 		case "to":
-			req.To = node(value)
+			req.To = golden.ID(value)
 		case "key":
 			req.Key = value
 		case "timeout":
@@ -235,13 +217,13 @@ func (s *script) settle() {
 		for _, r := range fx.Begin {
 			name := fmt.Sprintf("run%d", len(s.runs)+1)
 			r.Ref, s.runs[name] = name, r
-			s.line("%s begins: %s from %s: %s", name, r.Offer.Name, nameOf(r.Caller), show(r.Body))
+			s.line("%s begins: %s from %s: %s", name, r.Offer.Name, golden.Name(r.Caller), show(r.Body))
 		}
 		for _, r := range fx.Cancel {
 			s.line("%v is canceled", r.Ref)
 		}
 		for _, m := range fx.Replies {
-			s.line("to %s: %s", nameOf(m.Peer), show(m.Data))
+			s.line("to %s: %s", golden.Name(m.Peer), show(m.Data))
 		}
 		for _, a := range fx.Answers {
 			s.pull(a)
@@ -266,7 +248,7 @@ func (s *script) pull(a *Answer) {
 		if msg == nil || over {
 			return
 		}
-		s.line("to %s: %s", nameOf(a.Peer()), show(msg))
+		s.line("to %s: %s", golden.Name(a.Peer()), show(msg))
 		if last {
 			s.e.Sent(a)
 			return
@@ -280,7 +262,7 @@ func (s *script) advance(c *Call) {
 		if !ok {
 			break
 		}
-		s.line("to %s: %s", nameOf(m.Peer), show(m.Data))
+		s.line("to %s: %s", golden.Name(m.Peer), show(m.Data))
 	}
 	if answer, err, ended := c.Result(); ended && c.Ref != nil {
 		if err != nil {

@@ -4,7 +4,7 @@ package mutants
 var serviceMutants = []scripted{
 	{
 		"service-resends", "without idempotent, no request reaches two handlers", "service/engine/Engine.afterExit",
-		`if a.Idempotent && !b {`, `if !b {`, "tester.TestServiceWorlds",
+		`if !a.Idempotent {`, `if false {`, "tester.TestServiceWorlds",
 	}, {
 		"service-stop-ignored", "after STOP or EXIT no handler of the call goes on", "service/engine/Engine.cancel",
 		`case running:
@@ -26,5 +26,14 @@ var serviceMutants = []scripted{
 	}, {
 		"service-key-late", "a key runs once", "service/engine/Engine.newRun",
 		`keys[…] = r`, ``, "service/engine.TestScripts",
+	}, {
+		"service-doubt-forgotten", "no error denies an attempt that may have run", "service/engine/Engine.afterExit",
+		`c.doubt = true`, ``, "service/engine.TestScripts",
+	}, {
+		"service-output-unchecked", "a repeated answer begins like the first", "service/engine/Engine.take",
+		`if !same {`, `if !same && false {`, "service/engine.TestScripts",
+	}, {
+		"service-nested-busy", "a handler that has run is not run again", "service/failureOf",
+		`if errors.Is(err, ErrBusy) && !nested {`, `if errors.Is(err, ErrBusy) || nested {`, "service.TestANestedErrorIsAFailure",
 	},
 }

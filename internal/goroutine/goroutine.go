@@ -1,0 +1,24 @@
+// Package goroutine identifies goroutines. A Close method that waits for handlers uses it to
+// notice that one of them is its caller, which it would await forever.
+package goroutine
+
+import (
+	"bytes"
+	"runtime"
+	"strconv"
+)
+
+// An ID stands for one goroutine, and is never used for another.
+type ID uint64
+
+// Current returns the ID of the calling goroutine. It takes some microseconds.
+func Current() ID {
+	var buf [32]byte
+	trace := buf[:runtime.Stack(buf[:], false)] // "goroutine 17 [running]:"
+	digits, _, _ := bytes.Cut(bytes.TrimPrefix(trace, []byte("goroutine ")), []byte(" "))
+	id, err := strconv.ParseUint(string(digits), 10, 64)
+	if err != nil {
+		panic("invariant: a stack trace begins with the number of its goroutine: " + string(trace))
+	}
+	return ID(id)
+}

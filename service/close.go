@@ -1,0 +1,269 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// lastWords is the time in which finished answers may still leave once the context of
+	// Close has ended.
+	lastWords = 500 * time.Millisecond
+	// Calls that have crossed the end of a service are refused for lingerTrips round trips and
+	// minLinger, but for at most maxLinger.
+	lingerTrips = 2
+	minLinger   = 10 * time.Millisecond
+	maxLinger   = 5 * time.Second
+)
+
+// phase is the stage of the life of a Mesh. It only moves forward.
+type phase uint8
+
+const (
+	phaseOpen     phase = iota
+	phaseDraining       // no new services; the running handlers may still make calls
+	phaseClosing        // no new calls
+)
+
+// lifecycle has what a Mesh needs to end. The Mesh's mu guards the fields after the contexts.
+type lifecycle struct {
+	ctx        context.Context // of handlers and calls
+	end        context.CancelFunc
+	sending    context.Context // of answers and replies; it outlasts ctx
+	endSending context.CancelFunc
+	done       chan struct{} // closed when the Mesh is detached
+
+	phase    phase
+	draining []*Service    // that are closed, and still have calls
+	left     time.Time     // when this node last left the group of a service
+	active   int           // calls of this node
+	cut      bool          // a call was ended because the context of Close had
+	changed  chan struct{} // closed when a call or a service ends; nil if nobody waits
+}
+
+// Close ends the service: calls that wait or still come go to other instances. It returns
+// when running calls have ended and the node has their answers, or when ctx ends. Handlers are
+// canceled after 30 s. The answer of a handler that has returned continues for as long as its
+// caller takes it.
+//
+// Close may be called several times. A handler of the service may call it too: it then returns
+// at once, and the calls finish in the background.
+func (s *Service) Close(ctx context.Context) error {
+	m := s.mesh
+	caller := goroutine.Current()
+	m.mu.Lock()
+	s.drain()
+	c := m.callbacks[caller]
+	inHandler := c != nil && c.running != nil && c.running.service == s
+	m.mu.Unlock()
+	err := m.announce(s.group.name)
+	if errors.Is(err, zyre.ErrClosed) {
+		return nil
+	}
+	if err != nil || inHandler {
+		return err
+	}
+	drained := func() bool { return !slices.Contains(m.draining, s) }
+	if m.until(ctx, drained) && m.flushed(ctx) {
+		return nil
+	}
+	return ctx.Err()
+}
+
+// drain stops offering a service. The caller must hold mu.
+func (s *Service) drain() {
+	m, g := s.mesh, s.group
+	i := slices.Index(g.own, s)
+	if i < 0 {
+		return
+	}
+	g.own = slices.Delete(g.own, i, i+1)
+	ending := []*Service{s}
+	if len(g.own) == 0 {
+		delete(m.services, g.name)
+		m.engine.Left(m.node.ID(), g.name)
+		m.left = time.Now()
+		ending = append(ending, g.system...)
+	}
+	m.draining = append(m.draining, ending...)
+	for _, ends := range ending {
+		m.engine.Drain(m.now(), ends.offer)
+	}
+	m.perform()
+}
+
+// announce joins the group of a service if this node offers it, and otherwise leaves it.
+func (m *Mesh) announce(service string) error {
+	m.announcing.Lock()
+	defer m.announcing.Unlock()
+	m.mu.Lock()
+	offered := m.services[service] != nil
+	m.mu.Unlock()
+	if offered == m.joined[service] {
+		return nil
+	}
+	if offered {
+		m.joined[service] = true
+		return m.node.Join(engine.Group(service))
+	}
+	delete(m.joined, service)
+	return m.node.Leave(engine.Group(service))
+}
+
+// Close ends all services as Service.Close does, waits for the calls of this node, and detaches
+// the Mesh from its node. Calls for which there is no instance fail with zyre.ErrClosed.
+//
+// If ctx ends first, running handlers and calls are canceled, and their peers are told. Finished
+// answers get half a second to leave. Close returns the error of ctx if that has cut off a call.
+//
+// Close may be called several times. A handler, or the loop of a Stream, may call it too: it then
+// returns at once, and the Mesh closes in the background.
+func (m *Mesh) Close(ctx context.Context) error {
+	caller := goroutine.Current()
+	m.mu.Lock()
+	first := m.phase == phaseOpen
+	m.phase = max(m.phase, phaseDraining)
+	var names []string
+	for name, g := range m.services {
+		names = append(names, name)
+		for _, s := range slices.Clone(g.own) {
+			s.drain()
+		}
+	}
+	inCallback := m.callbacks[caller] != nil
+	m.mu.Unlock()
+	slices.Sort(names)
+	for _, name := range names {
+		_ = m.announce(name) // It fails only if the node has closed, which also ends its groups.
+	}
+	if first {
+		go m.shutDown()
+	}
+	if inCallback {
+		return nil
+	}
+	select {
+	case <-m.done:
+		return nil
+	case <-ctx.Done():
+	}
+	if m.hurry() {
+		return ctx.Err()
+	}
+	return nil
+}
+
+// shutDown waits for all that a closed Mesh still does, and detaches it.
+func (m *Mesh) shutDown() {
+	m.until(m.sending, func() bool { return len(m.draining) == 0 })
+	m.do(func(e *engine.Engine, _ mono.Time) {
+		m.phase = phaseClosing
+		e.Stop()
+	})
+	m.until(m.sending, func() bool { return m.active == 0 })
+	m.linger()
+	m.flushed(m.sending)
+	m.detach()
+	close(m.done)
+}
+
+// linger waits for calls that were sent before their callers heard of the end of a service. They
+// get BUSY, and go to other instances. Without an answer, they would be in doubt.
+func (m *Mesh) linger() {
+	wait := min(minLinger+lingerTrips*reach.LongestTrip(m.node), maxLinger)
+	m.mu.Lock()
+	until := m.left.Add(wait)
+	m.mu.Unlock()
+	timer := time.NewTimer(time.Until(until))
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-m.ctx.Done():
+	}
+}
+
+// hurry cancels what runs, and waits until the Mesh is detached. It reports whether a call was
+// cut off.
+func (m *Mesh) hurry() (cut bool) {
+	m.abort(false)
+	m.end()
+	// Answers that are too long for the time get a FAIL, which needs a moment too.
+	giveUp := time.AfterFunc(lastWords*4/5, func() { m.abort(true) })
+	defer giveUp.Stop()
+	stop := time.AfterFunc(lastWords, m.endSending)
+	defer stop.Stop()
+	<-m.done
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.cut
+}
+
+// abort fails the calls whose handlers run. If all is true, it also fails those whose answers are
+// under way.
+func (m *Mesh) abort(all bool) {
+	m.do(func(e *engine.Engine, _ mono.Time) {
+		failed := m.active
+		for _, s := range m.draining {
+			failed += e.Abort(s.offer, all)
+		}
+		m.cut = m.cut || failed > 0
+	})
+}
+
+// until waits until a condition about calls and services holds, and reports false if ctx has ended
+// before. It does not wait once nothing can be sent anymore. ready is called with mu.
+func (m *Mesh) until(ctx context.Context, ready func() bool) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for !ready() && m.sending.Err() == nil {
+		if ctx.Err() != nil {
+			return false
+		}
+		if m.changed == nil {
+			m.changed = make(chan struct{})
+		}
+		changed := m.changed
+		m.mu.Unlock()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		case <-m.sending.Done():
+		}
+		m.mu.Lock()
+	}
+	return true
+}
+
+// change wakes the goroutines in until. The caller must hold mu.
+func (m *Mesh) change() {
+	if m.changed != nil {
+		close(m.changed)
+		m.changed = nil
+	}
+}
+
+// detach ends the connection with the node.
+func (m *Mesh) detach() {
+	for _, stop := range m.stop {
+		stop()
+	}
+	m.halt()
+}
+
+// halt ends all goroutines and the timer. It does not call the node.
+func (m *Mesh) halt() {
+	m.end()
+	m.endSending()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.timer.Stop()
+	m.dismissWorkers()
+}

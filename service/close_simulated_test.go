@@ -1,0 +1,149 @@
+package service_test
+
+import (
+	"context"
+	"errors"
+	"runtime"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/servicetest"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestAGracefulStopLosesNoAnswer(t *testing.T) {
+	for _, size := range []int{2, 1000, 300_000} {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+			serve(t, bob.Mesh, "job", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+				time.Sleep(2 * time.Second)
+				_, err := bob.Mesh.Call(ctx, "store", nil)
+				return make([]byte, size), err
+			})
+			serve(t, ann.Mesh, "store", reverse)
+			var calls sync.WaitGroup
+			defer calls.Wait()
+			for range 40 {
+				calls.Go(func() {
+					if answer, err := ann.Mesh.Call(t.Context(), "job", nil); err != nil || len(answer) != size {
+						t.Errorf("%d of %d bytes: %v", len(answer), size, err)
+					}
+				})
+			}
+			time.Sleep(time.Second)
+			if err := errors.Join(bob.Mesh.Close(t.Context()), bob.Mesh.Node().Close(t.Context())); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+func TestCallsThatCrossAStopGoElsewhere(t *testing.T) {
+	simulate(t, zyretest.Link{Delay: 500 * ms}, func(t *testing.T, ann, bob, cat *servicetest.Host) {
+		serve(t, bob.Mesh, "job", reverse)
+		serve(t, cat.Mesh, "job", reverse)
+		time.Sleep(time.Minute)
+		var calls sync.WaitGroup
+		defer calls.Wait()
+		for i := range 40 {
+			calls.Go(func() {
+				time.Sleep(time.Duration(i) * 50 * ms)
+				if _, err := ann.Mesh.Call(within(t, time.Minute), "job", nil); err != nil {
+					t.Errorf("call %d: %v", i, err)
+				}
+			})
+		}
+		time.Sleep(time.Second)
+		bob.Mesh.Close(t.Context())
+	})
+}
+
+func TestAHurriedCloseTellsBothSides(t *testing.T) {
+	simulate(t, zyretest.Link{Rate: 125_000}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+		serve(t, bob.Mesh, "job", hang)
+		serve(t, bob.Mesh, "large", func(context.Context, *service.Request) ([]byte, error) { return make([]byte, 4<<20), nil })
+		canceled := make(chan struct{})
+		serve(t, ann.Mesh, "other", func(ctx context.Context, r *service.Request) ([]byte, error) {
+			defer close(canceled)
+			return hang(ctx, r)
+		})
+		var calls sync.WaitGroup
+		for _, name := range []string{"job", "large"} {
+			calls.Go(func() {
+				_, err := ann.Mesh.Call(within(t, time.Minute), name, nil)
+				if failure, ok := errors.AsType[*service.Failure](err); !ok || failure.Code != 500 {
+					t.Errorf("%s: %v", name, err)
+				}
+			})
+		}
+		calls.Go(func() {
+			if _, err := bob.Mesh.Call(t.Context(), "other", nil); !errors.Is(err, zyre.ErrClosed) || !errors.Is(err, service.ErrInDoubt) {
+				t.Errorf("the call of the node that closes: %v", err)
+			}
+		})
+		time.Sleep(time.Second)
+		if err := bob.Mesh.Close(within(t, 0)); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("Close: %v", err)
+		}
+		calls.Wait()
+		<-canceled
+	})
+}
+
+func TestCloseWaitsForNoInstance(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, _, _ *servicetest.Host) {
+		time.AfterFunc(time.Second, func() { ann.Mesh.Close(context.Background()) })
+		if _, err := ann.Mesh.Call(within(t, time.Minute), "nobody", nil); !errors.Is(err, zyre.ErrClosed) || !errors.Is(err, service.ErrNoInstance) {
+			t.Error(err)
+		}
+	})
+}
+
+func TestAHandlerClosesItsService(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+		svc := make(chan *service.Service, 1)
+		svc <- serve(t, bob.Mesh, "quit", func(context.Context, *service.Request) ([]byte, error) {
+			return []byte("bye"), errors.Join((<-svc).Close(context.Background()), bob.Mesh.Close(context.Background()))
+		})
+		for piece, err := range ann.Mesh.Stream(within(t, time.Second), "quit", nil) {
+			if err := errors.Join(err, ann.Mesh.Close(context.Background())); err != nil || string(piece) != "bye" {
+				t.Errorf("%q, %v", piece, err)
+			}
+		}
+	})
+}
+
+func TestAServiceIsOfferedAgainWhileTheOldOneEnds(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+		old := serve(t, bob.Mesh, "job", hang)
+		go ann.Mesh.Call(t.Context(), "job", nil)
+		time.Sleep(time.Second)
+		if err := old.Close(within(t, ms)); !errors.Is(err, context.DeadlineExceeded) {
+			t.Error(err)
+		}
+		serve(t, bob.Mesh, "job", reverse)
+		old.Close(t.Context())
+		for _, name := range []string{"job", "job.$ping"} {
+			if _, err := ann.Mesh.Call(within(t, time.Second), name, nil); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+}
+
+func TestAHandlerEndsItsGoroutine(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+		serve(t, bob.Mesh, "job", func(context.Context, *service.Request) ([]byte, error) {
+			runtime.Goexit()
+			return nil, nil
+		}, service.Parallel(1))
+		for range 2 {
+			_, err := ann.Mesh.Call(within(t, time.Second), "job", nil)
+			if failure, ok := errors.AsType[*service.Failure](err); !ok || failure.Code != 500 {
+				t.Error(err)
+			}
+		}
+	})
+}

@@ -1,0 +1,96 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/wire"
+)
+
+var (
+	errOverCredit  = errors.New("the instance sent more than it was allowed to")
+	errOtherAnswer = fmt.Errorf("%w; it was repeated, and the new answer differs from what had arrived", ErrInDoubt)
+)
+
+// answered takes an answer to a call from the instance that has it.
+func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, size int) {
+	c.at.late = false
+	switch verb {
+	case "BUSY":
+		if c.pace.parts {
+			e.end(c, busyTooLate)
+			return
+		}
+		e.refused(c)
+	case "FAIL":
+		code, err := strconv.Atoi(m.Word(1))
+		if err != nil || code < 400 || code > 599 {
+			code = CodeFailed
+		}
+		c.at.late = code == CodeTimeout
+		if code >= CodeFailed {
+			e.homes.forget(c.homeKey())
+		}
+		e.end(c, &Failure{code, string(m.Body[:min(len(m.Body), maxText)])})
+	case "PART":
+		if c.left <= 0 || size > maxPart+wire.MaxHead {
+			e.reject(c, errOverCredit)
+			return
+		}
+		c.left -= int64(size)
+		c.pace.arrived(now)
+		e.take(c, m.Body, size)
+	case "DONE":
+		e.take(c, m.Body, size)
+		if c.output.repeating() {
+			e.end(c, errOtherAnswer)
+			return
+		}
+		e.end(c, nil)
+	}
+}
+
+// reject ends a call whose answer is of no use, and tells its instance.
+func (e *Engine) reject(c *Call, err error) {
+	c.stop = true
+	e.end(c, err)
+}
+
+// take adds a piece to the answer, or rejects the call. size is that of the whole message.
+func (e *Engine) take(c *Call, body []byte, size int) {
+	if c.output.repeating() {
+		rest, same := c.output.skip(body)
+		if !same {
+			e.reject(c, errOtherAnswer)
+			return
+		}
+		if len(rest) == 0 {
+			e.consume(c, size)
+			return
+		}
+		body = rest
+	}
+	switch {
+	case len(c.answer)+len(body) > e.cfg.Limits.Message:
+		e.reject(c, tooLarge)
+	case c.req.Stream:
+		c.pieces = append(c.pieces, piece{body, int64(size)})
+		e.fx.Wake = append(e.fx.Wake, c)
+	case c.answer == nil:
+		c.answer = body // This is usually the whole answer.
+		e.consume(c, size)
+	default:
+		c.answer = append(c.answer, body...)
+		e.consume(c, size)
+	}
+}
+
+// consume frees the credit of a message that the application need not take.
+func (e *Engine) consume(c *Call, size int) {
+	c.taken += int64(size)
+	if c.taken >= c.window/2 {
+		e.fx.Wake = append(e.fx.Wake, c)
+	}
+}

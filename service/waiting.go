@@ -1,0 +1,32 @@
+package service
+
+import "time"
+
+// quietWait is how long a call waits for an instance before the log says so.
+const quietWait = 5 * time.Second
+
+// noteWaiting starts the timer that reports a call which no instance takes. The caller must
+// hold mu.
+func (m *Mesh) noteWaiting(c *call) {
+	if c.report != nil || c.Waits() == nil {
+		return
+	}
+	waiting, name := c.Call, c.name
+	var report *time.Timer
+	report = time.AfterFunc(quietWait, func() {
+		m.mu.Lock()
+		why := waiting.Waits()
+		_, _, ended := waiting.Result()
+		allowed := false
+		if why != nil {
+			_, allowed = m.waitLog.Allow(name, time.Now())
+		} else if !ended {
+			report.Reset(quietWait) // The instance that has it may still refuse it.
+		}
+		m.mu.Unlock()
+		if allowed {
+			m.log.Warn("a call waits", "service", name, "reason", why)
+		}
+	})
+	c.report = report
+}

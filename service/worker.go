@@ -1,0 +1,103 @@
+package service
+
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/service/engine"
+)
+
+// maxIdle is how many goroutines of a Mesh wait for the next handler to run.
+const maxIdle = 16
+
+// workers are the goroutines that run handlers. The Mesh's mu guards the fields.
+type workers struct {
+	begun     []*execution // that no goroutine has taken yet
+	starting  bool         // a goroutine is about to take one
+	idle      int          // goroutines that wait for wake
+	wake      chan struct{}
+	dismissed bool // wake is closed
+
+	// callbacks has the goroutines on which the Mesh runs code of the application.
+	callbacks map[goroutine.ID]*callback
+}
+
+// A callback is a worker, or the loop of a Stream.
+type callback struct {
+	running *execution // nil for a Stream, and between two handlers
+}
+
+// startWorker wakes or starts a goroutine if there are executions to take, and none is about
+// to do that. The caller must hold mu.
+func (m *Mesh) startWorker() {
+	if len(m.begun) == 0 || m.starting {
+		return
+	}
+	m.starting = true
+	if m.idle == 0 {
+		go m.work()
+		return
+	}
+	m.idle--
+	m.wake <- struct{}{}
+}
+
+// work runs handlers. Each is started while another goroutine is on its way to the next one.
+// So one that takes its time delays no other, and few goroutines run many short ones.
+func (m *Mesh) work() {
+	id := goroutine.Current()
+	self := new(callback)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.callbacks[id] = self
+	defer func() {
+		delete(m.callbacks, id)
+		if x := self.running; x != nil { // The handler has called runtime.Goexit.
+			x.finish(nil, &Failure{Code: engine.CodeFailed, Text: "the handler has ended its goroutine"})
+		}
+	}()
+	for more := true; more; more = m.rest() {
+		m.starting = false
+		for len(m.begun) > 0 {
+			x := m.begun[0]
+			m.begun = slices.Delete(m.begun, 0, 1)
+			m.startWorker()
+			self.running = x
+			body, failure := x.run()
+			self.running = nil
+			x.finish(body, failure)
+		}
+	}
+}
+
+// rest waits for more work, and reports whether there is any. The caller must hold mu, which
+// rest unlocks meanwhile.
+func (m *Mesh) rest() bool {
+	if m.idle >= maxIdle || m.dismissed {
+		return false
+	}
+	m.idle++
+	m.mu.Unlock()
+	defer m.mu.Lock()
+	_, woken := <-m.wake
+	return woken
+}
+
+// dismissWorkers ends the goroutines that wait for work. The caller must hold mu.
+func (m *Mesh) dismissWorkers() {
+	if !m.dismissed {
+		m.dismissed = true
+		m.idle = 0
+		close(m.wake)
+	}
+}
+
+// enterCallback records that a goroutine runs code of the application for which Close would
+// wait, until leave is called. The caller of both must hold mu.
+func (m *Mesh) enterCallback(id goroutine.ID) (leave func()) {
+	if m.callbacks[id] != nil {
+		return func() {}
+	}
+	m.callbacks[id] = new(callback)
+	return func() { delete(m.callbacks, id) }
+}

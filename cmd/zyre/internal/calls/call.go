@@ -19,9 +19,9 @@ import (
 
 // callFlags are those of the command "call".
 type callFlags struct {
-	all, idempotent bool
-	to              string
-	wait, timeout   time.Duration
+	all, idempotent, raw bool
+	to                   string
+	wait, timeout        time.Duration
 }
 
 // NewCall returns the command "call".
@@ -36,13 +36,15 @@ answers. The words of TEXT are joined by blanks; "-" alone sends what standard
 input holds. NAME may have an endpoint: reverse.$stats.
 
 If all nodes are busy, the call waits for one. Once a node has begun, the call
-is not sent to another, unless --idempotent says that it may run twice.`,
+is not sent to another, unless --idempotent says that it may run twice. Output
+that was printed already is not printed again; if the second node's output
+differs from it, the call fails.`,
 		Example: `  zyre call upper hello
   zyre call test --timeout 10m - < suite.txt
   zyre call status --all --json`,
 		Args: cli.Wants(1, -1, "NAME [TEXT...|-]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := f.check(args[0]); err != nil {
+			if err := f.check(args[0], flags.JSON); err != nil {
 				return err
 			}
 			body, err := cli.Content(cmd, args[1:])
@@ -58,6 +60,7 @@ is not sent to another, unless --idempotent says that it may run twice.`,
 	fs.BoolVar(&f.all, "all", false, "call every node that offers the service")
 	fs.StringVar(&f.to, "to", "", "call this `peer` only: an ID, a name, or the first digits of an ID")
 	fs.BoolVar(&f.idempotent, "idempotent", false, "call another node if the first one vanishes: the call may run twice")
+	fs.BoolVar(&f.raw, "raw", false, "print the bytes of the answer, and nothing else")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a node that offers the service")
 	cli.DurationVar(fs, &f.timeout, "timeout", 0, "give up after this `time` (default: never)")
 	flags.Add(cmd)
@@ -65,13 +68,15 @@ is not sent to another, unless --idempotent says that it may run twice.`,
 	return cmd
 }
 
-func (f *callFlags) check(name string) error {
+func (f *callFlags) check(name string, json bool) error {
 	offered, _, _ := strings.Cut(name, ".")
 	switch {
 	case f.wait < 0 || f.timeout < 0:
 		return cli.Usagef("--wait and --timeout must not be negative")
 	case f.all && f.to != "":
 		return cli.Usagef("--all and --to exclude each other")
+	case f.raw && (f.all || json):
+		return cli.Usagef("--raw prints one answer as it is: leave out --all and --json")
 	}
 	if err := service.CheckName(offered); err != nil {
 		return &cli.UsageError{Err: err}
@@ -83,9 +88,9 @@ func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *cli.Printer,
 	offered, _, _ := strings.Cut(name, ".")
 	var opts []service.CallOption
 	if f.to != "" {
-		peer, err := cli.AwaitPeer(ctx, m.Node(), out, f.to, f.wait)
+		peer, err := cli.AwaitMember(ctx, m.Node(), out, "@"+offered, f.to, f.wait)
 		if err != nil {
-			return err
+			return fmt.Errorf("among the nodes that offer %q: %w", offered, err)
 		}
 		opts = append(opts, service.To(peer.ID))
 	}
@@ -97,6 +102,8 @@ func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *cli.Printer,
 	}
 	ctx, cancel := cli.ForAtMost(ctx, f.timeout)
 	defer cancel()
+	stop := cli.DropEvents(m.Node())
+	defer stop()
 	began := time.Now()
 	if f.all {
 		var failed error
@@ -144,7 +151,7 @@ func (f *callFlags) await(ctx context.Context, node *zyre.Node, out *cli.Printer
 	return err
 }
 
-// print writes an answer as it comes, byte for byte. A terminal gets a line's end.
+// print writes an answer as it comes, and ends its last line unless --raw is set.
 func (f *callFlags) print(pieces func(func([]byte, error) bool), out *cli.Printer) error {
 	var last []byte
 	for piece, err := range pieces {
@@ -158,7 +165,7 @@ func (f *callFlags) print(pieces func(func([]byte, error) bool), out *cli.Printe
 			last = piece
 		}
 	}
-	if len(last) > 0 && last[len(last)-1] != '\n' {
+	if !f.raw && len(last) > 0 && last[len(last)-1] != '\n' {
 		_, err := io.WriteString(out.W, "\n")
 		return err
 	}

@@ -38,11 +38,27 @@ func TestACommandIsAService(t *testing.T) {
 	}
 }
 
+func TestANameMeansTheNodeThatOffersTheService(t *testing.T) {
+	port := clitest.Port(t)
+	clitest.Start(t, nil, append(clitest.OnLoopback(port, "serve", "other", "--name", "d7"), "--", "true")...).Want("offers other")
+	s := clitest.Start(t, nil, append(clitest.OnLoopback(port, "serve", "up", "--name", "d7"), "--", "printf", "ok")...)
+	s.Want("offers up")
+	code, out, errs := clitest.Execute(t, "", clitest.OnLoopback(port, "call", "up", "--to", "d7", "--raw", "--wait", "20s")...)
+	if code != cli.ExitOK || out != "ok" {
+		t.Errorf("exit code %d, %q, %s", code, out, errs)
+	}
+	code, _, errs = clitest.Execute(t, "", clitest.OnLoopback(port, "call", "down", "--to", "d7", "--wait", "100ms")...)
+	if code != cli.ExitFailure || !strings.Contains(errs, `among the nodes that offer "down"`) {
+		t.Errorf("a service that it does not offer: exit code %d, %s", code, errs)
+	}
+}
+
 func TestWrongUsage(t *testing.T) {
 	for want, args := range map[string][]string{
 		"no-such-command": {"serve", "x", "--", "no-such-command"},
 		"want one NAME":   {"serve", "x"},
 		"a b":             {"serve", "a b", "--", "sh"},
+		"--raw prints":    {"call", "x", "--all", "--raw"},
 		"--all and --to":  {"call", "x", "--all", "--to", "y"},
 	} {
 		if code, _, errs := clitest.Execute(t, "", args...); code != cli.ExitUsage || !strings.Contains(errs, want) {

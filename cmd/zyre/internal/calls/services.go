@@ -34,6 +34,7 @@ failed, and how long one takes. A dash means that the node does not report it.`,
 			if wait < 0 {
 				return cli.Usagef("--wait %v: must not be negative", wait)
 			}
+			flags.Discard = true
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
 				if err := cli.Pause(ctx, wait); err != nil {
 					return err

@@ -30,6 +30,8 @@ const BriefHeader = "X-BRIEF"
 
 // MeshFlags are the flags of every command that joins a mesh.
 type MeshFlags struct {
+	logger *slog.Logger // of the node that WithNode has started
+
 	Delivers     bool // WithNode ends with Deliver instead of Leave
 	Name         string
 	idFile       string

@@ -18,14 +18,23 @@ const QuietTime = 300 * time.Millisecond
 // AwaitPeer waits up to wait for the peer that who means, and then until the
 // mesh has settled: a second peer of that name would make it ambiguous.
 func AwaitPeer(ctx context.Context, node *zyre.Node, out *Printer, who string, wait time.Duration) (zyre.Peer, error) {
+	return awaitAmong(ctx, node, out, node.Peers, who, wait)
+}
+
+// AwaitMember is like AwaitPeer, but only the members of a group count.
+func AwaitMember(ctx context.Context, node *zyre.Node, out *Printer, group, who string, wait time.Duration) (zyre.Peer, error) {
+	return awaitAmong(ctx, node, out, func() []zyre.Peer { return node.PeersByGroup(group) }, who, wait)
+}
+
+func awaitAmong(ctx context.Context, node *zyre.Node, out *Printer, peers func() []zyre.Peer, who string, wait time.Duration) (zyre.Peer, error) {
 	isHere := func() bool {
-		_, err := FindPeer(node.Peers(), who)
+		_, err := FindPeer(peers(), who)
 		return !errors.Is(err, errNoPeer) // one, or too many
 	}
 	if err := await(ctx, node, out, wait, isHere, false); err != nil {
 		return zyre.Peer{}, err
 	}
-	peer, err := FindPeer(node.Peers(), who)
+	peer, err := FindPeer(peers(), who)
 	if errors.Is(err, errNoPeer) {
 		return zyre.Peer{}, fmt.Errorf("waited %v: %w", wait, err)
 	}

@@ -13,7 +13,7 @@ import (
 // WithServices is like WithNode, for a command that offers services or calls them.
 func (f *MeshFlags) WithServices(cmd *cobra.Command, work func(ctx context.Context, m *service.Mesh, out *Printer) error) error {
 	return f.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *Printer) error {
-		m, err := service.Attach(node, service.Options{})
+		m, err := service.Attach(node, service.Options{Logger: f.logger})
 		if err != nil {
 			return err
 		}
@@ -22,4 +22,24 @@ func (f *MeshFlags) WithServices(cmd *cobra.Command, work func(ctx context.Conte
 		defer cancel()
 		return errors.Join(err, m.Close(last))
 	})
+}
+
+// DropEvents reads the events of a node and drops them, until stop is called. A command that has
+// read its last event calls it, because unread messages would stop the node.
+func DropEvents(node *zyre.Node) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		buf := make([]zyre.Event, 64)
+		for {
+			if _, err := node.RecvBatch(ctx, buf); err != nil {
+				return
+			}
+		}
+	}()
+	return func() {
+		cancel()
+		<-done
+	}
 }

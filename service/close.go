@@ -36,7 +36,7 @@ const (
 // lifecycle has what a Mesh needs to end. The Mesh's mu guards the fields after the contexts.
 type lifecycle struct {
 	ctx        context.Context // of handlers and calls
-	end        context.CancelFunc
+	cancel     context.CancelFunc
 	sending    context.Context // of answers and replies; it outlasts ctx
 	endSending context.CancelFunc
 	done       chan struct{} // closed when the Mesh is detached
@@ -256,6 +256,21 @@ func (m *Mesh) detach() {
 		stop()
 	}
 	m.halt()
+}
+
+// end cancels all handlers and calls.
+func (m *Mesh) end() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.cancel()
+	for _, x := range m.begun {
+		x.cancel()
+	}
+	for _, c := range m.callbacks {
+		if c.running != nil {
+			c.running.cancel()
+		}
+	}
 }
 
 // halt ends all goroutines and the timer. It does not call the node.

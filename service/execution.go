@@ -25,7 +25,11 @@ type execution struct {
 
 func newExecution(m *Mesh, r *engine.Run) *execution {
 	x := &execution{mesh: m, service: r.Offer.Ref.(*Service), engineRun: r}
-	x.ctx, x.cancel = context.WithCancel(m.ctx)
+	// A child of m.ctx would cost two locks and a map entry, so Mesh.end cancels this one.
+	x.ctx, x.cancel = context.WithCancel(context.Background())
+	if m.ctx.Err() != nil {
+		x.cancel()
+	}
 	return x
 }
 

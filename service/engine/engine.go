@@ -137,14 +137,18 @@ func (e *Engine) Effects() Effects {
 // Reuse takes back the memory of effects that have been performed. The engine must not
 // have been called since Effects returned them.
 func (e *Engine) Reuse(fx Effects) {
-	e.fx = Effects{
-		Begin: emptied(fx.Begin), Cancel: emptied(fx.Cancel), Answers: emptied(fx.Answers),
-		Wake: emptied(fx.Wake), Replies: emptied(fx.Replies), Drained: emptied(fx.Drained),
-	}
+	e.fx.Begin = emptied(fx.Begin)
+	e.fx.Cancel = emptied(fx.Cancel)
+	e.fx.Answers = emptied(fx.Answers)
+	e.fx.Wake = emptied(fx.Wake)
+	e.fx.Replies = emptied(fx.Replies)
+	e.fx.Drained = emptied(fx.Drained)
 }
 
 func emptied[T any](s []T) []T {
-	clear(s)
+	if len(s) > 0 {
+		clear(s)
+	}
 	return s[:0]
 }
 

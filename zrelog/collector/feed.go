@@ -19,6 +19,8 @@ func (c *Collector) now() int64 { return virtual.Now(c.cfg.Node.Network).UnixNan
 
 // feedSink passes records to the Sink until the queue is closed and empty.
 func (c *Collector) feedSink() {
+	leave := c.sinking.Enter()
+	defer leave()
 	var list []zrelog.Record
 	for {
 		if list = c.queue.take(c.ctx, list); len(list) == 0 {

@@ -103,6 +103,7 @@ func (w *writer) setUp(ctx context.Context, o Options) error {
 	}
 	for _, pragma := range []string{
 		"auto_vacuum = INCREMENTAL", "journal_mode = WAL", "synchronous = " + durable,
+		"fullfsync = ON", // On macOS, a plain fsync leaves the data in the cache of the disk.
 		fmt.Sprintf("cache_size = -%d", writerCache), fmt.Sprintf("wal_autocheckpoint = %d", walPages),
 	} {
 		if _, err := w.conn.ExecContext(ctx, "PRAGMA "+pragma); err != nil {

@@ -6,14 +6,19 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/letters/engine"
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/letters/internal/engine"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // Handler takes a letter. When it returns nil, the letter is acknowledged, and its sender
 // gets the answer. An error made by service.Fail with a code of 400 to 499 refuses the
-// letter for good; after any other error it comes again.
+// letter for good. After any other error it comes again, and a letter for a service may go to
+// another node.
 type Handler = func(ctx context.Context, d *Delivery) ([]byte, error)
 
 // Delivery is a letter that has arrived.
@@ -21,36 +26,88 @@ type Delivery struct {
 	Body []byte // must not be changed
 	From zyre.ID
 	Key  string // the same whenever this letter comes: pass it to those who act on it
-	box  *Box
-	tx   *sql.Tx
+
+	box       *Box
+	goroutine goroutine.ID   // of the handler
+	beginning *virtual.Mutex // lets one call of Begin run at a time
+
+	// The box's mu guards these.
+	held      *boxfile.Held
+	hasClosed bool // the handler has called Close
 }
 
-// maxAnswer is the largest answer that is kept for a repeated letter.
-const maxAnswer = 64 << 10
+var (
+	errHandlerEnded = errors.New("the handler of this letter has returned")
+	errOwed         = service.Fail(engine.CodeInDoubt, "the letter was handled, but the receiver cannot write the receipt to its box yet")
+)
+
+// errNoStorage answers a letter whose handler is not called.
+func errNoStorage(why error) error {
+	return service.Fail(engine.CodeNoStorage, "the receiver cannot use its box: "+why.Error())
+}
 
 // Begin starts a transaction in the box's database. It is committed with the receipt when
-// the handler returns nil, and rolled back otherwise: do neither in the handler. Other
-// letters wait meanwhile, so do slow work before. Give tables a name of your own that does
-// not begin like those of the box.
+// the handler returns nil, and rolled back otherwise: do neither in the handler. It is also
+// rolled back when ctx ends. Give tables a name of your own that does not begin like those of the box.
+//
+// All other writes of the box wait meanwhile, for a minute at most, so do slow work before.
+// After Begin, the handler gets an error from Post and Cancel, and from Answer if that would wait.
 func (d *Delivery) Begin(ctx context.Context) (*sql.Tx, error) {
-	if d.tx != nil {
-		return d.tx, nil
+	b := d.box
+	d.beginning.Lock()
+	defer d.beginning.Unlock()
+	b.mu.Lock()
+	held := d.held
+	running := b.running[d.goroutine] == d
+	b.mu.Unlock()
+	if !running {
+		return nil, errHandlerEnded
 	}
-	tx, err := d.box.store.write.BeginTx(ctx, nil)
-	d.tx = tx
-	return tx, err
+	if held != nil {
+		return held.SQL(), nil
+	}
+	held, err := b.file.Hold(ctx)
+	if err != nil {
+		return nil, b.explain(err)
+	}
+	b.mu.Lock()
+	d.held = held
+	running = b.running[d.goroutine] == d
+	b.mu.Unlock()
+	if !running {
+		held.Rollback()
+		return nil, errHandlerEnded
+	}
+	return held.SQL(), nil
 }
 
-// Receive takes letters for a service: "inbox" has those for this node itself.
+// Receive takes letters for a service: "inbox" has those for this node itself. The name must
+// not have an endpoint.
 func (b *Box) Receive(name string, h Handler) error {
+	b.mu.Lock()
+	closing := b.closing
+	b.mu.Unlock()
+	if closing {
+		return zyre.ErrClosed
+	}
+	if err := boxfile.CheckService(name); err != nil {
+		return err
+	}
+	if h == nil {
+		return fmt.Errorf("letters for %s: want a handler", name)
+	}
 	s, err := b.mesh.Serve(name, func(ctx context.Context, r *service.Request) ([]byte, error) { return b.deliver(ctx, r, h) })
 	if err != nil {
 		return err
 	}
-	b.mu.Lock()
-	b.services = append(b.services, s)
-	b.mu.Unlock()
-	b.joined(b.mesh.Node().ID(), "@"+name)
+	kept := false
+	b.do(func(now mono.Time) {
+		kept = b.keep(s)
+		b.engine.Joined(now, b.mesh.Node().ID(), name)
+	})
+	if !kept {
+		return errors.Join(zyre.ErrClosed, s.Close(context.Background()))
+	}
 	return nil
 }
 
@@ -58,14 +115,14 @@ func (b *Box) Receive(name string, h Handler) error {
 func (b *Box) takeTurn(ctx context.Context, lane string) (done func(), err error) {
 	for {
 		b.mu.Lock()
-		busy := b.handled[lane]
+		busy := b.turns[lane]
 		if busy == nil {
 			ended := make(chan struct{})
-			b.handled[lane] = ended
+			b.turns[lane] = ended
 			b.mu.Unlock()
 			return func() {
 				b.mu.Lock()
-				delete(b.handled, lane)
+				delete(b.turns, lane)
 				b.mu.Unlock()
 				close(ended)
 			}, nil
@@ -74,12 +131,10 @@ func (b *Box) takeTurn(ctx context.Context, lane string) (done func(), err error
 		select {
 		case <-busy:
 		case <-ctx.Done():
-			return nil, ctx.Err()
+			return nil, service.Fail(engine.CodeInDoubt, "a letter of this lane is still being handled")
 		}
 	}
 }
-
-const insertReceipt = "INSERT INTO lanes VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET number = excluded.number, used = excluded.used, answer = excluded.answer"
 
 // deliver handles a letter unless it was handled before.
 func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byte, error) {
@@ -88,66 +143,107 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 		return nil, service.Fail(400, "this service takes letters: a call needs a key of 32 hex digits, - and a number")
 	}
 	// A call with a key outlives its caller, so a handler that hangs would block its lane.
-	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	ctx, cancel := context.WithTimeout(ctx, engine.AnswerTime)
 	defer cancel()
+	defer context.AfterFunc(b.handling, cancel)()
 	done, err := b.takeTurn(ctx, lane)
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	var last engine.Lane
-	err = b.store.read.QueryRowContext(ctx, "SELECT number, answer FROM lanes WHERE lane = ?", lane).Scan(&last.Number, &last.Answer)
-	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+	last, err := b.lastReceipt(lane)
+	if err != nil {
 		return nil, err
 	}
 	if answer, repeats := last.Repeats(number); repeats {
 		return answer, nil
 	}
-	d := &Delivery{Body: r.Body, From: r.Caller, Key: r.Key, box: b}
-	finished := false
-	defer func() {
-		if d.tx != nil && !finished { // also after a panic
-			_ = d.tx.Rollback() // nothing of it counts
-		}
-	}()
-	answer, err := h(ctx, d)
-	if err != nil {
+	d := &Delivery{Body: r.Body, From: r.Caller, Key: r.Key, box: b, goroutine: goroutine.Current(), beginning: new(virtual.Mutex)}
+	if err := b.admit(d); err != nil {
 		return nil, err
 	}
-	if len(answer) > maxAnswer {
-		return nil, service.Fail(413, fmt.Sprintf("the answer has %d bytes, and at most %d are kept", len(answer), maxAnswer))
+	answer, held, err := b.handle(ctx, d, h)
+	if err != nil {
+		b.log.handlerFailed(r, err)
+		return nil, err
 	}
-	receipt := func(tx *sql.Tx) error {
-		_, err := b.store.exec(tx, insertReceipt, lane, number, b.store.wall().UnixMilli(), answer)
-		return err
-	}
-	if d.tx == nil {
-		err = b.store.commit(context.WithoutCancel(ctx), receipt)
-	} else if err = receipt(d.tx); err == nil {
-		finished = true
-		err = d.tx.Commit()
-	}
-	if err == nil && last.Number == 0 {
-		err = b.forget()
-	}
-	return answer, err
+	return answer, b.acknowledge(held, last, number, answer)
 }
 
-// forget forgets the tenth of the lanes that were not used for longest once there are too
-// many: senders begin new ones whenever they start.
-func (b *Box) forget() error {
+// lastReceipt reads the receipt of a lane. Its error is the answer to the sender.
+func (b *Box) lastReceipt(lane string) (engine.Receipt, error) {
 	b.mu.Lock()
-	b.kept++
-	full := b.kept > b.opts.Lanes
-	if full {
-		b.kept -= b.opts.Lanes / 10
-	}
+	owes := b.engine.Owes(lane)
 	b.mu.Unlock()
-	if !full {
+	if owes {
+		return engine.Receipt{}, errOwed
+	}
+	var last boxfile.Receipt
+	err := b.file.CheckPath()
+	if err == nil {
+		last, err = b.file.Receipt(lane)
+	}
+	if err != nil {
+		b.log.fileError(err)
+		return engine.Receipt{}, errNoStorage(err)
+	}
+	return engine.Receipt(last), nil
+}
+
+// admit records that a handler runs. Its error is the answer to the sender.
+func (b *Box) admit(d *Delivery) (err error) {
+	b.do(func(mono.Time) {
+		switch {
+		case b.closing:
+			err = service.ErrBusy
+		case !b.engine.Accepts(d.From):
+			err = errNoStorage(errors.New("receipts cannot be written"))
+		default:
+			b.running[d.goroutine] = d
+		}
+	})
+	return err
+}
+
+// handle calls a handler. If that succeeds after Begin, handle returns its open transaction.
+func (b *Box) handle(ctx context.Context, d *Delivery, h Handler) (answer []byte, held *boxfile.Held, err error) {
+	defer func() {
+		p := recover()
+		b.mu.Lock()
+		delete(b.running, d.goroutine)
+		held = d.held
+		b.mu.Unlock()
+		if p != nil {
+			err = b.log.panicked(p)
+		}
+		if err != nil && held != nil {
+			held.Rollback()
+		}
+	}()
+	err = errors.New("the handler has ended its goroutine") // unless it returns
+	answer, err = h(context.WithValue(ctx, deliveryKey{}, d), d)
+	if err == nil && len(answer) > engine.MaxAnswer {
+		err = service.Fail(413, fmt.Sprintf("the answer has %d bytes, and at most %d are kept", len(answer), engine.MaxAnswer))
+	}
+	return answer, nil, err
+}
+
+// acknowledge writes the receipt for a letter that has been handled, in the handler's transaction
+// if there is one. Its error is the answer to the sender.
+func (b *Box) acknowledge(held *boxfile.Held, last engine.Receipt, number int64, answer []byte) error {
+	var receipt engine.Receipt
+	b.do(func(mono.Time) { receipt = b.engine.Handled(b.wall().UnixMilli(), last, number, answer) })
+	put := func(tx *boxfile.Tx) error { return tx.PutReceipt(boxfile.Receipt(receipt)) }
+	if held != nil {
+		if err := held.Commit(put); err != nil {
+			b.do(func(mono.Time) { b.engine.RolledBack(last) })
+			return fmt.Errorf("the receiver could not commit the handler's transaction: %w", err)
+		}
 		return nil
 	}
-	return b.store.commit(context.Background(), func(tx *sql.Tx) error {
-		_, err := tx.Exec("DELETE FROM lanes WHERE lane IN (SELECT lane FROM lanes ORDER BY used LIMIT ?)", b.opts.Lanes/10)
-		return err
-	})
+	if err := b.file.Commit(context.Background(), put); err != nil {
+		b.do(func(mono.Time) { b.engine.ReceiptFailed(receipt) })
+		return errOwed
+	}
+	return nil
 }

@@ -2,130 +2,110 @@ package letters
 
 import (
 	"context"
-	"database/sql"
-	"errors"
-	"fmt"
-	"time"
+	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/boxfile"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/letters/engine"
+	"github.com/zyremesh/go-zyre/letters/internal/engine"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const (
-	answerTime = time.Hour           // without progress, after which a letter is sent again
-	lookEvery  = time.Second         // for letters that other programs have added
-	keepTime   = 30 * 24 * time.Hour // settled letters
-	tidyEvery  = time.Hour
-)
-
-// run sends letters, and looks after the store every second.
-func (b *Box) run() {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	var looked, tidied time.Time
-	for failed := false; ; {
-		if now := time.Now(); now.Sub(looked) >= lookEvery {
-			looked = now
-			err := b.store.checkPath()
-			if err == nil {
-				err = errors.Join(b.notice(), b.remember(), b.expire(b.store.wall()))
-			}
-			if err == nil && now.Sub(tidied) >= tidyEvery {
-				tidied = now
-				err = b.tidy(b.store.wall())
-			}
-			if err != nil && !failed && b.ctx.Err() == nil {
-				b.log.Error("the box of letters cannot be read or written", "file", b.store.path, "error", err)
-			}
-			failed = err != nil
-		}
-		next := looked.Add(lookEvery)
-		b.mu.Lock()
-		for c := b.outbox.Ready(b.now()); c != nil; c = b.outbox.Ready(b.now()) {
-			ctx, cancel := context.WithCancel(b.ctx)
-			b.flights[c.Letter.Seq] = cancel
-			b.done.Go(func() { b.send(ctx, c) })
-		}
-		if at := b.outbox.Next(); at < mono.Time(next.Sub(b.start)) {
-			next = b.start.Add(time.Duration(at))
-		}
-		b.mu.Unlock()
-		timer.Reset(max(time.Until(next), 0))
-		select {
-		case <-timer.C:
-		case <-b.wake:
-		case <-b.ctx.Done():
+// readHeads tells the engine the heads of chains.
+func (b *Box) readHeads(chains []string) {
+	for _, chain := range chains {
+		if b.ctx.Err() != nil {
 			return
 		}
+		s, err := b.file.Head(chain)
+		b.log.fileError(err)
+		b.do(func(now mono.Time) {
+			switch {
+			case err != nil:
+				b.engine.Unread(chain)
+			case s == nil:
+				b.engine.Head(now, chain, nil, zyre.ID{})
+			default:
+				head := engine.Letter{Seq: s.Seq, Key: s.Key, To: s.To, Service: s.Service, Size: s.Size, Doubts: s.Doubts}
+				b.engine.Head(now, chain, &head, s.Last)
+			}
+		})
 	}
 }
 
-// expire ends letters whose time is over.
-func (b *Box) expire(now time.Time) error {
-	var due bool
-	err := b.store.read.QueryRow("SELECT EXISTS (SELECT 1 FROM letters WHERE "+unsettled+" AND expires <= ?)", now.UnixMilli()).Scan(&due)
-	if err == nil && due {
-		_, err = b.settle(b.ctx, ending{state: Expired}, "expires <= ?1", now.UnixMilli())
-	}
-	return err
-}
-
-// tidy forgets letters that were settled long ago.
-func (b *Box) tidy(now time.Time) error {
-	return b.store.commit(b.ctx, func(tx *sql.Tx) error {
-		_, err := tx.Exec("DELETE FROM letters WHERE NOT "+unsettled+" AND posted < ?", now.Add(-keepTime).UnixMilli())
-		return err
+// send sends a letter once.
+func (b *Box) send(ctx context.Context, s engine.Send) {
+	report := b.try(ctx, s)
+	b.do(func(now mono.Time) {
+		b.stopFlight(s.Seq)
+		report(now)
 	})
 }
 
-const markSent = "UPDATE letters SET state = 'sent', last = ? WHERE seq = ? AND " + unsettled
-
-// send sends a letter once, and does what the answer means.
-func (b *Box) send(ctx context.Context, c *engine.Chain) {
-	settled, err := b.try(ctx, c)
-	b.mu.Lock()
-	b.flights[c.Letter.Seq]()
-	delete(b.flights, c.Letter.Seq)
-	if settled {
-		b.outbox.Settled(c)
-	} else {
-		b.outbox.Again(b.now(), c)
+// stopFlight cancels the call of a letter. The caller must hold mu.
+func (b *Box) stopFlight(seq int64) {
+	if cancel := b.flights[seq]; cancel != nil {
+		cancel()
+		delete(b.flights, seq)
 	}
-	err = errors.Join(err, b.first(c.Name))
-	b.mu.Unlock()
-	if err != nil && b.ctx.Err() == nil {
-		b.log.Error("a letter cannot be sent: the box cannot be read or written", "file", b.store.path, "error", err)
-	}
-	b.signal()
 }
 
-// try reports whether the letter is settled.
-func (b *Box) try(ctx context.Context, c *engine.Chain) (settled bool, err error) {
-	var key, last string
-	var state State
-	var body []byte
-	l, to := &c.Letter, formatID(c.Peer)
-	err = b.store.read.QueryRowContext(ctx, "SELECT key, state, last, body FROM letters WHERE seq = ?", l.Seq).Scan(&key, &state, &last, &body)
-	if err != nil || state != Waiting && state != Sent {
-		return err == nil, err
+// try records that a letter is sent, and sends it. It returns the input for the engine.
+func (b *Box) try(ctx context.Context, s engine.Send) func(mono.Time) {
+	gone := func(mono.Time) { b.engine.Gone(s.Seq) }
+	unsent := func(now mono.Time) { b.engine.Unsent(now, s.Seq) }
+	l, err := b.file.Content(s.Seq)
+	b.log.fileError(err)
+	waits := boxfile.Waits(l.State)
+	if err != nil || waits && l.Expires <= min(s.Wall, b.wall().UnixMilli()) {
+		return unsent
 	}
-	if state != Sent || last != to {
-		err := b.store.commit(ctx, func(tx *sql.Tx) error {
-			_, err := b.store.exec(tx, markSent, to, l.Seq)
+	if waits && l.Last != s.Peer {
+		others := slices.DeleteFunc(slices.Clone(s.Doubts), func(id zyre.ID) bool { return id == s.Peer })
+		err = b.file.Commit(ctx, func(tx *boxfile.Tx) (err error) {
+			waits, err = tx.MarkSent(s.Seq, s.Peer, others)
 			return err
 		})
-		if err != nil {
-			return false, err
+	}
+	if err != nil {
+		return unsent
+	}
+	if !waits {
+		return gone
+	}
+	answer, err := b.mesh.Call(ctx, s.Service, l.Body, service.Key(l.Key), service.To(s.Peer), service.NoWait(), service.Patience(engine.AnswerTime))
+	return func(mono.Time) { b.engine.Answered(s.Seq, answer, err) }
+}
+
+// save writes the result of a try.
+func (b *Box) save(r engine.Result) {
+	var ended []boxfile.Ended
+	var marked int64
+	err := b.file.Commit(context.Background(), func(tx *boxfile.Tx) (err error) {
+		if r.Outcome == engine.Postponed {
+			return tx.NoteFailure(r.Seq, r.Reason, r.Doubts)
 		}
-	}
-	answer, err := b.mesh.Call(ctx, l.Service, body, service.Key(key), service.To(c.Peer), service.NoWait(), service.Patience(answerTime))
-	end := ending{state: Done, answer: answer, to: to}
-	if refusal := engine.Refusal(err); refusal != nil {
-		end.state, end.reason = Failed, fmt.Sprintf("%d %s", refusal.Code, refusal.Text)
-	} else if err != nil {
-		return false, nil // it is sent again
-	}
-	_, err = b.settle(context.WithoutCancel(ctx), end, "seq = ?1", l.Seq)
-	return err == nil, err
+		end := b.ending(b.wall().UnixMilli())
+		end.State = boxfile.Done
+		if r.Outcome == engine.Rejected {
+			end.State = boxfile.Failed
+		}
+		end.Reason = r.Reason
+		end.Answer = r.Answer
+		ended, err = tx.Settle(r.Seq, end)
+		if err == nil && len(ended) > 0 && b.ctx.Err() == nil {
+			marked, err = tx.MarkNext(ended[0].Chain, r.Peer)
+		}
+		return err
+	})
+	b.do(func(now mono.Time) {
+		b.engine.Saved(now, r.Seq, err == nil, marked)
+		for _, l := range ended {
+			b.answered(l.Key)
+		}
+	})
+}
+
+func (b *Box) ending(wall engine.Millis) *boxfile.Ending {
+	return &boxfile.Ending{Wall: wall, Promptly: engine.Promptly.Milliseconds()}
 }

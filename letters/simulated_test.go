@@ -31,8 +31,10 @@ func TestSettledLettersStayThirtyDays(t *testing.T) {
 		key := servicetest.Must(box.Post(t.Context(), letters.Letter{To: ann.ID()}))
 		servicetest.Must(box.Answer(t.Context(), key))
 		answerAfter := func(days int) ([]byte, error) {
+			box.Close(t.Context())
 			ann.SetClock(time.Now().AddDate(0, 0, days))
-			time.Sleep(61 * time.Minute)
+			box = boxOn(t, ann, new(atomic.Int32))
+			time.Sleep(time.Minute)
 			return box.Answer(t.Context(), key)
 		}
 		if answer, err := answerAfter(29); string(answer) != "thanks" {

@@ -1,14 +1,14 @@
 package letters
 
 import (
+	"cmp"
 	"context"
-	"database/sql"
-	"errors"
 	"fmt"
 	"iter"
 	"time"
 
-	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -29,40 +29,31 @@ const (
 type Status struct {
 	Key             string
 	State           State
-	Reason          string // why it failed, or what is unknown of it
+	Reason          string // why it waits or has failed, or what is unknown of it
 	To              zyre.ID
 	Service         string
 	Posted, Expires time.Time
 	Size            int
 }
 
-// Letters yields the letters posted in this box, the oldest first. Settled ones are kept
-// for 30 days, without their content.
+// Letters yields the letters posted in this box, the oldest first. A letter stays for 30 days
+// after it was settled, without its content.
 func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
-	type row struct {
-		Status
-		seq, posted, expires int64
-		to                   string
-	}
-	const query = "SELECT seq, key, state, reason, peer, service, posted, expires, size FROM letters WHERE seq > ? ORDER BY seq LIMIT 500"
 	return func(yield func(Status, error) bool) {
-		for last := int64(0); ; {
-			rows, err := b.store.read.QueryContext(ctx, query, last)
-			page, err := collect(rows, err, func(r *row) []any {
-				return []any{&r.seq, &r.Key, &r.State, &r.Reason, &r.to, &r.Service, &r.posted, &r.expires, &r.Size}
-			})
-			if err != nil {
+		if err := b.usable(ctx, false); err != nil {
+			yield(Status{}, err)
+			return
+		}
+		for s, err := range b.file.List() {
+			if err := cmp.Or(b.explain(err), ctx.Err()); err != nil {
 				yield(Status{}, err)
 				return
 			}
-			for _, r := range page {
-				last = r.seq
-				r.To, r.Posted, r.Expires = parseID(r.to), time.UnixMilli(r.posted), time.UnixMilli(r.expires)
-				if !yield(r.Status, nil) {
-					return
-				}
+			status := Status{
+				Key: s.Key, State: State(s.State), Reason: s.Why(), To: s.To, Service: s.Service,
+				Posted: time.UnixMilli(s.Posted), Expires: time.UnixMilli(s.Expires), Size: s.Size,
 			}
-			if len(page) == 0 {
+			if !yield(status, nil) {
 				return
 			}
 		}
@@ -73,26 +64,20 @@ func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 // after a restart too. An error says why there is no answer: a *service.Failure if the
 // receiver has refused the letter, ErrExpired or ErrCanceled.
 func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
+	if err := b.usable(ctx, false); err != nil {
+		return nil, err
+	}
 	for {
-		b.mu.Lock()
-		settled := b.answers[key]
-		if settled == nil {
-			settled = make(chan struct{})
-			b.answers[key] = settled
-		}
-		b.mu.Unlock()
-		var state State
-		var reason string
-		var answer []byte
-		err := b.store.read.QueryRowContext(ctx, "SELECT state, reason, answer FROM letters WHERE key = ?", key).Scan(&state, &reason, &answer)
-		if errors.Is(err, sql.ErrNoRows) {
-			err = ErrUnknown
-		}
-		if err != nil || state != Waiting && state != Sent {
+		settled := b.watch(key)
+		state, reason, answer, err := b.file.Outcome(key)
+		if err != nil || !boxfile.Waits(state) {
 			b.mu.Lock()
 			b.answered(key)
 			b.mu.Unlock()
-			return answer, errors.Join(err, outcome(state, reason))
+			return answer, cmp.Or(b.explain(err), outcome(State(state), reason))
+		}
+		if err := b.usable(ctx, true); err != nil {
+			return nil, err
 		}
 		select {
 		case <-settled:
@@ -104,14 +89,28 @@ func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 	}
 }
 
+// watch returns a channel that is closed when a letter may be settled.
+func (b *Box) watch(key string) <-chan struct{} {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.answers[key] == nil {
+		b.answers[key] = make(chan struct{})
+	}
+	return b.answers[key]
+}
+
+// answered wakes the calls that wait for an answer. The caller must hold mu.
+func (b *Box) answered(key string) {
+	if ch := b.answers[key]; ch != nil {
+		close(ch)
+		delete(b.answers, key)
+	}
+}
+
 func outcome(state State, reason string) error {
 	switch state {
 	case Failed:
-		f := &service.Failure{}
-		if _, err := fmt.Sscanf(reason, "%d", &f.Code); err == nil && len(reason) > 4 {
-			f.Text = reason[4:]
-		}
-		return f
+		return boxfile.Refusal(reason)
 	case Expired:
 		return fmt.Errorf("%w: %s", ErrExpired, reason)
 	case Canceled:
@@ -123,13 +122,12 @@ func outcome(state State, reason string) error {
 // Cancel stops sending a letter. It returns ErrSettled if that is too late. A letter that
 // was sent before may have been handled.
 func (b *Box) Cancel(ctx context.Context, key string) error {
-	n, err := b.settle(ctx, ending{state: Canceled}, "key = ?1", key)
-	if err != nil || n > 0 {
+	if err := b.usable(ctx, true); err != nil {
 		return err
 	}
-	err = b.store.read.QueryRowContext(ctx, "SELECT 1 FROM letters WHERE key = ?", key).Scan(&n)
-	if errors.Is(err, sql.ErrNoRows) {
-		return ErrUnknown
+	l, err := b.file.Cancel(ctx, key, b.wall().UnixMilli(), false)
+	if err == nil {
+		b.do(func(mono.Time) { b.ended(l) })
 	}
-	return errors.Join(err, ErrSettled)
+	return b.explain(err)
 }

@@ -59,7 +59,7 @@ func TestPausesGrow(t *testing.T) {
 		pauses = append(pauses, o.Next().Sub(now))
 		now = o.Next()
 	}
-	if pauses[0] != firstPause || !slices.IsSorted(pauses) || pauses[10] != lastPause {
+	if pauses[0] != time.Second || !slices.IsSorted(pauses) || pauses[10] != 5*time.Minute {
 		t.Errorf("pauses: %v", pauses)
 	}
 	o.Again(now, wants(t, o, now, "1 to 1")[0])
@@ -82,6 +82,7 @@ func TestALetterGoesToWhoHadItBefore(t *testing.T) {
 }
 
 func TestOneLargeLetterAtATime(t *testing.T) {
+	const large = 64 << 10
 	o, now := New(zre.ID{9}, 1), mono.Time(0)
 	o.Joined(now, ann, "inbox")
 	for seq := range int64(3) {

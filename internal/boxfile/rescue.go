@@ -1,4 +1,4 @@
-package letters
+package boxfile
 
 import (
 	"context"
@@ -9,65 +9,54 @@ import (
 	"os"
 	"strings"
 
-	"modernc.org/sqlite"
-
 	"github.com/zyremesh/go-zyre/internal/savefile"
 )
 
-// Codes of SQLite's errors.
-const (
-	corrupt     = 11 // SQLITE_CORRUPT: some pages cannot be read
-	notDatabase = 26 // SQLITE_NOTADB
-)
-
-// sqliteCode returns the code of an error of SQLite, or 0.
-func sqliteCode(err error) int {
-	if e := (*sqlite.Error)(nil); errors.As(err, &e) {
-		return e.Code() & 0xff
-	}
-	return 0
-}
+// Damaged reports whether an error says that pages of a file can't be read.
+func Damaged(err error) bool { return sqliteCode(err) == corrupt }
 
 // readAll reads every table and index, without the content of letters.
 const readAll = "SELECT (SELECT count(size) FROM letters NOT INDEXED) + (SELECT count(key) FROM letters INDEXED BY sqlite_autoindex_letters_1)" +
 	" + (SELECT count(chain) FROM letters INDEXED BY unsettled WHERE " + unsettled + ") + (SELECT count(expires) FROM letters INDEXED BY ending WHERE " + unsettled + ")" +
-	" + (SELECT count(used) FROM lanes) + (SELECT count(value) FROM settings) + (SELECT count(peer) FROM names)"
+	" + (SELECT count(used) FROM lanes) + (SELECT count(value) FROM settings) + (SELECT count(peer) FROM names)" +
+	" + (SELECT count(error) FROM letters_notes) + (SELECT count(rank) FROM names_ranks)"
 
-// openWhole opens a store whose lock the caller has, and reads all of it. It moves a damaged
-// store aside and copies the intact letters into a new one.
-func openWhole(path string) (*store, error) {
+// OpenWhole is like Open for the program that has the lock of the box. It reads all of the file.
+// It moves a damaged file aside, and copies the intact letters into a new one.
+func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, error) {
 	path, err := savefile.Store(path)
 	if err != nil {
 		return nil, err
 	}
-	s, err := openStore(path)
+	f, err := Open(ctx, path, watch)
 	if err == nil {
 		var n int
-		if err = s.read.QueryRow(readAll).Scan(&n); err == nil {
-			return s, nil
+		if err = f.read.QueryRow(readAll).Scan(&n); err == nil {
+			return f, nil
 		}
-		err = errors.Join(err, s.close())
+		err = errors.Join(err, f.Close())
 	}
-	if sqliteCode(err) != corrupt {
+	if !Damaged(err) {
 		return nil, err
 	}
-	if err := rescueFile(path); err != nil {
+	if err := rescueFile(ctx, path); err != nil {
 		return nil, fmt.Errorf("%s is damaged, and its intact letters cannot be saved: %w", path, err)
 	}
-	return openStore(path)
+	return Open(ctx, path, watch)
 }
 
-// rescueFile moves a damaged store aside once a new one has what is whole.
-func rescueFile(path string) error {
-	fresh, aside := path+".new", path+".damaged"
+// rescueFile moves a damaged file aside once a new one has what is whole.
+func rescueFile(ctx context.Context, path string) error {
+	fresh := path + ".new"
+	aside := path + ".damaged"
 	if err := os.Remove(fresh); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	s, err := openStore(fresh)
+	f, err := Open(ctx, fresh, nil)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.rescue(path), s.close()); err != nil {
+	if err := errors.Join(f.rescue(ctx, path), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(fresh))
 	}
 	for _, end := range []string{"", "-wal", "-shm"} {
@@ -82,14 +71,15 @@ func rescueFile(path string) error {
 // copied by itself.
 const chunk = 1000
 
-// rescue copies what can be read of a damaged store.
-func (s *store) rescue(path string) error {
-	old, err := sql.Open("sqlite", source(path, "query_only(1)"))
+// rescue copies what can be read of a damaged file.
+func (f *File) rescue(ctx context.Context, path string) error {
+	old, err := sql.Open("sqlite", readSource(path))
 	if err != nil {
 		return err
 	}
 	defer func() { _ = old.Close() }() // it was only read
-	return s.commit(context.Background(), func(tx *sql.Tx) error {
+	return f.Commit(ctx, func(t *Tx) error {
+		tx := t.tx
 		lost := 0
 		take := func(table, where string, args ...any) bool { return copyRows(tx, old, table, where, args...) == nil }
 		var last int64
@@ -116,6 +106,8 @@ func (s *store) rescue(path string) error {
 				lost++
 			}
 		}
+		take("letters_notes", "true") // The side tables may be missing, and are not counted.
+		take("names_ranks", "true")
 		_, err := tx.Exec("INSERT INTO settings VALUES ('lost', ?1) ON CONFLICT DO UPDATE SET value = ?1", lost)
 		return err
 	})
@@ -127,7 +119,8 @@ func copyRows(tx *sql.Tx, old *sql.DB, table, where string, args ...any) error {
 		return err
 	}
 	columns, err := rows.Columns()
-	values, into := make([]any, len(columns)), make([]any, len(columns))
+	values := make([]any, len(columns))
+	into := make([]any, len(columns))
 	for i := range values {
 		into[i] = &values[i]
 	}
@@ -139,16 +132,18 @@ func copyRows(tx *sql.Tx, old *sql.DB, table, where string, args ...any) error {
 	return errors.Join(err, rows.Err(), rows.Close())
 }
 
-// reportLost tells once what became of a damaged store.
-func (b *Box) reportLost() error {
-	var lost int
-	err := b.store.read.QueryRow("SELECT value FROM settings WHERE name = 'lost'").Scan(&lost)
+// TakeLost reports once that the file has replaced a damaged one, with the number of rows and
+// ranges that could not be read.
+func (f *File) TakeLost(ctx context.Context) (lost int, rescued bool, err error) {
+	err = f.read.QueryRow("SELECT value FROM settings WHERE name = 'lost'").Scan(&lost)
 	if errors.Is(err, sql.ErrNoRows) {
-		return nil
+		return 0, false, nil
 	}
-	if err == nil {
-		b.log.Error("the box of letters was damaged: its intact letters were saved, and the damaged file is kept beside it", "file", b.store.path, "damaged", b.store.path+".damaged", "lost", lost)
-		_, err = b.store.write.Exec("DELETE FROM settings WHERE name = 'lost'")
+	if err != nil {
+		return 0, false, err
 	}
-	return err
+	return lost, true, f.Commit(ctx, func(t *Tx) error {
+		_, err := t.tx.Exec("DELETE FROM settings WHERE name = 'lost'")
+		return err
+	})
 }

@@ -1,0 +1,250 @@
+// Package boxfile reads and writes the SQLite file of a box of letters. Package letters and the
+// commands share it. Several programs may use one file at once, but only one sends its letters.
+//
+// Package letters registers the driver "sqlite".
+package boxfile
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// ErrClosed is returned by writes after Close.
+var ErrClosed = errors.New("the file is closed")
+
+// Codes of SQLite's errors.
+const (
+	busy        = 5  // SQLITE_BUSY: another connection has a lock
+	corrupt     = 11 // SQLITE_CORRUPT: some pages cannot be read
+	notDatabase = 26 // SQLITE_NOTADB
+)
+
+// readers is the number of connections that read.
+const readers = 4
+
+// A File is an open box. Its methods may be called from any goroutine.
+type File struct {
+	path  string
+	info  os.FileInfo // what path named at the start
+	write *sql.DB     // one connection
+	read  *sql.DB
+	hot   map[string]*sql.Stmt // prepared statements, by their text
+	ctx   context.Context      // ends with Close
+	end   context.CancelCauseFunc
+	ended chan struct{} // closed when the writer has ended
+	watch func(error)
+
+	turn  chan struct{} // has an element while the writing connection is in use
+	slow  *time.Timer   // runs while the writing connection is in use
+	holds atomic.Int32  // number of open Held transactions
+	tally tally         // guarded by turn
+
+	wake   chan struct{}
+	mu     sync.Mutex
+	queue  []*change
+	closed bool
+}
+
+// Open opens a file, and creates it if there is none. Unless watch is nil, it is called with the
+// result of each transaction, and with an error if one is slow.
+func Open(ctx context.Context, path string, watch func(error)) (*File, error) {
+	f := &File{
+		hot:   map[string]*sql.Stmt{},
+		watch: watch,
+		ended: make(chan struct{}),
+		turn:  make(chan struct{}, 1),
+		wake:  make(chan struct{}, 1),
+	}
+	if watch == nil {
+		f.watch = func(error) {}
+	}
+	f.ctx, f.end = context.WithCancelCause(context.Background())
+	if err := f.open(ctx, path); err != nil {
+		f.end(ErrClosed)
+		return nil, fmt.Errorf("%s: %w", path, errors.Join(err, f.closeDatabases()))
+	}
+	f.slow = time.AfterFunc(time.Hour, func() { f.watch(errSlow) })
+	f.slow.Stop()
+	go f.run()
+	return f, nil
+}
+
+func (f *File) open(ctx context.Context, path string) (err error) {
+	if f.path, err = savefile.Database(path); err != nil {
+		return err
+	}
+	if f.info, err = os.Stat(f.path); err != nil {
+		return err
+	}
+	// On macOS, only fullfsync empties the cache of the disk. The writer waits for locks in whileBusy.
+	writer := source(f.path, "busy_timeout(0)", "synchronous(FULL)", "fullfsync(1)")
+	if f.write, err = sql.Open("sqlite", writer+"&_txlock=immediate"); err != nil {
+		return err
+	}
+	f.write.SetMaxOpenConns(1)
+	if f.read, err = sql.Open("sqlite", readSource(f.path)); err != nil {
+		return err
+	}
+	f.read.SetMaxOpenConns(readers)
+	f.read.SetMaxIdleConns(readers)
+	if err := f.whileBusy(ctx, func() error { return f.prepare(ctx) }); err != nil {
+		return err
+	}
+	for _, text := range []string{insertLetter, countNew, markSent, markNext, settleOne, insertReceipt} {
+		if err := f.whileBusy(ctx, func() error { return f.heat(f.write, text) }); err != nil {
+			return err
+		}
+	}
+	for _, text := range []string{selectView, selectHead, selectContent, selectReceipt} {
+		if err := f.heat(f.read, text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f *File) heat(db *sql.DB, text string) (err error) {
+	f.hot[text], err = db.Prepare(text)
+	return err
+}
+
+// source returns the name by which the driver opens a file that exists.
+func source(path string, pragmas ...string) string {
+	u := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(path), "/")}
+	return u.String() + "?" + url.Values{"mode": {"rw"}, "_pragma": pragmas}.Encode()
+}
+
+func readSource(path string) string {
+	return source(path, "busy_timeout(5000)", "query_only(1)", "fullfsync(1)")
+}
+
+// Path returns the absolute path of the file.
+func (f *File) Path() string { return f.path }
+
+// CheckPath returns an error while the path does not name the open file.
+func (f *File) CheckPath() error {
+	if !savefile.Moved(f.path, f.info) {
+		return nil
+	}
+	select {
+	case f.turn <- struct{}{}:
+		defer func() { <-f.turn }()
+		return f.completeMoved()
+	default:
+		return f.errMoved()
+	}
+}
+
+func (f *File) errMoved() error {
+	return fmt.Errorf("%s was moved, removed or replaced: move it back, or open the box again", f.path)
+}
+
+// completeMoved writes the last commits into a moved file, because SQLite finds them by the path.
+// It returns an error that says what has happened. The caller must have the turn.
+func (f *File) completeMoved() error {
+	var err error
+	if _, missing := os.Stat(f.path); missing != nil { // Otherwise, the commits there may be those of another box.
+		_, err = f.write.Exec("PRAGMA wal_checkpoint(TRUNCATE)")
+	}
+	return errors.Join(f.errMoved(), err)
+}
+
+// Close fails the writes that have not begun, rolls back a Held transaction, and closes the file.
+// It must be called once.
+func (f *File) Close() error {
+	f.mu.Lock()
+	f.closed = true
+	f.mu.Unlock()
+	f.end(ErrClosed)
+	<-f.ended
+	f.turn <- struct{}{}
+	if savefile.Moved(f.path, f.info) {
+		_ = f.completeMoved() // The writes have reported the move.
+	}
+	return f.closeDatabases()
+}
+
+func (f *File) closeDatabases() (err error) {
+	for _, db := range []*sql.DB{f.read, f.write} {
+		if db != nil {
+			err = errors.Join(err, db.Close())
+		}
+	}
+	return err
+}
+
+// Use calls do with a file that is open only for that.
+func Use(ctx context.Context, path string, do func(*File) error) error {
+	f, err := Open(ctx, path, nil)
+	if err != nil {
+		return err
+	}
+	return errors.Join(do(f), f.Close())
+}
+
+// sqliteCode returns the code of an error of SQLite, or 0.
+func sqliteCode(err error) int {
+	var e interface{ Code() int }
+	if errors.As(err, &e) {
+		return e.Code() & 0xff
+	}
+	return 0
+}
+
+// collect reads all rows, each into the places that scan returns for it.
+func collect[T any](rows *sql.Rows, err error, scan func(*T) []any) (all []T, _ error) {
+	if err != nil {
+		return nil, err
+	}
+	for err == nil && rows.Next() {
+		var row T
+		err = rows.Scan(scan(&row)...)
+		all = append(all, row)
+	}
+	return all, errors.Join(err, rows.Err(), rows.Close())
+}
+
+// formatIDs joins IDs with blanks. The zero ID is the empty text.
+func formatIDs(ids ...zre.ID) string {
+	var words []string
+	for _, id := range ids {
+		if !id.IsZero() {
+			words = append(words, id.String())
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+// idColumn scans the text of one ID.
+type idColumn struct{ id *zre.ID }
+
+func (c idColumn) Scan(value any) error {
+	text, _ := value.(string)
+	*c.id, _ = zre.ParseID(text) // The empty text is the zero ID.
+	return nil
+}
+
+// idsColumn scans what formatIDs has written.
+type idsColumn struct{ ids *[]zre.ID }
+
+func (c idsColumn) Scan(value any) error {
+	text, _ := value.(string)
+	for word := range strings.FieldsSeq(text) {
+		if id, err := zre.ParseID(word); err == nil {
+			*c.ids = append(*c.ids, id)
+		}
+	}
+	return nil
+}

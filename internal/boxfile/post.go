@@ -1,0 +1,103 @@
+package boxfile
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// A Letter is a new row of the table letters. Its times are milliseconds since 1970.
+type Letter struct {
+	Key, Chain      string
+	To              zre.ID
+	Service         string
+	Posted, Expires int64
+	Body            []byte
+}
+
+// Load is the number and the size of the letters that wait.
+type Load struct {
+	Letters int
+	Bytes   int64
+}
+
+// A tally is the load of the letters up to a number. It spares each Post a count of the table.
+type tally struct {
+	Load
+	upTo    int64
+	cancels int64 // the mark of other programs' cancellations that the load includes
+}
+
+const insertLetter = "INSERT INTO letters(key, chain, peer, service, posted, expires, state, size, body) VALUES (?, ?, ?, ?, ?, ?, 'waiting', ?, ?)"
+
+// Insert adds a letter.
+func (t *Tx) Insert(l *Letter) error {
+	r, err := t.stmt(insertLetter).Exec(l.Key, l.Chain, formatIDs(l.To), l.Service, l.Posted, l.Expires, len(l.Body), l.Body)
+	if err != nil || !t.counted {
+		return err
+	}
+	t.tally.Letters++
+	t.tally.Bytes += int64(len(l.Body))
+	t.tally.upTo, err = r.LastInsertId()
+	return err
+}
+
+const (
+	newest   = "(SELECT coalesce(max(seq), 0) FROM letters)"
+	added    = "coalesce((SELECT CAST(value AS INTEGER) FROM settings WHERE name = 'added'), 0)"
+	cancels  = "coalesce((SELECT CAST(value AS INTEGER) FROM settings WHERE name = 'cancels'), 0)"
+	countNew = "SELECT count(*), coalesce(sum(size), 0), " + newest + ", " + cancels + " FROM letters NOT INDEXED WHERE seq > ? AND " + unsettled
+)
+
+// Load returns the exact load. The first call on a File reads the whole table.
+func (t *Tx) Load() (Load, error) {
+	for !t.counted {
+		var more tally
+		err := t.stmt(countNew).QueryRow(t.tally.upTo).Scan(&more.Letters, &more.Bytes, &more.upTo, &more.cancels)
+		if err != nil {
+			return Load{}, err
+		}
+		if t.tally.upTo > 0 && more.cancels != t.tally.cancels {
+			t.tally = tally{}
+			continue
+		}
+		more.Letters += t.tally.Letters
+		more.Bytes += t.tally.Bytes
+		t.tally = more
+		t.counted = true
+	}
+	return t.tally.Load, nil
+}
+
+// RoughLoad quickly returns a load that is at least the exact one.
+func (t *Tx) RoughLoad() (l Load, err error) {
+	err = t.tx.QueryRow("SELECT "+newest+" - (SELECT coalesce(min(seq), 1) FROM letters) + 1, "+
+		"(SELECT page_count FROM pragma_page_count) * (SELECT page_size FROM pragma_page_size)").Scan(&l.Letters, &l.Bytes)
+	return l, err
+}
+
+// MarkAdded tells the program that has the box open to look for new letters.
+func (t *Tx) MarkAdded() error {
+	_, err := t.tx.Exec("INSERT OR REPLACE INTO settings VALUES ('added', " + newest + ")")
+	return err
+}
+
+// Limits are the limits with which the box was opened last. Zero fields stand for defaults.
+type Limits struct {
+	Letters int
+	Bytes   int64
+	Life    time.Duration
+}
+
+// Limits returns what SetLimits has stored.
+func (f *File) Limits() (l Limits, err error) {
+	const value = "coalesce((SELECT CAST(value AS INTEGER) FROM settings WHERE name = ?), 0)"
+	err = f.read.QueryRow("SELECT "+value+", "+value+", "+value, "limit letters", "limit bytes", "limit life").Scan(&l.Letters, &l.Bytes, &l.Life)
+	return l, err
+}
+
+// SetLimits stores limits for the programs that add letters.
+func (t *Tx) SetLimits(l Limits) error {
+	_, err := t.tx.Exec("INSERT OR REPLACE INTO settings VALUES ('limit letters', ?), ('limit bytes', ?), ('limit life', ?)", l.Letters, l.Bytes, int64(l.Life))
+	return err
+}

@@ -1,0 +1,148 @@
+package boxfile
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"iter"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// pageSize is the number of letters that List reads at once.
+const pageSize = 500
+
+// MeetingTime is how long a box waits for a node that may have handled a letter for a service,
+// once it has met another node with that service.
+const MeetingTime = 5 * time.Second
+
+// CheckService returns an error if letters can't go to a service. Only services are announced,
+// so a sender could not find the nodes that have an endpoint.
+func CheckService(name string) error {
+	if service.CheckName(name) != nil || strings.Contains(name, ".") {
+		return fmt.Errorf("service %q takes no letters: want 1 to 64 letters, digits, - and _, without an endpoint", name)
+	}
+	return nil
+}
+
+// Status is a letter without its content. Its times are milliseconds since 1970.
+type Status struct {
+	Seq             int64
+	Key, Chain      string
+	State, Reason   string
+	To              zre.ID
+	Service         string
+	Posted, Expires int64
+	Size            int
+	Last            zre.ID   // the peer to which it was sent last, unless that has reported a failure
+	Doubts          []zre.ID // other peers that may have handled it
+	Failures        int
+	Error           string // of the last try that failed
+	Behind          bool   // an earlier letter of its chain waits
+}
+
+const (
+	selectStatus = "SELECT l.seq, key, chain, state, reason, peer, service, posted, expires, size, last, doubts, coalesce(failures, 0), coalesce(error, '')," +
+		" " + unsettled + " AND EXISTS (SELECT 1 FROM letters WHERE " + unsettled + " AND chain = l.chain AND seq < l.seq)" +
+		" FROM letters l LEFT JOIN letters_notes USING (seq) WHERE "
+	selectHead = selectStatus + unsettled + " AND chain = ? ORDER BY l.seq LIMIT 1"
+)
+
+func (s *Status) columns() []any {
+	return []any{
+		&s.Seq, &s.Key, &s.Chain, &s.State, &s.Reason, idColumn{&s.To}, &s.Service, &s.Posted, &s.Expires, &s.Size,
+		idColumn{&s.Last}, idsColumn{&s.Doubts}, &s.Failures, &s.Error, &s.Behind,
+	}
+}
+
+// Tries returns how often the letter is known to have been sent.
+func (s *Status) Tries() int {
+	switch {
+	case s.State == Done || s.State == Failed:
+		return s.Failures + 1
+	case s.Failures == 0 && !s.Last.IsZero():
+		return 1
+	}
+	return s.Failures
+}
+
+// Why returns why a letter waits, or why it has ended without an answer.
+func (s *Status) Why() string {
+	switch {
+	case !Waits(s.State):
+		return s.Reason
+	case s.Behind:
+		return "an earlier letter goes first"
+	case s.Error != "":
+		return "the last try has failed: " + s.Error
+	case s.State == Sent:
+		return "the receiver has not answered yet"
+	case s.To.IsZero():
+		return "no node that takes letters for " + s.Service + " has been reached"
+	}
+	return "the receiver has not been reached, or takes no letters for " + s.Service
+}
+
+// Head returns the first letter of a chain that waits, or nil.
+func (f *File) Head(chain string) (*Status, error) {
+	var s Status
+	err := f.hot[selectHead].QueryRow(chain).Scan(s.columns()...)
+	if errors.Is(err, sql.ErrNoRows) {
+		return nil, nil
+	}
+	return &s, err
+}
+
+// Status returns a letter, or ErrUnknown.
+func (f *File) Status(key string) (s Status, err error) {
+	err = f.read.QueryRow(selectStatus+"key = ?", key).Scan(s.columns()...)
+	if errors.Is(err, sql.ErrNoRows) {
+		return s, ErrUnknown
+	}
+	return s, err
+}
+
+// Outcome returns the state of a letter with its reason and its answer, or ErrUnknown.
+func (f *File) Outcome(key string) (state, reason string, answer []byte, err error) {
+	err = f.read.QueryRow("SELECT state, reason, answer FROM letters WHERE key = ?", key).Scan(&state, &reason, &answer)
+	if errors.Is(err, sql.ErrNoRows) {
+		err = ErrUnknown
+	}
+	return state, reason, answer, err
+}
+
+// Refusal returns the failure that the reason of a refused letter describes.
+func Refusal(reason string) *service.Failure {
+	f := &service.Failure{}
+	code, text, _ := strings.Cut(reason, " ")
+	if _, err := fmt.Sscan(code, &f.Code); err == nil {
+		f.Text = text
+	}
+	return f
+}
+
+// List yields all letters, the oldest first. It holds no connection while the caller runs.
+func (f *File) List() iter.Seq2[Status, error] {
+	return func(yield func(Status, error) bool) {
+		for last := int64(0); ; {
+			rows, err := f.read.Query(selectStatus+"l.seq > ? ORDER BY l.seq LIMIT ?", last, pageSize)
+			page, err := collect(rows, err, (*Status).columns)
+			if err != nil {
+				yield(Status{}, err)
+				return
+			}
+			if len(page) == 0 {
+				return
+			}
+			for _, s := range page {
+				if !yield(s, nil) {
+					return
+				}
+			}
+			last = page[len(page)-1].Seq
+		}
+	}
+}

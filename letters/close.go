@@ -1,0 +1,178 @@
+package letters
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// lastChance is the time that canceled handlers get to return, and then writes to finish,
+	// after the context of Close has ended.
+	lastChance = 250 * time.Millisecond
+	// diskChance is how long Close then waits for a disk that does not answer.
+	diskChance = 3 * time.Second
+)
+
+// errInTransaction refuses a write that would wait for its own caller.
+var errInTransaction = errors.New("the handler has called Delivery.Begin, so the box can write nothing else until it returns: call this before Begin")
+
+// Close stops sending and receiving. It waits for running handlers until ctx ends, and then
+// cancels them. Other goroutines can't use the box meanwhile, but the handlers can. Close may be
+// called again. If a handler calls it, it returns at once, and the box closes after the handler.
+func (b *Box) Close(ctx context.Context) error {
+	b.mu.Lock()
+	first := !b.closing
+	b.closing = true
+	caller := b.caller(ctx)
+	if caller != nil {
+		caller.hasClosed = true
+	}
+	b.mu.Unlock()
+	if first {
+		go b.shutDown()
+	}
+	if caller != nil {
+		return nil
+	}
+	select {
+	case <-b.closed:
+	case <-ctx.Done():
+		b.abort()
+	}
+	select {
+	case <-b.closed:
+	case <-time.After(diskChance):
+		return fmt.Errorf("%s is still being written: %w", b.file.Path(), ctx.Err())
+	}
+	switch {
+	case !first:
+		return nil
+	case errors.Is(b.closeErr, context.Canceled):
+		return errors.Join(b.closeErr, ctx.Err())
+	}
+	return b.closeErr
+}
+
+// shutDown frees everything.
+func (b *Box) shutDown() {
+	defer close(b.closed)
+	defer b.abort()
+	handlersErr := b.closeServices()
+	b.unhook()
+	b.end(zyre.ErrClosed)
+	b.do(func(mono.Time) {
+		b.engine.Close()
+		b.alarm.Stop()
+	})
+	closeFile := sync.OnceValue(b.file.Close)
+	late, stop := b.afterAbort()
+	defer stop()
+	context.AfterFunc(late, func() { _ = closeFile() }) // fails the writes that wait
+	b.work.Wait()
+	var last *engine.Chore
+	b.do(func(now mono.Time) { last = b.engine.LastChore(now, b.wall().UnixMilli()) })
+	_, err := b.write(last) // The file logs a failure.
+	b.work.Wait()
+	var receiptsErr error
+	if err != nil && len(last.Receipts) > 0 {
+		receiptsErr = fmt.Errorf("%d letters were handled without a receipt, and may come again: %w", len(last.Receipts), err)
+	}
+	b.closeErr = errors.Join(handlersErr, receiptsErr, closeFile(), b.lock.Close())
+}
+
+// afterAbort returns a context that ends lastChance after the handlers are canceled, but not
+// sooner than lastChance from now.
+func (b *Box) afterAbort() (context.Context, func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	unlink := context.AfterFunc(b.handling, func() {
+		select {
+		case <-time.After(lastChance):
+			cancel()
+		case <-ctx.Done():
+		}
+	})
+	return ctx, func() {
+		unlink()
+		cancel()
+	}
+}
+
+// closeServices ends all services at once, and waits for their handlers.
+func (b *Box) closeServices() error {
+	b.mu.Lock()
+	services := b.services
+	b.mu.Unlock()
+	ctx, stop := b.afterAbort()
+	defer stop()
+	errs := make([]error, len(services))
+	var all sync.WaitGroup
+	for i, s := range services {
+		all.Go(func() { errs[i] = s.Close(ctx) })
+	}
+	all.Wait()
+	return errors.Join(errs...)
+}
+
+// keep has Close end a service. It reports false if that is too late. The caller must hold mu.
+func (b *Box) keep(s *service.Service) bool {
+	if !b.closing {
+		b.services = append(b.services, s)
+	}
+	return !b.closing
+}
+
+// deliveryKey finds the Delivery in the context of its handler.
+type deliveryKey struct{}
+
+// caller returns the running handler on whose goroutine or with whose context a method of the box
+// was called, or nil. The caller must hold mu.
+func (b *Box) caller(ctx context.Context) *Delivery {
+	if len(b.running) == 0 {
+		return nil
+	}
+	if d := b.running[goroutine.Current()]; d != nil {
+		return d
+	}
+	if d, ok := ctx.Value(deliveryKey{}).(*Delivery); ok && b.running[d.goroutine] == d {
+		return d
+	}
+	return nil
+}
+
+// usable returns an error if a method of the box must not begin. needsWrite says that the method
+// waits for a transaction.
+func (b *Box) usable(ctx context.Context, needsWrite bool) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	mayDeadlock := needsWrite && b.file.InHold()
+	if !b.closing && !mayDeadlock {
+		return ctx.Err()
+	}
+	d := b.caller(ctx)
+	if b.closing && (d == nil || d.hasClosed || b.ctx.Err() != nil) {
+		return zyre.ErrClosed
+	}
+	if mayDeadlock && d != nil && d.held != nil && d.held.Open() {
+		return errInTransaction
+	}
+	return ctx.Err()
+}
+
+// explain replaces an error that the closing of the file has caused.
+func (b *Box) explain(err error) error {
+	isAnswer := errors.Is(err, boxfile.ErrUnknown) || errors.Is(err, boxfile.ErrSettled)
+	if err != nil && !isAnswer && b.ctx.Err() != nil {
+		return zyre.ErrClosed
+	}
+	return err
+}

@@ -1,0 +1,143 @@
+package letters
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/loglimit"
+	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// logBurst is the number of similar lines after which the log repeats them only now and then.
+const logBurst = 10
+
+// A logger words what happens in a box.
+type logger struct {
+	*slog.Logger
+	failing atomic.Bool // the last line about the file was an error
+
+	mu         sync.Mutex
+	limiter    loglimit.Limiter[lineKind]
+	fileErrors loglimit.Limiter[string]
+}
+
+// Lines of one kind are similar.
+type lineKind struct {
+	message string
+	peer    zyre.ID
+	service string
+}
+
+func newLogger(log *slog.Logger, path string) *logger {
+	if log == nil {
+		log = slog.New(slog.DiscardHandler)
+	}
+	return &logger{Logger: log.With("file", path), limiter: loglimit.Limiter[lineKind]{Burst: logBurst}}
+}
+
+// line returns a function that writes a line, or nil if there have been too many of its kind.
+func (l *logger) line(level slog.Level, kind lineKind, args ...any) func() {
+	if !l.Enabled(context.Background(), level) {
+		return nil
+	}
+	l.mu.Lock()
+	suppressed, ok := l.limiter.Allow(kind, time.Now())
+	l.mu.Unlock()
+	if !ok {
+		return nil
+	}
+	if !kind.peer.IsZero() {
+		args = append(args, "peer", kind.peer)
+	}
+	if kind.service != "" {
+		args = append(args, "service", kind.service)
+	}
+	if suppressed > 0 {
+		args = append(args, "suppressed", suppressed)
+	}
+	return func() { l.Log(context.Background(), level, kind.message, args...) }
+}
+
+// warn writes a warning, and reports false if there have been too many of its kind.
+func (l *logger) warn(kind lineKind, args ...any) bool {
+	write := l.line(slog.LevelWarn, kind, args...)
+	if write != nil {
+		write()
+	}
+	return write != nil
+}
+
+// report is like line for a report of the engine.
+func (l *logger) report(r engine.Report) func() {
+	about := func(message string) lineKind { return lineKind{message, r.Peer, r.Service} }
+	switch r.Kind {
+	case engine.NoReceiver:
+		return l.line(slog.LevelInfo, about("a letter waits until its receiver is connected and takes letters"), "key", r.Key)
+	case engine.Held:
+		return l.line(slog.LevelWarn, about("a letter waits until a peer that may have handled it takes letters again, or exits"), "key", r.Key)
+	case engine.TryFailed:
+		return l.line(slog.LevelWarn, about("a letter was not acknowledged, and will be sent again"), "key", r.Key, "error", r.Text)
+	case engine.Refused:
+		return l.line(slog.LevelWarn, about("a letter was refused"), "key", r.Key, "error", r.Text)
+	case engine.NewID:
+		return l.line(slog.LevelWarn, about("a name has changed to a new ID: letters that wait for the old ID stay with that"), "name", r.Text, "old", r.Former)
+	}
+	return l.line(slog.LevelWarn, about("another node takes letters under a name that is in use: write to it by its ID"), "name", r.Text, "holder", r.Former)
+}
+
+// expired names the letters that have expired, or counts them if they are many.
+func (l *logger) expired(all []boxfile.Ended) {
+	unnamed := 0
+	for _, letter := range all {
+		if !l.warn(lineKind{"a letter has expired", letter.To, letter.Service}, "key", letter.Key, "reason", letter.Reason) {
+			unnamed++
+		}
+	}
+	if unnamed > 0 {
+		l.Warn("more letters have expired", "letters", unnamed)
+	}
+}
+
+func (l *logger) handlerFailed(r *service.Request, err error) {
+	message := "the handler of a letter has failed"
+	if engine.Refusal(err) != nil {
+		message = "the handler has refused a letter"
+	}
+	l.warn(lineKind{message, r.Caller, r.Name}, "key", r.Key, "error", err)
+}
+
+// panicked logs the panic of a handler with the present stack, and returns it as an error.
+func (l *logger) panicked(p any) error {
+	l.Error("the handler of a letter panicked", "panic", p, "stack", string(debug.Stack()))
+	return fmt.Errorf("the handler panicked: %v", p)
+}
+
+// fileError logs an error of the file, unless it is nil.
+func (l *logger) fileError(err error) {
+	if err == nil {
+		return
+	}
+	l.mu.Lock()
+	_, ok := l.fileErrors.Allow(err.Error(), time.Now())
+	l.mu.Unlock()
+	if ok {
+		l.failing.Store(true)
+		l.Error("the box of letters cannot be read or written", "error", err)
+	}
+}
+
+// fileResult logs the result of a transaction, if it is news.
+func (l *logger) fileResult(err error) {
+	l.fileError(err)
+	if err == nil && l.failing.Load() && l.failing.Swap(false) {
+		l.Info("the box of letters can be written again")
+	}
+}

@@ -37,7 +37,7 @@ without a server, whisper to one peer, shout to a group, and notice who leaves.`
 	root.SetVersionTemplate("zyre {{.Version}}\n")
 	group(root, "talk", "Talk to nodes",
 		chat.New(), suggest(mesh.NewWhisper(), "send", "msg", "tell"), suggest(mesh.NewShout(), "send", "broadcast"),
-		post.NewPost(), post.NewInbox(), calls.NewServe(), calls.NewCall())
+		post.NewPost(), post.NewInbox(), post.NewLetters(), calls.NewServe(), calls.NewCall())
 	group(root, "share", "Share files, state and jobs",
 		suggest(files.NewPublish(), "send", "upload", "share"), suggest(files.NewReceive(), "download"), files.NewTrack(), files.NewFilemq(),
 		maps.New(), suggest(leases.New(), "lock"))

@@ -10,7 +10,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(NewPost, NewInbox)); ran {
+	if code, ran := clitest.Program(clitest.Root(NewPost, NewInbox, NewLetters)); ran {
 		os.Exit(code)
 	}
 	goleak.VerifyTestMain(m, clitest.IgnoreProbe(), goleak.IgnoreTopFunction("database/sql.(*DB).connectionOpener"))

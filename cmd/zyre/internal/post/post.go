@@ -1,164 +1,259 @@
-// Package post has the commands of letters: post and inbox.
+// Package post has the commands of letters: post, inbox and letters.
 package post
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/internal/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+const (
+	// maxName is the length of the longest name of a node, in bytes.
+	maxName = 255
+	// noticeTime is how long a program that has a box open may take to notice a new letter.
+	noticeTime = time.Second
+	// leastWait is how long a post waits at least when it takes over a box, unless --wait is less.
+	leastWait = time.Second
+)
+
 // NewPost returns the command "post".
 func NewPost() *cobra.Command {
-	flags := &cli.MeshFlags{Brief: true}
+	p := &poster{flags: &cli.MeshFlags{Brief: true, Discard: true}}
 	var box string
-	var wait, expires time.Duration
 	cmd := &cobra.Command{
 		Use:   "post PEER|@SERVICE TEXT...",
 		Short: "Send a letter, which waits until its receiver is there",
 		Long: `Keep a letter on disk until its receiver has it. PEER is an ID, or the name of a
-node that this box has met; @SERVICE is any node that takes letters for it. The
-words of TEXT are joined by blanks; "-" alone sends what standard input holds.
+node that takes letters and is here, or that this box has met. @SERVICE is any
+node that takes letters for it. The words of TEXT are joined by blanks; "-"
+alone sends what standard input holds.
 
 If the receiver is not there, the letter waits in the box. It is sent as soon as
 both are there and a program has the box open: "zyre inbox", or the next "zyre
-post".`,
+post". "zyre letters ls" shows what waits. If "zyre inbox" has the box open,
+this command waits for the answer only with --wait.`,
 		Example: `  zyre post ann "dinner at eight"
   zyre post @print - < page.txt`,
 		Args: cli.Wants(2, -1, "PEER|@SERVICE TEXT..."),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			body, err := cli.Content(cmd, args[1:])
-			if err != nil {
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			p.cmd = cmd
+			if err := p.parseReceiver(args[0]); err != nil {
 				return err
 			}
-			l := letters.Letter{Body: body}
-			if expires != 0 {
-				l.Expires = time.Now().Add(expires)
-			}
-			path, err := boxFile(box)
-			if err != nil {
+			if p.letter.Body, err = cli.Content(cmd, args[1:]); err != nil {
 				return err
 			}
-			known, err := address(&l, path, args[0])
-			if err != nil {
+			if p.path, err = boxFile(box); err != nil {
 				return err
 			}
-			if known { // perhaps another program has the box open
-				if busy, err := letters.InUse(path); err != nil || busy {
-					if err == nil {
-						_, err = letters.Add(cmd.Context(), path, l)
-					}
-					if err == nil {
-						cmd.Println("in the box: the program that has it open sends it")
-					}
-					return err
-				}
-			}
-			return withBox(cmd, flags, path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *cli.Printer) error {
-				if !known {
-					peer, err := cli.AwaitPeer(ctx, m.Node(), out, args[0], wait)
-					if err != nil {
-						return fmt.Errorf("%w; use the ID for a receiver that this box has never met", err)
-					}
-					l.To = peer.ID
-				}
-				return send(ctx, b, m.Node(), out, l, wait)
-			})
+			return p.run(cmd.Context())
 		},
 	}
 	addBox(cmd, &box)
-	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for the receiver before the letter is left in the box")
-	cli.DurationVar(cmd.Flags(), &expires, "expires", 0, "give up after this `time` (default: 30 days)")
-	flags.Add(cmd)
-	flags.CompleteFirst(cmd, cli.PeerNames)
+	cli.DurationVar(cmd.Flags(), &p.wait, "wait", 3*time.Second, "`time` to wait for the receiver before the letter is left in the box")
+	cli.DurationVar(cmd.Flags(), &p.expires, "expires", 0, "give up after this `time` (default: 30 days)")
+	p.flags.Add(cmd)
+	p.flags.CompleteFirst(cmd, cli.PeerNames)
 	return cmd
 }
 
-// address sets the recipient of a letter, if it is known without asking the mesh.
-func address(l *letters.Letter, box, to string) (known bool, err error) {
-	if name, ok := strings.CutPrefix(to, "@"); ok {
-		if err := service.CheckName(name); err != nil {
-			return false, &cli.UsageError{Err: err}
-		}
-		l.Service = name
-		return true, nil
-	}
-	if id, err := zyre.ParseID(to); err == nil {
-		l.To = id
-		return true, nil
-	}
-	l.To, known, err = letters.Find(box, to)
-	return known, err
+// A poster posts one letter, and follows it for a while.
+type poster struct {
+	cmd           *cobra.Command
+	flags         *cli.MeshFlags
+	path          string
+	wait, expires time.Duration
+	letter        letters.Letter
+	name          string    // of the receiver, if the box decides what that means
+	key           string    // empty until the letter is in the box
+	moved         time.Time // when the letter, or one before it, last made progress
+
+	// These change when the post takes over the box.
+	file *boxfile.File
+	out  *cli.Printer
+	open *letters.Box // nil while another program has the box open
 }
 
-func send(ctx context.Context, b *letters.Box, node *zyre.Node, out *cli.Printer, l letters.Letter, wait time.Duration) error {
-	key, err := b.Post(ctx, l)
-	if err != nil {
+// parseReceiver refuses a receiver that no letter can have.
+func (p *poster) parseReceiver(to string) error {
+	name, isService := strings.CutPrefix(to, "@")
+	id, notID := zyre.ParseID(to)
+	switch {
+	case to == "@inbox":
+		return cli.Usagef("@inbox would be anybody: want the name or ID of the receiver")
+	case isService:
+		p.letter.Service = name
+		if err := boxfile.CheckService(name); err != nil {
+			return &cli.UsageError{Err: err}
+		}
+	case notID == nil && !id.IsZero():
+		p.letter.To = id
+	case notID == nil || to == "" || len(to) > maxName:
+		return cli.Usagef("no node can be called %q: want a name of 1 to %d bytes, an ID, or @SERVICE", to, maxName)
+	default:
+		p.name = to
+	}
+	return nil
+}
+
+func (p *poster) addressed() bool { return p.letter.Service != "" || !p.letter.To.IsZero() }
+
+// run leaves the letter to the program that has the box open. If there is none, or when that
+// closes the box, run opens the box itself.
+func (p *poster) run(ctx context.Context) error {
+	if _, err := letters.NodeID(p.path); err != nil { // creates the file, or repairs it
 		return err
 	}
-	isThere := func() bool {
-		_, there := node.Peer(l.To)
-		return there || l.Service != "" && len(node.PeersByGroup("@"+l.Service)) > 0
-	}
-	_ = cli.AwaitFirst(ctx, node, wait, isThere) // the letter waits in the box in any case
-	if isThere() {
-		wait += reach.ConnectTime(node)
-	} else {
-		wait = 0
-	}
-	short, cancel := whileSending(ctx, node, len(l.Body), wait)
-	defer cancel()
-	answer, err := b.Answer(short, key)
-	state := letters.Done
-	switch {
-	case short.Err() != nil && err != nil:
-		state, err = letters.Waiting, nil
-		if isThere() {
-			out.Linef("the receiver has not acknowledged the letter yet: it waits in the box")
-		} else {
-			out.Linef("the receiver is not connected: the letter waits in the box")
+	p.moved = time.Now()
+	for {
+		turn, err := takeTurn(p.path)
+		if err != nil {
+			err = boxfile.Use(ctx, p.path, func(f *boxfile.File) (err error) {
+				p.file = f
+				turn, err = p.follow(ctx)
+				return err
+			})
 		}
-	case err != nil:
-		state = letters.Failed
-	default:
-		out.Linef("delivered%s", suffix(answer))
+		if turn == nil {
+			return err
+		}
+		err = errors.Join(err, p.takeOver(), turn.Close())
+		if !errors.Is(err, letters.ErrInUse) { // Otherwise, another program was quicker.
+			return err
+		}
 	}
-	out.Object(struct {
-		Type  string        `json:"type"`
-		Key   string        `json:"key"`
-		State letters.State `json:"state"`
-	}{"LETTER", key, state})
+}
+
+// takeOver opens the box, and sends the letter.
+func (p *poster) takeOver() error {
+	wait := max(p.wait-time.Since(p.moved).Truncate(leastWait), min(p.wait, leastWait))
+	opened := false
+	err := withBox(p.cmd, p.flags, p.path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *cli.Printer) error {
+		opened = true
+		return boxfile.Use(ctx, p.path, func(f *boxfile.File) error {
+			p.file = f
+			p.out = out
+			p.open = b
+			if err := p.followName(ctx); err != nil {
+				return err
+			}
+			s := &sender{poster: p, node: m.Node()}
+			return s.send(ctx, wait)
+		})
+	})
+	if err != nil && !opened && p.key != "" {
+		return fmt.Errorf("the letter %s waits in the box: %w", p.key, err)
+	}
 	return err
 }
 
-// whileSending returns a context that ends after wait, not counting the time in which the
-// pieces of a letter of size bytes leave. Repetitions of the letter do not prolong it forever.
-func whileSending(ctx context.Context, node *zyre.Node, size int, wait time.Duration) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(ctx)
-	timer := time.AfterFunc(wait, cancel)
-	left := size + size/8 // Each piece has a head.
-	stop := node.Observe(zyre.Observer{Message: func(m zyre.Message) {
-		if m.Sent && left > 0 {
-			left -= m.Bytes
-			timer.Reset(wait)
-		}
-	}})
-	return ctx, func() {
-		stop()
-		timer.Stop()
-		cancel()
+// post puts the letter into the box.
+func (p *poster) post(ctx context.Context) (err error) {
+	if p.expires != 0 {
+		p.letter.Expires = time.Now().Add(p.expires)
 	}
+	if p.open != nil {
+		p.key, err = p.open.Post(ctx, p.letter)
+	} else {
+		p.key, err = letters.Add(ctx, p.path, p.letter)
+	}
+	return err
+}
+
+// followName addresses the letter to the node that the box knows under the receiver's name. If
+// that changes before the letter has been sent, it posts the letter again.
+func (p *poster) followName(ctx context.Context) error {
+	if p.name == "" {
+		return nil
+	}
+	known, err := p.file.Find(p.name)
+	if err != nil || known.Peer.IsZero() || known.Rank < boxfile.HasBox || known.Peer == p.letter.To {
+		return err
+	}
+	former := cmp.Or(p.letter.To, known.Former)
+	if !former.IsZero() {
+		p.cmd.PrintErrf("the ID of %s has changed from %s to %s: earlier letters wait for the old one, see \"zyre letters ls\"\n", cli.Escape(p.name), former, known.Peer)
+		_ = p.file.Commit(ctx, func(tx *boxfile.Tx) error { return tx.ForgetFormer(known) }) // At worst, the next post says it again.
+	}
+	if p.key == "" {
+		p.letter.To = known.Peer
+		return nil
+	}
+	withdrawn, err := p.file.Withdraw(ctx, p.key)
+	if err != nil || !withdrawn {
+		p.name = ""
+		return err
+	}
+	p.letter.To = known.Peer
+	return p.post(ctx)
+}
+
+// head returns the letter that goes next in the chain of the post's letter, or nil.
+func (p *poster) head() (*boxfile.Status, error) {
+	own, err := p.file.Status(p.key)
+	if err != nil {
+		return nil, err
+	}
+	return p.file.Head(own.Chain)
+}
+
+// result is what has become of a letter, as --json prints it.
+type result struct {
+	Type   string `json:"type"`
+	Key    string `json:"key"`
+	State  string `json:"state"`
+	Reason string `json:"reason,omitempty"`
+}
+
+// tell prints what has become of the letter. waiting is the text for a letter that still waits.
+func (p *poster) tell(waiting string) error {
+	state, reason, answer, err := p.file.Outcome(p.key)
+	if err != nil {
+		return err
+	}
+	r := result{"LETTER", p.key, boxfile.Failed, reason}
+	switch state {
+	case boxfile.Done:
+		r.State = boxfile.Done
+		p.out.Linef("delivered%s", suffix(answer))
+	case boxfile.Waiting, boxfile.Sent:
+		r.State = boxfile.Waiting
+		r.Reason = p.obstacle()
+		p.out.Linef("%s%s", waiting, suffix([]byte(r.Reason)))
+	case boxfile.Failed:
+		err = boxfile.Refusal(reason)
+	case boxfile.Expired:
+		err = fmt.Errorf("%w: %s", letters.ErrExpired, reason)
+	default:
+		err = fmt.Errorf("%w: %s", letters.ErrCanceled, reason)
+	}
+	p.out.Object(r)
+	return errors.Join(err, p.out.Flush())
+}
+
+// obstacle returns the failure that holds up the letter, or "".
+func (p *poster) obstacle() string {
+	head, err := p.head()
+	switch {
+	case err != nil:
+		return err.Error()
+	case head == nil || head.Error == "":
+		return ""
+	case head.Key != p.key:
+		return fmt.Sprintf("the earlier letter %s goes first, and %s", head.Key, head.Why())
+	}
+	return head.Why()
 }
 
 func suffix(answer []byte) string {
@@ -166,44 +261,4 @@ func suffix(answer []byte) string {
 		return ""
 	}
 	return ": " + cli.Escape(strings.TrimSpace(string(answer)))
-}
-
-func addBox(cmd *cobra.Command, box *string) {
-	cli.PathVar(cmd.Flags(), box, "box", "`file` that keeps letters and this node's ID\n(default: zyre/letters.db in the user's configuration)")
-}
-
-// boxFile returns the path of the box, and creates the default folder.
-func boxFile(path string) (string, error) {
-	if path != "" {
-		return path, nil
-	}
-	dir, err := os.UserConfigDir()
-	if err != nil {
-		return "", cli.Usagef("want --box FILE: %w", err)
-	}
-	dir = filepath.Join(dir, "zyre")
-	return filepath.Join(dir, "letters.db"), os.MkdirAll(dir, 0o700)
-}
-
-// withBox starts a node with the ID of the box, and opens the box.
-func withBox(cmd *cobra.Command, flags *cli.MeshFlags, path string, work func(context.Context, *letters.Box, *service.Mesh, *cli.Printer) error) error {
-	id, err := letters.NodeID(path)
-	if err != nil {
-		return err
-	}
-	flags.ID = id
-	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-		logger, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-		if err != nil {
-			return err
-		}
-		b, err := letters.Open(m, path, letters.Options{Logger: logger})
-		if err != nil {
-			return err
-		}
-		err = work(ctx, b, m, out)
-		last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-		defer cancel()
-		return errors.Join(err, b.Close(last))
-	})
 }

@@ -1,0 +1,90 @@
+package post
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/letters"
+)
+
+const inOthersHands = "in the box: the program that has it open sends it"
+
+// follow adds the letter to a box that another program has open, and waits for its outcome. It
+// returns the turn if the box becomes free before that.
+func (p *poster) follow(ctx context.Context) (*os.File, error) {
+	p.out = cli.NewPrinter(p.cmd.OutOrStdout(), p.flags.JSON)
+	var ahead int64 // the number of the letter that goes next
+	for {
+		if err := p.add(ctx); err != nil {
+			return nil, err
+		}
+		head, err := p.pending()
+		if err != nil {
+			return nil, err
+		}
+		if p.key != "" && head == nil {
+			return nil, p.tell(inOthersHands)
+		}
+		turn, err := takeTurn(p.path)
+		stays := errors.Is(err, letters.ErrInUse)
+		if !stays && !errors.Is(err, errPosting) {
+			return turn, err
+		}
+		// Another post may close the box at any time, so a letter that moves is not left to it.
+		if head != nil && !stays && (head.Seq != ahead || head.State == boxfile.Sent && head.Error == "") {
+			ahead = head.Seq
+			p.moved = time.Now()
+		}
+		if time.Since(p.moved) < p.patience(stays) && cli.Pause(ctx, pollTime) == nil {
+			continue
+		}
+		if p.key == "" {
+			return nil, fmt.Errorf("waited %v: the program that has the box open has met no node called %q that takes letters; use the ID", p.wait, p.name)
+		}
+		return nil, p.tellLeft(stays)
+	}
+}
+
+// add adds the letter as soon as its receiver is known.
+func (p *poster) add(ctx context.Context) error {
+	if err := p.followName(ctx); err != nil || p.key != "" || !p.addressed() {
+		return err
+	}
+	return p.post(ctx)
+}
+
+// pending returns the letter that goes next in the chain, or nil unless the post's letter waits.
+func (p *poster) pending() (*boxfile.Status, error) {
+	if p.key == "" {
+		return nil, nil
+	}
+	own, err := p.file.Status(p.key)
+	if err != nil || !boxfile.Waits(own.State) {
+		return nil, err
+	}
+	return p.file.Head(own.Chain)
+}
+
+// patience returns how long follow waits without progress. stays says that the program that has
+// the box open is no post.
+func (p *poster) patience(stays bool) time.Duration {
+	switch {
+	case !stays:
+		return p.wait + min(p.wait, noticeTime)
+	case p.key != "" && !p.cmd.Flags().Changed("wait"):
+		return 0
+	}
+	return p.wait
+}
+
+func (p *poster) tellLeft(stays bool) error {
+	if stays {
+		return p.tell(inOthersHands)
+	}
+	return p.tell("the receiver has not acknowledged the letter yet: it waits in the box")
+}

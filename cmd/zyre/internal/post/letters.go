@@ -1,0 +1,204 @@
+package post
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// tableRows is the number of letters whose columns are aligned with each other.
+const tableRows = 1000
+
+// NewLetters returns the command "letters".
+func NewLetters() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "letters",
+		Short: "Show and cancel the letters that wait in a box",
+		Long: `Show and cancel the letters that were posted in a box. These commands join no
+mesh, and work while another program has the box open.`,
+		Example: `  zyre letters ls
+  zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
+		Args: cli.NoSuchCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newList(), newCancel())
+	return cmd
+}
+
+// onBox completes a command that works on the file of a box. The file is nil if the default box
+// does not exist.
+func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *cli.Printer, args []string) error) *cobra.Command {
+	var box string
+	var asJSON bool
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		path, err := boxFile(box)
+		if err != nil {
+			return err
+		}
+		out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+		_, err = os.Stat(path)
+		if err == nil {
+			err = boxfile.Use(cmd.Context(), path, func(f *boxfile.File) error { return work(f, out, args) })
+		} else if box == "" && errors.Is(err, fs.ErrNotExist) {
+			err = work(nil, out, args)
+		}
+		return errors.Join(err, out.Flush())
+	}
+	addBox(cmd, &box)
+	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	return cmd
+}
+
+func newList() *cobra.Command {
+	var all bool
+	cmd := &cobra.Command{
+		Use:   "ls",
+		Short: "List the letters that have not arrived",
+		Long: `List the letters that wait, and those that were refused or have expired in the
+last 30 days. Each has its key, its receiver, when it was posted, how often it
+was sent, and why it has not arrived.`,
+		Example: `  zyre letters ls
+  zyre letters ls --all --json`,
+		Args: cli.Wants(0, 0, ""),
+	}
+	cmd.Flags().BoolVar(&all, "all", false, "also list delivered and canceled letters")
+	return onBox(cmd, func(f *boxfile.File, out *cli.Printer, _ []string) error {
+		l := &listing{out: out, names: map[zyre.ID]string{}}
+		if f != nil {
+			if err := l.read(f, all); err != nil {
+				return err
+			}
+		}
+		if l.count == 0 {
+			out.Linef("no letter waits")
+		}
+		return l.flush()
+	})
+}
+
+// A listing prints letters.
+type listing struct {
+	out   *cli.Printer
+	names map[zyre.ID]string
+	rows  [][]string
+	count int
+}
+
+// listed is a letter as "letters ls --json" prints it.
+type listed struct {
+	Type    string    `json:"type"`
+	Key     string    `json:"key"`
+	State   string    `json:"state"`
+	Peer    string    `json:"peer,omitempty"`
+	Name    string    `json:"name,omitempty"`
+	Service string    `json:"service"`
+	Size    int       `json:"size"`
+	Posted  time.Time `json:"posted"`
+	Expires time.Time `json:"expires"`
+	Tries   int       `json:"tries"`
+	Error   string    `json:"error,omitempty"`
+	Reason  string    `json:"reason,omitempty"`
+}
+
+func (l *listing) read(f *boxfile.File, all bool) error {
+	names, err := f.Names()
+	if err != nil {
+		return err
+	}
+	for _, n := range names {
+		l.names[n.Peer] = n.Name
+	}
+	for s, err := range f.List() {
+		isHidden := !all && (s.State == boxfile.Done || s.State == boxfile.Canceled)
+		if err == nil && !isHidden {
+			err = l.add(&s)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *listing) add(s *boxfile.Status) error {
+	j := listed{
+		Type: "LETTER", Key: s.Key, State: s.State, Service: s.Service, Size: s.Size, Tries: s.Tries(), Error: s.Error, Reason: s.Why(),
+		Posted: time.UnixMilli(s.Posted), Expires: time.UnixMilli(s.Expires),
+	}
+	to := "@" + s.Service
+	if !s.To.IsZero() {
+		j.Peer = s.To.String()
+		j.Name = l.names[s.To]
+		to = receiverText(s, j.Name)
+	}
+	l.count++
+	if l.out.JSON {
+		l.out.Object(j)
+	} else {
+		l.rows = append(l.rows, []string{s.Key, to, s.State, j.Posted.Format(time.DateTime), strconv.Itoa(j.Tries), cli.Escape(j.Reason)})
+	}
+	if l.count%tableRows == 0 {
+		return l.flush()
+	}
+	return nil
+}
+
+func receiverText(s *boxfile.Status, name string) string {
+	text := s.To.String()
+	if name != "" {
+		text = cli.NameWithID(name, s.To)
+	}
+	if s.Service != "inbox" {
+		text += " @" + s.Service
+	}
+	return text
+}
+
+func (l *listing) flush() error {
+	if len(l.rows) > 0 {
+		table := append([][]string{{"KEY", "TO", "STATE", "POSTED", "TRIES", "WHY"}}, l.rows...)
+		l.rows = nil
+		if err := cli.WriteTable(l.out.W, table); err != nil {
+			return err
+		}
+	}
+	return l.out.Flush()
+}
+
+func newCancel() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "cancel KEY",
+		Short: "Stop sending a letter",
+		Long: `Stop sending a letter, so that the next one to its receiver can go. "zyre letters
+ls" shows the keys. A letter that was sent before may have been handled.`,
+		Example: `  zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
+		Args:    cli.Wants(1, 1, "KEY"),
+	}
+	return onBox(cmd, func(f *boxfile.File, out *cli.Printer, args []string) error {
+		key := args[0]
+		if f == nil {
+			return fmt.Errorf("%q: %w", key, boxfile.ErrUnknown)
+		}
+		l, err := f.Cancel(cmd.Context(), key, time.Now().UnixMilli(), true)
+		if errors.Is(err, boxfile.ErrSettled) {
+			if s, unread := f.Status(key); unread == nil {
+				err = fmt.Errorf("%w: its state is %s", err, s.State)
+			}
+		}
+		if err != nil {
+			return fmt.Errorf("%q: %w", key, err)
+		}
+		out.Linef("canceled: %s", l.Reason)
+		out.Object(result{"LETTER", key, boxfile.Canceled, l.Reason})
+		return nil
+	})
+}

@@ -1,0 +1,125 @@
+package post
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// renameTime is how long a post waits for its box to decide on a name that a new node has.
+const renameTime = 2 * time.Second
+
+// A sender is a post that has the box open itself.
+type sender struct {
+	*poster
+	node *zyre.Node
+}
+
+// send posts the letter if it is not in the box yet, and waits for its answer.
+func (s *sender) send(ctx context.Context, wait time.Duration) error {
+	if !s.addressed() {
+		if err := s.meet(ctx, wait); err != nil {
+			return err
+		}
+	}
+	if s.key == "" {
+		if err := s.post(ctx); err != nil {
+			return err
+		}
+	}
+	_ = cli.AwaitFirst(ctx, s.node, wait, func() bool { return s.isThere() || s.hasNamesake() }) // The letter waits in any case.
+	for began := time.Now(); !s.isThere() && s.hasNamesake() && time.Since(began) < renameTime; {
+		if cli.Pause(ctx, pollTime) != nil {
+			break
+		}
+		if err := s.followName(ctx); err != nil {
+			return err
+		}
+	}
+	if !s.isThere() {
+		return s.tell("the receiver is not connected: the letter waits in the box")
+	}
+	short, cancel := whileSending(ctx, s.node, len(s.letter.Body), wait+reach.ConnectTime(s.node)+s.meetingTime())
+	defer cancel()
+	_, _ = s.open.Answer(short, s.key) // tell reads the outcome.
+	return s.tell("the receiver has not acknowledged the letter yet: it waits in the box")
+}
+
+// inboxes returns the peers that take letters.
+func (s *sender) inboxes() []zyre.Peer { return s.node.PeersByGroup("@inbox") }
+
+// meet addresses the letter to the peer that takes letters under a name that the box does not know.
+func (s *sender) meet(ctx context.Context, wait time.Duration) error {
+	isHere := func() bool {
+		_, err := cli.FindPeer(s.inboxes(), s.name)
+		return err == nil
+	}
+	if err := cli.AwaitFirst(ctx, s.node, wait, isHere); err != nil {
+		return err
+	}
+	if err := cli.Pause(ctx, min(wait, cli.QuietTime)); err != nil { // A second peer would make the name ambiguous.
+		return fmt.Errorf("stopped while waiting for %s: %w", cli.Escape(s.name), err)
+	}
+	peer, err := cli.FindPeer(s.inboxes(), s.name)
+	if err == nil {
+		s.letter.To = peer.ID
+		s.name = ""
+		return nil
+	}
+	if other, missing := cli.FindPeer(s.node.Peers(), s.name); missing == nil {
+		return fmt.Errorf("%s is here, but takes no letters: start \"zyre inbox\" there, or write to the ID %s", cli.Escape(other.Name), other.ID)
+	}
+	return fmt.Errorf("waited %v for a node that takes letters: %w; use the ID for a receiver that this box has never met", wait, err)
+}
+
+func (s *sender) isThere() bool {
+	if s.letter.To.IsZero() {
+		return len(s.node.PeersByGroup("@"+s.letter.Service)) > 0
+	}
+	_, there := s.node.Peer(s.letter.To)
+	return there
+}
+
+// hasNamesake reports whether a peer takes letters under the receiver's name.
+func (s *sender) hasNamesake() bool {
+	return s.name != "" && slices.ContainsFunc(s.inboxes(), func(p zyre.Peer) bool { return p.Name == s.name })
+}
+
+// meetingTime returns how long the box may wait for a node that had an earlier letter.
+func (s *sender) meetingTime() time.Duration {
+	head, err := s.head()
+	if err != nil || head == nil || !head.To.IsZero() {
+		return 0
+	}
+	for _, id := range append(head.Doubts, head.Last) {
+		if _, there := s.node.Peer(id); !there && !id.IsZero() {
+			return boxfile.MeetingTime
+		}
+	}
+	return 0
+}
+
+// whileSending returns a context that ends after wait, not counting the time in which the
+// pieces of a letter of size bytes leave. Repetitions of the letter do not prolong it forever.
+func whileSending(ctx context.Context, node *zyre.Node, size int, wait time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	timer := time.AfterFunc(wait, cancel)
+	left := size + size/8 // Each piece has a head.
+	stop := node.Observe(zyre.Observer{Message: func(m zyre.Message) {
+		if m.Sent && left > 0 {
+			left -= m.Bytes
+			timer.Reset(wait)
+		}
+	}})
+	return ctx, func() {
+		stop()
+		timer.Stop()
+		cancel()
+	}
+}

@@ -37,9 +37,6 @@ type lineKind struct {
 }
 
 func newLogger(log *slog.Logger, path string) *logger {
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
-	}
 	return &logger{Logger: log.With("file", path), limiter: loglimit.Limiter[lineKind]{Burst: logBurst}}
 }
 

@@ -12,26 +12,34 @@ import (
 	"github.com/zyremesh/go-zyre/letters"
 )
 
-const inOthersHands = "in the box: the program that has it open sends it"
+const unacknowledged = "the receiver has not acknowledged the letter yet: it waits in the box"
 
 // follow adds the letter to a box that another program has open, and waits for its outcome. It
-// returns the turn if the box becomes free before that.
-func (p *poster) follow(ctx context.Context) (*os.File, error) {
+// returns the turn if the box becomes free before that. stays says that the program is no post.
+func (p *poster) follow(ctx context.Context, stays bool) (*os.File, error) {
 	p.out = cli.NewPrinter(p.cmd.OutOrStdout(), p.flags.JSON)
 	var ahead int64 // the number of the letter that goes next
+	announced := false
 	for {
 		if err := p.add(ctx); err != nil {
 			return nil, err
+		}
+		if stays && p.key != "" && !announced {
+			announced = true
+			p.out.Linef("in the box: the program that has it open sends it")
+			if !p.cmd.Flags().Changed("wait") {
+				return nil, p.leave()
+			}
 		}
 		head, err := p.pending()
 		if err != nil {
 			return nil, err
 		}
 		if p.key != "" && head == nil {
-			return nil, p.tell(inOthersHands)
+			return nil, p.tell(unacknowledged)
 		}
 		turn, err := takeTurn(p.path)
-		stays := errors.Is(err, letters.ErrInUse)
+		stays = errors.Is(err, letters.ErrInUse)
 		if !stays && !errors.Is(err, errPosting) {
 			return turn, err
 		}
@@ -46,8 +54,18 @@ func (p *poster) follow(ctx context.Context) (*os.File, error) {
 		if p.key == "" {
 			return nil, fmt.Errorf("waited %v: the program that has the box open has met no node called %q that takes letters; use the ID", p.wait, p.name)
 		}
-		return nil, p.tellLeft(stays)
+		return nil, p.tell(unacknowledged)
 	}
+}
+
+// leave ends a post that does not wait for the outcome.
+func (p *poster) leave() error {
+	obstacle := p.obstacle()
+	if obstacle != "" {
+		p.out.Linef("%s", cli.Escape(obstacle))
+	}
+	p.out.Object(result{"LETTER", p.key, boxfile.Waiting, obstacle})
+	return p.out.Flush()
 }
 
 // add adds the letter as soon as its receiver is known.
@@ -73,18 +91,8 @@ func (p *poster) pending() (*boxfile.Status, error) {
 // patience returns how long follow waits without progress. stays says that the program that has
 // the box open is no post.
 func (p *poster) patience(stays bool) time.Duration {
-	switch {
-	case !stays:
-		return p.wait + min(p.wait, noticeTime)
-	case p.key != "" && !p.cmd.Flags().Changed("wait"):
-		return 0
-	}
-	return p.wait
-}
-
-func (p *poster) tellLeft(stays bool) error {
 	if stays {
-		return p.tell(inOthersHands)
+		return p.wait
 	}
-	return p.tell("the receiver has not acknowledged the letter yet: it waits in the box")
+	return p.wait + min(p.wait, noticeTime)
 }

@@ -178,8 +178,8 @@ func newCancel() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cancel KEY",
 		Short: "Stop sending a letter",
-		Long: `Stop sending a letter, so that the next one to its receiver can go. "zyre letters
-ls" shows the keys. A letter that was sent before may have been handled.`,
+		Long: `Stop sending a letter, so that the next one to its receiver can go. The keys
+are in "zyre letters ls". A letter that was sent before may have been handled.`,
 		Example: `  zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
 		Args:    cli.Wants(1, 1, "KEY"),
 	}

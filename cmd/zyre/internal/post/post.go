@@ -118,10 +118,10 @@ func (p *poster) run(ctx context.Context) error {
 	p.moved = time.Now()
 	for {
 		turn, err := takeTurn(p.path)
-		if err != nil {
+		if stays := errors.Is(err, letters.ErrInUse); err != nil {
 			err = boxfile.Use(ctx, p.path, func(f *boxfile.File) (err error) {
 				p.file = f
-				turn, err = p.follow(ctx)
+				turn, err = p.follow(ctx, stays)
 				return err
 			})
 		}

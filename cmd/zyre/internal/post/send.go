@@ -48,7 +48,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 	short, cancel := whileSending(ctx, s.node, len(s.letter.Body), wait+reach.ConnectTime(s.node)+s.meetingTime())
 	defer cancel()
 	_, _ = s.open.Answer(short, s.key) // tell reads the outcome.
-	return s.tell("the receiver has not acknowledged the letter yet: it waits in the box")
+	return s.tell(unacknowledged)
 }
 
 // inboxes returns the peers that take letters.

@@ -23,9 +23,9 @@
 //
 // # Changed files
 //
-// A received file whose content was changed in the inbox is never replaced or deleted. Both
-// ends get the event Failed instead. A new version stays with its publisher, and arrives
-// when the changed file has been renamed or removed.
+// A received file whose content was changed in the inbox is never replaced or deleted. The
+// receiver gets the event Failed instead, and so does the publisher of a new version. That
+// version is tried again, and arrives when the changed file has been renamed or removed.
 //
 // # Large files
 //

@@ -8,6 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/content/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/fileguard"
 )
 
 // piecesFrom is the size, in bytes, from which files arrive in pieces.
@@ -65,11 +66,11 @@ func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 // has reports whether a file of the same sender already has the announced content. It then
 // counts as delivered.
 func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
-	present, err := b.check(ctx, name, want.SHA256, b.knownDigest)
+	present, err := b.check(ctx, name, want.SHA256, b.quickDigest(want.SHA256))
 	if err != nil || present.IsZero() || present != want.SHA256 || b.Moved() != nil {
 		return false
 	}
-	return b.senders.record(receipt{Name: name, Sender: b.sender, SHA256: present.String()}) == nil
+	return b.senders.Put(fileguard.Receipt{Name: name, Sender: b.sender, SHA256: present.String()}) == nil
 }
 
 // openWhole opens a published or delivered file, if it has that content.
@@ -79,7 +80,7 @@ func (c *Content) openWhole(name string, sha256 filemq.SHA256) (filemq.Content, 
 	}
 	out := c.outbox.get()
 	for _, store := range []*dirstore.Store{out, c.in} {
-		if store == nil || store == c.in && c.senders.receipt(name).Sender == "" {
+		if store == nil || store == c.in && c.senders.Get(name).Sender == "" {
 			continue
 		}
 		f, err := store.Open(c.ctx, name)

@@ -4,15 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/errtext"
 	"github.com/zyremesh/go-zyre/internal/fileguard"
 )
 
@@ -23,7 +20,6 @@ type inbox struct {
 	*dirstore.Store
 	senders  *senders
 	sender   string
-	foreign  bool   // the server of the sender may be another implementation
 	folder   string // "@group/", or "" for everybody
 	incoming *incomingFiles
 	slots    chan struct{}                                     // one for each file that arrives in pieces
@@ -60,24 +56,18 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	kept := st.Entries[:0]
 	for _, e := range st.Entries {
 		path, ok := b.localName(e.Path)
-		if !ok || e.Deleted || !b.senders.owns(e.Path, b.sender) || b.justRemoved(e.Path) {
+		// The store may not have noticed yet that a file was removed.
+		if !ok || e.Deleted || !b.senders.owns(e.Path, b.sender) || b.senders.Missing(e.Path) {
 			continue
 		}
-		if r := b.senders.receipt(e.Path); !r.covers(e.SHA256) {
-			e = filemq.Entry{SHA256: r.digest()}
+		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
+			e = filemq.Entry{SHA256: r.Digest()}
 		}
 		e.Path = path
 		kept = append(kept, e)
 	}
 	st.Entries = kept
 	return st, err
-}
-
-// justRemoved reports whether a file was removed and the store has not noticed yet. The
-// sender would otherwise be told that the file exists, and not send it.
-func (b *inbox) justRemoved(name string) bool {
-	_, err := b.senders.root.Lstat(filepath.FromSlash(name))
-	return errors.Is(err, fs.ErrNotExist)
 }
 
 // Partials implements filemq.Store.
@@ -121,7 +111,7 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(conte
 	if err != nil {
 		return nil, err
 	}
-	return &checkedPartial{p, b, name}, nil
+	return &checkedPartial{p, b}, nil
 }
 
 // Delete implements filemq.Store.
@@ -137,61 +127,36 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err := b.Moved(); err != nil {
 		return err
 	}
-	guard := func(next [32]byte) error {
-		_, err := b.check(ctx, name, next, b.readDigest)
+	guard := func(next filemq.SHA256) error {
+		_, err := b.check(ctx, name, next, b.senders.ReadDigest)
 		return err
 	}
 	err = b.Store.Delete(fileguard.With(ctx, guard), name, at)
-	if errors.Is(err, errChanged) {
-		err = b.notRemoved()
+	if errors.Is(err, fileguard.ErrChanged) {
+		err = fileguard.ErrStays
 	} else if err != nil {
 		return err
 	}
 	// A file that has stayed belongs to the owner of the inbox from now on.
-	return errors.Join(err, b.senders.record(receipt{Name: name}))
-}
-
-// notRemoved returns the final refusal to delete a changed file.
-func (b *inbox) notRemoved() error {
-	const text = "the file was changed here, so it stays"
-	if b.foreign { // a server in C would hang on the report that ErrKept causes
-		return errtext.New(text, filemq.ErrDeclined)
-	}
-	return errtext.New(text, filemq.ErrDeclined, fileguard.ErrKept)
+	return errors.Join(err, b.senders.Put(fileguard.Receipt{Name: name}))
 }
 
 // checkedPartial is a file that arrives from the sender.
 type checkedPartial struct {
 	filemq.Partial
-	in   *inbox
-	name string
+	in *inbox
 }
 
 // Commit implements filemq.Partial.
 func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
+	b := p.in
 	path := is.Path
-	is.Path = p.in.folder + path
-	senders := p.in.senders
-	var before, after receipt
-	guard := func(next [32]byte) error {
-		present, err := p.in.check(ctx, p.name, next, p.in.readDigest)
-		if err != nil {
-			return err
-		}
-		// Record the file before it gets its name, so that a crash leaves none without a receipt.
-		before = senders.receipt(p.name)
-		after = receipt{Name: p.name, Sender: p.in.sender, SHA256: filemq.SHA256(next).String()}
-		during := after
-		if !present.IsZero() {
-			during.Before = present.String()
-		}
-		return senders.record(during)
+	is.Path = b.folder + path
+	got, err := b.senders.Commit(ctx, p.Partial, is, b.sender, func(next filemq.SHA256) (filemq.SHA256, error) {
+		return b.check(ctx, is.Path, next, b.senders.ReadDigest)
+	})
+	if got.Path != "" {
+		got.Path = path
 	}
-	got, err := p.Partial.Commit(fileguard.With(ctx, guard), is)
-	if err != nil && got.Path == "" {
-		return filemq.Entry{}, errors.Join(err, senders.record(before))
-	}
-	_ = senders.record(after) // the receipt that the guard has stored covers the file too
-	got.Path = path
 	return got, err
 }

@@ -1,11 +1,9 @@
 package content
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -50,44 +48,6 @@ func (c *Content) PublishReader(r io.Reader, name string) error {
 		_, err := io.Copy(w, r)
 		return err
 	})
-}
-
-// PublishCopy is like PublishTo, but publishes the file as it is now: it copies the file to
-// the outbox, so that later changes, renames and deletions reach nobody. An empty group
-// means everybody. ctx bounds the copying. The error matches filemq.ErrChanged if the file
-// changes meanwhile, unless it grows as a log does.
-func (c *Content) PublishCopy(ctx context.Context, group, path, name string) error {
-	before, err := os.Stat(path)
-	if err != nil {
-		return fmt.Errorf("content: %w", err)
-	}
-	if !before.Mode().IsRegular() {
-		return fmt.Errorf("content: %s is not a regular file", path)
-	}
-	is := filemq.Entry{Path: name, Size: before.Size(), ModTime: before.ModTime()}
-	return c.publishWritten(group, is, func(w io.Writer) error { return copyFile(ctx, w, path, before) })
-}
-
-// copyFile writes the content that a file had in the state before.
-func copyFile(ctx context.Context, w io.Writer, path string, before os.FileInfo) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close() // it was only read
-	if _, err := io.Copy(w, contextReader{ctx, io.LimitReader(f, before.Size())}); err != nil {
-		return err
-	}
-	after, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	same := after.Size() == before.Size() && after.ModTime().Equal(before.ModTime())
-	grown := after.Size() > before.Size() && os.SameFile(before, after)
-	if !same && !grown {
-		return filemq.ErrChanged
-	}
-	return nil
 }
 
 // publishWritten stores what write writes in the outbox, and publishes it.

@@ -144,7 +144,6 @@ func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 // inboxOf returns the inbox as a peer fills it with files for everybody.
 func (c *Content) inboxOf(p *zyre.Peer) *inbox {
 	in := &inbox{Store: c.in, senders: c.senders, sender: c.senderID(p), incoming: c.incoming, slots: make(chan struct{}, maxIncoming), notify: c.notifier(p)}
-	in.foreign = !slices.ContainsFunc(p.Groups, announcesServer)
 	if c.opt.Ask != nil {
 		id, name := p.ID, p.Name
 		in.ask = func(ctx context.Context, want filemq.Entry) bool {

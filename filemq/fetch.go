@@ -107,8 +107,7 @@ func (f *fetch) run(ctx context.Context, inbox Fetcher, from Origin) {
 	}
 	in := &engine.Kept{Serial: f.op.Serial, Entry: got, From: had, Ended: f.ended && err != nil}
 	if err != nil {
-		setFailure(in, err)
-		in.Plain = errors.Is(err, ErrPieces)
+		in.Err, in.Never, in.Plain = err.Error(), isFinal(err), errors.Is(err, ErrPieces)
 	}
 	k.c.step(in)
 	k.cond.Broadcast()

@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/fileguard"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
@@ -161,18 +160,14 @@ func (k *inboxWriter) carryOut(op *engine.Keep) {
 	}
 }
 
-// setFailure describes the error of an inbox for the engine.
-func setFailure(in *engine.Kept, err error) {
-	in.Err = err.Error()
-	in.Never = errors.Is(err, engine.ErrName) || errors.Is(err, ErrDeclined)
-	in.Edited = errors.Is(err, fileguard.ErrKept)
-}
+// isFinal reports whether a file would fail in the same way if it came again.
+func isFinal(err error) bool { return errors.Is(err, engine.ErrName) || errors.Is(err, ErrDeclined) }
 
 // report tells the engine the result of a Keep. The caller must hold mu.
 func (k *inboxWriter) report(serial uint64, e Entry, err error) {
 	in := &engine.Kept{Serial: serial, Entry: e}
 	if err != nil {
-		setFailure(in, err)
+		in.Err, in.Never = err.Error(), isFinal(err)
 	}
 	k.c.step(in)
 }

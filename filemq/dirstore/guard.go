@@ -3,6 +3,8 @@ package dirstore
 import (
 	"bufio"
 	"context"
+	"errors"
+	"io/fs"
 	"os"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -12,7 +14,7 @@ import (
 func init() { fileguard.FirstDigests = firstDigests }
 
 // askGuard asks the guard of ctx, if there is one, whether a file may be replaced or deleted.
-// Call recheck right before that step: it fails if the guard has seen another state.
+// Call recheck right before that step: it fails if a file is there that the guard has not seen.
 func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (recheck func() error, err error) {
 	guard := fileguard.From(ctx)
 	if guard == nil {
@@ -20,16 +22,17 @@ func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (
 	}
 	seen, _ := s.files.stamp(name) // zero without a file
 	recheck = func() error {
-		if now, _ := s.files.stamp(name); now != seen {
-			return filemq.ErrChanged
+		now, err := s.files.stamp(name)
+		if now == seen || errors.Is(err, fs.ErrNotExist) {
+			return nil
 		}
-		return nil
+		return filemq.ErrChanged
 	}
 	return recheck, guard(next)
 }
 
 // firstDigests implements fileguard.FirstDigests. Open reports a journal that can't be read.
-func firstDigests(dir string) map[string][32]byte {
+func firstDigests(dir string) map[string]filemq.SHA256 {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil
@@ -40,7 +43,7 @@ func firstDigests(dir string) map[string][32]byte {
 		return nil
 	}
 	defer file.Close() // it was only read
-	first := map[string][32]byte{}
+	first := map[string]filemq.SHA256{}
 	new(journal).replay(bufio.NewReader(file), func(r *record) {
 		_, known := first[r.entry.Path]
 		switch {

@@ -264,11 +264,8 @@ func (c *Client) kept(now mono.Time, in *Kept, fx *Effects) {
 
 // commitFailed handles a file that the inbox refuses, for now or forever.
 func (c *Client) commitFailed(now mono.Time, a *incomingFile, in *Kept, fx *Effects) {
-	// Only servers of this library take reports, and only they send that digest. A deletion
-	// has none, so the inbox must know its server: see Kept.Edited.
-	takesReport := !a.entry.SHA256.IsZero() || a.entry.Deleted && in.Edited
-	if a.link == 0 && takesReport {
-		c.report(&incomingFile{link: c.server.link, path: a.path, entry: a.entry}, in, fx)
+	if a.link == 0 && !a.entry.SHA256.IsZero() { // only servers of this library send that digest
+		c.report(&incomingFile{link: c.server.link, path: a.path, entry: a.entry}, false, fx)
 	}
 	if !in.Never {
 		c.fileFailed(now, a, in.Err, fx)

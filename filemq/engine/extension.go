@@ -16,7 +16,6 @@ const (
 	optionPieces = "X-PIECES"
 	optionCredit = "X-CREDIT" // decimal, bytes
 	optionName   = "X-NAME"
-	optionEdited = "X-EDITED" // in a report: the client keeps a file that was changed there
 
 	headerSize   = "size"   // decimal, bytes
 	headerTime   = "mtime"  // decimal, nanoseconds since 1970

@@ -103,9 +103,6 @@ type Kept struct {
 	Never  bool   // a retry can't succeed, because the name is not possible or the file is declined
 	Plain  bool   // no pieces are available: the server has to send files itself
 	Ended  bool   // KeepFetch: a later Keep of the same path has ended it
-	// Edited tells the server that the inbox keeps its file, which was changed there. For a
-	// deletion, set it only if the server runs this library.
-	Edited bool
 }
 
 // Stored means that the inboxes have performed all Keeps so far, except running commits

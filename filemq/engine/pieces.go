@@ -25,11 +25,8 @@ func (s *Server) announcePieces(c *client, e *Entry, fx *Effects) {
 	c.inPieces[e.Path] = e.SHA256
 }
 
-// reasonEdited is the Reason of a file or a deletion whose report has X-EDITED.
-const reasonEdited = "the receiver has changed its copy, and keeps it"
-
 // fetched handles a client's report on announced files.
-func (s *Server) fetched(c *client, records []byte, edited bool, fx *Effects) {
+func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 	for {
 		h, rest, ok := parseHeldFile(records)
 		if !ok {
@@ -38,7 +35,7 @@ func (s *Server) fetched(c *client, records []byte, edited bool, fx *Effects) {
 		records = rest
 		sha256, inPieces := c.inPieces[h.path]
 		if !inPieces && !h.complete {
-			s.notStored(c, &h, edited, fx)
+			s.notStored(c, &h, fx)
 		}
 		if !inPieces || sha256 != h.sha256 {
 			continue // the file has changed since
@@ -49,35 +46,25 @@ func (s *Server) fetched(c *client, records []byte, edited bool, fx *Effects) {
 			continue
 		}
 		ev := Event{Kind: Sent, Path: h.path, Entry: f.entry, Offset: min(h.bytes, f.entry.Size)}
-		switch {
-		case h.complete:
+		if h.complete {
 			s.stats.Sent++
-		case edited:
-			ev.Kind = Failed
-			ev.Reason = reasonEdited
-		default:
-			ev.Kind = Failed
-			ev.Reason = "the client could not get it in pieces"
+		} else {
+			ev.Kind, ev.Reason = Failed, "the client could not get it in pieces"
 		}
 		c.emit(ev, fx)
 	}
 }
 
-// notStored handles a client's report that it has dropped a file that the server sent itself,
-// or a deletion.
-func (s *Server) notStored(c *client, h *heldFile, edited bool, fx *Effects) {
+// notStored handles a client's report that it has dropped a file that the server sent itself.
+func (s *Server) notStored(c *client, h *heldFile, fx *Effects) {
 	f := s.tree.byPath[h.path]
-	if f == nil || f.entry.Deleted && !edited || f.entry.SHA256 != h.sha256 {
+	if f == nil || f.entry.Deleted || f.entry.SHA256 != h.sha256 {
 		return
 	}
 	if c.cur != nil && c.cur.entry.Path == h.path && c.cur.entry.SHA256 == h.sha256 {
 		c.cur.dropped = true
 	}
-	ev := Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: "the client has not stored it"}
-	if edited {
-		ev.Reason = reasonEdited
-	}
-	c.emit(ev, fx)
+	c.emit(Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: "the client has not stored it"}, fx)
 }
 
 // piecesPort returns the port for the pieces of a file, or 0 if the server sends the file
@@ -103,7 +90,7 @@ func (c *Client) fetch(w *subscription, name string, port uint16, m *wire.Msg, f
 		fx.note("file ignored: it was announced without size or digest", m.Name)
 	case e.Size > c.cfg.Limits.File:
 		c.tooLarge(w, m.Name, e, fx)
-		c.report(a, &Kept{Err: "too large"}, fx)
+		c.report(a, false, fx)
 	default:
 		c.ending[a.serial] = a
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepFetch, Serial: a.serial, Sub: w.sub, Entry: e, Pieces: port})
@@ -123,22 +110,19 @@ func (c *Client) fetched(now mono.Time, a *incomingFile, in *Kept, fx *Effects) 
 			c.subs[i].plain = true
 		}
 	}
-	c.report(a, in, fx)
+	c.report(a, in.Err == "", fx)
 	c.server.sent = now
 	return true
 }
 
 // report tells the server that a file is complete, or has failed.
-func (c *Client) report(a *incomingFile, result *Kept, fx *Effects) {
+func (c *Client) report(a *incomingFile, complete bool, fx *Effects) {
 	if c.stopped || c.server.state != open || c.server.link != a.link {
 		return
 	}
-	h := heldFile{complete: result.Err == "", sha256: a.entry.SHA256, bytes: a.from, path: a.path}
+	h := heldFile{complete: complete, sha256: a.entry.SHA256, bytes: a.from, path: a.path}
 	m := wire.Msg{Kind: wire.ICANHAZ, Path: a.path}
 	m.Options.Add(optionHeld, string(h.append(nil)))
-	if result.Edited {
-		m.Options.Add(optionEdited, "1")
-	}
 	fx.Sends = append(fx.Sends, Send{Link: a.link, Msg: m})
 }
 

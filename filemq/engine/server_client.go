@@ -143,8 +143,7 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	value, _ := m.Options.Get(optionResync)
 	resync := string(value) == "1"
 	if held, ok := m.Options.Get(optionHeld); ok && !resync {
-		_, edited := m.Options.Get(optionEdited)
-		s.fetched(c, held, edited, fx)
+		s.fetched(c, held, fx)
 		return
 	}
 	news := &sub{path: path, position: s.tree.rev, cacheUntil: s.tree.rev, until: forever}

@@ -1,0 +1,52 @@
+package content
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
+)
+
+func init() {
+	filecopy.Publish = func(ctx context.Context, c any, group, path, name string) error {
+		return c.(*Content).publishCopy(ctx, group, path, name)
+	}
+}
+
+// publishCopy implements filecopy.Publish.
+func (c *Content) publishCopy(ctx context.Context, group, path, name string) error {
+	before, err := os.Stat(path)
+	if err != nil {
+		return fmt.Errorf("content: %w", err)
+	}
+	if !before.Mode().IsRegular() {
+		return fmt.Errorf("content: %s is not a regular file", path)
+	}
+	is := filemq.Entry{Path: name, Size: before.Size(), ModTime: before.ModTime()}
+	return c.publishWritten(group, is, func(w io.Writer) error { return copyFile(ctx, w, path, before) })
+}
+
+// copyFile writes the content that a file had in the state before.
+func copyFile(ctx context.Context, w io.Writer, path string, before os.FileInfo) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close() // it was only read
+	defer context.AfterFunc(ctx, func() { _ = f.Close() })()
+	_, err = io.Copy(w, io.LimitReader(f, before.Size()))
+	after, statErr := f.Stat()
+	if err := cmp.Or(ctx.Err(), err, statErr); err != nil {
+		return err
+	}
+	same := after.Size() == before.Size() && after.ModTime().Equal(before.ModTime())
+	grown := after.Size() > before.Size() && os.SameFile(before, after)
+	if !same && !grown {
+		return filemq.ErrChanged
+	}
+	return nil
+}

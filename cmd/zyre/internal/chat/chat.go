@@ -36,7 +36,8 @@ func New() *cobra.Command {
 at first or the first --group; lines that start with a slash are commands, which
 /help lists. Ctrl-C or /quit leaves.
 
-/file sends a file to the current group. With --inbox, you receive the files of
+/file sends a file to the current group, as it is at that moment: what you do
+with it later changes nothing there. With --inbox, you receive the files of
 others: those for the group CHAT are in the folder @CHAT of the inbox.
 
 On a terminal, a list beside the messages shows groups and people, and marks

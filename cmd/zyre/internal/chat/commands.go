@@ -86,7 +86,7 @@ func (c *chat) runLine(ctx context.Context, line string) bool {
 	case "/peers", "/who":
 		c.peers()
 	case "/file":
-		c.file(rest)
+		c.file(ctx, rest)
 	default:
 		c.notSent("%s is not a command; /help lists them. To send it as text, write /%s", cli.Escape(word), cli.Escape(word))
 	}

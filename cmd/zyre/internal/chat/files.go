@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -66,8 +67,11 @@ func (f *chatFiles) close() error {
 	return errors.Join(err, f.content.Close(ctx))
 }
 
-// file publishes a file to the current group.
-func (c *chat) file(path string) {
+// longCopy is the size, in bytes, from which the user is told that the chat waits for a copy.
+const longCopy = 100_000_000
+
+// file publishes a copy of a file to the current group.
+func (c *chat) file(ctx context.Context, path string) {
 	switch {
 	case path == "":
 		c.note("Which file? /file PATH")
@@ -77,12 +81,15 @@ func (c *chat) file(path string) {
 		return
 	}
 	path = typedPath(path)
-	_, err := files.Publishable(path)
+	size, err := files.Publishable(path)
 	if err == nil {
 		err = c.files.attach()
 	}
+	if err == nil && size >= longCopy {
+		c.note("Copying %s to %s, to send it as it is now.", cli.SizeText(size), cli.Escape(os.TempDir()))
+	}
 	if err == nil {
-		err = c.files.content.PublishTo(c.group, path, filepath.Base(path))
+		err = filecopy.Publish(ctx, c.files.content, c.group, path, filepath.Base(path))
 	}
 	if err != nil {
 		c.note("Not sent: %s", cli.Escape(err.Error()))
@@ -126,6 +133,8 @@ func (c *chat) seeFile(ev *content.Event) {
 		what := "received"
 		if ev.Remote.IsValid() {
 			what = "sent"
+		} else if ev.File.Deleted {
+			what = "removed"
 		}
 		c.note("not %s: %s", what, files.TransferLine(ev))
 	}

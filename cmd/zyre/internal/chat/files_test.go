@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -106,4 +107,37 @@ func TestTypedPath(t *testing.T) {
 			t.Errorf("%s is %s, want %s", typed, got, want)
 		}
 	}
+}
+
+// A file is sent as it is at that moment, also to a member that joins later.
+func TestASentFileStays(t *testing.T) {
+	port := clitest.Port(t)
+	inbox := t.TempDir()
+	late := t.TempDir()
+	alice := clitest.StartChat(t, port, "alice")
+	bob := clitest.StartChat(t, port, "bob", "--inbox", inbox)
+	plan := clitest.WriteFile(t, "plan", "draft")
+	notes := clitest.WriteFile(t, "notes", "first")
+	alice.Type("/file " + plan)
+	alice.Type("/file " + notes)
+	bob.Want("* alice sends plan")
+	bob.Want("* alice sends notes")
+	edited := filepath.Join(inbox, "@CHAT", "plan")
+	err := errors.Join(os.WriteFile(edited, []byte("an hour of work"), 0o600), os.Rename(plan, plan+".old"),
+		os.WriteFile(notes, []byte("private"), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	carol := clitest.StartChat(t, port, "carol", "--inbox", late)
+	carol.Want("* alice sends plan")
+	carol.Want("* alice sends notes")
+	clitest.WantFile(t, filepath.Join(late, "@CHAT", "notes"), "first")
+
+	alice.Type("/file " + clitest.WriteFile(t, "plan", "second draft"))
+	bob.Want("* not received: plan from alice")
+	bob.Want("the file was changed here")
+	alice.Want("* not sent: plan to bob")
+	alice.Interrupt()
+	clitest.WantFile(t, edited, "an hour of work")
+	clitest.WantFile(t, filepath.Join(inbox, "@CHAT", "notes"), "first")
 }

@@ -1,15 +1,14 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,6 +20,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+// forever is the patience without --wait. Its multiples do not overflow.
+const forever = math.MaxInt64 / 4
+
 // direct sends the files of a publishJob to one peer. Each file is offered in a letter, which
 // is settled when the peer has it.
 type direct struct {
@@ -30,6 +32,7 @@ type direct struct {
 	box     *letters.Box
 	out     *transferPrinter // of run alone
 	log     *slog.Logger
+	last    zyre.ID // the peer that got the last offers
 }
 
 // runTo sends the files to the peer that --to names.
@@ -47,6 +50,7 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	if err != nil {
 		return err
 	}
+	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	path, err := freeBox()
 	if err != nil {
 		return fmt.Errorf("--to: no file for its letters: %w", err)
@@ -156,12 +160,14 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	if err := d.cancelLetters(ctx); err != nil {
 		return peer, false, err
 	}
-	if peer, err = cli.AwaitPeer(ctx, d.node, cli.NewPrinter(io.Discard, false), d.to, d.patience); err != nil {
+	peer, err = d.awaitReceiver(ctx)
+	if err != nil {
 		return peer, false, err
 	}
-	if !slices.Contains(peer.Groups, "@"+content.OfferService) {
-		d.log.Warn("the peer is here, but does not receive yet: start zyre receive there", "peer", peer.Name)
+	if !d.last.IsZero() && d.last != peer.ID {
+		d.log.Warn("the receiver has another ID than before", "name", peer.Name, "id", peer.ID, "before", d.last)
 	}
+	d.last = peer.ID
 	var keys []string
 	for _, f := range d.files {
 		offer, err := d.content.Offer(ctx, f.name)
@@ -177,7 +183,7 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	here, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		_ = d.node.WaitFor(here, func() bool { _, ok := d.node.Peer(peer.ID); return !ok })
+		_ = d.node.WaitFor(here, func() bool { return d.isGone(peer.ID) })
 		time.AfterFunc(answerTime, cancel) // its last answer may still have to be written down
 	}()
 	for i, key := range keys {
@@ -219,7 +225,8 @@ func (p *publishJob) checkTo(cmd *cobra.Command, groups []string) error {
 	if p.keepRunning || len(groups) > 0 {
 		return cli.Usagef("--to sends to one peer, and ends when that has the files: it does not go with --stay and --group")
 	}
-	if p.patience = math.MaxInt64 / 4; cmd.Flags().Changed("wait") {
+	p.patience = forever
+	if cmd.Flags().Changed("wait") {
 		p.patience = p.wait
 	}
 	return nil

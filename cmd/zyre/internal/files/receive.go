@@ -38,8 +38,8 @@ content) in a folder, which is created if missing. A file appears under its name
 when it is complete and verified. Files for a group that --group joins go to the
 folder @GROUP in it. A file that its publisher takes back is deleted.
 
-A name belongs to the peer that used it first. Your own files in the folder are
-never replaced.
+A name belongs to the peer that used it first. Your own files in the folder, and
+received ones that you have changed, are never replaced or deleted.
 
 An interrupted transfer resumes when you start the command again.`,
 		Example: `  zyre receive inbox

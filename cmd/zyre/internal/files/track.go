@@ -39,7 +39,8 @@ func NewTrack() *cobra.Command {
 		Short: "Keep a copy of a folder up to date",
 		Long: `Copy the folder SRC to the folder DST, which is created if missing, and then
 every change and deletion as it happens. A file appears in DST under its name
-when it is complete and verified. Other files in DST stay.
+when it is complete and verified. Other files in DST stay. So does a copy that
+you have changed: if SRC replaces it, it gets the name NAME.changed-1.
 
 Hidden files are copied too. A file that is written to all the time, such as a
 log, is copied as far as it has got, again and again.
@@ -224,8 +225,7 @@ func (t *trackOptions) track(ctx context.Context, log *slog.Logger, work func(co
 		return false, err
 	}
 	defer func() { err = errors.Join(err, src.Close()) }()
-	// Only this program writes there, so earlier changes are complete.
-	dst, err := dirstore.Open(dirstore.Config{Dir: t.dst, AllNames: true, Quiet: -time.Nanosecond, Logger: log})
+	dst, err := openCopy(t.dst, log)
 	if err != nil {
 		return false, err
 	}
@@ -250,6 +250,9 @@ func (t *trackOptions) track(ctx context.Context, log *slog.Logger, work func(co
 	if cancel(); err != nil && settle.Err() == nil {
 		return false, err
 	}
+	if err := dst.adopt(ctx, src); err != nil && ctx.Err() == nil {
+		return false, err
+	}
 	events := NewTransferEvents()
 	client, err := filemq.Connect(filemq.ClientConfig{
 		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
@@ -263,7 +266,7 @@ func (t *trackOptions) track(ctx context.Context, log *slog.Logger, work func(co
 	if err := client.Subscribe("/", dst); err != nil {
 		return false, err
 	}
-	ctx, movedNow := untilMoved(ctx, src, dst)
+	ctx, movedNow := untilMoved(ctx, src, dst.Store)
 	err = work(ctx, events.Events)
 	return movedNow(), err
 }

@@ -91,7 +91,7 @@ func JSONTransferOf(ev *content.Event) jsonTransfer {
 	if ev.Remote.IsValid() {
 		j.Remote = ev.Remote.String()
 	}
-	j.Deleted = ev.Kind == content.Sent && ev.File.Deleted
+	j.Deleted = ev.Kind != content.Retracted && ev.File.Deleted
 	if ev.Kind != content.Retracted && ev.File.Size != filemq.Unknown && !ev.File.Deleted {
 		j.Size = &ev.File.Size
 	}
@@ -107,6 +107,8 @@ func TransferLine(ev *content.Event) string {
 	switch {
 	case ev.Kind == content.Sent && ev.File.Deleted:
 		words = append(words, "deleted")
+	case ev.Kind == content.Failed && ev.File.Deleted:
+		words = append(words, "deletion")
 	case ev.Kind == content.Delivered || ev.Kind == content.Sent:
 		words = append(words, cli.SizeText(ev.File.Size))
 		if ev.Offset > 0 {

@@ -1,0 +1,83 @@
+package files
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// takesOffers is the group of the nodes that receive files for themselves alone.
+const takesOffers = "@" + content.OfferService
+
+// meant reports whether --to can mean one of these peers.
+func (d *direct) meant(peers []zyre.Peer) bool {
+	return slices.ContainsFunc(peers, func(p zyre.Peer) bool {
+		_, err := cli.FindPeer([]zyre.Peer{p}, d.to)
+		return err == nil
+	})
+}
+
+// receives reports whether --to can mean a peer that receives. Several commands may run under one
+// name, and the others do not count.
+func (d *direct) receives() bool { return d.meant(d.node.PeersByGroup(takesOffers)) }
+
+// awaitReceiver waits for the node that --to means.
+func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
+	var warner sync.WaitGroup
+	defer warner.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	warner.Go(func() { d.warnOfNamesake(ctx) })
+	for {
+		err := cli.AwaitFirst(ctx, d.node, d.patience, d.receives)
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return zyre.Peer{}, err
+		}
+		if !d.receives() && d.patience != forever {
+			return zyre.Peer{}, fmt.Errorf("waited %v: %w", d.patience, d.whyNobody())
+		}
+		// A second receiver may have the same name, and the first one may leave meanwhile.
+		if err := cli.Pause(ctx, cli.QuietTime); err != nil {
+			return zyre.Peer{}, err
+		}
+		if receivers := d.node.PeersByGroup(takesOffers); d.meant(receivers) {
+			return cli.FindPeer(receivers, d.to)
+		}
+	}
+}
+
+// whyNobody returns why --to means no receiver.
+func (d *direct) whyNobody() error {
+	peers := d.node.Peers()
+	if d.meant(peers) {
+		return fmt.Errorf("%s is here, but does not receive: start zyre receive there", cli.Escape(d.to))
+	}
+	_, err := cli.FindPeer(peers, d.to)
+	return err
+}
+
+// warnOfNamesake tells the user if a node has the name and does not receive.
+func (d *direct) warnOfNamesake(ctx context.Context) {
+	if d.node.WaitFor(ctx, func() bool { return d.meant(d.node.Peers()) }) != nil {
+		return
+	}
+	// A receiver meets its peers a moment before it offers its service.
+	if cli.Pause(ctx, answerTime) == nil && !d.receives() {
+		d.log.Warn("the peer is here, but does not receive yet: start zyre receive there", "peer", d.to)
+	}
+}
+
+// isGone reports whether a receiver has left, or has made room for another one of its name.
+func (d *direct) isGone(id zyre.ID) bool {
+	peer, here := d.node.Peer(id)
+	if !here {
+		return true
+	}
+	return !slices.Contains(peer.Groups, takesOffers) && d.receives()
+}

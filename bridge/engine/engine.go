@@ -44,20 +44,24 @@ type Effects struct {
 	Deliver   []Shout // shout these in the mesh, with their marks
 	Busy      bool    // tell the other bridges of the site that shouts are under way
 	Ping      bool    // send a PING to the server, and call Confirmed with its answer
+
+	Report    *Report    // publish it, behind Again
+	Handovers []Handover // whisper these, behind Deliver
+	Losses    []Loss     // tell the user
+	Unmet     []zre.ID   // tell the user that this bridge waits to meet these bridges of its site
+}
+
+// Loss counts shouts that do not cross.
+type Loss struct {
+	Site   string // where they were said
+	Count  uint64
+	Reason string // for people
 }
 
 // Again is a shout that a site has missed.
 type Again struct {
 	To string
 	Shout
-}
-
-// member is a bridge of this site, perhaps this one.
-type member struct {
-	id     zre.ID
-	since  mono.Time
-	busy   mono.Time // when it last said that shouts are under way
-	passed bool      // it did not act when it should have
 }
 
 // Engine is one bridge. Its methods must not be called at the same time.
@@ -75,9 +79,17 @@ type Engine struct {
 	missed mono.Time // since when this bridge was away, and has not asked yet; or Never
 	gap    mono.Time // when it noticed a missing shout, and has not asked yet; or Never
 
+	firstMiss mono.Time // before it, this bridge has missed nothing since its subscription
+	reported  mono.Time // when this bridge last sent a report
+	reportDue bool
+
 	confirmed mono.Time // when the last answered PING was sent; Never if the driver sends none
 	published mono.Time // when this bridge last sent a shout to the server
 	saidBusy  mono.Time
+
+	meshTrip time.Duration // the longest round trip to another bridge of this site
+	siblings map[zre.ID]*sibling
+	yielded  bool // this bridge has told the actor that it may act
 
 	members []member // sorted by ID
 	foreign map[zre.ID]bool
@@ -101,9 +113,10 @@ type ownRun struct {
 // New returns an engine that begins to listen now.
 func New(now mono.Time, cfg Config) *Engine {
 	e := &Engine{
-		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 0)), last: now, begin: now, heed: mono.Never, joinAt: mono.Never, missed: mono.Never, gap: mono.Never,
-		foreign: map[zre.ID]bool{}, out: newHeld(stuckTime), in: newHeld(keepTime), own: map[string]*ownRun{}, runs: newRuns(),
-		confirmed: mono.Never,
+		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 0)), last: now, begin: now,
+		heed: mono.Never, joinAt: mono.Never, missed: mono.Never, gap: mono.Never, firstMiss: mono.Never, confirmed: mono.Never,
+		foreign: map[zre.ID]bool{}, siblings: map[zre.ID]*sibling{}, own: map[string]*ownRun{},
+		out: newHeld(stuckTime), in: newHeld(keepTime + holdTime), runs: newRuns(cfg.Site),
 	}
 	e.renumber(now)
 	return e
@@ -114,7 +127,7 @@ func New(now mono.Time, cfg Config) *Engine {
 func (e *Engine) renumber(now mono.Time) {
 	for _, g := range e.cfg.Groups {
 		e.own[g] = &ownRun{id: fmt.Sprintf("%016x", e.rng.Uint64())}
-		e.runs.add(now, e.cfg.Site, e.own[g].id).next = 1
+		e.runs.add(now, e.cfg.Site, g, e.own[g].id).start(1)
 	}
 }
 
@@ -135,24 +148,6 @@ func (e *Engine) Congested(now mono.Time) bool {
 	return e.acting && e.out.bytes > maxUnderWay && underWay
 }
 
-// Member notes that a bridge joined or left the group of the bridges of site.
-func (e *Engine) Member(now mono.Time, id zre.ID, site string, joined bool) {
-	e.members = slices.DeleteFunc(e.members, func(m member) bool { return m.id == id && site == e.cfg.Site })
-	switch {
-	case site != e.cfg.Site && joined:
-		e.foreign[id] = true
-	case site != e.cfg.Site:
-		if e.foreign[id] {
-			e.since = now // nobody could act before
-		}
-		delete(e.foreign, id)
-	case joined:
-		e.members = append(e.members, member{id: id, since: now})
-		slices.SortFunc(e.members, func(a, b member) int { return a.id.Compare(b.id) })
-	}
-	e.advance(now)
-}
-
 // Link notes that the server can be reached, or no longer.
 func (e *Engine) Link(now mono.Time, up bool) {
 	if up == e.link {
@@ -170,6 +165,7 @@ func (e *Engine) Link(now mono.Time, up bool) {
 		e.joinAt = mono.Never
 	case e.heed != mono.Never:
 		e.missed = e.missed.Min(e.away)
+		e.runs.waitAgain(now)
 		e.ask(now)
 		e.joinAt = now.Add(joinTime)
 	}
@@ -186,20 +182,9 @@ func (e *Engine) Missed(now mono.Time) {
 // misses may be among them, so it asks for nothing, and passes nobody over, until it has
 // caught up.
 func (e *Engine) Behind(now mono.Time, behind bool) {
-	if e.behind = behind; behind {
+	e.behind = behind
+	if behind {
 		e.since = now
-	}
-}
-
-// stepDown leaves the bridges. This bridge joins again after a while.
-func (e *Engine) stepDown(now mono.Time) {
-	joined := slices.ContainsFunc(e.members, func(m member) bool { return m.id == e.cfg.ID })
-	if joined {
-		e.fx.Leave, e.fx.Join = true, false
-		e.Member(now, e.cfg.ID, e.cfg.Site, false)
-	}
-	if joined || e.joinAt != mono.Never {
-		e.joinAt = now.Add(joinTime)
 	}
 }
 
@@ -208,21 +193,55 @@ func (e *Engine) Tick(now mono.Time) {
 	e.awake(now)
 	if e.link && e.heed == mono.Never && now.Sub(e.begin) >= listenTime {
 		e.fx.Subscribe = true
-		e.heed, e.joinAt = now.Add(ignoreTime), now.Add(joinTime)
+		e.fx.Ask = &Ask{} // It asks for no shout, and all bridges answer with their reports.
+		e.heed = now.Add(ignoreTime)
+		e.joinAt = now.Add(joinTime)
 	}
 	if e.reached(now, e.heed) && now >= e.joinAt {
-		e.joinAt, e.fx.Join = mono.Never, true
+		e.joinAt = mono.Never
+		e.fx.Join = true
 		e.Member(now, e.cfg.ID, e.cfg.Site, true)
 	}
 	e.ask(now)
-	for _, s := range e.runs.overdue(now, e.serverTime(now)) {
-		e.arrive(now, s)
-	}
+	e.giveUpGaps(now)
 	e.advance(now)
 	e.checkProgress(now)
-	e.out.expire(now, e.serverTime(now))
-	e.in.expire(e.serverTime(now), e.serverTime(now))
+	if e.actor == e.cfg.ID && !e.acting && e.awaitsOthers(now) {
+		e.sayBusy(now) // Otherwise, they would pass over this bridge.
+	}
+	e.dropped(e.out.expire(now, e.serverTime(now)), "they could not leave this site in time, or too many waited")
+	e.dropped(e.in.expire(e.serverTime(now), e.serverTime(now)), "no bridge of this site acted in time")
 	e.kept.expire(now)
+	e.report(now)
+}
+
+// Drop forgets the shouts of this site for which unfit is true. Those that have not crossed are
+// lost for the given reason, and it returns their number.
+func (e *Engine) Drop(reason string, unfit func(*Shout) bool) int {
+	e.kept.drop(unfit)
+	return e.dropped(e.out.drop(unfit), reason)
+}
+
+// dropped reports held shouts as lost, unless another bridge acts and has handled them.
+func (e *Engine) dropped(items []*item, reason string) (lost int) {
+	anotherActs := !e.actor.IsZero() && e.actor != e.cfg.ID && len(e.foreign) == 0
+	if anotherActs {
+		return 0
+	}
+	for _, it := range items {
+		e.lose(it.shout.Site, 1, reason)
+	}
+	return len(items)
+}
+
+func (e *Engine) lose(site string, count uint64, reason string) {
+	for i := range e.fx.Losses {
+		if l := &e.fx.Losses[i]; l.Site == site && l.Reason == reason {
+			l.Count += count
+			return
+		}
+	}
+	e.fx.Losses = append(e.fx.Losses, Loss{site, count, reason})
 }
 
 // awake notices that the process stood still: others have acted meanwhile.
@@ -233,31 +252,6 @@ func (e *Engine) awake(now mono.Time) {
 		e.ask(now)
 	}
 	e.last = now
-}
-
-// advance finds the bridge that acts, and does what is held if it is this one.
-func (e *Engine) advance(now mono.Time) {
-	actor := zre.ID{}
-	for _, m := range e.members {
-		if !m.passed && now.Sub(m.since) >= probation {
-			actor = m.id
-			break
-		}
-	}
-	if actor != e.actor {
-		e.actor, e.since, e.from = actor, now, now.Add(takeoverTime)
-	}
-	acted := e.acting
-	e.acting = actor == e.cfg.ID && e.link && len(e.foreign) == 0 && (acted || e.mayTakeOver(now))
-	if acted && !e.acting {
-		e.fx.Ping = true // shows whether the next bridge has to wait
-	}
-	if e.acting && !acted {
-		e.publishHeld(now)
-		for _, it := range e.in.waiting() {
-			e.deliver(now, it)
-		}
-	}
 }
 
 // Heard handles a shout of the mesh.
@@ -277,18 +271,30 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 	}
 }
 
+// heardMark notes that another bridge has delivered a shout.
 func (e *Engine) heardMark(now mono.Time, s Shout) {
 	if s.Run == "" || s.Site == e.cfg.Site {
 		return
 	}
-	if !e.in.handle(now, numberKey(&s)) && e.acting && e.runs.has(&s) {
+	if e.acting {
 		e.doubled(now)
 	}
+	r := e.runs.find(s.Site, s.Run)
+	if r == nil && (s.Number == 1 || e.heed == mono.Never) {
+		r = e.runs.add(now, s.Site, s.Group, s.Run)
+		r.start(s.Number)
+	}
+	if r != nil && r.next == s.Number {
+		e.in.last = now
+		e.skip(now, r, s.Number+1)
+		return
+	}
+	e.in.handle(now, numberKey(&s))
 }
 
 // doubled ends a time in which two bridges act, because the other one has taken over.
 func (e *Engine) doubled(now mono.Time) {
-	if now.Sub(e.from) > probation && !slices.ContainsFunc(e.members, func(m member) bool { return m.passed }) {
+	if now.Sub(e.from) > probation+e.meshTrip && !slices.ContainsFunc(e.members, func(m member) bool { return m.passed }) {
 		e.stepDown(now)
 	}
 }
@@ -299,7 +305,8 @@ func (e *Engine) publish(now mono.Time, it *item) {
 	if it.shout.Run == "" {
 		run := e.own[it.shout.Group]
 		run.last++
-		it.shout.Run, it.shout.Number = run.id, run.last
+		it.shout.Run = run.id
+		it.shout.Number = run.last
 	}
 	e.fx.Publish = append(e.fx.Publish, it.shout)
 }

@@ -64,6 +64,9 @@ func without(all []*bridge, b *bridge) (rest []*bridge) {
 
 // check finds shouts that did not arrive once and in order at each other site.
 func (w *world) check() error {
+	if w.lost > 0 {
+		return fmt.Errorf("%d shouts are reported as lost", w.lost)
+	}
 	for _, at := range w.sites {
 		next := map[string]int{}
 		for _, text := range at.heard {

@@ -7,10 +7,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// Bounds on shouts that are held until they are handled, and on those kept for bridges
-// that missed them.
 const (
-	keepTime  = time.Minute
+	// holdTime is how long a shout waits to be handled. It covers an outage of a minute, and
+	// the time to reconnect and to take over.
+	holdTime = 90 * time.Second
+	// keepTime is how long a shout is kept for sites that missed it. It covers an outage of
+	// the receiving site, and one of the sending site that begins before the first has ended.
+	keepTime = 2 * holdTime
+	// keepBytes bounds the held shouts of each direction, and the kept ones.
 	keepBytes = 16 << 20
 )
 
@@ -84,20 +88,37 @@ func (h *held) end(it *item) {
 
 // expire drops what has waited too long or is too much. A process that stood still calls it
 // after it has handled what came meanwhile.
-// Early items age up to earlyNow, and the others up to now.
-func (h *held) expire(earlyNow, now mono.Time) {
+// Early items age up to earlyNow, and the others up to now. It returns the dropped shouts that
+// nobody has handled.
+func (h *held) expire(earlyNow, now mono.Time) (dropped []*item) {
 	var transfer time.Duration // for the early shouts so far, which still travel in the mesh
 	h.queue = slices.DeleteFunc(h.queue, func(it *item) bool {
-		old := now.Sub(it.at) > keepTime
+		old := now.Sub(it.at) > holdTime
 		if it.early {
 			transfer = min(transfer+transferTime(len(it.key)), maxTransfer)
 			old = earlyNow.Sub(it.at) > h.earlyTime+transfer
 		}
 		if !it.over && (old || h.bytes > keepBytes) {
 			h.end(it)
+			if !it.early {
+				dropped = append(dropped, it)
+			}
 		}
 		return it.over
 	})
+	return dropped
+}
+
+// drop removes and returns the waiting shouts for which unfit is true. Shouts with the same key
+// must get the same result.
+func (h *held) drop(unfit func(*Shout) bool) (dropped []*item) {
+	for _, it := range h.waiting() {
+		if unfit(&it.shout) {
+			h.end(it)
+			dropped = append(dropped, it)
+		}
+	}
+	return dropped
 }
 
 // oldest returns the first item of waiting, or nil.

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -10,10 +9,10 @@ import (
 
 const (
 	busyEvery = 250 * time.Millisecond // between two BUSY of a bridge
-	busyTime  = time.Second            // after a BUSY, no other bridge takes over
+	busyTime  = time.Second            // after a BUSY and a round trip of the mesh, no other bridge takes over
 
 	slowBlock   = 8000 // bytes that a slow mesh carries in a second
-	maxTransfer = keepTime / 2
+	maxTransfer = 30 * time.Second
 )
 
 // transferTime returns the whole seconds that a shout of the given size may need in the mesh.
@@ -53,7 +52,13 @@ func (e *Engine) reached(now, at mono.Time) bool {
 // delays the PING, and not only distance. The driver calls it every TickTime while that lasts.
 func (e *Engine) Carrying(now mono.Time, loaded bool) {
 	busy := e.published > e.confirmed || e.actor == e.cfg.ID && loaded
-	if busy && e.link && now.Sub(e.saidBusy) >= busyEvery {
+	if busy {
+		e.sayBusy(now)
+	}
+}
+
+func (e *Engine) sayBusy(now mono.Time) {
+	if e.link && now.Sub(e.saidBusy) >= busyEvery {
 		e.saidBusy = now
 		e.fx.Busy = true
 	}
@@ -67,32 +72,57 @@ func (e *Engine) Busy(now mono.Time, id zre.ID) {
 	}
 }
 
-// member returns the bridge with an ID, or nil.
-func (e *Engine) member(id zre.ID) *member {
-	at := slices.IndexFunc(e.members, func(m member) bool { return m.id == id })
-	if at < 0 {
-		return nil
-	}
-	return &e.members[at]
-}
-
 // busyUntil returns when the last BUSY of the other bridges ends.
 func (e *Engine) busyUntil() mono.Time {
 	var last mono.Time
 	for _, m := range e.members {
 		last = max(last, m.busy)
 	}
-	return last.Add(busyTime)
+	return last.Add(busyTime + e.meshTrip)
+}
+
+// MeshTrip notes the longest round trip to another bridge of this site. The waits for what
+// that bridge says in the mesh grow with it.
+func (e *Engine) MeshTrip(trip time.Duration) {
+	e.meshTrip = min(trip, maxTransfer)
+	e.out.earlyTime = stuckTime + e.meshTrip
+}
+
+// patience returns how long another bridge may take to handle a shout of the given size.
+func (e *Engine) patience(size int) time.Duration {
+	return stuckTime + 2*e.meshTrip + transferTime(size)
+}
+
+// catchingUp reports whether this bridge, after an absence, has yet to learn which shouts the
+// other bridges of its site have sent.
+func (e *Engine) catchingUp(now mono.Time) bool {
+	if e.serverTime(now) >= e.runs.catching.Add(gapTime) {
+		return false
+	}
+	for _, r := range e.runs.gaps() {
+		if r.site == e.cfg.Site {
+			return true
+		}
+	}
+	return false
+}
+
+// awaitsOthers reports whether this bridge has to hear from other bridges of its site before it acts.
+func (e *Engine) awaitsOthers(now mono.Time) bool {
+	return e.awaitsUnmet(now) || e.awaitsHandover(now) || e.catchingUp(now)
 }
 
 // mayTakeOver reports whether all that other bridges of this site have sent has arrived.
 func (e *Engine) mayTakeOver(now mono.Time) bool {
+	if e.awaitsOthers(now) {
+		return false
+	}
 	return e.reached(now, max(e.from, e.busyUntil())) && now.Sub(max(e.out.last, e.in.last)) >= takeoverTime
 }
 
 // checkProgress passes over the acting bridge if it neither handles what is held nor is busy.
 func (e *Engine) checkProgress(now mono.Time) {
-	if e.actor == e.cfg.ID || e.actor.IsZero() || !e.link || len(e.foreign) > 0 {
+	if e.actor == e.cfg.ID || e.actor.IsZero() || !e.link || len(e.foreign) > 0 || e.catchingUp(now) {
 		return
 	}
 	free := max(e.since, e.busyUntil(), e.saidBusy.Add(busyTime)) // from then on, it can act
@@ -102,7 +132,7 @@ func (e *Engine) checkProgress(now mono.Time) {
 			continue
 		}
 		moved := max(free, h.last, first.at)
-		if e.reached(now, moved.Add(stuckTime+transferTime(first.shout.size()))) {
+		if e.reached(now, moved.Add(e.patience(first.shout.size()))) {
 			e.member(e.actor).passed = true
 			e.advance(now)
 			return
@@ -117,7 +147,7 @@ func (e *Engine) publishHeld(now mono.Time) {
 	repeated := map[string]uint64{} // by run
 	for _, it := range e.out.waiting() {
 		s := &it.shout
-		if run := e.runs.all[runKey(Encode(s.Site), s.Run)]; run != nil && s.Run != e.own[s.Group].id {
+		if run := e.runs.find(s.Site, s.Run); run != nil && s.Run != e.own[s.Group].id {
 			if s.Number == run.next+repeated[s.Run] {
 				repeated[s.Run]++
 			} else {

@@ -1,95 +1,55 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
 	gapTime   = 10 * time.Second // shouts wait for the next of the missing ones before them
 	firstTime = 3 * time.Second  // the same for a run that is new to this bridge
-	askTime   = 5 * time.Second  // between two questions about gaps
-	idleTime  = 10 * time.Minute // after which a run is forgotten
-	askMargin = 10 * time.Second // a dead link is noticed late
-	maxRuns   = 4096
-	maxAhead  = 65536 // shouts of a run that wait for a missing one
+	maxRuns   = 4096             // beyond them, the run that has been idle longest is forgotten
+	maxAhead  = 65536            // shouts of a run that wait for a missing one
 )
+
+type runName struct{ site, id string }
 
 // run is what came of one bridge and group.
 type run struct {
-	next  uint64 // everything before it has come; 0: nothing has
+	runName
+	group string
+	first uint64 // the number from which this bridge follows the run
+	next  uint64 // everything from first up to before it has come; 0 while first is unknown
+	told  uint64 // the highest number that the site has reported
 	ahead map[uint64]Shout
-	gap   mono.Time // since when the next one is missing
-	used  mono.Time
+
+	known  mono.Time // the earliest time at which the run is known to have existed
+	begun  mono.Time // when number 1 came; Never if this bridge did not see that
+	used   mono.Time
+	gap    mono.Time // since when the next one is missing
+	gone   mono.Time // since when the reports of the site lack the next one; or Never
+	keeper zre.ID    // a bridge that has reported that it keeps the next one
 }
 
-// runs remembers numbers, so that nothing is taken twice.
-type runs struct {
-	all      map[string]*run // by site and id
-	catching mono.Time       // until then, unknown runs may have begun while this bridge was away
-	asked    mono.Time
+func (r *run) start(number uint64) {
+	r.first = number
+	r.next = number
 }
 
-func newRuns() runs { return runs{all: map[string]*run{}, catching: -1, asked: -mono.Time(askTime)} }
+// hasGap reports whether a shout is known to be missing.
+func (r *run) hasGap() bool { return len(r.ahead) > 0 || r.told >= max(r.next, 1) }
 
-func runKey(site, id string) string { return site + "." + id }
-
-func (r *runs) has(s *Shout) bool {
-	run := r.all[runKey(Encode(s.Site), s.Run)]
-	return run != nil && s.Number < run.next
+// moved begins the wait for the next shout.
+func (r *run) moved(now mono.Time) {
+	r.gap = now
+	r.gone = mono.Never
 }
 
-func (r *runs) add(now mono.Time, site, id string) *run {
-	added := &run{ahead: map[uint64]Shout{}, gap: now, used: now}
-	r.all[runKey(Encode(site), id)] = added
-	return added
-}
-
-// receive returns the shouts that are complete up to their number, and whether some are
-// missing.
-func (r *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap bool) {
-	key := runKey(Encode(s.Site), s.Run)
-	known := r.all[key]
-	catching := serverTime < r.catching
-	if known == nil {
-		if s.again && !catching || len(r.all) >= maxRuns {
-			return nil, false
-		}
-		known = r.add(now, s.Site, s.Run)
-		if !catching || s.Number == 1 {
-			known.next = s.Number
-		}
-	}
-	known.used = now
-	if known.next == 0 && s.again {
-		known.next = s.Number // answers come in order
-	}
-	if known.next == 0 {
-		known.ahead[s.Number] = s
-		return nil, false
-	}
-	if s.Number < known.next || len(known.ahead) >= maxAhead {
-		return nil, false
-	}
-	if s.Number > known.next {
-		if len(known.ahead) == 0 {
-			known.gap = now
-		}
-		known.ahead[s.Number] = s
-		return nil, true
-	}
-	known.next++
-	known.gap = now
-	if s.again {
-		r.asked = now // the answer is still arriving
-	}
-	return known.follow([]Shout{s}), false
-}
-
-// follow appends what waited for the last one.
+// follow appends the shouts that waited for the ones before next.
 func (r *run) follow(ready []Shout) []Shout {
 	for len(r.ahead) > 0 {
 		s, ok := r.ahead[r.next]
@@ -100,132 +60,203 @@ func (r *run) follow(ready []Shout) []Shout {
 		ready = append(ready, s)
 		r.next++
 	}
+	if !r.hasGap() {
+		r.keeper = zre.ID{}
+	}
 	return ready
 }
 
-// overdue gives up what is missing for too long, and returns what waited for it.
-func (r *runs) overdue(now, serverTime mono.Time) (ready []Shout) {
-	for _, key := range r.sorted() {
-		run := r.all[key]
-		if serverTime.Sub(run.used) > idleTime {
-			delete(r.all, key)
-		}
-		wait := gapTime
-		if run.next == 0 {
-			wait = firstTime
-		}
-		if len(run.ahead) == 0 || serverTime.Sub(run.gap) < wait {
-			continue
-		}
-		first := uint64(0)
-		for n := range run.ahead { // in any order
-			if n < run.next {
-				delete(run.ahead, n)
-			} else if first == 0 || n < first {
-				first = n
+// runs remembers numbers, so that nothing is taken twice.
+type runs struct {
+	site      string // of this bridge
+	all       map[runName]*run
+	reporting map[string]bool // sites that send reports
+	catching  mono.Time       // until then, unknown runs may have begun while this bridge was away
+	asked     mono.Time
+}
+
+func newRuns(site string) runs {
+	return runs{
+		site: site, all: map[runName]*run{}, reporting: map[string]bool{},
+		catching: -mono.Time(gapTime), asked: -mono.Time(askTime),
+	}
+}
+
+func (rs *runs) find(site, id string) *run { return rs.all[runName{site, id}] }
+
+func (rs *runs) add(now mono.Time, site, group, id string) *run {
+	if len(rs.all) >= maxRuns {
+		var idlest *run
+		for _, r := range rs.all { // in any order
+			if idlest == nil || newestFirst(r, idlest) > 0 {
+				idlest = r
 			}
 		}
-		if first == 0 {
-			continue
-		}
-		run.next, run.gap = first, now
-		ready = run.follow(ready)
+		delete(rs.all, idlest.runName)
 	}
-	return ready
+	added := &run{runName: runName{site, id}, group: group, ahead: map[uint64]Shout{}, known: now, begun: mono.Never, used: now}
+	added.moved(now)
+	rs.all[added.runName] = added
+	return added
 }
 
-func (r *runs) sorted() []string {
-	keys := make([]string, 0, len(r.all))
-	for key := range r.all { // in any order
-		keys = append(keys, key)
-	}
-	slices.Sort(keys)
-	return keys
+func newestFirst(a, b *run) int {
+	return cmp.Or(cmp.Compare(b.used, a.used), cmp.Compare(a.site, b.site), cmp.Compare(a.id, b.id))
 }
 
-// Ask is a question for what a site has missed.
-type Ask struct {
-	Ago  time.Duration     // since when
-	Have map[string]uint64 // by site, a dot and run: up to which number nothing is missing
-}
-
-// ask asks for what this bridge has missed, once it has caught up. For gaps it does not ask
-// too often.
-func (e *Engine) ask(now mono.Time) {
-	since := e.gap
-	if e.missed != mono.Never {
-		since = e.missed
-		e.runs.catching = now.Add(gapTime)
-		e.since = now // what is held may have been handled: the answer tells
-	}
-	if since == mono.Never || e.behind || e.missed == mono.Never && !e.reached(now, e.runs.asked.Add(askTime)) {
-		return
-	}
-	e.missed, e.gap, e.runs.asked = mono.Never, mono.Never, now
-	a := &Ask{Ago: now.Sub(since) + askMargin, Have: map[string]uint64{}}
-	for key, run := range e.runs.all { // in any order
-		if now.Sub(run.used) < 2*keepTime {
-			a.Have[key] = max(run.next, 1) - 1
+// sorted returns the wanted runs, the newest first.
+func (rs *runs) sorted(wanted func(*run) bool) (found []*run) {
+	for _, r := range rs.all { // in any order
+		if wanted(r) {
+			found = append(found, r)
 		}
 	}
-	e.fx.Ask = a
+	slices.SortFunc(found, newestFirst)
+	return found
 }
 
-// Asked answers the question of a bridge.
-func (e *Engine) Asked(now mono.Time, site string, a Ask) {
-	for _, s := range e.kept.since(now, a.Ago) {
-		if s.Number > a.Have[runKey(Encode(s.Site), s.Run)] {
-			e.fx.Again = append(e.fx.Again, Again{site, s})
-			e.published = now
-		}
+// gaps returns the runs that miss a shout, the oldest first.
+func (rs *runs) gaps() []*run {
+	found := rs.sorted((*run).hasGap)
+	slices.Reverse(found)
+	return found
+}
+
+// waitAgain restarts the waits for missing shouts, which could not come without a link.
+func (rs *runs) waitAgain(now mono.Time) {
+	for _, r := range rs.gaps() {
+		r.moved(now)
 	}
 }
 
-// kept has the latest shouts of this site that reached the server.
-type kept struct {
-	all   []keptShout
-	bytes int
-}
-
-type keptShout struct {
-	at mono.Time
-	Shout
-}
-
-// add keeps a shout, unless another bridge has kept it already.
-func (k *kept) add(now mono.Time, s *Shout) {
-	if s.again {
-		return
+// followsGap reports whether a run of another site has to wait with its first shout, because an
+// older run of its group misses some. Otherwise, an author's shouts would change their order.
+func (rs *runs) followsGap(r *run) bool {
+	if r.next != r.first || r.site == rs.site {
+		return false
 	}
-	k.all = append(k.all, keptShout{now, *s})
-	k.bytes += s.size()
-	k.expire(now)
-}
-
-func (k *kept) expire(now mono.Time) {
-	for len(k.all) > 0 && (k.bytes > keepBytes || now.Sub(k.all[0].at) > keepTime) {
-		k.bytes -= k.all[0].size()
-		k.all[0] = keptShout{}
-		k.all = k.all[1:]
-	}
-}
-
-func (k *kept) since(now mono.Time, ago time.Duration) []Shout {
-	var all []Shout
-	for _, s := range k.all {
-		if now.Sub(s.at) <= ago {
-			all = append(all, s.Shout)
-		}
-	}
-	return all
-}
-
-// sent reports whether this run sent the same shortly before.
-func (k *kept) sent(now mono.Time, run, key string) bool {
-	for i := len(k.all) - 1; i >= 0 && now.Sub(k.all[i].at) < stuckTime; i-- {
-		if s := &k.all[i].Shout; s.Run == run && strings.HasPrefix(key, string(s.Peer[:])) && contentKey(s) == key {
+	for _, older := range rs.all { // in any order
+		if older.known < r.known && older.site == r.site && older.group == r.group && older.hasGap() {
 			return true
 		}
 	}
 	return false
+}
+
+// receive returns the shouts that are complete up to their number, and whether some are
+// missing.
+func (rs *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap bool) {
+	r := rs.find(s.Site, s.Run)
+	catching := serverTime < rs.catching
+	if r == nil {
+		if s.again && !catching {
+			return nil, false
+		}
+		r = rs.add(now, s.Site, s.Group, s.Run)
+		if !catching {
+			r.start(s.Number)
+		}
+	}
+	r.used = now
+	if s.Number == 1 && !s.again {
+		r.begun = now
+	}
+	// Answers come in order, so the first one starts the run, unless a report may tell more.
+	awaitsReport := rs.reporting[s.Site] && r.told == 0
+	if r.next == 0 && (s.Number == 1 || s.again && !awaitsReport) {
+		r.start(s.Number)
+	}
+	if s.Number < r.next {
+		return nil, false
+	}
+	if s.Number > r.next || rs.followsGap(r) {
+		if !r.hasGap() {
+			r.moved(now)
+		}
+		if len(r.ahead) < maxAhead {
+			r.ahead[s.Number] = s
+		}
+		_, hasNext := r.ahead[r.next]
+		return nil, r.next > 0 && !hasNext
+	}
+	delete(r.ahead, r.next)
+	r.next++
+	r.moved(now)
+	if s.again {
+		rs.asked = now // The answer is still arriving.
+	}
+	return r.follow([]Shout{s}), false
+}
+
+// skip continues a run at the given number.
+func (e *Engine) skip(now mono.Time, r *run, next uint64) {
+	if next == r.next+1 {
+		delete(r.ahead, r.next)
+	} else {
+		for n := range r.ahead { // in any order
+			if n < next {
+				delete(r.ahead, n)
+			}
+		}
+	}
+	if r.next == 0 {
+		r.first = next
+	}
+	r.next = next
+	r.used = now
+	r.moved(now)
+	for _, s := range r.follow(nil) {
+		e.arrive(now, s)
+	}
+}
+
+// overdue reports whether the next shout of a run will not come anymore. Silence of a site that
+// sends reports does not show that: its link may be down.
+func (e *Engine) overdue(now mono.Time, r *run) bool {
+	if e.serverTime(now).Sub(r.gap) >= keepTime {
+		return true
+	}
+	wait := gapTime
+	if r.next == 0 && r.told == 0 {
+		wait = firstTime
+	}
+	since := r.gap
+	if e.runs.reporting[r.site] {
+		since = r.gone
+	}
+	return e.link && e.serverTime(now) >= since.Add(wait)
+}
+
+// giveUpGaps counts the overdue shouts as lost, and handles those that waited for them.
+func (e *Engine) giveUpGaps(now mono.Time) {
+	for _, r := range e.runs.gaps() {
+		if e.runs.followsGap(r) {
+			continue
+		}
+		if _, waited := r.ahead[r.next]; waited {
+			e.skip(now, r, r.next)
+		}
+		if !r.hasGap() || !e.overdue(now, r) {
+			continue
+		}
+		next := r.told + 1
+		if len(r.ahead) > 0 {
+			next = 1<<64 - 1
+			for n := range r.ahead { // in any order
+				next = min(next, n)
+			}
+		}
+		switch {
+		case r.site == e.cfg.Site: // They have left this site, so nothing is lost.
+		case r.next > 0:
+			e.lose(r.site, next-r.next, "this site missed them, and their site does not keep them anymore")
+		case len(r.ahead) == 0:
+			e.lose(r.site, 1, "this site missed at least these, and their site does not keep them anymore")
+		}
+		r.keeper = zre.ID{}
+		e.skip(now, r, next)
+		if r.hasGap() {
+			e.Missed(now)
+		}
+	}
 }

@@ -21,10 +21,11 @@ type world struct {
 	sites  []*place
 	fault  fault
 	ids    byte
+	lost   uint64 // shouts that bridges have reported as lost
 }
 
 // fault breaks the engine in one way, to show that the test notices it.
-type fault struct{ allAct, noMark, noAsk, noStill, hasty bool }
+type fault struct{ allAct, noMark, noAsk, noStill, noReport, hasty bool }
 
 type place struct {
 	name    string
@@ -183,12 +184,32 @@ func (b *bridge) perform(fx Effects) {
 			}
 		})
 	}
+	if fx.Report != nil && !w.fault.noReport {
+		b.toServer(func(to *bridge) { to.e.Reported(w.now, b.at.name, *fx.Report) })
+	}
 	for _, s := range fx.Deliver {
 		frames := append(s.Frames[:len(s.Frames):len(s.Frames)], s.Mark())
 		if w.fault.noMark {
 			frames = s.Frames
 		}
 		w.shout(b.at, b.id, frames)
+	}
+	for _, h := range fx.Handovers {
+		b.handOver(h)
+	}
+	for _, l := range fx.Losses {
+		w.lost += l.Count
+	}
+}
+
+// handOver whispers a handover, behind the shouts that the bridge has delivered.
+func (b *bridge) handOver(h Handover) {
+	for _, to := range b.at.bridges {
+		if to.id == h.Peer {
+			b.w.send(b.id.String()+b.at.name+to.id.String(), func() {
+				to.input(func() { to.e.HandedOver(b.w.now, Handover{Peer: b.id, Yields: h.Yields, Runs: h.Runs}) })
+			})
+		}
 	}
 }
 

@@ -1,0 +1,182 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	askTime    = 5 * time.Second  // between two questions about gaps
+	askMargin  = 10 * time.Second // a dead link is noticed late
+	reportTime = time.Second      // between two reports for other sites
+	oldRuns    = 32               // a report names this many of the latest runs even if none of their shouts is kept
+)
+
+// Ask is a question for what a site has missed.
+type Ask struct {
+	Ago  time.Duration     // since when
+	Have map[string]uint64 // by site, a dot and run: up to which number nothing is missing
+}
+
+// Report tells all sites what one site has sent. It follows the answer to each Ask, also to that
+// of the bridge itself. So a site learns what it has missed even if nobody heard its question.
+type Report struct {
+	Bridge zre.ID
+	Member bool   // The bridge is in the group of the bridges.
+	Runs   []Span // Last is the latest number that was sent, and First the first that is kept.
+}
+
+// Span names the numbers from First to Last of a run. It is empty if First is greater.
+type Span struct {
+	Site, Group, Run string
+	First, Last      uint64
+
+	Age  time.Duration // in a report: since number 1 was sent; negative if that is unknown
+	Idle time.Duration // in a report: since Last was sent
+}
+
+func (s Span) has(number uint64) bool { return s.First <= number && number <= s.Last }
+
+func haveKey(site, id string) string { return Encode(site) + "." + id }
+
+// ask asks for what this bridge has missed, once it has caught up. For gaps it does not ask
+// too often.
+func (e *Engine) ask(now mono.Time) {
+	since := e.gap
+	if e.missed != mono.Never {
+		since = e.missed
+		e.runs.catching = now.Add(gapTime)
+		e.since = now // What is held may have been handled: the answer tells.
+	}
+	e.firstMiss = e.firstMiss.Min(since)
+	if since == mono.Never || e.behind || !e.link {
+		return
+	}
+	if e.missed == mono.Never && !e.reached(now, e.runs.asked.Add(askTime)) {
+		return
+	}
+	e.missed = mono.Never
+	e.gap = mono.Never
+	e.runs.asked = now
+	a := &Ask{Ago: now.Sub(since) + askMargin, Have: map[string]uint64{}}
+	for _, r := range e.runs.all { // in any order
+		if now.Sub(r.used) < keepTime+holdTime || r.hasGap() {
+			a.Have[haveKey(r.site, r.id)] = max(r.next, 1) - 1
+		}
+		switch {
+		case r.told > 0 && r.next == 0:
+			a.Ago = max(a.Ago, now.Sub(e.firstMiss)+askMargin)
+		case r.told > 0 && r.hasGap():
+			a.Ago = max(a.Ago, keepTime+askMargin)
+		}
+	}
+	e.fx.Ask = a
+}
+
+// Asked answers the question of a bridge.
+func (e *Engine) Asked(now mono.Time, site string, a Ask) {
+	for _, s := range e.kept.since(now, a.Ago) {
+		if a.Ago > 0 && s.Number > a.Have[haveKey(s.Site, s.Run)] {
+			e.fx.Again = append(e.fx.Again, Again{site, s})
+			e.published = now
+		}
+	}
+	e.reportDue = true
+	if site == e.cfg.Site {
+		e.reported = now.Add(-reportTime) // A bridge of this site needs the report before it acts.
+	}
+	e.report(now)
+}
+
+// report sends the report if one is due.
+func (e *Engine) report(now mono.Time) {
+	if !e.reportDue || !e.link || now.Sub(e.reported) < reportTime {
+		return
+	}
+	e.reportDue = false
+	e.reported = now
+	report := &Report{Bridge: e.cfg.ID, Member: e.member(e.cfg.ID) != nil}
+	tails := e.kept.tails()
+	for i, r := range e.runs.sorted(func(r *run) bool { return r.site == e.cfg.Site && r.next > 1 }) {
+		tail, kept := tails[r.id]
+		if !kept && i >= oldRuns {
+			continue
+		}
+		span := Span{Site: r.site, Group: r.group, Run: r.id, First: r.next, Last: r.next - 1, Age: -1, Idle: now.Sub(r.used)}
+		if tail.Last == span.Last {
+			span.First = tail.First
+		}
+		if r.begun != mono.Never {
+			span.Age = now.Sub(r.begun)
+		}
+		report.Runs = append(report.Runs, span)
+	}
+	e.fx.Report = report
+}
+
+// Reported handles the report of a bridge of site.
+func (e *Engine) Reported(now mono.Time, site string, report Report) {
+	e.awake(now)
+	if len(e.runs.reporting) < maxRuns {
+		e.runs.reporting[site] = true
+	}
+	if site == e.cfg.Site && report.Bridge != e.cfg.ID {
+		e.siblingReports(now, &report)
+	}
+	keeps := map[*run]bool{}
+	for _, span := range report.Runs {
+		if e.own[span.Group] == nil {
+			continue
+		}
+		r := e.runs.find(site, span.Run)
+		if r == nil {
+			r = e.runs.add(now, site, span.Group, span.Run)
+			r.used = now.Add(-span.Idle)
+		}
+		r.known = r.known.Min(now.Add(-max(span.Age, span.Idle)))
+		if r.next == 0 {
+			e.startReported(now, r, span)
+		}
+		_, hasNext := r.ahead[r.next]
+		keeps[r] = span.has(r.next) && !hasNext
+		if !r.hasGap() {
+			r.moved(now)
+		}
+		news := span.Last > r.told
+		r.told = max(r.told, span.Last)
+		if keeps[r] || news && r.hasGap() {
+			e.gap = e.gap.Min(now)
+		}
+	}
+	for _, r := range e.runs.gaps() {
+		switch {
+		case r.site != site:
+		case keeps[r]:
+			r.keeper = report.Bridge
+			r.gone = mono.Never
+		case r.keeper.IsZero() || r.keeper == report.Bridge:
+			r.keeper = zre.ID{}
+			r.gone = r.gone.Min(now)
+		}
+	}
+	e.ask(now)
+}
+
+// startReported decides from which number on this bridge follows a run that is new to it. Shouts
+// from before its subscription are not wanted: the bridge before it may have delivered them.
+func (e *Engine) startReported(now mono.Time, r *run, span Span) {
+	wanted := mono.Never
+	if e.firstMiss != mono.Never {
+		wanted = max(e.heed, e.firstMiss.Add(-askMargin))
+	}
+	switch {
+	case span.Age >= 0 && now.Add(-span.Age) >= wanted:
+		r.start(1)
+	case now.Add(-span.Idle) < wanted:
+		used := r.used
+		e.skip(now, r, span.Last+1)
+		r.used = used
+	}
+}

@@ -1,0 +1,238 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	meetTime    = 15 * time.Second // a new bridge waits at most this long to meet the others of its site
+	maxSiblings = 1024
+)
+
+// member is a bridge of this site that is in the group of the bridges, perhaps this one.
+type member struct {
+	id     zre.ID
+	since  mono.Time
+	busy   mono.Time // when it last said that shouts are under way
+	passed bool      // it did not act when it should have
+	senior bool      // it was in the group before this bridge, and has not yielded since
+}
+
+// sibling is what is known of another bridge of this site, also while it is no member.
+type sibling struct {
+	reports bool // It sends reports, so it also sends handovers.
+	met     bool // It has been a member in this mesh.
+	unmet   bool // It has reported that it is a member, and this bridge has never seen that.
+}
+
+// Handover tells another bridge of this site which shouts of other sites have been delivered.
+type Handover struct {
+	Peer   zre.ID // the other bridge
+	Yields bool   // The sender has stopped acting, and the server has all its shouts.
+	Runs   []Span
+}
+
+// Member notes that a bridge joined or left the group of the bridges of site.
+func (e *Engine) Member(now mono.Time, id zre.ID, site string, joined bool) {
+	e.members = slices.DeleteFunc(e.members, func(m member) bool { return m.id == id && site == e.cfg.Site })
+	switch {
+	case site != e.cfg.Site && joined:
+		e.foreign[id] = true
+	case site != e.cfg.Site:
+		if e.foreign[id] {
+			e.since = now // Nobody could act before.
+		}
+		delete(e.foreign, id)
+	case joined:
+		e.addMember(now, id)
+	}
+	e.advance(now)
+}
+
+func (e *Engine) addMember(now mono.Time, id zre.ID) {
+	added := member{id: id, since: now}
+	if id == e.cfg.ID {
+		for i := range e.members {
+			e.members[i].senior = true
+		}
+	} else {
+		s := e.sibling(id)
+		added.senior = s.unmet
+		s.met = true
+		s.unmet = false
+		// The new member may have received shouts before it could hear their marks.
+		if runs := e.delivered(now); len(runs) > 0 {
+			e.fx.Handovers = append(e.fx.Handovers, Handover{Peer: id, Runs: runs})
+		}
+	}
+	e.members = append(e.members, added)
+	slices.SortFunc(e.members, func(a, b member) int { return a.id.Compare(b.id) })
+}
+
+// member returns the bridge with an ID, or nil.
+func (e *Engine) member(id zre.ID) *member {
+	at := slices.IndexFunc(e.members, func(m member) bool { return m.id == id })
+	if at < 0 {
+		return nil
+	}
+	return &e.members[at]
+}
+
+// sibling returns what is known of a bridge, and makes an entry if nothing is.
+func (e *Engine) sibling(id zre.ID) *sibling {
+	if s := e.siblings[id]; s != nil {
+		return s
+	}
+	if len(e.siblings) >= maxSiblings {
+		for old := range e.siblings { // in any order
+			if e.member(old) == nil {
+				delete(e.siblings, old)
+			}
+		}
+	}
+	e.siblings[id] = &sibling{}
+	return e.siblings[id]
+}
+
+// siblingReports notes the report of another bridge of this site.
+func (e *Engine) siblingReports(now mono.Time, r *Report) {
+	s := e.sibling(r.Bridge)
+	s.reports = true
+	unmet := r.Member && !s.met
+	if unmet && !s.unmet && e.isNew(now) {
+		e.fx.Unmet = append(e.fx.Unmet, r.Bridge)
+	}
+	s.unmet = unmet
+}
+
+func (e *Engine) isNew(now mono.Time) bool { return now < e.heed.Add(meetTime) }
+
+// awaitsUnmet reports whether a bridge of this site may be acting that this one has not met.
+// The wait is bounded, because each part of a split mesh needs a bridge that acts.
+func (e *Engine) awaitsUnmet(now mono.Time) bool {
+	if !e.isNew(now) {
+		return false
+	}
+	for _, s := range e.siblings { // in any order
+		if s.unmet {
+			return true
+		}
+	}
+	return false
+}
+
+// awaitsHandover reports whether a senior member may still be acting. The wait ends when that
+// member yields, or when it neither handles shouts nor is busy.
+func (e *Engine) awaitsHandover(now mono.Time) bool {
+	size := 0
+	for _, h := range []*held{&e.out, &e.in} {
+		if first := h.oldest(); first != nil {
+			size = max(size, first.shout.size())
+		}
+	}
+	moved := max(e.since, e.busyUntil(), e.out.last, e.in.last)
+	return slices.ContainsFunc(e.members, func(m member) bool {
+		willYield := m.senior && !m.passed && e.sibling(m.id).reports
+		return willYield && !e.reached(now, max(moved, m.since).Add(e.patience(size)))
+	})
+}
+
+// stepDown leaves the bridges. This bridge joins again after a while.
+func (e *Engine) stepDown(now mono.Time) {
+	joined := e.member(e.cfg.ID) != nil
+	if joined {
+		e.fx.Leave = true
+		e.fx.Join = false
+		e.Member(now, e.cfg.ID, e.cfg.Site, false)
+	}
+	if joined || e.joinAt != mono.Never {
+		e.joinAt = now.Add(joinTime)
+	}
+}
+
+// advance finds the bridge that acts, and does what is held if it is this one.
+func (e *Engine) advance(now mono.Time) {
+	actor := zre.ID{}
+	for _, m := range e.members {
+		if !m.passed && now.Sub(m.since) >= probation {
+			actor = m.id
+			break
+		}
+	}
+	if actor != e.actor {
+		e.actor = actor
+		e.since = now
+		e.from = now.Add(takeoverTime)
+		e.yielded = false
+	}
+	acted := e.acting
+	e.acting = actor == e.cfg.ID && e.link && len(e.foreign) == 0 && (acted || e.mayTakeOver(now))
+	if acted && !e.acting {
+		e.fx.Ping = true // The answer shows whether the next bridge has to wait.
+	}
+	if e.acting && !acted {
+		e.publishHeld(now)
+		for _, it := range e.in.waiting() {
+			e.deliver(now, it)
+		}
+	}
+	e.yield(now)
+}
+
+// yield tells the actor that it may act, once the server has all that this bridge has sent.
+func (e *Engine) yield(now mono.Time) {
+	due := !e.yielded && !e.actor.IsZero() && e.actor != e.cfg.ID && e.member(e.cfg.ID) != nil
+	if due && e.reached(now, e.published) {
+		e.yielded = true
+		e.fx.Handovers = append(e.fx.Handovers, Handover{Peer: e.actor, Yields: true, Runs: e.delivered(now)})
+	}
+}
+
+// delivered returns the recent shouts of other sites that this bridge knows to be handled.
+func (e *Engine) delivered(now mono.Time) (spans []Span) {
+	firstHeld := map[*run]uint64{}
+	for _, it := range slices.Backward(e.in.waiting()) {
+		firstHeld[e.runs.find(it.shout.Site, it.shout.Run)] = it.shout.Number
+	}
+	for _, r := range e.runs.sorted(func(r *run) bool { return r.site != e.cfg.Site && now.Sub(r.used) < keepTime }) {
+		end, holds := firstHeld[r]
+		if !holds {
+			end = r.next
+		}
+		if end > r.first {
+			spans = append(spans, Span{Site: r.site, Group: r.group, Run: r.id, First: r.first, Last: end - 1})
+		}
+	}
+	return spans
+}
+
+// HandedOver handles the handover of the bridge h.Peer.
+func (e *Engine) HandedOver(now mono.Time, h Handover) {
+	e.awake(now)
+	spans := map[runName]Span{}
+	for _, span := range h.Runs {
+		spans[runName{span.Site, span.Run}] = span
+	}
+	e.in.drop(func(s *Shout) bool { return spans[runName{s.Site, s.Run}].has(s.Number) })
+	for _, span := range h.Runs {
+		r := e.runs.find(span.Site, span.Run)
+		if r == nil {
+			r = e.runs.add(now, span.Site, span.Group, span.Run)
+		}
+		if r.next == 0 {
+			r.start(span.First)
+		}
+		if span.has(r.next) {
+			e.skip(now, r, span.Last+1)
+		}
+	}
+	if m := e.member(h.Peer); m != nil && m.senior && h.Yields {
+		m.senior = false
+		e.from = max(e.from, now) // Its last shouts are ahead of the answer to the next PING.
+	}
+	e.advance(now)
+}

@@ -19,7 +19,8 @@ const (
 // dialer makes connections that forget what they have not sent when they are closed. It
 // would arrive once the link is back, beside the copy of another bridge.
 type dialer struct {
-	network zyre.Network // nil for the operating system
+	ctx     context.Context // ends all attempts
+	network zyre.Network    // nil for the operating system
 	timeout time.Duration
 }
 
@@ -36,7 +37,7 @@ func (d dialer) Dial(network, address string) (net.Conn, error) {
 	if d.network != nil {
 		dial = d.network.Dial
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), d.timeout)
+	ctx, cancel := context.WithTimeout(d.ctx, d.timeout)
 	defer cancel()
 	c, err := dial(ctx, network, address)
 	if tcp, ok := c.(interface{ SetLinger(seconds int) error }); ok && err == nil {
@@ -55,7 +56,7 @@ type watchedDialer struct {
 func (u *uplink) install(o *nats.Options) error {
 	inner := o.CustomDialer
 	if inner == nil {
-		inner = dialer{timeout: o.Timeout}
+		inner = dialer{ctx: context.Background(), timeout: o.Timeout}
 	}
 	o.CustomDialer = watchedDialer{inner, u}
 	return nil
@@ -158,6 +159,13 @@ func (c *serverConn) take(spare []byte) []byte {
 func (c *serverConn) Close() error {
 	_ = c.fail(net.ErrClosed) // an earlier reason is no failure of Close
 	return nil
+}
+
+// failed returns why the connection has ended, or nil.
+func (c *serverConn) failed() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.err
 }
 
 // fail ends the connection, and returns the first reason that it was given.

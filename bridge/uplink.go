@@ -1,8 +1,6 @@
 package bridge
 
 import (
-	"context"
-	"encoding/binary"
 	"sync"
 	"time"
 
@@ -35,7 +33,6 @@ type uplink struct {
 	lastRead mono.Time
 	lastBusy mono.Time // when another bridge said BUSY; its data may fill a link that both share
 	pinged   mono.Time // when the unanswered PING was sent; Never if there is none
-	answered mono.Time // when the last answered PING was sent
 	rtt      time.Duration
 	before   traffic // between the last answered PING and the unanswered one
 	since    traffic // since the latest PING
@@ -54,6 +51,16 @@ func (u *uplink) connected(c *serverConn) {
 	u.since = traffic{}
 	u.rtt = 0
 }
+
+// current returns the latest connection.
+func (u *uplink) current() *serverConn {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.conn
+}
+
+// askPing makes the next PING leave as soon as the last one is answered.
+func (u *uplink) askPing() { signal(u.wake) }
 
 // abort closes the connection, which frees the goroutines that wait to write.
 func (u *uplink) abort() {
@@ -96,17 +103,9 @@ func (u *uplink) endPing(at mono.Time, answered bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if answered && u.pinged != mono.Never {
-		u.answered = u.pinged
 		u.rtt = at.Sub(u.pinged)
 	}
 	u.pinged = mono.Never
-}
-
-// confirms reports whether the server has answered a PING of the given time or later.
-func (u *uplink) confirms(at mono.Time) bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return u.answered >= at
 }
 
 // check closes a dead connection. It returns whether to call Engine.Carrying, and its argument.
@@ -128,77 +127,4 @@ func (u *uplink) check(at mono.Time) (carrying, loaded bool) {
 		_ = u.conn.fail(nats.ErrStaleConnection) // the client reads it, and reconnects
 	}
 	return unexplained < doubtTime, ahead+u.before.read+u.since.read >= loadBytes
-}
-
-// pingLoop sends one PING at a time. The engine learns of each answer behind the messages that
-// came before it: by a message without a subject, whose data is the time of the PING.
-func (b *Bridge) pingLoop() {
-	t := time.NewTicker(pingTime)
-	defer t.Stop()
-	for {
-		select {
-		case <-t.C:
-		case <-b.uplink.wake:
-		case <-b.ctx.Done():
-			return
-		}
-		if !b.nc.IsConnected() {
-			continue
-		}
-		b.maxPayload.Store(b.nc.MaxPayload())
-		sent := now()
-		b.uplink.beginPing(sent)
-		err := b.ping(b.ctx)
-		b.uplink.endPing(now(), err == nil)
-		if err != nil {
-			continue
-		}
-		select {
-		case b.fromServer <- &nats.Msg{Data: binary.BigEndian.AppendUint64(nil, uint64(sent))}:
-		case <-b.ctx.Done():
-		}
-	}
-}
-
-// ping waits until the server has all that was sent, or the connection ends.
-func (b *Bridge) ping(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, maxFlushTime)
-	defer cancel()
-	return b.nc.FlushWithContext(ctx)
-}
-
-// flush waits until the server has all that is queued for it. Without a link it does nothing.
-func (b *Bridge) flush(ctx context.Context) error {
-	if err := b.toServer.wait(ctx); err != nil {
-		return err
-	}
-	// If the link breaks just before the PING, the client keeps it for the next connection.
-	lost := b.nc.StatusChanged(nats.RECONNECTING)
-	defer b.nc.RemoveStatusListener(lost)
-	if !b.nc.IsConnected() {
-		return nil
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	answer := make(chan error, 1)
-	b.tasks.Go(func() { answer <- b.ping(ctx) })
-	select {
-	case err := <-answer:
-		return err
-	case <-lost:
-		return nats.ErrConnectionClosed
-	}
-}
-
-// send publishes a message. It puts PINGs among many messages, whose answers show progress.
-func (b *Bridge) send(m *nats.Msg) error {
-	const usualHead = 256 // bytes of subject and headers
-	err := b.nc.PublishMsg(m)
-	if err == nil && b.unpinged.Add(int64(len(m.Data)+usualHead)) >= pingBytes {
-		b.unpinged.Store(0)
-		ended, end := context.WithCancel(b.ctx)
-		end()
-		_ = b.ping(ended) // sends a PING without waiting for its answer
-	}
-	return err
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math/rand/v2"
+	"reflect"
 	"runtime"
 	"slices"
 	"strconv"
@@ -86,6 +88,7 @@ func (s *site) bridge(ctx context.Context, _ string) error {
 type sites struct {
 	t    *testing.T
 	lan  *zyretest.LAN
+	seed uint64
 	hub  *zyretest.Host
 	a, b *site
 }
@@ -186,15 +189,67 @@ func quickKills(w *sites) {
 	}
 }
 
+// cutOff cuts the links between a site and the server.
+func (w *sites) cutOff(s *site) {
+	for _, h := range s.bridges {
+		w.lan.Cut(h, w.hub)
+		w.lan.Cut(w.hub, h)
+	}
+}
+
 // outage cuts the first site off the server.
 func outage(d time.Duration) func(*sites) {
 	return func(w *sites) {
-		for _, h := range w.a.bridges {
-			w.lan.Cut(h, w.hub)
-			w.lan.Cut(w.hub, h)
-		}
+		w.cutOff(w.a)
 		time.Sleep(d)
 		w.lan.Heal()
+	}
+}
+
+// overlappingOutages cuts each site off the server for up to a minute, at overlapping times. The
+// second outage may end before the first one, or long after it.
+func overlappingOutages(w *sites) {
+	rng := rand.New(rand.NewPCG(w.seed, 0))
+	upTo := func(d time.Duration) time.Duration { return time.Duration(rng.Int64N(int64(d))) }
+	for range 3 {
+		both := []*site{w.a, w.b}
+		rng.Shuffle(len(both), reflect.Swapper(both))
+		w.cutOff(both[0])
+		first := upTo(55 * time.Second)
+		second := upTo(55 * time.Second)
+		overlap := upTo(min(first, second) + 1)
+		time.Sleep(first - overlap)
+		w.cutOff(both[1])
+		time.Sleep(overlap)
+		w.lan.Heal()
+		w.cutOff(both[1])
+		time.Sleep(second - overlap)
+		w.lan.Heal()
+		time.Sleep(30 * time.Second)
+	}
+}
+
+// slowMesh restarts the bridges in turn while the meshes have a round trip of a second.
+func slowMesh(w *sites) {
+	for _, s := range []*site{w.a, w.b} {
+		setLinks(w.lan, s.bridges, zyretest.Link{Delay: 500 * time.Millisecond})
+	}
+	inTurn((*zyretest.Host).Stop)(w)
+}
+
+// lateMeetings restarts each bridge, which then meets the other one of its site only after 8 s.
+func lateMeetings(w *sites) {
+	for _, s := range []*site{w.a, w.b} {
+		for _, h := range s.bridges {
+			h.Kill()
+			time.Sleep(10 * time.Second)
+			w.lan.Cut(s.bridges[0], s.bridges[1])
+			w.lan.Cut(s.bridges[1], s.bridges[0])
+			h.Start()
+			time.Sleep(8 * time.Second)
+			w.lan.Heal()
+			time.Sleep(30 * time.Second)
+		}
 	}
 }
 
@@ -226,17 +281,20 @@ func TestBridges(t *testing.T) {
 		{name: "farOutage", play: farOutage},
 		{name: "clocks", play: wrongClocks},
 		{name: "outage", play: outage(40 * time.Second)},
+		{name: "overlappingOutages", play: overlappingOutages},
+		{name: "slowMesh", play: slowMesh},
+		{name: "lateMeetings", play: lateMeetings},
 		{name: "hourApart", play: outage(time.Hour), lossy: true},
 		{name: "chaos", lossy: true, play: func(w *sites) {
 			w.lan.Chaos(5*time.Minute, zyretest.AllFaults, append(slices.Concat(w.a.bridges, w.b.bridges), w.hub)...)
 		}},
 	} {
-		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, _ uint64) {
+		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
 			// The NATS client pools timers of earlier simulations. Two collections empty a pool.
 			runtime.GC()
 			runtime.GC()
 			w := &sites{
-				t: t, lan: lan, hub: lan.Host("hub", natsHub),
+				t: t, lan: lan, seed: seed, hub: lan.Host("hub", natsHub),
 				a: &site{name: "a", other: "b", port: 6001},
 				b: &site{name: "b", other: "a", port: 6002},
 			}

@@ -1,0 +1,172 @@
+package bridge
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	shouts "github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+const (
+	aliveTime   = 10 * time.Second       // between PINGs that show the server our life during a long download
+	redialTime  = 500 * time.Millisecond // between attempts to reach the server
+	connectTime = 5 * time.Second
+)
+
+// firstClient connects to the server, unless ctx ends first.
+func (b *Bridge) firstClient(ctx context.Context) (*nats.Conn, error) {
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	keep := context.AfterFunc(ctx, func() {
+		b.end()
+		b.uplink.abort()
+	})
+	nc, err := b.newClient()
+	if keep() {
+		return nc, err
+	}
+	if err == nil {
+		nc.Close()
+	}
+	return nil, errors.Join(err, ctx.Err())
+}
+
+// newClient connects a new NATS client to the server.
+func (b *Bridge) newClient() (*nats.Conn, error) {
+	defaults := []nats.Option{
+		nats.Name("zyre bridge " + b.cfg.Site), nats.CustomInboxPrefix("_INBOX." + shouts.Encode(b.cfg.Site)),
+		nats.Timeout(connectTime), dialer{b.ctx, b.node.Network(), connectTime}.install,
+		nats.MaxReconnects(-1), nats.ReconnectWait(redialTime), nats.ReconnectBufSize(-1), nats.IgnoreAuthErrorAbort(),
+		nats.PingInterval(aliveTime), nats.MaxPingsOutstanding(math.MaxInt),
+	}
+	nc, err := nats.Connect(b.cfg.URL, slices.Concat(defaults, b.cfg.Options, []nats.Option{b.installHandlers, b.uplink.install})...)
+	host := strings.TrimPrefix(b.cfg.URL[strings.LastIndexByte(b.cfg.URL, '@')+1:], "nats://") // without the password
+	switch {
+	case errors.Is(err, nats.ErrNoServers):
+		return nil, fmt.Errorf("no NATS server answers at %s: start it, or correct the URL: %w", host, err)
+	case errors.Is(err, nats.ErrAuthorization):
+		return nil, fmt.Errorf("the NATS server at %s refuses this user or password: %w", host, err)
+	case err != nil:
+		return nil, fmt.Errorf("connect to the NATS server at %s: %w", host, err)
+	}
+	return nc, nil
+}
+
+// installHandlers is the nats.Option that tells the bridge what happens to a client. The
+// handlers in Config.Options are called too.
+func (b *Bridge) installHandlers(o *nats.Options) error {
+	for _, handler := range []*nats.ConnHandler{&o.ConnectedCB, &o.ReconnectedCB, &o.ClosedCB} {
+		own := *handler
+		*handler = func(nc *nats.Conn) {
+			signal(b.changed)
+			if own != nil {
+				own(nc)
+			}
+		}
+	}
+	disconnected := o.DisconnectedErrCB
+	o.DisconnectedErrCB = func(nc *nats.Conn, err error) {
+		signal(b.changed)
+		if disconnected != nil {
+			disconnected(nc, err)
+		}
+	}
+	failed := o.AsyncErrorCB
+	o.AsyncErrorCB = func(nc *nats.Conn, sub *nats.Subscription, err error) {
+		b.clientError(err)
+		if failed != nil {
+			failed(nc, sub, err)
+		}
+	}
+	return nil
+}
+
+func (b *Bridge) clientError(err error) {
+	b.notice(engine.Warn, "NATS reports an error", "err", err)
+	if errors.Is(err, nats.ErrSlowConsumer) {
+		b.do(func(now mono.Time) { b.engine.Missed(now) })
+	}
+	_, quoted, _ := strings.Cut(err.Error(), "Publish to ")
+	if subject, malformed := strconv.Unquote(quoted); malformed == nil && errors.Is(err, nats.ErrPermissionViolation) {
+		b.do(func(now mono.Time) { b.engine.Denied(now, subject) })
+	}
+}
+
+// watchClient tells the engine of each end and beginning of a connection. A client reconnects by
+// itself, except after some errors of the server: then it is replaced.
+func (b *Bridge) watchClient() {
+	for {
+		select {
+		case <-b.changed:
+		case <-b.ctx.Done():
+			return
+		}
+		b.mu.Lock()
+		nc := b.client
+		s := b.session
+		b.mu.Unlock()
+		if s != nil {
+			if s.isAlive() {
+				continue
+			}
+			b.endSession(s)
+		}
+		if nc.IsClosed() {
+			b.notice(engine.Warn, "the NATS client has closed its connection: the bridge makes a new one", "err", nc.LastError())
+			nc = b.replaceClient()
+		}
+		if nc != nil && b.beginSession(nc) {
+			b.notice(engine.Info, "the NATS server is back")
+		}
+	}
+}
+
+// replaceClient tries until it has a new client. It returns nil if the bridge is closed first.
+func (b *Bridge) replaceClient() *nats.Conn {
+	for sleep(b.ctx, redialTime) {
+		nc, err := b.newClient()
+		if err != nil {
+			b.notice(engine.Warn, "the NATS server is still lost", "err", err)
+			continue
+		}
+		b.mu.Lock()
+		b.client = nc
+		b.mu.Unlock()
+		return nc
+	}
+	return nil
+}
+
+// beginSession tells the engine of the client's connection, and reports whether it has one.
+func (b *Bridge) beginSession(nc *nats.Conn) bool {
+	s := &session{nc: nc, reconnects: nc.Stats().Reconnects, conn: b.uplink.current(), maxPayload: int(nc.MaxPayload())}
+	if !s.isAlive() {
+		return false
+	}
+	b.do(func(now mono.Time) {
+		b.session = s
+		b.toServer.put(0, func() { b.useClient(nc) })
+		b.engine.LinkUp(now, s.maxPayload)
+	})
+	return true
+}
+
+func (b *Bridge) endSession(s *session) {
+	b.do(func(now mono.Time) {
+		b.session = nil
+		b.engine.LinkDown(now)
+	})
+	b.notice(engine.Warn, "the NATS server is lost: reconnecting", "err", cmp.Or(s.failed(), nats.ErrDisconnected))
+}

@@ -1,0 +1,167 @@
+package bridge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// freeTime bounds the waits of Close for code of the application: its logger, and its dialer
+// once the context has ended.
+const freeTime = 500 * time.Millisecond
+
+// Close leaves the other bridges, which take over, and disconnects from the server. New calls
+// are refused. Shouts and calls under way are finished until ctx ends, but a call that stands
+// still for 30 s is given up. The node stays open.
+//
+// The error matches zyre.ErrUnconfirmed if shouts or finished answers could not be sent. Further
+// calls of Close wait for the first one, and return nil.
+func (b *Bridge) Close(ctx context.Context) error {
+	select {
+	case <-b.closed:
+		return nil
+	default:
+	}
+	result := make(chan error, 1)
+	first := false
+	b.closeOnce.Do(func() {
+		first = true
+		go func() {
+			defer close(b.closed)
+			err := b.finish(ctx)
+			b.free()
+			result <- err
+		}()
+	})
+	select {
+	case <-b.closed:
+	case <-ctx.Done():
+		if !first || !endsSoon(b.closed) {
+			return ctx.Err()
+		}
+	}
+	if !first {
+		return nil
+	}
+	endsSoon(b.toLog.done)
+	return <-result
+}
+
+// endsSoon waits up to freeTime for a channel to be closed, and reports whether it was.
+func endsSoon(done <-chan struct{}) bool {
+	t := time.NewTimer(freeTime)
+	defer t.Stop()
+	select {
+	case <-done:
+		return true
+	case <-t.C:
+		return false
+	}
+}
+
+// finish hands the shouts over, and waits for the calls.
+func (b *Bridge) finish(ctx context.Context) error {
+	b.do(func(now mono.Time) { b.engine.Close(now) })
+	// The next bridge would repeat the shouts that are still on their way to the server.
+	err := b.flush(ctx)
+	var shouts, answers int
+	b.do(func(now mono.Time) { shouts = b.engine.Leave(now) })
+	if b.mesh != nil {
+		err = joinNew(err, b.finishCalls(ctx))
+		err = joinNew(err, b.mesh.Close(ctx))
+	}
+	err = joinNew(err, b.toMesh.wait(ctx))
+	b.do(func(mono.Time) { answers = b.engine.Unanswered() })
+	if shouts+answers > 0 {
+		err = errors.Join(err, fmt.Errorf("bridge: %d shouts and %d answers have not reached the NATS server: %w", shouts, answers, zyre.ErrUnconfirmed))
+	}
+	return err
+}
+
+// joinNew joins two errors, unless the first one says it all.
+func joinNew(err, next error) error {
+	if errors.Is(err, next) {
+		return err
+	}
+	return errors.Join(err, next)
+}
+
+// finishCalls waits until the calls under way have their answers, and those that were still on
+// their way to this bridge have been refused.
+func (b *Bridge) finishCalls(ctx context.Context) error {
+	if err := b.await(ctx, b.engine.Idle); err != nil {
+		return err
+	}
+	b.toServer.put(0, func() {
+		for _, sub := range slices.Clone(b.subscriptions.all) {
+			if !sub.Shouts {
+				b.unsubscribe(sub.Subject)
+			}
+		}
+	})
+	if err := b.flush(ctx); err != nil {
+		return err
+	}
+	handled := make(chan struct{})
+	b.toServer.put(0, func() {
+		if nc := b.subscriptions.nc; nc == nil || nc.Barrier(func() { close(handled) }) != nil {
+			close(handled)
+		}
+	})
+	select {
+	case <-handled:
+	case <-ctx.Done():
+	}
+	return b.flush(ctx)
+}
+
+// flush waits until the server has all that is queued for it, and the engine has the shouts that
+// came before that. Without a link it does nothing.
+func (b *Bridge) flush(ctx context.Context) error {
+	if err := b.toServer.wait(ctx); err != nil {
+		return err
+	}
+	b.mu.Lock()
+	s := b.session
+	earlier := b.pings
+	b.mu.Unlock()
+	if s == nil {
+		return nil
+	}
+	b.uplink.askPing()
+	var broken error
+	err := b.await(ctx, func() bool {
+		if b.confirmed <= earlier && b.session != s {
+			broken = fmt.Errorf("bridge: the link broke while the last messages were under way: %w", nats.ErrConnectionClosed)
+		}
+		return b.confirmed > earlier || broken != nil
+	})
+	return errors.Join(err, broken)
+}
+
+// free ends all goroutines and the connection.
+func (b *Bridge) free() {
+	if b.unobserve != nil {
+		b.unobserve()
+	}
+	b.toMesh.put(0, func() { _ = b.node.Leave(engine.BusyGroup) }) // It fails only if the node is closed.
+	b.mu.Lock()
+	b.stopped = true
+	b.alarm.Stop()
+	b.mu.Unlock()
+	b.end()
+	b.uplink.abort()
+	for _, q := range []*queue{b.toServer, b.toMesh, b.toOffers, b.toLog} {
+		q.close()
+	}
+	b.tasks.Wait()
+	b.client.Close()
+}

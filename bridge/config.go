@@ -1,0 +1,49 @@
+package bridge
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/zyremesh/go-zyre/service"
+)
+
+const maxSite = 64 // bytes
+
+// Config is the configuration of a bridge. All bridges of a site need the same Site,
+// Cluster, Groups, Export and Import.
+type Config struct {
+	URL     string        // URL of the NATS server: nats://host:4222, or tls://user:password@host:4222
+	Site    string        // unique name of this site, 1 to 64 bytes
+	Groups  []string      // groups whose shouts cross; their names must not begin with "@"
+	Export  []string      // services of this mesh that other sites may call
+	Import  []string      // services of other sites that this mesh may call
+	Cluster string        // separates the shouts and services of groups of sites that share a server
+	Options []nats.Option // for the connection, such as nats.UserCredentials and nats.RootCAs
+	Logger  *slog.Logger  // if nil, nothing is logged
+}
+
+// Check returns an error if the configuration is invalid.
+func (c *Config) Check() error {
+	if c.Site == "" || len(c.Site) > maxSite {
+		return fmt.Errorf("site %q: want a name of 1 to %d bytes", c.Site, maxSite)
+	}
+	if len(c.Groups)+len(c.Export)+len(c.Import) == 0 {
+		return errors.New("nothing to bridge: name a group, or a service to export or import")
+	}
+	for _, g := range c.Groups {
+		if g == "" || len(g) > 255 || strings.HasPrefix(g, "@") {
+			return fmt.Errorf("group %q: want 1 to 255 bytes that do not begin with @", g)
+		}
+	}
+	for _, name := range slices.Concat(c.Export, c.Import) {
+		if err := service.CheckName(name); err != nil || strings.ContainsAny(name, "./") {
+			return fmt.Errorf("service %q: want 1 to 64 letters, digits, - and _; shared maps and leases stay in their mesh", name)
+		}
+	}
+	return nil
+}

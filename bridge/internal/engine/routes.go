@@ -1,0 +1,130 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+const (
+	maxTries = 8                // subjects on which one call is offered
+	keyTime  = 10 * time.Minute // as long as an instance remembers a key
+	maxKeys  = 10_000
+)
+
+// route is where a call is sent.
+type route struct {
+	subject string
+	site    string // "" if the server chooses among those that share the subject
+}
+
+func (r route) isDirect() bool { return r.site != "" }
+
+func (r *remote) route(name string) route {
+	if r.direct != "" {
+		return route{r.direct, r.site}
+	}
+	return route{subject: r.subjects[name]}
+}
+
+// choose returns a route that has not refused the call, and whether there is one.
+func (e *Engine) choose(c *Call) (route, bool) {
+	var remotes []*remote
+	for _, r := range c.service.remotes {
+		if r.subjects[c.Name] != "" {
+			remotes = append(remotes, r)
+		}
+	}
+	if site := e.siteOfKey(c, remotes); site != "" {
+		remotes = slices.DeleteFunc(remotes, func(r *remote) bool { return r.route(c.Name).site != site })
+	}
+	// A remote that has missed a whole round may have lost its link.
+	newest := 0
+	for _, r := range remotes {
+		newest = max(newest, r.round)
+	}
+	remotes = slices.DeleteFunc(remotes, func(r *remote) bool {
+		return r.round < newest-1 || slices.Contains(c.refusals, r.route(c.Name).subject)
+	})
+	if len(remotes) == 0 || len(c.refusals) >= maxTries {
+		return route{}, false
+	}
+	return remotes[e.rng.IntN(len(remotes))].route(c.Name), true
+}
+
+// siteOfKey returns the only site that may get a call, or "" if any may. Sites do not know each
+// other's keys, so a repeated call must meet the first one.
+func (e *Engine) siteOfKey(c *Call, remotes []*remote) string {
+	if c.Key == "" {
+		return ""
+	}
+	var sites []string
+	for _, r := range remotes {
+		if r.direct != "" {
+			sites = append(sites, r.site)
+		}
+	}
+	p := e.keys.sites[c.keyName()]
+	if p == nil {
+		return keeper(c.Key, sites, func(site string) []byte { return []byte(site) })
+	}
+	if !slices.Contains(sites, p.site) {
+		e.notice(Warn, "a repeated call waits for the site that has had its key", "service", c.Name, "other", p.site)
+	}
+	return p.site
+}
+
+func (c *Call) keyName() string { return c.Name + " " + c.Key }
+
+// keys remembers to which sites the keys have gone.
+type keys struct {
+	sites map[string]*pin // by keyName
+	queue []*pin          // the oldest first
+}
+
+type pin struct {
+	name, site string
+	at         mono.Time
+}
+
+func (k *keys) add(now mono.Time, name, site string) {
+	p := &pin{name, site, now}
+	k.sites[name] = p
+	k.queue = append(k.queue, p)
+	k.expire(now)
+}
+
+func (k *keys) expire(now mono.Time) {
+	for len(k.queue) > 0 && (len(k.queue) > maxKeys || now.Sub(k.queue[0].at) >= keyTime) {
+		if oldest := k.queue[0]; k.sites[oldest.name] == oldest {
+			delete(k.sites, oldest.name)
+		}
+		k.queue[0] = nil
+		k.queue = k.queue[1:]
+	}
+}
+
+// closeRoute stops the use of a direct subject until its bridge answers a question again.
+func (in *imported) closeRoute(subject string) {
+	for _, r := range in.remotes {
+		if r.direct == subject {
+			r.direct = ""
+		}
+	}
+}
+
+// Denied notes that the server does not allow this bridge to publish on a subject.
+func (e *Engine) Denied(now mono.Time, subject string) {
+	for _, in := range e.imports {
+		if slices.ContainsFunc(in.remotes, func(r *remote) bool { return r.direct == subject }) {
+			in.indirect = true
+			in.closeRoute(subject)
+		}
+	}
+	for _, c := range e.sortedCalls() {
+		if c.route.subject == subject {
+			e.end(now, c, nil, inDoubt("the NATS server does not allow the bridge to publish on "+subject))
+		}
+	}
+}

@@ -1,0 +1,143 @@
+package bridge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	shouts "github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// firstEventTime is how long Connect waits for an event, to see whether the node has any.
+const firstEventTime = 10 * time.Millisecond
+
+// Author is the origin of a shout that came by a bridge.
+type Author struct {
+	Site string
+	Peer zyre.ID // zero if the author is no node
+	Name string
+}
+
+// Origin tells where a shout comes from. It returns false if it was said in this mesh. The
+// last frame of a shout that came by a bridge is its mark, and not content.
+func Origin(ev zyre.Event) (Author, bool) {
+	s, ok := shouts.ParseMark(ev.Group, ev.Frames)
+	if !ok || ev.Kind != zyre.Shout {
+		return Author{}, false
+	}
+	return Author{s.Site, s.Peer, s.Name}, true
+}
+
+// enterMesh joins the groups, and tells the engine who is there.
+func (b *Bridge) enterMesh() (err error) {
+	if len(b.cfg.Export)+len(b.cfg.Import) > 0 {
+		b.mesh, err = service.Attach(b.node, service.Options{Logger: b.cfg.Logger, Limits: service.Limits{PeerCredit: peerCredit}})
+		if err != nil {
+			return err
+		}
+	}
+	b.unobserve = b.node.Observe(zyre.Observer{Event: b.observe, Present: true})
+	peers := b.node.Peers()
+	b.do(func(now mono.Time) {
+		for _, p := range peers {
+			for _, group := range p.Groups {
+				b.engine.Member(now, p.ID, group, true)
+			}
+		}
+	})
+	ctx, cancel := context.WithTimeout(b.ctx, firstEventTime)
+	defer cancel()
+	err = b.readEvents(ctx, make([]zyre.Event, 1))
+	if err != nil && !errors.Is(err, context.DeadlineExceeded) && len(b.cfg.Groups) > 0 {
+		return fmt.Errorf("a bridge has to receive the shouts of its node: %w", err)
+	}
+	for _, group := range append([]string{engine.BusyGroup}, b.cfg.Groups...) {
+		if err := b.node.Join(group); err != nil {
+			return fmt.Errorf("join group %q: %w", group, err)
+		}
+	}
+	return nil
+}
+
+// observe tells the engine who offers services, which must not wait behind a flood of shouts.
+// It must not call the node.
+func (b *Bridge) observe(ev *zyre.Event) {
+	b.do(func(now mono.Time) {
+		switch ev.Kind {
+		case zyre.Join, zyre.Leave:
+			b.engine.Offers(ev.Peer, ev.Group, ev.Kind == zyre.Join)
+		case zyre.Exit:
+			b.engine.Exited(ev.Peer)
+		case zyre.Stop:
+			b.engine.Close(now)
+			b.engine.Leave(now)
+		}
+	})
+}
+
+// readMesh passes the events of the node to the engine. It waits while too many shouts of this
+// site are on their way to the server and back. A flood then waits at its author, and not where
+// messages are dropped.
+func (b *Bridge) readMesh() {
+	buf := make([]zyre.Event, maxBatch)
+	for {
+		b.toServer.room()
+		err := b.await(b.ctx, func() bool { return !b.engine.Congested(now()) })
+		if err == nil {
+			err = b.readEvents(b.ctx, buf)
+		}
+		if err != nil {
+			if len(b.cfg.Groups) > 0 && !errors.Is(err, zyre.ErrClosed) {
+				b.report("receive the shouts of its node", err)
+			}
+			return
+		}
+	}
+}
+
+func (b *Bridge) readEvents(ctx context.Context, buf []zyre.Event) error {
+	n, err := b.node.RecvBatch(ctx, buf)
+	if err != nil {
+		return err
+	}
+	b.do(func(now mono.Time) {
+		for i := range buf[:n] {
+			b.event(now, &buf[i])
+		}
+	})
+	clear(buf[:n])
+	return nil
+}
+
+// event passes an event to the engine. The caller must hold mu.
+func (b *Bridge) event(now mono.Time, ev *zyre.Event) {
+	switch ev.Kind {
+	case zyre.Join, zyre.Leave:
+		b.engine.Member(now, ev.Peer, ev.Group, ev.Kind == zyre.Join)
+	case zyre.Exit:
+		b.engine.Gone(now, ev.Peer)
+	case zyre.Whisper:
+		if len(ev.Frames) > 0 {
+			b.engine.Whispered(now, ev.Peer, ev.Frames[0])
+		}
+	case zyre.Shout:
+		if ev.Group == engine.BusyGroup {
+			b.uplink.heardBusy(now)
+		}
+		b.engine.Heard(now, shouts.Shout{Group: ev.Group, Peer: ev.Peer, Name: ev.Name, Frames: ev.Frames})
+	}
+}
+
+// measureMesh tells the engine the longest round trip to another bridge.
+func (b *Bridge) measureMesh() {
+	var trip time.Duration
+	for _, p := range b.node.PeersByGroup(engine.BusyGroup) {
+		trip = max(trip, p.RTT)
+	}
+	b.do(func(mono.Time) { b.engine.MeshTrip(trip) })
+}

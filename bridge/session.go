@@ -1,0 +1,157 @@
+package bridge
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+const (
+	usualHead = 256 // bytes of subject and headers
+	maxBatch  = 256 // messages that the engine gets under one lock
+)
+
+// session is one connection of a NATS client. A message is sent in the session in which the
+// engine made it, or not at all. So none arrives behind one that was lost, unless the engine
+// knows of the break.
+type session struct {
+	nc         *nats.Conn
+	reconnects uint64      // of the client, before this connection
+	conn       *serverConn // nil if the server is in this process
+	maxPayload int         // as the engine knows it; guarded by the bridge's mu
+
+	// These belong to the goroutine that publishes.
+	unpinged int  // bytes since the last PING
+	lost     bool // A message could not be sent.
+}
+
+// failed returns why the connection has ended, as far as that is known without the client. The
+// client holds its mutex while it reconnects.
+func (s *session) failed() error {
+	if s.conn == nil {
+		return nil
+	}
+	return s.conn.failed()
+}
+
+func (s *session) isAlive() bool {
+	return s.failed() == nil && s.nc.IsConnected() && s.nc.Stats().Reconnects == s.reconnects
+}
+
+// publish sends a message that the engine has made for the given limit. It puts PINGs among many
+// messages, whose answers show progress. The loss of the link is no error.
+func (s *session) publish(m *engine.Message, maxPayload int) error {
+	if s.lost || s.failed() != nil {
+		return nil
+	}
+	err := s.nc.PublishMsg(&nats.Msg{Subject: m.Subject, Reply: m.Reply, Header: m.Header, Data: m.Data})
+	switch {
+	case errors.Is(err, nats.ErrMaxPayload) && m.Size() <= maxPayload:
+		// The server has announced a lower limit, which the engine learns with the next session.
+		s.lost = true
+		return errors.Join(err, s.nc.ForceReconnect())
+	case err != nil && !s.isAlive():
+		s.lost = true
+		return nil
+	case err != nil:
+		return err
+	}
+	s.unpinged += len(m.Data) + usualHead
+	if s.unpinged >= pingBytes {
+		s.unpinged = 0
+		ended, end := context.WithCancel(context.Background())
+		end()
+		_ = s.ping(ended) // This sends a PING without waiting for its answer.
+	}
+	return nil
+}
+
+// ping waits until the server has all that was sent, or the connection ends.
+func (s *session) ping(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, maxFlushTime)
+	defer cancel()
+	return s.nc.FlushWithContext(ctx)
+}
+
+// pingLoop sends one PING at a time.
+func (b *Bridge) pingLoop() {
+	t := time.NewTicker(pingTime)
+	defer t.Stop()
+	for {
+		select {
+		case <-t.C:
+			b.measureMesh()
+		case <-b.uplink.wake:
+		case <-b.ctx.Done():
+			return
+		}
+		b.pingOnce()
+	}
+}
+
+// pingOnce sends a PING. The engine learns of its answer behind the shouts that came before it:
+// by a message without a subject, whose data is the time and the number of the PING.
+func (b *Bridge) pingOnce() {
+	b.mu.Lock()
+	s := b.session
+	b.pings++
+	number := b.pings
+	b.mu.Unlock()
+	if s == nil || !s.isAlive() {
+		return
+	}
+	sent := now()
+	b.uplink.beginPing(sent)
+	err := s.ping(b.ctx)
+	b.uplink.endPing(now(), err == nil)
+	if err != nil {
+		return
+	}
+	maxPayload := int(s.nc.MaxPayload())
+	b.do(func(mono.Time) {
+		if b.session == s {
+			s.maxPayload = maxPayload
+			b.engine.Limit(maxPayload)
+		}
+		b.engine.Answered(sent)
+	})
+	data := binary.BigEndian.AppendUint64(nil, uint64(sent))
+	select {
+	case b.fromServer <- &nats.Msg{Data: binary.BigEndian.AppendUint64(data, number)}:
+	case <-b.ctx.Done():
+	}
+}
+
+// readServer passes shouts and the answers to PINGs to the engine, while the mesh takes shouts.
+func (b *Bridge) readServer() {
+	for {
+		b.toMesh.room()
+		select {
+		case <-b.ctx.Done():
+			return
+		case m := <-b.fromServer:
+			b.do(func(now mono.Time) {
+				b.received(now, m)
+				for range min(len(b.fromServer), maxBatch) {
+					b.received(now, <-b.fromServer)
+				}
+			})
+		}
+	}
+}
+
+// received passes a message to the engine. The caller must hold mu.
+func (b *Bridge) received(now mono.Time, m *nats.Msg) {
+	if m.Subject == "" {
+		b.engine.Confirmed(now, mono.Time(binary.BigEndian.Uint64(m.Data)))
+		b.confirmed = binary.BigEndian.Uint64(m.Data[8:])
+		return
+	}
+	b.engine.Receive(now, &engine.Message{Subject: m.Subject, Reply: m.Reply, Header: m.Header, Data: m.Data})
+}

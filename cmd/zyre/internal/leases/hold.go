@@ -78,6 +78,9 @@ func (h *holder) options() (opts lease.Options, err error) {
 	if len(opts.Voters) == 0 {
 		return opts, cli.Usagef("want the --voter of each node that votes: three or five IDs")
 	}
+	if h.wait < 0 {
+		return opts, cli.Usagef("--wait %v: must not be negative", h.wait)
+	}
 	level := "info" // a user also wants to know who holds the lease
 	if h.cmd.Flags().Changed("log-level") {
 		level = h.flags.LogLevel

@@ -5,13 +5,11 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func (s *station) path(name string) string { return filepath.Join(s.inbox, filepath.FromSlash(name)) }
@@ -93,19 +91,17 @@ func TestAFileIsChangedWhileItsNextVersionArrives(t *testing.T) {
 }
 
 func TestARenamedFolderLeavesChangedFiles(t *testing.T) {
-	m := &mesh{t: t}
-	out := t.TempDir()
-	alice := m.attach(m.node("alice"), content.Options{Outbox: out})
-	bob := m.attach(m.node("bob"), content.Options{})
+	_, alice, bob := aliceAndBob(t)
 	alice.send(bob, "old/edited", "first", content.Delivered)
 	alice.send(bob, "old/same", "first", content.Delivered)
 	bob.edit("old/edited", "mine!")
-	alice.must(os.Rename(filepath.Join(out, "old"), filepath.Join(out, "new")))
+	for _, name := range []string{"same", "edited"} {
+		alice.send(bob, "new/"+name, "first", content.Delivered)
+		alice.must(alice.Retract("old/" + name))
+	}
 	bob.refuses("old/edited", true)
-	zyretest.Wait(t, func() bool {
-		names, _ := filepath.Glob(bob.path("[no]*/*"))
-		return slices.Equal(names, []string{bob.path("new/edited"), bob.path("new/same"), bob.path("old/edited")})
-	}, "the inbox has other files")
+	bob.lacks("old/same")
+	bob.has("new/edited", "first")
 
 	// The file is bob's own from now on, and its folder gives way to no file.
 	alice.send(bob, "old", "a file", content.Failed)

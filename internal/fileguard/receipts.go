@@ -22,8 +22,9 @@ const maxOldLines = 1000
 // Receipts record which sender has delivered each file of a folder, and with which content.
 // Their file has one Receipt in JSON on each line. The last line of a name counts.
 type Receipts struct {
-	root *os.Root
-	name string // of the file, in root
+	root   *os.Root
+	name   string // of the file, in root
+	format Format
 
 	mu    sync.Mutex
 	of    map[string]Receipt // guarded by mu; by name in the folder
@@ -34,11 +35,19 @@ type Receipts struct {
 
 // A Receipt says what was delivered under a name.
 type Receipt struct {
-	Name   string `json:"name"`
-	Sender string `json:"sender,omitempty"` // a key or the name of a node; empty if the name is free
-	SHA256 string `json:"sha256,omitempty"` // in hex, zeros if unknown; the first releases wrote none
-	// Before is the SHA-256 of the version that is being replaced. A crash may leave either.
-	Before string `json:"before,omitempty"`
+	Name   string
+	Sender string // empty if the name is free
+	SHA256 string // in hex, zeros if unknown; the first releases wrote none
+	Before string // the SHA-256 of the version that is being replaced; a crash may leave either
+}
+
+// A Format converts between receipts and the lines of their file. It belongs to the package that
+// owns the file.
+type Format interface {
+	// Line returns a value that has only strings, to be written as JSON.
+	Line(Receipt) any
+	// Parse reads the JSON of a line.
+	Parse(line []byte) (Receipt, error)
 }
 
 // Covers reports whether a file with that digest is as it was delivered.
@@ -57,12 +66,12 @@ func (r Receipt) Digest() (digest filemq.SHA256) {
 // Open reads the receipts of a folder from the file with that name in it, or creates the file.
 // first is the result of FirstDigests. It completes the receipts of the first releases, which
 // have no digest.
-func Open(dir, name string, first map[string]filemq.SHA256) (*Receipts, error) {
+func Open(dir, name string, format Format, first map[string]filemq.SHA256) (*Receipts, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, err
 	}
-	s := &Receipts{root: root, name: name, of: map[string]Receipt{}}
+	s := &Receipts{root: root, name: name, format: format, of: map[string]Receipt{}}
 	err = s.read()
 	if err == nil {
 		s.addDigests(first)
@@ -96,8 +105,8 @@ func (s *Receipts) read() error {
 	lines := bufio.NewReader(file)
 	for {
 		line, err := lines.ReadBytes('\n')
-		var r Receipt
-		if json.Unmarshal(line, &r) == nil {
+		r, damaged := s.format.Parse(line)
+		if damaged == nil {
 			s.put(r)
 		}
 		if errors.Is(err, io.EOF) {
@@ -149,7 +158,7 @@ func (s *Receipts) rewrite() error {
 	w := bufio.NewWriter(file)
 	enc := json.NewEncoder(w)
 	for _, r := range s.of {
-		_ = enc.Encode(r) // w keeps the error
+		_ = enc.Encode(s.format.Line(r)) // w keeps the error
 	}
 	err = w.Flush()
 	if e := file.Sync(); !errors.Is(e, errors.ErrUnsupported) && !errors.Is(e, syscall.EINVAL) { // else the file system can't flush
@@ -182,7 +191,7 @@ func (s *Receipts) Put(r Receipt) error {
 	if old == r || !exists && r.Sender == "" {
 		return nil
 	}
-	text, _ := json.Marshal(r) // it has only strings
+	text, _ := json.Marshal(s.format.Line(r)) // it has only strings
 	if s.torn {
 		text = append([]byte{'\n'}, text...)
 	}

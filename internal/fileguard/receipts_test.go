@@ -2,18 +2,33 @@ package fileguard
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
 	"strconv"
 	"testing"
 
+	"go.uber.org/goleak"
+
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// plain is a Format whose lines are the receipts themselves.
+type plain struct{}
+
+func (plain) Line(r Receipt) any { return r }
+
+func (plain) Parse(line []byte) (r Receipt, err error) {
+	err = json.Unmarshal(line, &r)
+	return r, err
+}
+
 func TestTheFileOfReceiptsShrinks(t *testing.T) {
 	dir := t.TempDir()
-	s, err := Open(dir, "receipts", nil)
+	s, err := Open(dir, "receipts", plain{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +43,7 @@ func TestTheFileOfReceiptsShrinks(t *testing.T) {
 	if n := bytes.Count(text, []byte("\n")); n > maxOldLines+10 {
 		t.Errorf("%d lines for two files", n)
 	}
-	if s, err = Open(dir, "receipts", nil); err != nil {
+	if s, err = Open(dir, "receipts", plain{}, nil); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Close(); err != nil || len(s.of) != 2 || s.Get("first").Sender != "ann" || s.Get("last").Sender != "bob" {
@@ -45,7 +60,7 @@ func TestReceiptsAfterACrash(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "receipts"), []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := Open(dir, "receipts", nil)
+	s, err := Open(dir, "receipts", plain{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,6 +2,7 @@ package files
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -18,9 +19,31 @@ import (
 const (
 	// receiptsName is the file in DST with the digests of what was copied.
 	receiptsName = ".filemq/receipts"
-	// trackSender is the sender in these receipts.
+	// trackSender is the sender of all these receipts.
 	trackSender = "track"
 )
+
+// copyLine is a line of that file. A name without a digest is free.
+type copyLine struct {
+	Name   string `json:"name"`
+	SHA256 string `json:"sha256,omitempty"`
+	Before string `json:"before,omitempty"`
+}
+
+// copiesFormat is the fileguard.Format of that file.
+type copiesFormat struct{}
+
+func (copiesFormat) Line(r fileguard.Receipt) any { return copyLine{r.Name, r.SHA256, r.Before} }
+
+func (copiesFormat) Parse(text []byte) (fileguard.Receipt, error) {
+	var line copyLine
+	err := json.Unmarshal(text, &line)
+	r := fileguard.Receipt{Name: line.Name, SHA256: line.SHA256, Before: line.Before}
+	if r.SHA256 != "" {
+		r.Sender = trackSender
+	}
+	return r, err
+}
 
 // A trackedCopy is the folder DST of "track". A copy that a user has changed is never lost: it
 // stays if SRC deletes the file, and gets another name if SRC replaces it.
@@ -40,7 +63,7 @@ func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
 	if err != nil {
 		return nil, err
 	}
-	receipts, err := fileguard.Open(dir, filepath.FromSlash(receiptsName), nil)
+	receipts, err := fileguard.Open(dir, filepath.FromSlash(receiptsName), copiesFormat{}, nil)
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}

@@ -69,8 +69,8 @@ func (b *Box) shutDown() {
 	defer b.abort()
 	handlersErr := b.closeServices()
 	b.unhook()
-	b.end(zyre.ErrClosed)
 	b.do(func(mono.Time) {
+		b.end(zyre.ErrClosed) // With this cause, receivers finish the letters under way.
 		b.engine.Close()
 		b.alarm.Stop()
 	})

@@ -105,8 +105,10 @@ func (o *Outbox) bound(l *Letter) zre.ID {
 // the head of a chain.
 func (o *Outbox) mayMoveOn(c *Chain) bool {
 	here := o.instancesOf(c.Letter.Service)
-	hasUntried := len(without(here, c.failed...)) > 0 && len(c.failed) <= len(here)
-	return hasUntried && o.bound(&c.Letter).IsZero()
+	if peer := o.bound(&c.Letter); !peer.IsZero() {
+		return !slices.Contains(c.failed, peer)
+	}
+	return len(without(here, c.failed...)) > 0 && len(c.failed) <= len(here)
 }
 
 // dispatch chooses the receiver for an idle chain, and reports whether its head leaves now.

@@ -1,0 +1,160 @@
+package letters_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/servicetest"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func failing(context.Context, *letters.Delivery) ([]byte, error) { return nil, errors.New("no paper") }
+
+func hanging(ctx context.Context, _ *letters.Delivery) ([]byte, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func TestAFailureIsReportedAtBothEnds(t *testing.T) {
+	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
+		wantReason := func(key, want string) {
+			t.Helper()
+			if got := ann.status(key).Reason; !strings.Contains(got, want) {
+				t.Errorf("the reason is %q, want %q", got, want)
+			}
+		}
+		first := ann.writes(bob, "first")
+		second := ann.writes(bob, "second")
+		wantReason(first, "has not been reached")
+		bob.handles("inbox", failing)
+		time.Sleep(5 * time.Second)
+		ann.wantLog("no paper", first)
+		bob.wantLog("no paper", first)
+		wantReason(first, "no paper")
+		wantReason(second, "an earlier letter")
+	})
+}
+
+func TestALetterLeavesAnInstanceThatFails(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
+		bob.handles("print", failing)
+		first := ann.posts(letters.Letter{Service: "print", Body: []byte("one")})
+		time.Sleep(time.Minute)
+		ann.reopen(func() {})
+		got := newOffice(t, lan, "cat").takes("print")
+		second := ann.posts(letters.Letter{Service: "print", Body: []byte("two")})
+		ann.wantState(2*time.Second, first, letters.Done)
+		ann.wantState(0, second, letters.Done)
+		wantList(t, got.list(), "one", "two")
+	})
+}
+
+// The sender restarts while a node handles its letter, and meets another node first.
+func TestALetterStaysWithTheNodeThatMayHaveIt(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
+		var runs atomic.Int32
+		bob.handles("print", func(context.Context, *letters.Delivery) ([]byte, error) {
+			runs.Add(1)
+			time.Sleep(time.Minute)
+			return nil, nil
+		})
+		key := ann.posts(letters.Letter{Service: "print"})
+		time.Sleep(time.Second)
+		other := newOffice(t, lan, "cat").takes("print")
+		ann.abort()
+		ann.Stop()
+		far := zyretest.Link{Delay: 500 * time.Millisecond}
+		lan.SetLink(ann.Host.Host, bob.Host.Host, far)
+		lan.SetLink(bob.Host.Host, ann.Host.Host, far)
+		ann.Start()
+		ann.open()
+		ann.wantState(2*time.Minute, key, letters.Done)
+		if runs.Load() != 1 || len(other.list()) > 0 {
+			t.Errorf("the first node has run the letter %d times, and the other %d times", runs.Load(), len(other.list()))
+		}
+	})
+}
+
+func TestALetterWaitsUntilTheNodeThatMayHaveItExits(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
+		bob.handles("print", func(context.Context, *letters.Delivery) ([]byte, error) {
+			time.Sleep(2 * time.Minute) // outlasts its service
+			return nil, nil
+		})
+		key := ann.posts(letters.Letter{Service: "print"})
+		time.Sleep(time.Second)
+		newOffice(t, lan, "cat").takes("print")
+		bob.Close(t.Context())
+		ann.wantState(time.Minute, key, letters.Sent)
+		ann.wantLog("may have handled it")
+		bob.Stop()
+		ann.wantState(2*time.Second, key, letters.Done)
+	})
+}
+
+func TestAStuckReceiverHoldsUpNoOther(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
+		cat := newOffice(t, lan, "cat")
+		cat.takes("inbox")
+		bob.takes("print")
+		bob.handles("inbox", hanging)
+		for i := range 100 {
+			ann.posts(letters.Letter{To: bob.ID(), Lane: fmt.Sprint(i)})
+		}
+		time.Sleep(2 * time.Second)
+		ann.wantState(time.Second, ann.writes(cat, "hello"), letters.Done)
+		ann.wantState(time.Second, ann.posts(letters.Letter{To: bob.ID(), Service: "print"}), letters.Done)
+	})
+}
+
+func TestAHandlerHasAnHour(t *testing.T) {
+	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
+		var runs atomic.Int32
+		bob.handles("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
+			if runs.Add(1) == 1 {
+				return hanging(ctx, d)
+			}
+			return nil, nil
+		})
+		key := ann.writes(bob, "hello")
+		ann.wantState(59*time.Minute, key, letters.Sent)
+		ann.wantState(2*time.Minute, key, letters.Done)
+	})
+}
+
+func TestANameMeansTheNodeThatTakesLetters(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
+		wantID := func(want zyre.ID) {
+			t.Helper()
+			time.Sleep(3 * time.Second)
+			if id, _, err := letters.Find(ann.path(), "bob"); err != nil || id != want {
+				t.Errorf("bob is %v (%v), want %v", id, err, want)
+			}
+		}
+		namesake := func(id zyre.ID, groups ...string) {
+			lan.Host(fmt.Sprint("h", id[0]), func(ctx context.Context, _ string) error {
+				node := servicetest.Must(zyre.Start(ctx, zyre.Config{Name: "bob", ID: id, Groups: groups, Discard: true}))
+				<-ctx.Done()
+				return node.Close(ctx)
+			})
+		}
+		bob.takes("inbox")
+		first := bob.ID()
+		wantID(first)
+		bob.abort()
+		bob.Stop()
+		ann.reopen(func() {})
+		namesake(zyre.ID{1}, "@upper")
+		wantID(first)
+		namesake(zyre.ID{2}, "@inbox")
+		wantID(zyre.ID{2})
+		ann.wantLog("a name has changed to a new ID", first.String())
+	})
+}

@@ -1,12 +1,16 @@
 package post
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestLetters(t *testing.T) {
@@ -38,4 +42,84 @@ func TestLetters(t *testing.T) {
 		t.Errorf("a box in use: %s", text)
 	}
 	bob.Want("the box is in use")
+}
+
+// The box is new, and has never met the receiver.
+func TestParallelPostsAllArrive(t *testing.T) {
+	t.Parallel()
+	m := newMesh(t)
+	ann := m.inbox("ann", "ann")
+	var all sync.WaitGroup
+	for worker := range 8 {
+		all.Go(func() {
+			for n := range 3 {
+				m.want(cli.ExitOK, "delivered", "post", "bob", "ann", fmt.Sprintf("letter %d.%d", worker, n), "--wait", "1m")
+			}
+		})
+	}
+	all.Wait()
+	if got := strings.Count(ann.Stdout.String(), ": letter "); got != 24 {
+		t.Errorf("%d letters have arrived:\n%s", got, ann.Stdout)
+	}
+}
+
+func TestParallelPostsToAnAbsentReceiver(t *testing.T) {
+	t.Parallel()
+	m := newMesh(t)
+	var all sync.WaitGroup
+	for range 8 {
+		all.Go(func() { m.want(cli.ExitOK, "waits in the box", "post", "bob", "@print", "page", "--wait", "100ms") })
+	}
+	all.Wait()
+	if got := strings.Count(m.want(cli.ExitOK, "", "letters ls", "bob"), "@print"); got != 8 {
+		t.Errorf("%d letters wait", got)
+	}
+}
+
+func TestAnInboxWaitsForAPostButNotForAnInbox(t *testing.T) {
+	t.Parallel()
+	m := newMesh(t)
+	post := m.start("post", "bob", "bob", nobody, "hello", "--wait", "1m", "--json")
+	post.Want("READY")
+	inbox := m.start("inbox", "bob", "bob")
+	inbox.Stderr.Await("waiting for")
+	post.Interrupt()
+	inbox.Want("takes letters")
+	m.want(cli.ExitFailure, "another program has this box open", "inbox", "bob")
+}
+
+func TestANameMeansTheNodeThatTakesLetters(t *testing.T) {
+	t.Parallel()
+	m := newMesh(t)
+	m.inbox("ann", "printer", "--service", "print")
+	m.want(cli.ExitFailure, "takes", "post", "bob", "ann", "too early", "--wait", "500ms")
+	ann := m.inbox("ann", "ann")
+	m.want(cli.ExitOK, "delivered", "post", "bob", "ann", "first", "--wait", "1m")
+	ann.Interrupt()
+
+	// Ann has a new box. One post finds that out, and another one is told by the box.
+	for _, box := range []string{"second", "third"} {
+		ann = m.inbox("ann", box)
+		if box == "third" {
+			m.inbox("bob", "bob")
+			want, _ := letters.NodeID(m.box(box))
+			zyretest.Wait(t, func() bool {
+				id, _, _ := letters.Find(m.box("bob"), "ann")
+				return id == want
+			}, "the name stays with the old ID")
+		}
+		m.want(cli.ExitOK, "the ID of ann has changed", "post", "bob", "ann", "to the "+box, "--wait", "1m")
+		ann.Want("to the " + box)
+		ann.Interrupt()
+	}
+}
+
+func TestImpossibleReceiversAreRefused(t *testing.T) {
+	t.Parallel()
+	m := newMesh(t)
+	for _, to := range []string{"@print.color", "@", "@inbox", "", strings.Repeat("0", 32), strings.Repeat("x", 256)} {
+		m.want(cli.ExitUsage, "want", "post", "bob", to, "hello")
+	}
+	m.want(cli.ExitUsage, "without an endpoint", "inbox", "bob", "--service", "print.color")
+	m.want(cli.ExitUsage, "--tries", "inbox", "bob", "--tries", "-1")
 }

@@ -11,7 +11,9 @@
 //
 // When Post has returned, the letter is on disk, and survives a power failure. It is sent
 // as soon as the receiver is connected, and repeated until the receiver has acknowledged
-// or refused it, or 30 days have passed. Letters to one receiver arrive in order.
+// or refused it, or 30 days have passed. Letters to one receiver arrive in order. Failures and
+// expiry are logged, and [Box.Letters] says why a letter waits. If the wall clock jumps, letters
+// keep the time that they had left.
 //
 // # Once, or twice
 //
@@ -25,5 +27,5 @@
 // Nothing moves while the sender is off. Order holds between letters to one receiver, and a
 // letter that fails for good lets the next one pass. A letter that was sent and then
 // expired, or was canceled, may have been handled. A letter to a service may be handled by
-// two instances if the network split at the wrong moment.
+// two instances if the first one exits or is cut off before its answer arrives.
 package letters

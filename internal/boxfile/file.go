@@ -27,6 +27,7 @@ var ErrClosed = errors.New("the file is closed")
 // Codes of SQLite's errors.
 const (
 	busy        = 5  // SQLITE_BUSY: another connection has a lock
+	ioFailure   = 10 // SQLITE_IOERR: also means that the index of the log finds no room
 	corrupt     = 11 // SQLITE_CORRUPT: some pages cannot be read
 	notDatabase = 26 // SQLITE_NOTADB
 )
@@ -73,6 +74,9 @@ func Open(ctx context.Context, path string, watch func(error)) (*File, error) {
 	f.ctx, f.end = context.WithCancelCause(context.Background())
 	if err := f.open(ctx, path); err != nil {
 		f.end(ErrClosed)
+		if sqliteCode(err) == ioFailure {
+			err = fmt.Errorf("%w: the disk may be full", err)
+		}
 		return nil, fmt.Errorf("%s: %w", path, errors.Join(err, f.closeDatabases()))
 	}
 	f.slow = time.AfterFunc(time.Hour, func() { f.watch(errSlow) })
@@ -102,7 +106,7 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 	if err := f.whileBusy(ctx, func() error { return f.prepare(ctx) }); err != nil {
 		return err
 	}
-	for _, text := range []string{insertLetter, countNew, markSent, markNext, settleOne, insertReceipt} {
+	for _, text := range []string{insertLetter, countNew, markSent, markNext, settleOne, noteWaited, insertReceipt} {
 		if err := f.whileBusy(ctx, func() error { return f.heat(f.write, text) }); err != nil {
 			return err
 		}

@@ -108,8 +108,9 @@ type Ended struct {
 const (
 	settle = "UPDATE letters SET state = ?1, answer = ?2, body = NULL, reason = CASE WHEN ?1 IN ('done', 'failed') THEN ?3" +
 		" WHEN state = 'sent' THEN 'it was sent, and may have been handled' ELSE 'it was never sent' END WHERE " + unsettled + " AND "
-	returning = " RETURNING key, chain, service, reason, peer, seq, size, posted"
-	settleOne = settle + "seq = ?4" + returning
+	returning  = " RETURNING key, chain, service, reason, peer, seq, size, posted"
+	noteWaited = "INSERT INTO letters_notes(seq, waited) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET waited = ?2"
+	settleOne  = settle + "seq = ?4" + returning
 )
 
 // Settle ends a letter, unless it is settled.
@@ -135,7 +136,7 @@ func (t *Tx) ended(rows *sql.Rows, err error, end *Ending) ([]Ended, error) {
 			t.tally.Bytes -= l.size
 		}
 		if waited := end.Wall - l.posted; err == nil && waited > end.Promptly {
-			_, err = t.tx.Exec("INSERT INTO letters_notes(seq, waited) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET waited = ?2", l.seq, waited)
+			_, err = t.stmt(noteWaited).Exec(l.seq, waited)
 		}
 	}
 	return all, err

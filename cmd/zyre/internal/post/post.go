@@ -199,15 +199,6 @@ func (p *poster) followName(ctx context.Context) error {
 	return p.post(ctx)
 }
 
-// head returns the letter that goes next in the chain of the post's letter, or nil.
-func (p *poster) head() (*boxfile.Status, error) {
-	own, err := p.file.Status(p.key)
-	if err != nil {
-		return nil, err
-	}
-	return p.file.Head(own.Chain)
-}
-
 // result is what has become of a letter, as --json prints it.
 type result struct {
 	Type   string `json:"type"`
@@ -244,7 +235,7 @@ func (p *poster) tell(waiting string) error {
 
 // obstacle returns the failure that holds up the letter, or "".
 func (p *poster) obstacle() string {
-	head, err := p.head()
+	head, err := p.pending()
 	switch {
 	case err != nil:
 		return err.Error()

@@ -21,7 +21,8 @@ type sender struct {
 	node *zyre.Node
 }
 
-// send posts the letter if it is not in the box yet, and waits for its answer.
+// send posts the letter if it is not in the box yet, and waits for its answer. wait is the time
+// that the receiver has to appear.
 func (s *sender) send(ctx context.Context, wait time.Duration) error {
 	if !s.addressed() {
 		if err := s.meet(ctx, wait); err != nil {
@@ -45,10 +46,25 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 	if !s.isThere() {
 		return s.tell("the receiver is not connected: the letter waits in the box")
 	}
-	short, cancel := whileSending(ctx, s.node, len(s.letter.Body), wait+reach.ConnectTime(s.node)+s.meetingTime())
-	defer cancel()
-	_, _ = s.open.Answer(short, s.key) // tell reads the outcome.
+	if err := s.awaitAnswer(ctx); err != nil {
+		return err
+	}
 	return s.tell(unacknowledged)
+}
+
+// awaitAnswer waits until the letter is settled, or until it and those before it stand still.
+func (s *sender) awaitAnswer(ctx context.Context) error {
+	for ahead := int64(0); ctx.Err() == nil; {
+		head, err := s.pending()
+		if err != nil || head == nil || head.Seq == ahead {
+			return err
+		}
+		ahead = head.Seq
+		short, cancel := whileSending(ctx, s.node, head.Size, s.wait+reach.ConnectTime(s.node)+s.meetingTime(head))
+		_, _ = s.open.Answer(short, s.key) // The next round reads the outcome.
+		cancel()
+	}
+	return nil
 }
 
 // inboxes returns the peers that take letters.
@@ -91,10 +107,9 @@ func (s *sender) hasNamesake() bool {
 	return s.name != "" && slices.ContainsFunc(s.inboxes(), func(p zyre.Peer) bool { return p.Name == s.name })
 }
 
-// meetingTime returns how long the box may wait for a node that had an earlier letter.
-func (s *sender) meetingTime() time.Duration {
-	head, err := s.head()
-	if err != nil || head == nil || !head.To.IsZero() {
+// meetingTime returns how long the box may wait for a node that may have had a letter.
+func (s *sender) meetingTime(head *boxfile.Status) time.Duration {
+	if !head.To.IsZero() {
 		return 0
 	}
 	for _, id := range append(head.Doubts, head.Last) {

@@ -7,60 +7,76 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// time is the median of the members' clocks.
+const (
+	// maxAhead is how far a stamp may be ahead of the time of the map, and still be believed.
+	maxAhead = 10 * time.Minute
+	// A clock before the year 1990 has never been set. One after the year 6429 leaves too
+	// little room in a stamp.
+	firstMillis = 631_152_000_000
+	lastMillis  = 1<<47 - 1
+)
+
+// time is the time of the map: the median of the members' clocks.
 func (m *Map) time(now int64) int64 { return now + m.ahead }
 
-// Clock notes what another member's clock says.
+// Clock notes what a member's clock says. If now is a steady clock, which keeps a TTL exact
+// when the wall clock jumps, then pass the wall clock here with this member's own ID.
 func (m *Map) Clock(now int64, member zre.ID, says int64) {
 	m.clocks[member] = says - now
 	m.setTime(now)
 }
 
+// setTime takes the median of the clocks that are set. Between two in the middle, it stays as
+// close to this member's clock as it can. If no clock is set, the time runs on.
 func (m *Map) setTime(now int64) {
-	all := []int64{0}
-	for _, ahead := range m.clocks { // in any order
-		all = append(all, ahead)
-	}
-	slices.Sort(all)
-	before := m.ahead
-	m.ahead = all[len(all)/2]
-	limit := uint64(m.time(now)+maxAhead.Milliseconds()+1) << 16
-	if m.highest >= limit {
-		m.highest = 0
-		for _, e := range m.entries(func(e *Entry) bool { return e.Stamp.Time < limit }) {
-			m.highest = e.Stamp.Time
+	own := m.clocks[m.id]
+	votes := []int64{own}
+	for id, ahead := range m.clocks { // in any order
+		if id != m.id {
+			votes = append(votes, ahead)
 		}
-		m.rewrite(now, func(e *Entry) bool { return e.Stamp.Time >= limit })
-	} else if m.ahead > before && m.peak > 0 {
-		m.highest = max(m.highest, min(m.peak, limit-uint64(time.Minute.Milliseconds())<<16))
-		m.peak = 0
-		m.rewrite(now, func(e *Entry) bool { return e.Bound && e.Stamp.Writer == m.id })
-		m.peak = 0
+	}
+	votes = slices.DeleteFunc(votes, func(ahead int64) bool { return now+ahead < firstMillis || now+ahead > lastMillis })
+	if len(votes) == 0 {
+		return
+	}
+	slices.Sort(votes)
+	m.ahead = min(max(own, votes[(len(votes)-1)/2]), votes[len(votes)/2])
+	m.dropHighestAhead(now)
+}
+
+// isAhead reports whether the time of a stamp is too far in the future. A member that does not
+// know the time believes every stamp.
+func (m *Map) isAhead(now int64, stampTime uint64) bool {
+	return m.time(now) >= firstMillis && int64(stampTime>>16) > m.time(now)+maxAhead.Milliseconds()
+}
+
+// dropHighestAhead keeps the stamps of a wrong clock from spreading to other keys.
+func (m *Map) dropHighestAhead(now int64) {
+	if m.isAhead(now, m.highest) {
+		m.highest = 0
 	}
 }
 
-// rewrite gives entries a stamp of now: those that are too far ahead of the map's new time,
-// which others would refuse, and our bound ones when that time rises again, since some
-// members may have kept their former stamps. Entries bound to others are removed, because
-// their owners write them again.
-func (m *Map) rewrite(now int64, which func(*Entry) bool) {
-	for _, old := range m.entries(which) {
-		if m.items[old.Key].held(old) != old {
-			continue // forgotten meanwhile
-		}
-		if old.Bound && old.Stamp.Writer != m.id {
-			m.replace(old, nil, false)
-			continue
-		}
-		if old.Bound {
-			m.peak = max(m.peak, old.Stamp.Time)
-		}
-		var ttl time.Duration
-		if old.ends > 0 {
-			ttl = time.Duration(old.ends-old.Stamp.Millis()) * time.Millisecond
-		}
-		e := newEntry(old.Key, old.Value, old.deleted, m.nextStamp(now), ttl, old.Bound, []*Entry{old})
-		m.replace(old, e, false)
-		m.shouts = append(m.shouts, e)
+// nextStamp returns the stamp of a write over some entries. It is greater than theirs, whatever
+// the clocks say.
+func (m *Map) nextStamp(now int64, writer zre.ID, over []*Entry) Stamp {
+	m.dropHighestAhead(now)
+	next := max(uint64(max(m.time(now), 0))<<16, m.highest+1)
+	for _, e := range over {
+		next = max(next, e.Stamp.Time+1)
+	}
+	if writer != m.id {
+		// Two members that write for one peer at the same time must not make the same stamp.
+		next += m.offset
+	}
+	m.saw(now, next)
+	return Stamp{next, writer}
+}
+
+// saw makes later stamps greater than this one, unless it is too far ahead.
+func (m *Map) saw(now int64, stampTime uint64) {
+	if !m.isAhead(now, stampTime) {
+		m.highest = max(m.highest, stampTime)
 	}
 }

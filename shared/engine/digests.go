@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
@@ -8,6 +9,10 @@ import (
 
 // countAll adds the entries to the digests that these lack.
 func (m *Map) countAll() {
+	if !m.uncounted {
+		return
+	}
+	m.uncounted = false
 	for key, it := range m.items { // in any order
 		e := it.shared
 		if e == nil || e.counted != 0 {
@@ -42,11 +47,13 @@ func (m *Map) Differing(request []byte) ([]*Entry, error) {
 	if len(request) != 0 && len(request) != digestSize {
 		return nil, fmt.Errorf("want no request, or one of %d bytes", digestSize)
 	}
-	if len(request) > 0 {
-		m.countAll()
+	own := m.owners[m.id].sorted()
+	if len(request) == 0 {
+		return append(own, m.Shared()...), nil
 	}
-	own := m.entries(func(e *Entry) bool { return e.Bound && e.Stamp.Writer == m.id })
-	return append(own, m.entries(func(e *Entry) bool {
-		return !e.Bound && (len(request) == 0 || binary.BigEndian.Uint64(request[8*int(e.bucket):]) != m.digests[e.bucket])
-	})...), nil
+	if bytes.Equal(request, m.Digests()) {
+		return own, nil
+	}
+	differs := func(e *Entry) bool { return binary.BigEndian.Uint64(request[8*int(e.bucket):]) != m.digests[e.bucket] }
+	return append(own, m.entries(differs)...), nil
 }

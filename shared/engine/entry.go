@@ -36,12 +36,16 @@ func (s Stamp) Compare(t Stamp) int {
 func (s Stamp) String() string { return string(s.append(nil)) }
 
 func (s Stamp) append(b []byte) []byte {
-	b = hex.AppendEncode(b, binary.BigEndian.AppendUint64(nil, s.Time))
+	var time [8]byte
+	binary.BigEndian.PutUint64(time[:], s.Time)
+	b = hex.AppendEncode(b, time[:])
 	return hex.AppendEncode(append(b, '-'), s.Writer[:])
 }
 
+func isUpper(c byte) bool { return c-'A' <= 'Z'-'A' }
+
 func parseStamp(b []byte) (s Stamp, ok bool) {
-	if len(b) != stampSize || b[16] != '-' || bytes.ContainsAny(b, "ABCDEF") {
+	if len(b) != stampSize || b[16] != '-' || slices.ContainsFunc(b, isUpper) {
 		return s, false
 	}
 	var time [8]byte
@@ -62,7 +66,7 @@ type Entry struct {
 	bucket  uint8
 	message []byte // carries the entry; Value is its end
 	seen    []Stamp
-	ends    int64  // milliseconds since 1970; 0: never
+	ends    int64  // by the stamp until a map takes the entry, and then by its member's clock; 0: never
 	counted uint64 // what it adds to the digest of its bucket; 0: not yet counted
 	index   int    // in the queue of entries that end, plus 1
 }
@@ -72,6 +76,10 @@ func (e *Entry) Deleted() bool { return e == nil || e.deleted }
 
 // Message returns the message that tells others of an entry. It must not be changed.
 func (e *Entry) Message() []byte { return e.message }
+
+// Ends returns when the TTL of a value is over, by the clock of the member that holds it; false
+// if there is no TTL.
+func (e *Entry) Ends() (now int64, ok bool) { return e.ends, e.ends > 0 && !e.deleted }
 
 func (e *Entry) size() int64 { return int64(len(e.message)) }
 
@@ -137,7 +145,8 @@ func (e *Entry) setMessage(message []byte, value int) {
 	if e.deleted {
 		message = message[:head:head]
 	}
-	e.message, e.Value = message, message[head:]
+	e.message = message
+	e.Value = message[head:]
 }
 
 func parseSeen(text []byte) (all []Stamp) {
@@ -152,16 +161,17 @@ func parseSeen(text []byte) (all []Stamp) {
 }
 
 // newEntry makes an entry that this member writes over those that it holds.
-func newEntry(key string, value []byte, deleted bool, stamp Stamp, ttl time.Duration, bound bool, over []*Entry) *Entry {
-	e := &Entry{Stamp: stamp, Key: key, Bound: bound, deleted: deleted, seen: seenBy(stamp.Writer, over)}
+func newEntry(u update, stamp Stamp, over []*Entry) *Entry {
+	e := &Entry{Stamp: stamp, Key: u.key, Bound: u.bound, deleted: u.deleted, seen: seenBy(stamp.Writer, over)}
 	verb := "SET"
-	if deleted {
-		verb, value = "DEL", nil
+	if u.deleted {
+		verb = "DEL"
 	}
-	b := wire.AppendFirst(make([]byte, 0, headSize+len(key)+len(e.seen)*(stampSize+1)+len(value)), Magic, verb, key)
+	b := make([]byte, 0, headSize+len(u.key)+len(e.seen)*(stampSize+1)+len(u.value))
+	b = wire.AppendFirst(b, Magic, verb, u.key)
 	b = append(stamp.append(append(b, "stamp: "...)), '\n')
-	if ttl > 0 {
-		ms := max(1, ttl.Milliseconds())
+	if u.ttl > 0 {
+		ms := max(1, u.ttl.Milliseconds())
 		b = wire.AppendNumber(b, "ttl", ms)
 		e.ends = stamp.Millis() + ms
 	}
@@ -171,10 +181,10 @@ func newEntry(key string, value []byte, deleted bool, stamp Stamp, ttl time.Dura
 	if len(e.seen) > 0 {
 		b = append(b, '\n')
 	}
-	if bound {
+	if u.bound {
 		b = wire.AppendLine(b, "bound", "yes")
 	}
-	e.setMessage(wire.AppendBody(b, value), len(value))
+	e.setMessage(wire.AppendBody(b, u.value), len(u.value))
 	return e
 }
 
@@ -183,7 +193,8 @@ func newEntry(key string, value []byte, deleted bool, stamp Stamp, ttl time.Dura
 func seenBy(writer zre.ID, over []*Entry) (seen []Stamp) {
 	var all []Stamp
 	for _, e := range over {
-		if all = append(all, e.seen...); e.Stamp.Writer != writer {
+		all = append(all, e.seen...)
+		if e.Stamp.Writer != writer {
 			all = append(all, e.Stamp)
 		}
 	}

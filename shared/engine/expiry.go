@@ -39,22 +39,35 @@ func (m *Map) Next() (now int64, ok bool) {
 	if len(m.expiry) == 0 {
 		return 0, false
 	}
-	return m.expiry[0].ends - m.ahead, true
+	return m.expiry[0].ends, true
 }
 
 // Tick ends entries whose time is over. Each member does so by itself: the entry keeps
 // its stamp, and nobody has to be told.
 func (m *Map) Tick(now int64) {
-	for len(m.expiry) > 0 && m.expiry[0].ends <= m.time(now) {
+	for len(m.expiry) > 0 && m.expiry[0].ends <= now {
 		ended := *m.expiry[0]
 		ended.expire()
 		m.replace(m.expiry[0], &ended, false)
 	}
 }
 
+// ttl returns the TTL in milliseconds of an entry that no map has taken yet.
+func (e *Entry) ttl() int64 { return e.ends - e.Stamp.Millis() }
+
+// endAfter lets an entry end some milliseconds from now, whatever other clocks say later.
+func (e *Entry) endAfter(now, left int64) {
+	e.ends = max(now+left, 1)
+	if left <= 0 {
+		e.expire()
+	}
+}
+
 // expire makes an entry a deleted one with the same stamp.
 func (e *Entry) expire() {
 	rest := e.message[len(Magic+" SET") : len(e.message)-len(e.Value)]
-	e.deleted, e.counted, e.index = true, 0, 0
+	e.deleted = true
+	e.counted = 0
+	e.index = 0
 	e.setMessage(append([]byte(Magic+" DEL"), rest...), 0)
 }

@@ -2,38 +2,12 @@ package engine
 
 import (
 	"cmp"
-	"errors"
+	"crypto/sha256"
+	"encoding/binary"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/zyremesh/go-zyre/zre"
-)
-
-// Limits bound a map. Zero fields mean the defaults named here.
-type Limits struct {
-	Entries    int   // 1 000 000
-	Bytes      int64 // 256 MiB
-	Value      int   // 1 MiB
-	Deleted    int   // deleted entries that are remembered: 100 000
-	Bound      int   // bound entries of one member: 10 000
-	BoundBytes int64 // of these: 16 MiB
-}
-
-func (l Limits) withDefaults() Limits {
-	return Limits{
-		Entries: cmp.Or(l.Entries, 1_000_000), Bytes: cmp.Or(l.Bytes, 256<<20), Value: cmp.Or(l.Value, 1<<20),
-		Deleted: cmp.Or(l.Deleted, 100_000), Bound: cmp.Or(l.Bound, 10_000), BoundBytes: cmp.Or(l.BoundBytes, 16<<20),
-	}
-}
-
-// maxAhead is how far a stamp may be ahead of the time of the map.
-const maxAhead = 10 * time.Minute
-
-// Errors of writes.
-var (
-	ErrFull     = errors.New("the shared map is full")
-	ErrTooLarge = errors.New("the value is too large for a shared map")
 )
 
 // Map is the content of a shared map at one member. Its methods must not be called at the
@@ -42,19 +16,20 @@ type Map struct {
 	id      zre.ID
 	limits  Limits
 	items   map[string]*item
-	highest uint64           // time and count of the greatest stamp written or taken
-	clocks  map[zre.ID]int64 // of other members, in milliseconds ahead of ours
+	highest uint64           // time and count of the greatest stamp written or taken, unless that is far ahead
+	clocks  map[zre.ID]int64 // of members, in milliseconds ahead of ours
 	ahead   int64            // the time of the map, in the same measure
-	peak    uint64           // the highest of our bound entries that got a lower stamp
+	offset  uint64           // added to the stamps that this member makes for others
 	owners  map[zre.ID]*owner
 	expiry  expiries
 
 	count, deleted int
 	bytes          int64
 	digests        [256]uint64
+	uncounted      bool // a shared entry may be missing in digests
 
-	changes []Change
-	shouts  []*Entry
+	changes output[Change]
+	shouts  output[*Entry]
 	keep    bool
 	stored  []*Entry
 }
@@ -80,22 +55,22 @@ type Change struct {
 
 // NewMap returns an empty map.
 func NewMap(id zre.ID, limits Limits) *Map {
-	return &Map{id: id, limits: limits.withDefaults(), items: map[string]*item{}, clocks: map[zre.ID]int64{}, owners: map[zre.ID]*owner{}}
+	sum := sha256.Sum256(id[:])
+	return &Map{
+		id:     id,
+		limits: limits.withDefaults(),
+		items:  map[string]*item{},
+		clocks: map[zre.ID]int64{},
+		offset: uint64(binary.BigEndian.Uint16(sum[:])),
+		owners: map[zre.ID]*owner{},
+	}
 }
 
 // Changes returns what has changed since the last call.
-func (m *Map) Changes() []Change {
-	all := m.changes
-	m.changes = nil
-	return all
-}
+func (m *Map) Changes() []Change { return m.changes.take() }
 
 // Shouts returns the entries that this member has to tell all others, in order.
-func (m *Map) Shouts() []*Entry {
-	all := m.shouts
-	m.shouts = nil
-	return all
-}
+func (m *Map) Shouts() []*Entry { return m.shouts.take() }
 
 // Keep makes Stored return what is to be kept on disk.
 func (m *Map) Keep() { m.keep = true }
@@ -107,34 +82,50 @@ func (m *Map) Stored() []*Entry {
 	return all
 }
 
-// Load takes an entry that was kept on disk.
-func (m *Map) Load(now int64, data []byte) error {
-	e, err := parse(data)
-	if err != nil || e.Bound {
-		return err
-	}
-	if held := m.items[e.Key].held(e); held == nil || held.Stamp.Compare(e.Stamp) < 0 {
-		m.take(now, held, e)
-	}
-	return nil
-}
-
 // Shared returns all shared entries, deleted ones too, in the order of their stamps.
-func (m *Map) Shared() []*Entry { return m.entries(func(e *Entry) bool { return !e.Bound }) }
+func (m *Map) Shared() []*Entry { return m.entries(func(*Entry) bool { return true }) }
 
-// entries returns those entries that which selects, in the order of their stamps.
+// entries returns the shared entries that which selects, in the order of their stamps.
 func (m *Map) entries(which func(*Entry) bool) (all []*Entry) {
 	for _, it := range m.items { // in any order
 		if it.shared != nil && which(it.shared) {
 			all = append(all, it.shared)
 		}
-		for _, e := range it.bound {
-			if which(e) {
-				all = append(all, e)
-			}
-		}
 	}
-	slices.SortFunc(all, func(a, b *Entry) int { return a.Stamp.Compare(b.Stamp) })
+	return sortByStamp(all)
+}
+
+// sorted returns the entries of an owner, which may be nil, in the order of their stamps.
+func (o *owner) sorted() (all []*Entry) {
+	if o == nil {
+		return nil
+	}
+	for _, e := range o.entries { // in any order
+		all = append(all, e)
+	}
+	return sortByStamp(all)
+}
+
+// sortByStamp sorts entries. It compares copies of their times, because following a million
+// pointers again and again takes seconds.
+func sortByStamp(all []*Entry) []*Entry {
+	type timed struct {
+		time  uint64
+		entry *Entry
+	}
+	order := make([]timed, len(all))
+	for i, e := range all {
+		order[i] = timed{e.Stamp.Time, e}
+	}
+	slices.SortFunc(order, func(a, b timed) int {
+		if a.time != b.time {
+			return cmp.Compare(a.time, b.time)
+		}
+		return cmp.Or(a.entry.Stamp.Compare(b.entry.Stamp), strings.Compare(a.entry.Key, b.entry.Key))
+	})
+	for i, t := range order {
+		all[i] = t.entry
+	}
 	return all
 }
 
@@ -158,6 +149,17 @@ func (it *item) best() *Entry {
 		return nil
 	}
 	return best
+}
+
+// all returns the bound entries and the shared one.
+func (it *item) all() []*Entry {
+	switch {
+	case it == nil:
+		return nil
+	case it.shared == nil:
+		return it.bound
+	}
+	return append(slices.Clip(it.bound), it.shared)
 }
 
 // held returns the entry that e replaces; nil if there is none.
@@ -192,22 +194,6 @@ func (m *Map) Keys(prefix string) []string {
 	return keys
 }
 
-// fits reports whether the map is within its limits, multiplied by times, with e in place
-// of held.
-func (m *Map) fits(held, e *Entry, times int) bool {
-	count, bytes, maxCount, maxBytes := m.count, m.bytes, times*m.limits.Entries, int64(times)*m.limits.Bytes
-	if e.Bound {
-		o := m.owner(e.Stamp.Writer)
-		count, bytes, maxCount, maxBytes = len(o.entries), o.bytes, m.limits.Bound, m.limits.BoundBytes
-	}
-	if held != nil {
-		if bytes -= held.size(); e.Bound || !held.deleted {
-			count--
-		}
-	}
-	return count < maxCount && bytes+e.size() <= maxBytes
-}
-
 func (m *Map) owner(id zre.ID) *owner {
 	o := m.owners[id]
 	if o == nil {
@@ -237,7 +223,7 @@ func (m *Map) replace(old, e *Entry, overruled bool) {
 		delete(m.items, key)
 	}
 	if after != before {
-		m.changes = append(m.changes, Change{Key: key, Old: before, New: after, Overruled: overruled})
+		m.changes.add(Change{Key: key, Old: before, New: after, Overruled: overruled})
 	}
 	if e != nil && e.deleted {
 		m.forgetDeleted(e)
@@ -256,7 +242,9 @@ func (m *Map) place(it *item, e *Entry) {
 		return
 	}
 	it.shared = e
-	if m.bytes += e.size(); m.keep {
+	m.uncounted = true
+	m.bytes += e.size()
+	if m.keep {
 		m.stored = append(m.stored, e)
 	}
 	if e.deleted {
@@ -276,7 +264,8 @@ func (m *Map) release(it *item, e *Entry) {
 		return
 	}
 	it.shared = nil
-	if m.bytes -= e.size(); e.deleted {
+	m.bytes -= e.size()
+	if e.deleted {
 		m.deleted--
 	} else {
 		m.count--
@@ -284,37 +273,15 @@ func (m *Map) release(it *item, e *Entry) {
 	m.digests[e.bucket] ^= e.counted
 }
 
-// forgetDeleted forgets the oldest deleted entries of the kind of e once there are too
-// many: a tenth of those that are remembered or, of the bound ones of a member, all.
-func (m *Map) forgetDeleted(e *Entry) {
-	var all []*Entry
-	switch {
-	case e.Bound && len(m.owner(e.Stamp.Writer).entries) >= m.limits.Bound:
-		all = m.entries(func(other *Entry) bool { return other.deleted && other.Bound && other.Stamp.Writer == e.Stamp.Writer })
-	case !e.Bound && m.deleted > m.limits.Deleted:
-		all = m.entries(func(other *Entry) bool { return other.deleted && !other.Bound })
-		all = all[:len(all)-m.limits.Deleted+m.limits.Deleted/10]
-	}
-	for _, old := range all {
-		m.replace(old, nil, false)
-	}
-}
-
 // Exited forgets what was bound to a member, and its clock.
 func (m *Map) Exited(now int64, id zre.ID) {
-	if o := m.owners[id]; o != nil && id != m.id {
-		keys := make([]string, 0, len(o.entries))
-		for key := range o.entries { // in any order
-			keys = append(keys, key)
-		}
-		slices.Sort(keys)
-		for _, key := range keys {
-			m.replace(o.entries[key], nil, false)
-		}
-		delete(m.owners, id)
+	if id == m.id {
+		return
 	}
-	if _, ok := m.clocks[id]; ok {
-		delete(m.clocks, id)
-		m.setTime(now)
+	for _, e := range m.owners[id].sorted() {
+		m.replace(e, nil, false)
 	}
+	delete(m.owners, id)
+	delete(m.clocks, id)
+	m.setTime(now)
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -61,5 +62,33 @@ func TestBoundEntriesComeAndGo(t *testing.T) {
 	}
 	if n := len(m.owners[m.id].entries); n > 10 {
 		t.Errorf("%d deleted entries are held", n)
+	}
+}
+
+func TestDeletedBoundEntriesTakeNoRoom(t *testing.T) {
+	const now = 1_800_000_000_000
+	m := NewMap(zre.ID{1}, Limits{Bound: 3})
+	err := errors.Join(m.Set(now, "a", nil, 0, true), m.Delete(now, "a"))
+	for _, key := range []string{"b", "c", "d"} {
+		err = errors.Join(err, m.Set(now, key, nil, 0, true))
+	}
+	if full := m.Set(now, "e", nil, 0, true); err != nil || !errors.Is(full, ErrFull) {
+		t.Errorf("three entries: %v; the fourth: %v", err, full)
+	}
+}
+
+// A peer may send one write to a second member, or two writes to different members.
+func TestMembersMakeDifferentStampsForOnePeer(t *testing.T) {
+	const now = 1_800_000_000_000
+	var stamps []Stamp
+	for _, id := range []zre.ID{{1}, {2}} {
+		m := NewMap(id, Limits{})
+		if err := m.WriteFor(now, zre.ID{3}, []byte("ZKV1 SET key\n\nvalue")); err != nil {
+			t.Fatal(err)
+		}
+		stamps = append(stamps, m.Get("key").Stamp)
+	}
+	if stamps[0] == stamps[1] || stamps[0].Writer != (zre.ID{3}) {
+		t.Errorf("the stamps are %v", stamps)
 	}
 }

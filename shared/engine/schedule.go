@@ -39,7 +39,8 @@ func (s *Schedule) Joined(now mono.Time, id zre.ID) {
 	if slices.Contains(s.members, id) {
 		return
 	}
-	if s.members = append(s.members, id); len(s.members) == 1 {
+	s.members = append(s.members, id)
+	if len(s.members) == 1 {
 		s.any = now.Add(askAny)
 	}
 	s.ask = append(s.ask, question{id, now})
@@ -53,7 +54,8 @@ func (s *Schedule) Left(now mono.Time, id zre.ID) {
 	}
 	s.members = slices.Delete(s.members, i, i+1)
 	s.ask = slices.DeleteFunc(s.ask, func(q question) bool { return q.id == id })
-	if s.any = s.any.Min(now.Add(afterExit)); len(s.members) == 0 {
+	s.any = s.any.Min(now.Add(afterExit))
+	if len(s.members) == 0 {
 		s.any = mono.Never
 	}
 }
@@ -75,7 +77,8 @@ func (s *Schedule) Ask(now mono.Time) (id zre.ID, ok bool) {
 	if s.any > now {
 		return id, false
 	}
-	s.any, s.asking = now.Add(askAny), true
+	s.any = now.Add(askAny)
+	s.asking = true
 	return s.members[s.rng.IntN(len(s.members))], true
 }
 

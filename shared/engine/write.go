@@ -1,58 +1,108 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/service/wire"
+	"github.com/zyremesh/go-zyre/zre"
 )
+
+// update is a write before it has a stamp.
+type update struct {
+	writer  zre.ID
+	key     string
+	value   []byte
+	ttl     time.Duration
+	deleted bool
+	bound   bool
+}
+
+var errTTL = errors.New("want 1 ms to 10 years")
 
 // Set writes a value. With a ttl, the entry ends that long after now.
 func (m *Map) Set(now int64, key string, value []byte, ttl time.Duration, bound bool) error {
-	switch {
-	case len(value) > m.limits.Value:
-		return fmt.Errorf("%w: %d bytes, and at most %d are accepted", ErrTooLarge, len(value), m.limits.Value)
-	case ttl < 0 || ttl > maxTTL:
-		return fmt.Errorf("ttl %v: want 1 ms to 10 years", ttl)
-	}
-	return m.write(now, key, value, false, ttl, bound)
+	return m.write(now, update{writer: m.id, key: key, value: value, ttl: ttl, bound: bound})
 }
 
 // Delete removes a value. If this member has bound an entry to itself, that goes too.
-func (m *Map) Delete(now int64, key string) error {
-	if m.Get(key) == nil {
+func (m *Map) Delete(now int64, key string) error { return m.delete(now, m.id, key) }
+
+// WriteFor performs a request of the endpoint write: SET or DEL without a stamp. The entry has
+// the time of this member, and names the caller as its writer.
+func (m *Map) WriteFor(now int64, caller zre.ID, request []byte) error {
+	r, err := wire.Parse(Magic, request)
+	if err != nil {
+		return err
+	}
+	ttl, _ := r.Number("ttl")
+	_, bound := r.Line("bound")
+	switch verb := string(r.Verb); {
+	case bound:
+		return errors.New("an entry of somebody else cannot be bound to this member")
+	case ttl > maxTTL.Milliseconds():
+		return fmt.Errorf("ttl of %d ms: %w", ttl, errTTL)
+	case verb == "SET":
+		return m.write(now, update{writer: caller, key: r.Word(0), value: r.Body, ttl: time.Duration(ttl) * time.Millisecond})
+	case verb == "DEL":
+		return m.delete(now, caller, r.Word(0))
+	default:
+		return fmt.Errorf("want SET or DEL, not %q", verb)
+	}
+}
+
+// delete also removes the values that a bound entry hides, which would return when its owner leaves.
+func (m *Map) delete(now int64, writer zre.ID, key string) error {
+	it := m.items[key]
+	if it == nil {
 		return CheckKey(key)
 	}
-	if !m.items[key].boundTo(m.id).Deleted() {
-		if err := m.write(now, key, nil, true, 0, true); err != nil || m.Get(key) == nil {
+	if !it.boundTo(m.id).Deleted() {
+		if err := m.write(now, update{writer: m.id, key: key, deleted: true, bound: true}); err != nil {
 			return err
 		}
 	}
-	return m.write(now, key, nil, true, 0, false)
+	hasValue := slices.ContainsFunc(it.all(), func(e *Entry) bool { return !e.deleted })
+	if !hasValue {
+		return nil
+	}
+	return m.write(now, update{writer: writer, key: key, deleted: true})
 }
 
-func (m *Map) write(now int64, key string, value []byte, deleted bool, ttl time.Duration, bound bool) error {
-	if err := CheckKey(key); err != nil {
+func (m *Map) write(now int64, u update) error {
+	switch {
+	case len(u.value) > m.limits.Value:
+		return fmt.Errorf("%w: %d bytes, and at most %d are accepted", ErrTooLarge, len(u.value), m.limits.Value)
+	case u.ttl < 0 || u.ttl > maxTTL:
+		return fmt.Errorf("ttl %v: %w", u.ttl, errTTL)
+	}
+	if err := CheckKey(u.key); err != nil {
 		return err
 	}
-	var over []*Entry
-	it := m.items[key]
-	if it != nil {
-		if over = it.bound; it.shared != nil {
-			over = append(slices.Clip(over), it.shared)
-		}
+	it := m.items[u.key]
+	over := it.all()
+	e := newEntry(u, m.nextStamp(now, u.writer, over), over)
+	if !m.makeRoom(e, 1) {
+		return m.full(e)
 	}
-	e := newEntry(key, value, deleted, m.nextStamp(now), ttl, bound, over)
-	held := it.held(e)
-	if !deleted && !m.fits(held, e, 1) {
-		return fmt.Errorf("%w: %d entries, %d bytes", ErrFull, m.count, m.bytes)
+	if e.Bound {
+		it = m.items[e.Key] // makeRoom may have forgotten it.
 	}
-	m.replace(held, e, false)
-	m.shouts = append(m.shouts, e)
+	if e.ends > 0 {
+		e.endAfter(now, e.ttl())
+	}
+	m.replace(it.held(e), e, false)
+	m.shouts.add(e)
 	return nil
 }
 
-// nextStamp is the time of the map or, if it has seen a greater stamp, the next after that.
-func (m *Map) nextStamp(now int64) Stamp {
-	m.highest = max(uint64(m.time(now))<<16, m.highest+1)
-	return Stamp{m.highest, m.id}
+// full returns the error that names the limit which an entry exceeds.
+func (m *Map) full(e *Entry) error {
+	if e.Bound {
+		o := m.owner(e.Stamp.Writer)
+		return fmt.Errorf("%w: %d entries, %d bytes are bound to this node", ErrFull, len(o.entries), o.bytes)
+	}
+	return fmt.Errorf("%w: %d entries, %d bytes", ErrFull, m.count, m.bytes)
 }

@@ -2,6 +2,8 @@
 // write at any time: the players in a lobby, the settings of some devices, the last
 // reading of each sensor.
 //
+//	node, err := zyre.Start(ctx, zyre.Config{Discard: true}) // this program reads no events
+//	...
 //	m, err := service.Attach(node, service.Options{})
 //	...
 //	lobby, err := shared.Open(ctx, m, "lobby", shared.Options{})
@@ -13,7 +15,8 @@
 //
 // Open returns when the map has what the other members have. Members that hear each other
 // end with the same content, also after the network was split: for each key the last
-// write wins. Clocks may be wrong; a write always wins over what its writer had seen.
+// write wins. Clocks may be wrong; a write always wins over what its writer had seen, and
+// the clock of another member ends no TTL.
 //
 // # What a map cannot do
 //

@@ -1,19 +1,22 @@
 package shared
 
 import (
+	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"io/fs"
-	"log/slog"
 	"os"
-	"time"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/filelock"
 	"github.com/zyremesh/go-zyre/internal/savefile"
-	"github.com/zyremesh/go-zyre/shared/engine"
+	content "github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/engine"
 )
 
 // The first line of a file has the version of the format and the name of the map. Records
@@ -21,121 +24,117 @@ import (
 //
 //	length:4  crc32c:4  message
 //
-// A message is an entry as members send it. The newest of a key counts.
+// A message is an entry as members send it in answers of sync. The newest of a key counts.
 const (
-	fileVersion = 1
-	fileForm    = "zyre map 1 "
-	recordHead  = 8
-	recordStart = engine.Magic + " "
+	fileVersion   = 1
+	fileForm      = "zyre map 1 "
+	recordHead    = 8
+	recordStart   = content.Magic + " "
+	maxFirstLine  = 100
+	damagedSuffix = ".damaged"
 )
-
-// flushTime is how long a record may wait before it is on the disk itself.
-const flushTime = time.Second
-
-// rewriteAbove is how many bytes of old records a file may have before it is rewritten.
-const rewriteAbove = 1 << 20
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// file keeps a map on disk.
-type file struct {
-	path, name string
-	log        *slog.Logger
-	lock       *os.File // beside the file: Windows neither reads a locked file nor replaces an open one
-	f          *os.File
-	info       fs.FileInfo // of f, when it was opened
-	size, live int64
-	buf        []byte
-	checked    time.Time
-	unflushed  bool
-	failed     bool      // something is missing in the file
-	tried      time.Time // when it was last rewritten
+// handle is the part of an *os.File that is used after the start.
+type handle interface {
+	io.WriterAt
+	io.Closer
+	Truncate(size int64) error
+	Sync() error
 }
 
-// openFile passes the entries of a file to load, and then appends to the file.
-func openFile(path, name string, log *slog.Logger, load func([]byte) error) (*file, error) {
+// file keeps a map on disk. The machine decides what is written when. It lets a flush overlap
+// with a write that appends, and with nothing else.
+type file struct {
+	path    string
+	head    []byte
+	lock    *os.File // beside the file: Windows neither reads a locked file nor replaces an open one
+	f       handle
+	info    fs.FileInfo // of f, when it was opened
+	size    int64
+	damaged bool        // the file is to be copied before it is rewritten
+	dirty   atomic.Bool // something was written since the last flush
+}
+
+// openFile locks a file and reads it. It writes nothing, so it works on a full disk.
+func openFile(path, name string) (*file, engine.File, error) {
 	path, err := savefile.Store(path)
 	if err != nil {
-		return nil, err
+		return nil, engine.File{}, err
 	}
-	s := &file{path: path, name: name, log: log}
-	if s.lock, err = filelock.Beside(path); err != nil {
-		return nil, err
+	s := &file{path: path, head: []byte(fileForm + name + "\n")}
+	s.lock, err = filelock.Beside(path)
+	if err != nil {
+		return nil, engine.File{}, err
 	}
-	if err := s.open(os.O_CREATE); err != nil {
-		return nil, errors.Join(err, s.lock.Close())
+	f, err := s.open(os.O_CREATE)
+	if err != nil {
+		return nil, engine.File{}, errors.Join(err, s.lock.Close())
 	}
-	if err := s.read(load); err != nil {
-		return nil, errors.Join(err, s.f.Close(), s.lock.Close())
+	stored, err := s.read(f)
+	if err != nil {
+		s.close()
+		return nil, engine.File{}, err
 	}
-	return s, nil
+	return s, stored, nil
 }
 
-func (s *file) open(flag int) error {
+func (s *file) open(flag int) (*os.File, error) {
 	f, err := os.OpenFile(s.path, os.O_RDWR|flag, 0o600)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	info, err := f.Stat()
 	if err != nil {
-		return errors.Join(err, f.Close())
+		return nil, errors.Join(err, f.Close())
 	}
-	s.f, s.info = f, info
-	return nil
+	s.f = f
+	s.info = info
+	return f, nil
 }
 
-func (s *file) read(load func([]byte) error) error {
+// read returns the records. It reads only the beginning of another kind of file.
+func (s *file) read(f *os.File) (engine.File, error) {
+	first, err := io.ReadAll(io.LimitReader(f, maxFirstLine))
+	switch {
+	case err != nil:
+		return engine.File{}, err
+	case len(first) < len(s.head) && bytes.HasPrefix(s.head, first): // It is new, or was cut off at once.
+		return engine.File{}, nil
+	case !bytes.HasPrefix(first, s.head):
+		return engine.File{}, s.foreign(first)
+	}
 	data, err := os.ReadFile(s.path)
 	if err != nil {
-		return err
+		return engine.File{}, err
 	}
-	head := []byte(fileForm + s.name + "\n")
-	if bytes.HasPrefix(head, data) { // it is new, or was cut off at once
-		s.size = int64(len(head))
-		_, err := s.f.Write(head)
-		return err
-	}
-	if !bytes.HasPrefix(data, head) {
-		return s.foreign(data, head)
-	}
-	bad := 0
-	for at := len(head); at < len(data); {
-		message, ok := record(data[at:])
-		if ok {
-			ok = load(message) == nil
-		}
-		if ok {
+	s.size = int64(len(data))
+	stored := engine.File{Size: s.size}
+	for at := len(s.head); at < len(data); {
+		if message, ok := record(data[at:]); ok {
+			stored.Messages = append(stored.Messages, message)
 			at += recordHead + len(message)
 			continue
 		}
-		bad++
+		stored.Damaged = true
 		next := bytes.Index(data[min(at+recordHead+1, len(data)):], []byte(recordStart))
 		if next < 0 {
 			break
 		}
 		at += next + 1
 	}
-	if bad > 0 {
-		kept := s.path + ".damaged"
-		s.log.Warn("the file of a shared map is damaged: its intact entries were read, and the file is kept", "map", s.name, "places", bad, "file", kept)
-		if err := os.WriteFile(kept, data, 0o600); err != nil {
-			return err
-		}
-		s.live = -1 // rewrite it
-	}
-	s.size = int64(len(data))
-	_, err = s.f.Seek(0, 2)
-	return err
+	return stored, nil
 }
 
 // foreign returns an error that says why a file does not belong to this map.
-func (s *file) foreign(data, head []byte) error {
-	first, _, _ := bytes.Cut(data[:min(len(data), 100)], []byte("\n"))
+func (s *file) foreign(data []byte) error {
+	first, _, _ := bytes.Cut(data, []byte("\n"))
 	version := 0
 	if _, err := fmt.Sscanf(string(first), "zyre map %d ", &version); err == nil && version > fileVersion {
 		return fmt.Errorf("%s has version %d, and this program knows up to %d: use a newer go-zyre", s.path, version, fileVersion)
 	}
-	return fmt.Errorf("%s begins with %q, and the file of this map with %q: choose another file", s.path, first, head[:len(head)-1])
+	return fmt.Errorf("%s begins with %.30q, and the file of this map with %q: choose another file", s.path, first, bytes.TrimSpace(s.head))
 }
 
 // record returns the message at the beginning of b.
@@ -144,88 +143,112 @@ func record(b []byte) ([]byte, bool) {
 		return nil, false
 	}
 	size := binary.BigEndian.Uint32(b)
-	if int64(size) > int64(len(b)-recordHead) {
+	if size == 0 || int64(size) > int64(len(b)-recordHead) {
 		return nil, false
 	}
 	message := b[recordHead : recordHead+int(size)]
 	return message, crc32.Checksum(message, castagnoli) == binary.BigEndian.Uint32(b[4:])
 }
 
-func appendRecord(b []byte, e *engine.Entry) []byte {
-	message := e.Message()
+func appendRecord(b, message []byte) []byte {
 	b = binary.BigEndian.AppendUint32(b, uint32(len(message)))
 	b = binary.BigEndian.AppendUint32(b, crc32.Checksum(message, castagnoli))
 	return append(b, message...)
 }
 
-// append appends entries. It reports a full disk once. Entries that could not be written
-// are included when the file is rewritten.
-func (s *file) append(entries []*engine.Entry) {
-	if len(entries) == 0 {
-		return
-	}
-	s.buf = s.buf[:0]
-	for _, e := range entries {
-		s.buf = appendRecord(s.buf, e)
-	}
-	n, err := s.f.Write(s.buf)
-	s.size += int64(n)
-	s.unflushed = true
-	s.fail(err)
-	s.check(time.Now())
-}
-
-// fail notes that something is missing in the file, unless err is nil.
-func (s *file) fail(err error) {
-	if err != nil && !s.failed {
-		s.failed = true
-		s.log.Error("a shared map cannot be kept on disk", "map", s.name, "error", err)
-	}
-}
-
-// check flushes the file, and notices if it was moved or removed.
-func (s *file) check(now time.Time) {
-	if now.Sub(s.checked) < flushTime {
-		return
-	}
-	if s.checked = now; s.unflushed {
-		s.unflushed = false
-		s.fail(s.f.Sync())
-	}
-	if !s.failed && savefile.Moved(s.path, s.info) {
-		s.failed = true
-		s.log.Warn("the file of a shared map was moved, removed or replaced", "map", s.name, "file", s.path)
-	}
-}
-
-// retryTime is the time between two tries to write to a full disk.
-const retryTime = 10 * time.Second
-
-// tidy rewrites the file if most of it is outdated, or if entries are missing. Call it
-// at least once in flushTime.
-func (s *file) tidy(m *engine.Map, now time.Time) error {
-	s.check(now)
-	if !s.failed && s.live >= 0 && s.size-m.Bytes() < rewriteAbove+m.Bytes() || now.Sub(s.tried) < retryTime {
+// keepDamaged copies a damaged file, unless that has been done.
+func (s *file) keepDamaged() error {
+	if !s.damaged {
 		return nil
 	}
-	s.tried = now
-	if _, err := os.Stat(s.path); err == nil && savefile.Moved(s.path, s.info) {
-		return fmt.Errorf("%s is another file now, and stays as it is: remove it, or open the map again to read it", s.path)
+	f, err := os.Open(s.path)
+	if err != nil {
+		return err
 	}
-	data := []byte(fileForm + s.name + "\n")
-	for _, e := range m.Shared() {
-		data = appendRecord(data, e)
-	}
-	_ = s.f.Close() // data has all that it may lack
-	saved := savefile.Bytes(s.path, 0o600, data)
-	if saved == nil {
-		s.size, s.live, s.failed = int64(len(data)), 0, false
-	}
-	s.fail(s.open(os.O_APPEND))
-	return saved
+	defer f.Close()
+	err = savefile.Write(s.path+damagedSuffix, 0o600, func(w io.Writer) error {
+		_, err := io.Copy(w, f)
+		return err
+	})
+	s.damaged = err != nil
+	return err
 }
 
-func (s *file) close(m *engine.Map) error {
-	s.tried, s.checked = time.Time{}, time.Time{}
-	return errors.Join(s.tidy(m, time.Now()), s.f.Close(), s.lock.Close())
+// write performs a write of the machine, and returns the size of the file.
+func (s *file) write(w *engine.Write) (size int64, err error) {
+	if w.Whole {
+		err = s.rewrite(w)
+	} else {
+		err = s.append(w)
+	}
+	return s.size, err
+}
+
+// append adds all records or none.
+func (s *file) append(w *engine.Write) error {
+	var data []byte
+	if s.size == 0 {
+		data = append(data, s.head...)
+	}
+	for _, e := range w.Entries {
+		data = appendRecord(data, w.At.Message(e))
+	}
+	_, err := s.f.WriteAt(data, s.size)
+	s.dirty.Store(true)
+	if err != nil {
+		_ = s.f.Truncate(s.size) // If this fails too, the next write covers the remains.
+		return err
+	}
+	s.size += int64(len(data))
+	return nil
+}
+
+// rewrite replaces the content. After an error, the old content is still there.
+func (s *file) rewrite(w *engine.Write) error {
+	_, err := os.Stat(s.path)
+	exists := err == nil
+	if exists && savefile.Moved(s.path, s.info) {
+		return fmt.Errorf("%s is another file now, and stays as it is: remove it, or open the map again to read it", s.path)
+	}
+	if exists {
+		if err := s.keepDamaged(); err != nil {
+			return err
+		}
+	}
+	_ = s.f.Close() // w has all that the file may lack.
+	err = savefile.Write(s.path, 0o600, func(to io.Writer) error { return s.encode(to, w) })
+	if _, failed := s.open(0); failed != nil {
+		return cmp.Or(err, failed)
+	}
+	if err == nil {
+		s.size = s.info.Size()
+		s.damaged = false
+	}
+	return err
+}
+
+func (s *file) encode(to io.Writer, w *engine.Write) error {
+	buffered := bufio.NewWriter(to) // It keeps the first error for Flush.
+	_, _ = buffered.Write(s.head)
+	for _, message := range w.Kept {
+		_, _ = buffered.Write(appendRecord(buffered.AvailableBuffer(), message))
+	}
+	for _, e := range w.Entries {
+		_, _ = buffered.Write(appendRecord(buffered.AvailableBuffer(), w.At.Message(e)))
+	}
+	return buffered.Flush()
+}
+
+// flush puts the records on the disk itself, and reports whether the file was moved or removed.
+func (s *file) flush() (moved bool, err error) {
+	if s.dirty.Swap(false) {
+		err = s.f.Sync()
+	}
+	return savefile.Moved(s.path, s.info), err
+}
+
+// close releases the file. The last flush has reported what closing could.
+func (s *file) close() {
+	_ = s.f.Close()
+	_ = s.lock.Close()
 }

@@ -2,66 +2,15 @@ package shared
 
 import (
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/zyremesh/go-zyre/shared/engine"
-	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/internal/filelock"
+	"github.com/zyremesh/go-zyre/internal/heap"
+	"github.com/zyremesh/go-zyre/shared/internal/engine"
 )
-
-// TestAFileRecovers makes writes fail, as on a full disk. When writes work again, the file must
-// have all entries.
-func TestAFileRecovers(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "x.map")
-	log := slog.New(slog.DiscardHandler)
-	f, err := openFile(path, "x", log, func([]byte) error { return nil })
-	if err != nil {
-		t.Fatal(err)
-	}
-	m := engine.NewMap(zyre.ID{1}, engine.Limits{})
-	m.Keep()
-	write := func(key string) {
-		if err := m.Set(1_800_000_000_000, key, []byte("value"), 0, false); err != nil {
-			t.Fatal(err)
-		}
-		f.append(m.Stored())
-	}
-	write("before")
-	if err := f.f.Close(); err != nil {
-		t.Fatal(err)
-	}
-	write("lost")
-	if !f.failed {
-		t.Fatal("a write to a closed file succeeds")
-	}
-	if err := f.open(os.O_APPEND); err != nil {
-		t.Fatal(err)
-	}
-	write("between") // a write that succeeds does not bring back the lost one
-	now := time.Now()
-	if err := f.tidy(m, now); err != nil && f.failed {
-		t.Fatal(err)
-	}
-	write("after")
-	if err := f.close(m); err != nil {
-		t.Error(err)
-	}
-	read := engine.NewMap(zyre.ID{2}, engine.Limits{})
-	f, err = openFile(path, "x", log, func(entry []byte) error { return read.Load(1_800_000_000_000, entry) })
-	if err != nil {
-		t.Fatal(err)
-	}
-	if keys := read.Keys(""); len(keys) != 4 {
-		t.Errorf("the file has %q", keys)
-	}
-	if err := f.close(read); err != nil {
-		t.Error(err)
-	}
-}
 
 func TestFilesOfOtherKinds(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "x.map")
@@ -71,26 +20,51 @@ func TestFilesOfOtherKinds(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		f, err := openFile(path, "x", slog.New(slog.DiscardHandler), nil)
+		f, _, err := openFile(path, "x")
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 		if err == nil {
-			_ = errors.Join(f.f.Close(), f.lock.Close()) // nothing was written
+			f.close()
 		}
 	}
 }
 
+func TestALargeFileOfAnotherKindIsNotRead(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "film")
+	if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, 64<<20)); err != nil {
+		t.Fatal(err)
+	}
+	var err error
+	allocated := heap.Allocated(1<<20, func() { _, _, err = openFile(path, "x") })
+	if err == nil || allocated > 1<<20 {
+		t.Errorf("%d bytes were allocated; error: %v", allocated, err)
+	}
+}
+
 func TestADeviceIsNoFile(t *testing.T) {
-	if _, err := openFile(os.DevNull, "x", slog.New(slog.DiscardHandler), nil); err == nil {
+	if _, _, err := openFile(os.DevNull, "x"); err == nil {
 		t.Error("a device is accepted as a file")
 	}
 }
 
-// TestARewrittenFileKeepsLinkAndMode makes a map rewrite its file, which other users may read.
+func TestAFileHasOneUser(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "x.map")
+	f, _, err := openFile(path, "x")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.close()
+	if _, _, err := openFile(path, "x"); !errors.Is(err, filelock.ErrInUse) {
+		t.Errorf("got %v, want ErrInUse", err)
+	}
+}
+
+// TestARewrittenFileKeepsLinkAndMode rewrites a file that other users may read.
 func TestARewrittenFileKeepsLinkAndMode(t *testing.T) {
 	dir := t.TempDir()
-	real, path := filepath.Join(dir, "real.map"), filepath.Join(dir, "x.map")
+	real := filepath.Join(dir, "real.map")
+	path := filepath.Join(dir, "x.map")
 	if err := errors.Join(os.WriteFile(real, nil, 0o600), os.Chmod(real, 0o640)); err != nil {
 		t.Fatal(err)
 	}
@@ -101,12 +75,12 @@ func TestARewrittenFileKeepsLinkAndMode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f, err := openFile(path, "x", slog.New(slog.DiscardHandler), nil)
+	f, _, err := openFile(path, "x")
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.failed = true // so that it is rewritten
-	if err := f.close(engine.NewMap(zyre.ID{1}, engine.Limits{})); err != nil {
+	defer f.close()
+	if _, err := f.write(&engine.Write{Whole: true}); err != nil {
 		t.Fatal(err)
 	}
 	if to, err := os.Readlink(path); err != nil || to != "real.map" {
@@ -114,29 +88,5 @@ func TestARewrittenFileKeepsLinkAndMode(t *testing.T) {
 	}
 	if after, err := os.Stat(path); err != nil || after.Mode() != before.Mode() || os.SameFile(before, after) {
 		t.Errorf("the file is %v, %v, was %v", after, err, before)
-	}
-}
-
-// A file that is moved away is written again. One that a user has put in its place stays.
-func TestAFileThatIsMoved(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "x.map")
-	f, err := openFile(path, "x", slog.New(slog.DiscardHandler), nil)
-	m := engine.NewMap(zyre.ID{1}, engine.Limits{})
-	if err := errors.Join(err, m.Set(1_800_000_000_000, "key", []byte("value"), 0, false)); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(path, path+".1"); err != nil {
-		t.Skip("this system moves no open file: ", errors.Join(err, f.close(m)))
-	}
-	err = f.tidy(m, time.Now())
-	if text, _ := os.ReadFile(path); err != nil || !strings.Contains(string(text), "value") {
-		t.Errorf("the new file has %q, %v", text, err)
-	}
-	if err := errors.Join(os.Rename(path, path+".2"), os.WriteFile(path, []byte("a backup"), 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	err = f.close(m)
-	if text, _ := os.ReadFile(path); err == nil || !strings.Contains(err.Error(), "another file now") || string(text) != "a backup" {
-		t.Errorf("the user's file has %q, %v", text, err)
 	}
 }

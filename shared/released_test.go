@@ -2,7 +2,6 @@ package shared
 
 import (
 	"errors"
-	"log/slog"
 	"maps"
 	"os"
 	"path/filepath"
@@ -63,15 +62,19 @@ func TestReleasedMapKeepsDeletionsAndTTL(t *testing.T) {
 	for _, age := range []time.Duration{time.Hour - time.Millisecond, time.Hour, 20 * 365 * 24 * time.Hour} {
 		now := releasedAt + age.Milliseconds()
 		state := engine.NewMap(zyre.ID{3}, Limits{})
-		f, err := openFile(releasedMap(t), "lobby", slog.New(slog.DiscardHandler), func(entry []byte) error {
-			return state.Load(now, entry)
-		})
+		f, stored, err := openFile(releasedMap(t), "lobby")
 		if err != nil {
 			t.Fatal(err)
 		}
+		f.close()
+		for _, message := range stored.Messages {
+			if err := state.Load(now, message); err != nil {
+				t.Fatal(err)
+			}
+		}
 		// A member that missed the deletion sends the old value.
 		const stale = "ZKV1 SET deleted\nstamp: 01a2acd3c6320000-01000000000000000000000000000000\n\nold"
-		if err := errors.Join(state.Receive(now, zyre.ID{2}, []byte(stale)), f.close(state)); err != nil {
+		if err := state.Receive(now, zyre.ID{2}, []byte(stale)); err != nil {
 			t.Fatal(err)
 		}
 		if state.Get("deleted") != nil {

@@ -1,12 +1,13 @@
 package shared
 
 import (
+	"cmp"
+	"container/list"
 	"context"
 	"iter"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/shared/engine"
-	"github.com/zyremesh/go-zyre/zyre"
+	content "github.com/zyremesh/go-zyre/shared/engine"
 )
 
 // Change is what happened to a key.
@@ -21,24 +22,103 @@ type Change struct {
 	Ready bool
 }
 
-// watcher holds what a loop of Watch has not seen yet: one change for each key at most.
+// Watch yields the keys that begin with prefix and have a value, then a change with Ready,
+// and then each change. A slow loop gets the newest value of a key, and may miss those
+// between. It ends when ctx does, with its error, or with zyre.ErrClosed.
+func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
+	return func(yield func(Change, error) bool) {
+		w := sm.newWatcher(prefix, false)
+		defer sm.endWatcher(w)
+		for {
+			changes, ready, err := sm.nextChanges(ctx, w, 1)
+			if err != nil {
+				yield(Change{}, err)
+				return
+			}
+			change := Change{Ready: ready}
+			if !ready {
+				c := changes[0]
+				change = Change{Key: c.Key, Old: public(c.Old), New: public(c.New), Overruled: c.Overruled}
+			}
+			if !yield(change, nil) {
+				return
+			}
+		}
+	}
+}
+
+// watcher holds what a loop of Watch or a call of read has not seen yet: one change for each key
+// at most. The Map's mu guards it.
 type watcher struct {
-	prefix  string
-	pending map[string]*engine.Change
-	order   []string
+	prefix string
+	exact  bool     // prefix is the whole key
+	first  []string // the keys that were there at the start and are still to be told, sorted
+	ready  bool     // the end of first was told
+
+	order   list.List // of *content.Change
+	pending map[string]*list.Element
+	batch   []content.Change
 	wake    chan struct{}
 }
 
-// add adds a change. The caller must hold the map's mu.
-func (w *watcher) add(c engine.Change) {
-	if !strings.HasPrefix(c.Key, w.prefix) {
+func (sm *Map) newWatcher(prefix string, exact bool) *watcher {
+	w := &watcher{prefix: prefix, exact: exact, pending: map[string]*list.Element{}, wake: make(chan struct{}, 1)}
+	if exact {
+		w.first = []string{prefix}
+		sm.mu.Lock()
+		defer sm.mu.Unlock()
+		sm.watchers[w] = true
+		return w
+	}
+	sm.scan(func() {
+		w.first = sm.machine.Keys(prefix)
+		sm.watchers[w] = true
+	})
+	return w
+}
+
+func (sm *Map) endWatcher(w *watcher) {
+	sm.mu.Lock()
+	defer sm.mu.Unlock()
+	delete(sm.watchers, w)
+}
+
+// nextChanges waits for up to limit changes, which are valid until the next call. Once, it
+// reports instead that all existing keys were told.
+func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes []content.Change, ready bool, err error) {
+	for {
+		if err := cmp.Or(ctx.Err(), sm.closed()); err != nil {
+			return nil, false, err
+		}
+		sm.mu.Lock()
+		changes, ready = w.next(sm.machine.Get, limit)
+		sm.mu.Unlock()
+		if len(changes) > 0 || ready {
+			return changes, ready, nil
+		}
+		select {
+		case <-w.wake:
+		case <-ctx.Done():
+		case <-sm.open.Done():
+		}
+	}
+}
+
+// add adds a change. A key that came and went unseen takes no room.
+func (w *watcher) add(c content.Change) {
+	if !strings.HasPrefix(c.Key, w.prefix) || w.exact && c.Key != w.prefix {
 		return
 	}
-	if p := w.pending[c.Key]; p != nil {
-		p.New, p.Overruled = c.New, p.Overruled || c.Overruled
-	} else {
-		w.pending[c.Key] = &c
-		w.order = append(w.order, c.Key)
+	place := w.pending[c.Key]
+	if place == nil {
+		place = w.order.PushBack(&content.Change{Key: c.Key, Old: c.Old})
+		w.pending[c.Key] = place
+	}
+	p := place.Value.(*content.Change)
+	p.New = c.New
+	p.Overruled = p.Overruled || c.Overruled
+	if p.Old == nil && p.New == nil && !p.Overruled {
+		w.remove(place)
 	}
 	select {
 	case w.wake <- struct{}{}:
@@ -46,67 +126,34 @@ func (w *watcher) add(c engine.Change) {
 	}
 }
 
-// next removes the next change. The caller must hold the map's mu.
-func (w *watcher) next() (Change, bool) {
-	for len(w.order) > 0 {
-		key := w.order[0]
-		w.order = w.order[1:]
-		c := w.pending[key]
-		delete(w.pending, key)
-		if c.Old != nil || c.New != nil || c.Overruled {
-			return Change{Key: key, Old: public(c.Old), New: public(c.New), Overruled: c.Overruled}, true
-		}
-	}
-	return Change{}, false
+func (w *watcher) remove(place *list.Element) content.Change {
+	c := w.order.Remove(place).(*content.Change)
+	delete(w.pending, c.Key)
+	return *c
 }
 
-// Watch yields the keys that begin with prefix and have a value, then a change with Ready,
-// and then each change. A slow loop gets the newest value of a key, and may miss those
-// between. It ends when ctx does, with its error, or with zyre.ErrClosed.
-func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
-	return func(yield func(Change, error) bool) {
-		w := &watcher{prefix: prefix, pending: map[string]*engine.Change{}, wake: make(chan struct{}, 1)}
-		sm.mu.Lock()
-		for _, key := range sm.state.Keys(prefix) {
-			w.add(engine.Change{Key: key, New: sm.state.Get(key)})
+// next removes the next changes. get returns the present entry of a key.
+func (w *watcher) next(get func(key string) *content.Entry, limit int) (changes []content.Change, ready bool) {
+	w.batch = w.batch[:0]
+	for len(w.first) > 0 && len(w.batch) < limit {
+		c := content.Change{Key: w.first[0], New: get(w.first[0])}
+		w.first = w.first[1:]
+		if place := w.pending[c.Key]; place != nil {
+			c.Overruled = w.remove(place).Overruled
 		}
-		there := len(w.order)
-		sm.watchers[w] = true
-		sm.mu.Unlock()
-		defer func() {
-			sm.mu.Lock()
-			delete(sm.watchers, w)
-			sm.mu.Unlock()
-		}()
-		for ready := false; ; {
-			sm.mu.Lock()
-			if there--; there < 0 && !ready {
-				sm.mu.Unlock()
-				if ready = true; !yield(Change{Ready: true}, nil) {
-					return
-				}
-				continue
-			}
-			c, ok := w.next()
-			sm.mu.Unlock()
-			if ok {
-				if !yield(c, nil) {
-					return
-				}
-				continue
-			}
-			if !ready {
-				continue // the last of those that were there is gone
-			}
-			select {
-			case <-w.wake:
-			case <-ctx.Done():
-				yield(Change{}, ctx.Err())
-				return
-			case <-sm.ctx.Done():
-				yield(Change{}, zyre.ErrClosed)
-				return
-			}
+		if c.New != nil || c.Overruled {
+			w.batch = append(w.batch, c)
 		}
 	}
+	if !w.ready {
+		w.ready = len(w.batch) == 0
+		if w.ready {
+			w.first = nil
+		}
+		return w.batch, w.ready
+	}
+	for w.order.Len() > 0 && len(w.batch) < limit {
+		w.batch = append(w.batch, w.remove(w.order.Front()))
+	}
+	return w.batch, false
 }

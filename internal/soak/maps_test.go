@@ -12,11 +12,15 @@ import (
 )
 
 // sharedMap checks that all members end with the same entries, which are those that Watch has
-// reported. Bound entries and those with a TTL end. A key with a single writer has its last write.
+// reported. Bound entries and those with a TTL end, but none before its time. A key with a single
+// writer has its last write, names that writer, and never returns to an earlier value. A keeper
+// opens with what it has confirmed. While nothing is cut, a map opens with all bound entries.
 type sharedMap struct {
 	open    map[*member]*shared.Map
 	watched map[*member]map[string]string
-	written map[string]string // by hosts with a file, to their own keys; "" if deleted
+	written map[string]string    // by hosts with a file, to their own keys; "" if deleted
+	unsure  map[string]bool      // own keys whose last write was not confirmed
+	ends    map[string]time.Time // of the keys that are written once, with a TTL
 }
 
 func newSharedMap() layer {
@@ -24,6 +28,8 @@ func newSharedMap() layer {
 		open:    map[*member]*shared.Map{},
 		watched: map[*member]map[string]string{},
 		written: map[string]string{},
+		unsure:  map[string]bool{},
+		ends:    map[string]time.Time{},
 	}
 }
 
@@ -41,6 +47,7 @@ func (l *sharedMap) start(m *member) error {
 	m.atEnd(sm.Close)
 	view := map[string]string{}
 	m.note(func() {
+		l.checkOpened(m, sm)
 		l.open[m] = sm
 		l.watched[m] = view
 	})
@@ -50,6 +57,7 @@ func (l *sharedMap) start(m *member) error {
 				if change.Old != nil && string(change.Old.Value) != view[change.Key] {
 					m.broken("%s: %s changes from %q, but was %q", m.run, change.Key, change.Old.Value, view[change.Key])
 				}
+				l.checkChange(m, change)
 				delete(view, change.Key)
 				if change.New != nil {
 					view[change.Key] = string(change.New.Value)
@@ -57,8 +65,59 @@ func (l *sharedMap) start(m *member) error {
 			})
 		}
 	})
-	m.every(2, func(rng *rand.Rand, n int) { l.write(m, sm, rng, fmt.Sprint(m.run, "/", n)) })
+	m.every(2, func(rng *rand.Rand, _ int) { l.write(m, sm, rng, m.age()) })
+	m.every(10, func(_ *rand.Rand, n int) {
+		key := fmt.Sprint("once/", m.run, "/", n)
+		m.locked(func() { l.ends[key] = time.Now().Add(onceTTL) })
+		if err := sm.Set(m.ctx, key, []byte("brief"), shared.TTL(onceTTL)); err != nil {
+			m.note(func() { m.broken("%s: %v", m.run, err) })
+		}
+	})
 	return sm.Set(m.ctx, "here/"+m.run, []byte("yes"), shared.Bound())
+}
+
+const onceTTL = 30 * time.Second
+
+// age returns a value that names its writer. Later ones are greater, compared as text.
+func (m *member) age() string { return fmt.Sprintf("%020d by %s", time.Since(m.began), m.run) }
+
+// checkOpened checks the content of a map that has just opened.
+func (l *sharedMap) checkOpened(m *member, sm *shared.Map) {
+	for key, want := range l.written {
+		e, _ := sm.Get(key)
+		isOwn := strings.HasPrefix(key, fmt.Sprint("own/", m.host, "/"))
+		if isOwn && !l.unsure[key] && string(e.Value) != want && string(e.Value) != "brief" {
+			m.broken("%s opens with %q for %s, but has confirmed %q", m.run, e.Value, key, want)
+		}
+	}
+	for other, theirs := range l.open {
+		_, isMet := m.node.Peer(other.node.ID())
+		_, meetsUs := other.node.Peer(m.node.ID())
+		_, theyHave := theirs.Get("here/" + other.run)
+		if _, weHave := sm.Get("here/" + other.run); m.calm && isMet && meetsUs && theyHave && !weHave && other.ctx.Err() == nil {
+			m.broken("%s opens without the bound entry of %s", m.run, other.run)
+		}
+	}
+}
+
+// checkChange checks a change that Watch has reported.
+func (l *sharedMap) checkChange(m *member, c shared.Change) {
+	if c.New == nil && time.Now().Before(l.ends[c.Key]) {
+		m.broken("%s: %s ends %v early", m.run, c.Key, time.Until(l.ends[c.Key]))
+	}
+	var host, number int
+	if _, err := fmt.Sscanf(c.Key, "own/%d/%d", &host, &number); err != nil || c.New == nil {
+		return
+	}
+	if c.New.By != hostID(host) {
+		m.broken("%s: %s was written by %s", m.run, c.Key, c.New.By)
+	}
+	if c.Old == nil || string(c.Old.Value) == "brief" {
+		return
+	}
+	if string(c.New.Value) < string(c.Old.Value) {
+		m.broken("%s: %s returns from %q to %q", m.run, c.Key, c.Old.Value, c.New.Value)
+	}
 }
 
 func (l *sharedMap) write(m *member, sm *shared.Map, rng *rand.Rand, value string) {
@@ -82,8 +141,12 @@ func (l *sharedMap) write(m *member, sm *shared.Map, rng *rand.Rand, value strin
 	}
 	if err != nil {
 		m.note(func() { m.broken("%s: %v", m.run, err) })
-	} else if own {
-		m.locked(func() { l.written[key] = value })
+	}
+	if own {
+		m.locked(func() {
+			l.written[key] = value
+			l.unsure[key] = err != nil || m.ctx.Err() != nil
+		})
 	}
 }
 
@@ -111,7 +174,7 @@ func (l *sharedMap) unsettled(w *world) error {
 		}
 	}
 	for key, want := range l.written {
-		if first[key] != want {
+		if first[key] != want && !l.unsure[key] {
 			return fmt.Errorf("the key %s has %q, but its last write was %q", key, first[key], want)
 		}
 	}

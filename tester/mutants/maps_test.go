@@ -6,28 +6,43 @@ var mapMutants = []scripted{
 		"map-stamp-equal", "the greater stamp wins", "shared/engine/Stamp.Compare",
 		`cmp.Compare(s.Time, t.Time)`, `cmp.Compare(s.Time>>20, t.Time>>20)`, "shared/engine.TestMembersAgree",
 	}, {
-		"map-stamp-unheard", "a write wins over all that its writer had seen", "shared/engine/Map.take",
-		`highest = max(highest, e.Stamp.Time)`, ``, "shared/engine.TestMembersAgree",
+		"map-stamp-unheard", "a write wins over all that its writer had seen", "shared/engine/Map.nextStamp",
+		`next = max(next, e.Stamp.Time+1)`, `_ = e`, "shared.TestWrongMajoritiesRevertNothing",
 	}, {
 		"map-seen-short", "a writer is told of each blind overruling, and of no other", "shared/engine/seenBy",
-		`if all = append(all, seen...); e.Stamp.Writer != writer {`, `if e.Stamp.Writer != writer {`, "shared/engine.TestMembersAgree",
+		`all = append(all, seen...)`, ``, "shared/engine.TestMembersAgree",
 	}, {
 		"map-ttl-forgets", "no deleted key returns", "shared/engine/Map.Tick",
 		`replace(expiry[0], &ended, false)`, `replace(expiry[0], nil, false)`, "shared/engine.TestMembersAgree",
 	}, {
-		"map-ahead-kept", "members whose clocks are days off end with the same", "shared/engine/Map.setTime",
-		`if highest >= limit {`, `if false {`, "shared/engine.TestMembersAgree",
+		"map-ahead-refused", "members whose clocks are days off end with the same", "shared/engine/Map.Receive",
+		`_, isMember := clocks[from]`, `isMember := false`, "shared/engine.TestMembersAgree",
 	}, {
 		"map-ttl-untold", "what Watch has told is what Get reads", "shared/engine/Map.replace",
 		`if after != before {`, `if after != before && after != nil {`, "shared/engine.TestMembersAgree",
 	}, {
-		"map-bound-passed", "bound entries are those of the members seen", "shared/engine/Map.Differing",
-		`return !e.Bound && (`, `return (`, "shared/engine.TestMembersAgree",
+		"map-bound-untold", "a newcomer gets the bound entries of all members", "shared/engine/Map.Differing",
+		`own := owners[id].sorted()`, `var own []*Entry`, "shared.TestOpenHasAllBoundEntries",
 	}, {
-		"map-clocks-ignored", "the time of a map is that of most members", "shared/Map.serveSync",
-		`Line("clock")`, `Line("other")`, "shared.TestAMemberAdoptsTheTimeOfMost",
+		"map-clocks-ignored", "the time of a map is that of most members", "shared/engine/Map.setTime",
+		`if len(votes) == 0 {`, `if true {`, "shared.TestAMemberAdoptsTheTimeOfMost",
 	}, {
-		"map-unflushed", "an entry is on disk within a second", "shared/file.check",
-		`fail(f.Sync())`, ``, "shared.TestTheFileIsFlushed",
+		"map-unflushed", "an entry is on disk within a second", "shared/file.flush",
+		`err = f.Sync()`, ``, "shared.TestTheFileIsFlushed",
+	}, {
+		"map-newcomers-believed", "newcomers do not believe each other", "shared/internal/engine/Machine.stateFor",
+		`if trusted {`, `if true {`, "shared.TestNewcomersDoNotBelieveEachOther",
+	}, {
+		"map-cut-answer", "a map does not open with a part of an answer", "shared/internal/engine/Machine.syncEnded",
+		`c.hasBegun() && c.state != stateNew`, `false`, "shared.TestOpenFailsIfTheMemberDiesInItsAnswer",
+	}, {
+		"map-ttl-by-clocks", "the clocks of others end no entry early", "shared/engine/Map.Take",
+		`if left < 0 {`, `if true {`, "shared.TestOtherClocksChangeNoTTL",
+	}, {
+		"map-hidden-returns", "a deleted key stays deleted when a bound entry ends", "shared/engine/Map.delete",
+		`return !e.deleted`, `return !e.deleted && e.Bound`, "shared.TestADeletedKeyStaysDeleted",
+	}, {
+		"map-unsaved-confirmed", "a write that is not in the file says so", "shared/internal/engine/Machine.endWaits",
+		`w.Err = err`, ``, "shared.TestAFullDiskIsReported",
 	},
 }

@@ -1,60 +1,51 @@
-package shared
+package engine
 
 import (
 	"container/list"
 
-	"github.com/zyremesh/go-zyre/shared/engine"
+	content "github.com/zyremesh/go-zyre/shared/engine"
 )
-
-// slot names what a newer entry of the same writer replaces: a key has a shared entry and a
-// bound one. Keys have no spaces.
-func slot(e *engine.Entry) string {
-	if e.Bound {
-		return e.Key + " bound"
-	}
-	return e.Key
-}
 
 // backlog has the entries that one member has not confirmed: the newest of each slot, in the
 // order in which the slots began to wait. The zero value is empty.
 type backlog struct {
-	order list.List // of *engine.Entry
+	order list.List // of *content.Entry
 	slots map[string]*list.Element
 	bytes int
 }
 
 // put adds an entry in the place of an older one.
-func (b *backlog) put(e *engine.Entry) {
+func (b *backlog) put(e *content.Entry) {
 	b.bytes += len(e.Message())
-	if place := b.slots[slot(e)]; place != nil {
-		b.bytes -= len(place.Value.(*engine.Entry).Message())
+	if place := b.slots[Slot(e)]; place != nil {
+		b.bytes -= len(place.Value.(*content.Entry).Message())
 		place.Value = e
 		return
 	}
 	if b.slots == nil {
 		b.slots = map[string]*list.Element{}
 	}
-	b.slots[slot(e)] = b.order.PushBack(e)
+	b.slots[Slot(e)] = b.order.PushBack(e)
 }
 
 // has reports whether this very entry waits.
-func (b *backlog) has(e *engine.Entry) bool {
-	place := b.slots[slot(e)]
+func (b *backlog) has(e *content.Entry) bool {
+	place := b.slots[Slot(e)]
 	return place != nil && place.Value == e
 }
 
 // remove empties a slot.
 func (b *backlog) remove(name string) {
 	if place := b.slots[name]; place != nil {
-		b.bytes -= len(b.order.Remove(place).(*engine.Entry).Message())
+		b.bytes -= len(b.order.Remove(place).(*content.Entry).Message())
 		delete(b.slots, name)
 	}
 }
 
 // first returns the first entry, and those after it that fit into limit bytes with it.
-func (b *backlog) first(limit int) (entries []*engine.Entry) {
+func (b *backlog) first(limit int) (entries []*content.Entry) {
 	for place := b.order.Front(); place != nil; place = place.Next() {
-		e := place.Value.(*engine.Entry)
+		e := place.Value.(*content.Entry)
 		limit -= len(e.Message())
 		if limit < 0 && len(entries) > 0 {
 			break
@@ -65,11 +56,11 @@ func (b *backlog) first(limit int) (entries []*engine.Entry) {
 }
 
 // confirm removes entries that have arrived. A slot that was written meanwhile waits again.
-func (b *backlog) confirm(entries []*engine.Entry) {
+func (b *backlog) confirm(entries []*content.Entry) {
 	for _, e := range entries {
 		if b.has(e) {
-			b.remove(slot(e))
-		} else if place := b.slots[slot(e)]; place != nil {
+			b.remove(Slot(e))
+		} else if place := b.slots[Slot(e)]; place != nil {
 			b.order.MoveToBack(place)
 		}
 	}

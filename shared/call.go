@@ -1,0 +1,132 @@
+package shared
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service"
+	content "github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Lines of calls. See docs/protocols/maps.md.
+const (
+	clockLine  = "clock"  // of sync: the caller's milliseconds since 1970
+	putLine    = "put"    // of sync: the caller has the endpoint put
+	stateLine  = "state"  // of sync: the caller understands STATE
+	fileLine   = "file"   // of sync: the caller has a file
+	saveLine   = "save"   // of put: answer when the entries are on the disk
+	exactLine  = "exact"  // of read: the request is a whole key
+	followLine = "follow" // of read: continue with the changes
+)
+
+const (
+	// answerTime is how long an answer may stand still. A member that sends no pieces needs
+	// over two minutes for a value of 1 MiB at 64 kbit/s.
+	answerTime = 10 * time.Minute
+	putTime    = 10 * time.Second // without progress, after which a put has stalled
+	lengthSize = 4                // bytes before each entry of a put
+)
+
+func (sm *Map) endpoint(name string) string { return "map/" + sm.name + "." + name }
+
+// call makes a call of the machine.
+func (sm *Map) call(ctx context.Context, c *engine.Call) {
+	var err error
+	switch c.Verb {
+	case engine.Sync:
+		err = sm.fetch(ctx, c)
+	case engine.Probe:
+		_, err = sm.mesh.Call(ctx, sm.endpoint("$ping"), nil, service.To(c.To), service.NoWait())
+	case engine.Put:
+		_, err = sm.mesh.Call(ctx, sm.endpoint("put"), encodePut(c.Entries), service.To(c.To), service.Patience(putTime))
+	}
+	if errors.Is(err, zyre.ErrClosed) {
+		sm.halt() // The mesh was closed before the map.
+	}
+	if err != nil {
+		// This waits for the node's lock, so an exit that has ended the call is known afterwards.
+		sm.node.Peer(c.To)
+	}
+	sm.input(func(now mono.Time) {
+		sm.calls[c]()
+		delete(sm.calls, c)
+		sm.machine.Ended(now, c, resultOf(err))
+	})
+}
+
+func resultOf(err error) engine.Result {
+	failure, isFailure := errors.AsType[*service.Failure](err)
+	switch {
+	case err == nil:
+		return engine.Done
+	case errors.Is(err, context.DeadlineExceeded):
+		return engine.Stalled
+	case errors.Is(err, service.ErrBusy) || isFailure && failure.Code == 404:
+		return engine.Refused
+	}
+	return engine.Broken
+}
+
+// fetch calls sync.
+func (sm *Map) fetch(ctx context.Context, c *engine.Call) error {
+	options := []service.CallOption{
+		service.To(c.To),
+		service.NoWait(),
+		service.Patience(answerTime),
+		service.Line(clockLine, strconv.FormatInt(c.Clock, 10)),
+		service.Line(putLine, "1"),
+		service.Line(stateLine, "1"),
+	}
+	if sm.file != nil {
+		options = append(options, service.Line(fileLine, "1"))
+	}
+	for piece, err := range sm.mesh.Stream(ctx, sm.endpoint("sync"), c.Digests, options...) {
+		if err != nil {
+			return err
+		}
+		sm.input(func(now mono.Time) { sm.machine.Piece(now, c, piece) })
+	}
+	return nil
+}
+
+func encodePut(entries []*content.Entry) []byte {
+	size := 0
+	for _, e := range entries {
+		size += lengthSize + len(e.Message())
+	}
+	request := make([]byte, 0, size)
+	for _, e := range entries {
+		request = binary.BigEndian.AppendUint32(request, uint32(len(e.Message())))
+		request = append(request, e.Message()...)
+	}
+	return request
+}
+
+// saveElsewhere has an entry saved by the members that have a file. It succeeds if one of them
+// does, or if there is none.
+func (sm *Map) saveElsewhere(ctx context.Context, keepers []zyre.ID, e *content.Entry) (err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	request := encodePut([]*content.Entry{e})
+	results := make(chan error, len(keepers))
+	for _, id := range keepers {
+		go func() {
+			options := []service.CallOption{service.To(id), service.Patience(putTime), service.Line(saveLine, "1")}
+			_, err := sm.mesh.Call(ctx, sm.endpoint("put"), request, options...)
+			results <- err
+		}()
+	}
+	for range keepers {
+		err = <-results
+		if err == nil {
+			break
+		}
+	}
+	return err
+}

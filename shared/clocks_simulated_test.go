@@ -1,0 +1,180 @@
+package shared
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/servicetest"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestAMemberAdoptsTheTimeOfMost(t *testing.T) {
+	for _, skew := range []time.Duration{3 * time.Hour, -30 * 365 * 24 * time.Hour} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			members := map[string]*Map{}
+			for _, name := range []string{"ann", "bob", "wrong"} {
+				h := servicetest.AddHost(lan, name)
+				if name == "wrong" {
+					h.SetClock(time.Now().Add(skew))
+				}
+				members[name] = servicetest.Must(Open(t.Context(), h.Mesh, "m", Options{}))
+				defer members[name].Close(t.Context())
+			}
+			time.Sleep(time.Minute)
+			for name, writer := range members {
+				writer.Set(t.Context(), "key", []byte(name))
+				time.Sleep(time.Second)
+				for reader, m := range members {
+					if e, _ := m.Get("key"); string(e.Value) != name || time.Since(e.Time).Abs() > 2*time.Second {
+						t.Errorf("skew %v: after a write of %s, %s reads %q from %v", skew, name, reader, e.Value, e.Time)
+					}
+				}
+			}
+		})
+	}
+}
+
+// in1970 is the skew of a clock that was never set. A simulation begins in the year 2000.
+var in1970 = time.Unix(0, 0).Sub(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
+
+var skews = []time.Duration{in1970, -48 * time.Hour, -5 * time.Minute, 2 * time.Hour, 5 * 365 * 24 * time.Hour}
+
+func TestWrongMajoritiesRevertNothing(t *testing.T) {
+	for _, skew := range skews {
+		simulate(t, func(s *scene) {
+			keeper := s.host("keeper", 0)
+			away := s.host("away", 0)
+			m := s.keep(keeper)
+			s.set(m, "valve", "open")
+			s.must(s.keep(away).Close(s.Context()))
+			wrong := []*Map{s.open(s.host("bob", skew)), s.open(s.host("cat", skew))}
+			s.want("valve", "open", wrong...)
+			s.set(wrong[0], "valve", "half")
+			time.Sleep(time.Second)
+			s.want("valve", "half", m, wrong[1])
+			s.set(m, "valve", "closed")
+			time.Sleep(time.Second)
+			s.want("valve", "closed", wrong...)
+			s.must(errors.Join(wrong[0].Close(s.Context()), wrong[1].Close(s.Context())))
+			m = s.restart(keeper, 0)
+			returned := s.keep(away)
+			s.want("valve", "closed", m, returned)
+			s.set(returned, "valve", "last")
+			time.Sleep(time.Second)
+			s.want("valve", "last", m, returned)
+		})
+	}
+}
+
+func TestAKeeperRestartsWithAnotherClock(t *testing.T) {
+	simulate(t, func(s *scene) {
+		h := s.host("keeper", 0)
+		m := s.keep(h)
+		for _, skew := range append(skews, 0) {
+			s.set(m, "valve", skew.String())
+			s.set(m, "gone", "soon")
+			s.must(m.Delete(s.Context(), "gone"))
+			m = s.restart(h, skew)
+			s.want("valve", skew.String(), m)
+			s.want("gone", "", m)
+		}
+	})
+}
+
+// wantEnd checks that the key "k" ends at a time, give or take some seconds.
+func (s *scene) wantEnd(end time.Time, maps ...*Map) {
+	s.Helper()
+	time.Sleep(time.Until(end) - time.Millisecond)
+	s.want("k", "v", maps...)
+	time.Sleep(10 * time.Second)
+	s.want("k", "", maps...)
+}
+
+func TestOtherClocksChangeNoTTL(t *testing.T) {
+	for _, skew := range skews {
+		simulate(t, func(s *scene) {
+			m := s.open(s.host("ann", 0))
+			end := time.Now().Add(5 * time.Minute)
+			s.set(m, "k", "v", TTL(5*time.Minute))
+			time.Sleep(time.Minute)
+			says := strconv.FormatInt(time.Now().Add(skew).UnixMilli(), 10)
+			servicetest.Must(s.host("reader", 0).Mesh.Call(s.Context(), "map/m.sync", nil, service.Line("clock", says)))
+			bob := s.open(s.host("bob", skew))
+			cat := s.open(s.host("cat", skew))
+			s.wantEnd(end, m, bob, cat)
+			end = time.Now().Add(time.Minute)
+			s.set(bob, "k", "v", TTL(time.Minute))
+			s.wantEnd(end, m, bob, cat)
+		})
+	}
+}
+
+func TestAJumpChangesNoTTL(t *testing.T) {
+	for _, skew := range skews {
+		for _, jump := range [][2]time.Duration{{0, skew}, {skew, 0}} {
+			simulate(t, func(s *scene) {
+				h := s.host("keeper", jump[0])
+				m := s.keep(h)
+				end := time.Now().Add(5 * time.Minute)
+				s.set(m, "k", "v", TTL(5*time.Minute))
+				h.SetClock(time.Now().Add(jump[1]))
+				time.Sleep(time.Minute)
+				s.want("k", "v", m)
+				s.wantEnd(end, s.restart(h, jump[1]))
+			})
+		}
+	}
+}
+
+func TestATTLSurvivesARestartWithAnotherClock(t *testing.T) {
+	for _, c := range []struct {
+		before, after time.Duration
+		alone         bool
+	}{
+		{0, in1970, true},
+		{in1970, 0, true},
+		{0, -48 * time.Hour, true},
+		{0, 2 * time.Hour, false}, // Alone, the keeper cannot tell this from two hours without power.
+	} {
+		simulate(t, func(s *scene) {
+			h := s.host("keeper", c.before)
+			m := s.keep(h)
+			if !c.alone {
+				s.open(s.host("bob", 0))
+			}
+			end := time.Now().Add(5 * time.Minute)
+			s.set(m, "k", "older")
+			s.set(m, "k", "v", TTL(5*time.Minute))
+			time.Sleep(time.Second)
+			s.wantEnd(end, s.restart(h, c.after))
+		})
+	}
+}
+
+func TestATTLPassesWhileTheKeeperIsOff(t *testing.T) {
+	simulate(t, func(s *scene) {
+		h := s.host("keeper", 0)
+		m := s.keep(h)
+		s.set(m, "k", "older")
+		s.set(m, "k", "v", TTL(500*time.Millisecond))
+		s.want("k", "", s.restart(h, 0))
+		s.want("k", "", s.restart(h, in1970))
+	})
+}
+
+func TestAWriteNamesItsCaller(t *testing.T) {
+	simulate(t, func(s *scene) {
+		m := s.open(s.host("ann", 0))
+		for i, skew := range skews {
+			h := s.host(fmt.Sprint("sensor", i), skew)
+			servicetest.Must(h.Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nv")))
+			if e, _ := m.Get("k"); e.By != h.ID() || time.Since(e.Time).Abs() > time.Second {
+				s.Errorf("skew %v: written by %s at %v", skew, e.By, e.Time)
+			}
+		}
+	})
+}

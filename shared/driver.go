@@ -1,0 +1,186 @@
+package shared
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/bootclock"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// now returns the steady time. The caller must hold mu.
+func (sm *Map) now() mono.Time { return mono.Time(time.Since(sm.start) + sm.slept) }
+
+// steady returns the steady time of an instant. The caller must hold mu.
+func (sm *Map) steady(t time.Time) mono.Time { return mono.Time(t.Sub(sm.start) + sm.slept) }
+
+// readWall tells the machine the wall clock. The caller must hold mu.
+func (sm *Map) readWall(now mono.Time) {
+	sm.machine.Clock(now, virtual.Now(sm.node.Network()).UnixMilli())
+}
+
+// countSleep lets a TTL pass while the computer sleeps. The caller must hold mu.
+func (sm *Map) countSleep() {
+	if slept := bootclock.Now() - sm.booted - time.Since(sm.start); slept > sm.slept+time.Second {
+		sm.slept = slept
+	}
+}
+
+// input calls f with mu, and performs the effects. It does not call the node.
+func (sm *Map) input(f func(now mono.Time)) {
+	sm.mu.Lock()
+	now := sm.now()
+	f(now)
+	waiting := len(sm.shouts)
+	notes := sm.perform(now)
+	if len(sm.shouts) > waiting {
+		sm.done.Go(sm.sendShouts)
+	}
+	sm.mu.Unlock()
+	sm.logNotes(notes)
+}
+
+// perform performs the effects of the machine, except that it only queues shouts and returns
+// the notes. The caller must hold mu.
+func (sm *Map) perform(now mono.Time) []engine.Note {
+	fx := sm.machine.Effects(now)
+	for _, c := range fx.Changes {
+		for w := range sm.watchers {
+			w.add(c)
+		}
+	}
+	sm.shouts = append(sm.shouts, fx.Shouts...)
+	clear(fx.Shouts)
+	clear(fx.Changes) // Their memory is shared with later changes, and must not keep large values.
+	sm.paces = sm.paces || fx.Measure
+	for _, c := range fx.Calls {
+		ctx, cancel := context.WithCancel(sm.ctx)
+		sm.calls[c] = cancel
+		sm.done.Go(func() { sm.call(ctx, c) })
+	}
+	for _, c := range fx.Cancels {
+		if cancel := sm.calls[c]; cancel != nil {
+			cancel()
+		}
+	}
+	for _, q := range fx.Released {
+		close(sm.questions[q])
+	}
+	for _, w := range fx.Saved {
+		close(sm.waits[w])
+		delete(sm.waits, w)
+	}
+	if look := fx.Look; look != nil {
+		sm.done.Go(func() { sm.look(look) })
+	}
+	if w := fx.Write; w != nil {
+		sm.done.Go(func() { sm.writeFile(w) })
+	}
+	if fx.Flush {
+		sm.done.Go(sm.flushFile)
+	}
+	sm.reach(fx.Phase)
+	sm.alarm.Set(now, sm.machine.Next())
+	return fx.Notes
+}
+
+// reach wakes those that wait for a phase, or for an earlier one. The caller must hold mu.
+func (sm *Map) reach(phase engine.Phase) {
+	for sm.phase < phase {
+		sm.phase++
+		if sm.phase == engine.Closed {
+			sm.alarm.Stop()
+			sm.done.Go(sm.closeFile)
+		} else {
+			close(sm.reached[sm.phase])
+		}
+	}
+}
+
+func (sm *Map) logNotes(notes []engine.Note) {
+	for _, n := range notes {
+		args := []any{"map", sm.name}
+		if !n.Peer.IsZero() {
+			args = append(args, "peer", n.Peer)
+		}
+		if n.Err != nil {
+			args = append(args, "error", n.Err)
+		}
+		sm.log.Log(context.Background(), slog.Level(n.Level), n.Text, args...)
+	}
+}
+
+// ring is called at the deadline of the machine.
+func (sm *Map) ring() {
+	sm.input(func(now mono.Time) {
+		sm.alarm.Rang(now)
+		sm.countSleep()
+		sm.readWall(sm.now())
+	})
+}
+
+// receive handles a message of the node, and must not call the node.
+func (sm *Map) receive(from zyre.ID, message []byte) {
+	sm.input(func(now mono.Time) { sm.machine.Receive(now, from, message) })
+}
+
+// event handles an event of the node, and must not call the node.
+func (sm *Map) event(ev *zyre.Event) {
+	switch {
+	case ev.Kind == zyre.Join && ev.Group == sm.group:
+		sm.input(func(now mono.Time) {
+			sm.countSleep()
+			sm.readWall(sm.now())
+			sm.machine.Joined(now, ev.Peer)
+		})
+	case ev.Kind == zyre.Exit || ev.Kind == zyre.Leave && ev.Group == sm.group:
+		sm.input(func(now mono.Time) { sm.machine.Left(now, ev.Peer, ev.Kind == zyre.Exit) })
+	case ev.Kind == zyre.Stop:
+		sm.halt()
+	}
+}
+
+// look tells the machine what the node knows.
+func (sm *Map) look(l *engine.Look) {
+	var v engine.View
+	if l.Discovery {
+		v.Meeting = reach.Meeting(sm.node)
+		v.DialsHub = slices.ContainsFunc(sm.node.Diagnose().Hubs, func(h zyre.HubReport) bool {
+			return !h.Own && !h.Connected && h.Error == ""
+		})
+	}
+	for _, id := range l.Peers {
+		if p, ok := sm.node.Peer(id); ok {
+			v.Peers = append(v.Peers, sm.view(p))
+		}
+	}
+	sm.input(func(now mono.Time) { sm.machine.Looked(now, v) })
+}
+
+func (sm *Map) view(p zyre.Peer) engine.Peer {
+	return engine.Peer{ID: p.ID, RTT: p.RTT, Silence: virtual.Now(sm.node.Network()).Sub(p.LastSeen), Queued: p.Queued}
+}
+
+func (sm *Map) writeFile(w *engine.Write) {
+	size, err := sm.file.write(w)
+	sm.input(func(now mono.Time) { sm.machine.Written(now, size, err) })
+}
+
+func (sm *Map) flushFile() {
+	moved, err := sm.file.flush()
+	sm.input(func(now mono.Time) { sm.machine.Flushed(now, moved, err) })
+}
+
+// closeFile is the last that a map does.
+func (sm *Map) closeFile() {
+	if sm.file != nil {
+		sm.file.close()
+	}
+	close(sm.reached[engine.Closed])
+}

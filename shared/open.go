@@ -1,0 +1,219 @@
+package shared
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/alarm"
+	"github.com/zyremesh/go-zyre/internal/bootclock"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// graceTime is how long a healthy disk may take to finish after a context has ended.
+const graceTime = 250 * time.Millisecond
+
+// Open joins a map and returns when it has what the other members have. If no member is complete
+// itself, that takes two seconds, and some more while the node is connecting with peers. Open
+// fails rather than return a part of the content. name has 1 to 64 letters, digits, hyphens and
+// underscores.
+func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map, error) {
+	if service.CheckName("map/"+name+".sync") != nil {
+		return nil, fmt.Errorf("map %q: want a name of 1 to 64 letters, digits, - and _", name)
+	}
+	sm := newMap(m, name, opts)
+	err := ctx.Err()
+	if err == nil {
+		err = sm.join(opts.File)
+	}
+	if err == nil {
+		err = sm.awaitContent(ctx)
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("map %q: %w", name, err), sm.abort())
+	}
+	return sm, nil
+}
+
+func newMap(m *service.Mesh, name string, opts Options) *Map {
+	sm := &Map{
+		mesh:      m,
+		node:      m.Node(),
+		name:      name,
+		group:     "@map/" + name,
+		log:       opts.Logger,
+		start:     time.Now(),
+		booted:    bootclock.Now(),
+		watchers:  map[*watcher]bool{},
+		calls:     map[*engine.Call]context.CancelFunc{},
+		questions: map[*engine.Question]chan struct{}{},
+		waits:     map[*engine.Wait]chan struct{}{},
+	}
+	if sm.log == nil {
+		sm.log = slog.New(slog.DiscardHandler)
+	}
+	for phase := range sm.reached {
+		sm.reached[phase] = make(chan struct{})
+	}
+	sm.ctx, sm.end = context.WithCancel(context.Background())
+	sm.open, sm.endOpen = context.WithCancel(sm.ctx)
+	sm.alarm = alarm.New(sm.ring, &sm.done)
+	sm.machine = engine.New(engine.Config{
+		ID:     sm.node.ID(),
+		Limits: opts.Limits,
+		Seed:   virtual.Seed(sm.node.Network(), "map "+name),
+		Wall:   virtual.Now(sm.node.Network()).UnixMilli(),
+	})
+	return sm
+}
+
+// join reads the file, if there is one, and joins the group.
+func (sm *Map) join(path string) error {
+	if path != "" {
+		if err := sm.load(path); err != nil {
+			return err
+		}
+	}
+	stop, err := sm.mesh.HandleMap(sm.group, sm.receive)
+	if err != nil {
+		return err
+	}
+	sm.stop = append(sm.stop, stop, sm.node.Observe(zyre.Observer{Event: sm.event, Present: true}))
+	if err := sm.serve(); err != nil {
+		return err
+	}
+	sm.input(sm.machine.Start)
+	return nil
+}
+
+func (sm *Map) load(path string) error {
+	f, stored, err := openFile(path, sm.name)
+	if err != nil {
+		return err
+	}
+	sm.file = f
+	invalid := sm.machine.Load(sm.now(), stored)
+	if !stored.Damaged && invalid == 0 {
+		return nil
+	}
+	f.damaged = true
+	log := sm.log.With("map", sm.name, "file", f.path)
+	log.Warn("the file of a shared map is damaged: its intact entries were read, and the file is kept", "copy", f.path+damagedSuffix)
+	if err := f.keepDamaged(); err != nil {
+		log.Error("the damaged file of a shared map cannot be copied, and stays in use", "error", err)
+	}
+	return nil
+}
+
+// awaitContent waits until the phase Opening is over.
+func (sm *Map) awaitContent(ctx context.Context) error {
+	select {
+	case <-sm.reached[engine.Opening+1]:
+	case <-ctx.Done():
+	}
+	sm.mu.Lock()
+	defer sm.mu.Unlock()
+	switch sm.machine.Phase() {
+	case engine.Opening:
+		return fmt.Errorf("%w: %w", sm.machine.Incomplete(), ctx.Err())
+	case engine.Failed:
+		return sm.machine.Err()
+	case engine.Open:
+		return nil
+	default:
+		return zyre.ErrClosed
+	}
+}
+
+// abort closes a map that has not opened, without waiting for peers.
+func (sm *Map) abort() error {
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	if err := sm.Close(ended); !errors.Is(err, context.Canceled) {
+		return err
+	}
+	return nil
+}
+
+// Close leaves the map. Entries that are bound to this node end at all others. Close first
+// waits for large values under way. If they stand still or ctx ends, it leaves them to the
+// node, whose Close reports what did not arrive. The error also says if the file lacks entries.
+//
+// Writes and watches end with zyre.ErrClosed when Close begins. Another call of Close only waits
+// for the first one.
+func (sm *Map) Close(ctx context.Context) error {
+	if sm.closing.Swap(true) {
+		return awaitDisk(ctx, sm.reached[engine.Closed])
+	}
+	sm.input(func(mono.Time) { sm.machine.Close() })
+	sm.endOpen()
+	select {
+	case <-sm.reached[engine.Sent]:
+	case <-ctx.Done():
+	}
+	sm.input(func(mono.Time) { sm.machine.Abandon() })
+	sm.sendShouts()
+	err := sm.leave(ctx)
+	if stuck := awaitDisk(ctx, sm.reached[engine.Closed]); stuck != nil {
+		return errors.Join(err, fmt.Errorf("map %q: the file is still being written: %w", sm.name, stuck))
+	}
+	sm.done.Wait()
+	if lack := sm.machine.Err(); lack != nil {
+		return errors.Join(err, fmt.Errorf("map %q: the file lacks entries: %w", sm.name, lack))
+	}
+	return err
+}
+
+// leave ends the services, and the connection with the node.
+func (sm *Map) leave(ctx context.Context) error {
+	var err error
+	for i := range sm.services {
+		// The endpoint sync is the last, so that the node leaves the group before it waits for answers.
+		if failed := sm.services[len(sm.services)-1-i].Close(ctx); failed != nil {
+			err = failed
+		}
+	}
+	sm.halt()
+	if err != nil {
+		// The handlers have been canceled. The map can be opened again once they have returned.
+		grace, cancel := context.WithTimeout(context.Background(), graceTime)
+		defer cancel()
+		for _, s := range sm.services {
+			_ = s.Close(grace) // err has the reason
+		}
+	}
+	for _, stop := range sm.stop {
+		stop()
+	}
+	return err
+}
+
+// halt ends all calls and handlers, and completes the file. It does not call the node.
+func (sm *Map) halt() {
+	sm.end()
+	sm.input(func(now mono.Time) {
+		sm.readWall(now)
+		sm.machine.Stop(now)
+	})
+}
+
+// awaitDisk waits until done is closed, or until ctx has ended graceTime ago.
+func awaitDisk(ctx context.Context, done <-chan struct{}) error {
+	select {
+	case <-done:
+		return nil
+	case <-ctx.Done():
+	}
+	select {
+	case <-done:
+		return nil
+	case <-time.After(graceTime):
+		return ctx.Err()
+	}
+}

@@ -1,0 +1,230 @@
+package shared
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/service/wire"
+	content "github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxCalls is how many calls of an endpoint run at once. Most of them only wait for their
+	// callers or for the disk, and a few stuck ones must not hold up the others.
+	maxCalls = 1024
+	// batchSize is how many pieces are sent together.
+	batchSize = 64
+	// codeNotSaved is the code of a write that is in the map, but not in its file.
+	codeNotSaved = 507
+	// codeNotReady tells a reader to ask again. BUSY would not: a peer that only listens says that too.
+	codeNotReady = 503
+)
+
+// serve offers the endpoints. The first one joins the group, and peers then call sync and read at once.
+func (sm *Map) serve() error {
+	endpoints := []struct {
+		name    string
+		handler service.Handler
+		also    []string
+	}{
+		{"sync", sm.serveContent, []string{"read"}},
+		{"put", sm.servePut, nil},
+		{"get", sm.serveGet, nil},
+		{"write", sm.serveWrite, nil},
+	}
+	for _, e := range endpoints {
+		handler := func(ctx context.Context, r *service.Request) ([]byte, error) {
+			ctx, cancel := context.WithCancel(ctx)
+			defer cancel()
+			defer context.AfterFunc(sm.ctx, cancel)()
+			return e.handler(ctx, r)
+		}
+		s, err := sm.mesh.Serve(sm.endpoint(e.name), handler, service.Parallel(maxCalls), service.Also(e.also...))
+		if err != nil {
+			return err
+		}
+		sm.services = append(sm.services, s)
+	}
+	return nil
+}
+
+// isOpen reports whether the map is complete, and has not begun to close.
+func (sm *Map) isOpen() bool {
+	sm.mu.Lock()
+	defer sm.mu.Unlock()
+	return sm.machine.Phase() == engine.Open
+}
+
+func (sm *Map) serveContent(ctx context.Context, r *service.Request) ([]byte, error) {
+	if r.Name == sm.endpoint("read") {
+		return nil, sm.serveRead(ctx, r)
+	}
+	q := &engine.Question{
+		Caller:     r.Caller,
+		Digests:    r.Body,
+		TakesPut:   r.Line(putLine) == "1",
+		TakesState: r.Line(stateLine) == "1",
+		HasFile:    r.Line(fileLine) == "1",
+	}
+	q.Clock, q.HasClock = wire.Number(r.Line(clockLine))
+	err := sm.serveSync(ctx, r, q)
+	sm.input(func(mono.Time) {
+		delete(sm.questions, q)
+		sm.machine.Served(q, err == nil)
+	})
+	return nil, err
+}
+
+// serveSync answers with all entries that the caller lacks, and perhaps some more.
+func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *engine.Question) error {
+	var first []byte
+	var held bool
+	released := make(chan struct{})
+	sm.input(func(now mono.Time) {
+		sm.readWall(now)
+		sm.questions[q] = released
+		first, held = sm.machine.Asked(now, q)
+	})
+	if first != nil {
+		if err := r.Send(ctx, first); err != nil {
+			return err
+		}
+	}
+	if held {
+		select {
+		case <-released:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	var entries []*content.Entry
+	var err error
+	sm.scan(func() { entries, err = sm.machine.Answer(q) })
+	if errors.Is(err, engine.ErrNeverComplete) {
+		return err
+	}
+	if err != nil {
+		return service.Fail(400, err.Error())
+	}
+	return sm.sendEntries(ctx, r, entries, q.TakesState)
+}
+
+func (sm *Map) sendEntries(ctx context.Context, r *service.Request, entries []*content.Entry, withTTL bool) error {
+	for batch := range slices.Chunk(entries, batchSize) {
+		sm.mu.Lock()
+		at := sm.machine.Moment(sm.now())
+		sm.mu.Unlock()
+		pieces := make([][]byte, len(batch))
+		for i, e := range batch {
+			pieces[i] = e.Message()
+			if withTTL {
+				pieces[i] = at.Message(e)
+			}
+		}
+		if err := r.Send(ctx, pieces...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// serveRead sends what this member reads to a peer that is no member.
+func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
+	if !sm.isOpen() {
+		return service.Fail(codeNotReady, "this member does not have the whole map")
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(sm.open, cancel)()
+	w := sm.newWatcher(string(r.Body), r.Line(exactLine) == "1")
+	defer sm.endWatcher(w)
+	follows := r.Line(followLine) == "1"
+	for {
+		changes, ready, err := sm.nextChanges(ctx, w, batchSize)
+		if err != nil {
+			return err
+		}
+		pieces := make([][]byte, 0, len(changes)+1)
+		for _, c := range changes {
+			if c.New == nil {
+				pieces = append(pieces, wire.AppendBody(wire.AppendFirst(nil, content.Magic, "DEL", c.Key), nil))
+			} else {
+				pieces = append(pieces, c.New.Message())
+			}
+		}
+		if ready {
+			pieces = append(pieces, wire.AppendBody(wire.AppendFirst(nil, content.Magic, "READY", sm.name), nil))
+		}
+		if err := r.Send(ctx, pieces...); err != nil || ready && !follows {
+			return err
+		}
+	}
+}
+
+func (sm *Map) serveGet(_ context.Context, r *service.Request) ([]byte, error) {
+	if !sm.isOpen() {
+		return nil, service.ErrBusy
+	}
+	e, ok := sm.Get(string(r.Body))
+	if !ok {
+		return nil, service.Fail(404, "this key has no value")
+	}
+	return e.Value, nil
+}
+
+// serveWrite writes an entry for a peer that is no member. It answers when the entry is on the
+// disk of this member or, if that has no file, of another one that has.
+func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, error) {
+	var entry *content.Entry
+	var keepers []zyre.ID
+	var refused error
+	began := false
+	err := sm.write(ctx, flushed, func(now mono.Time) error {
+		began = true
+		entry, refused = sm.machine.WriteFor(now, r.Caller, r.Body)
+		keepers = sm.machine.Keepers()
+		return refused
+	})
+	if err == nil && entry != nil && sm.file == nil {
+		if unsaved := sm.saveElsewhere(ctx, keepers, entry); unsaved != nil {
+			err = fmt.Errorf("%w by a member with a file: %v", ErrNotSaved, unsaved)
+		}
+	}
+	switch {
+	case !began:
+		return nil, service.ErrBusy
+	case errors.Is(err, ErrNotSaved):
+		return nil, service.Fail(codeNotSaved, err.Error())
+	case refused != nil && !errors.Is(refused, ErrFull) && !errors.Is(refused, ErrTooLarge):
+		return nil, service.Fail(400, refused.Error())
+	}
+	return nil, err
+}
+
+// servePut takes entries as if the caller had shouted them.
+func (sm *Map) servePut(ctx context.Context, r *service.Request) ([]byte, error) {
+	for rest := r.Body; len(rest) > 0; {
+		if len(rest) < lengthSize || int64(binary.BigEndian.Uint32(rest)) > int64(len(rest)-lengthSize) {
+			return nil, service.Fail(400, "want entries, each after 4 bytes with its length")
+		}
+		end := lengthSize + int(binary.BigEndian.Uint32(rest))
+		sm.input(func(now mono.Time) { sm.machine.ReceivePut(now, r.Caller, rest[lengthSize:end]) })
+		rest = rest[end:]
+	}
+	if r.Line(saveLine) != "1" {
+		return nil, nil
+	}
+	var wait fileWait
+	sm.input(func(mono.Time) { wait = sm.newFileWait(flushed) })
+	if err := sm.awaitFile(ctx, wait); err != nil {
+		return nil, service.Fail(codeNotSaved, err.Error())
+	}
+	return nil, nil
+}

@@ -1,0 +1,191 @@
+package shared
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	content "github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// SetOption changes one write.
+type SetOption func(*setOptions)
+
+type setOptions struct {
+	ttl   time.Duration
+	bound bool
+}
+
+// with applies options. It is apart from Set since o is on the heap here.
+func (o setOptions) with(opts []SetOption) setOptions {
+	for _, opt := range opts {
+		opt(&o)
+	}
+	return o
+}
+
+// TTL ends the entry after d, which is 1 ms to 10 years.
+func TTL(d time.Duration) SetOption { return func(o *setOptions) { o.ttl = d } }
+
+// Bound ends the entry when this node leaves the map, or vanishes.
+func Bound() SetOption { return func(o *setOptions) { o.bound = true } }
+
+// Set writes a value, which Get returns from now on, and tells all members. A key has 1 to
+// 255 bytes without spaces. value may be reused. A member behind a slow link gets only the
+// newest value of a key, and writes to different keys may arrive in another order.
+//
+// If the map has a file, Set returns when the entry is in it, or with ErrNotSaved.
+func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOption) error {
+	var o setOptions
+	if len(opts) > 0 {
+		o = o.with(opts)
+	}
+	how := written
+	if o.bound {
+		how = unsaved
+	}
+	return sm.write(ctx, how, func(now mono.Time) error { return sm.machine.Set(now, key, value, o.ttl, o.bound) })
+}
+
+// Delete removes a value. It is no error if there is none. It waits for the file as Set does.
+func (sm *Map) Delete(ctx context.Context, key string) error {
+	return sm.write(ctx, written, func(now mono.Time) error { return sm.machine.Delete(now, key) })
+}
+
+// saving says what a write waits for, if the map has a file.
+type saving int
+
+const (
+	unsaved saving = iota
+	written        // the entry survives the program
+	flushed        // the entry survives a loss of power
+)
+
+// write calls do with mu, sends the shouts, and waits for the file.
+func (sm *Map) write(ctx context.Context, how saving, do func(now mono.Time) error) error {
+	if err := errors.Join(ctx.Err(), sm.closed()); err != nil {
+		return err
+	}
+	var wait fileWait
+	sm.writing.Lock()
+	sm.mu.Lock()
+	instant := time.Now()
+	now := sm.steady(instant)
+	err := zyre.ErrClosed
+	if sm.machine.Phase() == engine.Open {
+		sm.machine.Clock(now, instant.UnixMilli()+virtual.Skew(sm.node.Network()).Milliseconds())
+		err = do(now)
+	}
+	if err == nil && how != unsaved {
+		wait = sm.newFileWait(how)
+	}
+	notes := sm.perform(now)
+	shouts := sm.takeShouts()
+	paces := sm.paces
+	sm.paces = false
+	sm.mu.Unlock()
+	unsent := sm.shout(shouts)
+	sm.writing.Unlock()
+	sm.logNotes(notes)
+	if paces {
+		sm.pace(ctx)
+	}
+	return errors.Join(err, unsent, sm.awaitFile(ctx, wait))
+}
+
+func (sm *Map) closed() error {
+	if sm.open.Err() != nil {
+		return zyre.ErrClosed
+	}
+	return nil
+}
+
+// fileWait is a wait for the file. The zero value waits for nothing.
+type fileWait struct {
+	*engine.Wait
+	over chan struct{}
+}
+
+// newFileWait begins to wait for all entries up to now. The caller must hold mu.
+func (sm *Map) newFileWait(how saving) (w fileWait) {
+	w.Wait = sm.machine.AwaitFile(how == flushed)
+	if w.Wait != nil {
+		w.over = make(chan struct{})
+		sm.waits[w.Wait] = w.over
+	}
+	return w
+}
+
+func (sm *Map) awaitFile(ctx context.Context, w fileWait) error {
+	if w.Wait == nil {
+		return nil
+	}
+	err := awaitDisk(ctx, w.over)
+	if err == nil {
+		err = w.Err
+	} else {
+		sm.input(func(mono.Time) {
+			sm.machine.GiveUp(w.Wait)
+			delete(sm.waits, w.Wait)
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrNotSaved, err)
+	}
+	return nil
+}
+
+// takeShouts returns the entries that wait to be shouted. The caller must hold writing and mu,
+// and may use the result until it unlocks writing.
+func (sm *Map) takeShouts() []*content.Entry {
+	shouts := sm.shouts
+	sm.shouts = sm.spare[:0]
+	sm.spare = shouts
+	return shouts
+}
+
+// shout tells all members. A member whose queue is full misses an entry, and gets it by sync.
+// The caller must hold writing.
+func (sm *Map) shout(entries []*content.Entry) (failed error) {
+	for _, e := range entries {
+		err := sm.node.ShoutLatest(sm.group, engine.Slot(e), e.Message())
+		if err != nil && !errors.Is(err, zyre.ErrSlowPeer) {
+			failed = err
+		}
+	}
+	clear(entries)
+	return failed
+}
+
+// sendShouts sends the shouts that no write has caused.
+func (sm *Map) sendShouts() {
+	sm.writing.Lock()
+	defer sm.writing.Unlock()
+	sm.mu.Lock()
+	shouts := sm.takeShouts()
+	sm.mu.Unlock()
+	if err := sm.shout(shouts); err != nil {
+		sm.log.Warn("a large value of a shared map was not sent", "map", sm.name, "error", err)
+	}
+}
+
+// pace lets a fast writer wait for members that fall behind.
+func (sm *Map) pace(ctx context.Context) {
+	for ctx.Err() == nil && sm.closed() == nil {
+		var peers []engine.Peer
+		for _, p := range sm.node.PeersByGroup(sm.group) {
+			peers = append(peers, sm.view(p))
+		}
+		var wait time.Duration
+		sm.input(func(now mono.Time) { wait = sm.machine.Pace(now, peers) })
+		if wait == 0 {
+			return
+		}
+		time.Sleep(wait)
+	}
+}

@@ -2,12 +2,13 @@
 package maps
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"strings"
+	"maps"
+	"slices"
 	"time"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -18,8 +19,8 @@ import (
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
-// memberWait is how long a command waits for a member of the map.
-const memberWait = 3 * time.Second
+// maxTTL is the longest TTL that members accept.
+const maxTTL = 10 * 365 * 24 * time.Hour
 
 // New returns the command "map".
 func New() *cobra.Command {
@@ -39,26 +40,24 @@ long as one of them is there: let one node keep it.`,
 	return cmd
 }
 
-// calling returns a command that has a member of the map do something. This node does not
-// become a member: it needs neither the other entries nor a correct clock.
-func calling(c *cobra.Command, work func(context.Context, *service.Mesh, []string) error) *cobra.Command {
+// visiting returns a command that works on a map without becoming a member. Its arguments are
+// the map and a key or, unless exact is true, a prefix.
+func visiting(c *cobra.Command, exact bool, work func(context.Context, *reader, *cli.Printer) error) *cobra.Command {
 	flags := &cli.MeshFlags{Discard: true, Brief: true}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := checkMap(args[0]); err != nil {
+		r := &reader{name: args[0], exact: exact, notes: cmd.ErrOrStderr()}
+		if len(args) > 1 {
+			r.prefix = args[1]
+		}
+		if err := checkMap(r.name); err != nil {
 			return err
 		}
-		if err := engine.CheckKey(args[1]); err != nil {
+		if err := engine.CheckKey(r.prefix); err != nil && exact {
 			return &cli.UsageError{Err: err}
 		}
-		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, _ *cli.Printer) error {
-			hasMember := func() bool { return len(m.Node().PeersByGroup("@map/"+args[0])) > 0 }
-			if err := cli.AwaitFirst(ctx, m.Node(), memberWait, hasMember); err != nil {
-				return err
-			}
-			if !hasMember() && ctx.Err() == nil {
-				return errors.New("no node has this map: start \"zyre map keep\" first")
-			}
-			return work(ctx, m, args)
+		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+			r.mesh = m
+			return work(ctx, r, out)
 		})
 	}
 	flags.Add(c)
@@ -67,200 +66,194 @@ func calling(c *cobra.Command, work func(context.Context, *service.Mesh, []strin
 }
 
 func checkMap(name string) error {
-	if err := service.CheckName(name); err != nil || strings.Contains(name, ".") {
+	if service.CheckName("map/"+name+".sync") != nil {
 		return cli.Usagef("map %q: want 1 to 64 letters, digits, - and _", name)
 	}
 	return nil
 }
 
-// command returns a command that works on the map that its first argument names.
-func command(c *cobra.Command, opts *shared.Options, work func(context.Context, *shared.Map, *cli.Printer, []string) error) *cobra.Command {
-	flags := &cli.MeshFlags{Discard: true, Brief: opts == nil}
-	c.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := checkMap(args[0]); err != nil {
-			return err
-		}
-		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-			o := shared.Options{}
-			if opts != nil {
-				o = *opts
-			}
-			logger, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-			if err != nil {
-				return err
-			}
-			o.Logger = logger
-			sm, err := shared.Open(ctx, m, args[0], o)
-			if err != nil {
-				return err
-			}
-			err = work(ctx, sm, out, args[1:])
-			last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-			defer cancel()
-			return errors.Join(err, sm.Close(last))
-		})
+// lookUp returns the entry of the reader's key.
+func lookUp(ctx context.Context, r *reader) (record, error) {
+	s, err := r.first(ctx)
+	rec, ok := s.entries[r.prefix]
+	if err == nil && !ok {
+		err = fmt.Errorf("the map has no key %q", r.prefix)
 	}
-	flags.Add(c)
-	flags.CompleteFirst(c, cli.MapNames)
-	return c
+	return rec, err
 }
 
 func newGet() *cobra.Command {
-	return command(&cobra.Command{
-		Use: "get MAP KEY", Short: "Print the value of a key", Long: "Print the value of a key, byte for byte.\nA line's end is added if there is none.", Args: cli.Wants(2, 2, "MAP KEY"), Example: "  zyre map get lobby color",
-	}, nil, func(_ context.Context, sm *shared.Map, out *cli.Printer, args []string) error {
-		e, ok := sm.Get(args[0])
-		if !ok {
-			return fmt.Errorf("the map has no key %q", args[0])
+	var raw bool
+	c := &cobra.Command{
+		Use:     "get MAP KEY",
+		Short:   "Print the value of a key",
+		Long:    "Print the value of a key, byte for byte.\nA line's end is added if there is none, except with --raw.",
+		Args:    cli.Wants(2, 2, "MAP KEY"),
+		Example: "  zyre map get lobby color",
+	}
+	c.Args = cobra.MatchAll(c.Args, func(cmd *cobra.Command, _ []string) error {
+		if asJSON, _ := cmd.Flags().GetBool("json"); raw && asJSON {
+			return cli.Usagef("--raw and --json exclude each other")
+		}
+		return nil
+	})
+	c.Flags().BoolVar(&raw, "raw", false, "print the bytes of the value, and nothing else")
+	return visiting(c, true, func(ctx context.Context, r *reader, out *cli.Printer) error {
+		rec, err := lookUp(ctx, r)
+		if err != nil {
+			return err
 		}
 		if out.JSON {
-			out.Object(entryOf("ENTRY", args[0], &e))
+			out.Object(rec.entry("ENTRY"))
 			return nil
 		}
-		_, err := out.W.Write(e.Value)
-		if err == nil && !strings.HasSuffix(string(e.Value), "\n") {
+		_, err = out.W.Write(rec.value)
+		if err == nil && !raw && !bytes.HasSuffix(rec.value, []byte("\n")) {
 			out.Linef("")
 		}
 		return err
 	})
 }
 
-// memberPatience ends a call when the last member has left. It outlasts the outages that a
-// session survives.
-var memberPatience = service.Patience(45 * time.Second)
-
 func newSet() *cobra.Command {
 	var ttl time.Duration
 	c := &cobra.Command{
-		Use: "set MAP KEY VALUE...", Short: "Write the value of a key", Args: cli.Wants(3, -1, "MAP KEY VALUE..."),
+		Use:   "set MAP KEY VALUE...",
+		Short: "Write the value of a key",
+		Args:  cli.Wants(3, -1, "MAP KEY VALUE..."),
 		Long: `Write the value of a key, and tell all members. The words of VALUE are joined by
-blanks; "-" alone takes what standard input holds.`,
+blanks; "-" alone takes what standard input holds. If a member keeps the map in a
+file, it is an error if the value is not saved there.`,
 		Example: "  zyre map set lobby color blue\n  zyre map set lobby sensor/attic 21.5 --ttl 10m",
 	}
+	c.Args = cobra.MatchAll(c.Args, func(*cobra.Command, []string) error {
+		if ttl != 0 && (ttl < time.Millisecond || ttl > maxTTL) {
+			return cli.Usagef("--ttl %v: want 1ms to 10 years", ttl)
+		}
+		return nil
+	})
 	cli.DurationVar(c.Flags(), &ttl, "ttl", 0, "end the entry after this `time` (default: never)")
-	calling(c, func(ctx context.Context, m *service.Mesh, args []string) error {
-		value, err := cli.Content(c, args[2:])
+	return visiting(c, true, func(ctx context.Context, r *reader, _ *cli.Printer) error {
+		value, err := cli.Content(c, c.Flags().Args()[2:])
 		if err != nil {
 			return err
 		}
-		request := wire.AppendFirst(nil, engine.Magic, "SET", args[1])
+		request := wire.AppendFirst(nil, engine.Magic, "SET", r.prefix)
 		if ttl != 0 {
 			request = wire.AppendNumber(request, "ttl", ttl.Milliseconds())
 		}
-		_, err = m.Call(ctx, "map/"+args[0]+".write", wire.AppendBody(request, value), service.Idempotent(), memberPatience)
-		return err
+		return r.write(ctx, wire.AppendBody(request, value))
 	})
-	set := c.RunE
-	c.RunE = func(cmd *cobra.Command, args []string) error {
-		if ttl != 0 && ttl < time.Millisecond {
-			return cli.Usagef("--ttl %v: want 1ms to 10 years", ttl)
-		}
-		return set(cmd, args)
-	}
-	return c
 }
 
 func newDelete() *cobra.Command {
-	return calling(&cobra.Command{
-		Use: "del MAP KEY", Short: "Delete a key", Long: "Delete a key, and tell all members. It is an error if the map has no such key.", Args: cli.Wants(2, 2, "MAP KEY"), Example: "  zyre map del lobby color",
-	}, func(ctx context.Context, m *service.Mesh, args []string) error {
-		var failure *service.Failure
-		if _, err := m.Call(ctx, "map/"+args[0]+".get", []byte(args[1]), service.Idempotent(), memberPatience); errors.As(err, &failure) && failure.Code == 404 {
-			return fmt.Errorf("the map has no key %q", args[1])
-		} else if err != nil {
+	c := &cobra.Command{
+		Use:     "del MAP KEY",
+		Short:   "Delete a key",
+		Long:    "Delete a key, and tell all members. It is an error if the map has no such key.",
+		Args:    cli.Wants(2, 2, "MAP KEY"),
+		Example: "  zyre map del lobby color",
+	}
+	return visiting(c, true, func(ctx context.Context, r *reader, _ *cli.Printer) error {
+		if _, err := lookUp(ctx, r); err != nil {
 			return err
 		}
-		request := wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "DEL", args[1]), nil)
-		_, err := m.Call(ctx, "map/"+args[0]+".write", request, service.Idempotent(), memberPatience)
-		return err
+		return r.write(ctx, wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "DEL", r.prefix), nil))
 	})
 }
 
 func newList() *cobra.Command {
-	return command(&cobra.Command{
-		Use: "ls MAP [PREFIX]", Short: "List keys and values", Long: "List the keys that begin with PREFIX, sorted, with their values.", Args: cli.Wants(1, 2, "MAP [PREFIX]"), Example: "  zyre map ls lobby\n  zyre map ls lobby sensor/",
-	}, nil, func(_ context.Context, sm *shared.Map, out *cli.Printer, args []string) error {
-		for key, e := range sm.All(prefix(args)) {
-			out.Object(entryOf("ENTRY", key, &e))
-			out.Linef("%s = %s", cli.Escape(key), cli.Escape(string(e.Value)))
-		}
-		return nil
-	})
-}
-
-func prefix(args []string) string {
-	if len(args) == 0 {
-		return ""
+	c := &cobra.Command{
+		Use:     "ls MAP [PREFIX]",
+		Short:   "List keys and values",
+		Long:    "List the keys that begin with PREFIX, sorted, with their values.",
+		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
+		Example: "  zyre map ls lobby\n  zyre map ls lobby sensor/",
 	}
-	return args[0]
+	return visiting(c, false, func(ctx context.Context, r *reader, out *cli.Printer) error {
+		s, err := r.first(ctx)
+		for _, key := range slices.Sorted(maps.Keys(s.entries)) {
+			rec := s.entries[key]
+			out.Object(rec.entry("ENTRY"))
+			out.Linef("%s = %s", cli.Escape(key), cli.Escape(string(rec.value)))
+		}
+		return err
+	})
 }
 
 func newWatch() *cobra.Command {
-	return command(&cobra.Command{
-		Use: "watch MAP [PREFIX]", Short: "Print keys and values, and then every change", Long: "Print the keys that begin with PREFIX, with their values, and then every change\nuntil interrupted.", Args: cli.Wants(1, 2, "MAP [PREFIX]"), Example: "  zyre map watch lobby",
-	}, nil, func(ctx context.Context, sm *shared.Map, out *cli.Printer, args []string) error {
-		for c, err := range sm.Watch(ctx, prefix(args)) {
-			switch {
-			case ctx.Err() != nil:
-				return nil
-			case err != nil:
-				return err
-			case c.Ready:
-				out.Object(entry{Type: "READY"})
-			case c.New == nil:
-				out.Object(entry{Type: "DELETE", Key: c.Key})
-				out.Linef("%s %s is gone", out.Clock(), cli.Escape(c.Key))
-			default:
-				out.Object(entryOf("SET", c.Key, c.New))
-				out.Linef("%s %s = %s", out.Clock(), cli.Escape(c.Key), cli.Escape(string(c.New.Value)))
-			}
-			if err := out.Flush(); err != nil {
-				return err
-			}
-		}
-		return nil
+	c := &cobra.Command{
+		Use:   "watch MAP [PREFIX]",
+		Short: "Print keys and values, and then every change",
+		Long: `Print the keys that begin with PREFIX, with their values, and then every change
+until interrupted. This command does not keep the map: it waits while no node has it.`,
+		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
+		Example: "  zyre map watch lobby",
+	}
+	return visiting(c, false, func(ctx context.Context, r *reader, out *cli.Printer) error {
+		f := &follower{reader: *r, tell: func(rec record) error { return printChange(out, rec) }}
+		return f.run(ctx)
 	})
 }
 
+func printChange(out *cli.Printer, rec record) error {
+	switch {
+	case rec.ready:
+		out.Object(entry{Type: "READY"})
+	case rec.deleted:
+		out.Object(entry{Type: "DELETE", Key: rec.key})
+		out.Linef("%s %s is gone", out.Clock(), cli.Escape(rec.key))
+	default:
+		out.Object(rec.entry("SET"))
+		out.Linef("%s %s = %s", out.Clock(), cli.Escape(rec.key), cli.Escape(string(rec.value)))
+	}
+	return out.Flush()
+}
+
 func newKeep() *cobra.Command {
-	opts := &shared.Options{}
+	var opts shared.Options
+	flags := &cli.MeshFlags{Discard: true}
 	c := &cobra.Command{
-		Use: "keep MAP", Short: "Stay as a member, and remember the map", Args: cli.Wants(1, 1, "MAP"),
+		Use:   "keep MAP",
+		Short: "Stay as a member, and remember the map",
+		Args:  cli.Wants(1, 1, "MAP"),
 		Long: `Stay as a member of a map, so that it lasts while all others are away. With
 --file it also outlives this command.`,
 		Example: "  zyre map keep lobby --file lobby.map",
 	}
-	cli.PathVar(c.Flags(), &opts.File, "file", "keep the map in this `file`")
-	return command(c, opts, func(ctx context.Context, sm *shared.Map, out *cli.Printer, _ []string) error {
-		n := 0
-		for range sm.All("") {
-			n++
-		}
-		out.Linef("keeps the map: %d keys", n)
-		if err := out.Flush(); err != nil {
+	c.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		if err := checkMap(args[0]); err != nil {
 			return err
 		}
-		<-ctx.Done()
-		return nil
-	})
-}
-
-// entry is an entry or a change as --json prints it.
-type entry struct {
-	Type    string     `json:"type"`
-	Key     string     `json:"key,omitempty"`
-	Value   *string    `json:"value,omitempty"`
-	Value64 []byte     `json:"value64,omitempty"`
-	By      string     `json:"by,omitempty"`
-	Time    *time.Time `json:"time,omitempty"`
-}
-
-func entryOf(kind, key string, e *shared.Entry) entry {
-	j := entry{Type: kind, Key: key, By: e.By.String(), Time: &e.Time}
-	if text := string(e.Value); utf8.ValidString(text) {
-		j.Value = &text
-	} else {
-		j.Value64 = e.Value
+		opts.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
+		if err != nil {
+			return err
+		}
+		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+			return keep(ctx, m, args[0], opts, out)
+		})
 	}
-	return j
+	cli.PathVar(c.Flags(), &opts.File, "file", "keep the map in this `file`")
+	flags.Add(c)
+	flags.CompleteFirst(c, cli.MapNames)
+	return c
+}
+
+func keep(ctx context.Context, m *service.Mesh, name string, opts shared.Options, out *cli.Printer) error {
+	sm, err := shared.Open(ctx, m, name, opts)
+	if err != nil {
+		return err
+	}
+	keys := 0
+	for range sm.All("") {
+		keys++
+	}
+	out.Linef("keeps the map: %d keys", keys)
+	err = out.Flush()
+	if err == nil {
+		<-ctx.Done()
+	}
+	last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
+	defer cancel()
+	return errors.Join(err, sm.Close(last))
 }

@@ -32,7 +32,17 @@ func startServer(t testing.TB, port int) *server.Server {
 	if port == 0 {
 		port = server.RANDOM_PORT
 	}
-	s, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: port, NoSigs: true, NoLog: true})
+	return startServerWith(t, serverOptions(port, 0))
+}
+
+// serverOptions returns the options of a server. maxPayload 0 means the default.
+func serverOptions(port int, maxPayload int32) *server.Options {
+	return &server.Options{Host: "127.0.0.1", Port: port, MaxPayload: maxPayload, NoSigs: true, NoLog: true}
+}
+
+func startServerWith(t testing.TB, opts *server.Options) *server.Server {
+	t.Helper()
+	s, err := server.NewServer(opts)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,6 +133,7 @@ func (s *site) acts() bool {
 }
 
 func TestShoutsCrossOnce(t *testing.T) {
+	t.Parallel()
 	hub := startServer(t, 0)
 	var sites []*site
 	for _, name := range []string{"berlin", "ham burg"} {

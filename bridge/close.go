@@ -76,6 +76,9 @@ func (b *Bridge) finish(ctx context.Context) error {
 	b.do(func(now mono.Time) { shouts = b.engine.Leave(now) })
 	if b.mesh != nil {
 		err = joinNew(err, b.finishCalls(ctx))
+		if ctx.Err() != nil {
+			b.giveUpCalls()
+		}
 		err = joinNew(err, b.mesh.Close(ctx))
 	}
 	err = joinNew(err, b.toMesh.wait(ctx))
@@ -121,6 +124,23 @@ func (b *Bridge) finishCalls(ctx context.Context) error {
 	case <-ctx.Done():
 	}
 	return b.flush(ctx)
+}
+
+// giveUpCalls ends the calls under way, and takes a moment to tell their callers that they are
+// in doubt. Callers at other sites that do not hear it find out by their checks.
+func (b *Bridge) giveUpCalls() {
+	idle := true
+	b.do(func(now mono.Time) {
+		idle = b.engine.Idle()
+		b.engine.GiveUp(now)
+	})
+	if idle {
+		return
+	}
+	ctx, cancel := context.WithTimeout(b.ctx, freeTime/2)
+	defer cancel()
+	_ = b.mesh.Close(ctx) // Close reports that its own context has ended.
+	_ = b.flush(ctx)
 }
 
 // flush waits until the server has all that is queued for it, and the engine has the shouts that

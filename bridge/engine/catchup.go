@@ -48,6 +48,7 @@ func (e *Engine) ask(now mono.Time) {
 	if e.missed != mono.Never {
 		since = e.missed
 		e.runs.catching = now.Add(gapTime)
+		clear(e.runs.caughtUp)
 		e.since = now // What is held may have been handled: the answer tells.
 	}
 	e.firstMiss = e.firstMiss.Min(since)
@@ -121,6 +122,7 @@ func (e *Engine) Reported(now mono.Time, site string, report Report) {
 	e.awake(now)
 	if len(e.runs.reporting) < maxRuns {
 		e.runs.reporting[site] = true
+		e.runs.caughtUp[site] = true
 	}
 	if site == e.cfg.Site && report.Bridge != e.cfg.ID {
 		e.siblingReports(now, &report)

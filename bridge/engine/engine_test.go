@@ -96,6 +96,38 @@ func TestShoutsArriveOnceWhileBridgesFail(t *testing.T) {
 	}
 }
 
+// runOutages cuts all three sites off the server for up to 50 s, at overlapping times.
+func runOutages(seed uint64, f fault) error {
+	w := newWorld(seed, f)
+	w.run(5 * time.Second)
+	for _, s := range w.sites {
+		for second := range 60 {
+			w.after(time.Duration(second)*time.Second, func() { w.say(s) })
+		}
+		length := time.Duration(w.rng.IntN(50_000)) * time.Millisecond
+		w.after(time.Duration(w.rng.IntN(40))*time.Second+500*time.Millisecond, func() {
+			for _, b := range s.bridges {
+				b.cut(length)
+			}
+		})
+	}
+	w.run(130 * time.Second)
+	return w.check()
+}
+
+func TestShoutsArriveOnceAfterOverlappingOutages(t *testing.T) {
+	caught := false
+	for seed := range uint64(*schedules) {
+		if err := runOutages(seed, fault{}); err != nil {
+			t.Errorf("schedule %d: %v", seed, err)
+		}
+		caught = caught || runOutages(seed, fault{noReport: true}) != nil
+	}
+	if !caught {
+		t.Error("no schedule fails without reports")
+	}
+}
+
 // TestABridgeOfAnotherSiteStopsAll has a bridge with a wrong name join a mesh and leave it.
 // Shouts wait meanwhile.
 func TestABridgeOfAnotherSiteStopsAll(t *testing.T) {

@@ -71,13 +71,14 @@ type runs struct {
 	site      string // of this bridge
 	all       map[runName]*run
 	reporting map[string]bool // sites that send reports
+	caughtUp  map[string]bool // sites that have reported since this bridge was last away
 	catching  mono.Time       // until then, unknown runs may have begun while this bridge was away
 	asked     mono.Time
 }
 
 func newRuns(site string) runs {
 	return runs{
-		site: site, all: map[runName]*run{}, reporting: map[string]bool{},
+		site: site, all: map[runName]*run{}, reporting: map[string]bool{}, caughtUp: map[string]bool{},
 		catching: -mono.Time(gapTime), asked: -mono.Time(askTime),
 	}
 }
@@ -130,10 +131,14 @@ func (rs *runs) waitAgain(now mono.Time) {
 }
 
 // followsGap reports whether a run of another site has to wait with its first shout, because an
-// older run of its group misses some. Otherwise, an author's shouts would change their order.
-func (rs *runs) followsGap(r *run) bool {
+// older run of its group misses some, or may do so if unsure is true. Otherwise, an author's
+// shouts would change their order.
+func (rs *runs) followsGap(r *run, unsure bool) bool {
 	if r.next != r.first || r.site == rs.site {
 		return false
+	}
+	if unsure && rs.reporting[r.site] && !rs.caughtUp[r.site] {
+		return true
 	}
 	for _, older := range rs.all { // in any order
 		if older.known < r.known && older.site == r.site && older.group == r.group && older.hasGap() {
@@ -169,7 +174,7 @@ func (rs *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap 
 	if s.Number < r.next {
 		return nil, false
 	}
-	if s.Number > r.next || rs.followsGap(r) {
+	if s.Number > r.next || rs.followsGap(r, catching && !s.again) {
 		if !r.hasGap() {
 			r.moved(now)
 		}
@@ -230,7 +235,7 @@ func (e *Engine) overdue(now mono.Time, r *run) bool {
 // giveUpGaps counts the overdue shouts as lost, and handles those that waited for them.
 func (e *Engine) giveUpGaps(now mono.Time) {
 	for _, r := range e.runs.gaps() {
-		if e.runs.followsGap(r) {
+		if e.runs.followsGap(r, e.serverTime(now) < e.runs.catching) {
 			continue
 		}
 		if _, waited := r.ahead[r.next]; waited {

@@ -4,8 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"math/rand/v2"
-	"reflect"
+	"log/slog"
 	"runtime"
 	"slices"
 	"strconv"
@@ -30,6 +29,7 @@ type site struct {
 	bridges     []*zyretest.Host
 	mesh        *service.Mesh
 	connections atomic.Int32 // that its bridges have made to the server
+	losses      losses       // that its first bridge has logged
 
 	mu    sync.Mutex
 	quiet bool
@@ -67,11 +67,11 @@ func (s *site) member(ctx context.Context, _ string) error {
 	return nil
 }
 
-func (s *site) bridge(ctx context.Context, _ string) error {
+func (s *site) bridge(ctx context.Context, log *slog.Logger) error {
 	node := must(zyre.Start(ctx, zyre.Config{BeaconPort: s.port}))
 	defer node.Close(ctx)
 	cfg := bridge.Config{
-		URL: "nats://" + natsAddress, Site: s.name,
+		URL: "nats://" + natsAddress, Site: s.name, Logger: log,
 		Groups: []string{talkGroup}, Export: []string{s.name}, Import: []string{s.other},
 		Options: []nats.Option{nats.SetCustomDialer(&natsDialer{network: node.Network(), connections: &s.connections})},
 	}
@@ -189,70 +189,6 @@ func quickKills(w *sites) {
 	}
 }
 
-// cutOff cuts the links between a site and the server.
-func (w *sites) cutOff(s *site) {
-	for _, h := range s.bridges {
-		w.lan.Cut(h, w.hub)
-		w.lan.Cut(w.hub, h)
-	}
-}
-
-// outage cuts the first site off the server.
-func outage(d time.Duration) func(*sites) {
-	return func(w *sites) {
-		w.cutOff(w.a)
-		time.Sleep(d)
-		w.lan.Heal()
-	}
-}
-
-// overlappingOutages cuts each site off the server for up to a minute, at overlapping times. The
-// second outage may end before the first one, or long after it.
-func overlappingOutages(w *sites) {
-	rng := rand.New(rand.NewPCG(w.seed, 0))
-	upTo := func(d time.Duration) time.Duration { return time.Duration(rng.Int64N(int64(d))) }
-	for range 3 {
-		both := []*site{w.a, w.b}
-		rng.Shuffle(len(both), reflect.Swapper(both))
-		w.cutOff(both[0])
-		first := upTo(55 * time.Second)
-		second := upTo(55 * time.Second)
-		overlap := upTo(min(first, second) + 1)
-		time.Sleep(first - overlap)
-		w.cutOff(both[1])
-		time.Sleep(overlap)
-		w.lan.Heal()
-		w.cutOff(both[1])
-		time.Sleep(second - overlap)
-		w.lan.Heal()
-		time.Sleep(30 * time.Second)
-	}
-}
-
-// slowMesh restarts the bridges in turn while the meshes have a round trip of a second.
-func slowMesh(w *sites) {
-	for _, s := range []*site{w.a, w.b} {
-		setLinks(w.lan, s.bridges, zyretest.Link{Delay: 500 * time.Millisecond})
-	}
-	inTurn((*zyretest.Host).Stop)(w)
-}
-
-// lateMeetings restarts each bridge, which then meets the other one of its site only after 8 s.
-func lateMeetings(w *sites) {
-	for _, s := range []*site{w.a, w.b} {
-		for _, h := range s.bridges {
-			h.Kill()
-			time.Sleep(10 * time.Second)
-			w.lan.Cut(s.bridges[0], s.bridges[1])
-			w.lan.Cut(s.bridges[1], s.bridges[0])
-			h.Start()
-			time.Sleep(8 * time.Second)
-			w.lan.Heal()
-			time.Sleep(30 * time.Second)
-		}
-	}
-}
-
 func wrongClocks(w *sites) {
 	w.a.bridges[0].SetClock(time.Unix(0, 0))
 	w.b.bridges[1].SetClock(threeHoursAhead)
@@ -281,10 +217,12 @@ func TestBridges(t *testing.T) {
 		{name: "farOutage", play: farOutage},
 		{name: "clocks", play: wrongClocks},
 		{name: "outage", play: outage(40 * time.Second)},
+		{name: "minuteApart", play: outage(time.Minute)},
+		{name: "fullBacklog", play: fullBacklog},
 		{name: "overlappingOutages", play: overlappingOutages},
 		{name: "slowMesh", play: slowMesh},
 		{name: "lateMeetings", play: lateMeetings},
-		{name: "hourApart", play: outage(time.Hour), lossy: true},
+		{name: "hourApart", play: hourOfLosses, lossy: true},
 		{name: "chaos", lossy: true, play: func(w *sites) {
 			w.lan.Chaos(5*time.Minute, zyretest.AllFaults, append(slices.Concat(w.a.bridges, w.b.bridges), w.hub)...)
 		}},
@@ -300,8 +238,9 @@ func TestBridges(t *testing.T) {
 			}
 			for _, s := range []*site{w.a, w.b} {
 				lan.Host(s.name, s.member)
-				for i := range 2 {
-					s.bridges = append(s.bridges, lan.Host(fmt.Sprint(s.name, "-bridge", i), s.bridge))
+				for i, log := range []*slog.Logger{slog.New(&s.losses), nil} {
+					run := func(ctx context.Context, _ string) error { return s.bridge(ctx, log) }
+					s.bridges = append(s.bridges, lan.Host(fmt.Sprint(s.name, "-bridge", i), run))
 				}
 			}
 			time.Sleep(30 * time.Second)
@@ -309,6 +248,9 @@ func TestBridges(t *testing.T) {
 			time.Sleep(90 * time.Second)
 			w.a.check(t, w.b, c.lossy)
 			w.b.check(t, w.a, c.lossy)
+			if lost := w.a.losses.of("a") + w.a.losses.of("b") + w.b.losses.of("a") + w.b.losses.of("b"); lost > 0 && !c.lossy {
+				t.Errorf("the bridges have logged %d lost shouts", lost)
+			}
 		})
 	}
 }

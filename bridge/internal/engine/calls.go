@@ -245,7 +245,7 @@ func (e *Engine) controlSubject(c *Call) string {
 
 func (e *Engine) end(now mono.Time, c *Call, answer []byte, err error) {
 	if c.Key != "" && c.route.isDirect() {
-		e.keys.add(now, c.keyName(), c.route.site)
+		e.keySites.add(now, c.Name, c.Key, c.route.site)
 	}
 	delete(e.calls, c.number)
 	c.service.running--

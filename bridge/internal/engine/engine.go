@@ -92,7 +92,9 @@ type Engine struct {
 	runs    runs
 	calls   map[uint64]*Call
 	stops   []Message // for calls that a broken link has ended here
-	keys    keys
+
+	keySites     keys[string] // of imported services
+	keyInstances keys[zre.ID] // of exported ones
 }
 
 // New returns an engine without a link, which begins to listen now.
@@ -103,7 +105,6 @@ func New(now mono.Time, cfg Config) *Engine {
 		nextTick: now, closing: mono.Never,
 		shouts: shouts.New(now, shouts.Config{ID: cfg.ID, Site: cfg.Site, Groups: cfg.Groups, Seed: cfg.Seed}),
 		mesh:   newMesh(slices.Concat(cfg.Export, cfg.Import)), runs: newRuns(), calls: map[uint64]*Call{},
-		keys: keys{sites: map[string]*pin{}},
 	}
 	e.shouts.Confirmed(now, now)
 	for _, name := range unique(cfg.Export) {
@@ -158,15 +159,16 @@ func (e *Engine) Tick(now mono.Time) {
 	for _, in := range e.imports {
 		e.updateImport(in)
 	}
-	if e.isClosing() {
-		e.giveUpStalled(now)
+	if now >= e.closing.Add(drainTime) {
+		e.giveUp(now, now.Add(-drainTime))
 	}
 }
 
 // round asks what services there are, and whether the other ends of silent calls still exist.
 func (e *Engine) round(now mono.Time) {
 	e.lastRound = now
-	e.keys.expire(now)
+	e.keySites.expire(now)
+	e.keyInstances.expire(now)
 	for _, x := range e.exports {
 		e.exportRound(x)
 	}
@@ -282,13 +284,13 @@ func (e *Engine) Idle() bool { return len(e.runs.all)+len(e.calls) == 0 }
 // Unanswered returns how many finished answers a closing bridge has given up.
 func (e *Engine) Unanswered() int { return e.runs.unanswered }
 
-// giveUpStalled ends the calls that keep a closing bridge waiting.
-func (e *Engine) giveUpStalled(now mono.Time) {
-	if now.Sub(e.closing) < drainTime {
-		return
-	}
+// GiveUp ends all calls of a closing bridge, which cannot wait anymore.
+func (e *Engine) GiveUp(now mono.Time) { e.giveUp(now, now) }
+
+// giveUp ends the calls that have not moved since the given time.
+func (e *Engine) giveUp(now, since mono.Time) {
 	for _, r := range e.runs.sorted() {
-		if now.Sub(r.moved) < drainTime {
+		if r.moved > since {
 			continue
 		}
 		if r.finished && r.err == nil {
@@ -298,7 +300,7 @@ func (e *Engine) giveUpStalled(now mono.Time) {
 		e.removeRun(r)
 	}
 	for _, c := range e.sortedCalls() {
-		if now.Sub(c.moved) >= drainTime {
+		if c.moved <= since {
 			e.lose(now, c, "the bridge was closed")
 		}
 	}

@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"bytes"
-	"crypto/sha256"
 	"slices"
 
 	services "github.com/zyremesh/go-zyre/service/engine"
@@ -61,18 +59,4 @@ func (m *mesh) instances(name string) (ids []zre.ID) {
 		}
 	}
 	return ids
-}
-
-// keeper returns the candidate that remembers a key. All bridges choose the same one, and it
-// stays the same while others come and go.
-func keeper[T any](key string, candidates []T, name func(T) []byte) (best T) {
-	var most []byte
-	for _, c := range candidates {
-		sum := sha256.Sum256(append([]byte(key), name(c)...))
-		if bytes.Compare(sum[:], most) > 0 {
-			best = c
-			most = sum[:]
-		}
-	}
-	return best
 }

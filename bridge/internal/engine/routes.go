@@ -2,16 +2,12 @@ package engine
 
 import (
 	"slices"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-const (
-	maxTries = 8                // subjects on which one call is offered
-	keyTime  = 10 * time.Minute // as long as an instance remembers a key
-	maxKeys  = 10_000
-)
+// maxTries bounds the subjects on which one call is offered.
+const maxTries = 8
 
 // route is where a call is sent.
 type route struct {
@@ -50,6 +46,10 @@ func (e *Engine) choose(c *Call) (route, bool) {
 	if len(remotes) == 0 || len(c.refusals) >= maxTries {
 		return route{}, false
 	}
+	if c.Key != "" {
+		// The same bridge remembers the instance.
+		return keeper(c.Key, remotes, func(r *remote) []byte { return []byte(r.id) }).route(c.Name), true
+	}
 	return remotes[e.rng.IntN(len(remotes))].route(c.Name), true
 }
 
@@ -65,44 +65,14 @@ func (e *Engine) siteOfKey(c *Call, remotes []*remote) string {
 			sites = append(sites, r.site)
 		}
 	}
-	p := e.keys.sites[c.keyName()]
-	if p == nil {
+	site, known := e.keySites.find(c.Name, c.Key)
+	if !known {
 		return keeper(c.Key, sites, func(site string) []byte { return []byte(site) })
 	}
-	if !slices.Contains(sites, p.site) {
-		e.notice(Warn, "a repeated call waits for the site that has had its key", "service", c.Name, "other", p.site)
+	if !slices.Contains(sites, site) {
+		e.notice(Warn, "a repeated call waits for the site that has had its key", "service", c.Name, "other", site)
 	}
-	return p.site
-}
-
-func (c *Call) keyName() string { return c.Name + " " + c.Key }
-
-// keys remembers to which sites the keys have gone.
-type keys struct {
-	sites map[string]*pin // by keyName
-	queue []*pin          // the oldest first
-}
-
-type pin struct {
-	name, site string
-	at         mono.Time
-}
-
-func (k *keys) add(now mono.Time, name, site string) {
-	p := &pin{name, site, now}
-	k.sites[name] = p
-	k.queue = append(k.queue, p)
-	k.expire(now)
-}
-
-func (k *keys) expire(now mono.Time) {
-	for len(k.queue) > 0 && (len(k.queue) > maxKeys || now.Sub(k.queue[0].at) >= keyTime) {
-		if oldest := k.queue[0]; k.sites[oldest.name] == oldest {
-			delete(k.sites, oldest.name)
-		}
-		k.queue[0] = nil
-		k.queue = k.queue[1:]
-	}
+	return site
 }
 
 // closeRoute stops the use of a direct subject until its bridge answers a question again.

@@ -136,9 +136,19 @@ func (e *Engine) admit(x *export, r *Run, m *Message) error {
 		return services.ErrBusy
 	}
 	if r.Key != "" {
-		r.To = keeper(r.Key, instances, func(id zre.ID) []byte { return id[:] })
+		r.To = e.instanceOfKey(r, instances)
 	}
 	return nil
+}
+
+// instanceOfKey returns the instance that has had the key of a run, if that is still there.
+func (e *Engine) instanceOfKey(r *Run, instances []zre.ID) zre.ID {
+	id, _ := e.keyInstances.find(r.Name, r.Key)
+	if !slices.Contains(instances, id) {
+		id = keeper(r.Key, instances, func(id zre.ID) []byte { return id[:] })
+	}
+	e.keyInstances.add(r.began, r.Name, r.Key, id)
+	return id
 }
 
 func (r *Run) readHeaders(m *Message) error {

@@ -5,7 +5,7 @@
 //	br, err := bridge.Connect(ctx, node, bridge.Config{URL: "nats://hub:4222", Site: "berlin", Groups: []string{"CHAT"}})
 //
 // Run two bridges at each site: one acts, and the other takes over within seconds. A
-// bridge needs a node of its own, whose events it receives. If a member may shout more than
-// can cross, set the node's Limits.EventMsgs to about 2000: these shouts wait in front of
-// those of other members.
+// bridge needs a node of its own, whose events it receives, so that node must not have
+// zyre.Config.Discard. If a member may shout more than can cross, set the node's
+// Limits.EventMsgs to about 2000: these shouts wait in front of those of other members.
 package bridge

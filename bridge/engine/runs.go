@@ -141,7 +141,8 @@ func (rs *runs) followsGap(r *run, unsure bool) bool {
 		return true
 	}
 	for _, older := range rs.all { // in any order
-		if older.known < r.known && older.site == r.site && older.group == r.group && older.hasGap() {
+		dated := older.told > 0 || older.next > older.first // Otherwise, it may be the newer one.
+		if dated && older.known < r.known && older.site == r.site && older.group == r.group && older.hasGap() {
 			return true
 		}
 	}

@@ -93,7 +93,8 @@ func newGuard() *cobra.Command {
 		Hidden: true,
 		Args:   cli.Wants(1, -1, "COMMAND..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			signal.Ignore(syscall.SIGTERM, os.Interrupt) // they are the command's
+			// These signals are the command's. It would inherit signal.Ignore, so they are caught.
+			signal.Notify(make(chan os.Signal, 1), syscall.SIGTERM, os.Interrupt)
 			untils := make(chan time.Duration)
 			go readTimes(cmd.InOrStdin(), untils)
 			until, ok := <-untils

@@ -5,6 +5,7 @@ package leases
 import (
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
@@ -24,5 +25,14 @@ func TestHold(t *testing.T) {
 	h.Want("this node holds job, epoch 1")
 	if code := h.Exit(); code != 4 {
 		t.Errorf("exit code %d, and the command's is 4", code)
+	}
+
+	// A shell cannot trap a signal that was ignored when it started.
+	script := "trap 'echo tidied; exit' TERM; echo ready; while :; do sleep 1; done"
+	h = clitest.Start(t, nil, append(clitest.OnLoopback(port, args...), "--", "sh", "-c", script)...)
+	h.Want("ready")
+	h.Interrupt()
+	if !strings.Contains(h.Stdout.String(), "tidied") {
+		t.Error("the command has not got SIGTERM")
 	}
 }

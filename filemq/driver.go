@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/alarm"
+	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/link"
 )
@@ -27,6 +28,7 @@ type driver struct {
 	isBusy        func() bool // sets Tick.Busy; may be nil; the caller must hold mu
 	describeEvent func(*Event, engine.Link)
 	notify        func(Event)
+	callbacks     goroutine.Callbacks // of notify
 	log           *slog.Logger
 	start         time.Time
 	ctx           context.Context // ends with Close
@@ -129,9 +131,7 @@ func (c *driver) unlock() {
 		for _, conn := range flush {
 			conn.Flush()
 		}
-		for i := range events {
-			c.notify(events[i])
-		}
+		c.notifyAll(events)
 		for i := range notes {
 			c.note(&notes[i])
 		}
@@ -140,6 +140,18 @@ func (c *driver) unlock() {
 	c.notifying = false
 	c.room.Broadcast()
 	c.mu.Unlock()
+}
+
+// notifyAll calls Notify for each event.
+func (c *driver) notifyAll(events []Event) {
+	if len(events) == 0 {
+		return
+	}
+	leave := c.callbacks.Enter()
+	defer leave()
+	for i := range events {
+		c.notify(events[i])
+	}
 }
 
 // unlockAndWait is like unlock, for a goroutine that can cause any number of events. It
@@ -179,8 +191,11 @@ func (c *driver) queue(conn *link.Conn, frame []byte) {
 }
 
 // await waits until everything has ended. If ctx ends before, it calls hurry, and returns
-// the error of ctx in the end.
+// the error of ctx in the end. Within Notify, it does not wait.
 func (c *driver) await(ctx context.Context, hurry func()) error {
+	if c.callbacks.Inside() {
+		return nil
+	}
 	select {
 	case <-c.done:
 		return nil

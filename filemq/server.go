@@ -74,7 +74,8 @@ func (s *Server) early(in *engine.Early) {
 
 // Close sends what is queued and ends the server. Clients that accept no data are
 // disconnected after 3 s, or when ctx ends; Close then returns ctx.Err(). It waits
-// for calls of Sources and Notify. It may be called more than once.
+// for calls of Sources and Notify. It may be called more than once. If Notify calls it, it
+// returns at once, and the server ends in the background.
 func (s *Server) Close(ctx context.Context) error {
 	s.mu.Lock()
 	if !s.stopped {

@@ -13,17 +13,14 @@ import (
 )
 
 // layers has all layers, in the order in which a member starts them.
-var layers = []struct {
-	name string
-	make func() layer
-}{
-	{"talk", func() layer { return new(talk) }},
-	{"log", newMeshLog},
-	{"calls", newCalls},
-	{"lease", func() layer { return new(leases) }},
-	{"letters", newMail},
-	{"files", newFiles},
-	{"map", newSharedMap},
+var layers = []func() layer{
+	func() layer { return new(talk) },
+	newMeshLog,
+	newCalls,
+	func() layer { return new(leases) },
+	newMail,
+	newFiles,
+	newSharedMap,
 }
 
 // A condition is what happens to a world. What play does not undo lasts while the layers settle.
@@ -33,7 +30,6 @@ type condition struct {
 	hosts  int           // 5 by default
 	pace   time.Duration // a second by default
 	config func(host int, cfg *zyre.Config)
-	known  map[string]string // why a layer fails; it then takes part only with -known
 }
 
 func TestChaos(t *testing.T) {
@@ -56,9 +52,7 @@ func TestLasting(t *testing.T) {
 		{name: "hourApartWithGossip", play: hourApart, pace: time.Minute, config: gossip},
 		{name: "clocksIn1970", play: clocks(time.Unix(0, 0), 1, 2)},
 		{name: "clockAhead", play: clocks(threeHoursAhead, 2)},
-		{name: "clockIsSet", play: clockIsSet, known: map[string]string{
-			"letters": "letters that were posted in 1970 expire when the clock is set",
-		}},
+		{name: "clockIsSet", play: clockIsSet},
 		{name: "allAtOnce", play: allAtOnce, hosts: 16},
 	})
 }
@@ -68,11 +62,7 @@ func playAll(t *testing.T, conditions []condition) {
 		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
 			w := &world{t: t, lan: lan, seed: seed, began: time.Now(), config: c.config, pace: cmp.Or(c.pace, time.Second)}
 			for _, l := range layers {
-				if reason := c.known[l.name]; reason != "" && !*known {
-					t.Logf("without %s, which is known to fail: %s", l.name, reason)
-					continue
-				}
-				w.layers = append(w.layers, l.make())
+				w.layers = append(w.layers, l())
 			}
 			w.addHosts(cmp.Or(c.hosts, 5))
 			c.play(w)

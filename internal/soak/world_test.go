@@ -25,7 +25,6 @@ var (
 	firstSeed = flag.Uint64("first", 1, "the first seed")
 	seeds     = flag.Uint64("seeds", 1, "number of seeds for each test")
 	verbose   = flag.Bool("log", false, "print the logs of all nodes")
-	known     = flag.Bool("known", false, "also play the conditions that are known to fail")
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -5,6 +5,7 @@ package shared_test
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
@@ -15,9 +16,17 @@ import (
 )
 
 // BenchmarkUpdates measures updates from the call of Set until another member has merged them.
-func BenchmarkUpdates(b *testing.B) {
+func BenchmarkUpdates(b *testing.B) { updates(b, shared.Options{}) }
+
+// BenchmarkSaved is like BenchmarkUpdates for a writer with a file.
+func BenchmarkSaved(b *testing.B) {
+	updates(b, shared.Options{File: filepath.Join(b.TempDir(), "bench.map")})
+}
+
+func updates(b *testing.B, opts shared.Options) {
 	nodes := zyretest.Mesh(b, 2)
-	writer, reader := open(b, nodes[0], "bench", shared.Options{}), open(b, nodes[1], "bench", shared.Options{})
+	writer := open(b, nodes[0], "bench", opts)
+	reader := open(b, nodes[1], "bench", shared.Options{})
 	value := make([]byte, 32)
 	keys := make([]string, 1000)
 	for i := range keys {

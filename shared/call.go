@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -119,7 +120,7 @@ func (sm *Map) saveElsewhere(ctx context.Context, keepers []zyre.ID, e *content.
 		go func() {
 			options := []service.CallOption{service.To(id), service.Patience(putTime), service.Line(saveLine, "1")}
 			_, err := sm.mesh.Call(ctx, sm.endpoint("put"), request, options...)
-			results <- err
+			results <- notSaved(id, err)
 		}()
 	}
 	for range keepers {
@@ -129,4 +130,16 @@ func (sm *Map) saveElsewhere(ctx context.Context, keepers []zyre.ID, e *content.
 		}
 	}
 	return err
+}
+
+// notSaved returns the failure for a writer if a member with a file has answered with an error.
+func notSaved(keeper zyre.ID, err error) error {
+	if err == nil {
+		return nil
+	}
+	text := fmt.Sprintf("%v: %v", ErrNotSaved, err)
+	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeNotSaved {
+		text = failure.Text
+	}
+	return service.Fail(codeNotSaved, fmt.Sprintf("member %s: %s", keeper, text))
 }

@@ -38,7 +38,7 @@ func (sm *Map) input(f func(now mono.Time)) {
 	now := sm.now()
 	f(now)
 	waiting := len(sm.shouts)
-	notes := sm.perform(now)
+	notes, _ := sm.perform(now, false)
 	if len(sm.shouts) > waiting {
 		sm.done.Go(sm.sendShouts)
 	}
@@ -47,8 +47,8 @@ func (sm *Map) input(f func(now mono.Time)) {
 }
 
 // perform performs the effects of the machine, except that it only queues shouts and returns
-// the notes. The caller must hold mu.
-func (sm *Map) perform(now mono.Time) []engine.Note {
+// the notes. If takesWrite is true, it also returns a quick write. The caller must hold mu.
+func (sm *Map) perform(now mono.Time, takesWrite bool) (notes []engine.Note, quick *engine.Write) {
 	fx := sm.machine.Effects(now)
 	for _, c := range fx.Changes {
 		for w := range sm.watchers {
@@ -79,7 +79,9 @@ func (sm *Map) perform(now mono.Time) []engine.Note {
 	if look := fx.Look; look != nil {
 		sm.done.Go(func() { sm.look(look) })
 	}
-	if w := fx.Write; w != nil {
+	if w := fx.Write; w != nil && w.Quick && takesWrite {
+		quick = w
+	} else if w != nil {
 		sm.done.Go(func() { sm.writeFile(w) })
 	}
 	if fx.Flush {
@@ -87,7 +89,7 @@ func (sm *Map) perform(now mono.Time) []engine.Note {
 	}
 	sm.reach(fx.Phase)
 	sm.alarm.Set(now, sm.machine.Next())
-	return fx.Notes
+	return fx.Notes, quick
 }
 
 // reach wakes those that wait for a phase, or for an earlier one. The caller must hold mu.

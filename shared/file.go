@@ -31,6 +31,7 @@ const (
 	recordHead    = 8
 	recordStart   = content.Magic + " "
 	maxFirstLine  = 100
+	maxBuffer     = 64 << 10 // bytes of records whose memory is used again
 	damagedSuffix = ".damaged"
 )
 
@@ -53,6 +54,7 @@ type file struct {
 	f       handle
 	info    fs.FileInfo // of f, when it was opened
 	size    int64
+	buf     []byte
 	damaged bool        // the file is to be copied before it is rewritten
 	dirty   atomic.Bool // something was written since the last flush
 }
@@ -186,12 +188,15 @@ func (s *file) write(w *engine.Write) (size int64, err error) {
 
 // append adds all records or none.
 func (s *file) append(w *engine.Write) error {
-	var data []byte
+	data := s.buf[:0]
 	if s.size == 0 {
 		data = append(data, s.head...)
 	}
 	for _, e := range w.Entries {
 		data = appendRecord(data, w.At.Message(e))
+	}
+	if len(data) <= maxBuffer {
+		s.buf = data
 	}
 	_, err := s.f.WriteAt(data, s.size)
 	s.dirty.Store(true)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -193,9 +192,7 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 		return refused
 	})
 	if err == nil && entry != nil && sm.file == nil {
-		if unsaved := sm.saveElsewhere(ctx, keepers, entry); unsaved != nil {
-			err = fmt.Errorf("%w by a member with a file: %v", ErrNotSaved, unsaved)
-		}
+		return nil, sm.saveElsewhere(ctx, keepers, entry)
 	}
 	switch {
 	case !began:

@@ -39,7 +39,8 @@ func Bound() SetOption { return func(o *setOptions) { o.bound = true } }
 // 255 bytes without spaces. value may be reused. A member behind a slow link gets only the
 // newest value of a key, and writes to different keys may arrive in another order.
 //
-// If the map has a file, Set returns when the entry is in it, or with ErrNotSaved.
+// If the map has a file, Set returns when the entry is in it, or with ErrNotSaved. The end of
+// ctx does not interrupt a write to a disk that was fast until then.
 func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOption) error {
 	var o setOptions
 	if len(opts) > 0 {
@@ -84,13 +85,16 @@ func (sm *Map) write(ctx context.Context, how saving, do func(now mono.Time) err
 	if err == nil && how != unsaved {
 		wait = sm.newFileWait(how)
 	}
-	notes := sm.perform(now)
+	notes, quick := sm.perform(now, how == written)
 	shouts := sm.takeShouts()
 	paces := sm.paces
 	sm.paces = false
 	sm.mu.Unlock()
 	unsent := sm.shout(shouts)
 	sm.writing.Unlock()
+	if quick != nil {
+		sm.writeFile(quick)
+	}
 	sm.logNotes(notes)
 	if paces {
 		sm.pace(ctx)

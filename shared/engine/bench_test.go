@@ -58,3 +58,25 @@ func BenchmarkKey(b *testing.B) {
 		runtime.KeepAlive(m)
 	}
 }
+
+// BenchmarkScan measures the passes over a full map, for which its member's node may have to wait.
+func BenchmarkScan(b *testing.B) {
+	m := NewMap(zre.ID{1}, Limits{})
+	for i := range 1_000_000 {
+		if err := m.Set(1_800_000_000_000, fmt.Sprint("sensor/", i), nil, 0, false); err != nil {
+			b.Fatal(err)
+		}
+		m.Shouts()
+		m.Changes()
+	}
+	for name, scan := range map[string]func(){
+		"keys":    func() { m.Keys("") },
+		"entries": func() { m.Shared() },
+	} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				scan()
+			}
+		})
+	}
+}

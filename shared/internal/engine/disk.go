@@ -10,12 +10,13 @@ import (
 )
 
 const (
-	flushTime    = time.Second      // a record may wait before it is on the disk itself
-	retryTime    = 10 * time.Second // between two tries to write to a full disk
-	retryShare   = 10               // a writer causes another try after this many times the duration of the last
-	slowTime     = 5 * time.Second  // after which the log says that the disk is slow
-	rewriteAbove = 1 << 20          // bytes of old records that a file may always have
-	maxQueue     = 16 << 20         // bytes of entries that wait; beyond that, the file is rewritten instead
+	flushTime    = time.Second           // a record may wait before it is on the disk itself
+	retryTime    = 10 * time.Second      // between two rewrites, and two tries to write to a full disk
+	retryShare   = 10                    // a writer causes another try after this many times the duration of the last
+	quickTime    = 10 * time.Millisecond // within which a fast disk takes a write
+	slowTime     = 5 * time.Second       // after which the log says that the disk is slow
+	rewriteAbove = 1 << 20               // bytes of old records that a file may always have
+	maxQueue     = 16 << 20              // bytes of entries that wait; beyond that, the file is rewritten instead
 )
 
 var errStopped = errors.New("the member has left the map")
@@ -26,6 +27,9 @@ type Write struct {
 	Whole   bool     // the entries replace the content, and are flushed
 	Kept    [][]byte // messages of the old file that a whole one includes
 	At      Moment
+	// Quick means that the disk was fast at the last write. A writer that waits for this one
+	// may then perform it itself, which takes half the time.
+	Quick bool
 
 	upTo   int64            // disk.queued when the write began
 	queue  []*content.Entry // what waited then
@@ -53,6 +57,7 @@ type disk struct {
 	queued, written, flushed int64
 
 	write    *Write
+	quick    bool
 	flushing bool
 	flushTo  int64
 	flushAt  mono.Time
@@ -157,8 +162,9 @@ func (m *Machine) tickDisk(now mono.Time) {
 		m.beginWrite(now, &Write{Entries: m.content.Shared(), Whole: true, Kept: d.overdue, needed: d.needsRewrite})
 		d.needsRewrite = false
 		d.wantsRewrite = false
+		d.rewriteAt = now.Add(retryTime)
 	case len(d.queue) > 0:
-		m.beginWrite(now, &Write{Entries: d.queue})
+		m.beginWrite(now, &Write{Entries: d.queue, Quick: d.quick})
 	}
 	if d.mayFlush() && d.isFlushDue(now) {
 		m.beginFlush(now)
@@ -236,6 +242,7 @@ func (m *Machine) Written(now mono.Time, size int64, err error) {
 	w := d.write
 	d.write = nil
 	d.size = size
+	d.quick = now.Sub(w.began) < quickTime
 	if err != nil {
 		m.writeFailed(now, w, err)
 		return

@@ -376,7 +376,14 @@ func (s *script) printFile(fx Effects) {
 	}
 	if w := fx.Write; w != nil {
 		s.write = w
-		s.say("%s %s", map[bool]string{false: "append", true: "rewrite with"}[w.Whole], s.show(w.Entries...))
+		switch {
+		case w.Whole:
+			s.say("rewrite with %s", s.show(w.Entries...))
+		case w.Quick:
+			s.say("append quickly %s", s.show(w.Entries...))
+		default:
+			s.say("append %s", s.show(w.Entries...))
+		}
 	}
 	if fx.Flush && !s.flushes {
 		s.say("flush")

@@ -29,5 +29,17 @@ var letterMutants = []scripted{
 	}, {
 		"letter-forgotten", "settled letters are kept for 30 days", "letters/internal/engine/Engine.Looked",
 		`(keepTime + Promptly)`, `(Promptly)`, "letters.TestSettledLettersStayThirtyDays",
+	}, {
+		"letter-jump-ages", "letters keep their life when the clock jumps", "letters/internal/engine/upkeep.checkClock",
+		`c.Jump = step`, ``, "letters.TestLettersKeepTheirLifeWhenTheClockJumps",
+	}, {
+		"letter-doubt-ignored", "a letter stays with a node that may have handled it", "letters/internal/engine/Outbox.bound",
+		`range slices.Backward(l.Doubts)`, `range slices.Backward(l.Doubts[:0])`, "letters.TestALetterWaitsUntilTheNodeThatMayHaveItExits",
+	}, {
+		"letter-failure-sticks", "a letter for a service leaves a node that fails", "letters/internal/engine/verdictOf",
+		`return HandlerFailed`, `return InDoubt`, "letters.TestALetterLeavesAnInstanceThatFails",
+	}, {
+		"letter-receipt-dropped", "a receipt is repeated, and not its handler", "letters/internal/engine/Engine.ReceiptFailed",
+		`unsaved[r.Lane] = r`, ``, "letters.TestAReceiptIsRepeatedWithoutItsHandler",
 	},
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"fmt"
 	"strconv"
 	"strings"
@@ -59,10 +60,14 @@ func (s *Shout) Mark() []byte {
 
 // ParseMark reads the mark of a shout of group; false if the last frame is none.
 func ParseMark(group string, frames [][]byte) (s Shout, ok bool) {
-	if len(frames) == 0 || !strings.HasPrefix(string(frames[len(frames)-1][:min(len(Magic)+1, len(frames[len(frames)-1]))]), Magic+" ") {
+	if len(frames) == 0 {
 		return s, false
 	}
-	m, err := wire.Parse(Magic, frames[len(frames)-1])
+	last := frames[len(frames)-1]
+	if !bytes.HasPrefix(last, []byte(Magic+" ")) {
+		return s, false
+	}
+	m, err := wire.Parse(Magic, last)
 	if err != nil || string(m.Verb) != "SHOUT" {
 		return s, false
 	}

@@ -92,7 +92,8 @@ func hourOfLosses(w *sites) {
 	outage(time.Hour)(w)
 	time.Sleep(time.Minute)
 	for _, pair := range [][2]*site{{w.a, w.b}, {w.b, w.a}} {
-		from, at := pair[0], pair[1]
+		from := pair[0]
+		at := pair[1]
 		at.mu.Lock()
 		missing := at.heard[len(at.heard)-1] - len(at.heard)
 		at.mu.Unlock()

@@ -35,9 +35,8 @@ func startHub(cmd *cobra.Command, at string) (*server.Server, error) {
 		if err != nil || badPort != nil || n < 0 || n > cli.MaxPort {
 			return nil, cli.Usagef("--hub %q: want host:port, such as :4222, or a configuration file that exists", at)
 		}
-		if opts.Host, opts.Port = host, n; n == 0 {
-			opts.Port = server.RANDOM_PORT
-		}
+		opts.Host = host
+		opts.Port = cmp.Or(n, server.RANDOM_PORT)
 	}
 	opts.NoSigs = true
 	// By default, the server drops clients whose link is slow or far.

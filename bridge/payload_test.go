@@ -3,7 +3,7 @@ package bridge_test
 import (
 	"bytes"
 	"context"
-	"fmt"
+	"encoding/binary"
 	"net"
 	"slices"
 	"strconv"
@@ -21,11 +21,12 @@ import (
 )
 
 // numbered returns data in which no piece equals another.
-func numbered(size int) (data []byte) {
-	for i := 0; len(data) < size; i++ {
-		data = fmt.Appendf(data, "%d,", i)
+func numbered(size int) []byte {
+	data := make([]byte, size)
+	for at := 0; at+4 <= size; at += 256 {
+		binary.BigEndian.PutUint32(data[at:], uint32(at))
 	}
-	return data[:size]
+	return data
 }
 
 // sized answers with as many bytes as the request names, or fails with the request as its text.
@@ -45,7 +46,7 @@ func TestCallsWithinMaxPayload(t *testing.T) {
 			hub := startServerWith(t, serverOptions(server.RANDOM_PORT, int32(limit)))
 			_, importer := startOffices(t, hub, sized)
 			ctx := servicetest.Context(t)
-			for _, size := range []int{0, limit - 100, limit, limit + 1, 150_000, 2 << 20} {
+			for _, size := range []int{0, limit - 100, limit, limit + 1, 150_000, 300_000 + limit} {
 				if answer, err := importer.Call(ctx, "print", []byte(strconv.Itoa(size))); !bytes.Equal(answer, numbered(size)) || err != nil {
 					t.Errorf("got %d of %d bytes, %v", len(answer), size, err)
 				}

@@ -3,6 +3,7 @@ package soak
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime"
@@ -43,7 +44,10 @@ func (s *site) member(ctx context.Context, _ string) error {
 	defer node.Close(ctx)
 	s.mesh = must(service.Attach(node, service.Options{}))
 	defer s.mesh.Close(ctx)
-	must(s.mesh.Serve(s.name, func(_ context.Context, r *service.Request) ([]byte, error) {
+	must(s.mesh.Serve(s.name, func(ctx context.Context, r *service.Request) ([]byte, error) {
+		if d, err := time.ParseDuration(string(r.Body[:min(len(r.Body), 8)])); err == nil {
+			sleep(ctx, d)
+		}
 		return append([]byte(s.name), r.Body...), nil
 	}))
 	go func() {
@@ -189,6 +193,26 @@ func quickKills(w *sites) {
 	}
 }
 
+// longCalls makes two silent calls without a deadline: one just within the hour, and one over it.
+func longCalls(w *sites) {
+	for _, s := range []*site{w.a, w.b} {
+		s.mu.Lock()
+		s.quiet = true
+		s.mu.Unlock()
+	}
+	var calls sync.WaitGroup
+	calls.Go(func() {
+		if answer, err := w.a.mesh.Call(w.t.Context(), "b", []byte("59m")); string(answer) != "b59m" {
+			w.t.Errorf("a call of 59 minutes returns %q, %v", answer, err)
+		}
+	})
+	_, err := w.a.mesh.Call(w.t.Context(), "b", []byte("61m"))
+	if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, service.ErrInDoubt) {
+		w.t.Errorf("a call of 61 minutes returns %v, want a timeout", err)
+	}
+	calls.Wait()
+}
+
 func wrongClocks(w *sites) {
 	w.a.bridges[0].SetClock(time.Unix(0, 0))
 	w.b.bridges[1].SetClock(threeHoursAhead)
@@ -215,6 +239,7 @@ func TestBridges(t *testing.T) {
 		{name: "busyHandovers", play: busyHandovers},
 		{name: "lostEchoes", play: lostEchoes},
 		{name: "farOutage", play: farOutage},
+		{name: "longCalls", play: longCalls},
 		{name: "clocks", play: wrongClocks},
 		{name: "outage", play: outage(40 * time.Second)},
 		{name: "minuteApart", play: outage(time.Minute)},

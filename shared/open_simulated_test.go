@@ -32,7 +32,8 @@ func (s *scene) openAtOnce(hosts int, prepare func(h *servicetest.Host)) []int {
 	return keys
 }
 
-// The newcomers are close to each other and far from the member, so they answer first.
+// The newcomers are close to each other and far from the member, so they answer first. Half
+// of them do not hear the member at all.
 func TestNewcomersDoNotBelieveEachOther(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)
@@ -40,7 +41,14 @@ func TestNewcomersDoNotBelieveEachOther(t *testing.T) {
 		for i := range 100 {
 			s.set(m, fmt.Sprint("key", i), string(picture[:4000]))
 		}
-		keys := s.openAtOnce(12, func(h *servicetest.Host) { s.lan.SetLink(ann.Host, h.Host, megabit) })
+		hosts := 0
+		keys := s.openAtOnce(12, func(h *servicetest.Host) {
+			s.lan.SetLink(ann.Host, h.Host, megabit)
+			hosts++
+			if hosts%2 == 0 {
+				s.lan.Cut(ann.Host, h.Host)
+			}
+		})
 		for i, n := range keys {
 			if n != 100 {
 				s.Errorf("newcomer %d has %d keys of 100", i, n)

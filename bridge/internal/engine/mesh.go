@@ -2,6 +2,7 @@ package engine
 
 import (
 	"slices"
+	"strings"
 
 	services "github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
@@ -10,11 +11,11 @@ import (
 // mesh knows who offers the services that cross.
 type mesh struct {
 	offers  map[string][]zre.ID // by service; sorted
-	bridges map[zre.ID]bool
+	bridges map[zre.ID][]string // with their groups of bridges
 }
 
 func newMesh(names []string) mesh {
-	m := mesh{offers: map[string][]zre.ID{}, bridges: map[zre.ID]bool{}}
+	m := mesh{offers: map[string][]zre.ID{}, bridges: map[zre.ID][]string{}}
 	for _, name := range names {
 		m.offers[name] = nil
 	}
@@ -24,11 +25,9 @@ func newMesh(names []string) mesh {
 // Offers notes that a peer has joined or left a group. Unlike Member, it must not wait behind
 // shouts.
 func (e *Engine) Offers(peer zre.ID, group string, joined bool) {
-	if group == BusyGroup {
-		delete(e.mesh.bridges, peer)
-		if joined {
-			e.mesh.bridges[peer] = true
-		}
+	// Bridges of older releases are only in the group of their site.
+	if group == BusyGroup || strings.HasPrefix(group, groupPrefix) {
+		e.mesh.noteBridge(peer, group, joined)
 	}
 	name, isService := services.ServiceOf(group)
 	peers, crosses := e.mesh.offers[name]
@@ -43,6 +42,17 @@ func (e *Engine) Offers(peer zre.ID, group string, joined bool) {
 	e.mesh.offers[name] = peers
 }
 
+func (m *mesh) noteBridge(peer zre.ID, group string, joined bool) {
+	groups := slices.DeleteFunc(m.bridges[peer], func(g string) bool { return g == group })
+	if joined {
+		groups = append(groups, group)
+	}
+	m.bridges[peer] = groups
+	if len(groups) == 0 {
+		delete(m.bridges, peer)
+	}
+}
+
 // Exited notes that a peer has exited. Unlike Gone, it must not wait behind shouts.
 func (e *Engine) Exited(peer zre.ID) {
 	delete(e.mesh.bridges, peer)
@@ -54,7 +64,7 @@ func (e *Engine) Exited(peer zre.ID) {
 // instances returns the peers that offer a service and are no bridges.
 func (m *mesh) instances(name string) (ids []zre.ID) {
 	for _, id := range m.offers[name] {
-		if !m.bridges[id] {
+		if len(m.bridges[id]) == 0 {
 			ids = append(ids, id)
 		}
 	}

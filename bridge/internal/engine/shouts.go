@@ -11,7 +11,7 @@ import (
 
 const (
 	groupPrefix = "@bridge/"
-	// BusyGroup has all bridges of a mesh, also those without a link.
+	// BusyGroup has the bridges that understand BusyMessage, also those without a link.
 	BusyGroup = "@bridges/busy"
 	// BusyMessage says that shouts of a bridge are on their way to the server.
 	BusyMessage = shouts.Magic + " BUSY\n\n"

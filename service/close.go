@@ -21,7 +21,7 @@ const (
 	// minLinger, but for at most maxLinger.
 	lingerTrips = 2
 	minLinger   = 10 * time.Millisecond
-	maxLinger   = 5 * time.Second
+	maxLinger   = 4 * time.Second
 )
 
 // phase is the stage of the life of a Mesh. It only moves forward.
@@ -29,7 +29,7 @@ type phase uint8
 
 const (
 	phaseOpen     phase = iota
-	phaseDraining       // no new services; the running handlers may still make calls
+	phaseDraining       // no new services; the running handlers may still call other nodes
 	phaseClosing        // no new calls
 )
 
@@ -46,7 +46,7 @@ type lifecycle struct {
 	left     time.Time     // when this node last left the group of a service
 	active   int           // calls of this node
 	cut      bool          // a call was ended because the context of Close had
-	changed  chan struct{} // closed when a call or a service ends; nil if nobody waits
+	changed  chan struct{} // closed when a condition of until may have changed; nil if nobody waits
 }
 
 // Close ends the service: calls that wait or still come go to other instances. It returns
@@ -163,11 +163,11 @@ func (m *Mesh) Close(ctx context.Context) error {
 
 // shutDown waits for all that a closed Mesh still does, and detaches it.
 func (m *Mesh) shutDown() {
+	m.do(func(e *engine.Engine, _ mono.Time) { e.Stop() })
 	m.until(m.sending, func() bool { return len(m.draining) == 0 })
-	m.do(func(e *engine.Engine, _ mono.Time) {
-		m.phase = phaseClosing
-		e.Stop()
-	})
+	m.mu.Lock()
+	m.phase = phaseClosing
+	m.mu.Unlock()
 	m.until(m.sending, func() bool { return m.active == 0 })
 	m.linger()
 	m.flushed(m.sending)
@@ -177,16 +177,28 @@ func (m *Mesh) shutDown() {
 
 // linger waits for calls that were sent before their callers heard of the end of a service. They
 // get BUSY, and go to other instances. Without an answer, they would be in doubt.
+//
+// Recent callers of this library confirm that they have heard. All others get some round trips.
 func (m *Mesh) linger() {
-	wait := min(minLinger+lingerTrips*reach.LongestTrip(m.node), maxLinger)
+	trips := minLinger + lingerTrips*reach.LongestTrip(m.node)
 	m.mu.Lock()
-	until := m.left.Add(wait)
+	left := m.left
 	m.mu.Unlock()
-	timer := time.NewTimer(time.Until(until))
+	ctx, cancel := context.WithDeadline(m.ctx, left.Add(maxLinger))
+	defer cancel()
+	if ctx.Err() != nil {
+		return
+	}
+	m.do(func(_ *engine.Engine, now mono.Time) {
+		m.pacer.Sync(now)
+		m.performPacer()
+	})
+	m.until(ctx, m.pacer.Synced)
+	timer := time.NewTimer(time.Until(left.Add(trips)))
 	defer timer.Stop()
 	select {
 	case <-timer.C:
-	case <-m.ctx.Done():
+	case <-ctx.Done():
 	}
 }
 

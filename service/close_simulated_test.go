@@ -41,10 +41,15 @@ func TestAGracefulStopLosesNoAnswer(t *testing.T) {
 }
 
 func TestCallsThatCrossAStopGoElsewhere(t *testing.T) {
+	t.Run("the round trip is known", func(t *testing.T) { crossAStop(t, time.Minute) })
+	t.Run("the link has just become slow", func(t *testing.T) { crossAStop(t, 0) })
+}
+
+func crossAStop(t *testing.T, after time.Duration) {
 	simulate(t, zyretest.Link{Delay: 500 * ms}, func(t *testing.T, ann, bob, cat *servicetest.Host) {
 		serve(t, bob.Mesh, "job", reverse)
 		serve(t, cat.Mesh, "job", reverse)
-		time.Sleep(time.Minute)
+		time.Sleep(after + 500*ms)
 		var calls sync.WaitGroup
 		defer calls.Wait()
 		for i := range 40 {
@@ -98,6 +103,21 @@ func TestCloseWaitsForNoInstance(t *testing.T) {
 		if _, err := ann.Mesh.Call(within(t, time.Minute), "nobody", nil); !errors.Is(err, zyre.ErrClosed) || !errors.Is(err, service.ErrNoInstance) {
 			t.Error(err)
 		}
+	})
+}
+
+func TestAHandlerDoesNotWaitForItsOwnNodeThatCloses(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+		serve(t, bob.Mesh, "inner", reverse)
+		serve(t, bob.Mesh, "outer", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+			go bob.Mesh.Close(context.Background())
+			time.Sleep(time.Second)
+			if _, err := bob.Mesh.Call(ctx, "inner", nil); !errors.Is(err, zyre.ErrClosed) {
+				t.Error(err)
+			}
+			return nil, nil
+		})
+		servicetest.Must(ann.Mesh.Call(within(t, 2*time.Second), "outer", nil))
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -201,6 +202,25 @@ func TestStuckCallsHoldUpNoOther(t *testing.T) {
 		time.Sleep(time.Minute)
 		if answer, err := ann.Mesh.Call(within(t, time.Second), "photo", nil); len(answer) != 2<<20 {
 			t.Error(err)
+		}
+	})
+}
+
+func TestABurstOfCallsLosesNone(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+		serve(t, bob.Mesh, "job", reverse)
+		var calls sync.WaitGroup
+		var failed atomic.Int32
+		for range 5000 {
+			calls.Go(func() {
+				if _, err := ann.Mesh.Call(within(t, time.Minute), "job", nil); err != nil {
+					failed.Add(1)
+				}
+			})
+		}
+		calls.Wait()
+		if failed.Load() > 0 {
+			t.Errorf("%d calls have failed", failed.Load())
 		}
 	})
 }

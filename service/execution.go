@@ -73,7 +73,7 @@ func (x *execution) finish(body []byte, failure *Failure) {
 		lead, put := false, false
 		if a.Short(maxParcel) && a.Peer() != m.node.ID() {
 			msg, _, _ := a.Next()
-			lead, put = o.put(engine.Message{Peer: a.Peer(), Data: msg})
+			lead, put = o.put(engine.Message{Peer: a.Peer(), Data: msg}, maxParcels)
 		}
 		if !put {
 			go m.answer(a)

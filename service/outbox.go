@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/engine"
@@ -17,6 +18,9 @@ const (
 	maxParcel = 255
 	// maxParcels is how many of them gather for a peer that does not read.
 	maxParcels = 1024
+	// maxReplies is how many gather with the replies, whose senders cannot wait. Each call of a
+	// peer has at most one.
+	maxReplies = 1 << 17
 	// tryGather is after how many lone messages a sender looks for company again, which
 	// costs a lone caller more than the write that it may spare.
 	tryGather = 16
@@ -37,11 +41,11 @@ type outbox struct {
 }
 
 // put adds a message. If lead is true, the caller has to flush the outbox. If ok is false,
-// the outbox is full.
-func (o *outbox) put(msg engine.Message) (lead, ok bool) {
+// the outbox has limit messages already.
+func (o *outbox) put(msg engine.Message, limit int) (lead, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if len(o.parcels) >= maxParcels {
+	if len(o.parcels) >= limit {
 		return false, false
 	}
 	o.parcels = append(o.parcels, msg)
@@ -59,7 +63,7 @@ func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 	}
 	if len(msg.Data) <= maxParcel {
 		o := m.outboxOf(msg.Peer)
-		if lead, ok := o.put(msg); ok {
+		if lead, ok := o.put(msg, maxParcels); ok {
 			if lead {
 				m.flush(ctx, o)
 			}
@@ -69,15 +73,23 @@ func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 	return m.node.Whisper(ctx, msg.Peer, msg.Data)
 }
 
-// reply sends a message that nobody waits for. If its peer does not read, it is left out.
+// reply sends a message that nobody waits for. If its peer does not read, it is left out. The
+// caller must hold mu.
 func (m *Mesh) reply(msg engine.Message) {
 	if msg.Peer == m.node.ID() {
 		go func() { _ = m.send(m.sending, msg) }() // never fails
 		return
 	}
 	o := m.outboxOf(msg.Peer)
-	if lead, _ := o.put(msg); lead {
+	lead, ok := o.put(msg, maxReplies)
+	if lead {
 		go m.flush(m.sending, o)
+	}
+	if ok {
+		return
+	}
+	if dropped, allowed := m.logLimit.Allow("", time.Now()); allowed {
+		go m.log.Warn("a peer does not read the refusals of its calls, so some are dropped", "peer", msg.Peer, "dropped", dropped+1)
 	}
 }
 
@@ -124,6 +136,11 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	clear(parcels)
 	o.frames = o.frames[:0]
 	o.spare = parcels[:0]
+	if len(parcels) > maxParcels { // Free the memory of a burst.
+		o.frames = nil
+		o.batch = nil
+		o.spare = nil
+	}
 	o.busy = len(o.parcels)+len(o.waiters) > 0
 	more := o.busy
 	o.mu.Unlock()

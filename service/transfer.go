@@ -100,6 +100,9 @@ func (m *Mesh) performPacer() {
 	for _, t := range fx.Wake {
 		signal(t.Ref)
 	}
+	if fx.Synced {
+		m.change()
+	}
 	for _, msg := range fx.Failures {
 		m.engine.Receive(m.now(), msg.Peer, msg.Data)
 	}

@@ -19,7 +19,7 @@ func (m *Mesh) noteWaiting(c *call) {
 		_, _, ended := waiting.Result()
 		allowed := false
 		if why != nil {
-			_, allowed = m.waitLog.Allow(name, time.Now())
+			_, allowed = m.logLimit.Allow(name, time.Now())
 		} else if !ended {
 			report.Reset(quietWait) // The instance that has it may still refuse it.
 		}

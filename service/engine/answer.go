@@ -22,6 +22,7 @@ type Answer struct {
 	credit   int64 // bytes of PARTs that it takes
 	part     []byte
 	hasPart  bool // part is to be sent
+	blocked  bool // it waited for credit at the last look for stuck calls, and has got none since
 	rest     []byte
 	done     bool      // rest or failure is the end
 	over     bool      // nothing more may be sent
@@ -99,6 +100,7 @@ func (e *Engine) callerSays(now mono.Time, a *Answer, verb, number string) {
 	}
 	if n, ok := wire.Number(number); ok && a.streams {
 		a.credit = min(a.credit+n, 1<<50)
+		a.blocked = false
 		a.peer.fed = now
 		e.fx.Wake = append(e.fx.Wake, a)
 	}

@@ -45,7 +45,7 @@ const (
 	partSize      = 64 << 10
 	maxText       = 1024 // bytes of the text of a FAIL
 	maxID         = 64
-	maxReplies    = 4096             // refusals that wait to be sent
+	maxReplies    = 1 << 17          // refusals that wait to be sent
 	keyTime       = 10 * time.Minute // an answer is kept for its key
 	drainTime     = 30 * time.Second // running calls may take once their service ends
 	stalledTime   = 10 * time.Minute // a finished answer waits for a caller that gives no credit

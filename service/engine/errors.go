@@ -43,6 +43,7 @@ const (
 	CodeNoEndpoint = 404
 	CodeTimeout    = 408
 	CodeKeyReused  = 409
+	codeGone       = 410
 	CodeTooLarge   = 413
 	CodeFailed     = 500
 )

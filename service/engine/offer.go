@@ -19,7 +19,9 @@ type Offer struct {
 	callers  map[zre.ID]int
 	draining bool
 	drained  bool
-	timer    timer
+	timer    timer // the end of the time to drain, or the next look for stuck calls
+
+	turnedAway []zre.ID // up to two callers that have found no free place since the last look
 }
 
 // Serve offers an endpoint, whose name Split accepts. Zero limits are the engine's; a
@@ -76,6 +78,10 @@ func (e *Engine) Drain(now mono.Time, o *Offer) {
 // expired cancels what runs on after the end of the service. Finished answers continue while
 // they move.
 func (o *Offer) expired(e *Engine, now mono.Time) {
+	if !o.draining {
+		e.evictStuck(now, o)
+		return
+	}
 	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
 		if a.moving(now, drainTime) {
 			e.timers.set(&o.timer, now.Add(drainTime))
@@ -85,6 +91,7 @@ func (o *Offer) expired(e *Engine, now mono.Time) {
 	}
 }
 
+// serviceEnded says that a handler was cut off. Package letters recognizes its text.
 var serviceEnded = &Failure{CodeFailed, "the service has ended"}
 
 // Abort fails the calls of a draining offer whose handlers still run, and cancels the handlers.

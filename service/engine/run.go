@@ -58,6 +58,9 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 		return // it runs already
 	}
 	o := e.offers[name]
+	if o != nil && o.running >= o.parallel {
+		e.crowded(now, o, from)
+	}
 	switch {
 	case o == nil && e.offersAny(service):
 		e.fail(from, id, &Failure{CodeNoEndpoint, "no such endpoint"})
@@ -202,40 +205,9 @@ func (e *Engine) leavePlace(r *Run) {
 	r.Offer.running--
 	if !r.Offer.draining {
 		e.begin(r.Offer)
+		e.relieved(r.Offer)
 	}
 	e.checkDrained(r.Offer)
-}
-
-// keep remembers the answer under its key. A failure is not kept: the next call runs. An
-// answer that is too large comes from a handler that has succeeded, so it is kept.
-func (e *Engine) keep(now mono.Time, r *Run) {
-	if r.failure != nil && r.failure != tooLarge {
-		e.unkey(r)
-		return
-	}
-	e.kept = append(e.kept, r)
-	e.keptBytes += int64(len(r.result))
-	e.timers.set(&r.timer, now.Add(keyTime))
-	for len(e.kept) > 1 && (len(e.kept) > e.cfg.Limits.Keys || e.keptBytes > e.cfg.Limits.KeyBytes) {
-		e.forgetKey(e.kept[0])
-	}
-}
-
-func (r *Run) expired(e *Engine, _ mono.Time) { e.forgetKey(r) }
-
-func (e *Engine) forgetKey(r *Run) {
-	e.timers.set(&r.timer, mono.Never)
-	e.unkey(r)
-	if i := slices.Index(e.kept, r); i >= 0 {
-		e.kept = slices.Delete(e.kept, i, i+1)
-		e.keptBytes -= int64(len(r.result))
-	}
-}
-
-func (e *Engine) unkey(r *Run) {
-	if name := r.Name + " " + r.Key; e.keys[name] == r {
-		delete(e.keys, name)
-	}
 }
 
 // cancel ends a run whose answer nobody wants. A handler that runs may still succeed, so it

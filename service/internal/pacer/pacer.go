@@ -30,6 +30,8 @@ const (
 	// probeByteTime a byte, since a shorter one does less harm if it travels whole.
 	probeTime     = 3 * time.Second
 	probeByteTime = 20 * time.Microsecond
+	// recentTime is how long after its last call a peer is expected to make another one.
+	recentTime = time.Minute
 	// overtakeTime is by how much an answer may overtake the reply to an announcement.
 	overtakeTime = 100 * time.Millisecond
 )
@@ -50,6 +52,7 @@ type Effects struct {
 	Replies  []engine.Message // short, and nobody waits until they are sent
 	Wake     []*Transfer      // call Next again
 	Failures []engine.Message // for the engine, as if Peer had sent them
+	Synced   bool             // call Synced again
 }
 
 // support says whether a peer takes pieces.
@@ -68,6 +71,9 @@ type peer struct {
 	support  support
 	probeEnd mono.Time
 	moved    mono.Time // when a piece last arrived, or the window let a waiting message advance
+
+	called  mono.Time // when its last CALL arrived; zero if none has
+	syncing bool      // it has not answered the probe of Sync
 
 	window    window
 	queue     []*Transfer // wait for their turn; each has a goroutine of the driver
@@ -107,6 +113,7 @@ func (e *Pacer) Exited(id zre.ID) {
 		t.state = Gone
 	}
 	e.fx.Wake = append(e.fx.Wake, p.queue...)
+	e.fx.Synced = e.fx.Synced || p.syncing
 	e.held -= p.held
 	delete(e.peers, id)
 }
@@ -135,12 +142,38 @@ func (e *Pacer) Announce(to zre.ID, call []byte) []byte {
 // probe asks a peer whether it takes pieces, by a call that is harmless if it does not.
 func (e *Pacer) probe(now mono.Time, p *peer, name string) {
 	service, _, _ := engine.Split(name)
+	e.ping(p, service)
+	p.support = probed
+	p.probeEnd = now.Add(probeTime)
+}
+
+// ping sends the call of a probe. A peer that takes pieces answers it with SEEN 0 0.
+func (e *Pacer) ping(p *peer, service string) {
 	e.numbers++
 	id := fmt.Sprintf("%s%x-%d", probePrefix, e.run, e.numbers)
 	head := wire.AppendFirst(nil, engine.Magic, "CALL", id, service+".$ping")
 	e.reply(p, wire.AppendBody(append(head, announcement...), nil))
-	p.support = probed
-	p.probeEnd = now.Add(probeTime)
+}
+
+// Sync probes the peers that have called recently. When one has answered, it has read all that
+// this node sent before, and its earlier calls have arrived.
+func (e *Pacer) Sync(now mono.Time) {
+	for _, p := range e.peers { // in any order
+		if p.support == takesPieces && p.called != 0 && now.Sub(p.called) < recentTime {
+			p.syncing = true
+			e.ping(p, "sync")
+		}
+	}
+}
+
+// Synced reports whether all peers that Sync has probed have answered or exited.
+func (e *Pacer) Synced() bool {
+	for _, p := range e.peers { // in any order
+		if p.syncing {
+			return false
+		}
+	}
+	return true
 }
 
 // learn records whether a peer takes pieces.

@@ -47,6 +47,9 @@ func (e *Pacer) Receive(now mono.Time, from zre.ID, data []byte) []byte {
 	case "SOME", "MARK", "SEEN", "DROP":
 		return e.handle(now, p, data)
 	case "CALL":
+		if !isProbe {
+			p.called = max(now, 1)
+		}
 		if isProbe || p.support != takesPieces && announces(data) {
 			e.learn(p, takesPieces)
 			e.reply(p, control("SEEN", 0, 0))
@@ -98,6 +101,10 @@ func (e *Pacer) handle(now mono.Time, p *peer, data []byte) []byte {
 	case verb == "DROP" && len(words) >= 1:
 		e.forget(p, words[0])
 	case verb == "SEEN" && len(words) >= 2:
+		if p.syncing && words[0] == 0 && words[1] == 0 {
+			p.syncing = false
+			e.fx.Synced = true
+		}
 		arrived := mono.Time(time.Duration(words[1]) * time.Microsecond)
 		backlog := len(p.queue) > 0 || len(p.window.marks) > 1
 		if p.window.confirm(now, words[0], arrived) && backlog {

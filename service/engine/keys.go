@@ -1,0 +1,60 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// keep remembers the answer under its key. A failure is not kept: the next call runs. An
+// answer that is too large comes from a handler that has succeeded, so it is kept.
+func (e *Engine) keep(now mono.Time, r *Run) {
+	if r.failure != nil && r.failure != tooLarge {
+		e.unkey(r)
+		return
+	}
+	e.kept = append(e.kept, r)
+	e.keptBytes += int64(len(r.result))
+	e.timers.set(&r.timer, now.Add(keyTime))
+	for len(e.kept) > max(1, e.cfg.Limits.Keys) {
+		e.forgetKey(e.kept[0])
+	}
+	for i := 0; i < len(e.kept)-1 && e.keptBytes > e.cfg.Limits.KeyBytes; i++ {
+		e.forgetAnswer(i)
+	}
+}
+
+var answerGone = &Failure{codeGone, "the call with this key has succeeded, but its answer is not kept anymore"}
+
+// forgetAnswer frees the answer of a kept run. Its key stays, so that the call does not run again.
+// The run is replaced, because its answer may still be on its way to a caller.
+func (e *Engine) forgetAnswer(i int) {
+	old := e.kept[i]
+	if len(old.result) == 0 {
+		return
+	}
+	r := &Run{Offer: old.Offer, Name: old.Name, Key: old.Key, sum: old.sum, phase: finished, failure: answerGone}
+	r.timer.owner = r
+	e.timers.set(&r.timer, old.timer.at)
+	e.timers.set(&old.timer, mono.Never)
+	e.keptBytes -= int64(len(old.result))
+	e.kept[i] = r
+	e.keys[r.Name+" "+r.Key] = r
+}
+
+func (r *Run) expired(e *Engine, _ mono.Time) { e.forgetKey(r) }
+
+func (e *Engine) forgetKey(r *Run) {
+	e.timers.set(&r.timer, mono.Never)
+	e.unkey(r)
+	if i := slices.Index(e.kept, r); i >= 0 {
+		e.kept = slices.Delete(e.kept, i, i+1)
+		e.keptBytes -= int64(len(r.result))
+	}
+}
+
+func (e *Engine) unkey(r *Run) {
+	if name := r.Name + " " + r.Key; e.keys[name] == r {
+		delete(e.keys, name)
+	}
+}

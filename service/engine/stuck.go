@@ -1,0 +1,58 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// stuckTime is how long a caller may take nothing while it occupies a place that others want.
+const stuckTime = 30 * time.Second
+
+var callerStuck = &Failure{CodeTimeout, "the caller has stopped reading the answer, and other callers wait"}
+
+// crowded notes that a caller has found no free place, and schedules a look for stuck calls.
+func (e *Engine) crowded(now mono.Time, o *Offer, caller zre.ID) {
+	if o.draining {
+		return
+	}
+	if len(o.turnedAway) < 2 && !slices.Contains(o.turnedAway, caller) {
+		o.turnedAway = append(o.turnedAway, caller)
+	}
+	if o.timer.index == 0 {
+		e.timers.set(&o.timer, now.Add(stuckTime))
+	}
+}
+
+// relieved ends the looks for stuck calls once nothing runs.
+func (e *Engine) relieved(o *Offer) {
+	if o.running == 0 {
+		o.turnedAway = o.turnedAway[:0]
+		e.timers.set(&o.timer, mono.Never)
+	}
+}
+
+// evictStuck fails the calls that have waited for credit since the last look, if their callers
+// take nothing at all and others want their places.
+func (e *Engine) evictStuck(now mono.Time, o *Offer) {
+	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
+		blocked := a.credit <= 0 && (a.hasPart || a.run.holds)
+		stuck := blocked && a.blocked && now.Sub(a.peer.fed) >= stuckTime
+		a.blocked = blocked
+		if stuck && o.wantedByOther(a.peer.id) {
+			e.giveUp(a, callerStuck)
+		}
+	}
+	o.turnedAway = o.turnedAway[:0]
+	if len(o.queue) > 0 {
+		e.timers.set(&o.timer, now.Add(stuckTime))
+	}
+}
+
+// wantedByOther reports whether another caller waits for a place, or has recently found none.
+func (o *Offer) wantedByOther(caller zre.ID) bool {
+	return slices.ContainsFunc(o.turnedAway, func(id zre.ID) bool { return id != caller }) ||
+		slices.ContainsFunc(o.queue, func(r *Run) bool { return r.Caller != caller })
+}

@@ -45,8 +45,8 @@ unread ones. PgUp and PgDn scroll, the up and down arrows bring back what you
 typed, and Tab completes commands, names and groups.
 
 When standard input is no terminal, its lines are handled as if they were typed,
-after waiting --wait for a peer. The chat ends with the input, and
-the exit code is 1 if a line was not sent.`,
+after waiting --wait for a peer. The chat ends with the input, once
+its files have arrived. The exit code is 1 if a line or a file was not sent.`,
 		Example: `  zyre chat --name alice
   zyre chat --interface lo            # among the terminals of this computer
   zyre chat --group TEA --group WORK  # /join WORK makes it the current one`,
@@ -93,7 +93,7 @@ func runChat(cmd *cobra.Command, flags *cli.MeshFlags, wait time.Duration, lines
 		present: map[zyre.ID]*chatPeer{}, unread: map[string]int{}, whispersFrom: map[zyre.ID]int{},
 		out: cli.NewPrinter(cmd.OutOrStdout(), flags.JSON), errs: cmd.ErrOrStderr(),
 	}
-	c.files = chatFiles{node: node, inbox: opt.Inbox, events: files.NewTransferEvents(), options: opt}
+	c.files = chatFiles{node: node, inbox: opt.Inbox, events: files.NewTransferEvents(), options: opt, arrived: map[string]bool{}}
 	c.files.options.Logger, c.files.options.Notify = cfg.Logger, c.files.events.Notify
 	if t, ok := scr.(interface{ completeWith(completer) }); ok {
 		t.completeWith(c.complete)
@@ -175,11 +175,11 @@ func (c *chat) run(ctx context.Context, wait time.Duration) error {
 		case in := <-lines:
 			switch {
 			case errors.Is(in.err, io.EOF):
-				return c.inputEnded()
+				return errors.Join(c.awaitFiles(ctx, heard, wait), c.inputEnded())
 			case in.err != nil:
 				return in.err
 			case !c.runLine(ctx, in.line):
-				return nil
+				return c.awaitFiles(ctx, heard, wait)
 			}
 		}
 	}

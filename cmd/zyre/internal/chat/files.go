@@ -26,6 +26,7 @@ type chatFiles struct {
 	content *content.Content // nil until it is needed
 	mesh    *service.Mesh    // nil without an inbox
 	end     func()           // ends what peers send to this node alone
+	arrived map[string]bool  // by the name of each published file: its last transfer has succeeded
 }
 
 // attach begins to publish and to receive, unless that has begun.
@@ -78,6 +79,7 @@ func (c *chat) file(ctx context.Context, path string) {
 		return
 	case c.group == "":
 		c.note("You are in no group. /join one.")
+		c.unsent++
 		return
 	}
 	path = typedPath(path)
@@ -93,8 +95,10 @@ func (c *chat) file(ctx context.Context, path string) {
 	}
 	if err != nil {
 		c.note("Not sent: %s", cli.Escape(err.Error()))
+		c.unsent++
 		return
 	}
+	c.files.arrived[filepath.Base(path)] = false
 	c.note("%s goes to everybody in %s who has an --inbox, as long as you are here.", cli.Escape(filepath.Base(path)), cli.Escape(c.group))
 }
 
@@ -128,11 +132,13 @@ func (c *chat) seeFile(ev *content.Event) {
 	case content.Retracted:
 		c.note("%s has taken back %s", c.label(ev.Name, ev.Peer), name)
 	case content.Sent:
+		c.files.arrived[ev.File.Path] = true
 		c.note("sent %s", files.TransferLine(ev))
 	case content.Failed:
 		what := "received"
 		if ev.Remote.IsValid() {
 			what = "sent"
+			c.files.arrived[ev.File.Path] = false
 		} else if ev.File.Deleted {
 			what = "removed"
 		}

@@ -46,6 +46,7 @@ func TestCallsBetweenReleases(t *testing.T) {
 
 func TestMapsBetweenReleases(t *testing.T) {
 	bothWays(t, "map", func(m *mesh, a, b string) {
+		m.join(a, "map", "keep", "lobby")
 		first := m.join(a, "map", "watch", "lobby")
 		first.expect(fields{"type": "READY"}) // the map is open
 		m.start(b, "map", "set", "lobby", "color", "blue").finish()

@@ -26,7 +26,7 @@
 //   - [ErrBusy]: all instances refused it. The call did not run.
 //   - [ErrInDoubt]: the instance left or did not answer in time. The call may have run.
 //   - a [*Failure]: the instance says that the call failed, or that it refused it. With code
-//     408, its time was up, and the error matches ErrInDoubt too.
+//     408 (out of time) or 502 (the answer is lost), the error matches ErrInDoubt too.
 //
 // If the context ended first, the error matches the context's error as well. A call whose
 // context has ended before it begins is not sent, and has only that error.

@@ -25,10 +25,13 @@ type Failure struct {
 
 func (f *Failure) Error() string { return fmt.Sprintf("%s (%d)", f.Text, f.Code) }
 
-// Is makes the failure of a call whose time was up match ErrInDoubt and
-// context.DeadlineExceeded.
+// Is makes the failure of a call whose time was up match context.DeadlineExceeded. That
+// failure, and one that reports a lost answer, also match ErrInDoubt.
 func (f *Failure) Is(err error) bool {
-	return f.Code == CodeTimeout && (err == ErrInDoubt || err == context.DeadlineExceeded)
+	if err == ErrInDoubt {
+		return f.Code == CodeTimeout || f.Code == codeNoAnswer
+	}
+	return f.Code == CodeTimeout && err == context.DeadlineExceeded
 }
 
 // Busy is the result of a handler that refuses a call before it has begun.
@@ -43,7 +46,7 @@ const (
 	CodeNoEndpoint = 404
 	CodeTimeout    = 408
 	CodeKeyReused  = 409
-	codeGone       = 410
 	CodeTooLarge   = 413
 	CodeFailed     = 500
+	codeNoAnswer   = 502
 )

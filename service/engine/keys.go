@@ -24,7 +24,7 @@ func (e *Engine) keep(now mono.Time, r *Run) {
 	}
 }
 
-var answerGone = &Failure{codeGone, "the call with this key has succeeded, but its answer is not kept anymore"}
+var answerGone = &Failure{codeNoAnswer, "the call with this key has succeeded, but its answer is not kept anymore"}
 
 // forgetAnswer frees the answer of a kept run. Its key stays, so that the call does not run again.
 // The run is replaced, because its answer may still be on its way to a caller.

@@ -30,7 +30,7 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 			code = CodeFailed
 		}
 		c.at.late = code == CodeTimeout
-		if code >= CodeFailed {
+		if code >= CodeFailed && code != codeNoAnswer {
 			e.homes.forget(c.homeKey())
 		}
 		e.end(c, &Failure{code, string(m.Body[:min(len(m.Body), maxText)])})

@@ -123,6 +123,32 @@ func TestOpenFailsIfTheMemberDiesInItsAnswer(t *testing.T) {
 	})
 }
 
+func TestANewcomerCompletesNoMemberThatWasCutOff(t *testing.T) {
+	simulate(t, func(s *scene) {
+		ann := s.host("ann", 0)
+		m := s.open(ann)
+		for i := range 1000 {
+			s.set(m, fmt.Sprint("key", i), string(picture[:1000]))
+		}
+		var wait sync.WaitGroup
+		defer wait.Wait()
+		for _, name := range []string{"bob", "cat", "dan"} {
+			h := s.host(name, 0)
+			s.lan.SetLink(ann.Host, h.Host, megabit)
+			wait.Go(func() {
+				if _, err := s.tryOpen(h, Options{}); err == nil || !strings.Contains(err.Error(), "before it had sent all entries") {
+					s.Errorf("%s: Open returns %v", name, err)
+				}
+			})
+			time.Sleep(3 * time.Second)
+			if name == "bob" {
+				ann.Kill()
+			}
+			time.Sleep(time.Minute)
+		}
+	})
+}
+
 // A caller that knows no STATE takes any answer for the whole map.
 func TestANewcomerMisleadsNoScript(t *testing.T) {
 	simulate(t, func(s *scene) {

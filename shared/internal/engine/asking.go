@@ -162,6 +162,9 @@ func (m *Machine) stateTold(now mono.Time, c *Call, s state) {
 	if !p.gone {
 		m.content.Clock(m.steady(now), p.id, s.clock)
 	}
+	if s.word == stateCut {
+		m.heardOfCut(now, duration(s.waited))
+	}
 	if !m.trusted && s.word == stateComplete {
 		m.expected = s.owners[:min(len(s.owners), maxExpected)]
 	}
@@ -181,7 +184,7 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 		p.failed = true
 		p.listens = p.listens || result == Refused && !p.responds
 		m.schedule.Retry(now, p.id)
-		if c.hasBegun() && c.state != stateNew {
+		if c.hasBegun() && c.state != stateNew && c.state != stateCut {
 			m.cut = true
 			m.cutAt = now
 		}

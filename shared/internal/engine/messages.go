@@ -23,6 +23,7 @@ const (
 	stateComplete = "complete" // it has all that the map has
 	stateNew      = "new"      // it has all that its members have, and none of them is complete
 	stateWaiting  = "waiting"  // it has not heard all its members
+	stateCut      = "cut"      // it has only a part of what a member had
 )
 
 // state is the message STATE.
@@ -30,6 +31,7 @@ type state struct {
 	word    string
 	clock   int64
 	hasFile bool
+	waited  int64    // of stateCut: milliseconds since the answer broke off
 	owners  []zre.ID // other members that have bound entries
 }
 
@@ -38,6 +40,9 @@ func (s state) encode() []byte {
 	b = wire.AppendNumber(b, "clock", s.clock)
 	if s.hasFile {
 		b = wire.AppendLine(b, "file", "yes")
+	}
+	if s.word == stateCut {
+		b = wire.AppendNumber(b, "waited", s.waited)
 	}
 	b = wire.AppendBody(b, nil)
 	for _, id := range s.owners {
@@ -53,6 +58,7 @@ func parseState(message []byte) (s state, ok bool) {
 	}
 	s.word = m.Word(0)
 	s.clock, _ = m.Number("clock")
+	s.waited, _ = m.Number("waited")
 	_, s.hasFile = m.Line("file")
 	for id := range slices.Chunk(m.Body, len(zre.ID{})) {
 		if len(id) == len(zre.ID{}) {

@@ -28,7 +28,7 @@ type opening struct {
 	searched  bool      // no more members are to be expected
 	trusted   bool      // a complete member has sent all its entries, or the map has opened
 	plausible bool      // the content came from a file, or from a member that tells no state
-	cut       bool      // an answer broke off
+	cut       bool      // an answer broke off, here or at a member that has said so
 	cutAt     mono.Time
 	expected  []zre.ID // owners of bound entries that a complete member has named
 	explained bool
@@ -101,12 +101,22 @@ func (m *Machine) awaited() (id zre.ID, ok bool) {
 			return p.id, true
 		}
 	}
-	for _, c := range m.syncs {
-		if c.member.gone && c.hasBegun() && !m.trusted {
-			return c.To, true
-		}
+	if i := slices.IndexFunc(m.syncs, (*Call).outlastsMember); i >= 0 && !m.trusted {
+		return m.syncs[i].To, true
 	}
 	return id, false
+}
+
+// outlastsMember reports whether the member has left in the middle of this answer.
+func (c *Call) outlastsMember() bool { return c.member.gone && c.hasBegun() }
+
+// heardOfCut takes over the wait of a member that was cut off. Both fail at the same time, so that
+// members that are restarted do not keep each other waiting for ever.
+func (m *Machine) heardOfCut(now mono.Time, waited time.Duration) {
+	if !m.cut {
+		m.cut = true
+		m.cutAt = now.Add(-min(waited, cutTime))
+	}
 }
 
 // awaitsStranger reports whether a member that has not joined yet may have entries.
@@ -125,6 +135,12 @@ func (m *Machine) stateFor(caller zre.ID) string {
 		if p.id != caller && !p.listens && !p.answered && !p.waits {
 			return stateWaiting
 		}
+	}
+	if slices.ContainsFunc(m.syncs, (*Call).outlastsMember) {
+		return stateWaiting
+	}
+	if m.isPartial() {
+		return stateCut
 	}
 	return stateNew
 }

@@ -126,6 +126,9 @@ func (s *script) peer(verb string, l *golden.Line) bool {
 			told.owners = append(told.owners, golden.ID(owner))
 		}
 		s.m.Piece(s.now, c, told.encode())
+	case "tells-cut": // PEER WAITED
+		c := s.call("sync", l.Word())
+		s.m.Piece(s.now, c, state{word: stateCut, clock: s.wall(), waited: l.Duration().Milliseconds()}.encode())
 	case "sends": // PEER ENTRY
 		c := s.call("sync", l.Word())
 		s.m.Piece(s.now, c, s.message(c.To, l.Word()))

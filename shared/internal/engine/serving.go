@@ -49,6 +49,7 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 	}
 	q.waited = held
 	s := state{word: m.stateFor(q.Caller), clock: m.wall(now), hasFile: m.disk != nil}
+	s.waited = now.Sub(m.cutAt).Milliseconds()
 	for _, p := range m.order {
 		if p.owns {
 			s.owners = append(s.owners, p.id)
@@ -64,7 +65,8 @@ func (m *Machine) holds(q *Question) bool {
 		return false
 	}
 	state := m.stateFor(q.Caller)
-	return state == stateWaiting || state == stateNew && !q.TakesState && (!m.searched || m.isPartial())
+	mayLack := state == stateCut || state == stateNew && !m.searched
+	return state == stateWaiting || mayLack && !q.TakesState
 }
 
 // release lets the questions continue that need not be held anymore.

@@ -11,6 +11,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"sync"
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/filelock"
@@ -39,10 +40,12 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // handle is the part of an *os.File that is used after the start.
 type handle interface {
+	io.ReaderAt
 	io.WriterAt
 	io.Closer
 	Truncate(size int64) error
 	Sync() error
+	Stat() (fs.FileInfo, error)
 }
 
 // file keeps a map on disk. The machine decides what is written when. It lets a flush overlap
@@ -57,6 +60,9 @@ type file struct {
 	buf     []byte
 	damaged bool        // the file is to be copied before it is rewritten
 	dirty   atomic.Bool // something was written since the last flush
+
+	appending sync.Mutex // keeps a flush from looking at seal during a write
+	seal      seal
 }
 
 // openFile locks a file and reads it. It writes nothing, so it works on a full disk.
@@ -74,6 +80,7 @@ func openFile(path, name string) (*file, engine.File, error) {
 	if err != nil {
 		return nil, engine.File{}, errors.Join(err, s.lock.Close())
 	}
+	s.seal.renew(s.info)
 	stored, err := s.read(f)
 	if err != nil {
 		s.close()
@@ -112,6 +119,7 @@ func (s *file) read(f *os.File) (engine.File, error) {
 		return engine.File{}, err
 	}
 	s.size = int64(len(data))
+	_, _ = s.seal.Write(data)
 	stored := engine.File{Size: s.size}
 	for at := len(s.head); at < len(data); {
 		if message, ok := record(data[at:]); ok {
@@ -188,6 +196,11 @@ func (s *file) write(w *engine.Write) (size int64, err error) {
 
 // append adds all records or none.
 func (s *file) append(w *engine.Write) error {
+	s.appending.Lock()
+	defer s.appending.Unlock()
+	if s.seal.isBroken(s.f) {
+		return engine.ErrOverwritten
+	}
 	data := s.buf[:0]
 	if s.size == 0 {
 		data = append(data, s.head...)
@@ -202,17 +215,29 @@ func (s *file) append(w *engine.Write) error {
 	s.dirty.Store(true)
 	if err != nil {
 		_ = s.f.Truncate(s.size) // If this fails too, the next write covers the remains.
+	}
+	if !s.seal.hasMark(s.f) {
+		return engine.ErrOverwritten
+	}
+	info, unknown := s.f.Stat()
+	if unknown != nil {
+		return cmp.Or(err, unknown)
+	}
+	s.seal.renew(info)
+	if err != nil {
 		return err
 	}
+	_, _ = s.seal.Write(data)
 	s.size += int64(len(data))
 	return nil
 }
 
 // rewrite replaces the content. After an error, the old content is still there.
 func (s *file) rewrite(w *engine.Write) error {
-	_, err := os.Stat(s.path)
+	info, err := os.Stat(s.path)
 	exists := err == nil
-	if exists && savefile.Moved(s.path, s.info) {
+	isForeign := exists && (savefile.Moved(s.path, s.info) || info.Size() > 0 && s.seal.isBroken(s.f))
+	if isForeign {
 		return fmt.Errorf("%s is another file now, and stays as it is: remove it, or open the map again to read it", s.path)
 	}
 	if exists {
@@ -221,13 +246,16 @@ func (s *file) rewrite(w *engine.Write) error {
 		}
 	}
 	_ = s.f.Close() // w has all that the file may lack.
-	err = savefile.Write(s.path, 0o600, func(to io.Writer) error { return s.encode(to, w) })
+	var fresh seal
+	err = savefile.Write(s.path, 0o600, func(to io.Writer) error { return s.encode(io.MultiWriter(to, &fresh), w) })
 	if _, failed := s.open(0); failed != nil {
 		return cmp.Or(err, failed)
 	}
 	if err == nil {
 		s.size = s.info.Size()
 		s.damaged = false
+		s.seal = fresh
+		s.seal.renew(s.info)
 	}
 	return err
 }
@@ -244,12 +272,17 @@ func (s *file) encode(to io.Writer, w *engine.Write) error {
 	return buffered.Flush()
 }
 
-// flush puts the records on the disk itself, and reports whether the file was moved or removed.
+// flush puts the records on the disk itself, and reports whether the file was moved, removed or
+// overwritten.
 func (s *file) flush() (moved bool, err error) {
 	if s.dirty.Swap(false) {
 		err = s.f.Sync()
 	}
-	return savefile.Moved(s.path, s.info), err
+	if s.appending.TryLock() { // A write under way looks for itself.
+		moved = s.seal.isBroken(s.f)
+		s.appending.Unlock()
+	}
+	return moved || savefile.Moved(s.path, s.info), err
 }
 
 // close releases the file. The last flush has reported what closing could.

@@ -181,6 +181,63 @@ func TestAFileThatIsMoved(t *testing.T) {
 	})
 }
 
+func TestAFileThatIsEmptiedOrTouched(t *testing.T) {
+	simulate(t, func(s *scene) {
+		h := s.host("ann", 0)
+		m := s.keep(h)
+		s.set(m, "first", "v")
+		s.must(os.Truncate(fileOf(h), 0))
+		s.set(m, "second", "v")
+		s.must(os.Chtimes(fileOf(h), time.Now(), time.Now()))
+		s.set(m, "third", "v")
+		s.restart(h, 0)
+		s.must(os.Truncate(fileOf(h), 0))
+		time.Sleep(2 * time.Second)
+		if n := count(s.restart(h, 0), ""); n != 3 {
+			s.Errorf("the file has %d keys of 3", n)
+		}
+	})
+}
+
+func TestAFileThatIsOverwrittenStays(t *testing.T) {
+	for _, missing := range []int64{0, 10} {
+		simulate(t, func(s *scene) {
+			h := s.host("ann", 0)
+			path := fileOf(h)
+			m := s.keep(h)
+			s.set(m, "first", "v")
+			backup := strings.Repeat("x", int(servicetest.Must(os.Stat(path)).Size()-missing))
+			s.must(errors.Join(os.WriteFile(path, []byte(backup), 0o600), os.Chtimes(path, time.Now(), time.Now())))
+			if err := m.Set(s.Context(), "second", nil); !errors.Is(err, ErrNotSaved) {
+				s.Errorf("Set returns %v", err)
+			}
+			if text, _ := os.ReadFile(path); string(text) != backup {
+				s.Errorf("the user's file has %q", text)
+			}
+			s.must(os.Truncate(path, 0))
+			time.Sleep(11 * time.Second)
+			if n := count(s.restart(h, 0), ""); n != 2 {
+				s.Errorf("the file has %d keys of 2", n)
+			}
+		})
+	}
+}
+
+func TestAFileThatIsEmptiedDuringAWrite(t *testing.T) {
+	simulate(t, func(s *scene) {
+		h := s.host("ann", 0)
+		m := s.keep(h)
+		s.set(m, "first", "v")
+		spoil(m, &faulty{writeTime: 2 * time.Second})
+		emptied := make(chan error, 1)
+		time.AfterFunc(time.Second, func() { emptied <- os.Truncate(fileOf(h), 0) })
+		if err := m.Set(s.Context(), "second", nil); !errors.Is(err, ErrNotSaved) {
+			s.Errorf("Set returns %v", err)
+		}
+		s.must(<-emptied)
+	})
+}
+
 // A folder in the place of the copy makes writing it fail, as a full disk does.
 func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 	simulate(t, func(s *scene) {

@@ -21,6 +21,9 @@ const (
 
 var errStopped = errors.New("the member has left the map")
 
+// ErrOverwritten is the result of a Write that appends, if another program has changed the file.
+var ErrOverwritten = errors.New("another program has changed the file")
+
 // A Write adds entries to the file, or replaces its content.
 type Write struct {
 	Entries []*content.Entry
@@ -243,6 +246,10 @@ func (m *Machine) Written(now mono.Time, size int64, err error) {
 	d.write = nil
 	d.size = size
 	d.quick = now.Sub(w.began) < quickTime
+	if errors.Is(err, ErrOverwritten) {
+		m.lostFile()
+		return
+	}
 	if err != nil {
 		m.writeFailed(now, w, err)
 		return
@@ -289,24 +296,33 @@ func (m *Machine) fail(now mono.Time, err error) {
 	m.endWaits(err)
 }
 
-// Flushed notes the end of a flush. moved means that the path no longer names the file.
+// Flushed notes the end of a flush. moved means that the path no longer names the file, or
+// that another program has changed it.
 func (m *Machine) Flushed(now mono.Time, moved bool, err error) {
 	d := m.disk
 	d.flushing = false
-	if !moved && err == nil {
+	switch {
+	case moved:
+		m.lostFile()
+	case err != nil:
+		d.distrust() // After a failed flush, any record may be lost.
+		m.fail(now, err)
+	default:
 		d.flushed = d.flushTo
-		return
 	}
-	// After a failed flush, any record may be lost.
+}
+
+func (m *Machine) lostFile() {
+	m.disk.distrust()
+	m.note(Note{Level: Warning, Text: "the file of a shared map was moved, removed or replaced"})
+}
+
+// distrust lets no entry count as saved until the file is rewritten.
+func (d *disk) distrust() {
 	d.written = 0
 	d.flushed = 0
 	d.needsRewrite = true
 	d.takeQueue()
-	if moved {
-		m.note(Note{Level: Warning, Text: "the file of a shared map was moved, removed or replaced"})
-	} else {
-		m.fail(now, err)
-	}
 }
 
 // next returns the deadline. What waits for the write or the flush under way needs none.

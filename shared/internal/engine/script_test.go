@@ -234,6 +234,8 @@ func (s *script) disk(verb string, l *golden.Line) bool {
 		s.m.Written(s.now, s.size, err)
 	case "flushed": // ERROR
 		s.m.Flushed(s.now, false, errorOf(l.Rest()))
+	case "overwritten":
+		s.m.Written(s.now, s.size, ErrOverwritten)
 	case "moved":
 		s.m.Flushed(s.now, true, nil)
 	default:

@@ -123,6 +123,28 @@ func TestAWriteForAPeerSaysThatItWasNotSaved(t *testing.T) {
 	}
 }
 
+func TestAWriteForAPeerNeedsOneKeeper(t *testing.T) {
+	simulate(t, func(s *scene) {
+		ann := s.host("ann", 0)
+		bob := s.host("bob", 0)
+		script := s.host("script", 0)
+		full := s.keep(ann)
+		sound := s.keep(bob)
+		spoil(full, &faulty{writeTime: time.Second}).full.Store(true)
+		disk := spoil(sound, &faulty{})
+		s.must(writeFor(script, ann, "first"))
+		if disk.flushes.Load() == 0 {
+			s.Error("a write is confirmed before it is flushed")
+		}
+		s.must(writeFor(script, bob, "second"))
+		s.wantLog("cannot be kept on disk")
+		disk.full.Store(true)
+		if err := writeFor(script, bob, "third"); err == nil {
+			s.Error("a write is confirmed that no keeper has saved")
+		}
+	})
+}
+
 func TestASlowDiskSilencesNobody(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)

@@ -179,7 +179,7 @@ func (sm *Map) serveGet(_ context.Context, r *service.Request) ([]byte, error) {
 }
 
 // serveWrite writes an entry for a peer that is no member. It answers when the entry is on the
-// disk of this member or, if that has no file, of another one that has.
+// disk of this member or, if that has no file or cannot save it, of another one.
 func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, error) {
 	var entry *content.Entry
 	var keepers []zyre.ID
@@ -193,6 +193,10 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 	})
 	if err == nil && entry != nil && sm.file == nil {
 		return nil, sm.saveElsewhere(ctx, keepers, entry)
+	}
+	needsOthers := errors.Is(err, ErrNotSaved) && entry != nil && len(keepers) > 0
+	if needsOthers && sm.saveElsewhere(ctx, keepers, entry) == nil {
+		return nil, nil
 	}
 	switch {
 	case !began:

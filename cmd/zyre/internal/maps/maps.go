@@ -122,8 +122,8 @@ func newSet() *cobra.Command {
 		Short: "Write the value of a key",
 		Args:  cli.Wants(3, -1, "MAP KEY VALUE..."),
 		Long: `Write the value of a key, and tell all members. The words of VALUE are joined by
-blanks; "-" alone takes what standard input holds. If a member keeps the map in a
-file, it is an error if the value is not saved there.`,
+blanks; "-" alone takes what standard input holds. If members keep the map in
+files, it is an error if none of them has saved the value.`,
 		Example: "  zyre map set lobby color blue\n  zyre map set lobby sensor/attic 21.5 --ttl 10m",
 	}
 	c.Args = cobra.MatchAll(c.Args, func(*cobra.Command, []string) error {

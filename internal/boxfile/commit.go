@@ -9,8 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/zyremesh/go-zyre/internal/savefile"
 )
 
 const (
@@ -126,8 +124,8 @@ func (f *File) begin(ctx context.Context) (*Tx, error) {
 	}
 	tx := &Tx{file: f, tally: f.tally, stmts: map[string]*sql.Stmt{}}
 	err := f.whileBusy(ctx, func() (err error) {
-		if savefile.Moved(f.path, f.info) {
-			return f.completeMoved()
+		if err := f.checkTurn(); err != nil {
+			return err
 		}
 		tx.tx, err = f.write.Begin()
 		return err

@@ -47,6 +47,9 @@ type File struct {
 	ended chan struct{} // closed when the writer has ended
 	watch func(error)
 
+	isOwner bool  // this program has the lock of the box
+	spare   spare // guarded by turn
+
 	turn  chan struct{} // has an element while the writing connection is in use
 	slow  *time.Timer   // runs while the writing connection is in use
 	holds atomic.Int32  // number of open Held transactions
@@ -61,12 +64,17 @@ type File struct {
 // Open opens a file, and creates it if there is none. Unless watch is nil, it is called with the
 // result of each transaction, and with an error if one is slow.
 func Open(ctx context.Context, path string, watch func(error)) (*File, error) {
+	return openAs(ctx, path, watch, false)
+}
+
+func openAs(ctx context.Context, path string, watch func(error), isOwner bool) (*File, error) {
 	f := &File{
-		hot:   map[string]*sql.Stmt{},
-		watch: watch,
-		ended: make(chan struct{}),
-		turn:  make(chan struct{}, 1),
-		wake:  make(chan struct{}, 1),
+		isOwner: isOwner,
+		hot:     map[string]*sql.Stmt{},
+		watch:   watch,
+		ended:   make(chan struct{}),
+		turn:    make(chan struct{}, 1),
+		wake:    make(chan struct{}, 1),
 	}
 	if watch == nil {
 		f.watch = func(error) {}
@@ -79,26 +87,41 @@ func Open(ctx context.Context, path string, watch func(error)) (*File, error) {
 		}
 		return nil, fmt.Errorf("%s: %w", path, errors.Join(err, f.closeDatabases()))
 	}
+	if isOwner {
+		noteInode(f.path, inode(f.info))
+	}
 	f.slow = time.AfterFunc(time.Hour, func() { f.watch(errSlow) })
 	f.slow.Stop()
 	go f.run()
 	return f, nil
 }
 
-func (f *File) open(ctx context.Context, path string) (err error) {
-	if f.path, err = savefile.Database(path); err != nil {
+// find sets the path and the identity of the file, which it creates if there is none.
+func (f *File) find(path string) (err error) {
+	if f.path, err = savefile.Store(path); err != nil {
 		return err
 	}
-	if f.info, err = os.Stat(f.path); err != nil {
+	if f.info, err = checkPlace(f.path, f.isOwner); err != nil || f.info != nil {
+		return err
+	}
+	if _, err = savefile.Database(f.path); err != nil {
+		return err
+	}
+	f.info, err = os.Stat(f.path)
+	return err
+}
+
+func (f *File) open(ctx context.Context, path string) (err error) {
+	if err := f.find(path); err != nil {
 		return err
 	}
 	// On macOS, only fullfsync empties the cache of the disk. The writer waits for locks in whileBusy.
 	writer := source(f.path, "busy_timeout(0)", "synchronous(FULL)", "fullfsync(1)")
-	if f.write, err = sql.Open("sqlite", writer+"&_txlock=immediate"); err != nil {
+	if f.write, err = f.pool(writer + "&_txlock=immediate"); err != nil {
 		return err
 	}
 	f.write.SetMaxOpenConns(1)
-	if f.read, err = sql.Open("sqlite", readSource(f.path)); err != nil {
+	if f.read, err = f.pool(readSource(f.path)); err != nil {
 		return err
 	}
 	f.read.SetMaxOpenConns(readers)
@@ -137,34 +160,6 @@ func readSource(path string) string {
 // Path returns the absolute path of the file.
 func (f *File) Path() string { return f.path }
 
-// CheckPath returns an error while the path does not name the open file.
-func (f *File) CheckPath() error {
-	if !savefile.Moved(f.path, f.info) {
-		return nil
-	}
-	select {
-	case f.turn <- struct{}{}:
-		defer func() { <-f.turn }()
-		return f.completeMoved()
-	default:
-		return f.errMoved()
-	}
-}
-
-func (f *File) errMoved() error {
-	return fmt.Errorf("%s was moved, removed or replaced: move it back, or open the box again", f.path)
-}
-
-// completeMoved writes the last commits into a moved file, because SQLite finds them by the path.
-// It returns an error that says what has happened. The caller must have the turn.
-func (f *File) completeMoved() error {
-	var err error
-	if _, missing := os.Stat(f.path); missing != nil { // Otherwise, the commits there may be those of another box.
-		_, err = f.write.Exec("PRAGMA wal_checkpoint(TRUNCATE)")
-	}
-	return errors.Join(f.errMoved(), err)
-}
-
 // Close fails the writes that have not begun, rolls back a Held transaction, and closes the file.
 // It must be called once.
 func (f *File) Close() error {
@@ -174,10 +169,14 @@ func (f *File) Close() error {
 	f.end(ErrClosed)
 	<-f.ended
 	f.turn <- struct{}{}
-	if savefile.Moved(f.path, f.info) {
-		_ = f.completeMoved() // The writes have reported the move.
+	if err := f.checkTurn(); err != nil {
+		f.watch(err)
 	}
-	return f.closeDatabases()
+	err := f.closeDatabases()
+	if f.isOwner && !savefile.Moved(f.path, f.info) {
+		noteInode(f.path, "")
+	}
+	return err
 }
 
 func (f *File) closeDatabases() (err error) {

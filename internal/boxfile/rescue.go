@@ -28,7 +28,8 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 	if err != nil {
 		return nil, err
 	}
-	f, err := Open(ctx, path, watch)
+	noteInode(path, "")
+	f, err := openAs(ctx, path, watch, true)
 	if err == nil {
 		var n int
 		if err = f.read.QueryRow(readAll).Scan(&n); err == nil {
@@ -42,15 +43,17 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 	if err := rescueFile(ctx, path); err != nil {
 		return nil, fmt.Errorf("%s is damaged, and its intact letters cannot be saved: %w", path, err)
 	}
-	return Open(ctx, path, watch)
+	return openAs(ctx, path, watch, true)
 }
 
 // rescueFile moves a damaged file aside once a new one has what is whole.
 func rescueFile(ctx context.Context, path string) error {
 	fresh := path + ".new"
 	aside := path + ".damaged"
-	if err := os.Remove(fresh); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
+	for _, end := range []string{"-wal", ""} {
+		if err := os.Remove(fresh + end); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
 	}
 	f, err := Open(ctx, fresh, nil)
 	if err != nil {

@@ -44,6 +44,9 @@ func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *cli.Printer, args
 		if err != nil {
 			return err
 		}
+		if err := boxfile.CheckPlace(path); err != nil {
+			return fmt.Errorf("%s: %w", path, err)
+		}
 		out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
 		_, err = os.Stat(path)
 		if err == nil {

@@ -16,9 +16,9 @@ import (
 )
 
 // Handler takes a letter. When it returns nil, the letter is acknowledged, and its sender
-// gets the answer. An error made by service.Fail with a code of 400 to 499 refuses the
-// letter for good. After any other error it comes again, and a letter for a service may go to
-// another node.
+// gets the answer. An error made by service.Fail with a code of 400 to 499, except 408,
+// refuses the letter for good. After any other error it comes again, and a letter for a service
+// may go to another node.
 type Handler = func(ctx context.Context, d *Delivery) ([]byte, error)
 
 // Delivery is a letter that has arrived.
@@ -165,7 +165,7 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	answer, held, err := b.handle(ctx, d, h)
 	if err != nil {
 		b.log.handlerFailed(r, err)
-		return nil, err
+		return nil, engine.HandlerError(err)
 	}
 	return answer, b.acknowledge(held, last, number, answer)
 }

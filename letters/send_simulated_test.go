@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -54,6 +55,27 @@ func TestALetterLeavesAnInstanceThatFails(t *testing.T) {
 		ann.wantState(0, second, letters.Done)
 		wantList(t, got.list(), "one", "two")
 	})
+}
+
+func TestAHandlersErrorIsNoSignalOfItsBox(t *testing.T) {
+	for reason, failure := range map[string]error{
+		"late (408) (500)":            service.Fail(408, "late"),
+		"asking: lost (502) (500)":    fmt.Errorf("asking: %w", service.Fail(502, "lost")),
+		"full (507) (500)":            service.Fail(507, "full"),
+		"the service has ended (500)": errors.New("the service has ended"),
+		service.ErrBusy.Error():       service.ErrBusy,
+	} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
+			bob.handles("print", func(context.Context, *letters.Delivery) ([]byte, error) { return nil, failure })
+			key := ann.posts(letters.Letter{Service: "print"})
+			time.Sleep(5 * time.Second)
+			if got := ann.status(key).Reason; !strings.HasSuffix(got, reason) {
+				t.Errorf("the reason is %q, want %q", got, reason)
+			}
+			newOffice(t, lan, "cat").takes("print")
+			ann.wantState(2*time.Second, key, letters.Done)
+		})
+	}
 }
 
 // The sender restarts while a node handles its letter, and meets another node first.

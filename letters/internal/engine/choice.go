@@ -59,6 +59,19 @@ func verdictOf(err error) Verdict {
 	return HandlerFailed
 }
 
+// HandlerError returns what a sender is told about the error of a handler. An error that the
+// sender would take for a signal of the box becomes a plain failure.
+func HandlerError(err error) error {
+	f, isFailure := errors.AsType[*service.Failure](err)
+	if !isFailure {
+		f = &service.Failure{Code: service.CodeFailed, Text: err.Error()}
+	}
+	if verdictOf(f) == HandlerFailed {
+		return err
+	}
+	return &service.Failure{Code: service.CodeFailed, Text: "the handler has failed: " + err.Error()}
+}
+
 // Judge records what the try of the letter under way has shown.
 func (c *Chain) Judge(v Verdict) {
 	c.failed = append(c.failed, c.Peer)

@@ -19,6 +19,9 @@ import (
 // logBurst is the number of similar lines after which the log repeats them only now and then.
 const logBurst = 10
 
+// answerLost is the line of both sides about an answer that is too long.
+const answerLost = "a letter was handled, but its answer is too long"
+
 // A logger words what happens in a box.
 type logger struct {
 	*slog.Logger
@@ -84,6 +87,8 @@ func (l *logger) report(r engine.Report) func() {
 		return l.line(slog.LevelWarn, about("a letter was not acknowledged, and will be sent again"), "key", r.Key, "error", r.Text)
 	case engine.Refused:
 		return l.line(slog.LevelWarn, about("a letter was refused"), "key", r.Key, "error", r.Text)
+	case engine.AnswerLost:
+		return l.line(slog.LevelWarn, about(answerLost), "key", r.Key, "error", r.Text)
 	case engine.NewID:
 		return l.line(slog.LevelWarn, about("a name has changed to a new ID: letters that wait for the old ID stay with that"), "name", r.Text, "old", r.Former)
 	}

@@ -156,7 +156,7 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 		return nil, err
 	}
 	if answer, repeats := last.Repeats(number); repeats {
-		return answer, nil
+		return engine.Reply(answer)
 	}
 	d := &Delivery{Body: r.Body, From: r.Caller, Key: r.Key, box: b, goroutine: goroutine.Current(), beginning: new(virtual.Mutex)}
 	if err := b.admit(d); err != nil {
@@ -167,7 +167,18 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 		b.log.handlerFailed(r, err)
 		return nil, engine.HandlerError(err)
 	}
-	return answer, b.acknowledge(held, last, number, answer)
+	if len(answer) > engine.MaxAnswer {
+		b.log.warn(lineKind{answerLost, r.Caller, r.Name}, "key", r.Key, "limit", engine.MaxAnswer, "undone", held != nil)
+		answer = engine.LostAnswer(held != nil)
+		if held != nil {
+			held.Rollback()
+			held = nil
+		}
+	}
+	if err := b.acknowledge(held, last, number, answer); err != nil {
+		return nil, err
+	}
+	return engine.Reply(answer)
 }
 
 // lastReceipt reads the receipt of a lane. Its error is the answer to the sender.
@@ -222,9 +233,6 @@ func (b *Box) handle(ctx context.Context, d *Delivery, h Handler) (answer []byte
 	}()
 	err = errors.New("the handler has ended its goroutine") // unless it returns
 	answer, err = h(context.WithValue(ctx, deliveryKey{}, d), d)
-	if err == nil && len(answer) > engine.MaxAnswer {
-		err = service.Fail(413, fmt.Sprintf("the answer has %d bytes, and at most %d are kept", len(answer), engine.MaxAnswer))
-	}
 	return answer, nil, err
 }
 

@@ -199,3 +199,32 @@ func TestTheLargestAnswer(t *testing.T) {
 		ann.wantState(time.Second, ann.writes(bob, "1"), letters.Failed)
 	})
 }
+
+func TestAnAnswerThatIsTooLongRepeatsNoHandler(t *testing.T) {
+	for _, effect := range []string{"stands", "is undone"} {
+		simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
+			var runs atomic.Int32
+			bob.handles("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
+				runs.Add(1)
+				if effect == "is undone" {
+					servicetest.Must(d.Begin(ctx))
+				}
+				return make([]byte, 70_000), nil
+			})
+			key := ann.writes(bob, "job")
+			_, first := ann.Answer(t.Context(), key)
+			_, again := ann.Mesh.Call(t.Context(), "inbox", []byte("job"), service.Key(key), service.To(bob.ID()))
+			for _, err := range []error{first, again} {
+				if err == nil || !strings.Contains(err.Error(), "the handler has run") || !strings.Contains(err.Error(), effect) {
+					t.Errorf("the effect %s, and the error is %v", effect, err)
+				}
+			}
+			if runs.Load() != 1 {
+				t.Errorf("the handler has run %d times", runs.Load())
+			}
+			time.Sleep(time.Second)
+			ann.wantLog("a letter was handled")
+			bob.wantLog("a letter was handled")
+		})
+	}
+}

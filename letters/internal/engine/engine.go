@@ -60,6 +60,7 @@ const (
 	Refused                      // Peer has refused a letter
 	NewID                        // a name has passed from Former to Peer
 	Namesake                     // Peer takes letters under the name of Former, which is here too
+	AnswerLost                   // Peer has handled a letter, and the answer was too long
 )
 
 // Engine is the state of one opening of a box. Its methods must not be called at the same time.

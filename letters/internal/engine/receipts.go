@@ -1,14 +1,44 @@
 package engine
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
+	"strings"
 
+	service "github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // MaxAnswer is the size of the largest answer that a receipt keeps.
 const MaxAnswer = 64 << 10
+
+// answerLost begins the text of the failure that takes the place of a longer answer.
+const answerLost = "the handler has run, but its answer is over 64 KiB and is lost"
+
+// LostAnswer returns what a receipt keeps in place of an answer that is too long: the text of
+// a failure, padded to a length that no answer has. undone says that the handler had a transaction.
+func LostAnswer(undone bool) []byte {
+	text := answerLost + "; what it has done stands"
+	if undone {
+		text = answerLost + "; its transaction is undone"
+	}
+	kept := make([]byte, MaxAnswer+1)
+	copy(kept, text)
+	return kept
+}
+
+// Reply returns what a sender is told about a letter whose receipt keeps an answer.
+func Reply(kept []byte) ([]byte, error) {
+	if len(kept) > MaxAnswer {
+		return nil, &service.Failure{Code: service.CodeTooLarge, Text: string(bytes.TrimRight(kept, "\x00"))}
+	}
+	return kept, nil
+}
+
+func isLostAnswer(f *service.Failure) bool {
+	return f.Code == service.CodeTooLarge && strings.HasPrefix(f.Text, answerLost)
+}
 
 // A Receipt is what a receiver remembers of a lane: its last letter, and the answer to that.
 type Receipt struct {

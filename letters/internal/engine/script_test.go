@@ -275,7 +275,7 @@ func (s *script) settle() {
 }
 
 func (s *script) report(r Report) {
-	kinds := []string{"no receiver", "held", "try failed", "refused", "new ID", "namesake"}
+	kinds := []string{"no receiver", "held", "try failed", "refused", "new ID", "namesake", "answer lost"}
 	words := fmt.Sprintln(r.Key, golden.Name(r.Peer), golden.Name(r.Former), r.Text)
 	s.printf("report %s: %s", kinds[r.Kind], strings.Join(strings.Fields(words), " "))
 }

@@ -171,6 +171,9 @@ func (e *Engine) Answered(seq int64, answer []byte, err error) {
 		f.result.Outcome = Rejected
 		f.result.Reason = fmt.Sprintf("%d %s", refusal.Code, refusal.Text)
 		report.Kind = Refused
+		if isLostAnswer(refusal) {
+			report.Kind = AnswerLost
+		}
 	case f.stopped && verdictOf(err) == InDoubt:
 		e.Gone(seq)
 		return

@@ -128,7 +128,7 @@ func (r *reader) take(ctx context.Context, d *letters.Delivery) ([]byte, error) 
 }
 
 // maxOutput bounds what is kept of a command's output. It is more than a receipt takes, so that
-// the box refuses the answer.
+// the box reports the answer as too long.
 const maxOutput = 1 << 20
 
 // run gives a letter to the command, and returns its output.

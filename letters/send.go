@@ -77,6 +77,11 @@ func (b *Box) try(ctx context.Context, s engine.Send) func(mono.Time) {
 	return func(mono.Time) { b.engine.Answered(s.Seq, answer, err) }
 }
 
+// noteCrowded records why letters wait. The file logs a failure.
+func (b *Box) noteCrowded(seqs []int64) {
+	_ = b.file.Commit(b.ctx, func(tx *boxfile.Tx) error { return tx.NoteCrowded(seqs) })
+}
+
 // save writes the result of a try.
 func (b *Box) save(r engine.Result) {
 	var ended []boxfile.Ended

@@ -136,6 +136,29 @@ func TestAStuckReceiverHoldsUpNoOther(t *testing.T) {
 	})
 }
 
+func TestStuckLargeLettersHoldUpOthersOnlyAtTheBound(t *testing.T) {
+	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
+		bob.handles("inbox", hanging)
+		stick := func() string {
+			defer time.Sleep(10 * time.Second)
+			return ann.posts(letters.Letter{To: bob.ID(), Lane: letters.Unordered, Body: make([]byte, 16<<20)})
+		}
+		other := letters.Letter{To: bob.ID(), Service: "scan", Body: make([]byte, 65<<10)}
+		bob.handles("scan", func(context.Context, *letters.Delivery) ([]byte, error) { return nil, nil })
+		first := stick()
+		ann.wantState(time.Second, ann.posts(other), letters.Done)
+		stick()
+		stick()
+		key := ann.posts(other)
+		ann.wantState(time.Second, key, letters.Waiting)
+		if got := ann.status(key).Reason; !strings.Contains(got, "other large letters") {
+			t.Errorf("the reason is %q", got)
+		}
+		ann.Cancel(t.Context(), first)
+		ann.wantState(time.Second, key, letters.Done)
+	})
+}
+
 func TestAHandlerHasAnHour(t *testing.T) {
 	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
 		var runs atomic.Int32

@@ -87,6 +87,17 @@ func (t *Tx) NoteFailure(seq int64, text string, doubts []zre.ID) error {
 	return err
 }
 
+// NoteCrowded records that letters wait for other large ones. The record is an empty note, which
+// no other letter has before it is sent.
+func (t *Tx) NoteCrowded(seqs []int64) error {
+	for _, seq := range seqs {
+		if _, err := t.tx.Exec("INSERT OR IGNORE INTO letters_notes(seq) VALUES (?)", seq); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // An Ending is what becomes of letters.
 type Ending struct {
 	State  string

@@ -42,11 +42,12 @@ type Status struct {
 	Failures        int
 	Error           string // of the last try that failed
 	Behind          bool   // an earlier letter of its chain waits
+	Crowded         bool   // see NoteCrowded
 }
 
 const (
 	selectStatus = "SELECT l.seq, key, chain, state, reason, peer, service, posted, expires, size, last, doubts, coalesce(failures, 0), coalesce(error, '')," +
-		" " + unsettled + " AND EXISTS (SELECT 1 FROM letters WHERE " + unsettled + " AND chain = l.chain AND seq < l.seq)" +
+		" " + unsettled + " AND EXISTS (SELECT 1 FROM letters WHERE " + unsettled + " AND chain = l.chain AND seq < l.seq), state = 'waiting' AND failures IS NOT NULL" +
 		" FROM letters l LEFT JOIN letters_notes USING (seq) WHERE "
 	selectHead = selectStatus + unsettled + " AND chain = ? ORDER BY l.seq LIMIT 1"
 )
@@ -54,7 +55,7 @@ const (
 func (s *Status) columns() []any {
 	return []any{
 		&s.Seq, &s.Key, &s.Chain, &s.State, &s.Reason, idColumn{&s.To}, &s.Service, &s.Posted, &s.Expires, &s.Size,
-		idColumn{&s.Last}, idsColumn{&s.Doubts}, &s.Failures, &s.Error, &s.Behind,
+		idColumn{&s.Last}, idsColumn{&s.Doubts}, &s.Failures, &s.Error, &s.Behind, &s.Crowded,
 	}
 }
 
@@ -80,6 +81,8 @@ func (s *Status) Why() string {
 		return "the last try has failed: " + s.Error
 	case s.State == Sent:
 		return "the receiver has not answered yet"
+	case s.Crowded:
+		return "when its turn came, too many other large letters were under way to the receiver"
 	case s.To.IsZero():
 		return "no node that takes letters for " + s.Service + " has been reached"
 	}

@@ -149,7 +149,7 @@ func (o *Outbox) dispatch(now mono.Time, c *Chain) bool {
 		}
 	}
 	for _, r := range taken {
-		o.busy[r]++
+		o.busy[r] += r.load(l)
 	}
 	c.phase = sending
 	c.Peer = peer

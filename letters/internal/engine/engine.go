@@ -34,6 +34,7 @@ type Effects struct {
 	Send    []Send   // Answered, Gone or Unsent
 	Stop    []int64  // cancel the Send of these letters, which still reports its result
 	Save    []Result // Saved
+	Crowded []int64  // record that these letters wait for other large ones
 	Look    bool     // read a View: Looked or LookFailed
 	Chore   *Chore   // Did
 	Reports []Report // for the log
@@ -90,6 +91,8 @@ func New(cfg Config) *Engine {
 		names:    newNames(cfg.Names),
 	}
 	e.outbox.idle = e.reportIdle
+	e.outbox.crowded = e.noteCrowded
+	e.outbox.largeBytes = largeBytes
 	return e
 }
 

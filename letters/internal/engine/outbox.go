@@ -14,9 +14,12 @@ import (
 const (
 	firstPause = time.Second
 	lastPause  = 5 * time.Minute
-	// large is the size above which letters to one peer travel one at a time, because they
-	// occupy memory on both sides.
+	// large is the size above which the bytes of a letter count, because they occupy memory on
+	// both sides.
 	large = 64 << 10
+	// largeBytes is the sum of large letters under way to one peer at which the next one waits. So
+	// they stay below the 64 MiB that a node takes from another.
+	largeBytes = 64<<20 - maxBody
 	// Parallel is the number of letters that may be under way to one service of one peer.
 	Parallel = 64
 )
@@ -30,6 +33,8 @@ type Letter struct {
 	Size    int
 	Doubts  []zre.ID // peers that may have handled it, the latest last
 	Prefer  zre.ID   // the peer that answered the letter before it, or zero
+
+	crowded bool // it has waited for other large letters
 }
 
 // A Chain is a row of letters that arrive in order.
@@ -65,15 +70,28 @@ type route struct {
 	service string
 }
 
+// load returns how much of the route a letter takes.
+func (r route) load(l *Letter) int {
+	if r.isForLarge() {
+		return l.Size
+	}
+	return 1
+}
+
+func (r route) isForLarge() bool { return r.service == "" }
+
 // Outbox decides when the head of each chain is sent, and to whom.
 type Outbox struct {
 	rng   *rand.Rand
 	grace time.Duration
 	idle  func(c *Chain, holder zre.ID) // is told when a chain finds no receiver
 
+	crowded    func(c *Chain) // is told when a chain waits for other large letters
+	largeBytes int
+
 	chains map[string]*Chain
 	queue  queue
-	busy   map[route]int // letters under way
+	busy   map[route]int // letters under way, or the bytes of large ones
 	parked map[route]*list.List
 	freed  []route // routes that may have room for parked chains
 
@@ -89,17 +107,19 @@ type instances struct {
 
 // NewOutbox returns an outbox without letters. After a start or an outage, peers appear in any
 // order. So a letter waits for grace after the first instance of its service has appeared,
-// before it gives up on an instance that may have handled it.
+// before it gives up on an instance that may have handled it. Large letters go to a peer one at a time.
 func NewOutbox(seed uint64, grace time.Duration) *Outbox {
 	return &Outbox{
-		rng:      rand.New(rand.NewPCG(seed, 2)),
-		grace:    grace,
-		idle:     func(*Chain, zre.ID) {},
-		chains:   map[string]*Chain{},
-		busy:     map[route]int{},
-		parked:   map[route]*list.List{},
-		present:  map[zre.ID]bool{},
-		services: map[string]*instances{},
+		rng:        rand.New(rand.NewPCG(seed, 2)),
+		grace:      grace,
+		idle:       func(*Chain, zre.ID) {},
+		crowded:    func(*Chain) {},
+		largeBytes: 1,
+		chains:     map[string]*Chain{},
+		busy:       map[route]int{},
+		parked:     map[route]*list.List{},
+		present:    map[zre.ID]bool{},
+		services:   map[string]*instances{},
 	}
 }
 
@@ -216,8 +236,8 @@ func (o *Outbox) Freed() bool {
 // hasRoom reports whether another letter may take a route.
 func (o *Outbox) hasRoom(r route) bool {
 	switch {
-	case r.service == "":
-		return o.busy[r] == 0
+	case r.isForLarge():
+		return o.busy[r] < o.largeBytes
 	case r.peer.IsZero():
 		ids := o.instancesOf(r.service)
 		return len(ids) == 0 || slices.ContainsFunc(ids, func(id zre.ID) bool { return o.hasRoom(route{id, r.service}) })
@@ -237,7 +257,7 @@ func routes(l *Letter, peer zre.ID) []route {
 func (o *Outbox) Settled(c *Chain) {
 	c.phase = idle
 	for _, r := range routes(&c.Letter, c.Peer) {
-		o.busy[r]--
+		o.busy[r] -= r.load(&c.Letter)
 		if o.busy[r] == 0 {
 			delete(o.busy, r)
 		}
@@ -279,6 +299,9 @@ func (o *Outbox) park(c *Chain, r route) {
 	c.phase = parked
 	c.route = r
 	c.place = o.parked[r].PushBack(c)
+	if r.isForLarge() {
+		o.crowded(c)
+	}
 }
 
 // dequeue makes a chain idle that is not sending.

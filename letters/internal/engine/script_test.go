@@ -107,7 +107,7 @@ func (s *script) world(verb string, l *golden.Line) bool {
 // sender runs the commands about letters in the file.
 func (s *script) sender(verb string, l *golden.Line) bool {
 	switch verb {
-	case "post": // CHAIN RECEIVER SERVICE [large | last PEER]
+	case "post": // CHAIN RECEIVER SERVICE [large | largest | last PEER]
 		s.e.Posted(s.insert(l.Word(), l))
 	case "add": // the same by another program
 		s.insert(l.Word(), l)
@@ -219,6 +219,8 @@ func (s *script) insert(chain string, l *golden.Line) string {
 	switch l.Word() {
 	case "large":
 		r.Size = large + 1
+	case "largest":
+		r.Size = maxBody
 	case "last":
 		r.last = l.Node()
 	}
@@ -253,6 +255,9 @@ func (s *script) settle() {
 		}
 		for _, send := range fx.Send {
 			s.printf("%v: send %d to %s", s.now, send.Seq, golden.Name(send.Peer))
+		}
+		for _, seq := range fx.Crowded {
+			s.printf("%d waits for other large letters", seq)
 		}
 		for _, seq := range fx.Stop {
 			s.printf("stop %d", seq)

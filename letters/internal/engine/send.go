@@ -243,3 +243,11 @@ func (e *Engine) reportIdle(c *Chain, peer zre.ID) {
 	}
 	e.report(Report{Kind: kind, Key: c.Letter.Key, Service: c.Letter.Service, Peer: peer})
 }
+
+// noteCrowded has the file record once that the head of a chain waits for other large letters.
+func (e *Engine) noteCrowded(c *Chain) {
+	if !c.Letter.crowded {
+		c.Letter.crowded = true
+		e.fx.Crowded = append(e.fx.Crowded, c.Letter.Seq)
+	}
+}

@@ -54,6 +54,9 @@ func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *cli.Printer, args
 		} else if box == "" && errors.Is(err, fs.ErrNotExist) {
 			err = work(nil, out, args)
 		}
+		if boxfile.Damaged(err) {
+			err = fmt.Errorf("%s is damaged: stop any program that has it open, and start \"zyre inbox\" with it, which saves the intact letters: %w", path, err)
+		}
 		return errors.Join(err, out.Flush())
 	}
 	addBox(cmd, &box)
@@ -67,8 +70,8 @@ func newList() *cobra.Command {
 		Use:   "ls",
 		Short: "List the letters that have not arrived",
 		Long: `List the letters that wait, and those that were refused or have expired in the
-last 30 days. Each has its key, its receiver, when it was posted, how often it
-was sent, and why it has not arrived.`,
+last 30 days. Each has its key, its receiver, when it was posted, when it
+expires, how often it was sent, and why it has not arrived.`,
 		Example: `  zyre letters ls
   zyre letters ls --all --json`,
 		Args: cli.Wants(0, 0, ""),
@@ -137,6 +140,11 @@ func (l *listing) add(s *boxfile.Status) error {
 		Type: "LETTER", Key: s.Key, State: s.State, Service: s.Service, Size: s.Size, Tries: s.Tries(), Error: s.Error, Reason: s.Why(),
 		Posted: time.UnixMilli(s.Posted), Expires: time.UnixMilli(s.Expires),
 	}
+	state := s.State
+	if boxfile.Waits(state) && !j.Expires.After(time.Now()) {
+		state = "overdue"
+		j.Reason = "its time is up: it expires once a program has the box open, unless it is over 180 days late"
+	}
 	to := "@" + s.Service
 	if !s.To.IsZero() {
 		j.Peer = s.To.String()
@@ -147,7 +155,7 @@ func (l *listing) add(s *boxfile.Status) error {
 	if l.out.JSON {
 		l.out.Object(j)
 	} else {
-		l.rows = append(l.rows, []string{s.Key, to, s.State, j.Posted.Format(time.DateTime), strconv.Itoa(j.Tries), cli.Escape(j.Reason)})
+		l.rows = append(l.rows, []string{s.Key, to, state, j.Posted.Format(time.DateTime), j.Expires.Format(time.DateTime), strconv.Itoa(j.Tries), cli.Escape(j.Reason)})
 	}
 	if l.count%tableRows == 0 {
 		return l.flush()
@@ -168,7 +176,7 @@ func receiverText(s *boxfile.Status, name string) string {
 
 func (l *listing) flush() error {
 	if len(l.rows) > 0 {
-		table := append([][]string{{"KEY", "TO", "STATE", "POSTED", "TRIES", "WHY"}}, l.rows...)
+		table := append([][]string{{"KEY", "TO", "STATE", "POSTED", "EXPIRES", "TRIES", "WHY"}}, l.rows...)
 		l.rows = nil
 		if err := cli.WriteTable(l.out.W, table); err != nil {
 			return err

@@ -1,11 +1,13 @@
 package post
 
 import (
+	"bytes"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/boxfile"
 )
 
 var nobody = strings.Repeat("7", 32)
@@ -42,4 +44,26 @@ func TestListingNeedsABox(t *testing.T) {
 	}
 	os.WriteFile(m.box("text"), []byte(strings.Repeat("a shopping list ", 100)), 0o600)
 	m.want(cli.ExitFailure, "not a box of letters", "letters ls", "text")
+}
+
+func TestListingAnOverdueLetterAndADamagedBox(t *testing.T) {
+	t.Parallel()
+	m := newMesh(t)
+	err := boxfile.Use(t.Context(), m.box("bob"), func(f *boxfile.File) error {
+		return f.Commit(t.Context(), func(tx *boxfile.Tx) error { return tx.Insert(&boxfile.Letter{Key: "old", Service: "print"}) })
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.want(cli.ExitOK, "overdue", "letters ls", "bob")
+	m.want(cli.ExitOK, "EXPIRES", "letters ls", "bob")
+	data, _ := os.ReadFile(m.box("bob"))
+	copy(data[4096:], bytes.Repeat([]byte{0xff}, 4096))
+	os.WriteFile(m.box("bob"), data, 0o600)
+	m.want(cli.ExitFailure, "bob.db is damaged: stop", "letters ls", "bob")
+}
+
+func TestAPostThatIsTooLargeNamesPublish(t *testing.T) {
+	t.Parallel()
+	newMesh(t).want(cli.ExitFailure, "zyre publish", "post", "bob", nobody, strings.Repeat("x", 16<<20+1))
 }

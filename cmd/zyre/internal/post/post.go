@@ -168,6 +168,9 @@ func (p *poster) post(ctx context.Context) (err error) {
 	} else {
 		p.key, err = letters.Add(ctx, p.path, p.letter)
 	}
+	if errors.Is(err, letters.ErrTooLarge) {
+		return fmt.Errorf("the letter is too large: it has %d bytes, and at most 16 MiB are accepted; share the file with \"zyre publish\", and name it in the letter", len(p.letter.Body))
+	}
 	return err
 }
 

@@ -47,8 +47,9 @@ type File struct {
 	ended chan struct{} // closed when the writer has ended
 	watch func(error)
 
-	isOwner bool  // this program has the lock of the box
-	spare   spare // guarded by turn
+	isOwner bool        // this program has the lock of the box
+	wasAway atomic.Bool // the owner has tried to make a spare
+	spare   spare       // guarded by turn
 
 	turn  chan struct{} // has an element while the writing connection is in use
 	slow  *time.Timer   // runs while the writing connection is in use

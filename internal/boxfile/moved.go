@@ -99,16 +99,20 @@ func (f *File) pool(source string) (*sql.DB, error) {
 
 // CheckPath returns an error while the path does not name the open file.
 func (f *File) CheckPath() error {
-	if !savefile.Moved(f.path, f.info) {
+	moved := savefile.Moved(f.path, f.info)
+	if !moved && !f.wasAway.Load() {
 		return nil
 	}
 	select {
 	case f.turn <- struct{}{}:
 		defer func() { <-f.turn }()
-		return f.completeMoved()
+		return f.checkTurn()
 	default:
+	}
+	if moved {
 		return f.errMoved()
 	}
+	return nil
 }
 
 func (f *File) errMoved() error {
@@ -118,16 +122,15 @@ func (f *File) errMoved() error {
 // A spare is a copy of a box whose file is away. Nothing shows whether that file still has a
 // name: a move to another disk copies it without its log, and removes it.
 type spare struct {
-	tried bool
-	path  string // empty if there is no copy
-	err   error
+	path string // empty if there is no copy
+	err  error
 }
 
 // completeMoved writes the last commits into a moved file, and empties the log. The owner makes a
 // spare first. It returns an error that says what has happened. The caller must have the turn.
 func (f *File) completeMoved() error {
-	if f.isOwner && !f.spare.tried {
-		f.spare.tried = true
+	if f.isOwner && !f.wasAway.Load() {
+		f.wasAway.Store(true)
 		f.spare.path, f.spare.err = f.copyAside()
 	}
 	moved := f.errMoved()
@@ -181,5 +184,6 @@ func (f *File) checkTurn() error {
 		_ = os.Remove(f.spare.path) // The user may have taken it.
 	}
 	f.spare = spare{}
+	f.wasAway.Store(false)
 	return nil
 }

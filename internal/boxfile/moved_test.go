@@ -92,3 +92,21 @@ func TestABoxOpensWhileItsOwnerStarts(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestTheCopyGoesWhenTheFileIsBack(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "box.db")
+	f := servicetest.Must(OpenWhole(t.Context(), path, nil))
+	defer f.Close()
+	wantCopies := func(want int) {
+		t.Helper()
+		err := f.CheckPath()
+		if copies, _ := filepath.Glob(path + ".saved-*"); len(copies) != want {
+			t.Errorf("the copies are %q, want %d: %v", copies, want, err)
+		}
+	}
+	move(t, path, path+".away")
+	wantCopies(1)
+	wantCopies(1)
+	move(t, path+".away", path)
+	wantCopies(0)
+}

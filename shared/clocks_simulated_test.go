@@ -178,3 +178,44 @@ func TestAWriteNamesItsCaller(t *testing.T) {
 		}
 	})
 }
+
+func TestAnEntryThatAClockHasEndedEarlyReturns(t *testing.T) {
+	const ahead = 48 * time.Hour
+	simulate(t, func(s *scene) {
+		ann := s.host("ann", 0)
+		bob := s.host("bob", 0)
+		cat := s.host("cat", 0)
+		maps := []*Map{s.keep(ann), s.keep(bob), s.keep(cat)}
+		s.set(maps[0], "plain", "v")
+		s.set(maps[0], "key", "v", TTL(time.Hour))
+		time.Sleep(2 * time.Second)
+		ann.Kill()
+		cat.Kill()
+		s.restart(bob, ahead)
+		maps = []*Map{s.restart(bob, ahead), s.restart(cat, ahead), s.open(s.host("dan", 0))}
+		s.want("key", "", maps...)
+		ann.Start()
+		maps = append(maps, s.keep(ann))
+		time.Sleep(5 * time.Second)
+		s.want("key", "v", maps...)
+		s.lan.Partition(bob.Host)
+		s.want("key", "v", s.restart(bob, ahead))
+		time.Sleep(time.Hour)
+		s.want("key", "", maps[1:]...)
+	})
+}
+
+func TestATTLThatEndsBetweenTwoRunsBringsNoOlderValueBack(t *testing.T) {
+	simulate(t, func(s *scene) {
+		ann := s.host("ann", 0)
+		bob := s.host("bob", 0)
+		m := s.keep(ann)
+		s.set(s.keep(bob), "key", "old")
+		time.Sleep(2 * time.Second)
+		bob.Kill()
+		s.set(m, "key", "new", TTL(time.Minute))
+		m = s.restart(ann, time.Hour)
+		bob.Start()
+		s.want("key", "", s.keep(bob), m)
+	})
+}

@@ -105,12 +105,21 @@ func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *engine.Ques
 	}
 	var entries []*content.Entry
 	var err error
-	sm.scan(func() { entries, err = sm.machine.Answer(q) })
+	var overdue [][]byte
+	sm.scan(func() {
+		entries, err = sm.machine.Answer(q)
+		overdue = sm.machine.Overdue(q)
+	})
 	if errors.Is(err, engine.ErrNeverComplete) {
 		return err
 	}
 	if err != nil {
 		return service.Fail(400, err.Error())
+	}
+	for batch := range slices.Chunk(overdue, batchSize) {
+		if err := r.Send(ctx, batch...); err != nil {
+			return err
+		}
 	}
 	return sm.sendEntries(ctx, r, entries, q.TakesState)
 }

@@ -36,6 +36,9 @@ var mapMutants = []scripted{
 		"map-cut-answer", "a map does not open with a part of an answer", "shared/internal/engine/Machine.syncEnded",
 		`c.hasBegun() && c.state != stateNew`, `false`, "shared.TestOpenFailsIfTheMemberDiesInItsAnswer",
 	}, {
+		"map-cut-untold", "a newcomer completes no member that was cut off", "shared/internal/engine/Machine.stateFor",
+		`if isPartial() {`, `if false {`, "shared.TestANewcomerCompletesNoMemberThatWasCutOff",
+	}, {
 		"map-ttl-by-clocks", "the clocks of others end no entry early", "shared/engine/Map.Take",
 		`if left < 0 {`, `if true {`, "shared.TestOtherClocksChangeNoTTL",
 	}, {

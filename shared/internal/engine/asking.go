@@ -151,6 +151,9 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 	if hasLine && c.state != "" { // Another member may have passed on the line of an old file.
 		left = duration(told.millis)
 	}
+	if left == 0 && m.content.Get(keyOf(entry)) == nil {
+		return // The key is overdue at the member, and there is no older value to end.
+	}
 	m.take(now, c.member, entry, left)
 }
 

@@ -50,11 +50,10 @@ type Wait struct {
 
 // disk decides what is written to the file when. One write and one flush may be under way.
 type disk struct {
-	queue   []*content.Entry
-	bytes   int // of queue
-	overdue [][]byte
-	size    int64
-	waits   []*Wait
+	queue []*content.Entry
+	bytes int // of queue
+	size  int64
+	waits []*Wait
 
 	// These count entries: all that there were, those in the file, and those on the disk itself.
 	queued, written, flushed int64
@@ -85,7 +84,7 @@ func (m *Machine) AwaitFile(flush bool) *Wait {
 	if m.disk == nil {
 		return nil
 	}
-	m.disk.add(m.content.Stored())
+	m.queueStored()
 	w := &Wait{upTo: m.disk.queued, flush: flush}
 	if m.phase >= Stopped {
 		w.Err = errStopped
@@ -151,9 +150,9 @@ func (d *disk) lack() error {
 // tickDisk begins the write and the flush that are due, and ends waits.
 func (m *Machine) tickDisk(now mono.Time) {
 	d := m.disk
-	d.add(m.content.Stored())
+	m.queueStored()
 	m.endWaits(nil)
-	live := m.content.Bytes()
+	live := m.content.Bytes() + m.overdue.bytes
 	d.wantsRewrite = d.wantsRewrite || d.size-live >= rewriteAbove+live
 	mayTry := d.err == nil || now >= d.retryAt || len(d.waits) > 0 && now >= d.demandAt
 	d.rewriteDue = mayTry && (d.needsRewrite || d.wantsRewrite && now >= d.rewriteAt)
@@ -162,7 +161,7 @@ func (m *Machine) tickDisk(now mono.Time) {
 	case !mayTry:
 		m.endWaits(d.err)
 	case d.rewriteDue && !d.flushing:
-		m.beginWrite(now, &Write{Entries: m.content.Shared(), Whole: true, Kept: d.overdue, needed: d.needsRewrite})
+		m.beginWrite(now, &Write{Entries: m.content.Shared(), Whole: true, Kept: m.overdue.records(), needed: d.needsRewrite})
 		d.needsRewrite = false
 		d.wantsRewrite = false
 		d.rewriteAt = now.Add(retryTime)

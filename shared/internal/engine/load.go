@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"slices"
-
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	content "github.com/zyremesh/go-zyre/shared/engine"
@@ -19,23 +17,22 @@ type File struct {
 }
 
 // Load gives the member a file, before any other input. It returns how many messages are no entries.
-//
-// The wall clock says how much of a TTL has passed since the last run, and it may be wrong. So a
-// key that seems to have ended is left out until the map opens: if a member still has it, it is
-// taken from there.
 func (m *Machine) Load(now mono.Time, f File) (invalid int) {
 	m.disk = &disk{size: f.Size, flushAt: now.Add(flushTime), slowAt: mono.Never}
-	isOverdue := map[string]bool{}
 	for _, message := range f.Messages {
-		_, left, hasLine := cutLeft(message)
-		if hasLine || len(isOverdue) > 0 {
-			markOverdue(isOverdue, keyOf(message), hasLine && m.leftNow(now, left) <= 0)
+		if len(m.overdue.keys) > 0 {
+			m.overdue.remove(keyOf(message))
+		}
+		if m.seemsOver(now, message) {
+			m.setAside(now, message)
 		}
 	}
 	for _, message := range f.Messages {
-		if len(isOverdue) > 0 && isOverdue[keyOf(message)] {
-			m.disk.overdue = append(m.disk.overdue, slices.Clone(message))
-		} else if m.load(now, message) != nil {
+		isAside := len(m.overdue.keys) > 0 && m.overdue.keys[keyOf(message)] != nil
+		if isAside || m.seemsOver(now, message) {
+			continue // A later record of the key may have the same stamp, and a better clock.
+		}
+		if m.load(now, message) != nil {
 			invalid++
 		}
 		m.content.Changes() // Nobody watches yet.
@@ -48,12 +45,10 @@ func (m *Machine) Load(now mono.Time, f File) (invalid int) {
 	return invalid
 }
 
-func markOverdue(keys map[string]bool, key string, isOverdue bool) {
-	if isOverdue {
-		keys[key] = true
-	} else {
-		delete(keys, key)
-	}
+// seemsOver reports whether the TTL of a record has ended, if the wall clock is right.
+func (m *Machine) seemsOver(now mono.Time, message []byte) bool {
+	_, left, hasLine := cutLeft(message)
+	return hasLine && m.leftNow(now, left) <= 0
 }
 
 func keyOf(message []byte) string {
@@ -80,17 +75,4 @@ func (m *Machine) load(now mono.Time, message []byte) error {
 		return m.content.Load(m.steady(now), entry)
 	}
 	return m.content.Take(m.steady(now), m.id, entry, duration(m.leftNow(now, left)))
-}
-
-// loadOverdue takes the keys that Load has left out. They become deleted ones, unless a member
-// has sent them.
-func (m *Machine) loadOverdue(now mono.Time) {
-	if m.disk == nil {
-		return
-	}
-	// The newest comes first, so that the older values are not stored again.
-	for _, message := range slices.Backward(m.disk.overdue) {
-		m.report(m.id, m.load(now, message))
-	}
-	m.disk.overdue = nil
 }

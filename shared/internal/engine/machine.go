@@ -41,6 +41,7 @@ type Machine struct {
 	senders int // members with a backlog
 	shouted int
 	disk    *disk // nil without a file
+	overdue overdue
 }
 
 // New returns a member in the phase Opening.
@@ -98,6 +99,7 @@ func (m *Machine) Effects(now mono.Time) Effects {
 		// The steady clock is rounded down, so its present millisecond is not over.
 		m.content.Tick(m.steady(now) - 1)
 		m.tickOpening(now)
+		m.tickOverdue(now, false)
 		m.release()
 		m.tickAsking(now)
 		m.tickLarge(now)
@@ -126,6 +128,9 @@ func (m *Machine) Next() mono.Time {
 	}
 	if at, ok := m.content.Next(); ok {
 		next = next.Min(mono.Time(time.Duration(at+1-m.epoch) * time.Millisecond))
+	}
+	if m.phase == Open {
+		next = next.Min(m.overdue.next())
 	}
 	return next.Min(m.nextAsking()).Min(m.nextLarge())
 }

@@ -112,6 +112,7 @@ func (m *Machine) Receive(now mono.Time, from zre.ID, message []byte) {
 	case m.former[from] && isBound(message):
 		// The entry has ended with the membership of its writer.
 	default:
+		m.defendOverdue(now, message)
 		m.report(from, m.content.Receive(m.steady(now), from, message))
 	}
 }
@@ -131,6 +132,7 @@ func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Durat
 		}
 		p.owns = true
 	}
+	m.defendOverdue(now, message)
 	m.report(p.id, m.content.Take(m.steady(now), p.id, message, left))
 }
 

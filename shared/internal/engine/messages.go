@@ -99,10 +99,14 @@ func (at Moment) Message(e *content.Entry) []byte {
 	if !hasTTL {
 		return e.Message()
 	}
-	second := bytes.IndexByte(e.Message(), '\n') + 1
 	left := max(ends-at.steady, 0) + 1 // It is rounded up, so that no entry ends early.
-	line := leftLine + strconv.FormatInt(left, 10) + " " + strconv.FormatInt(at.wall, 10) + "\n"
-	return slices.Concat(e.Message()[:second], []byte(line), e.Message()[second:])
+	return withLeft(e.Message(), remainder{millis: left, wall: at.wall})
+}
+
+func withLeft(message []byte, left remainder) []byte {
+	second := bytes.IndexByte(message, '\n') + 1
+	line := leftLine + strconv.FormatInt(left.millis, 10) + " " + strconv.FormatInt(left.wall, 10) + "\n"
+	return slices.Concat(message[:second], []byte(line), message[second:])
 }
 
 // remainder is the content of the line left.

@@ -62,9 +62,9 @@ func (m *Machine) tickOpening(now mono.Time) {
 	switch {
 	case awaitsMember || m.awaitsStranger():
 	case !m.isPartial():
-		m.loadOverdue(now)
 		m.trusted = true
 		m.enter(Open)
+		m.tickOverdue(now, true)
 		return
 	case now.Sub(m.cutAt) >= cutTime:
 		m.err = errCut
@@ -111,7 +111,7 @@ func (m *Machine) awaited() (id zre.ID, ok bool) {
 func (c *Call) outlastsMember() bool { return c.member.gone && c.hasBegun() }
 
 // heardOfCut takes over the wait of a member that was cut off. Both fail at the same time, so that
-// members that are restarted do not keep each other waiting for ever.
+// members that are restarted do not keep each other waiting forever.
 func (m *Machine) heardOfCut(now mono.Time, waited time.Duration) {
 	if !m.cut {
 		m.cut = true

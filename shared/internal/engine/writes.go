@@ -19,6 +19,7 @@ const (
 
 // Set writes a value. The phase must be Open.
 func (m *Machine) Set(now mono.Time, key string, value []byte, ttl time.Duration, bound bool) error {
+	m.endOverdue(now, key) // The new stamp has to be greater.
 	return m.wrote(now, m.content.Set(m.steady(now), key, value, ttl, bound))
 }
 
@@ -30,6 +31,7 @@ func (m *Machine) Delete(now mono.Time, key string) error {
 // WriteFor performs a request of the endpoint write, and returns the shared entry that results;
 // nil if the request changes nothing. The phase must be Open.
 func (m *Machine) WriteFor(now mono.Time, caller zre.ID, request []byte) (written *content.Entry, err error) {
+	m.endOverdue(now, keyOf(request))
 	err = m.content.WriteFor(m.steady(now), caller, request)
 	for _, e := range m.content.Shouts() {
 		m.route(now, e)

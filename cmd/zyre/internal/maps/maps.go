@@ -186,7 +186,8 @@ func newWatch() *cobra.Command {
 		Use:   "watch MAP [PREFIX]",
 		Short: "Print keys and values, and then every change",
 		Long: `Print the keys that begin with PREFIX, with their values, and then every change
-until interrupted. This command does not keep the map: it waits while no node has it.`,
+until interrupted. This command does not keep the map: it waits while no node
+has it.`,
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map watch lobby",
 	}

@@ -165,7 +165,7 @@ func (e *Engine) refused(now mono.Time, c *Call, m *Message) {
 		return
 	}
 	if m.noResponders() {
-		c.service.closeRoute(c.route.subject)
+		c.service.missRoute(c.route.subject)
 	}
 	c.refusals = append(c.refusals, c.route.subject)
 	e.attempt(now, c)
@@ -206,7 +206,7 @@ func (e *Engine) checked(now mono.Time, c *Call, m *Message) {
 		e.end(now, c, nil, failureOf(m))
 		return
 	}
-	c.service.closeRoute(c.route.subject)
+	c.service.missRoute(c.route.subject)
 	for _, other := range e.sortedCalls() {
 		// Later calls get an answer of the server for themselves.
 		if other.route == c.route && other.number <= c.checkedUpTo {

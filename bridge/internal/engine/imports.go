@@ -40,6 +40,7 @@ type remote struct {
 	subjects map[string]string // shared ones, by full name
 	names    []string          // the keys of subjects
 	round    int               // in which it last answered
+	missed   int               // the last round in which nobody listened on direct; 0 if none
 }
 
 func (e *Engine) imported(name string) *imported {
@@ -132,6 +133,7 @@ func (e *Engine) described(in *imported, m *Message) error {
 	switch {
 	case at >= 0:
 		in.changed = in.changed || !slices.Equal(in.remotes[at].names, r.names)
+		r.missed = in.remotes[at].missed
 		in.remotes[at] = r
 	case len(in.remotes) < maxRemotes:
 		in.changed = true

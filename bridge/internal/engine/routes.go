@@ -41,7 +41,7 @@ func (e *Engine) choose(c *Call) (route, bool) {
 		newest = max(newest, r.round)
 	}
 	remotes = slices.DeleteFunc(remotes, func(r *remote) bool {
-		return r.round < newest-1 || slices.Contains(c.refusals, r.route(c.Name).subject)
+		return r.round < newest-1 || r.round <= r.missed || slices.Contains(c.refusals, r.route(c.Name).subject)
 	})
 	if len(remotes) == 0 || len(c.refusals) >= maxTries {
 		return route{}, false
@@ -73,6 +73,23 @@ func (e *Engine) siteOfKey(c *Call, remotes []*remote) string {
 		e.notice(Warn, "a repeated call waits for the site that has had its key", "service", c.Name, "other", site)
 	}
 	return site
+}
+
+// missRoute notes that nobody listens on a direct subject. Its bridge is probably gone, and gets
+// no call until it answers a question again. If it does, and still does not listen, the server
+// forbids that. Calls then use the shared subject, where the end of a bridge is not noticed.
+func (in *imported) missRoute(subject string) {
+	for _, r := range in.remotes {
+		if r.direct != subject {
+			continue
+		}
+		if r.missed != 0 && r.round > r.missed && in.round-r.missed <= patience {
+			r.direct = ""
+			r.missed = in.round - 1
+			continue
+		}
+		r.missed = in.round
+	}
 }
 
 // closeRoute stops the use of a direct subject until its bridge answers a question again.

@@ -66,6 +66,7 @@ into the environment variable NATS_URL to keep it out of the list of processes.`
 	}
 	fs := cmd.Flags()
 	fs.StringVar(&cfg.Site, "site", "", "`name` of this mesh; no other site may have it")
+	fs.StringVar(&cfg.Cluster, "site-cluster", "", "exchange shouts and calls only with sites that give this\n`name`; --cluster concerns the own mesh alone")
 	fs.StringArrayVar(&cfg.Export, "export", nil, "let other sites call this `service`; may be repeated")
 	fs.StringArrayVar(&cfg.Import, "import", nil, "call this `service` at other sites while this mesh has\nnone; may be repeated")
 	fs.StringVar(&cfg.URL, "nats", "", "`URL` of the NATS server (default: $NATS_URL)")

@@ -36,6 +36,26 @@ func TestBridgeJoinsTwoMeshes(t *testing.T) {
 	}
 }
 
+func TestSiteClustersAreApart(t *testing.T) {
+	url := hubOf(t, clitest.Start(t, nil, "bridge", "--hub", "127.0.0.1:0"))
+	nc, err := nats.Connect(url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nc.Close()
+	shouts, err := nc.SubscribeSync("zyre.*.shout.>")
+	if err != nil {
+		t.Fatal(err)
+	}
+	port := clitest.Port(t)
+	args := clitest.OnLoopback(port, "bridge", "--site", "berlin", "--site-cluster", "staging", "--group", "CHAT", "--nats", url)
+	clitest.Start(t, nil, args...).Want("passes the shouts of berlin")
+	clitest.Execute(t, "", clitest.OnLoopback(port, "shout", "CHAT", "hello")...)
+	if m, err := shouts.NextMsgWithContext(clitest.Context(t)); err != nil || m.Subject != "zyre.staging.shout.berlin.CHAT" {
+		t.Errorf("got %+v, %v", m, err)
+	}
+}
+
 // TestUsersHaveTheirSite runs a hub with the configuration file in docs/sites.md.
 func TestUsersHaveTheirSite(t *testing.T) {
 	page, err := os.ReadFile("../../../../docs/sites.md")

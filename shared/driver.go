@@ -50,14 +50,18 @@ func (sm *Map) input(f func(now mono.Time)) {
 // the notes. If takesWrite is true, it also returns a quick write. The caller must hold mu.
 func (sm *Map) perform(now mono.Time, takesWrite bool) (notes []engine.Note, quick *engine.Write) {
 	fx := sm.machine.Effects(now)
-	for _, c := range fx.Changes {
+	if len(sm.watchers) > 0 {
 		for w := range sm.watchers {
-			w.add(c)
+			for _, c := range fx.Changes {
+				w.add(c)
+			}
 		}
 	}
-	sm.shouts = append(sm.shouts, fx.Shouts...)
-	clear(fx.Shouts)
 	clear(fx.Changes) // Their memory is shared with later changes, and must not keep large values.
+	for i, e := range fx.Shouts {
+		sm.shouts = append(sm.shouts, e)
+		fx.Shouts[i] = nil
+	}
 	sm.paces = sm.paces || fx.Measure
 	for _, c := range fx.Calls {
 		ctx, cancel := context.WithCancel(sm.ctx)

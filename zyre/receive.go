@@ -16,6 +16,9 @@ import (
 // should not keep the memory of a burst.
 const maxEvents = 4 * chunkSize
 
+// burstEvents holds the memory for the events of a large read.
+var burstEvents = sync.Pool{New: func() any { return new([]Event) }}
+
 // messages holds decoded messages between two reads.
 var messages = sync.Pool{New: func() any { return new([]zre.Msg) }}
 
@@ -162,10 +165,19 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 	n.counts.received += uint64(len(msgs))
 	n.counts.foreign += uint64(foreign)
 	if len(msgs) > 0 {
+		var borrowed *[]Event
+		if len(msgs) > maxEvents/2 {
+			borrowed = burstEvents.Get().(*[]Event)
+			n.fx.Events = *borrowed
+		}
 		n.read, n.reader = node.Read{Link: w.link, Msgs: msgs}, w
 		n.stepLocked(&n.read)
 		n.read, n.reader = node.Read{}, nil
-		if cap(n.fx.Events) > maxEvents {
+		if borrowed != nil {
+			*borrowed = n.fx.Events
+			burstEvents.Put(borrowed)
+		}
+		if borrowed != nil || cap(n.fx.Events) > maxEvents {
 			n.fx.Events = nil
 		}
 	}

@@ -44,6 +44,9 @@ func natsCall(b *testing.B) func([]byte) error {
 		b.Fatal(err)
 	}
 	err = svc.AddEndpoint("echo", micro.HandlerFunc(func(r micro.Request) { _ = r.Respond(r.Data()) }))
+	if err == nil {
+		err = worker.Flush() // Otherwise, the first call may find no responder.
+	}
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -74,13 +74,23 @@ func Parse(magic string, b []byte) (Message, error) {
 func (m *Message) checkLines() error {
 	names := make([][]byte, 0, 8)
 	for rest := m.lines; len(rest) > 0; {
-		var line []byte
-		line, rest, _ = bytes.Cut(rest, []byte("\n"))
-		name, value, ok := bytes.Cut(line, []byte(": "))
-		if !ok || len(name) == 0 || len(name) > maxName || !all(name, inName) || !all(value, inValue) {
+		// Each line ends with a line feed, which ends both loops.
+		colon := 0
+		for inName(rest[colon]) {
+			colon++
+		}
+		if colon == 0 || colon > maxName || rest[colon] != ':' || rest[colon+1] != ' ' {
 			return errLine
 		}
-		names = append(names, name)
+		end := colon + 2
+		for inValue(rest[end]) {
+			end++
+		}
+		if rest[end] != '\n' {
+			return errLine
+		}
+		names = append(names, rest[:colon])
+		rest = rest[end+1:]
 	}
 	slices.SortFunc(names, bytes.Compare)
 	for i := 1; i < len(names); i++ {

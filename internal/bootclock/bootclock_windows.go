@@ -1,6 +1,7 @@
 package bootclock
 
 import (
+	"sync"
 	"time"
 	"unsafe"
 
@@ -9,9 +10,16 @@ import (
 
 var queryInterruptTime = windows.NewLazySystemDLL("api-ms-win-core-realtime-l1-1-1.dll").NewProc("QueryInterruptTime")
 
+// hasInterruptTime reports whether the system has QueryInterruptTime. Wine 8 lacks it.
+var hasInterruptTime = sync.OnceValue(func() bool { return queryInterruptTime.Find() == nil })
+
 // bootTime is a clock that counts the time in which the computer sleeps.
 func bootTime() time.Duration {
+	if !hasInterruptTime() {
+		return windows.DurationSinceBoot() // the same time, in whole milliseconds
+	}
 	var t uint64 // in units of 100 ns
-	queryInterruptTime.Call(uintptr(unsafe.Pointer(&t)))
+
+	_, _, _ = queryInterruptTime.Call(uintptr(unsafe.Pointer(&t))) // it cannot fail
 	return time.Duration(t) * 100
 }

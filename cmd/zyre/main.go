@@ -8,8 +8,15 @@ package main
 
 import (
 	"os"
+	"runtime"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 )
 
-func main() { os.Exit(cli.Main(newRoot())) }
+func main() {
+	root := newRoot()
+	if runtime.GOOS == "windows" {
+		expandWildcards(root)
+	}
+	os.Exit(cli.Main(root))
+}

@@ -1,0 +1,126 @@
+// Package wildcard expands * and ? in paths, which the shells of Windows leave to programs.
+package wildcard
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// ErrNoMatch is returned for a pattern that matches nothing.
+var ErrNoMatch = errors.New("no file matches")
+
+// Expand returns the paths that a pattern matches, sorted within each folder. A path that has
+// no wildcard, or that exists, stands for itself.
+//
+// As is usual on Windows, case is ignored, brackets have no meaning, and a final ".*" also
+// matches names without a dot. Wildcards do not match hidden files, unless the pattern of the
+// name begins with a dot.
+func Expand(pattern string) ([]string, error) {
+	if !hasWildcard(pattern) || exists(pattern) {
+		return []string{pattern}, nil
+	}
+	volume := filepath.VolumeName(pattern)
+	paths, err := expand(volume, pattern[len(volume):])
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", pattern, err)
+	case len(paths) == 0:
+		return nil, fmt.Errorf("%w %s", ErrNoMatch, pattern)
+	}
+	return paths, nil
+}
+
+// hasWildcard ignores the volume, which may begin with `\\?\`.
+func hasWildcard(path string) bool {
+	return strings.ContainsAny(path[len(filepath.VolumeName(path)):], "*?")
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
+
+// separators are the characters that end the name of a folder.
+const separators = "/" + string(filepath.Separator)
+
+// expand returns the existing paths that consist of prefix and a match of pattern.
+func expand(prefix, pattern string) ([]string, error) {
+	wild := strings.IndexAny(pattern, "*?")
+	if wild < 0 {
+		if !exists(prefix + pattern) {
+			return nil, nil
+		}
+		return []string{prefix + pattern}, nil
+	}
+	start := strings.LastIndexAny(pattern[:wild], separators) + 1
+	end := len(pattern)
+	if i := strings.IndexAny(pattern[wild:], separators); i >= 0 {
+		end = wild + i
+	}
+	dir := prefix + pattern[:start]
+	names, err := matchingNames(dir, pattern[start:end])
+	if err != nil {
+		return nil, err
+	}
+	rest := pattern[end:]
+	var paths []string
+	for _, name := range names {
+		if rest != "" && !isFolder(dir+name) {
+			continue
+		}
+		found, err := expand(dir+name, rest)
+		if err != nil {
+			return nil, err
+		}
+		paths = append(paths, found...)
+	}
+	return paths, nil
+}
+
+func isFolder(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// matchingNames returns the names in a folder that match a pattern without separators.
+func matchingNames(dir, pattern string) ([]string, error) {
+	entries, err := os.ReadDir(filepath.Clean(dir))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	matcher, err := compile(pattern)
+	if err != nil {
+		return nil, err
+	}
+	wantsHidden := strings.HasPrefix(pattern, ".")
+	var names []string
+	for _, entry := range entries {
+		if !matcher.MatchString(entry.Name()) {
+			continue
+		}
+		hidden := strings.HasPrefix(entry.Name(), ".") || hasHiddenAttribute(entry)
+		if wantsHidden || !hidden {
+			names = append(names, entry.Name())
+		}
+	}
+	return names, nil
+}
+
+// compile translates the pattern of a name to a regular expression.
+func compile(pattern string) (*regexp.Regexp, error) {
+	extension := ""
+	if stem, ok := strings.CutSuffix(pattern, ".*"); ok && stem != "" {
+		pattern = stem
+		extension = `(\..*)?`
+	}
+	text := strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(regexp.QuoteMeta(pattern))
+	return regexp.Compile("(?is)^" + text + extension + "$")
+}

@@ -22,6 +22,6 @@ collectors of the mesh. So do the commands of zyre that join a mesh, unless
 		Args: cli.NoSuchCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newLogTail(), newLogCollect(), newLogQuery(), newLogStats(), newLogTrace(), newLogExport())
+	cmd.AddCommand(newLogTail(), newLogCollect(), newLogQuery(), newLogStats(), newLogTrace(), newLogExport(), newLogRotate())
 	return cmd
 }

@@ -51,6 +51,8 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 		return nil, cli.Usagef("there is one log: --db ($%s) or --dsn ($%s), not both", envLogDB, envLogDSN)
 	case dsn != "":
 		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write})
+	case db != "" && h.create:
+		return openRotating(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
 	case db != "":
 		s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: !h.create, ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
 		if h == (openMode{}) && errors.Is(err, store.ErrReadOnly) {

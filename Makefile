@@ -1,6 +1,6 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-wifi page page-test releases interop postgres chaos kills demo dist ci
+.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -53,6 +53,9 @@ releases: ## test in one mesh with the program of each release
 
 interop: ## test with zyre.js, libzmq and zmq4; needs root on Linux
 	interop/run.sh
+
+windows: ## test the program for Windows under Wine, with nodes on Linux
+	.ci/run windows
 
 postgres: ## test the log store on a new PostgreSQL server
 	.ci/run postgres

@@ -1,0 +1,225 @@
+package windows
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testport"
+)
+
+var programs = flag.String("programs", "", "absolute path of a `folder` with zyre, zyre.exe and job.exe")
+
+const (
+	// patience limits the life of a test's processes. Only a failing test waits that long.
+	patience = 2 * time.Minute
+	// wait gives a command enough time to find its peer on a busy machine.
+	wait = "--wait=1m"
+)
+
+// A system is what a program is built for.
+type system string
+
+const (
+	linux   system = "Linux"
+	windows system = "Windows"
+)
+
+// A mesh is the processes of one test. They find each other by beacons, on a port of their own.
+type mesh struct {
+	*testing.T
+	ctx   context.Context
+	dir   string   // working folder of all processes
+	flags []string // of all further nodes
+}
+
+func newMesh(t *testing.T) *mesh {
+	if *programs == "" {
+		t.Skip("needs Wine: run make windows")
+	}
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	t.Cleanup(cancel)
+	flags := []string{"--json", fmt.Sprint("--port=", testport.Free(t))}
+	return &mesh{T: t, ctx: ctx, dir: t.TempDir(), flags: flags}
+}
+
+// bothWays runs test twice. Of the systems a and b, one is Windows and the other is Linux.
+func bothWays(t *testing.T, test func(m *mesh, a, b system)) {
+	t.Parallel()
+	t.Run("Windows,Linux", func(t *testing.T) { test(newMesh(t), windows, linux) })
+	t.Run("Linux,Windows", func(t *testing.T) { test(newMesh(t), linux, windows) })
+}
+
+// job returns the command line of testdata/job. Wine's drive Z: is the root folder.
+func job(args ...string) []string {
+	return append([]string{"Z:" + filepath.Join(*programs, "job.exe")}, args...)
+}
+
+func (m *mesh) write(name string, data []byte) {
+	m.Helper()
+	path := filepath.Join(m.dir, name)
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		m.Fatal(err)
+	}
+	if err := os.WriteFile(path, data, 0o600); err != nil {
+		m.Fatal(err)
+	}
+}
+
+// has reports whether a file has this content.
+func (m *mesh) has(name string, want []byte) bool {
+	got, err := os.ReadFile(filepath.Join(m.dir, name))
+	return err == nil && bytes.Equal(got, want)
+}
+
+// await waits until a condition holds that no process reports.
+func (m *mesh) await(what string, holds func() bool) {
+	m.Helper()
+	poll := time.NewTicker(100 * time.Millisecond)
+	defer poll.Stop()
+	for !holds() {
+		select {
+		case <-poll.C:
+		case <-m.ctx.Done():
+			m.Fatalf("waited in vain until %s", what)
+		}
+	}
+}
+
+// fields is a line of JSON output, or a part of one.
+type fields map[string]any
+
+// has reports whether f has all fields of want, with values that print the same.
+func (f fields) has(want fields) bool {
+	for name, value := range want {
+		if fmt.Sprint(f[name]) != fmt.Sprint(value) {
+			return false
+		}
+	}
+	return true
+}
+
+// A process is a running command. It is killed at the end of the test.
+type process struct {
+	t     *testing.T
+	name  string
+	cmd   *exec.Cmd
+	lines *bufio.Scanner
+	wait  func() error
+
+	id, endpoint string // of its node; set by join
+}
+
+// command returns a command that runs zyre with exactly these arguments. Wine's loader becomes
+// the Windows process, so signals reach it.
+func (m *mesh) command(on system, args ...string) *exec.Cmd {
+	m.Log(on, args)
+	argv := []string{filepath.Join(*programs, "zyre")}
+	if on == windows {
+		argv = []string{"wine", argv[0] + ".exe"}
+	}
+	cmd := exec.CommandContext(m.ctx, argv[0], slices.Concat(argv[1:], args)...)
+	cmd.Dir = m.dir
+	cmd.Env = []string{"ZYRE_INTERFACE=lo", "HOME=" + m.dir}
+	for _, name := range []string{"PATH", "LC_ALL", "WINEPREFIX", "WINEDEBUG", "WINEDLLOVERRIDES"} {
+		cmd.Env = append(cmd.Env, name+"="+os.Getenv(name))
+	}
+	cmd.WaitDelay = 10 * time.Second
+	return cmd
+}
+
+// run runs a command that joins no mesh, and returns all its output. It must succeed.
+func (m *mesh) run(on system, args ...string) string {
+	m.Helper()
+	out, err := m.command(on, args...).CombinedOutput()
+	if err != nil {
+		m.Fatalf("%v\n%s", err, out)
+	}
+	return string(out)
+}
+
+// start starts a command with the flags of the mesh.
+func (m *mesh) start(on system, args ...string) *process {
+	m.Helper()
+	end := slices.Index(args, "--")
+	if end < 0 {
+		end = len(args)
+	}
+	cmd := m.command(on, slices.Concat(args[:end], m.flags, args[end:])...)
+	cmd.Stderr = m.Output()
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		m.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		m.Fatal(err)
+	}
+	context.AfterFunc(m.ctx, func() { out.Close() }) // a surviving child may keep the pipe open
+	p := &process{t: m.T, name: fmt.Sprint(on, " ", args[0]), cmd: cmd, lines: bufio.NewScanner(out), wait: sync.OnceValue(cmd.Wait)}
+	m.Cleanup(func() { p.wait() })
+	return p
+}
+
+// join is like start, but waits until the node is ready.
+func (m *mesh) join(on system, args ...string) *process {
+	m.Helper()
+	p := m.start(on, args...)
+	ready := p.expect(fields{"type": "READY"})
+	p.id = fmt.Sprint(ready["peer"])
+	p.endpoint = fmt.Sprint(ready["endpoint"])
+	return p
+}
+
+// expect reads the output up to the next line that has the fields, and returns that line.
+func (p *process) expect(want fields) fields {
+	p.t.Helper()
+	for p.lines.Scan() {
+		p.t.Logf("%s: %.300s", p.name, p.lines.Text())
+		var line fields
+		if json.Unmarshal(p.lines.Bytes(), &line) == nil && line.has(want) {
+			return line
+		}
+	}
+	p.t.Fatalf("%v has not printed %v: %v", p.cmd, want, p.wait())
+	return nil
+}
+
+// exit reads the rest of the output, and returns the exit code.
+func (p *process) exit() int {
+	p.t.Helper()
+	for p.lines.Scan() {
+		p.t.Logf("%s: %.300s", p.name, p.lines.Text())
+	}
+	p.wait()
+	return p.cmd.ProcessState.ExitCode()
+}
+
+// finish expects the lines in this order, and then exit code 0.
+func (p *process) finish(lines ...fields) {
+	p.t.Helper()
+	for _, line := range lines {
+		p.expect(line)
+	}
+	if p.exit() != 0 {
+		p.t.Fatalf("%v: %v", p.cmd, p.wait())
+	}
+}
+
+// signal sends a signal. Wine turns SIGINT into Ctrl-C.
+func (p *process) signal(s os.Signal) {
+	p.t.Helper()
+	if err := p.cmd.Process.Signal(s); err != nil {
+		p.t.Fatal(err)
+	}
+}

@@ -115,12 +115,16 @@ func TestAPublisherComesBack(t *testing.T) {
 		gone = bob.fetch.Alone()
 		bob.mu.Unlock()
 	}
+	// What was still in the first publisher's queue is lost, so only the receiver knows the rest.
+	bob.writing.Lock()
+	rest := e.Size - bob.bytes
+	bob.writing.Unlock()
 	if err := bob.Ask(t.Context(), again.origin()); err != nil {
 		t.Fatal(err)
 	}
 	bob.has(data)
-	if sent := alice.Stats().Sent + again.Stats().Sent; sent != uint64(e.Size) {
-		t.Errorf("%d bytes sent of a file of %d", sent, e.Size)
+	if sent := again.Stats().Sent; sent > uint64(rest) || rest == e.Size {
+		t.Errorf("%d bytes sent for the last %d of a file of %d", sent, rest, e.Size)
 	}
 }
 

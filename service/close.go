@@ -51,8 +51,8 @@ type lifecycle struct {
 
 // Close ends the service: calls that wait or still come go to other instances. It returns
 // when running calls have ended and the node has their answers, or when ctx ends. Handlers are
-// canceled after 30 s. The answer of a handler that has returned continues for as long as its
-// caller takes it.
+// canceled after 30 s, unless Options.Patient is set. The answer of a handler that has returned
+// continues for as long as its caller takes it.
 //
 // Close may be called several times. A handler of the service may call it too: it then returns
 // at once, and the calls finish in the background.

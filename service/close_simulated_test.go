@@ -167,3 +167,32 @@ func TestAHandlerEndsItsGoroutine(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyAPatientMeshWaitsForALongHandler(t *testing.T) {
+	for _, patient := range []bool{false, true} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			ann := servicetest.AddHost(lan, "ann")
+			lan.Host("bob", func(ctx context.Context, _ string) error {
+				node := servicetest.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
+				defer node.Close(ctx)
+				m := servicetest.Must(service.Attach(node, service.Options{Patient: patient}))
+				begun := make(chan struct{})
+				serve(t, m, "job", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+					close(begun)
+					select {
+					case <-time.After(10 * time.Minute):
+					case <-ctx.Done():
+					}
+					return nil, ctx.Err()
+				})
+				<-begun
+				return m.Close(ctx)
+			})
+			time.Sleep(time.Second)
+			if _, err := ann.Mesh.Call(t.Context(), "job", nil); (err == nil) != patient {
+				t.Errorf("Patient is %v: %v", patient, err)
+			}
+			time.Sleep(time.Second)
+		})
+	}
+}

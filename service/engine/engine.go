@@ -24,6 +24,8 @@ type Config struct {
 	Run    uint64 // drawn at random for each run: it makes the ids of calls unique
 	Seed   uint64 // of the choice among instances
 	Limits Limits
+
+	Patient bool // Drain sets no limit on the time of running calls
 }
 
 // Limits bound what an engine holds. Zero fields mean the defaults named here. If Credit

@@ -59,7 +59,7 @@ func (e *Engine) offered(name string) bool {
 }
 
 // Drain ends an offer: calls that wait or still come are refused, running ones have
-// half a minute. Effects.Drained tells when none is left.
+// half a minute unless Config.Patient is set. Effects.Drained tells when none is left.
 func (e *Engine) Drain(now mono.Time, o *Offer) {
 	if o.draining {
 		return
@@ -81,6 +81,9 @@ func (o *Offer) expired(e *Engine, now mono.Time) {
 	if !o.draining {
 		e.evictStuck(now, o)
 		return
+	}
+	if e.cfg.Patient {
+		return // Finished answers have their own timers.
 	}
 	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
 		if a.moving(now, drainTime) {

@@ -3,12 +3,10 @@ package calls
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io"
+	"iter"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -34,6 +32,9 @@ func NewCall() *cobra.Command {
 		Long: `Send a request to one of the nodes that offer a service, and print what it
 answers. The words of TEXT are joined by blanks; "-" alone sends what standard
 input holds. NAME may have an endpoint: reverse.$stats.
+
+The answer is printed as it comes. Text gets a line's end if it has none, and a
+terminal gets control characters as escapes. --raw does neither.
 
 If all nodes are busy, the call waits for one. Once a node has begun, the call
 is not sent to another, unless --idempotent says that it may run twice. Output
@@ -104,29 +105,16 @@ func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *cli.Printer,
 	defer cancel()
 	stop := cli.DropEvents(m.Node())
 	defer stop()
-	began := time.Now()
 	if f.all {
-		var failed error
-		for a, err := range m.CallAll(ctx, name, body, opts...) {
-			if err != nil {
-				out.Linef("%s: %s", cli.NameWithID(a.Name, a.Peer), cli.Escape(err.Error()))
-				failed = errors.New("not all nodes have answered")
-			} else {
-				out.Linef("%s: %s", cli.NameWithID(a.Name, a.Peer), cli.Escape(strings.TrimSuffix(string(a.Body), "\n")))
-			}
-			out.Object(answerOf(a.Peer, a.Name, a.Body, err, time.Since(began)))
-			if err := out.Flush(); err != nil {
-				return err
-			}
-		}
-		return failed
+		return f.callAll(ctx, m, out, name, body, opts)
 	}
 	var by zyre.ID
 	opts = append(opts, service.AnsweredBy(&by))
 	if !out.JSON {
 		return f.print(m.Stream(ctx, name, body, opts...), out)
 	}
-	answer, err := m.Call(ctx, name, body, opts...)
+	began := time.Now()
+	answer, err := f.gather(ctx, m, name, body, opts)
 	peer, _ := m.Node().Peer(by)
 	out.Object(answerOf(by, peer.Name, answer, err, time.Since(began)))
 	return err
@@ -151,53 +139,17 @@ func (f *callFlags) await(ctx context.Context, node *zyre.Node, out *cli.Printer
 	return err
 }
 
-// print writes an answer as it comes, and ends its last line unless --raw is set.
-func (f *callFlags) print(pieces func(func([]byte, error) bool), out *cli.Printer) error {
-	var last []byte
+// print writes an answer as it comes.
+func (f *callFlags) print(pieces iter.Seq2[[]byte, error], out *cli.Printer) error {
+	value := out.Value(f.raw)
 	for piece, err := range pieces {
 		if err == nil {
-			_, err = out.W.Write(piece)
+			err = value.Add(piece)
 		}
-		if err = errors.Join(err, out.Flush()); err != nil {
+		if err != nil {
+			_ = value.End() // The first error is the one to report.
 			return err
 		}
-		if len(piece) > 0 {
-			last = piece
-		}
 	}
-	if !f.raw && len(last) > 0 && last[len(last)-1] != '\n' {
-		_, err := io.WriteString(out.W, "\n")
-		return err
-	}
-	return nil
-}
-
-// answer is an answer as --json prints it.
-type answer struct {
-	Type   string `json:"type"`
-	Peer   string `json:"peer,omitempty"`
-	Name   string `json:"name,omitempty"`
-	Text   string `json:"text"`
-	Body64 []byte `json:"body64,omitempty"`
-	Error  string `json:"error,omitempty"`
-	Code   int    `json:"code,omitempty"`
-	Millis int64  `json:"ms"`
-}
-
-func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Duration) answer {
-	a := answer{Type: "ANSWER", Name: name, Millis: took.Milliseconds()}
-	if peer != (zyre.ID{}) {
-		a.Peer = peer.String()
-	}
-	if a.Text = string(body); !utf8.Valid(body) {
-		a.Text, a.Body64 = "", body
-	}
-	if err != nil {
-		a.Type, a.Error = "FAILED", err.Error()
-		var failure *service.Failure
-		if errors.As(err, &failure) {
-			a.Code = failure.Code
-		}
-	}
-	return a
+	return value.End()
 }

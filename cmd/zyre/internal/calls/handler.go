@@ -1,47 +1,62 @@
 package calls
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"time"
-
-	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // handler runs a command for each call, and prints a line when it has ended.
-func handler(m *service.Mesh, out *cli.Printer, cmd *cobra.Command, args []string) service.Handler {
-	stderr := &execute.SharedWriter{W: cmd.ErrOrStderr()}
-	return func(ctx context.Context, r *service.Request) ([]byte, error) {
-		caller, _ := m.Node().Peer(r.Caller)
-		began := time.Now()
-		var last []byte // the last piece is the answer's end
-		c := execute.Command{Args: args, Input: r.Body, Stderr: stderr, Env: []string{
-			"ZYRE_SERVICE=" + r.Name, "ZYRE_CALLER=" + r.Caller.String(), "ZYRE_CALLER_NAME=" + execute.EnvironmentText(caller.Name),
-		}}
-		err := c.Run(ctx, func(piece []byte) (err error) {
-			if last != nil {
-				err = r.Send(ctx, last)
-			}
-			last = append([]byte{}, piece...)
-			return err
-		})
-		result := "done"
-		var failed *execute.FailedError
-		if errors.As(err, &failed) {
-			result, err = "failed: "+cli.Escape(failed.Error()), service.Fail(500, failed.Error())
-		} else if err != nil {
-			result = cli.Escape(err.Error())
-		}
-		took := time.Since(began)
-		out.Linef("%s %s from %s: %s, %s", out.Clock(), r.Name, cli.NameWithID(caller.Name, r.Caller), result, cli.FormatDuration(took))
-		out.Object(served{"CALL", r.Name, r.Caller.String(), caller.Name, err == nil, took.Milliseconds()})
-		return last, errors.Join(err, out.Flush())
-	}
+type handler struct {
+	commands *execute.Supervisor
+	args     []string
+	node     *zyre.Node
+	out      *cli.Printer
+	stderr   io.Writer
 }
+
+func (h *handler) answer(ctx context.Context, r *service.Request) ([]byte, error) {
+	caller, _ := h.node.Peer(r.Caller)
+	began := time.Now()
+	err := h.run(ctx, r, caller.Name)
+	took := time.Since(began)
+	result := "done"
+	if err != nil {
+		result = "failed: " + cli.Escape(err.Error())
+	}
+	h.out.Linef("%s %s from %s: %s, %s", h.out.Clock(), r.Name, cli.NameWithID(caller.Name, r.Caller), result, cli.FormatDuration(took))
+	h.out.Object(served{"CALL", r.Name, r.Caller.String(), caller.Name, err == nil, took.Milliseconds()})
+	_ = h.out.Flush() // The error is reported when zyre ends. It is no failure of this call.
+	return nil, err
+}
+
+// run sends the command's output to the caller as it is written.
+func (h *handler) run(ctx context.Context, r *service.Request, caller string) error {
+	stderr := &execute.LastLine{W: h.stderr}
+	err := h.commands.Run(ctx, &execute.Command{
+		Args:   h.args,
+		Env:    []string{"ZYRE_SERVICE=" + r.Name, "ZYRE_CALLER=" + r.Caller.String(), "ZYRE_CALLER_NAME=" + cli.Escape(caller)},
+		Stdin:  bytes.NewReader(r.Body),
+		Stdout: execute.WriterFunc(func(piece []byte) error { return r.Send(ctx, piece) }),
+		Stderr: stderr,
+	})
+	if failed, ok := errors.AsType[*execute.FailedError](err); ok && failed.Signal == "" && stderr.String() != "" {
+		return errors.New(stderr.String())
+	}
+	if errors.Is(err, context.Canceled) {
+		return errNobodyWaits
+	}
+	return err
+}
+
+var errNobodyWaits = errors.New("the command was stopped, because the caller has given up")
 
 // served is a call as --json prints it.
 type served struct {

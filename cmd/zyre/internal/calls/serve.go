@@ -4,7 +4,6 @@ package calls
 
 import (
 	"context"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -17,6 +16,7 @@ import (
 func NewServe() *cobra.Command {
 	var flags cli.MeshFlags
 	var parallel int
+	var drain execute.Drain
 	cmd := &cobra.Command{
 		Use:   "serve NAME -- COMMAND...",
 		Short: "Offer a service: run a command for each call",
@@ -26,7 +26,8 @@ code than 0 is a failure, with the last line of standard error as its text. The
 environment has ZYRE_SERVICE, ZYRE_CALLER (an ID) and ZYRE_CALLER_NAME.
 
 While --parallel commands run, further calls go to other nodes that offer the
-service. Interrupt zyre to end: it waits for the running commands.`,
+service. At Ctrl-C or SIGTERM, zyre takes no more calls and waits for the
+running commands. A second signal stops them, with all that they have started.`,
 		Example: `  zyre serve upper -- tr a-z A-Z
   zyre serve test --parallel 2 -- ./run-test.sh   # on each machine of a farm`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -42,12 +43,16 @@ service. Interrupt zyre to end: it waits for the running commands.`,
 			if parallel < 1 {
 				return cli.Usagef("--parallel %d: want 1 or more", parallel)
 			}
+			if err := drain.Prepare(); err != nil {
+				return err
+			}
+			commands := execute.NewSupervisor()
+			defer commands.Close()
 			flags.Discard = true
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-				if m.Node().Curve() == nil {
-					cmd.PrintErrf("zyre: this mesh is open: anybody on this network can run %q\n", args[1])
-				}
-				s, err := m.Serve(args[0], handler(m, out, cmd, args[1:]), service.Parallel(parallel), service.Waiting(0))
+				cli.WarnOpenCommand(cmd, m.Node(), args[1])
+				h := &handler{commands: commands, args: args[1:], node: m.Node(), out: out, stderr: cmd.ErrOrStderr()}
+				s, err := m.Serve(args[0], h.answer, service.Parallel(parallel), service.Waiting(0))
 				if err != nil {
 					return err
 				}
@@ -56,13 +61,12 @@ service. Interrupt zyre to end: it waits for the running commands.`,
 					return err
 				}
 				<-ctx.Done()
-				last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
-				defer cancel()
-				return s.Close(last)
+				return drain.Finish(commands, s.Close)
 			})
 		},
 	}
 	cmd.Flags().IntVar(&parallel, "parallel", 1, "run up to `N` commands at once")
+	drain.AddFlag(cmd)
 	flags.Add(cmd)
 	return cmd
 }

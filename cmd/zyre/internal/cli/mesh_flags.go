@@ -190,6 +190,14 @@ func (f *MeshFlags) WarnOpen(w io.Writer) {
 	}
 }
 
+// WarnOpenCommand says on standard error that the peers of node may run a program, unless node is
+// secure.
+func WarnOpenCommand(cmd *cobra.Command, node *zyre.Node, program string) {
+	if node.Curve() == nil {
+		cmd.PrintErrf("zyre: this mesh is open: anybody on this network can run %q\n", program)
+	}
+}
+
 // NewLogger returns a logger that writes records of a level and above to w, or nil
 // if the level is off.
 func NewLogger(w io.Writer, level string) (*slog.Logger, error) {

@@ -28,12 +28,13 @@ type Printer struct {
 
 // NewPrinter returns a printer of text, or of JSON objects.
 func NewPrinter(w io.Writer, asJSON bool) *Printer {
-	return &Printer{W: &sharedBuffer{w: bufio.NewWriter(w), columns: columnsOf(w)}, JSON: asJSON, Now: time.Now}
+	return &Printer{W: &sharedBuffer{w: bufio.NewWriter(w), columns: columnsOf(w), terminal: isAnyTerminal(w)}, JSON: asJSON, Now: time.Now}
 }
 
 // sharedBuffer is a buffer that goroutines may use at the same time.
 type sharedBuffer struct {
-	columns int // of the terminal that it writes to, or 0
+	terminal bool
+	columns  int // of the terminal that it writes to, or 0
 
 	mu sync.Mutex
 	w  *bufio.Writer // guarded by mu

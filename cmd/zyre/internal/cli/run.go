@@ -8,12 +8,9 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -33,23 +30,18 @@ type ExitError struct{ Code int }
 
 func (e *ExitError) Error() string { return fmt.Sprintf("exit code %d", e.Code) }
 
-// signalGap is the time within which signals count as one, because the terminal and the
-// parent process may both pass on the same Ctrl-C.
-const signalGap = 500 * time.Millisecond
-
 // Main runs the command line of the process under root and returns the exit code.
-// SIGINT and SIGTERM let the command leave the mesh first. A second signal, after
-// signalGap, ends it at once.
+// SIGINT and SIGTERM let the command leave the mesh first. A second signal ends it at
+// once, unless the command has called SecondSignal.
 func Main(root *cobra.Command) int {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, func() { time.AfterFunc(signalGap, stop) })
-	return Run(ctx, root, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	return Run(untilSignal(), root, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 }
 
 // Run executes one command line under root, without the program's name, and
 // returns the exit code. When ctx ends, the command leaves the mesh and returns.
 func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	root.SetArgs(escapeKeyArgs(append([]string{}, args...))) // nil would mean os.Args
+	args = append([]string{}, args...) // nil would mean os.Args
+	root.SetArgs(escapeNumbers(root, escapeKeyArgs(args)))
 	root.SetIn(stdin)
 	root.SetOut(stdout)
 	root.SetErr(stderr)

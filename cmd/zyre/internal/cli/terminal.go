@@ -10,7 +10,13 @@ import (
 // IsTerminal reports whether w is a terminal that follows escape codes.
 func IsTerminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
-	return ok && term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb" && enableEscapes(f)
+	return ok && isAnyTerminal(w) && os.Getenv("TERM") != "dumb" && enableEscapes(f)
+}
+
+// isAnyTerminal reports whether w is a terminal, whatever it claims to understand.
+func isAnyTerminal(w io.Writer) bool {
+	f, ok := w.(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
 }
 
 // MaxLine bounds a line of input, in bytes.

@@ -31,7 +31,7 @@ func flagError(cmd *cobra.Command, err error) error {
 	if cmd.HasSubCommands() && cmd.Flags().NArg() > 0 {
 		return NoSuchCommand(cmd, cmd.Flags().Args()) // its flags are unknown too
 	}
-	if unknown := (*pflag.NotExistError)(nil); errors.As(err, &unknown) && strings.Contains(cmd.Use, "TEXT") {
+	if unknown := (*pflag.NotExistError)(nil); errors.As(err, &unknown) && takesText(cmd) {
 		return Usagef("%w; put -- before a text that begins with a dash", err)
 	}
 	return &UsageError{err}

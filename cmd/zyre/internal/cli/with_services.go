@@ -13,7 +13,7 @@ import (
 // WithServices is like WithNode, for a command that offers services or calls them.
 func (f *MeshFlags) WithServices(cmd *cobra.Command, work func(ctx context.Context, m *service.Mesh, out *Printer) error) error {
 	return f.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *Printer) error {
-		m, err := service.Attach(node, service.Options{Logger: f.logger})
+		m, err := service.Attach(node, service.Options{Logger: f.logger, Patient: true})
 		if err != nil {
 			return err
 		}

@@ -1,47 +1,58 @@
-// Package execute runs the commands that users give to zyre after "--", and ends them
-// with all processes that they have started.
+// Package execute runs the commands that users give to zyre after "--".
+//
+// A [Supervisor] is the same on all systems. It works with a tree, which is a command's process
+// and all that this has started. On Unix, the root of a tree is a guard: a second process of this
+// program, which adopts orphans and kills the tree when zyre dies. On Windows, a tree is a Job
+// Object.
 package execute
 
 import (
-	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
-	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 )
 
-// Command is a command to run.
+// Command is a command to run. A stream that is an *os.File is given to it as it is. All three
+// streams must be set.
 type Command struct {
 	Args   []string
 	Env    []string // besides our own environment
-	Input  []byte   // its standard input
+	Stdin  io.Reader
+	Stdout io.Writer // an error of it stops the command
 	Stderr io.Writer
+
+	// Until makes the command the job of a lease. It returns the time, by the boot clock, at
+	// which all its processes must have ended. The job shares zyre's terminal, and leaves nothing
+	// in the background.
+	Until func() time.Duration
+	// Signals are passed on to all processes of the command.
+	Signals <-chan os.Signal
 }
-
-// graceTime is how long a command may take to end after SIGTERM.
-const graceTime = 3 * time.Second
-
-// maxLastLine bounds what is kept of standard error.
-const maxLastLine = 1000
 
 // FailedError means that a command ended with an exit code other than 0.
 type FailedError struct {
-	Code int
-	Line string // the last one of its standard error
+	Code   int    // 128 and its number if a signal has ended the command, as in a shell
+	Signal string // the name of that signal
 }
 
 func (e *FailedError) Error() string {
-	if e.Line == "" {
-		return fmt.Sprintf("the command ended with exit code %d", e.Code)
+	if e.Signal != "" {
+		return fmt.Sprintf("the command ended with exit code %d (%s)", e.Code, e.Signal)
 	}
-	return e.Line
+	return fmt.Sprintf("the command ended with exit code %d", e.Code)
 }
+
+var (
+	// ErrStopped means that a command was stopped because zyre ends.
+	ErrStopped = errors.New("the command was stopped, because zyre was told to end")
+	// ErrOverdue means that a command was stopped because of Command.Until.
+	ErrOverdue = errors.New("the command was stopped, because its time was up")
+)
 
 // Check returns an error if the arguments after "--" cannot be run.
 func Check(args []string) error {
@@ -52,90 +63,4 @@ func Check(args []string) error {
 		return cli.Usagef("command %q: %w", args[0], errors.Unwrap(err))
 	}
 	return nil
-}
-
-// Run runs the command until it ends, and passes its output to out in pieces. If ctx ends
-// first, Run ends the command and its children.
-func (c *Command) Run(ctx context.Context, out func([]byte) error) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, c.Args[0], c.Args[1:]...)
-	cmd.Env = append(os.Environ(), c.Env...)
-	cmd.Stdin = bytes.NewReader(c.Input)
-	last := &lastLine{}
-	cmd.Stderr = last
-	if c.Stderr != nil {
-		cmd.Stderr = io.MultiWriter(last, c.Stderr)
-	}
-	OwnGroup(cmd)
-	cmd.Cancel = func() error { return Terminate(cmd.Process, graceTime) }
-	cmd.WaitDelay = graceTime + time.Second
-	printed, err := cmd.StdoutPipe()
-	if err == nil {
-		err = cmd.Start()
-	}
-	if err != nil {
-		return err
-	}
-	err = copyPieces(printed, out)
-	if err != nil {
-		cancel()
-	}
-	ended := cmd.Wait()
-	Kill(cmd.Process) // what it has left running
-	var exit *exec.ExitError
-	if err == nil && errors.As(ended, &exit) && ctx.Err() == nil {
-		return &FailedError{Code: exit.ExitCode(), Line: last.text()}
-	}
-	return errors.Join(err, ctx.Err(), ended)
-}
-
-// pieceSize is how many bytes of a command's output are gathered before they are passed
-// on, unless the command pauses.
-const pieceSize = 64 << 10
-
-func copyPieces(r io.Reader, out func([]byte) error) error {
-	buf := make([]byte, pieceSize)
-	for {
-		n, err := r.Read(buf)
-		if n > 0 {
-			if err := out(buf[:n]); err != nil {
-				return err
-			}
-		}
-		if errors.Is(err, io.EOF) || errors.Is(err, os.ErrClosed) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-	}
-}
-
-// lastLine keeps the last line that is written to it, except empty ones.
-type lastLine struct{ line, next []byte }
-
-func (l *lastLine) Write(b []byte) (int, error) {
-	n := len(b)
-	for len(b) > 0 {
-		part, rest, ended := bytes.Cut(b, []byte("\n"))
-		if l.next = append(l.next, part...); len(l.next) > maxLastLine {
-			l.next = l.next[:maxLastLine]
-		}
-		if ended && len(bytes.TrimSpace(l.next)) > 0 {
-			l.line = append(l.line[:0], l.next...)
-		}
-		if ended {
-			l.next = l.next[:0]
-		}
-		b = rest
-	}
-	return n, nil
-}
-
-func (l *lastLine) text() string {
-	if len(bytes.TrimSpace(l.next)) > 0 {
-		return strings.TrimSpace(string(l.next))
-	}
-	return strings.TrimSpace(string(l.line))
 }

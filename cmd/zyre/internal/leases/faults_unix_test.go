@@ -61,7 +61,7 @@ func (p *place) start(args ...string) *program {
 	cmd.Args = append(cmd.Args, args[2:]...)
 	cmd.Env = append(os.Environ(), clitest.AsProgram+"=1", "TICKS="+p.ticks, "ZYRE_INTERFACE="+iface)
 	r := &program{cmd, clitest.NewOutput()}
-	cmd.Stdout, cmd.Stderr = r.out, os.Stderr
+	cmd.Stdout, cmd.Stderr = r.out, r.out
 	if err := cmd.Start(); err != nil {
 		p.t.Fatal(err)
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,7 +25,9 @@ type holder struct {
 	cmd     *cobra.Command
 	name    string
 	command []string
-	ran     bool // the command has been started in some term
+	jobs    *execute.Supervisor
+	again   context.Context // ends with the second signal
+	ran     bool            // the command has been started in some term
 }
 
 func newHold() *cobra.Command {
@@ -37,9 +41,12 @@ later SIGKILL, and is started again with the next term. Its environment has
 ZYRE_LEASE_EPOCH, a number that grows with each term: have the storage refuse
 writes with a lower one than the highest it has seen.
 
-When COMMAND ends by itself, the lease is given back, and its exit code is that
-of zyre. All nodes must name the same voters: three or five IDs, as "zyre lease
-vote" prints them.
+COMMAND has zyre's standard input, output and terminal. When it ends, all that
+it has started is stopped, the lease is given back, and its exit code is that of
+zyre. Ctrl-C or SIGTERM is passed on to it; a second signal kills it.
+
+All nodes must name the same voters: three or five IDs, as "zyre lease vote"
+prints them.
 
 While it waits, zyre says why on standard error. If it gives up or is stopped
 before COMMAND has run, the exit code is 1.`,
@@ -94,6 +101,9 @@ func (h *holder) run() error {
 	if err != nil {
 		return err
 	}
+	h.again = cli.SecondSignal(h.cmd.Context())
+	h.jobs = execute.NewSupervisor()
+	defer h.jobs.Close()
 	h.flags.Discard = true
 	return h.flags.WithServices(h.cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
 		l, err := lease.Open(m, h.name, opts)
@@ -116,28 +126,79 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *cli.Printe
 		if err != nil {
 			return h.endOfWait(ctx, err)
 		}
-		say(out, "HOLD", h.name, term.Epoch())
-		code, err := runGuarded(ctx, term, h.cmd, h.command)
-		lost := errors.Is(context.Cause(term.Context()), lease.ErrLost)
-		// The guard ignores a request to stop, unless it has not started the command yet.
-		tooEarly := code == killedBySignal && ctx.Err() != nil && !lost
-		h.ran = h.ran || !tooEarly
+		h.say(out, "HOLD", term)
+		err = h.runJob(ctx, term)
 		last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-		err = errors.Join(err, term.Close(last))
+		closeErr := term.Close(last)
 		cancel()
+		lost := errors.Is(err, lease.ErrLost) || errors.Is(err, execute.ErrOverdue)
+		failed, hasFailed := errors.AsType[*execute.FailedError](err)
 		switch {
-		case err != nil:
-			return err
-		case ctx.Err() != nil:
+		case closeErr != nil:
+			return errors.Join(err, closeErr)
+		case errors.Is(err, errNotBegun):
 			return h.endOfWait(ctx, ctx.Err())
-		case !lost:
-			say(out, "END", h.name, term.Epoch())
-			if code != 0 {
-				return &cli.ExitError{Code: code}
-			}
-			return nil
+		case lost && ctx.Err() != nil:
+			return fmt.Errorf("the command was stopped: %w", lease.ErrLost)
+		case lost:
+			h.say(out, "LOST", term)
+			continue
+		case err != nil && !hasFailed:
+			return err
+		case ctx.Err() == nil:
+			h.say(out, "END", term)
 		}
-		say(out, "LOST", h.name, term.Epoch())
+		if hasFailed {
+			return &cli.ExitError{Code: failed.Code}
+		}
+		return nil
+	}
+}
+
+// errNotBegun means that a signal has come between the beginning of a term and that of its job.
+var errNotBegun = errors.New("the command has not begun")
+
+// runJob runs the command in a term. When it returns, none of the command's processes is left.
+func (h *holder) runJob(ctx context.Context, term *lease.Term) error {
+	if ctx.Err() != nil {
+		return errNotBegun
+	}
+	h.ran = true
+	running, done := context.WithCancel(context.Background())
+	signals := make(chan os.Signal, 2)
+	var passing sync.WaitGroup
+	passing.Go(func() { h.passSignals(ctx, running, signals) })
+	defer passing.Wait()
+	defer done()
+	return h.jobs.Run(term.Context(), &execute.Command{
+		Args:    h.command,
+		Env:     []string{fmt.Sprintf("ZYRE_LEASE_EPOCH=%d", term.Epoch())},
+		Stdin:   h.cmd.InOrStdin(),
+		Stdout:  h.cmd.OutOrStdout(),
+		Stderr:  h.cmd.ErrOrStderr(),
+		Until:   term.Until,
+		Signals: signals,
+	})
+}
+
+// passSignals sends the job the signal that ends ctx, and then os.Kill for the second one.
+func (h *holder) passSignals(ctx, running context.Context, signals chan<- os.Signal) {
+	select {
+	case <-ctx.Done():
+		signals <- cli.FirstSignal(ctx)
+	case <-running.Done():
+		return
+	}
+	for slow := time.After(cli.SignalGap); ; {
+		select {
+		case <-slow:
+			h.cmd.PrintErrln("zyre: waiting for the command to end; another Ctrl-C or SIGTERM kills it")
+		case <-h.again.Done():
+			signals <- os.Kill
+			return
+		case <-running.Done():
+			return
+		}
 	}
 }
 
@@ -145,7 +206,7 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *cli.Printe
 func (h *holder) endOfWait(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil && h.ran:
-		return nil
+		return fmt.Errorf("stopped before the command has run to its end: %w", err)
 	case ctx.Err() != nil:
 		return fmt.Errorf("stopped before the command has run: %w", err)
 	case errors.Is(err, context.DeadlineExceeded):
@@ -154,13 +215,22 @@ func (h *holder) endOfWait(ctx context.Context, err error) error {
 	return err
 }
 
-func say(out *cli.Printer, what, name string, epoch uint64) {
-	words := map[string]string{"HOLD": "this node holds", "END": "the command has ended: this node gives back", "LOST": "no majority answers: this node has lost"}
-	out.Linef("%s %s %s, epoch %d", out.Clock(), words[what], name, epoch)
+// sayings are the lines for people, by the type of their JSON objects.
+var sayings = map[string]string{
+	"HOLD": "this node holds",
+	"END":  "the command has ended: this node gives back",
+	"LOST": "no majority answers: this node has lost",
+}
+
+// say tells what has happened to a term. Without --json, standard output is the command's alone.
+func (h *holder) say(out *cli.Printer, what string, term *lease.Term) {
+	if !out.JSON {
+		h.cmd.PrintErrf("%s %s %s, epoch %d\n", out.Clock(), sayings[what], h.name, term.Epoch())
+	}
 	out.Object(struct {
 		Type  string `json:"type"`
 		Lease string `json:"lease"`
 		Epoch uint64 `json:"epoch"`
-	}{what, name, epoch})
+	}{what, h.name, term.Epoch()})
 	_ = out.Flush() // reported at the end
 }

@@ -13,7 +13,6 @@ import (
 
 func TestHold(t *testing.T) {
 	port, dir := clitest.Port(t), t.TempDir()
-	t.Setenv(clitest.AsProgram, "1") // the guard is another process of this program
 	args := []string{"lease", "hold", "job"}
 	for _, name := range []string{"a", "b", "c"} {
 		v := clitest.Start(t, nil, clitest.OnLoopback(port, "lease", "vote", "job", "--file", filepath.Join(dir, name))...)
@@ -21,10 +20,9 @@ func TestHold(t *testing.T) {
 		v.Want("\n")
 		args = append(args, "--voter", regexp.MustCompile("--voter ([0-9A-F]{32})").FindStringSubmatch(v.Stdout.String())[1])
 	}
-	h := clitest.Start(t, nil, append(clitest.OnLoopback(port, args...), "--", "sh", "-c", "echo epoch $ZYRE_LEASE_EPOCH; exit 4")...)
-	h.Want("this node holds job, epoch 1")
-	if code := h.Exit(); code != 4 {
-		t.Errorf("exit code %d, and the command's is 4", code)
+	h := clitest.Start(t, strings.NewReader("input, "), append(clitest.OnLoopback(port, args...), "--", "sh", "-c", "cat; echo epoch $ZYRE_LEASE_EPOCH; exit 4")...)
+	if code := h.Exit(); code != 4 || h.Stdout.String() != "input, epoch 1\n" || !strings.Contains(h.Stderr.String(), "this node holds job, epoch 1") {
+		t.Errorf("exit code %d, and the command's is 4; output %q; errors %q", code, h.Stdout, h.Stderr)
 	}
 
 	// A shell cannot trap a signal that was ignored when it started.

@@ -2,7 +2,7 @@
 package maps
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -85,9 +85,10 @@ func lookUp(ctx context.Context, r *reader) (record, error) {
 func newGet() *cobra.Command {
 	var raw bool
 	c := &cobra.Command{
-		Use:     "get MAP KEY",
-		Short:   "Print the value of a key",
-		Long:    "Print the value of a key, byte for byte.\nA line's end is added if there is none, except with --raw.",
+		Use:   "get MAP KEY",
+		Short: "Print the value of a key",
+		Long: `Print the value of a key. Text gets a line's end if it has none, and a terminal
+gets control characters as escapes. --raw does neither.`,
 		Args:    cli.Wants(2, 2, "MAP KEY"),
 		Example: "  zyre map get lobby color",
 	}
@@ -107,11 +108,11 @@ func newGet() *cobra.Command {
 			out.Object(rec.entry("ENTRY"))
 			return nil
 		}
-		_, err = out.W.Write(rec.value)
-		if err == nil && !raw && !bytes.HasSuffix(rec.value, []byte("\n")) {
+		value := out.Value(raw)
+		if len(rec.value) == 0 && !raw {
 			out.Linef("")
 		}
-		return err
+		return cmp.Or(value.Add(rec.value), value.End())
 	})
 }
 

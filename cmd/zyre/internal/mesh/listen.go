@@ -45,7 +45,9 @@ for byte.`,
 			return execute.Check(args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			run, err := newReaction(cmd, on, args)
+			commands := execute.NewSupervisor()
+			defer commands.Close()
+			run, err := newReaction(cmd, commands, on, args)
 			if err != nil {
 				return err
 			}

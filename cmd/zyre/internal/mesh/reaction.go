@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -14,7 +15,7 @@ import (
 )
 
 // newReaction returns a function that runs a command for each event of the kinds in on.
-func newReaction(cmd *cobra.Command, on, args []string) (func(context.Context, *zyre.Event) error, error) {
+func newReaction(cmd *cobra.Command, commands *execute.Supervisor, on, args []string) (func(context.Context, *zyre.Event) error, error) {
 	var kinds []zyre.EventKind
 	for _, word := range on {
 		i := slices.IndexFunc(allKinds, func(k zyre.EventKind) bool { return strings.EqualFold(k.String(), word) })
@@ -27,13 +28,16 @@ func newReaction(cmd *cobra.Command, on, args []string) (func(context.Context, *
 		if !slices.Contains(kinds, ev.Kind) {
 			return nil
 		}
-		c := execute.Command{Args: args, Stderr: cmd.ErrOrStderr(), Env: environment(ev)}
+		var input []byte
 		if len(ev.Frames) > 0 {
-			c.Input = ev.Frames[0]
+			input = ev.Frames[0]
 		}
-		err := c.Run(ctx, func(b []byte) error {
-			_, err := cmd.OutOrStdout().Write(b)
-			return err
+		err := commands.Run(ctx, &execute.Command{
+			Args:   args,
+			Env:    environment(ev),
+			Stdin:  bytes.NewReader(input),
+			Stdout: cmd.OutOrStdout(),
+			Stderr: cmd.ErrOrStderr(),
 		})
 		var failed *execute.FailedError
 		if errors.As(err, &failed) {
@@ -53,18 +57,19 @@ var allKinds = []zyre.EventKind{
 
 // environment returns the fields of an event as environment variables.
 func environment(ev *zyre.Event) []string {
-	env := []string{"ZYRE_TYPE=" + ev.Kind.String(), "ZYRE_PEER=" + ev.Peer.String()}
 	text := ""
 	if len(ev.Frames) > 0 {
 		text = string(cli.Truncate(ev.Frames[0], maxVariable))
 	}
-	for _, v := range [][2]string{
-		{"ZYRE_PEER_NAME=", ev.Name}, {"ZYRE_GROUP=", ev.Group}, {"ZYRE_ENDPOINT=", ev.Endpoint},
-		{"ZYRE_REASON=", ev.Reason}, {"ZYRE_TEXT=", text},
-	} {
-		env = append(env, v[0]+execute.EnvironmentText(v[1]))
+	return []string{
+		"ZYRE_TYPE=" + ev.Kind.String(),
+		"ZYRE_PEER=" + ev.Peer.String(),
+		"ZYRE_PEER_NAME=" + cli.Escape(ev.Name),
+		"ZYRE_GROUP=" + cli.Escape(ev.Group),
+		"ZYRE_ENDPOINT=" + cli.Escape(ev.Endpoint),
+		"ZYRE_REASON=" + cli.Escape(ev.Reason),
+		"ZYRE_TEXT=" + strings.ReplaceAll(text, "\x00", ""), // A variable cannot hold a zero byte.
 	}
-	return env
 }
 
 // maxVariable bounds the text of a message in the environment: Linux refuses more than

@@ -1,0 +1,104 @@
+//go:build unix
+
+package execute
+
+import (
+	"encoding/json"
+	"io"
+	"net"
+	"os"
+	"syscall"
+	"time"
+)
+
+// An order goes from zyre to a guard. One with Args starts a command, and comes after the
+// command's three files. Its texts are bytes, because JSON changes strings that are not UTF-8.
+type order struct {
+	Path  []byte
+	Args  [][]byte
+	Env   [][]byte
+	Group int // the process group to join; zero for a new one
+	Until time.Duration
+}
+
+// A report goes from a guard to zyre: one when the command has started, and one at its end.
+type report struct {
+	Errno   syscall.Errno // why it has not started
+	Process int
+	Status  syscall.WaitStatus
+	Overdue bool // the guard has stopped it
+	Left    bool // other processes still run; the guard exits after the last one
+}
+
+// channel is one end of the socket between zyre and a guard. One goroutine may send while another
+// receives.
+type channel struct {
+	conn    *net.UnixConn
+	decoder *json.Decoder
+	files   []int // that have arrived
+}
+
+// socketPair returns two connected sockets that no child inherits.
+func socketPair() (ours, theirs *os.File, err error) {
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		return nil, nil, os.NewSyscallError("socketpair", err)
+	}
+	syscall.CloseOnExec(fds[0])
+	syscall.CloseOnExec(fds[1])
+	return os.NewFile(uintptr(fds[0]), "guard"), os.NewFile(uintptr(fds[1]), "zyre"), nil
+}
+
+// newChannel returns a channel on a copy of a socket.
+func newChannel(socket *os.File) (*channel, error) {
+	conn, err := net.FileConn(socket)
+	if err != nil {
+		return nil, err
+	}
+	local, ok := conn.(*net.UnixConn)
+	if !ok {
+		return nil, syscall.EPROTOTYPE
+	}
+	c := &channel{conn: local}
+	c.decoder = json.NewDecoder(c)
+	return c, nil
+}
+
+func (c *channel) send(message any) error { return json.NewEncoder(c.conn).Encode(message) }
+
+func (c *channel) receive(message any) error { return c.decoder.Decode(message) }
+
+// sendFiles passes open files. They travel with a blank, which JSON ignores.
+func (c *channel) sendFiles(files [3]*os.File) error {
+	rights := syscall.UnixRights(int(files[0].Fd()), int(files[1].Fd()), int(files[2].Fd()))
+	_, _, err := c.conn.WriteMsgUnix([]byte(" "), rights, nil)
+	return err
+}
+
+// Read reads for the decoder, and sets aside the files that arrive.
+func (c *channel) Read(b []byte) (int, error) {
+	control := make([]byte, syscall.CmsgSpace(3*4))
+	n, controlSize, _, _, err := c.conn.ReadMsgUnix(b, control)
+	if err != nil {
+		return 0, err
+	}
+	if n == 0 {
+		return 0, io.EOF
+	}
+	messages, err := syscall.ParseSocketControlMessage(control[:controlSize])
+	if err == nil && len(messages) > 0 {
+		c.files, err = syscall.ParseUnixRights(&messages[0])
+	}
+	return n, err
+}
+
+// convert turns strings into bytes, or bytes into strings.
+func convert[To, From string | []byte](texts []From) []To {
+	converted := make([]To, len(texts))
+	for i, text := range texts {
+		converted[i] = To(text)
+	}
+	return converted
+}

@@ -1,0 +1,99 @@
+package execute
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"os/signal"
+	"strconv"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/windows"
+)
+
+// Every program with this package can be its own guard. A guard begins before main, and so skips
+// the setup of all commands.
+func init() {
+	if len(os.Args) != 2 || os.Args[0] != guardName {
+		return
+	}
+	handle, err := strconv.ParseUint(os.Args[1], 10, 64)
+	if err != nil {
+		syscall.Exit(1)
+	}
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM)
+	awaitDeadline(os.Stdin)
+	jobObject(handle).kill(codeOverdue)
+	syscall.Exit(0)
+}
+
+// awaitDeadline reads the results of Command.Until. It returns when the time is up, or when zyre
+// has died.
+func awaitDeadline(zyre io.Reader) {
+	untils := make(chan time.Duration)
+	go func() {
+		defer close(untils)
+		for {
+			var until time.Duration
+			if _, err := fmt.Fscanln(zyre, &until); err != nil {
+				return
+			}
+			untils <- until
+		}
+	}()
+	for d := (deadline{}); !d.mustKill(); {
+		select {
+		case until, ok := <-untils:
+			if !ok {
+				return
+			}
+			d = newDeadline(until)
+		case <-time.After(lookEvery):
+		}
+	}
+}
+
+// A guard is a process that ends the job of a lease in time if zyre is frozen.
+type guard struct {
+	process *exec.Cmd
+	untils  io.WriteCloser
+}
+
+func startGuard(job jobObject, until time.Duration) (*guard, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	handle := windows.Handle(job)
+	if err := windows.SetHandleInformation(handle, windows.HANDLE_FLAG_INHERIT, windows.HANDLE_FLAG_INHERIT); err != nil {
+		return nil, err
+	}
+	g := &guard{process: exec.Command(self, strconv.FormatUint(uint64(job), 10))}
+	g.process.Args[0] = guardName
+	g.process.SysProcAttr = &syscall.SysProcAttr{
+		CreationFlags:              windows.CREATE_NEW_PROCESS_GROUP,
+		AdditionalInheritedHandles: []syscall.Handle{syscall.Handle(job)},
+	}
+	if g.untils, err = g.process.StdinPipe(); err != nil {
+		return nil, err
+	}
+	g.tell(until)
+	err = g.process.Start()
+	if err = errors.Join(err, windows.SetHandleInformation(handle, windows.HANDLE_FLAG_INHERIT, 0)); err != nil {
+		_ = g.untils.Close() // This ends a guard that has started.
+		return nil, fmt.Errorf("starting a guard for the command: %w", err)
+	}
+	return g, nil
+}
+
+func (g *guard) tell(until time.Duration) {
+	_, _ = fmt.Fprintln(g.untils, int64(until)) // Without a guard, zyre still watches the time.
+}
+
+func (g *guard) dismiss() {
+	_ = g.process.Process.Kill() // It may have exited.
+	_ = g.process.Wait()
+}

@@ -1,0 +1,192 @@
+package execute
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/bootclock"
+)
+
+const (
+	// graceTime is how long a command may take to end after SIGTERM.
+	graceTime = 3 * time.Second
+	// lateTime is how long the processes that a command has left behind may take to finish or to
+	// detach themselves. One of them may be the tee that has the command's last lines.
+	lateTime = time.Second
+)
+
+// Supervisor runs commands. None of their processes outlives it, or this program.
+type Supervisor struct {
+	roots    roots
+	stopping context.Context // ends with ErrStopped
+	stopAll  context.CancelCauseFunc
+	work     sync.WaitGroup // counts the trees that are not empty
+
+	mu      sync.Mutex
+	running int // commands; guarded by mu
+}
+
+// NewSupervisor returns a supervisor, which must be closed.
+func NewSupervisor() *Supervisor {
+	s := &Supervisor{}
+	s.stopping, s.stopAll = context.WithCancelCause(context.Background())
+	return s
+}
+
+// Close stops all commands and what earlier ones have left, and waits until all that has ended.
+func (s *Supervisor) Close() {
+	s.refuseAndStop()
+	s.work.Wait()
+	s.roots.close()
+}
+
+// refuseAndStop begins to stop all commands, and returns their number.
+func (s *Supervisor) refuseAndStop() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stopAll(ErrStopped)
+	return s.running
+}
+
+// Running returns the number of commands that run.
+func (s *Supervisor) Running() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.running
+}
+
+// Run runs a command until its process exits. If ctx ends first, Run stops the command and all
+// its descendants, and returns the cause.
+func (s *Supervisor) Run(ctx context.Context, c *Command) error {
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	if !s.enter() {
+		return ErrStopped
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	defer context.AfterFunc(s.stopping, func() { cancel(ErrStopped) })()
+	t, streams, err := s.start(c)
+	if err != nil {
+		s.leave()
+		s.work.Done()
+		return err
+	}
+	stopRenewing := renew(t, c.Until)
+	defer stopRenewing()
+	copied := streams.copy(t.exited, cancel)
+	stopped := await(ctx, t, c.Signals, t.exited)
+	switch {
+	case stopped != nil:
+		stop(t, c)
+	case c.Until != nil:
+		late, cancel := context.WithTimeout(ctx, lateTime)
+		_ = await(late, t, c.Signals, t.empty) // What is left is stopped, whatever the reason.
+		cancel()
+		stop(t, c)
+	}
+	s.leave()
+	outputErr := copied()
+	go s.watchLeftovers(t, outputErr != nil)
+	return cmp.Or(stopped, outputErr, t.result)
+}
+
+// enter counts a command, and reports whether it may begin.
+func (s *Supervisor) enter() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.stopping.Err() != nil {
+		return false
+	}
+	s.running++
+	s.work.Add(1)
+	return true
+}
+
+func (s *Supervisor) leave() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.running--
+}
+
+func (s *Supervisor) start(c *Command) (*tree, *streams, error) {
+	streams, err := openStreams(c)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer streams.closeTheirs()
+	t, err := s.roots.start(c, streams.theirs)
+	if err != nil {
+		streams.closeOurs()
+		return nil, nil, err
+	}
+	return t, streams, nil
+}
+
+// watchLeftovers waits for the processes that a command has left in the background. Those that
+// have not detached themselves get lateTime, and daemons last as long as the supervisor.
+func (s *Supervisor) watchLeftovers(t *tree, atOnce bool) {
+	defer s.work.Done()
+	if !atOnce && !closedWithin(s.stopping, t.empty, lateTime) && s.stopping.Err() == nil {
+		t.killAttached()
+		select {
+		case <-t.empty:
+		case <-s.stopping.Done():
+		}
+	}
+	stop(t, &Command{})
+}
+
+// await passes on signals until done is closed. It returns the cause if ctx ends first.
+func await(ctx context.Context, t *tree, signals <-chan os.Signal, done <-chan struct{}) error {
+	for !isClosed(done) {
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case sig := <-signals:
+			t.signal(sig)
+		}
+	}
+	return nil
+}
+
+// stop ends a tree, and returns when none of its processes is left.
+func stop(t *tree, c *Command) {
+	grace := graceTime
+	if c.Until != nil {
+		grace = min(grace, c.Until()-killBefore-bootclock.Now())
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), grace)
+	defer cancel()
+	t.signal(syscall.SIGTERM)
+	if await(ctx, t, c.Signals, t.empty) != nil {
+		t.signal(os.Kill)
+	}
+	<-t.empty
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// closedWithin waits until c is closed, for at most d and until ctx ends.
+func closedWithin(ctx context.Context, c <-chan struct{}, d time.Duration) bool {
+	select {
+	case <-c:
+		return true
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return false
+}

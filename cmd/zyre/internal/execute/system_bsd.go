@@ -1,0 +1,19 @@
+//go:build unix && !linux
+
+package execute
+
+import (
+	"os"
+	"syscall"
+)
+
+// guardsAdopt is false: here, orphans are found by their process group and their environment.
+const guardsAdopt = false
+
+func selfPath() (string, error) { return os.Executable() }
+
+func becomeGuard() bool { return false }
+
+func commandAttr(group int) *syscall.SysProcAttr {
+	return &syscall.SysProcAttr{Setpgid: true, Pgid: group}
+}

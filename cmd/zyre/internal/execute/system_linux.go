@@ -1,0 +1,76 @@
+package execute
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// guardsAdopt says that the guard of a command is an ancestor of all its processes.
+const guardsAdopt = true
+
+// selfPath returns a path of this very program, also after an update has replaced its file.
+func selfPath() (string, error) {
+	const self = "/proc/self/exe"
+	if _, err := os.Stat(self); err != nil {
+		return os.Args[0], nil //nolint:nilerr // Without /proc, this is the only hint.
+	}
+	return self, nil
+}
+
+// becomeGuard prepares this process and thread to start commands. It reports whether the process
+// will adopt their orphans.
+func becomeGuard() bool {
+	_ = os.WriteFile("/proc/self/comm", []byte(guardName), 0) // The name is only for people.
+	_ = unix.PthreadSigmask(unix.SIG_SETMASK, &unix.Sigset_t{}, nil)
+	return unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == nil
+}
+
+func commandAttr(group int) *syscall.SysProcAttr {
+	return &syscall.SysProcAttr{Setpgid: true, Pgid: group, Pdeathsig: syscall.SIGKILL}
+}
+
+// listProcesses returns nothing if /proc is missing, or has the numbers of another namespace.
+func listProcesses() []process {
+	if self, _ := os.Readlink("/proc/self"); self != strconv.Itoa(os.Getpid()) {
+		return nil
+	}
+	entries, _ := os.ReadDir("/proc") // What it has read before an error is still useful.
+	var all []process
+	for _, entry := range entries {
+		if p, ok := readProcess(entry.Name()); ok {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+func readProcess(name string) (p process, ok bool) {
+	id, err := strconv.Atoi(name)
+	if err != nil {
+		return p, false
+	}
+	stat, err := os.ReadFile("/proc/" + name + "/stat")
+	if err != nil {
+		return p, false // It has ended.
+	}
+	// The name of the program is in parentheses, and may have any character.
+	fields := string(stat[bytes.LastIndexByte(stat, ')')+1:])
+	var state string
+	_, err = fmt.Sscan(fields, &state, &p.parent, &p.group)
+	p.id = id
+	p.zombie = state == "Z"
+	return p, err == nil
+}
+
+// hasVariable reports whether a process was started with a setting in its environment.
+func hasVariable(id int, setting string) bool {
+	env, _ := os.ReadFile(fmt.Sprintf("/proc/%d/environ", id)) // It may be another user's.
+	return slices.Contains(strings.Split(string(env), "\x00"), setting)
+}

@@ -1,0 +1,33 @@
+package execute_test
+
+import (
+	"os/signal"
+	"syscall"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+)
+
+func TestTheJobOfALeaseHasTheTerminal(t *testing.T) {
+	if signal.Ignored(syscall.SIGHUP) || signal.Ignored(syscall.SIGINT) {
+		t.Skip("zyre would think that it was started by nohup")
+	}
+	forEach(t, []user{hold}, func(r *trial) {
+		keys, tty := clitest.OpenPTY(r.t)
+		r.prepare(`trap 'echo INT >&8' INT; read line </dev/tty; test -t 0 && echo $line >&8; until read line <&9; do :; done; exit 3`)
+		r.zyre.Stdin = tty
+		r.zyre.SysProcAttr.Setctty = true
+		r.launch()
+		keys.WriteString("typed\n")
+		if line := r.hear(); line != "typed" {
+			r.t.Fatalf("the job has read %q", line)
+		}
+		keys.WriteString("\x03")
+		r.wantPrinted(r.output, "waiting for the command")
+		r.told.WriteString("end\n")
+		if rest := r.wantNoneLeft(); rest != "INT\n" {
+			r.t.Errorf("one Ctrl-C has arrived as %q", rest)
+		}
+		r.wantExit(3)
+	})
+}

@@ -1,0 +1,37 @@
+//go:build unix
+
+package execute
+
+import (
+	"os"
+	"os/signal"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// detached says that zyre was started by nohup, or in the background of a script. It is read
+// before main asks for these signals.
+var detached = signal.Ignored(syscall.SIGHUP) || signal.Ignored(syscall.SIGINT)
+
+// terminalGroup returns zyre's process group if that is a job of a terminal, and otherwise zero.
+// A command in this group can read the terminal, and gets Ctrl-C and Ctrl-Z, as under flock.
+func terminalGroup() int {
+	_, hasTerminal := foregroundGroup()
+	if !hasTerminal || detached || len(listProcesses()) == 0 {
+		return 0
+	}
+	own, _ := unix.Getpgid(0) // It cannot fail for this process.
+	return own
+}
+
+// foregroundGroup returns the process group that gets the keys of zyre's terminal.
+func foregroundGroup() (group int, ok bool) {
+	tty, err := os.Open("/dev/tty")
+	if err != nil {
+		return 0, false
+	}
+	defer tty.Close()
+	group, err = unix.IoctlGetInt(int(tty.Fd()), unix.TIOCGPGRP)
+	return group, err == nil
+}

@@ -1,0 +1,113 @@
+package execute
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/windows"
+)
+
+// roots is empty on Windows, where the system ends a tree when zyre dies.
+type roots struct{}
+
+func (*roots) close() {}
+
+// A tree is the process of a command, and all that this has started.
+type tree struct {
+	exited chan struct{} // closed when the command's own process has exited
+	result error         // set before that
+	empty  chan struct{} // closed when no process is left
+
+	guard *guard        // only for the job of a lease
+	woken chan struct{} // has a value after the processes were killed
+
+	mu  sync.Mutex
+	job jobObject // guarded by mu; zero once it is closed
+}
+
+// start starts a command with these files.
+func (*roots) start(c *Command, files [3]*os.File) (*tree, error) {
+	job, err := newJobObject()
+	if err != nil {
+		return nil, fmt.Errorf("making a Job Object for the command: %w", err)
+	}
+	t := &tree{exited: make(chan struct{}), empty: make(chan struct{}), woken: make(chan struct{}, 1), job: job}
+	cmd := exec.Command(c.Args[0], c.Args[1:]...)
+	cmd.Env = append(os.Environ(), c.Env...)
+	cmd.Stdin = files[0]
+	cmd.Stdout = files[1]
+	cmd.Stderr = files[2]
+	// The process must be in the job before it can start another.
+	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_SUSPENDED}
+	if c.Until == nil {
+		cmd.SysProcAttr.CreationFlags |= windows.CREATE_NEW_PROCESS_GROUP // Ctrl-C is for zyre alone.
+	} else {
+		t.guard, err = startGuard(job, c.Until())
+	}
+	if err == nil {
+		err = job.start(cmd)
+	}
+	if err != nil {
+		t.close()
+		return nil, err
+	}
+	go t.follow(cmd)
+	return t, nil
+}
+
+// follow waits for the command, and then for its descendants.
+func (t *tree) follow(cmd *exec.Cmd) {
+	t.result = cmd.Wait()
+	if exit, ok := errors.AsType[*exec.ExitError](t.result); ok {
+		t.result = &FailedError{Code: exit.ExitCode()}
+		if t.guard != nil && exit.ExitCode() == codeOverdue {
+			t.result = ErrOverdue
+		}
+	}
+	close(t.exited)
+	for pause := time.Millisecond; t.job.hasProcesses(); pause = min(2*pause, time.Second) {
+		select {
+		case <-time.After(pause):
+		case <-t.woken:
+			pause = time.Millisecond
+		}
+	}
+	t.close()
+	close(t.empty)
+}
+
+func (t *tree) close() {
+	if t.guard != nil {
+		t.guard.dismiss()
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.job.close()
+	t.job = 0
+}
+
+// signal ends all processes at once, because Windows has no way to ask them. The exception is
+// Ctrl-C, which they have got from the console.
+func (t *tree) signal(sig os.Signal) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if sig == os.Interrupt || t.job == 0 {
+		return
+	}
+	t.job.kill(codeKilled)
+	select {
+	case t.woken <- struct{}{}:
+	default:
+	}
+}
+
+// killAttached does nothing: Windows does not tell daemons from other processes.
+func (*tree) killAttached() {}
+
+// extend tells the guard a new result of Command.Until.
+func (t *tree) extend(until time.Duration) { t.guard.tell(until) }

@@ -41,6 +41,17 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 	return fmt.Errorf("content: %q: %w", name, err)
 }
 
+// followRename renames a file of the sender, or its folder, if the sender has changed only the
+// case of that name and the file system ignores case.
+func (b *inbox) followRename(want filemq.Entry) error {
+	return fileguard.FollowRename(b.Store, want, func(r fileguard.Rename) error {
+		if !b.senders.owns(r.Cause, b.sender) && !b.senders.Missing(r.Cause) {
+			return fmt.Errorf("this file system takes it for %q: %w", r.Cause, errTaken)
+		}
+		return b.senders.Follow(r)
+	})
+}
+
 // quickDigest returns a Digester that trusts the store while size, time and inode are the same.
 // It still reads a file that seems to be next already, because no commit would check that one.
 func (b *inbox) quickDigest(next filemq.SHA256) fileguard.Digester {

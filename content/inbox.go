@@ -97,10 +97,13 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(conte
 	if err != nil {
 		return nil, err
 	}
+	want.Path = name
+	if err := b.followRename(want); err != nil {
+		return nil, err
+	}
 	if err := b.precheck(ctx, name, want.SHA256); err != nil {
 		return nil, err
 	}
-	want.Path = name
 	if b.ask != nil && !b.ask(ctx, want) {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()

@@ -56,11 +56,28 @@ func (s *Server) publish(mount int, st *State, all bool) {
 		}
 		in.Entries = append(in.Entries, e)
 	}
+	if all {
+		in.Entries = deletionsFirst(in.Entries)
+	}
 	s.mu.Lock()
 	defer s.unlockAndWait()
 	if !s.stopped {
 		s.step(in)
 	}
+}
+
+// deletionsFirst returns the entries with the deletions in front. A deletion may free the name
+// of another entry: a folder's, or one that differs only in case.
+func deletionsFirst(entries []Entry) []Entry {
+	sorted := make([]Entry, 0, len(entries))
+	for _, deleted := range []bool{true, false} {
+		for _, e := range entries {
+			if e.Deleted == deleted {
+				sorted = append(sorted, e)
+			}
+		}
+	}
+	return sorted
 }
 
 // sleep waits, and reports false if ctx ends first.

@@ -42,7 +42,7 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 		return err
 	}
 	made, err := s.files.makeFolders(entry.Path)
-	for _, dir := range made {
+	for dir := path.Dir(entry.Path); err == nil && dir != "."; dir = path.Dir(dir) {
 		s.caseExact[dir] = true
 	}
 	if err == nil {

@@ -40,7 +40,8 @@ type Config struct {
 	// report changes, and between two checks of files behind links. If zero, it is
 	// DefaultScan. After a slow scan, the next one waits ten times as long as the scan
 	// took. If the system reports changes, the whole folder is scanned 30 times less
-	// often.
+	// often, and a large one up to 600 times. Of more than 50 files behind links, each check
+	// covers those that the system reports, and some of the others in turn.
 	Scan time.Duration
 	// Snapshot is the interval at which the present content of a file that keeps
 	// changing, such as a log, is published. If zero, such a file is published once it

@@ -34,7 +34,7 @@ func isCurrent(st, published stamp, growing bool) bool {
 
 // Open implements filemq.Source. The error matches filemq.ErrChanged if the file has
 // changed and is not published again yet.
-func (s *Store) Open(_ context.Context, name string) (filemq.Content, error) {
+func (s *Store) Open(ctx context.Context, name string) (filemq.Content, error) {
 	if err := s.rules.check(name); err != nil {
 		return nil, err
 	}
@@ -44,6 +44,9 @@ func (s *Store) Open(_ context.Context, name string) (filemq.Content, error) {
 	r := s.index.get(name)
 	if r == nil || r.entry.Deleted {
 		return nil, fmt.Errorf("dirstore: %q: %w", name, fs.ErrNotExist)
+	}
+	if r.at == inMemory {
+		return s.memory.Open(ctx, name)
 	}
 	return s.openRecord(r, nil)
 }

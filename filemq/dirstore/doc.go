@@ -32,7 +32,8 @@
 // All access goes through an os.Root, so no name or link leads out of the folder. A Store
 // refuses names that the system would change or interpret, names with a segment that
 // begins with a dot, names that end in .ln, and names that the file system treats as
-// equal to another existing name.
+// equal to another existing name. If that name differs only in case, and was deleted or has
+// the same content, the Store renames its file or folder instead.
 //
 // # Stored data
 //
@@ -46,6 +47,6 @@
 // # Goroutines
 //
 // A Store has one goroutine that scans the folder and reads new files, and one that
-// receives the changes that the system reports, beside that of fsnotify. A large file
-// needs one more while it is read or written. Close ends them.
+// receives the changes that the system reports, beside that of fsnotify. Many files behind
+// links need two more, and a large file one while it is read or written. Close ends them.
 package dirstore

@@ -15,16 +15,24 @@ import (
 )
 
 // folder has the files below a root. No access leaves the root, even if links on the way
-// change meanwhile. Names have slashes.
+// change meanwhile. Names have slashes. A store without a folder has no root, and finds no file.
 type folder struct{ root *os.Root }
 
 // errNotFile means that a name belongs to a folder, a link, a device or a pipe.
 var errNotFile = errors.New("not a regular file")
 
+// lstat describes a name, and does not follow it if it is a link.
+func (f folder) lstat(name string) (fs.FileInfo, error) {
+	if f.root == nil {
+		return nil, fs.ErrNotExist
+	}
+	return f.root.Lstat(filepath.FromSlash(name))
+}
+
 // stamp returns the stamp of a file. The error matches errNotFile, or fs.ErrNotExist,
 // also if a part of the path is not a folder.
 func (f folder) stamp(name string) (stamp, error) {
-	info, err := f.root.Lstat(filepath.FromSlash(name))
+	info, err := f.lstat(name)
 	switch {
 	case err != nil && !errors.Is(err, fs.ErrNotExist) && f.pathBlocked(name):
 		return stamp{}, fmt.Errorf("%q: %w", name, fs.ErrNotExist)
@@ -43,7 +51,7 @@ func (f folder) pathBlocked(name string) bool {
 		if r != '/' {
 			continue
 		}
-		if info, err := f.root.Lstat(filepath.FromSlash(name[:i])); err != nil || !info.IsDir() {
+		if info, err := f.lstat(name[:i]); err != nil || !info.IsDir() {
 			return err == nil
 		}
 	}
@@ -53,6 +61,9 @@ func (f folder) pathBlocked(name string) bool {
 // open opens a regular file for reading. It follows links that stay below the root, so
 // the caller has to compare the stamp.
 func (f folder) open(name string) (*os.File, stamp, error) {
+	if f.root == nil {
+		return nil, stamp{}, fs.ErrNotExist
+	}
 	file, err := f.root.OpenFile(filepath.FromSlash(name), os.O_RDONLY|nonblock, 0)
 	if err != nil {
 		return nil, stamp{}, err
@@ -69,7 +80,7 @@ func (f folder) open(name string) (*os.File, stamp, error) {
 
 // isFolder reports whether name is a folder, and not a link to one.
 func (f folder) isFolder(name string) bool {
-	info, err := f.root.Lstat(filepath.FromSlash(name))
+	info, err := f.lstat(name)
 	return err == nil && info.IsDir()
 }
 
@@ -119,14 +130,16 @@ func (f folder) makeFolders(name string) (changed []string, err error) {
 	return changed, nil
 }
 
-// prune removes the folders of a removed file that are empty. A file or a link that has
-// taken the place of a folder stays.
-func (f folder) prune(name string) {
+// prune removes the folders of a removed file that are empty, and returns them. A file or a
+// link that has taken the place of a folder stays.
+func (f folder) prune(name string) (removed []string) {
 	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
 		if !f.isFolder(dir) || f.root.Remove(filepath.FromSlash(dir)) != nil {
-			return
+			break
 		}
+		removed = append(removed, dir)
 	}
+	return removed
 }
 
 // sync flushes a folder, so that new names in it are still there after a crash of the
@@ -149,6 +162,9 @@ func flushed(err error) error {
 	}
 	return err
 }
+
+// errSpelling means that the file system takes a name for another one that exists.
+var errSpelling = fmt.Errorf("exists in another spelling, which is the same name to this file system: %w", fs.ErrExist)
 
 // nameConflict returns an error if a file can't have a name because something else has
 // it, because a part of the path is a file, or because the file system treats another
@@ -176,7 +192,7 @@ func (f folder) nameConflict(name string, known func(string) bool) error {
 		}
 		listed, err := f.listed(part)
 		if err == nil && !listed {
-			err = fmt.Errorf("%q exists in another spelling, which is the same name to this file system: %w", part, fs.ErrExist)
+			err = fmt.Errorf("%q %w", part, errSpelling)
 		}
 		if err != nil {
 			return err

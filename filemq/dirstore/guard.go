@@ -11,7 +11,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/fileguard"
 )
 
-func init() { fileguard.FirstDigests = firstDigests }
+func init() {
+	fileguard.FirstDigests = firstDigests
+	fileguard.FollowRename = func(store filemq.Store, want filemq.Entry, before func(fileguard.Rename) error) error {
+		return store.(*Store).followRename(want, before)
+	}
+}
 
 // askGuard asks the guard of ctx, if there is one, whether a file may be replaced or deleted.
 // Call recheck right before that step: it fails if a file is there that the guard has not seen.

@@ -29,6 +29,14 @@ type record struct {
 	lastScan uint64 // number of the last scan that found it
 }
 
+// size returns the bytes of the file, or 0 if r is nil or a deletion.
+func (r *record) size() int64 {
+	if r == nil || r.entry.Deleted {
+		return 0
+	}
+	return max(r.entry.Size, 0)
+}
+
 // index has the records of a store, and the order of their changes.
 type index struct {
 	deletions int // maximum number of remembered deletions
@@ -39,6 +47,7 @@ type index struct {
 	rev     filemq.Revision    // revision of the last change
 	oldest  filemq.Revision    // changes up to this revision were forgotten
 	files   int                // number of records that are not deletions
+	size    int64              // bytes of all files
 	changed chan struct{}      // closed with the next change
 	journal *journal           // nil if the store is read-only
 }
@@ -77,28 +86,42 @@ func (x *index) markSeen(path string, scan uint64) *record {
 	return r
 }
 
-// notSeenSince returns the files that a scan has not found.
-func (x *index) notSeenSince(scan uint64) (paths []string) {
+// notSeenSince returns the files that a scan has not found. It leaves out those behind links
+// unless linked is true.
+func (x *index) notSeenSince(scan uint64, linked bool) (paths []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for path, r := range x.records {
-		if !r.entry.Deleted && r.lastScan != scan {
+		if !r.entry.Deleted && r.lastScan != scan && (linked || r.at.link == "") {
 			paths = append(paths, path)
 		}
 	}
 	return paths
 }
 
-// below returns the files of a folder and its folders.
-func (x *index) below(folder string) (paths []string) {
+// below returns the files in some folders, and in their folders.
+func (x *index) below(folders map[string]bool) (paths []string) {
+	if len(folders) == 0 {
+		return nil
+	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for path, r := range x.records {
-		if !r.entry.Deleted && len(path) > len(folder) && path[len(folder)] == '/' && path[:len(folder)] == folder {
+		if !r.entry.Deleted && within(path, folders) {
 			paths = append(paths, path)
 		}
 	}
 	return paths
+}
+
+// within reports whether a file is in one of the folders, or below it.
+func within(name string, folders map[string]bool) bool {
+	for i := range len(name) {
+		if name[i] == '/' && folders[name[:i]] {
+			return true
+		}
+	}
+	return folders["."]
 }
 
 // linked returns the files behind links.
@@ -121,15 +144,10 @@ func (x *index) count() int {
 }
 
 // bytes returns the size of all files except one.
-func (x *index) bytes(except string) (sum int64) {
+func (x *index) bytes(except string) int64 {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for path, r := range x.records {
-		if path != except && !r.entry.Deleted {
-			sum += max(r.entry.Size, 0)
-		}
-	}
-	return sum
+	return x.size - x.records[except].size()
 }
 
 // put sets the record of a name. It counts as a change only if the entry differs.
@@ -164,6 +182,7 @@ func (x *index) set(r *record) {
 	if !r.entry.Deleted {
 		x.files++
 	}
+	x.size += r.size() - old.size()
 	x.records[path] = r
 	if old != nil && sameEntry(&old.entry, &r.entry) {
 		r.rev, r.lastScan = old.rev, old.lastScan

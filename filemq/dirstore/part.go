@@ -133,7 +133,10 @@ func (s *Store) Partials(context.Context) ([]filemq.Begun, error) {
 
 // Create implements filemq.Store. The error matches filemq.ErrFull if the file is larger
 // than the room that is left.
-func (s *Store) Create(_ context.Context, want filemq.Entry) (filemq.Partial, error) {
+func (s *Store) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
+	if s.memory != nil {
+		return s.createInMemory(ctx, want)
+	}
 	return s.create(want, false)
 }
 
@@ -208,6 +211,12 @@ func (s *Store) mayCreate(want *filemq.Entry) error {
 	}
 	if err := s.Moved(); err != nil {
 		return wrap(want.Path, err)
+	}
+	if err := s.Conflict(want.Path); !errors.Is(err, errSpelling) {
+		return err
+	}
+	if err := s.followRename(*want, nil); err != nil {
+		return err
 	}
 	return s.Conflict(want.Path)
 }

@@ -6,27 +6,30 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// publishQuiet publishes the files that have not changed for long enough, small ones
-// first. It returns when to call it again, at the latest by.
+// publishQuiet publishes the files that have not changed for long enough: deletions, then
+// small files, then large ones. It returns when to call it again, at the latest by.
 func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 	type ripe struct {
 		name string
 		pendingFile
 	}
 	now := time.Now()
+	l.awaitOldSpellings()
 	var due []ripe
 	for name, w := range l.pending {
 		if !w.due.After(now) || l.snapshotDue(w, now) {
 			due = append(due, ripe{name, w})
 		}
 	}
+	l.spellings.forget()
 	slices.SortFunc(due, func(a, b ripe) int {
-		return cmp.Or(cmp.Compare(a.at.stamp.size, b.at.stamp.size), cmp.Compare(a.name, b.name))
+		return cmp.Or(cmp.Compare(a.at.rank(), b.at.rank()), cmp.Compare(a.name, b.name))
 	})
 	for _, r := range due {
 		if ctx.Err() != nil {
@@ -42,6 +45,34 @@ func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 		}
 	}
 	return by
+}
+
+// rank orders the changes of one round.
+func (at fileState) rank() int64 {
+	if at == missing {
+		return -1
+	}
+	return at.stamp.size
+}
+
+// awaitOldSpellings holds a file back while the deletion of a name is pending that differs from
+// its own only in case. To some receivers, the two are one name.
+func (l *scanner) awaitOldSpellings() {
+	leaving := map[string]time.Time{}
+	for name, w := range l.pending {
+		if w.at == missing {
+			leaving[strings.ToLower(name)] = w.due
+		}
+	}
+	if len(leaving) == 0 {
+		return
+	}
+	for name, w := range l.pending {
+		if due := leaving[strings.ToLower(name)]; w.at != missing && due.After(w.due) {
+			w.due = due
+			l.pending[name] = w
+		}
+	}
 }
 
 // waiting reports whether a file will soon be published as it is now. It warns of those
@@ -70,14 +101,19 @@ func (l *scanner) snapshotDue(w pendingFile, now time.Time) bool {
 	return l.s.cfg.Snapshot > 0 && w.at != missing && now.Sub(w.since) >= l.s.cfg.Snapshot
 }
 
+// isOldSpelling reports whether a pending name only leads to a file that has another name.
+func (l *scanner) isOldSpelling(name string, w pendingFile) bool {
+	if w.at == missing {
+		return !l.spellings.exact(name) // names may be equal in other ways than by case
+	}
+	return l.spellings.differs(name)
+}
+
 // publishOne publishes the present content of a name, if it is still that of w.
 func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 	at, ok := l.stat(name)
-	if ok && at != missing && w.at == missing && at.link == "" {
-		// If the file system ignores case, this may be another name.
-		if listed, err := l.s.files.listed(name); err == nil && !listed {
-			at = missing
-		}
+	if at != missing && at.link == "" && l.isOldSpelling(name, w) {
+		at = missing
 	}
 	now := time.Now()
 	r := l.s.index.get(name)
@@ -214,11 +250,8 @@ func (l *scanner) replace(name string, r, next *record) {
 		return
 	}
 	if next.entry.Deleted {
-		if _, err := l.s.stat(name); err == nil && l.s.index.get(name) == r {
-			// The file is back, or always existed with another spelling.
-			if listed, err := l.s.files.listed(name); err != nil || listed {
-				return
-			}
+		if at, err := l.s.stat(name); err == nil && at.link == "" && l.spellings.exact(name) {
+			return // the file is back
 		}
 		if r == nil || r.entry.Deleted {
 			return

@@ -11,8 +11,8 @@ import (
 )
 
 // Link publishes the file at path under a name, until Unlink or Close. The file may be
-// outside the folder and of Config.Links, and is not copied. It is checked every
-// Config.Scan, and its changes are published. Symbolic links are followed. A file of that
+// outside the folder and of Config.Links, and is not copied. Its changes are
+// published: see Config.Scan. Symbolic links are followed. A file of that
 // name in the folder hides it. The error matches engine.ErrName or fs.ErrNotExist, or
 // says why the file can't be read.
 func (s *Store) Link(name, path string) error {
@@ -81,8 +81,8 @@ func (s *Store) elsewhere() []string {
 	s.mu.Lock()
 	names := slices.Collect(maps.Keys(s.direct))
 	s.mu.Unlock()
-	if len(s.links) > 0 || len(names) > 0 {
-		names = append(names, s.index.linked()...)
+	if len(s.links) > 0 {
+		names = sortUnique(append(names, s.index.linked()...))
 	}
 	return names
 }

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
 )
 
 // Store is a folder as a filemq.Store. Its methods are safe for concurrent use.
@@ -22,7 +24,8 @@ type Store struct {
 	rules       nameRules
 	log         *slog.Logger
 	files       folder
-	partDir     folder // partFolder, kept open to avoid looking up its path
+	partDir     folder          // partFolder, kept open to avoid looking up its path
+	memory      *memstore.Store // has the delivered files if there is no folder; otherwise nil
 	links       links
 	lock        *os.File // nil if read-only
 	index       *index
@@ -74,20 +77,20 @@ func Open(cfg Config) (*Store, error) {
 	if cfg.AllNames && len(cfg.Links) > 0 {
 		return nil, errors.New("dirstore: AllNames publishes link files themselves, so Links must be empty")
 	}
-	dir, err := filepath.Abs(cfg.Dir)
+	files, err := openFolder(&cfg)
 	if err != nil {
 		return nil, fmt.Errorf("dirstore: %w", err)
 	}
-	cfg.Dir = dir
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return nil, fmt.Errorf("dirstore: %w", err)
-	}
+	dir := cfg.Dir
 	ctx, stop := context.WithCancel(context.Background())
 	s := &Store{
-		cfg: cfg, rules: cfg.rules(), log: cfg.Logger.With("folder", dir), files: folder{root}, index: newIndex(cfg.Deletions),
+		cfg: cfg, rules: cfg.rules(), log: cfg.Logger.With("folder", dir), files: files, index: newIndex(cfg.Deletions),
 		ready: make(chan struct{}), closed: ctx.Done(), stop: stop, done: make(chan struct{}), parts: map[string]*part{}, caseExact: map[string]bool{},
 		direct: map[string]string{}, toCheck: map[string]bool{}, wake: make(chan struct{}, 1), idle: make(chan struct{}),
+	}
+	if files.root == nil {
+		s.log = cfg.Logger
+		s.memory = newMemory()
 	}
 	if err := s.load(); err != nil {
 		stop()
@@ -101,10 +104,23 @@ func Open(cfg Config) (*Store, error) {
 	return s, nil
 }
 
+// openFolder opens cfg.Dir, and makes that path absolute.
+func openFolder(cfg *Config) (files folder, err error) {
+	if cfg.Dir == filecopy.NoFolder {
+		cfg.Dir = ""
+		return files, nil
+	}
+	cfg.Dir, err = filepath.Abs(cfg.Dir)
+	if err == nil {
+		files.root, err = os.OpenRoot(cfg.Dir)
+	}
+	return files, err
+}
+
 // load opens the store's own files.
 func (s *Store) load() error {
 	var err error
-	if s.links, err = openLinks(s.cfg.Links); err != nil || s.cfg.ReadOnly {
+	if s.links, err = openLinks(s.cfg.Links); err != nil || s.cfg.ReadOnly || s.memory != nil {
 		return err
 	}
 	for _, dir := range []string{ownFolder, partFolder} {
@@ -142,7 +158,10 @@ func (s *Store) release() error {
 	if s.partDir.root != nil {
 		err = errors.Join(err, s.partDir.root.Close())
 	}
-	return errors.Join(err, s.files.root.Close())
+	if s.files.root != nil {
+		err = errors.Join(err, s.files.root.Close())
+	}
+	return err
 }
 
 // Close closes the store, and every open Partial. Waiting and later calls return an error
@@ -182,6 +201,9 @@ var ErrMoved = errors.New("dirstore: folder was moved or replaced")
 // disk was mounted there. The Store keeps publishing the folder that it has open, and
 // delivers nothing to it. To use the new one, close it and call Open.
 func (s *Store) Moved() error {
+	if s.files.root == nil {
+		return nil
+	}
 	have, err := s.files.root.Stat(".")
 	if err != nil {
 		return fmt.Errorf("dirstore: %w", err)
@@ -246,6 +268,9 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 	if s.cfg.ReadOnly {
 		return errReadOnly
 	}
+	if s.memory != nil {
+		return s.deleteInMemory(ctx, name, at)
+	}
 	recheck, err := s.askGuard(ctx, name, filemq.SHA256{})
 	if err != nil {
 		return wrap(name, err)
@@ -270,7 +295,9 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 		return fmt.Errorf("dirstore: %q not deleted: %w", name, err)
 	}
 	s.index.put(&record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}})
-	s.files.prune(name)
+	for _, dir := range s.files.prune(name) {
+		delete(s.caseExact, dir)
+	}
 	s.checkSoon(name) // the file may have hidden a link
 	return s.settleDeletion(name)
 }

@@ -40,12 +40,23 @@ type watch struct {
 	done  chan struct{} // closed when the goroutine has ended
 
 	mu      sync.Mutex
-	dirty   map[string]bool // guarded by mu; changed files and folders; true for a watched folder
-	all     bool            // guarded by mu; changes were lost, so everything has to be scanned
-	failed  error           // guarded by mu; why folders are not watched
-	folders map[string]int  // guarded by mu; watched folders, with their cost
-	cost    int             // guarded by mu; sum of folders, up to maxCost()
+	changes changes        // guarded by mu
+	failed  error          // guarded by mu; why folders are not watched
+	folders map[string]int // guarded by mu; watched folders, with their cost
+	cost    int            // guarded by mu; sum of folders, up to maxCost()
 }
+
+// changes are what a watch has collected.
+type changes struct {
+	names   map[string]bool // changed files and folders; true if the name was removed or renamed
+	folders map[string]bool // watched folders that were removed
+	all     bool            // there are too many names, so everything has to be scanned
+	// stale means that a folder was renamed, or may have been. The system keeps watching it and
+	// the folders in it, but under their old paths. So the watch has to be replaced.
+	stale bool
+}
+
+func noChanges() changes { return changes{names: map[string]bool{}, folders: map[string]bool{}} }
 
 // newWatch starts the goroutine that receives changes from the system. It fails if the
 // system has none, or allows no more.
@@ -56,9 +67,12 @@ func newWatch(dir string, rules nameRules) (*watch, error) {
 	}
 	w := &watch{
 		dir: dir, rules: rules, from: from, wake: make(chan struct{}, 1), done: make(chan struct{}),
-		dirty: map[string]bool{}, folders: map[string]int{},
+		changes: noChanges(), folders: map[string]int{},
 	}
-	go w.run()
+	go func() {
+		defer close(w.done)
+		forward(from, w.take, w.markMissed)
+	}()
 	return w, nil
 }
 
@@ -69,9 +83,9 @@ func (w *watch) close() error {
 	return err
 }
 
-func (w *watch) run() {
-	defer close(w.done)
-	events, errs := w.from.Events, w.from.Errors
+// forward passes on what a watcher reports, until it is closed.
+func forward(from *fsnotify.Watcher, take func(fsnotify.Event), missed func()) {
+	events, errs := from.Events, from.Errors
 	for events != nil || errs != nil {
 		select {
 		case ev, ok := <-events:
@@ -79,13 +93,13 @@ func (w *watch) run() {
 				events = nil
 				continue
 			}
-			w.take(ev)
+			take(ev)
 		case _, ok := <-errs:
 			if !ok {
 				errs = nil
 				continue
 			}
-			w.markMissed() // usually an overflow
+			missed() // usually an overflow
 		}
 	}
 }
@@ -102,14 +116,16 @@ func (w *watch) take(ev fsnotify.Event) {
 		return
 	}
 	w.mu.Lock()
-	was := w.dirty[name]
-	if ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename) {
-		was = w.forget(name) || was
+	c := &w.changes
+	left := ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)
+	if left && w.forget(name) {
+		c.folders[name] = true
+		c.stale = c.stale || ev.Has(fsnotify.Rename)
 	}
-	if len(w.dirty) < maxDirty {
-		w.dirty[name] = was
+	if len(c.names) < maxDirty {
+		c.names[name] = c.names[name] || left
 	} else {
-		w.all = true
+		c.all = true
 	}
 	w.mu.Unlock()
 	w.wakeUp()
@@ -134,7 +150,7 @@ func (w *watch) forget(name string) bool {
 // markMissed records that changes were lost.
 func (w *watch) markMissed() {
 	w.mu.Lock()
-	w.all = true
+	w.changes.stale = true
 	w.mu.Unlock()
 	w.wakeUp()
 }
@@ -146,13 +162,13 @@ func (w *watch) wakeUp() {
 	}
 }
 
-// fetch returns the collected changes, and whether everything has to be scanned.
-func (w *watch) fetch() (dirty map[string]bool, all bool) {
+// fetch returns the collected changes.
+func (w *watch) fetch() changes {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	dirty, all = w.dirty, w.all
-	w.dirty, w.all = map[string]bool{}, false
-	return dirty, all
+	c := w.changes
+	w.changes = noChanges()
+	return c
 }
 
 // add watches one folder, "." or a name. The caller has to scan the folder afterwards:
@@ -161,6 +177,10 @@ func (w *watch) add(name string) {
 	w.mu.Lock()
 	_, known := w.folders[name]
 	full := w.cost >= maxCost()
+	if !known {
+		w.folders[name] = 1 // before the system can report that it was renamed
+		w.cost++
+	}
 	w.mu.Unlock()
 	if known {
 		return
@@ -173,10 +193,9 @@ func (w *watch) add(name string) {
 	defer w.mu.Unlock()
 	if err != nil {
 		w.failed = nameLimit(err)
-		return
+		w.cost -= w.folders[name]
+		delete(w.folders, name)
 	}
-	w.folders[name] = 1
-	w.cost++
 }
 
 // setCost sets the number of entries of a watched folder. If each entry has a cost and

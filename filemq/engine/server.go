@@ -49,12 +49,8 @@ func (s *Server) Stats() ServerStats {
 		st.Clients += int(bit(c.ready))
 		st.Behind += int(bit(c.ready && s.behind(c)))
 	}
-	for _, l := range s.tree.log {
-		if !l.superseded() {
-			st.Deletions += int(bit(l.file.entry.Deleted))
-			st.Files += int(bit(!l.file.entry.Deleted))
-		}
-	}
+	st.Files = s.tree.files
+	st.Deletions = s.tree.live - s.tree.files
 	return st
 }
 

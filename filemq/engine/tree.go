@@ -12,6 +12,7 @@ type tree struct {
 	log    []change
 	rev    uint64 // revision of the last change
 	live   int    // number of lines in log that are not superseded
+	files  int    // number of paths that are not deleted
 }
 
 // file is the present state of a path. The pointer stays the same while the path is
@@ -33,6 +34,7 @@ func (l *change) superseded() bool { return l.file.rev != l.rev }
 // set updates a path, and reports whether it has changed.
 func (t *tree) set(mount int, e Entry) bool {
 	f := t.byPath[e.Path]
+	t.files += int(bit(!e.Deleted)) - int(bit(f != nil && !f.entry.Deleted))
 	switch {
 	case f == nil:
 		f = &file{mount: mount}

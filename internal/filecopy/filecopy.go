@@ -1,8 +1,15 @@
-// Package filecopy lets the chat publish a copy of a file, without adding to the public names of
-// package content.
+// Package filecopy lets the chat publish a copy of a file, and package content publish without a
+// folder. It keeps both out of the public names.
 package filecopy
 
 import "context"
+
+// NoFolder is a dirstore.Config.Dir that no folder can have. Such a store publishes the files of
+// Link, and keeps up to MemoryBytes of delivered files in memory.
+const NoFolder = "\x00"
+
+// MemoryBytes bounds the copies in a store without a folder.
+const MemoryBytes = 256 << 20
 
 // Publish is like the method PublishTo of c, a *content.Content, but publishes the file as it is
 // now. It copies the file to the outbox, so that later changes, renames and deletions reach

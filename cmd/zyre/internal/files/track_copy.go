@@ -134,6 +134,9 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 
 // Create implements filemq.Store.
 func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
+	if err := fileguard.FollowRename(c.Store, want, c.receipts.Follow); err != nil {
+		return nil, err
+	}
 	p, err := c.Store.Create(ctx, want)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,26 @@
+package dirstore
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
+)
+
+func TestAStoreWithoutAFolderBoundsItsMemory(t *testing.T) {
+	s := open(t, Config{Dir: filecopy.NoFolder})
+	p, err := s.Create(t.Context(), filemq.Entry{Path: "large", Size: filemq.Unknown})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = p.WriteAt([]byte("x"), filecopy.MemoryBytes)
+	if !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "TMPDIR") {
+		t.Errorf("beyond the limit: %v", err)
+	}
+	if err := errors.Join(p.Discard(), deliver(t, s, "small", []byte("text"))); err != nil {
+		t.Fatal(err)
+	}
+	becomes(t, s, "small", "text")
+}

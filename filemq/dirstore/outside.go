@@ -1,0 +1,207 @@
+package dirstore
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/fsnotify/fsnotify"
+)
+
+// The number of files behind links that one check covers in turn: if the system reports changes
+// of all of them, and otherwise.
+const (
+	watchedPerCheck   = 50
+	unwatchedPerCheck = 1000
+)
+
+// outsideFiles knows the files behind links. If there are many, it has the system watch their
+// folders, so that they need not be checked all the time. The zero value is ready.
+type outsideFiles struct {
+	// Only the scanner uses these fields.
+	targets map[string]string // the path of each name
+	fresh   []string          // names that are not watched yet
+	turn    []string          // names that this round has not checked yet
+	folders map[string]string // the path without symbolic links of each watched folder
+	failed  bool              // some file is not watched
+	from    *fsnotify.Watcher // nil while there are few files
+	done    chan struct{}     // closed when the goroutine of from has ended
+
+	mu    sync.Mutex
+	names map[string][]string // guarded by mu; by watched path
+	dirty map[string]bool     // guarded by mu; watched paths that have changed
+	lost  bool                // guarded by mu; changes were lost, or a watched folder has moved
+}
+
+// checkOutside checks the files behind links that the system reports as changed, and some of the
+// others. One of those may have changed because a folder or a symbolic link on its path was
+// replaced. Then all files are checked and watched anew.
+func (l *scanner) checkOutside() {
+	o := &l.outside
+	if len(o.turn) == 0 {
+		o.turn = l.s.elsewhere()
+		if len(o.targets) > 2*len(o.turn) { // most of these links have ended
+			o.reset()
+		}
+	}
+	mayWatch := l.watching && !watchesEachFile
+	if mayWatch && len(o.targets) > watchedPerCheck {
+		l.checkNames(o.watchFresh())
+	}
+	changed, lost := o.fetch()
+	l.checkNames(changed)
+
+	n := watchedPerCheck
+	if o.from == nil || o.failed {
+		n = unwatchedPerCheck
+	}
+	n = min(n, len(o.turn))
+	waiting := len(l.pending)
+	l.checkNames(slices.DeleteFunc(o.turn[:n], l.isUnchanged))
+	o.turn = o.turn[n:]
+	unreported := o.from != nil && len(l.pending) > waiting
+	if lost || unreported {
+		o.reset()
+		l.checkNames(l.s.elsewhere())
+	}
+}
+
+// isUnchanged reports whether a file of Link is still what is published. It takes one system
+// call, where a check takes several.
+func (l *scanner) isUnchanged(name string) bool {
+	r := l.s.index.get(name)
+	if r == nil || !r.exact || r.at.link == "" || r.at.link != l.s.linkOf(name) {
+		return false
+	}
+	info, err := os.Stat(r.at.link)
+	return err == nil && stampOf(info) == r.at.stamp
+}
+
+// note records the path that a name has led to. It is empty for a file of the folder itself.
+func (o *outsideFiles) note(name, target string) {
+	if target == "" || o.targets[name] == target {
+		return
+	}
+	if o.targets == nil {
+		o.targets = map[string]string{}
+	}
+	if _, known := o.targets[name]; !known || o.from != nil {
+		o.fresh = append(o.fresh, name)
+	}
+	o.targets[name] = target
+}
+
+// watchFresh watches the files that are not watched yet, and returns their names. The caller has
+// to check them: changes are reported from here on.
+func (o *outsideFiles) watchFresh() []string {
+	if o.from == nil && !o.start() {
+		return nil
+	}
+	fresh := o.fresh
+	o.fresh = nil
+	for _, name := range fresh {
+		target := o.targets[name]
+		o.watch(name, target)
+		if info, err := os.Lstat(target); err == nil && info.Mode().IsRegular() {
+			continue
+		}
+		if behind, err := filepath.EvalSymlinks(target); err == nil {
+			o.watch(name, behind)
+		}
+	}
+	return fresh
+}
+
+// start starts to receive changes, and reports whether the system allows that.
+func (o *outsideFiles) start() bool {
+	from, err := fsnotify.NewWatcher()
+	if err != nil {
+		return false // the files are checked in turn
+	}
+	done := make(chan struct{})
+	o.from = from
+	o.done = done
+	o.folders = map[string]string{}
+	o.names = map[string][]string{}
+	o.dirty = map[string]bool{}
+	go func() {
+		defer close(done)
+		forward(from, o.take, o.markLost)
+	}()
+	return true
+}
+
+// watch has changes of a path reported as those of a name.
+func (o *outsideFiles) watch(name, target string) {
+	dir, base := filepath.Split(target)
+	if _, known := o.folders[dir]; !known {
+		o.folders[dir] = o.watchFolder(dir)
+	}
+	if o.folders[dir] == "" {
+		o.failed = true
+		return
+	}
+	watched := filepath.Join(o.folders[dir], base)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !slices.Contains(o.names[watched], name) {
+		o.names[watched] = append(o.names[watched], name)
+	}
+}
+
+// watchFolder returns the path under which a folder is watched, or "" if it is not. The system
+// reports each folder under one path only, however many lead to it.
+func (o *outsideFiles) watchFolder(dir string) string {
+	dir, err := filepath.EvalSymlinks(dir)
+	if err != nil || len(o.folders) >= maxFolders || o.from.Add(dir) != nil {
+		return ""
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if _, known := o.names[dir]; !known {
+		o.names[dir] = nil
+	}
+	return dir
+}
+
+// take records one change.
+func (o *outsideFiles) take(ev fsnotify.Event) {
+	changed := filepath.Clean(ev.Name)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	names, watched := o.names[changed]
+	isFolder := watched && names == nil
+	switch {
+	case isFolder && (ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)):
+		o.lost = true
+	case watched:
+		o.dirty[changed] = true
+	}
+}
+
+func (o *outsideFiles) markLost() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.lost = true
+}
+
+// fetch returns the names that the system has reported, and whether it may have missed some.
+func (o *outsideFiles) fetch() (names []string, lost bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for changed := range o.dirty {
+		names = append(names, o.names[changed]...)
+	}
+	clear(o.dirty)
+	return names, o.lost
+}
+
+// reset ends all watches and forgets the paths. Files are noted again when they are checked.
+func (o *outsideFiles) reset() {
+	if o.from != nil {
+		_ = o.from.Close() // it reports nothing more either way
+		<-o.done
+	}
+	*o = outsideFiles{turn: o.turn}
+}

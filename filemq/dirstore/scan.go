@@ -1,0 +1,133 @@
+package dirstore
+
+import (
+	"context"
+	"io/fs"
+	"math"
+	"path"
+	"time"
+)
+
+// watchedScanFactor is how many times less often a folder is scanned if the system
+// reports its changes.
+const watchedScanFactor = 30
+
+// scanPauseFactor times the duration of a scan is the least time to the next one.
+const scanPauseFactor = 10
+
+// restPauseFactor times the duration of a scan is the time to the next one if the system reports
+// changes, so that a large folder costs little at rest. maxRestFactor times the usual time
+// bounds that.
+const (
+	restPauseFactor = 1000
+	maxRestFactor   = 20
+)
+
+// scan checks the whole folder, and returns when to do so again.
+func (l *scanner) scan(ctx context.Context) time.Time {
+	begin := time.Now()
+	if l.s.files.root == nil {
+		return begin.Add(math.MaxInt64)
+	}
+	l.scans++
+	if l.watch != nil {
+		l.watch.restart()
+	}
+	folders := map[string]bool{".": true}
+	blind := l.walk(ctx, ".", func(name string, at fileState) {
+		folders[path.Dir(name)] = true
+		if r := l.s.index.markSeen(name, l.scans); r == nil || r.at != at || !r.exact {
+			l.compare(name, at, begin)
+		}
+	})
+	if ctx.Err() != nil {
+		return begin
+	}
+	// A scan does not see the files of Link. A journal may have some that are no longer set.
+	mayBeStale := l.scans == 1 || len(l.s.links) > 0
+	for _, name := range l.s.index.notSeenSince(l.scans, mayBeStale) {
+		if !within(name, blind) {
+			l.compare(name, missing, begin)
+		}
+	}
+	l.s.names.Lock()
+	l.s.caseExact = folders
+	l.s.names.Unlock()
+	return time.Now().Add(l.pauseAfter(time.Since(begin)))
+}
+
+// pauseAfter returns the time to the next scan, after one that took a given time.
+func (l *scanner) pauseAfter(took time.Duration) time.Duration {
+	pause := max(l.s.cfg.Scan, scanPauseFactor*took)
+	if l.watch == nil {
+		return pause
+	}
+	if err := l.watch.complete(); err != nil {
+		l.logTrouble(".", "folder is not watched as a whole, but scanned", err)
+		return pause
+	}
+	usual := watchedScanFactor * l.s.cfg.Scan
+	return max(pause, usual, min(restPauseFactor*took, maxRestFactor*usual))
+}
+
+// walk calls visit for every file in a folder and below that may be published, and
+// watches all folders there. It returns the folders that could not be read completely.
+func (l *scanner) walk(ctx context.Context, folder string, visit func(name string, at fileState)) (blind map[string]bool) {
+	blind = map[string]bool{}
+	todo := []string{folder}
+	for len(todo) > 0 && ctx.Err() == nil {
+		dir := todo[len(todo)-1]
+		todo = todo[:len(todo)-1]
+		if l.watch != nil {
+			l.watch.add(dir)
+		}
+		prefix := ""
+		if dir != "." {
+			prefix = dir + "/"
+		}
+		n, err := l.s.files.list(dir, func(e fs.DirEntry) {
+			name := prefix + e.Name()
+			switch {
+			case e.Name() == ownFolder || !l.s.cfg.AllNames && hidden(e.Name()) || ctx.Err() != nil:
+			case e.IsDir():
+				if err := l.s.rules.check(name); err != nil {
+					l.logTrouble(name, "folder cannot be published", err)
+					return
+				}
+				todo = append(todo, name)
+			case e.Type().IsRegular():
+				l.entry(name, e, visit)
+			case l.s.cfg.Snapshot > 0:
+				l.logTrouble(name, "left out", errNotRegular)
+			}
+		})
+		if err != nil {
+			l.logTrouble(dir, "folder cannot be read", err)
+			blind[dir] = true
+		}
+		if l.watch != nil {
+			l.watch.setCost(dir, n)
+		}
+	}
+	return blind
+}
+
+// entry visits one file of a folder.
+func (l *scanner) entry(name string, e fs.DirEntry, visit func(name string, at fileState)) {
+	file, isLink := l.s.rules.published(name)
+	if err := l.s.rules.check(file); err != nil {
+		l.logTrouble(name, "file cannot be published", err)
+		return
+	}
+	if isLink {
+		if at, ok := l.stat(file); !ok {
+			l.s.index.markSeen(file, l.scans) // keep what was published
+		} else if at != missing {
+			visit(file, at)
+		}
+		return
+	}
+	if info, err := e.Info(); err == nil { // otherwise, it was removed meanwhile
+		visit(name, fileState{stamp: stampOf(info)})
+	}
+}

@@ -1,0 +1,98 @@
+package dirstore
+
+import (
+	"io/fs"
+	"path"
+	"strings"
+	"unicode"
+)
+
+// spellings tells how folders list their names, which a file system that ignores case also finds
+// by other spellings. It reads each folder once, until forget.
+type spellings struct {
+	files  folder
+	listed map[string]map[string]bool // the names in each folder; nil if it can't be read
+}
+
+// forget drops what was read.
+func (s *spellings) forget() { s.listed = nil }
+
+// in returns the names in a folder, or nil if it can't be read.
+func (s *spellings) in(dir string) map[string]bool {
+	names, known := s.listed[dir]
+	if known || s.files.root == nil {
+		return names
+	}
+	names = map[string]bool{}
+	if _, err := s.files.list(dir, func(e fs.DirEntry) { names[e.Name()] = true }); err != nil {
+		names = nil
+	}
+	if s.listed == nil {
+		s.listed = map[string]map[string]bool{}
+	}
+	s.listed[dir] = names
+	return names
+}
+
+// exact reports whether all segments of a name are listed with this spelling. A folder that can't
+// be read counts as listing them.
+func (s *spellings) exact(name string) bool {
+	dir := "."
+	for segment := range strings.SplitSeq(name, "/") {
+		if names := s.in(dir); names != nil && !names[segment] {
+			return false
+		}
+		dir = path.Join(dir, segment)
+	}
+	return true
+}
+
+// differs reports whether a name leads to something whose name has another case. It reads no
+// folder if the file system minds case.
+func (s *spellings) differs(name string) bool { return s.files.ignoresCase(name) && !s.exact(name) }
+
+// actual returns a name with the case that the folders list. Missing segments stay as they are.
+func (s *spellings) actual(name string) string {
+	found := "."
+	for segment := range strings.SplitSeq(name, "/") {
+		found = path.Join(found, spelledIn(s.in(found), segment))
+	}
+	return found
+}
+
+// spelledIn returns the one of names that is segment in any case, or otherwise segment.
+func spelledIn(names map[string]bool, segment string) string {
+	if names[segment] {
+		return segment
+	}
+	for name := range names {
+		if strings.EqualFold(name, segment) {
+			return name
+		}
+	}
+	return segment
+}
+
+// ignoresCase reports whether a name also exists with its letters in the other case.
+func (f folder) ignoresCase(name string) bool {
+	other := strings.Map(swapASCII, name)
+	if other == name {
+		other = strings.Map(unicode.SimpleFold, name)
+	}
+	if other == name {
+		return false
+	}
+	_, err := f.lstat(other)
+	return err == nil
+}
+
+// swapASCII changes the case of the letters on which all file systems agree.
+func swapASCII(r rune) rune {
+	switch {
+	case r > unicode.MaxASCII:
+		return r
+	case unicode.IsUpper(r):
+		return unicode.ToLower(r)
+	}
+	return unicode.ToUpper(r)
+}

@@ -1,0 +1,33 @@
+package dirstore
+
+import (
+	"testing"
+	"time"
+)
+
+func TestSpellings(t *testing.T) {
+	cfg := quick(t.TempDir())
+	write(t, cfg.Dir, "Dir/Été", "text")
+	s := spellings{files: open(t, cfg).files}
+	if got := s.actual("dIR/éTÉ/new"); got != "Dir/Été/new" {
+		t.Errorf("actual: %q", got)
+	}
+	if !s.exact("Dir/Été") || s.exact("dir/Été") || s.exact("Dir/été") || s.differs("Dir/Été") {
+		t.Error("only one spelling is exact")
+	}
+}
+
+func TestTheOldSpellingIsDeletedFirst(t *testing.T) {
+	now := time.Now()
+	later := now.Add(time.Second)
+	there := fileState{stamp: stamp{mtime: 1}}
+	l := scanner{pending: map[string]pendingFile{
+		"dir/a": {at: missing, due: later},
+		"Dir/a": {at: there, due: now},
+		"Dir/b": {at: there, due: now},
+	}}
+	l.awaitOldSpellings()
+	if !l.pending["Dir/a"].due.Equal(later) || !l.pending["Dir/b"].due.Equal(now) || missing.rank() >= there.rank() {
+		t.Errorf("pending: %+v", l.pending)
+	}
+}

@@ -1,0 +1,53 @@
+package dirstore
+
+import (
+	"os"
+	"path/filepath"
+	"runtime"
+	"testing"
+	"time"
+)
+
+// unscanned opens a folder in which only the reports of the system find changes.
+func unscanned(t *testing.T, dir string) *Store {
+	t.Helper()
+	probe, err := newWatch(dir, nameRules{})
+	if err != nil {
+		t.Skipf("the system reports no changes: %v", err)
+	}
+	if err := probe.close(); err != nil {
+		t.Fatal(err)
+	}
+	cfg := quick(dir)
+	cfg.Scan = time.Hour
+	return open(t, cfg)
+}
+
+func rename(t *testing.T, dir, from, to string) {
+	t.Helper()
+	if err := os.Rename(filepath.Join(dir, from), filepath.Join(dir, to)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestARenamedFolderKeepsItsWatches(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows renames no folder while one in it is watched")
+	}
+	dir := t.TempDir()
+	write(t, dir, "old/deep/1", "1")
+	s := unscanned(t, dir)
+	entries(t, s, "old/deep/1")
+	rename(t, dir, "old", "new")
+	entries(t, s, "new/deep/1")
+	write(t, dir, "new/deep/2", "2")
+	entries(t, s, "new/deep/1", "new/deep/2")
+
+	// Another folder takes the name at once.
+	rename(t, dir, "new", "old")
+	write(t, dir, "new/deep/3", "3")
+	entries(t, s, "new/deep/3", "old/deep/1", "old/deep/2")
+	write(t, dir, "new/deep/4", "4")
+	write(t, dir, "old/deep/5", "5")
+	entries(t, s, "new/deep/3", "new/deep/4", "old/deep/1", "old/deep/2", "old/deep/5")
+}

@@ -122,14 +122,21 @@ func TestChangesWhileTheReceiverIsAway(t *testing.T) {
 	alice.must(alice.Retract("deleted"))
 	alice.must(alice.PublishReader(strings.NewReader("second"), "replaced"))
 	alice.must(alice.PublishReader(strings.NewReader("second"), "unchanged"))
+	// Files are committed side by side, so this one may arrive before the other is refused.
+	arrived, arrive := context.WithTimeout(t.Context(), patience)
+	defer arrive()
 	bob = m.attach(bob.node, content.Options{Inbox: bob.inbox, Notify: func(ev content.Event) {
+		if ev.Kind == content.Delivered && ev.File.Path == "unchanged" {
+			arrive()
+		}
 		if ev.File.Path == "stays" {
 			t.Errorf("a change by the receiver causes %+v", ev)
 		}
 	}})
 	bob.refuses("deleted", true)
 	bob.refuses("replaced", false)
-	bob.until(content.Delivered, "unchanged")
+	<-arrived.Done()
+	bob.has("unchanged", "second")
 	for _, name := range []string{"deleted", "replaced", "stays"} {
 		bob.has(name, "mine!")
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
 )
 
 // outbox is the folder with the files that a node publishes. It is opened for the first
@@ -20,7 +21,7 @@ type outbox struct {
 	temp  string          // guarded by mu; a folder that close removes, or ""
 }
 
-// openOutbox returns the store of published files. Without Options.Outbox, it makes a
+// openOutbox returns the store of published files. Without Options.Outbox, it tries a
 // temporary folder for them.
 func (c *Content) openOutbox() (*dirstore.Store, error) {
 	o := &c.outbox
@@ -32,20 +33,35 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 	case o.store != nil:
 		return o.store, nil
 	}
-	dir := c.opt.Outbox
-	if dir == "" {
-		var err error
-		if dir, err = makeTempOutbox(c.log); err != nil {
-			return nil, fmt.Errorf("content: no temporary folder to publish from: %w", err)
-		}
-		o.temp = dir
+	cfg := dirstore.Config{Dir: c.opt.Outbox, Links: c.opt.Links, Quiet: c.opt.Quiet, Reading: c.readFile, Logger: c.log}
+	var err error
+	if cfg.Dir == "" {
+		err = o.openTemp(cfg)
+	} else {
+		o.store, err = dirstore.Open(cfg)
 	}
-	store, err := dirstore.Open(dirstore.Config{Dir: dir, Links: c.opt.Links, Quiet: c.opt.Quiet, Reading: c.readFile, Logger: c.log})
 	if err != nil {
 		return nil, fmt.Errorf("content: outbox: %w", err)
 	}
-	o.store = store
-	return store, nil
+	return o.store, nil
+}
+
+// openTemp opens the store in a temporary folder, or without a folder if none can be written to.
+// The caller must hold mu.
+func (o *outbox) openTemp(cfg dirstore.Config) error {
+	dir, err := makeTempOutbox(cfg.Logger)
+	if err == nil {
+		o.temp = dir
+		cfg.Dir = dir
+		o.store, err = dirstore.Open(cfg)
+	}
+	if err == nil {
+		return nil
+	}
+	cfg.Logger.Info("no temporary folder: copies of files are kept in memory", "error", err)
+	cfg.Dir = filecopy.NoFolder
+	o.store, err = dirstore.Open(cfg)
+	return err
 }
 
 // get returns the store, or nil before the first file.

@@ -41,7 +41,8 @@ func (c *Content) serveFor(group string) error {
 }
 
 // PublishReader publishes the content of r, up to its end, to everybody. It stores the
-// content in the outbox.
+// content in the outbox. Without Options.Outbox, that is a temporary folder, or up to 256 MiB of
+// memory if the system has none.
 func (c *Content) PublishReader(r io.Reader, name string) error {
 	is := filemq.Entry{Path: name, Size: filemq.Unknown, ModTime: virtual.Now(c.node.Network())}
 	return c.publishWritten("", is, func(w io.Writer) error {

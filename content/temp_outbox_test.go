@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,5 +53,29 @@ func TestWhatTheKilledLeaveIsRemoved(t *testing.T) {
 		if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) == stays {
 			t.Errorf("%s: %v", dir, err)
 		}
+	}
+}
+
+func TestPublishingWithoutATemporaryFolder(t *testing.T) {
+	m := &mesh{t: t}
+	alice := m.attach(m.node("alice"), content.Options{})
+	bob := m.attach(m.node("bob"), content.Options{})
+	linked := file(t, "on disk")
+	none := filepath.Join(t.TempDir(), "none")
+	t.Setenv("TMPDIR", none)
+	t.Setenv("TMP", none) // for Windows
+
+	alice.must(alice.Publish(linked, "linked"))
+	bob.until(content.Delivered, "linked")
+	bob.has("linked", "on disk")
+	large := strings.Repeat("in pieces ", 500_000)
+	for _, text := range []string{"in memory", large} {
+		alice.must(alice.PublishReader(strings.NewReader(text), "copy"))
+		bob.until(content.Delivered, "copy")
+		bob.has("copy", text)
+	}
+	for _, name := range []string{"copy", "linked"} {
+		alice.must(alice.Retract(name))
+		bob.until(content.Retracted, name)
 	}
 }

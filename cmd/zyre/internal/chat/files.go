@@ -88,7 +88,7 @@ func (c *chat) file(ctx context.Context, path string) {
 		err = c.files.attach()
 	}
 	if err == nil && size >= longCopy {
-		c.note("Copying %s to %s, to send it as it is now.", cli.SizeText(size), cli.Escape(os.TempDir()))
+		c.note("Copying %s, to send it as it is now.", cli.SizeText(size))
 	}
 	if err == nil {
 		err = filecopy.Publish(ctx, c.files.content, c.group, path, filepath.Base(path))

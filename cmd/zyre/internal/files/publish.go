@@ -3,13 +3,12 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +17,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -26,6 +24,8 @@ import (
 // publishJob is one run of "publish".
 type publishJob struct {
 	files       []publishedFile
+	size        int64 // of all published files
+	left        leftOut
 	as          string // the flag --as
 	groups      []string
 	keepRunning bool
@@ -43,14 +43,16 @@ func NewPublish() *cobra.Command {
 		Short: "Send files to everybody who receives",
 		Long: `Send files, and the files in folders, to all peers that receive (zyre receive,
 and programs with package content), or with --group to the members of groups.
-Hidden files and backups in folders are left out.
+In folders, it leaves out hidden files, backups, links to folders, devices, and
+what it cannot read or name, and lists them on standard error.
 
 Each file keeps its name. For another name, which may have slashes, use --as, or
 give it as the second argument: if there is no such file, it is a name.
 
 The command ends when every receiver has the files. With --stay it continues:
 receivers that come later get them too, and all receivers get the changes. The
-exit code is 1 if no receiver comes within --wait, or if none takes a file.
+exit code is 1 if no receiver comes within --wait, if none takes a file, or if a
+file was left out because it is unreadable or its name cannot travel.
 
 With --to, only that peer gets the files. The command waits until the peer is
 there and receives, and ends when it has them. If the command was interrupted,
@@ -63,32 +65,7 @@ An interrupted transfer resumes when you start it again.`,
   zyre publish config.json --stay       # and its changes
   zyre publish holiday.mp4 --to ann     # when she is back`,
 		Args: cli.Wants(1, -1, "FILE..., or FILE NAME"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := p.take(args); err != nil {
-				return err
-			}
-			if p.to != "" {
-				if err := p.checkTo(cmd, flags.Groups); err != nil {
-					return err
-				}
-				return p.runTo(cmd, &flags)
-			}
-			log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-			if err != nil {
-				return err
-			}
-			p.groups = flags.Groups
-			if len(p.groups) == 0 {
-				p.groups = []string{""}
-			}
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-				opt := content.Options{Quiet: -1, Logger: log}
-				show := newTransferPrinter(out, cmd.OutOrStdout())
-				return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-					return p.run(ctx, node, c, events, show)
-				})
-			})
-		},
+		RunE: func(cmd *cobra.Command, args []string) error { return p.execute(cmd, &flags, args) },
 	}
 	cmd.Flags().StringVar(&p.as, "as", "", "`name` for the file or folder at the receivers")
 	cmd.Flags().StringVar(&p.to, "to", "", "send to this `peer` only, a name or an ID, and wait until it\nis there")
@@ -98,20 +75,56 @@ An interrupted transfer resumes when you start it again.`,
 	return cmd
 }
 
-// publishCheckInterval is the time between two looks at the progress.
-const publishCheckInterval = 50 * time.Millisecond
-
-// run publishes, and waits until all receivers have the files.
-func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transferPrinter) error {
-	for _, group := range p.groups {
-		for _, f := range p.files {
-			if err := c.PublishTo(group, f.path, f.name); errors.Is(err, engine.ErrName) {
-				return cli.Usagef("publish as %q: %w", f.name, err)
-			} else if err != nil {
+// execute runs the command.
+func (p *publishJob) execute(cmd *cobra.Command, flags *cli.MeshFlags, args []string) error {
+	log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
+	if err != nil {
+		return err
+	}
+	if err := p.take(args); err != nil {
+		p.left.report(cmd.ErrOrStderr(), log)
+		return err
+	}
+	p.groups = flags.Groups
+	if len(p.groups) == 0 {
+		p.groups = []string{""}
+	}
+	if p.to != "" {
+		if err := p.checkTo(cmd, flags.Groups); err != nil {
+			return err
+		}
+		err := p.runTo(cmd, flags)
+		return cmp.Or(err, p.left.failure())
+	}
+	err = flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+		opt := content.Options{Quiet: -1, Logger: log}
+		show := newTransferPrinter(out, cmd.OutOrStdout())
+		return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+			if err := p.publish(c, cmd.ErrOrStderr(), log); err != nil {
 				return err
 			}
-		}
+			return p.run(ctx, node, c, events, show)
+		})
+	})
+	return cmp.Or(err, p.left.failure())
+}
+
+// The time between two looks at the progress, and the same while the command rests.
+const (
+	publishCheckInterval = 50 * time.Millisecond
+	restCheckInterval    = time.Second
+)
+
+// checkIntervalOf returns the time to the next look at the progress.
+func checkIntervalOf(resting bool) time.Duration {
+	if resting {
+		return restCheckInterval
 	}
+	return publishCheckInterval
+}
+
+// run waits until all receivers have the files.
+func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transferPrinter) error {
 	meetings, met := context.WithCancel(ctx)
 	defer met()
 	go func() {
@@ -133,6 +146,7 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			}
 		case <-tick.C:
 			st := c.Stats()
+			tick.Reset(checkIntervalOf(p.keepRunning && st == state.last && st.Behind == 0))
 			state.notePeers(node)
 			state.meeting = meetings.Err() == nil
 			if err := p.progress(out, &st); err != nil {
@@ -161,6 +175,7 @@ type publicationState struct {
 	connectTime time.Duration // how long the most distant peer may take to subscribe
 	meeting     bool          // the first peers are still being met
 	mostPeers   int           // the largest number of peers so far
+	checked     int           // how many looks checkPresent has taken
 	// has says for each file which receivers have it, and is false for those that have failed.
 	has map[string]map[netip.AddrPort]bool
 }
@@ -198,9 +213,9 @@ func (s *publicationState) sent(st *content.Stats) bool { return st.Sent+st.Had 
 // checkDone returns ErrEnough if all receivers have the files, and an error if nobody
 // will get them.
 func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.Time) error {
-	for _, f := range p.files {
-		if _, err := os.Stat(f.path); errors.Is(err, fs.ErrNotExist) && !p.keepRunning {
-			return fmt.Errorf("%s has been removed while it was published", f.path)
+	if !p.keepRunning {
+		if err := p.checkPresent(s); err != nil {
+			return err
 		}
 	}
 	if st != s.last || st.Behind > 0 || st.Files < p.count() { // files are still being read or sent
@@ -239,16 +254,18 @@ type jsonPublication struct {
 	SentBytes uint64 `json:"sent_bytes"`
 	// SharedBytes is how many bytes receivers got from each other.
 	SharedBytes uint64 `json:"shared_bytes,omitempty"`
+	// LeftOut is how many files and folders were left out of the published folders.
+	LeftOut int `json:"left_out,omitempty"`
 }
 
 func (p *publishJob) json(kind string, st *content.Stats) jsonPublication {
-	return jsonPublication{kind, p.title(), st.Clients, st.Behind, st.Sent, st.Had, st.SentBytes, st.SharedBytes}
+	return jsonPublication{kind, p.title(), st.Clients, st.Behind, st.Sent, st.Had, st.SentBytes, st.SharedBytes, p.left.count()}
 }
 
 // progress prints the progress for all receivers while some of them lack files. Before
 // that, the files are read for their digests.
 func (p *publishJob) progress(out *transferPrinter, st *content.Stats) error {
-	size, n := p.size(), uint64(len(p.files))
+	size, n := p.size, uint64(len(p.files))
 	if st.Files < p.count() {
 		return out.status(cli.Escape(p.title()) + ": reading " + cli.SizeText(size))
 	}

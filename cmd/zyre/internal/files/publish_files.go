@@ -3,24 +3,29 @@ package files
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
 // maxPublished bounds the files of one publish command.
-const maxPublished = 10_000
+const maxPublished = 100_000
 
 // publishedFile is a file and its name for receivers.
 type publishedFile struct {
 	path string
 	name string
 	size int64 // when the command started
+	// inFolder means that no argument names the file itself. It is left out if it fails.
+	inFolder bool
 }
 
 // take checks the arguments, before any peer hears of the files.
@@ -70,52 +75,78 @@ func (p *publishJob) add(source, name string) error {
 	}
 	if info, err := os.Stat(source); source == "" || err != nil || !info.IsDir() {
 		size, err := Publishable(source)
-		p.files = append(p.files, publishedFile{source, name, size})
+		p.files = append(p.files, publishedFile{path: source, name: name, size: size})
+		return err
+	}
+	name = path.Clean(name)
+	if engine.CheckName(name) != nil || strings.Contains("/"+name, "/.") {
+		return cli.Usagef("publish as %q: receivers take no folder of that name: give it another one with --as", name)
+	}
+	entries, err := os.ReadDir(source)
+	if err != nil {
 		return err
 	}
 	before := len(p.files)
-	err := filepath.WalkDir(source, func(at string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case at == source:
-			return nil
-		case textfile.IsLeftover(entry.Name()) && entry.IsDir():
-			return fs.SkipDir
-		case textfile.IsLeftover(entry.Name()) || !isFile(at):
-			return nil
-		case len(p.files) == maxPublished:
-			return fmt.Errorf("%s has more than %d files: serve the folder with zyre filemq server", source, maxPublished)
-		}
-		size, err := Publishable(at)
-		if err != nil {
-			return err
-		}
-		rel, err := filepath.Rel(source, at)
-		p.files = append(p.files, publishedFile{at, path.Join(name, filepath.ToSlash(rel)), size})
-		return err
-	})
+	err = p.addFolder(source, name, entries)
 	if err == nil && len(p.files) == before {
-		err = fmt.Errorf("%s has no files to publish; hidden files and backups are left out", source)
+		err = fmt.Errorf("%s has no files to publish", source)
 	}
 	return err
 }
 
-// isFile reports whether path is a regular file, or a link to one.
-func isFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
+// publish gives the files to c, and reports to w what is left out. log may be nil.
+func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
+	defer p.left.report(w, log)
+	var kept []publishedFile
+	for _, f := range p.files {
+		err := p.publishFile(c, f)
+		isOwnFault := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError))
+		switch {
+		case err == nil:
+			kept = append(kept, f)
+			p.size += f.size
+		case f.inFolder && isOwnFault:
+			p.left.addError(f.path, err)
+		case errors.Is(err, engine.ErrName):
+			return cli.Usagef("publish as %q: %w", f.name, err)
+		default:
+			return err
+		}
+	}
+	p.files = kept
+	if len(kept) == 0 {
+		return errors.New("no file is left to publish")
+	}
+	return nil
+}
+
+// publishFile publishes a file to all groups.
+func (p *publishJob) publishFile(c *content.Content, f publishedFile) error {
+	for _, group := range p.groups {
+		if err := c.PublishTo(group, f.path, f.name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// filesPerCheck is how many files one call of checkPresent looks at.
+const filesPerCheck = 20
+
+// checkPresent returns an error if a file has been removed. It looks at the files in turn.
+func (p *publishJob) checkPresent(s *publicationState) error {
+	for range min(len(p.files), filesPerCheck) {
+		f := p.files[s.checked%len(p.files)]
+		s.checked++
+		if _, err := os.Stat(f.path); errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("%s has been removed while it was published", cli.Escape(f.path))
+		}
+	}
+	return nil
 }
 
 // count returns how many files are published: each file counts once for each group.
 func (p *publishJob) count() int { return len(p.files) * len(p.groups) }
-
-func (p *publishJob) size() (sum int64) {
-	for _, f := range p.files {
-		sum += f.size
-	}
-	return sum
-}
 
 // title names the file, or says how many there are.
 func (p *publishJob) title() string {

@@ -187,15 +187,18 @@ func TestPublishIsRefused(t *testing.T) {
 	clitest.WantFile(t, filepath.Join(dir, "big"), "mine")
 }
 
-// TestPublishWithoutRoom publishes although the folder for temporary files can't be created.
-func TestPublishWithoutRoom(t *testing.T) {
+func TestPublishNeedsNoTemporaryFolder(t *testing.T) {
+	port, in := clitest.Port(t), t.TempDir()
+	path := clitest.WriteFile(t, "plan", "north")
 	none := filepath.Join(t.TempDir(), "none")
 	t.Setenv("TMPDIR", none)
 	t.Setenv("TMP", none) // Windows
-	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), "publish", "publish.go")...)
-	if code != cli.ExitFailure || !strings.Contains(stderr, "no temporary folder to publish from") {
-		t.Errorf("exit code %d, stderr %q", code, stderr)
+	receiver(t, port, in, "bob")
+	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "--wait", "1m")...)
+	if code != cli.ExitOK {
+		t.Fatalf("exit code %d, stderr %q", code, stderr)
 	}
+	becomes(t, filepath.Join(in, "plan"), "north")
 }
 
 func TestReceiveRefuses(t *testing.T) {

@@ -66,6 +66,9 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		opt := content.Options{Quiet: -1, Unlisted: true, Logger: log}
 		show := newTransferPrinter(out, cmd.OutOrStdout())
 		err = withContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+			if err := p.publish(c, cmd.ErrOrStderr(), log); err != nil {
+				return err
+			}
 			d := &direct{publishJob: p, node: m.Node(), content: c, box: box, out: show, log: log}
 			return d.run(ctx, events)
 		})
@@ -96,11 +99,6 @@ func freeBox() (string, error) {
 
 // run returns when the peer has all files, or refuses one.
 func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
-	for _, f := range d.files {
-		if err := d.content.Publish(f.path, f.name); err != nil {
-			return err
-		}
-	}
 	d.out.Linef("%s %-9s %s waits for %s", d.out.Clock(), "READY", cli.Escape(d.title()), cli.Escape(d.to))
 	if err := d.out.Flush(); err != nil {
 		return err
@@ -128,9 +126,11 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 				return err
 			}
 		case <-tick.C:
-			if st := d.content.Stats(); st.Behind > 0 {
-				have := min(d.size(), int64(st.SentBytes+st.HadBytes))
-				if err := d.out.progress(d.title(), have, d.size(), d.json("PROGRESS", &st)); err != nil {
+			st := d.content.Stats()
+			tick.Reset(checkIntervalOf(st.Clients == 0))
+			if st.Behind > 0 {
+				have := min(d.size, int64(st.SentBytes+st.HadBytes))
+				if err := d.out.progress(d.title(), have, d.size, d.json("PROGRESS", &st)); err != nil {
 					return err
 				}
 			}
@@ -139,7 +139,7 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			if err != nil {
 				return err
 			}
-			d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name})
+			d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name, d.left.count()})
 			d.out.Linef("%s: received by %s", cli.Escape(d.title()), cli.NameWithID(peer.Name, peer.ID))
 			return d.out.Flush()
 		}
@@ -152,6 +152,8 @@ type jsonArrival struct {
 	File string `json:"file"`
 	Peer string `json:"peer"`
 	Name string `json:"name"`
+	// LeftOut is how many files and folders were left out of the published folders.
+	LeftOut int `json:"left_out,omitempty"`
 }
 
 // send waits for the peer and offers it the files. It reports again if the peer has left

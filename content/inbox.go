@@ -21,6 +21,7 @@ type inbox struct {
 	senders  *senders
 	sender   string
 	folder   string // "@group/", or "" for everybody
+	offered  string // the name in the store of the only file, or ""
 	incoming *incomingFiles
 	slots    chan struct{}                                     // one for each file that arrives in pieces
 	ask      func(ctx context.Context, want filemq.Entry) bool // whether to receive a file; nil: yes
@@ -49,7 +50,7 @@ func (b *inbox) localName(name string) (path string, ok bool) {
 // Snapshot implements filemq.Source. It has only the files that the sender needs to know, as
 // they were delivered: a change by the owner of the inbox is no reason to send one again.
 func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
-	st, err := b.Store.Snapshot(ctx)
+	st, err := b.candidates(ctx)
 	if b.Moved() != nil {
 		st.Entries = nil // the files then fail, which tells both ends
 	}
@@ -68,6 +69,19 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	}
 	st.Entries = kept
 	return st, err
+}
+
+// candidates returns the files of the store that the sender may publish. An offer has one, so
+// that its cost does not grow with the inbox.
+func (b *inbox) candidates(ctx context.Context) (st filemq.State, err error) {
+	if b.offered == "" {
+		return b.Store.Snapshot(ctx)
+	}
+	if f, err := b.Store.Open(ctx, b.offered); err == nil { // otherwise, it has to be sent
+		st.Entries = append(st.Entries, f.Entry())
+		_ = f.Close() // it was only read
+	}
+	return st, nil
 }
 
 // Partials implements filemq.Store.

@@ -90,6 +90,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 
 	in := c.inboxOf(&p)
 	in.folder = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the folder
+	in.offered = o.File
 	if in.has(ctx, o.File, &want) {
 		return nil
 	}

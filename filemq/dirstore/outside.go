@@ -36,7 +36,7 @@ type outsideFiles struct {
 
 // checkOutside checks the files behind links that the system reports as changed, and some of the
 // others. One of those may have changed because a folder or a symbolic link on its path was
-// replaced. Then all files are checked and watched anew.
+// replaced. Then all files are checked and watched again.
 func (l *scanner) checkOutside() {
 	o := &l.outside
 	if len(o.turn) == 0 {

@@ -4,6 +4,7 @@ package execute_test
 
 import (
 	"bufio"
+	"flag"
 	"io"
 	"os"
 	"os/exec"
@@ -28,6 +29,7 @@ func TestMain(m *testing.M) {
 	if code, ran := clitest.Program(root); ran {
 		syscall.Exit(code) // Under the race detector, os.Exit takes a second.
 	}
+	flag.Set("test.parallel", "8") // The tests mostly wait, above all for new voters.
 	goleak.VerifyTestMain(m, clitest.IgnoreProbe())
 }
 

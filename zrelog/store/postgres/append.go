@@ -72,6 +72,9 @@ func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if stored, err := s.storedBefore(ctx, records); stored || err != nil {
+		return s.wrapError(err)
+	}
 	for attempt := 1; ; attempt++ {
 		err := s.append(ctx, records)
 		if !errors.Is(err, errForgotten) || attempt == maxAttempts {
@@ -93,29 +96,38 @@ func (s *Store) append(ctx context.Context, records []zrelog.Record) error {
 		}
 	}
 	b.count()
-	// If a commit were canceled, its result would be unknown.
-	ctx = context.WithoutCancel(ctx)
-	return pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
-		if err := s.lockRows(ctx, tx, &b); err != nil {
-			return err
-		}
-		if _, err := tx.Exec(ctx, insertRecords, b.filed, b.time, b.received, b.seq, b.source, b.node, b.peer, b.group, b.size,
-			b.flags, b.level, b.event, b.text, b.attrs, b.words); err != nil {
-			return err
-		}
-		for _, source := range slices.Sorted(maps.Keys(b.last)) {
-			if _, err := tx.Exec(ctx, "UPDATE sources SET last = greatest(last, $1) WHERE id = $2", b.last[source], source); err != nil {
-				return err
-			}
-		}
-		for _, h := range slices.SortedFunc(maps.Keys(b.came), func(x, y hour) int { return cmp.Or(cmp.Compare(x.at, y.at), cmp.Compare(x.node, y.node)) }) {
-			if _, err := tx.Exec(ctx, insertArrivals, h.at, h.node, b.came[h]); err != nil {
-				return err
-			}
-		}
-		_, err := tx.Exec(ctx, insertMinutes, b.minute, b.minuteNode, b.minuteLevel, b.minuteEvent, b.minuteRecords, b.minuteLost, b.minuteSize)
+	tx, err := s.pool.Begin(ctx)
+	if err != nil {
 		return err
-	})
+	}
+	defer func() { _ = tx.Rollback(ctx) }() // If it fails, the connection is closed, which rolls back too.
+	if err := s.insert(ctx, tx, &b); err != nil {
+		return err
+	}
+	return s.commit(ctx, tx, records)
+}
+
+// insert adds a batch to the tables.
+func (s *Store) insert(ctx context.Context, tx pgx.Tx, b *batch) error {
+	if err := s.lockRows(ctx, tx, b); err != nil {
+		return err
+	}
+	if _, err := tx.Exec(ctx, insertRecords, b.filed, b.time, b.received, b.seq, b.source, b.node, b.peer, b.group, b.size,
+		b.flags, b.level, b.event, b.text, b.attrs, b.words); err != nil {
+		return err
+	}
+	for _, source := range slices.Sorted(maps.Keys(b.last)) {
+		if _, err := tx.Exec(ctx, "UPDATE sources SET last = greatest(last, $1) WHERE id = $2", b.last[source], source); err != nil {
+			return err
+		}
+	}
+	for _, h := range slices.SortedFunc(maps.Keys(b.came), func(x, y hour) int { return cmp.Or(cmp.Compare(x.at, y.at), cmp.Compare(x.node, y.node)) }) {
+		if _, err := tx.Exec(ctx, insertArrivals, h.at, h.node, b.came[h]); err != nil {
+			return err
+		}
+	}
+	_, err := tx.Exec(ctx, insertMinutes, b.minute, b.minuteNode, b.minuteLevel, b.minuteEvent, b.minuteRecords, b.minuteLost, b.minuteSize)
+	return err
 }
 
 // writable returns an error if the database can't be written.

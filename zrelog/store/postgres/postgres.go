@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -27,6 +29,8 @@ type Options struct {
 	// ReadOnly opens existing tables only for reading. Append and Prune return
 	// store.ErrReadOnly.
 	ReadOnly bool
+	// Logger receives warnings, such as of a long wait for a lock. If nil, nothing is logged.
+	Logger *slog.Logger
 }
 
 // Store is a log in a PostgreSQL database. It implements store.Store.
@@ -36,8 +40,9 @@ type Store struct {
 	readOnly bool
 	closed   atomic.Bool
 
-	mu  sync.Mutex // locked by Append and Prune
-	ids ids        // guarded by mu
+	mu    sync.Mutex // locked by Append and Prune
+	ids   ids        // guarded by mu
+	doubt *doubt     // guarded by mu; nil if the result of the last Append is known
 }
 
 var _ store.Store = (*Store)(nil)
@@ -49,10 +54,11 @@ func Open(ctx context.Context, dsn string, o Options) (*Store, error) {
 	if virtual.Active() {
 		return nil, errors.New("postgres: a simulation has no real network: use the store of package sqlite")
 	}
-	cfg, err := pgxpool.ParseConfig(dsn)
+	cfg, err := parseDSN(dsn)
 	if err != nil {
-		return nil, fmt.Errorf("postgres: %w", err)
+		return nil, err
 	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	s := &Store{schema: o.Schema, readOnly: o.ReadOnly, ids: newIDs()}
 	s.schema = cmp.Or(s.schema, DefaultSchema)
 	cfg.ConnConfig.RuntimeParams["search_path"] = pgx.Identifier{s.schema}.Sanitize()
@@ -60,11 +66,12 @@ func Open(ctx context.Context, dsn string, o Options) (*Store, error) {
 	if o.ReadOnly {
 		cfg.ConnConfig.RuntimeParams["default_transaction_read_only"] = "on"
 	}
+	watchPool(cfg, o.Logger)
 	if s.pool, err = pgxpool.NewWithConfig(ctx, cfg); err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)
 	}
 	if err := s.migrate(ctx, o); err != nil {
-		err = s.wrapError(err)
+		err = hideSplitPassword(&cfg.ConnConfig.Config, s.wrapError(err))
 		_ = s.Close()
 		return nil, err
 	}
@@ -93,6 +100,10 @@ func (s *Store) wrapError(err error) error {
 		return nil
 	case s.closed.Load():
 		return store.ErrClosed
+	case errors.Is(err, errSilent):
+		return fmt.Errorf("postgres: %w: %s", err, checkServer)
+	case isConnectTimeout(err):
+		return fmt.Errorf("postgres: %w in time: %s (%w)", errSilent, checkServer, err)
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return err
 	}
@@ -103,6 +114,16 @@ func (s *Store) wrapError(err error) error {
 		return err
 	}
 	return fmt.Errorf("postgres: %w", err)
+}
+
+// checkServer is the advice for a silent server.
+const checkServer = "check the server and the network, or raise connect_timeout in the DSN"
+
+// isConnectTimeout reports whether err is that of a new connection that took too long.
+func isConnectTimeout(err error) bool {
+	failed := (*pgconn.ConnectError)(nil)
+	timeout := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
+	return timeout && errors.As(err, &failed)
 }
 
 // each calls see for every row of a query.

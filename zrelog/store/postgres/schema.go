@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 
 	"github.com/jackc/pgx/v5"
 
@@ -91,8 +92,9 @@ const migrationLock = 0x5a4c4f47
 // versionOf returns the version of the schema, or 0 if it has no log.
 func (s *Store) versionOf(ctx context.Context, tx pgx.Tx) (version int, err error) {
 	var ours, others int
-	if err := tx.QueryRow(ctx, "SELECT count(*) FILTER (WHERE tablename = 'version'), count(*) FROM pg_tables WHERE schemaname = $1",
-		s.schema).Scan(&ours, &others); err != nil {
+	var usable bool // The search path has only this schema, and skips it if the user may not use it.
+	if err := tx.QueryRow(ctx, "SELECT count(*) FILTER (WHERE tablename = 'version'), count(*), current_schema() IS NOT NULL "+
+		"FROM pg_tables WHERE schemaname = $1", s.schema).Scan(&ours, &others, &usable); err != nil {
 		return 0, err
 	}
 	switch {
@@ -100,6 +102,8 @@ func (s *Store) versionOf(ctx context.Context, tx pgx.Tx) (version int, err erro
 		return 0, nil
 	case ours == 0:
 		return 0, fmt.Errorf("%w: schema %q has the tables of another program", store.ErrForeign, s.schema)
+	case !usable:
+		return 0, fmt.Errorf("this user may not use schema %q: grant it USAGE on the schema, and SELECT on its tables", s.schema)
 	}
 	err = tx.QueryRow(ctx, "SELECT version FROM version").Scan(&version)
 	switch {
@@ -120,6 +124,10 @@ func (s *Store) migrate(ctx context.Context, o Options) error {
 			}
 		}
 		version, err := s.versionOf(ctx, tx)
+		creates := version == 0 && !o.Existing
+		if err == nil && !o.ReadOnly {
+			err = checkEncoding(ctx, tx, creates, o.Logger)
+		}
 		switch {
 		case err != nil || version == len(steps):
 			return err
@@ -129,7 +137,7 @@ func (s *Store) migrate(ctx context.Context, o Options) error {
 			return fmt.Errorf("%w: its schema is of an earlier version, to be brought up to date by opening it for writing", store.ErrReadOnly)
 		}
 		if version == 0 {
-			if _, err := tx.Exec(ctx, "CREATE SCHEMA IF NOT EXISTS "+pgx.Identifier{s.schema}.Sanitize()); err != nil {
+			if err := s.createSchema(ctx, tx); err != nil {
 				return err
 			}
 		}
@@ -141,4 +149,53 @@ func (s *Store) migrate(ctx context.Context, o Options) error {
 		_, err = tx.Exec(ctx, "UPDATE version SET version = $1", len(steps))
 		return err
 	})
+}
+
+// createSchema creates the schema if there is none. CREATE SCHEMA IF NOT EXISTS would need the
+// right to create schemas even if it exists.
+func (s *Store) createSchema(ctx context.Context, tx pgx.Tx) error {
+	const selectRights = `SELECT current_user, n.oid IS NOT NULL,
+	coalesce(has_schema_privilege(n.oid, 'CREATE') AND has_schema_privilege(n.oid, 'USAGE'), has_database_privilege(current_database(), 'CREATE'))
+FROM (SELECT) one LEFT JOIN pg_namespace n ON n.nspname = $1`
+	var user string
+	var exists, allowed bool
+	if err := tx.QueryRow(ctx, selectRights, s.schema).Scan(&user, &exists, &allowed); err != nil {
+		return err
+	}
+	schema := pgx.Identifier{s.schema}.Sanitize()
+	user = pgx.Identifier{user}.Sanitize()
+	switch {
+	case !allowed && exists:
+		return fmt.Errorf("%w: ask its administrator for: GRANT USAGE, CREATE ON SCHEMA %s TO %s", store.ErrReadOnly, schema, user)
+	case !allowed:
+		return fmt.Errorf("%w: ask its administrator for: CREATE SCHEMA %s AUTHORIZATION %s", store.ErrReadOnly, schema, user)
+	case exists:
+		return nil
+	}
+	_, err := tx.Exec(ctx, "CREATE SCHEMA "+schema)
+	return err
+}
+
+// checkEncoding warns of a database that is not in UTF-8. Text is never converted, because no
+// other encoding has all characters. An encoding with one byte for each character accepts every
+// byte of UTF-8. The others do not, so they get no new log.
+func checkEncoding(ctx context.Context, tx pgx.Tx, creates bool, log *slog.Logger) error {
+	const selectEncoding = "SELECT getdatabaseencoding(), pg_encoding_max_length(pg_char_to_encoding(getdatabaseencoding()))"
+	const advice = "CREATE DATABASE log ENCODING 'UTF8' LC_COLLATE 'C' LC_CTYPE 'C' TEMPLATE template0"
+	var encoding string
+	var width int
+	if err := tx.QueryRow(ctx, selectEncoding).Scan(&encoding, &width); err != nil {
+		return err
+	}
+	switch {
+	case encoding == "UTF8", encoding == "SQL_ASCII":
+	case width == 1:
+		log.Warn("the database is not in UTF-8: zyre keeps every character, but other programs must read with client_encoding=SQL_ASCII",
+			"encoding", encoding)
+	case creates:
+		return fmt.Errorf("the database has the encoding %s, which cannot store every text: use one in UTF-8: %s", encoding, advice)
+	default:
+		log.Warn("the database cannot store text other than ASCII: use one in UTF-8", "encoding", encoding, "how", advice)
+	}
+	return nil
 }

@@ -1,0 +1,78 @@
+package postgres
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+// commitTime is how long a commit continues after its context has ended.
+const commitTime = 2 * time.Second
+
+// selectStored looks for a record that a transaction has made. The status of the transaction
+// proves nothing, because the server may use its number again after a crash.
+const selectStored = "SELECT EXISTS (SELECT 1 FROM records WHERE filed = $1 AND xmin::text::bigint = $2::bigint % 4294967296)"
+
+// doubt is a batch whose commit got no answer, so that it may be stored or not.
+type doubt struct {
+	transaction int64
+	records     []recordKey
+}
+
+// recordKey tells a record from others.
+type recordKey struct {
+	node                zre.ID
+	run, time, received int64
+	seq                 uint64
+	text                string
+}
+
+func keysOf(records []zrelog.Record) []recordKey {
+	keys := make([]recordKey, len(records))
+	for i := range records {
+		r := &records[i]
+		keys[i] = recordKey{node: r.Node, run: r.Run, time: r.Time, received: r.Received, seq: r.Seq, text: strings.Clone(r.Text)}
+	}
+	return keys
+}
+
+// commit commits the transaction that stores records. If that fails, it sets s.doubt.
+func (s *Store) commit(ctx context.Context, tx pgx.Tx, records []zrelog.Record) error {
+	var transaction int64
+	if err := tx.QueryRow(ctx, "SELECT txid_current()").Scan(&transaction); err != nil {
+		return err
+	}
+	// The result of a canceled commit is unknown, so only a slow one is canceled.
+	late, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(commitTime, cancel) })()
+	err := tx.Commit(late)
+	if err != nil {
+		s.doubt = &doubt{transaction: transaction, records: keysOf(records)}
+	}
+	return err
+}
+
+// storedBefore reports whether the Append that failed last has stored these records after all.
+func (s *Store) storedBefore(ctx context.Context, records []zrelog.Record) (bool, error) {
+	if s.doubt == nil || !slices.Equal(s.doubt.records, keysOf(records)) {
+		s.doubt = nil
+		return false, nil
+	}
+	var stored bool
+	// The lock waits until the transaction in doubt has ended.
+	err := s.alone(ctx, func(tx pgx.Tx) error {
+		return tx.QueryRow(ctx, selectStored, store.Filed(&records[0]), s.doubt.transaction).Scan(&stored)
+	})
+	if err == nil {
+		s.doubt = nil
+	}
+	return stored && err == nil, err
+}

@@ -1,0 +1,137 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"net"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+const (
+	connectTime = 10 * time.Second // the default of connect_timeout
+	pingTime    = 2 * time.Second  // An idle connection that takes longer to answer is replaced.
+	warnEvery   = time.Minute      // at most, of waiting for a lock
+)
+
+// errSilent means that the server neither answers nor shows that it works.
+var errSilent = errors.New("the server has not answered")
+
+// sessionSettings turns off the conversion of text, whatever the defaults of the user or the
+// database are. It also lets the server notice a connection that was given up during an outage,
+// because that session may hold locks.
+const sessionSettings = `SELECT set_config('client_encoding', current_setting('server_encoding'), false);
+SET tcp_keepalives_idle = 15; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 6`
+
+// selectActivity tells whether a session works, as opposed to waiting for its client, and
+// whether it waits for a lock.
+const selectActivity = `SELECT coalesce(state, '') NOT LIKE 'idle%' AND coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite'),
+	coalesce(wait_event_type = 'Lock', false) FROM pg_stat_activity WHERE pid = $1`
+
+// parseDSN returns the configuration of a pool. Its error quotes nothing of dsn.
+func parseDSN(dsn string) (*pgxpool.Config, error) {
+	cfg, err := pgxpool.ParseConfig(dsn)
+	if err == nil {
+		return cfg, nil
+	}
+	if file := (*fs.PathError)(nil); errors.As(err, &file) {
+		return nil, fmt.Errorf("postgres: a file of the DSN: %w", file)
+	}
+	reason := err.Error()
+	reason = reason[strings.LastIndex(reason, "`: ")+1:]
+	reason, _, _ = strings.Cut(strings.TrimPrefix(reason, ": "), " (")
+	if quote := strings.IndexAny(reason, "\"'`:"); quote >= 0 {
+		reason = reason[:quote]
+	}
+	return nil, fmt.Errorf("postgres: bad DSN (%s): want postgres://user:password@host:5432/database with special characters "+
+		"as %%XX, or host=... user=... password='...'", strings.TrimSpace(reason))
+}
+
+// hideSplitPassword replaces an error that may quote a part of the password. An "@" or "/" in the
+// password of a URL makes its rest a part of the host or of the database.
+func hideSplitPassword(cfg *pgconn.Config, err error) error {
+	failed := (*pgconn.ConnectError)(nil)
+	names := cfg.Host + cfg.Database
+	for _, other := range cfg.Fallbacks {
+		names += other.Host
+	}
+	if errors.As(err, &failed) && strings.Contains(names, "@") {
+		return errors.New(`postgres: cannot connect, and the host or database has an "@": in a password, write @ as %40 and / as %2F`)
+	}
+	return err
+}
+
+// watchPool gives each connection of a pool a link, and bounds the waits of the pool itself.
+func watchPool(cfg *pgxpool.Config, log *slog.Logger) {
+	cfg.ConnConfig.ConnectTimeout = cmp.Or(cfg.ConnConfig.ConnectTimeout, connectTime)
+	cfg.PingTimeout = cmp.Or(cfg.PingTimeout, pingTime)
+	p := &prober{cfg: cfg.ConnConfig.Copy(), log: log}
+	cfg.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error {
+		c.DialFunc = newLink(c.DialFunc, max(c.ConnectTimeout, connectTime)).dial
+		return nil
+	}
+	cfg.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
+		c := linkConnOf(conn.PgConn())
+		pid := conn.PgConn().PID()
+		working := func(ctx context.Context) bool { return p.working(ctx, c, pid) }
+		c.link.working.Store(&working)
+		err := conn.PgConn().Exec(ctx, sessionSettings).Close()
+		if err != nil {
+			c.link.end(net.ErrClosed)
+		}
+		return err
+	}
+	cfg.BeforeClose = func(conn *pgx.Conn) {
+		l := linkConnOf(conn.PgConn()).link
+		time.AfterFunc(closeTime, func() { l.end(net.ErrClosed) })
+	}
+}
+
+// prober asks the server what a quiet session does, over a connection of its own.
+type prober struct {
+	cfg    *pgx.ConnConfig
+	log    *slog.Logger
+	warned atomic.Pointer[time.Time] // when a lock was last logged
+}
+
+// working reports whether the server of c works for the session with that process ID. If the
+// server refuses the question, such as for too many connections, it is alive and is trusted.
+func (p *prober) working(ctx context.Context, c *linkConn, pid uint32) bool {
+	l := newLink(p.cfg.DialFunc, 0)
+	defer l.end(net.ErrClosed)
+	cfg := p.cfg.Copy()
+	cfg.ValidateConnect = nil
+	cfg.ConnectTimeout = 0 // ctx bounds it
+	cfg.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return l.dial(ctx, c.network, c.address) // A DSN may name several servers.
+	}
+	var working, locked bool
+	conn, err := pgx.ConnectConfig(ctx, cfg)
+	if err == nil {
+		err = conn.QueryRow(ctx, selectActivity, int64(pid)).Scan(&working, &locked)
+		_ = conn.Close(ctx) // The answer is known.
+	}
+	if locked {
+		p.warnOfLock(pid)
+	}
+	refusal := (*pgconn.PgError)(nil)
+	return working || errors.As(err, &refusal)
+}
+
+func (p *prober) warnOfLock(pid uint32) {
+	if last := p.warned.Load(); last != nil && time.Since(*last) < warnEvery {
+		return
+	}
+	now := time.Now()
+	p.warned.Store(&now)
+	p.log.Warn("waiting for a lock that another session of PostgreSQL holds", "see", fmt.Sprintf("SELECT pg_blocking_pids(%d)", pid))
+}

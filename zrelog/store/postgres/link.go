@@ -1,0 +1,138 @@
+package postgres
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+const (
+	quietTime = 5 * time.Second // of silence on a connection, before the server is asked why
+	askAgain  = time.Second     // after an answer that shows no work
+	closeTime = time.Second     // for a goodbye to the server, or for a request to cancel
+	writeSize = 16 << 10        // bytes of one write, so that a slow link shows progress
+)
+
+// link is one session with the server: its connection, and those that cancel its queries.
+// It ends the session when the server is silent, but never because a query takes long.
+type link struct {
+	inner    pgconn.DialFunc
+	patience time.Duration   // after quietTime, for a sign that the server works
+	ctx      context.Context // closes all connections when it ends
+	end      context.CancelCauseFunc
+	moves    atomic.Uint64 // counts finished reads and writes
+
+	// working reports whether the server works for this session. Nothing is watched until it is set.
+	working atomic.Pointer[func(context.Context) bool]
+}
+
+func newLink(inner pgconn.DialFunc, patience time.Duration) *link {
+	l := &link{inner: inner, patience: patience}
+	l.ctx, l.end = context.WithCancelCause(context.Background())
+	return l
+}
+
+// dial makes a connection that ends with the link.
+func (l *link) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	if l.ctx.Err() != nil {
+		return nil, context.Cause(l.ctx)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(l.ctx, cancel)()
+	conn, err := l.inner(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(l.ctx, func() { _ = conn.Close() }) // It may be closed already.
+	return &linkConn{Conn: conn, link: l, network: network, address: address}, nil
+}
+
+// wait performs a read or a write, and watches the server if that blocks.
+func (l *link) wait(move func([]byte) (int, error), b []byte) (int, error) {
+	if working := l.working.Load(); working != nil {
+		ctx, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		moves := l.moves.Load()
+		defer time.AfterFunc(quietTime, func() { l.watch(ctx, moves, *working) }).Stop()
+	}
+	n, err := move(b)
+	l.moves.Add(1)
+	if err != nil && l.ctx.Err() != nil {
+		err = context.Cause(l.ctx)
+	}
+	return n, err
+}
+
+// watch ends the link if no bytes move and the server shows no work. It returns when ctx ends.
+// moves is the count of quietTime ago.
+func (l *link) watch(ctx context.Context, moves uint64, working func(context.Context) bool) {
+	for {
+		stalled := l.moves.Load() == moves && !l.awaitWork(ctx, working)
+		if stalled && l.moves.Load() == moves && ctx.Err() == nil {
+			l.end(fmt.Errorf("%w for %v", errSilent, quietTime+l.patience))
+			return
+		}
+		moves = l.moves.Load()
+		if !pause(ctx, quietTime) {
+			return
+		}
+	}
+}
+
+// awaitWork reports whether the server shows work within the link's patience.
+func (l *link) awaitWork(ctx context.Context, working func(context.Context) bool) bool {
+	ctx, cancel := context.WithTimeout(ctx, l.patience)
+	defer cancel()
+	for !working(ctx) {
+		if !pause(ctx, askAgain) {
+			return false
+		}
+	}
+	return true
+}
+
+// pause waits for d, and reports whether ctx is still alive.
+func pause(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+// linkConn is a connection of a link.
+type linkConn struct {
+	net.Conn
+	link             *link
+	network, address string // as they were dialed
+}
+
+// linkConnOf returns the connection below a session that a link has dialed.
+func linkConnOf(session *pgconn.PgConn) *linkConn {
+	conn := session.Conn()
+	if secure, ok := conn.(*tls.Conn); ok {
+		conn = secure.NetConn()
+	}
+	c, ok := conn.(*linkConn)
+	if !ok {
+		panic("postgres: every connection of the pool must be dialed by a link")
+	}
+	return c
+}
+
+func (c *linkConn) Read(b []byte) (int, error) { return c.link.wait(c.Conn.Read, b) }
+
+func (c *linkConn) Write(b []byte) (written int, err error) {
+	for written < len(b) && err == nil {
+		var n int
+		n, err = c.link.wait(c.Conn.Write, b[written:min(len(b), written+writeSize)])
+		written += n
+	}
+	return written, err
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -28,7 +29,8 @@ func newLogCollect() *cobra.Command {
 		Short: "Collect the log of the mesh in a database",
 		Long: `Join the mesh as a collector and store what its nodes report, until interrupted.
 The database is made if there is none. Several collectors may run side by side,
-each with a database of its own.
+each with a database of its own. A service of systemd that names no database
+uses $STATE_DIRECTORY/mesh.db.
 
 Stored records survive a kill -9. After a restart, nodes send the records that
 they still have. Missing records are stored as a GAP.`,
@@ -147,7 +149,9 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	}
 	end, stop := context.WithTimeout(context.Background(), cli.CloseTimeout)
 	defer stop()
-	err = errors.Join(err, col.Close(end))
+	if unstored := col.Close(end); unstored != nil {
+		err = errors.Join(err, fmt.Errorf("the last records are not stored: the database has not taken them within %v", cli.CloseTimeout))
+	}
 	st := col.Stats()
 	out.Object(jsonCollected{"COLLECTED", st.Stored, st.Lost})
 	out.Linef("%s stored %d records, %d more are missing", pal.Faint(out.Clock()), st.Stored, st.Lost)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -21,6 +22,10 @@ const (
 	envLogDSN = "ZYRE_LOG_DSN"
 )
 
+// envState is the variable in which systemd names the folders of a service. A collector keeps its
+// log there if nothing else names one.
+const envState = "STATE_DIRECTORY"
+
 // storeFlags select the log.
 type storeFlags struct {
 	db, dsn, schema string
@@ -34,7 +39,7 @@ func (f *storeFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.schema, "schema", postgres.DefaultSchema, "with --dsn: the `schema` of the tables")
 }
 
-// openMode a log is opened.
+// openMode says how a log is opened.
 type openMode struct {
 	create, write, sync bool
 	log                 *slog.Logger
@@ -46,16 +51,19 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 	if db == "" && dsn == "" {
 		db, dsn = os.Getenv(envLogDB), os.Getenv(envLogDSN)
 	}
+	if folders := filepath.SplitList(os.Getenv(envState)); db == "" && dsn == "" && h.create && len(folders) > 0 {
+		db = filepath.Join(folders[0], "mesh.db")
+	}
 	switch {
 	case db != "" && dsn != "":
 		return nil, cli.Usagef("there is one log: --db ($%s) or --dsn ($%s), not both", envLogDB, envLogDSN)
 	case dsn != "":
-		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write})
+		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write, Logger: h.log})
 	case db != "" && h.create:
 		return openRotating(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
 	case db != "":
 		s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: !h.create, ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
-		if h == (openMode{}) && errors.Is(err, store.ErrReadOnly) {
+		if !h.write && errors.Is(err, store.ErrReadOnly) {
 			// The file is of an earlier version, or a crash has left it in a state that
 			// only a writer can repair.
 			s, err = sqlite.Open(ctx, db, sqlite.Options{Existing: true})
@@ -70,7 +78,11 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 
 // reading lets work read the log of the flags.
 func (f *storeFlags) reading(cmd *cobra.Command, work func(ctx context.Context, s store.Store) error) error {
-	s, err := f.open(cmd.Context(), openMode{})
+	log, err := cli.NewLogger(cmd.ErrOrStderr(), "warn")
+	if err != nil {
+		return err
+	}
+	s, err := f.open(cmd.Context(), openMode{log: log})
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	shouts "github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/natsurl"
 )
 
 const (
@@ -51,15 +51,13 @@ func (b *Bridge) newClient() (*nats.Conn, error) {
 		nats.MaxReconnects(-1), nats.ReconnectWait(redialTime), nats.ReconnectBufSize(-1), nats.IgnoreAuthErrorAbort(),
 		nats.PingInterval(aliveTime), nats.MaxPingsOutstanding(math.MaxInt),
 	}
-	nc, err := nats.Connect(b.cfg.URL, slices.Concat(defaults, b.cfg.Options, []nats.Option{b.installHandlers, b.uplink.install})...)
-	host := strings.TrimPrefix(b.cfg.URL[strings.LastIndexByte(b.cfg.URL, '@')+1:], "nats://") // without the password
-	switch {
-	case errors.Is(err, nats.ErrNoServers):
-		return nil, fmt.Errorf("no NATS server answers at %s: start it, or correct the URL: %w", host, err)
-	case errors.Is(err, nats.ErrAuthorization):
-		return nil, fmt.Errorf("the NATS server at %s refuses this user or password: %w", host, err)
-	case err != nil:
-		return nil, fmt.Errorf("connect to the NATS server at %s: %w", host, err)
+	servers, err := natsurl.Parse(b.cfg.URL)
+	if err != nil {
+		return nil, err
+	}
+	nc, err := nats.Connect(servers.URLs, slices.Concat(defaults, b.cfg.Options, []nats.Option{b.installHandlers, b.uplink.install})...)
+	if err != nil {
+		return nil, connectError(servers, err)
 	}
 	return nc, nil
 }
@@ -83,6 +81,15 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 			disconnected(nc, err)
 		}
 	}
+	retried := o.ReconnectErrCB
+	o.ReconnectErrCB = func(nc *nats.Conn, err error) {
+		if errors.Is(err, nats.ErrTLS) {
+			b.notice(engine.Warn, "the NATS server is still lost", "err", err)
+		}
+		if retried != nil {
+			retried(nc, err)
+		}
+	}
 	failed := o.AsyncErrorCB
 	o.AsyncErrorCB = func(nc *nats.Conn, sub *nats.Subscription, err error) {
 		b.clientError(err)
@@ -94,6 +101,10 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 }
 
 func (b *Bridge) clientError(err error) {
+	if isRefusal(err) {
+		b.notice(engine.Warn, "the NATS server refuses this user or password: the bridge keeps trying", "err", err)
+		return
+	}
 	b.notice(engine.Warn, "NATS reports an error", "err", err)
 	if errors.Is(err, nats.ErrSlowConsumer) {
 		b.do(func(now mono.Time) { b.engine.Missed(now) })

@@ -59,7 +59,23 @@ func (u *uplink) install(o *nats.Options) error {
 		inner = dialer{ctx: context.Background(), timeout: o.Timeout}
 	}
 	o.CustomDialer = watchedDialer{inner, u}
+	if o.InProcessServer != nil {
+		o.InProcessServer = ownServer{o.InProcessServer}
+	}
 	return nil
+}
+
+// ownServer is a server in this process. Its pipes have no buffer, so a client that still writes
+// its login and a server that refuses it would wait for each other.
+type ownServer struct{ inner nats.InProcessConnProvider }
+
+// InProcessConn returns a connection that writes in the background. No uplink watches it.
+func (s ownServer) InProcessConn() (net.Conn, error) {
+	pipe, err := s.inner.InProcessConn()
+	if err != nil {
+		return nil, err
+	}
+	return newServerConn(pipe, newUplink()), nil
 }
 
 // SkipTLSHandshake reports whether the inner dialer does TLS itself.
@@ -79,10 +95,8 @@ func (d watchedDialer) Dial(network, address string) (net.Conn, error) {
 			_ = raw.Control(limitUnacked) // fails only if the connection is closed
 		}
 	}
-	c := &serverConn{Conn: inner, uplink: d.uplink}
-	c.moved.L = &c.mu
+	c := newServerConn(inner, d.uplink)
 	d.uplink.connected(c)
-	go c.writeLoop()
 	return c, nil
 }
 
@@ -96,6 +110,13 @@ type serverConn struct {
 	moved  sync.Cond
 	unsent []byte
 	err    error // why the connection has ended
+}
+
+func newServerConn(inner net.Conn, u *uplink) *serverConn {
+	c := &serverConn{Conn: inner, uplink: u}
+	c.moved.L = &c.mu
+	go c.writeLoop()
+	return c
 }
 
 func (c *serverConn) Read(b []byte) (int, error) {

@@ -1,0 +1,55 @@
+package bridge
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/zyremesh/go-zyre/internal/natsurl"
+)
+
+// connectError explains why a client could not connect. Its text has no part of a password.
+func connectError(servers natsurl.Servers, err error) error {
+	server := "the NATS server"
+	if servers.Hosts != "" {
+		server += " at " + servers.Hosts
+	}
+	switch {
+	case errors.Is(err, nats.ErrNoServers):
+		return fmt.Errorf("no NATS server answers at %s: start it, or correct the URL: %w", cmp.Or(servers.Hosts, nats.DefaultURL), err)
+	case isRefusal(err) && servers.HasUser:
+		return fmt.Errorf("%s refuses this user or password: %w", server, err)
+	case isRefusal(err):
+		return fmt.Errorf("%s refuses this user: its credentials are wrong, missing or expired: %w", server, err)
+	}
+	return fmt.Errorf("connect to %s: %w", server, withoutAddress(err))
+}
+
+// isRefusal reports whether the server does not accept the user.
+func isRefusal(err error) bool {
+	for _, refusal := range []error{nats.ErrAuthorization, nats.ErrAuthExpired, nats.ErrAuthRevoked, nats.ErrAccountAuthExpired} {
+		if errors.Is(err, refusal) {
+			return true
+		}
+	}
+	return false
+}
+
+// withoutAddress removes the address from an error of dialing. If a comma in a password was taken
+// for the end of a URL, that address is a part of the password.
+func withoutAddress(err error) error {
+	dial := (*net.OpError)(nil)
+	if !errors.As(err, &dial) || dial.Op != "dial" {
+		return err
+	}
+	cause := dial.Err
+	if lookup := (*net.DNSError)(nil); errors.As(err, &lookup) {
+		hidden := *lookup
+		hidden.Name = "of its name"
+		cause = &hidden
+	}
+	return &net.OpError{Op: dial.Op, Net: dial.Net, Err: cause}
+}

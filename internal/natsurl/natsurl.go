@@ -1,0 +1,91 @@
+// Package natsurl reads the URLs of NATS servers, whose passwords may have any character.
+package natsurl
+
+import (
+	"errors"
+	"net/url"
+	"regexp"
+	"strings"
+)
+
+// ErrMalformed is returned for text that is no URL. It quotes nothing, because any part may be a password.
+var ErrMalformed = errors.New("want a URL such as nats://hub:4222 or tls://user:password@hub:4222")
+
+var (
+	scheme   = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
+	withUser = regexp.MustCompile(`^[^,:@]+:[^,@]*@`)
+	withPort = regexp.MustCompile(`@[^@,]+:[0-9]+\s*$`)
+)
+
+// Servers is a list of URLs.
+type Servers struct {
+	URLs    string // for the NATS client, with users and passwords escaped
+	Hosts   string // for people; it has nothing that precedes the last "@"
+	HasUser bool   // true if a URL has a user or a token
+}
+
+// Parse reads URLs that are separated by commas. All between the scheme and the last "@" of a URL is
+// a token, or a user and a password. Its %XX are decoded only if it is valid in a URL as it stands.
+func Parse(text string) (Servers, error) {
+	var s Servers
+	var urls, hosts []string
+	for _, one := range split(text) {
+		prefix := scheme.FindString(one)
+		at := strings.LastIndexByte(one, '@')
+		address := one[max(at+1, len(prefix)):]
+		u, err := url.Parse("//" + address)
+		if err != nil || u.Host == "" && at >= 0 {
+			return Servers{}, ErrMalformed
+		}
+		user := ""
+		if at >= 0 {
+			user = escape(one[len(prefix):at]) + "@"
+			s.HasUser = true
+			hosts = nil
+		}
+		urls = append(urls, prefix+user+address)
+		hosts = append(hosts, u.Host)
+	}
+	s.URLs = strings.Join(urls, ",")
+	s.Hosts = strings.Join(hosts, ", ")
+	return s, nil
+}
+
+// split cuts text at the commas that are not a part of a password.
+func split(text string) (urls []string) {
+	start := 0
+	for i, r := range text + "," {
+		if r != ',' || i < len(text) && !separates(text[start:i], strings.TrimSpace(text[i+1:])) {
+			continue
+		}
+		if one := strings.TrimSpace(text[start:i]); one != "" {
+			urls = append(urls, one)
+		}
+		start = i + 1
+	}
+	return urls
+}
+
+// separates reports whether a comma between two texts ends a URL.
+func separates(before, after string) bool {
+	if !strings.Contains(after, "@") || scheme.MatchString(after) || withPort.MatchString(before) {
+		return true
+	}
+	before = strings.TrimSpace(before)
+	user, _, found := strings.Cut(scheme.ReplaceAllString(before, ""), "@")
+	sameUser := strings.HasPrefix(after, user+"@")
+	sameForm := !scheme.MatchString(before) && withUser.MatchString(after)
+	return found && (sameUser || sameForm)
+}
+
+// escape returns a token, or a user and a password, as a URL in a list must have them.
+func escape(text string) string {
+	user := url.User(text)
+	if name, password, found := strings.Cut(text, ":"); found {
+		user = url.UserPassword(name, password)
+	}
+	if u, err := url.Parse("//" + text + "@host"); err == nil && !strings.ContainsAny(text, "/?#") {
+		user = u.User
+	}
+	return strings.ReplaceAll(user.String(), ",", "%2C")
+}

@@ -1,0 +1,39 @@
+package natsurl
+
+import (
+	"errors"
+	"testing"
+)
+
+func TestParse(t *testing.T) {
+	for _, c := range []struct{ text, urls, hosts string }{
+		{"", "", ""},
+		{" hub ", "hub", "hub"},
+		{"wss://[::1]:443/nats", "wss://[::1]:443/nats", "[::1]:443"},
+		{"nats://one:1, nats://two:2,", "nats://one:1,nats://two:2", "one:1, two:2"},
+		{"tls://u:a%40b@hub", "tls://u:a%40b@hub", "hub"},
+		{"nats://u:a@b@hub", "nats://u:a%40b@hub", "hub"},
+		{"nats://u:12/a#b?c@hub", "nats://u:12%2Fa%23b%3Fc@hub", "hub"},
+		{"nats://u:100%@hub", "nats://u:100%25@hub", "hub"},
+		{"nats://u:12,a@b,c d@hub", "nats://u:12%2Ca%40b%2Cc%20d@hub", "hub"},
+		{"nats://u:a@b,c:d@hub", "nats://u:a%40b%2Cc%3Ad@hub", "hub"},
+		{"u:a://b@hub", "u:a%3A%2F%2Fb@hub", "hub"},
+		{"to/ken@hub", "to%2Fken@hub", "hub"},
+		{"nats://u:a,b@one,nats://u:c@two,three", "nats://u:a%2Cb@one,nats://u:c@two,three", "two, three"},
+		{"u:a@one,v:b@two", "u:a@one,v:b@two", "two"},
+		{"token@one,token@two", "token@one,token@two", "two"},
+		{"a@one:1,b@two:2", "a@one:1,b@two:2", "two:2"},
+	} {
+		if got, err := Parse(c.text); err != nil || got.URLs != c.urls || got.Hosts != c.hosts {
+			t.Errorf("%q: got %+v, %v, want %q and %q", c.text, got, err, c.urls, c.hosts)
+		}
+	}
+}
+
+func TestMalformed(t *testing.T) {
+	for _, text := range []string{"nats://u:password", "nats://u:password@", "nats://u:password@hub:port", "nats://a b"} {
+		if _, err := Parse(text); !errors.Is(err, ErrMalformed) {
+			t.Errorf("%q: got %v", text, err)
+		}
+	}
+}

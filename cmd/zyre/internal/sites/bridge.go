@@ -2,8 +2,8 @@
 package sites
 
 import (
+	"cmp"
 	"context"
-	"net/url"
 	"os"
 	"time"
 
@@ -12,85 +12,121 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/natsurl"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+// command has the flags of "bridge".
+type command struct {
+	flags cli.MeshFlags
+	cfg   bridge.Config
+	hub   string
+	login login
+}
+
 // New returns the command "bridge".
 func New() *cobra.Command {
-	var flags cli.MeshFlags
-	var cfg bridge.Config
-	var at string
+	c := &command{}
 	cmd := &cobra.Command{
 		Use:   "bridge --site NAME --group G... --nats URL",
 		Short: "Join the meshes of several sites over a NATS server",
 		Long: `Pass the shouts of each --group, and the calls of services that are exported and
 imported, between this mesh and those of other sites. Everything else stays
-local. Run two bridges at each site: one acts, and the other takes over.
+local. Run two bridges at each site: one acts, and the other takes over. A
+bridge waits for a server that is not up yet.
 
 With --hub, this command runs the NATS server too: at an address, where anybody
 may do everything, or with the configuration file of a NATS server, which can
-have a user for each site. Without --site it does nothing else.
+have a user for each site. Without --site it does nothing else. SIGHUP reloads
+the file.
 
 The URL may have a user and a password: tls://berlin:PASSWORD@hub:4222. Put it
 into the environment variable NATS_URL to keep it out of the list of processes.`,
 		Example: `  zyre bridge --hub :4222     # on a host that all sites reach
   zyre bridge --site berlin --group CHAT --nats nats://hub:4222
   zyre bridge --site hamburg --group CHAT --import print --nats nats://hub:4222`,
-		Args: cli.Wants(0, 0, ""),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if cfg.URL == "" {
-				cfg.URL = os.Getenv("NATS_URL")
-			}
-			cfg.Groups = flags.Groups
-			if err := check(&cfg, at); err != nil {
-				return err
-			}
-			if at != "" {
-				s, err := startHub(cmd, at)
-				if err != nil {
-					return err
-				}
-				defer s.WaitForShutdown()
-				defer s.Shutdown()
-				if cfg.Site == "" {
-					<-cmd.Context().Done()
-					return nil
-				}
-				cfg.Options = append(cfg.Options, nats.InProcessServer(s))
-			}
-			flags.Limits.EventMsgs = maxWaiting
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-				return run(ctx, cmd, node, out, cfg, flags.LogLevel)
-			})
-		},
+		Args: noArguments,
+		RunE: c.run,
 	}
 	fs := cmd.Flags()
-	fs.StringVar(&cfg.Site, "site", "", "`name` of this mesh; no other site may have it")
-	fs.StringVar(&cfg.Cluster, "site-cluster", "", "exchange shouts and calls only with sites that give this\n`name`; --cluster concerns the own mesh alone")
-	fs.StringArrayVar(&cfg.Export, "export", nil, "let other sites call this `service`; may be repeated")
-	fs.StringArrayVar(&cfg.Import, "import", nil, "call this `service` at other sites while this mesh has\nnone; may be repeated")
-	fs.StringVar(&cfg.URL, "nats", "", "`URL` of the NATS server (default: $NATS_URL)")
-	cli.PathVar(fs, &at, "hub", "run a NATS server at this `address`, host:port, or with\nthis configuration file")
-	flags.Add(cmd)
+	fs.StringVar(&c.cfg.Site, "site", "", "`name` of this mesh; no other site may have it")
+	fs.StringVar(&c.cfg.Cluster, "site-cluster", "", "exchange shouts and calls only with sites that give this\n`name`; --cluster concerns the own mesh alone")
+	fs.StringArrayVar(&c.cfg.Export, "export", nil, "let other sites call this `service`; may be repeated")
+	fs.StringArrayVar(&c.cfg.Import, "import", nil, "call this `service` at other sites while this mesh has\nnone; may be repeated")
+	fs.StringVar(&c.cfg.URL, "nats", "", "`URL` of the NATS server (default: $NATS_URL)")
+	cli.PathVar(fs, &c.hub, "hub", "run a NATS server at this `address`, host:port, or with\nthis configuration file")
+	c.login.add(fs)
+	c.flags.Add(cmd)
 	return cmd
 }
 
-func check(cfg *bridge.Config, hub string) error {
+// noArguments refuses arguments without quoting them, because they may be a URL or a part of a password.
+func noArguments(cmd *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return cli.Usagef("%s takes no arguments: put the URL behind --nats, and in quotes", cmd.CommandPath())
+	}
+	return nil
+}
+
+func (c *command) run(cmd *cobra.Command, _ []string) error {
+	c.cfg.URL = cmp.Or(c.cfg.URL, os.Getenv("NATS_URL"))
+	c.cfg.Groups = c.flags.Groups
+	if err := c.check(cmd); err != nil {
+		return err
+	}
+	if c.hub != "" {
+		h, err := startHub(cmd, c.hub)
+		if err != nil {
+			return err
+		}
+		defer h.close()
+		if c.cfg.Site == "" {
+			<-cmd.Context().Done()
+			return nil
+		}
+		c.cfg.Options = append(c.cfg.Options, nats.InProcessServer(h.server))
+	}
+	c.flags.Groups = nil // The bridge joins them once it has its server.
+	c.flags.Limits.EventMsgs = maxWaiting
+	return c.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) (err error) {
+		if c.cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel); err != nil {
+			return err
+		}
+		br, err := c.connect(ctx, cmd, node, out)
+		if ctx.Err() != nil && err != nil {
+			return nil // It was interrupted before it began.
+		}
+		if err != nil {
+			return err
+		}
+		return watch(ctx, br, out, c.cfg.Site)
+	})
+}
+
+// check checks the flags, and reads the files of the login.
+func (c *command) check(cmd *cobra.Command) error {
+	cfg := &c.cfg
 	switch {
-	case cfg.Site == "" && hub != "" && len(cfg.Groups)+len(cfg.Export)+len(cfg.Import) == 0:
+	case cfg.Site == "" && c.hub != "" && len(cfg.Groups)+len(cfg.Export)+len(cfg.Import) == 0:
+		if flag := c.login.anyFlag(); flag != "" {
+			return cli.Usagef("--%s is for the bridge of a --site: the hub has its users and certificates in --hub FILE", flag)
+		}
 		return nil
 	case cfg.Site == "":
 		return cli.Usagef("want --site and the name of this mesh")
-	case cfg.URL == "" && hub == "":
+	case cfg.URL == "" && c.hub == "":
 		return cli.Usagef("want --nats and the URL of the NATS server, or --hub")
 	}
-	if _, err := url.Parse(cfg.URL); err != nil {
-		return cli.Usagef("--nats: want a URL such as nats://hub:4222") // err may contain the password
+	servers, err := natsurl.Parse(cfg.URL)
+	if err != nil {
+		return cli.Usagef("--nats or NATS_URL: %w", err)
 	}
 	if err := cfg.Check(); err != nil {
 		return &cli.UsageError{Err: err}
 	}
-	return nil
+	// The client's own lookup of a name cannot be interrupted.
+	cfg.Options = []nats.Option{nats.SkipHostLookup()}
+	return c.login.load(cmd, servers.HasUser)
 }
 
 // maxWaiting is how many shouts of the mesh may wait for the bridge. They delay those of
@@ -100,15 +136,9 @@ const maxWaiting = 2048
 // watchTime is how often the command checks whether its bridge is active.
 const watchTime = 100 * time.Millisecond
 
-func run(ctx context.Context, cmd *cobra.Command, node *zyre.Node, out *cli.Printer, cfg bridge.Config, level string) (err error) {
-	if cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), level); err != nil {
-		return err
-	}
-	br, err := bridge.Connect(ctx, node, cfg)
-	if err != nil {
-		return err
-	}
-	say(out, cfg.Site, "STANDBY")
+// watch prints whether the bridge acts until ctx ends, and closes it.
+func watch(ctx context.Context, br *bridge.Bridge, out *cli.Printer, site string) error {
+	say(out, site, "STANDBY")
 	acting := false
 	for t := time.NewTicker(watchTime); ctx.Err() == nil; {
 		select {
@@ -117,7 +147,7 @@ func run(ctx context.Context, cmd *cobra.Command, node *zyre.Node, out *cli.Prin
 		case <-t.C:
 			if now := br.Acting(); now != acting {
 				acting = now
-				say(out, cfg.Site, map[bool]string{true: "ACTING", false: "STANDBY"}[now])
+				say(out, site, map[bool]string{true: "ACTING", false: "STANDBY"}[now])
 			}
 		}
 	}
@@ -134,11 +164,4 @@ func say(out *cli.Printer, site, state string) {
 		Site string `json:"site"`
 	}{state, site})
 	_ = out.Flush() // reported at the end
-}
-
-func listening(cmd *cobra.Command, url string, open bool) {
-	cmd.PrintErrf("zyre: the NATS server listens at %s\n", url)
-	if open {
-		cmd.PrintErrln("zyre: it has no users: anybody who reaches this port may do everything; see --hub FILE")
-	}
 }

@@ -14,5 +14,8 @@ func TestMain(m *testing.M) {
 	if code, ran := clitest.Program(clitest.Root(New, mesh.NewListen, mesh.NewShout)); ran {
 		os.Exit(code)
 	}
+	for _, variable := range []string{"NATS_URL", "NATS_CREDS", "NATS_NKEY", "NATS_CA", "NATS_CERT", "NATS_KEY"} {
+		_ = os.Unsetenv(variable) // fails for impossible names only
+	}
 	goleak.VerifyTestMain(m, clitest.IgnoreProbe())
 }

@@ -17,7 +17,7 @@ func hubOf(t *testing.T, r *clitest.Command) string {
 	if !r.Stderr.Await("listens at ") || !r.Stderr.Await("\n") {
 		t.Fatalf("no server: %s", r.Stderr)
 	}
-	return regexp.MustCompile(`nats://\S+`).FindString(r.Stderr.String())
+	return regexp.MustCompile(`(nats|tls)://\S+`).FindString(r.Stderr.String())
 }
 
 func TestBridgeJoinsTwoMeshes(t *testing.T) {

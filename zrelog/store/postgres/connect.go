@@ -27,9 +27,11 @@ const (
 var errSilent = errors.New("the server has not answered")
 
 // sessionSettings turns off the conversion of text, whatever the defaults of the user or the
-// database are. It also lets the server notice a connection that was given up during an outage,
-// because that session may hold locks.
-const sessionSettings = `SELECT set_config('client_encoding', current_setting('server_encoding'), false);
+// database are. A log without the mark was written under those defaults, and needs them to be read.
+// The server is also told to notice a connection that was given up during an outage, because that
+// session may hold locks.
+const sessionSettings = `SELECT set_config('client_encoding', current_setting('server_encoding'), false)
+WHERE to_regclass('version') IS NULL OR obj_description(to_regclass('version'), 'pg_class') = ` + unconverted + `;
 SET tcp_keepalives_idle = 15; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 6`
 
 // selectActivity tells whether a session works, as opposed to waiting for its client, and

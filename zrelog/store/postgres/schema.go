@@ -86,6 +86,9 @@ CREATE TABLE arrivals(
 INSERT INTO arrivals SELECT CASE received WHEN 0 THEN filed ELSE received END / 3600000000000, node, count(*) FROM records GROUP BY 1, 2;
 `
 
+// unconverted is the comment on the table version that marks a log whose text is never converted.
+const unconverted = "'text is stored as UTF-8'"
+
 // migrationLock is the advisory lock for changes of a schema: "ZLOG".
 const migrationLock = 0x5a4c4f47
 
@@ -136,7 +139,7 @@ func (s *Store) migrate(ctx context.Context, o Options) error {
 		case o.ReadOnly:
 			return fmt.Errorf("%w: its schema is of an earlier version, to be brought up to date by opening it for writing", store.ErrReadOnly)
 		}
-		if version == 0 {
+		if creates {
 			if err := s.createSchema(ctx, tx); err != nil {
 				return err
 			}
@@ -144,6 +147,11 @@ func (s *Store) migrate(ctx context.Context, o Options) error {
 		for ; version < len(steps); version++ {
 			if _, err := tx.Exec(ctx, steps[version]); err != nil {
 				return fmt.Errorf("schema version %d: %w", version+1, err)
+			}
+		}
+		if creates {
+			if _, err := tx.Exec(ctx, "COMMENT ON TABLE version IS "+unconverted); err != nil {
+				return err
 			}
 		}
 		_, err = tx.Exec(ctx, "UPDATE version SET version = $1", len(steps))
@@ -187,7 +195,11 @@ func checkEncoding(ctx context.Context, tx pgx.Tx, creates bool, log *slog.Logge
 	if err := tx.QueryRow(ctx, selectEncoding).Scan(&encoding, &width); err != nil {
 		return err
 	}
+	client := tx.Conn().PgConn().ParameterStatus("client_encoding")
 	switch {
+	case client != encoding && encoding != "SQL_ASCII" && client != "SQL_ASCII":
+		log.Warn("this log keeps the conversion of text that it was made with, which garbles or refuses some characters: "+
+			"begin a new one in another schema", "client_encoding", client, "encoding", encoding)
 	case encoding == "UTF8", encoding == "SQL_ASCII":
 	case width == 1:
 		log.Warn("the database is not in UTF-8: zyre keeps every character, but other programs must read with client_encoding=SQL_ASCII",

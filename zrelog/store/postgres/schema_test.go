@@ -57,7 +57,8 @@ func TestEncodings(t *testing.T) {
 		if err := s.Append(t.Context(), []zrelog.Record{{Time: 1e18, Text: text, Group: text}}); err != nil {
 			t.Fatal(err)
 		}
-		page, err := s.Query(t.Context(), store.Filter{Text: "東京", Groups: []string{text}})
+		reader := open(t, dsn+" dbname="+name, postgres.Options{ReadOnly: true})
+		page, err := reader.Query(t.Context(), store.Filter{Text: "東京", Groups: []string{text}})
 		if err != nil || len(page.Entries) != 1 || page.Entries[0].Text != text {
 			t.Errorf("%+v: got %+v, %v", c, page, err)
 		}
@@ -70,5 +71,23 @@ func TestEncodings(t *testing.T) {
 	name := create(t, dsn, "DATABASE", "ENCODING 'EUC_JP'"+locale)
 	if _, err := postgres.Open(t.Context(), dsn+" dbname="+name, postgres.Options{}); err == nil || !strings.Contains(err.Error(), "EUC_JP") {
 		t.Errorf("got %v", err)
+	}
+}
+
+// TestLogWithoutTheMarkKeepsItsEncoding reads a log as releases write it when the client is taken for LATIN1.
+func TestLogWithoutTheMarkKeepsItsEncoding(t *testing.T) {
+	const text = "Grüße"
+	dsn := server(t) + " client_encoding=LATIN1"
+	o := postgres.Options{Schema: schema(t, dsn)}
+	if err := open(t, dsn, o).Append(t.Context(), []zrelog.Record{{Time: 1e18, Text: text}}); err != nil {
+		t.Fatal(err)
+	}
+	in := pgx.Identifier{o.Schema}.Sanitize()
+	plain(t, dsn, "COMMENT ON TABLE "+in+".version IS NULL", "UPDATE "+in+".records SET text = '"+text+"'")
+	var log strings.Builder
+	o.Logger = slog.New(slog.NewTextHandler(&log, nil))
+	page, err := open(t, dsn, o).Query(t.Context(), store.Filter{})
+	if err != nil || len(page.Entries) != 1 || page.Entries[0].Text != text || !strings.Contains(log.String(), "LATIN1") {
+		t.Errorf("got %+v, %v, and the log %q", page, err, log.String())
 	}
 }

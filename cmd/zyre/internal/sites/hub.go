@@ -83,7 +83,7 @@ func parseAddress(at string) (*server.Options, error) {
 	host, port, err := net.SplitHostPort(at)
 	n, badPort := strconv.Atoi(port)
 	if err != nil || badPort != nil || n < 0 || n > cli.MaxPort {
-		return nil, cli.Usagef("%q: %s", at, want)
+		return nil, cli.Usagef("%s, but got %q", want, at)
 	}
 	return &server.Options{Host: host, Port: cmp.Or(n, server.RANDOM_PORT)}, nil
 }

@@ -19,18 +19,12 @@ clean() {
 }
 trap clean EXIT
 
-# Go needs three things of Windows 10 that Wine 8 lacks. The code of zyre is not changed.
-# 1. Go opens no UDP socket unless the option SIO_UDP_NETRESET can be set.
-net=$(go env GOROOT)/src/net/fd_windows.go
-sed 's/windows\.SIO_UDP_NETRESET/syscall.SIO_UDP_CONNRESET/' "$net" >"$dir/net.txt"
-# 2. os.Root removes files with FileDispositionInformationEx, unless it is told to use an older call.
-echo 'func init() { windows.TestDeleteatFallback = true }' >>"$dir/net.txt"
-echo "{\"Replace\": {\"$net\": \"$dir/net.txt\"}}" >"$dir/overlay.json"
-# 3. The runtime gets random numbers from ProcessPrng. This library forwards it to RtlGenRandom.
+interop/windows/overlay.sh "$dir"
+# Go's runtime needs ProcessPrng, which Wine 8 lacks. This library forwards it to RtlGenRandom.
 printf 'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n' >"$dir/random.def"
 x86_64-w64-mingw32-ld -shared -e 0 -o "$dir/bcryptprimitives.dll" "$dir/random.def"
 
-# The compiler's flags are those of the step cross in .ci/run, whose cached packages this build reuses.
+# The compiler's flags and the overlay are those of the step cross in .ci/run, whose cached packages this build reuses.
 for_windows=(env CGO_ENABLED=0 GOOS=windows GOARCH=amd64 go)
 flags=(-gcflags="all=-N -l" -ldflags=-w -overlay "$dir/overlay.json")
 "${for_windows[@]}" build "${flags[@]}" -o "$dir/" ./cmd/zyre ./interop/windows/testdata/job

@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// sendWithin bounds a send on systems without non-blocking sends.
-const sendWithin = 10 * time.Millisecond
+// sendWithin bounds a send on systems without non-blocking sends. It includes the time in which
+// a busy system does not run the sender.
+const sendWithin = 100 * time.Millisecond
 
 // sendSocket is a sending socket that waits for at most sendWithin.
 type sendSocket struct{ conn *net.UDPConn }

@@ -2,9 +2,7 @@ package windows
 
 import (
 	"crypto/rand"
-	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -66,9 +64,12 @@ func TestWildcards(t *testing.T) {
 	})
 
 	// A pattern without a match does not become the name of the first file.
-	out, err := m.command(windows, slices.Concat([]string{"publish", "a.jpg", "*.gif"}, m.flags)...).CombinedOutput()
-	if exit := (*exec.ExitError)(nil); !errors.As(err, &exit) || !strings.Contains(string(out), "no file matches *.gif") {
-		t.Errorf("got %v: %s", err, out)
+	var stderr strings.Builder
+	cmd := m.command(windows, slices.Concat([]string{"publish", "a.jpg", "*.gif"}, m.flags)...)
+	cmd.Stderr = &stderr
+	m.output(cmd, 1)
+	if !strings.Contains(stderr.String(), "no file matches *.gif") {
+		t.Errorf("got %q", &stderr)
 	}
 
 	m.serve(windows, "args", job("args", "*.jpg", "a b"), "")

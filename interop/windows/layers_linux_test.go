@@ -10,7 +10,9 @@ import (
 
 func TestDemo(t *testing.T) {
 	m := newMesh(t)
-	m.Log(m.run(windows, "demo"))
+	if out := m.run(windows, "demo"); !strings.Contains(out, "That was it") {
+		t.Errorf("the demo has not reached its end:\n%s", out)
+	}
 }
 
 func TestMessages(t *testing.T) {
@@ -101,17 +103,15 @@ func TestLease(t *testing.T) {
 	if before < 1 || after <= before {
 		t.Errorf("epoch %v follows %v", after, before)
 	}
-	if code := second.exit(); code != 7 {
-		t.Errorf("exit code %d, want that of the command, 7", code)
-	}
+	second.exit(7)
 }
 
 func TestLogRotation(t *testing.T) {
 	m := newMesh(t)
 	collector := m.join(windows, "log", "collect", "--db=mesh.db")
 	knows := func(db, node string) bool {
-		out, err := m.command(windows, "log", "query", "--json", "--db", db).Output()
-		return err == nil && strings.Contains(string(out), `"name":"`+node+`"`)
+		out, _ := m.command(windows, "log", "query", "--json", "--db", db).Output() // the file may be missing
+		return strings.Contains(string(out), `"name":"`+node+`"`)
 	}
 	m.join(linux, "listen", "--name=ann")
 	m.await("ann is in the log", func() bool { return knows("mesh.db", "ann") })

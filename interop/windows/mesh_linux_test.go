@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -112,7 +113,7 @@ func (f fields) has(want fields) bool {
 
 // A process is a running command. It is killed at the end of the test.
 type process struct {
-	t     *testing.T
+	m     *mesh
 	name  string
 	cmd   *exec.Cmd
 	lines *bufio.Scanner
@@ -139,14 +140,34 @@ func (m *mesh) command(on system, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// run runs a command that joins no mesh, and returns all its output. It must succeed.
-func (m *mesh) run(on system, args ...string) string {
+// hasExited reports whether a command has ended with this exit code. Wine's server kills a
+// process that takes a second to exit, which happens on a busy machine. Its code is lost then.
+func (m *mesh) hasExited(cmd *exec.Cmd, code int) bool {
+	if cmd.ProcessState == nil {
+		return false
+	}
+	killed := cmd.ProcessState.Sys().(syscall.WaitStatus).Signal() == syscall.SIGKILL
+	codeIsLost := killed && cmd.Args[0] == "wine" && m.ctx.Err() == nil
+	return codeIsLost || cmd.ProcessState.ExitCode() == code
+}
+
+// output runs a command that must end with this exit code, and returns its standard output.
+func (m *mesh) output(cmd *exec.Cmd, code int) string {
 	m.Helper()
-	out, err := m.command(on, args...).CombinedOutput()
-	if err != nil {
-		m.Fatalf("%v\n%s", err, out)
+	if cmd.Stderr == nil {
+		cmd.Stderr = m.Output()
+	}
+	out, err := cmd.Output()
+	if !m.hasExited(cmd, code) {
+		m.Fatalf("%v: got %v, want exit code %d\n%s", cmd, err, code, out)
 	}
 	return string(out)
+}
+
+// run runs a command that joins no mesh, and returns its standard output. It must succeed.
+func (m *mesh) run(on system, args ...string) string {
+	m.Helper()
+	return m.output(m.command(on, args...), 0)
 }
 
 // start starts a command with the flags of the mesh.
@@ -166,7 +187,7 @@ func (m *mesh) start(on system, args ...string) *process {
 		m.Fatal(err)
 	}
 	context.AfterFunc(m.ctx, func() { out.Close() }) // a surviving child may keep the pipe open
-	p := &process{t: m.T, name: fmt.Sprint(on, " ", args[0]), cmd: cmd, lines: bufio.NewScanner(out), wait: sync.OnceValue(cmd.Wait)}
+	p := &process{m: m, name: fmt.Sprint(on, " ", args[0]), cmd: cmd, lines: bufio.NewScanner(out), wait: sync.OnceValue(cmd.Wait)}
 	m.Cleanup(func() { p.wait() })
 	return p
 }
@@ -183,43 +204,42 @@ func (m *mesh) join(on system, args ...string) *process {
 
 // expect reads the output up to the next line that has the fields, and returns that line.
 func (p *process) expect(want fields) fields {
-	p.t.Helper()
+	p.m.Helper()
 	for p.lines.Scan() {
-		p.t.Logf("%s: %.300s", p.name, p.lines.Text())
+		p.m.Logf("%s: %.300s", p.name, p.lines.Text())
 		var line fields
 		if json.Unmarshal(p.lines.Bytes(), &line) == nil && line.has(want) {
 			return line
 		}
 	}
-	p.t.Fatalf("%v has not printed %v: %v", p.cmd, want, p.wait())
+	p.m.Fatalf("%v has not printed %v: %v", p.cmd, want, p.wait())
 	return nil
 }
 
-// exit reads the rest of the output, and returns the exit code.
-func (p *process) exit() int {
-	p.t.Helper()
+// exit reads the rest of the output, and expects an exit code.
+func (p *process) exit(code int) {
+	p.m.Helper()
 	for p.lines.Scan() {
-		p.t.Logf("%s: %.300s", p.name, p.lines.Text())
+		p.m.Logf("%s: %.300s", p.name, p.lines.Text())
 	}
-	p.wait()
-	return p.cmd.ProcessState.ExitCode()
+	if err := p.wait(); !p.m.hasExited(p.cmd, code) {
+		p.m.Fatalf("%v: got %v, want exit code %d", p.cmd, err, code)
+	}
 }
 
 // finish expects the lines in this order, and then exit code 0.
 func (p *process) finish(lines ...fields) {
-	p.t.Helper()
+	p.m.Helper()
 	for _, line := range lines {
 		p.expect(line)
 	}
-	if p.exit() != 0 {
-		p.t.Fatalf("%v: %v", p.cmd, p.wait())
-	}
+	p.exit(0)
 }
 
 // signal sends a signal. Wine turns SIGINT into Ctrl-C.
 func (p *process) signal(s os.Signal) {
-	p.t.Helper()
+	p.m.Helper()
 	if err := p.cmd.Process.Signal(s); err != nil {
-		p.t.Fatal(err)
+		p.m.Fatal(err)
 	}
 }

@@ -4,6 +4,7 @@
 //	job args WORD...    prints its arguments
 //	job exit CODE       exits with this code
 //	job tree ADDRESS    starts a grandchild through a child that exits, and stays
+//	job orphan ADDRESS  starts a child that stays and shares its output, and exits
 //	job stay ADDRESS    stays
 //
 // A process that stays connects to the TCP address, and runs until the test closes that connection.
@@ -54,7 +55,10 @@ func run(verb string, args []string) error {
 		}
 		return stay(args[0])
 	case "orphan":
-		return detached("stay", args[0]).Start()
+		child := detached("stay", args[0])
+		child.Stdout = os.Stdout
+		child.Stderr = os.Stderr
+		return child.Start()
 	case "stay":
 		return stay(args[0])
 	}

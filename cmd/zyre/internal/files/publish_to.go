@@ -53,7 +53,7 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	path, err := freeBox()
 	if err != nil {
-		return fmt.Errorf("--to: no file for its letters: %w", err)
+		return fmt.Errorf("--to: no file for its letters: %w; set XDG_CONFIG_HOME or HOME to a writable folder", err)
 	}
 	if flags.ID, err = letters.NodeID(path); err != nil {
 		return err

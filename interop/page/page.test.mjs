@@ -108,6 +108,18 @@ test("nodes come, leave, and are killed", async (t) => {
   await page.waitForFunction(() => !document.querySelector(".tile.connected b")?.textContent?.includes("carol"));
 });
 
+test("a young node has no past, and the collector says what it is", async (t) => {
+  const page = await open(t);
+  const hans = node("hans");
+  await tile(page, "hans", "connected").click();
+  await page.locator(".info").getByText(/^Since \d\d:\d\d:\d\d: connected for \d+\s(s|min)/).waitFor();
+  const green = await page.locator(".info .strip .connected").getAttribute("width");
+  assert.ok(Number(green) < 100, `${green} of 1000 are green`);
+  assert.equal(await page.getByText("connected all the time").count(), 0);
+  await tile(page, "Serves this page").waitFor();
+  await end(hans);
+});
+
 test("the search finds a node and what happened to it", async (t) => {
   const page = await open(t);
   const dora = node("dora", "--group", "RARE");

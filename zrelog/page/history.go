@@ -1,15 +1,12 @@
 package page
 
 import (
-	"cmp"
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
@@ -20,6 +17,8 @@ const (
 	maxChanges = 200_000
 	maxLines   = 20_000
 	maxStatus  = 20_000
+	// maxPauses is the number of pauses of the collector that are read.
+	maxPauses = 2000
 	// maxAddresses is the number of nodes whose address is looked up.
 	maxAddresses = 300
 )
@@ -30,6 +29,7 @@ type history struct {
 	opt Options
 
 	mu      sync.Mutex
+	self    zre.ID  // the node of the collector; zero if it is not known
 	live    *period // nil before the first request
 	archive *period // the last requested period of the past
 }
@@ -37,6 +37,7 @@ type history struct {
 // period is the story of a period.
 type period struct {
 	from    time.Time
+	self    zre.ID
 	primed  int // number of changes that lead to the state at from
 	changes []story.Change
 	story   *story.Story
@@ -51,19 +52,79 @@ type period struct {
 func (h *history) stored(records []zrelog.Record) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.live == nil {
-		return
+	h.live = h.live.add(records)
+	h.archive = h.archive.add(records)
+	if h.live != nil && h.opt.Now().Sub(h.live.from) > 2*remembered {
+		h.live = nil
+	}
+}
+
+// SetCollector tells the page which node is its collector, so that it can say so.
+func (p *Page) SetCollector(id zre.ID) {
+	h := p.history
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.self = id
+	h.live = nil
+	h.archive = nil
+}
+
+// add adds records to a period, which may be nil. It returns nil if the next request has
+// to read the store again.
+func (p *period) add(records []zrelog.Record) *period {
+	if p == nil {
+		return nil
 	}
 	for i := range records {
-		if c, ok := story.ChangeOf(&records[i]); ok {
-			h.live.story.Add(&c)
-			if c.Event != zrelog.Status && c.Event != zrelog.Text {
-				h.live.changes = append(h.live.changes, c)
-			}
+		c, ok := story.ChangeOf(&records[i])
+		if !ok {
+			continue
+		}
+		if p.fillsPause(&c, records[i].Received) {
+			return nil
+		}
+		p.story.Add(&c)
+		if kept(&c) {
+			p.changes = append(p.changes, c)
 		}
 	}
-	if len(h.live.changes) > 2*maxChanges || h.opt.Now().Sub(h.live.from) > 2*remembered {
-		h.live = nil // the next request reads the store again
+	if len(p.changes) > 2*maxChanges {
+		return nil
+	}
+	return p
+}
+
+// catchUp is how long after a pause nodes may take to send what happened in it.
+const catchUp = 30 * time.Second
+
+// fillsPause reports whether a change is from the last pause of the collector. A story
+// can't go back, and would tell it as if it happened now.
+func (p *period) fillsPause(c *story.Change, received int64) bool {
+	pauses := p.story.Pauses()
+	if len(pauses) == 0 {
+		return false
+	}
+	end := pauses[len(pauses)-1].To
+	return c.At < min(end, received) && received-end < int64(catchUp)
+}
+
+// kept reports whether a change is needed to tell the story up to an earlier time.
+func kept(c *story.Change) bool {
+	return c.Paused != 0 || c.Event != zrelog.Status && c.Event != zrelog.Text
+}
+
+// newStory returns an empty story that knows the collector.
+func (p *period) newStory() *story.Story {
+	s := story.New()
+	s.MarkCollector(p.self)
+	return s
+}
+
+// begin starts a story that has got the primed changes.
+func (p *period) begin(s *story.Story) {
+	if p.primed > 0 {
+		s.Settle(p.from.UnixNano())
+		s.Begin()
 	}
 }
 
@@ -71,7 +132,7 @@ func (h *history) stored(records []zrelog.Record) {
 func (h *history) period(ctx context.Context, from time.Time) (*period, error) {
 	now := h.opt.Now()
 	if h.live == nil {
-		p, err := load(ctx, h.opt.Store, now.Add(-remembered), now)
+		p, err := load(ctx, h.opt.Store, now.Add(-remembered), now, h.self)
 		if err != nil {
 			return nil, err
 		}
@@ -83,121 +144,35 @@ func (h *history) period(ctx context.Context, from time.Time) (*period, error) {
 	if p := h.archive; p != nil && !from.Before(p.from) && from.Sub(p.from) < 2*remembered {
 		return p, nil
 	}
-	p, err := load(ctx, h.opt.Store, from.Truncate(time.Hour), now)
+	p, err := load(ctx, h.opt.Store, from.Truncate(time.Hour), now, h.self)
 	if err == nil {
 		h.archive = p
 	}
 	return p, err
 }
 
-// load reads a period from a store.
-func load(ctx context.Context, s store.Store, from, until time.Time) (*period, error) {
-	p := &period{from: from, story: story.New()}
-	snap, err := s.Snapshot(ctx, from)
-	if err != nil {
-		return nil, err
-	}
-	p.changes = prime(&snap)
-	p.primed = len(p.changes)
-	if err := findAddresses(ctx, s, p.changes, from); err != nil {
-		return nil, err
-	}
-	for _, part := range []struct {
-		most   int
-		events []zrelog.Event
-	}{
-		{maxChanges, append([]zrelog.Event{zrelog.Heard, zrelog.Gap}, store.Presences...)},
-		{maxLines, []zrelog.Event{zrelog.Text}}, {maxStatus, []zrelog.Event{zrelog.Status}},
-	} {
-		for e, err := range store.All(ctx, s, store.Filter{Since: from, Until: until.Add(time.Hour), Events: part.events, Limit: part.most}) {
-			if err != nil {
-				return nil, err
-			}
-			if c, ok := story.ChangeOf(&e.Record); ok {
-				p.changes = append(p.changes, c)
-			}
-		}
-	}
-	slices.Reverse(p.changes[p.primed:]) // keep the order of records at the same time
-	slices.SortStableFunc(p.changes[p.primed:], func(a, b story.Change) int { return cmp.Compare(a.At, b.At) })
-	for i := range p.changes {
-		if i == p.primed {
-			p.story.Begin()
-		}
-		p.story.Add(&p.changes[i])
-	}
-	p.changes = slices.DeleteFunc(p.changes, func(c story.Change) bool { return c.Event == zrelog.Status || c.Event == zrelog.Text })
-	return p, nil
-}
-
-// prime returns the changes that lead to a snapshot.
-func prime(snap *store.Snapshot) (changes []story.Change) {
-	names, witness := map[zre.ID]string{}, map[zre.ID]zre.ID{}
-	for _, n := range snap.Nodes {
-		names[n.ID] = n.Name
-	}
-	for _, l := range snap.Links {
-		witness[l.Peer] = l.Node
-		changes = append(changes, story.Change{At: l.Since.UnixNano(), Node: l.Node, Name: names[l.Node], Peer: l.Peer, Text: names[l.Peer], Event: zrelog.Enter})
-	}
-	slices.SortStableFunc(changes, func(a, b story.Change) int { return cmp.Compare(a.At, b.At) })
-	for _, n := range snap.Nodes {
-		by, seen := witness[n.ID]
-		if !seen {
-			by = n.ID
-		}
-		for _, g := range n.Groups {
-			changes = append(changes, story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Join, Group: g})
-		}
-		for _, g := range n.Leads {
-			changes = append(changes, story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Leader, Group: g})
-		}
-	}
-	return changes
-}
-
-// findAddresses adds the endpoint of each node to its first Enter.
-func findAddresses(ctx context.Context, s store.Store, changes []story.Change, until time.Time) error {
-	known := map[zre.ID]string{}
-	for i := range changes {
-		c := &changes[i]
-		if c.Event != zrelog.Enter {
-			continue
-		}
-		if _, ok := known[c.Peer]; !ok && len(known) < maxAddresses {
-			page, err := s.Query(ctx, store.Filter{Peers: []zre.ID{c.Peer}, Events: []zrelog.Event{zrelog.Enter}, Until: until, Limit: 1})
-			if err != nil {
-				return err
-			}
-			known[c.Peer] = ""
-			for k := range page.Entries {
-				known[c.Peer], _ = page.Entries[k].Attrs[zrelog.AttrEndpoint].(string)
-			}
-		}
-		c.Endpoint = known[c.Peer]
-	}
-	return nil
-}
-
 // at returns the story up to a time.
 func (p *period) at(at time.Time) *story.Story {
 	ns := at.UnixNano()
 	if p.past == nil || ns < p.pastTime {
-		p.past, p.pastNext = story.New(), 0
+		p.past = p.newStory()
+		for i := range p.changes[:p.primed] {
+			p.past.Add(&p.changes[i])
+		}
+		p.begin(p.past)
+		p.pastNext = p.primed
 	}
 	p.pastTime = ns
-	for ; p.pastNext < len(p.changes) && (p.pastNext < p.primed || p.changes[p.pastNext].At <= ns); p.pastNext++ {
-		if p.pastNext == p.primed {
-			p.past.Begin()
-		}
+	for ; p.pastNext < len(p.changes) && p.changes[p.pastNext].At <= ns; p.pastNext++ {
 		p.past.Add(&p.changes[p.pastNext])
 	}
 	p.past.Settle(ns)
 	return p.past
 }
 
-// ask calls work with the story at a time. The zero time means now.
-func (h *history) ask(ctx context.Context, at time.Time, work func(s *story.Story, now time.Time)) error {
+// ask calls work with the story at a time. The zero time means now. work also gets the
+// pauses of the collector, including later ones.
+func (h *history) ask(ctx context.Context, at time.Time, work func(s *story.Story, now time.Time, pauses []story.Stretch)) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if at.IsZero() {
@@ -207,12 +182,12 @@ func (h *history) ask(ctx context.Context, at time.Time, work func(s *story.Stor
 		}
 		now := h.opt.Now()
 		p.story.Settle(now.UnixNano())
-		work(p.story, now)
+		work(p.story, now, p.story.Pauses())
 		return nil
 	}
 	p, err := h.period(ctx, at)
 	if err == nil {
-		work(p.at(at), at)
+		work(p.at(at), at, p.story.Pauses())
 	}
 	return err
 }

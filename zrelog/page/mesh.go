@@ -21,6 +21,7 @@ const (
 
 var oldStates = map[story.State]string{
 	story.Connected: ready, story.Quiet: evasive, story.Silent: silent, story.Missing: gone, story.Left: gone,
+	story.Unknown: gone,
 }
 
 // stretch is a period in which a node, or the mesh, was in one state. To is 0 while it
@@ -65,6 +66,11 @@ type member struct {
 	Part    int         `json:"part"`                // number of its part in a split mesh, from 0; otherwise -1
 	Past    []stretch   `json:"past"`                // periods in which it was not connected
 	Stays   int64       `json:"connected,omitempty"` // when it was connected
+
+	Title     string `json:"title"` // Name for people
+	Collector bool   `json:"collector,omitempty"`
+	Known     int64  `json:"known"`            // Past says nothing of the time before this
+	Status    int64  `json:"status,omitempty"` // when it reported RTT and Queued
 }
 
 // disagreement is a report about a node that most other reporters contradict.
@@ -93,19 +99,30 @@ type meshView struct {
 	Name      string         `json:"name"` // name of the collector
 	Verdict   verdict        `json:"verdict"`
 	Parts     int            `json:"parts"`
-	Row       int64          `json:"row"`   // ID of the latest happening
-	Lines     int64          `json:"lines"` // number of log lines in the latest happenings
-	Lost      int64          `json:"lost"`  // messages lost in the last hour
+	Row       int64          `json:"row"`               // ID of the latest happening
+	Lines     int64          `json:"lines"`             // number of log lines in the latest happenings
+	Lost      int64          `json:"lost"`              // messages lost in the last hour
+	Observed  int64          `json:"observed"`          // ms of the last hour in which the collector followed the mesh
+	Self      string         `json:"self,omitempty"`    // ID of the collector
+	Stalled   int64          `json:"stalled,omitempty"` // since when the store has taken no records
 
 	unsettled bool // it will change with time alone
 }
 
 // view returns the mesh at a time. The zero time means now.
 func (h *history) view(ctx context.Context, at time.Time) (v *meshView, err error) {
-	err = h.ask(ctx, at, func(s *story.Story, now time.Time) { v = viewOf(s, now, !at.IsZero()) })
-	if v != nil {
-		v.Name, v.Live = h.opt.Name, at.IsZero()
-	}
+	err = h.ask(ctx, at, func(s *story.Story, now time.Time, pauses []story.Stretch) {
+		v = viewOf(s, now, !at.IsZero())
+		v.Name = h.opt.Name
+		v.Live = at.IsZero()
+		if !h.self.IsZero() {
+			v.Self = h.self.String()
+		}
+		v.doubtPause(pauses)
+		if v.Live && h.opt.Waiting != nil {
+			v.doubtStore(h.opt.Waiting())
+		}
+	})
 	return v, err
 }
 
@@ -114,8 +131,10 @@ func viewOf(s *story.Story, now time.Time, past bool) *meshView {
 	said := s.Verdict(past)
 	v.Verdict = verdict{State: said.State, Sign: said.Sign, Title: said.Title, Detail: said.Detail, Nodes: texts(said.Nodes)}
 	since := now.Add(-remembered).UnixMilli()
+	v.Observed = observed(s, now.Add(-time.Hour).UnixNano(), now.UnixNano()).Milliseconds()
 	for _, n := range s.Nodes() {
-		if n.Reports && n.State != story.Left && n.State != story.Missing {
+		n.Past = withPauses(n.Past, s.Pauses())
+		if n.Reports && oldStates[n.State] != gone {
 			v.Reporters++
 		}
 		v.Nodes = append(v.Nodes, memberOf(&n, since))
@@ -141,6 +160,7 @@ func memberOf(n *story.Node, since int64) member {
 	m := member{
 		ID: n.ID.String(), Name: n.Name, State: oldStates[n.State], Since: n.Since / 1e6, Groups: append([]string{}, n.Groups...), Leads: n.Leads,
 		Reports: n.Reports, Sees: n.Sees, SeenBy: n.Seen, Is: n.State, Of: n.Of, Host: n.Host, Part: n.Part, Past: stretches(n.Past, since), Stays: n.Came / 1e6,
+		Title: n.Title, Collector: n.Collector, Known: max(n.Known/1e6, since),
 	}
 	if e, err := zre.ParseEndpoint(n.Endpoint); err == nil {
 		m.Address = net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port)))
@@ -148,7 +168,11 @@ func memberOf(n *story.Node, since int64) member {
 	switch n.State {
 	case story.Silent, story.Missing:
 		m.Heard, m.Sees = n.Heard/1e6, 0
+	case story.Unknown:
+		m.Sees = 0
+		m.Of = 0
 	case story.Connected, story.Quiet:
+		m.Status = n.Status.At / 1e6
 		m.RTT, m.RTTMax, m.Queued = float64(n.Status.RTT)/1e3, float64(n.Status.RTTMax)/1e3, n.Status.Queued
 	}
 	return m

@@ -65,7 +65,7 @@ func (f *meshMetrics) count(records []zrelog.Record) {
 	for i := range records {
 		r := &records[i]
 		f.counts[r.Event]++
-		if r.Event == zrelog.Status {
+		if r.Event == zrelog.Status && !r.Node.IsZero() {
 			if _, known := f.status[r.Node]; known || len(f.status) < maxNodeSeries {
 				f.status[r.Node] = status{r.Name, r.Attrs}
 			}

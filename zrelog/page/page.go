@@ -37,6 +37,9 @@ type Options struct {
 	// Dropped returns the number of records that arrived too fast to be stored. It may be
 	// nil.
 	Dropped func() int64
+	// Waiting returns since when records have waited for the store, or the zero time if none
+	// wait. It may be nil.
+	Waiting func() time.Time
 	// Log receives queries that the store could not answer. If nil, it is slog.Default.
 	Log *slog.Logger
 	// Now is the clock of the collector. If nil, it is time.Now.

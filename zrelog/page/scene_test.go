@@ -240,6 +240,9 @@ func TestScene(t *testing.T) {
 	}
 	p := New(Options{Store: db, Shared: s.shared, Name: map[bool]string{true: collectorName, false: "test lab"}[n <= 40]})
 	defer p.Close()
+	if i := slices.Index(s.names, collectorName); i >= 0 {
+		p.SetCollector(s.id(i))
+	}
 	ln, err := new(net.ListenConfig).Listen(t.Context(), "tcp", addr)
 	if err != nil {
 		t.Fatal(err)

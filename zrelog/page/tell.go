@@ -37,7 +37,7 @@ var eventsOf = map[story.Kind][]zrelog.Event{
 	story.Came: {zrelog.Enter}, story.CameBack: {zrelog.Enter}, story.WentAway: {zrelog.Exit}, story.Restarted: {zrelog.Exit},
 	story.WentLost: {zrelog.Silent, zrelog.Exit}, story.NoAnswer: {zrelog.Silent, zrelog.Heard}, story.Visits: {zrelog.Enter, zrelog.Exit},
 	story.SplitUp: {zrelog.Silent, zrelog.Exit}, story.Joined: {zrelog.Enter}, story.InGroup: {zrelog.Join, zrelog.Leave},
-	story.Leads: {zrelog.Leader}, story.Line: {zrelog.Text}, story.Lost: {zrelog.Gap},
+	story.Leads: {zrelog.Leader}, story.Line: {zrelog.Text}, story.Lost: {zrelog.Gap}, story.Paused: {zrelog.Status},
 }
 
 func happeningOf(r *story.Row) happening {
@@ -119,7 +119,7 @@ func (p *Page) health(w http.ResponseWriter, r *http.Request) {
 			Marks []int64   `json:"marks"` // number of log lines in each step
 		}{From: from.UnixMilli(), To: to.UnixMilli(), Marks: make([]int64, marks)}
 		err = p.history.span(ctx, from, func(s *story.Story) {
-			out.Mesh = stretches(s.Health(), out.From)
+			out.Mesh = stretches(withPauses(s.Health(), s.Pauses()), out.From)
 			for _, row := range s.Rows() {
 				if i := (row.At/1e6 - out.From) * marks / (out.To - out.From); i >= 0 && i < marks {
 					out.Marks[i] += row.Lines
@@ -141,12 +141,15 @@ func (p *Page) views(w http.ResponseWriter, r *http.Request) {
 			Nodes []string `json:"nodes"`
 			Views []string `json:"views"` // a text for each node, with a letter for each other: 1 sees it, 0 does not, w gets no answer, - unknown
 		}{}
-		err = p.history.ask(ctx, at, func(s *story.Story, _ time.Time) {
+		err = p.history.ask(ctx, at, func(s *story.Story, now time.Time, pauses []story.Stretch) {
 			var ids []zre.ID
 			for _, n := range s.Nodes() {
 				ids = append(ids, n.ID)
 			}
 			out.Nodes, out.Views = texts(ids), s.Views(ids)
+			if _, paused := pauseAt(pauses, now.UnixMilli()); paused {
+				out.Views = slices.Repeat([]string{strings.Repeat("-", len(ids))}, len(ids))
+			}
 		})
 		return out, err
 	})
@@ -173,11 +176,14 @@ func (p *Page) figures(w http.ResponseWriter, r *http.Request) {
 			RTTMax   []*float64 `json:"rttMax"`
 			Messages []*float64 `json:"messages"` // a second
 			Lost     []int64    `json:"lost"`
+			Observed int64      `json:"observed"` // ms of this time in which the collector followed the mesh
 		}{
 			From: from.UnixMilli(), Step: float64(to.Sub(from).Milliseconds()) / float64(steps), RTT: make([]*float64, steps),
 			RTTMax: make([]*float64, steps), Messages: make([]*float64, steps), Lost: make([]int64, steps),
 		}
 		err = p.history.span(ctx, from, func(s *story.Story) {
+			now := p.opt.Now().UnixNano()
+			out.Observed = observed(s, from.UnixNano(), min(to.UnixNano(), now)).Milliseconds()
 			for _, a := range s.Samples() {
 				i := int64(float64(a.At/1e6-out.From) / out.Step)
 				if a.At/1e6 < out.From || i >= steps {
@@ -185,7 +191,8 @@ func (p *Page) figures(w http.ResponseWriter, r *http.Request) {
 				}
 				larger(&out.RTT[i], float64(a.RTT)/1e3, a.RTT > 0)
 				larger(&out.RTTMax[i], float64(a.RTTMax)/1e3, a.RTTMax > 0)
-				larger(&out.Messages[i], float64(a.Messages)/story.Step.Seconds(), a.RTT > 0 || a.Messages > 0)
+				complete := a.At+int64(story.Step) <= now // all nodes have had their turn
+				larger(&out.Messages[i], float64(a.Messages)/story.Step.Seconds(), a.Counted && complete)
 				out.Lost[i] += a.Lost
 			}
 		})

@@ -3,6 +3,7 @@ package story
 import (
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // Change has the fields of a record that a Story needs.
@@ -23,6 +24,11 @@ type Change struct {
 	RTTMax   int64
 	Queued   int64 // Status: messages that wait to be sent
 	Messages int64 // Status: sent and received since the node started
+	Peers    int64 // Status: number of peers
+
+	Collector bool  // Enter: Peer is a collector
+	Paused    int64 // if not 0, the collector did not run from this time until At
+	Started   bool  // the pause has ended with a new start of the collector
 }
 
 // ChangeOf returns what a Story needs of r. Records of messages change nothing.
@@ -30,8 +36,13 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	if r.Event == zrelog.Send || r.Event == zrelog.Recv || r.Event > zrelog.Heard {
 		return c, false
 	}
+	if paused, ok := pauseOf(r); ok {
+		return paused, true
+	}
 	at := r.Received
-	if at == 0 || r.Replayed && r.Time > 0 && r.Time < at {
+	// As in a store, a time that is far off counts as that of a wrong clock.
+	older := r.Time > 0 && r.Time < at && at-r.Time <= int64(store.MaxSkew)
+	if at == 0 || r.Replayed && older {
 		at = r.Time
 	}
 	c = Change{
@@ -41,10 +52,13 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	switch r.Event {
 	case zrelog.Enter:
 		c.Endpoint, _ = r.Attrs[zrelog.AttrEndpoint].(string)
+		headers, _ := r.Attrs[zrelog.AttrHeaders].(map[string]any)
+		c.Collector = headers[zrelog.Header] != nil
 	case zrelog.Exit:
 		c.Reason, _ = r.Attrs[zrelog.AttrReason].(string)
 	case zrelog.Status:
 		c.RTT, c.RTTMax, c.Queued = whole(r.Attrs[zrelog.AttrRTT]), whole(r.Attrs[zrelog.AttrRTTMax]), whole(r.Attrs[zrelog.AttrQueued])
+		c.Peers = whole(r.Attrs[zrelog.AttrPeers])
 		c.Messages = whole(r.Attrs[zrelog.AttrSent]) + whole(r.Attrs[zrelog.AttrReceived])
 	}
 	return c, true

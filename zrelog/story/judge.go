@@ -11,6 +11,7 @@ type tally struct {
 	connected, quiet, silent, missing, left int
 	earliest                                int64 // time of the first report that it is silent or missing
 	latest                                  int64 // time of the last report that it left
+	refused                                 bool  // its computer has refused a connection
 }
 
 // judge finds the state of every node and of the mesh, and adds rows for changes.
@@ -31,7 +32,11 @@ func (s *Story) judge() {
 			n.of--
 		}
 		n.seen = t.connected + t.quiet
-		s.setState(n, stateOf(n, t, trusted[n]), t)
+		state := stateOf(n, t, trusted[n])
+		if s.unconfirmed(n) && t == (tally{}) && state != Missing && state != Left {
+			state = Unknown
+		}
+		s.setState(n, state, t)
 		s.unsettled = s.unsettled || n.state == Quiet || n.state == Silent || s.now-n.first <= int64(meeting)
 	}
 	s.divide(trusted)
@@ -46,12 +51,15 @@ func (s *Story) judge() {
 func (s *Story) trusted() map[*node]bool {
 	trusted := make(map[*node]bool, len(s.order))
 	for _, n := range s.order {
-		if n.reports {
+		if n.reports && !s.unconfirmed(n) {
 			trusted[n] = true
 		}
 	}
 	for _, n := range s.order {
 		for peer, v := range n.sees {
+			if s.unconfirmed(n) && !s.unconfirmed(peer) {
+				continue
+			}
 			switch v.state {
 			case Silent, Missing:
 				if peer.last > v.at+int64(reportDelay) || s.now-v.at >= s.lasting(v) || s.apart(n, peer) {
@@ -93,7 +101,7 @@ func (n *node) here() bool { return n.state == Connected || n.state == Quiet }
 func (s *Story) loses(n, peer *node) bool {
 	v, met := n.sees[peer]
 	if !met {
-		return n.reports && peer.reports && s.now-max(n.first, peer.first) > int64(expired)
+		return n.reports && !n.partial && peer.reports && s.now-max(n.first, peer.first) > int64(expired)
 	}
 	return (v.state == Silent || v.state == Missing) && s.now-v.at < s.lasting(v)
 }
@@ -122,6 +130,7 @@ func (s *Story) count(trusted map[*node]bool) map[*node]tally {
 					t.silent++
 				} else {
 					t.missing++
+					t.refused = t.refused || v.reason == "refused"
 				}
 				if t.earliest == 0 || v.at < t.earliest {
 					t.earliest = v.at
@@ -175,7 +184,12 @@ func (s *Story) setState(n *node, state State, t tally) {
 		n.since = t.earliest
 	case state == Left && t.latest > 0:
 		n.since = t.latest
+	case state == Unknown && len(s.pauses) > 0:
+		n.since = s.pauses[len(s.pauses)-1].From
 	}
+	n.since = max(n.since, since)
+	n.known = cmp.Or(n.known, n.since)
+	s.began = cmp.Or(s.began, n.since)
 	if k := len(n.past); k > 0 && state == Missing && old == Silent && n.past[k-1].To == 0 {
 		n.past[k-1].State = Missing // count the silence as missing
 	} else if k > 0 && n.past[k-1].To == 0 {
@@ -185,10 +199,14 @@ func (s *Story) setState(n *node, state State, t tally) {
 		n.past = append(n.past, Stretch{From: n.since, State: state})
 		if len(n.past) > maxStretches {
 			n.past = slices.Delete(n.past, 0, len(n.past)-maxStretches)
+			n.known = n.past[0].From
 		}
 	}
 	if state == Silent || state == Missing && old != Silent {
-		n.heard = max(n.last, n.since-int64(10*time.Second))
+		n.heard = lastHeard(n, old, t)
+	}
+	if state == Connected && old == Unknown && n.came != 0 {
+		return // it is still there after a pause of the collector
 	}
 	s.stateChanged(n, old, since)
 	if state == Connected && old != Quiet && old != Silent {
@@ -198,6 +216,18 @@ func (s *Story) setState(n *node, state State, t tally) {
 		}
 	}
 }
+
+// lastHeard estimates when a node that has stopped answering last answered. That is never
+// before it came.
+func lastHeard(n *node, old State, t tally) int64 {
+	if old == Connected && t.refused {
+		return n.since // its connections worked until its process ended
+	}
+	return min(max(n.alive, n.came, n.since-int64(silence)), n.since)
+}
+
+// silence is the default time without an answer after which peers report a node as silent.
+const silence = 10 * time.Second
 
 // maxStretches is the number of stretches kept for a node, and for the mesh.
 const maxStretches = 2000
@@ -307,6 +337,8 @@ func (s *Story) doubt(trusted map[*node]bool) {
 			}
 			d := Doubt{from.id, to.id, v.state, v.at}
 			switch {
+			case !met && from.partial:
+				continue
 			case !met:
 				d.State, d.Since = Missing, max(from.first, to.first)
 			case v.state != Missing && (v.state != Silent || s.now-v.at >= s.lasting(v)):
@@ -353,30 +385,4 @@ func (s *Story) setHealth() {
 	if len(s.health) > maxStretches {
 		s.health = slices.Delete(s.health, 0, len(s.health)-maxStretches)
 	}
-}
-
-// retire forgets nodes that are not expected to return.
-func (s *Story) retire() {
-	for _, n := range slices.Clone(s.order) {
-		gone := time.Duration(s.now - n.since)
-		if (n.state == Missing || n.state == Left) && s.replaced(n) || n.state == Missing && gone > Expected || n.state == Left && (gone > Expected || n.name == "" || gone > leftFor && n.since-n.came < int64(visitFor)) {
-			s.forget(n)
-		}
-	}
-}
-
-// replaced reports whether a program that has gone was started again with another ID. Its
-// new node has the same name and host.
-func (s *Story) replaced(old *node) bool {
-	for _, n := range s.order {
-		if n.state != Connected || n.replaces || n.first <= max(old.came, old.last) || n.name != old.name || hostOf(n.endpoint) != hostOf(old.endpoint) {
-			continue
-		}
-		n.replaces = true
-		if row := n.rowOfState; row != nil && row.Kind == Came && len(row.Nodes) == 1 {
-			row.Kind, row.Lasting = CameBack, time.Duration(max(n.came-old.since, 0))
-		}
-		return true
-	}
-	return false
 }

@@ -25,6 +25,10 @@ type Node struct {
 	Status   Change    // its last Status; At is 0 without one
 	Past     []Stretch // periods in which it was not connected
 	Part     int       // number of its part in a split mesh, from 0; otherwise -1
+
+	Title     string // Name for people: it tells that a node without a name is a collector
+	Collector bool
+	Known     int64 // from when its states are known
 }
 
 // Nodes returns all nodes except those of short visits, sorted by ID.
@@ -37,13 +41,13 @@ func (s *Story) Nodes() []Node {
 	}
 	list := make([]Node, 0, len(s.order))
 	for _, n := range s.order {
-		if n.state == Unknown || n.state == Left && n.since-n.came < int64(visitFor) {
+		if n.known == 0 || n.state == Left && n.since-n.came < int64(visitFor) {
 			continue
 		}
 		out := Node{
 			ID: n.id, Name: n.name, Endpoint: n.endpoint, Host: hostOf(n.endpoint), State: n.state, Since: n.since, Came: n.came, Heard: n.heard,
 			Groups: slices.Sorted(maps.Keys(n.groups)), Leads: slices.Sorted(maps.Keys(n.leads)), Reports: n.reports, Seen: n.seen, Of: n.of,
-			Status: n.status, Past: n.past, Part: -1,
+			Status: n.status, Past: n.past, Part: -1, Title: n.title(), Collector: n.collector, Known: n.known,
 		}
 		for _, v := range n.sees {
 			if v.state == Connected || v.state == Quiet {
@@ -58,6 +62,19 @@ func (s *Story) Nodes() []Node {
 	return list
 }
 
+// allSee reports whether each node that answers has reported that it sees all others that
+// do.
+func (s *Story) allSee() bool {
+	for _, n := range s.order {
+		for _, peer := range s.order {
+			if n != peer && n.here() && peer.here() && !sees(n, peer) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // Views returns a text for each of the nodes, with a letter for each of them: 1 if it
 // sees that node, 0 if not, w if it gets no answer, and - if that is unknown.
 func (s *Story) Views(ids []zre.ID) []string {
@@ -67,10 +84,11 @@ func (s *Story) Views(ids []zre.ID) []string {
 		for k, other := range ids {
 			to := s.nodes[other]
 			row[k] = '-'
-			if from == nil || to == nil || from == to || !from.reports || from.state != Connected && from.state != Quiet {
+			if from == nil || to == nil || from == to || !from.reports || s.unconfirmed(from) || to.state == Unknown || from.state != Connected && from.state != Quiet {
 				continue
 			}
 			switch v, met := from.sees[to]; {
+			case !met && from.partial:
 			case v.state == Silent && s.now-v.at < s.lasting(v):
 				row[k] = 'w'
 			case !met, v.state == Missing, v.state == Left:

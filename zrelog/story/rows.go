@@ -39,6 +39,7 @@ const (
 	Leads     Kind = "leads"
 	Line      Kind = "line"
 	Lost      Kind = "gap"
+	Paused    Kind = "paused" // the collector did not follow the mesh
 )
 
 // Row is one fact. Its fields may change while reports about it arrive.
@@ -57,6 +58,7 @@ type Row struct {
 	Of      int           // number of nodes that could report it
 	Host    string        // host of the nodes, if there are several on one computer
 	over    bool          // the node answers again
+	found   bool          // the nodes came before the log begins
 	subject *node
 }
 
@@ -122,10 +124,11 @@ func (s *Story) stateChanged(n *node, old State, since int64) {
 
 // addNode adds a row about n, or adds n to the row of other nodes with the same change.
 func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
+	found := kind == Came && n.partial
 	for i := len(s.rows) - 1; i >= 0 && i >= len(s.rows)-10; i-- {
 		row := s.rows[i]
-		if row.Kind == kind && n.since-row.At < int64(together) && row.At-n.since < int64(together) && !row.over && !slices.Contains(row.Nodes, n.id) {
-			row.Nodes, row.Names = append(row.Nodes, n.id), append(row.Names, n.name)
+		if row.Kind == kind && n.since-row.At < int64(together) && row.At-n.since < int64(together) && !row.over && row.found == found && !slices.Contains(row.Nodes, n.id) {
+			row.Nodes, row.Names = append(row.Nodes, n.id), append(row.Names, n.title())
 			row.Lines += int64(max(n.told, 1))
 			row.Last = max(row.Last, s.now)
 			if row.Host != hostOf(n.endpoint) {
@@ -136,7 +139,8 @@ func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 		}
 	}
 	n.rowOfState = s.row(Row{
-		At: n.since, Last: s.now, Kind: kind, Nodes: []zre.ID{n.id}, Names: []string{n.name}, Lasting: away, Lines: int64(n.told), Of: n.of, Host: hostOf(n.endpoint), subject: n,
+		At: n.since, Last: s.now, Kind: kind, Nodes: []zre.ID{n.id}, Names: []string{n.title()}, Lasting: away, Lines: int64(n.told), Of: n.of, Host: hostOf(n.endpoint), subject: n,
+		found: found,
 	})
 }
 
@@ -159,7 +163,7 @@ func (s *Story) visited(n *node) {
 	}
 	s.visits.Last = n.since
 	s.visits.Lines += lines
-	s.visits.Nodes, s.visits.Names = append(s.visits.Nodes, n.id), append(s.visits.Names, n.name)
+	s.visits.Nodes, s.visits.Names = append(s.visits.Nodes, n.id), append(s.visits.Names, n.title())
 }
 
 // restarted adds a row about the restart of a peer.
@@ -170,7 +174,7 @@ func (s *Story) restarted(peer *node) {
 		row.Last = s.now
 		return
 	}
-	s.open[key] = s.row(Row{At: s.now, Kind: Restarted, Nodes: []zre.ID{peer.id}, Names: []string{peer.name}})
+	s.open[key] = s.row(Row{At: s.now, Kind: Restarted, Nodes: []zre.ID{peer.id}, Names: []string{peer.title()}})
 }
 
 // partsChanged adds a row about a split mesh, or about its end.
@@ -187,7 +191,7 @@ func (s *Story) partsChanged(split bool) {
 		lines += int64(len(part) * (len(s.order) - len(part)))
 		if i > 0 {
 			for _, n := range part {
-				row.Nodes, row.Names = append(row.Nodes, n.id), append(row.Names, n.name)
+				row.Nodes, row.Names = append(row.Nodes, n.id), append(row.Names, n.title())
 			}
 		}
 	}
@@ -218,7 +222,7 @@ func (n *node) join(group string) bool {
 
 // tell adds rows for changes that are not about the connections of nodes.
 func (s *Story) tell(n, about *node, c *Change) {
-	row := Row{At: s.now, Level: c.Level, Group: c.Group, Nodes: []zre.ID{about.id}, Names: []string{about.name}}
+	row := Row{At: s.now, Level: c.Level, Group: c.Group, Nodes: []zre.ID{about.id}, Names: []string{about.title()}}
 	key := rowKey{node: about.id, group: c.Group}
 	within := expired
 	switch c.Event {
@@ -248,7 +252,7 @@ func (s *Story) tell(n, about *node, c *Change) {
 		row.Kind, row.Lasting, row.Text = Lost, 0, fmt.Sprint(c.Lost)
 	case zrelog.Text:
 		row.Kind, row.Text, within = Line, c.Text, repeated
-		row.Nodes, row.Names = []zre.ID{n.id}, []string{n.name}
+		row.Nodes, row.Names = []zre.ID{n.id}, []string{n.title()}
 		key.node, key.text = n.id, strings.Map(withoutDigits, c.Text)
 	default:
 		return

@@ -19,6 +19,7 @@ type Sample struct {
 	RTTMax   int64 // µs
 	Messages int64 // sent and received
 	Lost     int64
+	Counted  bool // Messages is known: a node has reported its counts for the second time
 }
 
 // samples are the figures over time.
@@ -47,7 +48,12 @@ func (s *samples) add(now int64, before, c *Change) {
 	}
 	p.RTTMax = max(p.RTTMax, c.RTTMax)
 	if before.Run == c.Run && before.At > 0 {
-		p.Messages += max(c.Messages-before.Messages, 0)
+		messages := max(c.Messages-before.Messages, 0)
+		if steps := (now - before.At) / int64(Step); steps > 1 {
+			messages /= steps // only this part belongs to one Step
+		}
+		p.Messages += messages
+		p.Counted = true
 	}
 }
 

@@ -88,6 +88,10 @@ type node struct {
 	run            int64
 	reports        bool
 	first, last    int64 // first and last report of the present session; last counts only its own
+	known          int64 // when its state was first known
+	alive          int64 // its latest sign of life: its own report, or a peer's that it answers
+	collector      bool
+	partial        bool // it has peers whose Enter is not in the log
 	status         Change
 	groups         map[string]bool
 	leads          map[string]bool
@@ -103,6 +107,18 @@ type node struct {
 	rowOfState *Row      // the row of its last change of state
 	replaces   bool      // it came in the place of a node that had gone
 }
+
+// title returns the name of n for people. The default name is the beginning of the ID,
+// which does not tell that n is a collector.
+func (n *node) title() string {
+	if n.collector && len(n.name) == defaultNameLen && strings.HasPrefix(n.id.String(), n.name) {
+		return "collector " + n.name
+	}
+	return n.name
+}
+
+// defaultNameLen is the number of digits of its ID that name a node without a name.
+const defaultNameLen = 6
 
 // Story follows a mesh. It is not safe for concurrent use.
 type Story struct {
@@ -123,6 +139,9 @@ type Story struct {
 	open      map[rowKey]*Row
 	visits    *Row
 	samples   samples
+	pauses    []Stretch
+	began     int64 // when the first state was known
+	started   int64 // the last start of the collector after a pause
 }
 
 // Doubt is a node that does not see another one although most others do.
@@ -141,6 +160,10 @@ func New() *Story {
 // now.
 func (s *Story) Add(c *Change) {
 	s.Advance(c.At)
+	if c.Paused != 0 {
+		s.pause(c)
+		return
+	}
 	n := s.node(c.Node)
 	if n == nil {
 		return
@@ -160,9 +183,10 @@ func (s *Story) Add(c *Change) {
 		}
 		n.reports = true
 		n.last = s.now
-		if n.state != Connected {
+		if n.state != Connected || s.unconfirmed(n) {
 			s.dirty = true
 		}
+		n.alive = s.now
 	}
 	about := n
 	if !c.Peer.IsZero() {
@@ -174,11 +198,25 @@ func (s *Story) Add(c *Change) {
 	case zrelog.Status:
 		s.samples.add(s.now, &n.status, c)
 		n.status = *c
+		n.status.At = s.now
+		n.checkPeers()
 	case zrelog.Enter, zrelog.Exit, zrelog.Evasive, zrelog.Silent, zrelog.Heard:
 		s.see(n, about, c)
 	default:
 		s.tell(n, about, c)
 	}
+}
+
+// checkPeers finds out from a Status whether the log lacks peers of n, as it does after old
+// records were removed.
+func (n *node) checkPeers() {
+	var met int64
+	for peer := range n.sees {
+		if sees(n, peer) {
+			met++
+		}
+	}
+	n.partial = n.status.Peers > met
 }
 
 // see handles a report of n about a peer.
@@ -195,6 +233,10 @@ func (s *Story) see(n, peer *node, c *Change) {
 		if peer.state != Connected {
 			peer.first = s.now
 		}
+		peer.collector = peer.collector || c.Collector
+		peer.alive = s.now
+	case zrelog.Heard:
+		peer.alive = s.now
 	case zrelog.Evasive:
 		v.state = Quiet
 	case zrelog.Silent:
@@ -218,6 +260,14 @@ func (s *Story) see(n, peer *node, c *Change) {
 	s.dirty = true
 }
 
+// MarkCollector notes that a node is a collector. A Story also learns this from the peers
+// of the node, if they report.
+func (s *Story) MarkCollector(id zre.ID) {
+	if n := s.node(id); n != nil {
+		n.collector = true
+	}
+}
+
 // Begin removes all rows, and keeps the states of the nodes.
 func (s *Story) Begin() {
 	s.judge()
@@ -225,6 +275,13 @@ func (s *Story) Begin() {
 	clear(s.open)
 	for _, n := range s.order {
 		n.rowOfState, n.past = nil, nil
+		if n.known != 0 {
+			n.known = s.now
+			s.began = s.now
+		}
+		if n.known != 0 && n.state != Connected {
+			n.past = []Stretch{{From: s.now, State: n.state}}
+		}
 	}
 	s.setHealth()
 }
@@ -242,6 +299,9 @@ func (s *Story) Advance(now int64) {
 
 // Settle updates all states up to now.
 func (s *Story) Settle(now int64) {
+	if s.dirty && now-s.now >= int64(time.Second) {
+		s.judge() // the last reports count from their own time, not from now
+	}
 	s.now = max(s.now, now)
 	if s.dirty || s.unsettled || s.now-s.judged >= int64(time.Minute) {
 		s.judge()

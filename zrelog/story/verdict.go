@@ -21,6 +21,32 @@ type Verdict struct {
 
 // Verdict returns the overall state. Set past if the Story is not at the present time.
 func (s *Story) Verdict(past bool) Verdict {
+	v := s.verdict(past)
+	var names []string
+	for _, n := range s.order {
+		if n.state == Unknown && n.known != 0 {
+			names = append(names, n.title())
+		}
+	}
+	if len(names) == 0 {
+		return v
+	}
+	unknown := fmt.Sprintf("No news of %s since the collector started at {clock:%d}.", some(names), ms(s.started))
+	switch v.State {
+	case Unknown:
+		v.Title = "No node has reported yet"
+		v.Detail = unknown
+	case Connected:
+		v.Title = "No known problem"
+		v.Detail = unknown
+	default:
+		v.Detail += " " + unknown
+	}
+	return v
+}
+
+// verdict returns the overall state of the nodes whose states are known.
+func (s *Story) verdict(past bool) Verdict {
 	is, are, see := "is", "are", "see"
 	if past {
 		is, are, see = "was", "were", "saw"
@@ -36,20 +62,24 @@ func (s *Story) Verdict(past bool) Verdict {
 		}
 	}
 	switch {
+	case here+len(bad) == 0 && past:
+		return Verdict{State: Unknown, Sign: "off", Title: "No nodes are known at this time", Detail: "The log has no report of a node that was there."}
 	case here+len(bad) == 0:
 		return Verdict{State: Unknown, Sign: "off", Title: "No nodes yet", Detail: "The collector runs and waits for the first node to report."}
 	case s.split != 0:
 		return s.splitVerdict(past, is)
 	case len(bad) > 0:
-		return badVerdict(bad, here, is, are, see)
+		return badVerdict(bad, s.others(here, is, are, see), is, are)
 	case len(s.doubts) > 0:
 		return s.doubtVerdict(past)
 	}
 	v := Verdict{State: Connected, Sign: "ok", Title: map[bool]string{false: "All is well", true: "All was well"}[past]}
-	switch here {
-	case 1:
+	switch {
+	case here == 1:
 		v.Detail = fmt.Sprintf("One node %s there, and no other.", is)
-	case 2:
+	case !s.allSee():
+		v.Detail = fmt.Sprintf("%d nodes. Not all of them have reported whom they %s.", here, see)
+	case here == 2:
 		v.Detail = fmt.Sprintf("2 nodes, and they %s each other.", see)
 	default:
 		v.Detail = fmt.Sprintf("%d nodes, and each %s all the others.", here, map[bool]string{false: "sees", true: "saw"}[past])
@@ -88,38 +118,41 @@ func (s *Story) splitVerdict(past bool, is string) Verdict {
 	return v
 }
 
-func badVerdict(bad []*node, here int, is, are, see string) Verdict {
+func badVerdict(bad []*node, others, is, are string) Verdict {
 	v := Verdict{State: Missing, Sign: "one"}
 	first, last, silent := bad[0].since, bad[0].since, true
 	var names []string
 	for _, n := range bad {
 		v.Nodes = append(v.Nodes, n.id)
-		names = append(names, n.name)
+		names = append(names, n.title())
 		first, last, silent = min(first, n.since), max(last, n.since), silent && n.state == Silent
 	}
 	word := map[bool]string{true: "not answering", false: "missing"}[silent]
 	switch {
 	case len(bad) == 1:
 		n := bad[0]
-		v.Title = fmt.Sprintf("%s %s %s", n.name, is, word)
-		v.Detail = fmt.Sprintf("Last heard {clock:%d}, {ago:%[1]d}. %s", ms(n.heard), others(here, are, see))
+		v.Title = fmt.Sprintf("%s %s %s", n.title(), is, word)
+		v.Detail = fmt.Sprintf("Last heard about {clock:%d}, {ago:%[1]d}. %s", ms(n.heard), others)
 	case !silent && last-first < int64(together):
 		v.Title = plural(len(bad), "node") + " went missing together"
 		v.Detail = fmt.Sprintf("All at {clock:%d}: %s. A switch, an access point or a cable?", ms(first), some(names))
 	default:
 		v.Title = fmt.Sprintf("%s %s %s", plural(len(bad), "node"), are, word)
-		v.Detail = fmt.Sprintf("%s. %s", some(names), others(here, are, see))
+		v.Detail = fmt.Sprintf("%s. %s", some(names), others)
 	}
 	return v
 }
 
 // others returns a text about the rest of the mesh.
-func others(here int, are, see string) string {
+func (s *Story) others(here int, is, are, see string) string {
 	switch here {
 	case 0:
-		return "No other node is there."
+		return fmt.Sprintf("No other node %s there.", is)
 	case 1:
-		return "The other node is well."
+		return fmt.Sprintf("The other node %s well.", is)
+	}
+	if !s.allSee() {
+		return fmt.Sprintf("The other %d nodes %s there.", here, are)
 	}
 	return fmt.Sprintf("The other %d nodes %s well and %s each other.", here, are, see)
 }
@@ -128,10 +161,14 @@ func (s *Story) doubtVerdict(past bool) Verdict {
 	d := s.doubts[0]
 	from, to := s.nodes[d.From], s.nodes[d.To]
 	v := Verdict{State: Quiet, Sign: "one", Nodes: []zre.ID{d.From, d.To}}
-	v.Title = fmt.Sprintf("%s %s %s", from.name, map[bool]string{false: "does not see", true: "did not see"}[past], to.name)
-	if sees(to, from) {
+	v.Title = fmt.Sprintf("%s %s %s", from.title(), map[bool]string{false: "does not see", true: "did not see"}[past], to.title())
+	_, met := to.sees[from]
+	switch {
+	case sees(to, from):
 		v.Detail = map[bool]string{false: "The other way works.", true: "The other way worked."}[past]
-	} else {
+	case !met && (!to.reports || to.partial):
+		v.Detail = "The other way is not known."
+	default:
 		v.Detail = "Nor the other way round."
 	}
 	if more := len(s.doubts) - 1; more > 0 && (more > 1 || sees(to, from)) {

@@ -30,6 +30,8 @@ func (r *Row) Who() string {
 		return "The network split"
 	case r.Kind == Joined:
 		return "The network is whole again"
+	case r.Kind == Paused:
+		return "The log"
 	case r.Kind == Visits:
 		return plural(len(r.Nodes), "short visit")
 	case len(r.Nodes) > 3 && r.Host != "" && (r.Kind == Came || r.Kind == CameBack):
@@ -44,6 +46,9 @@ func (r *Row) Who() string {
 func (r *Row) What() string {
 	switch r.Kind {
 	case Came:
+		if r.found {
+			return " reported, and had come earlier"
+		}
 		return " came"
 	case CameBack:
 		return " came back"
@@ -59,6 +64,8 @@ func (r *Row) What() string {
 			return " are not answering"
 		}
 		return " is not answering"
+	case Paused:
+		return " continues after a pause"
 	case Restarted:
 		return " started anew"
 	case Visits:
@@ -123,6 +130,8 @@ func (r *Row) Detail() string {
 		return "None longer than a minute"
 	case SplitUp:
 		return grouped(r.Lines) + " log lines in one"
+	case Paused:
+		return "The collector did not follow the mesh for " + lasting(r.Lasting)
 	case Joined:
 		return "After " + lasting(r.Lasting)
 	case Line:

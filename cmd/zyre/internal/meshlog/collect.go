@@ -116,26 +116,32 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 		c.bytes = max(c.bytes, st.Bytes)
 	}
+	markStart(ctx, s, time.Now(), cfg.Logger)
 	pruned := newPrunedStore(s, c.bytes, c.age)
 	cfg.Sink = pruned
 	web := ""
 	var offers offers
+	var shown *page.Page
 	if addr != "" {
+		var waiting waitingSince
 		p, err := servePage(ctx, addr, page.Options{
 			Store: s, Name: cmp.Or(flags.Name, "zyre"), Version: cli.Version(), Token: token, Hosts: c.page.hosts, Log: cfg.Logger,
-			Shared: offers.ask,
+			Shared: offers.ask, Waiting: waiting.get,
 		})
 		if err != nil {
 			return err
 		}
 		defer p.close()
-		cfg.Sink, web = shownSink{pruned, p.page}, p.url
+		shown = p.page
+		cfg.Sink, web = shownSink{pruned, shown, &waiting}, p.url
 	}
+	defer watchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)
 	if err != nil {
 		return err
 	}
 	if web != "" {
+		shown.SetCollector(col.Node().ID())
 		if err := offers.attach(col.Node()); err != nil {
 			return err
 		}
@@ -147,6 +153,11 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	if err = out.Flush(); err == nil {
 		pruned.run(ctx, cfg.Logger)
 	}
+	return errors.Join(err, closeCollector(out, pal, col))
+}
+
+// closeCollector ends a collector and prints how much it has stored.
+func closeCollector(out *cli.Printer, pal cli.Palette, col *collector.Collector) (err error) {
 	end, stop := context.WithTimeout(context.Background(), cli.CloseTimeout)
 	defer stop()
 	if unstored := col.Close(end); unstored != nil {

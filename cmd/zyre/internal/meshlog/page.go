@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -141,15 +142,31 @@ func (s *pageServer) close() {
 	<-s.done
 }
 
+// waitingSince is the time since which records have waited for the store. It is safe for
+// concurrent use.
+type waitingSince struct{ since atomic.Pointer[time.Time] }
+
+// get returns the zero time if no records wait.
+func (w *waitingSince) get() time.Time {
+	if since := w.since.Load(); since != nil {
+		return *since
+	}
+	return time.Time{}
+}
+
 // shownSink is a store that passes new records on to the page.
 type shownSink struct {
 	store.Store
-	page *page.Page
+	page    *page.Page
+	waiting *waitingSince
 }
 
 func (s shownSink) Append(ctx context.Context, records []zrelog.Record) error {
+	now := time.Now()
+	s.waiting.since.CompareAndSwap(nil, &now) // after a failure, the earlier time stays
 	err := s.Store.Append(ctx, records)
 	if err == nil {
+		s.waiting.since.Store(nil)
 		s.page.Stored(records)
 	}
 	return err

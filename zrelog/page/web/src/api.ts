@@ -13,6 +13,10 @@ export interface Stretch {
 export interface MeshNode {
   id: string; // 32 hex digits
   name: string;
+  title: string; // the name for people
+  collector?: boolean;
+  known: number; // nothing is known of its states before this
+  status?: number; // when it reported rtt and queued
   is: State;
   since: number; // of this state
   connected?: number; // since when
@@ -51,6 +55,9 @@ export interface Mesh {
   row: number;
   lines: number;
   lost: number;
+  observed: number; // how much of the last hour the collector has followed
+  self?: string; // the ID of the collector
+  stalled?: number; // since when the database has taken nothing
 }
 
 export interface Happening {
@@ -102,6 +109,7 @@ export interface Figures {
   rttMax: (number | null)[];
   messages: (number | null)[];
   lost: number[];
+  observed: number; // how much of this time the collector has followed
 }
 
 export interface Views {

@@ -19,7 +19,7 @@ const tabs = [["nodes", "Nodes", "Nodes"], ["contact", "Who sees whom", "Contact
 type View = (typeof tabs)[number][0];
 
 const empty: Mesh = {
-  at: 0, live: true, name: "", nodes: [], parts: 0, row: 0, lines: 0, lost: 0,
+  at: 0, live: true, name: "", nodes: [], parts: 0, row: 0, lines: 0, lost: 0, observed: 0,
   verdict: { state: "unknown", sign: "off", title: "Connecting", detail: "The page asks the collector.", nodes: [] },
 };
 
@@ -37,7 +37,8 @@ export function App() {
   const [kind, setKind] = useState("");
   const [forgotten, setForgotten] = useState<string[]>(stored<string[]>("forgotten") ?? []);
   const before = useAsked<Mesh>(at === null ? null : String(at), () => get("mesh", { at }));
-  const live = lost ? lost + offset : Date.now() + offset;
+  const outdated = current?.stalled ?? (lost && lost + offset); // since when the page knows nothing new
+  const live = outdated || Date.now() + offset;
   const past = at !== null && before !== undefined;
   const mesh = (past ? before : current) ?? empty;
   const now = past ? mesh.at : live;
@@ -79,7 +80,7 @@ export function App() {
     return () => document.removeEventListener("keydown", on);
   }, []);
 
-  const verdict = judge(page, lost, forgotten.length > 0, chosen, view, setView);
+  const verdict = judge(page, lost && lost + offset, forgotten.length > 0, chosen, view, setView);
   useEffect(() => {
     document.title = `${past ? "⏲" : verdict.state === "connected" ? "✓" : "!"} ${mesh.name}: ${verdict.title}`;
   }, [verdict.title, mesh.name, past]);
@@ -95,8 +96,8 @@ export function App() {
   };
   return (
     <>
-      <Head page={page} verdict={verdict} lost={lost && lost + offset} />
-      <div class={`body ${node ? "one" : ""} ${shown === "events" ? "log" : ""} ${lost ? "stale" : ""}`}>
+      <Head page={page} verdict={verdict} lost={outdated} />
+      <div class={`body ${node ? "one" : ""} ${shown === "events" ? "log" : ""} ${outdated ? "stale" : ""}`}>
         <main class="main">
           <div class="bar">
             <Tabs all={tabs.filter(([v]) => v !== "shared" || offers)} shown={shown} set={setView} />
@@ -119,7 +120,7 @@ export function App() {
         {node && <Info node={node} page={page} forget={forget} />}
         <Events page={page} kind={kind} setKind={setKind} since={live - span} />
       </div>
-      <Player page={page} health={health} lost={lost} show={setAt} back={problem} setSpan={setSpan} />
+      <Player page={page} health={health} lost={outdated} show={setAt} back={problem} setSpan={setSpan} />
     </>
   );
 }
@@ -128,7 +129,7 @@ export function App() {
 function judge(p: Page, lost: number, some: boolean, chosen: string, view: View, setView: (v: View) => void): Answer {
   const v: Answer = { ...p.mesh.verdict };
   if (lost && !p.past) {
-    return { state: "unknown", sign: "off", title: "No contact with the collector", detail: `Since ${clock(lost)}. Below is what it said last. Trying again every second.`, nodes: [] };
+    return { state: "unknown", sign: "off", title: "No contact with the collector", detail: `Since ${clock(lost)}. ${p.mesh.at ? "Below is what it said last. " : ""}Trying again every second.`, nodes: [] };
   }
   const left = v.nodes.filter((id) => p.nodes.some((n) => n.id === id));
   if (some && v.state === "missing" && v.sign === "one" && !left.length) {

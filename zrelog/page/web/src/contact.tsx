@@ -8,7 +8,7 @@ import { clock, count, plural } from "./words";
 
 // useViews asks who sees whom at the time that is shown.
 export const useViews = (p: Page, wanted = true) =>
-  useAsked<Views>(wanted ? `${p.past ? p.now : `live ${p.mesh.row} ${p.mesh.lines}`}` : null, () => get("views", { at: p.past ? p.now : null }));
+  useAsked<Views>(wanted ? `${p.past ? p.now : `live ${p.mesh.row} ${p.mesh.lines} ${p.nodes.map((n) => n.sees).join()}`}` : null, () => get("views", { at: p.past ? p.now : null }));
 
 // sight returns what one node sees of another, as a letter of Views.
 export function sight(v: Views | undefined): (from: string, to: string) => string {
@@ -75,12 +75,15 @@ export function Contact({ page: p }: { page: Page }) {
     if (from && to && from !== to) setRead(`${p.label(from)} ${says[sees(from.id, to.id)]} ${p.label(to)}`);
   };
   const notes = views ? exceptions(p, sees) : [];
+  const there = order.filter((m) => m.is !== "left");
+  const pairs = there.length * (there.length - 1);
+  const seen = there.reduce((sum, from) => sum + there.filter((to) => sees(from.id, to.id) === "1").length, 0);
   return (
     <div class="pane" ref={ref}>
       <div class={`contact ${narrow ? "narrow" : ""}`}>
         <canvas ref={canvas} role="img" aria-label="Who sees whom, as squares. The text beside it says the same." onPointerMove={point} />
         <div>
-          <h3>{notes.length ? "What stands out" : n > 1 ? "Everybody sees everybody" : "Nobody to see yet"}</h3>
+          <h3>{notes.length ? "What stands out" : !pairs ? "Nobody to see yet" : seen === pairs ? "Everybody sees everybody" : "Not every view is known"}</h3>
           {notes.length ? (
             <ul>
               {notes.map(([what, more]) => (
@@ -92,9 +95,9 @@ export function Contact({ page: p }: { page: Page }) {
               ))}
             </ul>
           ) : (
-            n > 1 && (
+            pairs > 0 && (
               <p class="soft">
-                {n} nodes, {count(n * (n - 1))} views, no exception.
+                {there.length} nodes, {count(pairs)} views, {seen === pairs ? "no exception" : `${count(pairs - seen)} of them not reported`}.
               </p>
             )
           )}
@@ -125,11 +128,11 @@ function exceptions(p: Page, sees: (from: string, to: string) => string): [strin
   for (const part of parts.slice(1)) {
     out.push([`${parts.length > 2 ? "The others" : plural(parts[0]!.length, "node")} and ${plural(part.length, "node")} ${p.past ? "did" : "do"} not see each other`, `${some(part, p)}.`]);
   }
-  for (const n of p.nodes.filter(bad)) out.push([`Nobody ${p.past ? "heard" : "hears"} ${p.label(n)}`, `Last heard ${clock(n.heard ?? n.since)}. What it sees is not known.`]);
+  for (const n of p.nodes.filter(bad)) out.push([`Nobody ${p.past ? "heard" : "hears"} ${p.label(n)}`, `Last heard about ${clock(n.heard ?? n.since)}. What it sees is not known.`]);
   if (p.mesh.parts > 1) return out;
   for (const to of p.nodes.filter((n) => n.is === "connected")) {
     const blind = p.nodes.filter((from) => from !== to && (sees(from.id, to.id) === "0" || sees(from.id, to.id) === "w"));
-    if (blind.length) out.push([`${some(blind, p)} ${blind.length === 1 ? "does" : "do"} not see ${p.label(to)}`, blind.every((from) => sees(to.id, from.id) === "1") ? "The other way works." : "Nor the other way round."]);
+    if (blind.length) out.push([`${some(blind, p)} ${blind.length === 1 ? "does" : "do"} not see ${p.label(to)}`, blind.every((from) => sees(to.id, from.id) === "1") ? "The other way works." : blind.some((from) => sees(to.id, from.id) === "-") ? "The other way is not known." : "Nor the other way round."]);
   }
   return out.slice(0, 30);
 }

@@ -16,7 +16,7 @@ export function Events({ page: p, kind, setKind, since }: { page: Page; kind: st
   const list = useAsked<{ happenings: Happening[]; more: boolean }>(`${kind} ${p.find} ${from} ${p.past ? to : `${p.mesh.row} ${p.mesh.lines}`}`, () =>
     get("happenings", { from, to, only: kind, text: p.find }),
   );
-  const about = useAsked<About>(`${Math.floor(p.live / 300_000)}`, () => get("about", {}));
+  const about = useAsked<About>(`${Math.floor(p.live / 300_000)} ${p.mesh.self} ${p.mesh.observed < 300_000 ? p.mesh.row : ""}`, () => get("about", {}));
   const hot = new Set(p.mesh.verdict.state === "missing" ? p.mesh.verdict.nodes : []);
   const rows = list?.happenings ?? [];
   return (
@@ -38,7 +38,7 @@ export function Events({ page: p, kind, setKind, since }: { page: Page; kind: st
         {list && !rows.length && <p class="end">{p.find || kind ? "Nothing fits. Try another word, or All." : "Nothing yet."}</p>}
         {about && about.entries > 0 && (
           <p class="end">
-            Kept since {day(about.first)}: {count(about.entries)} log lines, {bytes(about.bytes)}.{about.dropped > 0 && ` ${count(about.dropped)} came too fast to be stored.`}
+            Kept since {day(about.first)}, {clock(about.first, false)}: {count(about.entries)} log lines, {bytes(about.bytes)}.{about.dropped > 0 && ` ${count(about.dropped)} came too fast to be stored.`}
           </p>
         )}
         <div class="foot">
@@ -79,7 +79,7 @@ export function Lines({ query, page: p, all, status = 0 }: { query: Record<strin
           {clock(e.time)}.{String(Math.floor(e.time) % 1000).padStart(3, "0")} {e.name} <b>{e.event === "TEXT" ? e.level : e.event}</b> {e.peer ? names.get(e.peer) ?? e.text ?? e.peer.slice(0, 6) : e.text} {e.group} {String(e.attrs?.["reason"] ?? "")}
         </p>
       ))}
-      {list && !list.entries.length && <p>No log line of it is kept.</p>}
+      {list && !list.entries.length && <p>No log line was found. It may have been removed, or be filed under a node's wrong clock.</p>}
       {list?.more && limit === 5 && <button onClick={() => setLimit(500)}>Show {all && all > 5 ? `all ${count(all)}` : "more"} log lines</button>}
     </div>
   );

@@ -62,10 +62,10 @@ export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answe
       {p.nodes.length > 0 && (
         <dl class="facts">
           {[
-            ["Nodes", p.nodes.length, ""],
+            ["Nodes", p.nodes.filter((n) => n.is !== "unknown").length, ""],
             ["Groups", groups, ""],
             ["Round trip", rtts.length ? rtts[rtts.length >> 1]!.toFixed(1) : "–", "ms"],
-            ["Lost messages", p.mesh.lost, "in 1 h"],
+            ["Lost messages", p.mesh.observed ? p.mesh.lost : "–", p.mesh.observed ? `in ${lasting(p.mesh.observed, true)}` : ""],
           ].map(([name, value, unit]) => (
             <div key={name}>
               <dt>{name}</dt>

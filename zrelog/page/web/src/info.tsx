@@ -4,17 +4,22 @@ import { sight, useViews } from "./contact";
 import { Lines } from "./events";
 import { trouble } from "./nodes";
 import type { Page } from "./page";
-import { bad } from "./page";
+import { bad, role } from "./page";
 import { Sign } from "./signs";
-import { Strip, spanName } from "./strip";
-import { clock, lasting, upper } from "./words";
+import { Strip, spanName, story } from "./strip";
+import { clock, lasting, upper, when } from "./words";
 
 function state(n: MeshNode, p: Page): string {
   switch (n.is) {
-    case "connected":
-      return `Connected for ${lasting(p.now - (n.connected ?? n.since))}`;
+    case "connected": {
+      const since = Math.max(n.connected ?? n.since, ...n.past.filter((s) => s.is === "unknown").map((s) => s.to));
+      const sawItCome = since === n.connected && since > n.known;
+      return `Connected for ${sawItCome ? "" : "at least "}${lasting(p.now - since)}`;
+    }
+    case "unknown":
+      return `Nothing is known of it since ${when(n.since, p.live)}.`;
     case "silent":
-      return `No answer for ${lasting(p.now - (n.heard ?? n.since))}. After 30\u00a0s it counts as missing.`;
+      return `No answer for ${lasting(p.now - (n.heard ?? n.since))}. It counts as missing once its peers give up.`;
     case "missing":
       return `Missing: no answer for ${lasting(p.now - (n.heard ?? n.since))}.`;
   }
@@ -35,11 +40,12 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
   const wrong = bad(n);
   const chips = (names: string[]) => (names.length ? names.map((g) => <button key={g} class="chip" onClick={() => p.search(g)}>{g}</button>) : "none");
   const facts: [string, preact.ComponentChildren][] = [
+    ...(n.collector ? ([["Role", `${role(n, p)}. A collector stores what nodes report, and is a node itself.`]] as [string, string][]) : []),
     ["Address", n.address ?? "not known"],
     ["Groups", chips(n.groups)],
     ...(n.offers.length ? ([["Offers", chips(n.offers)]] as [string, preact.ComponentChildren][]) : []),
     ["Round trip", n.rtt ? `${n.rtt.toFixed(1)} ms, slowest ${(n.rttMax ?? n.rtt).toFixed(1)} ms` : "not known"],
-    ["Waiting to send", wrong || !n.reports ? "not known" : n.queued ? `${n.queued} messages` : "nothing"],
+    ["Waiting to send", !n.status ? "not known" : n.queued ? `${n.queued} messages` : "nothing"],
     ["ID", <code key="id">{n.id.slice(0, 12)}</code>],
   ];
   return (
@@ -62,7 +68,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
           <Dots title="Sees" list={of} page={p} ok={(m) => sees(n.id, m.id) === "1"} />
         ) : (
           <h3>
-            Sees: not known {wrong && <small>since {clock(n.heard ?? n.since)}</small>}
+            Sees: not known {wrong && <small>since about {clock(n.heard ?? n.since)}</small>}
           </h3>
         )}
         {wrong && !p.past && (
@@ -72,6 +78,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
         )}
         <h3>{spanName(p)}</h3>
         <Strip node={n} page={p} />
+        <p class="soft">{story(n, p)}</p>
         <dl>
           {facts.map(([name, value]) => (
             <>

@@ -2,7 +2,7 @@ import type { ComponentChildren } from "preact";
 import type { MeshNode } from "./api";
 import { rem, useSize } from "./hooks";
 import type { Page } from "./page";
-import { bad, fits } from "./page";
+import { bad, fits, role } from "./page";
 import { Sign } from "./signs";
 import { Strip, interrupted, story } from "./strip";
 import { clock, lasting, upper } from "./words";
@@ -21,6 +21,8 @@ export function trouble(n: MeshNode, now: number, short = false): string {
       return `no answer${short ? "," : " for"} ${lasting(now - (n.heard ?? n.since), short)}`;
     case "left":
       return `left ${lasting(now - n.since, short)} ago`;
+    case "unknown":
+      return `not known${short ? "," : " for"} ${lasting(now - n.since, short)}`;
   }
   return "";
 }
@@ -33,9 +35,9 @@ function Tile({ node: n, page: p, size, label }: { node: MeshNode; page: Page; s
   const wrong = upper(trouble(n, p.now, true));
   const stop = p.chosen ? p.chosen === n.id : first;
   first = false;
-  const says = `${p.label(n)}, ${words[n.is]}${wrong ? `, ${trouble(n, p.now)}` : ""}`;
+  const says = `${p.label(n)}, ${n.collector ? `${role(n, p).toLowerCase()}, ` : ""}${words[n.is]}${wrong ? `, ${trouble(n, p.now)}` : ""}`;
   const all = n.seenBy >= n.of;
-  const note = wrong || (size === "normal" ? n.groups[0] : [size === "large" && !all && p.mesh.parts < 2 ? `Seen by ${n.seenBy} of ${n.of}` : "", n.host, n.groups.join(", ")].filter(Boolean).join(" · "));
+  const note = wrong || (size === "normal" ? role(n, p) || n.groups[0] : [role(n, p), size === "large" && !all && p.mesh.parts < 2 ? `Seen by ${n.seenBy} of ${n.of}` : "", n.host, n.groups.join(", ")].filter(Boolean).join(" · "));
   return (
     <button
       class={`tile ${size} ${n.is} ${fits(n, p.find) ? "" : "pale"}`} data-id={n.id} aria-pressed={p.chosen === n.id} aria-label={says} title={says}
@@ -93,7 +95,7 @@ export function hostsOf(nodes: MeshNode[]): Host[] | null {
 function Hosts({ hosts, page: p, width, height }: { hosts: Host[]; page: Page; width: number; height: number }) {
   const r = rem();
   const room = window.innerWidth < 720 ? width : width - 9.600 * r;
-  const longest = Math.max(...hosts.flatMap((h) => h.nodes.map((n) => n.name.length - h.cut)));
+  const longest = Math.max(...hosts.flatMap((h) => h.nodes.map((n) => n.title.length - h.cut)));
   const cell = Math.max(2.700, longest * 0.62 + 0.900) * r;
   const most = Math.max(1, Math.floor((room + 5) / (cell + 5)));
   const largest = Math.max(...hosts.map((h) => h.nodes.length));
@@ -110,7 +112,7 @@ function Hosts({ hosts, page: p, width, height }: { hosts: Host[]; page: Page; w
           </h3>
           <div class="cells" style={{ gridTemplateColumns: `repeat(${columns}, minmax(0, 1fr))`, gridAutoRows: `${high}px` }}>
             {h.nodes.map((n) => (
-              <Tile key={n.id} node={n} page={p} size="cell" label={n.name.slice(h.cut) || n.name} />
+              <Tile key={n.id} node={n} page={p} size="cell" label={n.title === n.name ? n.name.slice(h.cut) || n.name : n.title} />
             ))}
           </div>
         </section>
@@ -154,7 +156,7 @@ export function Nodes({ page: p, arrange }: { page: Page; arrange: string }) {
   };
   let inside: ComponentChildren;
   if (w === 0) inside = null;
-  else if (!p.nodes.length) inside = <Start />;
+  else if (!p.nodes.length) inside = p.past ? null : <Start />;
   else if (p.mesh.parts > 1) inside = <Split page={p} width={width} height={h} put={put} />;
   else if (arrange === "group") {
     const groups = [...new Set(p.nodes.flatMap((n) => n.groups))].map((g) => [g, p.nodes.filter((n) => n.groups.includes(g))] as const);
@@ -193,7 +195,7 @@ function Split({ page: p, width, height, put }: { page: Page; width: number; hei
             <section key={i}>
               <h3>
                 {side.length === 1 ? "1 node alone" : `${side.length} nodes that see each other`}
-                <small>{side.some((n) => n.name === p.mesh.name) ? `With the collector, ${p.mesh.name}` : "They still report to this page"}</small>
+                <small>{side.some((n) => n.id === p.mesh.self) ? "With the collector" : "They still report to this page"}</small>
               </h3>
               {side.length > 0 && put(side, beside ? (width - 56) * share(i) : width, height - 70 - 90 * below.length, "large")}
             </section>
@@ -254,7 +256,7 @@ export function walk(e: KeyboardEvent) {
 }
 
 export const tallies = (p: Page) =>
-  (["connected", "quiet", "silent", "missing"] as const)
+  (["connected", "quiet", "silent", "missing", "unknown"] as const)
     .map((is) => [is, p.nodes.filter((n) => n.is === is).length] as const)
     .filter(([is, n]) => n > 0 || is === "connected")
     .map(([is, n]) => (

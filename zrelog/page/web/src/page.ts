@@ -17,10 +17,13 @@ export interface Page {
 
 export const bad = (n: MeshNode) => n.is === "silent" || n.is === "missing";
 
+// role says what a collector is there for.
+export const role = (n: MeshNode, p: Page) => (!n.collector ? "" : n.id === p.mesh.self ? "Serves this page" : "A log collector");
+
 // plain is text in lower case, with accents and widths stored in one way.
 const plain = (s: string) => s.normalize("NFKC").toLowerCase();
 
-export const fits = (n: MeshNode, text: string) => [n.name, n.address ?? "", ...n.groups, ...n.offers].some((s) => plain(s).includes(plain(text).trim()));
+export const fits = (n: MeshNode, text: string) => [n.title, n.address ?? "", ...n.groups, ...n.offers].some((s) => plain(s).includes(plain(text).trim()));
 
 // offering parts the services of a node from its groups: who offers one is in the group @NAME.
 export const offering = (n: MeshNode): MeshNode => ({
@@ -30,12 +33,12 @@ export const offering = (n: MeshNode): MeshNode => ({
 // labels gives nodes of one name the first digits of their IDs.
 export function labels(nodes: MeshNode[]): (n: MeshNode) => string {
   const names = new Map<string, number>();
-  for (const n of nodes) names.set(n.name, (names.get(n.name) ?? 0) + 1);
-  return (n) => (!n.name ? n.id.slice(0, 6) : names.get(n.name)! > 1 ? `${n.name} ${n.id.slice(0, 4)}` : n.name);
+  for (const n of nodes) names.set(n.title, (names.get(n.title) ?? 0) + 1);
+  return (n) => (!n.name ? n.id.slice(0, 6) : names.get(n.title)! > 1 ? `${n.title} ${n.id.slice(0, 4)}` : n.title);
 }
 
 const natural = new Intl.Collator("en", { numeric: true });
-export const byName = (a: MeshNode, b: MeshNode) => natural.compare(a.name, b.name) || (a.id < b.id ? -1 : 1);
+export const byName = (a: MeshNode, b: MeshNode) => natural.compare(a.title, b.title) || (a.id < b.id ? -1 : 1);
 
 // stored keeps a choice in the browser.
 export function stored<T>(name: string, value?: T): T | undefined {

@@ -3,7 +3,7 @@ import { get } from "./api";
 import { useAsked } from "./hooks";
 import type { Page } from "./page";
 import { Strip, interrupted } from "./strip";
-import { clock, count, when } from "./words";
+import { clock, count, lasting, when } from "./words";
 
 export function OverTime({ page: p, show }: { page: Page; show(at: number): void }) {
   const step = Math.max(10_000, p.span / 240);
@@ -47,31 +47,33 @@ export function OverTime({ page: p, show }: { page: Page; show(at: number): void
             <span>
               {others} {lanes.length ? "others" : "nodes"}
             </span>
-            <span>connected all the time</span>
+            <span>no gap is known</span>
           </div>
         )}
         <hr />
-        {f && <Charts f={f} lost={f.lost.reduce((a, b) => a + b, 0)} />}
+        {f && <Charts f={f} lost={f.lost.reduce((a, b) => a + b, 0)} span={p.span} />}
       </div>
     </div>
   );
 }
 
-const last = (v: (number | null)[]) => v.findLast((x) => x !== null) ?? null;
+// last is the present value. One that is older than a few steps is not.
+const last = (v: (number | null)[]) => v.slice(-4).findLast((x) => x !== null) ?? null;
 const most = (v: (number | null)[]) => Math.max(0, ...v.map((x) => x ?? 0));
 
-function Charts({ f, lost }: { f: Figures; lost: number }) {
+function Charts({ f, lost, span }: { f: Figures; lost: number; span: number }) {
   const slowest = most(f.rttMax);
+  const whole = f.observed >= span - 2 * f.step; // the last step is not over yet
   return (
     <>
-      <Chart title="Round trip" now={last(f.rtt) === null ? "–" : `${last(f.rtt)!.toFixed(1)}\u00a0ms`} notes={["typical", `slowest ${slowest.toFixed(1)}\u00a0ms`]}>
+      <Chart title="Round trip" now={last(f.rtt) === null ? "–" : `${last(f.rtt)!.toFixed(1)}\u00a0ms`} notes={["typical", slowest ? `slowest ${slowest.toFixed(1)}\u00a0ms` : "not known"]}>
         <Curve values={f.rttMax} top={slowest} class="second" />
         <Curve values={f.rtt} top={slowest} />
       </Chart>
-      <Chart title="Messages" now={last(f.messages) === null ? "–" : count(Math.round(last(f.messages)!))} notes={["a second", `most ${count(Math.round(most(f.messages)))}`]}>
+      <Chart title="Messages" now={last(f.messages) === null ? "–" : count(Math.round(last(f.messages)!))} notes={["a second", f.messages.every((x) => x === null) ? "not known" : `most ${count(Math.round(most(f.messages)))}`]}>
         <Curve values={f.messages} top={most(f.messages)} />
       </Chart>
-      <Chart title="Lost messages" now={count(lost)} notes={["in this time", lost ? `most ${count(most(f.lost))}` : ""]}>
+      <Chart title="Lost messages" now={f.observed ? count(lost) : "–"} notes={[whole ? "in this time" : f.observed ? `in ${lasting(f.observed, true)} observed` : "not known", lost ? `most ${count(most(f.lost))}` : ""]}>
         {f.lost.map((n, i) => n > 0 && <rect key={i} x={(i / f.lost.length) * 1000} width={Math.max(4, 1000 / f.lost.length)} y={62 - (n / most(f.lost)) * 56} height={(n / most(f.lost)) * 56} />)}
       </Chart>
     </>

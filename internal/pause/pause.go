@@ -1,0 +1,50 @@
+// Package pause defines the log record about a time in which the collector did not run.
+// Without it, such a time would look like one in which nothing happened.
+//
+// The record is a STATUS of no node, so it is neither a line of an application nor a
+// report about the mesh.
+package pause
+
+import "github.com/zyremesh/go-zyre/zrelog"
+
+// The texts of the records. Word is in both, and finds them in a store.
+const (
+	Word        = "paused"
+	StartedText = "collector started, the log was paused"
+	resumedText = "collector resumed, the log was paused"
+)
+
+// attrFrom is the attribute with Pause.From.
+const attrFrom = "from"
+
+// A Pause is a time in which the collector did not run.
+type Pause struct {
+	From, To int64 // ns since 1970, by the collector's clock
+	// Started is true if the collector was started at To. Otherwise, it was frozen, its
+	// computer slept, or its clock jumped.
+	Started bool
+}
+
+// Record returns the record about p.
+func (p Pause) Record() zrelog.Record {
+	text := resumedText
+	if p.Started {
+		text = StartedText
+	}
+	return zrelog.Record{
+		Time: p.To, Received: p.To, Name: "collector", Level: zrelog.Info, Event: zrelog.Status, Text: text,
+		Attrs: map[string]any{attrFrom: p.From},
+	}
+}
+
+// Of returns the Pause that r is about, if there is one.
+func Of(r *zrelog.Record) (Pause, bool) {
+	if r.Event != zrelog.Status || !r.Node.IsZero() {
+		return Pause{}, false
+	}
+	from, _ := r.Attrs[attrFrom].(int64)
+	if from <= 0 || from > r.Received {
+		return Pause{}, false
+	}
+	return Pause{From: from, To: r.Received, Started: r.Text == StartedText}, true
+}

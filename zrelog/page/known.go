@@ -1,0 +1,113 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zrelog/story"
+)
+
+// longestWait is how long records may wait for the store before the page is out of date.
+const longestWait = 5 * time.Second
+
+// withPauses returns the stretches with the pauses of the collector cut out of them, and
+// added as Unknown.
+func withPauses(list, pauses []story.Stretch) []story.Stretch {
+	if len(pauses) == 0 {
+		return list
+	}
+	out := slices.Clone(pauses)
+	for _, s := range list {
+		out = append(out, outside(s, pauses)...)
+	}
+	slices.SortStableFunc(out, func(a, b story.Stretch) int { return cmp.Compare(a.From, b.From) })
+	return out
+}
+
+// outside returns the parts of s that are in no pause.
+func outside(s story.Stretch, pauses []story.Stretch) (parts []story.Stretch) {
+	for _, p := range pauses {
+		if s.To != 0 && p.From >= s.To {
+			break
+		}
+		if p.To <= s.From {
+			continue
+		}
+		if p.From > s.From {
+			parts = append(parts, story.Stretch{From: s.From, To: p.From, State: s.State})
+		}
+		s.From = p.To
+	}
+	if s.To == 0 || s.From < s.To {
+		parts = append(parts, s)
+	}
+	return parts
+}
+
+// observed returns the time between from and to in which the collector followed the mesh.
+func observed(s *story.Story, from, to int64) time.Duration {
+	if s.Began() == 0 {
+		return 0
+	}
+	var sum int64
+	for _, part := range outside(story.Stretch{From: max(from, s.Began()), To: to}, s.Pauses()) {
+		sum += part.To - part.From
+	}
+	return time.Duration(sum)
+}
+
+// pauseAt returns the pause that has a time in it, which is in ms since 1970.
+func pauseAt(pauses []story.Stretch, at int64) (story.Stretch, bool) {
+	for _, p := range pauses {
+		if p.From/1e6 < at && at < p.To/1e6 {
+			return p, true
+		}
+	}
+	return story.Stretch{}, false
+}
+
+// doubtPause makes a view say that nothing is known, if its time is in a pause.
+func (v *meshView) doubtPause(pauses []story.Stretch) {
+	p, paused := pauseAt(pauses, v.At)
+	if !paused {
+		return
+	}
+	v.doubt("Nothing is known of this time",
+		fmt.Sprintf("The collector did not follow the mesh from {clock:%d} to {clock:%d}.", p.From/1e6, p.To/1e6))
+	v.Reporters = 0
+	for i := range v.Nodes {
+		v.Nodes[i].forget(p.From / 1e6)
+	}
+}
+
+// doubtStore makes a view say that it is out of date, if records have long waited for the
+// store.
+func (v *meshView) doubtStore(waiting time.Time) {
+	if waiting.IsZero() || time.UnixMilli(v.At).Sub(waiting) < longestWait {
+		return
+	}
+	v.Stalled = waiting.UnixMilli()
+	v.doubt("The log cannot be stored",
+		fmt.Sprintf("The database has taken no report since {clock:%d}. Below is what was known then.", v.Stalled))
+}
+
+// doubt replaces the verdict of a view.
+func (v *meshView) doubt(title, detail string) {
+	v.Verdict = verdict{State: story.Unknown, Sign: "off", Title: title, Detail: detail, Nodes: []string{}}
+	v.Doubts = []disagreement{}
+	v.Parts = min(v.Parts, 1)
+}
+
+// forget makes the state of a node unknown from a time on, unless it has said goodbye.
+func (m *member) forget(since int64) {
+	if m.Is == story.Left {
+		return
+	}
+	*m = member{
+		ID: m.ID, Name: m.Name, Title: m.Title, Collector: m.Collector, Host: m.Host, Address: m.Address, Groups: m.Groups, Reports: m.Reports,
+		Is: story.Unknown, State: gone, Since: since, Part: -1, Known: m.Known,
+		Past: append(m.Past, stretch{From: since, Is: story.Unknown}),
+	}
+}

@@ -1,0 +1,173 @@
+package page
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/story"
+)
+
+// load reads a period from a store.
+func load(ctx context.Context, s store.Store, from, until time.Time, self zre.ID) (*period, error) {
+	p := &period{from: from, self: self}
+	p.story = p.newStory()
+	snap, err := s.Snapshot(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	if err := dropUnconfirmed(ctx, s, &snap); err != nil {
+		return nil, err
+	}
+	p.changes = prime(&snap)
+	p.primed = len(p.changes)
+	if err := findAddresses(ctx, s, p.changes, from); err != nil {
+		return nil, err
+	}
+	changes, err := readChanges(ctx, s, from, until)
+	if err != nil {
+		return nil, err
+	}
+	p.changes = append(p.changes, changes...)
+	for i := range p.changes[:p.primed] {
+		p.story.Add(&p.changes[i])
+	}
+	p.begin(p.story)
+	for i := range changes {
+		p.story.Add(&changes[i])
+	}
+	p.changes = slices.DeleteFunc(p.changes, func(c story.Change) bool { return !kept(&c) })
+	return p, nil
+}
+
+// A run identifies one run of a node.
+type run struct {
+	node zre.ID
+	run  int64
+}
+
+// readChanges returns the changes of a period, sorted by the collector's clock.
+func readChanges(ctx context.Context, s store.Store, from, until time.Time) ([]story.Change, error) {
+	var changes []story.Change
+	replayed := map[int]int64{} // times of arrival, by index in changes
+	behind := map[run]int64{}   // the least time between a record's own time and its arrival
+	for part, f := range []store.Filter{
+		{Limit: maxChanges, Events: append([]zrelog.Event{zrelog.Heard, zrelog.Gap}, store.Presences...)},
+		{Limit: maxLines, Events: []zrelog.Event{zrelog.Text}},
+		{Limit: maxStatus, Events: []zrelog.Event{zrelog.Status}},
+		{Limit: maxPauses, Events: []zrelog.Event{zrelog.Status}, Text: pause.Word},
+	} {
+		f.Since = from
+		f.Until = until.Add(store.MaxSkew) // records are filed by the clocks of their nodes
+		for e, err := range store.All(ctx, s, f) {
+			if err != nil {
+				return nil, err
+			}
+			c, ok := story.ChangeOf(&e.Record)
+			wantsPause := f.Text != ""
+			if !ok || wantsPause != (c.Paused != 0) {
+				continue
+			}
+			if least, ok := behind[run{e.Node, e.Run}]; !ok || e.Received-e.Time < least {
+				behind[run{e.Node, e.Run}] = e.Received - e.Time
+			}
+			if c.At < e.Received {
+				replayed[len(changes)] = e.Received
+			}
+			changes = append(changes, c)
+		}
+		if part == 0 && len(changes) == maxChanges { // older changes were not read
+			changes = append(changes, story.Change{At: changes[maxChanges-1].At, Event: zrelog.Status, Paused: from.UnixNano()})
+		}
+	}
+	// A replayed record has only the time of its node's clock, which may be behind.
+	for i, received := range replayed {
+		c := &changes[i]
+		c.At = min(c.At+max(behind[run{c.Node, c.Run}], 0), received)
+	}
+	slices.Reverse(changes) // keep the order of records at the same time
+	slices.SortStableFunc(changes, func(a, b story.Change) int { return cmp.Compare(a.At, b.At) })
+	return changes, nil
+}
+
+// dropUnconfirmed removes the nodes that have met no other since the last start of the
+// collector. They ended while it did not run, and only their own old reports show them.
+func dropUnconfirmed(ctx context.Context, s store.Store, snap *store.Snapshot) error {
+	starts, err := s.Query(ctx, store.Filter{Until: snap.At, Events: []zrelog.Event{zrelog.Status}, Text: pause.StartedText})
+	if err != nil {
+		return err
+	}
+	var started int64
+	for i := range starts.Entries {
+		p, _ := pause.Of(&starts.Entries[i].Record)
+		started = max(started, p.To)
+	}
+	if started == 0 {
+		return nil
+	}
+	confirmed := map[zre.ID]bool{}
+	for _, l := range snap.Links {
+		if l.Since.UnixNano() >= started {
+			confirmed[l.Node] = true
+			confirmed[l.Peer] = true
+		}
+	}
+	snap.Nodes = slices.DeleteFunc(snap.Nodes, func(n store.Presence) bool { return !confirmed[n.ID] })
+	snap.Links = slices.DeleteFunc(snap.Links, func(l store.Link) bool { return !confirmed[l.Node] || !confirmed[l.Peer] })
+	return nil
+}
+
+// prime returns the changes that lead to a snapshot.
+func prime(snap *store.Snapshot) (changes []story.Change) {
+	names, witness := map[zre.ID]string{}, map[zre.ID]zre.ID{}
+	for _, n := range snap.Nodes {
+		names[n.ID] = n.Name
+	}
+	for _, l := range snap.Links {
+		witness[l.Peer] = l.Node
+		changes = append(changes, story.Change{At: l.Since.UnixNano(), Node: l.Node, Name: names[l.Node], Peer: l.Peer, Text: names[l.Peer], Event: zrelog.Enter})
+	}
+	slices.SortStableFunc(changes, func(a, b story.Change) int { return cmp.Compare(a.At, b.At) })
+	for _, n := range snap.Nodes {
+		by, seen := witness[n.ID]
+		if !seen {
+			by = n.ID
+		}
+		for _, g := range n.Groups {
+			changes = append(changes, story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Join, Group: g})
+		}
+		for _, g := range n.Leads {
+			changes = append(changes, story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Leader, Group: g})
+		}
+	}
+	return changes
+}
+
+// findAddresses adds to each Enter the endpoint of the node, and whether it is a collector.
+func findAddresses(ctx context.Context, s store.Store, changes []story.Change, until time.Time) error {
+	known := map[zre.ID]story.Change{}
+	for i := range changes {
+		c := &changes[i]
+		if c.Event != zrelog.Enter {
+			continue
+		}
+		if _, ok := known[c.Peer]; !ok && len(known) < maxAddresses {
+			page, err := s.Query(ctx, store.Filter{Peers: []zre.ID{c.Peer}, Events: []zrelog.Event{zrelog.Enter}, Until: until, Limit: 1})
+			if err != nil {
+				return err
+			}
+			known[c.Peer] = story.Change{}
+			for k := range page.Entries {
+				known[c.Peer], _ = story.ChangeOf(&page.Entries[k].Record)
+			}
+		}
+		c.Endpoint = known[c.Peer].Endpoint
+		c.Collector = known[c.Peer].Collector
+	}
+	return nil
+}

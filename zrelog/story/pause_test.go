@@ -1,0 +1,101 @@
+package story
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+// restart stops the collector for a time, and starts it again.
+func (w *world) restart(d time.Duration) {
+	from := begin + int64(w.now)
+	w.now += d
+	w.Add(&Change{At: begin + int64(w.now), Event: zrelog.Status, Paused: from, Started: true})
+	w.Settle(begin + int64(w.now))
+}
+
+func TestNodesEndWhileTheCollectorIsDown(t *testing.T) {
+	w := meet(3)
+	w.restart(time.Hour)
+	w.want(t, "at the start", Unknown, "No node has reported yet")
+	w.nodes = 0
+	w.tell(4, 5, zrelog.Enter, Change{})
+	w.tell(5, 4, zrelog.Enter, Change{})
+	w.pass(time.Minute)
+	w.want(t, "with new nodes", Connected, "No known problem")
+	if d := w.Verdict(false).Detail; !strings.HasPrefix(d, "No news of n1, n2 and n3 since") {
+		t.Error(d)
+	}
+	w.pass(leftFor)
+	w.want(t, "later", Connected, "All is well")
+}
+
+func TestNodesOutliveThePause(t *testing.T) {
+	w := meet(3)
+	w.restart(time.Hour)
+	w.pass(11 * time.Second)
+	w.want(t, "all have reported", Connected, "All is well")
+	if got := w.story(); got != "n1, n2 and n3 came; The log continues after a pause" {
+		t.Error(got)
+	}
+}
+
+// The page is opened long after the reports.
+func TestNobodyIsLastHeardBeforeItCame(t *testing.T) {
+	for _, reason := range []string{"refused", "expired"} {
+		w := meet(3)
+		w.tell(1, 4, zrelog.Enter, Change{})
+		came := begin + int64(w.now)
+		w.now += 5 * time.Second
+		w.Settle(begin + int64(w.now))
+		w.each(zrelog.Exit, reason, 4)
+		n := w.Nodes()[3]
+		if n.State != Missing || n.Came != came || n.Known != came || n.Heard < came || n.Heard > n.Since {
+			t.Errorf("%s: it came at %d: %+v", reason, came, n)
+		}
+	}
+}
+
+// The log has lost the Enters, as it does when old records are removed.
+func TestPeersOutsideTheLog(t *testing.T) {
+	w := &world{Story: New()}
+	for range 6 {
+		for n := 1; n <= 4; n++ {
+			w.tell(n, 0, zrelog.Status, Change{Peers: 3})
+		}
+		w.pass(10 * time.Second)
+	}
+	w.want(t, "pruned", Connected, "All is well")
+	if d := w.Verdict(false).Detail; !strings.HasPrefix(d, "4 nodes. Not all of them have reported whom they see.") {
+		t.Error(d)
+	}
+	if got := w.story(); got != "4 nodes reported, and had come earlier" {
+		t.Error(got)
+	}
+	if views := w.Views([]zre.ID{id(1), id(2)}); views[0] != "--" {
+		t.Errorf("views %q", views)
+	}
+}
+
+func TestACollectorWithoutAName(t *testing.T) {
+	w := meet(2)
+	w.pass(time.Minute)
+	w.tell(1, 3, zrelog.Enter, Change{Text: "A00000", Collector: true})
+	w.pass(time.Second)
+	if got := w.story(); got != "n1 and n2 came; collector A00000 came" || w.Nodes()[2].Name != "A00000" {
+		t.Error(got)
+	}
+}
+
+func TestMessagesAfterAPause(t *testing.T) {
+	w := &world{Story: New()}
+	w.tell(1, 0, zrelog.Status, Change{Messages: 50})
+	w.restart(100 * Step)
+	w.tell(1, 0, zrelog.Status, Change{Messages: 1050})
+	if s := w.Samples(); s[0].Counted || !s[1].Counted || s[1].Messages != 10 {
+		t.Errorf("%+v", s)
+	}
+}

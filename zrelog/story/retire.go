@@ -1,0 +1,46 @@
+package story
+
+import (
+	"slices"
+	"time"
+)
+
+// retire forgets nodes that are not expected to return.
+func (s *Story) retire() {
+	for _, n := range slices.Clone(s.order) {
+		gone := time.Duration(s.now - n.since)
+		lostSight := n.state == Unknown && n.known != 0
+		if lostSight && (s.replaced(n) || s.now-s.started > int64(leftFor)) {
+			s.forget(n)
+			continue
+		}
+		if (n.state == Missing || n.state == Left) && s.replaced(n) || n.state == Missing && gone > Expected || n.state == Left && (gone > Expected || n.name == "" || gone > leftFor && n.since-n.came < int64(visitFor)) {
+			s.forget(n)
+		}
+	}
+}
+
+// replaced reports whether a program that has gone was started again with another ID. Its
+// new node has the same name and host. Collectors on one host need not have the same name.
+func (s *Story) replaced(old *node) bool {
+	for _, n := range s.order {
+		if n.state != Connected || n.replaces || n.first <= max(old.came, old.last) || !alike(n, old) {
+			continue
+		}
+		n.replaces = true
+		if row := n.rowOfState; row != nil && row.Kind == Came && len(row.Nodes) == 1 {
+			row.Kind, row.Lasting = CameBack, time.Duration(max(n.came-old.since, 0))
+		}
+		return true
+	}
+	return false
+}
+
+// alike reports whether two nodes look like two runs of one program.
+func alike(n, old *node) bool {
+	sameHost := hostOf(n.endpoint) == hostOf(old.endpoint)
+	if n.collector && old.collector {
+		return sameHost || n.endpoint == "" // no peer has reported the address of the new one
+	}
+	return sameHost && n.name == old.name
+}

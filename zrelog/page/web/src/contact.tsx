@@ -17,7 +17,7 @@ export function sight(v: Views | undefined): (from: string, to: string) => strin
 }
 
 const says: Record<string, string> = { 1: "sees", 0: "does not see", w: "gets no answer from", "-": "has not said whether it sees" };
-const colors: Record<string, string> = { 1: "--seen", 0: "--blind", w: "--wait", "-": "--line" };
+const colors: Record<string, string> = { 1: "--seen", 0: "--blind", w: "--wait", "-": "--unknown" };
 
 export function Contact({ page: p }: { page: Page }) {
   const [ref, w, h] = useSize();
@@ -105,7 +105,7 @@ export function Contact({ page: p }: { page: Page }) {
             {read}
           </p>
           <p class="key">
-            {[["--seen", "sees"], ["--wait", "gets no answer"], ["--blind", "does not see"], ["--line", "not known"]].map(([color, text]) => (
+            {[["--seen", "sees"], ["--wait", "gets no answer"], ["--blind", "does not see"], ["--unknown", "not known"]].map(([color, text]) => (
               <span key={text}>
                 <i style={{ background: `var(${color})` }} />
                 {text}

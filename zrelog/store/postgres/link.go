@@ -121,7 +121,7 @@ func linkConnOf(session *pgconn.PgConn) *linkConn {
 	}
 	c, ok := conn.(*linkConn)
 	if !ok {
-		panic("postgres: every connection of the pool must be dialed by a link")
+		panic("invariant: a link dials every connection of the pool")
 	}
 	return c
 }

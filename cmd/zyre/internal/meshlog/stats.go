@@ -125,7 +125,7 @@ func writeStats(w io.Writer, st *store.Stats, nodes []store.Node) error {
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
 	_, _ = fmt.Fprintln(t, "ID\tNAME\tRECORDS")
 	if n := st.Nodes[zyre.ID{}]; n > 0 {
-		_, _ = fmt.Fprintf(t, "-\tby hash only\t%d\n", n)
+		_, _ = fmt.Fprintf(t, "-\tno known node\t%d\n", n)
 	}
 	for _, n := range nodes {
 		_, _ = fmt.Fprintf(t, "%s\t%s\t%d\n", cli.ShortID(n.ID), cli.Cell(cli.Escape(n.Name)), st.Nodes[n.ID])

@@ -15,22 +15,18 @@ import (
 // addFolder adds the files in a folder and below it. name is that of the folder at the receivers.
 func (p *publishJob) addFolder(dir, name string, entries []fs.DirEntry) error {
 	for _, entry := range entries {
-		// Not filepath.Join: it would drop "x/..", which differs if x is a link.
-		at := strings.TrimSuffix(dir, separator) + separator + entry.Name()
-		if err := p.addEntry(at, path.Join(name, entry.Name()), entry); err != nil {
+		if err := p.addEntry(filepath.Join(dir, entry.Name()), path.Join(name, entry.Name()), entry); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-const separator = string(filepath.Separator)
-
 // addEntry adds one entry of a folder, or records why it is left out.
 func (p *publishJob) addEntry(at, name string, entry fs.DirEntry) error {
 	shown := at
 	if entry.IsDir() {
-		shown += separator
+		shown += string(filepath.Separator)
 	}
 	switch {
 	case strings.HasPrefix(entry.Name(), "."):

@@ -34,7 +34,10 @@ func (e *ExitError) Error() string { return fmt.Sprintf("exit code %d", e.Code) 
 // SIGINT and SIGTERM let the command leave the mesh first. A second signal ends it at
 // once, unless the command has called SecondSignal.
 func Main(root *cobra.Command) int {
-	return Run(untilSignal(), root, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	ctx := untilSignal()
+	code := Run(ctx, root, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	endByInterrupt(ctx, code)
+	return code
 }
 
 // Run executes one command line under root, without the program's name, and

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -15,6 +16,7 @@ const SignalGap = 200 * time.Millisecond
 
 // signals is the value of signalsKey in the context of Main.
 type signals struct {
+	incoming     chan os.Signal
 	first        os.Signal       // set before that context ends
 	second       context.Context // ends with the second signal, if that is wanted
 	secondWanted atomic.Bool
@@ -27,11 +29,14 @@ func untilSignal() context.Context {
 	incoming := make(chan os.Signal, 1)
 	signal.Notify(incoming, os.Interrupt, syscall.SIGTERM)
 	second, endSecond := context.WithCancel(context.Background())
-	s := &signals{second: second}
+	s := &signals{incoming: incoming, second: second}
 	first, endFirst := context.WithCancel(context.WithValue(context.Background(), signalsKey{}, s))
 	go func() {
 		defer signal.Stop(incoming)
 		s.first = <-incoming
+		if IsUrgent(s.first) {
+			endSecond()
+		}
 		skipEchoes(incoming, endFirst)
 		if s.secondWanted.Load() {
 			<-incoming
@@ -71,4 +76,36 @@ func SecondSignal(ctx context.Context) context.Context {
 	}
 	s.secondWanted.Store(true)
 	return s.second
+}
+
+// urgentSignals end a process at once, unless its command has called CatchUrgentSignals.
+var urgentSignals = []os.Signal{syscall.SIGHUP, syscall.SIGQUIT}
+
+// IsUrgent reports whether sig is SIGHUP or SIGQUIT.
+func IsUrgent(sig os.Signal) bool { return slices.Contains(urgentSignals, sig) }
+
+// CatchUrgentSignals makes SIGHUP and SIGQUIT count as the first and second signal together, so
+// that a command can stop its programs when the terminal closes. It respects nohup.
+func CatchUrgentSignals(ctx context.Context) {
+	s, ok := ctx.Value(signalsKey{}).(*signals)
+	for _, sig := range urgentSignals {
+		if ok && !signal.Ignored(sig) {
+			signal.Notify(s.incoming, sig)
+		}
+	}
+}
+
+// codeInterrupted is the exit code of a program that SIGINT has ended.
+const codeInterrupted = 130
+
+// endByInterrupt ends the process by SIGINT if that has ended both ctx and the user's program.
+// Only then does a shell leave its loop or script.
+func endByInterrupt(ctx context.Context, code int) {
+	if code != codeInterrupted || ctx.Err() == nil || FirstSignal(ctx) != os.Interrupt {
+		return
+	}
+	signal.Reset(os.Interrupt)
+	if self, err := os.FindProcess(os.Getpid()); err == nil && self.Signal(os.Interrupt) == nil {
+		time.Sleep(SignalGap) // Another thread takes the signal.
+	}
 }

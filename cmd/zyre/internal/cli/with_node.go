@@ -39,10 +39,13 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	if err = out.Flush(); err == nil {
 		err = work(ctx, node, out)
 	}
-	if f.Delivers {
-		return errors.Join(err, out.Flush(), Deliver(cmd, node))
+	if flushed := out.Flush(); !errors.Is(err, flushed) {
+		err = errors.Join(err, flushed)
 	}
-	return errors.Join(err, out.Flush(), Leave(node))
+	if f.Delivers {
+		return errors.Join(err, Deliver(cmd, node))
+	}
+	return errors.Join(err, Leave(node))
 }
 
 // Follow hands every event to see, until ctx ends, the node closes or see

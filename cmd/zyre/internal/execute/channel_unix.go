@@ -17,14 +17,14 @@ type order struct {
 	Path  []byte
 	Args  [][]byte
 	Env   [][]byte
-	Group int // the process group to join; zero for a new one
+	Group int // the process group that the job of a lease joins; zero for a new one
 	Until time.Duration
 }
 
 // A report goes from a guard to zyre: one when the command has started, and one at its end.
 type report struct {
 	Errno   syscall.Errno // why it has not started
-	Process int
+	Group   int           // in which it has started
 	Status  syscall.WaitStatus
 	Overdue bool // the guard has stopped it
 	Left    bool // other processes still run; the guard exits after the last one

@@ -28,6 +28,7 @@ func (d *Drain) Prepare() error {
 	if d.limit < 0 {
 		return cli.Usagef("--drain %v: must not be negative", d.limit)
 	}
+	cli.CatchUrgentSignals(d.cmd.Context())
 	d.again = cli.SecondSignal(d.cmd.Context())
 	return nil
 }
@@ -53,7 +54,7 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 		return err
 	case <-patience.Done():
 	}
-	stopped := s.refuseAndStop()
+	stopped := s.Stop()
 	// The peers are told that their commands were stopped, unless that takes too long.
 	closedWithin(closing, closed, graceTime+cli.CloseTimeout)
 	giveUp()
@@ -62,7 +63,7 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 	case stopped > 0 && d.again.Err() == nil:
 		return fmt.Errorf("stopped %s after --drain %v", countCommands(stopped), d.limit)
 	case stopped > 0:
-		return fmt.Errorf("stopped %s at the second signal", countCommands(stopped))
+		return fmt.Errorf("stopped %s because of a signal", countCommands(stopped))
 	case err != nil:
 		return fmt.Errorf("not all answers have left: %w", err)
 	}

@@ -4,8 +4,6 @@ package execute
 
 import (
 	"errors"
-	"fmt"
-	"os"
 	"slices"
 	"syscall"
 	"time"
@@ -20,6 +18,8 @@ type family struct {
 	root  int    // the guard, which is no member itself
 	group int    // the command's own process group
 	mark  string // the value of markVariable
+
+	spared int // a process group whose members get no signal
 }
 
 // process is an entry of the system's list of processes.
@@ -68,7 +68,8 @@ func (f family) signal(sig syscall.Signal) (refused []int) {
 		send(-f.group)
 	}
 	for _, p := range members {
-		if p.group != f.group || sig == syscall.SIGKILL {
+		reached := p.group == f.group && sig != syscall.SIGKILL
+		if !reached && (f.spared == 0 || p.group != f.spared) {
 			send(p.id)
 		}
 	}
@@ -91,8 +92,8 @@ func (f family) killUntil(done func() bool) {
 
 func sayStuck(refused []int) {
 	if len(refused) == 0 {
-		fmt.Fprintln(os.Stderr, "zyre: waiting for a process that was killed, and has not ended yet")
+		say("waiting for a process that was killed, and has not ended yet")
 		return
 	}
-	fmt.Fprintf(os.Stderr, "zyre: waiting for process %d, which zyre may not kill: it belongs to another user\n", refused[0])
+	say("waiting for process %d, which zyre may not kill: it belongs to another user", refused[0])
 }

@@ -3,8 +3,8 @@
 package execute
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
@@ -18,7 +18,7 @@ func init() {
 		return
 	}
 	if err := runGuard(os.Args[1]); err != nil {
-		fmt.Fprintf(os.Stderr, "zyre: %s: %v\n", guardName, err)
+		say("%s: %v", guardName, err)
 		syscall.Exit(1)
 	}
 	syscall.Exit(0)
@@ -130,28 +130,56 @@ func (g *guard) obey(a arrival) {
 	for _, fd := range a.files {
 		_ = syscall.Close(fd) // The command has its own copy.
 	}
-	if r.Process == 0 {
+	if r.Group == 0 {
 		g.deadline = deadline{}
 	}
 	_ = g.zyre.send(r) // If zyre has died, listen notices that.
 }
 
-func (g *guard) start(a arrival) (r report) {
-	attr := &syscall.ProcAttr{Env: convert[string](a.Env), Sys: commandAttr(a.Group)}
+func (g *guard) start(a arrival) report {
+	attr := &syscall.ProcAttr{Env: convert[string](a.Env), Sys: commandAttr()}
 	for _, fd := range a.files {
 		attr.Files = append(attr.Files, uintptr(fd))
 	}
+	group := a.Group
+	if a.Until != 0 && group == 0 {
+		group = foundGroup()
+		defer dismissFounder(group)
+	}
+	// Without a terminal, a prompt for a password fails. In the background of one, it would hang.
+	attr.Sys.Setsid = group == 0
+	attr.Sys.Setpgid = group != 0
+	attr.Sys.Pgid = group
 	process, err := syscall.ForkExec(string(a.Path), convert[string](a.Args), attr)
 	if err != nil {
-		r.Errno = syscall.EINVAL
-		errors.As(err, &r.Errno)
-		return r
+		errno, _ := errors.AsType[syscall.Errno](err)
+		return report{Errno: cmp.Or(errno, syscall.EINVAL)}
 	}
 	g.command = process
+	group = cmp.Or(group, process)
 	if a.Group == 0 {
-		g.family.group = process
+		g.family.group = group
 	}
-	return report{Process: process}
+	return report{Group: group}
+}
+
+// foundGroup starts a process that only leads a new process group, and returns its number or zero.
+// The job of a lease must not lead its group, as under flock: "setsid program" would then return
+// at once.
+func foundGroup() int {
+	self, err := selfPath()
+	if err != nil {
+		return 0
+	}
+	founder, _ := syscall.ForkExec(self, []string{guardName, ""}, &syscall.ProcAttr{Sys: &syscall.SysProcAttr{Setpgid: true}})
+	return founder
+}
+
+func dismissFounder(founder int) {
+	if founder != 0 {
+		_ = syscall.Kill(founder, syscall.SIGKILL) // Without a socket, it also exits by itself.
+		_, _ = syscall.Wait4(founder, nil, 0, nil)
+	}
 }
 
 // reap collects the children that have exited, and tells zyre if the command is one of them. It

@@ -20,6 +20,7 @@ const (
 // Command.
 type streams struct {
 	command *Command
+	input   os.FileInfo // of theirs[0]; nil if that is closed
 	theirs  [3]*os.File
 	ours    [3]*os.File // the other ends of the pipes; nil where the command has a file of ours
 }
@@ -42,6 +43,7 @@ func openStreams(c *Command) (*streams, error) {
 			return nil, err
 		}
 	}
+	s.input, _ = s.theirs[0].Stat()
 	return s, nil
 }
 
@@ -64,7 +66,7 @@ func (s *streams) closeOurs() {
 
 // copy moves the bytes of the pipes, and calls fail if the output takes no more. The function
 // that it returns waits for the last bytes, and returns that same error.
-func (s *streams) copy(exited <-chan struct{}, fail func(error)) (wait func() error) {
+func (s *streams) copy(settled <-chan struct{}, fail func(error)) (wait func() error) {
 	if in := s.ours[0]; in != nil {
 		go func() {
 			_, _ = io.Copy(in, s.command.Stdin) // A command need not read its input.
@@ -75,16 +77,16 @@ func (s *streams) copy(exited <-chan struct{}, fail func(error)) (wait func() er
 	var outputErr error
 	if out := s.ours[1]; out != nil {
 		pumps.Go(func() {
-			outputErr = pump(s.command.Stdout, out, exited)
+			outputErr = pump(s.command.Stdout, out, settled)
 			if outputErr == nil {
 				return
 			}
 			fail(outputErr)
-			_ = pump(io.Discard, out, exited) // The command may print while it tidies up.
+			_ = pump(io.Discard, out, settled) // The command may print while it tidies up.
 		})
 	}
 	if errs := s.ours[2]; errs != nil {
-		pumps.Go(func() { _ = pump(s.command.Stderr, errs, exited) })
+		pumps.Go(func() { _ = pump(s.command.Stderr, errs, settled) })
 	}
 	return func() error {
 		pumps.Wait()
@@ -93,9 +95,9 @@ func (s *streams) copy(exited <-chan struct{}, fail func(error)) (wait func() er
 	}
 }
 
-// pump copies a pipe to its end. A process in the background may keep the pipe open for ever, so
-// pump also returns lateTime after the command has exited.
-func pump(w io.Writer, pipe *os.File, exited <-chan struct{}) error {
+// pump copies a pipe to its end. A process in the background may keep the pipe open forever, so
+// pump also returns lateTime after settled is closed.
+func pump(w io.Writer, pipe *os.File, settled <-chan struct{}) error {
 	type piece struct {
 		size int
 		err  error
@@ -110,8 +112,8 @@ func pump(w io.Writer, pipe *os.File, exited <-chan struct{}) error {
 	var ticks <-chan time.Time
 	for late := 0; late < lateTicks; {
 		select {
-		case <-exited:
-			exited = nil
+		case <-settled:
+			settled = nil
 			ticks = time.Tick(lateTime / lateTicks)
 		case <-ticks:
 			late++

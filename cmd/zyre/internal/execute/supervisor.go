@@ -3,21 +3,16 @@ package execute
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/bootclock"
 )
 
-const (
-	// graceTime is how long a command may take to end after SIGTERM.
-	graceTime = 3 * time.Second
-	// lateTime is how long the processes that a command has left behind may take to finish or to
-	// detach themselves. One of them may be the tee that has the command's last lines.
-	lateTime = time.Second
-)
+// graceTime is how long a command may take to end after SIGTERM.
+const graceTime = 3 * time.Second
 
 // Supervisor runs commands. None of their processes outlives it, or this program.
 type Supervisor struct {
@@ -39,13 +34,13 @@ func NewSupervisor() *Supervisor {
 
 // Close stops all commands and what earlier ones have left, and waits until all that has ended.
 func (s *Supervisor) Close() {
-	s.refuseAndStop()
+	s.Stop()
 	s.work.Wait()
 	s.roots.close()
 }
 
-// refuseAndStop begins to stop all commands, and returns their number.
-func (s *Supervisor) refuseAndStop() int {
+// Stop begins to stop all commands, and refuses new ones. It returns the number of the former.
+func (s *Supervisor) Stop() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stopAll(ErrStopped)
@@ -79,17 +74,19 @@ func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	}
 	stopRenewing := renew(t, c.Until)
 	defer stopRenewing()
-	copied := streams.copy(t.exited, cancel)
+	settled := make(chan struct{})
+	copied := streams.copy(settled, cancel)
 	stopped := await(ctx, t, c.Signals, t.exited)
+	if stopped == nil {
+		stopped = awaitFilters(ctx, t, c, streams.input)
+	}
 	switch {
 	case stopped != nil:
 		stop(t, c)
 	case c.Until != nil:
-		late, cancel := context.WithTimeout(ctx, lateTime)
-		_ = await(late, t, c.Signals, t.empty) // What is left is stopped, whatever the reason.
-		cancel()
-		stop(t, c)
+		stopLeftovers(ctx, t, c)
 	}
+	close(settled)
 	s.leave()
 	outputErr := copied()
 	go s.watchLeftovers(t, outputErr != nil)
@@ -128,20 +125,6 @@ func (s *Supervisor) start(c *Command) (*tree, *streams, error) {
 	return t, streams, nil
 }
 
-// watchLeftovers waits for the processes that a command has left in the background. Those that
-// have not detached themselves get lateTime, and daemons last as long as the supervisor.
-func (s *Supervisor) watchLeftovers(t *tree, atOnce bool) {
-	defer s.work.Done()
-	if !atOnce && !closedWithin(s.stopping, t.empty, lateTime) && s.stopping.Err() == nil {
-		t.killAttached()
-		select {
-		case <-t.empty:
-		case <-s.stopping.Done():
-		}
-	}
-	stop(t, &Command{})
-}
-
 // await passes on signals until done is closed. It returns the cause if ctx ends first.
 func await(ctx context.Context, t *tree, signals <-chan os.Signal, done <-chan struct{}) error {
 	for !isClosed(done) {
@@ -156,20 +139,29 @@ func await(ctx context.Context, t *tree, signals <-chan os.Signal, done <-chan s
 	return nil
 }
 
+// emptyWithin waits until no process of a tree is left, for at most d and until ctx ends.
+func emptyWithin(ctx context.Context, t *tree, c *Command, d time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, d)
+	defer cancel()
+	return await(ctx, t, c.Signals, t.empty) == nil
+}
+
 // stop ends a tree, and returns when none of its processes is left.
 func stop(t *tree, c *Command) {
 	grace := graceTime
 	if c.Until != nil {
 		grace = min(grace, c.Until()-killBefore-bootclock.Now())
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), grace)
-	defer cancel()
-	t.signal(syscall.SIGTERM)
-	if await(ctx, t, c.Signals, t.empty) != nil {
+	t.ask()
+	if !emptyWithin(context.Background(), t, c, grace) {
 		t.signal(os.Kill)
+		say("killed processes of the command that did not end at SIGTERM")
 	}
 	<-t.empty
 }
+
+// say tells the user what has happened to a command's processes.
+func say(format string, args ...any) { fmt.Fprintf(os.Stderr, "zyre: "+format+"\n", args...) }
 
 func isClosed(c <-chan struct{}) bool {
 	select {

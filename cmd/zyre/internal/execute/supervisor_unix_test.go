@@ -3,6 +3,7 @@
 package execute_test
 
 import (
+	"os/signal"
 	"strconv"
 	"strings"
 	"syscall"
@@ -132,7 +133,7 @@ func TestTheSecondSignalStopsAllProcesses(t *testing.T) {
 			return
 		}
 		r.wantExit(1)
-		r.wantPrinted(r.output, "stopped 1 command at the second signal")
+		r.wantPrinted(r.output, "stopped 1 command because of a signal")
 	})
 }
 
@@ -176,5 +177,19 @@ func TestTheJobOfAFrozenHolderEnds(t *testing.T) {
 		r.wantNoneLeft()
 		r.signal(syscall.SIGCONT)
 		r.wantPrinted(r.output, "this node has lost")
+	})
+}
+
+func TestAClosedTerminalStopsTheCommand(t *testing.T) {
+	if signal.Ignored(syscall.SIGHUP) {
+		t.Skip("runs under nohup")
+	}
+	forEach(t, allUsers, func(r *trial) {
+		r.start(`trap "echo asked >&8; exit" TERM; echo up >&8; read line <&9`)
+		r.hear()
+		r.signal(syscall.SIGHUP)
+		if rest := r.wantNoneLeft(); rest != "asked\n" {
+			r.t.Errorf("the script has said %q", rest)
+		}
 	})
 }

@@ -14,6 +14,6 @@ func selfPath() (string, error) { return os.Executable() }
 
 func becomeGuard() bool { return false }
 
-func commandAttr(group int) *syscall.SysProcAttr {
-	return &syscall.SysProcAttr{Setpgid: true, Pgid: group}
-}
+func commandAttr() *syscall.SysProcAttr { return &syscall.SysProcAttr{} }
+
+func hasUnreadPipe(int, os.FileInfo) bool { return false }

@@ -32,9 +32,7 @@ func becomeGuard() bool {
 	return unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == nil
 }
 
-func commandAttr(group int) *syscall.SysProcAttr {
-	return &syscall.SysProcAttr{Setpgid: true, Pgid: group, Pdeathsig: syscall.SIGKILL}
-}
+func commandAttr() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
 
 // listProcesses returns nothing if /proc is missing, or has the numbers of another namespace.
 func listProcesses() []process {
@@ -73,4 +71,22 @@ func readProcess(name string) (p process, ok bool) {
 func hasVariable(id int, setting string) bool {
 	env, _ := os.ReadFile(fmt.Sprintf("/proc/%d/environ", id)) // It may be another user's.
 	return slices.Contains(strings.Split(string(env), "\x00"), setting)
+}
+
+// hasUnreadPipe reports whether the standard input of a process is a pipe with bytes in it, and
+// is not except.
+func hasUnreadPipe(id int, except os.FileInfo) bool {
+	path := fmt.Sprintf("/proc/%d/fd/0", id)
+	target, _ := os.Readlink(path) // Opening a named pipe or a device would have effects.
+	info, err := os.Stat(path)
+	if !strings.HasPrefix(target, "pipe:") || err != nil || os.SameFile(info, except) {
+		return false
+	}
+	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return false
+	}
+	defer unix.Close(fd)
+	unread, _ := unix.IoctlGetUint32(fd, unix.TIOCINQ)
+	return unread > 0
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -29,6 +30,7 @@ type tree struct {
 	family family         // guarded by mu
 	early  syscall.Signal // guarded by mu; has come before the command has started
 	begun  bool           // guarded by mu
+	asked  bool           // guarded by mu; SIGTERM was sent
 	killed bool           // guarded by mu; the guard was told to exit
 }
 
@@ -47,8 +49,8 @@ func plant(rs *roots, r *root, o order) *tree {
 func (t *tree) follow(rs *roots, r *root, path string) {
 	var last report
 	err := r.channel.receive(&last)
-	if err == nil && last.Process != 0 {
-		t.begin(last.Process)
+	if err == nil && last.Group != 0 {
+		t.begin(last.Group)
 		err = r.channel.receive(&last)
 	}
 	t.result = resultOf(last, path)
@@ -89,12 +91,12 @@ func resultOf(r report, path string) error {
 	return nil
 }
 
-func (t *tree) begin(process int) {
+func (t *tree) begin(group int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.begun = true
 	if t.sharedGroup == 0 {
-		t.family.group = process
+		t.family.group = group
 	}
 	if t.early != 0 {
 		t.family.signal(t.early)
@@ -115,7 +117,9 @@ func (t *tree) retire(r *root) {
 	if r.dismiss() == nil {
 		return
 	}
+	t.mu.Lock()
 	orphans := family{group: t.family.group, mark: r.mark}
+	t.mu.Unlock()
 	orphans.signal(syscall.SIGKILL)
 	orphans.killUntil(func() bool { return !orphans.lives() })
 }
@@ -125,6 +129,7 @@ func (t *tree) signal(sig os.Signal) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	number, _ := sig.(syscall.Signal)
+	t.asked = t.asked || number == syscall.SIGTERM
 	switch {
 	case t.root == nil:
 	case number == syscall.SIGKILL:
@@ -134,7 +139,10 @@ func (t *tree) signal(sig os.Signal) {
 	case !t.begun:
 		t.early = number
 	case number == syscall.SIGINT && t.getsKeys():
-		// The terminal has sent it, and many programs give up their cleanup at a second one.
+		// The terminal has sent it to one group, and many programs give up their cleanup at a second one.
+		others := t.family
+		others.spared = t.sharedGroup
+		others.signal(number)
 	default:
 		t.family.signal(number)
 	}
@@ -146,14 +154,37 @@ func (t *tree) getsKeys() bool {
 	return ok && t.sharedGroup != 0 && group == t.sharedGroup
 }
 
-// killAttached kills the processes that are still in the command's process group.
-func (t *tree) killAttached() {
+// ask sends SIGTERM to all processes, unless they have got it.
+func (t *tree) ask() {
+	t.mu.Lock()
+	asked := t.asked
+	t.mu.Unlock()
+	if !asked {
+		t.signal(syscall.SIGTERM)
+	}
+}
+
+// signalAttached signals the processes that are still in the command's process group. It reports
+// whether there are any.
+func (t *tree) signalAttached(sig syscall.Signal) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.root != nil && t.family.group != 0 {
-		_ = syscall.Kill(-t.family.group, syscall.SIGKILL) // There may be none.
-		t.family.group = 0
+	if t.root == nil || t.family.group == 0 {
+		return false
 	}
+	found := syscall.Kill(-t.family.group, sig) == nil
+	if !found || sig == syscall.SIGKILL {
+		t.family.group = 0 // Its number may be given to another process.
+	}
+	return found
+}
+
+// hasUnreadPipe reports whether a process has bytes in a pipe as its input, other than except.
+func (t *tree) hasUnreadPipe(except os.FileInfo) bool {
+	t.mu.Lock()
+	f := t.family
+	t.mu.Unlock()
+	return slices.ContainsFunc(f.members(), func(p process) bool { return hasUnreadPipe(p.id, except) })
 }
 
 // extend tells the guard a new result of Command.Until.

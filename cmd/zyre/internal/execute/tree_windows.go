@@ -106,8 +106,14 @@ func (t *tree) signal(sig os.Signal) {
 	}
 }
 
-// killAttached does nothing: Windows does not tell daemons from other processes.
-func (*tree) killAttached() {}
+// ask ends all processes.
+func (t *tree) ask() { t.signal(os.Kill) }
+
+// signalAttached does nothing: Windows does not tell daemons from other processes.
+func (*tree) signalAttached(syscall.Signal) bool { return false }
+
+// hasUnreadPipe reports false: the pipes of other processes cannot be seen.
+func (*tree) hasUnreadPipe(os.FileInfo) bool { return false }
 
 // extend tells the guard a new result of Command.Until.
 func (t *tree) extend(until time.Duration) { t.guard.tell(until) }

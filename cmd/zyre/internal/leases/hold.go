@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -101,6 +99,7 @@ func (h *holder) run() error {
 	if err != nil {
 		return err
 	}
+	cli.CatchUrgentSignals(h.cmd.Context())
 	h.again = cli.SecondSignal(h.cmd.Context())
 	h.jobs = execute.NewSupervisor()
 	defer h.jobs.Close()
@@ -155,53 +154,6 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *cli.Printe
 	}
 }
 
-// errNotBegun means that a signal has come between the beginning of a term and that of its job.
-var errNotBegun = errors.New("the command has not begun")
-
-// runJob runs the command in a term. When it returns, none of the command's processes is left.
-func (h *holder) runJob(ctx context.Context, term *lease.Term) error {
-	if ctx.Err() != nil {
-		return errNotBegun
-	}
-	h.ran = true
-	running, done := context.WithCancel(context.Background())
-	signals := make(chan os.Signal, 2)
-	var passing sync.WaitGroup
-	passing.Go(func() { h.passSignals(ctx, running, signals) })
-	defer passing.Wait()
-	defer done()
-	return h.jobs.Run(term.Context(), &execute.Command{
-		Args:    h.command,
-		Env:     []string{fmt.Sprintf("ZYRE_LEASE_EPOCH=%d", term.Epoch())},
-		Stdin:   h.cmd.InOrStdin(),
-		Stdout:  h.cmd.OutOrStdout(),
-		Stderr:  h.cmd.ErrOrStderr(),
-		Until:   term.Until,
-		Signals: signals,
-	})
-}
-
-// passSignals sends the job the signal that ends ctx, and then os.Kill for the second one.
-func (h *holder) passSignals(ctx, running context.Context, signals chan<- os.Signal) {
-	select {
-	case <-ctx.Done():
-		signals <- cli.FirstSignal(ctx)
-	case <-running.Done():
-		return
-	}
-	for slow := time.After(cli.SignalGap); ; {
-		select {
-		case <-slow:
-			h.cmd.PrintErrln("zyre: waiting for the command to end; another Ctrl-C or SIGTERM kills it")
-		case <-h.again.Done():
-			signals <- os.Kill
-			return
-		case <-running.Done():
-			return
-		}
-	}
-}
-
 // endOfWait returns the result of a run that gets no further term, because of err.
 func (h *holder) endOfWait(ctx context.Context, err error) error {
 	switch {
@@ -219,7 +171,7 @@ func (h *holder) endOfWait(ctx context.Context, err error) error {
 var sayings = map[string]string{
 	"HOLD": "this node holds",
 	"END":  "the command has ended: this node gives back",
-	"LOST": "no majority answers: this node has lost",
+	"LOST": "no majority has renewed it in time: this node has lost",
 }
 
 // say tells what has happened to a term. Without --json, standard output is the command's alone.

@@ -29,8 +29,8 @@ group, and the messages this node gets. Shouts are seen only for groups that
 With --on, run COMMAND for each event of a kind, one after the other: enter,
 exit, join, leave, whisper, shout, leader, evasive or silent. Its environment
 has ZYRE_TYPE, ZYRE_PEER, ZYRE_PEER_NAME, ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON
-and ZYRE_TEXT, which is a message's first frame; standard input has that byte
-for byte.`,
+and ZYRE_TEXT, which is up to 64 KiB of a message's first frame, without zero
+bytes. Standard input has that frame byte for byte.`,
 		Example: `  zyre listen --group CHAT
   zyre listen --for 5s --json
   zyre listen --group ALARM --count 1   # wait for one event
@@ -45,13 +45,12 @@ for byte.`,
 			return execute.Check(args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			commands := execute.NewSupervisor()
-			defer commands.Close()
-			run, err := newReaction(cmd, commands, on, args)
+			r, err := newReaction(cmd, on, args)
 			if err != nil {
 				return err
 			}
-			until.react = run
+			defer r.close()
+			until.react = r.run
 			if until.time < 0 || until.count < 0 {
 				return cli.Usagef("--for and --count must not be negative")
 			}

@@ -14,41 +14,63 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// newReaction returns a function that runs a command for each event of the kinds in on.
-func newReaction(cmd *cobra.Command, commands *execute.Supervisor, on, args []string) (func(context.Context, *zyre.Event) error, error) {
-	var kinds []zyre.EventKind
+// A reaction runs a command for each event of some kinds.
+type reaction struct {
+	cmd      *cobra.Command
+	commands *execute.Supervisor
+	kinds    []zyre.EventKind
+	args     []string
+	missed   int // events whose command was stopped or not begun
+}
+
+// newReaction returns the reaction to the kinds in on, which must be closed.
+func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
+	r := &reaction{cmd: cmd, args: args}
 	for _, word := range on {
 		i := slices.IndexFunc(allKinds, func(k zyre.EventKind) bool { return strings.EqualFold(k.String(), word) })
 		if i < 0 {
 			return nil, cli.Usagef("--on %q: want enter, exit, join, leave, whisper, shout, leader, evasive or silent", word)
 		}
-		kinds = append(kinds, allKinds[i])
+		r.kinds = append(r.kinds, allKinds[i])
 	}
-	return func(ctx context.Context, ev *zyre.Event) error {
-		if !slices.Contains(kinds, ev.Kind) {
-			return nil
-		}
-		var input []byte
-		if len(ev.Frames) > 0 {
-			input = ev.Frames[0]
-		}
-		err := commands.Run(ctx, &execute.Command{
-			Args:   args,
-			Env:    environment(ev),
-			Stdin:  bytes.NewReader(input),
-			Stdout: cmd.OutOrStdout(),
-			Stderr: cmd.ErrOrStderr(),
-		})
-		var failed *execute.FailedError
-		if errors.As(err, &failed) {
-			cmd.PrintErrf("zyre: %s: exit code %d\n", args[0], failed.Code)
-			return nil // continue with the next event
-		}
-		if ctx.Err() != nil {
-			return nil
-		}
-		return err
-	}, nil
+	if len(on) > 0 {
+		cli.CatchUrgentSignals(cmd.Context())
+	}
+	r.commands = execute.NewSupervisor()
+	return r, nil
+}
+
+func (r *reaction) run(ctx context.Context, ev *zyre.Event) error {
+	if !slices.Contains(r.kinds, ev.Kind) {
+		return nil
+	}
+	var input []byte
+	if len(ev.Frames) > 0 {
+		input = ev.Frames[0]
+	}
+	err := r.commands.Run(ctx, &execute.Command{
+		Args:   r.args,
+		Env:    environment(ev),
+		Stdin:  bytes.NewReader(input),
+		Stdout: r.cmd.OutOrStdout(),
+		Stderr: r.cmd.ErrOrStderr(),
+	})
+	if failed, ok := errors.AsType[*execute.FailedError](err); ok {
+		r.cmd.PrintErrf("zyre: %s: exit code %d\n", r.args[0], failed.Code)
+		return nil // continue with the next event
+	}
+	if err != nil && ctx.Err() != nil {
+		r.missed++
+		return nil
+	}
+	return err
+}
+
+func (r *reaction) close() {
+	r.commands.Close()
+	if r.missed > 0 {
+		r.cmd.PrintErrf("zyre: %s: events that it has not finished: %d\n", r.args[0], r.missed)
+	}
 }
 
 var allKinds = []zyre.EventKind{

@@ -14,7 +14,9 @@ func TestTheJobOfALeaseHasTheTerminal(t *testing.T) {
 	}
 	forEach(t, []user{hold}, func(r *trial) {
 		keys, tty := clitest.OpenPTY(r.t)
-		r.prepare(`trap 'echo INT >&8' INT; read line </dev/tty; test -t 0 && echo $line >&8; until read line <&9; do :; done; exit 3`)
+		r.prepare(`trap 'echo INT >&8' INT; read line </dev/tty; test -t 0 || exit
+			setsid sh -c "echo $line >&8; exec sleep 600" # in another process group
+			until read line <&9; do :; done; exit 3`)
 		r.zyre.Stdin = tty
 		r.zyre.SysProcAttr.Setctty = true
 		r.launch()
@@ -29,5 +31,19 @@ func TestTheJobOfALeaseHasTheTerminal(t *testing.T) {
 			r.t.Errorf("one Ctrl-C has arrived as %q", rest)
 		}
 		r.wantExit(3)
+	})
+}
+
+func TestTheJobOfALeaseMayBeSetsid(t *testing.T) {
+	forEach(t, []user{hold}, func(r *trial) {
+		r.start(`exec setsid sh -c 'exit 3'`)
+		r.wantExit(3)
+	})
+}
+
+func TestAFilterFinishesTheOutput(t *testing.T) {
+	forEach(t, []user{serve, inbox}, func(r *trial) {
+		r.start(`printf 'fil%s' tered | (sleep 2; cat) &`)
+		r.wantPrinted(r.answer(), "filtered")
 	})
 }

@@ -26,7 +26,7 @@ var wrongUsage = []struct {
 	{"listen --for soon", `--for "soon": want a time such as 10s`},
 	{"listen --port soon", `--port "soon": want a number`},
 	{"shoot CHAT hello --wait 3s", `did you mean "shout"?`},
-	{"whisper bob -5", "put -- before a text"},
+	{"whisper bob -x", "put -- before a text"},
 	{"listen --interface lo --port -1 --swim nowhere", `--swim is "nowhere": want host:port`},
 	{"listen --interface lo --port -1 --swim 127.0.0.1:0 --swim-join a:b:c", `--swim-join is "a:b:c": want host:port or host`},
 	{"listen --count -1", "must not be negative"},

@@ -26,6 +26,7 @@ func message(err error) string {
 		}
 	}
 	ours = strings.ReplaceAll(ours, context.Canceled.Error(), "interrupted")
+	ours = strings.ReplaceAll(ours, context.DeadlineExceeded.Error(), "timed out")
 	text := configField.ReplaceAllStringFunc(ours, func(field string) string {
 		if flag := flagOf[strings.TrimPrefix(field, "Config.")]; flag != "" {
 			return "--" + flag

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/sqlitetemp"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -151,7 +152,7 @@ func (f *File) heat(db *sql.DB, text string) (err error) {
 // source returns the name by which the driver opens a file that exists.
 func source(path string, pragmas ...string) string {
 	u := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(path), "/")}
-	return u.String() + "?" + url.Values{"mode": {"rw"}, "_pragma": pragmas}.Encode()
+	return u.String() + "?" + url.Values{"mode": {"rw"}, "_pragma": append(pragmas, sqlitetemp.Pragma())}.Encode()
 }
 
 func readSource(path string) string {

@@ -17,6 +17,7 @@ import (
 	driver "modernc.org/sqlite" // registers itself as "sqlite"
 
 	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/sqlitetemp"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -161,7 +162,7 @@ func dataSource(path, mode string, pragmas ...string) string {
 		path = "/" + path // C:/…
 	}
 	u := url.URL{Scheme: "file", Path: path}
-	q := url.Values{"mode": {mode}, "_pragma": {fmt.Sprintf("busy_timeout(%d)", busyTimeout)}}
+	q := url.Values{"mode": {mode}, "_pragma": {fmt.Sprintf("busy_timeout(%d)", busyTimeout), sqlitetemp.Pragma()}}
 	for _, p := range pragmas {
 		q.Add("_pragma", p)
 	}

@@ -39,6 +39,9 @@ bench-libzmq: ## compare zyre bench all with libzmq's sockets; needs a C compile
 bench-rsync: ## compare zyre publish with rsync for a large file; installs rsync on Debian
 	interop/bench-rsync.sh
 
+bench-files: ## processor time of publish, receive and track for 1 000 and 10 000 files, and at rest (Linux)
+	interop/bench-files.sh
+
 bench-wifi: ## messages, calls and files on emulated WiFi, or only ROWS (six minutes; root, Linux)
 	go run ./tester/internal/cmd/benchwifi $(ROWS)
 

@@ -1,6 +1,6 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
+.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-files bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list

@@ -227,7 +227,7 @@ func lastHeard(n *node, old State, t tally) int64 {
 }
 
 // silence is the default time without an answer after which peers report a node as silent.
-const silence = 10 * time.Second
+const silence = 6 * time.Second
 
 // maxStretches is the number of stretches kept for a node, and for the mesh.
 const maxStretches = 2000

@@ -24,3 +24,31 @@ jobs:
           node-version: 20
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
+
+  # The other systems build everything, run the demo, and test the packages that need no Unix tools.
+  native:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: bash
+    env:
+      CGO_ENABLED: "0"
+      ZYRE_INTERFACE: lo
+    steps:
+      - run: git config --global core.autocrlf false # tests compare files byte for byte
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+      - run: go vet ./...
+      - run: go run ./cmd/zyre demo
+      - run: >-
+          go test ./zre ./node ./gossip ./gossip/relay ./filemq ./filemq/{engine,memstore,wire}
+          ./{service,shared,letters,lease}/engine ./{shared,letters,lease}/internal/engine
+          ./cmd/zyre/internal/wildcard
+      - run: go test -run Rotat ./cmd/zyre/internal/meshlog

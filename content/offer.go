@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/fileguard"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -128,7 +129,7 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 		switch {
 		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && in.has(ctx, name, want): // it came by another way
 			cancel(errArrived)
-		case ev.Kind == filemq.Refused:
+		case ev.Kind == filemq.Refused, isChangedFailure(ev):
 			cancel(fmt.Errorf("%w: %s", ErrNotTaken, ev.Reason))
 		case ev.Kind == filemq.Failed, ev.Kind == filemq.Subscribed: // the name may be in use by now
 			if err := errors.Join(in.Moved(), in.precheck(ctx, name, want.SHA256)); err != nil {
@@ -150,6 +151,12 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 		err = nil
 	}
 	return errors.Join(err, client.Close(context.Background()))
+}
+
+// isChangedFailure reports whether a commit has found a change that precheck has missed. That
+// happens on Windows, if an edit keeps the size and the time of a file.
+func isChangedFailure(ev filemq.Event) bool {
+	return ev.Kind == filemq.Failed && strings.Contains(ev.Reason, fileguard.ErrChanged.Error())
 }
 
 var errArrived = errors.New("content: the file has arrived")

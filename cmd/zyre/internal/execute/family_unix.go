@@ -51,7 +51,11 @@ func (f family) members() []process {
 
 // lives reports whether a member still runs.
 func (f family) lives() bool {
-	return slices.ContainsFunc(f.members(), func(p process) bool { return !p.zombie })
+	members := f.members()
+	if len(members) == 0 && f.group != 0 {
+		return syscall.Kill(-f.group, 0) == nil // The system may have no list of processes.
+	}
+	return slices.ContainsFunc(members, func(p process) bool { return !p.zombie })
 }
 
 // signal sends a signal to each member, once. It returns those that it has no right to signal.

@@ -34,7 +34,7 @@ func Parse(text string) (Servers, error) {
 		at := strings.LastIndexByte(one, '@')
 		address := one[max(at+1, len(prefix)):]
 		u, err := url.Parse("//" + address)
-		if err != nil || u.Host == "" && at >= 0 {
+		if err != nil || u.Host == "" && at >= 0 || hasExtraColon(prefix, address) {
 			return Servers{}, ErrMalformed
 		}
 		user := ""
@@ -49,6 +49,18 @@ func Parse(text string) (Servers, error) {
 	s.URLs = strings.Join(urls, ",")
 	s.Hosts = strings.Join(hosts, ", ")
 	return s, nil
+}
+
+// hasExtraColon reports whether an address has a colon besides that of its port. It is then a user
+// and a password that lack their "@". An IPv6 address in brackets and the path of a WebSocket may have more.
+func hasExtraColon(prefix, address string) bool {
+	if strings.HasPrefix(address, "[") {
+		_, address, _ = strings.Cut(address, "]")
+	}
+	if strings.HasPrefix(strings.ToLower(prefix), "ws") {
+		address, _, _ = strings.Cut(address, "/")
+	}
+	return strings.Count(address, ":") > 1
 }
 
 // split cuts text at the commas that are not a part of a password.

@@ -10,6 +10,9 @@ func TestParse(t *testing.T) {
 		{"", "", ""},
 		{" hub ", "hub", "hub"},
 		{"wss://[::1]:443/nats", "wss://[::1]:443/nats", "[::1]:443"},
+		{"u:a@[fe80::1%25eth0]:4222", "u:a@[fe80::1%25eth0]:4222", "[fe80::1%eth0]:4222"},
+		{"nats://[::1]", "nats://[::1]", "[::1]"},
+		{"ws://hub:80/a:b", "ws://hub:80/a:b", "hub:80"},
 		{"nats://one:1, nats://two:2,", "nats://one:1,nats://two:2", "one:1, two:2"},
 		{"tls://u:a%40b@hub", "tls://u:a%40b@hub", "hub"},
 		{"nats://u:a@b@hub", "nats://u:a%40b@hub", "hub"},
@@ -31,7 +34,12 @@ func TestParse(t *testing.T) {
 }
 
 func TestMalformed(t *testing.T) {
-	for _, text := range []string{"nats://u:password", "nats://u:password@", "nats://u:password@hub:port", "nats://a b"} {
+	for _, text := range []string{
+		"nats://u:password", "nats://u:password@", "nats://u:password@hub:port", "nats://a b",
+		"nats://u:password127.0.0.1:4222", "u:passwordhub:4222", "wss://u:passwordhub:443/nats", "nats://u:password:",
+		"nats://u:password[::1]:4222", "nats://u:password%40hub:4222", "nats://u:12/passwordhub:4222", "nats:/u:passwordhub:4222",
+		"nats://u:a@one,nats://u:passwordtwo:4222", "nats://u:pass@word:hub:4222",
+	} {
 		if _, err := Parse(text); !errors.Is(err, ErrMalformed) {
 			t.Errorf("%q: got %v", text, err)
 		}

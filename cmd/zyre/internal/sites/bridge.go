@@ -85,6 +85,8 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 			return nil
 		}
 		c.cfg.Options = append(c.cfg.Options, nats.InProcessServer(h.server))
+	} else {
+		defer surviveHangups(cmd)()
 	}
 	c.flags.Groups = nil // The bridge joins them once it has its server.
 	c.flags.Limits.EventMsgs = maxWaiting

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -77,8 +78,8 @@ func (h *hub) close() {
 
 func parseAddress(at string) (*server.Options, error) {
 	const want = "want host:port, such as :4222, or a configuration file that exists"
-	if strings.Contains(at, "@") {
-		return nil, cli.Usagef("%s; a URL with a user belongs to --nats", want)
+	if strings.Contains(at, "@") || strings.Contains(at, "://") {
+		return nil, cli.Usagef("%s; a URL or a user belongs to --nats", want)
 	}
 	host, port, err := net.SplitHostPort(at)
 	n, badPort := strconv.Atoi(port)
@@ -114,6 +115,27 @@ func (h *hub) warnIfOpen(opts *server.Options) {
 	case opts.NoAuthUser != "":
 		h.cmd.PrintErrln("zyre: anybody who reaches this port gets in without a password: it has a no_auth_user, or no users outside $SYS")
 	}
+	for _, name := range withoutPassword(opts) {
+		h.cmd.PrintErrf("zyre: the user %q has no password: anybody may log in with that name; set one in %s, in quotes or in a variable that is not empty\n",
+			name, cli.Escape(h.file))
+	}
+}
+
+// withoutPassword returns the users whose name is enough to log in, except the no_auth_user.
+func withoutPassword(opts *server.Options) (names []string) {
+	if opts.TLSMap {
+		return nil
+	}
+	if opts.Username != "" && opts.Password == "" {
+		names = append(names, opts.Username)
+	}
+	for _, user := range opts.Users {
+		if user.Password == "" && user.Username != opts.NoAuthUser {
+			names = append(names, user.Username)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 func (h *hub) reloadOnHangup() {

@@ -8,7 +8,9 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nkeys"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
@@ -34,6 +36,28 @@ func TestOpenHubWarns(t *testing.T) {
 		if warned != (err == nil) || !strings.Contains(h.Stderr.String(), want) {
 			t.Errorf("%s: a stranger gets %v, and the hub says %s", settings, err, h.Stderr)
 		}
+	}
+}
+
+func TestUserWithoutPasswordWarns(t *testing.T) {
+	t.Setenv("EMPTY", "")
+	for settings, want := range map[string]int{
+		"authorization { users: [{user: a, password: $EMPTY}, {user: b, password: c}] }": 1,
+		"authorization { user: a }":                                                             1,
+		"accounts { A { users: [{user: a}] } }":                                                 1,
+		"authorization { user: a, password: b }":                                                0,
+		"no_auth_user: a\nauthorization { users: [{user: a}] }":                                 0,
+		"authorization { users: [{nkey: " + must(must(nkeys.CreateUser()).PublicKey()) + "}] }": 0,
+	} {
+		h, _ := startHubFile(t, settings)
+		h.Interrupt()
+		got := h.Stderr.String()
+		if strings.Count(got, "has no password") != want || strings.Count(got, `user "a"`) != want {
+			t.Errorf("%s: got %s", settings, got)
+		}
+	}
+	if got := withoutPassword(&server.Options{TLSMap: true, Users: []*server.User{{Username: "CN=a"}}}); got != nil {
+		t.Errorf("got %q for users with certificates", got)
 	}
 }
 
@@ -88,6 +112,10 @@ func TestHangupReloads(t *testing.T) {
 			t.Errorf("after %q: got %v for the other password", step.text, err)
 		}
 	}
+	if err := os.WriteFile(file, []byte(listen+"authorization { user: a }\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	hangUp(t, h, `"a" has no password`)
 	if strings.Contains(h.Stderr.String(), "secret") {
 		t.Errorf("got %s", h.Stderr)
 	}

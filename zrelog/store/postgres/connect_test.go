@@ -23,6 +23,9 @@ func TestServerThatNeverGreets(t *testing.T) {
 	defer listener.Close()
 	_, err = Open(t.Context(), "postgres://zyre@"+listener.Addr().String()+"/log?connect_timeout=1", Options{})
 	if !errors.Is(err, errSilent) {
+		t.Fatalf("got %v", err)
+	}
+	if text := err.Error(); strings.Contains(text, "tls") || strings.Count(text, listener.Addr().String()) != 1 {
 		t.Errorf("got %v", err)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -59,6 +61,25 @@ func Open(ctx context.Context, dsn string, o Options) (*Store, error) {
 		return nil, err
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+	s, err := openPool(ctx, cfg.Copy(), o)
+	if lacksConversion(err) {
+		// No log was written with that conversion, so none needs it.
+		cfg.ConnConfig.RuntimeParams["client_encoding"] = "SQL_ASCII"
+		return openPool(ctx, cfg, o)
+	}
+	return s, err
+}
+
+// lacksConversion reports whether the server has refused a connection with "feature not supported",
+// as it does if it cannot convert between the client's encoding and that of the database.
+func lacksConversion(err error) bool {
+	failed := (*pgconn.ConnectError)(nil)
+	refusal := (*pgconn.PgError)(nil)
+	return errors.As(err, &failed) && errors.As(err, &refusal) && refusal.Code == "0A000"
+}
+
+// openPool opens the log with a configuration, which it changes.
+func openPool(ctx context.Context, cfg *pgxpool.Config, o Options) (_ *Store, err error) {
 	s := &Store{schema: o.Schema, readOnly: o.ReadOnly, ids: newIDs()}
 	s.schema = cmp.Or(s.schema, DefaultSchema)
 	cfg.ConnConfig.RuntimeParams["search_path"] = pgx.Identifier{s.schema}.Sanitize()
@@ -103,7 +124,7 @@ func (s *Store) wrapError(err error) error {
 	case errors.Is(err, errSilent):
 		return fmt.Errorf("postgres: %w: %s", err, checkServer)
 	case isConnectTimeout(err):
-		return fmt.Errorf("postgres: %w in time: %s (%w)", errSilent, checkServer, err)
+		return fmt.Errorf("postgres: %w in time: %s (%w)", errSilent, checkServer, connectTimeoutError{err})
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return err
 	}
@@ -125,6 +146,19 @@ func isConnectTimeout(err error) bool {
 	timeout := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
 	return timeout && errors.As(err, &failed)
 }
+
+// timedOutStep matches the step of connecting at which the time ran out, such as "tls error".
+var timedOutStep = regexp.MustCompile(`\): .*timeout.*`)
+
+// connectTimeoutError names the addresses that have not answered. It leaves out the steps, which are not the cause.
+type connectTimeoutError struct{ error }
+
+func (e connectTimeoutError) Error() string {
+	attempts := strings.Split(timedOutStep.ReplaceAllString(e.error.Error(), "): no answer"), "\n\t")
+	return strings.Join(slices.Compact(attempts), " ")
+}
+
+func (e connectTimeoutError) Unwrap() error { return e.error }
 
 // each calls see for every row of a query.
 func each(ctx context.Context, q queryer, text string, args []any, see func(pgx.Rows) error) error {

@@ -49,6 +49,7 @@ func TestEncodings(t *testing.T) {
 	dsn := server(t)
 	for _, c := range []struct{ server, client, reader string }{
 		{"UTF8", "LATIN1", "UTF8"}, {"UTF8", "SJIS", "UTF8"}, {"SQL_ASCII", "LATIN1", "UTF8"}, {"WIN1252", "UTF8", "SQL_ASCII"},
+		{"LATIN1", "SJIS", "SQL_ASCII"},
 	} {
 		name := create(t, dsn, "DATABASE", "ENCODING '"+c.server+"'"+locale)
 		plain(t, dsn, "ALTER DATABASE "+name+" SET client_encoding = '"+c.client+"'")
@@ -89,5 +90,23 @@ func TestLogWithoutTheMarkKeepsItsEncoding(t *testing.T) {
 	page, err := open(t, dsn, o).Query(t.Context(), store.Filter{})
 	if err != nil || len(page.Entries) != 1 || page.Entries[0].Text != text || !strings.Contains(log.String(), "LATIN1") {
 		t.Errorf("got %+v, %v, and the log %q", page, err, log.String())
+	}
+}
+
+// TestLogWithoutTheMarkOutlivesAnImpossibleEncoding reads a log as releases write it in a LATIN1
+// database, whose default is then set to an encoding that the server cannot convert.
+func TestLogWithoutTheMarkOutlivesAnImpossibleEncoding(t *testing.T) {
+	const text = "Grüße 東京"
+	admin := server(t)
+	name := create(t, admin, "DATABASE", "ENCODING 'LATIN1' LC_COLLATE 'C' LC_CTYPE 'C' TEMPLATE template0")
+	dsn := admin + " dbname=" + name
+	if err := open(t, dsn, postgres.Options{}).Append(t.Context(), []zrelog.Record{{Time: 1e18, Text: text}}); err != nil {
+		t.Fatal(err)
+	}
+	plain(t, dsn, "COMMENT ON TABLE zyre_log.version IS NULL")
+	plain(t, admin, "ALTER DATABASE "+name+" SET client_encoding = 'SJIS'")
+	page, err := open(t, dsn, postgres.Options{ReadOnly: true}).Query(t.Context(), store.Filter{})
+	if err != nil || len(page.Entries) != 1 || page.Entries[0].Text != text {
+		t.Errorf("got %+v, %v", page, err)
 	}
 }

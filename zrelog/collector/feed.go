@@ -24,8 +24,9 @@ func (c *Collector) feedSink() {
 	var list []zrelog.Record
 	for {
 		if list = c.queue.take(c.ctx, list); len(list) == 0 {
-			waiting, _ := c.queue.size()
-			c.unstored.Store(waiting > 0)
+			if waiting, _ := c.queue.size(); waiting > 0 {
+				c.unstored.Store(true)
+			}
 			return
 		}
 		for rest := list; len(rest) > 0; {

@@ -26,14 +26,14 @@ func newQueue(records, bytes int) *queue {
 // full needs mu.
 func (q *queue) full() bool { return len(q.list) >= q.maxRecords || q.bytes >= q.maxBytes }
 
-// put waits for room and adds records with that size. It drops them if ctx ends.
-func (q *queue) put(ctx context.Context, records []zrelog.Record, bytes int) {
+// put waits for room and adds records with that size. If ctx ends, it drops them and reports false.
+func (q *queue) put(ctx context.Context, records []zrelog.Record, bytes int) bool {
 	for ctx.Err() == nil {
 		q.mu.Lock()
 		if !q.full() {
 			q.add(records, bytes)
 			q.mu.Unlock()
-			return
+			return true
 		}
 		if q.room == nil {
 			q.room = make(chan struct{})
@@ -45,6 +45,7 @@ func (q *queue) put(ctx context.Context, records []zrelog.Record, bytes int) {
 		case <-ctx.Done():
 		}
 	}
+	return false
 }
 
 // try adds records if there is room.

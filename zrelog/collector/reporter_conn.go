@@ -118,7 +118,9 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 		in.list = nil
 	}
 	if fresh := c.dedupe(c.ctx, list); len(fresh) > 0 {
-		c.queue.put(c.ctx, fresh, bytes)
+		if queued := c.queue.put(c.ctx, fresh, bytes); !queued {
+			c.unstored.Store(true)
+		}
 	}
 	clear(list)
 }

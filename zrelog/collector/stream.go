@@ -130,7 +130,7 @@ func (c *Collector) storedUpTo(ctx context.Context, from nodeRun) uint64 {
 		return 0
 	}
 	seq, err := sink.Last(ctx, from.node, from.run)
-	if err != nil {
+	if err != nil && ctx.Err() == nil { // After the end, nothing is stored at all.
 		c.cfg.Logger.Warn("cannot read the last stored record of a node: records may be stored twice", "node", from.node, "error", err)
 	}
 	return seq

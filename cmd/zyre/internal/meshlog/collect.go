@@ -157,15 +157,24 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 }
 
 // closeCollector ends a collector and prints how much it has stored.
-func closeCollector(out *cli.Printer, pal cli.Palette, col *collector.Collector) (err error) {
+func closeCollector(out *cli.Printer, pal cli.Palette, col *collector.Collector) error {
 	end, stop := context.WithTimeout(context.Background(), cli.CloseTimeout)
 	defer stop()
-	if unstored := col.Close(end); unstored != nil {
-		err = errors.Join(err, fmt.Errorf("the last records are not stored: the database has not taken them within %v", cli.CloseTimeout))
+	complete := col.Close(end) == nil
+	return printCollected(out, pal, col.Stats(), complete)
+}
+
+// printCollected prints the last line. It returns an error unless all that was received is stored.
+func printCollected(out *cli.Printer, pal cli.Palette, st collector.Stats, complete bool) (err error) {
+	missing := fmt.Sprint(st.Lost)
+	if !complete {
+		// This is a bound, because a silent database does not tell which of them it has.
+		unstored := st.Received + st.Gaps - st.Duplicates - st.Stored
+		missing = fmt.Sprint("up to ", st.Lost+unstored)
+		err = fmt.Errorf("up to %d of the last records are not stored: the database has not taken them within %v", unstored, cli.CloseTimeout)
 	}
-	st := col.Stats()
 	out.Object(jsonCollected{"COLLECTED", st.Stored, st.Lost})
-	out.Linef("%s stored %d records, %d more are missing", pal.Faint(out.Clock()), st.Stored, st.Lost)
+	out.Linef("%s stored %d records, %s more are missing", pal.Faint(out.Clock()), st.Stored, missing)
 	return errors.Join(err, out.Flush())
 }
 

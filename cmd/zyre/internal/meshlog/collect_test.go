@@ -7,12 +7,14 @@ import (
 	"math"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -145,4 +147,13 @@ func TestCollectorIsKilled(t *testing.T) {
 		t.Errorf("exit code %d: %s", code, last.Stderr)
 	}
 	last.Want(`{"type":"COLLECTED","stored":`)
+}
+
+func TestLastLinesCountWhatIsNotStored(t *testing.T) {
+	var text strings.Builder
+	st := collector.Stats{Received: 20, Duplicates: 7, Gaps: 1, Lost: 2, Stored: 11}
+	err := printCollected(cli.NewPrinter(&text, false), cli.PaletteOf(&text), st, false)
+	if err == nil || !strings.Contains(err.Error(), "up to 3 of") || !strings.Contains(text.String(), "stored 11 records, up to 5 more") {
+		t.Errorf("got %q and %v", text.String(), err)
+	}
 }

@@ -1,0 +1,39 @@
+package collector
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// silentResumer stores records, but never says which one is the last.
+type silentResumer struct {
+	memory
+	asked func()
+}
+
+func (s *silentResumer) Last(ctx context.Context, _ zre.ID, _ int64) (uint64, error) {
+	s.asked()
+	<-ctx.Done()
+	return 0, ctx.Err()
+}
+
+func TestCloseWhileTheSinkIsAsked(t *testing.T) {
+	asked, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	var log strings.Builder
+	c, err := Start(t.Context(), Config{Node: mesh(t), Sink: &silentResumer{asked: cancel}, Logger: slog.New(slog.NewTextHandler(&log, nil))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	dial(t, c, link.Config{}).send(line(stranger, 1, 1, "dropped"))
+	<-asked.Done()
+	if err := c.Close(asked); !errors.Is(err, context.Canceled) || strings.Contains(log.String(), "twice") {
+		t.Errorf("got %v, and the log %q", err, log.String())
+	}
+}

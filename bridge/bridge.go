@@ -61,11 +61,12 @@ type Bridge struct {
 	engine    *engine.Engine
 	alarm     *alarm.Alarm
 	limiter   loglimit.Limiter[string]
-	client    *nats.Conn // the latest one
-	session   *session   // nil without a link
-	pings     uint64     // that have been sent
-	confirmed uint64     // the number of the last PING whose answer the engine has
-	stopped   bool       // The engine gets no more inputs.
+	retries   loglimit.Limiter[string] // of the warnings of this outage
+	client    *nats.Conn               // the latest one
+	session   *session                 // nil without a link
+	pings     uint64                   // that have been sent
+	confirmed uint64                   // the number of the last PING whose answer the engine has
+	stopped   bool                     // The engine gets no more inputs.
 }
 
 // Connect connects to the server and starts the bridge, which takes about 4 seconds. The

@@ -14,6 +14,7 @@ import (
 
 	shouts "github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/natsurl"
 )
@@ -84,7 +85,7 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 	retried := o.ReconnectErrCB
 	o.ReconnectErrCB = func(nc *nats.Conn, err error) {
 		if errors.Is(err, nats.ErrTLS) {
-			b.notice(engine.Warn, "the NATS server is still lost", "err", err)
+			b.noticeRetry("the NATS server is still lost", err)
 		}
 		if retried != nil {
 			retried(nc, err)
@@ -100,9 +101,19 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 	return nil
 }
 
+// noticeRetry warns of a failed attempt to connect: at once in each outage, and then ever more seldom.
+func (b *Bridge) noticeRetry(text string, err error) {
+	b.mu.Lock()
+	_, allowed := b.retries.Allow(text, time.Now())
+	b.mu.Unlock()
+	if allowed {
+		b.notice(engine.Warn, text, "err", err)
+	}
+}
+
 func (b *Bridge) clientError(err error) {
 	if isRefusal(err) {
-		b.notice(engine.Warn, "the NATS server refuses this user or password: the bridge keeps trying", "err", err)
+		b.noticeRetry("the NATS server refuses this user or password: the bridge keeps trying", err)
 		return
 	}
 	b.notice(engine.Warn, "NATS reports an error", "err", err)
@@ -149,7 +160,7 @@ func (b *Bridge) replaceClient() *nats.Conn {
 	for sleep(b.ctx, redialTime) {
 		nc, err := b.newClient()
 		if err != nil {
-			b.notice(engine.Warn, "the NATS server is still lost", "err", err)
+			b.noticeRetry("the NATS server is still lost", err)
 			continue
 		}
 		b.mu.Lock()
@@ -168,6 +179,7 @@ func (b *Bridge) beginSession(nc *nats.Conn) bool {
 	}
 	b.do(func(now mono.Time) {
 		b.session = s
+		b.retries = loglimit.Limiter[string]{}
 		b.toServer.put(0, func() { b.useClient(nc) })
 		b.engine.LinkUp(now, s.maxPayload)
 	})

@@ -43,9 +43,13 @@ type traffic struct{ read, written, largestWrite int64 }
 
 func newUplink() *uplink { return &uplink{wake: make(chan struct{}, 1), pinged: mono.Never} }
 
+// connected replaces the connection. It closes the old one, which the client leaves open if its login failed.
 func (u *uplink) connected(c *serverConn) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+	if u.conn != nil {
+		_ = u.conn.Close() // never fails
+	}
 	u.conn = c
 	u.pinged = mono.Never
 	u.since = traffic{}

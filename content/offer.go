@@ -129,7 +129,7 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 		switch {
 		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && in.has(ctx, name, want): // it came by another way
 			cancel(errArrived)
-		case ev.Kind == filemq.Refused, isChangedFailure(ev):
+		case ev.Kind == filemq.Refused, isChangedFailure(ev), isFullFailure(ev):
 			cancel(fmt.Errorf("%w: %s", ErrNotTaken, ev.Reason))
 		case ev.Kind == filemq.Failed, ev.Kind == filemq.Subscribed: // the name may be in use by now
 			if err := errors.Join(in.Moved(), in.precheck(ctx, name, want.SHA256)); err != nil {
@@ -157,6 +157,11 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 // happens on Windows, if an edit keeps the size and the time of a file.
 func isChangedFailure(ev filemq.Event) bool {
 	return ev.Kind == filemq.Failed && strings.Contains(ev.Reason, fileguard.ErrChanged.Error())
+}
+
+// isFullFailure reports whether the room that Take has found was used up by other files.
+func isFullFailure(ev filemq.Event) bool {
+	return ev.Kind == filemq.Failed && strings.Contains(ev.Reason, filemq.ErrFull.Error())
 }
 
 var errArrived = errors.New("content: the file has arrived")

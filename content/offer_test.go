@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -73,5 +74,35 @@ func TestTakeEndsWithItsPeer(t *testing.T) {
 	alice.must(alice.node.Close(context.Background()))
 	if err := <-took; !errors.Is(err, zyre.ErrUnknownPeer) {
 		t.Errorf("%v", err)
+	}
+}
+
+func TestTakeEndsIfAnotherFileTakesTheRoom(t *testing.T) {
+	m := &mesh{t: t}
+	alice := m.attach(m.node("alice"), content.Options{Unlisted: true})
+	offers := map[string][]byte{}
+	for _, name := range []string{"slow", "fast"} {
+		alice.must(alice.Publish(file(t, name), name))
+		offer, err := alice.Offer(t.Context(), name)
+		alice.must(err)
+		offers[name] = offer
+	}
+	var bob *station
+	var asked atomic.Int32
+	ask := func(ctx context.Context, ev content.Event) bool {
+		if ev.File.Path == "slow" && asked.Add(1) == 2 { // Take has found room, and the file arrives
+			if err := bob.Take(ctx, alice.node.ID(), offers["fast"]); err != nil {
+				t.Error(err)
+			}
+		}
+		return true
+	}
+	bob = m.attach(m.node("bob"), content.Options{Room: dirstore.Room{Folder: 6}, Ask: ask})
+	bob.must(bob.node.WaitFor(t.Context(), func() bool { _, ok := bob.node.Peer(alice.node.ID()); return ok }))
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	err := bob.Take(ctx, alice.node.ID(), offers["slow"])
+	if !errors.Is(err, content.ErrNotTaken) || !strings.Contains(err.Error(), "no room") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -2,6 +2,7 @@ package dirstore
 
 import (
 	"context"
+	"errors"
 	"io/fs"
 	"math"
 	"path"
@@ -102,8 +103,10 @@ func (l *scanner) walk(ctx context.Context, folder string, visit func(name strin
 			}
 		})
 		if err != nil {
-			l.logTrouble(dir, "folder cannot be read", err)
 			blind[dir] = true
+		}
+		if wasRemoved := dir != "." && errors.Is(err, fs.ErrNotExist); err != nil && !wasRemoved {
+			l.logTrouble(dir, "folder cannot be read", err)
 		}
 		if l.watch != nil {
 			l.watch.setCost(dir, n)

@@ -10,7 +10,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,6 +25,7 @@ type publishJob struct {
 	files       []publishedFile
 	size        int64 // of all published files
 	left        leftOut
+	added       newNames
 	as          string // the flag --as
 	groups      []string
 	keepRunning bool
@@ -50,9 +50,12 @@ Each file keeps its name. For another name, which may have slashes, use --as, or
 give it as the second argument: if there is no such file, it is a name.
 
 The command ends when every receiver has the files. With --stay it continues:
-receivers that come later get them too, and all receivers get the changes. The
-exit code is 1 if no receiver comes within --wait, if none takes a file, or if a
-file was left out because it is unreadable or its name cannot travel.
+receivers that come later get them too, and all get the changes and deletions
+of these files. New names in a folder are left out, so a renamed file is only
+deleted. To follow a whole folder, use zyre filemq server.
+
+The exit code is 1 if no receiver comes within --wait, if nobody got a file, or
+if a file was left out because it is unreadable or its name cannot travel.
 
 With --to, only that peer gets the files. The command waits until the peer is
 there and receives, and ends when it has them. If the command was interrupted,
@@ -81,6 +84,7 @@ func (p *publishJob) execute(cmd *cobra.Command, flags *cli.MeshFlags, args []st
 	if err != nil {
 		return err
 	}
+	p.added.to = cmd.ErrOrStderr()
 	if err := p.take(args); err != nil {
 		p.left.report(cmd.ErrOrStderr(), log)
 		return err
@@ -152,6 +156,10 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			if err := p.progress(out, &st); err != nil {
 				return err
 			}
+			p.added.look(time.Now(), out)
+			if len(events) > 0 && !p.keepRunning {
+				continue // the result depends on them
+			}
 			if err := p.checkDone(&state, st, time.Now()); errors.Is(err, cli.ErrEnough) {
 				return p.ended(out, events, &st)
 			} else if err != nil {
@@ -160,7 +168,9 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			}
 		case <-ctx.Done():
 			out.clear()
-			if st := c.Stats(); p.keepRunning || state.sent(&st) && st.Behind == 0 && state.failed() == nil {
+			st := c.Stats()
+			isComplete := state.sent(&st) && st.Behind == 0 && state.failed() == nil && p.missing(&state, &st) == nil
+			if p.keepRunning || isComplete {
 				return nil
 			}
 			return fmt.Errorf("stopped before everybody had %s; start it again to resume", p.title())
@@ -176,6 +186,9 @@ type publicationState struct {
 	meeting     bool          // the first peers are still being met
 	mostPeers   int           // the largest number of peers so far
 	checked     int           // how many looks checkPresent has taken
+	mostClients int           // the largest number of receivers so far
+	caughtUp    bool          // some receiver has been offered all files
+	sentEvents  uint64        // how many files note has seen sent
 	// has says for each file which receivers have it, and is false for those that have failed.
 	has map[string]map[netip.AddrPort]bool
 }
@@ -194,6 +207,9 @@ func (s *publicationState) note(ev *content.Event) {
 		s.has[ev.File.Path] = map[netip.AddrPort]bool{}
 	}
 	s.has[ev.File.Path][ev.Remote] = ev.Kind == content.Sent
+	if ev.Kind == content.Sent && !ev.File.Deleted {
+		s.sentEvents++
+	}
 }
 
 // failed returns the files that no receiver they were sent to has stored.
@@ -218,16 +234,23 @@ func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.T
 			return err
 		}
 	}
+	s.mostClients = max(s.mostClients, st.Clients)
+	s.caughtUp = s.caughtUp || st.Files >= p.count() && st.Clients > st.Behind
 	if st != s.last || st.Behind > 0 || st.Files < p.count() { // files are still being read or sent
 		s.last, s.since = st, now
 		return nil
 	}
+	if p.keepRunning || s.meeting {
+		return nil
+	}
 	quiet := now.Sub(s.since) - s.connectTime
+	missing := p.missing(s, &st)
 	switch failed := s.failed(); {
-	case p.keepRunning, s.meeting:
+	case missing != nil && quiet >= p.wait:
+		return missing
 	case failed != nil && quiet >= p.wait:
-		return fmt.Errorf("no peer could receive %s: its zyre receive prints the reason", strings.Join(failed, ", "))
-	case failed != nil: // the receiver may ask again
+		return fmt.Errorf("no peer could receive %s: its zyre receive prints the reason", shortList(failed))
+	case missing != nil, failed != nil: // the receiver may ask again
 	case s.sent(&st) && quiet >= cli.QuietTime:
 		return cli.ErrEnough
 	case !s.sent(&st) && quiet >= p.wait:

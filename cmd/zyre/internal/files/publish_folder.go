@@ -14,6 +14,9 @@ import (
 
 // addFolder adds the files in a folder and below it. name is that of the folder at the receivers.
 func (p *publishJob) addFolder(dir, name string, entries []fs.DirEntry) error {
+	if p.keepRunning {
+		p.added.add(dir, entries)
+	}
 	for _, entry := range entries {
 		if err := p.addEntry(filepath.Join(dir, entry.Name()), path.Join(name, entry.Name()), entry); err != nil {
 			return err

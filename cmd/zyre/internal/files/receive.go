@@ -22,6 +22,9 @@ type receiveOptions struct {
 	limit time.Duration
 	count int
 	asker *asker // asks about each file; nil: all are received
+
+	ends time.Time // when limit is over; zero before the first READY
+	seen int       // how many files were delivered
 }
 
 // NewReceive returns the command "receive".
@@ -41,7 +44,8 @@ folder @GROUP in it. A file that its publisher takes back is deleted.
 A name belongs to the peer that used it first. Your own files in the folder, and
 received ones that you have changed, are never replaced or deleted.
 
-An interrupted transfer resumes when you start the command again.`,
+An interrupted transfer resumes when you start the command again. If DIR is
+moved, removed or replaced, the command continues in a folder of that name.`,
 		Example: `  zyre receive inbox
   zyre receive inbox --group DEPLOY --count 1   # wait for one file
   zyre receive inbox --ask                      # decide about each file`,
@@ -69,21 +73,8 @@ An interrupted transfer resumes when you start the command again.`,
 				return err
 			}
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-				node := m.Node()
-				show := newTransferPrinter(out, cmd.OutOrStdout())
 				flags.WarnOpen(cmd.ErrOrStderr())
-				return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-					end, err := TakeOffers(m, c)
-					if err != nil {
-						return err
-					}
-					defer end()
-					out.Linef("%s %-9s %s receives in %s", out.Clock(), "READY", cli.NameWithID(node.Name(), node.ID()), r.dir)
-					if err := out.Flush(); err != nil {
-						return err
-					}
-					return r.run(ctx, events, show)
-				})
+				return r.receive(ctx, m, opt, newTransferPrinter(out, cmd.OutOrStdout()))
 			})
 		},
 	}
@@ -93,6 +84,51 @@ An interrupted transfer resumes when you start the command again.`,
 	bounds.Add(cmd.Flags())
 	flags.Add(cmd)
 	return cmd
+}
+
+// receive receives until a limit is reached, in whichever folder has the name of the inbox.
+func (r *receiveOptions) receive(ctx context.Context, m *service.Mesh, opt content.Options, out *transferPrinter) error {
+	for {
+		opened, err := os.Stat(r.dir)
+		if err != nil {
+			return fmt.Errorf("inbox: %w", err)
+		}
+		here, moved := untilMoved(ctx, func() bool {
+			present, err := os.Stat(r.dir)
+			return err != nil || !os.SameFile(opened, present)
+		})
+		err = r.receiveOnce(here, m, opt, out)
+		hasEnough := r.count > 0 && r.seen >= r.count
+		if !moved() || hasEnough {
+			return err
+		}
+		if opt.Logger != nil {
+			opt.Logger.Warn("the inbox was moved or replaced, and is opened again", "folder", r.dir)
+		}
+		if err != nil && opt.Logger != nil {
+			opt.Logger.Warn("the former inbox was not closed cleanly", "error", err)
+		}
+		if err := MakeInbox(r.dir); err != nil {
+			return err
+		}
+	}
+}
+
+// receiveOnce opens the inbox, and receives in it.
+func (r *receiveOptions) receiveOnce(ctx context.Context, m *service.Mesh, opt content.Options, out *transferPrinter) error {
+	node := m.Node()
+	return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		end, err := TakeOffers(m, c)
+		if err != nil {
+			return err
+		}
+		defer end()
+		out.Linef("%s %-9s %s receives in %s", out.Clock(), "READY", cli.NameWithID(node.Name(), node.ID()), r.dir)
+		if err := out.Flush(); err != nil {
+			return err
+		}
+		return r.run(ctx, events, out)
+	})
 }
 
 // answerTime is how long the end of a command waits to tell senders that their files have
@@ -129,11 +165,22 @@ func MakeInbox(dir string) error {
 	return nil
 }
 
+// rest returns what is left of the time limit, which begins at the first call, or 0 for none.
+func (r *receiveOptions) rest() time.Duration {
+	if r.limit == 0 {
+		return 0
+	}
+	if r.ends.IsZero() {
+		r.ends = time.Now().Add(r.limit)
+	}
+	return max(time.Until(r.ends), 1)
+}
+
 // run prints the events until one of the limits is reached.
 func (r *receiveOptions) run(ctx context.Context, events <-chan content.Event, out *transferPrinter) error {
-	ctx, cancel := cli.ForAtMost(ctx, r.limit)
+	ctx, cancel := cli.ForAtMost(ctx, r.rest())
 	defer cancel()
-	for seen := 0; ; {
+	for {
 		select {
 		case ev := <-events:
 			r.asker.hide()
@@ -144,7 +191,8 @@ func (r *receiveOptions) run(ctx context.Context, events <-chan content.Event, o
 			if ev.Kind != content.Delivered {
 				continue
 			}
-			if seen++; seen == r.count {
+			r.seen++
+			if r.seen == r.count {
 				return nil
 			}
 		case <-ctx.Done():

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,7 +9,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -48,8 +48,11 @@ log, is copied as far as it has got, again and again.
 It runs until interrupted. Started again, it copies what has changed meanwhile,
 deletes what was deleted, and resumes a file that was interrupted. For that it
 keeps a journal in the folder .filemq of both; with --read-only, not in SRC. If
-SRC or DST is moved or replaced, or a disk is mounted there, it does the same
-with the folder that is there now.
+SRC or DST is moved or replaced, or a disk is mounted there, it continues with
+the folder that is there now. Copies of files that this SRC never had stay.
+A copy that you delete comes back at its next change or the next start.
+
+At the end of --for, the exit code is 1 if files could not be copied.
 
 The two are a server and a client of FILEMQ on this computer, encrypted, which
 talk to nobody else.`,
@@ -118,22 +121,14 @@ func (t *trackOptions) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	if err := t.check(); err != nil {
 		return err
 	}
 	out := cli.NewPrinter(cmd.OutOrStdout(), t.json)
 	show := newTransferPrinter(out, cmd.OutOrStdout())
 	ctx := cmd.Context()
-	var ends time.Time // zero before the first READY
-	rest := func() time.Duration {
-		if t.limit == 0 {
-			return 0
-		}
-		if ends.IsZero() {
-			ends = time.Now().Add(t.limit)
-		}
-		return max(time.Until(ends), 1)
-	}
+	r := receiveOptions{limit: t.limit}
 	for {
 		moved, err := t.track(ctx, log, func(ctx context.Context, events <-chan content.Event) error {
 			out.Object(map[string]string{"type": "READY", "source": t.src, "path": t.dst})
@@ -141,7 +136,7 @@ func (t *trackOptions) run(cmd *cobra.Command) error {
 			if err := out.Flush(); err != nil {
 				return err
 			}
-			return (&receiveOptions{limit: rest()}).run(ctx, events, show)
+			return r.run(ctx, events, show)
 		})
 		if !moved {
 			return err
@@ -149,7 +144,7 @@ func (t *trackOptions) run(cmd *cobra.Command) error {
 		if err != nil {
 			log.Warn("a folder was moved or replaced", "error", err)
 		}
-		waiting, cancel := cli.ForAtMost(ctx, rest())
+		waiting, cancel := cli.ForAtMost(ctx, r.rest())
 		err = t.await(waiting, log)
 		over := waiting.Err() != nil
 		if cancel(); err != nil || over {
@@ -182,9 +177,9 @@ func (t *trackOptions) await(ctx context.Context, log *slog.Logger) error {
 	}
 }
 
-// untilMoved returns a context that ends when a store's folder is no longer where it was.
+// untilMoved returns a context that ends when isMoved finds that a folder is not where it was.
 // moved, which ends it too, reports whether that has happened.
-func untilMoved(ctx context.Context, stores ...*dirstore.Store) (_ context.Context, moved func() bool) {
+func untilMoved(ctx context.Context, isMoved func() bool) (_ context.Context, moved func() bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	done, found := make(chan struct{}), false
 	go func() {
@@ -197,7 +192,7 @@ func untilMoved(ctx context.Context, stores ...*dirstore.Store) (_ context.Conte
 				return
 			case <-tick.C:
 			}
-			found = slices.ContainsFunc(stores, func(s *dirstore.Store) bool { return s.Moved() != nil })
+			found = isMoved()
 		}
 		cancel()
 	}()
@@ -250,13 +245,17 @@ func (t *trackOptions) track(ctx context.Context, log *slog.Logger, work func(co
 	if cancel(); err != nil && settle.Err() == nil {
 		return false, err
 	}
-	if err := dst.adopt(ctx, src); err != nil && ctx.Err() == nil {
+	if err := dst.adopt(ctx, src, t.src); err != nil && ctx.Err() == nil {
 		return false, err
 	}
 	events := NewTransferEvents()
+	var failed failedCopies
 	client, err := filemq.Connect(filemq.ClientConfig{
 		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
-		Notify: func(ev filemq.Event) { t.notify(events, &ev) },
+		Notify: func(ev filemq.Event) {
+			failed.note(&ev)
+			t.notify(events, &ev)
+		},
 	})
 	if err != nil {
 		return false, err
@@ -266,9 +265,13 @@ func (t *trackOptions) track(ctx context.Context, log *slog.Logger, work func(co
 	if err := client.Subscribe("/", dst); err != nil {
 		return false, err
 	}
-	ctx, movedNow := untilMoved(ctx, src, dst.Store)
-	err = work(ctx, events.Events)
-	return movedNow(), err
+	here, movedNow := untilMoved(ctx, func() bool { return src.Moved() != nil || dst.Moved() != nil })
+	err = work(here, events.Events)
+	moved = movedNow()
+	if isTimeOver := err == nil && !moved && ctx.Err() == nil; isTimeOver {
+		err = t.missing(ctx, &failed, src, dst)
+	}
+	return moved, err
 }
 
 // allowOnly admits only the owner of the keys: this program.

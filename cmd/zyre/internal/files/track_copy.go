@@ -84,7 +84,8 @@ func (c *trackedCopy) record(name string, digest filemq.SHA256) error {
 }
 
 // adopt gives receipts to the files that are the same in src, since they will not be copied.
-func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source) error {
+// It warns of copies that src, the folder dir, knows nothing about.
+func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source, dir string) error {
 	theirs, err := src.Snapshot(ctx)
 	if err != nil {
 		return err
@@ -97,7 +98,12 @@ func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source) error {
 	for _, e := range theirs.Entries {
 		digests[e.Path] = e.SHA256
 	}
+	var orphans []string
 	for _, e := range ours.Entries {
+		_, isKnown := digests[e.Path]
+		if !isKnown && !e.Deleted && c.isOrphan(e.Path, dir) {
+			orphans = append(orphans, e.Path)
+		}
 		if e.Deleted || e.SHA256 != digests[e.Path] {
 			continue
 		}
@@ -105,7 +111,19 @@ func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source) error {
 			return err
 		}
 	}
+	if len(orphans) > 0 {
+		c.log.Warn("copies stay although the source lacks them, because it has no record of their deletion", "files", shortList(orphans))
+	}
 	return nil
+}
+
+// isOrphan reports whether a file was copied, and is not in the folder dir.
+func (c *trackedCopy) isOrphan(name, dir string) bool {
+	if r := c.receipts.Get(name); r.Digest().IsZero() {
+		return false
+	}
+	_, err := os.Lstat(filepath.Join(dir, filepath.FromSlash(name)))
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // check is like that of the receipts, but protects only files that were copied.

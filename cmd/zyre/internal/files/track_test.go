@@ -122,7 +122,7 @@ func TestTrackNoticesOtherFolders(t *testing.T) {
 	src, dst := filepath.Join(dir, "src"), filepath.Join(dir, "dst")
 	write(t, filepath.Join(src, "one"), "1")
 	r := clitest.Start(t, nil, "track", src, dst)
-	becomes(t, filepath.Join(dst, "one"), "1")
+	r.Want("DELIVERED one")
 
 	write(t, filepath.Join(dir, "new", "two"), "2")
 	if err := errors.Join(os.Rename(src, src+".old"), os.Rename(filepath.Join(dir, "new"), src)); err != nil {
@@ -130,6 +130,9 @@ func TestTrackNoticesOtherFolders(t *testing.T) {
 	}
 	becomes(t, filepath.Join(dst, "two"), "2")
 	becomes(t, filepath.Join(dst, "one"), "1") // track doesn't restart, so it deletes nothing
+	if !r.Stderr.Await(`no record of their deletion" files=one`) {
+		t.Errorf("standard error has:\n%s", r.Stderr)
+	}
 
 	if err := os.Rename(dst, dst+".old"); err != nil {
 		t.Fatal(err)

@@ -21,7 +21,7 @@ third device as a voter.`,
 		Args: cli.NoSuchCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newHold(), newVote())
+	cmd.AddCommand(newHold(), newVote(), newGuard())
 	return cmd
 }
 

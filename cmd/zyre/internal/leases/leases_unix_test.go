@@ -3,12 +3,16 @@
 package leases
 
 import (
+	"fmt"
+	"io"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/lease"
 )
 
 func TestHold(t *testing.T) {
@@ -32,5 +36,17 @@ func TestHold(t *testing.T) {
 	h.Interrupt()
 	if !strings.Contains(h.Stdout.String(), "tidied") {
 		t.Error("the command has not got SIGTERM")
+	}
+}
+
+func TestTheGuardOfAReleasedHolderRunsItsJob(t *testing.T) {
+	untils, holder := io.Pipe()
+	defer holder.Close()
+	go fmt.Fprintln(holder, int64(lease.Clock()+time.Hour))
+	g := clitest.Start(t, untils, "lease", "guard", "--", "sh", "-c", "echo running; exec sleep 600")
+	g.Want("running")
+	holder.Close()
+	if code := g.Exit(); code != 137 {
+		t.Errorf("exit code %d after the holder has died: %s", code, g.Stderr)
 	}
 }

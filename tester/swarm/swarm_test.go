@@ -66,7 +66,8 @@ func TestSwarmInThisProcess(t *testing.T) {
 	out, err := Run(t.Context(), short(t))
 	must(t, err)
 	f := out.Figures
-	if out.Processes != 1 || f.Starts < 7 || f.Crashes != 0 || f.Sent() == 0 || f.Delivered == 0 || f.Discovery.Count < 30 || f.Changes == 0 {
+	// A start at a port that another program has taken counts as a crash, but no peer detects it.
+	if out.Processes != 1 || f.Starts < 7 || f.Detection.Count != 0 || f.Sent() == 0 || f.Delivered == 0 || f.Discovery.Count < 30 || f.Changes == 0 {
 		t.Errorf("%d processes, %+v", out.Processes, f)
 	}
 }

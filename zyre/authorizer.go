@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -16,14 +17,16 @@ import (
 type authorizer struct {
 	cert     *curve.Cert
 	secret   *passphrase           // nil: not used
-	keyring  *keyring              // nil: not used
+	list     access.Source         // a keyring or a roster; nil: not used
+	allowAny bool                  // Security.Allow is AllowAny
+	guard    *access.Guard         // has the current content of list
 	known    *knownPeers           // nil: not used
 	callback func(Candidate) error // nil: not used
 	refuse   func(node.Note)       // logs; set before the first connection
 	conns    link.Conns            // the connections of all protocols that use config
 
 	mu sync.Mutex
-	// listed has the keys that were accepted only because Security.Allow lists them;
+	// listed has the keys that were accepted only because they are listed;
 	// guarded by mu.
 	listed map[curve.Key]bool
 }
@@ -44,6 +47,7 @@ func (g *authorizer) config() *link.Curve {
 // setLogger makes g log to notes. Call it before the first connection.
 func (g *authorizer) setLogger(notes *logLimiter) {
 	g.listed = map[curve.Key]bool{}
+	g.guard.SetLogger(notes.log)
 	g.refuse = func(note node.Note) { notes.write(&note) }
 }
 
@@ -62,7 +66,7 @@ func (g *authorizer) authorize(c link.Candidate) error {
 	who := Candidate{Key: c.Key, Addr: c.Remote, Accepted: c.Server}
 	who.ID, _ = zre.ParseIdentity(c.Identity) // libzmq's ROUTER announces none
 	who.Secret = g.secret != nil && g.secret.proves(&c, g.cert.PublicKey())
-	who.Listed = g.keyring != nil && g.keyring.contains(c.Key)
+	who.Listed = g.allowAny || g.rememberListed(c.Key, who.Secret)
 	first, known := g.known.find(who.ID)
 	who.Known = known && first == c.Key
 	err := g.decide(who)
@@ -76,18 +80,30 @@ func (g *authorizer) authorize(c link.Candidate) error {
 		})
 		return err
 	}
-	if who.Listed && !who.Secret && g.keyring.path != "" {
-		g.mu.Lock()
-		g.listed[c.Key] = true
-		g.mu.Unlock()
-	}
 	return nil
+}
+
+func (g *authorizer) isListed(key curve.Key) bool {
+	_, listed := g.guard.Policy().Member(key)
+	return listed
+}
+
+// rememberListed reports whether key is listed. If its owner depends on that, takeDelisted
+// will find the key after any later change.
+func (g *authorizer) rememberListed(key curve.Key, knowsSecret bool) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	listed := g.isListed(key)
+	if listed && !knowsSecret {
+		g.listed[key] = true
+	}
+	return listed
 }
 
 // refusesKey returns an error if the owner of key would be refused in any case, so that
 // dialing it is useless. g may be nil.
 func (g *authorizer) refusesKey(key curve.Key) error {
-	if g == nil || g.secret != nil || g.keyring == nil || g.keyring.contains(key) {
+	if g == nil || g.secret != nil || g.list == nil || g.isListed(key) {
 		return nil
 	}
 	return errUnlisted
@@ -96,7 +112,7 @@ func (g *authorizer) refusesKey(key curve.Key) error {
 func (g *authorizer) decide(who Candidate) error {
 	switch {
 	case who.Secret || who.Listed:
-	case g.keyring != nil:
+	case g.list != nil:
 		return errUnlisted
 	case g.secret != nil:
 		return errNoProof
@@ -151,7 +167,7 @@ func (g *authorizer) takeDelisted() []curve.Key {
 	defer g.mu.Unlock()
 	var gone []curve.Key
 	for key := range g.listed {
-		if !g.keyring.contains(key) {
+		if !g.isListed(key) {
 			gone = append(gone, key)
 			delete(g.listed, key)
 		}

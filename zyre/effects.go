@@ -139,7 +139,7 @@ func (n *Node) deliver() {
 			n.signalChange()
 		}
 	}
-	if len(n.observers) > 0 || n.layers.Load() != nil {
+	if len(n.observers) > 0 || n.layers.Load() != nil || n.auth != nil {
 		events = n.dispatch(events)
 	}
 	awaited := n.events.put(events)

@@ -6,10 +6,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -22,56 +22,25 @@ const (
 	noteStaleKnown = "the file of known peers cannot be read or written: its last content applies, and new peers are remembered until the node stops"
 )
 
-// keyring has the keys that Security.Allow lists.
+// keyring is the list that Security.Allow names.
 type keyring struct {
-	path  string // empty if every key is allowed
-	stamp string // fileStamp of the list in keys; used by reload alone
-
-	mu   sync.RWMutex
-	keys map[curve.Key]bool // guarded by mu
+	path  string
+	stamp string // fileStamp of the list that Reload has returned
 }
 
-// openKeyring reads the list that Security.Allow names.
-func openKeyring(allow string) (*keyring, error) {
-	if allow == AllowAny {
-		return &keyring{}, nil
-	}
-	r := &keyring{path: allow}
-	_, err := r.reload()
-	return r, err
-}
-
-// contains reports whether key is listed.
-func (r *keyring) contains(key curve.Key) bool {
-	if r.path == "" {
-		return true
-	}
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	return r.keys[key]
-}
-
-// reload reads the list if it has changed. After an error the old list stays, and the
-// next call tries again.
-func (r *keyring) reload() (changed bool, err error) {
+// Reload implements access.Source.
+func (r *keyring) Reload() (*access.Policy, error) {
 	stamp, err := fileStamp(r.path)
 	if err != nil || stamp == r.stamp {
-		return false, err
+		return nil, err
 	}
 	list, err := curve.LoadKeys(r.path)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	keys := make(map[curve.Key]bool, len(list))
-	for _, l := range list {
-		keys[l.Key] = true
-	}
-	r.mu.Lock()
-	r.keys = keys
-	r.mu.Unlock()
 	// The stamp is older than the list: a change in between is read the next time.
 	r.stamp = stamp
-	return true, nil
+	return access.OfKeyring(list), nil
 }
 
 // fileStamp returns a text that changes with the names, sizes, times and modes of a file
@@ -100,28 +69,37 @@ func fileStamp(path string) (string, error) {
 	return b.String(), nil
 }
 
-// watchKeyring reloads the list every second until the node stops, and closes peers
-// whose key is no longer listed.
-func (n *Node) watchKeyring() {
-	defer n.work.Done()
+// watchList reloads the list every second until stop is closed.
+func (g *authorizer) watchList(stop <-chan struct{}, warn func(text string, err error)) {
 	tick := time.NewTicker(keyringInterval)
 	defer tick.Stop()
 	for {
 		select {
-		case <-n.stopped:
+		case <-stop:
 			return
 		case <-tick.C:
 		}
-		changed, err := n.auth.keyring.reload()
+		policy, err := g.list.Reload()
 		if err != nil {
-			n.warnStale(noteStaleAllow, err)
+			warn(noteStaleAllow, err)
 		}
-		if changed {
-			for _, key := range n.auth.takeDelisted() {
-				n.Revoke(key)
-			}
+		if policy != nil {
+			g.guard.SetPolicy(policy)
 		}
 	}
+}
+
+// attachList returns the function that keeps the keyring or roster up to date while the node
+// runs. It returns nil without one.
+func (n *Node) attachList() (run func(stop <-chan struct{}), err error) {
+	if n.auth == nil || n.auth.list == nil {
+		return nil, nil
+	}
+	n.auth.guard.OnChange(n.applyPolicy)
+	if roster := n.auth.guard.Roster(); roster != nil {
+		return roster.Attach(n, n.auth.guard)
+	}
+	return func(stop <-chan struct{}) { n.auth.watchList(stop, n.warnStale) }, nil
 }
 
 // warnStale logs, and tells Diagnose, that a file of Security can't be read. The level is

@@ -31,7 +31,8 @@ func newLogLimiter(log *slog.Logger, id ID, name string) *logLimiter {
 // act, otherwise at INFO. It may block, so the caller must hold no lock.
 func (l *logLimiter) write(note *node.Note) {
 	level := slog.LevelInfo
-	if note.Text == node.NoteDuplicateID || note.Text == node.NoteOwnID || note.Text == noteStuck {
+	switch note.Text {
+	case node.NoteDuplicateID, node.NoteOwnID, noteStuck, noteFalseName:
 		level = slog.LevelWarn
 	}
 	l.writeAt(level, note)

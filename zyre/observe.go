@@ -90,6 +90,7 @@ func (n *Node) dispatch(events []Event) []Event {
 	layers, left := n.layers.Load(), 0
 	for i := range events {
 		ev := &events[i]
+		n.auth.trackPeer(ev)
 		n.notifyEvent(ev)
 		if l := layers.of(ev.Frames); l != nil {
 			taken := *ev

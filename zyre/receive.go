@@ -164,6 +164,9 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 	defer n.unlock()
 	n.counts.received += uint64(len(msgs))
 	n.counts.foreign += uint64(foreign)
+	if n.auth != nil {
+		w.correctNames(msgs)
+	}
 	if len(msgs) > 0 {
 		var borrowed *[]Event
 		if len(msgs) > maxEvents/2 {

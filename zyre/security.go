@@ -1,10 +1,12 @@
 package zyre
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -16,8 +18,9 @@ const AllowAny = "any"
 // it, for as long as that peer is connected. A secure node does not talk to
 // nodes without security. C nodes with a certificate can take part.
 //
-// At least one of Secret, Allow, Known and Authorize must be set, because they
-// decide who may join:
+// Package roster makes a Security for a mesh with an owner, invitations and rules.
+// Otherwise, at least one of Secret, Allow, Known and Authorize must be set, because
+// they decide who may join:
 //
 //   - If Secret or Allow is set, a peer must prove that it knows Secret, or its key must be
 //     listed in Allow.
@@ -41,6 +44,9 @@ type Security struct {
 	// keygen, zyre keyring and CZMQ: see curve.LoadKeys. The node checks it
 	// every second, and disconnects a peer whose key was removed, with reason
 	// revoked. While the file can't be read, its last content applies.
+	//
+	// If the list names its keys, a peer that claims the name of another key gets
+	// the name of its own: see Node.Identity.
 	Allow string
 	// Known is a file in which the node records the key that each ID used
 	// first. It then refuses a peer that uses a known ID with another key, even
@@ -62,6 +68,8 @@ type Security struct {
 	// peer and logs the error. Authorize must return quickly. It may be called
 	// by several goroutines at once, and may call the node.
 	Authorize func(Candidate) error
+
+	roster func() access.Roster // set by package roster
 }
 
 // Format prints the public key, Allow and Known, and never a secret, for every
@@ -95,8 +103,10 @@ func (s *settings) secure(cfg *Config) (err error) {
 	switch {
 	case sec == nil:
 		return nil
-	case sec.Secret == "" && sec.Allow == "" && sec.Known == "" && sec.Authorize == nil:
+	case sec.Secret == "" && sec.Allow == "" && sec.Known == "" && sec.Authorize == nil && sec.roster == nil:
 		return configError("Security", sec, "Secret, Allow, Known or Authorize, which decide who may join")
+	case sec.roster != nil && (sec.Secret != "" || sec.Allow != ""):
+		return configError("Security", sec, "no Secret and no Allow beside a roster, which alone admits members")
 	case sec.Cert != nil && !sec.Cert.HasSecret():
 		return configError("Security.Cert", sec.Cert, "a certificate with its secret key, from curve.Generate or curve.Load")
 	}
@@ -111,10 +121,8 @@ func (s *settings) secure(cfg *Config) (err error) {
 			return fmt.Errorf("zyre: no key pair for Config.Security: %w", err)
 		}
 	}
-	if sec.Allow != "" {
-		if g.keyring, err = openKeyring(sec.Allow); err != nil {
-			return &ConfigError{"Security.Allow", fmt.Errorf("wants %q, or a file or folder of public keys: %w", AllowAny, err)}
-		}
+	if err := s.openList(g, cfg); err != nil {
+		return err
 	}
 	if sec.Known != "" {
 		if g.known, err = openKnown(sec.Known); err != nil {
@@ -125,5 +133,32 @@ func (s *settings) secure(cfg *Config) (err error) {
 		g.secret = newPassphrase(sec.Secret)
 	}
 	s.gate, s.engine.Key = g, g.cert.PublicKey()
+	return nil
+}
+
+// openList reads the keyring or the roster, if there is one, and gives g its guard.
+func (s *settings) openList(g *authorizer, cfg *Config) (err error) {
+	key := g.cert.PublicKey()
+	var policy *access.Policy
+	var roster access.Roster
+	switch sec := cfg.Security; {
+	case sec.roster != nil:
+		roster = sec.roster()
+		g.list = roster
+		if policy, err = roster.Reload(); err != nil {
+			return err
+		}
+		self, _ := policy.Member(key)
+		s.engine.Name = policy.ShownName(key, cmp.Or(cfg.Name, self.Name))
+		s.engine.Headers = append(s.engine.Headers, zre.Header{Name: access.RosterHeader, Value: "1"})
+	case sec.Allow == AllowAny:
+		g.allowAny = true
+	case sec.Allow != "":
+		g.list = &keyring{path: sec.Allow}
+		if policy, err = g.list.Reload(); err != nil {
+			return &ConfigError{"Security.Allow", fmt.Errorf("wants %q, or a file or folder of public keys: %w", AllowAny, err)}
+		}
+	}
+	g.guard = access.NewGuard(s.engine.ID, key, policy, roster)
 	return nil
 }

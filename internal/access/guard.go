@@ -1,0 +1,160 @@
+package access
+
+import (
+	"log/slog"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/loglimit"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// maxDeparted is how many peers a guard still knows after their exit. Their messages may wait
+// for the application.
+const maxDeparted = 4096
+
+// refusalBurst is how many refusals of one member and verb are logged at once.
+const refusalBurst = 3
+
+// Of returns the guard of a *zyre.Node, or nil if the node has no security. Package zyre sets
+// the function.
+var Of func(node any) *Guard
+
+// Guard applies the current policy of one node. Its methods are safe for concurrent use, and
+// never call the node. So they work in the functions of Node.Handle and of an Observer, except
+// for CheckOwn and OnChange. The methods that layers use accept a nil Guard.
+type Guard struct {
+	self    curve.Key
+	policy  atomic.Pointer[Policy]
+	settled chan struct{}
+	settle  func()
+	log     *slog.Logger // set before the first peer
+	roster  Roster       // nil without a roster
+
+	mu       sync.RWMutex
+	peers    map[zre.ID]peerKey
+	departed []departure // the oldest first
+	exits    uint64      // counts departures
+	refusals loglimit.Limiter[refusalKind]
+
+	// changing is held while watchers are called.
+	changing sync.Mutex
+	watchers []*func()
+}
+
+type peerKey struct {
+	key  curve.Key
+	exit uint64 // the number of its departure; 0 while the peer is there
+}
+
+type departure struct {
+	id   zre.ID
+	exit uint64
+}
+
+// NewGuard returns the guard of the node with that ID and key. policy and roster may be nil.
+func NewGuard(id zre.ID, self curve.Key, policy *Policy, roster Roster) *Guard {
+	g := &Guard{self: self, roster: roster, settled: make(chan struct{}), peers: map[zre.ID]peerKey{id: {key: self}}}
+	g.settle = sync.OnceFunc(func() { close(g.settled) })
+	g.refusals.Burst = refusalBurst
+	g.log = slog.New(slog.DiscardHandler)
+	g.policy.Store(policy)
+	if roster == nil {
+		g.settle()
+	}
+	return g
+}
+
+// SetLogger sets the log of refusals, which must never block. Call it before the first peer.
+func (g *Guard) SetLogger(log *slog.Logger) { g.log = log }
+
+// Policy returns the current policy, which is nil without a keyring or roster.
+func (g *Guard) Policy() *Policy {
+	if g == nil {
+		return nil
+	}
+	return g.policy.Load()
+}
+
+// SetPolicy replaces the policy, and returns when all watchers have been called.
+func (g *Guard) SetPolicy(p *Policy) {
+	g.changing.Lock()
+	defer g.changing.Unlock()
+	g.policy.Store(p)
+	for _, f := range g.watchers {
+		(*f)()
+	}
+}
+
+// OnChange calls f after each change of the policy, until stop returns. f may call the node,
+// but must not wait for a peer or a disk. The caller of stop must hold no lock that f needs.
+func (g *Guard) OnChange(f func()) (stop func()) {
+	if g == nil {
+		return func() {}
+	}
+	g.changing.Lock()
+	defer g.changing.Unlock()
+	g.watchers = append(g.watchers, &f)
+	return func() {
+		g.changing.Lock()
+		defer g.changing.Unlock()
+		g.watchers = slices.DeleteFunc(g.watchers, func(other *func()) bool { return other == &f })
+	}
+}
+
+// Settle records that the node has compared its roster with those of its peers, has waited for
+// peers long enough, or has stopped.
+func (g *Guard) Settle() { g.settle() }
+
+// Settled returns a channel that Settle closes. Without a roster it is closed from the start.
+// g must not be nil.
+func (g *Guard) Settled() <-chan struct{} { return g.settled }
+
+// Self returns the member that this node belongs to.
+func (g *Guard) Self() Member {
+	if g == nil {
+		return Member{}
+	}
+	m, _ := g.Policy().Member(g.self)
+	return m
+}
+
+// Key returns the key that a peer has proved, or the node's own for its own ID. It returns the
+// zero key for an unknown ID, which a roster allows nothing.
+//
+// An ID can pass to another key after its peer has left. So take the key when a message
+// arrives, and keep it with the message.
+func (g *Guard) Key(id zre.ID) curve.Key {
+	if g == nil {
+		return curve.Key{}
+	}
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	return g.peers[id].key
+}
+
+// Entered records the key of a peer, before any layer learns of the peer.
+func (g *Guard) Entered(id zre.ID, key curve.Key) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.peers[id] = peerKey{key: key}
+}
+
+// Exited records that a peer has left, and forgets the oldest beyond maxDeparted.
+func (g *Guard) Exited(id zre.ID) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.exits++
+	g.peers[id] = peerKey{g.peers[id].key, g.exits}
+	g.departed = append(g.departed, departure{id, g.exits})
+	if len(g.departed) <= maxDeparted {
+		return
+	}
+	oldest := g.departed[0]
+	g.departed = g.departed[1:]
+	if g.peers[oldest.id].exit == oldest.exit {
+		delete(g.peers, oldest.id)
+	}
+}

@@ -1,0 +1,198 @@
+package access
+
+import (
+	"encoding/hex"
+	"slices"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+// Member is the owner of a key. Its Roles are shared, and must not be changed.
+type Member struct {
+	Key   curve.Key
+	Name  string // empty if no list names the key
+	Roles []string
+}
+
+// String returns the name, or the first digits of the key if there is no name.
+func (m Member) String() string {
+	if m.Name != "" {
+		return m.Name
+	}
+	return "key-" + hex.EncodeToString(m.Key[:4])
+}
+
+// Policy has the members and rules of a keyring or a roster. It never changes. A nil Policy
+// has no members and no rules.
+type Policy struct {
+	roster  bool
+	members map[curve.Key]*member
+	names   map[string][]owner // by folded name; without owners for the name of a former member
+	roles   map[string]bool    // folded
+	grants  map[grantee][]pattern
+}
+
+type member struct {
+	Member
+	words []string // Any, and the folded name and roles
+}
+
+// owner is a key with one of its names, as the list spells it.
+type owner struct {
+	key  curve.Key
+	name string
+}
+
+// grantee is the first two words of rules: a folded name or role or Any, and a verb.
+type grantee struct {
+	who  string
+	verb Verb
+}
+
+// OfKeyring returns the policy of a list of keys. A name may have several keys, and a key
+// several names, of which Member has the first.
+func OfKeyring(list []curve.Listed) *Policy {
+	p := &Policy{members: make(map[curve.Key]*member, len(list)), names: map[string][]owner{}}
+	for _, l := range list {
+		if m := p.members[l.Key]; m == nil || m.Name == "" {
+			p.members[l.Key] = &member{Member: Member{Key: l.Key, Name: l.Name}}
+		}
+		if word := Fold(l.Name); word != "" {
+			p.names[word] = append(p.names[word], owner{l.Key, l.Name})
+		}
+	}
+	return p
+}
+
+// OfRoster returns the policy of a roster. Nobody can use the names in former.
+func OfRoster(members []Member, former []string, rules []Rule) *Policy {
+	p := &Policy{
+		roster: true, members: make(map[curve.Key]*member, len(members)), names: make(map[string][]owner, len(members)),
+		roles: map[string]bool{}, grants: map[grantee][]pattern{},
+	}
+	for _, name := range former {
+		p.names[Fold(name)] = nil
+	}
+	for _, m := range members {
+		name := Fold(m.Name)
+		p.names[name] = []owner{{m.Key, m.Name}}
+		words := []string{Any, name}
+		for _, role := range m.Roles {
+			role = Fold(role)
+			p.roles[role] = true
+			words = append(words, role)
+		}
+		p.members[m.Key] = &member{m, words}
+	}
+	for _, rule := range rules {
+		p.grant(rule)
+	}
+	return p
+}
+
+func (p *Policy) grant(rule Rule) {
+	for _, verb := range verbs {
+		if rule.Verb != verb && rule.Verb != Any {
+			continue
+		}
+		to := grantee{Fold(rule.Who), verb}
+		for _, object := range rule.Objects {
+			p.grants[to] = append(p.grants[to], newPattern(verb, object))
+		}
+	}
+}
+
+// IsRoster reports whether the policy is that of a roster, in which every key has a name.
+func (p *Policy) IsRoster() bool { return p != nil && p.roster }
+
+// HasRules reports whether the policy may refuse an action.
+func (p *Policy) HasRules() bool { return p != nil && len(p.grants) > 0 }
+
+// Member returns the owner of key, and whether the key is listed.
+func (p *Policy) Member(key curve.Key) (Member, bool) {
+	if p != nil && p.members[key] != nil {
+		return p.members[key].Member, true
+	}
+	return Member{Key: key}, false
+}
+
+// IsProved reports whether only certain keys may use name: it is or was the name of a member.
+func (p *Policy) IsProved(name string) bool {
+	if p == nil || len(p.names) == 0 {
+		return false
+	}
+	_, ok := p.names[Fold(name)]
+	return ok
+}
+
+// IsRole reports whether a member has that role.
+func (p *Policy) IsRole(role string) bool { return p.IsRoster() && p.roles[Fold(role)] }
+
+// HasName reports whether the list gives key that name. If a keyring has names that differ
+// only in their spelling, the exact one counts.
+func (p *Policy) HasName(key curve.Key, name string) bool {
+	if p == nil {
+		return false
+	}
+	owners := p.names[Fold(name)]
+	if slices.ContainsFunc(owners, func(o owner) bool { return o.name == name }) {
+		return slices.Contains(owners, owner{key, name})
+	}
+	return slices.ContainsFunc(owners, func(o owner) bool { return o.key == key })
+}
+
+// HasRole reports whether the owner of key has that role.
+func (p *Policy) HasRole(key curve.Key, role string) bool {
+	if !p.IsRoster() || p.members[key] == nil {
+		return false
+	}
+	return slices.Contains(p.members[key].words[2:], Fold(role))
+}
+
+// ShownName returns the name of a node that has key and claims a name: the claim, unless
+// that is a name or role of other keys.
+func (p *Policy) ShownName(key curve.Key, claim string) string {
+	if p == nil || len(p.names) == 0 {
+		return claim
+	}
+	isTaken := p.IsProved(claim) || p.IsRole(claim)
+	if !isTaken || p.HasName(key, claim) || p.HasRole(key, claim) {
+		return claim
+	}
+	m, _ := p.Member(key)
+	return m.String()
+}
+
+// Allows reports whether the owner of key may do verb with object. A roster allows nothing to
+// a key that it does not list. Keep on a map also allows Write on all its keys, but the caller
+// has to ask for that itself.
+func (p *Policy) Allows(key curve.Key, verb Verb, object string) bool {
+	return p.search(key, verb, object, (*pattern).matches)
+}
+
+// AllowsBelow reports whether Allows is true for any object that begins with prefix.
+func (p *Policy) AllowsBelow(key curve.Key, verb Verb, prefix string) bool {
+	return p.search(key, verb, prefix, (*pattern).matchesBelow)
+}
+
+func (p *Policy) search(key curve.Key, verb Verb, object string, match func(p *pattern, name, object string) bool) bool {
+	if !p.IsRoster() {
+		return true
+	}
+	m := p.members[key]
+	if m == nil || !p.HasRules() {
+		return m != nil
+	}
+	object = norm.NFC.String(object)
+	for _, who := range m.words {
+		patterns := p.grants[grantee{who, verb}]
+		for i := range patterns {
+			if match(&patterns[i], m.Name, object) {
+				return true
+			}
+		}
+	}
+	return false
+}

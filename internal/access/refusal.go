@@ -1,0 +1,81 @@
+package access
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+// ErrDenied is matched by every Refusal.
+var ErrDenied = errors.New("the rules of the roster do not allow it")
+
+// maxShown bounds the object in a line of the log, in bytes.
+const maxShown = 200
+
+// Refusal is the error of an action that no rule allows.
+type Refusal struct {
+	Member string
+	Verb   Verb
+	Object string
+}
+
+func (r *Refusal) Error() string {
+	return fmt.Sprintf("%s may not %s %.*q: no rule of the roster allows it", r.Member, r.Verb, maxShown, r.Object)
+}
+
+// Is makes the error match ErrDenied.
+func (r *Refusal) Is(target error) bool { return target == ErrDenied }
+
+// refusalKind groups the lines of the log that count as repetitions.
+type refusalKind struct {
+	key  curve.Key
+	verb Verb
+}
+
+// Allows reports whether the owner of key may do verb with object. It logs nothing, so it
+// serves to choose among peers.
+func (g *Guard) Allows(key curve.Key, verb Verb, object string) bool {
+	return g.Policy().Allows(key, verb, object)
+}
+
+// Check returns a *Refusal unless the owner of key may do verb with object. It logs refusals
+// at a bounded rate.
+func (g *Guard) Check(key curve.Key, verb Verb, object string) error {
+	policy := g.Policy()
+	if policy.Allows(key, verb, object) {
+		return nil
+	}
+	m, _ := policy.Member(key)
+	g.mu.Lock()
+	suppressed, ok := g.refusals.Allow(refusalKind{key, verb}, time.Now())
+	g.mu.Unlock()
+	if ok {
+		args := []any{"member", m.String(), "verb", string(verb), "object", object[:min(len(object), maxShown)]}
+		if suppressed > 0 {
+			args = append(args, "suppressed", suppressed)
+		}
+		g.log.Warn("refused by the rules of the roster", args...)
+	}
+	return &Refusal{m.String(), verb, object}
+}
+
+// CheckOwn returns a *Refusal unless this node may do verb with object. It logs nothing,
+// because the caller gets the error. Before it refuses, it waits for Settled or for the end of
+// ctx: the rules may have changed while no node of this member ran. So it must not be called
+// while the node waits.
+func (g *Guard) CheckOwn(ctx context.Context, verb Verb, object string) error {
+	if g.Allows(g.Self().Key, verb, object) {
+		return nil
+	}
+	select {
+	case <-g.settled:
+	case <-ctx.Done():
+	}
+	if g.Allows(g.self, verb, object) {
+		return nil
+	}
+	return &Refusal{g.Self().String(), verb, object}
+}

@@ -1,0 +1,173 @@
+package access
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// Verb is a kind of action that rules guard.
+type Verb string
+
+// The verbs, and their objects.
+const (
+	Call    Verb = "call"    // a service, also of letters
+	Serve   Verb = "serve"   // a service, also of letters
+	Write   Verb = "write"   // map/key
+	Keep    Verb = "keep"    // a map
+	Publish Verb = "publish" // the name of a file
+	Hold    Verb = "hold"    // a lease
+	Vote    Verb = "vote"    // a lease
+)
+
+// Any stands for every member, verb or text in a rule.
+const Any = "*"
+
+// ownName stands for the name of the acting member in an object.
+const ownName = "{name}"
+
+// maxObject bounds one object of a rule, in bytes.
+const maxObject = 1024
+
+var verbs = []Verb{Call, Serve, Write, Keep, Publish, Hold, Vote}
+
+// Rule is one line of rules.
+type Rule struct {
+	Line    int      // counts from 1
+	Who     string   // a name, a role or Any
+	Verb    Verb     // may be Any
+	Objects []string // patterns with Any and {name}
+}
+
+// ParseRules reads rules from text whose lines end with "\n". It does not check that Who
+// is known. The error names the line.
+func ParseRules(text string) ([]Rule, error) {
+	var rules []Rule
+	number := 0
+	for line := range strings.Lines(text) {
+		number++
+		rule, ok, err := parseRule(line)
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", number, err)
+		}
+		if ok {
+			rule.Line = number
+			rules = append(rules, rule)
+		}
+	}
+	return rules, nil
+}
+
+// parseRule reads one line. ok is false if the line is empty or a comment.
+func parseRule(line string) (rule Rule, ok bool, err error) {
+	isControl := func(r rune) bool { return unicode.IsControl(r) && r != '\t' && r != '\n' }
+	if !utf8.ValidString(line) || strings.ContainsFunc(line, isControl) {
+		return Rule{}, false, errors.New("has a control character or is not UTF-8: save the rules as plain text")
+	}
+	who, rest := cutWord(withoutComment(line))
+	verb, rest := cutWord(rest)
+	switch {
+	case who == "":
+		return Rule{}, false, nil
+	case rest == "":
+		return Rule{}, false, errors.New(`want who, a verb and what, such as "gateway call reboot"`)
+	}
+	rule = Rule{Who: who, Verb: Verb(strings.ToLower(verb))}
+	if rule.Verb != Any && !slices.Contains(verbs, rule.Verb) {
+		return Rule{}, false, fmt.Errorf("%.40q is no verb: want call, serve, write, keep, publish, hold, vote or *", verb)
+	}
+	for object := range strings.SplitSeq(rest, ",") {
+		object = norm.NFC.String(strings.TrimSpace(object))
+		if err := checkObject(rule.Verb, object); err != nil {
+			return Rule{}, false, err
+		}
+		rule.Objects = append(rule.Objects, object)
+	}
+	return rule, true, nil
+}
+
+// withoutComment cuts a line at a # that begins a word.
+func withoutComment(line string) string {
+	previous := ' '
+	for i, r := range line {
+		if r == '#' && unicode.IsSpace(previous) {
+			return line[:i]
+		}
+		previous = r
+	}
+	return line
+}
+
+// cutWord returns the first word of text and the rest, both without blanks around them.
+func cutWord(text string) (word, rest string) {
+	text = strings.TrimSpace(text)
+	end := strings.IndexFunc(text, unicode.IsSpace)
+	if end < 0 {
+		return text, ""
+	}
+	return text[:end], strings.TrimSpace(text[end:])
+}
+
+func checkObject(verb Verb, object string) error {
+	mayHaveBlanks := verb == Write || verb == Publish || verb == Any
+	switch {
+	case object == "":
+		return errors.New("nothing stands before or after a comma")
+	case len(object) > maxObject:
+		return fmt.Errorf("%.40q… has more than %d bytes", object, maxObject)
+	case !mayHaveBlanks && strings.ContainsFunc(object, unicode.IsSpace):
+		return fmt.Errorf("%.80q has a blank: put commas between several names", object)
+	case strings.ContainsAny(strings.ReplaceAll(object, ownName, ""), "{}"):
+		return fmt.Errorf("%.80q has braces: only %s is known", object, ownName)
+	}
+	return nil
+}
+
+// pattern is an object of a rule, split at each Any.
+type pattern struct {
+	parts   []string
+	hasName bool // a part has ownName
+}
+
+func newPattern(verb Verb, object string) pattern {
+	if verb == Write && !strings.Contains(object, "/") {
+		object += "/" + Any // the name of a map stands for all its keys
+	}
+	return pattern{parts: strings.Split(object, Any), hasName: strings.Contains(object, ownName)}
+}
+
+// matches reports whether the pattern covers object for the member with that name.
+func (p *pattern) matches(name, object string) bool {
+	last := len(p.parts) - 1
+	for i, part := range p.parts {
+		if p.hasName {
+			part = strings.ReplaceAll(part, ownName, name)
+		}
+		found := false
+		switch {
+		case last == 0:
+			return object == part
+		case i == 0:
+			object, found = strings.CutPrefix(object, part)
+		case i == last:
+			found = strings.HasSuffix(object, part)
+		default:
+			_, object, found = strings.Cut(object, part)
+		}
+		if !found {
+			return false
+		}
+	}
+	return true
+}
+
+// matchesBelow reports whether the pattern covers any object that begins with prefix.
+func (p *pattern) matchesBelow(name, prefix string) bool {
+	first := strings.ReplaceAll(p.parts[0], ownName, name)
+	return strings.HasPrefix(first, prefix) || len(p.parts) > 1 && strings.HasPrefix(prefix, first)
+}

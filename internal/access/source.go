@@ -1,0 +1,33 @@
+package access
+
+// RosterHeader is the header of a node that exchanges rosters. Its value is the version of the
+// protocol.
+const RosterHeader = "X-ZYRE-ROSTER"
+
+// Source is a keyring or the folder of a roster. One goroutine uses it at a time.
+type Source interface {
+	// Reload returns the policy at the first call and after each change, and otherwise nil.
+	// After an error, the next call tries again.
+	Reload() (*Policy, error)
+}
+
+// Roster is a Source that also exchanges its content with peers.
+type Roster interface {
+	Source
+	// Attach connects the roster to a *zyre.Node that has no peers yet. The node then calls
+	// run on a goroutine, which takes the place of its calls of Reload. run must return
+	// once stop is closed.
+	Attach(node any, g *Guard) (run func(stop <-chan struct{}), err error)
+}
+
+// UseRoster makes a *zyre.Security take its members from a roster. Each node that starts with
+// it calls open once. Package zyre sets the function.
+var UseRoster func(security any, open func() Roster)
+
+// Roster returns the roster of the node, or nil.
+func (g *Guard) Roster() Roster {
+	if g == nil {
+		return nil
+	}
+	return g.roster
+}

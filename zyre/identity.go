@@ -1,0 +1,106 @@
+package zyre
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const noteFalseName = "a peer claims the name of another key, and is shown with its own"
+
+func init() {
+	access.Of = func(node any) *access.Guard { return node.(*Node).auth.guardOrNil() }
+	access.UseRoster = func(security any, open func() access.Roster) { security.(*Security).roster = open }
+}
+
+// Identity is what a peer has proved. Its ID and its Peer.Name are only claims.
+type Identity struct {
+	Key   curve.Key
+	Name  string   // from the roster, or from a keyring that names its keys; otherwise empty
+	Roles []string // from the roster
+}
+
+// Identity returns what a peer has proved, or what this node proves for its own ID. It returns
+// false without Config.Security, for an unknown ID, and for a key that was removed from the
+// roster.
+//
+// It also knows the last 4096 peers that have left, whose messages may still wait for Recv.
+// If their ID has passed to another peer meanwhile, it describes that one. Identity may be
+// called by an Observer and by the function of Handle.
+func (n *Node) Identity(peer ID) (Identity, bool) {
+	guard := n.auth.guardOrNil()
+	key := guard.Key(peer)
+	policy := guard.Policy()
+	m, listed := policy.Member(key)
+	if key.IsZero() || policy.IsRoster() && !listed {
+		return Identity{}, false
+	}
+	return Identity{Key: key, Name: m.Name, Roles: slices.Clone(m.Roles)}, true
+}
+
+// guardOrNil returns the guard, or nil if g is nil.
+func (g *authorizer) guardOrNil() *access.Guard {
+	if g == nil {
+		return nil
+	}
+	return g.guard
+}
+
+// trackPeer keeps the guard's table of keys up to date. g may be nil.
+func (g *authorizer) trackPeer(ev *Event) {
+	switch {
+	case g == nil:
+	case ev.Kind == Enter:
+		g.guard.Entered(ev.Peer, provedKey(ev.Headers))
+	case ev.Kind == Exit:
+		g.guard.Exited(ev.Peer)
+	}
+}
+
+// provedKey returns the key in the headers of a secure peer. The engine has compared it with
+// that of the connection.
+func provedKey(headers map[string]string) curve.Key {
+	key, _ := curve.ParseKey(headers[zre.KeyHeader])
+	return key
+}
+
+// correctNames replaces the name in each HELLO that claims the name of another key. So no
+// event, layer or log ever has the false name. The caller must hold mu.
+func (w *peerConn) correctNames(msgs []zre.Msg) {
+	for i := range msgs {
+		if msgs[i].Kind != zre.KindHello {
+			continue
+		}
+		hello := msgs[i].Hello
+		text, _ := hello.Headers.Get(zre.KeyHeader)
+		key, _ := curve.ParseKey(text) // the engine refuses a HELLO without the key of its connection
+		shown := w.n.auth.guard.Policy().ShownName(key, hello.Name)
+		if shown != hello.Name {
+			note := node.Note{Text: noteFalseName, Info: fmt.Sprintf("%q claims to be %q", shown, hello.Name)}
+			w.n.deferred.notes = append(w.n.deferred.notes, note)
+			hello.Name = shown
+		}
+	}
+}
+
+// applyPolicy closes the connections of keys that are no longer listed, and of peers whose
+// name now belongs to another key. The latter come back with their own name.
+func (n *Node) applyPolicy() {
+	for _, key := range n.auth.takeDelisted() {
+		n.Revoke(key)
+	}
+	n.mu.Lock()
+	greeted := n.engine.Known()
+	n.mu.Unlock()
+	policy := n.auth.guard.Policy()
+	for _, p := range greeted {
+		key := provedKey(p.Headers)
+		if !key.IsZero() && policy.ShownName(key, p.Name) != p.Name {
+			n.Revoke(key)
+		}
+	}
+}

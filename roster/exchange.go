@@ -1,0 +1,270 @@
+package roster
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/loglimit"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/nodelog"
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/roster/internal/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// folderPoll is the time between two looks at the folder, which other programs may write.
+const folderPoll = time.Second
+
+// exchange keeps the roster of one node equal to that of its folder and its peers. It drives
+// the engine.
+type exchange struct {
+	store // used by run alone
+
+	// Set by Attach.
+	node    *zyre.Node
+	guard   *access.Guard
+	log     *slog.Logger
+	start   time.Time
+	wake    chan struct{}
+	looks   chan chan<- error // Sync asks run to look at the folder, and gets the error of saving
+	ctx     context.Context   // ends with the node
+	senders sync.WaitGroup
+
+	// mu guards the fields below. The node locks it under its own lock.
+	mu       sync.Mutex
+	engine   *engine.Engine
+	current  *rosterfile.Roster // what the engine knows as the node's
+	texts    []arrival          // at most one for each request
+	outboxes map[zyre.ID]*outbox
+	changed  chan struct{} // closed and replaced after each input
+	warnings loglimit.Limiter[string]
+}
+
+// arrival is a roster that a peer has sent, and that is not checked yet.
+type arrival struct {
+	from zyre.ID
+	text []byte
+}
+
+func versionOf(r *rosterfile.Roster) engine.Version {
+	return engine.Version{Serial: r.Serial, Hash: r.Hash}
+}
+
+func (x *exchange) now() mono.Time { return mono.Time(time.Since(x.start)) }
+
+// Attach implements access.Roster.
+func (x *exchange) Attach(node any, guard *access.Guard) (func(stop <-chan struct{}), error) {
+	x.node = node.(*zyre.Node)
+	x.guard = guard
+	x.log = nodelog.Of(node)
+	x.start = time.Now()
+	x.wake = make(chan struct{}, 1)
+	x.looks = make(chan chan<- error)
+	x.current = x.newest
+	x.engine = engine.New(0, versionOf(x.current), len(x.current.Text))
+	x.outboxes = map[zyre.ID]*outbox{}
+	x.changed = make(chan struct{})
+	if len(x.current.Members) == 1 {
+		guard.Settle() // no other member can connect
+	}
+	if _, err := x.node.Handle(engine.Prefix, x.receive); err != nil {
+		return nil, err
+	}
+	x.node.Observe(zyre.Observer{Event: x.observe})
+	var cancel context.CancelFunc
+	x.ctx, cancel = context.WithCancel(context.Background())
+	return func(stop <-chan struct{}) {
+		x.run(stop)
+		cancel()
+		guard.Settle()
+		x.senders.Wait()
+	}, nil
+}
+
+// observe handles the events of the node, which waits.
+func (x *exchange) observe(ev *zyre.Event) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	switch {
+	case ev.Kind == zyre.Enter && ev.Headers[access.RosterHeader] != "":
+		x.perform(x.engine.Entered(x.now(), ev.Peer, x.guard.Key(ev.Peer)))
+	case ev.Kind == zyre.Exit:
+		x.perform(x.engine.Exited(x.now(), ev.Peer))
+	}
+}
+
+// receive handles a message, while the node waits. It ignores what it does not know.
+func (x *exchange) receive(ev *zyre.Event) {
+	if ev.Kind != zyre.Whisper || len(ev.Frames) < 2 {
+		return
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	switch body := ev.Frames[1]; string(ev.Frames[0]) {
+	case engine.Have:
+		if v, ok := engine.ParseVersion(body); ok {
+			x.perform(x.engine.Have(x.now(), ev.Peer, v))
+		}
+	case engine.Want:
+		x.perform(x.engine.Want(ev.Peer))
+	case engine.Text:
+		if !x.engine.Accepts(ev.Peer) {
+			return
+		}
+		if len(body) > rosterfile.MaxSize {
+			body = nil // is rejected like any other text that is no roster
+		}
+		x.texts = append(x.texts, arrival{ev.Peer, body})
+		x.perform(engine.Effects{})
+	}
+}
+
+// perform performs effects without waiting. The caller must hold mu.
+func (x *exchange) perform(fx engine.Effects) {
+	for _, id := range fx.Tell {
+		x.outbox(id).tell = true
+	}
+	for _, id := range fx.Ask {
+		x.outbox(id).ask = true
+	}
+	for _, id := range fx.Give {
+		x.outbox(id).give = true
+	}
+	for _, id := range fx.Conflict {
+		x.warnConflict("peer", x.memberOf(id))
+	}
+	if fx.Settled {
+		x.guard.Settle()
+	}
+	close(x.changed)
+	x.changed = make(chan struct{})
+	select {
+	case x.wake <- struct{}{}:
+	default:
+	}
+}
+
+// run does all that takes time, until stop is closed: it checks signatures, applies and saves
+// rosters, and looks at the folder.
+func (x *exchange) run(stop <-chan struct{}) {
+	poll := time.NewTicker(folderPoll)
+	defer poll.Stop()
+	deadline := time.NewTimer(0)
+	defer deadline.Stop()
+	for {
+		select {
+		case <-stop:
+			x.takeTexts() // a brief command leaves its folder up to date
+			return
+		case <-x.wake:
+		case <-deadline.C:
+		case <-poll.C:
+			_ = x.look() // is logged
+		case result := <-x.looks:
+			result <- x.look()
+		}
+		x.takeTexts()
+		x.mu.Lock()
+		if now := x.now(); now >= x.engine.Next() {
+			x.perform(x.engine.Tick(now))
+		}
+		if next := x.engine.Next(); next != mono.Never {
+			deadline.Reset(next.Sub(x.now()))
+		}
+		x.startSenders()
+		x.mu.Unlock()
+	}
+}
+
+// look applies a newer roster of the folder, and repairs a folder that is behind. It returns the
+// error of the repair.
+func (x *exchange) look() error {
+	policy, err := x.Reload()
+	if err != nil {
+		x.warn("the roster in the folder cannot be used: the node keeps the one that it has", "error", err)
+	}
+	if policy != nil {
+		return x.apply()
+	}
+	return x.saveOrWarn()
+}
+
+// takeTexts checks the rosters that peers have sent, and applies those that are newer.
+func (x *exchange) takeTexts() {
+	x.mu.Lock()
+	texts := x.texts
+	x.texts = nil
+	x.mu.Unlock()
+	for _, a := range texts {
+		r, err := rosterfile.Parse(a.text)
+		taken := false
+		if err == nil {
+			taken, err = x.take(r)
+		}
+		if err != nil {
+			x.warn("a peer has sent a false roster", "peer", x.memberOf(a.from), "error", err)
+		}
+		if taken {
+			_ = x.apply() // is logged, and tried again
+			continue
+		}
+		x.mu.Lock()
+		x.perform(x.engine.Rejected(x.now(), a.from))
+		x.mu.Unlock()
+	}
+}
+
+// apply makes the node obey the newest roster, saves it, and then tells the peers. It returns
+// the error of saving.
+func (x *exchange) apply() error {
+	r := x.newest
+	x.guard.SetPolicy(r.Policy)
+	err := x.saveOrWarn()
+	x.log.Info("the roster has changed", "serial", r.Serial, "members", len(r.Members))
+	if x.guard.Self().Name == "" {
+		x.warn("this member was removed from the roster")
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if r.Serial == x.current.Serial {
+		x.warnConflict("folder", string(x.folder))
+	}
+	x.current = r
+	x.perform(x.engine.Changed(x.now(), versionOf(r), len(r.Text)))
+	return err
+}
+
+func (x *exchange) saveOrWarn() error {
+	err := x.save()
+	if err != nil {
+		x.warn("the roster cannot be saved: the node uses it until it stops", "serial", x.newest.Serial, "error", err)
+	}
+	return err
+}
+
+func (x *exchange) memberOf(id zyre.ID) string {
+	m, _ := x.guard.Policy().Member(x.guard.Key(id))
+	return m.String()
+}
+
+// warnConflict needs mu.
+func (x *exchange) warnConflict(args ...any) {
+	const text = "two rosters have the same serial number, and the changes of one are lost: check zyre roster list and zyre roster rules"
+	x.warnLocked(text, append(args, "serial", x.current.Serial)...)
+}
+
+// warn logs each text at a bounded rate.
+func (x *exchange) warn(text string, args ...any) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.warnLocked(text, args...)
+}
+
+func (x *exchange) warnLocked(text string, args ...any) {
+	if _, ok := x.warnings.Allow(text, time.Now()); ok {
+		x.log.Warn(text, args...)
+	}
+}

@@ -1,0 +1,223 @@
+// Package engine decides which member a node asks for a newer roster, and when it gives its
+// own. It is part of package roster, and pure: the driver checks signatures and saves files.
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	// askTime is how long a member has for its answer before another is asked as well. The time
+	// for a roster of the present size at slowRate is added.
+	askTime  = 250 * time.Millisecond
+	slowRate = 64 << 10 // bytes a second
+	// aloneTime is how long a new node waits for its first peer before it relies on its roster.
+	aloneTime = 2 * time.Second
+	// behindTime is the same while a peer announces a newer roster, and does not send it.
+	behindTime = 10 * time.Second
+)
+
+// Effects is what the driver has to do after an input.
+type Effects struct {
+	Tell     []zre.ID // peers that get a Have with the present version
+	Ask      []zre.ID // peers that get a Want
+	Give     []zre.ID // peers that get the text
+	Conflict []zre.ID // peers that have another roster with the same serial number
+	Settled  bool     // the node's roster is as new as it can know; set once
+}
+
+// Engine has the versions of one node and its peers.
+type Engine struct {
+	own      Version
+	patience time.Duration
+	peers    []*peer                 // in the order of their entry
+	lastAsk  map[curve.Key]mono.Time // of the members that were asked since own changed
+	nextAsk  mono.Time
+	started  mono.Time
+	compared bool // a peer has told its version
+	settled  bool
+}
+
+type peer struct {
+	id      zre.ID
+	key     curve.Key
+	has     Version // zero until it has told
+	asked   Version // what it had when it was last asked
+	awaited bool    // its answer is missing
+	given   bool    // it has got the present roster
+}
+
+// New returns the engine of a node whose roster has that version and size in bytes.
+func New(now mono.Time, own Version, size int) *Engine {
+	e := &Engine{started: now}
+	e.adopt(own, size)
+	return e
+}
+
+func (e *Engine) adopt(own Version, size int) {
+	e.own = own
+	e.patience = askTime + time.Duration(size)*time.Second/slowRate
+	e.lastAsk = map[curve.Key]mono.Time{}
+	e.nextAsk = 0
+}
+
+func (e *Engine) find(id zre.ID) *peer {
+	if i := slices.IndexFunc(e.peers, func(p *peer) bool { return p.id == id }); i >= 0 {
+		return e.peers[i]
+	}
+	return nil
+}
+
+// Entered handles a new peer that exchanges rosters.
+func (e *Engine) Entered(now mono.Time, id zre.ID, key curve.Key) Effects {
+	e.peers = append(e.peers, &peer{id: id, key: key})
+	return e.advance(now, Effects{Tell: []zre.ID{id}})
+}
+
+// Exited handles the exit of any peer.
+func (e *Engine) Exited(now mono.Time, id zre.ID) Effects {
+	if p := e.find(id); p != nil && p.awaited {
+		e.nextAsk = now
+	}
+	e.peers = slices.DeleteFunc(e.peers, func(p *peer) bool { return p.id == id })
+	return e.advance(now, Effects{})
+}
+
+// Have handles the version that a peer tells.
+func (e *Engine) Have(now mono.Time, id zre.ID, v Version) Effects {
+	p := e.find(id)
+	if p == nil || p.has == v {
+		return Effects{}
+	}
+	p.has = v
+	e.compared = true
+	var fx Effects
+	if v.Serial == e.own.Serial && v != e.own {
+		fx.Conflict = []zre.ID{id}
+	}
+	return e.advance(now, fx)
+}
+
+// Want handles a peer's request. A peer gets each roster once.
+func (e *Engine) Want(id zre.ID) Effects {
+	p := e.find(id)
+	if p == nil || p.given {
+		return Effects{}
+	}
+	p.given = true
+	return Effects{Give: []zre.ID{id}}
+}
+
+// Accepts reports whether the driver should check a text that a peer has sent. It is true
+// once for each request.
+func (e *Engine) Accepts(id zre.ID) bool {
+	p := e.find(id)
+	if p == nil || !p.awaited {
+		return false
+	}
+	p.awaited = false
+	return true
+}
+
+// Rejected handles a text that was false, or not newer than the node's.
+func (e *Engine) Rejected(now mono.Time, id zre.ID) Effects {
+	if p := e.find(id); p != nil && !p.awaited {
+		p.asked = p.has
+	}
+	e.nextAsk = now
+	return e.advance(now, Effects{})
+}
+
+// Changed handles a newer roster of the node, from a peer or from its folder.
+func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
+	e.adopt(own, size)
+	var fx Effects
+	for _, p := range e.peers {
+		p.given = false
+		fx.Tell = append(fx.Tell, p.id)
+	}
+	return e.advance(now, fx)
+}
+
+// Tick handles the deadline that Next returns.
+func (e *Engine) Tick(now mono.Time) Effects { return e.advance(now, Effects{}) }
+
+// Next returns when Tick is due.
+func (e *Engine) Next() mono.Time {
+	next := mono.Never
+	if !e.settled {
+		next = e.settleAt()
+	}
+	if e.source() != nil {
+		next = min(next, e.nextAsk)
+	}
+	return next
+}
+
+func (e *Engine) advance(now mono.Time, fx Effects) Effects {
+	if p := e.source(); p != nil && now >= e.nextAsk {
+		p.asked = p.has
+		p.awaited = true
+		e.lastAsk[p.key] = now
+		e.nextAsk = now.Add(e.patience)
+		fx.Ask = append(fx.Ask, p.id)
+	}
+	if !e.settled && now >= e.settleAt() {
+		e.settled = true
+		fx.Settled = true
+	}
+	return fx
+}
+
+// source returns the peer to ask next, or nil. Members take turns, so that one with many nodes
+// can't hold up a change by announcing rosters that it never sends.
+func (e *Engine) source() *peer {
+	var best *peer
+	bestAsk := mono.Never
+	for _, p := range e.peers {
+		if p.awaited || p.asked == p.has || !p.has.Supersedes(e.own) {
+			continue
+		}
+		last, wasAsked := e.lastAsk[p.key]
+		if !wasAsked {
+			return p
+		}
+		if last < bestAsk {
+			best = p
+			bestAsk = last
+		}
+	}
+	return best
+}
+
+func (e *Engine) settleAt() mono.Time {
+	switch {
+	case slices.ContainsFunc(e.peers, func(p *peer) bool { return p.has.Supersedes(e.own) }):
+		return e.started.Add(behindTime)
+	case e.compared:
+		return e.started
+	}
+	return e.started.Add(aloneTime)
+}
+
+// Holders returns the keys whose nodes all have the node's roster, and the keys of other peers.
+func (e *Engine) Holders() (have, lack []curve.Key) {
+	lacks := map[curve.Key]bool{}
+	for _, p := range e.peers {
+		if p.has != e.own && !lacks[p.key] {
+			lacks[p.key] = true
+			lack = append(lack, p.key)
+		}
+	}
+	for _, p := range e.peers {
+		if !lacks[p.key] {
+			have = append(have, p.key)
+		}
+	}
+	return have, lack
+}

@@ -1,0 +1,65 @@
+package roster
+
+import (
+	"errors"
+
+	"github.com/zyremesh/go-zyre/roster/internal/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// outbox has what waits to be sent to one peer. Each has its own goroutine, so that a peer with a
+// full queue holds up no other. Guarded by exchange.mu.
+type outbox struct {
+	tell, ask, give bool
+	sending         bool // its goroutine runs
+}
+
+// outbox needs mu.
+func (x *exchange) outbox(id zyre.ID) *outbox {
+	if x.outboxes[id] == nil {
+		x.outboxes[id] = &outbox{}
+	}
+	return x.outboxes[id]
+}
+
+// startSenders needs mu.
+func (x *exchange) startSenders() {
+	for id, box := range x.outboxes {
+		if !box.sending {
+			box.sending = true
+			x.senders.Go(func() { x.send(id, box) })
+		}
+	}
+}
+
+func (x *exchange) send(id zyre.ID, box *outbox) {
+	for {
+		kind, body := x.takeMessage(id, box)
+		if kind == "" {
+			return
+		}
+		// If the peer has left, its next entry begins with a new comparison.
+		if err := x.node.Whisper(x.ctx, id, []byte(kind), body); errors.Is(err, zyre.ErrTooLarge) {
+			x.warn("the roster is larger than a peer accepts: raise Limits.Message", "peer", x.memberOf(id), "error", err)
+		}
+	}
+}
+
+// takeMessage returns the next message of an outbox. If there is none, it removes the outbox.
+func (x *exchange) takeMessage(id zyre.ID, box *outbox) (kind string, body []byte) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	switch {
+	case box.tell:
+		box.tell = false
+		return engine.Have, versionOf(x.current).Frame()
+	case box.ask:
+		box.ask = false
+		return engine.Want, nil
+	case box.give:
+		box.give = false
+		return engine.Text, x.current.Text
+	}
+	delete(x.outboxes, id)
+	return "", nil
+}

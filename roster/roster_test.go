@@ -1,0 +1,64 @@
+package roster_test
+
+import (
+	"errors"
+	"io/fs"
+	"slices"
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"github.com/zyremesh/go-zyre/internal/rostertest"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestAChangeReachesRunningNodes(t *testing.T) {
+	t.Parallel()
+	mesh := rostertest.New(t, "", "gw gateway", "s1 sensor")
+	owner := zyretest.Start(t, mesh.Config("owner"))
+	gw := zyretest.Start(t, mesh.Config("gw"), owner)
+	s1 := zyretest.Start(t, mesh.Config("s1"), owner, gw)
+	who, ok := gw.Identity(s1.ID())
+	if !ok || who.Name != "s1" || !slices.Equal(who.Roles, []string{"sensor"}) || s1.Name() != "s1" {
+		t.Fatalf("the node %q is %+v, %v", s1.Name(), who, ok)
+	}
+	must(t, roster.Remove(mesh.Dir("owner"), "S1"))
+	have, err := roster.Sync(t.Context(), owner)
+	must(t, err)
+	if !slices.Equal(have, []string{"gw", "owner"}) {
+		t.Errorf("the members %q have the change", have)
+	}
+	if _, isPeer := gw.Peer(s1.ID()); isPeer {
+		t.Error("the removed member is still a peer")
+	}
+	if who, ok := gw.Identity(s1.ID()); ok {
+		t.Errorf("the removed member is %+v", who)
+	}
+	list, err := roster.Read(mesh.Dir("gw"))
+	must(t, err)
+	if len(list.Members) != 2 || list.Self != "gw" {
+		t.Errorf("the folder has %+v", list)
+	}
+}
+
+func TestStartErrors(t *testing.T) {
+	t.Parallel()
+	if _, err := roster.Start(t.Context(), t.TempDir(), zyre.Config{}); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("an empty folder: %v", err)
+	}
+	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, Security: &zyre.Security{Allow: zyre.AllowAny}}
+	if _, err := roster.Start(t.Context(), rostertest.New(t, "").Dir("owner"), cfg); err == nil {
+		t.Error("a node that admits every key has started")
+	}
+}

@@ -1,0 +1,72 @@
+package roster
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
+)
+
+// store has the newest roster that a node knows, and keeps its folder at least that new. One
+// goroutine uses it at a time.
+type store struct {
+	folder  rosterfile.Folder
+	newest  *rosterfile.Roster
+	seen    fs.FileInfo // the file that was read last
+	unsaved bool        // the folder is damaged, or older than newest
+}
+
+var errOtherOwner = errors.New("it has another owner")
+
+// Reload implements access.Source. It never goes back to an older roster.
+func (s *store) Reload() (*access.Policy, error) {
+	info, err := s.folder.Stat()
+	if err == nil && s.seen != nil && isSameFile(info, s.seen) {
+		return nil, nil
+	}
+	stored, err := s.folder.Load()
+	if err != nil {
+		s.unsaved = true
+		return nil, err
+	}
+	s.seen = info
+	if s.newest == nil {
+		s.newest = stored
+		return stored.Policy, nil
+	}
+	taken, err := s.take(stored)
+	s.unsaved = stored.Hash != s.newest.Hash
+	if !taken {
+		return nil, err
+	}
+	return stored.Policy, nil
+}
+
+func isSameFile(a, b fs.FileInfo) bool {
+	return os.SameFile(a, b) && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
+}
+
+// take makes r the newest roster if it is newer, and reports whether it was.
+func (s *store) take(r *rosterfile.Roster) (bool, error) {
+	if !r.Owner.Equal(s.newest.Owner) {
+		return false, errOtherOwner
+	}
+	if !r.Supersedes(s.newest) {
+		return false, nil
+	}
+	s.newest = r
+	s.unsaved = true
+	return true, nil
+}
+
+// save brings the folder up to date, if it is not.
+func (s *store) save() error {
+	if !s.unsaved {
+		return nil
+	}
+	err := s.folder.Save(s.newest)
+	s.unsaved = err != nil
+	return err
+}

@@ -1,0 +1,74 @@
+package roster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Sync waits until a node, its folder and its present peers have the same roster: the newest of
+// theirs. It returns the sorted names of the members that have it, including the node's own.
+//
+// The owner calls it after a change, to learn who has that. It also calls it before, because its
+// folder may have been restored from a backup. Peers that have not entered yet, and programs that
+// know no rosters, are not waited for.
+//
+// If ctx ends first, Sync returns the names too, and an error that names the members that are
+// behind and matches ctx.Err(). It also fails if the folder cannot be written.
+func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
+	x, ok := access.Of(node).Roster().(*exchange)
+	if !ok {
+		return nil, errors.New("roster: the node has no roster: start it with roster.Start")
+	}
+	if err := x.lookNow(ctx); err != nil {
+		return []string{x.guard.Self().Name}, err
+	}
+	for {
+		x.mu.Lock()
+		have, lack := x.engine.Holders()
+		changed := x.changed
+		x.mu.Unlock()
+		members = x.names(append(have, x.guard.Self().Key))
+		if len(lack) == 0 {
+			return members, x.lookNow(context.WithoutCancel(ctx))
+		}
+		select {
+		case <-changed:
+		case <-x.ctx.Done():
+			return members, zyre.ErrClosed
+		case <-ctx.Done():
+			return members, fmt.Errorf("no answer about the roster from %s: %w", strings.Join(x.names(lack), ", "), ctx.Err())
+		}
+	}
+}
+
+// lookNow makes run look at the folder, and returns the error of saving.
+func (x *exchange) lookNow(ctx context.Context) error {
+	result := make(chan error, 1)
+	select {
+	case x.looks <- result:
+		return <-result
+	case <-x.ctx.Done():
+		return zyre.ErrClosed
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (x *exchange) names(keys []curve.Key) []string {
+	policy := x.guard.Policy()
+	var names []string
+	for _, key := range keys {
+		if m, listed := policy.Member(key); listed {
+			names = append(names, m.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

@@ -144,18 +144,20 @@ func (c *chat) whisper(ctx context.Context, rest string) {
 		c.notSent("%v", err)
 		return
 	}
-	peer, err := cli.FindPeer(c.node.Peers(), name)
+	peers, err := cli.FindReaders(c.node, name)
 	if err != nil {
 		c.notSent("Not sent: %v", err)
 		return
 	}
 	ctx, cancel := c.sendContext(ctx)
 	defer cancel()
-	if err := c.node.Whisper(ctx, peer.ID, []byte(text)); err != nil {
-		c.notSent("Not sent: %s", cli.Escape(err.Error()))
-		return
+	for _, peer := range peers {
+		if err := cli.WhisperTo(ctx, c.node, peer, []byte(text)); err != nil {
+			c.notSent("Not sent: %s", cli.Escape(err.Error()))
+			continue
+		}
+		c.echo(" to "+c.label(peer.Name, peer.ID), text)
 	}
-	c.echo(" to "+c.label(peer.Name, peer.ID), text)
 }
 
 var errWhisperForm = errors.New(`write /w NAME TEXT, or /w "ANN LEE" TEXT for a name with blanks`)

@@ -141,10 +141,16 @@ func lookAround(ctx context.Context, node *zyre.Node) {
 }
 
 // PeerNames are the names of all peers, or the IDs of those whose name is not Typable or
-// belongs to several.
+// belongs to several, and the names of their members.
 func PeerNames(node *zyre.Node) []string {
 	var words []string
 	for _, p := range node.Peers() {
+		if who, _ := node.Identity(p.ID); Typable(who.Name) {
+			words = append(words, who.Name)
+			if who.Name == p.Name {
+				continue
+			}
+		}
 		if Typable(p.Name) && len(node.PeersByName(p.Name)) == 1 {
 			words = append(words, p.Name)
 		} else {

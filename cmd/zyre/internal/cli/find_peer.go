@@ -18,6 +18,7 @@ var errNoPeer = errors.New("no such peer")
 
 // FindPeer returns the peer that who means: an ID in any form, a name, or the first
 // digits of an ID, tried in this order. It refuses a name that several peers have.
+// It knows no members: a command that takes a name from its user calls FindNode or FindNodes.
 func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 	if id, err := zyre.ParseID(who); err == nil {
 		for _, p := range peers {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -15,30 +16,39 @@ import (
 // milliseconds.
 const QuietTime = 300 * time.Millisecond
 
-// AwaitPeer waits up to wait for the peer that who means, and then until the
+// AwaitPeer waits up to wait for the peer that who means to FindNode, and then until the
 // mesh has settled: a second peer of that name would make it ambiguous.
 func AwaitPeer(ctx context.Context, node *zyre.Node, out *Printer, who string, wait time.Duration) (zyre.Peer, error) {
-	return awaitAmong(ctx, node, out, node.Peers, who, wait)
+	find := func() (zyre.Peer, error) { return FindNode(node, node.Peers(), who) }
+	return awaitFound(ctx, node, out, wait, find, false)
 }
 
 // AwaitMember is like AwaitPeer, but only the members of a group count.
 func AwaitMember(ctx context.Context, node *zyre.Node, out *Printer, group, who string, wait time.Duration) (zyre.Peer, error) {
-	return awaitAmong(ctx, node, out, func() []zyre.Peer { return node.PeersByGroup(group) }, who, wait)
+	find := func() (zyre.Peer, error) { return FindNode(node, node.PeersByGroup(group), who) }
+	return awaitFound(ctx, node, out, wait, find, false)
 }
 
-func awaitAmong(ctx context.Context, node *zyre.Node, out *Printer, peers func() []zyre.Peer, who string, wait time.Duration) (zyre.Peer, error) {
+// AwaitReaders is like AwaitPeer, and returns the peers of FindReaders.
+func AwaitReaders(ctx context.Context, node *zyre.Node, out *Printer, who string, wait time.Duration) ([]zyre.Peer, error) {
+	find := func() ([]zyre.Peer, error) { return FindReaders(node, who) }
+	return awaitFound(ctx, node, out, wait, find, access.Of(node).Policy().IsProved(who))
+}
+
+// awaitFound is like await, and returns the last result of find.
+func awaitFound[T any](ctx context.Context, node *zyre.Node, out *Printer, wait time.Duration, find func() (T, error), all bool) (found T, err error) {
 	isHere := func() bool {
-		_, err := FindPeer(peers(), who)
+		_, err := find()
 		return !errors.Is(err, errNoPeer) // one, or too many
 	}
-	if err := await(ctx, node, out, wait, isHere, false); err != nil {
-		return zyre.Peer{}, err
+	if err := await(ctx, node, out, wait, isHere, all); err != nil {
+		return found, err
 	}
-	peer, err := FindPeer(peers(), who)
+	found, err = find()
 	if errors.Is(err, errNoPeer) {
-		return zyre.Peer{}, fmt.Errorf("waited %v: %w", wait, err)
+		err = fmt.Errorf("waited %v: %w", wait, err)
 	}
-	return peer, err
+	return found, err
 }
 
 // FindGroup returns the group of the peers that name means: the one with that exact name,

@@ -2,6 +2,7 @@ package mesh
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -20,7 +21,11 @@ func NewWhisper() *cobra.Command {
 		Long: `Wait for a peer, send it one message of one frame, and leave. PEER is an ID in
 any form, a name, or the first digits of an ID; a name that several peers have
 is refused with their IDs. The words of TEXT are joined by blanks; "-" alone
-sends what standard input holds, byte for byte.`,
+sends what standard input holds, byte for byte.
+
+A name in the roster or keyring means all nodes of that member, whatever they
+call themselves, and no others. Commands that show no messages, such as peers
+and top, are left out.`,
 		Example: `  zyre whisper bob "the door is open"
   zyre whisper 3F2A1B9C hello --wait 10s
   date | zyre whisper bob -`,
@@ -32,16 +37,20 @@ sends what standard input holds, byte for byte.`,
 			}
 			flags.Delivers = true
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-				peer, err := cli.AwaitPeer(ctx, node, out, args[0], wait)
+				peers, err := cli.AwaitReaders(ctx, node, out, args[0], wait)
 				if err != nil {
 					return err
 				}
-				out.Linef("to %s", cli.NameWithID(peer.Name, peer.ID))
-				if err := node.Whisper(ctx, peer.ID, text); err != nil {
-					return err
+				var failures []error
+				for _, peer := range peers {
+					out.Linef("to %s", cli.NameWithID(peer.Name, peer.ID))
+					if err := cli.WhisperTo(ctx, node, peer, text); err != nil {
+						failures = append(failures, err)
+						continue
+					}
+					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, ""})
 				}
-				out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, ""})
-				return nil
+				return errors.Join(failures...)
 			})
 		},
 	}

@@ -25,6 +25,8 @@
 //   - [ErrNoInstance]: nobody offers the service. The call did not run.
 //   - [ErrBusy]: all instances refused it. The call did not run.
 //   - [ErrInDoubt]: the instance left or did not answer in time. The call may have run.
+//   - roster.ErrDenied: the rules refuse this caller, or all instances. The call did not
+//     run. The error is also a [*Failure] with code 403.
 //   - a [*Failure]: the instance says that the call failed, or that it refused it. With code
 //     408 (out of time) or 502 (the answer is lost), the error matches ErrInDoubt too.
 //

@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
@@ -35,11 +36,15 @@ func newExecution(m *Mesh, r *engine.Run) *execution {
 
 // run runs the handler. The caller must hold mu, which run unlocks meanwhile.
 func (x *execution) run() ([]byte, *Failure) {
+	r := x.engineRun
+	if refusal := x.mesh.engine.Admit(r); refusal != nil {
+		x.cancel()
+		return nil, refusal
+	}
 	x.mesh.mu.Unlock()
 	defer x.mesh.mu.Lock()
-	r := x.engineRun
 	began := time.Now()
-	x.request = Request{Name: r.Name, Key: r.Key, Caller: r.Caller, Body: r.Body, exec: x}
+	x.request = Request{Name: r.Name, Key: r.Key, Caller: r.Caller, CallerKey: r.CallerKey, Body: r.Body, exec: x}
 	body, err := x.call(&x.request)
 	x.service.figures.add(time.Since(began), err)
 	x.cancel()
@@ -56,7 +61,9 @@ func failureOf(err error) *Failure {
 		return engine.Busy
 	}
 	failure, ok := errors.AsType[*Failure](err)
-	if !ok || failure.Code < 400 || failure.Code > 599 {
+	// A refusal by the rules would tell the caller that this handler has not run.
+	passesRefusal := nested && errors.Is(err, access.ErrDenied)
+	if !ok || passesRefusal || failure.Code < 400 || failure.Code > 599 {
 		return &Failure{Code: engine.CodeFailed, Text: err.Error()}
 	}
 	return failure

@@ -29,11 +29,11 @@ type detailKey struct {
 // detailTime is how long Instances waits for what instances say about themselves.
 const detailTime = time.Second
 
-// Instances returns who offers a service now, sorted by the names of the peers. It asks
-// those that it has not asked before for their version and metadata, for at most a second
-// and a few round trips.
+// Instances returns who offers a service now, sorted by the names of the peers. It leaves out
+// those that may serve none of its endpoints. It asks those that it has not asked before for
+// their version and metadata, for at most a second and a few round trips.
 func (m *Mesh) Instances(name string) []Instance {
-	all := m.instances(name)
+	all, _ := m.permitted(m.instances(name), name+".$ping", nil)
 	var wait sync.WaitGroup
 	for i := range all {
 		in := &all[i]

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -14,8 +15,8 @@ import (
 // Handler answers a request. ctx ends when the caller gives up or exits, and when the
 // service has ended. The answer is then not sent. The caller gets an error made by Fail
 // unchanged. ErrBusy says that the handler has not begun, and sends the call to another
-// instance. Any other error is a failure with code 500, also the ErrBusy of a call that the
-// handler has made itself.
+// instance. Any other error is a failure with code 500, also the ErrBusy or the refusal by
+// the rules of a call that the handler has made itself.
 type Handler = func(ctx context.Context, r *Request) ([]byte, error)
 
 // Request is a call as its handler sees it.
@@ -24,7 +25,12 @@ type Request struct {
 	Key    string // of repeated calls; "" without
 	Caller zyre.ID
 	Body   []byte // must not be changed
-	exec   *execution
+
+	// CallerKey is the key that Caller had proved when the call arrived. It is zero in an open
+	// mesh. Node.Identity has the name and roles of the caller.
+	CallerKey curve.Key
+
+	exec *execution
 }
 
 // Line returns the value of a line that the caller added with the option Line.
@@ -74,6 +80,7 @@ type Service struct {
 	handler           Handler
 	parallel, waiting int
 	also              []string
+	keysPerMember     bool
 	offer             *engine.Offer
 	group             *group
 	figures           figures
@@ -96,7 +103,8 @@ func CheckName(name string) error {
 }
 
 // Serve offers a service, or an endpoint of one as "service.endpoint". Each endpoint has
-// its own limits. When Serve returns, the service is announced.
+// its own limits. When Serve returns, the service is announced. If the rules of the roster do
+// not let this node serve it, the error matches roster.ErrDenied.
 func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, error) {
 	if err := CheckName(name); err != nil {
 		return nil, err
@@ -105,6 +113,9 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 	s := &Service{mesh: m, name: name, version: "0.0.0", handler: h}
 	for _, opt := range opts {
 		opt(s)
+	}
+	if err := m.checkServe(s); err != nil {
+		return nil, err
 	}
 	m.mu.Lock()
 	if !m.isOpen() {
@@ -142,6 +153,7 @@ func (m *Mesh) offer(g *group, s *Service) bool {
 		return false
 	}
 	s.offer.Ref = s
+	s.offer.KeysPerMember = s.keysPerMember
 	for _, endpoint := range s.also {
 		m.engine.Also(s.offer, g.name+"."+endpoint)
 	}

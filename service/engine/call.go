@@ -2,10 +2,13 @@ package engine
 
 import (
 	"container/list"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -19,6 +22,7 @@ type Request struct {
 	Key        string        // makes repetitions one call
 	Timeout    time.Duration // told to the instance; 0: none
 	To         zre.ID        // the only instance that will do; zero: any
+	ToKey      curve.Key     // the key that the instance must have proved; zero: any
 	Idempotent bool          // may run twice: it is sent again after an exit
 	NoWait     bool          // fails at once if nobody is there, or all are busy
 	Stream     bool          // pieces are taken one by one; otherwise the answer is gathered
@@ -42,6 +46,8 @@ type Call struct {
 	sentTo  zre.ID
 	busy    []zre.ID // instances that refused it since the last pause
 	backoff time.Duration
+	barred  *Failure      // why the instances that are there may not serve it
+	barEnds mono.Time     // when it fails for that reason
 	service *service      // while it waits for an instance
 	element *list.Element // in service.waiting
 	timer   timer
@@ -169,12 +175,14 @@ func (c *Call) Piece() ([]byte, bool) {
 	return p.body, true
 }
 
-// Waits returns why no instance has the call: ErrBusy or ErrNoInstance. It returns nil if one
-// has it, or if it has ended.
+// Waits returns why no instance has the call: ErrBusy, or an error that matches ErrNoInstance.
+// It returns nil if one has it, or if it has ended.
 func (c *Call) Waits() error {
 	switch {
 	case c.phase != callWaiting:
 		return nil
+	case c.barred != nil:
+		return c.barred
 	case len(c.busy) > 0 || c.backoff > firstBackoff:
 		return ErrBusy
 	}
@@ -227,7 +235,7 @@ func (e *Engine) end(c *Call, err error) {
 	if c.phase == callEnded {
 		return
 	}
-	if c.doubt && (err == ErrBusy || err == ErrNoInstance) {
+	if c.doubt && (err == ErrBusy || err == ErrNoInstance || errors.Is(err, access.ErrDenied)) {
 		err = fmt.Errorf("%w; it was not repeated: %v", ErrInDoubt, err)
 	}
 	if c.phase == callSent {

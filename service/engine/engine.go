@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -24,6 +25,7 @@ type Config struct {
 	Run    uint64 // drawn at random for each run: it makes the ids of calls unique
 	Seed   uint64 // of the choice among instances
 	Limits Limits
+	Rules  Rules // nil in an open mesh
 
 	Patient bool // Drain sets no limit on the time of running calls
 }
@@ -67,6 +69,7 @@ func (l Limits) withDefaults() Limits {
 // be called at the same time.
 type Engine struct {
 	cfg      Config
+	key      curve.Key // of this node
 	rng      *rand.Rand
 	fx       Effects
 	idPrefix string // of calls
@@ -77,7 +80,8 @@ type Engine struct {
 	kept     []*Run              // finished runs in keys, oldest first
 	homes    homes
 	timers   timers
-	calls    uint64 // made so far
+	calls    uint64      // made so far
+	scratch  []*instance // memory for usable
 
 	growsCredit bool // the application has set no limit on credit
 	stopped     bool // calls do not wait for an instance to appear
@@ -91,6 +95,7 @@ type Engine struct {
 // peer is another node, or this one, as caller and as instance.
 type peer struct {
 	id      zre.ID
+	key     curve.Key
 	answers map[string]*Answer // to its calls, by their ids
 	calls   map[string]*Call   // under way there, by their ids
 	credit  int64              // given for these
@@ -122,11 +127,13 @@ type Message struct {
 func New(cfg Config) *Engine {
 	growsCredit := cfg.Limits.Credit == 0 && cfg.Limits.PeerCredit == 0
 	cfg.Limits = cfg.Limits.withDefaults()
-	return &Engine{
+	e := &Engine{
 		cfg: cfg, idPrefix: fmt.Sprintf("%016x-", cfg.Run), rng: rand.New(rand.NewPCG(cfg.Seed, cfg.Run)), peers: map[zre.ID]*peer{},
 		services: map[string]*service{}, offers: map[string]*Offer{}, keys: map[string]*Run{}, growsCredit: growsCredit,
 		homes: homes{byKey: map[string]*list.Element{}},
 	}
+	e.key = e.keyOf(cfg.ID)
+	return e
 }
 
 // Effects returns what is to be done since the last call of Effects.
@@ -184,7 +191,7 @@ func validPart(s string) bool {
 func (e *Engine) peer(id zre.ID) *peer {
 	p := e.peers[id]
 	if p == nil {
-		p = &peer{id: id, answers: map[string]*Answer{}, calls: map[string]*Call{}}
+		p = &peer{id: id, key: e.keyOf(id), answers: map[string]*Answer{}, calls: map[string]*Call{}}
 		e.peers[id] = p
 	}
 	return p

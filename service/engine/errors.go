@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
 )
 
 var (
@@ -26,10 +29,16 @@ type Failure struct {
 func (f *Failure) Error() string { return fmt.Sprintf("%s (%d)", f.Text, f.Code) }
 
 // Is makes the failure of a call whose time was up match context.DeadlineExceeded. That
-// failure, and one that reports a lost answer, also match ErrInDoubt.
+// failure, and one that reports a lost answer, also match ErrInDoubt. A refusal by the rules
+// of a roster matches roster.ErrDenied, and also ErrNoInstance if the instance may not serve.
 func (f *Failure) Is(err error) bool {
-	if err == ErrInDoubt {
+	switch err {
+	case ErrInDoubt:
 		return f.Code == CodeTimeout || f.Code == codeNoAnswer
+	case access.ErrDenied:
+		return servicerules.RefusedVerb(f.Code, f.Text) != ""
+	case ErrNoInstance:
+		return servicerules.RefusedVerb(f.Code, f.Text) == access.Serve
 	}
 	return f.Code == CodeTimeout && err == context.DeadlineExceeded
 }

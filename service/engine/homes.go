@@ -38,9 +38,9 @@ func (h *homes) of(c *Call) *home {
 }
 
 // receiver returns the only instance that may get a call, or zero if any may.
-func (h *homes) receiver(c *Call, s *service) zre.ID {
+func (h *homes) receiver(c *Call, usable []*instance) zre.ID {
 	known := h.of(c)
-	if known != nil && slices.ContainsFunc(s.instances, func(in *instance) bool { return in.id == known.instance }) {
+	if known != nil && slices.ContainsFunc(usable, func(in *instance) bool { return in.id == known.instance }) {
 		return known.instance
 	}
 	return c.req.To

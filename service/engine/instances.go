@@ -4,6 +4,8 @@ import (
 	"container/list"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -18,6 +20,7 @@ type service struct {
 
 type instance struct {
 	id    zre.ID
+	key   curve.Key
 	calls int  // of ours under way
 	late  bool // a call ran out of time here, and nothing was heard since
 }
@@ -28,7 +31,7 @@ func (e *Engine) Joined(id zre.ID, name string) {
 	if slices.ContainsFunc(s.instances, func(in *instance) bool { return in.id == id }) {
 		return
 	}
-	s.instances = append(s.instances, &instance{id: id})
+	s.instances = append(s.instances, &instance{id: id, key: e.keyOf(id)})
 	e.wakeWaiting(s)
 }
 
@@ -90,11 +93,18 @@ func (e *Engine) forgetService(s *service) {
 
 // choose sends a call to an instance, or lets it wait for one.
 func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
+	if f := e.refusal(e.key, access.Call, c.req.Name, c.req.Body); f != nil {
+		e.end(c, f)
+		return Message{}, false
+	}
 	in := e.pick(c)
 	if in == nil {
 		if c.element == nil {
 			c.service = e.service(c.name)
 			c.element = c.service.waiting.PushBack(c)
+		}
+		if e.bar(now, c) {
+			return Message{}, false
 		}
 		switch {
 		case len(c.busy) == 0 && (c.req.NoWait || e.stopped):
@@ -110,6 +120,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	e.timers.set(&c.timer, mono.Never)
 	e.leaveWaiting(c)
 	c.phase = callSent
+	c.barred = nil
 	c.at = in
 	c.peer = e.peer(in.id)
 	c.sentTo = in.id
@@ -136,13 +147,14 @@ func (e *Engine) pick(c *Call) *instance {
 	if s == nil {
 		return nil
 	}
-	to := e.homes.receiver(c, s)
+	usable := e.usable(c, s)
+	to := e.homes.receiver(c, usable)
 	fits := func(in *instance, late bool) bool {
 		return in.late == late && (to.IsZero() || to == in.id) && !slices.Contains(c.busy, in.id)
 	}
 	for _, late := range [...]bool{false, true} {
 		n := 0
-		for _, in := range s.instances {
+		for _, in := range usable {
 			if fits(in, late) {
 				n++
 			}
@@ -153,7 +165,7 @@ func (e *Engine) pick(c *Call) *instance {
 		first, second := e.rng.IntN(n), e.rng.IntN(n)
 		var a, b *instance
 		for i, k := 0, 0; k <= max(first, second); i++ {
-			if in := s.instances[i]; fits(in, late) {
+			if in := usable[i]; fits(in, late) {
 				if k == first {
 					a = in
 				}

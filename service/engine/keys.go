@@ -33,13 +33,13 @@ func (e *Engine) forgetAnswer(i int) {
 	if len(old.result) == 0 {
 		return
 	}
-	r := &Run{Offer: old.Offer, Name: old.Name, Key: old.Key, sum: old.sum, phase: finished, failure: answerGone}
+	r := &Run{Offer: old.Offer, Name: old.Name, Key: old.Key, slot: old.slot, sum: old.sum, phase: finished, failure: answerGone}
 	r.timer.owner = r
 	e.timers.set(&r.timer, old.timer.at)
 	e.timers.set(&old.timer, mono.Never)
 	e.keptBytes -= int64(len(old.result))
 	e.kept[i] = r
-	e.keys[r.Name+" "+r.Key] = r
+	e.keys[r.slot] = r
 }
 
 func (r *Run) expired(e *Engine, _ mono.Time) { e.forgetKey(r) }
@@ -54,7 +54,18 @@ func (e *Engine) forgetKey(r *Run) {
 }
 
 func (e *Engine) unkey(r *Run) {
-	if name := r.Name + " " + r.Key; e.keys[name] == r {
-		delete(e.keys, name)
+	if e.keys[r.slot] == r {
+		delete(e.keys, r.slot)
 	}
+}
+
+// slotOf returns the index in keys for a call, or "" if the call has no key.
+func (e *Engine) slotOf(o *Offer, name, key string, caller *peer) string {
+	switch {
+	case key == "":
+		return ""
+	case o.KeysPerMember && e.cfg.Rules != nil:
+		return name + " " + key + e.cfg.Rules.Scope(caller.key)
+	}
+	return name + " " + key
 }

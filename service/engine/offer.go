@@ -9,8 +9,11 @@ import (
 
 // Offer is one endpoint of a service that this node offers.
 type Offer struct {
-	Name     string // service, or service.endpoint
-	Ref      any    // the driver's
+	Name string // service, or service.endpoint
+	Ref  any    // the driver's
+
+	KeysPerMember bool // a key repeats only calls of the same member
+
 	parallel int
 	places   int // running and waiting
 	running  int

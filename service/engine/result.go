@@ -16,6 +16,9 @@ var (
 
 // answered takes an answer to a call from the instance that has it.
 func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, size int) {
+	if verb != "BUSY" && e.distrust(c) {
+		return
+	}
 	c.at.late = false
 	switch verb {
 	case "BUSY":
@@ -29,11 +32,16 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 		if err != nil || code < 400 || code > 599 {
 			code = CodeFailed
 		}
+		f := &Failure{code, string(m.Body[:min(len(m.Body), maxText)])}
+		if f.Is(ErrNoInstance) && e.hasAlternative(c) { // The instance has newer rules.
+			e.refused(c)
+			return
+		}
 		c.at.late = code == CodeTimeout
 		if code >= CodeFailed && code != codeNoAnswer {
 			e.homes.forget(c.homeKey())
 		}
-		e.end(c, &Failure{code, string(m.Body[:min(len(m.Body), maxText)])})
+		e.end(c, f)
 	case "PART":
 		if c.left <= 0 || size > maxPart+wire.MaxHead {
 			e.reject(c, errOverCredit)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -20,6 +21,9 @@ type Run struct {
 	Body   []byte // of the request; it must not be changed
 	Ref    any    // the driver's
 
+	CallerKey curve.Key // that Caller had proved; zero in an open mesh
+
+	slot     string // in Engine.keys; "" without a key
 	lines    []byte // of the request's head
 	phase    runPhase
 	canceled bool
@@ -54,8 +58,13 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 		e.fail(from, id, &Failure{CodeNoName, "the call names no service"})
 		return
 	}
-	if p := e.peers[from]; p != nil && p.answers[id] != nil {
+	p := e.peer(from)
+	if p.answers[id] != nil {
 		return // it runs already
+	}
+	if f := e.admission(p.key, name, m.Body); f != nil {
+		e.fail(from, id, f)
+		return
 	}
 	o := e.offers[name]
 	if o != nil && o.running >= o.parallel {
@@ -76,13 +85,13 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 		e.fail(from, id, &Failure{CodeNoName, "want a key of 16 to 128 bytes"})
 		return
 	}
-	r := e.keys[name+" "+key]
-	if key == "" || r == nil {
+	r := e.keys[e.slotOf(o, name, key, p)]
+	if r == nil {
 		if o.running >= o.parallel && e.waitingBytes+int64(len(m.Body)) > e.cfg.Limits.WaitingBytes {
 			e.reply(from, "BUSY", "", id)
 			return
 		}
-		r = e.newRun(o, name, from, key, m)
+		r = e.newRun(o, name, p, key, m)
 	} else if *r.sum != sha256.Sum256(m.Body) {
 		e.fail(from, id, &Failure{CodeKeyReused, "this key was used for another request"})
 		return
@@ -112,12 +121,13 @@ func (e *Engine) offersAny(service string) bool {
 	return false
 }
 
-func (e *Engine) newRun(o *Offer, name string, from zre.ID, key string, m *wire.Message) *Run {
-	r := &Run{Offer: o, Name: name, Caller: from, Key: key, Body: m.Body, lines: m.Lines()}
+func (e *Engine) newRun(o *Offer, name string, from *peer, key string, m *wire.Message) *Run {
+	r := &Run{Offer: o, Name: name, Caller: from.id, CallerKey: from.key, Key: key, Body: m.Body, lines: m.Lines()}
 	if key != "" {
 		r.sum = new(sha256.Sum256(m.Body))
 		r.timer.owner = r
-		e.keys[r.Name+" "+key] = r
+		r.slot = e.slotOf(o, name, key, from)
+		e.keys[r.slot] = r
 	}
 	return r
 }

@@ -1,0 +1,47 @@
+package servicerules
+
+import (
+	"context"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+)
+
+// Code is that of a FAIL by which the rules refuse a call.
+const Code = 403
+
+// Refusal returns the error which says that the owner of key may not do verb with name.
+func Refusal(p *access.Policy, key curve.Key, verb access.Verb, name string) error {
+	member, _ := p.Member(key)
+	return &access.Refusal{Member: member.String(), Verb: verb, Object: name}
+}
+
+// CheckOwn returns a refusal unless the node of g may call or serve a request. It waits like
+// access.Guard.CheckOwn.
+func CheckOwn(ctx context.Context, g *access.Guard, verb access.Verb, name string, body []byte) error {
+	allowed := func() bool { return Allows(g.Policy(), g.Self().Key, verb, name, body) }
+	if allowed() {
+		return nil
+	}
+	if err := g.CheckOwn(ctx, verb, name); !allowed() {
+		return err
+	}
+	return nil
+}
+
+// RefusedVerb returns the verb if a FAIL is a refusal by the rules, and otherwise "". A handler
+// may use the same code for reasons of its own, so the text decides.
+func RefusedVerb(code int, text string) access.Verb {
+	if code != Code {
+		return ""
+	}
+	member, rest, _ := strings.Cut(text, " may not ")
+	verb, rest, _ := strings.Cut(rest, ` "`)
+	name, _, _ := strings.Cut(rest, `"`)
+	refusal := access.Refusal{Member: member, Verb: access.Verb(verb), Object: name}
+	if text != refusal.Error() {
+		return ""
+	}
+	return refusal.Verb
+}

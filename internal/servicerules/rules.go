@@ -1,0 +1,81 @@
+// Package servicerules says what the rules of a roster mean for the names of services.
+//
+// A line that names a service covers its endpoints. The library's own services need no line,
+// because their layers check verbs of their own.
+package servicerules
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+)
+
+const (
+	// offers is content.OfferService.
+	offers = "files"
+	// maxOffer bounds the text of an offer, in bytes.
+	maxOffer = 64 << 10
+	// digestDigits is the length of the digest in an offer.
+	digestDigits = 64
+)
+
+// layerEndpoints has the endpoints of the library's services LAYER/NAME.
+var layerEndpoints = map[string][]string{
+	"map":   {"sync", "read", "put", "get", "write"},
+	"lease": {"show", "take", "keep", "free"},
+}
+
+// systemEndpoints are those that every service has.
+var systemEndpoints = []string{"$ping", "$info", "$stats"}
+
+// IsReserved reports whether the library itself offers that service or endpoint, so that some
+// or all of its calls need no line.
+func IsReserved(name string) bool {
+	service, endpoint, _ := strings.Cut(name, ".")
+	layer, _, isLayer := strings.Cut(service, "/")
+	return name == offers || isLayer && slices.Contains(layerEndpoints[layer], endpoint)
+}
+
+// isOffer reports whether body has the form of content.Content.Offer.
+func isOffer(body []byte) bool {
+	var offer struct {
+		SHA256 string `json:"sha256"`
+		Port   uint16 `json:"port"`
+	}
+	return len(body) <= maxOffer && json.Unmarshal(body, &offer) == nil && len(offer.SHA256) == digestDigits && offer.Port != 0
+}
+
+// Allows reports whether the owner of key may call or serve a request. name is a service, or a
+// service, a dot and an endpoint.
+func Allows(p *access.Policy, key curve.Key, verb access.Verb, name string, body []byte) bool {
+	if !p.HasRules() {
+		return p.Allows(key, verb, name)
+	}
+	service, endpoint, dotted := strings.Cut(name, ".")
+	switch {
+	case slices.Contains(systemEndpoints, endpoint):
+		return verb == access.Call || MayOffer(p, key, service)
+	case IsReserved(name) && (name != offers || isOffer(body)):
+		return true
+	}
+	return p.Allows(key, verb, service) || dotted && p.Allows(key, verb, name)
+}
+
+// MayOffer reports whether the owner of key may serve any request to a service.
+func MayOffer(p *access.Policy, key curve.Key, service string) bool {
+	layer, _, isLayer := strings.Cut(service, "/")
+	isOwn := service == offers || isLayer && layerEndpoints[layer] != nil
+	return isOwn || p.Allows(key, access.Serve, service) || p.AllowsBelow(key, access.Serve, service+".")
+}
+
+// Scope returns a suffix that separates the keys of one member's letters from those of others.
+// It is empty for a key that no list has, because such a key may change with each run.
+func Scope(p *access.Policy, key curve.Key) string {
+	if _, listed := p.Member(key); !listed {
+		return ""
+	}
+	return " " + key.String()
+}

@@ -1,0 +1,157 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// barredTime is how long a call waits while all instances are such as may not serve it. Without
+// a wait, one of them could fail every call that is made before the true instance is met.
+const barredTime = 3 * time.Second
+
+// Rules say who may call and serve in a secure mesh. Package service implements them.
+type Rules interface {
+	// Key returns the key that a peer, or this node, has proved.
+	Key(peer zre.ID) curve.Key
+	// Scope returns the suffix for the keys of a member's calls: see Offer.KeysPerMember.
+	Scope(key curve.Key) string
+	// Allows reports whether the owner of key may call or serve a request.
+	Allows(key curve.Key, verb access.Verb, name string, body []byte) bool
+	// Check returns the reason if Allows is false, and records the refusal.
+	Check(key curve.Key, verb access.Verb, name string, body []byte) error
+}
+
+func (e *Engine) keyOf(id zre.ID) curve.Key {
+	if e.cfg.Rules == nil {
+		return curve.Key{}
+	}
+	return e.cfg.Rules.Key(id)
+}
+
+// refusal returns why the owner of key may not call or serve a request, or nil.
+func (e *Engine) refusal(key curve.Key, verb access.Verb, name string, body []byte) *Failure {
+	if e.cfg.Rules == nil {
+		return nil
+	}
+	if err := e.cfg.Rules.Check(key, verb, name, body); err != nil {
+		return &Failure{servicerules.Code, err.Error()}
+	}
+	return nil
+}
+
+// admission returns why this node must not run a request of that caller, or nil.
+func (e *Engine) admission(caller curve.Key, name string, body []byte) *Failure {
+	if f := e.refusal(caller, access.Call, name, body); f != nil || e.cfg.Rules == nil || e.offers[name] == nil {
+		return f
+	}
+	return e.refusal(e.key, access.Serve, name, body)
+}
+
+// Admit returns nil if the handler of a run may start now. Otherwise the driver passes the
+// failure to Finish.
+func (e *Engine) Admit(r *Run) *Failure {
+	if e.keyOf(r.Caller) != r.CallerKey {
+		return Busy // The caller has left, and the handler would take another peer for it.
+	}
+	return e.admission(r.CallerKey, r.Name, r.Body)
+}
+
+// RulesChanged applies new rules to the calls that wait, here and for this node. A handler that
+// has begun continues.
+func (e *Engine) RulesChanged() {
+	for _, o := range sorted(e.offers, func(o *Offer) string { return o.Name }) {
+		for _, r := range slices.Clone(o.queue) {
+			e.readmit(r)
+		}
+	}
+	for _, p := range sorted(e.peers, func(p *peer) string { return string(p.id[:]) }) {
+		for _, c := range sorted(p.calls, func(c *Call) uint64 { return c.number }) {
+			e.distrust(c)
+		}
+	}
+	for _, s := range sorted(e.services, func(s *service) string { return s.name }) {
+		e.wakeWaiting(s)
+	}
+}
+
+// readmit refuses the calls of a waiting run that the rules do not allow.
+func (e *Engine) readmit(r *Run) {
+	isOrphan := e.admission(r.CallerKey, r.Name, r.Body) != nil
+	for _, a := range slices.Clone(r.answers) {
+		if f := e.admission(a.peer.key, r.Name, r.Body); f != nil {
+			e.giveUp(a, f)
+		} else if isOrphan { // It has repeated the key of a refused call, and asks again for itself.
+			e.reply(a.peer.id, "BUSY", "", a.id)
+			e.drop(a)
+		}
+	}
+}
+
+// distrust leaves the instance of a call if that may not serve it anymore, and reports whether
+// it did. The call then continues as after the exit of the instance.
+func (e *Engine) distrust(c *Call) bool {
+	f := e.refusal(c.at.key, access.Serve, c.req.Name, c.req.Body)
+	if f == nil {
+		return false
+	}
+	e.reply(c.peer.id, "STOP", "", c.id)
+	e.instanceExited(0, c)
+	if !c.req.Idempotent {
+		e.end(c, fmt.Errorf("%w; the rules have changed: %s", ErrInDoubt, f.Text))
+	}
+	return true
+}
+
+// usable returns the instances that may serve a call. The result is valid until the next call.
+func (e *Engine) usable(c *Call, s *service) []*instance {
+	if e.cfg.Rules == nil {
+		return s.instances
+	}
+	e.scratch = e.scratch[:0]
+	for _, in := range s.instances {
+		if c.accepts(in) && e.cfg.Rules.Allows(in.key, access.Serve, c.req.Name, c.req.Body) {
+			e.scratch = append(e.scratch, in)
+		}
+	}
+	return e.scratch
+}
+
+// accepts reports whether the request admits an instance as its receiver.
+func (c *Call) accepts(in *instance) bool {
+	return (c.req.To.IsZero() || c.req.To == in.id) && (c.req.ToKey.IsZero() || c.req.ToKey == in.key)
+}
+
+// bar notes why a waiting call uses none of the instances that are there, and ends the call
+// after barredTime. It reports whether the rules are the reason.
+func (e *Engine) bar(now mono.Time, c *Call) bool {
+	wasBarred := c.barred != nil
+	c.barred = nil
+	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && len(c.busy) == 0 {
+		c.barred = e.refusal(c.service.instances[i].key, access.Serve, c.req.Name, c.req.Body)
+	}
+	switch {
+	case c.barred == nil:
+		return false
+	case c.req.NoWait || e.stopped || wasBarred && now >= c.barEnds:
+		e.end(c, c.barred)
+	case !wasBarred:
+		c.barEnds = now.Add(barredTime)
+		e.timers.set(&c.timer, c.barEnds)
+	}
+	return true
+}
+
+// hasAlternative reports whether a call could go to an instance that has not had it.
+func (e *Engine) hasAlternative(c *Call) bool {
+	s := e.services[c.name]
+	return s != nil && !c.pace.parts && slices.ContainsFunc(e.usable(c, s), func(in *instance) bool {
+		return c.accepts(in) && in.id != c.peer.id && !slices.Contains(c.busy, in.id)
+	})
+}

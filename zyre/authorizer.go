@@ -24,6 +24,8 @@ type authorizer struct {
 	callback func(Candidate) error // nil: not used
 	refuse   func(node.Note)       // logs; set before the first connection
 	conns    link.Conns            // the connections of all protocols that use config
+	// diagnose records a refusal for Diagnose. It is nil at a hub.
+	diagnose func(c *link.Candidate, peer ID, err error)
 
 	mu sync.Mutex
 	// listed has the keys that were accepted only because they are listed;
@@ -78,6 +80,9 @@ func (g *authorizer) authorize(c link.Candidate) error {
 		g.refuse(node.Note{
 			Peer: who.ID, Text: text, Info: fmt.Sprintf("%s at %s: %v", c.Key, c.Remote, err),
 		})
+		if g.diagnose != nil {
+			g.diagnose(&c, who.ID, err)
+		}
 		return err
 	}
 	return nil

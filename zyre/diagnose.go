@@ -23,7 +23,7 @@ func (n *Node) Diagnose() Report {
 	r := Report{
 		Time: virtual.Now(n.network), ID: n.id, Name: n.name, Cluster: n.cluster,
 		Uptime: time.Duration(now), Endpoints: n.endpoints(), Hubs: hubs, Swim: members,
-		Clock: n.sleep.report,
+		Clock: n.sleep.report, Member: n.auth.guardOrNil().Self().Name, setup: n.setup(),
 	}
 	known, statics := n.engine.Known(), n.engine.Statics()
 	r.Beacon.Heard = n.counts.beacons
@@ -132,6 +132,8 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 	switch {
 	case k.Entered:
 		p.State = k.State.String()
+		member, _ := n.auth.guardOrNil().Policy().Member(provedKey(k.Headers))
+		p.Member = member.Name
 	case k.Refused:
 		p.State = stateRefused
 	case k.Connected && !k.Helloed && (k.Unanswered > 1 || now.Sub(k.Greeted) >= slowAnswer+answerTrips*k.RTT):

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/mismatch"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -145,24 +146,18 @@ func (r *Report) checkPeer(p *PeerReport) {
 // unreachable explains why a dial failed.
 func (r *Report) unreachable(p *PeerReport, known, host, port string) {
 	f := Finding{Peer: p.ID}
-	var refusal *link.PeerError
 	switch {
 	case errors.Is(p.cause, link.ErrMechanism):
 		f.Code = findMechanism
 		f.Text = fmt.Sprintf("%s at %s uses another security mechanism: %s.", p.title(), host, p.Error)
-		f.Advice = "Nodes with and without security never meet. Give both Config.Security (--allow, --secret-file), or none."
+		f.Advice = r.adviceOn(mismatch.Plain, "Nodes with and without security never meet. Give both Config.Security (--allow, --secret-file), or none.")
 	case errors.Is(p.cause, errOtherKey):
 		f.Code = findOtherKey
 		f.Text = fmt.Sprintf("%s at %s is refused: %s.", p.title(), host, p.Error)
 		f.Advice = "If the peer has a new key, remove its line from the file of known peers (Security.Known, --known). Otherwise, another node pretends to be this peer."
-	case errors.Is(p.cause, link.ErrUnauthorized):
-		f.Code = findUnauthorized
-		f.Text = fmt.Sprintf("%s at %s may not join: %s.", p.title(), host, p.Error)
-		f.Advice = "To let it join, add its key to this node's list (zyre keyring allow), or give both nodes the same passphrase (--secret-file)."
-	case errors.As(p.cause, &refusal):
-		f.Code = findUnauthorized
-		f.Text = fmt.Sprintf("%s at %s refuses this node: it is not authorized there.", p.title(), host)
-		f.Advice = "Add this node's key to the list there (zyre keyring allow), or give both nodes the same passphrase (--secret-file)."
+	case r.mismatchOf(p.ID, &p.DialReport) != "":
+		r.unauthorized(p, host)
+		return
 	case link.Refused(p.cause):
 		f.Code = findClosed
 		f.Text = fmt.Sprintf("%s: %s, but %s refuses TCP on port %s: a firewall rejects it, or the node has just ended.", p.title(), known, host, port)
@@ -195,12 +190,12 @@ func (r *Report) checkSecurity() {
 			r.add(Problem, Finding{Code: findSecureBeacon, Peer: t.Peer,
 				Text: fmt.Sprintf("Peer %s at %s uses security (CURVE), and this node does not: they do not meet.",
 					t.Peer.String()[:6], t.Info),
-				Advice: "Set Config.Security at this node (--cert, --allow, --secret-file), or remove it at the other one."})
+				Advice: "Join its roster (zyre roster join), or set Config.Security at this node (--cert, --allow, --secret-file), or remove it at the other one."})
 		case node.NotePlainBeacon:
 			r.add(Problem, Finding{Code: findPlainBeacon, Peer: t.Peer,
 				Text: fmt.Sprintf("Peer %s at %s uses no security, and this node does (CURVE): they do not meet.",
 					t.Peer.String()[:6], t.Info),
-				Advice: "Set Config.Security at the other node (--cert, --allow, --secret-file), or remove it at this one."})
+				Advice: r.adviceOn(mismatch.Plain, "Set Config.Security at the other node (--cert, --allow, --secret-file), or remove it at this one.")})
 		case noteStaleAllow, noteStaleKnown:
 			if r.Time.Sub(t.Last) > 3*keyringInterval {
 				continue // the file can be read again
@@ -252,7 +247,8 @@ func (r *Report) checkNames() {
 	byName := map[string][]string{r.Name: {"this node"}}
 	names := []string{r.Name}
 	for _, p := range r.Peers {
-		if p.Name == "" || p.State == stateRefused {
+		isMembersName := p.Member != "" && p.Name == p.Member // It means all nodes of the member.
+		if p.Name == "" || p.State == stateRefused || isMembersName {
 			continue
 		}
 		if byName[p.Name] == nil {
@@ -296,10 +292,14 @@ func (r *Report) checkStatics() {
 		case cause == "":
 			continue
 		}
-		r.add(Problem, Finding{Code: findStatic,
-			Text: fmt.Sprintf("No peer is connected at %s, which this node was told to dial: %s.", s.Endpoint, cause),
-			Advice: "Check the host, the port (the TCP port of the inbox, not the UDP port of beacons), that the node runs, and that no firewall blocks it. " +
-				"This node keeps dialing, so you need not restart it."})
+		advice := "Check the host, the port (the TCP port of the inbox, not the UDP port of beacons), that the node runs, and that no firewall blocks it. " +
+			"This node keeps dialing, so you need not restart it."
+		if kind := r.mismatchOf(ID{}, &s.DialReport); kind != "" {
+			cause = r.setup.Reason(kind)
+			advice = r.setup.Advice(kind)
+		}
+		r.add(Problem, Finding{Code: findStatic, Advice: advice,
+			Text: fmt.Sprintf("No peer is connected at %s, which this node was told to dial: %s.", s.Endpoint, cause)})
 	}
 }
 
@@ -312,9 +312,13 @@ func (r *Report) checkHubs() {
 		if cause == "" {
 			cause = "no answer for " + r.Uptime.Round(slowAnswer/10).String()
 		}
-		r.add(Problem, Finding{Code: findHub,
-			Text:   fmt.Sprintf("The gossip hub at %s is not connected: %s.", h.Endpoint, cause),
-			Advice: "Check the host, the port, that the hub runs, and that no firewall blocks it. This node keeps dialing, so you need not restart it."})
+		advice := "Check the host, the port, that the hub runs, and that no firewall blocks it. This node keeps dialing, so you need not restart it."
+		if kind := r.setup.OfDial(cause); kind != "" {
+			cause = r.setup.Reason(kind)
+			advice = r.setup.Advice(kind)
+		}
+		r.add(Problem, Finding{Code: findHub, Advice: advice,
+			Text: fmt.Sprintf("The gossip hub at %s is not connected: %s.", h.Endpoint, cause)})
 	}
 }
 
@@ -343,7 +347,7 @@ func (r *Report) checkInbox() {
 	if in.Mechanism > 0 && !r.has(findMechanism) {
 		r.add(Warning, Finding{Code: findMechanism,
 			Text:   fmt.Sprintf("This node refused %d connections that used another security mechanism.", in.Mechanism),
-			Advice: "Nodes with and without security never meet. Set Config.Security at all of them, or at none."})
+			Advice: r.adviceOn(mismatch.Plain, "Nodes with and without security never meet. Set Config.Security at all of them, or at none.")})
 	}
 	if in.Full > 0 || in.AcceptErrors > 0 {
 		r.add(Warning, Finding{Code: findFull,

@@ -106,7 +106,7 @@ func securityFindings() []findingCase {
 			p := unmet(stateUnreachable)
 			p.fail(fmt.Errorf("%w: its key is not on the list", link.ErrUnauthorized))
 			r.Peers = append(r.Peers, p)
-		}, []string{"may not join", "not on the list", "keyring allow"}},
+		}, []string{"not on this node's list", "keyring allow"}},
 		{findOtherKey, Problem, func(r *Report) {
 			p := unmet(stateUnreachable)
 			p.fail(fmt.Errorf("%w: %w, K", link.ErrUnauthorized, errOtherKey))

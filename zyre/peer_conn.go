@@ -120,6 +120,7 @@ func (n *Node) dial(w *peerConn, k *dialRequest, eps []zre.Endpoint, key curve.K
 	case err != nil:
 		w.end()
 		delete(n.links, w.link)
+		n.noteFailedDial(w.peer, eps, err)
 		n.stepLocked(&node.Lost{Link: w.link, Refused: link.Refused(err), Why: err.Error(), Err: err})
 		n.signalChange() // see awaitEntry
 	default:

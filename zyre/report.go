@@ -1,6 +1,10 @@
 package zyre
 
-import "time"
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mismatch"
+)
 
 // Report describes why peers do or do not see each other, at one moment.
 // Node.Diagnose makes it, and zyre doctor prints it. Its JSON form is stable:
@@ -10,6 +14,7 @@ type Report struct {
 	Time      time.Time     `json:"time"`
 	ID        ID            `json:"id"`
 	Name      string        `json:"name"`
+	Member    string        `json:"member,omitempty"` // Identity.Name of this node
 	Cluster   string        `json:"cluster,omitempty"`
 	Uptime    time.Duration `json:"uptime_ns"`
 	Endpoints []string      `json:"endpoints"`
@@ -28,6 +33,8 @@ type Report struct {
 	// Troubles are the last 64 different problems that the node noted, the
 	// latest first. The same text about the same peer is one of them.
 	Troubles []Trouble `json:"troubles"`
+
+	setup mismatch.Setup
 }
 
 // Finding is a conclusion, and what to do about it.
@@ -108,6 +115,8 @@ type AddressReport struct {
 type PeerReport struct {
 	ID   ID     `json:"id"`
 	Name string `json:"name"`
+	// Member is Identity.Name of a peer that has entered.
+	Member string `json:"member,omitempty"`
 	// State is READY, EVASIVE or SILENT for a peer that has entered. Otherwise,
 	// it is
 	//

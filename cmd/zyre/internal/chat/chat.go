@@ -93,6 +93,7 @@ func runChat(cmd *cobra.Command, flags *cli.MeshFlags, wait time.Duration, lines
 		present: map[zyre.ID]*chatPeer{}, unread: map[string]int{}, whispersFrom: map[zyre.ID]int{},
 		out: cli.NewPrinter(cmd.OutOrStdout(), flags.JSON), errs: cmd.ErrOrStderr(),
 	}
+	c.out.TrackKeys(node)
 	c.files = chatFiles{node: node, inbox: opt.Inbox, events: files.NewTransferEvents(), options: opt, arrived: map[string]bool{}}
 	c.files.options.Logger, c.files.options.Notify = cfg.Logger, c.files.events.Notify
 	if t, ok := scr.(interface{ completeWith(completer) }); ok {
@@ -101,6 +102,7 @@ func runChat(cmd *cobra.Command, flags *cli.MeshFlags, wait time.Duration, lines
 	}
 	report := zrelog.Attach(node, flags.Reports())
 	defer report.Close()
+	defer flags.ExplainSolitude(node, scr.logs())()
 	if opt.Inbox != "" {
 		err = c.files.attach()
 	}

@@ -48,6 +48,29 @@ func WriteTable(w io.Writer, rows [][]string, long ...int) error {
 	return err
 }
 
+// WithColumn inserts a column at index i into a table whose first row has the heads, unless all
+// its cells are empty.
+func WithColumn(rows [][]string, i int, head string, cells []string) [][]string {
+	if !slices.ContainsFunc(cells, func(cell string) bool { return cell != "" }) {
+		return rows
+	}
+	wider := [][]string{slices.Insert(slices.Clone(rows[0]), i, head)}
+	for k, cell := range cells {
+		wider = append(wider, slices.Insert(slices.Clone(rows[k+1]), i, Cell(cell)))
+	}
+	return wider
+}
+
+// ColumnsOf returns the indexes of the heads that are among wanted.
+func ColumnsOf(heads []string, wanted ...string) (indexes []int) {
+	for i, head := range heads {
+		if slices.Contains(wanted, head) {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
 // gap separates the columns of a table.
 const gap = "  "
 

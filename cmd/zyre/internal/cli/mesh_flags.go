@@ -32,6 +32,9 @@ const BriefHeader = "X-BRIEF"
 type MeshFlags struct {
 	logger *slog.Logger // of the node that WithNode has started
 
+	// ShowHint shows the lines of ExplainSolitude, for a command that has its own place for them.
+	ShowHint func(lines []string)
+
 	Delivers     bool // WithNode ends with Deliver instead of Leave
 	Name         string
 	idFile       string

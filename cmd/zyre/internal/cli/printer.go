@@ -13,6 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/safetext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -24,6 +25,8 @@ type Printer struct {
 	W    *sharedBuffer
 	JSON bool
 	Now  func() time.Time
+
+	keys *eventKeys // nil without security
 }
 
 // NewPrinter returns a printer of text, or of JSON objects.
@@ -95,17 +98,25 @@ func (p *Printer) Ready(node *zyre.Node) {
 	if all := node.Endpoints(); len(all) > 0 {
 		endpoint = all[0]
 	}
-	p.Object(JSONEvent{Type: "READY", Peer: node.ID().String(), Name: node.Name(), Endpoint: &endpoint})
+	self := ProofOf(node, access.Of(node).Self().Key)
+	p.Object(JSONEvent{Type: "READY", Peer: node.ID().String(), Name: node.Name(), Endpoint: &endpoint, Proof: self})
 	p.Linef("%s %-7s %s %s", p.Clock(), "READY", NameWithID(node.Name(), node.ID()), endpoint)
 }
 
 // Event prints one event.
 func (p *Printer) Event(ev *zyre.Event) {
+	p.Track(ev)
 	if p.JSON {
-		p.Object(jsonOf(ev))
+		j := jsonOf(ev)
+		j.Proof = p.ProofOf(ev.Peer)
+		p.Object(j)
 		return
 	}
-	p.Linef("%s %-7s %s%s", p.Clock(), ev.Kind, NameWithID(ev.Name, ev.Peer), detail(ev))
+	who := NameWithID(ev.Name, ev.Peer)
+	if ev.Kind == zyre.Enter {
+		who += p.ProofOf(ev.Peer).Remark()
+	}
+	p.Linef("%s %-7s %s%s", p.Clock(), ev.Kind, who, detail(ev))
 }
 
 // Clock returns the time of day for the start of a line.
@@ -149,6 +160,7 @@ type JSONEvent struct {
 	Frames64 *[][]byte          `json:"frames64,omitempty"`
 	Reason   string             `json:"reason,omitempty"`
 	Lost     int                `json:"lost,omitempty"`
+	Proof
 }
 
 func jsonOf(ev *zyre.Event) JSONEvent {

@@ -33,15 +33,18 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	report := zrelog.Attach(node, f.Reports())
 	defer report.Close()
 	out := NewPrinter(cmd.OutOrStdout(), f.JSON)
+	out.TrackKeys(node)
 	if f.JSON {
 		out.Ready(node)
 	}
+	explained := f.ExplainSolitude(node, cmd.ErrOrStderr())
 	if err = out.Flush(); err == nil {
 		err = work(ctx, node, out)
 	}
 	if flushed := out.Flush(); !errors.Is(err, flushed) {
 		err = errors.Join(err, flushed)
 	}
+	explained()
 	if f.Delivers {
 		return errors.Join(err, Deliver(cmd, node))
 	}
@@ -71,6 +74,7 @@ func followBatch(ctx context.Context, node *zyre.Node, out *Printer, buf []zyre.
 	}
 	defer clear(buf[:n]) // frees the frames
 	for i := range buf[:n] {
+		out.Track(&buf[i])
 		if err = see(&buf[i]); err != nil {
 			break
 		}

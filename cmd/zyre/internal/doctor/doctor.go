@@ -24,6 +24,7 @@ var askForViews = map[string]string{peerview.Header: peerview.Format}
 // New returns the command "doctor".
 func New() *cobra.Command {
 	flags := cli.MeshFlags{Brief: true, ExtraHeaders: askForViews}
+	flags.ShowHint = func([]string) {} // The findings say more.
 	var wait time.Duration
 	var check bool
 	cmd := &cobra.Command{
@@ -136,7 +137,7 @@ func writeReport(out *cli.Printer, r *zyre.Report, colors cli.Palette) error {
 		}
 	}
 	out.Linef("Looked for %s as %s: %s, %s heard.", cli.FormatDuration(r.Uptime),
-		cli.NameWithID(r.Name, r.ID), counted(met, "peer met", "peers met"), counted(int(r.Beacon.Heard), "beacon", "beacons"))
+		cli.NameWithID(r.Name, r.ID)+cli.OfMember(r.Name, r.Member), counted(met, "peer met", "peers met"), counted(int(r.Beacon.Heard), "beacon", "beacons"))
 	if len(r.Findings) == 0 {
 		out.Linef("Nothing is wrong as far as this node can see.")
 	}
@@ -147,10 +148,11 @@ func writeReport(out *cli.Printer, r *zyre.Report, colors cli.Palette) error {
 			out.Paragraph("  ", cli.Escape(f.Advice))
 		}
 	}
+	peers := peerTable(r)
 	for _, table := range []struct {
 		rows [][]string
 		long []int // columns that can be cut
-	}{{interfaceTable(r), nil}, {peerTable(r), []int{1, 5}}, {staticTable(r), nil}, {hubTable(r), nil}} {
+	}{{interfaceTable(r), nil}, {peers, cli.ColumnsOf(peers[0], "NAME", "MEMBER", "HEARD AT")}, {staticTable(r), nil}, {hubTable(r), nil}} {
 		if len(table.rows) == 1 {
 			continue // the heads alone
 		}
@@ -197,7 +199,11 @@ func peerTable(r *zyre.Report) [][]string {
 			rows[i] = rows[i][:last]
 		}
 	}
-	return rows
+	members := make([]string, len(r.Peers))
+	for i, p := range r.Peers {
+		members[i] = cli.Escape(p.Member)
+	}
+	return cli.WithColumn(rows, 2, "MEMBER", members)
 }
 
 func staticTable(r *zyre.Report) [][]string {

@@ -30,7 +30,10 @@ With --on, run COMMAND for each event of a kind, one after the other: enter,
 exit, join, leave, whisper, shout, leader, evasive or silent. Its environment
 has ZYRE_TYPE, ZYRE_PEER, ZYRE_PEER_NAME, ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON
 and ZYRE_TEXT, which is up to 64 KiB of a message's first frame, without zero
-bytes. Standard input has that frame byte for byte.`,
+bytes. Standard input has that frame byte for byte.
+
+ZYRE_PEER and ZYRE_PEER_NAME are claims. ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and
+ZYRE_PEER_ROLES have what the peer has proved, and are otherwise empty.`,
 		Example: `  zyre listen --group CHAT
   zyre listen --for 5s --json
   zyre listen --group ALARM --count 1   # wait for one event
@@ -69,7 +72,7 @@ bytes. Standard input has that frame byte for byte.`,
 type listenEnd struct {
 	time  time.Duration
 	count int
-	react func(context.Context, *zyre.Event) error
+	react func(ctx context.Context, ev *zyre.Event, proof func() []string) error
 }
 
 func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
@@ -85,7 +88,8 @@ func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *cli.Pri
 	seen := 0
 	show := func(ev *zyre.Event) error {
 		out.Event(ev)
-		if err := errors.Join(out.Flush(), until.react(ctx, ev)); err != nil {
+		proof := func() []string { return cli.PeerVariables(node, out.KeyOf(ev.Peer)) }
+		if err := errors.Join(out.Flush(), until.react(ctx, ev, proof)); err != nil {
 			return err
 		}
 		if seen++; seen == until.count {

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,7 +24,8 @@ func NewPeers() *cobra.Command {
 		Use:   "peers",
 		Short: "List the peers of the mesh",
 		Long: `Join the mesh, wait --wait for peers to be heard, and print a table of them.
-RTT is the round trip of the last PING or of the handshake.`,
+RTT is the round trip of the last PING or of the handshake. NAME is a claim.
+MEMBER and ROLES are what the roster or keyring says of the peer's key.`,
 		Example: `  zyre peers
   zyre peers --wait 500ms --interface lo
   zyre peers --json | jq -r 'select(.type == "PEER").name'`,
@@ -42,7 +45,7 @@ RTT is the round trip of the last PING or of the handshake.`,
 				peers := node.Peers()
 				if out.JSON {
 					for _, p := range peers {
-						out.Object(jsonPeerOf(p))
+						out.Object(jsonPeerOf(p, cli.PeerProof(node, p)))
 					}
 					return nil
 				}
@@ -54,7 +57,7 @@ RTT is the round trip of the last PING or of the handshake.`,
 					out.Linef("No peer was heard within %v.", wait)
 					return nil
 				}
-				return writePeers(out.W, peers)
+				return writePeers(out.W, node, peers)
 			})
 		},
 	}
@@ -64,12 +67,20 @@ RTT is the round trip of the last PING or of the handshake.`,
 }
 
 // writePeers prints the table.
-func writePeers(w io.Writer, peers []zyre.Peer) error {
+func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 	rows := [][]string{{"ID", "NAME", "ENDPOINT", "GROUPS", "HEADERS", "STATE", "RTT"}}
+	var members, roles []string
 	for _, p := range peers {
+		proof := cli.PeerProof(node, p)
+		members = append(members, cli.Escape(proof.Member))
+		roles = append(roles, cli.Escape(strings.Join(proof.Roles, ",")))
 		headers := make([]string, 0, len(p.Headers))
 		for _, k := range slices.Sorted(maps.Keys(p.Headers)) {
-			headers = append(headers, cli.Escape(k)+"="+cli.Escape(p.Headers[k]))
+			// A member's name says more than the headers that every member has.
+			isImplied := proof.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader)
+			if !isImplied {
+				headers = append(headers, cli.Escape(k)+"="+cli.Escape(p.Headers[k]))
+			}
 		}
 		rtt := "-"
 		if p.RTT > 0 {
@@ -79,7 +90,9 @@ func writePeers(w io.Writer, peers []zyre.Peer) error {
 			cli.Escape(p.Endpoint), cli.Cell(cli.Escape(strings.Join(cli.TalkGroups(p.Groups), " "))),
 			cli.Cell(strings.Join(headers, " ")), cli.StateWord(p.State), rtt})
 	}
-	return cli.WriteTable(w, rows, 1, 3, 4)
+	rows = cli.WithColumn(rows, 2, "ROLES", roles)
+	rows = cli.WithColumn(rows, 2, "MEMBER", members)
+	return cli.WriteTable(w, rows, cli.ColumnsOf(rows[0], "NAME", "MEMBER", "ROLES", "GROUPS", "HEADERS")...)
 }
 
 type jsonPeer struct {
@@ -91,12 +104,13 @@ type jsonPeer struct {
 	Groups   []string          `json:"groups"`
 	State    string            `json:"state"`
 	RTT      int64             `json:"rtt_us"`
+	cli.Proof
 }
 
-func jsonPeerOf(p zyre.Peer) jsonPeer {
+func jsonPeerOf(p zyre.Peer, proof cli.Proof) jsonPeer {
 	j := jsonPeer{
 		Type: "PEER", Peer: p.ID.String(), Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint,
-		Groups: p.Groups, State: cli.StateWord(p.State), RTT: p.RTT.Microseconds(),
+		Groups: p.Groups, State: cli.StateWord(p.State), RTT: p.RTT.Microseconds(), Proof: proof,
 	}
 	if j.Headers == nil {
 		j.Headers = map[string]string{}

@@ -172,7 +172,8 @@ func (p *pinger) pong(ev *zyre.Event, rtt time.Duration) {
 		Peer string `json:"peer"`
 		Name string `json:"name"`
 		RTT  int64  `json:"rtt_us"`
-	}{"PONG", ev.Peer.String(), ev.Name, rtt.Microseconds()})
+		cli.Proof
+	}{"PONG", ev.Peer.String(), ev.Name, rtt.Microseconds(), p.out.ProofOf(ev.Peer)})
 	p.out.Linef("%s %-7s %s answered in %s", p.out.Clock(), "PONG", cli.NameWithID(ev.Name, ev.Peer), cli.FormatDuration(rtt))
 }
 

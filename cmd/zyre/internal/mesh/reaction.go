@@ -40,7 +40,8 @@ func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
 	return r, nil
 }
 
-func (r *reaction) run(ctx context.Context, ev *zyre.Event) error {
+// run runs the command for an event of its kinds. proof returns the variables about the peer's key.
+func (r *reaction) run(ctx context.Context, ev *zyre.Event, proof func() []string) error {
 	if !slices.Contains(r.kinds, ev.Kind) {
 		return nil
 	}
@@ -50,7 +51,7 @@ func (r *reaction) run(ctx context.Context, ev *zyre.Event) error {
 	}
 	err := r.commands.Run(ctx, &execute.Command{
 		Args:   r.args,
-		Env:    environment(ev),
+		Env:    append(environment(ev), proof()...),
 		Stdin:  bytes.NewReader(input),
 		Stdout: r.cmd.OutOrStdout(),
 		Stderr: r.cmd.ErrOrStderr(),

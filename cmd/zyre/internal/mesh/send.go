@@ -48,7 +48,7 @@ and top, are left out.`,
 						failures = append(failures, err)
 						continue
 					}
-					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, ""})
+					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, "", cli.PeerProof(node, peer)})
 				}
 				return errors.Join(failures...)
 			})
@@ -95,7 +95,7 @@ alone sends what standard input holds, byte for byte.`,
 					return err
 				}
 				for _, m := range members {
-					out.Object(jsonSent{"SENT", m.ID.String(), m.Name, group})
+					out.Object(jsonSent{"SENT", m.ID.String(), m.Name, group, cli.PeerProof(node, m)})
 				}
 				return nil
 			})
@@ -113,6 +113,7 @@ type jsonSent struct {
 	Peer  string `json:"peer"`
 	Name  string `json:"name"`
 	Group string `json:"group,omitempty"`
+	cli.Proof
 }
 
 // content returns the message that words ask for.

@@ -27,8 +27,8 @@ is queued to it, and what it sends to this node: its whispers, and the shouts in
 every --group.
 
 Keys: arrows choose a peer, Enter shows all of it; s chooses what to sort by, r
-reverses; / filters by name, ID, endpoint, group or header; space stops the
-picture; q leaves.
+reverses; / filters by name, member, role, ID, endpoint, group or header; space
+stops the picture; q leaves.
 
 When standard output is no terminal, or with --json, a table or an object a
 peer is printed each --every, --count times.`,
@@ -48,32 +48,43 @@ peer is printed each --every, --count times.`,
 			if onTerminal && !cmd.Flags().Changed("log-level") {
 				flags.LogLevel = "off" // log lines would spoil the screen
 			}
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-				m, err := service.Attach(node, service.Options{})
-				if err != nil {
-					return err
-				}
-				defer func() { _ = m.Close(context.WithoutCancel(ctx)) }() // it offers nothing
-				t := newTopMeter(node, time.Now())
-				asking := make(chan struct{})
-				defer func() { <-asking }()
-				ctx, cancel := context.WithCancel(ctx)
-				defer cancel()
-				go func() {
-					defer close(asking)
-					t.askServices(ctx, m)
-				}()
-				if onTerminal && count == 0 {
-					return watchTop(ctx, cmd, t, every)
-				}
-				return printTop(ctx, t, out, every, count)
-			})
+			return runTop(cmd, &flags, onTerminal && count == 0, every, count)
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between two updates")
 	cmd.Flags().IntVar(&count, "count", 0, "end after this `number` of tables (default: never)")
 	flags.Add(cmd)
 	return cmd
+}
+
+// runTop joins the mesh, and shows the live page or prints tables.
+func runTop(cmd *cobra.Command, flags *cli.MeshFlags, hasPage bool, every time.Duration, count int) error {
+	var hint keptHint
+	if hasPage { // The page shows the hint, and standard error gets it afterwards.
+		flags.ShowHint = hint.set
+		defer func() { cli.WriteHint(cmd.ErrOrStderr(), hint.get()) }()
+	}
+	return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+		m, err := service.Attach(node, service.Options{})
+		if err != nil {
+			return err
+		}
+		defer func() { _ = m.Close(context.WithoutCancel(ctx)) }() // it offers nothing
+		t := newTopMeter(node, time.Now())
+		t.hint = &hint
+		asking := make(chan struct{})
+		defer func() { <-asking }()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		go func() {
+			defer close(asking)
+			t.askServices(ctx, m)
+		}()
+		if hasPage {
+			return watchTop(ctx, cmd, t, every)
+		}
+		return printTop(ctx, t, out, every, count)
+	})
 }
 
 // minTopInterval is the shortest time between two samples.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/calls"
@@ -19,6 +20,7 @@ import (
 // topMeter takes the measurements of top. Its methods are safe for concurrent use.
 type topMeter struct {
 	node *zyre.Node
+	hint *keptHint // may be nil
 
 	mu       sync.Mutex
 	received map[zyre.ID]topTraffic     // since they entered
@@ -62,6 +64,18 @@ func newTopMeter(node *zyre.Node, now time.Time) *topMeter {
 	return &topMeter{node: node, received: map[zyre.ID]topTraffic{}, last: topSample{at: now, stats: node.Stats()}}
 }
 
+// keptHint has the lines that say why the node is alone. A nil keptHint has none.
+type keptHint struct{ lines atomic.Pointer[[]string] }
+
+func (h *keptHint) set(lines []string) { h.lines.Store(&lines) }
+
+func (h *keptHint) get() []string {
+	if h == nil || h.lines.Load() == nil {
+		return nil
+	}
+	return *h.lines.Load()
+}
+
 // count receives the node's events until ctx ends.
 func (t *topMeter) count(ctx context.Context) {
 	buf := make([]zyre.Event, 256)
@@ -102,11 +116,13 @@ type topSnapshot struct {
 	received float64
 	beacons  float64
 	peers    []topPeer
+	hint     []string
 }
 
 // topPeer is one row.
 type topPeer struct {
 	zyre.Peer
+	proof    cli.Proof
 	silence  time.Duration // since it was heard
 	messages float64       // a second, to us
 	bytes    float64
@@ -123,12 +139,12 @@ func (t *topMeter) measure(now time.Time) *topSnapshot {
 	l := &topSnapshot{
 		at: now, name: cli.NameWithID(t.node.Name(), t.node.ID()), stats: stats,
 		sent: per(stats.Sent, t.last.stats.Sent), received: per(stats.Received, t.last.stats.Received),
-		beacons: per(stats.Beacons, t.last.stats.Beacons),
+		beacons: per(stats.Beacons, t.last.stats.Beacons), hint: t.hint.get(),
 	}
 	for _, p := range peers {
 		said, before := t.received[p.ID], t.last.received[p.ID]
 		l.peers = append(l.peers, topPeer{
-			Peer: p, silence: max(0, now.Sub(p.LastSeen)),
+			Peer: p, proof: cli.PeerProof(t.node, p), silence: max(0, now.Sub(p.LastSeen)),
 			messages: per(said.messages, before.messages), bytes: per(said.bytes, before.bytes),
 			services: t.services[p.ID.String()],
 		})
@@ -168,6 +184,9 @@ func (l *topSnapshot) arrange(order topOrder, reverse bool, filter string) []top
 
 func (p *topPeer) has(text string) bool {
 	in := func(s string) bool { return strings.Contains(strings.ToLower(s), text) }
+	if in(p.proof.Member) || slices.ContainsFunc(p.proof.Roles, in) {
+		return true
+	}
 	if in(p.Name) || in(p.ID.String()) || in(p.Endpoint) || in(cli.StateWord(p.State)) || in(topStates[p.State]) || slices.ContainsFunc(p.Groups, in) {
 		return true
 	}
@@ -192,16 +211,13 @@ func (l *topSnapshot) print(out *cli.Printer) error {
 				Bytes    float64 `json:"bytes_per_s"`
 
 				Services []calls.Offered `json:"services,omitempty"`
-			}{jsonPeerOf(rows[i].Peer), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
+			}{jsonPeerOf(rows[i].Peer, rows[i].proof), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
 		}
 		return nil
 	}
 	out.Linef("%s  %s", out.Clock(), l.summary())
-	table := [][]string{topHeads}
-	for i := range rows {
-		table = append(table, rows[i].cells())
-	}
-	if err := cli.WriteTable(out.W, table, 0, len(topHeads)-1); err != nil {
+	table := topTable(rows)
+	if err := cli.WriteTable(out.W, table, cli.ColumnsOf(table[0], "NAME", "MEMBER", "GROUPS")...); err != nil {
 		return err
 	}
 	for i := range rows {
@@ -219,6 +235,17 @@ func (l *topSnapshot) summary() string {
 }
 
 var topHeads = []string{"NAME", "ID", "STATE", "RTT", "SILENCE", "MSG/S", "BYTES/S", "QUEUE", "GROUPS"}
+
+// topTable returns the heads, and a row for each peer.
+func topTable(peers []topPeer) [][]string {
+	table := [][]string{topHeads}
+	members := make([]string, len(peers))
+	for i := range peers {
+		table = append(table, peers[i].cells())
+		members[i] = cli.Escape(peers[i].proof.Member)
+	}
+	return cli.WithColumn(table, 1, "MEMBER", members)
+}
 
 // topStates are the words of the live page.
 var topStates = map[zyre.PeerState]string{zyre.Ready: "connected", zyre.Evasive: "quiet", zyre.Silent: "not answering"}

@@ -130,32 +130,11 @@ func (m *topModel) key(msg tea.KeyPressMsg) (cmd tea.Cmd) {
 func (m *topModel) layout() {
 	chosen, had := m.chosen()
 	m.rows = m.snapshot.arrange(topOrders[m.order], m.reverse, m.filter.Value())
-	widths := make([]int, len(topHeads))
-	for i, h := range topHeads {
-		widths[i] = len(h)
-	}
+	cells := topTable(m.rows)
+	columns := fitColumns(cells, m.width)
 	rows := make([]table.Row, len(m.rows))
-	for i := range m.rows {
-		rows[i] = m.rows[i].cells()
-		for c, text := range rows[i] {
-			widths[c] = max(widths[c], lipgloss.Width(text))
-		}
-	}
-	const most = 24 // for a name
-	widths[0] = min(widths[0], most)
-	last := len(widths) - 1
-	left := m.width
-	for _, w := range widths[:last] {
-		left -= w + 2
-	}
-	const least = 8 // for groups
-	if short := least + 2 - left; short > 0 {
-		widths[0] = max(least, widths[0]-short)
-	}
-	widths[last] = max(least, left-2)
-	columns := make([]table.Column, len(topHeads))
-	for i, h := range topHeads {
-		columns[i] = table.Column{Title: h, Width: widths[i]}
+	for i := range rows {
+		rows[i] = cells[i+1]
 	}
 	m.table.SetRows(nil) // while columns change
 	m.table.SetColumns(columns)
@@ -168,6 +147,34 @@ func (m *topModel) layout() {
 	m.table.SetHeight(max(2, m.height-3-len(m.details())))
 }
 
+// fitColumns returns the columns of a table, whose first row has the heads, for a screen of that
+// width. Names give way to groups, which get the rest.
+func fitColumns(cells [][]string, width int) []table.Column {
+	const most, least, padding = 24, 8, 2
+	columns := make([]table.Column, len(cells[0]))
+	for _, row := range cells {
+		for c, text := range row {
+			columns[c] = table.Column{Title: cells[0][c], Width: max(columns[c].Width, lipgloss.Width(text))}
+		}
+	}
+	names := cli.ColumnsOf(cells[0], "NAME", "MEMBER")
+	for _, c := range names {
+		columns[c].Width = min(columns[c].Width, most)
+	}
+	last := len(columns) - 1
+	left := width - padding
+	for _, c := range columns[:last] {
+		left -= c.Width + padding
+	}
+	for _, c := range names {
+		cut := max(0, min(least-left, columns[c].Width-least))
+		columns[c].Width -= cut
+		left += cut
+	}
+	columns[last].Width = max(least, left)
+	return columns
+}
+
 func (m *topModel) chosen() (zyre.ID, bool) {
 	if i := m.table.Cursor(); i >= 0 && i < len(m.rows) {
 		return m.rows[i].ID, true
@@ -175,8 +182,12 @@ func (m *topModel) chosen() (zyre.ID, bool) {
 	return zyre.ID{}, false
 }
 
-// details returns the lines about the chosen peer, if the user wants them.
+// details returns the lines about the chosen peer, if the user wants them. Without peers, it
+// returns why there are none.
 func (m *topModel) details() []string {
+	if len(m.snapshot.peers) == 0 && m.snapshot.hint != nil {
+		return cli.Wrap(strings.Join(m.snapshot.hint, " "), m.width)
+	}
 	id, ok := m.chosen()
 	if !m.detail || !ok {
 		return nil
@@ -185,7 +196,7 @@ func (m *topModel) details() []string {
 	p := &m.rows[i]
 	lines := []string{
 		"",
-		m.color.Name(cli.Escape(p.Name)) + " " + p.ID.String() + " " + cli.Escape(p.Endpoint),
+		m.color.Name(cli.Escape(p.Name)) + " " + p.ID.String() + p.proof.Remark() + " " + cli.Escape(p.Endpoint),
 		"groups: " + cli.Cell(cli.GroupList(cli.TalkGroups(p.Groups))),
 	}
 	lines = append(lines, p.serviceLines()...)

@@ -140,6 +140,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	if err != nil {
 		return err
 	}
+	defer flags.ExplainSolitude(col.Node(), cmd.ErrOrStderr())()
 	if web != "" {
 		shown.SetCollector(col.Node().ID())
 		if err := offers.attach(col.Node()); err != nil {

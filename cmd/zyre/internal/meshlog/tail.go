@@ -102,6 +102,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		}
 		return err
 	}
+	defer flags.ExplainSolitude(c.Node(), cmd.ErrOrStderr())()
 	if flags.JSON {
 		sink.out.Ready(c.Node())
 	} else {

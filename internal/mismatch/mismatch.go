@@ -1,0 +1,123 @@
+// Package mismatch names the ways in which the security of two nodes keeps them apart, and what
+// to do about each. A node records them among its troubles. Node.Diagnose and the commands tell
+// them in the same words.
+package mismatch
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// Kind is one way. Its value is the text of a trouble.
+type Kind string
+
+// The kinds.
+const (
+	OtherPassphrase Kind = "peer refused: its passphrase differs"
+	TheirPassphrase Kind = "peer refused: it uses a passphrase, and this node has none"
+	OurPassphrase   Kind = "peer refused: it uses no passphrase"
+	OtherKey        Kind = "peer refused: known with another key"
+	Unlisted        Kind = "peer refused: its key is not listed"
+	Refused         Kind = "the peer refuses this node"
+	Secure          Kind = node.NoteSecureBeacon
+	Plain           Kind = node.NotePlainBeacon
+)
+
+// Kinds has all kinds. A peer can show several, of which the first says the most.
+var Kinds = []Kind{OtherPassphrase, TheirPassphrase, OurPassphrase, OtherKey, Unlisted, Refused, Secure, Plain}
+
+// Setup is the security of this node.
+type Setup struct {
+	Secure     bool
+	Passphrase bool
+	Roster     bool
+}
+
+// SetupOf returns the setup of a node with that guard, which may be nil.
+func SetupOf(g *access.Guard, hasPassphrase bool) Setup {
+	return Setup{Secure: g != nil, Passphrase: hasPassphrase, Roster: g.Policy().IsRoster()}
+}
+
+// OfDial returns the kind that the text of a failed dial shows, or "". Gossip keeps only the text
+// of its errors.
+func (s Setup) OfDial(failure string) Kind {
+	refusal := strings.TrimSuffix((&link.PeerError{}).Error(), `""`)
+	switch {
+	case strings.Contains(failure, refusal):
+		return Refused
+	case !strings.Contains(failure, link.ErrMechanism.Error()):
+		return ""
+	case s.Secure:
+		return Plain
+	}
+	return Secure
+}
+
+// OfTrouble returns the kind of a trouble, or "".
+func (s Setup) OfTrouble(text, info string) Kind {
+	if slices.Contains(Kinds, Kind(text)) {
+		return Kind(text)
+	}
+	return s.OfDial(info)
+}
+
+// Reason returns a clause that says why this node and the other side do not meet.
+func (s Setup) Reason(k Kind) string {
+	switch {
+	case k == OtherPassphrase:
+		return "the passphrase differs"
+	case k == TheirPassphrase:
+		return "the other side uses a passphrase, and this node does not"
+	case k == OurPassphrase:
+		return "this node uses a passphrase, and the other side does not"
+	case k == OtherKey:
+		return "the ID of the other side is known with another key"
+	case k == Unlisted && s.Roster:
+		return "the key of the other side is not in this node's roster"
+	case k == Unlisted:
+		return "the key of the other side is not on this node's list"
+	case k == Refused && s.Passphrase:
+		return "the other side refuses this node: its passphrase differs, or it accepts only listed keys"
+	case k == Refused:
+		return "the other side refuses this node's key"
+	case k == Secure:
+		return "the other side is secure, and this node is not"
+	}
+	return "this node is secure, and the other side is not"
+}
+
+// Advice returns sentences that say what to do.
+func (s Setup) Advice(k Kind) string {
+	if advice := rosterAdvice[k]; s.Roster && advice != "" {
+		return advice
+	}
+	if k == Refused && s.Passphrase {
+		return "Give both the same passphrase (--secret-file), or use the keys or the roster that the other side uses."
+	}
+	return flagAdvice[k]
+}
+
+var flagAdvice = map[Kind]string{
+	OtherPassphrase: "Give all nodes a copy of the same file (--secret-file).",
+	TheirPassphrase: "Give this node the same passphrase (--secret-file).",
+	OurPassphrase:   "Give the other side the same passphrase (--secret-file), or use its keys or its roster here.",
+	OtherKey:        "If it has a new key, remove its line from the file of known peers (--known).",
+	Unlisted:        "To let it join, add its key to the list (zyre keyring allow).",
+	Refused:         "Add this node's key to the list there (zyre keyring allow). If it has a roster, get an invitation (zyre roster join).",
+	Secure:          "Join its roster (zyre roster join), or give this node the same flags (--roster, --secret-file, or --cert and --allow).",
+	Plain:           "Give the other side the same flags (--secret-file, or --cert and --allow), or run this node without them.",
+}
+
+var rosterAdvice = map[Kind]string{
+	TheirPassphrase: "Invite that device (zyre roster invite), or give this node the same passphrase (--secret-file). " +
+		"An invitation under way looks the same, and needs nothing.",
+	Unlisted: "To let that device join, invite it (zyre roster invite). " +
+		"If it has joined lately, start a member that has the new roster, such as the owner.",
+	Refused: "This member was removed, or the other side has not heard of it yet. " +
+		"Start a member that has the new roster, such as the owner, or get a new invitation (zyre roster invite).",
+	Plain: "Invite that device (zyre roster invite), or run this node without its roster (--roster=).",
+}

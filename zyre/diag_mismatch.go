@@ -1,0 +1,113 @@
+package zyre
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mismatch"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const noteOtherMechanism = "the peer uses another security mechanism"
+
+// setup describes the security of the node.
+func (n *Node) setup() mismatch.Setup {
+	return mismatch.SetupOf(n.auth.guardOrNil(), n.auth != nil && n.auth.secret != nil)
+}
+
+// noteMismatch tells Diagnose that security keeps a peer out. The caller must hold mu.
+func (n *Node) noteMismatch(peer ID, kind mismatch.Kind, address string) {
+	n.diag.noted(n.clock.now(), []node.Note{{Peer: peer, Text: string(kind), Info: address}})
+}
+
+// noteRefusal records why this node has refused a handshake.
+func (n *Node) noteRefusal(c *link.Candidate, peer ID, err error) {
+	_, hasProof := c.Property(proofProperty)
+	hasSecret := n.auth.secret != nil
+	var kind mismatch.Kind
+	switch {
+	case errors.Is(err, errOtherKey):
+		kind = mismatch.OtherKey
+	case !errors.Is(err, errUnlisted) && !errors.Is(err, errNoProof):
+		return // Security.Authorize has its own reasons.
+	case hasProof && hasSecret:
+		kind = mismatch.OtherPassphrase
+	case hasProof:
+		kind = mismatch.TheirPassphrase
+	case n.auth.list == nil:
+		kind = mismatch.OurPassphrase
+	default:
+		kind = mismatch.Unlisted
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.noteMismatch(peer, kind, c.Remote.String())
+}
+
+// noteUnlisted records a beacon whose key this node would refuse. The caller must hold mu.
+func (n *Node) noteUnlisted(b *zre.Beacon, from netip.Addr) {
+	if b.Secure && b.Port != 0 && n.auth.refusesKey(b.Key) != nil {
+		n.noteMismatch(b.ID, mismatch.Unlisted, netip.AddrPortFrom(from.Unmap(), b.Port).String())
+	}
+}
+
+// noteFailedDial records a dial that has failed because of security. The caller must hold mu.
+func (n *Node) noteFailedDial(peer ID, eps []zre.Endpoint, err error) {
+	kind := n.setup().OfDial(err.Error())
+	// The dial of an unlisted key fails before it is sent, also long after its peer has gone. So
+	// only the first one shows that the peer is there.
+	isNoted := func(t trouble) bool { return t.note.Peer == peer && t.note.Text == string(mismatch.Unlisted) }
+	if errors.Is(err, errUnlisted) && !slices.ContainsFunc(n.diag.troubles, isNoted) {
+		kind = mismatch.Unlisted
+	}
+	switch {
+	case kind == "" || len(eps) == 0:
+	case kind == mismatch.Secure || kind == mismatch.Plain: // Their own texts speak of beacons.
+		n.noteMismatch(peer, noteOtherMechanism, eps[0].Local()+": "+err.Error())
+	default:
+		n.noteMismatch(peer, kind, eps[0].Local())
+	}
+}
+
+// mismatchOf returns the kind that says the most about a peer whose dial has failed, or "".
+func (r *Report) mismatchOf(peer ID, d *DialReport) mismatch.Kind {
+	kind := r.setup.OfDial(d.Error)
+	if errors.Is(d.cause, errUnlisted) || errors.Is(d.cause, link.ErrUnauthorized) {
+		kind = mismatch.Unlisted
+	}
+	if kind == "" {
+		return ""
+	}
+	for _, k := range mismatch.Kinds {
+		isNoted := slices.ContainsFunc(r.Troubles, func(t Trouble) bool { return t.Peer == peer && t.Text == string(k) })
+		if isNoted || k == kind {
+			return k
+		}
+	}
+	return kind
+}
+
+// unauthorized explains why this node and a peer refuse each other.
+func (r *Report) unauthorized(p *PeerReport, host string) {
+	kind := r.mismatchOf(p.ID, &p.DialReport)
+	f := Finding{Code: findUnauthorized, Peer: p.ID, Advice: r.setup.Advice(kind)}
+	f.Text = fmt.Sprintf("%s at %s does not meet this node: %s.", p.title(), host, r.setup.Reason(kind))
+	severity := Problem
+	hasPeers := slices.ContainsFunc(r.Peers, func(p PeerReport) bool { return p.ReachesUs && p.Reached })
+	if r.setup.Roster && hasPeers && kind == mismatch.TheirPassphrase {
+		severity = Remark // The nodes of an invitation use its code as their passphrase.
+	}
+	r.add(severity, f)
+}
+
+// adviceOn returns what to do about a mismatch with a roster, and otherwise the given advice.
+func (r *Report) adviceOn(kind mismatch.Kind, withoutRoster string) string {
+	if r.setup.Roster {
+		return r.setup.Advice(kind)
+	}
+	return withoutRoster
+}

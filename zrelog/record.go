@@ -70,6 +70,12 @@ const (
 	AttrPeerHash = "peerhash" // the hash of a peer whose ID is unknown
 )
 
+// The attributes that a collector with a roster or keyring adds. It takes them from no reporter.
+const (
+	AttrMember     = "nodemember" // the name that the key of Node has there
+	AttrPeerMember = "peermember" // Enter: the same for Peer, if the collector has met it
+)
+
 // When returns Time as a time in UTC, or the zero time if it is unknown.
 func (r *Record) When() time.Time {
 	if r.Time == 0 {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -39,6 +40,9 @@ type reporterConn struct {
 	from nodeRun         // the run that this connection reports for; zero before its first RECORD
 	name string          // the name of from.node
 	list []zrelog.Record // scratch
+
+	names      provedNames
+	waitsAgain time.Time // see awaitPeer
 }
 
 // accept handles the connection of a reporter.
@@ -51,7 +55,7 @@ func (c *Collector) accept(conn *link.Conn) {
 		conn.Close()
 		return
 	}
-	in := &reporterConn{c: c, conn: conn}
+	in := &reporterConn{c: c, conn: conn, names: provedNames{guard: access.Of(n), key: conn.PeerKey()}}
 	c.conns[in] = true
 	c.work.Add(1)
 	for _, prefix := range c.prefixes() {
@@ -110,6 +114,10 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 			c.closeWith(conn, err)
 			break
 		}
+		if r.Event == zrelog.Enter {
+			in.awaitPeer(r.Peer)
+		}
+		in.names.correct(r)
 		r.Received = at
 		bytes += len(frame)
 	}

@@ -106,7 +106,7 @@ func (m *member) forget(since int64) {
 		return
 	}
 	*m = member{
-		ID: m.ID, Name: m.Name, Title: m.Title, Collector: m.Collector, Host: m.Host, Address: m.Address, Groups: m.Groups, Reports: m.Reports,
+		ID: m.ID, Name: m.Name, Title: m.Title, Member: m.Member, Collector: m.Collector, Host: m.Host, Address: m.Address, Groups: m.Groups, Reports: m.Reports,
 		Is: story.Unknown, State: gone, Since: since, Part: -1, Known: m.Known,
 		Past: append(m.Past, stretch{From: since, Is: story.Unknown}),
 	}

@@ -148,7 +148,7 @@ func prime(snap *store.Snapshot) (changes []story.Change) {
 	return changes
 }
 
-// findAddresses adds to each Enter the endpoint of the node, and whether it is a collector.
+// findAddresses adds to each Enter the endpoint and member of the node, and whether it is a collector.
 func findAddresses(ctx context.Context, s store.Store, changes []story.Change, until time.Time) error {
 	known := map[zre.ID]story.Change{}
 	for i := range changes {
@@ -168,6 +168,7 @@ func findAddresses(ctx context.Context, s store.Store, changes []story.Change, u
 		}
 		c.Endpoint = known[c.Peer].Endpoint
 		c.Collector = known[c.Peer].Collector
+		c.PeerMember = known[c.Peer].PeerMember
 	}
 	return nil
 }

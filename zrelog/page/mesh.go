@@ -67,7 +67,8 @@ type member struct {
 	Past    []stretch   `json:"past"`                // periods in which it was not connected
 	Stays   int64       `json:"connected,omitempty"` // when it was connected
 
-	Title     string `json:"title"` // Name for people
+	Title     string `json:"title"`            // Name for people
+	Member    string `json:"member,omitempty"` // the name that its key proves
 	Collector bool   `json:"collector,omitempty"`
 	Known     int64  `json:"known"`            // Past says nothing of the time before this
 	Status    int64  `json:"status,omitempty"` // when it reported RTT and Queued
@@ -160,7 +161,7 @@ func memberOf(n *story.Node, since int64) member {
 	m := member{
 		ID: n.ID.String(), Name: n.Name, State: oldStates[n.State], Since: n.Since / 1e6, Groups: append([]string{}, n.Groups...), Leads: n.Leads,
 		Reports: n.Reports, Sees: n.Sees, SeenBy: n.Seen, Is: n.State, Of: n.Of, Host: n.Host, Part: n.Part, Past: stretches(n.Past, since), Stays: n.Came / 1e6,
-		Title: n.Title, Collector: n.Collector, Known: max(n.Known/1e6, since),
+		Title: n.Title, Member: n.Member, Collector: n.Collector, Known: max(n.Known/1e6, since),
 	}
 	if e, err := zre.ParseEndpoint(n.Endpoint); err == nil {
 		m.Address = net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port)))

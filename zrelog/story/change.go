@@ -29,6 +29,9 @@ type Change struct {
 	Collector bool  // Enter: Peer is a collector
 	Paused    int64 // if not 0, the collector did not run from this time until At
 	Started   bool  // the pause has ended with a new start of the collector
+
+	Member     string // the proved name of Node
+	PeerMember string // Enter: the proved name of Peer
 }
 
 // ChangeOf returns what a Story needs of r. Records of messages change nothing.
@@ -49,8 +52,10 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 		At: at, Node: r.Node, Name: r.Name, Run: r.Run, Peer: r.Peer, Event: r.Event, Level: r.Level, Group: r.Group, Text: r.Text,
 		Lost: whole(r.Attrs[zrelog.AttrLost]),
 	}
+	c.Member, _ = r.Attrs[zrelog.AttrMember].(string)
 	switch r.Event {
 	case zrelog.Enter:
+		c.PeerMember, _ = r.Attrs[zrelog.AttrPeerMember].(string)
 		c.Endpoint, _ = r.Attrs[zrelog.AttrEndpoint].(string)
 		headers, _ := r.Attrs[zrelog.AttrHeaders].(map[string]any)
 		c.Collector = headers[zrelog.Header] != nil

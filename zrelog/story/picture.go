@@ -29,6 +29,8 @@ type Node struct {
 	Title     string // Name for people: it tells that a node without a name is a collector
 	Collector bool
 	Known     int64 // from when its states are known
+
+	Member string // the name that its key has in the collector's roster or keyring
 }
 
 // Nodes returns all nodes except those of short visits, sorted by ID.
@@ -47,7 +49,7 @@ func (s *Story) Nodes() []Node {
 		out := Node{
 			ID: n.id, Name: n.name, Endpoint: n.endpoint, Host: hostOf(n.endpoint), State: n.state, Since: n.since, Came: n.came, Heard: n.heard,
 			Groups: slices.Sorted(maps.Keys(n.groups)), Leads: slices.Sorted(maps.Keys(n.leads)), Reports: n.reports, Seen: n.seen, Of: n.of,
-			Status: n.status, Past: n.past, Part: -1, Title: n.title(), Collector: n.collector, Known: n.known,
+			Status: n.status, Past: n.past, Part: -1, Title: n.title(), Collector: n.collector, Known: n.known, Member: n.member,
 		}
 		for _, v := range n.sees {
 			if v.state == Connected || v.state == Quiet {

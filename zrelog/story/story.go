@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -85,6 +86,7 @@ type view struct {
 type node struct {
 	id             zre.ID
 	name, endpoint string
+	member         string
 	run            int64
 	reports        bool
 	first, last    int64 // first and last report of the present session; last counts only its own
@@ -177,7 +179,9 @@ func (s *Story) Add(c *Change) {
 				n.sees = map[*node]view{} // it has restarted without peers
 			}
 			n.run = c.Run
+			n.member = "" // Another key may have the ID.
 		}
+		n.member = cmp.Or(c.Member, n.member)
 		if !n.reports {
 			n.first = s.now
 		}
@@ -230,6 +234,7 @@ func (s *Story) see(n, peer *node, c *Change) {
 		if c.Text != "" {
 			peer.name = c.Text
 		}
+		peer.member = cmp.Or(c.PeerMember, peer.member)
 		if peer.state != Connected {
 			peer.first = s.now
 		}

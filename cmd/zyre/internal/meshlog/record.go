@@ -45,7 +45,13 @@ func reporter(r *zrelog.Record) string {
 	if hash, ok := r.Attrs[zrelog.AttrHash].(int64); ok && r.Node.IsZero() {
 		return fmt.Sprintf("#%04X", hash)
 	}
-	return cli.NameWithID(r.Name, r.Node)
+	return cli.NameWithID(r.Name, r.Node) + cli.OfMember(r.Name, textOf(r, zrelog.AttrMember))
+}
+
+// textOf returns an attribute that is text, or "".
+func textOf(r *zrelog.Record, attr string) string {
+	text, _ := r.Attrs[attr].(string)
+	return text
 }
 
 // subject returns what a record is about.
@@ -59,7 +65,7 @@ func subject(r *zrelog.Record) string {
 	}
 	switch {
 	case !r.Peer.IsZero():
-		return cli.NameWithID(r.Text, r.Peer)
+		return cli.NameWithID(r.Text, r.Peer) + cli.OfMember(r.Text, textOf(r, zrelog.AttrPeerMember))
 	case r.Text == r.Name: // the node's own doings
 		return ""
 	}
@@ -77,8 +83,8 @@ func attributes(r *zrelog.Record, pal cli.Palette) string {
 				walk(prefix+key+".", inner)
 				continue
 			}
-			if prefix == "" && key == zrelog.AttrHash {
-				continue // the reporter
+			if prefix == "" && (key == zrelog.AttrHash || key == zrelog.AttrMember || key == zrelog.AttrPeerMember) {
+				continue // shown with the node
 			}
 			list = append(list, pal.Faint(cli.Escape(prefix+key)+"=")+value(attrs[key]))
 		}
@@ -108,6 +114,7 @@ type jsonRecord struct {
 	Event    zrelog.Event   `json:"event"`
 	Node     string         `json:"node"`
 	Name     string         `json:"name"`
+	Member   string         `json:"member,omitempty"`
 	Peer     string         `json:"peer,omitempty"`
 	Group    string         `json:"group,omitempty"`
 	Text     string         `json:"text"`
@@ -122,7 +129,7 @@ func jsonRecordOf(r *zrelog.Record) jsonRecord {
 	return jsonRecord{
 		Type: "LOG", Time: jsonTime(r.Time), Received: jsonTime(r.Received), Level: r.Level, Event: r.Event,
 		Node: jsonID(r.Node), Name: r.Name, Peer: jsonID(r.Peer), Group: r.Group, Text: r.Text, Attrs: r.Attrs,
-		Run: r.Run, Seq: r.Seq, Replayed: r.Replayed, Cut: r.Cut,
+		Run: r.Run, Seq: r.Seq, Replayed: r.Replayed, Cut: r.Cut, Member: textOf(r, zrelog.AttrMember),
 	}
 }
 

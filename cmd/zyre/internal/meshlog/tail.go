@@ -159,7 +159,8 @@ func (f *recordFilter) shows(r *zrelog.Record) bool {
 		(f.level == 0 || r.Level <= f.level) &&
 		(len(f.events) == 0 || slices.Contains(f.events, r.Event)) &&
 		(len(f.nodes) == 0 || slices.ContainsFunc(f.nodes, func(who string) bool {
-			return who == r.Name || store.SameWords(who, r.Name) || beginsID(r.Node, who)
+			isMember := who != "" && who == textOf(r, zrelog.AttrMember)
+			return isMember || who == r.Name || store.SameWords(who, r.Name) || beginsID(r.Node, who)
 		}))
 }
 

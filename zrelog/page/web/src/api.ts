@@ -14,6 +14,7 @@ export interface MeshNode {
   id: string; // 32 hex digits
   name: string;
   title: string; // the name for people
+  member?: string; // the name that its key proves
   collector?: boolean;
   known: number; // nothing is known of its states before this
   status?: number; // when it reported rtt and queued

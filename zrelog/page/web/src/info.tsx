@@ -41,6 +41,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
   const chips = (names: string[]) => (names.length ? names.map((g) => <button key={g} class="chip" onClick={() => p.search(g)}>{g}</button>) : "none");
   const facts: [string, preact.ComponentChildren][] = [
     ...(n.collector ? ([["Role", `${role(n, p)}. A collector stores what nodes report, and is a node itself.`]] as [string, string][]) : []),
+    ...(n.member ? ([["Member", `${n.member}, proved by its key`]] as [string, string][]) : []),
     ["Address", n.address ?? "not known"],
     ["Groups", chips(n.groups)],
     ...(n.offers.length ? ([["Offers", chips(n.offers)]] as [string, preact.ComponentChildren][]) : []),

@@ -2,7 +2,7 @@ import type { ComponentChildren } from "preact";
 import type { MeshNode } from "./api";
 import { rem, useSize } from "./hooks";
 import type { Page } from "./page";
-import { bad, fits, role } from "./page";
+import { bad, fits, owner, role } from "./page";
 import { Sign } from "./signs";
 import { Strip, interrupted, story } from "./strip";
 import { clock, lasting, upper } from "./words";
@@ -35,9 +35,9 @@ function Tile({ node: n, page: p, size, label }: { node: MeshNode; page: Page; s
   const wrong = upper(trouble(n, p.now, true));
   const stop = p.chosen ? p.chosen === n.id : first;
   first = false;
-  const says = `${p.label(n)}, ${n.collector ? `${role(n, p).toLowerCase()}, ` : ""}${words[n.is]}${wrong ? `, ${trouble(n, p.now)}` : ""}`;
+  const says = `${p.label(n)}, ${owner(n) ? `${owner(n)}, ` : ""}${n.collector ? `${role(n, p).toLowerCase()}, ` : ""}${words[n.is]}${wrong ? `, ${trouble(n, p.now)}` : ""}`;
   const all = n.seenBy >= n.of;
-  const note = wrong || (size === "normal" ? role(n, p) || n.groups[0] : [role(n, p), size === "large" && !all && p.mesh.parts < 2 ? `Seen by ${n.seenBy} of ${n.of}` : "", n.host, n.groups.join(", ")].filter(Boolean).join(" · "));
+  const note = wrong || (size === "normal" ? owner(n) || role(n, p) || n.groups[0] : [owner(n), role(n, p), size === "large" && !all && p.mesh.parts < 2 ? `Seen by ${n.seenBy} of ${n.of}` : "", n.host, n.groups.join(", ")].filter(Boolean).join(" · "));
   return (
     <button
       class={`tile ${size} ${n.is} ${fits(n, p.find) ? "" : "pale"}`} data-id={n.id} aria-pressed={p.chosen === n.id} aria-label={says} title={says}

@@ -17,13 +17,16 @@ export interface Page {
 
 export const bad = (n: MeshNode) => n.is === "silent" || n.is === "missing";
 
+// owner names the member of a node that has another name.
+export const owner = (n: MeshNode) => (n.member && n.member !== n.name ? `Member ${n.member}` : "");
+
 // role says what a collector is there for.
 export const role = (n: MeshNode, p: Page) => (!n.collector ? "" : n.id === p.mesh.self ? "Serves this page" : "A log collector");
 
 // plain is text in lower case, with accents and widths stored in one way.
 const plain = (s: string) => s.normalize("NFKC").toLowerCase();
 
-export const fits = (n: MeshNode, text: string) => [n.title, n.address ?? "", ...n.groups, ...n.offers].some((s) => plain(s).includes(plain(text).trim()));
+export const fits = (n: MeshNode, text: string) => [n.title, n.member ?? "", n.address ?? "", ...n.groups, ...n.offers].some((s) => plain(s).includes(plain(text).trim()));
 
 // offering parts the services of a node from its groups: who offers one is in the group @NAME.
 export const offering = (n: MeshNode): MeshNode => ({

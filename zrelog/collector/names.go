@@ -1,0 +1,126 @@
+package collector
+
+import (
+	"context"
+	"maps"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/safetext"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+const (
+	// unproved follows the name of a member in a report about a node that the Collector has not met.
+	unproved = "?"
+	// meetingWait is how long a report of a new peer waits for the Collector to meet that peer too.
+	meetingWait = time.Second
+	// meetingPause is how long a reporter's records do not wait after one has waited in vain.
+	meetingPause = 10 * time.Second
+)
+
+// provedNames replaces the names in the records of one reporter that belong to other keys, and
+// adds what is proved. It is not for concurrent use.
+type provedNames struct {
+	guard *access.Guard // nil without security
+	key   curve.Key     // of the reporter
+
+	// These fields keep the last result for the reporter's own name, which rarely changes.
+	policy       *access.Policy
+	claim, shown string
+	member       string
+}
+
+// correct changes r. It writes to r.Attrs.
+func (p *provedNames) correct(r *zrelog.Record) {
+	if len(r.Attrs) > 0 { // Only a collector sets them.
+		delete(r.Attrs, zrelog.AttrMember)
+		delete(r.Attrs, zrelog.AttrPeerMember)
+	}
+	policy := p.guard.Policy()
+	if policy == nil {
+		return
+	}
+	if policy != p.policy || r.Name != p.claim {
+		p.policy = policy
+		p.claim = r.Name
+		p.shown = shownName(policy, p.key, r.Name)
+		p.member = memberName(policy, p.key)
+	}
+	r.Name = p.shown
+	setAttr(r, zrelog.AttrMember, p.member)
+	if !namesNode(r) {
+		return
+	}
+	key := p.guard.Key(r.Peer)
+	if _, aboutStranger := r.Attrs[zrelog.AttrPeerHash]; r.Peer.IsZero() && !aboutStranger {
+		key = p.key
+	}
+	r.Text = shownName(policy, key, r.Text)
+	if r.Event == zrelog.Enter && !r.Peer.IsZero() {
+		setAttr(r, zrelog.AttrPeerMember, memberName(policy, key))
+	}
+}
+
+// namesNode reports whether the text of r is the name of its peer, or of its own node.
+func namesNode(r *zrelog.Record) bool {
+	return r.Event != zrelog.Text && r.Event != zrelog.Send && r.Event != zrelog.Recv
+}
+
+// shownName returns the name to store for a node that has key. The zero key is an unknown one.
+func shownName(policy *access.Policy, key curve.Key, claim string) string {
+	shown := policy.ShownName(key, claim)
+	switch {
+	case shown == claim:
+		return claim
+	case key.IsZero():
+		return storable(claim) + unproved
+	}
+	return storable(shown)
+}
+
+func memberName(policy *access.Policy, key curve.Key) string {
+	member, _ := policy.Member(key)
+	return storable(member.Name)
+}
+
+// storable returns a name as a record may have it, with room for a mark. A keyring allows any name.
+func storable(name string) string {
+	name = safetext.Line(name)
+	return strings.ToValidUTF8(name[:min(len(name), zrelog.MaxName-len(unproved))], "")
+}
+
+func setAttr(r *zrelog.Record, name, value string) {
+	if value == "" {
+		return
+	}
+	if r.Attrs == nil {
+		r.Attrs = map[string]any{}
+	}
+	r.Attrs[name] = value
+}
+
+// correctOwn is correct for a record of the Collector's own node, whose attributes are shared.
+func (c *Collector) correctOwn(r *zrelog.Record) {
+	guard := access.Of(c.node)
+	r.Attrs = maps.Clone(r.Attrs)
+	names := provedNames{guard: guard, key: guard.Self().Key}
+	names.correct(r)
+}
+
+// awaitPeer waits a moment for the Collector's node to meet a peer that a reporter has met first.
+func (in *reporterConn) awaitPeer(id zre.ID) {
+	guard := in.names.guard
+	isMet := func() bool { return !guard.Key(id).IsZero() }
+	if guard.Policy() == nil || isMet() || time.Now().Before(in.waitsAgain) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(in.c.ctx, meetingWait)
+	defer cancel()
+	if in.c.node.WaitFor(ctx, isMet) != nil {
+		in.waitsAgain = time.Now().Add(meetingPause)
+	}
+}

@@ -212,7 +212,7 @@ func (x *exchange) takeTexts() {
 			continue
 		}
 		x.mu.Lock()
-		x.perform(x.engine.Rejected(x.now(), a.from))
+		x.perform(x.engine.Rejected(x.now()))
 		x.mu.Unlock()
 	}
 }

@@ -49,7 +49,6 @@ type peer struct {
 	has     Version // zero until it has told
 	asked   Version // what it had when it was last asked
 	awaited bool    // its answer is missing
-	given   bool    // it has got the present roster
 }
 
 // New returns the engine of a node whose roster has that version and size in bytes.
@@ -103,13 +102,11 @@ func (e *Engine) Have(now mono.Time, id zre.ID, v Version) Effects {
 	return e.advance(now, fx)
 }
 
-// Want handles a peer's request. A peer gets each roster once.
+// Want handles a peer's request. Each gets an answer, because the peer asks no second time.
 func (e *Engine) Want(id zre.ID) Effects {
-	p := e.find(id)
-	if p == nil || p.given {
+	if e.find(id) == nil {
 		return Effects{}
 	}
-	p.given = true
 	return Effects{Give: []zre.ID{id}}
 }
 
@@ -125,10 +122,7 @@ func (e *Engine) Accepts(id zre.ID) bool {
 }
 
 // Rejected handles a text that was false, or not newer than the node's.
-func (e *Engine) Rejected(now mono.Time, id zre.ID) Effects {
-	if p := e.find(id); p != nil && !p.awaited {
-		p.asked = p.has
-	}
+func (e *Engine) Rejected(now mono.Time) Effects {
 	e.nextAsk = now
 	return e.advance(now, Effects{})
 }
@@ -138,7 +132,6 @@ func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
 	e.adopt(own, size)
 	var fx Effects
 	for _, p := range e.peers {
-		p.given = false
 		fx.Tell = append(fx.Tell, p.id)
 	}
 	return e.advance(now, fx)

@@ -1,0 +1,76 @@
+package roster
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+)
+
+// ErrCode is matched by the error of Join for a code that is mistyped.
+var ErrCode = errors.New("the code is mistyped")
+
+const (
+	// alphabet is Crockford's base 32, which lacks I, L, O and U.
+	alphabet    = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
+	secretChars = 20 // 100 bits
+	checkChars  = 4  // one mistake in a million passes
+	groupChars  = 4
+)
+
+// newCode returns a code for people, and the passphrase that it stands for.
+func newCode() (code, secret string) {
+	random := make([]byte, secretChars)
+	rand.Read(random) // never fails
+	secret = encode(random)
+	var groups []string
+	for rest := secret + checkOf(secret); rest != ""; rest = rest[groupChars:] {
+		groups = append(groups, rest[:groupChars])
+	}
+	return strings.Join(groups, "-"), secret
+}
+
+// encode returns one character for the low five bits of each byte.
+func encode(data []byte) string {
+	text := make([]byte, len(data))
+	for i, b := range data {
+		text[i] = alphabet[int(b)%len(alphabet)]
+	}
+	return string(text)
+}
+
+func checkOf(secret string) string {
+	sum := sha256.Sum256([]byte(secret))
+	return encode(sum[:checkChars])
+}
+
+// parseCode returns the passphrase of a code as people type or paste it. Errors don't repeat the
+// code, which is almost the secret.
+func parseCode(code string) (secret string, err error) {
+	clean := strings.Map(func(r rune) rune {
+		switch r = unicode.ToUpper(r); {
+		case unicode.In(r, unicode.White_Space, unicode.Dash, unicode.Cf, unicode.Quotation_Mark):
+			return -1
+		case r == 'O':
+			return '0'
+		case r == 'I' || r == 'L':
+			return '1'
+		}
+		return r
+	}, code)
+	for _, r := range clean {
+		if !strings.ContainsRune(alphabet, r) {
+			return "", fmt.Errorf("%w: no code has a %q", ErrCode, r)
+		}
+	}
+	if len(clean) != secretChars+checkChars {
+		return "", fmt.Errorf("%w: it has %d letters and digits instead of %d", ErrCode, len(clean), secretChars+checkChars)
+	}
+	secret = clean[:secretChars]
+	if checkOf(secret) != clean[secretChars:] {
+		return "", fmt.Errorf("%w: compare it with the one that the owner's computer shows", ErrCode)
+	}
+	return secret, nil
+}

@@ -1,0 +1,205 @@
+package roster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/errtext"
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// InviteTime is how long a code is good at most.
+	InviteTime = 10 * time.Minute
+	// spreadTime is how long an invitation waits for members that don't answer, before and after it
+	// signs. They get the roster later.
+	spreadTime = 1500 * time.Millisecond
+	// closeTime bounds the goodbye of the nodes of an invitation.
+	closeTime = 3 * time.Second
+)
+
+// The service of an invitation, and the two requests of a newcomer.
+const (
+	joinService = "roster/join"
+	askRoster   = "ask"
+	confirm     = "confirm"
+)
+
+// The codes of the failures of a request.
+const (
+	codeUsed      = 409
+	codeNotSigned = 507
+)
+
+// Invitation is what the owner passes to a new device.
+type Invitation struct {
+	Code string
+	// Peers are the endpoints of the inviter, as Config.Peers takes them. A device that beacons do
+	// not reach passes one of them to Join.
+	Peers []string
+}
+
+// Invite admits one device that calls Join with a new code. It passes the code to show, and
+// returns when the device has joined: with the names of the members that have the new roster. It
+// gives up after InviteTime, or when ctx ends.
+//
+// Invite starts two nodes with cfg: one of the owner, and one that only the device can meet.
+// If the device was added and has not confirmed that, the error says so, and the same name can be
+// invited again.
+func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, roles []string, show func(Invitation)) (members []string, err error) {
+	in := &inviter{folder: rosterfile.Folder(ownerDir), name: name, roles: roles, joined: make(chan struct{}, 1)}
+	if _, err := in.folder.Try(in.folder.Invitee(curve.Key{}, name, roles)); err != nil {
+		return nil, err
+	}
+	code, secret := newCode()
+	codeNode, mesh, err := startWithCode(ctx, cfg, &zyre.Security{Secret: secret})
+	if err != nil {
+		return nil, err
+	}
+	withdraw := sync.OnceFunc(func() { closeNode(codeNode, mesh) })
+	defer withdraw()
+	in.codeGuard = access.Of(codeNode)
+	if in.node, err = startOwner(ctx, ownerDir, cfg); err != nil {
+		return nil, err
+	}
+	defer closeNode(in.node, nil)
+	// A device that was killed before it confirmed does so by joining the mesh.
+	in.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) { in.confirmed(access.Of(in.node).Key(ev.Peer)) }})
+	if _, err := mesh.Serve(joinService, in.handle, service.Parallel(1)); err != nil {
+		return nil, err
+	}
+	invitation := Invitation{Code: code}
+	for _, endpoint := range codeNode.Endpoints() {
+		invitation.Peers = append(invitation.Peers, endpoint+"|"+in.codeGuard.Self().Key.String())
+	}
+	show(invitation)
+	return in.await(ctx, withdraw)
+}
+
+// inviter has the state of one invitation.
+type inviter struct {
+	folder    rosterfile.Folder
+	name      string
+	roles     []string
+	node      *zyre.Node    // the owner's
+	codeGuard *access.Guard // of the node that has the code
+	joined    chan struct{} // gets a value when the device has its roster
+
+	mu      sync.Mutex
+	device  curve.Key // the key that has used the code; guarded by mu
+	failure error     // why the last request could not be granted; guarded by mu
+}
+
+// handle answers a newcomer. One request runs at a time.
+func (in *inviter) handle(ctx context.Context, r *service.Request) ([]byte, error) {
+	key := in.codeGuard.Key(r.Caller)
+	device, _ := in.state()
+	switch {
+	case !device.IsZero() && device != key:
+		return nil, service.Fail(codeUsed, "another device has used the code")
+	case string(r.Body) == confirm:
+		in.confirmed(key)
+		return nil, nil
+	case device.IsZero():
+		if err := in.admit(ctx, key); err != nil {
+			return nil, service.Fail(codeNotSigned, err.Error())
+		}
+	}
+	in.sync(ctx)
+	newest, err := in.folder.Load()
+	if err != nil {
+		return nil, err
+	}
+	return newest.Text, nil
+}
+
+// admit adds key to the newest roster of the members that are there.
+func (in *inviter) admit(ctx context.Context, key curve.Key) error {
+	select {
+	case <-access.Of(in.node).Settled():
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	in.sync(ctx)
+	_, err := in.folder.Admit(key, in.name, in.roles)
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.failure = err
+	if err == nil {
+		in.device = key
+	} else {
+		in.wake()
+	}
+	return err
+}
+
+func (in *inviter) sync(ctx context.Context) []string {
+	ctx, cancel := context.WithTimeout(ctx, spreadTime)
+	defer cancel()
+	members, _ := Sync(ctx, in.node) // the result leaves out who has not answered, and signing reports a full disk
+	return members
+}
+
+func (in *inviter) state() (device curve.Key, failure error) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.device, in.failure
+}
+
+// confirmed ends the invitation if key is that of the invited device.
+func (in *inviter) confirmed(key curve.Key) {
+	if device, _ := in.state(); !key.IsZero() && key == device {
+		in.wake()
+	}
+}
+
+func (in *inviter) wake() {
+	select {
+	case in.joined <- struct{}{}:
+	default:
+	}
+}
+
+// await waits for the end of the invitation.
+func (in *inviter) await(ctx context.Context, withdraw func()) ([]string, error) {
+	var ended error
+	select {
+	case <-in.joined:
+	case <-ctx.Done():
+		ended = ctx.Err()
+	case <-time.After(InviteTime):
+		ended = errtext.New(fmt.Sprintf("the code was good for %v", InviteTime), context.DeadlineExceeded)
+	}
+	withdraw() // no request runs after this
+	device, failure := in.state()
+	switch {
+	case failure != nil:
+		return nil, failure
+	case device.IsZero():
+		return nil, fmt.Errorf("no device has joined, and the code is no longer good: %w", ended)
+	case ended != nil && len(in.joined) == 0:
+		return nil, fmt.Errorf("%q is in the roster, but has not confirmed that it has joined: invite it again, or remove it: %w", in.name, ended)
+	}
+	members := append(in.sync(context.WithoutCancel(ctx)), in.name)
+	slices.Sort(members)
+	return slices.Compact(members), in.folder.Confirm(device)
+}
+
+// startOwner starts the owner's node beside the one that has the code, which has taken cfg.Listen.
+func startOwner(ctx context.Context, dir string, cfg zyre.Config) (*zyre.Node, error) {
+	cfg.Discard = true
+	node, err := Start(ctx, dir, cfg) // works if Listen is empty or a range
+	if err != nil && cfg.Listen != "" {
+		cfg.Listen = ""
+		cfg.Advertise = nil
+		return Start(ctx, dir, cfg)
+	}
+	return node, err
+}

@@ -1,0 +1,120 @@
+package roster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// lookTime is how long Join looks for the inviter. It allows for a round trip of one second.
+	lookTime = 12 * time.Second
+	// joinPatience is how long the inviter may be silent during a request.
+	joinPatience = 30 * time.Second
+)
+
+// ErrNoInvitation is matched by the error of Join if the code is used or too old, or if the
+// inviter cannot be reached.
+var ErrNoInvitation = errors.New("no invitation with this code")
+
+// Join makes dir the folder of a member of the mesh whose owner has shown code, and returns that
+// member. dir must be new or empty; the error matches fs.ErrExist if it has a roster. After any
+// other error, Join can be repeated with the same folder.
+//
+// Join looks for the inviter for 12 seconds, by beacons and at cfg.Peers.
+func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity, error) {
+	secret, err := parseCode(code)
+	if err != nil {
+		return zyre.Identity{}, err
+	}
+	folder := rosterfile.Folder(dir)
+	cert, err := folder.Prepare()
+	if err != nil {
+		return zyre.Identity{}, err
+	}
+	node, mesh, err := startWithCode(ctx, cfg, &zyre.Security{Cert: cert, Secret: secret})
+	if err != nil {
+		return zyre.Identity{}, err
+	}
+	defer closeNode(node, mesh)
+	for _, endpoint := range cfg.Peers {
+		if err := node.Connect(endpoint); err != nil {
+			return zyre.Identity{}, err
+		}
+	}
+	r, err := ask(ctx, mesh)
+	if err != nil {
+		return zyre.Identity{}, err
+	}
+	self, listed := r.Policy.Member(cert.PublicKey())
+	if !listed {
+		return zyre.Identity{}, errors.New("the owner has removed this device again")
+	}
+	if err := folder.Enter(r); err != nil {
+		return zyre.Identity{}, fmt.Errorf("the roster cannot be saved: %w; join again while the invitation waits", err)
+	}
+	// If this is lost, the inviter learns the same when the first node of this member enters.
+	_, _ = mesh.Call(ctx, joinService, []byte(confirm), service.NoWait(), service.Patience(closeTime))
+	return zyre.Identity(self), nil
+}
+
+// ask finds the inviter, and returns its answer.
+func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
+	looking, cancel := context.WithTimeout(ctx, lookTime)
+	defer cancel()
+	if err := mesh.Node().WaitFor(looking, func() bool { return len(mesh.Instances(joinService)) > 0 }); err != nil {
+		err := fmt.Errorf("%w answers: it was used, it has ended, or the owner's computer cannot be reached from here", ErrNoInvitation)
+		return nil, errors.Join(err, ctx.Err())
+	}
+	text, err := mesh.Call(ctx, joinService, []byte(askRoster), service.NoWait(), service.Patience(joinPatience))
+	failure, isFailure := errors.AsType[*service.Failure](err)
+	switch {
+	case isFailure && failure.Code == codeUsed:
+		return nil, fmt.Errorf("%w is open: another device has used it; ask the owner for a new one", ErrNoInvitation)
+	case ctx.Err() != nil && err != nil:
+		return nil, ctx.Err()
+	case isFailure && failure.Code == codeNotSigned:
+		return nil, fmt.Errorf("the owner's computer cannot add this device: %s", failure.Text)
+	case err != nil:
+		return nil, fmt.Errorf("%w is open: it has ended meanwhile; ask the owner for a new one", ErrNoInvitation)
+	}
+	r, err := rosterfile.Parse(text)
+	if err != nil {
+		return nil, fmt.Errorf("the roster of the inviter cannot be used: %w", err)
+	}
+	return r, nil
+}
+
+// startWithCode starts a node that meets only those who know a code. It takes the settings of the
+// network from cfg.
+func startWithCode(ctx context.Context, cfg zyre.Config, security *zyre.Security) (*zyre.Node, *service.Mesh, error) {
+	node, err := zyre.Start(ctx, zyre.Config{
+		Interface: cfg.Interface, Multicast: cfg.Multicast, BeaconPort: cfg.BeaconPort, Network: cfg.Network,
+		Interval: cfg.Interval, Evasive: cfg.Evasive, Expired: cfg.Expired, Listen: cfg.Listen, Advertise: cfg.Advertise,
+		Logger: cfg.Logger, Security: security, Discard: true,
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	mesh, err := service.Attach(node, service.Options{})
+	if err != nil {
+		closeNode(node, nil)
+		return nil, nil, err
+	}
+	return node, mesh, nil
+}
+
+// closeNode ends a node whose results are known, so errors don't matter. mesh may be nil.
+func closeNode(node *zyre.Node, mesh *service.Mesh) {
+	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
+	defer cancel()
+	if mesh != nil {
+		_ = mesh.Close(ctx)
+	}
+	_ = node.Close(ctx)
+}

@@ -27,7 +27,7 @@ const (
 
 // The service of an invitation, and the two requests of a newcomer.
 const (
-	joinService = "roster/join"
+	joinService = "invitation"
 	askRoster   = "ask"
 	confirm     = "confirm"
 )

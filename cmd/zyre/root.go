@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/keys"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leases"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/maps"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/members"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/meshlog"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/post"
@@ -44,7 +45,7 @@ without a server, whisper to one peer, shout to a group, and notice who leaves.`
 	group(root, "look", "Look at the mesh, and find nodes",
 		suggest(mesh.NewPeers(), "members", "nodes", "who"), suggest(mesh.NewTop(), "status", "monitor"), mesh.NewListen(), mesh.NewPing(),
 		calls.NewServices(), suggest(doctor.New(), "status", "diagnose"), meshlog.New(), hub.New(), suggest(sites.New(), "join", "site", "nats"))
-	group(root, "secure", "Secure a mesh", keys.NewKeygen(), keys.NewKeyring())
+	group(root, "secure", "Secure a mesh", suggest(members.New(), "invite", "join", "init"), keys.NewKeygen(), keys.NewKeyring())
 	group(root, "develop", "Develop and test", demo.New(), bench.New(), suggest(testcmd.New(), "test"))
 	root.AddCommand(cli.NewVersion(), cli.NewMan())
 	return root

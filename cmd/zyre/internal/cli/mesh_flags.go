@@ -178,7 +178,7 @@ func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
 }
 
 // OpenMesh warns that anybody on the network can take part in a mesh that is not secure.
-const OpenMesh = "not encrypted: anybody on this network can read this and use any name; see --secret-file and --allow"
+const OpenMesh = "not encrypted: anybody on this network can read this and use any name; see zyre roster and --secret-file"
 
 // IsOpen reports whether strangers on the network can take part. Nobody else can on
 // loopback.

@@ -17,17 +17,27 @@ const maxSecret = 4 << 10
 
 // SecurityFlags are the flags that make a node secure.
 type SecurityFlags struct {
-	cert   string
-	allow  string
-	known  string // file
-	secret string // its file
-	flags  *pflag.FlagSet
+	Use RosterUse // set it before Add
+
+	cert       string
+	allow      string
+	known      string // file
+	secret     string // its file
+	roster     string // its folder
+	usedRoster string
+	cmd        *cobra.Command
+	flags      *pflag.FlagSet
 }
 
 // Add registers the flags with cmd.
 func (f *SecurityFlags) Add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.flags = fs
+	f.cmd = cmd
+	f.addRoster(cmd)
+	if f.Use != RosterIfAny {
+		return
+	}
 	PathVar(fs, &f.cert, "cert", "certificate `file` of this node: see zyre keygen")
 	PathVar(fs, &f.allow, "allow", "encrypt, and accept only these peers: a `file` or folder\nof public keys, or any")
 	PathVar(fs, &f.known, "known", "encrypt, and keep in this `file` the key that each ID\nused first: the ID is refused with another key")
@@ -35,8 +45,18 @@ func (f *SecurityFlags) Add(cmd *cobra.Command) {
 	BindVariables(cmd, "cert", "allow", "secret-file")
 }
 
-// Security returns nil if no flag asks for security.
+// Security returns nil if there is no roster, and no flag asks for security.
 func (f *SecurityFlags) Security() (*zyre.Security, error) {
+	if f.cmd == nil {
+		return nil, nil
+	}
+	dir, err := f.chooseRoster()
+	if err != nil {
+		return nil, err
+	}
+	if dir != "" {
+		return f.rosterSecurity(dir)
+	}
 	s := &zyre.Security{Allow: f.allow, Known: f.known}
 	switch {
 	case f.cert == "" && f.allow == "" && f.secret == "" && f.known == "":
@@ -44,7 +64,6 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 	case f.allow == "" && f.secret == "" && f.known == "":
 		return nil, Usagef("%s needs --allow, --secret-file or --known, which decide who may join", Source(f.flags, "cert"))
 	}
-	var err error
 	if f.cert != "" {
 		if s.Cert, err = curve.Load(f.cert); err != nil {
 			return nil, Usagef("%s: %w", Source(f.flags, "cert"), err)

@@ -24,6 +24,9 @@ const (
 	Mute      = "mute"
 )
 
+// DefaultRoster is the variable that has the default folder of a roster in tests.
+const DefaultRoster = "ZYRE_TEST_DEFAULT_ROSTER"
+
 // newTestRoot returns the root command of the program under test.
 var newTestRoot func() *cobra.Command
 
@@ -32,6 +35,7 @@ var newTestRoot func() *cobra.Command
 // for TestMain to end with.
 func Program(newRoot func() *cobra.Command) (code int, ran bool) {
 	newTestRoot = newRoot
+	cli.DefaultRoster = func() string { return os.Getenv(DefaultRoster) }
 	switch os.Getenv(AsProgram) {
 	case "":
 		cli.UnsetVariables()

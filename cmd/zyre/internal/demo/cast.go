@@ -101,7 +101,7 @@ func (d *demo) start(ctx context.Context, name string) error {
 // startCarol starts a process of this program that listens on the mesh, and
 // watches what it prints.
 func (d *demo) startCarol(ctx context.Context) error {
-	c, err := cli.StartChild(ctx, "listen", "--json", "--name", carol, "--interface", "lo",
+	c, err := cli.StartChild(ctx, "listen", "--json", "--name", carol, "--interface", "lo", "--roster=",
 		"--port", strconv.Itoa(d.port), "--group", teaGroup, "--for", demoTimeout.String())
 	if err != nil {
 		return fmt.Errorf("starting carol: %w", err)

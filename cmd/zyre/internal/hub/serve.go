@@ -29,8 +29,8 @@ func newGossipServe() *cobra.Command {
 		Use:   "serve",
 		Short: "Run a gossip hub without a node",
 		Long: `Accept nodes that use --gossip-connect, and tell them of each other. The hub is
-not a peer of theirs. It prints the nodes that appear and leave, and runs until
-interrupted.`,
+not a peer of theirs, unless it has a roster. It prints the nodes that appear
+and leave, and runs until interrupted.`,
 		Example: `  zyre gossip serve
   zyre gossip serve --bind tcp://10.0.0.5:9999
   zyre gossip serve --connect tcp://other.example:5670   # two hubs, one mesh`,
@@ -75,6 +75,13 @@ func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
 	return cfg, err
 }
 
+func (f *hubFlags) start(ctx context.Context, cfg zyre.Config, found func(zyre.GossipFind)) (server, error) {
+	if f.security.UsedRoster() != "" {
+		return serveAsMember(ctx, cfg, found)
+	}
+	return zyre.ServeGossip(ctx, cfg, found)
+}
+
 func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
 	cfg, err := f.config(cmd)
 	if err != nil {
@@ -82,7 +89,7 @@ func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
 	}
 	finds := make(chan zyre.GossipFind, 64)
 	ended := make(chan struct{})
-	hub, err := zyre.ServeGossip(cmd.Context(), cfg, func(find zyre.GossipFind) {
+	hub, err := f.start(cmd.Context(), cfg, func(find zyre.GossipFind) {
 		select {
 		case finds <- find:
 		case <-ended:

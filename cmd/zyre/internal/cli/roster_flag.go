@@ -1,0 +1,165 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// RosterUse says what a command does with the folder of a roster.
+type RosterUse int
+
+// The uses of a roster's folder.
+const (
+	RosterIfAny RosterUse = iota // the command is secure by the roster, or as other flags say
+	RosterOnly                   // the command is about the roster, which must exist
+	RosterNew                    // the command makes or deletes the folder, and does not open it
+)
+
+// otherSecurity are the flags that take the place of a roster.
+var otherSecurity = []string{"cert", "allow", "secret-file"}
+
+// ownMeshes are the commands that make meshes of their own, and ignore the default roster.
+var ownMeshes = []string{"demo", "bench", "tester"}
+
+// DefaultRoster returns the folder that applies without --roster, or "" if the user has no folder
+// for configuration. Tests replace the function, so that they ignore the developer's roster.
+var DefaultRoster = func() string {
+	dir, err := os.UserConfigDir()
+	if err != nil {
+		return ""
+	}
+	return filepath.Join(dir, "zyre", "roster")
+}
+
+func (f *SecurityFlags) addRoster(cmd *cobra.Command) {
+	usage := "`folder` of this member's roster, or --roster= for none\n(default: zyre/roster in your configuration)\n"
+	if f.Use != RosterIfAny {
+		usage = "`folder` of this member's roster\n(default: zyre/roster in your configuration)\n"
+	}
+	PathVar(cmd.Flags(), &f.roster, "roster", usage)
+	BindVariables(cmd, "roster")
+	flag := cmd.Flags().Lookup("roster")
+	flag.Usage = strings.Replace(flag.Usage, "\n (", "\n(", 1)
+}
+
+// RosterDir returns the folder that a command about the roster works on.
+func (f *SecurityFlags) RosterDir() (string, error) {
+	switch {
+	case f.roster != "":
+		return f.roster, nil
+	case f.cmd.Flags().Changed("roster"):
+		return "", Usagef("--roster is empty: want a folder")
+	case DefaultRoster() == "":
+		return "", Usagef("this user has no folder for configuration: name one with --roster or ZYRE_ROSTER")
+	}
+	return DefaultRoster(), nil
+}
+
+// chooseRoster returns the folder whose roster secures the command, or "". If flags turn off the
+// user's roster, it says so on standard error.
+func (f *SecurityFlags) chooseRoster() (string, error) {
+	if f.Use != RosterIfAny {
+		return f.RosterDir()
+	}
+	fs := f.cmd.Flags()
+	other := f.otherSecurity()
+	named := fs.Lookup("roster")
+	switch {
+	case f.roster == "":
+	case other == nil || named.Changed && !other.Changed:
+		return f.roster, nil // the command line wins over the environment
+	case named.Changed == other.Changed:
+		return "", Usagef("%s and %s both decide who may join: use one of them", Source(fs, "roster"), Source(fs, other.Name))
+	}
+	dir := f.roster
+	if dir == "" && !f.makesOwnMesh() && DefaultRoster() != "" && rosterfile.Folder(DefaultRoster()).IsMember() {
+		dir = DefaultRoster()
+	}
+	switch {
+	case dir == "":
+	case named.Changed:
+		f.cmd.PrintErrf("zyre: --roster= turns off the roster in %s\n", Escape(dir))
+	case other != nil:
+		f.cmd.PrintErrf("zyre: %s turns off the roster in %s\n", Source(fs, other.Name), Escape(dir))
+	default:
+		return dir, nil
+	}
+	return "", nil
+}
+
+// otherSecurity returns a flag that takes the place of a roster, or nil. It prefers one of the
+// command line.
+func (f *SecurityFlags) otherSecurity() *pflag.Flag {
+	var found *pflag.Flag
+	for _, name := range otherSecurity {
+		flag := f.cmd.Flags().Lookup(name)
+		if flag.Value.String() != "" && (found == nil || flag.Changed) {
+			found = flag
+		}
+	}
+	return found
+}
+
+func (f *SecurityFlags) makesOwnMesh() bool {
+	top := f.cmd
+	for top.HasParent() && top.Parent().HasParent() {
+		top = top.Parent()
+	}
+	return slices.Contains(ownMeshes, top.Name())
+}
+
+// rosterSecurity returns the security of a member's node.
+func (f *SecurityFlags) rosterSecurity(dir string) (*zyre.Security, error) {
+	if f.Use == RosterNew {
+		return &zyre.Security{Allow: zyre.AllowAny}, nil // lets --peer have a key; no node starts with it
+	}
+	s, err := roster.Security(dir)
+	if err != nil {
+		return nil, err
+	}
+	s.Known = f.known
+	f.usedRoster = dir
+	return s, nil
+}
+
+// UsedRoster returns the folder that Security has opened, or "".
+func (f *SecurityFlags) UsedRoster() string { return f.usedRoster }
+
+// AddForRoster is like Add for a command about the roster, which has no other flags of security.
+func (f *MeshFlags) AddForRoster(cmd *cobra.Command, use RosterUse) {
+	f.security.Use = use
+	f.Add(cmd)
+}
+
+// RosterDir returns the folder that a command about the roster works on.
+func (f *MeshFlags) RosterDir() (string, error) { return f.security.RosterDir() }
+
+// HideMeshFlags hides the flags of the network in the help of a command that uses none. Scripts
+// can still pass the same flags to all commands.
+func HideMeshFlags(cmd *cobra.Command) {
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if _, isOfMesh := flag.Annotations[ofMesh]; isOfMesh {
+			delete(flag.Annotations, ofMesh)
+			flag.Hidden = flag.Name != "roster" && flag.Name != "json"
+		}
+	})
+}
+
+// OverridingVariable returns a variable of the environment that turns off the default roster, or "".
+func OverridingVariable() string {
+	for _, flag := range otherSecurity {
+		if os.Getenv(variables[flag]) != "" {
+			return variables[flag]
+		}
+	}
+	return ""
+}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/leasename"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -25,6 +26,7 @@ import (
 type candidate struct {
 	candidateKey
 	voters []zyre.ID
+	guard  *access.Guard   // nil without security
 	ctx    context.Context // ends with the last Lease
 	end    context.CancelFunc
 	work   sync.WaitGroup // counts requests and rings of the alarm
@@ -36,6 +38,9 @@ type candidate struct {
 	tickets engine.Ticket
 	waits   map[engine.Ticket]*wait
 	term    *Term // nil unless a term has begun and is not closed
+	seats   engine.Seats
+	counted *access.Policy // the policy that mayVote is of
+	mayVote int            // how many members may vote
 }
 
 type candidateKey struct {
@@ -45,8 +50,9 @@ type candidateKey struct {
 
 // A wait is a call of Hold.
 type wait struct {
-	lease *Lease
-	term  chan *Term // gets the term, or nil if the Lease or its Mesh is closed
+	lease   *Lease
+	term    chan *Term // gets the term, or nil if the Lease or its Mesh is closed
+	refusal error      // set before term gets nil, if the rules have ended the wait
 }
 
 // candidates has the candidates with open Leases. Its lock comes before that of a candidate.
@@ -79,6 +85,7 @@ func newCandidate(key candidateKey, voters []zyre.ID) *candidate {
 	c := &candidate{
 		candidateKey: key,
 		voters:       voters,
+		guard:        access.Of(node),
 		engine:       engine.NewCandidate(node.ID(), voters, virtual.Seed(node.Network(), "lease "+key.name)),
 		waits:        map[engine.Ticket]*wait{},
 	}
@@ -122,6 +129,7 @@ func (c *candidate) ring() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.alarm.Rang(mono.Never) // timers follow another clock, so a ring may be early
+	c.applyRules()
 	c.perform(c.engine.Tick(now()), nil)
 }
 
@@ -205,6 +213,7 @@ func (c *candidate) ask(parent context.Context, a engine.Ask) {
 	if a.Verb != rules.Show {
 		body = strconv.AppendUint(nil, a.Epoch, 10)
 	}
+	key := c.guard.Key(a.Voter)
 	answer, err := c.mesh.Call(ctx, leasename.Endpoint(c.name, string(a.Verb)), body, service.To(a.Voter), service.NoWait())
 	result := c.resultOf(a.Voter, answer, err)
 	var voting []zyre.ID
@@ -213,6 +222,8 @@ func (c *candidate) ask(parent context.Context, a engine.Ask) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.applyRules()
+	result = c.count(a.Voter, key, result)
 	c.perform(c.engine.Answered(now(), a, result), nil)
 	c.perform(c.engine.Voting(now(), voting), nil)
 }

@@ -24,6 +24,12 @@
 //
 //	UPDATE job SET state = $1, epoch = $2 WHERE epoch <= $2
 //
+// # Rules
+//
+// With a roster (package roster), a voter promises the lease only to a member that may hold it,
+// and a candidate counts only the voters of members that may vote. Where there are rules, each
+// member counts for one voter, unless fewer members may vote than there are voters.
+//
 // # Two machines are not enough
 //
 // Neither of two can tell a dead partner from a cut cable. Add any third device as a voter.

@@ -9,7 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// ErrLost is the cause of the end of a term that a majority of the voters did not renew.
+// ErrLost is the cause of the end of a term that a majority of the voters did not renew. If
+// the rules of a roster end a term, the cause matches ErrLost and roster.ErrDenied.
 var ErrLost = errors.New("the lease was lost: no majority of its voters has answered in time")
 
 // Term is the time in which this node holds the lease.
@@ -63,6 +64,7 @@ func (ctx termContext) Err() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.term == ctx.term {
+		c.applyRules()
 		c.perform(c.engine.Tick(now()), nil)
 	}
 	return ctx.Context.Err()

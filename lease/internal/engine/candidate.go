@@ -39,13 +39,14 @@ const (
 	TimedOut                     // the voter has not answered in time
 	Failed                       // the voter has reported a failure
 	Detached                     // the services of this node are closed
+	Uncounted                    // the rules of the roster do not let the answer count
 )
 
 // A Result is what has become of an Ask.
 type Result struct {
 	Outcome Outcome
-	// Text is the answer (Replied), the names of the node's leases (NotVoting), or the
-	// error (Failed).
+	// Text is the answer (Replied), the names of the node's leases (NotVoting), the
+	// error (Failed), or the reason (Uncounted).
 	Text string
 }
 

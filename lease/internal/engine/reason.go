@@ -46,7 +46,7 @@ func (v *view) update(ask Ask, result Result, state rules.State) {
 		v.promised = state.Left > 0
 		v.holder = state.Holder
 		// A voter that was away may have been repaired.
-		if result.Outcome == Absent || result.Outcome == NotVoting {
+		if result.Outcome == Absent || result.Outcome == NotVoting || result.Outcome == Uncounted {
 			v.take = fault{}
 		}
 	case rules.Take:
@@ -80,6 +80,8 @@ func faultOf(ask Ask, result Result) fault {
 		return fault{connected + what, areConnected + what}
 	case result.Outcome == Failed:
 		return fault{"fails: " + result.Text, "fail: " + result.Text}
+	case result.Outcome == Uncounted:
+		return fault{"is not counted: " + result.Text, "are not counted: " + result.Text}
 	}
 	return fault{}
 }

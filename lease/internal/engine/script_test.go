@@ -201,7 +201,16 @@ func (s *voterScript) do(l *golden.Line) {
 		s.v = NewVoter(s.now, rules.Kept{Highest: uint64(l.Number()), Epoch: uint64(l.Number()), Holder: l.Node()})
 	default:
 		s.tickets++
-		s.show(s.v.Request(s.now, Request{s.tickets, golden.ID(word), rules.Verb(l.Word()), l.Rest()}))
+		r := Request{Ticket: s.tickets, Verb: rules.Verb(l.Word()), Body: l.Rest()}
+		// A caller is ID or ID/KEY, and ends in ! if the rules refuse it.
+		caller, isRefused := strings.CutSuffix(word, "!")
+		id, key, _ := strings.Cut(caller, "/")
+		r.Caller = golden.ID(id)
+		copy(r.Key[:], key)
+		if isRefused {
+			r.Refusal = "not allowed"
+		}
+		s.show(s.v.Request(s.now, r))
 	}
 }
 

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +22,7 @@ const (
 // The codes of failed answers.
 const (
 	CodeBadEpoch = 400
+	CodeDenied   = 403
 	CodeNotSaved = 500
 )
 
@@ -30,6 +32,9 @@ type Request struct {
 	Caller zre.ID
 	Verb   rules.Verb
 	Body   string
+	Key    Key // of the caller
+	// Refusal, if not empty, says why the rules of the roster do not allow the request.
+	Refusal string
 }
 
 // An Answer ends a Request.
@@ -65,6 +70,7 @@ type Voter struct {
 	overdue bool        // the running save has taken longer than slowSave
 	trouble string      // why the last save has failed
 	held    []held
+	holder  Key // has the last promise; zero after a restart
 }
 
 // NewVoter returns a Voter that has just read kept from its file.
@@ -75,7 +81,14 @@ func NewVoter(now mono.Time, kept rules.Kept) *Voter {
 // Request handles a request. Its Answer is among these effects or later ones.
 func (v *Voter) Request(now mono.Time, r Request) VoterEffects {
 	fx := v.Tick(now)
+	if refusal := v.refusal(now, r); refusal != "" {
+		fx.Answers = append(fx.Answers, Answer{r.Ticket, CodeDenied, refusal})
+		return fx
+	}
 	state, promised, err := v.decide(now, r)
+	if promised {
+		v.holder = r.Key
+	}
 	switch {
 	case err != nil:
 		fx.Answers = append(fx.Answers, Answer{r.Ticket, CodeBadEpoch, err.Error()})
@@ -91,6 +104,21 @@ func (v *Voter) Request(now mono.Time, r Request) VoterEffects {
 		v.save(now, &fx)
 	}
 	return fx
+}
+
+// refusal returns why a request must not touch the promises, or "". A running promise belongs
+// to the key that got it, which may always give it back.
+func (v *Voter) refusal(now mono.Time, r Request) string {
+	state := v.rules.Show(now)
+	hasHoldersID := state.Left > 0 && state.Holder == r.Caller && v.holder != Key{}
+	switch {
+	case !hasHoldersID || r.Verb == rules.Show:
+	case r.Key != v.holder:
+		return cmp.Or(r.Refusal, "the promise to this ID belongs to another key")
+	case r.Verb == rules.Free:
+		return ""
+	}
+	return r.Refusal
 }
 
 // decide applies a request to the promises. It reports whether the caller then has one.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -47,7 +48,8 @@ All nodes must name the same voters: three or five IDs, as "zyre lease vote"
 prints them.
 
 While it waits, zyre says why on standard error. If it gives up or is stopped
-before COMMAND has run, the exit code is 1.`,
+before COMMAND has run, the exit code is 1. So it is if no rule of the roster
+lets this member hold the lease, which also stops a running COMMAND.`,
 		Example: `  zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.ArgsLenAtDash() != 1 {
@@ -137,6 +139,9 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *cli.Printe
 			return errors.Join(err, closeErr)
 		case errors.Is(err, errNotBegun):
 			return h.endOfWait(ctx, ctx.Err())
+		case errors.Is(err, access.ErrDenied):
+			h.say(out, "LOST", term)
+			return fmt.Errorf("the command was stopped: %w", err)
 		case lost && ctx.Err() != nil:
 			return fmt.Errorf("the command was stopped: %w", lease.ErrLost)
 		case lost:
@@ -176,8 +181,12 @@ var sayings = map[string]string{
 
 // say tells what has happened to a term. Without --json, standard output is the command's alone.
 func (h *holder) say(out *cli.Printer, what string, term *lease.Term) {
+	saying := sayings[what]
+	if what == "LOST" && errors.Is(context.Cause(term.Context()), access.ErrDenied) {
+		saying = "the rules of the roster have changed: this node has lost"
+	}
 	if !out.JSON {
-		h.cmd.PrintErrf("%s %s %s, epoch %d\n", out.Clock(), sayings[what], h.name, term.Epoch())
+		h.cmd.PrintErrf("%s %s %s, epoch %d\n", out.Clock(), saying, h.name, term.Epoch())
 	}
 	out.Object(struct {
 		Type  string `json:"type"`

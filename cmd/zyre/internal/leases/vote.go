@@ -2,11 +2,13 @@ package leases
 
 import (
 	"context"
+	"errors"
 	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -19,7 +21,10 @@ func newVote() *cobra.Command {
 		Short: "Vote on who holds a lease",
 		Long: `Grant a lease to one node at a time. The promises are kept in a file, and this
 node's ID beside it: both can move to another computer together, but must never
-run twice. Never restore them from a backup.`,
+run twice. Never restore them from a backup.
+
+The exit code is 1 if no rule of the roster lets this member vote. A voter that
+loses the right later warns, and promises nothing until it has it again.`,
 		Example: `  zyre lease vote backup`,
 		Args:    cli.Wants(1, 1, "NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -44,16 +49,32 @@ run twice. Never restore them from a backup.`,
 				if err := out.Flush(); err != nil {
 					return err
 				}
-				<-ctx.Done()
+				err = awaitEnd(ctx, access.Of(m.Node()), name)
 				last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
 				defer cancel()
-				return v.Close(last)
+				return errors.Join(err, v.Close(last))
 			})
 		},
 	}
 	cli.PathVar(cmd.Flags(), &file, "file", "keep the promises in this `file` (default: NAME.lease)")
 	flags.Add(cmd)
 	return cmd
+}
+
+// awaitEnd waits until ctx ends. It returns a refusal earlier if the roster that the node has
+// started with was out of date.
+func awaitEnd(ctx context.Context, guard *access.Guard, name string) error {
+	if guard != nil {
+		select {
+		case <-guard.Settled():
+		case <-ctx.Done():
+		}
+	}
+	if err := guard.OwnRefusal(access.Vote, name); err != nil {
+		return err
+	}
+	<-ctx.Done()
+	return nil
 }
 
 func exists(path string) bool {

@@ -1,0 +1,95 @@
+package lease
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/errtext"
+	rules "github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/internal/engine"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// applyRules ends the waits and the term if this node may not hold the lease. The promises stay
+// until the term is closed, because its work may still run. The caller must hold mu.
+func (c *candidate) applyRules() {
+	refusal := c.guard.OwnRefusal(access.Hold, c.name)
+	if refusal == nil {
+		return
+	}
+	if c.term != nil {
+		c.term.end(errtext.New("the lease was lost: "+refusal.Error(), ErrLost, refusal))
+	}
+	tickets := slices.Collect(maps.Keys(c.waits))
+	for _, ticket := range tickets {
+		c.waits[ticket].refusal = refusal
+		c.endWait(ticket, nil)
+	}
+	c.perform(c.engine.GiveUp(now(), tickets...), nil)
+}
+
+// count returns the result of a request as it counts by the rules. asked is the key that the
+// voter's ID had when the request was sent. The caller must hold mu.
+func (c *candidate) count(voter zyre.ID, asked curve.Key, result engine.Result) engine.Result {
+	policy := c.guard.Policy()
+	hasAnswered := result.Outcome == engine.Replied || result.Outcome == engine.Failed
+	if !policy.IsRoster() || !hasAnswered {
+		return result
+	}
+	key := c.guard.Key(voter)
+	if key != asked {
+		return engine.Result{Outcome: engine.Absent} // it is not known who has answered
+	}
+	if err := c.guard.Check(key, access.Vote, c.name); err != nil {
+		return engine.Result{Outcome: engine.Uncounted, Text: err.Error()}
+	}
+	if !policy.HasRules() || result.Outcome != engine.Replied {
+		return result
+	}
+	limit := c.seatsOfEach(policy)
+	if !c.seats.Take(now(), engine.Key(key), voter, limit) {
+		m, _ := policy.Member(key)
+		text := fmt.Sprintf("%s counts for only %d of them, so run each voter as another member, or let fewer members vote", m, limit)
+		return engine.Result{Outcome: engine.Uncounted, Text: text}
+	}
+	return result
+}
+
+// seatsOfEach returns for how many voters one member counts. The caller must hold mu.
+func (c *candidate) seatsOfEach(policy *access.Policy) int {
+	if c.counted != policy {
+		c.counted = policy
+		c.mayVote = policy.CountAllowed(access.Vote, c.name)
+	}
+	return engine.SeatsOfEach(len(c.voters), c.mayVote)
+}
+
+// callerKey returns the key of a caller, or zero without a roster.
+func (v *Voter) callerKey(r *service.Request) curve.Key {
+	if !v.guard.Policy().IsRoster() {
+		return curve.Key{}
+	}
+	return r.CallerKey
+}
+
+// refusal returns why the rules do not allow a request of key, or "". The caller must hold mu.
+func (v *Voter) refusal(key curve.Key, verb rules.Verb) string {
+	err := v.guard.OwnRefusal(access.Vote, v.name)
+	switch {
+	case err != nil:
+		v.warn("the voter gives no promise", "error", err)
+	case verb == rules.Show:
+	case verb == rules.Free && !v.guard.Allows(key, access.Hold, v.name):
+		return "only its holder may give the lease back" // no warning, since that may be the caller
+	default:
+		err = v.guard.Check(key, access.Hold, v.name)
+	}
+	if err == nil {
+		return ""
+	}
+	return err.Error()
+}

@@ -1,6 +1,7 @@
 package content
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,7 @@ var errTaken = errors.New("a file of that name did not come from this sender: re
 // check returns an error unless the sender may give a name the content next, which is zero
 // if it is unknown, and for a deletion. It returns the digest of the present file, if any.
 func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, digest fileguard.Digester) (present filemq.SHA256, err error) {
-	if !b.senders.owns(name, b.sender) {
+	if !b.owns(name) {
 		if _, err := b.senders.Root().Lstat(filepath.FromSlash(name)); err != nil {
 			return present, nil // the store reports names that the system refuses
 		}
@@ -27,6 +28,13 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 		err = fmt.Errorf("%w, so it stays: rename or remove it to receive this version", err)
 	}
 	return present, err
+}
+
+// lastCheck is like check, right before the change. It asks the rules last, because reading the
+// present file may take long.
+func (b *inbox) lastCheck(ctx context.Context, name string, next filemq.SHA256) (present filemq.SHA256, err error) {
+	present, err = b.check(ctx, name, next, b.senders.ReadDigest)
+	return present, cmp.Or(b.rights.check(name), err)
 }
 
 // precheck is like check, before a file travels. It saves reading, and may miss a change.
@@ -45,8 +53,13 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 // case of that name and the file system ignores case.
 func (b *inbox) followRename(want filemq.Entry) error {
 	return fileguard.FollowRename(b.Store, want, func(r fileguard.Rename) error {
-		if !b.senders.owns(r.Cause, b.sender) && !b.senders.Missing(r.Cause) {
+		if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
 			return fmt.Errorf("this file system takes it for %q: %w", r.Cause, errTaken)
+		}
+		for old := range r.Files {
+			if err := b.rights.check(old); err != nil {
+				return err
+			}
 		}
 		return b.senders.Follow(r)
 	})

@@ -21,6 +21,13 @@
 // sender that has left then belong to the next sender that publishes one of those names.
 // The file .senders in the inbox records the senders, and what they have delivered.
 //
+// # Rules
+//
+// With a roster (package roster), a receiver takes a file only from a member that may publish
+// its name, which is the name without the group. Such a member may also replace or retract what
+// another member has sent. A receiver asks before a file travels and before it gets its name.
+// When the rules change, it asks for the refused files again.
+//
 // # Changed files
 //
 // A received file whose content was changed in the inbox is never replaced or deleted. The

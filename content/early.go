@@ -78,6 +78,9 @@ func (b *inbox) FetchEarly(want filemq.Entry, from filemq.Origin) {
 	if err != nil || b.ask != nil || want.Size < 1 || want.Size > pieces.MaxSize {
 		return
 	}
+	if b.rights.check(name) != nil {
+		return // Fetch reports it
+	}
 	if f, err := b.Store.Open(b.incoming.ctx, name); err == nil {
 		size := f.Entry().Size
 		_ = f.Close() // it was only read

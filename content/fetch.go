@@ -25,6 +25,10 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 		return got, 0, fmt.Errorf("content: %q: %w: it has %d bytes", name, filemq.ErrPieces, want.Size)
 	}
 	for {
+		// A publisher that joins gives the digests of the pieces, so it needs the right too.
+		if err := b.rights.check(name); err != nil {
+			return got, 0, err
+		}
 		a, news := b.incoming.find(b, name, &want, from, false)
 		mine := a.in.sender == b.sender
 		same, known := a.is(&want, mine)
@@ -67,7 +71,7 @@ func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 // counts as delivered.
 func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
 	present, err := b.check(ctx, name, want.SHA256, b.quickDigest(want.SHA256))
-	if err != nil || present.IsZero() || present != want.SHA256 || b.Moved() != nil {
+	if err != nil || present.IsZero() || present != want.SHA256 || b.Moved() != nil || b.rights.check(name) != nil {
 		return false
 	}
 	return b.senders.Put(fileguard.Receipt{Name: name, Sender: b.sender, SHA256: present.String()}) == nil

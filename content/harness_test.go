@@ -37,7 +37,14 @@ type mesh struct {
 
 func (m *mesh) node(name string, groups ...string) *zyre.Node {
 	m.t.Helper()
-	cfg := zyre.Config{Name: name, Groups: groups, Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:0", Headers: m.headers}
+	return m.start(zyre.Config{Name: name, Groups: groups, Headers: m.headers})
+}
+
+func (m *mesh) start(cfg zyre.Config) *zyre.Node {
+	m.t.Helper()
+	cfg.Interface = "lo"
+	cfg.BeaconPort = -1
+	cfg.Listen = "127.0.0.1:0"
 	if m.hub == "" {
 		cfg.GossipBind = []string{"tcp://127.0.0.1:*"}
 	} else {

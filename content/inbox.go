@@ -14,12 +14,13 @@ import (
 )
 
 // inbox is the part of a store that one sender can change, for everybody or for one
-// group. It refuses changes of files that belong to another sender, or that the owner of
-// the inbox has changed.
+// group. It refuses changes that the rules do not allow, and those of files that belong to
+// another sender, or that the owner of the inbox has changed.
 type inbox struct {
 	*dirstore.Store
 	senders  *senders
 	sender   string
+	rights   *rights
 	folder   string // "@group/", or "" for everybody
 	offered  string // the name in the store of the only file, or ""
 	incoming *incomingFiles
@@ -38,6 +39,9 @@ func (b *inbox) name(path string) (string, error) {
 	}
 	return b.folder + path, nil
 }
+
+// owns reports whether the sender may replace or delete the file of that name.
+func (b *inbox) owns(name string) bool { return b.rights.owns(name, b.sender) }
 
 // localName removes the folder from a name of the whole store.
 func (b *inbox) localName(name string) (path string, ok bool) {
@@ -58,7 +62,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	for _, e := range st.Entries {
 		path, ok := b.localName(e.Path)
 		// The store may not have noticed yet that a file was removed.
-		if !ok || e.Deleted || !b.senders.owns(e.Path, b.sender) || b.senders.Missing(e.Path) {
+		if !ok || e.Deleted || !b.owns(e.Path) || b.senders.Missing(e.Path) {
 			continue
 		}
 		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
@@ -112,6 +116,9 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(conte
 		return nil, err
 	}
 	want.Path = name
+	if err := b.rights.check(name); err != nil {
+		return nil, err
+	}
 	if err := b.followRename(want); err != nil {
 		return nil, err
 	}
@@ -123,6 +130,9 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(conte
 			return nil, ctx.Err()
 		}
 		return nil, fmt.Errorf("content: %q: %w", name, filemq.ErrDeclined)
+	}
+	if err := b.rights.check(name); err != nil { // the user may have taken long
+		return nil, err
 	}
 	p, err := create(ctx, want)
 	if err != nil {
@@ -138,14 +148,17 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 		return err
 	}
 	b.incoming.clear(ctx, name, b.sender, filemq.ErrRetracted)
-	if !b.senders.owns(name, b.sender) {
+	if err := b.rights.check(name); err != nil {
+		return err
+	}
+	if !b.owns(name) {
 		return fmt.Errorf("content: %q is not removed: it did not come from this sender", name)
 	}
 	if err := b.Moved(); err != nil {
 		return err
 	}
 	guard := func(next filemq.SHA256) error {
-		_, err := b.check(ctx, name, next, b.senders.ReadDigest)
+		_, err := b.lastCheck(ctx, name, next)
 		return err
 	}
 	err = b.Store.Delete(fileguard.With(ctx, guard), name, at)
@@ -170,7 +183,7 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	path := is.Path
 	is.Path = b.folder + path
 	got, err := b.senders.Commit(ctx, p.Partial, is, b.sender, func(next filemq.SHA256) (filemq.SHA256, error) {
-		return b.check(ctx, is.Path, next, b.senders.ReadDigest)
+		return b.lastCheck(ctx, is.Path, next)
 	})
 	if got.Path != "" {
 		got.Path = path

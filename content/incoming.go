@@ -228,3 +228,14 @@ func (c *incomingFiles) leaveGroups(joined []string) {
 		}
 	}
 }
+
+// stopRefused stops the files that their senders may not publish anymore.
+func (c *incomingFiles) stopRefused() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, a := range c.files {
+		if err := a.in.rights.check(a.name); err != nil {
+			a.stop(err)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/fileguard"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -31,6 +32,9 @@ type offer struct {
 // peer has the file. With Options.Unlisted, no other peer hears of the file. The text is of
 // no use after Close.
 func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
+	if err := c.checkOwn(name); err != nil {
+		return nil, err
+	}
 	out, err := c.openOutbox()
 	if err != nil {
 		return nil, err
@@ -59,7 +63,8 @@ func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 var ErrNotTaken = errors.New("content: the file is not taken")
 
 // Take receives a file that a peer has offered, and returns when it is in the inbox. The
-// error matches ErrNotTaken if there is no point in another attempt.
+// error matches ErrNotTaken if there is no point in another attempt, and also
+// roster.ErrDenied if the peer may not publish the name.
 func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	var o offer
 	want := filemq.Entry{}
@@ -77,7 +82,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 		return fmt.Errorf("%w: %w: %q", ErrNotTaken, engine.ErrName, o.File)
 	case !there:
 		return zyre.ErrUnknownPeer
-	case c.opt.Accept != nil && !c.opt.Accept(p):
+	case !c.accepts(&p):
 		return fmt.Errorf("%w: not from this peer", ErrNotTaken)
 	}
 	c.mu.Lock()
@@ -89,7 +94,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	c.mu.Unlock()
 	defer c.working.Done()
 
-	in := c.inboxOf(&p)
+	in := c.inboxOf(c.rightsOf(&p))
 	in.folder = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the folder
 	in.offered = o.File
 	if in.has(ctx, o.File, &want) {
@@ -106,7 +111,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	case ctx.Err() != nil:
 		err = ctx.Err()
 	default:
-		if !errors.Is(err, filemq.ErrDeclined) {
+		if !errors.Is(err, filemq.ErrDeclined) || errors.Is(err, access.ErrDenied) {
 			in.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + o.File, Entry: want, Reason: err.Error()})
 		}
 		err = fmt.Errorf("%w: %w", ErrNotTaken, err)
@@ -114,7 +119,14 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	if err != nil {
 		return err
 	}
-	return c.fetchOffer(ctx, &p, in, &want, o.Port)
+	err = c.fetchOffer(ctx, &p, in, &want, o.Port)
+	if err == nil {
+		return nil
+	}
+	if refusal := in.rights.check(o.File); refusal != nil { // the rules have changed meanwhile
+		return fmt.Errorf("%w: %w", ErrNotTaken, refusal)
+	}
+	return err
 }
 
 // fetchOffer subscribes to one file, and returns when it has arrived or the peer has left.
@@ -132,7 +144,7 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 		case ev.Kind == filemq.Refused, isChangedFailure(ev), isFullFailure(ev):
 			cancel(fmt.Errorf("%w: %s", ErrNotTaken, ev.Reason))
 		case ev.Kind == filemq.Failed, ev.Kind == filemq.Subscribed: // the name may be in use by now
-			if err := errors.Join(in.Moved(), in.precheck(ctx, name, want.SHA256)); err != nil {
+			if err := errors.Join(in.Moved(), in.rights.check(name), in.precheck(ctx, name, want.SHA256)); err != nil {
 				cancel(fmt.Errorf("%w: %w", ErrNotTaken, err))
 			}
 		}

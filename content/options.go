@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -40,11 +41,18 @@ type Options struct {
 	// Quiet is how long a file must stay unchanged before it is published. If zero, it is
 	// dirstore.DefaultQuiet. If negative, files are published at once.
 	Quiet time.Duration
-	// Accept reports whether to receive files from a peer. It must not call the node. If
-	// nil, all peers are accepted.
+	// From names the peers to receive files from. If empty, all peers are accepted.
+	//
+	// With a roster, each word is a member's name or a role, and the log of the node warns of
+	// others. A name that a keyring has means only its key. Otherwise, a word is the name of a
+	// node, its ID, or at least four first digits of that, all of which any peer can claim.
+	From []string
+	// Accept reports whether to receive files from a peer that From admits. It must not call
+	// the node, except for Node.Identity, which tells what the peer has proved. If nil, all
+	// peers are accepted.
 	Accept func(zyre.Peer) bool
 	// Ask decides about each file before anything of it is received. Of the event, it gets
-	// Peer, Name, Group and File. The same file may come again, as after an interruption.
+	// Peer, Name, Member, Group and File. The same file may come again, as after an interruption.
 	// While Ask runs, files of that peer may have to wait. ctx ends when the answer is of no
 	// use anymore. If nil, all files are received.
 	Ask func(ctx context.Context, ev Event) bool
@@ -55,6 +63,9 @@ type Options struct {
 	// Logger receives the files that can't be published, with the reason, and the Failed
 	// events if Notify is nil. If nil, nothing is logged.
 	Logger *slog.Logger
+
+	attachments bool                 // see filecopy.TakeAttachments
+	admits      func(curve.Key) bool // see filecopy.ServeOnly; may be nil
 }
 
 // Kind says what happened.
@@ -91,7 +102,9 @@ type Event struct {
 	// Peer is the sender or the receiver of the file. With security, it has proved its
 	// key. It is zero if the client is not a known peer, such as a client in C.
 	Peer zyre.ID
-	Name string // the name of Peer
+	Name string // the name that Peer claims
+	// Member is the name that a keyring or a roster gives the key of Peer, or empty.
+	Member string
 	// Remote is the address of the receiver, if this node sent the file or could not send
 	// it.
 	Remote netip.AddrPort

@@ -6,19 +6,20 @@ import (
 	"io"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/fileguard"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 // Publish publishes the file at path to everybody, until Retract or Close. name may
 // contain slashes. The file is not copied, and its changes are published too. Peers keep
-// their copies after Close. The error matches engine.ErrName, fs.ErrNotExist or
-// ErrClosed.
+// their copies after Close. The error matches engine.ErrName, fs.ErrNotExist, ErrClosed,
+// or roster.ErrDenied if no rule lets this node publish the name.
 func (c *Content) Publish(path, name string) error { return c.PublishTo("", path, name) }
 
 // PublishTo is like Publish, but only for the present and future members of a group. It
 // does not keep a secret: a peer that knows the name of the group can join it.
 func (c *Content) PublishTo(group, path, name string) error {
-	full, err := storeName(group, name)
+	full, err := c.ownName(group, name)
 	if err != nil {
 		return err
 	}
@@ -30,6 +31,15 @@ func (c *Content) PublishTo(group, path, name string) error {
 		return err
 	}
 	return c.serveFor(group)
+}
+
+// ownName returns the name of a file in the outbox, if this node may publish it.
+func (c *Content) ownName(group, name string) (string, error) {
+	full, err := storeName(group, name)
+	if err != nil {
+		return "", err
+	}
+	return full, c.checkOwn(name)
 }
 
 // serveFor starts the server for a group, or for everybody, unless it runs.
@@ -44,6 +54,9 @@ func (c *Content) serveFor(group string) error {
 // content in the outbox. Without Options.Outbox, that is a temporary folder, or up to 256 MiB of
 // memory if the system has none.
 func (c *Content) PublishReader(r io.Reader, name string) error {
+	if err := c.checkOwn(name); err != nil {
+		return err
+	}
 	is := filemq.Entry{Path: name, Size: filemq.Unknown, ModTime: virtual.Now(c.node.Network())}
 	return c.publishWritten("", is, func(w io.Writer) error {
 		_, err := io.Copy(w, r)
@@ -80,11 +93,14 @@ func (c *Content) publishWritten(group string, is filemq.Entry, write func(io.Wr
 // Retract stops publishing a file to everybody. Peers remove their copies, also those
 // that return later, unless they have changed them.
 // A file of Publish stays on disk; a file in the outbox is removed.
+//
+// With a roster, a node that may publish the name also retracts the file of another member, or
+// of an earlier run. For any other node, the error matches roster.ErrDenied.
 func (c *Content) Retract(name string) error { return c.RetractFrom("", name) }
 
 // RetractFrom is like Retract, for a file that was published to a group.
 func (c *Content) RetractFrom(group, name string) error {
-	full, err := storeName(group, name)
+	full, err := c.ownName(group, name)
 	if err != nil {
 		return err
 	}
@@ -95,5 +111,13 @@ func (c *Content) RetractFrom(group, name string) error {
 	if out.Unlink(full) {
 		return nil
 	}
-	return out.Delete(c.ctx, full, virtual.Now(c.node.Network()))
+	now := virtual.Now(c.node.Network())
+	if err := out.Delete(c.ctx, full, now); err != nil || !c.guard.Policy().IsRoster() {
+		return err
+	}
+	// The file may be that of another member.
+	if err := fileguard.MarkDeleted(out, full, now); err != nil {
+		return err
+	}
+	return c.serveFor(group)
 }

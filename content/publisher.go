@@ -1,6 +1,7 @@
 package content
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 // publisherID identifies a server of a peer.
 type publisherID struct {
 	peer     zyre.ID
+	key      curve.Key // an ID can pass to another key
 	endpoint string
 	groups   bool // the server of files for groups
 }
@@ -26,6 +28,7 @@ type publisherID struct {
 // publisher is a peer that files are received from.
 type publisher struct {
 	client *filemq.Client
+	rights *rights
 	subs   []string // folders of groups subscribed to, sorted; "" for everybody's files
 }
 
@@ -35,7 +38,7 @@ func (c *Content) followPeers() {
 	if c.in == nil {
 		return
 	}
-	// The node reports changes of peers, but not of its own groups.
+	// The node reports changes of peers, but not of its own groups or of the rules.
 	for c.ctx.Err() == nil {
 		ctx, cancel := context.WithTimeout(c.ctx, time.Second)
 		err := c.node.WaitFor(ctx, func() bool {
@@ -65,23 +68,26 @@ func (c *Content) syncPublishers() {
 	peers := map[zyre.ID]zyre.Peer{}
 	present := map[string]bool{}
 	for _, p := range c.node.Peers() {
-		if c.opt.Accept != nil && !c.opt.Accept(p) {
+		if !c.accepts(&p) {
 			continue
 		}
 		peers[p.ID] = p
 		present[c.senderID(&p)] = true
 		if endpoint := announced(&p, Prefix); endpoint != "" {
-			there[publisherID{p.ID, endpoint, false}] = []string{""}
+			there[publisherID{p.ID, c.keyOf(&p), endpoint, false}] = []string{""}
 		}
 		if endpoint := announced(&p, GroupPrefix); endpoint != "" && len(mine) > 0 {
-			there[publisherID{p.ID, endpoint, true}] = mine
+			there[publisherID{p.ID, c.keyOf(&p), endpoint, true}] = mine
 		}
 	}
 	c.senders.setPresent(present)
 	c.incoming.leaveGroups(mine)
+	c.incoming.stopRefused()
 	for _, id := range slices.Collect(maps.Keys(c.publishers)) {
-		if s := c.publishers[id]; !subset(s.subs, there[id]) {
-			c.disconnect(context.Background(), id) // the peer is gone, or this node has left a group
+		s := c.publishers[id]
+		isUnwanted := !subset(s.subs, there[id]) // the peer is gone, or this node has left a group
+		if isUnwanted || s.rights.isOutdated() {
+			c.disconnect(context.Background(), id)
 		}
 	}
 	for id, subs := range there {
@@ -114,7 +120,7 @@ func (c *Content) disconnect(ctx context.Context, id publisherID) {
 func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 	s := c.publishers[id]
 	if s == nil {
-		s = &publisher{}
+		s = &publisher{rights: c.rightsOf(&p)}
 		c.publishers[id] = s // also after an error: it is tried only once
 		client, err := c.connect(&p, id.endpoint, c.notifier(&p))
 		if err != nil {
@@ -130,7 +136,7 @@ func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 			continue
 		}
 		s.subs = append(s.subs, folder)
-		in := c.inboxOf(&p)
+		in := c.inboxOf(s.rights)
 		if folder != "" {
 			in.folder = folder + "/"
 		}
@@ -142,12 +148,15 @@ func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 }
 
 // inboxOf returns the inbox as a peer fills it with files for everybody.
-func (c *Content) inboxOf(p *zyre.Peer) *inbox {
-	in := &inbox{Store: c.in, senders: c.senders, sender: c.senderID(p), incoming: c.incoming, slots: make(chan struct{}, maxIncoming), notify: c.notifier(p)}
+func (c *Content) inboxOf(r *rights) *inbox {
+	p := &r.peer
+	in := &inbox{
+		Store: c.in, senders: c.senders, sender: c.senderID(p), rights: r,
+		incoming: c.incoming, slots: make(chan struct{}, maxIncoming), notify: c.notifier(p),
+	}
 	if c.opt.Ask != nil {
-		id, name := p.ID, p.Name
 		in.ask = func(ctx context.Context, want filemq.Entry) bool {
-			ev := Event{Peer: id, Name: name, File: want}
+			ev := Event{Peer: p.ID, Name: p.Name, Member: c.memberName(r.key), File: want}
 			ev.Group, ev.File.Path = splitPath("/" + want.Path)
 			ctx, cancel := context.WithCancel(ctx)
 			defer cancel()
@@ -188,12 +197,13 @@ func (c *Content) notifier(p *zyre.Peer) func(filemq.Event) {
 		filemq.Progress: Progress, filemq.Delivered: Delivered, filemq.Deleted: Retracted, filemq.Failed: Failed, filemq.Refused: Failed,
 	}
 	id, name := p.ID, p.Name
+	key := c.keyOf(p)
 	return func(ev filemq.Event) {
 		kind, ok := kinds[ev.Kind]
 		if !ok {
 			return
 		}
-		out := Event{Kind: kind, Peer: id, Name: name, File: ev.Entry, Offset: ev.Offset, Reason: ev.Reason}
+		out := Event{Kind: kind, Peer: id, Name: name, Member: c.memberName(key), File: ev.Entry, Offset: ev.Offset, Reason: ev.Reason}
 		out.Group, out.File.Path = splitPath(ev.Path)
 		if kind == Delivered {
 			out.Path = filepath.Join(c.opt.Inbox, filepath.FromSlash(strings.TrimPrefix(ev.Path, "/")))
@@ -208,7 +218,7 @@ func (c *Content) notify(ev Event) {
 	case c.opt.Notify != nil:
 		c.opt.Notify(ev)
 	case ev.Kind == Failed:
-		c.log.Warn("transfer of a file failed", "file", ev.File.Path, "peer", ev.Name, "reason", ev.Reason)
+		c.log.Warn("transfer of a file failed", "file", ev.File.Path, "peer", cmp.Or(ev.Member, ev.Name), "reason", ev.Reason)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/fileguard"
@@ -16,6 +17,25 @@ func init() {
 	fileguard.FollowRename = func(store filemq.Store, want filemq.Entry, before func(fileguard.Rename) error) error {
 		return store.(*Store).followRename(want, before)
 	}
+	fileguard.MarkDeleted = func(store filemq.Store, name string, at time.Time) error {
+		return store.(*Store).markDeleted(name, at)
+	}
+}
+
+// markDeleted implements fileguard.MarkDeleted.
+func (s *Store) markDeleted(name string, at time.Time) error {
+	if err := s.rules.check(name); err != nil {
+		return err
+	}
+	s.names.Lock()
+	defer s.names.Unlock()
+	if err := s.checkOpen(); err != nil {
+		return err
+	}
+	if s.index.get(name) == nil {
+		s.index.put(&record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}})
+	}
+	return nil
 }
 
 // askGuard asks the guard of ctx, if there is one, whether a file may be replaced or deleted.

@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/errtext"
@@ -50,6 +51,10 @@ func From(ctx context.Context) Guard {
 // is zero if the times show that the content was written in place. Call FirstDigests before a
 // store opens the folder and adds what it finds. Package dirstore sets the function.
 var FirstDigests func(dir string) map[string]filemq.SHA256
+
+// MarkDeleted makes store, a *dirstore.Store, report the deletion of a name that it has never
+// had. It does nothing for other names. Package dirstore sets the function.
+var MarkDeleted func(store filemq.Store, name string, at time.Time) error
 
 // A Digester returns the SHA-256 of a regular file in the folder.
 type Digester func(ctx context.Context, name string) (filemq.SHA256, error)

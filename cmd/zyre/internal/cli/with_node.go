@@ -24,6 +24,7 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	if err != nil {
 		return err
 	}
+	usePublisherKey(cmd, cfg.Security)
 	f.logger = cfg.Logger
 	ctx := cmd.Context()
 	node, err := zyre.Start(ctx, cfg)

@@ -105,7 +105,7 @@ func question(ev *content.Event) string {
 	if ev.Group != "" {
 		group = " for group " + cli.Escape(ev.Group)
 	}
-	return fmt.Sprintf("%s sends %s, %s%s. Receive it? [y/N] ", cli.NameWithID(ev.Name, ev.Peer), cli.Escape(ev.File.Path), size, group)
+	return fmt.Sprintf("%s sends %s, %s%s. Receive it? [y/N] ", peerOf(ev), cli.Escape(ev.File.Path), size, group)
 }
 
 // open makes text the open question, and shows it; "" ends it.

@@ -1,14 +1,11 @@
 package files
 
 import (
-	"strings"
-
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/units"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // InboxFlags are the limits of what a command receives.
@@ -21,7 +18,7 @@ type InboxFlags struct {
 
 // Add registers the flags.
 func (f *InboxFlags) Add(fs *pflag.FlagSet) {
-	fs.StringArrayVar(&f.from, "from", nil, "receive from this `peer` only: a name or an ID; may be\nrepeated (anybody can use a name: see --allow)")
+	fs.StringArrayVar(&f.from, "from", nil, "receive from this `peer` only; may be repeated: a member\nor role of the roster, or a name in --allow; otherwise a\nname or an ID, which anybody can claim")
 	fs.StringVar(&f.file, "max-file", "", "refuse files above this `size`, such as 500M")
 	fs.StringVar(&f.folder, "max-inbox", "", "refuse files that would make the inbox larger than this\n`size`, such as 20G")
 	fs.StringVar(&f.reserve, "reserve", "100M", "keep this `size` of the disk free")
@@ -44,20 +41,6 @@ func (f *InboxFlags) Apply(opt *content.Options) error {
 			return cli.Usagef("--%s %s: want a size over 0", size.flag, size.text)
 		}
 	}
-	if len(f.from) > 0 {
-		opt.Accept = f.accepts
-	}
+	opt.From = f.from
 	return nil
-}
-
-// accepts reports whether --from names a peer. An ID can be given by its first digits.
-func (f *InboxFlags) accepts(p zyre.Peer) bool {
-	for _, who := range f.from {
-		id, err := zyre.ParseID(who)
-		if err == nil && id == p.ID || cli.SameName(who, p.Name) ||
-			len(who) >= cli.MinPrefix && strings.HasPrefix(p.ID.String(), strings.ToUpper(who)) {
-			return true
-		}
-	}
-	return false
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestReceiveIsBounded(t *testing.T) {
@@ -36,18 +35,6 @@ func TestReceiveIsBounded(t *testing.T) {
 	becomes(t, filepath.Join(in, "small"), "x")
 	if _, err := os.Stat(filepath.Join(in, "large")); err == nil {
 		t.Error("the large file is there")
-	}
-}
-
-func TestFromNamesPeers(t *testing.T) {
-	f := InboxFlags{from: []string{"Ann", "3F2A1B"}}
-	for name, want := range map[string]bool{"Ann": true, "Ann ": true, "ann": false, "": false} {
-		if got := f.accepts(zyre.Peer{Name: name}); got != want {
-			t.Errorf("%q: %v", name, got)
-		}
-	}
-	if !f.accepts(zyre.Peer{ID: zyre.ID{0x3f, 0x2a, 0x1b, 0x9c}}) {
-		t.Error("the first digits of an ID")
 	}
 }
 

@@ -55,11 +55,15 @@ of these files. New names in a folder are left out, so a renamed file is only
 deleted. To follow a whole folder, use zyre filemq server.
 
 The exit code is 1 if no receiver comes within --wait, if nobody got a file, or
-if a file was left out because it is unreadable or its name cannot travel.
+if a file was left out because it is unreadable, its name cannot travel, or no
+rule of the roster lets this member publish it.
 
 With --to, only that peer gets the files. The command waits until the peer is
 there and receives, and ends when it has them. If the command was interrupted,
-start it again.
+start it again. A name that the roster or --allow has means only its key.
+
+With a passphrase and no --cert, the command keeps a key in your configuration
+folder, by which receivers know that a new version is yours.
 
 An interrupted transfer resumes when you start it again.`,
 		Example: `  zyre publish holiday.mp4
@@ -67,8 +71,9 @@ An interrupted transfer resumes when you start it again.`,
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # and its changes
   zyre publish holiday.mp4 --to ann     # when she is back`,
-		Args: cli.Wants(1, -1, "FILE..., or FILE NAME"),
-		RunE: func(cmd *cobra.Command, args []string) error { return p.execute(cmd, &flags, args) },
+		Args:        cli.Wants(1, -1, "FILE..., or FILE NAME"),
+		Annotations: map[string]string{cli.PublishesFiles: ""},
+		RunE:        func(cmd *cobra.Command, args []string) error { return p.execute(cmd, &flags, args) },
 	}
 	cmd.Flags().StringVar(&p.as, "as", "", "`name` for the file or folder at the receivers")
 	cmd.Flags().StringVar(&p.to, "to", "", "send to this `peer` only, a name or an ID, and wait until it\nis there")
@@ -107,7 +112,7 @@ func (p *publishJob) execute(cmd *cobra.Command, flags *cli.MeshFlags, args []st
 			if err := p.publish(c, cmd.ErrOrStderr(), log); err != nil {
 				return err
 			}
-			return p.run(ctx, node, c, events, show)
+			return p.explain(node, p.run(ctx, node, c, events, show))
 		})
 	})
 	return cmp.Or(err, p.left.failure())

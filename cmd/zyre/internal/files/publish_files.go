@@ -14,6 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // maxPublished bounds the files of one publish command.
@@ -100,7 +102,7 @@ func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) 
 	var kept []publishedFile
 	for _, f := range p.files {
 		err := p.publishFile(c, f)
-		isOwnFault := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError))
+		isOwnFault := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError)) || errors.Is(err, access.ErrDenied)
 		switch {
 		case err == nil:
 			kept = append(kept, f)
@@ -115,7 +117,7 @@ func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) 
 	}
 	p.files = kept
 	if len(kept) == 0 {
-		return errors.New("no file is left to publish")
+		return errors.Join(errors.New("no file is left to publish"), p.left.refusal())
 	}
 	return nil
 }
@@ -128,6 +130,19 @@ func (p *publishJob) publishFile(c *content.Content, f publishedFile) error {
 		}
 	}
 	return nil
+}
+
+// explain adds to the error of a run that the rules have come to forbid one of its files.
+func (p *publishJob) explain(node *zyre.Node, err error) error {
+	if err == nil {
+		return nil
+	}
+	for _, f := range p.files {
+		if refusal := access.Of(node).OwnRefusal(access.Publish, f.name); refusal != nil {
+			return errors.Join(err, refusal)
+		}
+	}
+	return err
 }
 
 // filesPerCheck is how many files one call of checkPresent looks at.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
 )
 
 // A reason says why something in a folder is not published.
@@ -25,6 +26,7 @@ const (
 	emptyFolder
 	badName
 	unreadable
+	denied
 	reasonCount
 )
 
@@ -37,6 +39,7 @@ var reasonTexts = [reasonCount]string{
 	emptyFolder: "empty folder",
 	badName:     "name that cannot travel",
 	unreadable:  "unreadable",
+	denied:      "not allowed by the roster",
 }
 
 // maxNamed is how many paths of each reason are printed. The log has all of them.
@@ -59,6 +62,10 @@ func (l *leftOut) add(why reason, path string, err error) {
 func (l *leftOut) addError(path string, err error) {
 	if errors.Is(err, engine.ErrName) {
 		l.add(badName, path, err)
+		return
+	}
+	if errors.Is(err, access.ErrDenied) {
+		l.add(denied, path, err)
 		return
 	}
 	if cause := (*fs.PathError)(nil); errors.As(err, &cause) {
@@ -102,11 +109,20 @@ func (o omission) String() string {
 	return o.path + ": " + cli.WithoutPackages(o.err.Error())
 }
 
-// failure returns an error if something was left out that no rule excludes.
+// failure returns an error if something was left out that the user expects to be sent.
 func (l *leftOut) failure() error {
 	n := len(l[badName]) + len(l[unreadable])
 	if n == 0 {
+		return l.refusal()
+	}
+	err := fmt.Errorf("not everything was sent: rename or make readable what was left out for that reason (%d in all)", n)
+	return errors.Join(err, l.refusal())
+}
+
+// refusal returns an error if the rules of the roster have kept files from being sent.
+func (l *leftOut) refusal() error {
+	if len(l[denied]) == 0 {
 		return nil
 	}
-	return fmt.Errorf("not everything was sent: rename or make readable what was left out for that reason (%d in all)", n)
+	return fmt.Errorf("%d left out: %w", len(l[denied]), l[denied][0].err)
 }

@@ -9,12 +9,16 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -32,7 +36,9 @@ type direct struct {
 	box     *letters.Box
 	out     *transferPrinter // of run alone
 	log     *slog.Logger
-	last    zyre.ID // the peer that got the last offers
+	last    zyre.ID                   // the peer that got the last offers
+	key     atomic.Pointer[curve.Key] // of that peer, which alone may fetch the files
+	proved  atomic.Bool               // the roster or the keyring has had the name in --to
 }
 
 // runTo sends the files to the peer that --to names.
@@ -64,12 +70,14 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 			return err
 		}
 		opt := content.Options{Quiet: -1, Unlisted: true, Logger: log}
-		show := newTransferPrinter(out, cmd.OutOrStdout())
+		d := &direct{publishJob: p, node: m.Node(), box: box, out: newTransferPrinter(out, cmd.OutOrStdout()), log: log}
+		d.proved.Store(access.Of(d.node).Policy().IsProved(p.to))
+		filecopy.ServeOnly(&opt, d.isReceiver)
 		err = withContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 			if err := p.publish(c, cmd.ErrOrStderr(), log); err != nil {
 				return err
 			}
-			d := &direct{publishJob: p, node: m.Node(), content: c, box: box, out: show, log: log}
+			d.content = c
 			return d.run(ctx, events)
 		})
 		last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
@@ -139,8 +147,8 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			if err != nil {
 				return err
 			}
-			d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name, d.left.count()})
-			d.out.Linef("%s: received by %s", cli.Escape(d.title()), cli.NameWithID(peer.Name, peer.ID))
+			d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name, d.member(&peer), d.left.count()})
+			d.out.Linef("%s: received by %s", cli.Escape(d.title()), d.label(&peer))
 			return d.out.Flush()
 		}
 	}
@@ -148,10 +156,11 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 
 // jsonArrival says that one peer has everything.
 type jsonArrival struct {
-	Type string `json:"type"`
-	File string `json:"file"`
-	Peer string `json:"peer"`
-	Name string `json:"name"`
+	Type   string `json:"type"`
+	File   string `json:"file"`
+	Peer   string `json:"peer"`
+	Name   string `json:"name"`
+	Member string `json:"member,omitempty"` // the proved name
 	// LeftOut is how many files and folders were left out of the published folders.
 	LeftOut int `json:"left_out,omitempty"`
 }
@@ -170,6 +179,7 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 		d.log.Warn("the receiver has another ID than before", "name", peer.Name, "id", peer.ID, "before", d.last)
 	}
 	d.last = peer.ID
+	d.key.Store(new(d.keyOf(&peer)))
 	var keys []string
 	for _, f := range d.files {
 		offer, err := d.content.Offer(ctx, f.name)
@@ -185,12 +195,13 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	here, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		_ = d.node.WaitFor(here, func() bool { return d.isGone(peer.ID) })
+		_ = d.node.WaitFor(here, func() bool { return d.isGone(&peer) })
 		time.AfterFunc(answerTime, cancel) // its last answer may still have to be written down
 	}()
 	for i, key := range keys {
 		_, refused := d.box.Answer(here, key)
-		if refused != nil && here.Err() != nil {
+		isOfAnother := !d.hasItsID(&peer) // the answer may be that of the other key
+		if isOfAnother || refused != nil && here.Err() != nil {
 			return peer, ctx.Err() == nil, ctx.Err()
 		}
 		var failure *service.Failure
@@ -198,7 +209,7 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 			refused = errors.New(cli.Escape(failure.Text))
 		}
 		if refused != nil {
-			err = errors.Join(err, fmt.Errorf("%s does not take %s: %w", cli.NameWithID(peer.Name, peer.ID), cli.Escape(d.files[i].name), refused))
+			err = errors.Join(err, fmt.Errorf("%s does not take %s: %w", d.label(&peer), cli.Escape(d.files[i].name), refused))
 		}
 	}
 	return peer, false, err

@@ -9,16 +9,52 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // takesOffers is the group of the nodes that receive files for themselves alone.
 const takesOffers = "@" + content.OfferService
 
+// keyOf returns the key that a peer has proved, or zero without security.
+func (d *direct) keyOf(p *zyre.Peer) curve.Key { return cli.KeyOf(d.node, p.Headers) }
+
+// isReceiver reports whether the last offers were for the peer with that key.
+func (d *direct) isReceiver(key curve.Key) bool {
+	wanted := d.key.Load()
+	return wanted != nil && *wanted == key
+}
+
+// hasItsID reports whether no other key has taken the ID of a peer.
+func (d *direct) hasItsID(p *zyre.Peer) bool { return access.Of(d.node).Key(p.ID) == d.keyOf(p) }
+
+// member returns the proved name of a peer, or "".
+func (d *direct) member(p *zyre.Peer) string {
+	m, _ := access.Of(d.node).Policy().Member(d.keyOf(p))
+	return m.Name
+}
+
+// label returns a peer as text, by its proved name if it has one.
+func (d *direct) label(p *zyre.Peer) string { return cli.NameWithID(cmp.Or(d.member(p), p.Name), p.ID) }
+
+// find returns the one of these peers that --to means. A name does not become a mere claim when
+// its key is taken off the list.
+func (d *direct) find(peers []zyre.Peer) (zyre.Peer, error) {
+	policy := access.Of(d.node).Policy()
+	switch {
+	case policy.IsProved(d.to):
+		d.proved.Store(true)
+	case d.proved.Load():
+		return zyre.Peer{}, fmt.Errorf("%q is no longer the name of a listed key", d.to)
+	}
+	return cli.FindNode(d.node, peers, d.to)
+}
+
 // meant reports whether --to can mean one of these peers.
 func (d *direct) meant(peers []zyre.Peer) bool {
 	return slices.ContainsFunc(peers, func(p zyre.Peer) bool {
-		_, err := cli.FindPeer([]zyre.Peer{p}, d.to)
+		_, err := d.find([]zyre.Peer{p})
 		return err == nil
 	})
 }
@@ -47,7 +83,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 			return zyre.Peer{}, err
 		}
 		if receivers := d.node.PeersByGroup(takesOffers); d.meant(receivers) {
-			return cli.FindPeer(receivers, d.to)
+			return d.find(receivers)
 		}
 	}
 }
@@ -58,7 +94,7 @@ func (d *direct) whyNobody() error {
 	if d.meant(peers) {
 		return fmt.Errorf("%s is here, but does not receive: start zyre receive there", cli.Escape(d.to))
 	}
-	_, err := cli.FindPeer(peers, d.to)
+	_, err := d.find(peers)
 	return err
 }
 
@@ -74,9 +110,9 @@ func (d *direct) warnOfNamesake(ctx context.Context) {
 }
 
 // isGone reports whether a receiver has left, or has made room for another one of its name.
-func (d *direct) isGone(id zyre.ID) bool {
-	peer, here := d.node.Peer(id)
-	if !here {
+func (d *direct) isGone(receiver *zyre.Peer) bool {
+	peer, here := d.node.Peer(receiver.ID)
+	if !here || !d.hasItsID(receiver) {
 		return true
 	}
 	return !slices.Contains(peer.Groups, takesOffers) && d.receives()

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -41,8 +42,9 @@ content) in a folder, which is created if missing. A file appears under its name
 when it is complete and verified. Files for a group that --group joins go to the
 folder @GROUP in it. A file that its publisher takes back is deleted.
 
-A name belongs to the peer that used it first. Your own files in the folder, and
-received ones that you have changed, are never replaced or deleted.
+A name belongs to the peer that used it first; with a roster, to all members
+that may publish it. Your own files in the folder, and received ones that you
+have changed, are never replaced or deleted.
 
 An interrupted transfer resumes when you start the command again. If DIR is
 moved, removed or replaced, the command continues in a folder of that name.`,
@@ -139,7 +141,10 @@ const answerTime = time.Second
 func TakeOffers(m *service.Mesh, c *content.Content) (end func(), err error) {
 	offers, err := m.Serve(content.OfferService, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		err := c.Take(ctx, r.Caller, r.Body)
+		refusal, isRefused := errors.AsType[*access.Refusal](err)
 		switch {
+		case isRefused:
+			return nil, service.Fail(403, refusal.Error())
 		case errors.Is(err, filemq.ErrDeclined):
 			return nil, service.Fail(409, "declined")
 		case errors.Is(err, content.ErrNotTaken):

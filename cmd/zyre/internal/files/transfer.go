@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -68,6 +69,7 @@ type jsonTransfer struct {
 	Type   string `json:"type"`
 	Peer   string `json:"peer,omitempty"`
 	Name   string `json:"name,omitempty"`
+	Member string `json:"member,omitempty"` // the proved name
 	Remote string `json:"remote,omitempty"`
 	Group  string `json:"group,omitempty"`
 	File   string `json:"file"`
@@ -83,7 +85,8 @@ type jsonTransfer struct {
 // JSONTransferOf returns the line that --json prints for ev.
 func JSONTransferOf(ev *content.Event) jsonTransfer {
 	j := jsonTransfer{
-		Type: ev.Kind.String(), Name: ev.Name, Group: ev.Group, File: ev.File.Path, Path: ev.Path, Offset: ev.Offset, Reason: ev.Reason,
+		Type: ev.Kind.String(), Name: ev.Name, Member: ev.Member,
+		Group: ev.Group, File: ev.File.Path, Path: ev.Path, Offset: ev.Offset, Reason: ev.Reason,
 	}
 	if !ev.Peer.IsZero() {
 		j.Peer = ev.Peer.String()
@@ -100,6 +103,9 @@ func JSONTransferOf(ev *content.Event) jsonTransfer {
 	}
 	return j
 }
+
+// peerOf returns the peer of an event as text, by its proved name if it has one.
+func peerOf(ev *content.Event) string { return cli.NameWithID(cmp.Or(ev.Member, ev.Name), ev.Peer) }
 
 // TransferLine returns an event as text.
 func TransferLine(ev *content.Event) string {
@@ -121,7 +127,7 @@ func TransferLine(ev *content.Event) string {
 	}
 	switch {
 	case !ev.Peer.IsZero():
-		words = append(words, preposition, cli.NameWithID(ev.Name, ev.Peer))
+		words = append(words, preposition, peerOf(ev))
 	case ev.Remote.IsValid():
 		words = append(words, preposition, ev.Remote.String())
 	}

@@ -1,0 +1,70 @@
+package cli
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// PublishesFiles is the annotation of a command that has the same key in each run, because
+// receivers take a new version of a file only from the key that has sent the first one.
+const PublishesFiles = "publishes-files"
+
+// usePublisherKey gives the user's key to a secure node that would get a new one, if cmd has the
+// annotation PublishesFiles. If the key cannot be kept, it says so and changes nothing.
+func usePublisherKey(cmd *cobra.Command, s *zyre.Security) {
+	if _, publishes := cmd.Annotations[PublishesFiles]; !publishes || s == nil || s.Cert != nil {
+		return
+	}
+	cert, err := publisherKey()
+	if err != nil {
+		cmd.PrintErrf("zyre: this run has a key of its own, so receivers will not let it replace a file of another run, "+
+			"nor a later run replace its files: %s; use --cert, or set XDG_CONFIG_HOME or HOME to a writable folder\n", Escape(err.Error()))
+		return
+	}
+	s.Cert = cert
+}
+
+// publisherKey reads the key in the user's configuration. The first of all runs makes it.
+func publisherKey() (*curve.Cert, error) {
+	dir, err := os.UserConfigDir()
+	if err != nil {
+		return nil, err
+	}
+	path := filepath.Join(dir, "zyre", "publish.key")
+	cert, err := curve.Load(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		if err := createKey(path); err != nil && !errors.Is(err, fs.ErrExist) {
+			return nil, err
+		}
+		cert, err = curve.Load(path)
+	}
+	if err == nil && !cert.HasSecret() {
+		return nil, errors.New(path + " has no secret key")
+	}
+	return cert, err
+}
+
+// createKey writes a new key pair. The error matches fs.ErrExist if another run was first.
+func createKey(path string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	cert, err := curve.Generate()
+	if err != nil {
+		return err
+	}
+	text, err := cert.AppendSecret(nil)
+	if err != nil {
+		return err
+	}
+	defer clear(text)
+	return savefile.Create(path, 0o600, text)
+}

@@ -1,0 +1,74 @@
+package content
+
+import (
+	"log/slog"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// minPrefix is how many digits of an ID can stand for it.
+const minPrefix = 4
+
+// fromList has the words of Options.From.
+type fromList struct {
+	guard *access.Guard
+	words []*fromWord
+}
+
+type fromWord struct {
+	text string
+	// proved means that a keyring has had this name. Taking its key off the list must not
+	// leave the name to anybody who claims it.
+	proved atomic.Bool
+}
+
+// newFromList warns of the words that no member of a roster can match.
+func newFromList(guard *access.Guard, words []string, log *slog.Logger) fromList {
+	l := fromList{guard: guard}
+	policy := guard.Policy()
+	for _, text := range words {
+		w := &fromWord{text: text}
+		w.proved.Store(policy.IsProved(text))
+		l.words = append(l.words, w)
+		if policy.IsRoster() && !policy.IsProved(text) && !policy.IsRole(text) {
+			log.Warn("no member of the roster has this name or role, so no file is received from it: see zyre roster list", "from", text)
+		}
+	}
+	return l
+}
+
+// has reports whether the list is empty, or means a peer that has proved key.
+func (l fromList) has(p *zyre.Peer, key curve.Key) bool {
+	policy := l.guard.Policy()
+	means := func(w *fromWord) bool { return w.means(policy, p, key) }
+	return len(l.words) == 0 || slices.ContainsFunc(l.words, means)
+}
+
+func (w *fromWord) means(policy *access.Policy, p *zyre.Peer, key curve.Key) bool {
+	if policy.IsProved(w.text) {
+		w.proved.Store(true)
+	}
+	if policy.IsRoster() || w.proved.Load() {
+		return policy.HasName(key, w.text) || policy.HasRole(key, w.text)
+	}
+	id, err := zyre.ParseID(w.text)
+	isID := err == nil && id == p.ID
+	isPrefix := len(w.text) >= minPrefix && strings.HasPrefix(p.ID.String(), strings.ToUpper(w.text))
+	isName := readable(p.Name) != "" && readable(p.Name) == readable(w.text)
+	return isID || isPrefix || isName
+}
+
+// readable returns a name without the differences that people cannot see.
+func readable(name string) string { return norm.NFC.String(strings.Join(strings.Fields(name), " ")) }
+
+// accepts reports whether the options let this node receive from a peer.
+func (c *Content) accepts(p *zyre.Peer) bool {
+	return c.from.has(p, c.keyOf(p)) && (c.opt.Accept == nil || c.opt.Accept(*p))
+}

@@ -1,0 +1,136 @@
+package content
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/errtext"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func init() {
+	filecopy.TakeAttachments = func(opt any) { opt.(*Options).attachments = true }
+	filecopy.ServeOnly = func(opt any, admits func(curve.Key) bool) { opt.(*Options).admits = admits }
+}
+
+// errNotFrom refuses a file whose sender has lost the name or role that Options.From has.
+var errNotFrom = errtext.New("files of this peer are no longer received", filemq.ErrDeclined)
+
+// rights says what one sender may do in the inbox. Its methods take names in the whole store.
+type rights struct {
+	c    *Content
+	peer zyre.Peer
+	key  curve.Key // that the sender's server has to prove; zero without security
+	// refusedBy is the policy at the time of the first refusal. With another one, the sender
+	// has to offer its files again.
+	refusedBy atomic.Pointer[access.Policy]
+}
+
+func (c *Content) rightsOf(p *zyre.Peer) *rights {
+	return &rights{c: c, peer: *p, key: c.keyOf(p)}
+}
+
+// keyOf returns the key that a peer has proved, or zero without security.
+func (c *Content) keyOf(p *zyre.Peer) curve.Key {
+	if c.guard == nil {
+		return curve.Key{}
+	}
+	key, _ := curve.ParseKey(p.Headers[zre.KeyHeader]) // the node has compared it with that of the connection
+	return key
+}
+
+// memberName returns the name that a keyring or a roster gives a key, or "".
+func (c *Content) memberName(key curve.Key) string {
+	m, _ := c.guard.Policy().Member(key)
+	return m.Name
+}
+
+// check returns an error unless the sender may publish or retract a name now. The error is
+// final for the client of FILEMQ.
+func (r *rights) check(name string) error {
+	policy := r.c.guard.Policy()
+	if policy == nil {
+		return nil
+	}
+	err := r.refusal(name)
+	if err != nil {
+		r.refusedBy.CompareAndSwap(nil, policy)
+	}
+	return err
+}
+
+func (r *rights) refusal(name string) error {
+	if !r.c.from.has(&r.peer, r.key) {
+		return errNotFrom
+	}
+	if r.isAttachment(name) {
+		return nil
+	}
+	_, published := splitPath(name)
+	if err := r.c.guard.Check(r.key, access.Publish, published); err != nil {
+		return errtext.New(err.Error(), err, filemq.ErrDeclined)
+	}
+	return nil
+}
+
+// isAttachment reports whether this node is a chat, and the name is one that chats send.
+func (r *rights) isAttachment(name string) bool {
+	return r.c.opt.attachments && isGroupName(name) && strings.Count(name, "/") == 1
+}
+
+// isOutdated reports whether a file was refused by a policy that has been replaced.
+func (r *rights) isOutdated() bool {
+	old := r.refusedBy.Load()
+	return old != nil && old != r.c.guard.Policy()
+}
+
+// owns reports whether the sender may replace or delete a received file. With a roster, the
+// rules decide, whoever has sent it.
+func (r *rights) owns(name, sender string) bool {
+	policy := r.c.guard.Policy()
+	if !policy.IsRoster() {
+		return r.c.senders.owns(name, sender)
+	}
+	owner := r.c.senders.Get(name).Sender
+	_, published := splitPath(name)
+	if policy.Allows(r.key, access.Publish, published) {
+		return owner != ""
+	}
+	return owner == sender && r.isAttachment(name)
+}
+
+// checkOwn returns an error that matches access.ErrDenied unless this node may publish a name.
+func (c *Content) checkOwn(name string) error {
+	err := c.guard.CheckOwn(c.ctx, access.Publish, name)
+	switch {
+	case err == nil:
+		return nil
+	case c.ctx.Err() != nil:
+		return ErrClosed
+	}
+	return fmt.Errorf("content: %w", err)
+}
+
+// serverCurve returns the security of the servers of files and pieces.
+func (c *Content) serverCurve() *link.Curve {
+	ofNode := c.node.Curve()
+	if ofNode == nil || c.opt.admits == nil {
+		return ofNode
+	}
+	narrow := *ofNode
+	narrow.Authorize = func(who link.Candidate) error {
+		if !c.opt.admits(who.Key) {
+			return errors.New("the files are for another peer")
+		}
+		return ofNode.Authorize(who)
+	}
+	return &narrow
+}

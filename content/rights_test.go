@@ -1,0 +1,229 @@
+package content_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/rostertest"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const firmwareRules = "gateway publish firmware/*\nsensor publish logs/{name}/*\n"
+
+func newRoster(t *testing.T, rules string) (*mesh, *rostertest.Mesh) {
+	t.Parallel()
+	return &mesh{t: t}, rostertest.New(t, rules, "gw gateway", "gw2 gateway", "s1 sensor")
+}
+
+// member attaches to a node with that configuration.
+func (m *mesh) member(cfg zyre.Config, opt content.Options) *station {
+	m.t.Helper()
+	return m.attach(m.start(cfg), opt)
+}
+
+// setRules changes the rules, and waits until a station applies them.
+func (s *station) setRules(r *rostertest.Mesh, rules string) {
+	changed := make(chan struct{}, 8)
+	defer access.Of(s.node).OnChange(func() { changed <- struct{}{} })()
+	r.SetRules(rules)
+	<-changed
+}
+
+func (s *station) wantRefusal(name, reason string) {
+	s.t.Helper()
+	if ev := s.until(content.Failed, name); !strings.Contains(ev.Reason, reason) {
+		s.t.Errorf("%s has failed because %s, want %s", name, ev.Reason, reason)
+	}
+}
+
+func TestAReceiverRefusesWhatTheRulesDoNotAllow(t *testing.T) {
+	for size, text := range map[string]string{"small": "bad", "in pieces": strings.Repeat("x", 4<<20)} {
+		t.Run(size, func(t *testing.T) {
+			m, r := newRoster(t, firmwareRules)
+			owner := m.member(r.Config(rostertest.Owner), content.Options{})
+			s1 := m.member(r.Unchecked("s1"), content.Options{})
+			s1.must(s1.Publish(file(t, text), "firmware/a"))
+			owner.wantRefusal("firmware/a", `s1 may not publish "firmware/a"`)
+			s1.until(content.Failed, "firmware/a")
+			s1.must(s1.Publish(file(t, "fine"), "logs/s1/a"))
+			owner.until(content.Delivered, "logs/s1/a")
+			owner.lacks("firmware")
+
+			r.SetRules("s1 publish firmware/*")
+			owner.until(content.Delivered, "firmware/a")
+			owner.has("firmware/a", text)
+			s1.must(s1.Retract("logs/s1/a"))
+			owner.wantRefusal("logs/s1/a", "s1 may not publish")
+			owner.has("logs/s1/a", "fine")
+		})
+	}
+}
+
+func TestAPublisherLearnsOfTheRules(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	m.member(r.Config("gw"), content.Options{})
+	s1 := m.member(r.Config("s1"), content.Options{})
+	_, offerErr := s1.Offer(t.Context(), "firmware/a")
+	for i, err := range []error{
+		s1.Publish(file(t, "x"), "firmware/a"), s1.PublishTo("G", file(t, "x"), "logs/s2/a"),
+		s1.PublishReader(strings.NewReader("x"), "a"), s1.Retract("firmware/a"), offerErr,
+	} {
+		if !errors.Is(err, roster.ErrDenied) {
+			t.Errorf("call %d: %v", i, err)
+		}
+	}
+	s1.must(s1.PublishTo("G", file(t, "x"), "logs/s1/a"))
+}
+
+func TestRulesAreAskedAgainBeforeAFileArrives(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	asked := make(chan struct{})
+	answer := make(chan bool)
+	owner := m.member(r.Config(rostertest.Owner), content.Options{Ask: func(context.Context, content.Event) bool {
+		close(asked)
+		return <-answer
+	}})
+	gw := m.member(r.Unchecked("gw"), content.Options{})
+	gw.must(gw.Publish(file(t, "x"), "firmware/a"))
+	<-asked
+	owner.setRules(r, "s1 publish *")
+	answer <- true
+	owner.wantRefusal("firmware/a", "gw may not publish")
+	owner.lacks("firmware")
+}
+
+func TestRulesAreAskedAgainBeforeAFileIsDelivered(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	begun := make(chan struct{})
+	resume := make(chan struct{})
+	isFirst := true
+	owner := m.member(r.Config(rostertest.Owner), content.Options{Notify: func(ev content.Event) {
+		if ev.Kind == content.Progress && isFirst {
+			isFirst = false
+			close(begun)
+			<-resume
+		}
+	}})
+	gw := m.member(r.Unchecked("gw"), content.Options{})
+	gw.must(gw.Publish(file(t, strings.Repeat("x", 2<<20)), "firmware/a"))
+	<-begun
+	owner.setRules(r, "s1 publish *")
+	close(resume)
+	owner.wantRefusal("firmware/a", "gw may not publish")
+	owner.lacks("firmware/a")
+}
+
+func TestWhoMayPublishANameReplacesAndRetractsIt(t *testing.T) {
+	m, r := newRoster(t, "gateway publish *")
+	owner := m.member(r.Config(rostertest.Owner), content.Options{})
+	owner.must(os.WriteFile(filepath.Join(owner.inbox, "own"), []byte("mine"), 0o666))
+	gw := m.member(r.Config("gw"), content.Options{})
+	for _, name := range []string{"a", "b"} {
+		gw.must(gw.Publish(file(t, "first"), name))
+		owner.until(content.Delivered, name)
+	}
+	gw.close()
+	gw2 := m.member(r.Config("gw2"), content.Options{})
+	gw2.must(gw2.Retract("b"))
+	owner.until(content.Retracted, "b")
+	gw2.must(gw2.Publish(file(t, "second"), "a"))
+	owner.until(content.Delivered, "a")
+	owner.has("a", "second")
+	gw2.must(gw2.Publish(file(t, "second"), "own"))
+	owner.wantRefusal("own", "did not come from this sender")
+	owner.has("own", "mine")
+}
+
+// offerTo returns the result of Take for a file that s offers to another station.
+func (s *station) offerTo(to *station, name string) error {
+	s.t.Helper()
+	s.must(s.Publish(file(s.t, "x"), name))
+	offer, err := s.Offer(s.t.Context(), name)
+	s.must(err)
+	s.must(to.node.WaitFor(s.t.Context(), func() bool {
+		_, isHere := to.node.Peer(s.node.ID())
+		return isHere
+	}))
+	return to.Take(s.t.Context(), s.node.ID(), offer)
+}
+
+func TestAnOfferObeysTheRules(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	gw := m.member(r.Config("gw"), content.Options{})
+	s1 := m.member(r.Unchecked("s1"), content.Options{Unlisted: true})
+	if err := s1.offerTo(gw, "firmware/a"); !errors.Is(err, roster.ErrDenied) || !errors.Is(err, content.ErrNotTaken) {
+		t.Errorf("Take: %v", err)
+	}
+	gw.lacks("firmware")
+	gw.must(s1.offerTo(gw, "logs/s1/a"))
+}
+
+func TestOnlyChatsTakeAttachmentsWithoutARule(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	var ofChat content.Options
+	filecopy.TakeAttachments(&ofChat)
+	chat := m.member(r.Config("gw"), ofChat)
+	other := m.member(r.Config("gw2"), content.Options{})
+	chat.must(errors.Join(chat.node.Join("G"), other.node.Join("G")))
+	s1 := m.member(r.Config("s1"), content.Options{})
+	s1.must(filecopy.Publish(t.Context(), s1.Content, "G", file(t, "cat"), "photo"))
+	chat.until(content.Delivered, "photo")
+	other.wantRefusal("photo", "s1 may not publish")
+
+	owner := m.member(r.Unchecked(rostertest.Owner), content.Options{})
+	owner.must(owner.PublishTo("G", file(t, "dog"), "photo"))
+	chat.wantRefusal("photo", "did not come from this sender")
+	owner.must(owner.Publish(file(t, "x"), "plain"))
+	chat.wantRefusal("plain", "owner may not publish")
+	chat.has("@G/photo", "cat")
+}
+
+func TestFromMeansKeysInARoster(t *testing.T) {
+	m, r := newRoster(t, "")
+	cfg := r.Unchecked("s1")
+	cfg.Name = "porch"
+	cfg.ID = zyre.ID{0xab, 0xcd}
+	owner := m.member(r.Config(rostertest.Owner), content.Options{From: []string{"gateway", "porch", "abcd", cfg.ID.String()}})
+	s1 := m.member(cfg, content.Options{Unlisted: true})
+	if err := s1.offerTo(owner, "a"); !errors.Is(err, content.ErrNotTaken) {
+		t.Errorf("Take: %v", err)
+	}
+	cfg = r.Config("gw")
+	cfg.Name = "kitchen"
+	gw := m.member(cfg, content.Options{})
+	gw.must(gw.Publish(file(t, "x"), "b"))
+	if ev := owner.until(content.Delivered, "b"); ev.Name != "kitchen" || ev.Member != "gw" {
+		t.Errorf("%+v", ev)
+	}
+}
+
+func TestFilesAreServedOnlyToTheirReceiver(t *testing.T) {
+	m, r := newRoster(t, "")
+	wanted := r.Config("gw").Security.Cert.PublicKey()
+	refused := make(chan struct{})
+	noteRefusal := sync.OnceFunc(func() { close(refused) })
+	opt := content.Options{}
+	filecopy.ServeOnly(&opt, func(key curve.Key) bool {
+		if key != wanted {
+			noteRefusal()
+		}
+		return key == wanted
+	})
+	owner := m.member(r.Config(rostertest.Owner), opt)
+	s1 := m.member(r.Config("s1"), content.Options{})
+	gw := m.member(r.Config("gw"), content.Options{})
+	owner.must(owner.Publish(file(t, "x"), "a"))
+	gw.until(content.Delivered, "a")
+	<-refused
+	s1.lacks("a")
+}

@@ -83,6 +83,8 @@ func (l *logger) report(r engine.Report) func() {
 		return l.line(slog.LevelInfo, about("a letter waits until its receiver is connected and takes letters"), "key", r.Key)
 	case engine.Held:
 		return l.line(slog.LevelWarn, about("a letter waits until a peer that may have handled it takes letters again, or exits"), "key", r.Key)
+	case engine.Barred:
+		return l.line(slog.LevelWarn, about("a letter waits for a receiver that may get it"), "key", r.Key, "reason", r.Text)
 	case engine.TryFailed:
 		return l.line(slog.LevelWarn, about("a letter was not acknowledged, and will be sent again"), "key", r.Key, "error", r.Text)
 	case engine.Refused:

@@ -66,6 +66,9 @@ func InUse(path string) (bool, error) {
 // name, that is the last one that offered "inbox". Without one, a peer that has sent a letter comes
 // next, then one with any service, and then any other. A name stays with a peer while that is
 // connected, unless a peer of a better kind appears. Find works on a file that another program has open.
+//
+// With a roster or a keyring that names its keys, letters to this ID go only to the member whose
+// key the peer had. Letter.Member addresses a member whatever its nodes are called.
 func Find(path, name string) (id zyre.ID, ok bool, err error) {
 	err = boxfile.Use(context.Background(), path, func(f *boxfile.File) error {
 		found, err := f.Find(name)

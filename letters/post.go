@@ -23,6 +23,9 @@ type Letter struct {
 	// does not wait for others. Letters in the lane Unordered wait for none.
 	Lane    string
 	Expires time.Time // zero: after Options.Life
+	// Member is a name from the roster, or from a keyring that names its keys. Only a node with that
+	// member's key gets the letter: without To, any that takes letters for Service.
+	Member string
 }
 
 // Unordered is the lane of letters that may arrive in any order, and so arrive sooner.
@@ -41,6 +44,7 @@ var (
 // A posting is a letter on its way into a file.
 type posting struct {
 	draft   engine.Draft
+	member  string
 	host    virtual.Network
 	row     boxfile.Letter
 	refusal error // why the box has not taken the letter
@@ -52,10 +56,15 @@ func newPosting(l *Letter, host virtual.Network) (*posting, error) {
 	if err := boxfile.CheckService(name); err != nil {
 		return nil, err
 	}
+	to := l.To
+	if to.IsZero() && l.Member != "" {
+		to = boxfile.AnyNode
+	}
 	p := &posting{
-		draft: engine.Draft{To: l.To, Service: name, Lane: l.Lane, Size: len(l.Body), Now: virtual.Now(host).Round(0), Expires: l.Expires},
-		host:  host,
-		row:   boxfile.Letter{To: l.To, Service: name, Body: l.Body},
+		member: l.Member,
+		draft:  engine.Draft{To: to, Service: name, Lane: l.Lane, Size: len(l.Body), Now: virtual.Now(host).Round(0), Expires: l.Expires},
+		host:   host,
+		row:    boxfile.Letter{To: to, Service: name, Body: l.Body},
 	}
 	return p, p.draft.Check()
 }
@@ -67,7 +76,7 @@ func (p *posting) insert(tx *boxfile.Tx, load boxfile.Load, limits engine.Limits
 	if p.refusal != nil {
 		return nil
 	}
-	p.row.Chain, p.row.Key = numbers.Next(p.draft.To, p.draft.Service, p.draft.Lane)
+	p.row.Chain, p.row.Key = numbers.Next(p.draft.To, boxfile.Destination(p.draft.Service, p.member), p.draft.Lane)
 	p.row.Posted = virtual.Now(p.host).UnixMilli()
 	p.row.Expires = p.draft.End(p.row.Posted, limits)
 	return tx.Insert(&p.row)
@@ -90,13 +99,17 @@ func newNumbers(host virtual.Network) *engine.Numbers {
 
 // Post keeps a letter until its receiver has it. When Post returns a key, the letter is on
 // disk. When it returns an error, the letter is not in the box. No other letter ever has the
-// same key. A handler can't post after Delivery.Begin.
+// same key. A handler can't post after Delivery.Begin. If the rules of the roster do not let this
+// node call the service, the error matches roster.ErrDenied.
 func (b *Box) Post(ctx context.Context, l Letter) (key string, err error) {
 	if err := b.usable(ctx, true); err != nil {
 		return "", err
 	}
 	p, err := newPosting(&l, b.mesh.Node().Network())
 	if err != nil {
+		return "", err
+	}
+	if err := b.checkPost(ctx, &l, p.draft.Service); err != nil {
 		return "", err
 	}
 	err = b.file.Commit(ctx, func(tx *boxfile.Tx) error {
@@ -115,7 +128,7 @@ func (b *Box) Post(ctx context.Context, l Letter) (key string, err error) {
 
 // Add posts a letter into a box that another program has open, which sends it within a
 // second. If none has, the letter waits until one does. Add obeys the Options with which the box
-// was opened last.
+// was opened last. It knows no roster: the program that sends the letter applies that.
 func Add(ctx context.Context, path string, l Letter) (key string, err error) {
 	host := virtual.Owner(path)
 	p, err := newPosting(&l, host)

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/boxfile"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/letters/internal/engine"
 	"github.com/zyremesh/go-zyre/service"
@@ -26,6 +28,10 @@ type Delivery struct {
 	Body []byte // must not be changed
 	From zyre.ID
 	Key  string // the same whenever this letter comes: pass it to those who act on it
+
+	// FromKey is the key that From had proved when the letter arrived. It is zero in an open mesh.
+	// From and Key are only claims. Node.Identity has the name and roles of the sender.
+	FromKey curve.Key
 
 	box       *Box
 	goroutine goroutine.ID   // of the handler
@@ -82,7 +88,8 @@ func (d *Delivery) Begin(ctx context.Context) (*sql.Tx, error) {
 }
 
 // Receive takes letters for a service: "inbox" has those for this node itself. The name must
-// not have an endpoint.
+// not have an endpoint. If the rules of the roster do not let this node serve it, the error matches
+// roster.ErrDenied.
 func (b *Box) Receive(name string, h Handler) error {
 	b.mu.Lock()
 	closing := b.closing
@@ -96,7 +103,8 @@ func (b *Box) Receive(name string, h Handler) error {
 	if h == nil {
 		return fmt.Errorf("letters for %s: want a handler", name)
 	}
-	s, err := b.mesh.Serve(name, func(ctx context.Context, r *service.Request) ([]byte, error) { return b.deliver(ctx, r, h) })
+	deliver := func(ctx context.Context, r *service.Request) ([]byte, error) { return b.deliver(ctx, r, h) }
+	s, err := b.mesh.Serve(name, deliver, servicerules.KeysPerMember.(service.ServeOption))
 	if err != nil {
 		return err
 	}
@@ -146,19 +154,23 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	ctx, cancel := context.WithTimeout(ctx, engine.AnswerTime)
 	defer cancel()
 	defer context.AfterFunc(b.handling, cancel)()
-	done, err := b.takeTurn(ctx, lane)
+	scope := servicerules.Scope(b.guard.Policy(), r.CallerKey)
+	done, err := b.takeTurn(ctx, lane+scope)
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	last, err := b.lastReceipt(lane)
+	last, err := b.lastReceipt(lane, scope, number)
+	if err == nil {
+		err = b.readmit(r)
+	}
 	if err != nil {
 		return nil, err
 	}
 	if answer, repeats := last.Repeats(number); repeats {
 		return engine.Reply(answer)
 	}
-	d := &Delivery{Body: r.Body, From: r.Caller, Key: r.Key, box: b, goroutine: goroutine.Current(), beginning: new(virtual.Mutex)}
+	d := &Delivery{Body: r.Body, From: r.Caller, FromKey: r.CallerKey, Key: r.Key, box: b, goroutine: goroutine.Current(), beginning: new(virtual.Mutex)}
 	if err := b.admit(d); err != nil {
 		return nil, err
 	}
@@ -181,8 +193,32 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	return engine.Reply(answer)
 }
 
-// lastReceipt reads the receipt of a lane. Its error is the answer to the sender.
-func (b *Box) lastReceipt(lane string) (engine.Receipt, error) {
+// readmit checks a letter again that has waited for its turn. Its error is the answer to the sender.
+func (b *Box) readmit(r *service.Request) error {
+	if b.guard.Key(r.Caller) != r.CallerKey {
+		return service.ErrBusy // The sender has left, and the handler would take another peer for it.
+	}
+	if err := servicerules.Admit(b.guard, r.CallerKey, r.Name, r.Body); err != nil {
+		return refused(err)
+	}
+	return nil
+}
+
+// lastReceipt reads the receipt of a lane of one member, so that no other can use up its numbers.
+// A lane may have begun before its sender was listed. The error is the answer to the sender.
+func (b *Box) lastReceipt(lane, scope string, number int64) (engine.Receipt, error) {
+	own, err := b.readReceipt(lane + scope)
+	if err != nil || own.Number > 0 || scope == "" {
+		return own, err
+	}
+	earlier, err := b.readReceipt(lane)
+	if _, repeats := earlier.Repeats(number); repeats {
+		return earlier, nil
+	}
+	return own, err
+}
+
+func (b *Box) readReceipt(lane string) (engine.Receipt, error) {
 	b.mu.Lock()
 	owes := b.engine.Owes(lane)
 	b.mu.Unlock()

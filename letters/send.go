@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/boxfile"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters/internal/engine"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -26,7 +27,7 @@ func (b *Box) readHeads(chains []string) {
 			case s == nil:
 				b.engine.Head(now, chain, nil, zyre.ID{})
 			default:
-				head := engine.Letter{Seq: s.Seq, Key: s.Key, To: s.To, Service: s.Service, Size: s.Size, Doubts: s.Doubts}
+				head := engine.Letter{Seq: s.Seq, Key: s.Key, To: s.To, Member: s.Member, Service: s.Service, Size: s.Size, Doubts: s.Doubts}
 				b.engine.Head(now, chain, &head, s.Last)
 			}
 		})
@@ -73,7 +74,8 @@ func (b *Box) try(ctx context.Context, s engine.Send) func(mono.Time) {
 	if !waits {
 		return gone
 	}
-	answer, err := b.mesh.Call(ctx, s.Service, l.Body, service.Key(l.Key), service.To(s.Peer), service.NoWait(), service.Patience(engine.AnswerTime))
+	toKey := servicerules.ToKey(s.PeerKey).(service.CallOption) // The ID may have passed to another key meanwhile.
+	answer, err := b.mesh.Call(ctx, s.Service, l.Body, service.Key(l.Key), service.To(s.Peer), toKey, service.NoWait(), service.Patience(engine.AnswerTime))
 	return func(mono.Time) { b.engine.Answered(s.Seq, answer, err) }
 }
 

@@ -34,6 +34,7 @@ type Status struct {
 	Service         string
 	Posted, Expires time.Time
 	Size            int
+	Member          string // as in Letter
 }
 
 // Letters yields the letters posted in this box, the oldest first. A letter stays for 30 days
@@ -50,7 +51,7 @@ func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 				return
 			}
 			status := Status{
-				Key: s.Key, State: State(s.State), Reason: s.Why(), To: s.To, Service: s.Service,
+				Key: s.Key, State: State(s.State), Reason: s.Why(), To: s.To, Member: s.Member, Service: s.Service,
 				Posted: time.UnixMilli(s.Posted), Expires: time.UnixMilli(s.Expires), Size: s.Size,
 			}
 			if !yield(status, nil) {

@@ -98,6 +98,12 @@ func store(tx *boxfile.Tx, c *engine.Chore) error {
 		if err := tx.PutName(boxfile.Name{Name: n.Name, Peer: n.Peer, Rank: int(n.Rank), Former: n.Former}); err != nil {
 			return err
 		}
+		if n.Owner == "" {
+			continue
+		}
+		if err := tx.PutOwner(boxfile.Owner{Peer: n.Peer, Member: n.Owner}); err != nil {
+			return err
+		}
 	}
 	if c.ForgetLanes > 0 {
 		return tx.ForgetLanes(c.ForgetLanes)
@@ -120,6 +126,9 @@ func (b *Box) age(tx *boxfile.Tx, c *engine.Chore) (w written, err error) {
 	}
 	if err == nil && c.Tidy {
 		err = tx.Forget(c.Forget, c.Misdated)
+	}
+	if err == nil && c.Tidy {
+		err = tx.ForgetOwners()
 	}
 	return w, err
 }

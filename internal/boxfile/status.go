@@ -34,6 +34,7 @@ type Status struct {
 	Key, Chain      string
 	State, Reason   string
 	To              zre.ID
+	Member          string // whose key the receiver must have; "" for any
 	Service         string
 	Posted, Expires int64
 	Size            int
@@ -83,6 +84,8 @@ func (s *Status) Why() string {
 		return "the receiver has not answered yet"
 	case s.Crowded:
 		return "when its turn came, too many other large letters were under way to the receiver"
+	case s.Member != "":
+		return "no node of " + s.Member + " that may take letters for " + s.Service + " has been reached"
 	case s.To.IsZero():
 		return "no node that takes letters for " + s.Service + " has been reached"
 	}
@@ -96,6 +99,7 @@ func (f *File) Head(chain string) (*Status, error) {
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil, nil
 	}
+	s.readMember()
 	return &s, err
 }
 
@@ -105,6 +109,7 @@ func (f *File) Status(key string) (s Status, err error) {
 	if errors.Is(err, sql.ErrNoRows) {
 		return s, ErrUnknown
 	}
+	s.readMember()
 	return s, err
 }
 
@@ -141,6 +146,7 @@ func (f *File) List() iter.Seq2[Status, error] {
 				return
 			}
 			for _, s := range page {
+				s.readMember()
 				if !yield(s, nil) {
 					return
 				}

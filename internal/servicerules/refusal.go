@@ -45,3 +45,16 @@ func RefusedVerb(code int, text string) access.Verb {
 	}
 	return refusal.Verb
 }
+
+// Admit returns a refusal unless the owner of key may make a request, and the node of g may serve
+// it. It is for a handler whose request has waited once more.
+func Admit(g *access.Guard, key curve.Key, name string, body []byte) error {
+	if !g.Policy().IsRoster() {
+		return nil
+	}
+	checker := NewChecker(g)
+	if err := checker.Check(key, access.Call, name, body); err != nil {
+		return err
+	}
+	return checker.Check(g.Self().Key, access.Serve, name, body)
+}

@@ -64,11 +64,11 @@ func Allows(p *access.Policy, key curve.Key, verb access.Verb, name string, body
 	return p.Allows(key, verb, service) || dotted && p.Allows(key, verb, name)
 }
 
-// MayOffer reports whether the owner of key may serve any request to a service.
+// MayOffer reports whether the owner of key may serve a service, or an endpoint that a line names.
 func MayOffer(p *access.Policy, key curve.Key, service string) bool {
 	layer, _, isLayer := strings.Cut(service, "/")
 	isOwn := service == offers || isLayer && layerEndpoints[layer] != nil
-	return isOwn || p.Allows(key, access.Serve, service) || p.AllowsBelow(key, access.Serve, service+".")
+	return isOwn || p.Allows(key, access.Serve, service) || p.AllowsEndpoint(key, access.Serve, service)
 }
 
 // Scope returns a suffix that separates the keys of one member's letters from those of others.

@@ -34,10 +34,11 @@ const (
 )
 
 // Refusal returns the answer by which a receiver refuses a letter for good. It returns nil
-// for any other error, after which the letter is sent again.
+// for any other error, after which the letter is sent again. An inbox that may not serve does not
+// decide about a letter.
 func Refusal(err error) *service.Failure {
 	var f *service.Failure
-	if errors.As(err, &f) && f.Code >= 400 && f.Code < 500 && f.Code != service.CodeTimeout {
+	if errors.As(err, &f) && f.Code >= 400 && f.Code < 500 && f.Code != service.CodeTimeout && !f.Is(service.ErrNoInstance) {
 		return f
 	}
 	return nil
@@ -101,13 +102,14 @@ func (o *Outbox) instancesOf(service string) []zre.ID {
 }
 
 // bound returns the only peer that may get a letter, or zero if any instance may. A peer that
-// may have handled the letter keeps it for as long as it is connected.
+// may have handled the letter keeps it for as long as it is connected and may get it.
 func (o *Outbox) bound(l *Letter) zre.ID {
 	if !l.To.IsZero() {
 		return l.To
 	}
 	for _, id := range slices.Backward(l.Doubts) {
-		if o.present[id] || slices.Contains(o.instancesOf(l.Service), id) {
+		isHere := o.present[id] || slices.Contains(o.instancesOf(l.Service), id)
+		if isHere && o.admits(l, id) {
 			return id
 		}
 	}
@@ -117,7 +119,7 @@ func (o *Outbox) bound(l *Letter) zre.ID {
 // mayMoveOn reports whether an instance that has not been tried since the last pause may get
 // the head of a chain.
 func (o *Outbox) mayMoveOn(c *Chain) bool {
-	here := o.instancesOf(c.Letter.Service)
+	here := o.receivers(&c.Letter)
 	if peer := o.bound(&c.Letter); !peer.IsZero() {
 		return !slices.Contains(c.failed, peer)
 	}
@@ -128,7 +130,7 @@ func (o *Outbox) mayMoveOn(c *Chain) bool {
 // Otherwise, it lets the chain wait for what it lacks.
 func (o *Outbox) dispatch(now mono.Time, c *Chain) bool {
 	l := &c.Letter
-	here := o.instancesOf(l.Service)
+	here := o.receivers(l)
 	peer := o.bound(l)
 	if len(here) == 0 || !peer.IsZero() && !slices.Contains(here, peer) {
 		o.idle(c, peer)
@@ -140,6 +142,9 @@ func (o *Outbox) dispatch(now mono.Time, c *Chain) bool {
 			return false
 		}
 		peer = o.pick(c, here)
+		if peer.IsZero() && len(here) < len(o.instancesOf(l.Service)) {
+			peer = here[0] // Room at the other instances is of no use, so it waits for this one.
+		}
 	}
 	taken := routes(l, peer)
 	for _, r := range taken {

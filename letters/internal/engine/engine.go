@@ -8,6 +8,7 @@ package engine
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -21,11 +22,14 @@ type Config struct {
 	Grace time.Duration // see NewOutbox
 	Lanes int           // number of senders' lanes to remember
 
+	Members Members // nil in an open mesh
+
 	// The other fields describe the moment at which the box was opened, which is time zero.
 	View      View
 	KeptLanes int
-	LastUsed  Millis // the latest time of a receipt
-	Names     []Name // the oldest first
+	LastUsed  Millis            // the latest time of a receipt
+	Names     []Name            // the oldest first
+	Owners    map[zre.ID]string // the members that IDs belong to; the engine adds to it
 }
 
 // Effects is what the driver has to do. The comments name the input that reports the result.
@@ -62,6 +66,7 @@ const (
 	NewID                        // a name has passed from Former to Peer
 	Namesake                     // Peer takes letters under the name of Former, which is here too
 	AnswerLost                   // Peer has handled a letter, and the answer was too long
+	Barred                       // Peer offers the service of a letter, and may not get it
 )
 
 // Engine is the state of one opening of a box. Its methods must not be called at the same time.
@@ -77,6 +82,8 @@ type Engine struct {
 	upkeep   upkeep
 	receipts receipts
 	names    names
+
+	identities identities
 }
 
 // New returns an engine. Its first deadline is at once.
@@ -90,6 +97,8 @@ func New(cfg Config) *Engine {
 		receipts: receipts{limit: cfg.Lanes, kept: cfg.KeptLanes, used: cfg.LastUsed, unsaved: map[string]Receipt{}},
 		names:    newNames(cfg.Names),
 	}
+	e.identities = identities{members: cfg.Members, keys: map[zre.ID]curve.Key{}, owners: cfg.Owners}
+	e.outbox.admits = e.identities.admits
 	e.outbox.idle = e.reportIdle
 	e.outbox.crowded = e.noteCrowded
 	e.outbox.largeBytes = largeBytes
@@ -138,7 +147,7 @@ func (e *Engine) LastChore(now mono.Time, wall Millis) *Chore {
 // Entered reports that a peer is connected.
 func (e *Engine) Entered(id zre.ID, name string) {
 	e.outbox.Entered(id)
-	e.names.entered(id, name)
+	e.names.entered(id, name, e.identities.keys[id])
 }
 
 // Joined reports that a peer, or this node, offers a service.
@@ -159,6 +168,7 @@ func (e *Engine) Left(id zre.ID, service string) { e.outbox.Left(id, service) }
 func (e *Engine) Exited(now mono.Time, id zre.ID) {
 	e.outbox.Exited(now, id)
 	e.names.exited(id)
+	delete(e.identities.keys, id)
 }
 
 func (e *Engine) report(r Report) { e.fx.Reports = append(e.fx.Reports, r) }

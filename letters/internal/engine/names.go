@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -34,6 +35,7 @@ type Name struct {
 	Peer   zre.ID // zero if the name is to be forgotten
 	Rank   Rank
 	Former zre.ID // the box that the name meant before, or zero
+	Owner  string // the member to be stored as the owner of Peer, or ""
 }
 
 // names maps names to peers, also while these are away.
@@ -54,6 +56,7 @@ type knownName struct {
 // A claim is a peer's use of a name.
 type claim struct {
 	Name
+	key    curve.Key
 	warned bool // a report has said that another peer has the name
 }
 
@@ -76,8 +79,8 @@ func (n *names) learn(name Name) {
 	n.known[name.Name] = &knownName{name, n.learned}
 }
 
-func (n *names) entered(id zre.ID, name string) {
-	c := &claim{Name: Name{Name: name, Peer: id}}
+func (n *names) entered(id zre.ID, name string, key curve.Key) {
+	c := &claim{Name: Name{Name: name, Peer: id}, key: key}
 	n.peers[id] = c
 	n.claims[name] = append(n.claims[name], c)
 	n.open[name] = true
@@ -129,6 +132,7 @@ func (e *Engine) pendingNames(now mono.Time) []Name {
 		}
 	}
 	n.trim()
+	e.trimOwners()
 	var changes []Name
 	for _, name := range n.unsaved { // in any order
 		changes = append(changes, name)
@@ -144,7 +148,8 @@ func (e *Engine) decide(now mono.Time, name string) bool {
 	if k := n.known[name]; k != nil {
 		old = k.Name
 	}
-	best := n.best(name, old)
+	claims := slices.DeleteFunc(slices.Clone(n.claims[name]), func(c *claim) bool { return e.identities.isFalse(c.Peer, c.key) })
+	best := n.best(name, old, claims)
 	if best.Peer != old.Peer && !old.Peer.IsZero() {
 		if met := mono.Time(meetTime); now < met {
 			e.upkeep.nextLook = e.upkeep.nextLook.Min(met)
@@ -155,11 +160,14 @@ func (e *Engine) decide(now mono.Time, name string) bool {
 			e.report(Report{Kind: NewID, Text: name, Peer: best.Peer, Former: old.Peer})
 		}
 	}
+	if i := slices.IndexFunc(claims, func(c *claim) bool { return c.Peer == best.Peer }); i >= 0 {
+		best.Owner = e.identities.adopt(best.Peer, claims[i].key)
+	}
 	if best != old {
 		n.learn(best)
 		n.unsaved[name] = best
 	}
-	for _, c := range n.claims[name] {
+	for _, c := range claims {
 		isRival := c.Rank == TakesLetters && c.Peer != best.Peer && n.isHere(c)
 		if isRival && !c.warned {
 			c.warned = true
@@ -171,14 +179,14 @@ func (e *Engine) decide(now mono.Time, name string) bool {
 
 // best returns what a name should mean that has meant old. A higher rank wins. Among equals,
 // the first peer that is connected wins, and otherwise the last one that was.
-func (n *names) best(name string, old Name) Name {
+func (n *names) best(name string, old Name, claims []*claim) Name {
 	best := old
-	for _, c := range n.claims[name] {
+	for _, c := range claims {
 		if c.Peer == old.Peer {
 			best.Rank = max(best.Rank, c.Rank)
 		}
 	}
-	for _, c := range n.claims[name] {
+	for _, c := range claims {
 		holder := n.peers[best.Peer]
 		holderIsHere := holder != nil && holder.Name.Name == name
 		wins := c.Rank > best.Rank || c.Rank == best.Rank && !holderIsHere

@@ -29,6 +29,7 @@ type Letter struct {
 	Seq     int64 // its number in the file
 	Key     string
 	To      zre.ID // zero for any instance of Service
+	Member  string // whose key the receiver must have; "" for any
 	Service string
 	Size    int
 	Doubts  []zre.ID // peers that may have handled it, the latest last
@@ -86,6 +87,8 @@ type Outbox struct {
 	grace time.Duration
 	idle  func(c *Chain, holder zre.ID) // is told when a chain finds no receiver
 
+	admits func(l *Letter, peer zre.ID) bool // reports whether the key of a peer allows it to get a letter
+
 	crowded    func(c *Chain) // is told when a chain waits for other large letters
 	largeBytes int
 
@@ -114,6 +117,7 @@ func NewOutbox(seed uint64, grace time.Duration) *Outbox {
 		grace:      grace,
 		idle:       func(*Chain, zre.ID) {},
 		crowded:    func(*Chain) {},
+		admits:     func(*Letter, zre.ID) bool { return true },
 		largeBytes: 1,
 		chains:     map[string]*Chain{},
 		busy:       map[route]int{},

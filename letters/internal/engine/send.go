@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	service "github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
@@ -20,8 +21,9 @@ type Send struct {
 	Seq     int64
 	Service string
 	Peer    zre.ID
-	Doubts  []zre.ID // to be recorded too
-	Wall    Millis   // A letter that has expired by then must not leave.
+	PeerKey curve.Key // that Peer must have; zero in an open mesh
+	Doubts  []zre.ID  // to be recorded too
+	Wall    Millis    // A letter that has expired by then must not leave.
 }
 
 // A Result is what a try has brought.
@@ -121,7 +123,9 @@ func (e *Engine) startSends(now mono.Time) {
 	for c := e.outbox.Ready(now); c != nil; c = e.outbox.Ready(now) {
 		l := &c.Letter
 		e.flights[l.Seq] = &flight{chain: c}
-		e.fx.Send = append(e.fx.Send, Send{Seq: l.Seq, Service: l.Service, Peer: c.Peer, Doubts: l.Doubts, Wall: e.upkeep.wall(now)})
+		e.fx.Send = append(e.fx.Send, Send{
+			Seq: l.Seq, Service: l.Service, Peer: c.Peer, PeerKey: e.identities.keys[c.Peer], Doubts: l.Doubts, Wall: e.upkeep.wall(now),
+		})
 	}
 }
 
@@ -238,8 +242,11 @@ func (e *Engine) sortedFlights() []*flight {
 // reportIdle says why a chain waits. peer is the only one that may get its head, or zero.
 func (e *Engine) reportIdle(c *Chain, peer zre.ID) {
 	kind := NoReceiver
-	if c.Letter.To.IsZero() && !peer.IsZero() && len(e.outbox.instancesOf(c.Letter.Service)) > 0 {
+	if c.Letter.To.IsZero() && !peer.IsZero() && len(e.outbox.receivers(&c.Letter)) > 0 {
 		kind = Held
+	} else if barred := e.outbox.barredPeer(&c.Letter); !barred.IsZero() {
+		kind = Barred
+		peer = barred
 	}
 	e.report(Report{Kind: kind, Key: c.Letter.Key, Service: c.Letter.Service, Peer: peer})
 }

@@ -1,0 +1,21 @@
+package access
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+// IsCurrent reports whether a listed key has that name. Unlike IsProved, it is false for the name
+// of a removed member.
+func (p *Policy) IsCurrent(name string) bool { return p != nil && len(p.names[Fold(name)]) > 0 }
+
+// AllowsEndpoint reports whether a line that has a dot in its object covers an endpoint of a
+// service for the owner of key.
+func (p *Policy) AllowsEndpoint(key curve.Key, verb Verb, service string) bool {
+	hasDot := func(part string) bool { return strings.Contains(part, ".") }
+	return p.search(key, verb, service+".", func(object *pattern, name, prefix string) bool {
+		return slices.ContainsFunc(object.parts, hasDot) && object.matchesBelow(name, prefix)
+	})
+}

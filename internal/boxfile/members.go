@@ -1,0 +1,64 @@
+package boxfile
+
+import (
+	"bytes"
+	"net/url"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// AnyNode is stored as the receiver of a letter for any node of a member. A program that knows no
+// members then waits for a node with this ID, and does not send the letter to just any instance.
+var AnyNode = zre.ID(bytes.Repeat([]byte{0xff}, len(zre.ID{})))
+
+// Destination returns the word that stands for the service in the name of a chain. It also has
+// the member that the letters are for, if there is one.
+func Destination(service, member string) string {
+	if member == "" {
+		return service
+	}
+	return service + "@" + url.QueryEscape(member)
+}
+
+// readMember sets Member from the name of the chain, whose second word is a Destination.
+func (s *Status) readMember() {
+	_, rest, _ := strings.Cut(s.Chain, " ")
+	destination, _, _ := strings.Cut(rest, " ")
+	_, escaped, _ := strings.Cut(destination, "@")
+	member, err := url.QueryUnescape(escaped)
+	if err != nil || member == "" {
+		return
+	}
+	s.Member = member
+	if s.To == AnyNode {
+		s.To = zre.ID{}
+	}
+}
+
+// An Owner is the member whose key a node had when the box learned its name. It is stored as
+// the setting "owner ID".
+type Owner struct {
+	Peer   zre.ID
+	Member string
+}
+
+const isOwner = "name LIKE 'owner %'"
+
+// Owners returns the owners of all IDs that have one.
+func (f *File) Owners() ([]Owner, error) {
+	rows, err := f.read.Query("SELECT substr(name, 7), value FROM settings WHERE " + isOwner)
+	return collect(rows, err, func(o *Owner) []any { return []any{idColumn{&o.Peer}, &o.Member} })
+}
+
+// PutOwner stores the owner of an ID.
+func (t *Tx) PutOwner(o Owner) error {
+	_, err := t.tx.Exec("INSERT OR REPLACE INTO settings VALUES ('owner ' || ?, ?)", formatIDs(o.Peer), o.Member)
+	return err
+}
+
+// ForgetOwners deletes the owners of IDs that no name means and no letter has.
+func (t *Tx) ForgetOwners() error {
+	_, err := t.tx.Exec("DELETE FROM settings WHERE " + isOwner + " AND substr(name, 7) NOT IN (SELECT peer FROM names UNION SELECT peer FROM letters)")
+	return err
+}

@@ -1,0 +1,109 @@
+package letters
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// members implements engine.Members. The box's mu guards it.
+type members struct {
+	guard   *access.Guard
+	checker *servicerules.Checker
+}
+
+// membersOf returns nil in an open mesh.
+func membersOf(g *access.Guard) engine.Members {
+	if g == nil {
+		return nil
+	}
+	return members{g, servicerules.NewChecker(g)}
+}
+
+func (m members) NameOf(key curve.Key) string {
+	member, _ := m.guard.Policy().Member(key)
+	return member.Name
+}
+
+func (m members) HasName(key curve.Key, name string) bool { return m.guard.Policy().HasName(key, name) }
+
+func (m members) IsProved(name string) bool { return m.guard.Policy().IsProved(name) }
+
+// MayServe leaves the reserved services to the call, since there the body of a letter decides.
+func (m members) MayServe(key curve.Key, name string) bool {
+	return servicerules.IsReserved(name) || m.checker.Allows(key, access.Serve, name, nil)
+}
+
+// loadOwners returns the owners of IDs. A name that was stored before it was proved gives its ID
+// to that member.
+func (b *Box) loadOwners(names []boxfile.Name) (map[zyre.ID]string, error) {
+	stored, err := b.file.Owners()
+	if err != nil {
+		return nil, err
+	}
+	owners := map[zyre.ID]string{}
+	for _, o := range stored {
+		owners[o.Peer] = o.Member
+	}
+	policy := b.guard.Policy()
+	var added []boxfile.Owner
+	for _, n := range names {
+		if policy.IsProved(n.Name) && !policy.IsProved(owners[n.Peer]) {
+			owners[n.Peer] = n.Name
+			added = append(added, boxfile.Owner{Peer: n.Peer, Member: n.Name})
+		}
+	}
+	if len(added) == 0 {
+		return owners, nil
+	}
+	// The file logs a failure. A box on a full disk must still open.
+	_ = b.file.Commit(context.Background(), func(tx *boxfile.Tx) error {
+		for _, o := range added {
+			if err := tx.PutOwner(o); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return owners, nil
+}
+
+// checkPost returns an error if this node may not post a letter, or knows no such member.
+func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
+	if err := servicerules.CheckOwn(ctx, b.guard, access.Call, name, l.Body); err != nil {
+		return refused(err)
+	}
+	isKnown := func() bool { return l.Member == "" || b.guard.Policy().IsCurrent(l.Member) }
+	if !isKnown() && b.guard != nil {
+		select {
+		case <-b.guard.Settled(): // The member may have joined while this node was away.
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	if !isKnown() {
+		return fmt.Errorf("letter: no member is called %.80q: want a name from the roster or keyring of this node", l.Member)
+	}
+	return nil
+}
+
+// refused returns a refusal by the rules in the form that it has in an answer.
+func refused(refusal error) error { return service.Fail(servicerules.Code, refusal.Error()) }
+
+// whyBarred returns why a peer that offers the service of a letter does not get it.
+func (b *Box) whyBarred(r engine.Report) string {
+	policy := b.guard.Policy()
+	key := b.guard.Key(r.Peer)
+	if !policy.Allows(key, access.Serve, r.Service) {
+		return servicerules.Refusal(policy, key, access.Serve, r.Service).Error()
+	}
+	member, _ := policy.Member(key)
+	return fmt.Sprintf("the node with the receiver's ID belongs to %s, for whom the letter is not meant", member)
+}

@@ -1,0 +1,134 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/rostertest"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// stay returns a program that runs a node from one time until another.
+func stay(cfg zyre.Config, from, until time.Duration) zyretest.Program {
+	return func(ctx context.Context, _ string) error {
+		time.Sleep(from)
+		node, err := zyre.Start(ctx, cfg)
+		if err != nil {
+			return err
+		}
+		time.Sleep(until - from)
+		return node.Close(ctx)
+	}
+}
+
+// hintsAmong runs a command for a time beside other programs, and returns what it has written
+// while it ran and at its end.
+func hintsAmong(t *testing.T, cfg zyre.Config, lasts time.Duration, others ...zyretest.Program) (during, atEnd string) {
+	t.Helper()
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		for i, program := range others {
+			lan.Host("other"+string(rune('a'+i)), program)
+		}
+		lan.Host("command", func(ctx context.Context, _ string) error {
+			time.Sleep(time.Second)
+			node, err := zyre.Start(ctx, cfg)
+			if err != nil {
+				return err
+			}
+			began := time.Now()
+			flags := MeshFlags{ShowHint: func(lines []string) {
+				if time.Since(began) < lasts {
+					during += strings.Join(lines, "\n") + "\n"
+				} else {
+					atEnd += strings.Join(lines, "\n") + "\n"
+				}
+			}}
+			if cfg.Security != nil {
+				flags.security.secret = cfg.Security.Secret
+			}
+			stop := flags.ExplainSolitude(node, nil)
+			time.Sleep(lasts)
+			stop()
+			return node.Close(ctx)
+		})
+		time.Sleep(time.Minute)
+	})
+	return during, atEnd
+}
+
+func withSecret(secret string) zyre.Config {
+	return zyre.Config{Security: &zyre.Security{Secret: secret}}
+}
+
+// withKeyring returns the configuration of a node that has the key of cfg, and lists only that.
+func withKeyring(t *testing.T, cfg zyre.Config) zyre.Config {
+	t.Helper()
+	cert := cfg.Security.Cert
+	path := filepath.Join(t.TempDir(), "keyring")
+	if err := os.WriteFile(path, []byte(cert.PublicKey().String()+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return zyre.Config{Security: &zyre.Security{Cert: cert, Allow: path}}
+}
+
+func TestACommandThatIsAloneSaysWhy(t *testing.T) {
+	ours := rostertest.New(t, "", "gw")
+	member := ours.Config(rostertest.Owner)
+	stranger := rostertest.New(t, "").Config(rostertest.Owner)
+	for name, tt := range map[string]struct {
+		self, other zyre.Config
+		want        string
+	}{
+		"other passphrase":      {withSecret("one"), withSecret("two"), "the passphrase differs"},
+		"passphrase and roster": {withSecret("one"), member, "its passphrase differs, or it accepts only listed keys"},
+		"roster and passphrase": {member, withSecret("two"), "the other side uses a passphrase"},
+		"other roster":          {member, stranger, "not in this node's roster. To let that device join, invite it"},
+		"other keyring":         {withKeyring(t, member), stranger, "not on this node's list"},
+		"unknown there":         {member, withKeyring(t, ours.Config("gw")), "refuses this node's key. This member was removed"},
+		"open here":             {zyre.Config{}, member, "the other side is secure"},
+		"open there":            {member, zyre.Config{}, "this node is secure, and the other side is not. Invite"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			other := stay(tt.other, 0, 20*time.Second)
+			isOnce := func(s string) bool { return strings.Count(s, "\n") == 1 && strings.Contains(s, tt.want) }
+			if during, atEnd := hintsAmong(t, tt.self, 10*time.Second, other); !isOnce(during) || atEnd != "" {
+				t.Errorf("a lasting command says %q, and at its end %q", during, atEnd)
+			}
+			if during, atEnd := hintsAmong(t, tt.self, 2*time.Second, other); during != "" || !isOnce(atEnd) {
+				t.Errorf("a short command says %q, and at its end %q", during, atEnd)
+			}
+		})
+	}
+}
+
+func TestNoHintWithoutAReason(t *testing.T) {
+	ours := rostertest.New(t, "", "gw")
+	const second = time.Second
+	for name, others := range map[string][]zyretest.Program{
+		"nobody is there":           nil,
+		"the peer leaves":           {stay(ours.Config("gw"), 0, 5*second)},
+		"strangers beside a peer":   {stay(ours.Config("gw"), 0, 50*second), stay(zyre.Config{}, 0, 50*second), stay(withSecret("code"), 0, 50*second)},
+		"an invitation comes, goes": {stay(ours.Config("gw"), 5*second, 10*second), stay(withSecret("code"), 4900*time.Millisecond, 10100*time.Millisecond)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if during, atEnd := hintsAmong(t, ours.Config(rostertest.Owner), 40*second, others...); during+atEnd != "" {
+				t.Errorf("the command says %q", during+atEnd)
+			}
+		})
+	}
+}
+
+func TestACommandSaysWhyItHasLostItsPeers(t *testing.T) {
+	ours := rostertest.New(t, "", "gw")
+	gw := ours.Config("gw")
+	before := stay(gw, 0, 5*time.Second)
+	after := stay(withKeyring(t, gw), 6*time.Second, 40*time.Second)
+	if during, _ := hintsAmong(t, ours.Config(rostertest.Owner), 30*time.Second, before, after); !strings.Contains(during, "was removed") {
+		t.Errorf("the command says %q", during)
+	}
+}

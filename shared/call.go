@@ -21,6 +21,7 @@ const (
 	putLine    = "put"    // of sync: the caller has the endpoint put
 	stateLine  = "state"  // of sync: the caller understands STATE
 	fileLine   = "file"   // of sync: the caller has a file
+	rulesLine  = "rules"  // of sync: the caller has a roster
 	saveLine   = "save"   // of put: answer when the entries are on the disk
 	exactLine  = "exact"  // of read: the request is a whole key
 	followLine = "follow" // of read: continue with the changes
@@ -86,6 +87,9 @@ func (sm *Map) fetch(ctx context.Context, c *engine.Call) error {
 	}
 	if sm.file != nil {
 		options = append(options, service.Line(fileLine, "1"))
+	}
+	if sm.hasRoster {
+		options = append(options, service.Line(rulesLine, "1"))
 	}
 	for piece, err := range sm.mesh.Stream(ctx, sm.endpoint("sync"), c.Digests, options...) {
 		if err != nil {

@@ -36,6 +36,7 @@ func (sm *Map) countSleep() {
 func (sm *Map) input(f func(now mono.Time)) {
 	sm.mu.Lock()
 	now := sm.now()
+	sm.readRules(now)
 	f(now)
 	waiting := len(sm.shouts)
 	notes, _ := sm.perform(now, false)
@@ -62,6 +63,7 @@ func (sm *Map) perform(now mono.Time, takesWrite bool) (notes []engine.Note, qui
 		sm.shouts = append(sm.shouts, e)
 		fx.Shouts[i] = nil
 	}
+	sm.logRefusals(fx.Refusals)
 	sm.paces = sm.paces || fx.Measure
 	for _, c := range fx.Calls {
 		ctx, cancel := context.WithCancel(sm.ctx)
@@ -133,7 +135,8 @@ func (sm *Map) ring() {
 
 // receive handles a message of the node, and must not call the node.
 func (sm *Map) receive(from zyre.ID, message []byte) {
-	sm.input(func(now mono.Time) { sm.machine.Receive(now, from, message) })
+	sender := sm.sender(from)
+	sm.input(func(now mono.Time) { _ = sm.machine.Receive(now, sender, message) }) // A shout has no answer.
 }
 
 // event handles an event of the node, and must not call the node.
@@ -143,7 +146,7 @@ func (sm *Map) event(ev *zyre.Event) {
 		sm.input(func(now mono.Time) {
 			sm.countSleep()
 			sm.readWall(sm.now())
-			sm.machine.Joined(now, ev.Peer)
+			sm.machine.Joined(now, sm.sender(ev.Peer))
 		})
 	case ev.Kind == zyre.Exit || ev.Kind == zyre.Leave && ev.Group == sm.group:
 		sm.input(func(now mono.Time) { sm.machine.Left(now, ev.Peer, ev.Kind == zyre.Exit) })

@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
@@ -67,11 +69,16 @@ type Map struct {
 	done     sync.WaitGroup
 	closing  atomic.Bool // Close was called
 
+	guard     *access.Guard
+	hasRoster bool
+	key       curve.Key // of this member
+
 	writing  virtual.Mutex // keeps shouts in the order of their stamps; comes before the node's lock
 	scanning virtual.Mutex // lets the node wait for one pass over all keys at most; comes before mu
 
 	mu        sync.Mutex // comes after the node's lock
 	machine   *engine.Machine
+	policy    *access.Policy // that the machine has
 	phase     engine.Phase
 	alarm     *alarm.Alarm
 	slept     time.Duration // by the computer, which Go's monotonic clock does not count

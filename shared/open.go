@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -23,6 +24,9 @@ const graceTime = 250 * time.Millisecond
 // itself, that takes two seconds, and some more while the node is connecting with peers. Open
 // fails rather than return a part of the content. name has 1 to 64 letters, digits, hyphens and
 // underscores.
+//
+// Under the rules of a roster, only a member that may keep the map gives all of it. If none is
+// there, Open returns with what the writers that are there may write.
 func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map, error) {
 	if service.CheckName("map/"+name+".sync") != nil {
 		return nil, fmt.Errorf("map %q: want a name of 1 to 64 letters, digits, - and _", name)
@@ -64,7 +68,11 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 	sm.ctx, sm.end = context.WithCancel(context.Background())
 	sm.open, sm.endOpen = context.WithCancel(sm.ctx)
 	sm.alarm = alarm.New(sm.ring, &sm.done)
+	sm.guard = access.Of(sm.node)
+	sm.hasRoster = sm.guard.Policy().IsRoster()
+	sm.key = sm.guard.Self().Key
 	sm.machine = engine.New(engine.Config{
+		Key:    sm.key,
 		ID:     sm.node.ID(),
 		Limits: opts.Limits,
 		Seed:   virtual.Seed(sm.node.Network(), "map "+name),
@@ -85,6 +93,9 @@ func (sm *Map) join(path string) error {
 		return err
 	}
 	sm.stop = append(sm.stop, stop, sm.node.Observe(zyre.Observer{Event: sm.event, Present: true}))
+	if sm.hasRoster {
+		sm.stop = append(sm.stop, sm.guard.OnChange(func() { sm.input(func(mono.Time) {}) }))
+	}
 	if err := sm.serve(); err != nil {
 		return err
 	}

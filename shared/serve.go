@@ -1,11 +1,13 @@
 package shared
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/service/wire"
@@ -66,11 +68,12 @@ func (sm *Map) serveContent(ctx context.Context, r *service.Request) ([]byte, er
 		return nil, sm.serveRead(ctx, r)
 	}
 	q := &engine.Question{
-		Caller:     r.Caller,
+		Caller:     sm.caller(r),
 		Digests:    r.Body,
 		TakesPut:   r.Line(putLine) == "1",
 		TakesState: r.Line(stateLine) == "1",
 		HasFile:    r.Line(fileLine) == "1",
+		HasRules:   r.Line(rulesLine) == "1",
 	}
 	q.Clock, q.HasClock = wire.Number(r.Line(clockLine))
 	err := sm.serveSync(ctx, r, q)
@@ -121,7 +124,10 @@ func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *engine.Ques
 			return err
 		}
 	}
-	return sm.sendEntries(ctx, r, entries, q.TakesState)
+	if err := sm.sendEntries(ctx, r, entries, q.TakesState); err != nil || q.Last == nil {
+		return err
+	}
+	return r.Send(ctx, q.Last)
 }
 
 func (sm *Map) sendEntries(ctx context.Context, r *service.Request, entries []*content.Entry, withTTL bool) error {
@@ -194,10 +200,13 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 	var keepers []zyre.ID
 	var refused error
 	began := false
+	caller := sm.caller(r)
 	err := sm.write(ctx, flushed, func(now mono.Time) error {
 		began = true
-		entry, refused = sm.machine.WriteFor(now, r.Caller, r.Body)
-		keepers = sm.machine.Keepers()
+		entry, refused = sm.machine.WriteFor(now, caller, r.Body)
+		if entry != nil {
+			keepers = sm.machine.Keepers(entry.Key)
+		}
 		return refused
 	})
 	if err == nil && entry != nil && sm.file == nil {
@@ -208,8 +217,10 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 		return nil, nil
 	}
 	switch {
-	case !began:
+	case !began || errors.Is(refused, engine.ErrAskAnother):
 		return nil, service.ErrBusy
+	case errors.Is(refused, access.ErrDenied):
+		return nil, service.Fail(codeDenied, refused.Error())
 	case errors.Is(err, ErrNotSaved):
 		return nil, service.Fail(codeNotSaved, err.Error())
 	case refused != nil && !errors.Is(refused, ErrFull) && !errors.Is(refused, ErrTooLarge):
@@ -220,13 +231,20 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 
 // servePut takes entries as if the caller had shouted them.
 func (sm *Map) servePut(ctx context.Context, r *service.Request) ([]byte, error) {
+	caller := sm.caller(r)
+	var refused error
 	for rest := r.Body; len(rest) > 0; {
 		if len(rest) < lengthSize || int64(binary.BigEndian.Uint32(rest)) > int64(len(rest)-lengthSize) {
 			return nil, service.Fail(400, "want entries, each after 4 bytes with its length")
 		}
 		end := lengthSize + int(binary.BigEndian.Uint32(rest))
-		sm.input(func(now mono.Time) { sm.machine.ReceivePut(now, r.Caller, rest[lengthSize:end]) })
+		sm.input(func(now mono.Time) {
+			refused = cmp.Or(refused, sm.machine.ReceivePut(now, caller, rest[lengthSize:end]))
+		})
 		rest = rest[end:]
+	}
+	if refused != nil {
+		return nil, service.Fail(codeDenied, refused.Error())
 	}
 	if r.Line(saveLine) != "1" {
 		return nil, nil

@@ -41,6 +41,9 @@ func Bound() SetOption { return func(o *setOptions) { o.bound = true } }
 //
 // If the map has a file, Set returns when the entry is in it, or with ErrNotSaved. The end of
 // ctx does not interrupt a write to a disk that was fast until then.
+//
+// If the rules of a roster do not let this member write the key, Set changes nothing, and the
+// error matches roster.ErrDenied.
 func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOption) error {
 	var o setOptions
 	if len(opts) > 0 {
@@ -50,11 +53,14 @@ func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOpt
 	if o.bound {
 		how = unsaved
 	}
+	sm.awaitRoster(ctx, key)
 	return sm.write(ctx, how, func(now mono.Time) error { return sm.machine.Set(now, key, value, o.ttl, o.bound) })
 }
 
-// Delete removes a value. It is no error if there is none. It waits for the file as Set does.
+// Delete removes a value. It is no error if there is none. It waits for the file and obeys
+// the rules as Set does.
 func (sm *Map) Delete(ctx context.Context, key string) error {
+	sm.awaitRoster(ctx, key)
 	return sm.write(ctx, written, func(now mono.Time) error { return sm.machine.Delete(now, key) })
 }
 
@@ -77,6 +83,7 @@ func (sm *Map) write(ctx context.Context, how saving, do func(now mono.Time) err
 	sm.mu.Lock()
 	instant := time.Now()
 	now := sm.steady(instant)
+	sm.readRules(now)
 	err := zyre.ErrClosed
 	if sm.machine.Phase() == engine.Open {
 		sm.machine.Clock(now, instant.UnixMilli()+virtual.Skew(sm.node.Network()).Milliseconds())

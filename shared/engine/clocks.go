@@ -26,17 +26,34 @@ func (m *Map) Clock(now int64, member zre.ID, says int64) {
 	m.setTime(now)
 }
 
+// TrustClocks lets only the clocks of these members count. This member's own also counts while
+// none of them is set. From then on, the stamp of one key does not raise those of other keys.
+func (m *Map) TrustClocks(now int64, members []zre.ID) {
+	m.trusted = append([]zre.ID{}, members...)
+	m.setTime(now)
+}
+
+// votes returns the clocks that count and are set.
+func (m *Map) votes(now int64) (votes []int64) {
+	for id, ahead := range m.clocks { // in any order
+		if id != m.id && (m.trusted == nil || slices.Contains(m.trusted, id)) {
+			votes = append(votes, ahead)
+		}
+	}
+	isUnset := func(ahead int64) bool { return now+ahead < firstMillis || now+ahead > lastMillis }
+	votes = slices.DeleteFunc(votes, isUnset)
+	ownCounts := len(votes) == 0 || m.trusted == nil || slices.Contains(m.trusted, m.id)
+	if own := m.clocks[m.id]; ownCounts && !isUnset(own) {
+		votes = append(votes, own)
+	}
+	return votes
+}
+
 // setTime takes the median of the clocks that are set. Between two in the middle, it stays as
 // close to this member's clock as it can. If no clock is set, the time runs on.
 func (m *Map) setTime(now int64) {
 	own := m.clocks[m.id]
-	votes := []int64{own}
-	for id, ahead := range m.clocks { // in any order
-		if id != m.id {
-			votes = append(votes, ahead)
-		}
-	}
-	votes = slices.DeleteFunc(votes, func(ahead int64) bool { return now+ahead < firstMillis || now+ahead > lastMillis })
+	votes := m.votes(now)
 	if len(votes) == 0 {
 		return
 	}
@@ -63,6 +80,9 @@ func (m *Map) dropHighestAhead(now int64) {
 func (m *Map) nextStamp(now int64, writer zre.ID, over []*Entry) Stamp {
 	m.dropHighestAhead(now)
 	next := max(uint64(max(m.time(now), 0))<<16, m.highest+1)
+	if m.trusted != nil {
+		m.highest = next
+	}
 	for _, e := range over {
 		next = max(next, e.Stamp.Time+1)
 	}
@@ -74,9 +94,10 @@ func (m *Map) nextStamp(now int64, writer zre.ID, over []*Entry) Stamp {
 	return Stamp{next, writer}
 }
 
-// saw makes later stamps greater than this one, unless it is too far ahead.
+// saw makes later stamps greater than this one, unless it is too far ahead or may come from
+// a clock that does not count.
 func (m *Map) saw(now int64, stampTime uint64) {
-	if !m.isAhead(now, stampTime) {
+	if m.trusted == nil && !m.isAhead(now, stampTime) {
 		m.highest = max(m.highest, stampTime)
 	}
 }

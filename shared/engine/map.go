@@ -18,6 +18,7 @@ type Map struct {
 	items   map[string]*item
 	highest uint64           // time and count of the greatest stamp written or taken, unless that is far ahead
 	clocks  map[zre.ID]int64 // of members, in milliseconds ahead of ours
+	trusted []zre.ID         // the members whose clocks count; nil: all
 	ahead   int64            // the time of the map, in the same measure
 	offset  uint64           // added to the stamps that this member makes for others
 	owners  map[zre.ID]*owner
@@ -134,6 +135,16 @@ func (m *Map) Bytes() int64 { return m.bytes }
 
 // Get returns the entry of a key: the greatest of the shared and the bound ones.
 func (m *Map) Get(key string) *Entry { return m.items[key].best() }
+
+// Newest returns the greatest stamp of a key, also if that is deleted; zero if there is none.
+func (m *Map) Newest(key string) (newest Stamp) {
+	for _, e := range m.items[key].all() {
+		if e.Stamp.Compare(newest) > 0 {
+			newest = e.Stamp
+		}
+	}
+	return newest
+}
 
 func (it *item) best() *Entry {
 	if it == nil {

@@ -13,25 +13,68 @@ const (
 	// the next one is asked too.
 	silentTime  = 2 * time.Second
 	silentTrips = 4
+	// writerTime is how long the answer of a member without keep may hold up others, even if it moves.
+	writerTime = 10 * time.Second
 	// lookTime is the time between two looks at the node's connections.
 	lookTime = 250 * time.Millisecond
 )
 
 // asking has this member's calls of sync.
 type asking struct {
-	schedule *content.Schedule
-	syncs    []*Call // under way
-	repeats  int     // at least the number of members that are to be asked again
-	lookAt   mono.Time
-	looking  bool
+	keepers *content.Schedule // all members, if there are no rules
+	writers *content.Schedule // the members that may write, but not keep
+	syncs   []*Call           // under way
+	repeats int               // at least the number of members that are to be asked again
+	lookAt  mono.Time
+	looking bool
+
+	recheckAt   mono.Time
+	recheckTime time.Duration
+}
+
+func newAsking(seed uint64) asking {
+	return asking{
+		keepers:     content.NewSchedule(seed),
+		writers:     content.NewSchedule(seed + 1),
+		lookAt:      mono.Never,
+		recheckAt:   mono.Never,
+		recheckTime: firstRecheck,
+	}
+}
+
+func (a *asking) scheduleOf(p *member) *content.Schedule {
+	if p.rights.Keeps() {
+		return a.keepers
+	}
+	return a.writers
+}
+
+func (a *asking) enschedule(now mono.Time, p *member) {
+	if p.gives() {
+		a.scheduleOf(p).Joined(now, p.id)
+	}
+}
+
+// unschedule also has a keeper asked soon, which may have what a dying writer told only some.
+func (a *asking) unschedule(now mono.Time, p *member) {
+	if p.gives() {
+		a.writers.Left(now, p.id)
+		a.keepers.Joined(now, p.id)
+		a.keepers.Left(now, p.id)
+	}
 }
 
 // progress is what a Call has brought.
 type progress struct {
+	began   mono.Time
 	moved   mono.Time // when the call began, or its last piece came
 	state   string    // "" if the member has told none
 	entries int
 	silent  bool
+	tooLong bool // it has lasted for writerTime
+
+	tally    *tally // nil without rules
+	outdated bool   // the answer follows other rights than the member has here
 
 	probed  bool
 	probeAt mono.Time
@@ -40,7 +83,9 @@ type progress struct {
 
 // hasTurn reports whether a call keeps other members from being asked. Several answers at once
 // would carry the same entries.
-func (c *Call) hasTurn() bool { return !c.silent && c.state != stateWaiting }
+func (c *Call) hasTurn() bool { return !c.isStuck() && c.state != stateWaiting }
+
+func (c *Call) isStuck() bool { return c.silent || c.tooLong }
 
 // hasBegun reports whether the member is known to have content for this call.
 func (c *Call) hasBegun() bool { return c.entries > 0 || c.state == stateComplete }
@@ -55,6 +100,7 @@ func (m *Machine) tickAsking(now mono.Time) {
 	if !m.mayAsk() {
 		return
 	}
+	m.tickRecheck(now)
 	if m.phase == Opening && m.trusted {
 		m.askTheRest(now)
 	}
@@ -71,7 +117,7 @@ func (m *Machine) tickAsking(now mono.Time) {
 // askTheRest asks all members at once, since they have little more than their bound entries to add.
 func (m *Machine) askTheRest(now mono.Time) {
 	for _, p := range m.order {
-		if !p.asked {
+		if !p.asked && p.gives() {
 			p.early = true
 			m.ask(now, p)
 		}
@@ -81,17 +127,21 @@ func (m *Machine) askTheRest(now mono.Time) {
 // nextInTurn returns the member to ask now, or nil.
 func (m *Machine) nextInTurn(now mono.Time) *member {
 	for {
-		id, ok := m.schedule.Ask(now)
+		schedule := m.keepers
+		if schedule.Next() > now {
+			schedule = m.writers
+		}
+		id, ok := schedule.Ask(now)
 		if !ok {
 			return m.nextAgain()
 		}
-		m.schedule.Done(now, id, true) // hasTurn keeps the calls apart.
+		schedule.Done(now, id, true) // hasTurn keeps the calls apart.
 		switch p := m.members[id]; {
 		case p.early:
 			p.early = false
 		case p.sync != nil:
 		case p.answered && p.serving > 0:
-			m.schedule.Retry(now, id) // It would send back what it is getting.
+			schedule.Retry(now, id) // It would send back what it is getting.
 		default:
 			return p
 		}
@@ -110,7 +160,7 @@ func (m *Machine) nextAgain() *member {
 	m.repeats = 0
 	var next *member
 	for _, p := range m.order {
-		if !p.again {
+		if !p.again || !p.gives() {
 			continue
 		}
 		m.repeats++
@@ -122,8 +172,13 @@ func (m *Machine) nextAgain() *member {
 }
 
 func (m *Machine) ask(now mono.Time, p *member) {
-	c := &Call{Verb: Sync, To: p.id, Digests: m.content.Digests(), Clock: m.wall(now), member: p}
+	c := &Call{Verb: Sync, To: p.id, Digests: m.request(p), Clock: m.wall(now), member: p}
+	c.began = now
 	c.moved = now
+	if m.rules != nil {
+		c.tally = new(tally)
+	}
+	p.differs = false
 	p.sync = c
 	p.asked = true
 	p.again = false
@@ -145,6 +200,9 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 			return
 		}
 	}
+	if c.heardWithheld(piece) {
+		return
+	}
 	c.entries++
 	left := byClocks
 	entry, told, hasLine := cutLeft(piece)
@@ -154,7 +212,10 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 	if left == 0 && m.content.Get(keyOf(entry)) == nil {
 		return // The key is overdue at the member, and there is no older value to end.
 	}
-	m.take(now, c.member, entry, left)
+	if c.tally != nil && left != 0 {
+		c.tally.add(entry)
+	}
+	m.takeAnswered(now, c, entry, left)
 }
 
 func (m *Machine) stateTold(now mono.Time, c *Call, s state) {
@@ -163,7 +224,10 @@ func (m *Machine) stateTold(now mono.Time, c *Call, s state) {
 	p.waits = s.word == stateWaiting
 	p.hasFile = s.hasFile
 	if !p.gone {
-		m.content.Clock(m.steady(now), p.id, s.clock)
+		m.toldClock(now, p, s.clock)
+	}
+	if !p.rights.Keeps() {
+		return // Its word says nothing about the keys of others.
 	}
 	if s.word == stateCut {
 		m.heardOfCut(now, duration(s.waited))
@@ -186,18 +250,26 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 	case result != Done:
 		p.failed = true
 		p.listens = p.listens || result == Refused && !p.responds
-		m.schedule.Retry(now, p.id)
-		if c.hasBegun() && c.state != stateNew && c.state != stateCut {
+		if !p.gone {
+			m.scheduleOf(p).Retry(now, p.id)
+		}
+		if p.rights.Keeps() && c.hasBegun() && c.state != stateNew && c.state != stateCut {
 			m.cut = true
 			m.cutAt = now
 		}
 	case c.state == stateWaiting:
 		m.askAgain(p) // The end of the call says that the member has something to tell.
+	case c.outdated:
+		p.failed = true
+		m.recheck(now, p)
 	default:
 		p.responded()
 		p.answered = true
-		m.trusted = m.trusted || c.state == stateComplete
-		m.plausible = m.plausible || c.state == "" && c.entries > 0
+		m.rememberDifference(c)
+		if p.rights.Keeps() {
+			m.trusted = m.trusted || c.state == stateComplete
+			m.plausible = m.plausible || c.state == "" && c.entries > 0
+		}
 	}
 }
 
@@ -244,6 +316,7 @@ func (m *Machine) judge(now mono.Time, c *Call, peer Peer) {
 		silence = min(silence, peer.Silence) // A large entry may be on its way.
 	}
 	c.silent = c.silent || silence > limit
+	c.tooLong = !p.rights.Keeps() && now.Sub(c.began) > writerTime
 	if !c.silent || p.responds || p.listens || p.gone {
 		return
 	}
@@ -281,7 +354,7 @@ func (m *Machine) nextAsking() mono.Time {
 		return mono.Never
 	}
 	if slices.ContainsFunc(m.syncs, (*Call).hasTurn) {
-		return m.lookAt
+		return m.lookAt.Min(m.recheckAt)
 	}
-	return m.lookAt.Min(m.schedule.Next())
+	return m.lookAt.Min(m.recheckAt).Min(m.keepers.Next()).Min(m.writers.Next())
 }

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"container/list"
+	"math"
 
 	content "github.com/zyremesh/go-zyre/shared/engine"
 )
@@ -39,6 +40,15 @@ func (b *backlog) remove(name string) {
 	if place := b.slots[name]; place != nil {
 		b.bytes -= len(b.order.Remove(place).(*content.Entry).Message())
 		delete(b.slots, name)
+	}
+}
+
+// removeUnless keeps only the entries of some keys.
+func (b *backlog) removeUnless(stays func(key string) bool) {
+	for _, e := range b.first(math.MaxInt) {
+		if !stays(e.Key) {
+			b.remove(Slot(e))
+		}
 	}
 }
 

@@ -22,6 +22,8 @@ type Effects struct {
 	Flush bool    // Flushed follows
 	Saved []*Wait // waits for the file that are over
 
+	Refusals []Refusal // for the log of the node
+
 	Phase Phase // the phase that has begun; zero if there is no change
 	Notes []Note
 }

@@ -3,6 +3,7 @@ package engine
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	content "github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
@@ -14,6 +15,7 @@ const jumpTime = time.Second
 // Config describes a member.
 type Config struct {
 	ID     zre.ID
+	Key    curve.Key // needed with rules
 	Limits content.Limits
 	Seed   uint64
 	Wall   int64 // milliseconds since 1970 at the time zero
@@ -26,6 +28,10 @@ type Machine struct {
 	phase   Phase
 	err     error
 	fx      Effects
+
+	key   curve.Key
+	rules Rules // nil without a roster
+	own   Rights
 
 	epoch int64 // the steady clock at the time zero, in milliseconds since 1970
 	skew  int64 // milliseconds by which the wall clock is ahead of the steady one
@@ -49,11 +55,13 @@ func New(cfg Config) *Machine {
 	return &Machine{
 		id:      cfg.ID,
 		content: content.NewMap(cfg.ID, cfg.Limits),
+		key:     cfg.Key,
+		own:     everything{},
 		epoch:   max(cfg.Wall, 0),
 		members: map[zre.ID]*member{},
 		former:  map[zre.ID]bool{},
 		warned:  map[zre.ID]bool{},
-		asking:  asking{schedule: content.NewSchedule(cfg.Seed), lookAt: mono.Never},
+		asking:  newAsking(cfg.Seed),
 	}
 }
 

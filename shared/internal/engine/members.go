@@ -1,9 +1,11 @@
 package engine
 
 import (
+	"errors"
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	content "github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
@@ -12,6 +14,8 @@ import (
 // member is another peer in the group of the map.
 type member struct {
 	id     zre.ID
+	key    curve.Key
+	rights Rights
 	joined mono.Time
 	gone   bool // it has left the group
 
@@ -20,6 +24,7 @@ type member struct {
 	listens  bool // it only listens to the group, as far as this member can tell
 	takesPut bool // it has announced the endpoint put
 	hasFile  bool // it has announced a file
+	hasClock bool // it has told its clock
 	owns     bool // it has sent a bound entry
 
 	sync     *Call // our call of sync under way
@@ -30,6 +35,11 @@ type member struct {
 	waits    bool // the last state that it has told is stateWaiting
 	answered bool // it has sent all its entries
 	failed   bool // a call of sync has failed
+
+	differs    bool     // its last answer followed other rules than this member has
+	difference *digests // what has remained after its answers; nil if nothing
+	sentFor    *digests // the difference at the last answer to it, if it has no roster
+	sentUntil  mono.Time
 
 	serving int  // its calls of sync under way
 	served  bool // one such call was complete
@@ -44,10 +54,10 @@ type member struct {
 // Members returns how many other members there are.
 func (m *Machine) Members() int { return len(m.order) }
 
-// Keepers returns the other members that have a file.
-func (m *Machine) Keepers() (ids []zre.ID) {
+// Keepers returns the other members that have a file, and may pass on a key.
+func (m *Machine) Keepers(key string) (ids []zre.ID) {
 	for _, p := range m.order {
-		if p.hasFile {
+		if p.hasFile && p.rights.Writes(key) {
 			ids = append(ids, p.id)
 		}
 	}
@@ -55,15 +65,16 @@ func (m *Machine) Keepers() (ids []zre.ID) {
 }
 
 // Joined notes that a peer has joined the group.
-func (m *Machine) Joined(now mono.Time, id zre.ID) {
+func (m *Machine) Joined(now mono.Time, peer Sender) {
+	id := peer.ID
 	if m.phase >= Stopped || m.members[id] != nil {
 		return
 	}
-	p := &member{id: id, joined: now}
+	p := &member{id: id, key: peer.Key, rights: m.rightsOf(peer.Key), joined: now}
 	m.members[id] = p
 	m.order = append(m.order, p)
 	delete(m.former, id)
-	m.schedule.Joined(now, id)
+	m.enschedule(now, p)
 }
 
 // Left notes that a peer has left the group, or has exited.
@@ -73,6 +84,8 @@ func (m *Machine) Left(now mono.Time, id zre.ID, exited bool) {
 	}
 	if p := m.members[id]; p != nil {
 		m.remove(p)
+		m.unschedule(now, p)
+		m.countClocks(now)
 	}
 	if exited {
 		delete(m.former, id)
@@ -80,7 +93,6 @@ func (m *Machine) Left(now mono.Time, id zre.ID, exited bool) {
 		m.former[id] = true
 	}
 	delete(m.warned, id)
-	m.schedule.Left(now, id)
 	m.content.Exited(m.steady(now), id)
 }
 
@@ -100,40 +112,76 @@ func (m *Machine) remove(p *member) {
 	}
 }
 
-// Receive takes an entry that a peer has shouted.
-func (m *Machine) Receive(now mono.Time, from zre.ID, message []byte) {
+// Receive takes an entry that a peer has shouted. It returns an error if the rules forbid that.
+func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 	if m.phase >= Stopped {
-		return
+		return nil
 	}
-	p := m.members[from]
+	p := m.memberOf(from)
+	var rights Rights
+	if p != nil {
+		rights = p.rights
+	} else {
+		rights = m.rightsOf(from.Key)
+	}
+	if err := m.admit(from.Key, rights, message); err != nil {
+		m.report(from.ID, err)
+		return err
+	}
 	switch {
 	case p != nil && !p.listens:
-		m.take(now, p, message, justWritten)
-	case m.former[from] && isBound(message):
+		m.report(p.id, m.take(now, p, message, justWritten))
+	case m.former[from.ID] && isBound(message):
 		// The entry has ended with the membership of its writer.
 	default:
 		m.defendOverdue(now, message)
-		m.report(from, m.content.Receive(m.steady(now), from, message))
+		m.report(from.ID, m.content.Receive(m.steady(now), from.ID, message))
 	}
+	return nil
 }
 
-// ReceivePut takes an entry of a call of put.
-func (m *Machine) ReceivePut(now mono.Time, from zre.ID, message []byte) {
-	if m.members[from] != nil || !isBound(message) {
-		m.Receive(now, from, message)
+// memberOf returns nil for a peer that is no member, also if a member has its ID by now.
+func (m *Machine) memberOf(peer Sender) *member {
+	if p := m.members[peer.ID]; p != nil && p.key == peer.Key {
+		return p
+	}
+	return nil
+}
+
+// ReceivePut is like Receive for an entry of a call of put.
+func (m *Machine) ReceivePut(now mono.Time, from Sender, message []byte) error {
+	if m.memberOf(from) == nil && isBound(message) {
+		return nil
+	}
+	return m.Receive(now, from, message)
+}
+
+// takeAnswered takes an entry of an answer, if the rules allow it.
+func (m *Machine) takeAnswered(now mono.Time, c *Call, message []byte, left time.Duration) {
+	p := c.member
+	var err error
+	if !m.isNeedless(p, message) {
+		err = m.admit(p.key, p.rights, message)
+		if err == nil {
+			err = m.take(now, p, message, left)
+		}
+	}
+	m.report(p.id, err)
+	if errors.Is(err, content.ErrFull) {
+		c.tally = nil // There may be room at the next call.
 	}
 }
 
 // take takes an entry of a member, where its TTL lasts for the time left.
-func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Duration) {
+func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Duration) error {
 	if mayBeBound(message) && isBound(message) {
 		if p.gone {
-			return
+			return nil
 		}
 		p.owns = true
 	}
 	m.defendOverdue(now, message)
-	m.report(p.id, m.content.Take(m.steady(now), p.id, message, left))
+	return m.content.Take(m.steady(now), p.id, message, left)
 }
 
 // report logs the first refused entry of a peer.

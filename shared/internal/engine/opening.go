@@ -95,8 +95,8 @@ func (m *Machine) isPartial() bool { return m.cut && !m.trusted && !m.plausible 
 // only bound entries can be missing, and these are not worth waiting for a stuck member.
 func (m *Machine) awaited() (id zre.ID, ok bool) {
 	for _, p := range m.order {
-		isStuck := p.failed || p.sync != nil && p.sync.silent
-		isExcused := p.listens || m.trusted && (isStuck || p.waits)
+		isStuck := p.failed || p.sync != nil && p.sync.isStuck()
+		isExcused := p.listens || !p.gives() || m.trusted && (isStuck || p.waits)
 		if !p.answered && !isExcused {
 			return p.id, true
 		}
@@ -107,8 +107,8 @@ func (m *Machine) awaited() (id zre.ID, ok bool) {
 	return id, false
 }
 
-// outlastsMember reports whether the member has left in the middle of this answer.
-func (c *Call) outlastsMember() bool { return c.member.gone && c.hasBegun() }
+// outlastsMember reports whether a keeper has left in the middle of this answer.
+func (c *Call) outlastsMember() bool { return c.member.gone && c.member.rights.Keeps() && c.hasBegun() }
 
 // heardOfCut takes over the wait of a member that was cut off. Both fail at the same time, so that
 // members that are restarted do not keep each other waiting forever.
@@ -132,7 +132,7 @@ func (m *Machine) stateFor(caller zre.ID) string {
 		return stateComplete
 	}
 	for _, p := range m.order {
-		if p.id != caller && !p.listens && !p.answered && !p.waits {
+		if p.id != caller && p.gives() && !p.listens && !p.answered && !p.waits {
 			return stateWaiting
 		}
 	}

@@ -134,6 +134,9 @@ func (m *Machine) Overdue(q *Question) (pieces [][]byte) {
 		return nil
 	}
 	for _, k := range m.overdue.sorted() {
+		if q.HasRules && !m.own.Writes(k.ended.Key) {
+			continue
+		}
 		piece := k.ended.Message()
 		if q.TakesState {
 			piece = withLeft(piece, remainder{})

@@ -23,7 +23,7 @@ const epoch = 1_800_000_000_000
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{t: t, calls: map[string]*Call{}, heard: map[zre.ID]mono.Time{}}
-		s.m = New(Config{ID: golden.ID("SELF"), Seed: 1, Wall: epoch})
+		s.m = New(Config{ID: golden.ID("SELF"), Key: keyOfNode(golden.ID("SELF")), Seed: 1, Wall: epoch})
 		return s.do
 	})
 }
@@ -65,7 +65,7 @@ func (s *script) do(command string) string {
 	s.out.Reset()
 	l := golden.Read(s.t, command)
 	verb := l.Word()
-	if !s.setting(verb, l) && !s.peer(verb, l) && !s.application(verb, l) && !s.disk(verb, l) {
+	if !s.setting(verb, l) && !s.roster(verb, l) && !s.peer(verb, l) && !s.application(verb, l) && !s.disk(verb, l) {
 		s.t.Fatalf("unknown command: %s", command)
 	}
 	s.perform()
@@ -111,14 +111,14 @@ func (s *script) wait(end mono.Time) {
 func (s *script) peer(verb string, l *golden.Line) bool {
 	switch verb {
 	case "joins":
-		s.m.Joined(s.now, l.Node())
+		s.m.Joined(s.now, sender(l.Node()))
 	case "leaves", "exits":
 		s.m.Left(s.now, l.Node(), verb == "exits")
 	case "heard": // PEER: the node gets a message
 		s.heard[l.Node()] = s.now
 	case "shouts": // PEER ENTRY
 		id := l.Node()
-		s.m.Receive(s.now, id, s.message(id, l.Word()))
+		s.m.Receive(s.now, sender(id), s.message(id, l.Word()))
 	case "tells": // PEER STATE OWNER...
 		c := s.call("sync", l.Word())
 		told := state{word: l.Word(), clock: s.wall()}
@@ -153,7 +153,7 @@ func (s *script) call(verb, peer string) *Call {
 }
 
 func (s *script) ask(caller zre.ID, features []string) {
-	q := &Question{Caller: caller, TakesPut: slices.Contains(features, "put"), TakesState: slices.Contains(features, "state")}
+	q := &Question{Caller: sender(caller), HasRules: slices.Contains(features, "rules"), TakesPut: slices.Contains(features, "put"), TakesState: slices.Contains(features, "state")}
 	for _, word := range features {
 		if skew, err := time.ParseDuration(word); err == nil {
 			q.Clock = epoch + (s.now.Sub(0) + skew).Milliseconds()
@@ -175,9 +175,9 @@ func (s *script) answer(q *Question) {
 	entries, err := s.m.Answer(q)
 	s.m.Served(q, err == nil)
 	if err != nil {
-		s.say("fail %s: %v", q.Caller, err)
+		s.say("fail %s: %v", q.Caller.ID, err)
 	} else {
-		s.say("answer %s: %s", q.Caller, s.show(entries...))
+		s.say("answer %s: %s", q.Caller.ID, s.show(entries...))
 	}
 }
 
@@ -315,6 +315,7 @@ func (s *script) perform() {
 		s.printContent(fx)
 		s.printCalls(fx)
 		s.printFile(fx)
+		s.printRefusals(fx)
 		for _, n := range fx.Notes {
 			s.say("log: %s", strings.TrimSuffix(fmt.Sprintf("%s: %v", n.Text, n.Err), ": <nil>"))
 		}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	content "github.com/zyremesh/go-zyre/shared/engine"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 // ErrNeverComplete is the answer of a member that ends before its map has opened.
@@ -14,30 +13,35 @@ var ErrNeverComplete = errors.New("this member has never had the whole map")
 
 // A Question is another peer's call of sync.
 type Question struct {
-	Caller     zre.ID
+	Caller     Sender
 	Digests    []byte
 	Clock      int64 // the caller's wall clock in milliseconds since 1970
 	HasClock   bool
 	TakesPut   bool
 	TakesState bool // the caller understands STATE and the line left
 	HasFile    bool
+	HasRules   bool // the caller has a roster, and understands WITHHELD
 
-	member *member // nil if the caller is no member
-	waited bool    // the caller was told stateWaiting
+	Last []byte // set by Answer: the piece that follows the entries, if there is one
+
+	member     *member  // nil if the caller is no member
+	waited     bool     // the caller was told stateWaiting
+	difference *digests // between the request and this member, if the answer is to be remembered
 }
 
 // Asked begins the answer to a question, which Served has to end. It returns the first piece, if
 // there is one. If held is true, Answer has to wait until the question is among Effects.Released.
 func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
-	q.member = m.members[q.Caller]
+	q.member = m.memberOf(q.Caller)
 	if p := q.member; p != nil {
 		p.responded()
 		p.greeted = true
 		p.takesPut = p.takesPut || q.TakesPut
 		p.hasFile = q.HasFile
 		p.serving++
+		p.forgetSent(now)
 		if q.HasClock {
-			m.content.Clock(m.steady(now), p.id, q.Clock)
+			m.toldClock(now, p, q.Clock)
 		}
 	}
 	held = m.holds(q)
@@ -48,7 +52,7 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 		return nil, held
 	}
 	q.waited = held
-	s := state{word: m.stateFor(q.Caller), clock: m.wall(now), hasFile: m.disk != nil}
+	s := state{word: m.stateFor(q.Caller.ID), clock: m.wall(now), hasFile: m.disk != nil}
 	s.waited = now.Sub(m.cutAt).Milliseconds()
 	for _, p := range m.order {
 		if p.owns {
@@ -64,7 +68,7 @@ func (m *Machine) holds(q *Question) bool {
 	if m.phase != Opening {
 		return false
 	}
-	state := m.stateFor(q.Caller)
+	state := m.stateFor(q.Caller.ID)
 	mayLack := state == stateCut || state == stateNew && !m.searched
 	return state == stateWaiting || mayLack && !q.TakesState
 }
@@ -89,9 +93,12 @@ func (m *Machine) Answer(q *Question) (entries []*content.Entry, err error) {
 	if q.waited {
 		return nil, nil
 	}
-	entries, err = m.content.Differing(q.Digests)
+	entries, err = m.content.Differing(m.unanswered(q))
+	entries = m.withhold(q, entries)
 	if p := q.member; p != nil && p.served && p.large.bytes > 0 {
 		entries = slices.DeleteFunc(entries, p.large.has) // These are on their way by put.
+		q.Last = nil                                      // Its digests count them.
+		q.difference = nil
 	}
 	return entries, err
 }
@@ -107,5 +114,8 @@ func (m *Machine) Served(q *Question, complete bool) {
 	if p := q.member; p != nil {
 		p.serving--
 		p.served = p.served || complete && !q.waited
+		if complete && q.difference != nil {
+			p.sentFor = q.difference
+		}
 	}
 }

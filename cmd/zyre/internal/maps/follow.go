@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
@@ -18,13 +19,15 @@ import (
 // this many times as long as the reading took.
 const pollShare = 4
 
-// A follower tells the content of a map, and then its changes. It follows one member at a time.
+// A follower tells the content of a map, and then its changes. It follows one member at a time, or
+// all writers while no member may keep the map.
 type follower struct {
 	reader
-	tell  func(record) error
-	told  map[string]record
-	ready bool
-	err   error // of tell
+	tell        func(record) error
+	told        map[string]record
+	ready       bool
+	lacksKeeper bool  // the last entries came from writers
+	err         error // of tell
 }
 
 // run returns when ctx ends, or with an error that will not pass.
@@ -32,21 +35,10 @@ func (f *follower) run(ctx context.Context) error {
 	f.told = map[string]record{}
 	f.onlyFinds = true
 	err := cli.AwaitFirst(ctx, f.mesh.Node(), memberWait, f.hasMember)
+	f.awaitRoster(ctx)
 	for f.err == nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrClosed) {
-		began := time.Now()
-		var s snapshot
-		s, err = f.read(ctx)
-		pause := againTime
-		switch {
-		case ctx.Err() != nil:
-		case err != nil:
-			f.awaitMember(ctx, err)
-		case s.merged:
-			f.replace(s.entries)
-			pause = pollShare * max(time.Since(began)-othersWait, 0)
-		default:
-			f.follow(ctx, s.from)
-		}
+		var pause time.Duration
+		pause, err = f.step(ctx)
 		_ = cli.Pause(ctx, pause) // The loop looks at ctx.
 	}
 	if ctx.Err() != nil {
@@ -55,32 +47,79 @@ func (f *follower) run(ctx context.Context) error {
 	return cmp.Or(f.err, err)
 }
 
-// follow tells what a member reads, until it leaves or falls silent.
-func (f *follower) follow(ctx context.Context, id zyre.ID) {
+// step follows the map until the members or the rules change, and returns how long to pause.
+func (f *follower) step(ctx context.Context) (pause time.Duration, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	stop := f.mesh.Node().Observe(zyre.Observer{Event: func(ev *zyre.Event) {
-		if ev.Kind == zyre.Silent && ev.Peer == id {
+	defer f.guard().OnChange(cancel)()
+	began := time.Now()
+	s, err := f.read(ctx)
+	if err == nil {
+		if s.writers != nil && !f.lacksKeeper {
+			f.noteWriters()
+		}
+		f.lacksKeeper = s.writers != nil
+	}
+	switch {
+	case ctx.Err() != nil:
+	case err != nil:
+		f.awaitMember(ctx, err)
+	case s.merged:
+		f.replace(s.entries, s.writers)
+		return pollShare * max(time.Since(began)-othersWait, 0), nil
+	default:
+		f.follow(ctx, s)
+	}
+	return againTime, err
+}
+
+// follow tells what some members read, until one of them leaves or falls silent. If they are
+// writers, it also ends when another source joins.
+func (f *follower) follow(ctx context.Context, s snapshot) {
+	sources := s.writers
+	if sources == nil {
+		sources = []source{s.from}
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stop := f.mesh.Node().Observe(zyre.Observer{Present: true, Event: func(ev *zyre.Event) {
+		isFollowed := slices.ContainsFunc(sources, func(p source) bool { return p.ID == ev.Peer })
+		isNew := s.writers != nil && ev.Kind == zyre.Join && ev.Group == f.group() && !s.asked[ev.Peer]
+		if ev.Kind == zyre.Silent && isFollowed || isNew && f.believes(f.rightsOf(ev.Peer)) {
 			cancel()
 		}
 	}})
 	defer stop()
-	entries := map[string]record{} // nil after READY
-	for rec, err := range f.stream(ctx, id, f.prefix, service.Line("follow", "1")) {
-		switch {
-		case err != nil:
-		case rec.ready:
-			f.replace(entries)
-			entries = nil
-		case entries != nil:
-			entries[rec.key] = rec
-		default:
-			f.change(rec)
-		}
-		if f.err != nil {
-			return
-		}
+	v := newViews(len(sources))
+	var streams sync.WaitGroup
+	for i, p := range sources {
+		streams.Go(func() {
+			defer cancel()
+			for rec, err := range f.stream(ctx, p, f.prefix, service.Line("follow", "1")) {
+				if err != nil || !f.combine(v, i, rec, s.writers) {
+					return
+				}
+			}
+		})
 	}
+	streams.Wait()
+}
+
+// combine takes a record of one view, and tells what it changes once all views are ready. It
+// reports whether to go on.
+func (f *follower) combine(v *views, from int, rec record, writers []source) bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	switch {
+	case !v.isReady():
+		v.collect(from, rec)
+		if v.isReady() {
+			f.replace(v.take(), writers)
+		}
+	case !rec.ready:
+		f.change(v.change(from, rec))
+	}
+	return f.err == nil
 }
 
 // awaitMember says why the map cannot be read, and waits for a member. Bound entries end with
@@ -90,18 +129,19 @@ func (f *follower) awaitMember(ctx context.Context, why error) {
 	if f.hasMember() {
 		return
 	}
-	shared := maps.Clone(f.told)
-	maps.DeleteFunc(shared, func(_ string, rec record) bool { return rec.bound })
-	f.replace(shared)
+	f.replace(nil, []source{})
 	if f.err == nil {
 		_ = f.mesh.Node().WaitFor(ctx, f.hasMember) // The next read has the same error.
 	}
 }
 
-// replace tells how entries differ from what was told.
-func (f *follower) replace(entries map[string]record) {
+// replace tells how entries differ from what was told. If writers is not nil, the entries say
+// nothing about a shared key that none of them may write.
+func (f *follower) replace(entries map[string]record, writers []source) {
 	for _, key := range slices.Sorted(maps.Keys(f.told)) {
-		if _, stays := entries[key]; !stays {
+		_, stays := entries[key]
+		isKnown := writers == nil || slices.ContainsFunc(writers, func(p source) bool { return p.rights.Writes(key) })
+		if !stays && (isKnown || f.told[key].bound) {
 			f.change(record{key: key, deleted: true})
 		}
 	}

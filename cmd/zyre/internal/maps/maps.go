@@ -156,6 +156,9 @@ func newDelete() *cobra.Command {
 		Example: "  zyre map del lobby color",
 	}
 	return visiting(c, true, func(ctx context.Context, r *reader, _ *cli.Printer) error {
+		if err := r.checkWrite(ctx); err != nil {
+			return err
+		}
 		if _, err := lookUp(ctx, r); err != nil {
 			return err
 		}
@@ -173,6 +176,9 @@ func newList() *cobra.Command {
 	}
 	return visiting(c, false, func(ctx context.Context, r *reader, out *cli.Printer) error {
 		s, err := r.first(ctx)
+		if s.writers != nil {
+			r.noteWriters()
+		}
 		for _, key := range slices.Sorted(maps.Keys(s.entries)) {
 			rec := s.entries[key]
 			out.Object(rec.entry("ENTRY"))
@@ -220,7 +226,8 @@ func newKeep() *cobra.Command {
 		Short: "Stay as a member, and remember the map",
 		Args:  cli.Wants(1, 1, "MAP"),
 		Long: `Stay as a member of a map, so that it lasts while all others are away. With
---file it also outlives this command.`,
+--file it also outlives this command. If the roster has rules, this member needs
+the right "keep": without it, others get only the keys that it may write.`,
 		Example: "  zyre map keep lobby --file lobby.map",
 	}
 	c.RunE = func(cmd *cobra.Command, args []string) (err error) {
@@ -232,6 +239,7 @@ func newKeep() *cobra.Command {
 			return err
 		}
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+			defer warnUnlessKeeper(m.Node(), args[0], cmd.ErrOrStderr())()
 			return keep(ctx, m, args[0], opts, out)
 		})
 	}

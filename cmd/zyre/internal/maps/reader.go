@@ -49,33 +49,28 @@ type reader struct {
 	// writes makes read return a member of an older release without entries, too.
 	writes bool
 	notes  io.Writer
+
+	hasWaited bool // for a member that may keep the map
 }
 
 // A snapshot is what a map had at one time.
 type snapshot struct {
 	entries map[string]record
-	from    zyre.ID // a member that has answered
-	merged  bool    // no member has the endpoint read, so the entries came from all of them
+	from    source // a member that has answered
+	merged  bool   // a member lacks the endpoint read, so the entries came from all of them
+	// writers have answered in place of a member that may keep the map. They give only their own keys.
+	writers []source
+	asked   map[zyre.ID]bool // the writers, and the peers among them that only listen
 }
 
 func (r *reader) endpoint(name string) string { return "map/" + r.name + "." + name }
-
-// members returns the members, the nearest of the responsive ones first.
-func (r *reader) members() []zyre.Peer {
-	peers := r.mesh.Node().PeersByGroup("@map/" + r.name)
-	slices.SortStableFunc(peers, func(a, b zyre.Peer) int {
-		return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.RTT, b.RTT))
-	})
-	return peers
-}
-
-func (r *reader) hasMember() bool { return len(r.members()) > 0 }
 
 // first waits for a member, and reads the map.
 func (r *reader) first(ctx context.Context) (snapshot, error) {
 	if err := cli.AwaitFirst(ctx, r.mesh.Node(), memberWait, r.hasMember); err != nil {
 		return snapshot{}, err
 	}
+	r.awaitRoster(ctx)
 	return r.read(ctx)
 }
 
@@ -93,7 +88,9 @@ func (r *reader) read(ctx context.Context) (snapshot, error) {
 			return s, cmp.Or(ctx.Err(), err)
 		case errors.Is(err, errNoMember) && cut != nil:
 			return s, fmt.Errorf("the last member has left before its answer was complete: %w", cut)
-		case errors.Is(err, errNoMember) || errors.Is(err, zyre.ErrClosed):
+		case errors.Is(err, errNoMember):
+			return s, r.whyNobody()
+		case errors.Is(err, zyre.ErrClosed):
 			return s, err
 		case errors.Is(err, errNotReady):
 		case isStalled && patience == shortPatience:
@@ -118,9 +115,12 @@ func (r *reader) read(ctx context.Context) (snapshot, error) {
 func (r reader) write(ctx context.Context, request []byte) error {
 	r.onlyFinds = true
 	r.writes = true
+	if err := r.checkWrite(ctx); err != nil {
+		return err
+	}
 	s, err := r.first(ctx)
 	for tries := 1; err == nil; tries++ {
-		_, err = r.mesh.Call(ctx, r.endpoint("write"), request, service.To(s.from), service.NoWait(), service.Patience(longPatience))
+		_, err = r.mesh.Call(ctx, r.endpoint("write"), request, service.To(s.from.ID), service.NoWait(), service.Patience(longPatience))
 		if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code != 404 {
 			return errors.New(cli.Escape(failure.Text))
 		}
@@ -140,29 +140,34 @@ func (r reader) write(ctx context.Context, request []byte) error {
 // round asks one member after the other, until one has answered.
 func (r *reader) round(ctx context.Context, patience time.Duration) (snapshot, error) {
 	failed := errNoMember
-	var old zyre.ID
+	var old *source
 	for _, p := range r.members() {
-		entries, err := r.readFrom(ctx, p.ID, service.Patience(patience))
+		if !r.exact && !p.rights.Keeps() {
+			continue
+		}
+		entries, err := r.readFrom(ctx, p, service.Patience(patience))
 		switch {
 		case err == nil:
-			return snapshot{entries: entries, from: p.ID}, nil
+			return snapshot{entries: entries, from: p}, nil
 		case errors.Is(err, errNoRead):
-			old = p.ID
+			old = &p
 		case !errors.Is(failed, errNotReady) && !errors.Is(err, errNoMember):
 			failed = err
 		}
 	}
-	if old.IsZero() {
+	switch {
+	case old == nil && errors.Is(failed, errNoMember):
+		return r.gather(ctx, patience)
+	case old == nil:
 		return snapshot{}, failed
-	}
-	if r.writes {
-		return snapshot{from: old}, nil
+	case r.writes:
+		return snapshot{from: *old}, nil
 	}
 	return r.merge(ctx, patience)
 }
 
 // readFrom returns what one member reads.
-func (r *reader) readFrom(ctx context.Context, id zyre.ID, patience service.CallOption) (map[string]record, error) {
+func (r *reader) readFrom(ctx context.Context, p source, patience service.CallOption) (map[string]record, error) {
 	entries := map[string]record{}
 	request := r.prefix
 	options := []service.CallOption{patience}
@@ -172,7 +177,7 @@ func (r *reader) readFrom(ctx context.Context, id zyre.ID, patience service.Call
 	if r.exact || r.onlyFinds {
 		options = append(options, service.Line("exact", "1"))
 	}
-	for rec, err := range r.stream(ctx, id, request, options...) {
+	for rec, err := range r.stream(ctx, p, request, options...) {
 		if err != nil {
 			return nil, err
 		}
@@ -185,20 +190,22 @@ func (r *reader) readFrom(ctx context.Context, id zyre.ID, patience service.Call
 }
 
 // stream yields the answer of a member's endpoint read.
-func (r *reader) stream(ctx context.Context, id zyre.ID, request string, options ...service.CallOption) iter.Seq2[record, error] {
-	return r.records(ctx, id, "read", []byte(request), options)
+func (r *reader) stream(ctx context.Context, p source, request string, options ...service.CallOption) iter.Seq2[record, error] {
+	return r.records(ctx, p, "read", []byte(request), options)
 }
 
-// records yields the messages of an answer.
-func (r *reader) records(ctx context.Context, id zyre.ID, endpoint string, request []byte, options []service.CallOption) iter.Seq2[record, error] {
-	options = append(options, service.To(id), service.NoWait())
+// records yields the messages of an answer, without the keys that the member may not give.
+func (r *reader) records(ctx context.Context, p source, endpoint string, request []byte, options []service.CallOption) iter.Seq2[record, error] {
+	options = append(options, service.To(p.ID), service.NoWait())
 	return func(yield func(record, error) bool) {
 		for piece, err := range r.mesh.Stream(ctx, r.endpoint(endpoint), request, options...) {
 			if err != nil {
 				yield(record{}, explain(err))
 				return
 			}
-			if rec, ok := parseRecord(piece); ok && !yield(rec, nil) {
+			rec, ok := parseRecord(piece)
+			isBelieved := ok && (rec.ready || p.rights.Writes(rec.key))
+			if isBelieved && !yield(rec, nil) {
 				return
 			}
 		}
@@ -226,31 +233,35 @@ func (r *reader) merge(ctx context.Context, patience time.Duration) (snapshot, e
 	}
 	cli.AwaitOthers(ctx, r.mesh.Node(), memberWait)
 	s := snapshot{entries: map[string]record{}, merged: true}
-	failed := errNoMember
+	var stuck error
 	for _, p := range r.members() {
 		_, err := r.mesh.Call(ctx, r.endpoint("$ping"), nil, service.To(p.ID), service.NoWait(), service.Patience(patience))
 		if errors.Is(err, context.DeadlineExceeded) {
-			failed = err
+			stuck = err
 		}
 		if err != nil {
 			continue // The peer is stuck, or only listens to the group.
 		}
-		if err := r.mergeFrom(ctx, p.ID, s.entries); err != nil {
+		if err := r.mergeFrom(ctx, p, s.entries); err != nil {
 			return snapshot{}, err
 		}
-		s.from = p.ID
+		s.from = p
+		s.writers = append(s.writers, p)
 	}
-	if s.from.IsZero() {
-		return snapshot{}, failed
+	if r.exact || slices.ContainsFunc(s.writers, source.keeps) {
+		s.writers = nil
+	}
+	if s.from.ID.IsZero() || s.writers != nil && stuck != nil {
+		return snapshot{}, cmp.Or(stuck, errNoMember)
 	}
 	maps.DeleteFunc(s.entries, func(_ string, rec record) bool { return rec.deleted })
 	return s, nil
 }
 
-func (r *reader) mergeFrom(ctx context.Context, id zyre.ID, entries map[string]record) error {
-	for rec, err := range r.records(ctx, id, "sync", nil, []service.CallOption{service.Patience(wholePatience)}) {
+func (r *reader) mergeFrom(ctx context.Context, p source, entries map[string]record) error {
+	for rec, err := range r.records(ctx, p, "sync", nil, []service.CallOption{service.Patience(wholePatience)}) {
 		if errors.Is(err, errNoMember) {
-			return fmt.Errorf("member %s takes no more calls", id)
+			return fmt.Errorf("member %s takes no more calls", p.ID)
 		}
 		if err != nil {
 			return err

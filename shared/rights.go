@@ -1,0 +1,51 @@
+package shared
+
+import (
+	"context"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// codeDenied is the code of a write that the rules do not allow.
+const codeDenied = 403
+
+// readRules gives the machine the node's roster, if that has changed. It precedes each input, so
+// no entry is judged by an older one. The caller must hold mu.
+func (sm *Map) readRules(now mono.Time) {
+	policy := sm.guard.Policy()
+	if policy == sm.policy || !policy.IsRoster() {
+		return
+	}
+	sm.policy = policy
+	sm.machine.SetRules(now, func(key curve.Key) engine.Rights { return policy.OnMap(key, sm.name) })
+}
+
+// sender returns a peer with its key. Call it while the peer's message is being delivered.
+func (sm *Map) sender(id zyre.ID) engine.Sender {
+	if !sm.hasRoster {
+		return engine.Sender{ID: id}
+	}
+	return engine.Sender{ID: id, Key: sm.guard.Key(id)}
+}
+
+// caller returns the sender of a request.
+func (sm *Map) caller(r *service.Request) engine.Sender { return sm.sender(r.Caller) }
+
+// awaitRoster lets a node that would refuse its own write catch up with the roster of its peers.
+func (sm *Map) awaitRoster(ctx context.Context, key string) {
+	if sm.hasRoster && !sm.guard.Policy().OnMap(sm.key, sm.name).Writes(key) {
+		_ = sm.guard.CheckOwn(ctx, access.Write, sm.name+"/"+key) // The machine decides.
+	}
+}
+
+// logRefusals writes to the log of the node, which never blocks.
+func (sm *Map) logRefusals(refusals []engine.Refusal) {
+	for _, r := range refusals {
+		_ = sm.guard.Check(r.From, access.Write, sm.name+"/"+r.Key) // The machine has refused it.
+	}
+}

@@ -27,14 +27,10 @@ func (sm *Map) readRules(now mono.Time) {
 
 // sender returns a peer with its key. Call it while the peer's message is being delivered.
 func (sm *Map) sender(id zyre.ID) engine.Sender {
-	if !sm.hasRoster {
-		return engine.Sender{ID: id}
-	}
 	return engine.Sender{ID: id, Key: sm.guard.Key(id)}
 }
 
-// caller returns the sender of a request.
-func (sm *Map) caller(r *service.Request) engine.Sender { return sm.sender(r.Caller) }
+func callerOf(r *service.Request) engine.Sender { return engine.Sender{ID: r.Caller, Key: r.CallerKey} }
 
 // awaitRoster lets a node that would refuse its own write catch up with the roster of its peers.
 func (sm *Map) awaitRoster(ctx context.Context, key string) {

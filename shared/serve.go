@@ -68,7 +68,7 @@ func (sm *Map) serveContent(ctx context.Context, r *service.Request) ([]byte, er
 		return nil, sm.serveRead(ctx, r)
 	}
 	q := &engine.Question{
-		Caller:     sm.caller(r),
+		Caller:     callerOf(r),
 		Digests:    r.Body,
 		TakesPut:   r.Line(putLine) == "1",
 		TakesState: r.Line(stateLine) == "1",
@@ -200,7 +200,7 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 	var keepers []zyre.ID
 	var refused error
 	began := false
-	caller := sm.caller(r)
+	caller := callerOf(r)
 	err := sm.write(ctx, flushed, func(now mono.Time) error {
 		began = true
 		entry, refused = sm.machine.WriteFor(now, caller, r.Body)
@@ -231,7 +231,7 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 
 // servePut takes entries as if the caller had shouted them.
 func (sm *Map) servePut(ctx context.Context, r *service.Request) ([]byte, error) {
-	caller := sm.caller(r)
+	caller := callerOf(r)
 	var refused error
 	for rest := r.Body; len(rest) > 0; {
 		if len(rest) < lengthSize || int64(binary.BigEndian.Uint32(rest)) > int64(len(rest)-lengthSize) {

@@ -1,0 +1,90 @@
+package access
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+func TestWhatRulesAllow(t *testing.T) {
+	for _, c := range []struct {
+		rules  string
+		verb   Verb
+		object string
+		want   bool
+	}{
+		{"", Call, "reboot", true},
+		{"# only a comment\n", Call, "reboot", true},
+		{"gw call reboot\n", Call, "reboot", false},
+		{"s1 call reboot\n", Call, "reboot", true},
+		{"S1 CALL reboot # why not\n", Call, "reboot", true},
+		{"s1 call reboot\n", Call, "Reboot", false},
+		{"s1 call reboot\n", Call, "reboot2", false},
+		{"s1 call reboot\n", Serve, "reboot", false},
+		{"sensor\tcall\thalt ,reboot\n", Call, "reboot", true},
+		{"* * *\n", Vote, "backup", true},
+		{"sensor write readings/{name}/*\n", Write, "readings/s1/a/b", true},
+		{"sensor write readings/{name}/*\n", Write, "readings/s10/a", false},
+		{"sensor write readings/{name}/*\n", Write, "readings/{name}/a", false},
+		{"sensor write settings\n", Write, "settings/a", true},
+		{"sensor write settings\n", Write, "settings2/a", false},
+		{"sensor write *\n", Write, "settings/a", true},
+		{"sensor publish my files/#1*.bin\n", Publish, "my files/#12.bin", true},
+		{"sensor publish a*b*a\n", Publish, "aba", true},
+		{"sensor publish ab*ba\n", Publish, "aba", false},
+		{"sensor publish *.bin\n", Publish, "x.bin.exe", false},
+		{"sensor publish cafe\u0301/*\n", Publish, "caf\u00e9/menu", true},
+	} {
+		rules, err := ParseRules(c.rules)
+		if err != nil {
+			t.Fatalf("%q: %v", c.rules, err)
+		}
+		p := OfRoster([]Member{{curve.Key{1}, "s1", []string{"sensor"}}, {Key: curve.Key{2}, Name: "gw"}}, nil, rules)
+		if got := p.Allows(curve.Key{1}, c.verb, c.object); got != c.want {
+			t.Errorf("%q: s1 may %s %q: %v", c.rules, c.verb, c.object, got)
+		}
+		if p.Allows(curve.Key{3}, c.verb, c.object) {
+			t.Errorf("%q allows a key that is not listed", c.rules)
+		}
+	}
+}
+
+func TestBadRulesNameTheirLine(t *testing.T) {
+	for line, want := range map[string]string{
+		"gw run reboot":           `"run" is no verb`,
+		"gw call":                 "want who, a verb and what",
+		"gw call a b":             "put commas",
+		"gw call a,":              "comma",
+		"gw write r/{Name}/*":     "only {name}",
+		"gw call \x1b[2J":         "control character",
+		"gw publish caf\xe9":      "not UTF-8",
+		"gw call " + longObject(): "more than",
+	} {
+		_, err := ParseRules("# rules\n\n" + line + "\n")
+		if err == nil || !strings.HasPrefix(err.Error(), "line 3: ") || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.40q: %v", line, err)
+		}
+	}
+}
+
+func longObject() string { return strings.Repeat("x", maxObject+1) }
+
+func FuzzRules(f *testing.F) {
+	f.Add("sensor write readings/{name}/*, a*b # c\n* * *\n", "readings/s1/t")
+	f.Fuzz(func(t *testing.T, text, object string) {
+		rules, err := ParseRules(text)
+		if err != nil {
+			return
+		}
+		p := OfRoster([]Member{{curve.Key{1}, "s1", []string{"sensor"}}}, nil, rules)
+		for _, verb := range verbs {
+			if p.Allows(curve.Key{1}, verb, object) && !p.AllowsBelow(curve.Key{1}, verb, "") {
+				t.Errorf("%s %q is allowed, but nothing below the empty prefix", verb, object)
+			}
+			if p.Allows(curve.Key{2}, verb, object) {
+				t.Error("a key that is not listed is allowed")
+			}
+		}
+	})
+}

@@ -1,0 +1,50 @@
+package rosterfile
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+func TestNamesAndRolesAreOneSetOfWords(t *testing.T) {
+	r := sample(t)
+	for name, want := range map[string]string{
+		"OFFICE": "belongs to the member", "ku\u0308che": "belongs to the member", "Sensor": "both a name and a role",
+		"": "is empty", "a b": "blank", "a\u200b": "invisible", "a/b": "rules use", "a*": "rules use", "a,b": "rules use", "#a": "rules use",
+		"{name}": "rules use", "..": "only dots", "\xff": "UTF-8", strings.Repeat("x", 65): "64 at most",
+	} {
+		wantError(t, r.Draft().Add(curve.Key{9}, name, nil), want)
+	}
+	wantError(t, r.Draft().Add(curve.Key{2}, "second", nil), "the key of")
+	wantError(t, r.Draft().SetRoles("office", []string{"K\u00dcCHE"}), "both a name and a role")
+	wantError(t, r.Draft().SetRoles("nobody", nil), "no member is called")
+	wantError(t, r.Draft().Remove("office"), "is the owner")
+	if roles := r.Members[1].Roles; !slices.Equal(roles, []string{"sensor", "lamp"}) {
+		t.Errorf("after all drafts, the roles are %q", roles)
+	}
+}
+
+func TestARemovedNameIsFreeForTheOwnerAlone(t *testing.T) {
+	r := sample(t)
+	if shown := r.Policy.ShownName(curve.Key{1}, "old"); shown != "office" {
+		t.Errorf("a node that claims the name is shown as %q", shown)
+	}
+	c := r.Draft()
+	must(t, c.Add(curve.Key{9}, "old", nil))
+	if len(c.Former) != 0 {
+		t.Errorf("the former names are %q", c.Former)
+	}
+}
+
+func TestRulesAsEditorsSaveThem(t *testing.T) {
+	const rules = "# for k\u00fcche\nk\u00fcche call x\n\nretired call y\n"
+	for how, data := range asSaved(rules) {
+		c := sample(t).Draft()
+		if err := c.SetRules(string(data)); err != nil || c.Rules != rules {
+			t.Errorf("%s: %q, %v", how, c.Rules, err)
+		}
+	}
+	wantError(t, sample(t).Draft().SetRules("\r\nsensro call x\r\n"), `line 2: no member has the name or role "sensro"`)
+}

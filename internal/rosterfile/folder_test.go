@@ -1,0 +1,124 @@
+package rosterfile
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"sync"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+func founded(t *testing.T) Folder {
+	t.Helper()
+	f := Folder(filepath.Join(t.TempDir(), "roster"))
+	must(t, f.Found("office"))
+	return f
+}
+
+func TestEightChangesAtOnce(t *testing.T) {
+	f := founded(t)
+	var all sync.WaitGroup
+	for i := range 8 {
+		all.Go(func() {
+			if _, err := f.Change(func(c *Content) error { return c.Add(curve.Key{1, byte(i)}, fmt.Sprint("m", i), nil) }); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	all.Wait()
+	r, _, err := f.Open()
+	must(t, err)
+	if r.Serial != 9 || len(r.Members) != 9 {
+		t.Errorf("roster %d has %d members", r.Serial, len(r.Members))
+	}
+}
+
+func TestAFolderNeverGoesBack(t *testing.T) {
+	f := founded(t)
+	first, err := f.Load()
+	must(t, err)
+	second, err := f.Change(func(*Content) error { return nil })
+	must(t, err)
+	must(t, f.Save(first))
+	wantError(t, f.Save(sample(t)), "no longer belongs")
+	if r, err := f.Load(); err != nil || r.Hash != second.Hash {
+		t.Errorf("the folder has %+v, %v", r, err)
+	}
+	must(t, f.Leave())
+	wantError(t, f.Save(second), "has left")
+	if _, err := os.Stat(string(f)); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("after Leave: %v", err)
+	}
+}
+
+func TestADamagedFolderSaysWhatToDo(t *testing.T) {
+	f := founded(t)
+	good, err := f.Load()
+	must(t, err)
+	for want, text := range map[string][]byte{
+		"its end is missing": good.Text[:len(good.Text)-len("signature \n")-128],
+		"not a roster":       nil,
+		"another owner":      sample(t).Text,
+		"more than":          make([]byte, maxFile+1),
+	} {
+		must(t, os.WriteFile(f.path(rosterFile), text, 0o600))
+		_, _, err := f.Open()
+		wantError(t, err, want)
+		wantError(t, err, "from the folder of another member")
+		if err := f.Found("again"); !errors.Is(err, fs.ErrExist) {
+			t.Errorf("%s: Found returns %v", want, err)
+		}
+		must(t, f.Save(good))
+		_, _, err = f.Open()
+		must(t, err)
+	}
+}
+
+func TestAFolderIsPrivateAndItsOwn(t *testing.T) {
+	f := Folder(t.TempDir())
+	must(t, os.WriteFile(f.path("letter.txt"), nil, 0o600))
+	wantError(t, f.Found("office"), "has other files")
+	must(t, os.Remove(f.path("letter.txt")))
+	must(t, os.Chmod(string(f), 0o755))
+	must(t, f.Found("office"))
+	if info, err := os.Stat(string(f)); runtime.GOOS != "windows" && (err != nil || info.Mode().Perm() != 0o700) {
+		t.Errorf("the folder is %v, %v", info, err)
+	}
+}
+
+func TestOnlyAnUnconfirmedMemberIsReplaced(t *testing.T) {
+	f := founded(t)
+	for _, key := range []curve.Key{{1}, {2}} {
+		r, err := f.Admit(key, "gw", nil)
+		must(t, err)
+		if len(r.Members) != 2 || r.Members[1].Key != key {
+			t.Fatalf("the members are %v", r.Members)
+		}
+	}
+	must(t, f.Confirm(curve.Key{2}))
+	_, err := f.Admit(curve.Key{3}, "gw", nil)
+	wantError(t, err, "belongs to the member")
+}
+
+func TestVersion1Opens(t *testing.T) {
+	f := Folder(t.TempDir())
+	files, err := os.ReadDir("testdata/v1")
+	must(t, err)
+	for _, file := range files {
+		data, err := os.ReadFile(filepath.Join("testdata/v1", file.Name()))
+		must(t, err)
+		must(t, os.WriteFile(f.path(file.Name()), data, 0o600))
+	}
+	r, _, err := f.Open()
+	must(t, err)
+	if r.Serial != 5 || len(r.Members) != 2 || !r.Policy.IsProved("old") || !r.Policy.Allows(r.Members[1].Key, "write", "readings/s1/t") {
+		t.Errorf("the roster is:\n%s", r.Text)
+	}
+	_, err = f.Change(func(c *Content) error { return c.Remove("s1") })
+	must(t, err)
+}

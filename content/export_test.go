@@ -3,7 +3,11 @@ package content
 import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/zyre"
 )
+
+// InboxOf returns the store that the files of a peer go to.
+func InboxOf(c *Content, p zyre.Peer) filemq.Store { return c.inboxOf(c.rightsOf(&p)) }
 
 // OpenOutbox opens the outbox of c. hold is called before the digest of a large file is
 // computed, after the file was announced.

@@ -11,10 +11,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -33,8 +35,15 @@ func (m *mesh) member(cfg zyre.Config, opt content.Options) *station {
 
 // setRules changes the rules, and waits until a station applies them.
 func (s *station) setRules(r *rostertest.Mesh, rules string) {
-	changed := make(chan struct{}, 8)
-	defer access.Of(s.node).OnChange(func() { changed <- struct{}{} })()
+	guard := access.Of(s.node)
+	old := guard.Policy()
+	changed := make(chan struct{})
+	note := sync.OnceFunc(func() { close(changed) })
+	defer guard.OnChange(func() {
+		if guard.Policy() != old {
+			note()
+		}
+	})()
 	r.SetRules(rules)
 	<-changed
 }
@@ -104,22 +113,18 @@ func TestRulesAreAskedAgainBeforeAFileArrives(t *testing.T) {
 
 func TestRulesAreAskedAgainBeforeAFileIsDelivered(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
-	begun := make(chan struct{})
-	resume := make(chan struct{})
-	isFirst := true
-	owner := m.member(r.Config(rostertest.Owner), content.Options{Notify: func(ev content.Event) {
-		if ev.Kind == content.Progress && isFirst {
-			isFirst = false
-			close(begun)
-			<-resume
-		}
-	}})
-	gw := m.member(r.Unchecked("gw"), content.Options{})
-	gw.must(gw.Publish(file(t, strings.Repeat("x", 2<<20)), "firmware/a"))
-	<-begun
+	owner := m.member(r.Config(rostertest.Owner), content.Options{})
+	gw := zyre.Peer{Headers: map[string]string{zre.KeyHeader: r.Config("gw").Security.Cert.PublicKey().String()}}
+	is := filemq.Entry{Path: "firmware/a", Size: 1}
+	part, err := content.InboxOf(owner.Content, gw).Create(t.Context(), is)
+	owner.must(err)
+	defer part.Close()
+	_, err = part.WriteAt([]byte("x"), 0)
+	owner.must(err)
 	owner.setRules(r, "s1 publish *")
-	close(resume)
-	owner.wantRefusal("firmware/a", "gw may not publish")
+	if _, err := part.Commit(t.Context(), is); !errors.Is(err, roster.ErrDenied) {
+		t.Errorf("Commit: %v", err)
+	}
 	owner.lacks("firmware/a")
 }
 

@@ -154,6 +154,10 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 				return err
 			}
 		case <-tick.C:
+			if err := p.checkRules(node, &state); err != nil {
+				out.clear()
+				return err
+			}
 			st := c.Stats()
 			tick.Reset(checkIntervalOf(p.keepRunning && st == state.last && st.Behind == 0))
 			state.notePeers(node)
@@ -189,6 +193,7 @@ type publicationState struct {
 	last        content.Stats // then
 	connectTime time.Duration // how long the most distant peer may take to subscribe
 	meeting     bool          // the first peers are still being met
+	settled     bool          // the node has compared its roster with those of its peers
 	mostPeers   int           // the largest number of peers so far
 	checked     int           // how many looks checkPresent has taken
 	mostClients int           // the largest number of receivers so far

@@ -134,8 +134,8 @@ func (p *publishJob) publishFile(c *content.Content, f publishedFile) error {
 
 // explain adds to the error of a run that the rules have come to forbid one of its files.
 func (p *publishJob) explain(node *zyre.Node, err error) error {
-	if err == nil {
-		return nil
+	if err == nil || errors.Is(err, access.ErrDenied) {
+		return err
 	}
 	for _, f := range p.files {
 		if refusal := access.Of(node).OwnRefusal(access.Publish, f.name); refusal != nil {
@@ -143,6 +143,33 @@ func (p *publishJob) explain(node *zyre.Node, err error) error {
 		}
 	}
 	return err
+}
+
+// refusalOfAll returns a refusal if the rules have come to forbid all files.
+func (p *publishJob) refusalOfAll(node *zyre.Node) (refusal error) {
+	for _, f := range p.files {
+		refusal = access.Of(node).OwnRefusal(access.Publish, f.name)
+		if refusal == nil {
+			break
+		}
+	}
+	return refusal
+}
+
+// checkRules is like refusalOfAll. With --stay, it only corrects a roster that was out of date at
+// the start: later rules may change again.
+func (p *publishJob) checkRules(node *zyre.Node, s *publicationState) error {
+	guard := access.Of(node)
+	if guard == nil || p.keepRunning && s.settled {
+		return nil
+	}
+	select {
+	case <-guard.Settled():
+		s.settled = true
+		return p.refusalOfAll(node)
+	default:
+		return nil
+	}
 }
 
 // filesPerCheck is how many files one call of checkPresent looks at.

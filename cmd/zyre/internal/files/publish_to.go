@@ -65,7 +65,11 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		return err
 	}
 	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-		box, err := letters.Open(m, path, letters.Options{Logger: log})
+		boxLog := log
+		if m.Node().ID() != flags.ID {
+			boxLog = slog.New(slog.DiscardHandler) // the box would warn of --id-file, but it gets no letters
+		}
+		box, err := letters.Open(m, path, letters.Options{Logger: boxLog})
 		if err != nil {
 			return err
 		}
@@ -121,7 +125,7 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			peer, again, err = d.send(ctx)
 		}
 		if err != nil && ctx.Err() != nil {
-			err = fmt.Errorf("stopped before %s had %s; start it again to resume", d.to, d.title())
+			err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s had %s; start it again to resume", d.to, d.title()))
 		}
 		ended <- err
 	}()
@@ -134,6 +138,9 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 				return err
 			}
 		case <-tick.C:
+			if d.refusalOfAll(d.node) != nil {
+				cancel()
+			}
 			st := d.content.Stats()
 			tick.Reset(checkIntervalOf(st.Clients == 0))
 			if st.Behind > 0 {

@@ -93,7 +93,7 @@ func (r *rights) isOutdated() bool {
 }
 
 // owns reports whether the sender may replace or delete a received file. With a roster, the
-// rules decide, whoever has sent it.
+// rules decide, and not who has sent it.
 func (r *rights) owns(name, sender string) bool {
 	policy := r.c.guard.Policy()
 	if !policy.IsRoster() {

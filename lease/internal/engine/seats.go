@@ -1,7 +1,7 @@
 package engine
 
 import (
-	"maps"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	rules "github.com/zyremesh/go-zyre/lease/engine"
@@ -14,16 +14,17 @@ type Key [32]byte
 // Seats keeps one key from answering for too many voters, whose IDs are only claims. The zero
 // value is ready to use.
 type Seats struct {
-	until map[seat]mono.Time // a promise in the last answer may count until then
+	taken []seat
 }
 
 type seat struct {
 	key   Key
 	voter zre.ID
+	until mono.Time // a promise in the last answer may count until then
 }
 
-// SeatsOfEach returns for how many of the voters one key may answer, if so many members may vote.
-// It is more than one only where members have to run several voters.
+// SeatsOfEach returns for how many of the voters one key may answer. members is the number of
+// those that may vote. The result is more than one only where members have to run several voters.
 func SeatsOfEach(voters, members int) int {
 	members = max(members, 1)
 	return (voters + members - 1) / members
@@ -32,19 +33,17 @@ func SeatsOfEach(voters, members int) int {
 // Take reports whether an answer that key gives now counts for a voter. It does not while the
 // key's answers for limit other voters may still count.
 func (s *Seats) Take(now mono.Time, key Key, voter zre.ID, limit int) bool {
-	maps.DeleteFunc(s.until, func(_ seat, until mono.Time) bool { return until <= now })
+	s.taken = slices.DeleteFunc(s.taken, func(old seat) bool { return old.until <= now })
 	others := 0
-	for taken := range s.until {
-		if taken.key == key && taken.voter != voter {
+	for _, old := range s.taken {
+		if old.key == key && old.voter != voter {
 			others++
 		}
 	}
 	if others >= limit {
 		return false
 	}
-	if s.until == nil {
-		s.until = map[seat]mono.Time{}
-	}
-	s.until[seat{key, voter}] = now.Add(rules.PromiseTime)
+	s.taken = slices.DeleteFunc(s.taken, func(old seat) bool { return old.key == key && old.voter == voter })
+	s.taken = append(s.taken, seat{key, voter, now.Add(rules.PromiseTime)})
 	return true
 }

@@ -24,7 +24,7 @@ type authorizer struct {
 	callback func(Candidate) error // nil: not used
 	refuse   func(node.Note)       // logs; set before the first connection
 	conns    link.Conns            // the connections of all protocols that use config
-	// diagnose records a refusal for Diagnose. It is nil at a hub.
+	// diagnose records the result of a handshake for Diagnose. It is nil at a hub.
 	diagnose func(c *link.Candidate, peer ID, err error)
 
 	mu sync.Mutex
@@ -72,6 +72,9 @@ func (g *authorizer) authorize(c link.Candidate) error {
 	first, known := g.known.find(who.ID)
 	who.Known = known && first == c.Key
 	err := g.decide(who)
+	if g.diagnose != nil {
+		g.diagnose(&c, who.ID, err)
+	}
 	if err != nil {
 		text := "peer refused: not authorized"
 		if errors.Is(err, errOtherKey) {
@@ -80,9 +83,6 @@ func (g *authorizer) authorize(c link.Candidate) error {
 		g.refuse(node.Note{
 			Peer: who.ID, Text: text, Info: fmt.Sprintf("%s at %s: %v", c.Key, c.Remote, err),
 		})
-		if g.diagnose != nil {
-			g.diagnose(&c, who.ID, err)
-		}
 		return err
 	}
 	return nil

@@ -24,16 +24,18 @@ func (n *Node) noteMismatch(peer ID, kind mismatch.Kind, address string) {
 	n.diag.noted(n.clock.now(), []node.Note{{Peer: peer, Text: string(kind), Info: address}})
 }
 
-// noteRefusal records why this node has refused a handshake.
-func (n *Node) noteRefusal(c *link.Candidate, peer ID, err error) {
+// noteHandshake records why this node has refused a handshake with err, or why its peer will.
+func (n *Node) noteHandshake(c *link.Candidate, peer ID, err error) {
 	_, hasProof := c.Property(proofProperty)
 	hasSecret := n.auth.secret != nil
 	var kind mismatch.Kind
 	switch {
 	case errors.Is(err, errOtherKey):
 		kind = mismatch.OtherKey
+	case hasProof && n.setup().Roster: // The key of a device that is joining may be listed already.
+		kind = mismatch.TheirPassphrase
 	case !errors.Is(err, errUnlisted) && !errors.Is(err, errNoProof):
-		return // Security.Authorize has its own reasons.
+		return // The peer is admitted, or Security.Authorize has its own reasons.
 	case hasProof && hasSecret:
 		kind = mismatch.OtherPassphrase
 	case hasProof:

@@ -18,7 +18,7 @@ type Kind string
 // The kinds.
 const (
 	OtherPassphrase Kind = "peer refused: its passphrase differs"
-	TheirPassphrase Kind = "peer refused: it uses a passphrase, and this node has none"
+	TheirPassphrase Kind = "the peer uses a passphrase, and this node has none"
 	OurPassphrase   Kind = "peer refused: it uses no passphrase"
 	OtherKey        Kind = "peer refused: known with another key"
 	Unlisted        Kind = "peer refused: its key is not listed"
@@ -57,10 +57,13 @@ func (s Setup) OfDial(failure string) Kind {
 	return Secure
 }
 
-// OfTrouble returns the kind of a trouble, or "".
+// OfTrouble returns the kind of a trouble whose details begin with an address, or "".
 func (s Setup) OfTrouble(text, info string) Kind {
 	if slices.Contains(Kinds, Kind(text)) {
 		return Kind(text)
+	}
+	if !strings.HasPrefix(info, "tcp://") {
+		return ""
 	}
 	return s.OfDial(info)
 }

@@ -26,41 +26,57 @@ const (
 	maxHosts = 3
 )
 
-// company follows whether a node has peers.
+// company follows whether a node has peers. With a roster, other nodes of its own member are no
+// company: they still meet when all other members refuse them.
 type company struct {
+	node *zyre.Node
+
 	mu       sync.Mutex
-	peers    int
+	others   int
+	siblings map[zyre.ID]bool
 	lastExit time.Time // zero if no peer has left
 }
 
 func (c *company) observe(ev *zyre.Event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch ev.Kind {
-	case zyre.Enter:
-		c.peers++
-	case zyre.Exit:
-		c.peers--
+	switch guard := access.Of(c.node); {
+	case ev.Kind == zyre.Enter && guard.Policy().IsRoster() && guard.Key(ev.Peer) == guard.Self().Key:
+		c.siblings[ev.Peer] = true
+	case ev.Kind == zyre.Enter:
+		c.others++
+	case ev.Kind == zyre.Exit:
+		if !c.siblings[ev.Peer] {
+			c.others--
+		}
+		delete(c.siblings, ev.Peer)
 		c.lastExit = time.Now()
 	}
 }
 
-// state reports whether the node is alone, and since when. The time is zero if it has always been.
-func (c *company) state() (alone bool, since time.Time) {
+// state returns the kinds of mismatch that the user should learn of at present, and the time of
+// the last exit.
+func (c *company) state() (news []mismatch.Kind, lastExit time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.peers == 0, c.lastExit
+	switch {
+	case c.others > 0:
+		return nil, c.lastExit
+	case len(c.siblings) > 0: // The mesh may work, and have no other member yet.
+		return []mismatch.Kind{mismatch.Refused}, c.lastExit
+	}
+	return mismatch.Kinds, c.lastExit
 }
 
 // ExplainSolitude tells the user once if node has no peers because its security does not fit that
 // of the nodes around it. It does so after a few seconds alone, or in stop if the node has never
 // met a peer. The hint goes to ShowHint, or to w.
 func (f *MeshFlags) ExplainSolitude(node *zyre.Node, w io.Writer) (stop func()) {
-	var c company
+	c := company{node: node, siblings: map[zyre.ID]bool{}}
 	unobserve := node.Observe(zyre.Observer{Event: c.observe, Present: true})
 	hint := func() []string {
-		alone, since := c.state()
-		if !alone {
+		news, since := c.state()
+		if news == nil {
 			return nil
 		}
 		report := node.Diagnose()
@@ -68,7 +84,7 @@ func (f *MeshFlags) ExplainSolitude(node *zyre.Node, w io.Writer) (stop func()) 
 			counted := time.Since(since) - farewellTime
 			report.Troubles = slices.DeleteFunc(report.Troubles, func(t zyre.Trouble) bool { return report.Time.Sub(t.Last) > counted })
 		}
-		return solitudeHint(report.Troubles, mismatch.SetupOf(access.Of(node), f.security.secret != ""))
+		return solitudeHint(report.Troubles, news, mismatch.SetupOf(access.Of(node), f.security.secret != ""))
 	}
 	show := f.ShowHint
 	if show == nil {
@@ -115,39 +131,38 @@ func awaitHint(ctx context.Context, hint func() []string) []string {
 	return nil
 }
 
-// solitudeHint returns a line for each way in which security keeps nodes away, or nil.
-func solitudeHint(troubles []zyre.Trouble, setup mismatch.Setup) (lines []string) {
+// solitudeHint returns a line for each kind in news that keeps nodes away, or nil.
+func solitudeHint(troubles []zyre.Trouble, news []mismatch.Kind, setup mismatch.Setup) (lines []string) {
 	explained := map[zyre.ID]bool{}
 	for _, kind := range mismatch.Kinds {
-		var hosts []string
+		addresses := map[string]bool{}
 		for _, t := range troubles {
 			if explained[t.Peer] || setup.OfTrouble(t.Text, t.Info) != kind {
 				continue
 			}
 			explained[t.Peer] = !t.Peer.IsZero()
-			hosts = append(hosts, hostIn(t.Info))
+			address, _, _ := strings.Cut(strings.TrimPrefix(t.Info, "tcp://"), ": ")
+			addresses[address] = true
 		}
-		if len(hosts) > 0 {
-			lines = append(lines, fmt.Sprintf("found %s, but %s. %s", nodesAt(hosts), setup.Reason(kind), setup.Advice(kind)))
+		if len(addresses) > 0 && slices.Contains(news, kind) {
+			lines = append(lines, fmt.Sprintf("found %s, but %s. %s", nodesAt(addresses), setup.Reason(kind), setup.Advice(kind)))
 		}
 	}
 	return lines
 }
 
-// hostIn returns the host of the address that the details of a trouble begin with.
-func hostIn(info string) string {
-	address, _, _ := strings.Cut(strings.TrimPrefix(info, "tcp://"), ": ")
-	if host, _, err := net.SplitHostPort(address); err == nil {
-		return host
-	}
-	return address
-}
-
-// nodesAt describes nodes by the host of each.
-func nodesAt(hosts []string) string {
+// nodesAt describes the nodes at these addresses by their hosts.
+func nodesAt(addresses map[string]bool) string {
 	nodes := "a node"
-	if len(hosts) > 1 {
+	if len(addresses) > 1 {
 		nodes = "nodes"
+	}
+	var hosts []string
+	for address := range addresses {
+		if host, _, err := net.SplitHostPort(address); err == nil {
+			address = host
+		}
+		hosts = append(hosts, address)
 	}
 	slices.Sort(hosts)
 	hosts = slices.Compact(hosts)

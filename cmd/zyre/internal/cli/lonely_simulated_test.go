@@ -109,10 +109,13 @@ func TestACommandThatIsAloneSaysWhy(t *testing.T) {
 func TestNoHintWithoutAReason(t *testing.T) {
 	ours := rostertest.New(t, "", "gw")
 	const second = time.Second
+	joining := withSecret("code")
+	joining.Security.Cert = ours.Config("gw").Security.Cert
 	for name, others := range map[string][]zyretest.Program{
 		"nobody is there":           nil,
 		"the peer leaves":           {stay(ours.Config("gw"), 0, 5*second)},
 		"strangers beside a peer":   {stay(ours.Config("gw"), 0, 50*second), stay(zyre.Config{}, 0, 50*second), stay(withSecret("code"), 0, 50*second)},
+		"a listed device joins":     {stay(ours.Config(rostertest.Owner), 2*second, 20*second), stay(joining, 5*second, 10*second)},
 		"an invitation comes, goes": {stay(ours.Config("gw"), 5*second, 10*second), stay(withSecret("code"), 4900*time.Millisecond, 10100*time.Millisecond)},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -130,5 +133,15 @@ func TestACommandSaysWhyItHasLostItsPeers(t *testing.T) {
 	after := stay(withKeyring(t, gw), 6*time.Second, 40*time.Second)
 	if during, _ := hintsAmong(t, ours.Config(rostertest.Owner), 30*time.Second, before, after); !strings.Contains(during, "was removed") {
 		t.Errorf("the command says %q", during)
+	}
+}
+
+func TestNodesOfTheSameMemberDoNotHideARefusal(t *testing.T) {
+	ours := rostertest.New(t, "", "gw")
+	self := ours.Config(rostertest.Owner)
+	refusing := stay(withKeyring(t, ours.Config("gw")), 0, 9*time.Second)
+	_, atEnd := hintsAmong(t, self, 2*time.Second, refusing, stay(self, 0, 9*time.Second), stay(zyre.Config{}, 0, 9*time.Second))
+	if !strings.HasPrefix(atEnd, "found a node at 10.") || !strings.Contains(atEnd, "was removed") || strings.Count(atEnd, "\n") != 1 {
+		t.Errorf("the command says %q", atEnd)
 	}
 }

@@ -171,6 +171,11 @@ func fitColumns(cells [][]string, width int) []table.Column {
 		columns[c].Width -= cut
 		left += cut
 	}
+	if hasMembers := len(names) > 1; hasMembers && left < least { // STATE tells of a long silence too.
+		silence := &columns[slices.Index(cells[0], "SILENCE")]
+		left += silence.Width + padding
+		silence.Width = 0
+	}
 	columns[last].Width = max(least, left)
 	return columns
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
@@ -51,6 +52,7 @@ type Bridge struct {
 
 	subscriptions subscriptions                          // belongs to the goroutine of toServer
 	served        map[string]map[string]*service.Service // by service and full name; belongs to the goroutine of toOffers
+	barred        map[string]bool                        // the full names whose refusal by the rules was logged; belongs to the same
 
 	unobserve func()
 	closeOnce sync.Once
@@ -82,7 +84,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 		cfg: cfg, node: node, log: cfg.Logger,
 		uplink: newUplink(), changed: make(chan struct{}, 1), fromServer: make(chan *nats.Msg, maxPending),
 		toServer: newQueue(), toMesh: newQueue(), toOffers: newQueue(), toLog: newQueue(),
-		served: map[string]map[string]*service.Service{}, closed: make(chan struct{}),
+		served: map[string]map[string]*service.Service{}, barred: map[string]bool{}, closed: make(chan struct{}),
 		limiter: loglimit.Limiter[string]{Burst: logBurst},
 	}
 	if b.log == nil {
@@ -113,7 +115,7 @@ func (b *Bridge) start(nc *nats.Conn) error {
 		ID: b.node.ID(), Site: b.cfg.Site, Cluster: b.cfg.Cluster,
 		Groups: b.cfg.Groups, Export: b.cfg.Export, Import: b.cfg.Import,
 		Inbox: nc.NewInbox(), Seed: virtual.Seed(b.node.Network(), "bridge"),
-		Codec: microCodec{started: virtual.Now(b.node.Network()).UTC()},
+		Codec: microCodec{started: virtual.Now(b.node.Network()).UTC()}, MayServe: mayServe(access.Of(b.node)),
 	})
 	b.mu.Unlock()
 	go b.toLog.run() // Close does not wait for it without a bound, because a log handler may call Close.

@@ -2,9 +2,12 @@ package bridge
 
 import (
 	"context"
+	"errors"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -32,6 +35,10 @@ func (b *Bridge) begin(r *engine.Run) {
 	b.tasks.Go(func() {
 		defer cancel()
 		err := b.run(ctx, r, w)
+		if errors.Is(err, access.ErrDenied) {
+			name, _, _ := strings.Cut(r.Name, ".")
+			b.notice(engine.Warn, "the rules of the roster refuse a call of another site", "service", name, "from", r.Site, "err", err)
+		}
 		b.do(func(now mono.Time) { b.engine.Finish(now, r, err) })
 	})
 }

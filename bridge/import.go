@@ -3,9 +3,12 @@ package bridge
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -24,6 +27,10 @@ func (b *Bridge) serve(wanted engine.Served) {
 			b.tasks.Go(func() { _ = s.Close(b.ctx) }) // It fails only if the bridge is closed meanwhile.
 		}
 	}
+	maps.DeleteFunc(b.barred, func(name string, _ bool) bool {
+		owner, _, _ := strings.Cut(name, ".")
+		return owner == wanted.Service && !slices.Contains(wanted.Names, name)
+	})
 	for _, name := range wanted.Names {
 		if offers[name] != nil {
 			continue
@@ -32,9 +39,23 @@ func (b *Bridge) serve(wanted engine.Served) {
 			service.Parallel(engine.MaxCalls/4), service.Waiting(0), service.Metadata(map[string]string{"bridge": b.cfg.Site}))
 		if err == nil {
 			offers[name] = s
-		} else if !errors.Is(err, zyre.ErrClosed) {
-			b.report("import "+name, err)
 		}
+		b.reportOffer(name, err)
+	}
+}
+
+// reportOffer logs the result of an offer, if it is news. The engine repeats one that has failed.
+func (b *Bridge) reportOffer(name string, err error) {
+	isDenied := errors.Is(err, access.ErrDenied)
+	switch {
+	case isDenied && !b.barred[name]:
+		b.barred[name] = true
+		b.notice(engine.Warn, "an import waits until the rules of the roster let the bridge serve it", "service", name, "err", err)
+	case err == nil && b.barred[name]:
+		delete(b.barred, name)
+		b.notice(engine.Info, "the rules of the roster let the bridge serve an import", "service", name)
+	case !isDenied && !errors.Is(err, zyre.ErrClosed):
+		b.report("import "+name, err)
 	}
 }
 

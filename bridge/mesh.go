@@ -8,7 +8,9 @@ import (
 
 	shouts "github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -62,6 +64,18 @@ func (b *Bridge) enterMesh() (err error) {
 		}
 	}
 	return nil
+}
+
+// mayServe returns the function for engine.Config.MayServe, which is nil in an open mesh. The
+// bridge's mu guards its state.
+func mayServe(g *access.Guard) func(zyre.ID, string) bool {
+	if g == nil {
+		return nil
+	}
+	checker := servicerules.NewChecker(g)
+	return func(peer zyre.ID, name string) bool {
+		return !g.Policy().HasRules() || checker.Allows(g.Key(peer), access.Serve, name+".$info", nil)
+	}
 }
 
 // observe tells the engine who offers services, which must not wait behind a flood of shouts.

@@ -34,6 +34,9 @@ type Config struct {
 	Inbox                  string // a subject that no other client ever has
 	Seed                   uint64 // at random for each run
 	Codec                  Codec
+
+	// MayServe reports whether the rules of the mesh let a peer offer a service. If it is nil, all may.
+	MayServe func(peer zre.ID, service string) bool
 }
 
 // Effects is what the driver has to do. The effects on each side must keep this order.
@@ -104,7 +107,7 @@ func New(now mono.Time, cfg Config) *Engine {
 		rng:      rand.New(rand.NewPCG(cfg.Seed, 1)),
 		nextTick: now, closing: mono.Never,
 		shouts: shouts.New(now, shouts.Config{ID: cfg.ID, Site: cfg.Site, Groups: cfg.Groups, Seed: cfg.Seed}),
-		mesh:   newMesh(slices.Concat(cfg.Export, cfg.Import)), runs: newRuns(), calls: map[uint64]*Call{},
+		mesh:   newMesh(slices.Concat(cfg.Export, cfg.Import), cfg.MayServe), runs: newRuns(), calls: map[uint64]*Call{},
 	}
 	e.shouts.Confirmed(now, now)
 	for _, name := range unique(cfg.Export) {

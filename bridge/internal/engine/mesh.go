@@ -12,10 +12,12 @@ import (
 type mesh struct {
 	offers  map[string][]zre.ID // by service; sorted
 	bridges map[zre.ID][]string // with their groups of bridges
+
+	mayServe func(peer zre.ID, service string) bool // see Config
 }
 
-func newMesh(names []string) mesh {
-	m := mesh{offers: map[string][]zre.ID{}, bridges: map[zre.ID][]string{}}
+func newMesh(names []string, mayServe func(zre.ID, string) bool) mesh {
+	m := mesh{offers: map[string][]zre.ID{}, bridges: map[zre.ID][]string{}, mayServe: mayServe}
 	for _, name := range names {
 		m.offers[name] = nil
 	}
@@ -61,10 +63,10 @@ func (e *Engine) Exited(peer zre.ID) {
 	}
 }
 
-// instances returns the peers that offer a service and are no bridges.
+// instances returns the peers that offer a service, may serve it, and are no bridges.
 func (m *mesh) instances(name string) (ids []zre.ID) {
 	for _, id := range m.offers[name] {
-		if len(m.bridges[id]) == 0 {
+		if len(m.bridges[id]) == 0 && (m.mayServe == nil || m.mayServe(id, name)) {
 			ids = append(ids, id)
 		}
 	}

@@ -1,0 +1,67 @@
+package bridge_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/rostertest"
+	"github.com/zyremesh/go-zyre/internal/servicetest"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// startRuledOffice starts an office with the owner's node, and a bridge of the member "link".
+func startRuledOffice(t *testing.T, r *rostertest.Mesh, cfg bridge.Config) *office {
+	t.Helper()
+	own := r.Config(rostertest.Owner)
+	own.Discard = true
+	o := &office{Mesh: servicetest.Attach(t, zyretest.Start(t, own))}
+	cfg.Logger = slog.New(slog.NewTextHandler(o, nil))
+	o.node = zyretest.Start(t, r.Config("link"), o.Node())
+	o.bridge = servicetest.Must(bridge.Connect(t.Context(), o.node, cfg))
+	t.Cleanup(func() { _ = o.bridge.Close(t.Context()) })
+	return o
+}
+
+func answerWithCaller(node *zyre.Node) service.Handler {
+	return func(_ context.Context, r *service.Request) ([]byte, error) {
+		caller, _ := node.Identity(r.Caller)
+		return []byte(caller.Name), nil
+	}
+}
+
+func TestBridgeHasTheRightsOfItsMember(t *testing.T) {
+	t.Parallel()
+	hub := startServer(t, -1)
+	near := rostertest.New(t, "owner call *", "link", "s1")
+	far := rostertest.New(t, "owner serve *", "link")
+	exporter := startRuledOffice(t, far, bridge.Config{URL: hub.ClientURL(), Site: "a", Export: []string{"print"}})
+	servicetest.Must(exporter.Serve("print", answerWithCaller(exporter.Node())))
+	importer := startRuledOffice(t, near, bridge.Config{URL: hub.ClientURL(), Site: "b", Import: []string{"print"}})
+	importer.awaitLog(t, `link may not serve \"print\"`)
+
+	// A node that may not serve does not keep the bridge from importing.
+	poser := servicetest.Attach(t, zyretest.Start(t, near.Unchecked("s1"), importer.node))
+	servicetest.Must(poser.Serve("print", answerWithCaller(poser.Node())))
+	zyretest.Wait(t, func() bool { return len(importer.node.PeersByGroup("@print")) == 1 }, "the poser")
+	near.SetRules("owner call *\nlink serve print")
+	zyretest.Wait(t, func() bool { return len(importer.Instances("print")) > 0 }, "the service is not imported")
+
+	ctx := servicetest.Context(t)
+	_, err := importer.Call(ctx, "print", nil)
+	if !errors.Is(err, roster.ErrDenied) || !strings.Contains(err.Error(), `link may not call "print"`) {
+		t.Errorf("got %v, want the refusal of the far bridge", err)
+	}
+	exporter.awaitLog(t, `link may not call \"print\"`)
+	far.SetRules("owner serve *\nlink call print")
+	zyretest.Wait(t, func() bool {
+		answer, err := importer.Call(ctx, "print", nil)
+		return err == nil && string(answer) == "link"
+	}, "the call is not allowed")
+}

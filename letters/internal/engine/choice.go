@@ -188,6 +188,8 @@ func (o *Outbox) cost(c *Chain, id zre.ID) int {
 		return 2*Parallel + underWay
 	case slices.Contains(c.failed, id):
 		return Parallel + underWay
+	case c.Letter.Member != "" && o.nameOf(id) == c.Letter.Member:
+		return -2
 	case id == c.Letter.Prefer:
 		return -1
 	}

@@ -99,6 +99,7 @@ func New(cfg Config) *Engine {
 	}
 	e.identities = identities{members: cfg.Members, keys: map[zre.ID]curve.Key{}, owners: cfg.Owners}
 	e.outbox.admits = e.identities.admits
+	e.outbox.nameOf = e.names.of
 	e.outbox.idle = e.reportIdle
 	e.outbox.crowded = e.noteCrowded
 	e.outbox.largeBytes = largeBytes

@@ -106,6 +106,14 @@ func (n *names) exited(id zre.ID) {
 	}
 }
 
+// of returns the name of a connected peer, or "".
+func (n *names) of(id zre.ID) string {
+	if c := n.peers[id]; c != nil {
+		return c.Name.Name
+	}
+	return ""
+}
+
 func (n *names) isHere(c *claim) bool { return n.peers[c.Peer] == c }
 
 // dropGone forgets the claims to a name of peers that have exited.

@@ -88,6 +88,7 @@ type Outbox struct {
 	idle  func(c *Chain, holder zre.ID) // is told when a chain finds no receiver
 
 	admits func(l *Letter, peer zre.ID) bool // reports whether the key of a peer allows it to get a letter
+	nameOf func(peer zre.ID) string          // needed only for letters to members
 
 	crowded    func(c *Chain) // is told when a chain waits for other large letters
 	largeBytes int

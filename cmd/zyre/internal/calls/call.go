@@ -1,9 +1,8 @@
 package calls
 
 import (
-	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"iter"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -59,7 +59,7 @@ differs from it, the call fails.`,
 	}
 	fs := cmd.Flags()
 	fs.BoolVar(&f.all, "all", false, "call every node that offers the service")
-	fs.StringVar(&f.to, "to", "", "call this `peer` only: an ID, a name, or the first digits of an ID")
+	fs.StringVar(&f.to, "to", "", "call this `peer` only: a member, a name, an ID, or its first digits")
 	fs.BoolVar(&f.idempotent, "idempotent", false, "call another node if the first one vanishes: the call may run twice")
 	fs.BoolVar(&f.raw, "raw", false, "print the bytes of the answer, and nothing else")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a node that offers the service")
@@ -86,20 +86,12 @@ func (f *callFlags) check(name string, json bool) error {
 }
 
 func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *cli.Printer, name string, body []byte) error {
-	offered, _, _ := strings.Cut(name, ".")
-	var opts []service.CallOption
-	if f.to != "" {
-		peer, err := cli.AwaitMember(ctx, m.Node(), out, "@"+offered, f.to, f.wait)
-		if err != nil {
-			return fmt.Errorf("among the nodes that offer %q: %w", offered, err)
-		}
-		opts = append(opts, service.To(peer.ID))
+	opts, err := f.prepare(ctx, m.Node(), out, name, body)
+	if errors.Is(err, access.ErrDenied) {
+		out.Object(answerOf(zyre.ID{}, "", nil, err, 0))
 	}
-	if err := f.await(ctx, m.Node(), out, offered); err != nil {
+	if err != nil {
 		return err
-	}
-	if f.idempotent {
-		opts = append(opts, service.Idempotent())
 	}
 	ctx, cancel := cli.ForAtMost(ctx, f.timeout)
 	defer cancel()
@@ -117,25 +109,6 @@ func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *cli.Printer,
 	answer, err := f.gather(ctx, m, name, body, opts)
 	peer, _ := m.Node().Peer(by)
 	out.Object(answerOf(by, peer.Name, answer, err, time.Since(began)))
-	return err
-}
-
-// await waits for a node that offers the service or, if all are called, until no more come.
-func (f *callFlags) await(ctx context.Context, node *zyre.Node, out *cli.Printer, name string) error {
-	group := "@" + name
-	var err error
-	if f.all {
-		_, _, err = cli.AwaitMembers(ctx, node, out, group, f.wait)
-	} else {
-		offered := func() bool { return len(node.PeersByGroup(group)) > 0 }
-		err = cli.AwaitFirst(ctx, node, f.wait, offered)
-		if err == nil && !offered() {
-			err = cmp.Or(ctx.Err(), context.DeadlineExceeded)
-		}
-	}
-	if err != nil && ctx.Err() == nil && len(node.PeersByGroup(group)) == 0 {
-		return fmt.Errorf("waited %v: no node offers %q; \"zyre services\" lists what there is", f.wait, name)
-	}
 	return err
 }
 

@@ -1,6 +1,7 @@
 package calls
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -9,6 +10,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -44,10 +47,9 @@ func (f *callFlags) callAll(ctx context.Context, m *service.Mesh, out *cli.Print
 		err  error
 	}
 	began := time.Now()
-	offered, _, _ := strings.Cut(name, ".")
-	peers := m.Node().PeersByGroup("@" + offered)
+	peers, refusal := servers(m.Node(), name, body)
 	if len(peers) == 0 {
-		return service.ErrNoInstance
+		return cmp.Or(refusal, service.ErrNoInstance)
 	}
 	results := make(chan result, len(peers))
 	for _, peer := range peers {
@@ -101,6 +103,8 @@ func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Durat
 		var failure *service.Failure
 		if errors.As(err, &failure) {
 			a.Code = failure.Code
+		} else if errors.Is(err, access.ErrDenied) {
+			a.Code = servicerules.Code
 		}
 	}
 	return a

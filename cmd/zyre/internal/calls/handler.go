@@ -23,16 +23,16 @@ type handler struct {
 }
 
 func (h *handler) answer(ctx context.Context, r *service.Request) ([]byte, error) {
-	caller, _ := h.node.Peer(r.Caller)
+	caller := cli.CallerName(h.node, r.Caller, r.CallerKey)
 	began := time.Now()
-	err := h.run(ctx, r, caller.Name)
+	err := h.run(ctx, r, caller)
 	took := time.Since(began)
 	result := "done"
 	if err != nil {
 		result = "failed: " + cli.Escape(err.Error())
 	}
-	h.out.Linef("%s %s from %s: %s, %s", h.out.Clock(), r.Name, cli.NameWithID(caller.Name, r.Caller), result, cli.FormatDuration(took))
-	h.out.Object(served{"CALL", r.Name, r.Caller.String(), caller.Name, err == nil, took.Milliseconds()})
+	h.out.Linef("%s %s from %s: %s, %s", h.out.Clock(), r.Name, cli.NameWithID(caller, r.Caller), result, cli.FormatDuration(took))
+	h.out.Object(served{"CALL", r.Name, r.Caller.String(), caller, err == nil, took.Milliseconds()})
 	_ = h.out.Flush() // The error is reported when zyre ends. It is no failure of this call.
 	return nil, err
 }
@@ -40,9 +40,10 @@ func (h *handler) answer(ctx context.Context, r *service.Request) ([]byte, error
 // run sends the command's output to the caller as it is written.
 func (h *handler) run(ctx context.Context, r *service.Request, caller string) error {
 	stderr := &execute.LastLine{W: h.stderr}
+	env := []string{"ZYRE_SERVICE=" + r.Name, "ZYRE_CALLER=" + r.Caller.String(), "ZYRE_CALLER_NAME=" + cli.Escape(caller)}
 	err := h.commands.Run(ctx, &execute.Command{
 		Args:   h.args,
-		Env:    []string{"ZYRE_SERVICE=" + r.Name, "ZYRE_CALLER=" + r.Caller.String(), "ZYRE_CALLER_NAME=" + cli.Escape(caller)},
+		Env:    append(env, cli.PeerVariables(h.node, r.CallerKey)...),
 		Stdin:  bytes.NewReader(r.Body),
 		Stdout: execute.WriterFunc(func(piece []byte) error { return r.Send(ctx, piece) }),
 		Stderr: stderr,

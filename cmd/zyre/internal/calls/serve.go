@@ -23,7 +23,8 @@ func NewServe() *cobra.Command {
 		Long: `Offer a service to the mesh, and run COMMAND for each call. The command reads
 the request from standard input, and what it prints is the answer. Another exit
 code than 0 is a failure, with the last line of standard error as its text. The
-environment has ZYRE_SERVICE, ZYRE_CALLER (an ID) and ZYRE_CALLER_NAME.
+environment has ZYRE_SERVICE, ZYRE_CALLER (an ID) and ZYRE_CALLER_NAME. What the
+caller has proved is in ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
 
 While --parallel commands run, further calls go to other nodes that offer the
 service. At Ctrl-C or SIGTERM, zyre takes no more calls and waits for the
@@ -50,6 +51,9 @@ running commands. A second signal stops them, with all that they have started.`,
 			defer commands.Close()
 			flags.Discard = true
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+				if err := cli.CheckOwnService(m.Node(), args[0]); err != nil {
+					return err
+				}
 				cli.WarnOpenCommand(cmd, m.Node(), args[1])
 				h := &handler{commands: commands, args: args[1:], node: m.Node(), out: out, stderr: cmd.ErrOrStderr()}
 				s, err := m.Serve(args[0], h.answer, service.Parallel(parallel), service.Waiting(0))

@@ -26,7 +26,8 @@ func NewServices() *cobra.Command {
 		Use:   "services",
 		Short: "List the services of the mesh, with their calls",
 		Long: `List which node offers which service, how many calls it has had, how many
-failed, and how long one takes. A dash means that the node does not report it.`,
+failed, and how long one takes. A dash means that the node does not report it.
+Nodes that the rules of the roster do not let serve a service are left out.`,
 		Example: `  zyre services
   zyre services --json`,
 		Args: cli.Wants(0, 0, ""),
@@ -80,7 +81,7 @@ const (
 	tellTrips = 4
 )
 
-// Collect asks every node about each service that it offers.
+// Collect asks every node about each service that it offers and may serve.
 func Collect(ctx context.Context, m *service.Mesh) []Offered {
 	ctx, cancel := context.WithTimeout(ctx, tellTime+tellTrips*reach.LongestTrip(m.Node()))
 	defer cancel()
@@ -95,6 +96,9 @@ func Collect(ctx context.Context, m *service.Mesh) []Offered {
 		}
 		wait.Go(func() {
 			for a, err := range m.CallAll(ctx, name+".$stats", nil) {
+				if a.Peer.IsZero() {
+					continue // No instance is left that may serve.
+				}
 				o := Offered{Type: "SERVICE", Service: name, Peer: a.Peer.String(), Name: a.Name, label: cli.NameWithID(a.Name, a.Peer)}
 				var s stats
 				if err == nil && json.Unmarshal(a.Body, &s) == nil {

@@ -18,6 +18,11 @@ const unacknowledged = "the receiver has not acknowledged the letter yet: it wai
 // returns the turn if the box becomes free before that. stays says that the program is no post.
 func (p *poster) follow(ctx context.Context, stays bool) (*os.File, error) {
 	p.out = cli.NewPrinter(p.cmd.OutOrStdout(), p.flags.JSON)
+	if p.key == "" {
+		if err := p.consultFlags(); err != nil {
+			return nil, err
+		}
+	}
 	var ahead int64 // the number of the letter that goes next
 	announced := false
 	for {

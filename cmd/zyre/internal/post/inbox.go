@@ -32,7 +32,8 @@ a COMMAND, each letter is printed. Otherwise, COMMAND gets the letters on
 standard input, one after the other, and prints the answer. Exit code 0
 acknowledges the letter. After another exit code, both sides log the failure,
 and the letter is sent again. ZYRE_PEER and ZYRE_PEER_NAME are the sender, and
-ZYRE_KEY is the key of the letter, which stays the same if it is repeated.
+ZYRE_KEY is the key of the letter, which stays the same if it is repeated. What
+the sender has proved is in ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
 
 A command that prints more than 64 KiB is stopped, and its letter is refused.
 At Ctrl-C or SIGTERM, zyre waits for the running command. A second signal stops
@@ -81,10 +82,13 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	defer commands.Close()
 	return withBox(cmd, &in.flags, path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *cli.Printer) error {
 		_ = turn.Close() // Posts see from this that the box stays open.
+		if err := cli.CheckOwnService(m.Node(), in.service); err != nil {
+			return err
+		}
 		if len(args) > 0 {
 			cli.WarnOpenCommand(cmd, m.Node(), args[0])
 		}
-		r := &reader{node: m.Node(), out: out, stderr: cmd.ErrOrStderr(), commands: commands, args: args, open: ctx}
+		r := &reader{node: m.Node(), service: in.service, out: out, stderr: cmd.ErrOrStderr(), commands: commands, args: args, open: ctx}
 		r.failures.limit = in.tries
 		if err := b.Receive(in.service, r.take); err != nil {
 			return err

@@ -106,6 +106,7 @@ type listed struct {
 	State   string    `json:"state"`
 	Peer    string    `json:"peer,omitempty"`
 	Name    string    `json:"name,omitempty"`
+	Member  string    `json:"member,omitempty"`
 	Service string    `json:"service"`
 	Size    int       `json:"size"`
 	Posted  time.Time `json:"posted"`
@@ -149,6 +150,12 @@ func (l *listing) add(s *boxfile.Status) error {
 	if !s.To.IsZero() {
 		j.Peer = s.To.String()
 		j.Name = l.names[s.To]
+	}
+	if s.Member != "" {
+		j.Member = s.Member
+		j.Name = s.Member
+	}
+	if j.Peer != "" || j.Member != "" {
 		to = receiverText(s, j.Name)
 	}
 	l.count++
@@ -165,7 +172,9 @@ func (l *listing) add(s *boxfile.Status) error {
 
 func receiverText(s *boxfile.Status, name string) string {
 	text := s.To.String()
-	if name != "" {
+	if s.To.IsZero() {
+		text = cli.Escape(name)
+	} else if name != "" {
 		text = cli.NameWithID(name, s.To)
 	}
 	if s.Service != "inbox" {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -35,9 +36,10 @@ func NewPost() *cobra.Command {
 		Use:   "post PEER|@SERVICE TEXT...",
 		Short: "Send a letter, which waits until its receiver is there",
 		Long: `Keep a letter on disk until its receiver has it. PEER is an ID, or the name of a
-node that takes letters and is here, or that this box has met. @SERVICE is any
-node that takes letters for it. The words of TEXT are joined by blanks; "-"
-alone sends what standard input holds.
+node that takes letters and is here, or that this box has met. The name of a
+member of the roster or keyring means a node with that member's key, whatever
+it is called. @SERVICE is any node that takes letters for it. The words of TEXT
+are joined by blanks; "-" alone sends what standard input holds.
 
 If the receiver is not there, the letter waits in the box. It is sent as soon as
 both are there and a program has the box open: "zyre inbox", or the next "zyre
@@ -75,6 +77,7 @@ type poster struct {
 	path          string
 	wait, expires time.Duration
 	letter        letters.Letter
+	typed         string    // the receiver as the user has written it
 	name          string    // of the receiver, if the box decides what that means
 	key           string    // empty until the letter is in the box
 	moved         time.Time // when the letter, or one before it, last made progress
@@ -87,6 +90,7 @@ type poster struct {
 
 // parseReceiver refuses a receiver that no letter can have.
 func (p *poster) parseReceiver(to string) error {
+	p.typed = to
 	name, isService := strings.CutPrefix(to, "@")
 	id, notID := zyre.ParseID(to)
 	switch {
@@ -107,7 +111,9 @@ func (p *poster) parseReceiver(to string) error {
 	return nil
 }
 
-func (p *poster) addressed() bool { return p.letter.Service != "" || !p.letter.To.IsZero() }
+func (p *poster) addressed() bool {
+	return p.letter.Service != "" || p.letter.Member != "" || !p.letter.To.IsZero()
+}
 
 // run leaves the letter to the program that has the box open. If there is none, or when that
 // closes the box, run opens the box itself.
@@ -145,6 +151,7 @@ func (p *poster) takeOver() error {
 			p.file = f
 			p.out = out
 			p.open = b
+			p.addressMember(access.Of(m.Node()).Policy())
 			if err := p.followName(ctx); err != nil {
 				return err
 			}

@@ -13,6 +13,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -21,6 +23,7 @@ import (
 // reader prints letters, or passes them to a command.
 type reader struct {
 	node     *zyre.Node
+	service  string
 	out      *cli.Printer
 	stderr   io.Writer
 	commands *execute.Supervisor
@@ -44,22 +47,26 @@ type letter struct {
 func (r *reader) take(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	from, _ := r.node.Peer(d.From)
+	// The rules may have changed while the letter waited for the lock.
+	if err := servicerules.Admit(access.Of(r.node), d.FromKey, r.service, d.Body); err != nil {
+		return nil, service.Fail(servicerules.Code, err.Error())
+	}
+	from := cli.CallerName(r.node, d.From, d.FromKey)
 	var answer []byte
 	if len(r.args) > 0 {
 		var err error
-		if answer, err = r.run(ctx, d, from.Name); err != nil {
+		if answer, err = r.run(ctx, d, from); err != nil {
 			return nil, err
 		}
 	}
-	l := letter{Type: "LETTER", Peer: d.From.String(), Name: from.Name, Key: d.Key}
+	l := letter{Type: "LETTER", Peer: d.From.String(), Name: from, Key: d.Key}
 	if text := string(d.Body); utf8.ValidString(text) {
 		l.Text = &text
 	} else {
 		l.Body64 = d.Body
 	}
 	r.out.Object(l)
-	r.out.Linef("%s %s: %s", time.Now().Format(time.DateTime), cli.NameWithID(from.Name, d.From), cli.Escape(strings.TrimSuffix(string(d.Body), "\n")))
+	r.out.Linef("%s %s: %s", time.Now().Format(time.DateTime), cli.NameWithID(from, d.From), cli.Escape(strings.TrimSuffix(string(d.Body), "\n")))
 	if err := r.out.Flush(); err != nil && len(r.args) == 0 {
 		return nil, err // Printing is the effect of the letter.
 	}
@@ -76,7 +83,8 @@ var (
 
 // run gives a letter to the command, and returns its output.
 func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([]byte, error) {
-	if refusal := r.failures.refusal(d.Key); refusal != nil {
+	counted := d.Key + servicerules.Scope(access.Of(r.node).Policy(), d.FromKey)
+	if refusal := r.failures.refusal(counted); refusal != nil {
 		return nil, refusal // The sender has missed it.
 	}
 	if r.open.Err() != nil {
@@ -84,9 +92,10 @@ func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([
 	}
 	var answer []byte
 	stderr := &execute.LastLine{W: r.stderr}
+	env := []string{"ZYRE_PEER=" + d.From.String(), "ZYRE_PEER_NAME=" + cli.Escape(sender), "ZYRE_KEY=" + d.Key}
 	err := r.commands.Run(ctx, &execute.Command{
 		Args:  r.args,
-		Env:   []string{"ZYRE_PEER=" + d.From.String(), "ZYRE_PEER_NAME=" + cli.Escape(sender), "ZYRE_KEY=" + d.Key},
+		Env:   append(env, cli.PeerVariables(r.node, d.FromKey)...),
 		Stdin: bytes.NewReader(d.Body),
 		Stdout: execute.WriterFunc(func(piece []byte) error {
 			if len(answer)+len(piece) > maxOutput {
@@ -104,5 +113,5 @@ func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([
 	if line := stderr.String(); line != "" {
 		err = fmt.Errorf("%w: %s", err, line)
 	}
-	return nil, r.failures.add(d.Key, err)
+	return nil, r.failures.add(counted, err)
 }

@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/boxfile"
 	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -24,6 +26,9 @@ type sender struct {
 // send posts the letter if it is not in the box yet, and waits for its answer. wait is the time
 // that the receiver has to appear.
 func (s *sender) send(ctx context.Context, wait time.Duration) error {
+	if err := servicerules.CheckOwn(ctx, access.Of(s.node), access.Call, s.service(), s.letter.Body); err != nil && s.key == "" {
+		return err
+	}
 	if !s.addressed() {
 		if err := s.meet(ctx, wait); err != nil {
 			return err
@@ -44,7 +49,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 		}
 	}
 	if !s.isThere() {
-		return s.tell("the receiver is not connected: the letter waits in the box")
+		return s.tell(s.absence() + ": the letter waits in the box")
 	}
 	if err := s.awaitAnswer(ctx); err != nil {
 		return err
@@ -73,7 +78,7 @@ func (s *sender) inboxes() []zyre.Peer { return s.node.PeersByGroup("@inbox") }
 // meet addresses the letter to the peer that takes letters under a name that the box does not know.
 func (s *sender) meet(ctx context.Context, wait time.Duration) error {
 	isHere := func() bool {
-		_, err := cli.FindPeer(s.inboxes(), s.name)
+		_, err := cli.FindNode(s.node, s.inboxes(), s.name)
 		return err == nil
 	}
 	if err := cli.AwaitFirst(ctx, s.node, wait, isHere); err != nil {
@@ -81,6 +86,10 @@ func (s *sender) meet(ctx context.Context, wait time.Duration) error {
 	}
 	if err := cli.Pause(ctx, min(wait, cli.QuietTime)); err != nil { // A second peer would make the name ambiguous.
 		return fmt.Errorf("stopped while waiting for %s: %w", cli.Escape(s.name), err)
+	}
+	s.addressMember(access.Of(s.node).Policy()) // A peer may have brought a newer roster.
+	if s.addressed() {
+		return nil
 	}
 	peer, err := cli.FindPeer(s.inboxes(), s.name)
 	if err == nil {
@@ -95,8 +104,8 @@ func (s *sender) meet(ctx context.Context, wait time.Duration) error {
 }
 
 func (s *sender) isThere() bool {
-	if s.letter.To.IsZero() {
-		return len(s.node.PeersByGroup("@"+s.letter.Service)) > 0
+	if peers, refusal := s.receivers(); s.letter.To.IsZero() || refusal != nil {
+		return len(peers) > 0
 	}
 	_, there := s.node.Peer(s.letter.To)
 	return there

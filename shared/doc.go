@@ -18,6 +18,11 @@
 // write wins. Clocks may be wrong; a write always wins over what its writer had seen, and
 // the clock of another member ends no TTL.
 //
+// # Rules
+//
+// On a node with a roster, a member takes an entry only from a peer that may write its key, or
+// may keep the map. So a map that has to outlive its writers needs a member that may keep it.
+//
 // # What a map cannot do
 //
 // There are no locks, and no counters made by reading and writing: two members that write

@@ -44,8 +44,8 @@ type Options struct {
 
 // Entry is the value of a key.
 type Entry struct {
-	Value []byte // must not be changed
-	By    zyre.ID
+	Value []byte    // must not be changed
+	By    zyre.ID   // as the peer that sent the entry claims
 	Time  time.Time // when it was written, by the clocks of the members
 }
 

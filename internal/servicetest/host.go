@@ -17,11 +17,15 @@ type Host struct {
 }
 
 // AddHost adds a host whose node keeps its ID across restarts.
-func AddHost(lan *zyretest.LAN, name string) *Host {
+func AddHost(lan *zyretest.LAN, name string) *Host { return AddHostWith(lan, name, zyre.Config{}) }
+
+// AddHostWith is like AddHost for a node with more settings, such as Security.
+func AddHostWith(lan *zyretest.LAN, name string, cfg zyre.Config) *Host {
+	cfg.Name = name
+	cfg.Discard = true
+	copy(cfg.ID[:], name)
 	h := new(Host)
 	h.Host = lan.Host(name, func(ctx context.Context, dir string) error {
-		cfg := zyre.Config{Name: name, Discard: true}
-		copy(cfg.ID[:], name)
 		node, err := zyre.Start(ctx, cfg)
 		if err != nil {
 			return err

@@ -21,7 +21,18 @@ func rulesOf(g *access.Guard) engine.Rules {
 	if g == nil {
 		return nil
 	}
-	return servicerules.NewChecker(g)
+	return checker{servicerules.NewChecker(g)}
+}
+
+// checker implements engine.Rules.
+type checker struct{ *servicerules.Checker }
+
+func (c checker) Allows(key curve.Key, verb, name string, body []byte) bool {
+	return c.Checker.Allows(key, access.Verb(verb), name, body)
+}
+
+func (c checker) Check(key curve.Key, verb, name string, body []byte) error {
+	return c.Checker.Check(key, access.Verb(verb), name, body)
 }
 
 // denied returns a refusal by this node in the form that it has when an instance sends it.
@@ -30,7 +41,7 @@ func denied(refusal error) *Failure { return &Failure{Code: servicerules.Code, T
 // checkCall returns an error unless this node may make a call. The caller must hold mu, which
 // checkCall unlocks while a new node catches up with the roster of its peers.
 func (m *Mesh) checkCall(ctx context.Context, name string, body []byte) error {
-	if m.rules == nil || m.rules.Allows(m.key, access.Call, name, body) {
+	if m.rules == nil || m.rules.Allows(m.key, string(access.Call), name, body) {
 		return nil
 	}
 	if _, _, isName := engine.Split(name); !isName {
@@ -71,7 +82,7 @@ func (m *Mesh) rulesChanged() {
 		for _, g := range m.services {
 			for _, s := range g.own {
 				for _, name := range s.guardedNames() {
-					_ = m.rules.Check(m.key, access.Serve, name, nil) // The log has the refusal.
+					_ = m.rules.Check(m.key, string(access.Serve), name, nil) // The log has the refusal.
 				}
 			}
 		}

@@ -2,14 +2,16 @@ package servicerules
 
 import (
 	"context"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/servicerules/wire"
 )
 
 // Code is that of a FAIL by which the rules refuse a call.
-const Code = 403
+const Code = wire.Code
+
+func init() { wire.ErrDenied = access.ErrDenied }
 
 // Refusal returns the error which says that the owner of key may not do verb with name.
 func Refusal(p *access.Policy, key curve.Key, verb access.Verb, name string) error {
@@ -30,24 +32,8 @@ func CheckOwn(ctx context.Context, g *access.Guard, verb access.Verb, name strin
 	return nil
 }
 
-// RefusedVerb returns the verb if a FAIL is a refusal by the rules, and otherwise "". A handler
-// may use the same code for reasons of its own, so the text decides.
-func RefusedVerb(code int, text string) access.Verb {
-	if code != Code {
-		return ""
-	}
-	member, rest, _ := strings.Cut(text, " may not ")
-	verb, rest, _ := strings.Cut(rest, ` "`)
-	name, _, _ := strings.Cut(rest, `"`)
-	refusal := access.Refusal{Member: member, Verb: access.Verb(verb), Object: name}
-	if text != refusal.Error() {
-		return ""
-	}
-	return refusal.Verb
-}
-
 // Admit returns a refusal unless the owner of key may make a request, and the node of g may serve
-// it. It is for a handler whose request has waited once more.
+// it. A handler calls it after its request has waited once more.
 func Admit(g *access.Guard, key curve.Key, name string, body []byte) error {
 	if !g.Policy().IsRoster() {
 		return nil

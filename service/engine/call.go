@@ -2,13 +2,11 @@ package engine
 
 import (
 	"container/list"
-	"errors"
 	"fmt"
 	"strconv"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -235,7 +233,7 @@ func (e *Engine) end(c *Call, err error) {
 	if c.phase == callEnded {
 		return
 	}
-	if c.doubt && (err == ErrBusy || err == ErrNoInstance || errors.Is(err, access.ErrDenied)) {
+	if c.doubt && (err == ErrBusy || err == ErrNoInstance || isRefusal(err)) {
 		err = fmt.Errorf("%w; it was not repeated: %v", ErrInDoubt, err)
 	}
 	if c.phase == callSent {

@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	refusals "github.com/zyremesh/go-zyre/internal/servicerules/wire"
 )
 
 var (
@@ -35,12 +34,18 @@ func (f *Failure) Is(err error) bool {
 	switch err {
 	case ErrInDoubt:
 		return f.Code == CodeTimeout || f.Code == codeNoAnswer
-	case access.ErrDenied:
-		return servicerules.RefusedVerb(f.Code, f.Text) != ""
+	case refusals.ErrDenied:
+		return refusals.RefusedVerb(f.Code, f.Text) != ""
 	case ErrNoInstance:
-		return servicerules.RefusedVerb(f.Code, f.Text) == access.Serve
+		return refusals.RefusedVerb(f.Code, f.Text) == refusals.Serve
 	}
 	return f.Code == CodeTimeout && err == context.DeadlineExceeded
+}
+
+// isRefusal reports whether err is a refusal by the rules.
+func isRefusal(err error) bool {
+	f, ok := errors.AsType[*Failure](err)
+	return ok && refusals.RefusedVerb(f.Code, f.Text) != ""
 }
 
 // Busy is the result of a handler that refuses a call before it has begun.

@@ -6,9 +6,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	refusals "github.com/zyremesh/go-zyre/internal/servicerules/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -22,10 +21,10 @@ type Rules interface {
 	Key(peer zre.ID) curve.Key
 	// Scope returns the suffix for the keys of a member's calls: see Offer.KeysPerMember.
 	Scope(key curve.Key) string
-	// Allows reports whether the owner of key may call or serve a request.
-	Allows(key curve.Key, verb access.Verb, name string, body []byte) bool
+	// Allows reports whether the owner of key may "call" or "serve" a request.
+	Allows(key curve.Key, verb string, name string, body []byte) bool
 	// Check returns the reason if Allows is false, and records the refusal.
-	Check(key curve.Key, verb access.Verb, name string, body []byte) error
+	Check(key curve.Key, verb string, name string, body []byte) error
 }
 
 func (e *Engine) keyOf(id zre.ID) curve.Key {
@@ -36,22 +35,22 @@ func (e *Engine) keyOf(id zre.ID) curve.Key {
 }
 
 // refusal returns why the owner of key may not call or serve a request, or nil.
-func (e *Engine) refusal(key curve.Key, verb access.Verb, name string, body []byte) *Failure {
+func (e *Engine) refusal(key curve.Key, verb string, name string, body []byte) *Failure {
 	if e.cfg.Rules == nil {
 		return nil
 	}
 	if err := e.cfg.Rules.Check(key, verb, name, body); err != nil {
-		return &Failure{servicerules.Code, err.Error()}
+		return &Failure{refusals.Code, err.Error()}
 	}
 	return nil
 }
 
 // admission returns why this node must not run a request of that caller, or nil.
 func (e *Engine) admission(caller curve.Key, name string, body []byte) *Failure {
-	if f := e.refusal(caller, access.Call, name, body); f != nil || e.cfg.Rules == nil || e.offers[name] == nil {
+	if f := e.refusal(caller, refusals.Call, name, body); f != nil || e.cfg.Rules == nil || e.offers[name] == nil {
 		return f
 	}
-	return e.refusal(e.key, access.Serve, name, body)
+	return e.refusal(e.key, refusals.Serve, name, body)
 }
 
 // Admit returns nil if the handler of a run may start now. Otherwise the driver passes the
@@ -97,7 +96,7 @@ func (e *Engine) readmit(r *Run) {
 // distrust leaves the instance of a call if that may not serve it anymore, and reports whether
 // it did. The call then continues as after the exit of the instance.
 func (e *Engine) distrust(c *Call) bool {
-	f := e.refusal(c.at.key, access.Serve, c.req.Name, c.req.Body)
+	f := e.refusal(c.at.key, refusals.Serve, c.req.Name, c.req.Body)
 	if f == nil {
 		return false
 	}
@@ -116,7 +115,7 @@ func (e *Engine) usable(c *Call, s *service) []*instance {
 	}
 	e.scratch = e.scratch[:0]
 	for _, in := range s.instances {
-		if c.accepts(in) && e.cfg.Rules.Allows(in.key, access.Serve, c.req.Name, c.req.Body) {
+		if c.accepts(in) && e.cfg.Rules.Allows(in.key, refusals.Serve, c.req.Name, c.req.Body) {
 			e.scratch = append(e.scratch, in)
 		}
 	}
@@ -134,7 +133,7 @@ func (e *Engine) bar(now mono.Time, c *Call) bool {
 	wasBarred := c.barred != nil
 	c.barred = nil
 	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && len(c.busy) == 0 {
-		c.barred = e.refusal(c.service.instances[i].key, access.Serve, c.req.Name, c.req.Body)
+		c.barred = e.refusal(c.service.instances[i].key, refusals.Serve, c.req.Name, c.req.Body)
 	}
 	switch {
 	case c.barred == nil:

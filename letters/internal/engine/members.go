@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -82,7 +81,11 @@ func (e *Engine) trimOwners() {
 	for _, c := range e.outbox.chains { // in any order
 		needed[c.Letter.To] = true
 	}
-	maps.DeleteFunc(owners, func(id zre.ID, _ string) bool { return !needed[id] })
+	for id := range owners { // in any order
+		if !needed[id] {
+			delete(owners, id)
+		}
+	}
 }
 
 // admits reports whether a peer may get a letter.

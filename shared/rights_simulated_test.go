@@ -158,6 +158,14 @@ func TestMembersThatDifferForGoodStayQuiet(t *testing.T) {
 			wantQuiet(s, h)
 		})
 	})
+	t.Run("bound", func(t *testing.T) {
+		simulateRules(t, usualRules, func(s *ruledScene) {
+			h := s.member("gw")
+			s.open(h)
+			s.set(s.open(s.unchecked("s1")), "s2/photo", strings.Repeat("x", 15_000), Bound())
+			wantQuiet(s, h)
+		})
+	})
 	t.Run("honest", func(t *testing.T) {
 		simulateRules(t, usualRules, func(s *ruledScene) {
 			s1 := s.open(s.member("s1"))

@@ -73,8 +73,9 @@ type progress struct {
 	silent  bool
 	tooLong bool // it has lasted for writerTime
 
-	tally    *tally // nil without rules
-	outdated bool   // the answer follows other rights than the member has here
+	tally        *tally // nil without rules
+	refusedBound bool
+	outdated     bool // the answer follows other rights than the member has here
 
 	probed  bool
 	probeAt mono.Time
@@ -139,7 +140,7 @@ func (m *Machine) nextInTurn(now mono.Time) *member {
 		switch p := m.members[id]; {
 		case p.early:
 			p.early = false
-		case p.sync != nil:
+		case p.sync != nil || now < p.shunnedUntil:
 		case p.answered && p.serving > 0:
 			schedule.Retry(now, id) // It would send back what it is getting.
 		default:
@@ -266,6 +267,9 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 		p.responded()
 		p.answered = true
 		m.rememberDifference(c)
+		if c.refusedBound {
+			p.shunnedUntil = now.Add(shunTime)
+		}
 		if p.rights.Keeps() {
 			m.trusted = m.trusted || c.state == stateComplete
 			m.plausible = m.plausible || c.state == "" && c.entries > 0

@@ -24,6 +24,8 @@ const (
 	firstRecheck = 250 * time.Millisecond
 	lastRecheck  = time.Minute
 
+	// shunTime is the pause after an answer with a refused bound entry, which every answer would repeat.
+	shunTime   = time.Hour
 	resendTime = 6 * time.Hour // after which a caller without a roster gets the same answer again
 )
 

@@ -36,10 +36,11 @@ type member struct {
 	answered bool // it has sent all its entries
 	failed   bool // a call of sync has failed
 
-	differs    bool     // its last answer followed other rules than this member has
-	difference *digests // what has remained after its answers; nil if nothing
-	sentFor    *digests // the difference at the last answer to it, if it has no roster
-	sentUntil  mono.Time
+	differs      bool      // its last answer followed other rules than this member has
+	difference   *digests  // what has remained after its answers; nil if nothing
+	sentFor      *digests  // the difference at the last answer to it, if it has no roster
+	shunnedUntil mono.Time // until when its turns in the schedule pass
+	sentUntil    mono.Time
 
 	serving int  // its calls of sync under way
 	served  bool // one such call was complete
@@ -164,6 +165,8 @@ func (m *Machine) takeAnswered(now mono.Time, c *Call, message []byte, left time
 		err = m.admit(p.key, p.rights, message)
 		if err == nil {
 			err = m.take(now, p, message, left)
+		} else if isBound(message) {
+			c.refusedBound = true
 		}
 	}
 	m.report(p.id, err)

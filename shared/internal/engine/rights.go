@@ -69,6 +69,9 @@ func (m *Machine) SetRules(now mono.Time, rules Rules) {
 		m.note(Note{Level: Info, Text: "this member lacks the right to keep a shared map: others get from its file only the keys that it may write"})
 	}
 	m.recheckTime = firstRecheck
+	if m.recheckAt != mono.Never {
+		m.recheckAt = m.recheckAt.Min(now.Add(firstRecheck))
+	}
 	for _, p := range m.order {
 		rights := rules(p.key)
 		if rights.Summary() != p.rights.Summary() {
@@ -93,6 +96,7 @@ func (m *Machine) regrade(now mono.Time, p *member, rights Rights) {
 	p.failed = false
 	p.again = false
 	p.difference = nil
+	p.shunnedUntil = 0
 	if p.sync != nil {
 		p.sync.outdated = true
 	}

@@ -106,7 +106,7 @@ func (f *follower) follow(ctx context.Context, s snapshot) {
 }
 
 // combine takes a record of one view, and tells what it changes once all views are ready. It
-// reports whether to go on.
+// reports whether to continue.
 func (f *follower) combine(v *views, from int, rec record, writers []source) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -59,6 +60,7 @@ its files have arrived. The exit code is 1 if a line or a file was not sent.`,
 				flags.Groups = []string{chatGroup}
 			}
 			opt := content.Options{Inbox: inbox, Quiet: -1}
+			filecopy.TakeAttachments(&opt)
 			if err := bounds.Apply(&opt); err != nil {
 				return err
 			}

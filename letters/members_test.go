@@ -137,7 +137,7 @@ func TestLetterForAMemberGoesOnlyToItsKey(t *testing.T) {
 	owner = newMember(t, r.Config("owner"), owner.path, thief)
 	owner.wantsAnswer(owner.posts(letters.Letter{Member: "s1", Body: []byte("own")}), "gw has 's own")
 	thief.goes()
-	owner.sees("@inbox", 0)
+	zyretest.Wait(t, func() bool { return len(owner.node.Peers()) == 0 }, "the exit of the thief")
 	if len(stolen) != 1 {
 		t.Errorf("the thief got %d letters, want only its own", len(stolen))
 	}

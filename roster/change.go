@@ -16,6 +16,9 @@ func Init(dir, name string) error { return rosterfile.Folder(dir).Found(name) }
 
 // Add admits a member without an invitation, and writes its whole folder, such as for the image
 // of a device. memberDir must be new or empty. After an error, the same call can be repeated.
+//
+// The folder gets the roster as it is now. Its nodes learn of later members and rules when they meet
+// a member that has those, such as a node of the owner.
 func Add(ownerDir, memberDir, name string, roles ...string) error {
 	owner := rosterfile.Folder(ownerDir)
 	member := rosterfile.Folder(memberDir)

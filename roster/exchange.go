@@ -3,9 +3,11 @@ package roster
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -37,6 +39,8 @@ type exchange struct {
 	mu       sync.Mutex
 	engine   *engine.Engine
 	current  *rosterfile.Roster // what the engine knows as the node's
+	inMemory bool               // current could not be saved
+	met      []curve.Key        // the keys that have entered since run has looked
 	texts    []arrival          // at most one for each request
 	outboxes map[zyre.ID]*outbox
 	changed  chan struct{} // closed and replaced after each input
@@ -90,6 +94,9 @@ func (x *exchange) observe(ev *zyre.Event) {
 	defer x.mu.Unlock()
 	switch {
 	case ev.Kind == zyre.Enter && ev.Headers[access.RosterHeader] != "":
+		if key := x.guard.Key(ev.Peer); !slices.Contains(x.met, key) {
+			x.met = append(x.met, key)
+		}
 		x.perform(x.engine.Entered(x.now(), ev.Peer, x.guard.Key(ev.Peer)))
 	case ev.Kind == zyre.Exit:
 		x.perform(x.engine.Exited(x.now(), ev.Peer))
@@ -106,7 +113,8 @@ func (x *exchange) receive(ev *zyre.Event) {
 	switch body := ev.Frames[1]; string(ev.Frames[0]) {
 	case engine.Have:
 		if v, ok := engine.ParseVersion(body); ok {
-			x.perform(x.engine.Have(x.now(), ev.Peer, v))
+			unsaved := len(ev.Frames) > 2 && string(ev.Frames[2]) == engine.Unsaved
+			x.perform(x.engine.Have(x.now(), ev.Peer, v, unsaved))
 		}
 	case engine.Want:
 		x.perform(x.engine.Want(ev.Peer))
@@ -158,6 +166,7 @@ func (x *exchange) run(stop <-chan struct{}) {
 		select {
 		case <-stop:
 			x.takeTexts() // a brief command leaves its folder up to date
+			x.confirmMet()
 			return
 		case <-x.wake:
 		case <-deadline.C:
@@ -167,10 +176,9 @@ func (x *exchange) run(stop <-chan struct{}) {
 			result <- x.look()
 		}
 		x.takeTexts()
+		x.confirmMet()
+		x.tick()
 		x.mu.Lock()
-		if now := x.now(); now >= x.engine.Next() {
-			x.perform(x.engine.Tick(now))
-		}
 		if next := x.engine.Next(); next != mono.Never {
 			deadline.Reset(next.Sub(x.now()))
 		}
@@ -179,70 +187,26 @@ func (x *exchange) run(stop <-chan struct{}) {
 	}
 }
 
-// look applies a newer roster of the folder, and repairs a folder that is behind. It returns the
-// error of the repair.
-func (x *exchange) look() error {
-	policy, err := x.Reload()
-	if err != nil {
-		x.warn("the roster in the folder cannot be used: the node keeps the one that it has", "error", err)
-	}
-	if policy != nil {
-		return x.apply()
-	}
-	return x.saveOrWarn()
-}
-
-// takeTexts checks the rosters that peers have sent, and applies those that are newer.
-func (x *exchange) takeTexts() {
+// tick gives the engine its deadline, if that has come.
+func (x *exchange) tick() {
 	x.mu.Lock()
-	texts := x.texts
-	x.texts = nil
+	isDue := x.now() >= x.engine.Next()
 	x.mu.Unlock()
-	for _, a := range texts {
-		r, err := rosterfile.Parse(a.text)
-		taken := false
-		if err == nil {
-			taken, err = x.take(r)
-		}
-		if err != nil {
-			x.warn("a peer has sent a false roster", "peer", x.memberOf(a.from), "error", err)
-		}
-		if taken {
-			_ = x.apply() // is logged, and tried again
-			continue
-		}
-		x.mu.Lock()
-		x.perform(x.engine.Rejected(x.now()))
-		x.mu.Unlock()
+	if !isDue {
+		return
 	}
-}
-
-// apply makes the node obey the newest roster, saves it, and then tells the peers. It returns
-// the error of saving.
-func (x *exchange) apply() error {
-	r := x.newest
-	x.guard.SetPolicy(r.Policy)
-	err := x.saveOrWarn()
-	x.log.Info("the roster has changed", "serial", r.Serial, "members", len(r.Members))
-	if x.guard.Self().Name == "" {
-		x.warn("this member was removed from the roster")
-	}
+	meeting := isMeeting(x.node.Diagnose())
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if r.Serial == x.current.Serial {
-		x.warnConflict("folder", string(x.folder))
-	}
-	x.current = r
-	x.perform(x.engine.Changed(x.now(), versionOf(r), len(r.Text)))
-	return err
+	x.perform(x.engine.Tick(x.now(), meeting))
 }
 
-func (x *exchange) saveOrWarn() error {
-	err := x.save()
-	if err != nil {
-		x.warn("the roster cannot be saved: the node uses it until it stops", "serial", x.newest.Serial, "error", err)
-	}
-	return err
+// isMeeting reports whether a peer is likely to enter soon.
+func isMeeting(r zyre.Report) bool {
+	isDialing := func(d zyre.DialReport) bool { return d.Dialling > 0 && d.Error == "" }
+	isHalfMet := func(p zyre.PeerReport) bool { return p.Reached != p.ReachesUs || isDialing(p.DialReport) }
+	isHalfConnected := func(s zyre.StaticReport) bool { return s.Greeted || isDialing(s.DialReport) }
+	return slices.ContainsFunc(r.Peers, isHalfMet) || slices.ContainsFunc(r.Static, isHalfConnected)
 }
 
 func (x *exchange) memberOf(id zyre.ID) string {

@@ -128,8 +128,14 @@ func TestANodeRepairsItsFolder(t *testing.T) {
 func TestARosterThatCannotBeSavedIsUsed(t *testing.T) {
 	mesh := rostertest.New(t, "", "gw", "lost")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		addDevice(lan, "owner", mesh.Config("owner"))
+		owner := addDevice(lan, "owner", mesh.Config("owner"))
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
+		wantHolders := func(want string) {
+			t.Helper()
+			if have, err := roster.Sync(t.Context(), owner.node); err != nil || strings.Join(have, " ") != want {
+				t.Errorf("the members %q have saved the roster, %v", have, err)
+			}
+		}
 		lost := addDevice(lan, "lost", mesh.Config("lost"))
 		lock, err := filelock.Beside(filepath.Join(mesh.Dir("gw"), "roster"))
 		must(t, err)
@@ -139,11 +145,13 @@ func TestARosterThatCannotBeSavedIsUsed(t *testing.T) {
 			t.Error("the removed member is still a peer")
 		}
 		gw.wantLog(t, "cannot be saved")
+		wantHolders("owner")
 		must(t, lock.Close())
 		time.Sleep(2 * time.Second)
 		if serialOf(t, mesh.Dir("gw")) != serialOf(t, mesh.Dir("owner")) {
 			t.Error("the roster was not saved later")
 		}
+		wantHolders("gw owner")
 	})
 }
 
@@ -194,6 +202,27 @@ func TestAMemberCannotForgeARoster(t *testing.T) {
 			t.Errorf("the folder has roster %d", got)
 		}
 	})
+}
+
+func TestAMemberThatWasMetCannotBeReplaced(t *testing.T) {
+	mesh := rostertest.New(t, "")
+	owner, device := rosterfile.Folder(mesh.Dir("owner")), rosterfile.Folder(mesh.Dir("s1"))
+	cert, err := device.Prepare()
+	must(t, err)
+	r, err := owner.Admit(cert.PublicKey(), "s1", nil)
+	must(t, err)
+	must(t, device.Enter(r))
+	if replaces, err := owner.CheckInvitation("s1", nil); !replaces || err != nil {
+		t.Errorf("before the meeting: %v, %v", replaces, err)
+	}
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		addDevice(lan, "owner", mesh.Config("owner"))
+		addDevice(lan, "s1", mesh.Config("s1"))
+		time.Sleep(time.Second)
+	})
+	if _, err := owner.CheckInvitation("s1", nil); err == nil {
+		t.Error("after the meeting, the name can be invited")
+	}
 }
 
 func TestANameThatBecomesAMembersIsTakenAway(t *testing.T) {

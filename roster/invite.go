@@ -44,6 +44,9 @@ type Invitation struct {
 	// Peers are the endpoints of the inviter, as Config.Peers takes them. A device that beacons do
 	// not reach passes one of them to Join.
 	Peers []string
+	// Replaces means that the roster has the name already, for a device that has never confirmed its
+	// invitation nor met the owner. The new device takes its place.
+	Replaces bool
 }
 
 // Invite admits one device that calls Join with a new code. It passes the code to show, and
@@ -55,7 +58,8 @@ type Invitation struct {
 // invited again.
 func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, roles []string, show func(Invitation)) (members []string, err error) {
 	in := &inviter{folder: rosterfile.Folder(ownerDir), name: name, roles: roles, joined: make(chan struct{}, 1)}
-	if _, err := in.folder.Try(in.folder.Invitee(curve.Key{}, name, roles)); err != nil {
+	replaces, err := in.folder.CheckInvitation(name, roles)
+	if err != nil {
 		return nil, err
 	}
 	code, secret := newCode()
@@ -75,7 +79,7 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 	if _, err := mesh.Serve(joinService, in.handle, service.Parallel(1)); err != nil {
 		return nil, err
 	}
-	invitation := Invitation{Code: code}
+	invitation := Invitation{Code: code, Replaces: replaces}
 	for _, endpoint := range codeNode.Endpoints() {
 		invitation.Peers = append(invitation.Peers, endpoint+"|"+in.codeGuard.Self().Key.String())
 	}
@@ -185,7 +189,7 @@ func (in *inviter) await(ctx context.Context, withdraw func()) ([]string, error)
 	case device.IsZero():
 		return nil, fmt.Errorf("no device has joined, and the code is no longer good: %w", ended)
 	case ended != nil && len(in.joined) == 0:
-		return nil, fmt.Errorf("%q is in the roster, but has not confirmed that it has joined: invite it again, or remove it: %w", in.name, ended)
+		return nil, fmt.Errorf("%q is in the roster, but has not confirmed that. If its join has failed, invite it again: %w", in.name, ended)
 	}
 	members := append(in.sync(context.WithoutCancel(ctx)), in.name)
 	slices.Sort(members)

@@ -68,7 +68,8 @@ func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
 	looking, cancel := context.WithTimeout(ctx, lookTime)
 	defer cancel()
 	if err := mesh.Node().WaitFor(looking, func() bool { return len(mesh.Instances(joinService)) > 0 }); err != nil {
-		err := fmt.Errorf("%w answers: it was used, it has ended, or the owner's computer cannot be reached from here", ErrNoInvitation)
+		err := fmt.Errorf("%w answers: it was used, it has ended, or the owner's computer cannot be reached; "+
+			"where beacons don't reach, use the command with --peer that the invitation shows", ErrNoInvitation)
 		return nil, errors.Join(err, ctx.Err())
 	}
 	text, err := mesh.Call(ctx, joinService, []byte(askRoster), service.NoWait(), service.Patience(joinPatience))

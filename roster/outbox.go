@@ -34,32 +34,36 @@ func (x *exchange) startSenders() {
 
 func (x *exchange) send(id zyre.ID, box *outbox) {
 	for {
-		kind, body := x.takeMessage(id, box)
-		if kind == "" {
+		frames := x.takeMessage(id, box)
+		if frames == nil {
 			return
 		}
 		// If the peer has left, its next entry begins with a new comparison.
-		if err := x.node.Whisper(x.ctx, id, []byte(kind), body); errors.Is(err, zyre.ErrTooLarge) {
+		if err := x.node.Whisper(x.ctx, id, frames...); errors.Is(err, zyre.ErrTooLarge) {
 			x.warn("the roster is larger than a peer accepts: raise Limits.Message", "peer", x.memberOf(id), "error", err)
 		}
 	}
 }
 
 // takeMessage returns the next message of an outbox. If there is none, it removes the outbox.
-func (x *exchange) takeMessage(id zyre.ID, box *outbox) (kind string, body []byte) {
+func (x *exchange) takeMessage(id zyre.ID, box *outbox) [][]byte {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	switch {
 	case box.tell:
 		box.tell = false
-		return engine.Have, versionOf(x.current).Frame()
+		frames := [][]byte{[]byte(engine.Have), versionOf(x.current).Frame()}
+		if x.inMemory {
+			frames = append(frames, []byte(engine.Unsaved))
+		}
+		return frames
 	case box.ask:
 		box.ask = false
-		return engine.Want, nil
+		return [][]byte{[]byte(engine.Want), nil}
 	case box.give:
 		box.give = false
-		return engine.Text, x.current.Text
+		return [][]byte{[]byte(engine.Text), x.current.Text}
 	}
 	delete(x.outboxes, id)
-	return "", nil
+	return nil
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // Sync waits until a node, its folder and its present peers have the same roster: the newest of
-// theirs. It returns the sorted names of the members that have it, including the node's own.
+// theirs. It returns the sorted names of the members that have saved it, including the node's own.
 //
 // The owner calls it after a change, to learn who has that. It also calls it before, because its
 // folder may have been restored from a backup. Peers that have not entered yet, and programs that
@@ -31,11 +31,14 @@ func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
 	}
 	for {
 		x.mu.Lock()
-		have, lack := x.engine.Holders()
+		holders := x.engine.Holders()
 		changed := x.changed
 		x.mu.Unlock()
-		members = x.names(append(have, x.guard.Self().Key))
-		if len(lack) == 0 {
+		members = x.names(append(holders.Have, x.guard.Self().Key))
+		if len(holders.Lack) == 0 {
+			if len(holders.Unsaved) > 0 {
+				x.warn("members cannot save the roster, and have it only until they stop", "members", x.names(holders.Unsaved))
+			}
 			return members, x.lookNow(context.WithoutCancel(ctx))
 		}
 		select {
@@ -43,7 +46,7 @@ func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
 		case <-x.ctx.Done():
 			return members, zyre.ErrClosed
 		case <-ctx.Done():
-			return members, fmt.Errorf("no answer about the roster from %s: %w", strings.Join(x.names(lack), ", "), ctx.Err())
+			return members, fmt.Errorf("no answer about the roster from %s: %w", strings.Join(x.names(holders.Lack), ", "), ctx.Err())
 		}
 	}
 }

@@ -57,7 +57,7 @@ func (n *Node) WaitGroup(ctx context.Context, group string, count int) ([]Peer, 
 
 // WaitFor waits until what returns true. It calls what at once, and again
 // whenever a peer has entered or exited, has joined or left a group, or has
-// become a leader. It consumes no event.
+// become a leader, and when the roster or keyring has changed. It consumes no event.
 //
 // WaitFor calls what on the caller's goroutine, and what may call the methods
 // of the node. The error is ErrClosed or ctx.Err().

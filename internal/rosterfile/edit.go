@@ -86,8 +86,7 @@ func (c *Content) Add(key curve.Key, name string, roles []string) error {
 	if i := c.Find(name); i > 0 && c.Members[i].Key == key {
 		return c.SetRoles(name, roles)
 	}
-	word := access.Fold(name)
-	c.Former = slices.DeleteFunc(c.Former, func(former string) bool { return access.Fold(former) == word })
+	c.Former = slices.DeleteFunc(c.Former, func(former access.Member) bool { return former.Key == key })
 	c.Members = append(c.Members, access.Member{Key: key, Name: norm.NFC.String(name), Roles: cleanRoles(roles)})
 	return c.checkMembers()
 }
@@ -101,7 +100,7 @@ func (c *Content) Remove(name string) error {
 	if i == 0 {
 		return fmt.Errorf("%q is the owner, and can't be removed", c.Members[0].Name)
 	}
-	c.Former = append(c.Former, c.Members[i].Name)
+	c.Former = append(c.Former, access.Member{Key: c.Members[i].Key, Name: c.Members[i].Name})
 	c.Former = c.Former[max(0, len(c.Former)-maxFormer):]
 	c.Members = slices.Delete(c.Members, i, i+1)
 	return nil

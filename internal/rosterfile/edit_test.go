@@ -33,8 +33,10 @@ func TestARemovedNameIsFreeForTheOwnerAlone(t *testing.T) {
 	}
 	c := r.Draft()
 	must(t, c.Add(curve.Key{9}, "old", nil))
-	if len(c.Former) != 0 {
-		t.Errorf("the former names are %q", c.Former)
+	r, err := c.Sign(signing)
+	must(t, err)
+	if !r.Policy.HasName(curve.Key{9}, "old") {
+		t.Error("the new member does not have the name")
 	}
 }
 

@@ -39,6 +39,9 @@ const (
 	maxKeyFile = 4 << 10
 )
 
+// remedy repairs a damaged roster.
+const remedy = `copy the file "roster" from the folder of another member`
+
 // Folder is the path of a member's folder. Several programs may use it at once.
 type Folder string
 
@@ -68,10 +71,12 @@ func (f Folder) Load() (*Roster, error) {
 		text := fmt.Sprintf("%s has no roster: found a mesh with zyre roster init, or join one with zyre roster join", f)
 		return nil, errtext.New(text, fs.ErrNotExist)
 	}
-	const remedy = `copy the file "roster" from the folder of another member`
 	data, err := textfile.Bytes(f.path(rosterFile), maxFile, textfile.Anyone)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, err
+	}
+	if errors.Is(err, textfile.ErrSize) {
+		return nil, fmt.Errorf("%s is larger than a roster may be; %s", f.path(rosterFile), remedy)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w; %s", err, remedy)
@@ -98,14 +103,15 @@ func (f Folder) Open() (*Roster, *curve.Cert, error) {
 		return nil, nil, err
 	}
 	cert, err := f.loadCert()
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, fmt.Errorf("%s is missing: run zyre roster leave, and join again", f.path(secretFile))
-	}
-	if err != nil {
+	if errors.Is(err, textfile.ErrMode) || errors.Is(err, fs.ErrPermission) {
 		return nil, nil, err
 	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("the key of this member is lost: %s; restore it, or run zyre roster leave and join again", err.Error())
+	}
 	if _, listed := r.Policy.Member(cert.PublicKey()); !listed {
-		return nil, nil, fmt.Errorf("the roster in %s does not list this device: run zyre roster leave, and join again", f)
+		return nil, nil, fmt.Errorf("the roster in %s does not list this device: if it is too old, %s; "+
+			"if the device was removed, run zyre roster leave", f, remedy)
 	}
 	return r, cert, nil
 }

@@ -64,7 +64,7 @@ func TestADamagedFolderSaysWhatToDo(t *testing.T) {
 		"its end is missing": good.Text[:len(good.Text)-len("signature \n")-128],
 		"not a roster":       nil,
 		"another owner":      sample(t).Text,
-		"more than":          make([]byte, maxFile+1),
+		"larger than":        make([]byte, maxFile+1),
 	} {
 		must(t, os.WriteFile(f.path(rosterFile), text, 0o600))
 		_, _, err := f.Open()

@@ -31,7 +31,8 @@ func (f Folder) CheckVacant() error {
 		return err
 	}
 	if f.has(rosterFile) || f.has(ownerFile) && f.IsOwner() {
-		return errtext.New(fmt.Sprintf("%s belongs to a mesh already: run zyre roster leave first, or choose another folder", f), fs.ErrExist)
+		text := fmt.Sprintf("%s is the folder of a member already: choose another, or first run: zyre roster leave --roster '%[1]s'", f)
+		return errtext.New(text, fs.ErrExist)
 	}
 	for _, entry := range entries {
 		name := entry.Name()

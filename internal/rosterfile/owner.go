@@ -22,6 +22,9 @@ func (f Folder) Try(edit Edit) (*Roster, error) {
 		return nil, err
 	}
 	seed, err := f.readKey(signingFile, textfile.OwnerReads)
+	if errors.Is(err, fs.ErrNotExist) && f.PreparedKey() == r.Members[0].Key {
+		return nil, fmt.Errorf("%s is missing, which signs the roster: restore it from a backup", f.path(signingFile))
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("only the owner can change the roster: run this on the computer of %q", r.Members[0].Name)
 	}
@@ -53,8 +56,8 @@ func (f Folder) Change(edit Edit) (r *Roster, err error) {
 	return r, err
 }
 
-// Invitee returns the edit that adds an invited device. It replaces a member of that name that
-// has never confirmed its own invitation, because that one may not have got its roster.
+// Invitee returns the edit that adds an invited device. It replaces an unconfirmed member of that
+// name, because that one may not have got its roster.
 func (f Folder) Invitee(key curve.Key, name string, roles []string) Edit {
 	return func(c *Content) error {
 		unconfirmed, err := f.unconfirmed()
@@ -62,10 +65,26 @@ func (f Folder) Invitee(key curve.Key, name string, roles []string) Edit {
 			return err
 		}
 		if i := c.Find(name); i > 0 && slices.Contains(unconfirmed, c.Members[i].Key) {
-			c.Members = slices.Delete(c.Members, i, i+1)
+			if err := c.Remove(name); err != nil {
+				return err
+			}
 		}
 		return c.Add(key, name, roles)
 	}
+}
+
+// CheckInvitation returns why Admit would fail now. replaces says that the name is that of an
+// unconfirmed member.
+func (f Folder) CheckInvitation(name string, roles []string) (replaces bool, err error) {
+	r, err := f.Try(func(c *Content) error {
+		replaces = c.Find(name) >= 0
+		return f.Invitee(curve.Key{}, name, roles)(c)
+	})
+	if err != nil {
+		return false, err
+	}
+	// Writing a file again shows a full or read-only disk.
+	return replaces, f.locked(ownerPatience, func() error { return f.writeKey(ownerFile, r.Owner) })
 }
 
 // Admit is Change for Invitee. The key counts as unconfirmed until Confirm.
@@ -78,8 +97,11 @@ func (f Folder) Admit(key curve.Key, name string, roles []string) (*Roster, erro
 	})
 }
 
-// Confirm records that the owner of key has its roster.
+// Confirm records that the owner of key has its roster. It writes only if that is news.
 func (f Folder) Confirm(key curve.Key) error {
+	if keys, err := f.unconfirmed(); !slices.Contains(keys, key) {
+		return err
+	}
 	return f.locked(ownerPatience, func() error { return f.setUnconfirmed(key, false) })
 }
 

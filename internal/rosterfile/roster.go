@@ -21,7 +21,7 @@ const (
 	MaxSize    = 2 << 20 // bytes of the signed text
 	MaxMembers = 10_000
 	MaxRoles   = 32   // of one member
-	maxFormer  = 1000 // names of removed members; the oldest become free again
+	maxFormer  = 1000 // removed members; the names of the oldest become free again
 )
 
 const (
@@ -34,7 +34,7 @@ type Content struct {
 	Owner   ed25519.PublicKey
 	Serial  uint64
 	Members []access.Member // the first is the owner's
-	Former  []string        // the names of removed members, the oldest first
+	Former  []access.Member // removed members without their roles, the oldest first
 	Rules   string          // lines that end with "\n", and have no blanks before that
 }
 
@@ -54,6 +54,26 @@ func (r *Roster) Supersedes(other *Roster) bool {
 	return string(r.Hash[:]) > string(other.Hash[:])
 }
 
+// Undoes returns the members whose removal or admission in an older roster r undoes. That happens
+// if the owner has signed r on a backup.
+func (r *Roster) Undoes(older *Roster) (back, gone []string) {
+	removed := map[curve.Key]bool{}
+	for _, m := range r.Former {
+		removed[m.Key] = true
+	}
+	for _, m := range older.Former {
+		if _, listed := r.Policy.Member(m.Key); listed {
+			back = append(back, m.Name)
+		}
+	}
+	for _, m := range older.Members {
+		if _, listed := r.Policy.Member(m.Key); !listed && !removed[m.Key] && len(r.Former) < maxFormer {
+			gone = append(gone, m.Name)
+		}
+	}
+	return back, gone
+}
+
 // body returns the text that the signature covers.
 func (c *Content) body() []byte {
 	text := fmt.Appendf(nil, "%s %s\nowner %x\nserial %d\n", magic, version, []byte(c.Owner), c.Serial)
@@ -61,8 +81,8 @@ func (c *Content) body() []byte {
 		words := append([]string{"member", m.Key.String(), m.Name}, m.Roles...)
 		text = append(text, strings.Join(words, " ")+"\n"...)
 	}
-	for _, name := range c.Former {
-		text = append(text, "former "+name+"\n"...)
+	for _, m := range c.Former {
+		text = append(text, "former "+m.Key.String()+" "+m.Name+"\n"...)
 	}
 	for line := range strings.Lines(c.Rules) {
 		text = append(text, strings.TrimSpace("rule "+line)+"\n"...)
@@ -92,7 +112,11 @@ func (c *Content) seal(body, signature []byte) (*Roster, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Roster{*c, text, sha256.Sum256(text), access.OfRoster(c.Members, c.Former, rules)}, nil
+	var reserved []string
+	for _, m := range c.Former {
+		reserved = append(reserved, m.Name)
+	}
+	return &Roster{*c, text, sha256.Sum256(text), access.OfRoster(c.Members, reserved, rules)}, nil
 }
 
 // Parse reads a roster and checks its signature. It accepts the encodings, line ends and extra
@@ -143,9 +167,9 @@ func (p *parser) line(line string) (err error) {
 			return errors.New("the serial number is damaged")
 		}
 	case kind == "member":
-		return p.member(strings.Fields(rest))
+		p.Members, err = appendMember(p.Members, rest)
 	case kind == "former":
-		p.Former = append(p.Former, rest)
+		p.Former, err = appendMember(p.Former, rest)
 	case kind == "rule":
 		p.rules.WriteString(rest + "\n")
 	case kind == "signature":
@@ -156,16 +180,13 @@ func (p *parser) line(line string) (err error) {
 	return err
 }
 
-func (p *parser) member(words []string) error {
+func appendMember(members []access.Member, line string) ([]access.Member, error) {
+	words := strings.Fields(line)
 	if len(words) < 2 {
-		return errors.New("a member lacks its key or name")
+		return nil, errors.New("a member lacks its key or name")
 	}
 	key, err := curve.ParseKey(words[0])
-	if err != nil {
-		return err
-	}
-	p.Members = append(p.Members, access.Member{Key: key, Name: words[1], Roles: words[2:]})
-	return nil
+	return append(members, access.Member{Key: key, Name: words[1], Roles: words[2:]}), err
 }
 
 func parseHex(text string, size int) ([]byte, error) {

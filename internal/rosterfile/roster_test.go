@@ -78,7 +78,7 @@ func TestACutOrEditedRosterIsRefused(t *testing.T) {
 	for _, c := range [][3]string{
 		{"sensor lamp", "sensor admin", "edited"},
 		{"serial 3", "serial 4", "edited"},
-		{"former old\n", "", "edited"},
+		{" old\n", " new\n", "edited"},
 		{"rule retired call x\n", "rule * * *\n", "edited"},
 		{"zyre-roster 1", "zyre-roster 2", "update the program"},
 		{"former", "farmer", "line 6"},
@@ -88,6 +88,25 @@ func TestACutOrEditedRosterIsRefused(t *testing.T) {
 	}
 	_, err := Parse(append(text, "rule * * *\n"...))
 	wantError(t, err, "after the signature")
+}
+
+func TestARosterFromABackupIsNoticed(t *testing.T) {
+	sign := func(c *Content) *Roster {
+		r, err := c.Sign(signing)
+		must(t, err)
+		return r
+	}
+	backup := sample(t)
+	c := backup.Draft()
+	must(t, c.Remove("k\u00fcche"))
+	must(t, c.Add(curve.Key{9}, "old", nil))
+	changed := sign(c)
+	if back, gone := changed.Undoes(backup); back != nil || gone != nil {
+		t.Errorf("a true change brings back %q, and drops %q", back, gone)
+	}
+	if back, gone := sign(backup.Draft()).Undoes(changed); fmt.Sprint(back, gone) != "[k\u00fcche] [old]" {
+		t.Errorf("a change of the backup brings back %q, and drops %q", back, gone)
+	}
 }
 
 func TestLimitsOfARoster(t *testing.T) {

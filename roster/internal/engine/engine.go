@@ -18,8 +18,11 @@ const (
 	slowRate = 64 << 10 // bytes a second
 	// aloneTime is how long a new node waits for its first peer before it relies on its roster.
 	aloneTime = 2 * time.Second
-	// behindTime is the same while a peer announces a newer roster, and does not send it.
+	// behindTime is the same while the node is meeting a peer, or a peer announces a newer roster
+	// and does not send it.
 	behindTime = 10 * time.Second
+	// meetingTime is how long a node waits before it looks again at a meeting under way.
+	meetingTime = 500 * time.Millisecond
 )
 
 // Effects is what the driver has to do after an input.
@@ -39,7 +42,8 @@ type Engine struct {
 	lastAsk  map[curve.Key]mono.Time // of the members that were asked since own changed
 	nextAsk  mono.Time
 	started  mono.Time
-	compared bool // a peer has told its version
+	aloneAt  mono.Time // when a node without peers stops waiting for one
+	compared bool      // a peer has told its version
 	settled  bool
 }
 
@@ -47,13 +51,14 @@ type peer struct {
 	id      zre.ID
 	key     curve.Key
 	has     Version // zero until it has told
+	unsaved bool    // it could not save what it has
 	asked   Version // what it had when it was last asked
 	awaited bool    // its answer is missing
 }
 
 // New returns the engine of a node whose roster has that version and size in bytes.
 func New(now mono.Time, own Version, size int) *Engine {
-	e := &Engine{started: now}
+	e := &Engine{started: now, aloneAt: now.Add(aloneTime)}
 	e.adopt(own, size)
 	return e
 }
@@ -88,9 +93,13 @@ func (e *Engine) Exited(now mono.Time, id zre.ID) Effects {
 }
 
 // Have handles the version that a peer tells.
-func (e *Engine) Have(now mono.Time, id zre.ID, v Version) Effects {
+func (e *Engine) Have(now mono.Time, id zre.ID, v Version, unsaved bool) Effects {
 	p := e.find(id)
-	if p == nil || p.has == v {
+	if p == nil {
+		return Effects{}
+	}
+	p.unsaved = unsaved
+	if p.has == v {
 		return Effects{}
 	}
 	p.has = v
@@ -127,7 +136,8 @@ func (e *Engine) Rejected(now mono.Time) Effects {
 	return e.advance(now, Effects{})
 }
 
-// Changed handles a newer roster of the node, from a peer or from its folder.
+// Changed handles a newer roster of the node, from a peer or from its folder. The driver also calls
+// it when it has saved its roster late.
 func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
 	e.adopt(own, size)
 	var fx Effects
@@ -137,8 +147,13 @@ func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
 	return e.advance(now, fx)
 }
 
-// Tick handles the deadline that Next returns.
-func (e *Engine) Tick(now mono.Time) Effects { return e.advance(now, Effects{}) }
+// Tick handles the deadline that Next returns. meeting says that a peer is about to enter.
+func (e *Engine) Tick(now mono.Time, meeting bool) Effects {
+	if meeting && now >= e.aloneAt {
+		e.aloneAt = min(now.Add(meetingTime), e.started.Add(behindTime))
+	}
+	return e.advance(now, Effects{})
+}
 
 // Next returns when Tick is due.
 func (e *Engine) Next() mono.Time {
@@ -194,23 +209,34 @@ func (e *Engine) settleAt() mono.Time {
 		return e.started.Add(behindTime)
 	case e.compared:
 		return e.started
+	case len(e.peers) > 0: // their versions are on the way
+		return e.started.Add(behindTime)
 	}
-	return e.started.Add(aloneTime)
+	return e.aloneAt
 }
 
-// Holders returns the keys whose nodes all have the node's roster, and the keys of other peers.
-func (e *Engine) Holders() (have, lack []curve.Key) {
-	lacks := map[curve.Key]bool{}
-	for _, p := range e.peers {
-		if p.has != e.own && !lacks[p.key] {
-			lacks[p.key] = true
-			lack = append(lack, p.key)
+// Holders sorts the keys of the peers by the worst of their nodes. Each key is in one list.
+type Holders struct {
+	Have    []curve.Key // has the node's roster on its disk
+	Unsaved []curve.Key // has it in memory only
+	Lack    []curve.Key // has another, or has not told yet
+}
+
+// Holders returns which members have the node's roster.
+func (e *Engine) Holders() Holders {
+	listed := map[curve.Key]bool{}
+	keys := func(match func(*peer) bool) (list []curve.Key) {
+		for _, p := range e.peers {
+			if !listed[p.key] && match(p) {
+				listed[p.key] = true
+				list = append(list, p.key)
+			}
 		}
+		return list
 	}
-	for _, p := range e.peers {
-		if !lacks[p.key] {
-			have = append(have, p.key)
-		}
-	}
-	return have, lack
+	var h Holders
+	h.Lack = keys(func(p *peer) bool { return p.has != e.own })
+	h.Unsaved = keys(func(p *peer) bool { return p.unsaved })
+	h.Have = keys(func(*peer) bool { return true })
+	return h
 }

@@ -15,10 +15,11 @@ import (
 // The first letter of a node's name stands for its member. The commands are:
 //
 //	enter NODE, exit NODE, want NODE    the inputs of these names
-//	have NODE ROSTER                    likewise
+//	have NODE ROSTER [unsaved]          likewise
 //	text NODE ROSTER                    a text arrives; "bad" has a false signature
 //	folder ROSTER                       the folder has a newer roster
-//	pass TIME, holders                  time passes; who has the roster
+//	pass TIME [meeting]                 time passes, perhaps while a dial is under way
+//	holders                             who has the roster
 type script struct {
 	e   *Engine
 	now mono.Time
@@ -50,21 +51,22 @@ func (s *script) do(l *golden.Line) {
 	case "want":
 		s.show(s.e.Want(l.Node()))
 	case "have":
-		s.show(s.e.Have(s.now, l.Node(), readVersion(l.Word())))
+		s.show(s.e.Have(s.now, l.Node(), readVersion(l.Word()), l.Word() == "unsaved"))
 	case "text":
 		s.text(l.Node(), l.Word())
 	case "folder":
 		s.show(s.e.Changed(s.now, readVersion(l.Word()), 0))
 	case "pass":
 		end := s.now.Add(l.Duration())
+		meeting := l.Word() == "meeting"
 		for s.e.Next() <= end {
 			s.now = max(s.now, s.e.Next())
-			s.show(s.e.Tick(s.now))
+			s.show(s.e.Tick(s.now, meeting))
 		}
 		s.now = end
 	case "holders":
-		have, lack := s.e.Holders()
-		s.print("have [%s], lack [%s]", members(have), members(lack))
+		h := s.e.Holders()
+		s.print("have [%s], unsaved [%s], lack [%s]", members(h.Have), members(h.Unsaved), members(h.Lack))
 	default:
 		l.Check(fmt.Errorf("no command %q", word))
 	}

@@ -16,6 +16,9 @@ const (
 	Text = Prefix + "TEXT"
 )
 
+// Unsaved is the third frame of a Have whose sender could not save that roster.
+const Unsaved = "UNSAVED"
+
 // Version identifies a roster of one owner.
 type Version struct {
 	Serial uint64

@@ -1,14 +1,19 @@
 package cli
 
 import (
+	"context"
 	"os"
+	"os/user"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -24,6 +29,9 @@ const (
 	RosterNew                    // the command makes or deletes the folder, and does not open it
 )
 
+// catchUpTime bounds awaitNewestRoster. On a LAN, a member answers within a tenth of it.
+const catchUpTime = 500 * time.Millisecond
+
 // otherSecurity are the flags that take the place of a roster.
 var otherSecurity = []string{"cert", "allow", "secret-file"}
 
@@ -35,9 +43,27 @@ var ownMeshes = []string{"demo", "bench", "tester"}
 var DefaultRoster = func() string {
 	dir, err := os.UserConfigDir()
 	if err != nil {
+		dir = configWithoutHome()
+	}
+	if dir == "" {
 		return ""
 	}
 	return filepath.Join(dir, "zyre", "roster")
+}
+
+// configWithoutHome returns the folder for configuration of a service that has no $HOME, or "".
+// Such a service must not leave the secure mesh of its user.
+func configWithoutHome() string {
+	me, err := user.Current()
+	switch {
+	case err != nil || me.HomeDir == "":
+		return ""
+	case runtime.GOOS == "darwin":
+		return filepath.Join(me.HomeDir, "Library", "Application Support")
+	case runtime.GOOS == "windows":
+		return filepath.Join(me.HomeDir, "AppData", "Roaming")
+	}
+	return filepath.Join(me.HomeDir, ".config")
 }
 
 func (f *SecurityFlags) addRoster(cmd *cobra.Command) {
@@ -129,6 +155,20 @@ func (f *SecurityFlags) rosterSecurity(dir string) (*zyre.Security, error) {
 	s.Known = f.known
 	f.usedRoster = dir
 	return s, nil
+}
+
+// awaitNewestRoster gives a node that has just started the time to get the roster of the members
+// that are there. So the first command of a device that was off obeys their rules.
+func awaitNewestRoster(ctx context.Context, node *zyre.Node) {
+	guard := access.Of(node)
+	if guard == nil {
+		return
+	}
+	select {
+	case <-guard.Settled():
+	case <-ctx.Done():
+	case <-time.After(catchUpTime):
+	}
 }
 
 // UsedRoster returns the folder that Security has opened, or "".

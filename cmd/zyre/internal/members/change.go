@@ -2,7 +2,6 @@ package members
 
 import (
 	"context"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -36,11 +35,7 @@ for --roster, and keep the modes of its files.`,
 				if err != nil {
 					return err
 				}
-				have := s.sync(ctx, list)
-				if !slices.Contains(have, list.Self) {
-					have = append(have, list.Self)
-				}
-				return printHolders(s.out, s.dir, have)
+				return s.spread(ctx, list.Self)
 			})
 		},
 	}
@@ -65,7 +60,7 @@ device that is off trusts the removed member until it meets another one.`,
 					return err
 				}
 				s.out.Linef("%s is removed.", cli.Escape(args[0]))
-				return s.spread(ctx)
+				return spreadWithDoubts(ctx, s)
 			})
 		},
 	}
@@ -93,7 +88,7 @@ func newRoles() *cobra.Command {
 				} else {
 					s.out.Linef("The roles of %s are: %s.", cli.Escape(args[0]), listNames(roles))
 				}
-				return s.spread(ctx)
+				return spreadWithDoubts(ctx, s)
 			})
 		},
 	}

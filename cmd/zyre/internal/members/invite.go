@@ -57,6 +57,9 @@ func invite(cmd *cobra.Command, flags *cli.MeshFlags, name string, roles []strin
 	out := cli.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 	have, err := roster.Invite(ctx, dir, cfg, name, roles, func(in roster.Invitation) {
 		out.Object(jsonInvite{"INVITE", in.Code, name, append([]string{}, in.Peers...)})
+		if in.Replaces {
+			cmd.PrintErrf("zyre: the new device replaces the earlier %s, which has never confirmed its invitation\n", cli.Escape(name))
+		}
 		printInvitation(out, in, flags.Port)
 		out.Linef("Waiting for %s, %.0f minutes at most.", withRoles(name, roles), roster.InviteTime.Minutes())
 		if out.Flush() != nil {
@@ -126,6 +129,9 @@ func join(cmd *cobra.Command, flags *cli.MeshFlags, code string) error {
 	notice := time.AfterFunc(quietTime, func() { cmd.PrintErrln("zyre: waiting for the computer that has printed the code") })
 	self, err := roster.Join(cmd.Context(), dir, code, cfg)
 	notice.Stop()
+	if err != nil && cmd.Context().Err() != nil {
+		return errors.New("the command was interrupted: run it again while the invitation waits")
+	}
 	if err != nil {
 		return err
 	}

@@ -18,8 +18,10 @@ import (
 const (
 	// answerTime is how long members may take to answer about a small roster.
 	answerTime = 3 * time.Second
-	// memberTime is added for each member, as the time for its line on a slow link.
-	memberTime = 3 * time.Millisecond
+	// slowRate gives the time that is added for the bytes of the roster, in bytes a second.
+	slowRate = 4 << 10
+	// memberSize is about the size of a member's line in bytes.
+	memberSize = 64
 	// maxListed bounds the names in one sentence.
 	maxListed = 20
 )
@@ -32,10 +34,12 @@ type meeting struct {
 
 // session is the node of such a command, whose folder has the newest roster of those who are there.
 type session struct {
-	cmd  *cobra.Command
-	node *zyre.Node
-	out  *cli.Printer
-	dir  string
+	cmd     *cobra.Command
+	node    *zyre.Node
+	out     *cli.Printer
+	dir     string
+	wait    time.Duration
+	warning string // the last one that was printed
 }
 
 func (m *meeting) add(cmd *cobra.Command) {
@@ -52,7 +56,7 @@ func (m *meeting) run(cmd *cobra.Command, work func(ctx context.Context, s *sess
 		return err
 	}
 	return m.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-		s := &session{cmd, node, out, dir}
+		s := &session{cmd: cmd, node: node, out: out, dir: dir, wait: m.wait}
 		// A newer roster can have members that this node has refused so far.
 		for serial := uint64(0); ; {
 			list, err := roster.Read(dir)
@@ -66,7 +70,9 @@ func (m *meeting) run(cmd *cobra.Command, work func(ctx context.Context, s *sess
 			if err := m.gather(ctx, node, list); err != nil {
 				return err
 			}
-			s.sync(ctx, list)
+			if _, err := s.sync(ctx, list, 1); err != nil {
+				return err
+			}
 		}
 		if ctx.Err() != nil {
 			return errors.New("the command was interrupted, and has changed nothing")
@@ -109,25 +115,36 @@ func present(node *zyre.Node) map[string]bool {
 }
 
 // sync exchanges the roster with the members that are there, and returns those that have it. It
-// only warns of others, so that no member can hold up its own removal.
-func (s *session) sync(ctx context.Context, list *roster.List) []string {
-	size := len(list.Members) + strings.Count(list.Rules, "\n")
-	ctx, cancel := context.WithTimeout(ctx, answerTime+time.Duration(size)*memberTime)
+// has the patience for that many copies on a slow link. It only warns of members that don't answer,
+// so that none can hold up its own removal. The error says that the folder cannot be written.
+func (s *session) sync(ctx context.Context, list *roster.List, copies int) ([]string, error) {
+	size := time.Duration(copies * (len(list.Members)*memberSize + len(list.Rules)))
+	ctx, cancel := context.WithTimeout(ctx, max(s.wait, answerTime+size*time.Second/slowRate))
 	defer cancel()
+	notice := time.AfterFunc(answerTime, func() { s.cmd.PrintErrln("zyre: waiting for members that have another roster; Ctrl-C gives up") })
 	have, err := roster.Sync(ctx, s.node)
-	if err != nil {
-		s.cmd.PrintErrf("zyre: %s\n", cli.Escape(strings.TrimSuffix(err.Error(), ": "+context.DeadlineExceeded.Error())))
+	notice.Stop()
+	if err == nil || !errors.Is(err, ctx.Err()) {
+		return have, err
 	}
-	return have
+	if warning := strings.TrimSuffix(err.Error(), ": "+ctx.Err().Error()); warning != s.warning {
+		s.warning = warning
+		s.cmd.PrintErrf("zyre: %s\n", cli.Escape(warning))
+	}
+	return have, nil
 }
 
-// spread passes a change on, and prints who has it.
-func (s *session) spread(ctx context.Context) error {
+// spread passes a change on, and prints who has it. The members in also have it without that.
+func (s *session) spread(ctx context.Context, also ...string) error {
 	list, err := roster.Read(s.dir)
 	if err != nil {
 		return err
 	}
-	return printHolders(s.out, s.dir, s.sync(ctx, list))
+	have, err := s.sync(ctx, list, len(s.node.Peers()))
+	if err != nil {
+		return err
+	}
+	return printHolders(s.out, s.dir, append(have, also...))
 }
 
 // jsonRoster says which members have a roster, as --json prints it.
@@ -145,6 +162,7 @@ func printHolders(out *cli.Printer, dir string, have []string) error {
 		return err
 	}
 	slices.Sort(have)
+	have = slices.Compact(have)
 	missing := []string{}
 	for _, m := range list.Members {
 		if _, has := slices.BinarySearch(have, m.Name); !has {

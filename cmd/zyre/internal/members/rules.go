@@ -2,6 +2,7 @@ package members
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -70,6 +71,9 @@ func readRules(cmd *cobra.Command, path string) (string, error) {
 		in = f
 	}
 	text, err := io.ReadAll(io.LimitReader(in, 2*rosterfile.MaxSize+1))
+	if err == nil && path == "-" && len(text) == 0 { // the program before the pipe has failed
+		return "", errors.New("standard input is empty: to remove all rules, give a comment such as \"# none\"")
+	}
 	return string(text), err
 }
 
@@ -85,7 +89,7 @@ func setRules(ctx context.Context, s *session, path, text string) error {
 		return err
 	}
 	s.out.Linef("%s", describeRules(list))
-	return s.spread(ctx)
+	return spreadWithDoubts(ctx, s)
 }
 
 // describeRules says in one sentence what the rules mean.

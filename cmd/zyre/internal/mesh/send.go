@@ -24,8 +24,8 @@ is refused with their IDs. The words of TEXT are joined by blanks; "-" alone
 sends what standard input holds, byte for byte.
 
 A name in the roster or keyring means all nodes of that member, whatever they
-call themselves, and no others. Commands that show no messages, such as peers
-and top, are left out.`,
+call themselves, and no others. Commands that only look or send, such as peers
+and top, are left out. Others, such as serve, accept a whisper and drop it.`,
 		Example: `  zyre whisper bob "the door is open"
   zyre whisper 3F2A1B9C hello --wait 10s
   date | zyre whisper bob -`,

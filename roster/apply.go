@@ -1,0 +1,100 @@
+package roster
+
+import (
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
+)
+
+// look applies a newer roster of the folder, and repairs a folder that is behind. It returns the
+// error of the repair.
+func (x *exchange) look() error {
+	policy, err := x.Reload()
+	if err != nil {
+		x.warn("the roster in the folder cannot be used: the node keeps the one that it has", "error", err)
+	}
+	if policy != nil {
+		return x.apply()
+	}
+	err = x.saveOrWarn()
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.inMemory && err == nil {
+		x.announce(nil)
+	}
+	return err
+}
+
+// takeTexts checks the rosters that peers have sent, and applies those that are newer.
+func (x *exchange) takeTexts() {
+	x.mu.Lock()
+	texts := x.texts
+	x.texts = nil
+	x.mu.Unlock()
+	for _, a := range texts {
+		r, err := rosterfile.Parse(a.text)
+		taken := false
+		if err == nil {
+			taken, err = x.take(r)
+		}
+		if err != nil {
+			x.warn("a peer has sent a false roster", "peer", x.memberOf(a.from), "error", err)
+		}
+		if taken {
+			_ = x.apply() // is logged, and tried again
+			continue
+		}
+		x.mu.Lock()
+		x.perform(x.engine.Rejected(x.now()))
+		x.mu.Unlock()
+	}
+}
+
+// apply makes the node obey the newest roster, saves it, and then tells the peers. It returns
+// the error of saving.
+func (x *exchange) apply() error {
+	r := x.newest
+	x.guard.SetPolicy(r.Policy)
+	err := x.saveOrWarn()
+	x.log.Info("the roster has changed", "serial", r.Serial, "members", len(r.Members))
+	if x.guard.Self().Name == "" {
+		x.warn("this member was removed from the roster")
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if r.Serial == x.current.Serial {
+		x.warnConflict("folder", string(x.folder))
+	}
+	if back, gone := r.Undoes(x.current); back != nil || gone != nil {
+		x.warnLocked("the new roster undoes changes, so the owner has signed it on an old one: check zyre roster list", "back", back, "gone", gone)
+	}
+	x.announce(err)
+	return err
+}
+
+// announce tells the engine and the peers the newest roster. The caller must hold mu.
+func (x *exchange) announce(saveError error) {
+	x.current = x.newest
+	x.inMemory = saveError != nil
+	x.perform(x.engine.Changed(x.now(), versionOf(x.current), len(x.current.Text)))
+}
+
+func (x *exchange) saveOrWarn() error {
+	err := x.save()
+	if err != nil {
+		x.warn("the roster cannot be saved: the node uses it until it stops", "serial", x.newest.Serial, "error", err)
+	}
+	return err
+}
+
+// confirmMet records in the owner's folder that the members which have entered have their roster.
+// So a later invitation cannot replace one whose own confirmation was lost.
+func (x *exchange) confirmMet() {
+	x.mu.Lock()
+	met := x.met
+	x.met = nil
+	x.mu.Unlock()
+	for _, key := range met {
+		if err := x.folder.Confirm(key); err != nil {
+			x.warn("an invitation cannot be marked as confirmed", "error", err)
+		}
+	}
+}

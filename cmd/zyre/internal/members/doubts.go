@@ -44,7 +44,7 @@ func doubts(list *roster.List) []string {
 	rules, _ := access.ParseRules(list.Rules) // those of a roster are valid
 	for _, rule := range rules {
 		if !words[access.Fold(rule.Who)] {
-			all = append(all, fmt.Sprintf("line %d of the rules is for %q, which no member is now; it applies to the next that is", rule.Line, rule.Who))
+			all = append(all, fmt.Sprintf("line %d of the rules names %q, a name or role that no member has; it applies to the next member that gets it", rule.Line, rule.Who))
 		}
 		for _, object := range rule.Objects {
 			if why := doubtAbout(rule.Verb, object); why != "" {

@@ -15,8 +15,8 @@ func newInit() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init NAME",
 		Short: "Found a mesh, as its owner",
-		Long: `Found a mesh whose owner and first member is this computer, called NAME. Only the
-owner can change the roster, so keep a backup of the folder.`,
+		Long: `Found a mesh whose owner and first member is this computer, called NAME. Only
+the owner can change the roster, so keep a backup of the folder.`,
 		Example: "  zyre roster init office",
 		Args:    cli.Wants(1, 1, "a NAME for this computer"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -59,12 +59,18 @@ type socketWatch struct {
 
 // watchSockets must be called by the goroutine of the test, before the simulation.
 func watchSockets() socketWatch {
-	othersRun := slices.ContainsFunc(goroutines()[1:], func(g goroutine) bool {
-		_, frames, _ := strings.Cut(g.stack, "\n")
-		waitsForTests := g.state == "chan receive" && strings.HasPrefix(frames, "testing.")
-		return !waitsForTests
-	})
+	othersRun := slices.ContainsFunc(goroutines()[1:], goroutine.mayOpenSockets)
 	return socketWatch{on: !othersRun, count: countSockets()}
+}
+
+// mayOpenSockets reports whether g may run code of a test while the caller's test runs.
+func (g goroutine) mayOpenSockets() bool {
+	_, frames, _ := strings.Cut(g.stack, "\n")
+	waitsForTests := g.state == "chan receive" && strings.HasPrefix(frames, "testing.")
+	// On a busy machine, a test can begin before the goroutine that started it has begun to wait.
+	startsTest := strings.HasPrefix(frames, "testing.(*T).Run(")
+	runsFinalizers := strings.Contains(frames, "\ncreated by runtime.")
+	return !waitsForTests && !startsTest && !runsFinalizers
 }
 
 // countSockets returns the number of open sockets, or 0 on a system that does not list them.

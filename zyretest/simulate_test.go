@@ -89,6 +89,9 @@ func TestBadPrograms(t *testing.T) {
 		if *badProgram == "spin" {
 			workingLooks = 40
 		}
+		for *badProgram == "listen" && !watchSockets().on {
+			runtime.Gosched() // the goroutine that has started this test is about to wait for it
+		}
 		Simulate(t, 42, func(_ *testing.T, lan *LAN) {
 			lan.Partition(addBare(lan, "good").Host)
 			lan.Host("culprit", func(ctx context.Context, _ string) error { return badPrograms[*badProgram].run(ctx) })

@@ -42,6 +42,17 @@ func (n *Node) Identity(peer ID) (Identity, bool) {
 	return Identity{Key: key, Name: m.Name, Roles: slices.Clone(m.Roles)}, true
 }
 
+// Owners returns whose name that is in the roster or keyring, whether or not they are here. Case and
+// invisible characters do not matter. reserved is also true for the name of a removed member, which has
+// no owner. Check with it the names that people pick within your application.
+func (n *Node) Owners(name string) (owners []Identity, reserved bool) {
+	policy := n.auth.guardOrNil().Policy()
+	for _, m := range policy.Owners(name) {
+		owners = append(owners, Identity{Key: m.Key, Name: m.Name, Roles: slices.Clone(m.Roles)})
+	}
+	return owners, policy.IsProved(name)
+}
+
 // guardOrNil returns the guard, or nil if g is nil.
 func (g *authorizer) guardOrNil() *access.Guard {
 	if g == nil {

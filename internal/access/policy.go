@@ -143,6 +143,20 @@ func (p *Policy) HasName(key curve.Key, name string) bool {
 	return slices.ContainsFunc(owners, func(o owner) bool { return o.key == key })
 }
 
+// Owners returns the members for whose keys HasName is true.
+func (p *Policy) Owners(name string) (members []Member) {
+	if p == nil {
+		return nil
+	}
+	for _, o := range p.names[Fold(name)] {
+		isListed := slices.ContainsFunc(members, func(m Member) bool { return m.Key == o.key })
+		if p.HasName(o.key, name) && !isListed {
+			members = append(members, p.members[o.key].Member)
+		}
+	}
+	return members
+}
+
 // HasRole reports whether the owner of key has that role.
 func (p *Policy) HasRole(key curve.Key, role string) bool {
 	if !p.IsRoster() || p.members[key] == nil {

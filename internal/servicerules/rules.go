@@ -26,6 +26,8 @@ const (
 var layerEndpoints = map[string][]string{
 	"map":   {"sync", "read", "put", "get", "write"},
 	"lease": {"show", "take", "keep", "free"},
+	// Whispers are letters, which have no endpoint.
+	"zyre-chat": {"", "days", "fetch", "file"},
 }
 
 // systemEndpoints are those that every service has.

@@ -1,0 +1,228 @@
+package talk
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// filePiece is the size of the pieces in which an attachment travels, in bytes.
+const filePiece = 64 << 10
+
+// ErrNotHere means that no chat that is here has an attachment.
+var ErrNotHere = errors.New("nobody who is here has the file")
+
+// A fileRequest asks for an attachment. Only those who have its message know the digest.
+type fileRequest struct {
+	SHA256 string `json:"sha256"`
+	Offset int64  `json:"offset"`
+}
+
+// Attach copies content, and offers it to a room under a name.
+func (s *Seat) Attach(ctx context.Context, room, name string, content io.Reader) error {
+	s.chat.mu.Lock()
+	err := s.chat.checkAudience(room)
+	s.chat.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	return s.attach(ctx, name, content, func(file File) error { return s.say(ctx, record{Room: room, File: file}) })
+}
+
+// AttachFor is like Attach for one person, as in Whisper. They can fetch the file while this chat runs.
+func (s *Seat) AttachFor(ctx context.Context, to Who, name string, content io.Reader) error {
+	p, err := s.receiver(to)
+	if err != nil {
+		return err
+	}
+	if p.Plain {
+		return fmt.Errorf("%s runs a program that takes no attachments: try zyre publish --to", p.Name)
+	}
+	return s.attach(ctx, name, content, func(file File) error { return s.whisper(ctx, to, record{File: file}) })
+}
+
+func (s *Seat) attach(ctx context.Context, name string, content io.Reader, send func(File) error) error {
+	file, err := s.chat.files.add(ctx, content)
+	if err != nil {
+		return err
+	}
+	defer s.chat.pruneFiles()
+	file.Name = validWord(name)
+	return send(file)
+}
+
+// pruneFiles keeps the attachments within their bounds.
+func (c *Chat) pruneFiles() {
+	isOwn := map[string]bool{}
+	c.mu.Lock()
+	for _, r := range c.rooms {
+		for _, e := range r.entries {
+			if sum := e.File.SHA256; sum != "" {
+				isOwn[sum] = isOwn[sum] || c.host.wrote(e)
+			}
+		}
+	}
+	c.mu.Unlock()
+	c.files.prune(isOwn)
+}
+
+// Fetch returns the attachment of the message with an ID, for the caller to read and close. It gets the
+// file from its sender or from another chat in the room, and resumes what an earlier call has left.
+// Meanwhile it calls progress, unless that is nil, with the bytes that it has.
+func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) (*os.File, error) {
+	c := s.chat
+	m, ok := s.Message(id)
+	if !ok || m.File == (File{}) {
+		return nil, errors.New("there is no such attachment")
+	}
+	dir, err := c.files.folder()
+	if err != nil {
+		return nil, err
+	}
+	release, err := c.files.claim(ctx, m.File.SHA256)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	path := filepath.Join(dir, m.File.SHA256)
+	if !hasContent(path, m.File) {
+		defer c.pruneFiles()
+		if err := c.fetchFile(ctx, m, path, progress); err != nil {
+			return nil, err
+		}
+	} else if s.guest != "" {
+		c.taken(m.File.SHA256, s.Self())
+	}
+	return os.Open(path)
+}
+
+// fetchFile asks the chats that may have an attachment, one after the other.
+func (c *Chat) fetchFile(ctx context.Context, m Message, path string, progress func(int64)) error {
+	sources := []zyre.ID{m.From.Node}
+	if m.Room != whispers {
+		for _, p := range c.node.PeersByGroup(m.Room) {
+			sources = append(sources, p.ID)
+		}
+	}
+	failure := fmt.Errorf("%w: try again when %s is back", ErrNotHere, m.From.Name)
+	for i, id := range sources {
+		if p, ok := c.node.Peer(id); !ok || !c.isChat(p.Headers) || slices.Index(sources, id) < i {
+			continue
+		}
+		err := c.download(ctx, id, m.File, path+partSuffix, progress)
+		var diskErr *os.PathError
+		var refusal *service.Failure
+		switch {
+		case err == nil:
+			return os.Rename(path+partSuffix, path)
+		case errors.As(err, &diskErr):
+			os.Remove(path + partSuffix)
+			return err
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case !errors.As(err, &refusal):
+			failure = fmt.Errorf("the transfer has broken off: %w", err)
+		case id == m.From.Node:
+			failure = fmt.Errorf("%w: ask %s to send it again", ErrNotHere, m.From.Name)
+		}
+	}
+	return failure
+}
+
+// download completes the file at path from one peer.
+func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path string, progress func(int64)) error {
+	part, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	defer part.Close()
+	have, err := part.Seek(0, io.SeekEnd)
+	if err != nil {
+		return err
+	}
+	request := encode(fileRequest{SHA256: want.SHA256, Offset: have})
+	for piece, err := range c.mesh.Stream(ctx, c.service+".file", request, service.To(from), service.Patience(patience)) {
+		if err != nil {
+			return err
+		}
+		if _, err := part.Write(piece); err != nil {
+			return err
+		}
+		have += int64(len(piece))
+		if have > want.Size {
+			break
+		}
+		if progress != nil {
+			progress(have)
+		}
+	}
+	if err := part.Close(); err != nil {
+		return err
+	}
+	if !hasContent(path, want) {
+		os.Remove(path)
+		return errors.New("what has arrived is not the file that was announced")
+	}
+	return nil
+}
+
+func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, error) {
+	var request fileRequest
+	if json.Unmarshal(call.Body, &request) != nil || !isHex(request.SHA256, sumDigits) || request.Offset < 0 {
+		return nil, service.Fail(400, "that is no request for a file")
+	}
+	file, err := os.Open(c.files.path(request.SHA256))
+	if err != nil {
+		return nil, service.Fail(404, "this chat does not have the file")
+	}
+	defer file.Close()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(c.ctx, cancel)() // a long transfer does not hold up Close
+	piece := make([]byte, filePiece)
+	for offset := request.Offset; ; offset += filePiece {
+		n, err := file.ReadAt(piece, offset)
+		if err == io.EOF {
+			c.takenByPeer(request.SHA256, call.Caller)
+			return piece[:n], nil
+		}
+		if err == nil {
+			err = call.Send(ctx, piece)
+		}
+		if err != nil {
+			return nil, service.Fail(502, "this chat has stopped sending the file")
+		}
+	}
+}
+
+func (c *Chat) takenByPeer(sum string, id zyre.ID) {
+	c.mu.Lock()
+	var who Who
+	if p := c.peers[id]; p != nil {
+		who = c.marked(p.who())
+	}
+	c.mu.Unlock()
+	c.taken(sum, who)
+}
+
+// taken tells the host, once for each person, that somebody has fetched a file of theirs.
+func (c *Chat) taken(sum string, by Who) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, r := range c.rooms {
+		for _, e := range r.entries {
+			if e.File.SHA256 == sum && c.host.wrote(e) && !slices.Contains(e.takers, by.Address) && len(e.takers) < maxKnown {
+				e.takers = append(e.takers, by.Address)
+				c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by})
+			}
+		}
+	}
+}

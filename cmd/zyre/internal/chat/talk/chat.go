@@ -1,0 +1,289 @@
+package talk
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// History says what a chat does about the history of its rooms.
+type History int
+
+// The ways to deal with history.
+const (
+	Shared  History = iota // it fetches history, keeps it and passes it on
+	Live                   // it shows only what is said while it runs; others keep its messages
+	Private                // like Live, and others do not keep its messages
+)
+
+const (
+	// FirstRoom is where a chat starts if it knows no other room.
+	FirstRoom = "CHAT"
+	// maxRooms bounds Join.
+	maxRooms = 64
+)
+
+// Options are the settings of a chat beside those of its node.
+type Options struct {
+	// Dir is the folder for identity, history and waiting whispers. If it is empty, in use or cannot be
+	// written, the chat has a new ID and stores nothing.
+	Dir string
+	// Mesh tells secure meshes apart: each has its own part of Dir, and so has each cluster. It is
+	// empty for a mesh without security.
+	Mesh        string
+	History     History
+	DefaultName string           // if neither the node's Config nor Dir has a name
+	Now         func() time.Time // the wall clock; if nil, time.Now
+}
+
+// A Chat is one node's part in the conversation.
+type Chat struct {
+	node    *zyre.Node
+	mesh    *service.Mesh
+	box     *letters.Box // nil if whispers cannot wait on disk
+	state   *state       // nil if nothing is stored
+	files   *fileStore
+	signer  ed25519.PrivateKey // nil without a lasting identity
+	history History
+	cluster string
+	service string // the name of the service of this cluster's chats
+	now     func() time.Time
+	host    *Seat
+	events  *Watcher
+
+	ctx     context.Context // ends with Close
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+	closing sync.Once
+
+	unsaved, drafted, wanted, untold signal
+
+	mu          sync.Mutex
+	joined      []string
+	rooms       map[string]*room // also those that were left, and the whispers
+	peers       map[zyre.ID]*peer
+	known       map[zyre.ID]*acquaintance
+	guests      map[string]*Seat
+	drafts      []draft
+	wants       []want
+	outbox      outbox
+	seen        []digest // of the last whispers, if there is no history file
+	noticed     map[string]bool
+	provesNames bool // a key of this mesh has a name
+}
+
+// Start starts a node with cfg, and a chat on it. cfg.Groups are the rooms: without any, those of the last
+// run, or FirstRoom. Trouble with opt.Dir is no error, but a Notice.
+func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
+	c := newChat(cfg.Cluster, opt)
+	c.joined = slices.Clone(cfg.Groups)
+	if opt.Dir != "" {
+		c.openState(&cfg, opt)
+	}
+	if len(c.joined) == 0 {
+		c.joined = []string{FirstRoom}
+	}
+	cfg.Groups = slices.Clone(c.joined)
+	c.joined = unique(append(c.joined, cfg.Contest...))
+	cfg.Name = cmp.Or(cfg.Name, opt.DefaultName)
+	cfg.Headers = c.headers(cfg.Headers)
+	c.files = newFileStore(c.historyDir())
+
+	var err error
+	if c.node, err = zyre.Start(ctx, cfg); err != nil {
+		return nil, errors.Join(err, c.state.close())
+	}
+	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	c.host.name = validWord(c.node.Name())
+	if err := c.begin(); err != nil {
+		return nil, errors.Join(err, c.Close(ctx), c.node.Close(ctx))
+	}
+	return c, nil
+}
+
+func newChat(cluster string, opt Options) *Chat {
+	c := &Chat{
+		history: opt.History, cluster: cluster, now: opt.Now, events: newWatcher(false),
+		service: "zyre-chat/" + hashOf([]string{cluster}).String()[:16],
+		unsaved: newSignal(), drafted: newSignal(), wanted: newSignal(), untold: newSignal(),
+		rooms: map[string]*room{}, peers: map[zyre.ID]*peer{}, known: map[zyre.ID]*acquaintance{},
+		guests: map[string]*Seat{}, noticed: map[string]bool{}, outbox: newOutbox(),
+	}
+	if c.now == nil {
+		c.now = time.Now
+	}
+	c.host = &Seat{chat: c, watchers: []*Watcher{c.events}}
+	return c
+}
+
+func unique(names []string) (once []string) {
+	for _, name := range names {
+		if !slices.Contains(once, name) {
+			once = append(once, name)
+		}
+	}
+	return once
+}
+
+// headers returns the user's headers with that of the chat.
+func (c *Chat) headers(own map[string]string) map[string]string {
+	words := []string{version}
+	if c.state != nil {
+		words = append(words, wordLasting)
+	}
+	if c.hasHistory() {
+		words = append(words, wordHistory)
+	}
+	all := map[string]string{}
+	maps.Copy(all, own)
+	all[Header] = strings.Join(words, " ")
+	return all
+}
+
+// begin offers the services of the chat, and starts its goroutines.
+func (c *Chat) begin() (err error) {
+	if c.mesh, err = service.Attach(c.node, service.Options{}); err != nil {
+		return err
+	}
+	c.openBox()
+	c.mu.Lock()
+	c.provesNames = c.provesNames || c.host.who().Member != ""
+	c.tidy()
+	for _, name := range append([]string{whispers}, c.joined...) {
+		c.emitRecalled(name, c.room(name).entries)
+	}
+	c.resumeWhispers()
+	c.profileChanged()
+	c.mu.Unlock()
+	for endpoint, handler := range map[string]service.Handler{
+		"": c.serveWhisper, ".days": service.Func(c.serveDays), ".fetch": c.serveFetch, ".file": c.serveFile,
+	} {
+		if _, err := c.mesh.Serve(c.service+endpoint, handler); err != nil {
+			return err
+		}
+	}
+	for _, run := range []func(){c.readEvents, c.tellPresence, c.fetchHistory, c.writeDownDrafts, c.keepState} {
+		c.running.Go(run)
+	}
+	return nil
+}
+
+// Close saves the state and ends the chat. Events can still be taken. The caller closes the node
+// afterwards, which waits for what it has sent.
+func (c *Chat) Close(ctx context.Context) (err error) {
+	c.closing.Do(func() {
+		c.mu.Lock()
+		c.cancel() // under the lock, so that no goroutine starts from now on
+		c.mu.Unlock()
+		c.running.Wait()
+		c.writeDown(ctx, time.Now().Add(maxScribeRank*scribeDelay))
+		if c.box != nil {
+			err = c.box.Close(ctx)
+		}
+		if c.mesh != nil {
+			err = errors.Join(err, c.mesh.Close(ctx))
+		}
+		c.mu.Lock()
+		c.profileChanged() // for the time at which people were seen
+		c.mu.Unlock()
+		if saveErr := c.save(); saveErr != nil {
+			err = errors.Join(err, fmt.Errorf("the latest messages are not saved: %w", saveErr))
+		}
+		err = errors.Join(err, c.files.close(), c.state.close())
+	})
+	return err
+}
+
+// pause waits for d, and returns false if the chat closes.
+func (c *Chat) pause(d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-c.ctx.Done():
+		return false
+	}
+}
+
+// Node returns the node of the chat. Only the chat receives its events.
+func (c *Chat) Node() *zyre.Node { return c.node }
+
+// Mesh returns the services of the node, for other layers.
+func (c *Chat) Mesh() *service.Mesh { return c.mesh }
+
+// Host returns the seat of the person who has started the chat.
+func (c *Chat) Host() *Seat { return c.host }
+
+// History returns what the chat does about history.
+func (c *Chat) History() History { return c.history }
+
+func (c *Chat) hasHistory() bool { return c.history == Shared }
+
+// Dir returns the part of Options.Dir for this mesh, or "" if the chat stores nothing.
+func (c *Chat) Dir() string {
+	if c.state == nil {
+		return ""
+	}
+	return c.state.dir
+}
+
+// historyDir is like Dir, but returns "" if the chat stores no messages.
+func (c *Chat) historyDir() string {
+	if !c.hasHistory() {
+		return ""
+	}
+	return c.Dir()
+}
+
+// Rooms returns the rooms of the chat. The first is the one that Join has named last.
+func (c *Chat) Rooms() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.joined)
+}
+
+// Join enters a room, and makes it the first of Rooms.
+func (c *Chat) Join(room string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	isNew := !slices.Contains(c.joined, room)
+	if isNew && len(c.joined) >= maxRooms {
+		return fmt.Errorf("a chat has up to %d rooms: leave one first", maxRooms)
+	}
+	if err := c.node.Join(room); err != nil {
+		return err
+	}
+	c.joined = unique(append([]string{room}, c.joined...))
+	c.profileChanged()
+	c.emit(Event{Kind: PeopleChanged})
+	if isNew {
+		c.emitRecalled(room, c.room(room).entries)
+		for _, p := range c.peers {
+			c.wantHistory(p, room)
+		}
+	}
+	return nil
+}
+
+// Leave leaves a room. Its history stays until it is old.
+func (c *Chat) Leave(room string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := c.node.Leave(room); err != nil {
+		return err
+	}
+	c.joined = slices.DeleteFunc(c.joined, func(name string) bool { return name == room })
+	c.profileChanged()
+	c.emit(Event{Kind: PeopleChanged})
+	return nil
+}

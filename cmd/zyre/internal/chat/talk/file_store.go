@@ -1,0 +1,192 @@
+package talk
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	// storeBytes bounds the attachments that a chat holds.
+	storeBytes = 8 << 30
+	// partSuffix ends the name of a file that is not whole.
+	partSuffix = ".part"
+	// graceTime is how long a file stays that no message has: its message may be on its way.
+	graceTime = time.Hour
+)
+
+// A fileStore holds attachments under their digests.
+type fileStore struct {
+	mu        sync.Mutex
+	dir       string // empty until a temporary folder is needed
+	temporary bool
+	closed    bool
+	busy      map[string]chan struct{} // by digest: closed when its fetch has ended
+}
+
+// newFileStore returns a store in the folder of a mesh, or a temporary one if that is empty.
+func newFileStore(stateDir string) *fileStore {
+	s := &fileStore{temporary: stateDir == "", busy: map[string]chan struct{}{}}
+	if !s.temporary {
+		s.dir = filepath.Join(stateDir, "files")
+	}
+	return s
+}
+
+// folder returns the folder of the store, which it makes if necessary.
+func (s *fileStore) folder() (dir string, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return "", errors.New("the chat has ended")
+	}
+	if s.dir == "" {
+		s.dir, err = os.MkdirTemp("", "zyre-chat-")
+		return s.dir, err
+	}
+	return s.dir, os.MkdirAll(s.dir, 0o700)
+}
+
+// path returns where a file would be, or "" if the store has no folder yet.
+func (s *fileStore) path(name string) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.dir == "" {
+		return ""
+	}
+	return filepath.Join(s.dir, name)
+}
+
+// add copies content into the store, and returns its size and digest.
+func (s *fileStore) add(ctx context.Context, content io.Reader) (File, error) {
+	dir, err := s.folder()
+	if err != nil {
+		return File{}, err
+	}
+	part, err := os.CreateTemp(dir, "*"+partSuffix)
+	if err != nil {
+		return File{}, err
+	}
+	defer os.Remove(part.Name())
+	hash := sha256.New()
+	size, err := io.Copy(io.MultiWriter(part, hash), io.LimitReader(contextReader{ctx, content}, MaxFile+1))
+	if err == nil {
+		err = part.Sync()
+	}
+	if err := errors.Join(err, part.Close()); err != nil {
+		return File{}, err
+	}
+	if size > MaxFile {
+		return File{}, fmt.Errorf("an attachment has up to %d GiB: send a larger file with zyre publish", MaxFile>>30)
+	}
+	file := File{Size: size, SHA256: hex.EncodeToString(hash.Sum(nil))}
+	path := filepath.Join(dir, file.SHA256)
+	if err := os.Rename(part.Name(), path); err != nil && !hasContent(path, file) { // Windows replaces no open file
+		return File{}, err
+	}
+	return file, nil
+}
+
+// A contextReader stops reading when its context ends.
+type contextReader struct {
+	ctx context.Context
+	io.Reader
+}
+
+func (r contextReader) Read(b []byte) (int, error) {
+	if err := r.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return r.Reader.Read(b)
+}
+
+// hasContent reports whether the file at path is that attachment.
+func hasContent(path string, want File) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	hash := sha256.New()
+	size, err := io.Copy(hash, file)
+	return err == nil && size == want.Size && hex.EncodeToString(hash.Sum(nil)) == want.SHA256
+}
+
+// claim waits until no other goroutine fetches a file.
+func (s *fileStore) claim(ctx context.Context, sum string) (release func(), err error) {
+	for {
+		s.mu.Lock()
+		other := s.busy[sum]
+		if other == nil {
+			break
+		}
+		s.mu.Unlock()
+		select {
+		case <-other:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	defer s.mu.Unlock()
+	done := make(chan struct{})
+	s.busy[sum] = done
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.busy, sum)
+		close(done)
+	}, nil
+}
+
+// prune removes the files that no message has, and then the oldest until the others fit. isOwn has the
+// digests of all messages, and is true for those of the host, which go last.
+func (s *fileStore) prune(isOwn map[string]bool) {
+	dir := s.path("")
+	entries, _ := os.ReadDir(dir) // there may be no folder yet
+	var files []fs.FileInfo
+	var total int64
+	for _, entry := range entries {
+		info, err := entry.Info()
+		if err != nil {
+			continue
+		}
+		if _, isUsed := isOwn[strings.TrimSuffix(info.Name(), partSuffix)]; !isUsed && time.Since(info.ModTime()) > graceTime {
+			os.Remove(filepath.Join(dir, info.Name()))
+			continue
+		}
+		files = append(files, info)
+		total += info.Size()
+	}
+	slices.SortFunc(files, func(a, b fs.FileInfo) int {
+		return cmp.Or(trueFirst(!isOwn[a.Name()], !isOwn[b.Name()]), a.ModTime().Compare(b.ModTime()))
+	})
+	for _, info := range files {
+		if total <= storeBytes {
+			break
+		}
+		os.Remove(filepath.Join(dir, info.Name()))
+		total -= info.Size()
+	}
+}
+
+// close removes a temporary store.
+func (s *fileStore) close() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.closed = true
+	if !s.temporary || s.dir == "" {
+		return nil
+	}
+	return os.RemoveAll(s.dir)
+}

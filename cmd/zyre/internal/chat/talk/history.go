@@ -1,0 +1,243 @@
+package talk
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// whispers is the name under which a chat keeps its whispers among its rooms.
+const whispers = ""
+
+// clockTolerance is how far the time that an author claims may differ from the time here, and still
+// be shown. So chats with good clocks show the same times.
+const clockTolerance = 2 * time.Minute
+
+// room returns the messages of a room. The caller must hold mu.
+func (c *Chat) room(name string) *room {
+	if c.rooms[name] == nil {
+		c.rooms[name] = newRoom()
+	}
+	return c.rooms[name]
+}
+
+// newEntry returns the entry for a record that is of a certain age. The caller must hold mu.
+func (c *Chat) newEntry(r record, age time.Duration) *entry {
+	now := c.now()
+	e := &entry{ID: r.id(), record: r, At: now.Add(-age).UnixMilli(), Place: r.Order, Unread: true}
+	if time.UnixMilli(r.Time).Sub(now.Add(-age)).Abs() < clockTolerance {
+		e.At = r.Time
+	}
+	if r.Room == whispers {
+		e.Place = c.room(whispers).nextOrder(now)
+	}
+	return e
+}
+
+// keep adds an entry that its room does not have, and reports whether the limits let it stay. The
+// caller must hold mu.
+func (c *Chat) keep(e *entry) bool {
+	r := c.room(e.Room)
+	r.put(e)
+	wasOverfull := r.isOverfull()
+	dropped := r.trim(e)
+	for _, old := range dropped {
+		if old != e {
+			c.forget(old)
+		}
+	}
+	switch {
+	case wasOverfull:
+		c.noticeOnce("full "+e.Room, "The history of %s is full. New messages replace older ones of their author, or are not kept.", roomTitle(e.Room))
+	case len(dropped) > 0 && e.Direct:
+		c.noticeOnce("flood "+e.Room+e.share(), "%s has written more than the history of %s keeps of one person. Their oldest messages go.",
+			e.Name, roomTitle(e.Room))
+	}
+	if r.byID[e.ID] == nil {
+		return false
+	}
+	c.store(e)
+	return true
+}
+
+func roomTitle(name string) string {
+	if name == whispers {
+		return "whispers"
+	}
+	return name
+}
+
+// store writes a new or changed entry to the history file soon. The caller must hold mu.
+func (c *Chat) store(e *entry) {
+	if e.isShared() && c.room(e.Room).byID[e.ID] == e {
+		saved := *e
+		c.journalLine(line{Entry: &saved})
+	}
+}
+
+// forget notes in the history file that an entry was dropped. The caller must hold mu.
+func (c *Chat) forget(e *entry) {
+	if e.isShared() {
+		c.journalLine(line{Room: e.Room, Drop: e.ID})
+	}
+}
+
+// expire drops old messages, and reports whether there were any. The caller must hold mu.
+func (c *Chat) expire() (changed bool) {
+	now := c.now()
+	for name, r := range c.rooms {
+		isLeft := name != whispers && !slices.Contains(c.joined, name)
+		for _, e := range slices.Clone(r.entries) {
+			isOld := now.UnixMilli()-e.At > retention.Milliseconds()
+			if e.State != Waiting && (r.hasExpired(e, now) || isLeft && isOld) {
+				r.drop(e)
+				changed = true
+			}
+		}
+		if len(r.entries) == 0 {
+			delete(c.rooms, name)
+		}
+	}
+	return changed
+}
+
+// sees reports whether the seat may see an entry. The caller must hold mu.
+func (s *Seat) sees(e *entry) bool {
+	if e.Room != whispers {
+		return slices.Contains(s.chat.joined, e.Room)
+	}
+	return s.wrote(e) || e.Incoming && e.To.Guest == s.guest
+}
+
+func (s *Seat) wrote(e *entry) bool { return e.Outgoing && e.From.Guest == s.guest }
+
+// view returns an entry as the seat sees it. The caller must hold mu.
+func (s *Seat) view(e *entry) Message {
+	m := Message{
+		ID: e.shownID().String(), Room: e.Room, Order: e.Place, Time: time.UnixMilli(e.At),
+		From: s.chat.marked(Who{Address: e.From, Name: e.Name, Host: e.Host, Member: e.Member}),
+		Text: e.Text, File: e.File,
+		Own: s.wrote(e), PassedOn: !e.Direct, Plain: e.Plain || e.Heard > 0,
+	}
+	m.Unread = e.Unread && s.guest == "" && !m.Own
+	if e.Room == whispers {
+		m.To = s.chat.marked(e.Receiver)
+	}
+	if m.Own {
+		m.State = e.State
+		m.Reason = e.Reason
+	}
+	return m
+}
+
+// newest returns, oldest first, up to n of the last entries that the seat sees and that match. The
+// caller must hold mu.
+func (s *Seat) newest(entries []*entry, n int, matches func(*entry) bool) []Message {
+	var found []Message
+	for _, e := range slices.Backward(entries) {
+		if len(found) == n {
+			break
+		}
+		if s.sees(e) && s.chat.room(e.Room).heard.isShown(e) && (matches == nil || matches(e)) {
+			found = append(found, s.view(e))
+		}
+	}
+	slices.Reverse(found)
+	return found
+}
+
+// Messages returns the last n messages of a room, oldest first, or all if n is negative. The room ""
+// has the seat's whispers.
+func (s *Seat) Messages(room string, n int) []Message { return s.Before(room, maxOrder+1, n) }
+
+// Before is like Messages for those whose Order is less than order. Messages of one Order are never
+// separated, so it may return more than n.
+func (s *Seat) Before(room string, order int64, n int) []Message {
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r := c.rooms[room]
+	if r == nil {
+		return nil
+	}
+	end := r.firstFrom(order)
+	found := s.newest(r.entries[:end], n, nil)
+	if len(found) == 0 || len(found) != n {
+		return found
+	}
+	return s.newest(r.entries[r.firstFrom(found[0].Order):end], -1, nil)
+}
+
+// firstFrom returns the index of the first entry at or after a place.
+func (r *room) firstFrom(place int64) int {
+	i, _ := slices.BinarySearchFunc(r.entries, &entry{Place: place}, (*entry).compare)
+	return i
+}
+
+// Message returns the message with an ID, if the seat may see it.
+func (s *Seat) Message(id string) (Message, bool) {
+	var want digest
+	if want.UnmarshalText([]byte(id)) != nil {
+		return Message{}, false
+	}
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	for _, r := range s.chat.rooms {
+		if e := r.shown(want); e != nil && s.sees(e) {
+			return s.view(e), true
+		}
+	}
+	return Message{}, false
+}
+
+// Search returns, oldest first, the last n messages in the seat's rooms and whispers that have all the
+// words in their text, author or file name. Case does not matter.
+func (s *Seat) Search(words string, n int) []Message {
+	wanted := strings.Fields(fold(words))
+	matches := func(e *entry) bool {
+		text := fold(e.Name + " " + e.Text + " " + e.File.Name)
+		return !slices.ContainsFunc(wanted, func(word string) bool { return !strings.Contains(text, word) })
+	}
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	var found []Message
+	for _, r := range s.chat.rooms {
+		found = append(found, s.newest(r.entries, n, matches)...)
+	}
+	slices.SortStableFunc(found, func(a, b Message) int { return a.Time.Compare(b.Time) })
+	return found[max(0, len(found)-n):]
+}
+
+// isUnread reports whether an entry counts as unread for the host. The caller must hold mu.
+func (c *Chat) isUnread(e *entry) bool {
+	return e.Unread && c.host.sees(e) && !c.host.wrote(e) && c.room(e.Room).heard.isShown(e)
+}
+
+// Unread returns how many messages of a room the host has not read. The room "" has the whispers.
+func (c *Chat) Unread(room string) (count int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.room(room).entries {
+		if c.isUnread(e) {
+			count++
+		}
+	}
+	return count
+}
+
+// MarkRead notes that the host has read all messages of a room. The room "" has the whispers.
+func (c *Chat) MarkRead(room string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.room(room).markRead() {
+		c.journalLine(line{Room: room, Read: true})
+	}
+}
+
+func (r *room) markRead() (changed bool) {
+	for _, e := range r.entries {
+		changed = changed || e.Unread
+		e.Unread = false
+	}
+	return changed
+}

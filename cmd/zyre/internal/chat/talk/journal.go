@@ -1,0 +1,235 @@
+package talk
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/savefile"
+)
+
+const (
+	// saveGap is the least time between two writes in the background, so that a flood costs few of them.
+	saveGap = 100 * time.Millisecond
+	// saveRetry is the time after which a write that has failed is tried again.
+	saveRetry = 10 * time.Second
+	// tidyInterval is how often old messages, people and attachments go.
+	tidyInterval = time.Hour
+	// spareLines is how many more lines than twice its entries the history file may have.
+	spareLines = 1000
+)
+
+// A line is one change in the history file. The first line has only Version.
+type line struct {
+	Version int    `json:"version,omitempty"`
+	Entry   *entry `json:"entry,omitempty"` // is new, or replaces the one with its ID
+	Room    string `json:"room,omitempty"`  // of the next two
+	Drop    digest `json:"drop,omitzero"`
+	Read    bool   `json:"read,omitempty"` // the host has read all that came before
+}
+
+// journalLine appends a line to the history file soon. The caller must hold mu.
+func (c *Chat) journalLine(l line) {
+	if c.historyDir() == "" {
+		return
+	}
+	if !c.state.rewrite {
+		c.state.pending = append(c.state.pending, l)
+	}
+	c.unsaved.raise()
+}
+
+// withoutMark returns text without the byte-order mark that some editors write.
+func withoutMark(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\ufeff")) }
+
+// readHistory reads the history file. It skips damaged lines, and keeps a copy of a file that has any.
+func (c *Chat) readHistory(st *state) error {
+	path := filepath.Join(st.dir, historyFile)
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		st.rewrite = true
+		return nil
+	} else if err != nil {
+		return err
+	}
+	damaged := 0
+	for text := range bytes.Lines(withoutMark(text)) {
+		var l line
+		err := json.Unmarshal(text, &l)
+		isWhole := text[len(text)-1] == '\n' // a crash can cut off the last line
+		switch {
+		case st.lines == 0 && l.Version > stateVersion:
+			return fmt.Errorf("%s: %w", path, errNewer)
+		case err == nil && c.replay(l):
+		case isWhole && len(bytes.TrimSpace(text)) > 0:
+			damaged++
+		}
+		st.lines++
+		st.rewrite = st.rewrite || !isWhole
+	}
+	st.rewrite = st.rewrite || damaged > 0 || st.lines == 0
+	if damaged > 0 {
+		kept := "The file is kept as " + historyFile + ".damaged."
+		if err := savefile.Bytes(path+".damaged", 0o600, text); err != nil {
+			kept = "No copy could be made: " + err.Error() + "."
+		}
+		c.notice("Damaged lines in %s: %d. Messages of rooms come back from the other chats. %s", path, damaged, kept)
+	}
+	return nil
+}
+
+// replay applies a line of the history file, and reports whether it is valid.
+func (c *Chat) replay(l line) bool {
+	id := l.Drop
+	if e := l.Entry; e != nil {
+		if e.check() != nil || e.id() != e.ID || e.Place < 0 || e.Place > maxOrder || e.Room != whispers && e.Place != e.Order {
+			return false
+		}
+		id = e.ID
+		l.Room = e.Room
+	}
+	r := c.room(l.Room)
+	if old := r.byID[id]; old != nil {
+		r.drop(old)
+	}
+	if l.Entry != nil {
+		r.put(l.Entry)
+	}
+	if l.Read {
+		r.markRead()
+	}
+	return l != line{}
+}
+
+// keepState saves changes and removes what is old, until the chat closes.
+func (c *Chat) keepState() {
+	tidy := time.NewTicker(tidyInterval)
+	defer tidy.Stop()
+	c.pruneFiles()
+	for {
+		select {
+		case <-c.ctx.Done():
+			return
+		case <-tidy.C:
+			c.mu.Lock()
+			c.tidy()
+			c.mu.Unlock()
+			c.pruneFiles()
+		case <-c.unsaved:
+			if c.save() != nil {
+				c.pause(saveRetry)
+				c.unsaved.raise()
+			}
+			c.pause(saveGap)
+		}
+	}
+}
+
+// tidy removes old messages and people. The caller must hold mu.
+func (c *Chat) tidy() {
+	c.forgetAbsent()
+	if c.expire() && c.historyDir() != "" {
+		c.state.rewrite = true // so that the texts leave the disk
+		c.unsaved.raise()
+	}
+}
+
+// save writes all changes to the disk. It tells the user when that begins to fail, and when it works again.
+func (c *Chat) save() error {
+	st := c.state
+	if st == nil {
+		return nil
+	}
+	st.saving.Lock()
+	defer st.saving.Unlock()
+	profileText, lines, whole := c.takeChanges()
+	var profileErr error
+	if profileText != nil {
+		profileErr = savefile.Bytes(filepath.Join(st.dir, profileFile), 0o600, profileText)
+	}
+	historyErr := writeHistory(filepath.Join(st.dir, historyFile), lines, whole)
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	st.profileDirty = st.profileDirty || profileErr != nil
+	if historyErr != nil {
+		st.rewrite = true // the file may end within a line
+		st.pending = nil
+	}
+	err := historyErr
+	if err == nil {
+		err = profileErr
+	}
+	switch {
+	case err != nil && !st.failing:
+		c.notice("Nothing can be saved: %v. The chat continues in memory, and saves again when it can.", err)
+	case err == nil && st.failing:
+		c.notice("Everything is saved again.")
+	}
+	st.failing = err != nil
+	return err
+}
+
+// takeChanges returns what save has to write. whole means that the lines replace the history file.
+func (c *Chat) takeChanges() (profileText []byte, lines []line, whole bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	st := c.state
+	if st.profileDirty {
+		profileText = c.currentProfile()
+		st.profileDirty = false
+	}
+	lines = st.pending
+	st.pending = nil
+	st.lines += len(lines)
+	entries := 0
+	for _, r := range c.rooms {
+		entries += len(r.entries)
+	}
+	if !st.rewrite && st.lines <= 2*entries+spareLines {
+		return profileText, lines, false
+	}
+	lines = []line{{Version: stateVersion}}
+	for _, r := range c.rooms {
+		for _, e := range r.entries {
+			if saved := *e; e.isShared() {
+				lines = append(lines, line{Entry: &saved})
+			}
+		}
+	}
+	st.rewrite = false
+	st.lines = len(lines)
+	return profileText, lines, true
+}
+
+// writeHistory appends lines to the history file, or replaces it.
+func writeHistory(path string, lines []line, whole bool) error {
+	write := func(w io.Writer) error {
+		buffered := bufio.NewWriter(w)
+		for _, l := range lines {
+			_, _ = buffered.Write(append(encode(l), '\n')) // Flush returns the error
+		}
+		return buffered.Flush()
+	}
+	if whole {
+		return savefile.Write(path, 0o600, write)
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	if err = write(file); err == nil {
+		err = file.Sync()
+	}
+	return errors.Join(err, file.Close())
+}

@@ -1,0 +1,179 @@
+package talk
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxKnown bounds the people who are remembered while they are away.
+	maxKnown = 1000
+	// wrongClock is the difference between two clocks from which the user is told.
+	wrongClock = 10 * time.Minute
+	// presenceGap is the least time between two packets with this chat's presence.
+	presenceGap = 100 * time.Millisecond
+)
+
+// A presence tells other chats who is at a chat. It is sent when they meet, and after each change.
+type presence struct {
+	Name   string      `json:"name"`
+	Time   int64       `json:"time"` // Unix milliseconds
+	Guests []guestInfo `json:"guests,omitempty"`
+}
+
+type guestInfo struct {
+	ID   string    `json:"id"`
+	Name string    `json:"name"`
+	Here bool      `json:"here,omitempty"`
+	Seen time.Time `json:"seen,omitzero"` // only in the profile of the guest's host
+}
+
+// A peer is a node that is here.
+type peer struct {
+	id      zyre.ID
+	key     curve.Key
+	name    string // of the node
+	nick    string // of its presence
+	member  string
+	command string // see commandHeader
+	rooms   map[string]bool
+	guests  []guestInfo
+
+	inCluster, isChat, isLasting, hasHistory bool
+
+	told     bool                        // it has this chat's presence
+	receipts []digest                    // that it has yet to be sent
+	fetched  map[string]map[int64]digest // by room and day: what it had when this chat fetched all of it
+}
+
+func (p *peer) who() Who {
+	return Who{Address: Address{Node: p.id}, Name: cmp.Or(p.nick, p.name), Member: p.member}
+}
+
+// An acquaintance is a chat with a lasting ID that this one has met, so that whispers can wait for it.
+type acquaintance struct {
+	Who
+	Key    curve.Key   `json:"key,omitzero"`
+	Guests []guestInfo `json:"guests,omitempty"`
+	Seen   time.Time   `json:"seen"`
+}
+
+// entered records a peer. The caller must hold mu.
+func (c *Chat) entered(ev *zyre.Event) *peer {
+	p := &peer{
+		id: ev.Peer, name: validWord(ev.Name), command: ev.Headers[commandHeader],
+		rooms: map[string]bool{}, fetched: map[string]map[int64]digest{},
+		inCluster: ev.Headers[clusterHeader] == c.cluster, isChat: c.isChat(ev.Headers),
+	}
+	p.isLasting = p.isChat && hasWord(ev.Headers, wordLasting)
+	p.hasHistory = p.isChat && hasWord(ev.Headers, wordHistory)
+	// The ID may have passed to another key while the event waited.
+	if proved, ok := c.node.Identity(p.id); ok && proved.Key.String() == ev.Headers["X-PUBLICKEY"] {
+		p.key = proved.Key
+		p.member = proved.Name
+	}
+	c.provesNames = c.provesNames || p.member != ""
+	c.peers[p.id] = p
+	c.remember(p)
+	c.untold.raise()
+	return p
+}
+
+// exited forgets a peer. The caller must hold mu.
+func (c *Chat) exited(p *peer, reason string) {
+	c.remember(p)
+	delete(c.peers, p.id)
+	if !p.isLasting && (reason == zyre.ReasonGoodbye || reason == zyre.ReasonRefused) {
+		c.outbox.giveUp(p.id)
+	}
+}
+
+// remember notes that a peer was here. The caller must hold mu.
+func (c *Chat) remember(p *peer) {
+	if !p.isLasting {
+		return
+	}
+	c.known[p.id] = &acquaintance{Who: p.who(), Key: p.key, Guests: p.guests, Seen: c.now()}
+	if len(c.known) > maxKnown {
+		all := slices.Collect(maps.Values(c.known))
+		oldest := slices.MinFunc(all, func(a, b *acquaintance) int { return a.Seen.Compare(b.Seen) })
+		delete(c.known, oldest.Node)
+	}
+	c.profileChanged()
+}
+
+// receivePresence updates a peer. The caller must hold mu.
+func (c *Chat) receivePresence(p *peer, in *presence) {
+	before := p.who().Name
+	p.nick = ""
+	if name, err := cleanName(in.Name); err == nil && p.member == "" && !c.isReserved(name) {
+		p.nick = name
+	}
+	if now := p.who().Name; fold(now) != fold(before) {
+		c.notice("%s is now called %s.", before, now)
+	}
+	p.guests = nil
+	for _, guest := range in.Guests[:min(len(in.Guests), MaxGuests)] {
+		if name, err := cleanName(guest.Name); err == nil && isHex(guest.ID, guestDigits) {
+			p.guests = append(p.guests, guestInfo{ID: guest.ID, Name: name, Here: guest.Here})
+		}
+	}
+	if theirs := time.UnixMilli(in.Time); theirs.Sub(c.now()).Abs() > wrongClock {
+		const layout = "2006-01-02 15:04"
+		c.noticeOnce("clock "+p.id.String(), "The clock of %s says %s, and yours %s. Times are shown by yours.",
+			p.who().Name, theirs.Format(layout), c.now().Format(layout))
+	}
+	c.remember(p)
+	c.emit(Event{Kind: PeopleChanged})
+}
+
+// presenceChanged tells seats and peers that a name or a guest has changed. The caller must hold mu.
+func (c *Chat) presenceChanged() {
+	for _, p := range c.peers {
+		p.told = false
+	}
+	c.untold.raise()
+	c.profileChanged()
+	c.emit(Event{Kind: PeopleChanged})
+}
+
+// tellPresence sends presences and receipts, until the chat closes.
+func (c *Chat) tellPresence() {
+	for c.untold.wait(c.ctx) {
+		for id, packets := range c.takeUntold() {
+			ctx, cancel := context.WithTimeout(c.ctx, sendTime)
+			for _, p := range packets {
+				_ = c.send(ctx, id, p.frames()) // a peer that takes nothing exits, and is told when it is back
+			}
+			cancel()
+		}
+		c.pause(presenceGap)
+	}
+}
+
+func (c *Chat) takeUntold() map[zyre.ID][]packet {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	own := &presence{Name: c.host.name, Time: c.now().UnixMilli()}
+	for _, s := range c.guests {
+		own.Guests = append(own.Guests, guestInfo{ID: s.guest, Name: s.name, Here: len(s.watchers) > 0})
+	}
+	untold := map[zyre.ID][]packet{}
+	for id, p := range c.peers {
+		if p.isChat && !p.told {
+			untold[id] = append(untold[id], packet{Presence: own})
+		}
+		for _, receipt := range p.receipts {
+			untold[id] = append(untold[id], packet{Receipt: receipt})
+		}
+		p.told = true
+		p.receipts = nil
+	}
+	return untold
+}

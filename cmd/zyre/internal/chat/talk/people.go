@@ -1,0 +1,168 @@
+package talk
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// minPrefix is how many digits of an ID can stand for it.
+const minPrefix = 4
+
+// A Person is somebody to whom a seat can whisper.
+type Person struct {
+	Who
+	Here  bool           // otherwise, whispers wait
+	State zyre.PeerState // of their node, while that is here
+	Rooms []string       // those of this chat in which their node is, while it is here
+	Seen  time.Time      // when a person who is away was here
+	Plain bool           // a program that exchanges only plain text with this chat
+	// Command is the name of a command of zyre that only sends or looks, and then leaves.
+	Command string
+
+	key      curve.Key
+	nodeName string
+	lasting  bool
+}
+
+// People returns everybody but the seat's own person: first those who are here, then by name.
+func (s *Seat) People() []Person {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	return s.people()
+}
+
+// people is like People, but the caller must hold mu.
+func (s *Seat) people() []Person {
+	c := s.chat
+	own, _ := c.node.Identity(c.node.ID())
+	host := Person{Who: c.host.who(), Here: true, State: zyre.Ready, Rooms: slices.Clone(c.joined), key: own.Key}
+	var guests []guestInfo
+	for _, g := range c.guests {
+		guests = append(guests, guestInfo{ID: g.guest, Name: g.name, Here: len(g.watchers) > 0, Seen: g.seen})
+	}
+	all := withGuests(nil, host, guests)
+	here := map[zyre.ID]bool{}
+	for _, p := range c.node.Peers() {
+		if known := c.peers[p.ID]; known != nil {
+			here[p.ID] = true
+			all = withGuests(all, c.personAt(known, p), known.guests)
+		}
+	}
+	for id, a := range c.known {
+		if !here[id] {
+			all = withGuests(all, Person{Who: a.Who, Seen: a.Seen, key: a.Key, lasting: true}, a.Guests)
+		}
+	}
+	all = slices.DeleteFunc(all, func(p Person) bool { return p.Address == s.address() })
+	for i := range all {
+		all[i].Who = c.marked(all[i].Who)
+	}
+	slices.SortFunc(all, func(a, b Person) int {
+		return cmp.Or(trueFirst(a.Here, b.Here), cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)), cmp.Compare(a.ID(), b.ID()))
+	})
+	return all
+}
+
+// personAt returns the host of a peer. The caller must hold mu.
+func (c *Chat) personAt(p *peer, now zyre.Peer) Person {
+	return Person{
+		Who: p.who(), Here: true, State: now.State, Plain: !p.isChat, Command: p.command,
+		Rooms: slices.DeleteFunc(now.Groups, func(g string) bool { return !slices.Contains(c.joined, g) }),
+		key:   p.key, nodeName: p.name, lasting: p.isLasting,
+	}
+}
+
+// withGuests appends a host and their guests to a list.
+func withGuests(list []Person, host Person, guests []guestInfo) []Person {
+	list = append(list, host)
+	for _, g := range guests {
+		guest := host
+		guest.Guest = g.ID
+		guest.Name = g.Name
+		guest.nodeName = ""
+		guest.Host = host.Name
+		guest.Here = host.Here && g.Here
+		guest.Seen = cmp.Or(g.Seen, host.Seen)
+		list = append(list, guest)
+	}
+	return list
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// Find returns whom a whisper to a name, an ID or its first digits goes to. That is one person, or all
+// nodes of a member that are here. A name of the roster or keyring never means another key.
+func (s *Seat) Find(name string) ([]Person, error) {
+	people := s.People()
+	if owners, reserved := s.chat.node.Owners(name); reserved {
+		return findMember(people, name, owners)
+	}
+	digits := strings.NewReplacer("-", "", "{", "", "}", "").Replace(fold(name))
+	isCalled := func(p Person) bool { return fold(p.Name) == fold(name) || fold(p.nodeName) == fold(name) && name != "" }
+	for _, matches := range []func(Person) bool{
+		func(p Person) bool { return strings.EqualFold(p.ID(), digits) },
+		func(p Person) bool { return p.Guest == "" && p.Here && p.Command == "" && p.Name == name },
+		func(p Person) bool { return p.Guest == "" && p.Command == "" && isCalled(p) },
+		isCalled,
+		func(p Person) bool { return len(digits) >= minPrefix && strings.HasPrefix(fold(p.ID()), digits) },
+	} {
+		found := nearest(filter(people, matches))
+		if len(found) > 1 {
+			return nil, fmt.Errorf("%q matches %d peers: use one of their IDs: %s", name, len(found), listIDs(found))
+		}
+		if len(found) == 1 {
+			return found, nil
+		}
+	}
+	if len(people) == 0 {
+		return nil, fmt.Errorf("nobody is called %q; no peer is here", name)
+	}
+	return nil, fmt.Errorf("nobody is called %q, here or among those who have been here", name)
+}
+
+func findMember(people []Person, name string, owners []zyre.Identity) ([]Person, error) {
+	found := nearest(filter(people, func(p Person) bool {
+		hasKey := slices.ContainsFunc(owners, func(o zyre.Identity) bool { return o.Key == p.key })
+		return hasKey && p.Guest == "" && (p.Command == "" || p.Command == "ping")
+	}))
+	if len(found) == 0 {
+		return nil, fmt.Errorf("no chat of the member %q is here or has been here", name)
+	}
+	return found, nil
+}
+
+func filter(people []Person, matches func(Person) bool) []Person {
+	return slices.DeleteFunc(slices.Clone(people), func(p Person) bool { return !matches(p) })
+}
+
+// nearest returns the people who are here, or otherwise the one who was here last.
+func nearest(people []Person) []Person {
+	here := filter(people, func(p Person) bool { return p.Here })
+	if len(here) > 0 || len(people) == 0 {
+		return here
+	}
+	return []Person{slices.MaxFunc(people, func(a, b Person) int { return a.Seen.Compare(b.Seen) })}
+}
+
+func listIDs(people []Person) string {
+	const most = 8
+	var ids []string
+	for _, p := range people[:min(len(people), most)] {
+		ids = append(ids, p.ID())
+	}
+	return strings.Join(ids, ", ")
+}

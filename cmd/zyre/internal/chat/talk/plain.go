@@ -1,0 +1,170 @@
+package talk
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxPlain bounds what one frame of another program puts into the chat, in bytes.
+	maxPlain = 4096
+	// guestPrefixBytes is more than the words before the text of a guest can have.
+	guestPrefixBytes = 200
+
+	// scribeDelay is how long a chat waits for each chat with a lower ID to write down plain text.
+	scribeDelay = time.Second
+	// maxScribeRank bounds that wait, in multiples of scribeDelay.
+	maxScribeRank = 4
+	// expectTime is how long plain text may arrive after another chat has reported it.
+	expectTime = time.Minute
+)
+
+// hasRecord reports whether a chat that shouts this plain text also sends a record of it.
+func hasRecord(shout []byte) bool { return len(shout) <= MaxText+guestPrefixBytes && utf8.Valid(shout) }
+
+// plainText returns a message as other programs get it.
+func plainText(r *record) []byte {
+	text := r.Text
+	if r.File != (File{}) {
+		text = fmt.Sprintf("sends the file %s, which takes a newer zyre chat", r.File.Name)
+	}
+	if r.From.Guest != "" {
+		text = "[guest " + r.Name + "] " + text
+	}
+	return []byte(text)
+}
+
+// shownText returns the part of a frame that the chat shows.
+func shownText(frame []byte) string {
+	text := strings.TrimRight(cutText(string(frame[:min(len(frame), maxPlain+1)]), maxPlain), "\r\n")
+	if len(frame) > maxPlain {
+		text += fmt.Sprintf("… (%d bytes)", len(frame))
+	}
+	return text
+}
+
+// A draft is plain text that this chat writes down at a certain time, unless another has done so.
+type draft struct {
+	entry *entry
+	due   time.Time
+}
+
+// receivePlain handles a whisper or shout that has no record. The caller must hold mu.
+func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
+	if ev.Kind == zyre.Shout && !slices.Contains(c.joined, ev.Group) {
+		return // a peer can name any group
+	}
+	if ev.Kind == zyre.Whisper && p.command == "ping" {
+		return // a greeting for programs
+	}
+	for _, frame := range ev.Frames {
+		r := record{From: Address{Node: p.id}, Name: p.who().Name, Time: c.now().UnixMilli(), Text: shownText(frame)}
+		r.Fleeting = !p.inCluster || !utf8.ValidString(r.Text)
+		if ev.Kind == zyre.Whisper {
+			r.To = c.host.address()
+			r.Order = c.room(whispers).nextOrder(c.now())
+			_, _ = c.acceptWhisper(r, p.member, true) // it fails only for a guest
+			continue
+		}
+		r.Room = ev.Group
+		r.Order = c.room(r.Room).nextOrder(c.now())
+		r.Fleeting = r.Fleeting || p.isChat || !c.hasHistory()
+		c.hear(p, r)
+	}
+}
+
+// hear adds the plain text of a shout to its room. The caller must hold mu.
+func (c *Chat) hear(p *peer, r record) {
+	if !r.Fleeting {
+		r.Heard = 1
+		if latest := c.room(r.Room).heard.latest[r.textID()]; latest != nil {
+			if time.Since(latest.expected) < expectTime {
+				latest.expected = time.Time{}
+				c.confirm(latest, p.member)
+				return
+			}
+			r.Heard = min(latest.Heard+1, maxOrder)
+		}
+	}
+	e := c.newEntry(r, 0)
+	e.Direct = true
+	e.Member = p.member
+	e.Plain = true
+	e.provisional = !r.Fleeting
+	if c.room(r.Room).byID[e.ID] == nil && c.keep(e) && e.provisional {
+		c.drafts = append(c.drafts, draft{e, time.Now().Add(time.Duration(c.scribeRank(r.Room)) * scribeDelay)})
+		c.drafted.raise()
+	}
+	c.emitMessage(Said, e)
+}
+
+// scribeRank returns this chat's place, from 1, among those that keep the history of a room. The caller
+// must hold mu.
+func (c *Chat) scribeRank(room string) int {
+	rank := 1
+	for _, p := range c.peers {
+		if p.hasHistory && p.rooms[room] && p.id.Compare(c.node.ID()) < 0 {
+			rank++
+		}
+	}
+	return min(rank, maxScribeRank)
+}
+
+// adoptTwin lets a new record of plain text take over what this chat knows about the same shout. It
+// reports whether seats have seen that shout. The caller must hold mu.
+func (c *Chat) adoptTwin(e *entry) bool {
+	r := c.room(e.Room)
+	twin := r.shown(e.shownID())
+	if e.Heard == 0 || twin == nil {
+		return false
+	}
+	e.Direct = twin.Direct
+	e.Member = twin.Member
+	e.Unread = twin.Unread
+	if twin.provisional {
+		r.drop(twin)
+	}
+	return true
+}
+
+// writeDownDrafts runs until the chat closes.
+func (c *Chat) writeDownDrafts() {
+	for c.drafted.wait(c.ctx) {
+		for c.pause(scribeDelay / 4) {
+			if c.writeDown(c.ctx, time.Now()) == 0 {
+				break
+			}
+		}
+	}
+}
+
+// writeDown makes the drafts that are due at a time part of the history, and tells the other chats.
+// It returns how many drafts are left.
+func (c *Chat) writeDown(ctx context.Context, at time.Time) int {
+	var written []record
+	c.mu.Lock()
+	c.drafts = slices.DeleteFunc(c.drafts, func(d draft) bool {
+		isReplaced := c.room(d.entry.Room).byID[d.entry.ID] != d.entry
+		if isReplaced || d.due.After(at) {
+			return isReplaced
+		}
+		d.entry.provisional = false
+		c.store(d.entry)
+		written = append(written, d.entry.record)
+		return true
+	})
+	left := len(c.drafts)
+	c.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, sendTime)
+	defer cancel()
+	for _, r := range written {
+		_ = c.pushRecord(ctx, &r) // a chat that misses it fetches it later
+	}
+	return left
+}

@@ -1,0 +1,169 @@
+package talk
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/ed25519"
+	"slices"
+	"time"
+)
+
+// Limits of the history of a room. A flood uses up only the share of its author.
+const (
+	Days      = 30     // for which messages stay
+	PerPerson = 10_000 // messages of one person
+
+	retention   = Days * 24 * time.Hour
+	personBytes = 16 << 20
+	roomCount   = 50_000
+	roomBytes   = 64 << 20
+
+	// maxPause bounds how far one message advances the order, so that a clock that jumps ahead does
+	// not make the others look old.
+	maxPause = 7 * 24 * time.Hour
+	// maxCatchUp is how far the order may lag behind the clock and still be taken for the same time.
+	maxCatchUp = time.Hour
+)
+
+// An entry is a record, and what this chat knows about it. It is a line of the history file.
+type entry struct {
+	ID     digest `json:"id"`
+	record `json:"record"`
+	At     int64  `json:"at"`               // Unix milliseconds when it was said, by this chat's clock
+	Place  int64  `json:"place"`            // sorts it: Order in a room, the arrival for a whisper
+	Direct bool   `json:"direct,omitempty"` // it has come from its author
+	Member string `json:"member,omitempty"` // the name that its author has proved then
+	Unread bool   `json:"unread,omitempty"`
+	Plain  bool   `json:"plain,omitempty"`
+	// A seat of this chat has written it, or is its receiver. A whisper to an own guest has both.
+	Outgoing bool `json:"outgoing,omitempty"`
+	Incoming bool `json:"incoming,omitempty"`
+
+	Receiver Who    `json:"receiver,omitzero"`
+	State    State  `json:"state,omitempty"`
+	Reason   string `json:"reason,omitempty"`
+	Letter   string `json:"letter,omitempty"` // the key of the letter that carries it
+
+	verified    bool      // the signature was checked
+	provisional bool      // this chat has heard the plain text, and no chat has written it down yet
+	expected    time.Time // when another chat has reported plain text that this one has yet to hear
+	takers      []Address // who has fetched the host's attachment in this run
+}
+
+func (e *entry) compare(other *entry) int {
+	return cmp.Or(cmp.Compare(e.Place, other.Place), bytes.Compare(e.ID[:], other.ID[:]))
+}
+
+// isShared reports whether the entry is part of the history that chats store and exchange.
+func (e *entry) isShared() bool { return !e.Fleeting && !e.provisional }
+
+// A run is a sorted list of entries.
+type run struct {
+	entries []*entry
+	bytes   int
+}
+
+func (r *run) insert(e *entry) {
+	i, _ := slices.BinarySearchFunc(r.entries, e, (*entry).compare)
+	r.entries = slices.Insert(r.entries, i, e)
+	r.bytes += e.size()
+}
+
+func (r *run) remove(e *entry) {
+	i, _ := slices.BinarySearchFunc(r.entries, e, (*entry).compare)
+	if i == 0 {
+		r.entries[0] = nil
+		r.entries = r.entries[1:]
+	} else {
+		r.entries = slices.Delete(r.entries, i, i+1)
+	}
+	r.bytes -= e.size()
+}
+
+// A room holds the messages of one room, or all whispers.
+type room struct {
+	run
+	byID   map[digest]*entry
+	shares map[string]*run
+	heard  heardTexts
+}
+
+func newRoom() *room {
+	return &room{byID: map[digest]*entry{}, shares: map[string]*run{}, heard: newHeardTexts()}
+}
+
+// put adds an entry that the room does not have, whatever the limits are.
+func (r *room) put(e *entry) {
+	r.insert(e)
+	r.byID[e.ID] = e
+	key := e.share()
+	if r.shares[key] == nil {
+		r.shares[key] = &run{}
+	}
+	r.shares[key].insert(e)
+	r.heard.add(e)
+}
+
+func (r *room) drop(e *entry) {
+	r.remove(e)
+	delete(r.byID, e.ID)
+	key := e.share()
+	r.shares[key].remove(e)
+	if len(r.shares[key].entries) == 0 {
+		delete(r.shares, key)
+	}
+	r.heard.remove(e)
+}
+
+func (r *room) isOverfull() bool { return len(r.entries) > roomCount || r.bytes > roomBytes }
+
+// trim restores the limits after put(e), and returns what it has dropped. That is only ever the oldest
+// of e's share, and may be e itself.
+func (r *room) trim(e *entry) (dropped []*entry) {
+	share := r.shares[e.share()]
+	isOver := func() bool { return len(share.entries) > PerPerson || share.bytes > personBytes || r.isOverfull() }
+	if !isOver() {
+		return nil
+	}
+	// Signatures matter only here. Checking each on arrival would triple the time of a first sync.
+	for _, other := range share.entries {
+		if !other.verified && len(other.Signer) > 0 && !ed25519.Verify(other.Signer, other.ID[:], other.Signature) {
+			dropped = append(dropped, other)
+		}
+		other.verified = true
+	}
+	for _, forged := range dropped {
+		r.drop(forged)
+	}
+	for isOver() && r.byID[e.ID] != nil {
+		oldest := share.entries[0]
+		dropped = append(dropped, oldest)
+		r.drop(oldest)
+	}
+	return dropped
+}
+
+// nextOrder returns the order of a message that is said now. It is the time of the room, which runs
+// on from its last message. So a wrong clock moves no answer before its question.
+func (r *room) nextOrder(now time.Time) int64 {
+	clock := max(0, now.UnixMilli())
+	if len(r.entries) == 0 {
+		return min(clock, maxOrder)
+	}
+	last := r.entries[len(r.entries)-1]
+	order := last.Place + min(max(1, now.UnixMilli()-last.At), maxPause.Milliseconds())
+	if clock > order && clock-order < maxCatchUp.Milliseconds() {
+		order = clock
+	}
+	return min(order, maxOrder)
+}
+
+// hasExpired reports whether an entry is old both by this chat's clock and by the time of the room.
+// So neither a wrong clock here nor a false order from a peer ends a message early.
+func (r *room) hasExpired(e *entry, now time.Time) bool {
+	if len(r.entries) == 0 {
+		return false
+	}
+	behind := r.entries[len(r.entries)-1].Place - e.Place
+	return min(behind, now.UnixMilli()-e.At) > retention.Milliseconds()
+}

@@ -1,0 +1,182 @@
+package talk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+	"unicode/utf8"
+)
+
+// Errors of sending.
+var (
+	// ErrAlone means that nobody would ever see a message: nobody else is in the room, and this chat
+	// has no history.
+	ErrAlone = errors.New("nobody else is in the room")
+	// ErrTooLong means that a text has more than MaxText bytes.
+	ErrTooLong = fmt.Errorf("a message has up to %d bytes: send a longer text as a file", MaxText)
+)
+
+// Say says something in a room. It waits only while the queue of a peer is full.
+func (s *Seat) Say(ctx context.Context, room, text string) error {
+	if err := checkText(text); err != nil {
+		return err
+	}
+	return s.say(ctx, record{Room: room, Text: text})
+}
+
+func checkText(text string) error {
+	switch {
+	case len(text) > MaxText:
+		return ErrTooLong
+	case !utf8.ValidString(text):
+		return errors.New("the text is not UTF-8")
+	}
+	return nil
+}
+
+// SayRaw is like Say for the lines of a script. What is too long for a message, or is not UTF-8, goes
+// to those who are here as plain text, and into no history. It reports whether that has happened.
+func (c *Chat) SayRaw(ctx context.Context, room, text string) (raw bool, err error) {
+	if hasRecord([]byte(text)) {
+		return false, c.host.say(ctx, record{Room: room, Text: text})
+	}
+	if len(c.node.PeersByGroup(room)) == 0 {
+		return true, ErrAlone
+	}
+	return true, c.node.Shout(ctx, room, []byte(text))
+}
+
+func (s *Seat) say(ctx context.Context, r record) error {
+	c := s.chat
+	e, err := s.compose(r)
+	if err != nil {
+		return err
+	}
+	// Other programs get the host's own files from package content.
+	if r.File == (File{}) || s.guest != "" {
+		if err := c.node.Shout(ctx, r.Room, plainText(&e.record)); err != nil {
+			return err
+		}
+	}
+	c.mu.Lock()
+	if c.room(e.Room).byID[e.ID] == nil {
+		c.keep(e)
+	}
+	c.emitMessage(Said, e)
+	c.mu.Unlock()
+	return c.pushRecord(ctx, &e.record)
+}
+
+// compose completes a record of the seat, and returns its entry.
+func (s *Seat) compose(r record) (*entry, error) {
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := s.checkSeated(); err != nil {
+		return nil, err
+	}
+	if r.To == (Address{}) {
+		if err := c.checkAudience(r.Room); err != nil {
+			return nil, err
+		}
+		r.Fleeting = c.history == Private
+	}
+	self := s.who()
+	r.From = self.Address
+	r.Name = self.Name
+	r.Host = self.Host
+	r.Time = c.now().UnixMilli()
+	r.Order = c.room(r.Room).nextOrder(c.now())
+	r.sign(c.signer)
+	e := c.newEntry(r, 0)
+	e.Direct = true
+	e.Member = self.Member
+	e.Outgoing = true
+	e.verified = true
+	return e, nil
+}
+
+// checkAudience returns an error unless somebody may see what is said in a room. The caller must hold mu.
+func (c *Chat) checkAudience(room string) error {
+	switch {
+	case !slices.Contains(c.joined, room):
+		return fmt.Errorf("this chat is not in the room %s", room)
+	case !c.hasHistory() && len(c.guests) == 0 && len(c.node.PeersByGroup(room)) == 0:
+		return ErrAlone
+	}
+	return nil
+}
+
+// pushRecord sends a record to the chats in its room.
+func (c *Chat) pushRecord(ctx context.Context, r *record) error {
+	frames := packet{Record: r}.frames()
+	var errs []error
+	for _, p := range c.node.PeersByGroup(r.Room) {
+		if !c.isChat(p.Headers) {
+			continue
+		}
+		if err := c.send(ctx, p.ID, frames); err != nil {
+			errs = append(errs, fmt.Errorf("the others have it, but not %s: %w", p.Name, err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// receiveRecord handles a record that a chat has just made. The caller must hold mu.
+func (c *Chat) receiveRecord(p *peer, r record) {
+	isOwn := r.From.Node == p.id && r.Heard == 0
+	isReport := r.Heard > 0 && c.hasHistory()
+	if r.check() != nil || !slices.Contains(c.joined, r.Room) || !isOwn && !isReport {
+		return
+	}
+	e, isNew := c.merge(p, r, 0)
+	switch {
+	case !isNew:
+	case isOwn:
+		c.emitMessage(Said, e)
+	default:
+		e.expected = time.Now()
+		c.emitRecalled(r.Room, []*entry{e})
+		c.emit(Event{Kind: Merged, Room: r.Room})
+	}
+}
+
+// merge adds a record that p has sent to its room, and reports whether seats have not seen it. The
+// entry of a record that the limits refuse is in no room. The caller must hold mu.
+func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool) {
+	isDirect := r.From.Node == p.id && r.Heard == 0
+	e = c.newEntry(r, age)
+	if known := c.room(r.Room).byID[e.ID]; known != nil {
+		if known.provisional {
+			known.provisional = false // both chats have heard it in the same millisecond
+			c.store(known)
+		}
+		if isDirect {
+			c.confirm(known, p.member)
+		}
+		return known, false
+	}
+	if isDirect {
+		e.Direct = true
+		e.Member = p.member
+	}
+	wasSeen := c.adoptTwin(e)
+	c.keep(e)
+	if wasSeen {
+		c.emit(Event{Kind: Merged, Room: r.Room})
+	}
+	return e, !wasSeen
+}
+
+// confirm notes that the author of an entry that was passed on has sent it too. The caller must hold mu.
+func (c *Chat) confirm(e *entry, member string) {
+	if e.Direct {
+		return
+	}
+	e.Direct = true
+	e.Member = member
+	c.store(e)
+	c.emitMessage(Changed, e)
+}

@@ -1,0 +1,173 @@
+package talk
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+)
+
+const (
+	// MaxGuests bounds the guests of a chat.
+	MaxGuests = 50
+	// seatTime is how long a guest who is away keeps their seat while all are taken.
+	seatTime = 24 * time.Hour
+)
+
+// ErrDismissed means that a guest has lost their seat.
+var ErrDismissed = errors.New("you are no guest of this chat any more")
+
+// A Seat is the place of one person at a chat: the host, or a guest.
+type Seat struct {
+	chat  *Chat
+	guest string // the ID of a guest
+
+	// Guarded by the chat's mu.
+	name     string
+	seen     time.Time // when a guest was here last
+	watchers []*Watcher
+}
+
+func (s *Seat) address() Address { return Address{Node: s.chat.node.ID(), Guest: s.guest} }
+
+// who returns the seat's person. The caller must hold mu.
+func (s *Seat) who() Who {
+	own, _ := s.chat.node.Identity(s.chat.node.ID())
+	w := Who{Address: s.address(), Name: s.name, Member: own.Name}
+	if s.guest != "" {
+		w.Host = s.chat.host.name
+	}
+	return w
+}
+
+// Self returns the person on the seat.
+func (s *Seat) Self() Who {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	return s.chat.marked(s.who())
+}
+
+// checkSeated returns an error if the seat can send nothing. The caller must hold mu.
+func (s *Seat) checkSeated() error {
+	if s.chat.ctx.Err() != nil {
+		return errors.New("the chat has ended")
+	}
+	if s.guest != "" && s.chat.guests[s.guest] != s {
+		return ErrDismissed
+	}
+	return nil
+}
+
+// Rename gives the person another name. Programs that are not this chat see the name of a host from
+// its next start.
+func (s *Seat) Rename(name string) error {
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := s.checkSeated(); err != nil {
+		return err
+	}
+	return s.rename(name)
+}
+
+// rename is like Rename, but the caller must hold mu.
+func (s *Seat) rename(name string) error {
+	c := s.chat
+	name, err := cleanName(name)
+	if err != nil {
+		return err
+	}
+	isNamesake := func(p Person) bool { return fold(p.Name) == fold(name) }
+	switch member := s.who().Member; {
+	case s.guest == "" && member != "":
+		return fmt.Errorf("your key proves the name %s: only the roster or keyring can change it", member)
+	case c.isReserved(name), s.guest != "" && slices.ContainsFunc(s.people(), isNamesake):
+		return fmt.Errorf("somebody else is called %s: pick another name", name)
+	}
+	s.name = name
+	c.presenceChanged()
+	return nil
+}
+
+// Admit gives a new guest a seat. id has 32 lower-case hex digits. All people see it, so it must not
+// reveal what lets the guest in.
+func (c *Chat) Admit(id, name string) (*Seat, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !isHex(id, guestDigits) || c.guests[id] != nil {
+		return nil, errors.New("the ID of the guest is invalid or in use")
+	}
+	var idlest *Seat
+	for _, s := range c.guests {
+		if len(s.watchers) == 0 && c.now().Sub(s.seen) > seatTime && (idlest == nil || s.seen.Before(idlest.seen)) {
+			idlest = s
+		}
+	}
+	isFull := len(c.guests) >= MaxGuests
+	if isFull && idlest == nil {
+		return nil, fmt.Errorf("this chat has %d guests and takes no more: ask the host to dismiss one", MaxGuests)
+	}
+	s := &Seat{chat: c, guest: id, seen: c.now()}
+	if err := s.rename(name); err != nil {
+		return nil, err
+	}
+	if isFull {
+		c.dismiss(idlest)
+	}
+	c.guests[id] = s
+	c.notice("%s has joined as your guest.", s.name)
+	return s, nil
+}
+
+// Guest returns the seat of a guest, which outlasts restarts if the chat has a folder.
+func (c *Chat) Guest(id string) (*Seat, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s, ok := c.guests[id]
+	return s, ok
+}
+
+// Dismiss takes the seat of a guest away, and reports whether there was one.
+func (c *Chat) Dismiss(id string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s, ok := c.guests[id]
+	if ok {
+		c.dismiss(s)
+	}
+	return ok
+}
+
+// dismiss is like Dismiss, but the caller must hold mu.
+func (c *Chat) dismiss(s *Seat) {
+	delete(c.guests, s.guest)
+	s.emit(Event{Kind: Dismissed})
+	for _, e := range c.room(whispers).entries {
+		if e.Incoming && e.To.Guest == s.guest && e.State == Held {
+			c.settle(e, Failed, "the guest has left")
+		}
+	}
+	c.presenceChanged()
+}
+
+// Watch returns the events of a guest from now on. The guest counts as here until stop is called.
+// Whispers that were held for the guest count as delivered: read them with Messages.
+func (s *Seat) Watch() (w *Watcher, stop func()) {
+	c := s.chat
+	w = newWatcher(true)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s.watchers = append(s.watchers, w)
+	if c.guests[s.guest] != s {
+		w.add(Event{Kind: Dismissed})
+	}
+	c.handOver(s)
+	c.presenceChanged()
+	return w, func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		s.watchers = slices.DeleteFunc(s.watchers, func(other *Watcher) bool { return other == w })
+		s.seen = c.now()
+		c.presenceChanged()
+	}
+}

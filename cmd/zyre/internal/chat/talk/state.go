@@ -1,0 +1,233 @@
+package talk
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/filelock"
+	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// stateVersion is the version of the profile and of the history file.
+const stateVersion = 1
+
+// The files in the folder of one mesh.
+const (
+	identityFile = "identity"
+	profileFile  = "profile.json"
+	historyFile  = "history.jsonl"
+)
+
+var errNewer = errors.New("a newer zyre has written it")
+
+// A state is the folder of one mesh, while this chat has its lock.
+type state struct {
+	dir  string
+	lock *os.File
+
+	saving sync.Mutex // held while files are written, and taken before the chat's mu
+
+	// Guarded by the chat's mu.
+	pending      []line // not in the history file yet
+	lines        int    // in the history file
+	rewrite      bool   // the history file has to be written anew
+	profileDirty bool
+	failing      bool // the last save has failed
+}
+
+// A profile is what a chat remembers beside its messages.
+type profile struct {
+	Version int             `json:"version"`
+	Name    string          `json:"name,omitempty"`
+	Rooms   []string        `json:"rooms"`
+	Known   []*acquaintance `json:"known,omitempty"`
+	Guests  []guestInfo     `json:"guests,omitempty"`
+	Seen    []digest        `json:"seen,omitempty"`
+}
+
+// openState reads the folder of the mesh into the chat and cfg. If it cannot, it tells the user, and the chat
+// stores nothing.
+func (c *Chat) openState(cfg *zyre.Config, opt Options) {
+	name := "open"
+	if opt.Mesh != "" || cfg.Cluster != "" {
+		name = hashOf([]string{opt.Mesh, cfg.Cluster}).String()
+	}
+	st := &state{dir: filepath.Join(opt.Dir, name)}
+	err := c.loadState(st, cfg)
+	if err == nil {
+		c.state = st
+		return
+	}
+	_ = st.close() // it has at most a lock
+	clear(c.rooms)
+	if errors.Is(err, filelock.ErrInUse) {
+		c.notice("Another chat is using %s. This one has a new ID and stores nothing; --state gives it a folder of its own.", opt.Dir)
+	} else {
+		c.notice("This chat has a new ID and stores nothing: %v. Mend that, or name another folder with --state.", err)
+	}
+}
+
+func (c *Chat) loadState(st *state, cfg *zyre.Config) (err error) {
+	if err := os.MkdirAll(st.dir, 0o700); err != nil {
+		return err
+	}
+	if st.lock, err = filelock.Beside(filepath.Join(st.dir, identityFile)); err != nil {
+		return err
+	}
+	saved, err := c.readProfile(filepath.Join(st.dir, profileFile))
+	if err != nil {
+		return err
+	}
+	if c.hasHistory() {
+		if err := c.readHistory(st); err != nil {
+			return err
+		}
+	}
+	secret, err := c.readIdentity(filepath.Join(st.dir, identityFile))
+	if err != nil {
+		return err
+	}
+	c.applyProfile(saved, cfg)
+	return c.applyIdentity(secret, cfg)
+}
+
+// readIdentity returns the secret from which the ID and the keys follow. It makes one if there is none.
+func (c *Chat) readIdentity(path string) ([]byte, error) {
+	text, err := os.ReadFile(path)
+	if err == nil {
+		if secret, err := hex.DecodeString(strings.TrimSpace(string(text))); err == nil && len(secret) == sha256.Size {
+			return secret, nil
+		}
+		c.notice("%s is damaged. You have a new ID, so whispers that wait for the old one do not arrive.", path)
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	secret := make([]byte, sha256.Size)
+	_, _ = rand.Read(secret) // never fails
+	return secret, savefile.Bytes(path, 0o600, []byte(hex.EncodeToString(secret)+"\n"))
+}
+
+// applyIdentity gives the node the ID and the key that it had before, unless the user has chosen others.
+func (c *Chat) applyIdentity(secret []byte, cfg *zyre.Config) error {
+	derive := func(purpose string) []byte {
+		sum := sha256.Sum256(append([]byte(purpose), secret...))
+		return sum[:]
+	}
+	c.signer = ed25519.NewKeyFromSeed(derive("signer"))
+	cfg.ID = cmp.Or(cfg.ID, zyre.ID(derive("node")))
+	if cfg.Security == nil || cfg.Security.Cert != nil {
+		return nil
+	}
+	security := *cfg.Security
+	cfg.Security = &security
+	var err error
+	security.Cert, err = curve.New(bytes.NewReader(derive("curve")))
+	return err
+}
+
+func (c *Chat) readProfile(path string) (profile, error) {
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return profile{}, nil
+	} else if err != nil {
+		return profile{}, err
+	}
+	var p profile
+	err = json.Unmarshal(withoutMark(text), &p)
+	if p.Version > stateVersion {
+		return profile{}, fmt.Errorf("%s: %w", path, errNewer)
+	}
+	if err != nil {
+		c.notice("%s is damaged. The chat has forgotten your name, your rooms and who is away.", path)
+		return profile{}, nil
+	}
+	return p, nil
+}
+
+func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
+	cfg.Name = cmp.Or(cfg.Name, validWord(p.Name))
+	if len(c.joined) == 0 {
+		c.joined = slices.DeleteFunc(p.Rooms, func(room string) bool { return room == "" || len(room) > maxWord })
+	}
+	for _, a := range p.Known {
+		if a != nil {
+			c.known[a.Node] = a
+			c.provesNames = c.provesNames || a.Member != ""
+		}
+	}
+	for _, g := range p.Guests {
+		if isHex(g.ID, guestDigits) {
+			c.guests[g.ID] = &Seat{chat: c, guest: g.ID, name: validWord(g.Name), seen: g.Seen}
+		}
+	}
+	c.seen = p.Seen
+}
+
+// currentProfile returns the text of the profile. The caller must hold mu.
+func (c *Chat) currentProfile() []byte {
+	p := profile{Version: stateVersion, Rooms: c.joined, Seen: c.seen}
+	if self := c.host.who(); !self.IsProved() { // the roster may give this key another name
+		p.Name = self.Name
+	}
+	for id, a := range c.known {
+		if c.peers[id] != nil {
+			a.Seen = c.now()
+		}
+		p.Known = append(p.Known, a)
+	}
+	for _, s := range c.guests {
+		if len(s.watchers) > 0 {
+			s.seen = c.now()
+		}
+		p.Guests = append(p.Guests, guestInfo{ID: s.guest, Name: s.name, Seen: s.seen})
+	}
+	return append(encode(p), '\n')
+}
+
+// profileChanged saves the profile soon. The caller must hold mu.
+func (c *Chat) profileChanged() {
+	if c.state != nil {
+		c.state.profileDirty = true
+		c.unsaved.raise()
+	}
+}
+
+// forgetAbsent forgets people who have been away for longer than a whisper waits. The caller must hold mu.
+func (c *Chat) forgetAbsent() {
+	isGone := func(seen time.Time) bool { return c.now().Sub(seen) > retention }
+	for id, a := range c.known {
+		if c.peers[id] == nil && isGone(a.Seen) {
+			delete(c.known, id)
+			c.profileChanged()
+		}
+	}
+	for _, s := range c.guests {
+		if len(s.watchers) == 0 && isGone(s.seen) {
+			c.dismiss(s)
+		}
+	}
+}
+
+// close releases the lock. st may be nil.
+func (st *state) close() error {
+	if st == nil || st.lock == nil {
+		return nil
+	}
+	return st.lock.Close()
+}

@@ -1,0 +1,182 @@
+package talk
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// maxSeen is how many whispers a chat without a history file recognizes after a restart.
+const maxSeen = 1000
+
+// Whisper says something to one person, of whom only Address and Member count. It does not wait for
+// them: events report the State of the whisper.
+func (s *Seat) Whisper(ctx context.Context, to Who, text string) error {
+	if err := checkText(text); err != nil {
+		return err
+	}
+	return s.whisper(ctx, to, record{Text: text})
+}
+
+// WhisperRaw is like Whisper for the lines of a script. What is too long for a message, or is not UTF-8,
+// goes as plain text to a person who is here. It reports whether that has happened.
+func (c *Chat) WhisperRaw(ctx context.Context, to Who, text string) (raw bool, err error) {
+	if err := checkText(text); err == nil || to.Guest != "" {
+		return false, c.host.Whisper(ctx, to, text)
+	}
+	if _, err := c.host.receiver(to); err != nil {
+		return true, err
+	}
+	return true, c.node.Whisper(ctx, to.Node, []byte(text))
+}
+
+// receiver returns the person that to means now.
+func (s *Seat) receiver(to Who) (Person, error) {
+	people := s.People()
+	i := slices.IndexFunc(people, func(p Person) bool { return p.Address == to.Address })
+	switch {
+	case i < 0:
+		return Person{}, errors.New("that person has left, and cannot come back under the same ID")
+	case to.Member != "" && people[i].Member != to.Member:
+		return Person{}, fmt.Errorf("%s has left, and another key has their ID", to.Member)
+	}
+	return people[i], nil
+}
+
+func (s *Seat) whisper(ctx context.Context, to Who, r record) error {
+	c := s.chat
+	p, err := s.receiver(to)
+	if err != nil {
+		return err
+	}
+	r.To = p.Address
+	e, err := s.compose(r)
+	if err != nil {
+		return err
+	}
+	e.Receiver = p.Who
+	switch {
+	case p.Node == c.node.ID():
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return c.deliverHere(e)
+	case !p.Plain:
+		return c.post(ctx, e, p.lasting)
+	}
+	if err := c.node.Whisper(ctx, p.Node, plainText(&e.record)); err != nil {
+		return err
+	}
+	e.State = Sent
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.addWhisper(e)
+	return nil
+}
+
+// addWhisper shows a whisper, and reports whether it is kept. The caller must hold mu.
+func (c *Chat) addWhisper(e *entry) bool {
+	kept := c.room(whispers).byID[e.ID] != nil || c.keep(e)
+	c.emitMessage(Said, e)
+	return kept
+}
+
+// deliverHere gives a whisper to a seat of this chat. The caller must hold mu.
+func (c *Chat) deliverHere(e *entry) error {
+	seat := c.host
+	if e.To.Guest != "" {
+		seat = c.guests[e.To.Guest]
+	}
+	if seat == nil {
+		return errors.New("the guest has left")
+	}
+	e.Incoming = true
+	e.Receiver = seat.who()
+	e.State = Delivered
+	if len(seat.watchers) == 0 {
+		e.State = Held
+	}
+	if !c.addWhisper(e) && e.State == Held {
+		return errors.New("the guest is away, and their host has no room for more whispers")
+	}
+	return nil
+}
+
+// acceptWhisper delivers a whisper of a peer, unless it has arrived before. The caller must hold mu.
+func (c *Chat) acceptWhisper(r record, member string, plain bool) (State, error) {
+	e := c.newEntry(r, 0)
+	if known := c.room(whispers).byID[e.ID]; known != nil {
+		return known.State, nil
+	}
+	if slices.Contains(c.seen, e.ID) {
+		return Delivered, nil
+	}
+	// A whisper that has waited shows when it was written, if its sender's clock is plausible.
+	if waited := c.now().Sub(time.UnixMilli(r.Time)); waited > 0 && waited < retention {
+		e.At = r.Time
+	}
+	e.Direct = true
+	e.Member = member
+	e.Plain = plain
+	if err := c.deliverHere(e); err != nil {
+		return Failed, err
+	}
+	if !plain && c.historyDir() == "" {
+		c.seen = append(c.seen[max(0, len(c.seen)+1-maxSeen):], e.ID)
+		c.profileChanged()
+	}
+	return e.State, nil
+}
+
+// serveWhisper takes a whisper from a letter or a call, and answers with its state.
+func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte, error) {
+	var r record
+	if len(call.Body) > maxPacket || json.Unmarshal(call.Body, &r) != nil || r.check() != nil ||
+		r.From.Node != call.Caller || r.To.Node != c.node.ID() {
+		return nil, service.Fail(400, "that is no whisper for this chat")
+	}
+	var member string
+	if proved, ok := c.node.Identity(call.Caller); ok && proved.Key == call.CallerKey {
+		member = proved.Name
+	}
+	if !c.events.awaitRoom(ctx) || c.ctx.Err() != nil {
+		return nil, service.ErrBusy
+	}
+	c.mu.Lock()
+	state, err := c.acceptWhisper(r, member, false)
+	c.mu.Unlock()
+	if err != nil {
+		return nil, service.Fail(410, err.Error())
+	}
+	_ = c.save() // save tells the user, who has the whisper on the screen
+	return []byte(state), nil
+}
+
+// handOver notes that a guest has the whispers that were held for them. The caller must hold mu.
+func (c *Chat) handOver(guest *Seat) {
+	for _, e := range c.room(whispers).entries {
+		if !e.Incoming || e.To.Guest != guest.guest || e.State != Held {
+			continue
+		}
+		c.settle(e, Delivered, "")
+		if sender := c.peers[e.From.Node]; sender != nil && sender.isChat {
+			sender.receipts = append(sender.receipts, e.ID)
+		}
+	}
+	c.untold.raise()
+}
+
+// settle changes the state of a whisper. The caller must hold mu.
+func (c *Chat) settle(e *entry, state State, reason string) {
+	if e.State == Delivered {
+		return // a receipt has overtaken the answer
+	}
+	e.State = state
+	e.Reason = cutText(reason, maxWord)
+	c.store(e)
+	c.emitMessage(Changed, e)
+}

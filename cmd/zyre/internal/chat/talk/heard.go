@@ -1,16 +1,24 @@
 package talk
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
+
+// expectTime is how long plain text may arrive after another chat has reported it.
+const expectTime = time.Minute
 
 // heardTexts indexes the plain text of other programs in a room. Several chats may have written down
 // the same shout. Their records are twins: all stay, so that histories are equal, and the first is shown.
 type heardTexts struct {
 	twins  map[digest][]*entry // by shownID, sorted
 	latest map[digest]*entry   // by textID: the one with the highest count
+	// expected has, by textID, what other chats have reported and this one has yet to hear.
+	expected map[digest][]*entry
 }
 
 func newHeardTexts() heardTexts {
-	return heardTexts{twins: map[digest][]*entry{}, latest: map[digest]*entry{}}
+	return heardTexts{twins: map[digest][]*entry{}, latest: map[digest]*entry{}, expected: map[digest][]*entry{}}
 }
 
 // textID is the same whenever one program says one text in one room.
@@ -55,7 +63,27 @@ func (h heardTexts) remove(e *entry) {
 		h.latest[e.textID()] = left[0]
 	default:
 		delete(h.latest, e.textID())
+		delete(h.expected, e.textID())
 	}
+}
+
+// expect notes that the plain text of a record is on its way here.
+func (h heardTexts) expect(e *entry) {
+	if text := e.textID(); h.latest[text] != nil && len(h.expected[text]) < PerPerson {
+		h.expected[text] = append(h.expected[text], e)
+	}
+}
+
+// arrived returns the record that has waited for a text, or nil.
+func (h heardTexts) arrived(text digest, now time.Time) *entry {
+	for i, e := range h.expected[text] {
+		if now.UnixMilli()-e.At < expectTime.Milliseconds() {
+			h.expected[text] = h.expected[text][i+1:]
+			return e
+		}
+	}
+	delete(h.expected, text)
+	return nil
 }
 
 // isShown reports whether no twin comes before e.

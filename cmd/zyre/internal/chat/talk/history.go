@@ -25,9 +25,6 @@ func (c *Chat) room(name string) *room {
 func (c *Chat) newEntry(r record, age time.Duration) *entry {
 	now := c.now()
 	e := &entry{ID: r.id(), record: r, At: now.Add(-age).UnixMilli(), Place: r.Order, Unread: true}
-	if time.UnixMilli(r.Time).Sub(now.Add(-age)).Abs() < clockTolerance {
-		e.At = r.Time
-	}
 	if r.Room == whispers {
 		e.Place = c.room(whispers).nextOrder(now)
 	}
@@ -111,10 +108,22 @@ func (s *Seat) sees(e *entry) bool {
 
 func (s *Seat) wrote(e *entry) bool { return e.Outgoing && e.From.Guest == s.guest }
 
+// shownTime returns the author's time if it is plausible, and otherwise that of this chat.
+func (e *entry) shownTime() time.Time {
+	claimed := time.UnixMilli(e.Time)
+	own := time.UnixMilli(e.At)
+	late := own.Sub(claimed)
+	mayHaveWaited := e.Room == whispers && late > 0 && late < retention
+	if late.Abs() < clockTolerance || mayHaveWaited {
+		return claimed
+	}
+	return own
+}
+
 // view returns an entry as the seat sees it. The caller must hold mu.
 func (s *Seat) view(e *entry) Message {
 	m := Message{
-		ID: e.shownID().String(), Room: e.Room, Order: e.Place, Time: time.UnixMilli(e.At),
+		ID: e.shownID().String(), Room: e.Room, Order: e.Place, Time: e.shownTime(),
 		From: s.chat.marked(Who{Address: e.From, Name: e.Name, Host: e.Host, Member: e.Member}),
 		Text: e.Text, File: e.File,
 		Own: s.wrote(e), PassedOn: !e.Direct, Plain: e.Plain || e.Heard > 0,

@@ -100,6 +100,8 @@ func (c *Chat) handle(ev *zyre.Event) {
 		return
 	case zyre.Join:
 		p.rooms[ev.Group] = true
+		p.told = p.told && !slices.Contains(c.joined, ev.Group)
+		c.untold.raise()
 		c.wantHistory(p, ev.Group)
 	case zyre.Leave:
 		delete(p.rooms, ev.Group)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -20,11 +21,13 @@ const (
 	presenceGap = 100 * time.Millisecond
 )
 
-// A presence tells other chats who is at a chat. It is sent when they meet, and after each change.
+// A presence tells other chats who is at a chat. It is sent when they meet, when the other joins a room,
+// and after each change.
 type presence struct {
-	Name   string      `json:"name"`
-	Time   int64       `json:"time"` // Unix milliseconds
-	Guests []guestInfo `json:"guests,omitempty"`
+	Name   string           `json:"name"`
+	Time   int64            `json:"time"` // Unix milliseconds
+	Guests []guestInfo      `json:"guests,omitempty"`
+	Rooms  map[string]int64 `json:"rooms,omitempty"` // their times
 }
 
 type guestInfo struct {
@@ -44,6 +47,7 @@ type peer struct {
 	command string // see commandHeader
 	rooms   map[string]bool
 	guests  []guestInfo
+	since   int64 // when it has entered, as entry.At
 
 	inCluster, isChat, isLasting, hasHistory bool
 
@@ -67,14 +71,14 @@ type acquaintance struct {
 // entered records a peer. The caller must hold mu.
 func (c *Chat) entered(ev *zyre.Event) *peer {
 	p := &peer{
-		id: ev.Peer, name: validWord(ev.Name), command: ev.Headers[commandHeader],
+		id: ev.Peer, name: validWord(ev.Name), command: ev.Headers[commandHeader], since: c.now().UnixMilli(),
 		rooms: map[string]bool{}, fetched: map[string]map[int64]digest{},
 		inCluster: ev.Headers[clusterHeader] == c.cluster, isChat: c.isChat(ev.Headers),
 	}
 	p.isLasting = p.isChat && hasWord(ev.Headers, wordLasting)
 	p.hasHistory = p.isChat && hasWord(ev.Headers, wordHistory)
 	// The ID may have passed to another key while the event waited.
-	if proved, ok := c.node.Identity(p.id); ok && proved.Key.String() == ev.Headers["X-PUBLICKEY"] {
+	if proved, ok := c.node.Identity(p.id); ok && proved.Key.String() == ev.Headers[zre.KeyHeader] {
 		p.key = proved.Key
 		p.member = proved.Name
 	}
@@ -129,6 +133,9 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 		c.noticeOnce("clock "+p.id.String(), "The clock of %s says %s, and yours %s. Times are shown by yours.",
 			p.who().Name, theirs.Format(layout), c.now().Format(layout))
 	}
+	for _, name := range c.joined {
+		c.room(name).learnTime(in.Rooms[name], c.now())
+	}
 	c.remember(p)
 	c.emit(Event{Kind: PeopleChanged})
 }
@@ -160,7 +167,12 @@ func (c *Chat) tellPresence() {
 func (c *Chat) takeUntold() map[zyre.ID][]packet {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	own := &presence{Name: c.host.name, Time: c.now().UnixMilli()}
+	own := &presence{Name: c.host.name, Time: c.now().UnixMilli(), Rooms: map[string]int64{}}
+	for _, name := range c.joined {
+		if r := c.room(name); r.hasTime() {
+			own.Rooms[name] = r.nextOrder(c.now())
+		}
+	}
 	for _, s := range c.guests {
 		own.Guests = append(own.Guests, guestInfo{ID: s.guest, Name: s.name, Here: len(s.watchers) > 0})
 	}

@@ -21,8 +21,6 @@ const (
 	scribeDelay = time.Second
 	// maxScribeRank bounds that wait, in multiples of scribeDelay.
 	maxScribeRank = 4
-	// expectTime is how long plain text may arrive after another chat has reported it.
-	expectTime = time.Minute
 )
 
 // hasRecord reports whether a chat that shouts this plain text also sends a record of it.
@@ -82,13 +80,13 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 // hear adds the plain text of a shout to its room. The caller must hold mu.
 func (c *Chat) hear(p *peer, r record) {
 	if !r.Fleeting {
+		heard := c.room(r.Room).heard
+		if e := heard.arrived(r.textID(), c.now()); e != nil {
+			c.confirm(e, p.member)
+			return
+		}
 		r.Heard = 1
-		if latest := c.room(r.Room).heard.latest[r.textID()]; latest != nil {
-			if time.Since(latest.expected) < expectTime {
-				latest.expected = time.Time{}
-				c.confirm(latest, p.member)
-				return
-			}
+		if latest := heard.latest[r.textID()]; latest != nil {
 			r.Heard = min(latest.Heard+1, maxOrder)
 		}
 	}

@@ -16,8 +16,8 @@ const (
 	MaxText = 16_000  // bytes
 	MaxFile = 4 << 30 // bytes
 
-	maxWord  = 255     // bytes of the name of a room, a node or a file
-	maxOrder = 1 << 50 // far beyond the year 9999, and exact in JavaScript
+	maxWord  = 255       // bytes of the name of a room, a node or a file
+	maxOrder = 1<<53 - 2 // exact in JavaScript; as a time, in the year 2255
 	// guestDigits is the length of a guest's ID.
 	guestDigits = 32
 	// sumDigits is the length of File.SHA256.
@@ -47,8 +47,8 @@ type record struct {
 	From  Address `json:"from"`
 	Name  string  `json:"name"`
 	Host  string  `json:"host,omitempty"`
-	Order int64   `json:"order"`
-	Time  int64   `json:"time"` // Unix milliseconds, by the author's clock
+	Order int64   `json:"order"` // the time of the room, in microseconds: see nextOrder
+	Time  int64   `json:"time"`  // Unix milliseconds, by the author's clock
 	Text  string  `json:"text,omitempty"`
 	File  File    `json:"file,omitzero"`
 	// Heard is not zero if a chat has written down the plain text of another program. It counts how

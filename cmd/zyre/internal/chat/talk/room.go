@@ -17,12 +17,6 @@ const (
 	personBytes = 16 << 20
 	roomCount   = 50_000
 	roomBytes   = 64 << 20
-
-	// maxPause bounds how far one message advances the order, so that a clock that jumps ahead does
-	// not make the others look old.
-	maxPause = 7 * 24 * time.Hour
-	// maxCatchUp is how far the order may lag behind the clock and still be taken for the same time.
-	maxCatchUp = time.Hour
 )
 
 // An entry is a record, and what this chat knows about it. It is a line of the history file.
@@ -46,7 +40,6 @@ type entry struct {
 
 	verified    bool      // the signature was checked
 	provisional bool      // this chat has heard the plain text, and no chat has written it down yet
-	expected    time.Time // when another chat has reported plain text that this one has yet to hear
 	takers      []Address // who has fetched the host's attachment in this run
 }
 
@@ -86,6 +79,7 @@ type room struct {
 	byID   map[digest]*entry
 	shares map[string]*run
 	heard  heardTexts
+	told   reading // the time of the room, as another chat has told it
 }
 
 func newRoom() *room {
@@ -141,29 +135,4 @@ func (r *room) trim(e *entry) (dropped []*entry) {
 		r.drop(oldest)
 	}
 	return dropped
-}
-
-// nextOrder returns the order of a message that is said now. It is the time of the room, which runs
-// on from its last message. So a wrong clock moves no answer before its question.
-func (r *room) nextOrder(now time.Time) int64 {
-	clock := max(0, now.UnixMilli())
-	if len(r.entries) == 0 {
-		return min(clock, maxOrder)
-	}
-	last := r.entries[len(r.entries)-1]
-	order := last.Place + min(max(1, now.UnixMilli()-last.At), maxPause.Milliseconds())
-	if clock > order && clock-order < maxCatchUp.Milliseconds() {
-		order = clock
-	}
-	return min(order, maxOrder)
-}
-
-// hasExpired reports whether an entry is old both by this chat's clock and by the time of the room.
-// So neither a wrong clock here nor a false order from a peer ends a message early.
-func (r *room) hasExpired(e *entry, now time.Time) bool {
-	if len(r.entries) == 0 {
-		return false
-	}
-	behind := r.entries[len(r.entries)-1].Place - e.Place
-	return min(behind, now.UnixMilli()-e.At) > retention.Milliseconds()
 }

@@ -137,7 +137,6 @@ func (c *Chat) receiveRecord(p *peer, r record) {
 	case isOwn:
 		c.emitMessage(Said, e)
 	default:
-		e.expected = time.Now()
 		c.emitRecalled(r.Room, []*entry{e})
 		c.emit(Event{Kind: Merged, Room: r.Room})
 	}
@@ -166,6 +165,8 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 	c.keep(e)
 	if wasSeen {
 		c.emit(Event{Kind: Merged, Room: r.Room})
+	} else if author := c.peers[r.From.Node]; r.Heard > 0 && author != nil && author.since <= e.At {
+		c.room(r.Room).heard.expect(e)
 	}
 	return e, !wasSeen
 }

@@ -24,8 +24,8 @@ const (
 	// turnTime is how long one peer may send history while others wait for their turn.
 	turnTime = 30 * time.Second
 
-	dayLength  = 24 * 60 * 60 * 1000 // in units of record.Order
-	shortID    = 8                   // bytes of an ID in fetchRequest.Have
+	dayLength  = 24 * 60 * 60 * 1_000_000 // in units of record.Order
+	shortID    = 8                        // bytes of an ID in fetchRequest.Have
 	pieceBytes = 32 << 10
 )
 
@@ -216,7 +216,7 @@ func decodeHistory(text []byte, room string) (records []aged, _ error) {
 
 // mergeAll adds fetched records to their room, and returns those that are new.
 func (c *Chat) mergeAll(w want, records []aged) (gained []*entry) {
-	const maxAge = 100 * 365 * dayLength // keeps the duration from overflowing
+	const maxAge = 100 * 365 * dayLength / 1000 // keeps the duration from overflowing
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	room := c.room(w.room)

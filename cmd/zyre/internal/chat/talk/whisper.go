@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -114,10 +113,6 @@ func (c *Chat) acceptWhisper(r record, member string, plain bool) (State, error)
 	}
 	if slices.Contains(c.seen, e.ID) {
 		return Delivered, nil
-	}
-	// A whisper that has waited shows when it was written, if its sender's clock is plausible.
-	if waited := c.now().Sub(time.UnixMilli(r.Time)); waited > 0 && waited < retention {
-		e.At = r.Time
 	}
 	e.Direct = true
 	e.Member = member

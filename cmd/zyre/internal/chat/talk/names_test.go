@@ -1,0 +1,40 @@
+package talk
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestNamesThatPeoplePick(t *testing.T) {
+	for typed, want := range map[string]string{
+		" Ann\t Lee\r\n": "Ann Lee", "Zoe\u0308": "Zoë", "نگار\u200cها": "نگار\u200cها", "<b>x</b>": "<b>x</b>",
+		"": "", "...": "", "a\x1b[2J": "", "a\u202eb": "", "a\u200b": "", "✔ann": "", "x (guest of ann)": "", "ann: hi": "",
+		"caf\xe9": "", strings.Repeat("é", MaxName+1): "",
+	} {
+		if got, err := cleanName(typed); got != want || (err == nil) != (want != "") {
+			t.Errorf("%q is %q, %v; want %q", typed, got, err, want)
+		}
+	}
+}
+
+func TestMarksOfNames(t *testing.T) {
+	guest := Address{Guest: "1"}
+	for _, tt := range []struct {
+		who          Who
+		open, proved string
+	}{
+		{Who{Name: "ann"}, "ann", "~ann"},
+		{Who{Name: "✓ann"}, "~✓ann", "~✓ann"},
+		{Who{Name: "Ann", Member: "ann"}, "✓ann", "✓ann"},
+		{Who{Name: "bob", Member: "ann"}, "bob (✓ann)", "~bob (✓ann)"},
+		{Who{Address: guest, Name: "Mia", Host: "ann"}, "Mia (guest of ann)", "~Mia (guest of ~ann)"},
+		{Who{Address: guest, Name: "Mia", Host: "✓ann"}, "Mia (guest of ~✓ann)", "~Mia (guest of ~✓ann)"},
+		{Who{Address: guest, Name: "ann", Host: "bob", Member: "ann"}, "ann (guest of ✓ann)", "~ann (guest of ✓ann)"},
+	} {
+		open := (&Chat{}).marked(tt.who).String()
+		proved := (&Chat{provesNames: true}).marked(tt.who).String()
+		if open != tt.open || proved != tt.proved {
+			t.Errorf("%+v is %q and %q", tt.who, open, proved)
+		}
+	}
+}

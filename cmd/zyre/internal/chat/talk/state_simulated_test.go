@@ -1,0 +1,135 @@
+package talk
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func (d *desk) path(name string) string { return filepath.Join(d.current().Dir(), name) }
+
+func (d *desk) readFile(name string) []byte {
+	d.t.Helper()
+	text, err := os.ReadFile(d.path(name))
+	d.must(err)
+	return text
+}
+
+// edit stops the chat, changes one of its files, and starts it again.
+func (d *desk) edit(name string, change func([]byte) []byte) {
+	d.t.Helper()
+	d.Stop()
+	d.must(os.WriteFile(d.path(name), change(d.readFile(name)), 0o600))
+	d.restart()
+}
+
+func TestDamagedState(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		ann.say("one", "two", "three")
+		bob.Stop()
+		ann.edit(historyFile, func(text []byte) []byte {
+			return slices.Concat([]byte("\ufeff"), bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n")), []byte(`{"entry":{"id`))
+		})
+		if notices := ann.shown(Notice); len(notices) > 0 {
+			t.Errorf("an editor and a crash are no damage: %q", notices)
+		}
+		ann.edit(historyFile, func(text []byte) []byte { return bytes.Replace(text, []byte(`"two"`), []byte(`"twx"`), 1) })
+		ann.want(FirstRoom, "one", "three")
+		ann.wantNotice("Damaged lines in ")
+		bob.restart()
+		ann.want(FirstRoom, "one", "two", "three")
+
+		for name, notice := range map[string]string{profileFile: "has forgotten", identityFile: "a new ID", "letters.db": "may wait only while"} {
+			ann.edit(name, func([]byte) []byte { return bytes.Repeat([]byte("garbage\n"), 999) })
+			ann.wantNotice(notice)
+		}
+		ann.whisper("bob", "still here")
+		bob.want(whispers, "still here")
+	})
+}
+
+func TestStateOfANewerVersionStays(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		path := ann.path(historyFile)
+		newer := []byte(`{"version":2}` + "\n")
+		ann.edit(historyFile, func([]byte) []byte { return newer })
+		ann.say("hello")
+		ann.wantNotice("a newer zyre has written it")
+		if text, _ := os.ReadFile(path); !bytes.Equal(text, newer) {
+			t.Errorf("the file has %q", text)
+		}
+	})
+}
+
+func TestASecondChatStoresNothing(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		first := addDesk(t, lan, "ann")
+		first.say("hello")
+		second := addDesk(t, lan, "second", func(d *desk) {
+			d.stateless = true
+			d.opt.Dir = filepath.Dir(first.current().Dir())
+		})
+		second.wantNotice("Another chat is using")
+		second.want(FirstRoom, "hello")
+		if c := second.current(); c.Dir() != "" || c.Node().ID() == first.current().Node().ID() {
+			t.Errorf("it has the folder %q and the ID %s", c.Dir(), c.Node().ID())
+		}
+	})
+}
+
+func TestTheChatOutlivesItsDisk(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		ann.say("one")
+		// Nothing can be written in the place of a folder.
+		ann.must(os.Remove(ann.path(historyFile)))
+		ann.must(os.MkdirAll(filepath.Join(ann.path(historyFile), "in the way"), 0o700))
+		ann.say("two")
+		bob.whisper("ann", "psst")
+		ann.wantNotice("Nothing can be saved")
+		bob.want(FirstRoom, "one", "two")
+		bob.Stop()
+		ann.must(os.RemoveAll(ann.path(historyFile)))
+		time.Sleep(2 * saveRetry)
+		ann.wantNotice("Everything is saved again")
+		ann.Kill()
+		ann.restart()
+		ann.want(FirstRoom, "one", "two")
+		ann.want(whispers, "psst")
+	})
+}
+
+func TestWithoutHistoryNoTextIsStored(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		ann.say("earlier")
+		before := ann.readFile(historyFile)
+		ann.opt.History = Private
+		ann.restart()
+		bob.say("later")
+		// The answer is lost, so the letter comes again after the restart.
+		lan.Cut(ann.Host, bob.Host)
+		bob.whisper("ann", "psst")
+		ann.Kill()
+		lan.Heal()
+		ann.restart()
+		time.Sleep(time.Minute)
+		wantStates(t, bob.seat(), Delivered)
+		if shown := ann.shown(Said); !slices.Equal(shown, []string{"earlier", "later", "psst"}) {
+			t.Errorf("ann was shown %q", shown)
+		}
+		if !bytes.Equal(ann.readFile(historyFile), before) || bytes.Contains(ann.readFile(profileFile), []byte("psst")) {
+			t.Error("a text was stored, or the history has changed")
+		}
+	})
+}

@@ -1,0 +1,90 @@
+package web
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+)
+
+// pagePolicy lets the page use its own script, style, pictures and server, and nothing else. The
+// WebSocket is named because some browsers do not count it as 'self'.
+const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'%s; " +
+	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+// guard sets the headers of all answers, and passes on only requests that are for this server, come
+// from its own page, and have the token or a pass.
+func (s *Server) guard(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !s.begin() {
+			http.Error(w, "The chat has ended.", http.StatusServiceUnavailable)
+			return
+		}
+		defer s.running.Done()
+		h := w.Header()
+		h.Set("Content-Security-Policy", fmt.Sprintf(pagePolicy, s.socketSource(r.Host)))
+		h.Set("X-Content-Type-Options", "nosniff")
+		h.Set("X-Frame-Options", "DENY")
+		h.Set("Referrer-Policy", "no-referrer")
+		h.Set("Cross-Origin-Resource-Policy", "same-origin")
+		h.Set("Cache-Control", "no-store")
+		switch {
+		case !s.isOwnHost(r.Host):
+			http.Error(w, fmt.Sprintf("This chat is not served as %.80q. Open it by its address, or ask the host to allow the name with --web-host.", r.Host),
+				http.StatusForbidden)
+		case !hasOwnOrigin(r):
+			http.Error(w, "This chat takes requests only from its own page.", http.StatusForbidden)
+		case s.admit(w, r):
+			next.ServeHTTP(patientWriter{w}, r)
+		case r.URL.Query().Has(tokenParameter):
+			refuseVisit(w, r, "This link is outdated or incomplete. Ask the host of the chat for the current link or QR code.")
+		default:
+			refuseVisit(w, r, "This chat needs an invitation. Ask its host for the current link or QR code.")
+		}
+	})
+}
+
+// socketSource returns the WebSocket of the page as a further source of a policy, or "" if a policy
+// cannot name that host.
+func (s *Server) socketSource(host string) string {
+	switch {
+	case !dnsName.MatchString(strings.Replace(host, ":", ".", 1)) || strings.Contains(host, "_"):
+		return ""
+	case s.cert != nil:
+		return " wss://" + host
+	}
+	return " ws://" + host
+}
+
+// hasOwnOrigin reports whether a request names this server as its origin. Only a plain GET may name none.
+func hasOwnOrigin(r *http.Request) bool {
+	origin := r.Header.Get("Origin")
+	if origin == "" {
+		onlyReads := r.Method == http.MethodGet || r.Method == http.MethodHead
+		return onlyReads && r.Header.Get("Upgrade") == ""
+	}
+	u, err := url.Parse(origin)
+	return err == nil && strings.EqualFold(u.Host, r.Host)
+}
+
+// refusalPage makes a sentence readable on a phone, which shows plain text very small.
+const refusalPage = `<!doctype html>
+<html lang="en">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>zyre chat</title>
+<h1>zyre chat</h1>
+<p>%s</p>
+</html>
+`
+
+// refuseVisit answers a request without an invitation. The reason must be free of markup.
+func refuseVisit(w http.ResponseWriter, r *http.Request, reason string) {
+	if !strings.Contains(r.Header.Get("Accept"), "text/html") {
+		http.Error(w, reason, http.StatusForbidden)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(http.StatusForbidden)
+	fmt.Fprintf(w, refusalPage, reason)
+}

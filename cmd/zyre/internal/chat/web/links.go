@@ -1,0 +1,174 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"net/netip"
+	"net/url"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// listenAddress returns Options.Address as HOST:PORT.
+func listenAddress(address string) (string, error) {
+	full := address
+	if !strings.Contains(address, ":") {
+		full = ":" + address
+	}
+	_, port, splitErr := net.SplitHostPort(full)
+	_, portErr := strconv.ParseUint(port, 10, 16)
+	if splitErr != nil || portErr != nil {
+		return "", fmt.Errorf("--web %q: want a port up to 65535 or an address with one, such as :8080 or 192.168.1.20:8080", address)
+	}
+	return full, nil
+}
+
+// hostName returns a host without port, brackets and final dot, in lower case.
+func hostName(host string) string {
+	if name, _, err := net.SplitHostPort(host); err == nil {
+		host = name
+	}
+	return strings.ToLower(strings.TrimSuffix(strings.Trim(host, "[]"), "."))
+}
+
+var dnsName = regexp.MustCompile(`^[a-z0-9_-]+(\.[a-z0-9_-]+)*$`)
+
+// ownNames returns the names of this computer that the system and the options give.
+func ownNames(opt Options) ([]string, error) {
+	names := []string{"localhost"}
+	for _, host := range opt.Hosts {
+		name := hostName(host)
+		if strings.Contains(host, "/") || !dnsName.MatchString(name) && !isAddress(name) {
+			return nil, fmt.Errorf("--web-host %q: want a name such as chat.example.org", host)
+		}
+		names = append(names, name)
+	}
+	if name, err := os.Hostname(); err == nil {
+		short, _, _ := strings.Cut(hostName(name), ".")
+		names = append(names, hostName(name), short, short+".local")
+	}
+	return names, nil
+}
+
+func isAddress(host string) bool {
+	_, err := netip.ParseAddr(host)
+	return err == nil
+}
+
+func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
+
+// isOwnHost reports whether the Host of a request means this server. A site on the internet can point
+// its own name here, but it cannot make a browser take an address for that site.
+func (s *Server) isOwnHost(host string) bool {
+	name := hostName(host)
+	return isAddress(name) || slices.Contains(s.names, name) || s.isCertified(name) || slices.Contains(s.linkHosts(), name)
+}
+
+func (s *Server) isCertified(host string) bool {
+	return s.cert != nil && s.cert.VerifyHostname(host) == nil
+}
+
+// URLs returns the links that admit guests, at least one. The first is the best for a phone. They
+// change with the addresses of this computer.
+func (s *Server) URLs() []string {
+	link := url.URL{Scheme: "http", Path: "/", RawQuery: tokenParameter + "=" + s.currentToken()}
+	if s.cert != nil {
+		link.Scheme = "https"
+	}
+	var links []string
+	for _, host := range s.linkHosts() {
+		link.Host = net.JoinHostPort(host, strconv.Itoa(s.address.Port))
+		if !slices.Contains(links, link.String()) {
+			links = append(links, link.String())
+		}
+	}
+	return links
+}
+
+// linkHosts returns the hosts of the links, best first.
+func (s *Server) linkHosts() []string {
+	var hosts []string
+	if typed, _, _ := net.SplitHostPort(s.opt.Address); typed != "" && !isAddress(typed) {
+		hosts = append(hosts, hostName(typed))
+	}
+	if s.address.IP.IsUnspecified() {
+		hosts = append(hosts, s.reachableHosts()...)
+	} else {
+		hosts = append(hosts, s.address.IP.String())
+	}
+	if s.address.IP.IsLoopback() {
+		return hosts
+	}
+	for _, name := range s.opt.Hosts {
+		hosts = append(hosts, hostName(name))
+	}
+	if s.cert != nil {
+		hosts = append(hosts, slices.DeleteFunc(slices.Clone(s.cert.DNSNames), func(name string) bool { return !dnsName.MatchString(name) })...)
+	}
+	slices.SortStableFunc(hosts, func(a, b string) int { return cmp.Compare(s.rank(a), s.rank(b)) })
+	return hosts
+}
+
+// rank is lower for the better host of a link.
+func (s *Server) rank(host string) int {
+	switch {
+	case isLoopback(host):
+		return 3
+	case s.isCertified(host):
+		return 0
+	case strings.Contains(host, ":"):
+		return 2 // an IPv6 address is long, and often temporary
+	}
+	return 1
+}
+
+// reachableHosts returns the addresses of the node that a browser on another computer can use. If it
+// has none, it returns those of this computer, or loopback.
+func (s *Server) reachableHosts() []string {
+	var hosts []string
+	add := func(host string) {
+		needsZone := strings.HasPrefix(host, "fe80:") // browsers take no zone
+		if host != "" && !isLoopback(host) && !needsZone {
+			hosts = append(hosts, host)
+		}
+	}
+	for _, endpoint := range s.chat.Node().Endpoints() {
+		add(hostName(strings.TrimPrefix(endpoint, "tcp://")))
+	}
+	if len(hosts) > 0 {
+		return hosts
+	}
+	addresses, _ := net.InterfaceAddrs() // Warnings reports that there are none
+	for _, address := range addresses {
+		if network, ok := address.(*net.IPNet); ok {
+			add(network.IP.String())
+		}
+	}
+	if len(hosts) == 0 {
+		return []string{"127.0.0.1"}
+	}
+	return hosts
+}
+
+// Warnings returns what the host should know about the link, in whole sentences.
+func (s *Server) Warnings() []string {
+	var warnings []string
+	best := s.linkHosts()[0]
+	switch {
+	case s.address.IP.IsLoopback():
+		warnings = append(warnings, fmt.Sprintf("Only this computer can open the link. For phones, use --web :%d.", s.address.Port))
+	case isLoopback(best):
+		warnings = append(warnings, "This computer has no network address, so no phone can open the link.")
+	}
+	switch {
+	case s.cert == nil:
+		warnings = append(warnings, "Plain HTTP can be read by others on this network. For HTTPS, use --web-cert and --web-key.")
+	case !s.isCertified(best):
+		warnings = append(warnings, fmt.Sprintf("The certificate is not for %s, so browsers will warn of the link.", best))
+	}
+	return warnings
+}

@@ -1,0 +1,136 @@
+package web
+
+import (
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/savefile"
+)
+
+const (
+	tokenParameter = "token"
+	tokenFile      = "web-token"
+	// cookieAge is how long a browser keeps its secret after it has last loaded the page, in seconds.
+	cookieAge = 90 * 24 * 60 * 60
+)
+
+// randomText matches the results of rand.Text, which have at least 128 random bits.
+var randomText = regexp.MustCompile(`^[A-Z2-7]{26,64}$`)
+
+// loadToken takes the token of the last run, or makes one. Trouble with its file is only a notice.
+func (s *Server) loadToken() {
+	if dir := s.chat.Dir(); dir != "" {
+		stored, err := os.ReadFile(filepath.Join(dir, tokenFile))
+		s.token = strings.TrimSpace(string(stored))
+		if err == nil && randomText.MatchString(s.token) {
+			return
+		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			s.notice("The stored link for guests cannot be read, so there is a new one.")
+		}
+	}
+	if err := s.RenewLink(); err != nil {
+		s.notice("%s", sentence(err))
+	}
+}
+
+// RenewLink replaces the link, so that the old one admits nobody new. Guests keep their seats. After
+// an error the link is new too, but only until the chat ends.
+func (s *Server) RenewLink() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.token = rand.Text()
+	if s.chat.Dir() == "" {
+		return nil
+	}
+	path := filepath.Join(s.chat.Dir(), tokenFile)
+	os.Remove(path) // so that the old link stays invalid on a full disk
+	if err := savefile.Bytes(path, 0o600, []byte(s.token+"\n")); err != nil {
+		return fmt.Errorf("the link for guests lasts only until this chat ends: %w", err)
+	}
+	return nil
+}
+
+func (s *Server) currentToken() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.token
+}
+
+// A pass is the cookie of one browser.
+type pass struct {
+	secret string
+	stamp  string // shows which token the browser has brought, without revealing it
+}
+
+func stamped(secret, token string) pass {
+	mac := hmac.New(sha256.New, []byte(token))
+	mac.Write([]byte(secret))
+	return pass{secret: secret, stamp: hex.EncodeToString(mac.Sum(nil)[:16])}
+}
+
+// guestID returns the public ID of the browser's guest.
+func (p pass) guestID() string {
+	sum := sha256.Sum256([]byte(p.secret))
+	return hex.EncodeToString(sum[:16])
+}
+
+// isInvited reports whether the browser has opened the current link.
+func (s *Server) isInvited(p pass) bool {
+	return hmac.Equal([]byte(p.stamp), []byte(stamped(p.secret, s.currentToken()).stamp))
+}
+
+// isKnown reports whether the browser has a seat or may ask for one.
+func (s *Server) isKnown(p pass) bool {
+	_, isSeated := s.chat.Guest(p.guestID())
+	return isSeated || s.isInvited(p)
+}
+
+// cookieName differs between chats, because a browser sends its cookies to all ports of a computer.
+func (s *Server) cookieName() string { return "zyre-chat-" + s.chat.Node().ID().String()[:12] }
+
+// passOf returns the pass of a request, which may be empty or made up.
+func (s *Server) passOf(r *http.Request) pass {
+	cookie, err := r.Cookie(s.cookieName())
+	if err != nil {
+		return pass{}
+	}
+	secret, stamp, _ := strings.Cut(cookie.Value, ".")
+	return pass{secret: secret, stamp: stamp}
+}
+
+// admit reports whether a request has the token or a valid pass. With the page itself, it issues a pass
+// or prolongs it.
+func (s *Server) admit(w http.ResponseWriter, r *http.Request) bool {
+	p := s.passOf(r)
+	isKnown := s.isKnown(p)
+	if r.URL.Path != "/" {
+		return isKnown
+	}
+	token := s.currentToken()
+	hasToken := hmac.Equal([]byte(r.URL.Query().Get(tokenParameter)), []byte(token))
+	switch {
+	case hasToken && isKnown:
+		p = stamped(p.secret, token)
+	case hasToken:
+		p = stamped(rand.Text(), token)
+	case !isKnown:
+		return false
+	}
+	http.SetCookie(w, &http.Cookie{
+		Name: s.cookieName(), Value: p.secret + "." + p.stamp, Path: "/", MaxAge: cookieAge,
+		HttpOnly: true, Secure: s.cert != nil,
+		SameSite: http.SameSiteLaxMode, // a link that another app opens must find the seat again
+	})
+	return true
+}

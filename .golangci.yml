@@ -39,6 +39,20 @@ linters:
             - github.com/zyremesh/go-zyre/filemq/engine$
             - github.com/zyremesh/go-zyre/beacon$
             - github.com/zyremesh/go-zyre/link$
+        # The chat shows that the public packages are enough. The two others only write files.
+        chat:
+          files: ["**/chat/talk/*.go", "!$test"]
+          list-mode: strict
+          allow:
+            - $gostd
+            - golang.org/x/text
+            - github.com/zyremesh/go-zyre/zre$
+            - github.com/zyremesh/go-zyre/curve$
+            - github.com/zyremesh/go-zyre/zyre$
+            - github.com/zyremesh/go-zyre/service$
+            - github.com/zyremesh/go-zyre/letters$
+            - github.com/zyremesh/go-zyre/internal/filelock$
+            - github.com/zyremesh/go-zyre/internal/savefile$
         # Each of these modules may be used in one place only, so that other programs don't include it.
         programs:
           files: ["!**/cmd/**", "!$test"]

@@ -31,6 +31,12 @@ func TestAKeyringProvesNames(t *testing.T) {
 		if who, ok := ann.Identity(ID{1}); ok {
 			t.Errorf("an unknown ID is %+v", who)
 		}
+		if owners, reserved := ann.Owners("BOB\u200b"); !reserved || len(owners) != 1 || owners[0].Key != bob.PublicKey() {
+			t.Errorf("bob's name belongs to %+v, %v", owners, reserved)
+		}
+		if owners, reserved := ann.Owners("dave"); reserved || owners != nil {
+			t.Errorf("a free name belongs to %+v, %v", owners, reserved)
+		}
 	})
 }
 

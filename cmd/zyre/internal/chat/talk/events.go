@@ -25,8 +25,8 @@ const (
 
 	// Only the host gets these.
 	Recalled // Messages of Room, oldest first, are from before: stored here, or fetched from others.
-	Notice   // Text is for the user, in whole sentences. It may contain text of peers.
-	Taken    // Who has fetched the attachment of the host's Message.
+	Notice   // Text tells the user something, in whole sentences. It may contain text of peers.
+	Taken    // The person in Who has fetched the attachment of the host's Message.
 	OfNode   // Node is an event of the node about Who. If it has plain text, Said follows.
 )
 

@@ -29,7 +29,7 @@ func (a Address) ID() string {
 	return a.Node.String()
 }
 
-// Who names a person.
+// A Who names a person.
 type Who struct {
 	Address
 	Name string `json:"name"`           // a claim

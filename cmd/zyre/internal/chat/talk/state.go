@@ -46,7 +46,7 @@ type state struct {
 	// Guarded by the chat's mu.
 	pending      []line // not in the history file yet
 	lines        int    // in the history file
-	rewrite      bool   // the history file has to be written anew
+	rewrite      bool   // the history file has to be replaced
 	profileDirty bool
 	failing      bool // the last save has failed
 }

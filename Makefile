@@ -45,10 +45,11 @@ bench-files: ## processor time of publish, receive and track for 1 000 and 10 00
 bench-wifi: ## messages, calls and files on emulated WiFi, or only ROWS (six minutes; root, Linux)
 	go run ./tester/internal/cmd/benchwifi $(ROWS)
 
-page: ## rebuild the live page of zyre log collect (npm)
+page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 	cd zrelog/page/web && npm ci --no-progress --loglevel=error && npm run --silent build
+	cd zrelog/page/web && npm run --silent lint-chat -- --write && npm run --silent build-chat
 
-page-test: ## test the live page in Chromium (Debian package, npm)
+page-test: ## test both pages in Chromium (Debian packages, npm)
 	interop/page/run.sh
 
 releases: ## test in one mesh with the program of each release

@@ -41,6 +41,7 @@ func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, g *guest) e
 		}
 		body := patientReader{body: r.Body, control: http.NewResponseController(w)}
 		if err := g.attach(s.ctx, conversation(query.Get("conversation")), baseName(query.Get("name")), body); err != nil {
+			_, _ = io.Copy(io.Discard, body) // a browser reads no answer before it has sent all
 			return err
 		}
 		w.WriteHeader(http.StatusOK)

@@ -90,6 +90,7 @@ func (s *Server) serveJoin(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, err)
 		return
 	}
+	s.setPass(w, pass{secret: s.passOf(r).secret}) // without the stamp, a dismissed guest needs the link again
 	s.serveSeat(w, r)
 }
 

@@ -90,12 +90,6 @@ func (s *Server) isInvited(p pass) bool {
 	return hmac.Equal([]byte(p.stamp), []byte(stamped(p.secret, s.currentToken()).stamp))
 }
 
-// isKnown reports whether the browser has a seat or may ask for one.
-func (s *Server) isKnown(p pass) bool {
-	_, isSeated := s.chat.Guest(p.guestID())
-	return isSeated || s.isInvited(p)
-}
-
 // cookieName differs between chats, because a browser sends its cookies to all ports of a computer.
 func (s *Server) cookieName() string { return "zyre-chat-" + s.chat.Node().ID().String()[:12] }
 
@@ -109,28 +103,30 @@ func (s *Server) passOf(r *http.Request) pass {
 	return pass{secret: secret, stamp: stamp}
 }
 
-// admit reports whether a request has the token or a valid pass. With the page itself, it issues a pass
-// or prolongs it.
+// admit reports whether a request has the token, or the pass of a browser that has a seat or may ask for
+// one. With the page itself, it issues a pass or prolongs it.
 func (s *Server) admit(w http.ResponseWriter, r *http.Request) bool {
 	p := s.passOf(r)
-	isKnown := s.isKnown(p)
+	_, isSeated := s.chat.Guest(p.guestID())
+	isKnown := isSeated || s.isInvited(p)
 	if r.URL.Path != "/" {
 		return isKnown
 	}
-	token := s.currentToken()
-	hasToken := hmac.Equal([]byte(r.URL.Query().Get(tokenParameter)), []byte(token))
-	switch {
-	case hasToken && isKnown:
-		p = stamped(p.secret, token)
-	case hasToken:
+	if !isKnown {
+		token := s.currentToken()
+		if !hmac.Equal([]byte(r.URL.Query().Get(tokenParameter)), []byte(token)) {
+			return false
+		}
 		p = stamped(rand.Text(), token)
-	case !isKnown:
-		return false
 	}
+	s.setPass(w, p)
+	return true
+}
+
+func (s *Server) setPass(w http.ResponseWriter, p pass) {
 	http.SetCookie(w, &http.Cookie{
 		Name: s.cookieName(), Value: p.secret + "." + p.stamp, Path: "/", MaxAge: cookieAge,
 		HttpOnly: true, Secure: s.cert != nil,
 		SameSite: http.SameSiteLaxMode, // a link that another app opens must find the seat again
 	})
-	return true
 }

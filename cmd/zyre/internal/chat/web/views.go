@@ -36,7 +36,16 @@ func viewWho(who talk.Who) whoView {
 
 type personView struct {
 	whoView
-	Here bool `json:"here"`
+	Here  bool           `json:"here"`
+	Rooms []conversation `json:"rooms,omitempty"`
+}
+
+func viewPerson(p talk.Person) personView {
+	v := personView{whoView: viewWho(p.Who), Here: p.Here}
+	for _, room := range p.Rooms {
+		v.Rooms = append(v.Rooms, inRoom(room))
+	}
+	return v
 }
 
 type roomView struct {
@@ -67,7 +76,7 @@ func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 	}
 	for _, p := range seat.People() {
 		if p.Command == "" {
-			v.People = append(v.People, personView{whoView: viewWho(p.Who), Here: p.Here})
+			v.People = append(v.People, viewPerson(p))
 		}
 	}
 	return v

@@ -1,0 +1,58 @@
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { getSeat, reasonOf, type Seat } from "./api";
+import { Chat } from "./chat";
+import { Card, Ended, Join } from "./entrance";
+import { Frame } from "./frame";
+import { count } from "./words";
+
+export function App() {
+  const [seat, setSeat] = useState<Seat>();
+  const [failure, setFailure] = useState("");
+  useEffect(() => {
+    getSeat().then(setSeat, (error) => setFailure(reasonOf(error)));
+  }, []);
+  if (failure) {
+    return (
+      <Card title="The chat cannot be opened">
+        <p>{failure}</p>
+        <button type="button" class="button solid" onClick={() => location.reload()}>
+          Try again
+        </button>
+      </Card>
+    );
+  }
+  if (!seat) {
+    return null;
+  }
+  return seat.seated ? <Seated guest={seat.guest} /> : <Join host={seat.host} onJoin={setSeat} />;
+}
+
+function Seated({ guest }: { guest: string }) {
+  const chat = useMemo(() => new Chat(guest), [guest]);
+  const [, setVersion] = useState(0);
+  useLayoutEffect(() => {
+    chat.onChange = () => setVersion((version) => version + 1);
+    // The token stays in the address until now, because some scanners hand the address to another browser.
+    history.replaceState(null, "", location.pathname);
+    document.addEventListener("visibilitychange", chat.onChange);
+    return () => document.removeEventListener("visibilitychange", chat.onChange);
+  }, [chat]);
+  useLayoutEffect(() => {
+    const unread = chat.ending ? 0 : chat.allUnread;
+    document.title = unread > 0 ? `(${count(unread)}) zyre chat` : "zyre chat";
+  });
+  if (chat.ending) {
+    return <Ended ending={chat.ending} unsent={chat.outbox.items} />;
+  }
+  if (chat.presence) {
+    return <Frame chat={chat} presence={chat.presence} />;
+  }
+  if (chat.outage === undefined) {
+    return null;
+  }
+  return (
+    <Card title="Connecting…">
+      <p role="status">{chat.outage || "The chat does not answer. This page keeps trying."}</p>
+    </Card>
+  );
+}

@@ -1,0 +1,216 @@
+import type { Frame, Message, Person, Presence, Summary } from "./api";
+import { Connection, type Ending } from "./connection";
+import { Memory } from "./memory";
+import { Outbox } from "./outbox";
+import { pause } from "./time";
+import { Timeline } from "./timeline";
+import { size } from "./words";
+
+/** refreshTime is the least time between two refreshes, in milliseconds. */
+const refreshTime = 300;
+
+/** A Chat is all that the page knows of a guest's seat. It calls onChange when the page should be drawn again. */
+export class Chat {
+  onChange = () => {};
+  presence?: Presence;
+  summaries: Record<string, Summary> = {};
+  timeline?: Timeline;
+  /** outage is set while there is no connection. It has the server's reason, or is empty. */
+  outage?: string;
+  ending?: Ending;
+  readonly memory: Memory;
+  readonly connection: Connection;
+  readonly outbox: Outbox;
+  /** read has the order up to which the guest has read each conversation. */
+  private read: Record<string, number>;
+  private hasBeenAway = true;
+  private needsRefresh = false;
+  private isRefreshing = false;
+
+  constructor(guest: string) {
+    this.memory = new Memory(guest);
+    this.read = this.memory.get("read") ?? {};
+    this.connection = new Connection({
+      onFrame: (frame) => this.receive(frame),
+      onOpen: () => {
+        this.outage = undefined;
+        this.hasBeenAway = true;
+        this.outbox.flush();
+      },
+      onLost: (reason) => {
+        this.outage = reason;
+        this.onChange();
+      },
+      onEnd: (ending) => {
+        this.ending = ending;
+        this.onChange();
+      },
+    });
+    this.outbox = new Outbox(this.connection, this.memory, () => this.onChange());
+    this.connection.connect();
+  }
+
+  /** people returns everybody else, and those who have left only whispers behind. */
+  get people(): Person[] {
+    const known = this.presence?.people ?? [];
+    const partners = Object.values(this.summaries).flatMap((summary) => summary.with ?? []);
+    const gone = partners.filter((who) => !known.some((p) => p.conversation === who.conversation));
+    return [...known, ...gone.map((who) => ({ ...who, here: false }))];
+  }
+
+  unread(conversation: string): number {
+    return this.summaries[conversation]?.unread ?? 0;
+  }
+
+  get allUnread(): number {
+    return Object.values(this.summaries).reduce((sum, summary) => sum + summary.unread, 0);
+  }
+
+  /** open shows a conversation: at a message that was found, at its first unread, or at its end. */
+  open(conversation: string, found?: Message) {
+    if (conversation === this.timeline?.conversation && !found) {
+      return;
+    }
+    this.timeline = new Timeline(conversation, this.connection, () => this.onChange());
+    this.timeline.found = found;
+    this.memory.set("open", conversation);
+    this.refresh();
+    this.onChange();
+  }
+
+  say(text: string) {
+    this.send({ text });
+  }
+
+  attach(files: Iterable<File>) {
+    const limit = this.presence?.maxFile ?? 0;
+    for (const file of files) {
+      const failure = file.size > limit ? `A guest can send files of up to ${size(limit)}.` : undefined;
+      this.send({ text: "", file, failure });
+    }
+  }
+
+  /** markRead notes that the guest has seen the end of the open conversation, if that is so. */
+  markRead() {
+    const { timeline } = this;
+    const summary = timeline && this.summaries[timeline.conversation];
+    if (!summary || document.hidden || !timeline.isFollowing || timeline.isStale || timeline.hasNewer) {
+      return;
+    }
+    if (summary.unread > 0 || this.read[timeline.conversation] !== summary.last) {
+      summary.unread = 0;
+      this.read[timeline.conversation] = summary.last;
+      this.memory.set("read", this.read);
+      this.onChange();
+    }
+  }
+
+  private send(content: { text: string; file?: File; failure?: string }) {
+    if (this.timeline) {
+      this.timeline.unreadAfter = undefined;
+      this.timeline.follow();
+      this.outbox.add({ ...content, conversation: this.timeline.conversation });
+    }
+  }
+
+  private receive({ presence, stale, messages = [] }: Frame) {
+    if (presence) {
+      this.setPresence(presence);
+    }
+    if (stale) {
+      this.refresh();
+    }
+    for (const message of messages) {
+      this.count(message);
+    }
+    this.timeline?.add(messages.filter((m) => m.conversation === this.timeline?.conversation));
+    this.onChange();
+  }
+
+  private setPresence(presence: Presence) {
+    const rooms = presence.rooms.map((room) => room.conversation);
+    const hadSameRooms = String(this.presence?.rooms.map((room) => room.conversation)) === String(rooms);
+    const wanted = this.timeline?.conversation ?? this.memory.get<string>("open");
+    const isPossible = wanted !== undefined && (wanted.startsWith("@") || rooms.includes(wanted));
+    const conversation = isPossible ? wanted : rooms[0];
+    this.presence = presence;
+    if (conversation === undefined) {
+      this.timeline = undefined;
+    } else {
+      this.open(conversation);
+    }
+    if (!hadSameRooms) {
+      this.refresh();
+    }
+  }
+
+  private count(message: Message) {
+    const { conversation, order, own } = message;
+    const summary = this.summaries[conversation] ?? { last: 0, unread: 0 };
+    if (order <= summary.last) {
+      return;
+    }
+    const isFirstUnread = !own && summary.unread === 0;
+    if (isFirstUnread && document.hidden && this.timeline?.conversation === conversation) {
+      this.timeline.unreadAfter = summary.last;
+    }
+    this.summaries[conversation] = {
+      last: order,
+      unread: summary.unread + (own ? 0 : 1),
+      with: message.to && (own ? message.to : message.from),
+    };
+  }
+
+  /** refresh reads the counts and the open conversation again. Calls that come meanwhile cause one more round. */
+  private async refresh() {
+    this.needsRefresh = true;
+    if (this.timeline) {
+      this.timeline.isStale = true;
+    }
+    if (this.isRefreshing) {
+      return;
+    }
+    this.isRefreshing = true;
+    while (this.needsRefresh && this.connection.isOpen) {
+      try {
+        await this.summarize();
+        this.needsRefresh = false;
+        await this.reload();
+      } catch {
+        this.needsRefresh = true;
+      }
+      if (this.needsRefresh) {
+        await pause(refreshTime);
+      }
+    }
+    this.isRefreshing = false;
+  }
+
+  private async summarize() {
+    const reply = await this.connection.ask({ do: "summarize", read: this.read });
+    this.summaries = reply.summaries ?? {};
+    for (const { conversation } of this.presence?.rooms ?? []) {
+      this.read[conversation] ??= this.summaries[conversation]?.last ?? 0;
+    }
+    this.memory.set("read", this.read);
+    this.onChange();
+  }
+
+  private async reload() {
+    const { timeline } = this;
+    if (!timeline) {
+      return;
+    }
+    const isArriving = this.hasBeenAway || !timeline.isLoaded;
+    if (timeline.found && !timeline.isLoaded) {
+      await timeline.showMessage(timeline.found);
+    } else if (!timeline.isFollowing) {
+      await timeline.showVisible();
+    } else if (isArriving && this.unread(timeline.conversation) > 0) {
+      await timeline.showUnread(this.read[timeline.conversation] ?? 0);
+    } else {
+      await timeline.showEnd();
+    }
+    this.hasBeenAway = false;
+  }
+}

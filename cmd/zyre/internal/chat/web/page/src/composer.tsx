@@ -1,0 +1,147 @@
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Presence } from "./api";
+import type { Chat } from "./chat";
+import { Dialog } from "./dialog";
+import { Icon, IconButton } from "./icon";
+import { escaped, size } from "./words";
+
+const bytesOf = (text: string) => new TextEncoder().encode(text).length;
+
+/** useDraft is like useState for the text of a conversation, which outlasts the page unless it is too long. */
+function useDraft({ chat, presence, conversation }: Props) {
+  const name = `draft/${conversation}`;
+  const [text, setText] = useState(() => chat.memory.get<string>(name) ?? "");
+  const change = (next: string) => {
+    setText(next);
+    chat.memory.set(name, next !== "" && next.length <= presence.maxText ? next : undefined);
+  };
+  return [text, change] as const;
+}
+
+type Props = { chat: Chat; presence: Presence; conversation: string };
+
+export function Composer(props: Props) {
+  const { chat, presence, conversation } = props;
+  const [text, setText] = useDraft(props);
+  const [pasted, setPasted] = useState<File[]>([]);
+  const area = useRef<HTMLTextAreaElement>(null);
+  const isTooLong = bytesOf(text) > presence.maxText;
+  const canSend = text.trim() !== "" && !isTooLong;
+  const isWhisper = conversation.startsWith("@");
+  useLayoutEffect(() => {
+    if (matchMedia("(pointer: fine)").matches) {
+      area.current?.focus(); // on a phone, this would open the keyboard
+    }
+  }, []);
+  useLayoutEffect(() => fitHeight(area.current, text), [text]);
+  const send = (event: Event) => {
+    event.preventDefault();
+    if (canSend) {
+      chat.say(text.trimEnd());
+      setText("");
+    }
+  };
+  const onPaste = ({ clipboardData }: ClipboardEvent) => {
+    // A spreadsheet copies its cells both as text and as a picture.
+    if (clipboardData && !clipboardData.types.includes("text/plain")) {
+      setPasted([...clipboardData.files]);
+    }
+  };
+  return (
+    <div class="composer">
+      {isTooLong && <TooLong {...props} text={text} onDone={() => setText("")} />}
+      <form onSubmit={send}>
+        <FilePicker chat={chat} />
+        <textarea
+          ref={area}
+          rows={1}
+          dir="auto"
+          enterkeyhint="send"
+          aria-label="Message"
+          placeholder={isWhisper ? "Whisper a message" : "Write a message"}
+          value={text}
+          onInput={(event) => setText(event.currentTarget.value)}
+          onKeyDown={(event) => event.key === "Enter" && !event.shiftKey && !event.isComposing && send(event)}
+          onPaste={onPaste}
+        />
+        <button
+          type="submit"
+          class="round solid"
+          aria-label="Send"
+          disabled={!canSend}
+          onMouseDown={(event) => event.preventDefault()} // keeps the focus, and with it a phone's keyboard
+        >
+          <Icon name="up" />
+        </button>
+      </form>
+      {pasted.length > 0 && <Pasted chat={chat} files={pasted} onClose={() => setPasted([])} />}
+    </div>
+  );
+}
+
+function fitHeight(area: HTMLTextAreaElement | null, text: string) {
+  if (area) {
+    area.style.height = "";
+    area.style.height = text === "" ? "" : `${area.scrollHeight + area.offsetHeight - area.clientHeight}px`;
+  }
+}
+
+function FilePicker({ chat }: { chat: Chat }) {
+  const input = useRef<HTMLInputElement>(null);
+  return (
+    <>
+      <IconButton icon="plus" label="Attach a photo or file" onClick={() => input.current?.click()} />
+      <input
+        ref={input}
+        type="file"
+        multiple
+        hidden
+        onChange={({ currentTarget }) => {
+          chat.attach([...(currentTarget.files ?? [])]);
+          currentTarget.value = "";
+        }}
+      />
+    </>
+  );
+}
+
+function TooLong({ chat, presence, text, onDone }: Props & { text: string; onDone(): void }) {
+  const sendAsFile = () => {
+    chat.attach([new File([text], "message.txt")]);
+    onDone();
+  };
+  return (
+    <div class="too-long">
+      <p role="alert">
+        This text is too long: it has {bytesOf(text).toLocaleString("en")} bytes, and a message has up to{" "}
+        {presence.maxText.toLocaleString("en")}.
+      </p>
+      <button type="button" class="button" onClick={sendAsFile}>
+        Send as a file
+      </button>
+      <button type="button" class="button" onClick={onDone}>
+        Discard
+      </button>
+    </div>
+  );
+}
+
+/** Pasted asks before it sends files, because people forget what their clipboard has. */
+function Pasted({ chat, files, onClose }: { chat: Chat; files: File[]; onClose(): void }) {
+  const send = () => {
+    chat.attach(files);
+    onClose();
+  };
+  return (
+    <Dialog title="Send what you have pasted?" onClose={onClose}>
+      {files.map((file) => (
+        <p key={file.name}>
+          <bdi>{escaped(file.name)}</bdi> <small>{size(file.size)}</small>
+        </p>
+      ))}
+      <button type="button" class="button solid" onClick={send}>
+        Send
+      </button>
+    </Dialog>
+  );
+}

@@ -1,0 +1,35 @@
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { IconButton } from "./icon";
+
+type Props = { title: string; kind?: "sheet" | "drawer" | "viewer"; onClose(): void; children: ComponentChildren };
+
+/** A Dialog is modal while it is drawn. Escape, a phone's back button and a tap beside it close it. */
+export function Dialog({ title, kind = "sheet", onClose, children }: Props) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const close = () => dialog.current?.close();
+  useLayoutEffect(() => {
+    const element = dialog.current;
+    element?.showModal();
+    element?.querySelector<HTMLElement>("input, .solid")?.focus();
+    return () => element?.close(); // gives the focus back
+  }, []);
+  return (
+    // biome-ignore lint/a11y/useKeyWithClickEvents: The browser closes a dialog on Escape.
+    <dialog
+      ref={dialog}
+      class={kind}
+      aria-label={title}
+      onClose={onClose}
+      onClick={(event) => event.target === dialog.current && close()}
+    >
+      <div class="inside">
+        <header>
+          <h2 dir="auto">{title}</h2>
+          <IconButton icon="close" label="Close" onClick={close} />
+        </header>
+        {children}
+      </div>
+    </dialog>
+  );
+}

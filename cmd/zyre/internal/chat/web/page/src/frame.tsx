@@ -1,0 +1,103 @@
+import { useCallback, useState } from "preact/hooks";
+import type { Presence } from "./api";
+import type { Chat } from "./chat";
+import { Composer } from "./composer";
+import { Dialog } from "./dialog";
+import { NameForm } from "./entrance";
+import { useDrop, useMedia } from "./hooks";
+import { Icon, IconButton } from "./icon";
+import { MessageList } from "./list";
+import { Search } from "./search";
+import { Badge, Sidebar } from "./sidebar";
+import { Name } from "./who";
+
+type Props = { chat: Chat; presence: Presence };
+
+/** Frame lays out the chat. On a narrow screen, rooms and people are in a drawer. */
+export function Frame({ chat, presence }: Props) {
+  const isWide = useMedia("(min-width: 760px)");
+  const [dialog, setDialog] = useState<"menu" | "search" | "rename">();
+  const isDropping = useDrop(useCallback((files) => chat.attach(files), [chat]));
+  const close = () => setDialog(undefined);
+  const { timeline } = chat;
+  const elsewhere = chat.allUnread - chat.unread(timeline?.conversation ?? "");
+  const sidebar = <Sidebar chat={chat} presence={presence} onOpen={close} onRename={() => setDialog("rename")} />;
+  const rename = async (text: string) => {
+    await chat.connection.ask({ do: "rename", text });
+    close();
+  };
+  return (
+    <div class="frame">
+      {isWide && (
+        <aside>
+          <p class="brand">
+            <img src="icon.svg" alt="" width="24" height="24" /> zyre chat
+          </p>
+          {sidebar}
+        </aside>
+      )}
+      <main>
+        <header>
+          {!isWide && (
+            <button type="button" class="round" onClick={() => setDialog("menu")}>
+              <Icon name="menu" />
+              <span class="unseen">Rooms and people</span>
+              <Badge unread={elsewhere} />
+            </button>
+          )}
+          <Title chat={chat} presence={presence} />
+          <IconButton icon="search" label="Search" onClick={() => setDialog("search")} />
+        </header>
+        <p class="outage" role="status">
+          {chat.outage !== undefined && (chat.outage || "Offline. What you write is sent when the chat is back.")}
+        </p>
+        {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} />}
+        {timeline && (
+          <Composer key={timeline.conversation} chat={chat} presence={presence} conversation={timeline.conversation} />
+        )}
+        {!timeline && <p class="beginning">The host is in no room. You can still whisper to people.</p>}
+        {timeline && isDropping && <p class="drop">Drop to send</p>}
+      </main>
+      {dialog === "menu" && !isWide && (
+        <Dialog key="menu" kind="drawer" title="zyre chat" onClose={close}>
+          {sidebar}
+        </Dialog>
+      )}
+      {dialog === "search" && <Search chat={chat} presence={presence} onClose={close} />}
+      {dialog === "rename" && (
+        <Dialog key="rename" title="Change your name" onClose={close}>
+          <NameForm action="Save" initial={presence.self.name} submit={rename} />
+        </Dialog>
+      )}
+    </div>
+  );
+}
+
+function Title({ chat, presence }: Props) {
+  const conversation = chat.timeline?.conversation;
+  const room = presence.rooms.find((r) => r.conversation === conversation);
+  const person = chat.people.find((p) => p.conversation === conversation);
+  if (room) {
+    const here = 1 + presence.people.filter((p) => p.here && p.rooms?.includes(room.conversation)).length;
+    return (
+      <div class="title">
+        <h1>
+          <Icon name="room" />
+          <bdi>{room.name}</bdi>
+        </h1>
+        <p>{chat.outage === undefined ? `${here} here` : "connecting…"}</p>
+      </div>
+    );
+  }
+  return (
+    <div class="title">
+      <h1>{person ? <Name who={person} /> : conversation ? "Somebody who has left" : "zyre chat"}</h1>
+      {person && (
+        <p>
+          Whisper · {person.here ? "here" : "away"}
+          {person.note && ` · ${person.note}`}
+        </p>
+      )}
+    </div>
+  );
+}

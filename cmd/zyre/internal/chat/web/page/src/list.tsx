@@ -1,0 +1,151 @@
+import { Component, createRef } from "preact";
+import type { Presence } from "./api";
+import type { Chat } from "./chat";
+import { Icon } from "./icon";
+import { Rows, UnsentRow } from "./rows";
+import type { Target, Timeline } from "./timeline";
+import { count } from "./words";
+
+// Distances in pixels.
+const nearEnd = 24;
+const nearEdge = 600;
+const aboveTarget = 72;
+
+type Props = { chat: Chat; presence: Presence; timeline: Timeline };
+
+/** An Anchor is a message on the screen, and its distance from the top of the list. */
+type Anchor = { id: string; order: number; offset: number };
+
+/**
+ * MessageList scrolls a timeline. It stays at the end while the reader is there, and otherwise keeps the
+ * visible messages in their place. It is a class, because no hook can measure just before an update.
+ */
+export class MessageList extends Component<Props> {
+  private list = createRef<HTMLDivElement>();
+  private resizes = new ResizeObserver(() => this.place());
+  private lastTop = 0;
+
+  componentDidMount() {
+    const list = this.list.current;
+    for (const element of list ? [list, ...list.children] : []) {
+      this.resizes.observe(element);
+    }
+  }
+
+  componentWillUnmount() {
+    this.resizes.disconnect();
+  }
+
+  getSnapshotBeforeUpdate() {
+    return this.props.timeline.isFollowing ? undefined : this.anchor();
+  }
+
+  componentDidUpdate(_props: Props, _state: object, anchor?: Anchor) {
+    this.place(anchor);
+  }
+
+  private anchor(): Anchor | undefined {
+    const top = this.list.current?.scrollTop ?? 0;
+    const rows = [...(this.list.current?.querySelectorAll<HTMLElement>("[data-id]") ?? [])];
+    const row = rows.find((r) => r.offsetTop >= top) ?? rows.at(-1);
+    return row && { id: row.dataset.id ?? "", order: Number(row.dataset.order), offset: row.offsetTop - top };
+  }
+
+  private find(target: Exclude<Target, "end">) {
+    return this.list.current?.querySelector<HTMLElement>(target === "unread" ? ".unread" : `[data-id="${target.id}"]`);
+  }
+
+  /** place scrolls to where the reader should be. */
+  private place(anchor?: Anchor) {
+    const list = this.list.current;
+    const { timeline } = this.props;
+    const { target } = timeline;
+    if (!list) {
+      return;
+    }
+    timeline.target = undefined;
+    if (target && target !== "end") {
+      list.scrollTop = (this.find(target)?.offsetTop ?? list.scrollHeight) - aboveTarget;
+    } else if (timeline.isFollowing) {
+      list.scrollTop = list.scrollHeight;
+    } else if (anchor) {
+      const top = (this.find(anchor)?.offsetTop ?? 0) - anchor.offset;
+      // Setting it without need would stop the swing of a finger.
+      if (Math.abs(top - list.scrollTop) >= 1) {
+        list.scrollTop = top;
+      }
+    }
+    this.lastTop = list.scrollTop;
+    this.look();
+  }
+
+  /** look tells the timeline where the reader is. */
+  private look = () => {
+    const list = this.list.current;
+    const { chat, timeline } = this.props;
+    if (!list || !timeline.isLoaded || timeline.target) {
+      return;
+    }
+    const below = list.scrollHeight - list.scrollTop - list.clientHeight;
+    const wasFollowing = timeline.isFollowing;
+    const hasScrolledUp = list.scrollTop < this.lastTop;
+    this.lastTop = list.scrollTop;
+    timeline.isFollowing = (below < nearEnd && !timeline.hasNewer) || (wasFollowing && !hasScrolledUp);
+    if (!timeline.isFollowing) {
+      timeline.visibleOrder = this.anchor()?.order ?? timeline.visibleOrder;
+      if ((timeline.hasOlder && list.scrollTop < nearEdge) || (timeline.hasNewer && below < nearEdge)) {
+        timeline.extend();
+      }
+    }
+    chat.markRead();
+    if (timeline.isFollowing !== wasFollowing) {
+      this.forceUpdate();
+    }
+  };
+
+  render({ chat, presence, timeline }: Props) {
+    const unsent = chat.outbox.items.filter((item) => item.conversation === timeline.conversation);
+    const unread = chat.unread(timeline.conversation);
+    return (
+      <div class="timeline">
+        <div
+          ref={this.list}
+          class="list"
+          role="log"
+          aria-label="Messages"
+          aria-live={timeline.isFollowing && !timeline.isStale ? "polite" : "off"}
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: A keyboard scrolls only what has the focus.
+          tabIndex={0}
+          onScroll={this.look}
+        >
+          <div class="column">
+            <Beginning chat={chat} presence={presence} timeline={timeline} />
+            <Rows timeline={timeline} name={presence.self.name} />
+            {unsent.map((item) => (
+              <UnsentRow key={item.key} chat={chat} item={item} />
+            ))}
+          </div>
+        </div>
+        {!timeline.isFollowing && (
+          <button type="button" class="button jump" onClick={() => timeline.follow()}>
+            <Icon name="down" /> {unread > 0 ? `${count(unread)} unread` : "Latest"}
+          </button>
+        )}
+      </div>
+    );
+  }
+}
+
+function Beginning({ chat, presence, timeline }: Props) {
+  if (!timeline.isLoaded || timeline.hasOlder) {
+    return <p class="beginning">{chat.outage === undefined ? "Loading…" : "More is shown when the chat is back."}</p>;
+  }
+  const host = <bdi>{presence.host}</bdi>;
+  if (timeline.conversation.startsWith("@")) {
+    return <p class="beginning">Whispers are shown only to the two of you. They pass through {host}’s computer.</p>;
+  }
+  if (presence.days === 0) {
+    return <p class="beginning">{host} keeps no history. This is what was said since their chat started.</p>;
+  }
+  return <p class="beginning">This room has history: messages stay for {presence.days} days, also for latecomers.</p>;
+}

@@ -1,0 +1,153 @@
+import { useMemo } from "preact/hooks";
+import type { Message, WhisperState } from "./api";
+import { Attachment, FileLabel } from "./attachment";
+import type { Chat } from "./chat";
+import type { Unsent } from "./outbox";
+import { clock, day, isSameDay } from "./time";
+import type { Timeline } from "./timeline";
+import { Avatar, Name } from "./who";
+import { escaped, mentionOf, size } from "./words";
+
+/** runTime is the longest pause between messages that share one name line, in milliseconds. */
+const runTime = 5 * 60_000;
+
+const address = /(https?:\/\/[^\s<>"\\]*[^\s<>"\\.,;:!?)\]'])/;
+
+const states: Record<WhisperState, string> = {
+  waiting: "waiting",
+  held: "held until they are back",
+  delivered: "delivered",
+  sent: "sent",
+  failed: "failed",
+};
+
+function continues(previous: Message, message: Message): boolean {
+  const byline = ({ from, passedOn }: Message) => [from.conversation, from.name, from.doubtful && passedOn].join();
+  return byline(previous) === byline(message) && message.time - previous.time < runTime;
+}
+
+/** Rows draws the messages of a timeline with day lines and the mark of the first unread. */
+export function Rows({ timeline, name }: { timeline: Timeline; name: string }) {
+  const mention = useMemo(() => mentionOf(name), [name]);
+  const { messages, unreadAfter = Number.POSITIVE_INFINITY } = timeline;
+  const firstUnread = messages.find((m) => !m.own && m.order > unreadAfter);
+  const rows = messages.flatMap((message, i) => {
+    const previous = messages[i - 1];
+    const startsDay = !previous || !isSameDay(previous.time, message.time);
+    const startsRun = startsDay || message === firstUnread || !continues(previous, message);
+    return [
+      startsDay && (
+        <h2 key={`day ${message.id}`} class="divider">
+          {day(message.time)}
+        </h2>
+      ),
+      message === firstUnread && (
+        <h2 key="unread" class="divider unread">
+          New
+        </h2>
+      ),
+      <Row
+        key={message.id}
+        message={message}
+        mention={mention}
+        startsRun={startsRun}
+        isFound={message.id === timeline.found?.id}
+      />,
+    ];
+  });
+  return <>{rows.filter(Boolean)}</>;
+}
+
+type RowProps = { message: Message; mention: RegExp; startsRun: boolean; isFound: boolean };
+
+function Row({ message, mention, startsRun, isFound }: RowProps) {
+  // Preact skips an element that it has seen before, so a new message costs only its own row.
+  return useMemo(() => {
+    const { from, own, file, state } = message;
+    const isMention = !own && mention.test(message.text);
+    const classes = ["row", own && "own", startsRun && "first", isMention && "mention", isFound && "sought"];
+    return (
+      <article class={classes.filter(Boolean).join(" ")} data-id={message.id} data-order={message.order}>
+        {startsRun && <Byline message={message} />}
+        {startsRun && !own && <Avatar who={from} />}
+        <div class="bubble">
+          {file && <Attachment message={message} file={file} />}
+          {message.text !== "" && <Text text={message.text} mention={isMention ? mention : undefined} />}
+          <p class="meta">
+            <time dateTime={new Date(message.time).toISOString()}>{clock(message.time)}</time>
+            {state && <span class={state}> · {states[state]}</span>}
+          </p>
+        </div>
+        {state === "failed" && <p class="failure">Not delivered: {message.reason}</p>}
+      </article>
+    );
+  }, [message, mention, startsRun, isFound]);
+}
+
+function Byline({ message: { from, own, passedOn } }: { message: Message }) {
+  if (own) {
+    return <p class="unseen">You</p>;
+  }
+  return (
+    <p class="byline">
+      <Name who={from} /> {from.note && <small>{from.note}</small>}
+      {passedOn && from.doubtful && <small title="It has come from another chat than its author’s">passed on</small>}
+    </p>
+  );
+}
+
+/** Text shows a text with links for web addresses, and highlights the guest's name. */
+function Text({ text, mention }: { text: string; mention?: RegExp }) {
+  const highlight = (part: string) =>
+    mention ? part.split(mention).map((piece, i) => (i % 3 === 2 ? <mark key={i}>{piece}</mark> : piece)) : part;
+  const link = (part: string) => (
+    <a href={part} target="_blank" rel="noopener noreferrer" dir="ltr">
+      {part}
+    </a>
+  );
+  return (
+    <p class="text" dir="auto">
+      {text.split(address).map((part, i) => (i % 2 === 1 ? link(part) : highlight(part)))}
+    </p>
+  );
+}
+
+export function UnsentRow({ chat, item }: { chat: Chat; item: Unsent }) {
+  const { file, failure, sentBytes = 0 } = item;
+  const isOffline = chat.outage !== undefined;
+  const isSending = !failure && !isOffline;
+  const isTooLarge = file !== undefined && file.size > (chat.presence?.maxFile ?? 0);
+  return (
+    <article class="row own unsent">
+      <div class="bubble">
+        {file ? (
+          <div class="file">
+            <FileLabel icon="file" name={escaped(file.name)} detail={`${size(sentBytes)} of ${size(file.size)}`} />
+          </div>
+        ) : (
+          <Text text={escaped(item.text)} />
+        )}
+        {file && !failure && <progress aria-label="Sent" max={file.size || 1} value={sentBytes} />}
+        <p class="meta">{failure ? "not sent" : isOffline ? "waiting for the connection" : "sending…"}</p>
+      </div>
+      {isSending && item.delay && sentBytes === 0 && <small>{item.delay}</small>}
+      {failure && (
+        <p class="failure" role="alert">
+          {failure}
+        </p>
+      )}
+      {(failure || file) && (
+        <p class="actions">
+          {failure && !isTooLarge && (
+            <button type="button" onClick={() => chat.outbox.tryAgain(item)}>
+              Try again
+            </button>
+          )}
+          <button type="button" onClick={() => chat.outbox.remove(item)}>
+            {failure ? "Discard" : "Cancel"}
+          </button>
+        </p>
+      )}
+    </article>
+  );
+}

@@ -1,0 +1,65 @@
+import { useEffect, useState } from "preact/hooks";
+import { type Message, type Presence, reasonOf } from "./api";
+import type { Chat } from "./chat";
+import { Dialog } from "./dialog";
+import { clock, day } from "./time";
+import { Name } from "./who";
+
+/** typingTime is the pause after which words are searched, in milliseconds. */
+const typingTime = 250;
+
+export function Search({ chat, presence, onClose }: { chat: Chat; presence: Presence; onClose(): void }) {
+  const [words, setWords] = useState("");
+  const [found, setFound] = useState<Message[]>([]);
+  const [status, setStatus] = useState("");
+  useEffect(() => {
+    const search = async () => {
+      const isEmpty = words.trim() === "";
+      const { messages = [] } = isEmpty ? {} : await chat.connection.ask({ do: "search", text: words });
+      setFound(messages.reverse());
+      setStatus(isEmpty ? "" : messages.length > 0 ? "The latest matches:" : "No message has all these words.");
+    };
+    const timer = setTimeout(() => search().catch((error) => setStatus(reasonOf(error))), typingTime);
+    return () => clearTimeout(timer);
+  }, [chat, words]);
+  const show = (message: Message) => {
+    chat.open(message.conversation, message);
+    onClose();
+  };
+  const place = (message: Message) => presence.rooms.find((room) => room.conversation === message.conversation)?.name;
+  return (
+    <Dialog title="Search" onClose={onClose}>
+      <input
+        class="field"
+        type="search"
+        dir="auto"
+        aria-label="Words to search"
+        placeholder="Words, names, files"
+        maxLength={200}
+        value={words}
+        onInput={(event) => setWords(event.currentTarget.value)}
+      />
+      <p class="soft" role="status">
+        {status}
+      </p>
+      <ul class="found">
+        {found.map((message) => (
+          <li key={message.id}>
+            <button type="button" onClick={() => show(message)}>
+              <span class="byline">
+                <Name who={message.from} />
+                {message.from.note && <small>{message.from.note}</small>}
+                <small>
+                  <bdi>{place(message) ?? "whisper"}</bdi> · {day(message.time)}, {clock(message.time)}
+                </small>
+              </span>
+              <span class="text" dir="auto">
+                {message.file?.name ?? message.text}
+              </span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </Dialog>
+  );
+}

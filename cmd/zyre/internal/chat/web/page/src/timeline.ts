@@ -1,0 +1,113 @@
+import type { Message } from "./api";
+import type { Connection } from "./connection";
+
+/** maxShown bounds the messages in the page, however long a conversation is. */
+const maxShown = 500;
+/** step is how many messages are read on each side of a place. */
+const step = 100;
+const theEnd = Number.MAX_SAFE_INTEGER;
+
+/** A Target is what the list should scroll to: its end, the mark of the first unread, or a message. */
+export type Target = "end" | "unread" | { id: string };
+
+const compare = (a: Message, b: Message) => a.order - b.order || (a.id < b.id ? -1 : 1);
+
+/** A Timeline is the part of one conversation that is in the page. It has no gaps. */
+export class Timeline {
+  messages: Message[] = [];
+  hasOlder = false;
+  hasNewer = false;
+  isLoaded = false;
+  /** isStale means that messages may have been missed, so new ones cannot be appended. */
+  isStale = true;
+  /** isFollowing means that the reader is at the end, and stays there. */
+  isFollowing = true;
+  /** unreadAfter is the order of the last message before the mark of the first unread. */
+  unreadAfter?: number;
+  /** found is the message that a search has led to. */
+  found?: Message;
+  /** target is set until the list has scrolled there. */
+  target?: Target;
+  /** visibleOrder is that of a message on the screen. */
+  visibleOrder = theEnd;
+  private reads = 0;
+
+  constructor(
+    readonly conversation: string,
+    private connection: Connection,
+    private onChange: () => void,
+  ) {}
+
+  showEnd() {
+    return this.read(theEnd, step, "end");
+  }
+
+  showUnread(readUpTo: number) {
+    this.unreadAfter = readUpTo;
+    return this.read(readUpTo, maxShown - step, "unread");
+  }
+
+  showMessage(message: Message) {
+    return this.read(message.order, step, { id: message.id });
+  }
+
+  /** showVisible reads the messages around those on the screen, which stay in their place. */
+  showVisible() {
+    return this.read(this.visibleOrder, step);
+  }
+
+  /** extend is like showVisible for a reader who nears an edge. A failure is mended by the next connection or scroll. */
+  extend() {
+    if (this.reads === 0 && !this.isStale) {
+      this.showVisible().catch(() => {});
+    }
+  }
+
+  /** follow goes to the end, and stays there. */
+  follow() {
+    this.isFollowing = true;
+    this.target = "end";
+    if (this.hasNewer) {
+      this.showEnd().catch(() => {}); // the next connection shows the end
+    }
+    this.onChange();
+  }
+
+  /** add takes messages that are new or have changed. */
+  add(messages: Message[]) {
+    if (this.isStale || messages.length === 0) {
+      return;
+    }
+    const first = this.hasOlder ? (this.messages[0]?.order ?? 0) : -1;
+    const last = this.hasNewer ? (this.messages.at(-1)?.order ?? 0) : theEnd;
+    const fitting = messages.filter((m) => m.order >= first && m.order <= last);
+    const byID = new Map([...this.messages, ...fitting].map((m) => [m.id, m]));
+    const all = [...byID.values()].sort(compare);
+    const isOverfull = all.length > maxShown;
+    if (this.isFollowing) {
+      this.messages = all.slice(-maxShown);
+      this.hasOlder ||= isOverfull;
+    } else {
+      this.messages = all.slice(0, maxShown);
+      this.hasNewer ||= isOverfull;
+    }
+  }
+
+  private async read(order: number, after: number, target?: Target) {
+    this.reads++;
+    try {
+      const { conversation } = this;
+      const reply = await this.connection.ask({ do: "read", conversation, order, before: step, after });
+      this.messages = reply.messages ?? [];
+      this.hasOlder = reply.hasOlder ?? false;
+      this.hasNewer = reply.hasNewer ?? false;
+      this.isLoaded = true;
+      this.isStale = false;
+      this.isFollowing = target === "end";
+      this.target = target;
+      this.onChange();
+    } finally {
+      this.reads--;
+    }
+  }
+}

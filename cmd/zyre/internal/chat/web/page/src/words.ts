@@ -1,0 +1,20 @@
+export function size(bytes: number): string {
+  const units = ["bytes", "KiB", "MiB", "GiB"];
+  const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), units.length - 1);
+  const amount = bytes / 1024 ** power;
+  return bytes === 1 ? "1 byte" : `${Number(amount.toFixed(amount < 10 ? 1 : 0))} ${units[power]}`;
+}
+
+export const count = (n: number) => (n > 99 ? "99+" : String(n));
+
+/** escaped shows control characters and changes of the writing direction as escapes, like the server. */
+export function escaped(text: string): string {
+  const asEscape = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return text.replace(/[^\P{Cc}\n\t]|[\u202a-\u202e\u2066-\u2069]/gu, asEscape);
+}
+
+/** mentionOf returns a pattern for a name as a whole word. Its groups are the gap before, and the name. */
+export function mentionOf(name: string): RegExp {
+  const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
+  return new RegExp(`(^|[^\\p{L}\\p{N}@])(@?${literal})(?![\\p{L}\\p{N}])`, "iu");
+}

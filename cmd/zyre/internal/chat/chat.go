@@ -1,4 +1,3 @@
-// Package chat has the command chat.
 package chat
 
 import (
@@ -6,244 +5,253 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
-	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
-	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// chatGroup is where a chat starts.
-const chatGroup = "CHAT"
+// whispers is the room in which package talk has the whispers.
+const whispers = ""
 
-// New returns the command "chat".
-func New() *cobra.Command {
-	var flags cli.MeshFlags
-	var wait time.Duration
-	var lines bool
-	var inbox string
-	var bounds files.InboxFlags
-	cmd := &cobra.Command{
-		Use:   "chat",
-		Short: "Chat in the terminal",
-		Long: `Chat with everybody on the mesh. What you type goes to the current group, CHAT
-at first or the first --group; lines that start with a slash are commands, which
-/help lists. Ctrl-C or /quit leaves.
-
-/file sends a file to the current group, as it is at that moment: what you do
-with it later changes nothing there. With --inbox, you receive the files of
-others: those for the group CHAT are in the folder @CHAT of the inbox.
-
-On a terminal, a list beside the messages shows groups and people, and marks
-unread ones. PgUp and PgDn scroll, the up and down arrows bring back what you
-typed, and Tab completes commands, names and groups.
-
-When standard input is no terminal, its lines are handled as if they were typed,
-after waiting --wait for a peer. The chat ends with the input, once
-its files have arrived. The exit code is 1 if a line or a file was not sent.`,
-		Example: `  zyre chat --name alice
-  zyre chat --interface lo            # among the terminals of this computer
-  zyre chat --group TEA --group WORK  # /join WORK makes it the current one`,
-		Args: cli.Wants(0, 0, ""),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if wait < 0 {
-				return cli.Usagef("--wait %v: must not be negative", wait)
-			}
-			if len(flags.Groups) == 0 {
-				flags.Groups = []string{chatGroup}
-			}
-			opt := content.Options{Inbox: inbox, Quiet: -1}
-			filecopy.TakeAttachments(&opt)
-			if err := bounds.Apply(&opt); err != nil {
-				return err
-			}
-			return runChat(cmd, &flags, wait, lines, opt)
-		},
-	}
-	cmd.Flags().BoolVar(&lines, "lines", false, "do not take the whole terminal: lines and a prompt")
-	cli.PathVar(cmd.Flags(), &inbox, "inbox", "receive files in this `folder`, made if there is none\n(default: none are received)")
-	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for a peer before piped lines are sent")
-	bounds.Add(cmd.Flags())
-	flags.Add(cmd)
-	return cmd
-}
-
-func runChat(cmd *cobra.Command, flags *cli.MeshFlags, wait time.Duration, lines bool, opt content.Options) error {
-	ctx := cmd.Context()
-	scr, err := openScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), lines || flags.JSON)
-	if err != nil {
-		return err
-	}
-	defer scr.close()
-	cfg, err := flags.Config(scr.logs())
-	if err != nil {
-		return err
-	}
-	node, err := zyre.Start(ctx, cfg)
-	if err != nil {
-		return err
-	}
-	c := &chat{
-		node: node, screen: scr, group: flags.Groups[0], open: flags.IsOpen(),
-		present: map[zyre.ID]*chatPeer{}, unread: map[string]int{}, whispersFrom: map[zyre.ID]int{},
-		out: cli.NewPrinter(cmd.OutOrStdout(), flags.JSON), errs: cmd.ErrOrStderr(),
-	}
-	c.out.TrackKeys(node)
-	c.files = chatFiles{node: node, inbox: opt.Inbox, events: files.NewTransferEvents(), options: opt, arrived: map[string]bool{}}
-	c.files.options.Logger, c.files.options.Notify = cfg.Logger, c.files.events.Notify
-	if t, ok := scr.(interface{ completeWith(completer) }); ok {
-		t.completeWith(c.complete)
-		wait = 0 // people see for themselves who is there
-	}
-	report := zrelog.Attach(node, flags.Reports())
-	defer report.Close()
-	defer flags.ExplainSolitude(node, scr.logs())()
-	if opt.Inbox != "" {
-		err = c.files.attach()
-	}
-	if err == nil {
-		err = c.run(ctx, wait)
-	}
-	return errors.Join(err, c.files.close(), cli.Deliver(cmd, node))
-}
-
-// chat is one user's conversation. Its methods are called by one goroutine,
-// except complete.
+// A chat connects the user's screen with package talk. One goroutine calls its methods, and passes
+// whatever may block to a job.
 type chat struct {
-	node    *zyre.Node
-	screen  screen
-	out     *cli.Printer // for events, where JSON is wanted
-	errs    io.Writer    // for notes, where JSON is wanted
-	group   string       // what plain lines go to; "" for none
-	present map[zyre.ID]*chatPeer
-	files   chatFiles
+	*settings
+	talk     *talk.Chat
+	seat     *talk.Seat
+	node     *zyre.Node
+	screen   screen
+	display  display
+	style    *style
+	out      *cli.Printer // for --json
+	page     *web.Server  // nil without --web
+	files    *chatFiles
+	isScript bool // it reads plain lines, and its exit code tells whether they were sent
 
-	unread       map[string]int  // shouts in groups that are not the current one
-	whispersFrom map[zyre.ID]int // whispers since the user wrote last
-	open         bool            // strangers on the network can take part
-	unsent       int             // messages that were not sent
+	room      string // what plain lines go to; "" for none
+	present   map[zyre.ID]*chatPeer
+	downloads []*download
+	saved     map[string]bool // by message ID: /get has taken its file
+	underWay  map[string]bool // by message ID: the unsettled whispers of this run
+	lastBell  time.Time
+	toldAlone bool // the user knows that nobody reads the current room now
+	toldMark  bool // the user knows the mark of history that was passed on
+	unsent    int  // lines that were not sent
+	lost      int  // whispers and files that were under way and have not arrived
+
+	calls   chan func()   // from other goroutines, for that of the chat
+	ended   chan struct{} // closed when calls are no longer taken
+	running sync.WaitGroup
+	jobs    int  // that have not finished
+	busy    bool // the next line has to wait for a job
 }
 
-// chatPeer is a peer that has entered.
-type chatPeer struct {
-	name   string
-	groups []string // of ours, that the user was told of
-	sends  bool     // files, as the user was told
-	brief  string   // the name of a command that only sends or looks: the chat does not announce it
+func newChat(cmd *cobra.Command, s *settings, core *talk.Chat, scr screen) *chat {
+	c := &chat{
+		settings: s, talk: core, seat: core.Host(), node: core.Node(), screen: scr,
+		style: newStyle(scr.palette(), core.Host()), out: cli.NewPrinter(cmd.OutOrStdout(), s.mesh.JSON),
+		files: newChatFiles(core, s.content), room: core.Rooms()[0],
+		present: map[zyre.ID]*chatPeer{}, saved: map[string]bool{}, underWay: map[string]bool{},
+		calls: make(chan func()), ended: make(chan struct{}),
+	}
+	_, c.isScript = scr.(*plainScreen)
+	c.out.TrackKeys(c.node)
+	switch scr := scr.(type) {
+	case *window:
+		c.display = scr
+	case lineScreen:
+		c.display = newTranscript(scr, c.style, c.isScript)
+	}
+	if s.mesh.JSON {
+		c.display = newJSONLines(c.out, cmd.ErrOrStderr(), c.style)
+	}
+	return c
 }
 
-func (v *chatPeer) forget(group string) {
-	v.groups = slices.DeleteFunc(v.groups, func(g string) bool { return g == group })
-}
-
-// run runs the chat until the user or ctx ends it. wait is how long to wait for a member
-// of the group before the first line is read.
-func (c *chat) run(ctx context.Context, wait time.Duration) error {
-	ctx, cancel := context.WithCancel(ctx)
-	var events sync.WaitGroup
-	defer events.Wait()
-	defer cancel()
-
-	heard := make(chan zyre.Event)
-	events.Go(func() { c.readEvents(ctx, heard) })
+// begin starts what can fail, and then shows the chat.
+func (c *chat) begin(ctx context.Context) error {
+	if c.content.Inbox != "" {
+		if err := c.files.attach(); err != nil {
+			return err
+		}
+	}
+	if err := c.startPage(ctx); err != nil {
+		return err
+	}
+	if c.out.JSON {
+		c.out.Ready(c.node)
+		_ = c.out.Flush() // a closed pipe ends the process by signal
+	}
+	c.setRoom(c.room)
 	c.welcome()
-
-	beat := time.NewTicker(sideInterval)
-	defer beat.Stop()
-	lines := make(chan input)
-	group := c.group
-	// Nothing interrupts a read of standard input: the reader ends with the
-	// next line, or with the process.
-	events.Go(func() {
-		if awaitListeners(ctx, c.node, group, wait) == nil {
-			go c.readLines(ctx, lines)
-		}
-	})
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-beat.C:
-			c.updateSide()
-		case ev := <-heard:
-			c.handleEvent(&ev)
-		case ev := <-c.files.events.Events:
-			c.seeFile(&ev)
-		case in := <-lines:
-			switch {
-			case errors.Is(in.err, io.EOF):
-				return errors.Join(c.awaitFiles(ctx, heard, wait), c.inputEnded())
-			case in.err != nil:
-				return in.err
-			case !c.runLine(ctx, in.line):
-				return c.awaitFiles(ctx, heard, wait)
-			}
-		}
+	if c.page != nil {
+		c.showLink()
 	}
-}
-
-// awaitListeners waits for the first member of a group, and then for others that may come.
-func awaitListeners(ctx context.Context, node *zyre.Node, group string, wait time.Duration) error {
-	isHere := func() bool { return len(node.PeersByGroup(group)) > 0 }
-	if err := cli.AwaitFirst(ctx, node, wait, isHere); err != nil || !isHere() {
-		return errors.Join(err, ctx.Err())
-	}
-	cli.AwaitOthers(ctx, node, wait)
-	return cli.Pause(ctx, min(wait, cli.QuietTime))
-}
-
-// inputEnded returns an error if a line of a script was not sent. A person has seen it on
-// the screen.
-func (c *chat) inputEnded() error {
-	if _, piped := c.screen.(*plainScreen); piped && c.unsent > 0 {
-		return fmt.Errorf("lines that were not sent: %d", c.unsent)
-	}
+	c.takeEvents()
+	c.screen.start(c.talk, c.style, c.complete)
 	return nil
 }
 
-// input is a line of the user, or the error that ended the input.
-type input struct {
-	line string
-	err  error
+func (c *chat) welcome() {
+	self := c.seat.Self()
+	c.note("You are %s, in %s. /help lists the commands.", c.style.Name(cli.NameWithID(self.Name, self.Node)), cli.GroupList(c.talk.Rooms()))
+	switch {
+	case c.talk.History() == talk.Private:
+		c.note("No history (--no-history): you keep none, and others do not keep your messages.")
+	case c.talk.History() == talk.Shared:
+		c.note("Rooms have history, which latecomers read too: %d days, up to %d messages a person.", talk.Days, talk.PerPerson)
+	case c.page != nil:
+		c.note("This chat stores nothing: --state FOLDER gives it history.")
+	}
+	if c.mesh.IsOpen() {
+		c.note("%s", cli.OpenMesh)
+	}
 }
 
-// readEvents passes the node's events to the chat.
-func (c *chat) readEvents(ctx context.Context, heard chan<- zyre.Event) {
-	for ev, err := range c.node.Events(ctx) {
-		if err != nil {
-			return
+// run runs the chat until the user or ctx ends it.
+func (c *chat) run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer c.running.Wait()
+	defer close(c.ended)
+	defer cancel()
+
+	lines := make(chan input)
+	room := c.room
+	c.running.Go(func() {
+		if c.awaitListeners(ctx, room) == nil {
+			// Nothing interrupts a read of standard input: the reader ends with the next line, or with
+			// the process.
+			go readLines(ctx, c.screen, lines)
 		}
-		select {
-		case heard <- ev:
-		case <-ctx.Done():
-			return
+	})
+	for ctx.Err() == nil {
+		in, ok := c.step(ctx, lines)
+		switch {
+		case !ok:
+		case in.err != nil && c.page != nil && c.isScript:
+			// A service has no input, and runs until it gets a signal.
+			if !errors.Is(in.err, io.EOF) {
+				c.note("No more lines are read: %s", cli.Escape(in.err.Error()))
+			}
+		case errors.Is(in.err, io.EOF):
+			return errors.Join(c.finish(ctx), c.inputEnded())
+		case in.err != nil:
+			return in.err
+		case !c.runLine(ctx, in):
+			return c.finish(ctx)
 		}
 	}
+	c.awaitLastWhispers(ctx)
+	return nil
+}
+
+// step waits for one thing to happen, and handles it unless it is a line of the user.
+func (c *chat) step(ctx context.Context, lines <-chan input) (in input, ok bool) {
+	if c.busy {
+		lines = nil
+	}
+	select {
+	case <-ctx.Done():
+	case <-c.talk.Events().Ready():
+		c.takeEvents()
+	case ev := <-c.files.events.Events:
+		c.takeEvents() // so that the offer of a file comes before its arrival
+		c.seeFile(&ev)
+	case call := <-c.calls:
+		c.takeEvents() // so that what a job has caused comes before its result
+		call()
+	case in = <-lines:
+		return in, true
+	}
+	return input{}, false
+}
+
+// post lets the goroutine of the chat call f, unless the chat ends.
+func (c *chat) post(f func()) {
+	select {
+	case c.calls <- f:
+	case <-c.ended:
+	}
+}
+
+// after lets the goroutine of the chat call f after d.
+func (c *chat) after(d time.Duration, f func()) { time.AfterFunc(d, func() { c.post(f) }) }
+
+// inBackground runs a job on another goroutine, and then passes its error to done on that of the chat.
+func (c *chat) inBackground(job func() error, done func(error)) {
+	c.jobs++
+	c.running.Go(func() {
+		err := job()
+		c.post(func() {
+			c.jobs--
+			done(err)
+		})
+	})
+}
+
+// inTurn is like inBackground, but the user's next line waits for the job.
+func (c *chat) inTurn(job func() error, done func(error)) {
+	c.busy = true
+	c.inBackground(job, func(err error) {
+		c.busy = false
+		done(err)
+	})
+}
+
+// awaitListeners waits for the newest roster. A script also waits for the first member of a room, and
+// then for others that may come. People see for themselves who is there.
+func (c *chat) awaitListeners(ctx context.Context, room string) error {
+	cli.AwaitNewestRoster(ctx, c.node)
+	if !c.isScript {
+		return ctx.Err()
+	}
+	isHere := func() bool { return len(c.node.PeersByGroup(room)) > 0 }
+	if err := cli.AwaitFirst(ctx, c.node, c.wait, isHere); err != nil || !isHere() {
+		return errors.Join(err, ctx.Err())
+	}
+	cli.AwaitOthers(ctx, c.node, c.wait)
+	return cli.Pause(ctx, min(c.wait, cli.QuietTime))
 }
 
 // readLines passes the user's lines to the chat, and then the error that ended them.
-func (c *chat) readLines(ctx context.Context, lines chan<- input) {
+func readLines(ctx context.Context, scr screen, lines chan<- input) {
 	for {
-		line, err := c.screen.readLine()
+		in := scr.readLine()
 		select {
-		case lines <- input{line, err}:
+		case lines <- in:
 		case <-ctx.Done():
 			return
 		}
-		if err != nil {
+		if in.err != nil {
 			return
 		}
 	}
 }
 
-// hasGroup tells whether the user joined group.
-func (c *chat) hasGroup(group string) bool {
-	return slices.Contains(cli.TalkGroups(c.node.Groups()), group)
+// close ends all parts of the chat but its node, and shows what has arrived until then.
+func (c *chat) close(ctx context.Context) (err error) {
+	if c.page != nil {
+		err = c.page.Close(ctx)
+	}
+	err = errors.Join(err, c.files.close(ctx), c.talk.Close(ctx))
+	c.takeEvents()
+	return err
 }
+
+// note shows a notice of the program. The caller escapes the arguments.
+func (c *chat) note(format string, args ...any) { c.display.note(fmt.Sprintf(format, args...)) }
+
+// notSent tells the user that a line was not sent, and counts it.
+func (c *chat) notSent(format string, args ...any) {
+	c.unsent++
+	c.note(format, args...)
+}
+
+// refuse is like notSent for an error.
+func (c *chat) refuse(err error) { c.notSent("Not sent: %s", cli.Escape(err.Error())) }

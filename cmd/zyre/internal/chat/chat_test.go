@@ -165,6 +165,7 @@ func TestChatShowsForeignTextHarmless(t *testing.T) {
 func TestChatCutsWhatIsTooLongForAScreen(t *testing.T) {
 	port := clitest.Port(t)
 	c := clitest.StartChat(t, port, "alice")
+	const maxSaid = 4096
 	long := strings.Repeat("é", maxSaid)
 	if code, _, stderr := clitest.Execute(t, long, clitest.OnLoopback(port, "whisper", "alice", "-", "--name", "bob")...); code != cli.ExitOK {
 		t.Fatalf("exit code %d, stderr %q", code, stderr)
@@ -196,19 +197,19 @@ func TestChatAsJSON(t *testing.T) {
 	}
 }
 
-func TestNameAndText(t *testing.T) {
+func TestNameAndRest(t *testing.T) {
 	for in, want := range map[string][2]string{
 		"bob hello":            {"bob", "hello"},
 		"bob  hello  world":    {"bob", "hello  world"},
 		`"Ann Lee" hi "there"`: {"Ann Lee", `hi "there"`},
 		`"Ann"x`:               {"Ann", "x"},
 	} {
-		if name, text, err := nameAndText(in); err != nil || name != want[0] || text != want[1] {
+		if name, text, err := nameAndRest("/w", "TEXT", in); err != nil || name != want[0] || text != want[1] {
 			t.Errorf("%q: %q, %q, %v; want %q", in, name, text, err, want)
 		}
 	}
 	for _, in := range []string{"", "bob", `"bob`, `"" hi`, `"bob"`, `"bob"  `} {
-		if name, text, err := nameAndText(in); err == nil {
+		if name, text, err := nameAndRest("/w", "TEXT", in); err == nil {
 			t.Errorf("%q: %q, %q; want an error", in, name, text)
 		}
 	}

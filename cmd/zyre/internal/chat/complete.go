@@ -8,30 +8,37 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 )
 
-// complete is the terminal's AutoCompleteCallback: on Tab it finishes a
-// command, or the name after /w. The goroutine that reads lines calls it, so it uses only
-// the node, which is safe for concurrent use.
-func (c *chat) complete(line string, pos int, key rune) (string, int, bool) {
-	if key != '\t' || pos != len(line) {
-		return "", 0, false
-	}
-	var choices []string
-	word, stem := "", line
+// A completer returns a line with as much of its last word as is certain.
+type completer func(line string) string
+
+// commands are what Tab completes after a slash.
+var commands = []string{"/w ", "/join ", "/leave ", "/peers", "/nick ", "/search ", "/file ", "/send ", "/get ", "/link", "/kick ", "/help", "/quit"}
+
+// complete finishes a command, its name or room, or a name after @. The goroutine of the screen calls
+// it, so it uses only what is safe for concurrent use.
+func (c *chat) complete(line string) string {
+	command, stem, hasArgument := strings.Cut(line, " ")
 	switch {
-	case strings.HasPrefix(line, "/w "):
-		for _, p := range c.node.Peers() {
-			choices = append(choices, p.Name)
-		}
-		done := "/w " + completeName(choices, strings.TrimPrefix(line, "/w "))
-		return done, len(done), len(done) > len(line)
-	case strings.HasPrefix(line, "/join "):
-		word, stem = "/join ", strings.TrimPrefix(line, "/join ")
-		choices = cli.TalkGroups(c.node.PeerGroups())
-	case strings.HasPrefix(line, "/"):
-		choices = []string{"/w ", "/join ", "/leave ", "/peers", "/file ", "/help", "/quit"}
+	case !hasArgument && strings.HasPrefix(line, "/"):
+		return commonCompletion(commands, line)
+	case slices.Contains([]string{"/w", "/whisper", "/msg", "/send", "/kick"}, command):
+		return command + " " + completeName(c.names(), stem)
+	case command == "/join":
+		return command + " " + commonCompletion(append(c.talk.Rooms(), cli.TalkGroups(c.node.PeerGroups())...), stem)
+	case command == "/leave":
+		return command + " " + commonCompletion(c.talk.Rooms(), stem)
 	}
-	done := word + commonCompletion(choices, stem)
-	return done, len(done), len(done) > len(line)
+	if at := strings.LastIndexByte(line, '@'); at >= 0 {
+		return line[:at+1] + commonCompletion(c.names(), line[at+1:])
+	}
+	return line
+}
+
+func (c *chat) names() (names []string) {
+	for _, p := range c.seat.People() {
+		names = append(names, p.Name)
+	}
+	return names
 }
 
 // completeName finishes a name as /w reads it, with the quotes that it needs,

@@ -1,176 +1,129 @@
 package chat
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// handleEvent shows one event to the user.
-func (c *chat) handleEvent(ev *zyre.Event) {
-	if c.out.JSON {
-		c.out.Event(ev)
-		_ = c.out.Flush() // a closed pipe ends the process by signal
+const (
+	// bellGap is the least time between two rings of the bell.
+	bellGap = time.Second
+	// slowWhisper is the time after which a whisper to a person who is here counts as waiting.
+	slowWhisper = 2 * time.Second
+)
+
+// takeEvents shows the events that wait.
+func (c *chat) takeEvents() {
+	events := c.talk.Events().Take()
+	if len(events) == 0 {
+		return
 	}
+	for i := range events {
+		c.handleEvent(&events[i])
+	}
+	c.display.refresh()
+}
+
+func (c *chat) handleEvent(ev *talk.Event) {
 	switch ev.Kind {
-	case zyre.Enter:
-		c.entered(ev)
-	case zyre.Join:
-		c.joined(ev)
-	case zyre.Leave:
-		c.groupLeft(ev)
-	case zyre.Exit:
-		c.exited(ev)
-	case zyre.Evasive:
-		c.note("%s is quiet; asking", c.peerName(ev))
-	case zyre.Silent:
-		c.note("%s does not answer", c.peerName(ev))
-	case zyre.Whisper:
-		if v := c.present[ev.Peer]; v != nil && v.brief == "ping" {
-			return // a greeting for programs
+	case talk.Said:
+		c.seeSaid(ev.Message)
+	case talk.Changed:
+		c.seeState(ev.Message)
+	case talk.Recalled:
+		c.seeRecalled(ev.Room, ev.Messages)
+	case talk.PeopleChanged:
+		c.style.peopleChanged()
+	case talk.Notice:
+		c.note("%s", cli.Escape(ev.Text))
+	case talk.Taken:
+		c.seeTaken(ev.Message.File, ev.Who)
+	case talk.OfNode:
+		c.seeNode(ev.Node, ev.Who)
+	}
+}
+
+func (c *chat) seeSaid(m talk.Message) {
+	c.style.number(m)
+	c.display.said(m)
+	isForUser := m.Room == whispers || mentions(m.Text, c.seat.Self().Name)
+	if isForUser && !m.Own && time.Since(c.lastBell) >= bellGap {
+		c.lastBell = time.Now()
+		c.screen.bell()
+	}
+	if m.State != talk.Waiting {
+		c.seeState(m)
+		return
+	}
+	c.underWay[m.ID] = true
+	if peer, ok := c.node.Peer(m.To.Node); !ok || peer.State != zyre.Ready {
+		c.display.stateOf(m)
+		return
+	}
+	c.after(slowWhisper, func() {
+		if c.underWay[m.ID] {
+			c.display.stateOf(m)
 		}
-		c.whispersFrom[ev.Peer]++
-		c.showMessage(c.peerName(ev)+" whispers", ev.Frames)
-	case zyre.Shout:
-		who := c.peerName(ev)
-		if ev.Group != c.group {
-			if slices.Contains(c.node.Groups(), ev.Group) { // a peer can name any group
-				c.unread[ev.Group]++
-			}
-			who += c.screen.palette().Faint(" in " + cli.Escape(ev.Group))
+	})
+}
+
+// seeState tells the user what has become of a whisper of theirs.
+func (c *chat) seeState(m talk.Message) {
+	if m.State == "" || m.State == talk.Sent {
+		return
+	}
+	if m.State == talk.Failed && c.underWay[m.ID] {
+		c.lost++
+	}
+	delete(c.underWay, m.ID)
+	c.display.stateOf(m)
+}
+
+func (c *chat) seeRecalled(room string, messages []talk.Message) {
+	if room == whispers {
+		messages = slices.DeleteFunc(messages, func(m talk.Message) bool { return !isRecent(m, time.Now()) })
+	}
+	for _, m := range messages {
+		c.style.number(m)
+	}
+	c.display.recalled(room, messages)
+	if !c.isScript && !c.toldMark && slices.ContainsFunc(messages, func(m talk.Message) bool { return m.PassedOn }) {
+		c.toldMark = true
+		c.note("%s marks history that others have passed on.", passedOnMark)
+	}
+}
+
+// isRecent reports whether a chat that starts at a time shows a whisper. /search finds the others.
+func isRecent(m talk.Message, start time.Time) bool {
+	return m.Unread || m.State == talk.Waiting || m.State == talk.Held || start.Sub(m.Time) < 24*time.Hour
+}
+
+// mentions reports whether text has name as a whole word, in any case.
+func mentions(text, name string) bool {
+	// Scripts without blanks between words have no whole words.
+	isInWord := func(r rune) bool {
+		return (unicode.IsLetter(r) || unicode.IsDigit(r)) && !unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai)
+	}
+	text = strings.ToLower(text)
+	name = strings.ToLower(name)
+	for from := 0; name != ""; {
+		i := strings.Index(text[from:], name)
+		if i < 0 {
+			break
 		}
-		c.showMessage(who, ev.Frames)
-	}
-}
-
-func (c *chat) entered(ev *zyre.Event) {
-	v := &chatPeer{name: ev.Name}
-	c.present[ev.Peer] = v
-	var offers []string
-	if p, ok := c.node.Peer(ev.Peer); ok {
-		offers = p.Groups
-		for _, g := range p.Groups {
-			if c.hasGroup(g) {
-				v.groups = append(v.groups, g)
-			}
-		}
-	}
-	if len(v.groups) == 0 {
-		v.brief = ev.Headers[cli.BriefHeader]
-	}
-	if v.brief != "" {
-		return
-	}
-	where := "not in your groups"
-	if len(v.groups) > 0 {
-		where = "in " + cli.GroupList(v.groups)
-	}
-	c.note("%s is here, %s", c.peerName(ev), where)
-	c.offered(c.peerName(ev), v, offers)
-}
-
-// joined tells the user about a group that entered has not mentioned.
-func (c *chat) joined(ev *zyre.Event) {
-	v := c.present[ev.Peer]
-	if v != nil {
-		c.offered(c.peerName(ev), v, []string{ev.Group})
-	}
-	if v == nil || !c.hasGroup(ev.Group) || slices.Contains(v.groups, ev.Group) {
-		return
-	}
-	v.groups = append(v.groups, ev.Group)
-	c.note("%s joined %s", c.peerName(ev), cli.Escape(ev.Group))
-}
-
-func (c *chat) groupLeft(ev *zyre.Event) {
-	v := c.present[ev.Peer]
-	if v == nil || !slices.Contains(v.groups, ev.Group) {
-		return
-	}
-	v.forget(ev.Group)
-	c.note("%s left %s", c.peerName(ev), cli.Escape(ev.Group))
-}
-
-// exitTexts says in plain words why a peer has left.
-var exitTexts = map[string]string{
-	zyre.ReasonGoodbye:  "said goodbye",
-	zyre.ReasonExpired:  "has not been heard of for too long",
-	zyre.ReasonRefused:  "is gone: its program has ended",
-	zyre.ReasonSequence: "is gone: messages from it were lost",
-	zyre.ReasonOverflow: "is gone: it accepted no more messages",
-	zyre.ReasonReplaced: "started anew",
-	zyre.ReasonProtocol: "is gone: it broke the protocol",
-	zyre.ReasonClosed:   "is gone: the connection broke",
-	zyre.ReasonRevoked:  "may no longer join",
-}
-
-func (c *chat) exited(ev *zyre.Event) {
-	defer delete(c.present, ev.Peer)
-	defer delete(c.whispersFrom, ev.Peer)
-	if v := c.present[ev.Peer]; v != nil && v.brief != "" {
-		return
-	}
-	farewell, ok := exitTexts[ev.Reason]
-	if !ok {
-		farewell = "is gone: " + ev.Reason
-	}
-	// A user who says goodbye has read the screen.
-	if ev.Lost > 0 && ev.Reason != zyre.ReasonGoodbye {
-		farewell += fmt.Sprintf("; %d of your messages may be lost", ev.Lost)
-	}
-	c.note("%s %s", c.peerName(ev), farewell)
-}
-
-// maxSaid bounds what one frame can put on the screen, in bytes. A message may have
-// millions of bytes.
-const maxSaid = 4096
-
-// showMessage shows what somebody wrote: each frame on a line of its own.
-func (c *chat) showMessage(who string, frames [][]byte) {
-	if c.out.JSON {
-		return
-	}
-	for _, f := range frames {
-		text := cli.Escape(strings.TrimRight(string(cli.Truncate(f, maxSaid)), "\r\n"))
-		if len(f) > maxSaid {
-			text += fmt.Sprintf("… (%d bytes)", len(f))
-		}
-		c.screen.print(who + ": " + text)
-	}
-}
-
-// note shows a notice of the program.
-func (c *chat) note(format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	if c.out.JSON {
-		_, _ = fmt.Fprintln(c.errs, text)
-		return
-	}
-	for line := range strings.Lines(text) {
-		c.screen.print(c.screen.palette().Faint("* ") + strings.TrimSuffix(line, "\n"))
-	}
-}
-
-// peerName is the name of an event's peer, with its short ID if the name alone
-// could mean somebody else.
-func (c *chat) peerName(ev *zyre.Event) string { return c.label(ev.Name, ev.Peer) }
-
-func (c *chat) label(name string, id zyre.ID) string {
-	namesakes := 0
-	if name == c.node.Name() {
-		namesakes++
-	}
-	for other, v := range c.present {
-		if v.name == name && other != id {
-			namesakes++
+		before, _ := utf8.DecodeLastRuneInString(text[:from+i])
+		from += i + len(name)
+		after, _ := utf8.DecodeRuneInString(text[from:])
+		if !isInWord(before) && !isInWord(after) {
+			return true
 		}
 	}
-	label := cli.Escape(name)
-	if namesakes > 0 {
-		label += " " + cli.ShortID(id)
-	}
-	return c.screen.palette().Name(label)
+	return false
 }

@@ -2,31 +2,30 @@ package chat
 
 import (
 	"context"
-	"errors"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
-	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// chatFiles are the files of a chat. Its methods are called by the goroutine of the chat.
+// chatFiles are the files that travel by package content: to and from an --inbox, and released chats.
 type chatFiles struct {
-	node    *zyre.Node
-	inbox   string // "" for none
+	talk    *talk.Chat
 	options content.Options
 	events  *files.TransferEvents
 	content *content.Content // nil until it is needed
-	mesh    *service.Mesh    // nil without an inbox
 	end     func()           // ends what peers send to this node alone
-	arrived map[string]bool  // by the name of each published file: its last transfer has succeeded
+	arrived map[string]bool  // by the name of each offered file: its last transfer to an inbox has succeeded
+	taken   map[string]bool  // by the name of an offered file: somebody has taken it with /get
+}
+
+func newChatFiles(core *talk.Chat, opt content.Options) *chatFiles {
+	f := &chatFiles{talk: core, options: opt, events: files.NewTransferEvents(), arrived: map[string]bool{}, taken: map[string]bool{}}
+	f.options.Notify = f.events.Notify
+	return f
 }
 
 // attach begins to publish and to receive, unless that has begun.
@@ -34,90 +33,48 @@ func (f *chatFiles) attach() error {
 	if f.content != nil {
 		return nil
 	}
-	if f.inbox != "" {
-		if err := files.MakeInbox(f.inbox); err != nil {
+	hasInbox := f.options.Inbox != ""
+	if hasInbox {
+		if err := files.MakeInbox(f.options.Inbox); err != nil {
 			return err
 		}
 	}
 	var err error
-	if f.content, err = content.Attach(f.node, f.options); err != nil || f.inbox == "" {
+	if f.content, err = content.Attach(f.talk.Node(), f.options); err != nil || !hasInbox {
 		return err
 	}
-	if f.mesh, err = service.Attach(f.node, service.Options{}); err != nil {
-		return err
-	}
-	f.end, err = files.TakeOffers(f.mesh, f.content)
+	f.end, err = files.TakeOffers(f.talk.Mesh(), f.content)
 	return err
 }
 
 // close ends publishing and receiving. The user gets no more notices about files.
-func (f *chatFiles) close() error {
+func (f *chatFiles) close(ctx context.Context) error {
 	close(f.events.Ended)
 	if f.content == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer cancel()
-	var err error
 	if f.end != nil {
 		f.end()
 	}
-	if f.mesh != nil {
-		err = f.mesh.Close(ctx)
-	}
-	return errors.Join(err, f.content.Close(ctx))
+	return f.content.Close(ctx)
 }
 
-// longCopy is the size, in bytes, from which the user is told that the chat waits for a copy.
-const longCopy = 100_000_000
-
-// file publishes a copy of a file to the current group.
-func (c *chat) file(ctx context.Context, path string) {
-	switch {
-	case path == "":
-		c.note("Which file? /file PATH")
-		return
-	case c.group == "":
-		c.note("You are in no group. /join one.")
-		c.unsent++
-		return
+func (f *chatFiles) stats() content.Stats {
+	if f.content == nil {
+		return content.Stats{}
 	}
-	path = typedPath(path)
-	size, err := files.Publishable(path)
-	if err == nil {
-		err = c.files.attach()
-	}
-	if err == nil && size >= longCopy {
-		c.note("Copying %s, to send it as it is now.", cli.SizeText(size))
-	}
-	if err == nil {
-		err = filecopy.Publish(ctx, c.files.content, c.group, path, filepath.Base(path))
-	}
-	if err != nil {
-		c.note("Not sent: %s", cli.Escape(err.Error()))
-		c.unsent++
-		return
-	}
-	c.files.arrived[filepath.Base(path)] = false
-	c.note("%s goes to everybody in %s who has an --inbox, as long as you are here.", cli.Escape(filepath.Base(path)), cli.Escape(c.group))
+	return f.content.Stats()
 }
 
-// typedPath is a path as people type it, with ~ for their home, and as terminals write it
-// when a file is dropped on them: in quotes, or with backslashes before blanks.
-func typedPath(path string) string {
-	if _, err := os.Lstat(path); err == nil {
-		return path
+// missing returns the number of offered files that no receiver is known to have.
+func (f *chatFiles) missing() (count int) {
+	for name, arrived := range f.arrived {
+		if !arrived && !f.taken[name] {
+			count++
+		}
 	}
-	if n := len(path); n > 1 && path[0] == path[n-1] && strings.IndexByte(`'"`, path[0]) >= 0 {
-		return cli.ExpandHome(path[1 : n-1])
-	}
-	if filepath.Separator == '/' {
-		path = escaped.ReplaceAllString(path, "$1")
-	}
-	return cli.ExpandHome(path)
+	return count
 }
-
-var escaped = regexp.MustCompile(`\\(.)`)
 
 // seeFile tells the user what has happened to a file.
 func (c *chat) seeFile(ev *content.Event) {
@@ -128,9 +85,9 @@ func (c *chat) seeFile(ev *content.Event) {
 	name := cli.Escape(ev.File.Path)
 	switch ev.Kind {
 	case content.Delivered:
-		c.note("%s sends %s (%s): it is in %s", c.label(ev.Name, ev.Peer), name, cli.SizeText(ev.File.Size), cli.Escape(ev.Path))
+		c.note("%s sends %s (%s): it is in %s", c.style.who(c.hostOf(ev.Peer, ev.Name)), name, cli.SizeText(ev.File.Size), cli.Escape(ev.Path))
 	case content.Retracted:
-		c.note("%s has taken back %s", c.label(ev.Name, ev.Peer), name)
+		c.note("%s has taken back %s", c.style.who(c.hostOf(ev.Peer, ev.Name)), name)
 	case content.Sent:
 		c.files.arrived[ev.File.Path] = true
 		c.note("sent %s", files.TransferLine(ev))
@@ -149,7 +106,7 @@ func (c *chat) seeFile(ev *content.Event) {
 // offered tells a user without an inbox, once, that a member of the same group sends
 // files.
 func (c *chat) offered(who string, v *chatPeer, groups []string) {
-	if c.files.inbox != "" || v.sends || len(v.groups) == 0 || !slices.ContainsFunc(groups, tellsOfFiles) {
+	if c.content.Inbox != "" || v.sends || len(v.groups) == 0 || !slices.ContainsFunc(groups, tellsOfFiles) {
 		return
 	}
 	v.sends = true

@@ -17,15 +17,16 @@ func TestChatSendsFiles(t *testing.T) {
 	alice := clitest.StartChat(t, port, "alice")
 	bob := clitest.StartChat(t, port, "bob", "--inbox", inbox)
 	dave := clitest.StartChat(t, port, "dave")
+	alice.Want("* dave is here, in CHAT\n")
 	carol := clitest.StartChat(t, port, "carol", "--inbox", t.TempDir(), "--group", "TEA")
 	alice.Want("* bob is here, in CHAT\n")
 	path := clitest.WriteFile(t, "my notes.txt", "first")
 	alice.Type("/file " + path)
-	alice.Want("* my notes.txt goes to everybody in CHAT who has an --inbox, as long as you are here.\n")
+	alice.Want("* my notes.txt goes to everybody in CHAT who has an --inbox, as long as you are here.")
 	at := filepath.Join(inbox, "@CHAT", "my notes.txt")
 	bob.Want("* alice sends my notes.txt (5 bytes): it is in " + at + "\n")
 	alice.Want("* sent my notes.txt 5 bytes to bob ")
-	dave.Want("* alice sends files. To get them, chat with --inbox FOLDER.\n")
+	dave.Want("alice offers my notes.txt (5 bytes): /get 1\n")
 	clitest.WantFile(t, at, "first")
 
 	// A file for bob alone.

@@ -26,7 +26,7 @@ func TestAChatShowsTheNameOfAKey(t *testing.T) {
 	carol := clitest.StartChat(t, port, "bob", "--cert", filepath.Join(certs, "carol"), "--allow", certs)
 	carol.Want("ann is here")
 	carol.Type("/w ann hello")
-	ann.Want("carol whispers: hello")
+	ann.Want("✓carol whispers: hello")
 }
 
 func TestAChatHasTheNameOfItsMember(t *testing.T) {
@@ -39,7 +39,7 @@ func TestAChatHasTheNameOfItsMember(t *testing.T) {
 	bob := clitest.StartChat(t, port, "bob", "--roster", members.Dir("bob"))
 	laptop := clitest.StartChat(t, port, "laptop", "--roster", members.Dir("ann"))
 	bob.Want("ann is here")
-	bob.Want("laptop is here")
+	bob.Want("~laptop (✓ann) is here")
 	bob.Type("/msg ann hello")
 	ann.Want("bob whispers: hello")
 	laptop.Want("bob whispers: hello")

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
+	"sync"
 
 	"golang.org/x/term"
 
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 )
 
@@ -20,6 +23,7 @@ type terminalScreen struct {
 	colors   cli.Palette
 	before   *term.State
 	unresize func()
+	closing  sync.Once
 }
 
 func openTerminal(in, out *os.File, errs io.Writer) (*terminalScreen, error) {
@@ -27,14 +31,16 @@ func openTerminal(in, out *os.File, errs io.Writer) (*terminalScreen, error) {
 	if err != nil {
 		return nil, fmt.Errorf("preparing the terminal: %w", err)
 	}
-	t := term.NewTerminal(struct {
+	s := &terminalScreen{in: in, out: out, errs: errs, colors: cli.PaletteOf(out), before: before}
+	refuse := func(text string) { s.print(s.colors.Faint("* ") + text) }
+	s.t = term.NewTerminal(struct {
 		io.Reader
 		io.Writer
-	}{in, out}, "")
-	s := &terminalScreen{t: t, in: in, out: out, errs: errs, colors: cli.PaletteOf(out), before: before}
+	}{newPasteReader(in, refuse), draftWriter{out}}, "")
+	s.t.SetBracketedPasteMode(true)
 	resize := func() {
 		if width, height, err := term.GetSize(int(out.Fd())); err == nil && width > 0 {
-			_ = t.SetSize(width, height)
+			_ = s.t.SetSize(width, height)
 		}
 	}
 	resize()
@@ -42,13 +48,28 @@ func openTerminal(in, out *os.File, errs io.Writer) (*terminalScreen, error) {
 	return s, nil
 }
 
-func (s *terminalScreen) completeWith(c completer) { s.t.AutoCompleteCallback = c }
+func (s *terminalScreen) start(_ *talk.Chat, _ *style, complete completer) {
+	s.t.AutoCompleteCallback = func(line string, pos int, key rune) (string, int, bool) {
+		if key != '\t' || pos != len(line) {
+			return "", 0, false
+		}
+		done := complete(line)
+		return done, len(done), true
+	}
+}
 
-func (s *terminalScreen) print(line string) { _, _ = fmt.Fprintln(s.t, line) }
+func (s *terminalScreen) print(lines ...string) { _, _ = fmt.Fprintln(s.t, strings.Join(lines, "\n")) }
 
 // readLine ends with io.EOF on Ctrl-C, and on Ctrl-D in an empty line.
-func (s *terminalScreen) readLine() (string, error) { return s.t.ReadLine() }
+func (s *terminalScreen) readLine() input {
+	draft, err := s.t.ReadLine()
+	if err != nil {
+		return input{err: err}
+	}
+	return inputOf(draft)
+}
 
+func (s *terminalScreen) bell()                { _, _ = io.WriteString(s.out, "\a") }
 func (s *terminalScreen) prompt(text string)   { s.t.SetPrompt(text) }
 func (s *terminalScreen) palette() cli.Palette { return s.colors }
 
@@ -61,7 +82,20 @@ func (s *terminalScreen) logs() io.Writer {
 }
 
 func (s *terminalScreen) close() {
-	s.unresize()
-	_, _ = io.WriteString(s.out, "\r\x1b[K") // an abandoned prompt
-	_ = term.Restore(int(s.in.Fd()), s.before)
+	s.closing.Do(func() {
+		s.unresize()
+		s.t.SetBracketedPasteMode(false)
+		_, _ = io.WriteString(s.out, "\r\x1b[K") // an abandoned prompt
+		_ = term.Restore(int(s.in.Fd()), s.before)
+	})
+}
+
+// A draftWriter shows the characters that stand for others in the input line.
+type draftWriter struct{ w io.Writer }
+
+func (d draftWriter) Write(b []byte) (int, error) {
+	if _, err := io.WriteString(d.w, shownDraft.Replace(string(b))); err != nil {
+		return 0, err
+	}
+	return len(b), nil
 }

@@ -18,11 +18,11 @@ func TestPlainScreenReadsLines(t *testing.T) {
 	}
 	defer s.close()
 	for _, want := range []string{"one", "", long, "last"} {
-		if got, err := s.readLine(); err != nil || got != want {
-			t.Fatalf("got %.20q, %v; want %.20q", got, err, want)
+		if got := s.readLine(); got != (input{line: want}) {
+			t.Fatalf("got %.20q, %v; want %.20q", got.line, got.err, want)
 		}
 	}
-	if _, err := s.readLine(); !errors.Is(err, io.EOF) {
+	if err := s.readLine().err; !errors.Is(err, io.EOF) {
 		t.Errorf("after the last line: %v, want io.EOF", err)
 	}
 }
@@ -34,8 +34,8 @@ func TestPlainScreenBoundsALine(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.close()
-	if line, err := s.readLine(); err == nil {
-		t.Errorf("a line of %d bytes was read", len(line))
+	if in := s.readLine(); in.err == nil {
+		t.Errorf("a line of %d bytes was read", len(in.line))
 	}
 }
 
@@ -54,7 +54,7 @@ func TestPlainScreenHasNoColours(t *testing.T) {
 	}
 	defer s.close()
 	s.prompt("> ")
-	s.print(s.palette().Alarm("careful"))
+	s.(lineScreen).print(s.palette().Alarm("careful"))
 	if got := out.String(); got != "careful\n" {
 		t.Errorf("got %q", got)
 	}

@@ -29,7 +29,7 @@ const (
 	RosterNew                    // the command makes or deletes the folder, and does not open it
 )
 
-// catchUpTime bounds awaitNewestRoster. On a LAN, a member answers within a tenth of it.
+// catchUpTime bounds AwaitNewestRoster. On a LAN, a member answers within a tenth of it.
 const catchUpTime = 500 * time.Millisecond
 
 // otherSecurity are the flags that take the place of a roster.
@@ -157,9 +157,9 @@ func (f *SecurityFlags) rosterSecurity(dir string) (*zyre.Security, error) {
 	return s, nil
 }
 
-// awaitNewestRoster gives a node that has just started the time to get the roster of the members
+// AwaitNewestRoster gives a node that has just started the time to get the roster of the members
 // that are there. So the first command of a device that was off obeys their rules.
-func awaitNewestRoster(ctx context.Context, node *zyre.Node) {
+func AwaitNewestRoster(ctx context.Context, node *zyre.Node) {
 	guard := access.Of(node)
 	if guard == nil {
 		return

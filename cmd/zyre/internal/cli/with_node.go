@@ -40,7 +40,7 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	}
 	explained := f.ExplainSolitude(node, cmd.ErrOrStderr())
 	if err = out.Flush(); err == nil {
-		awaitNewestRoster(ctx, node)
+		AwaitNewestRoster(ctx, node)
 		err = work(ctx, node, out)
 	}
 	if flushed := out.Flush(); !errors.Is(err, flushed) {

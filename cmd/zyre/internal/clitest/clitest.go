@@ -27,6 +27,9 @@ const (
 // DefaultRoster is the variable that has the default folder of a roster in tests.
 const DefaultRoster = "ZYRE_TEST_DEFAULT_ROSTER"
 
+// DefaultChatState is the variable that has the default folder of a chat in tests.
+const DefaultChatState = "ZYRE_TEST_DEFAULT_CHAT_STATE"
+
 // newTestRoot returns the root command of the program under test.
 var newTestRoot func() *cobra.Command
 
@@ -36,6 +39,7 @@ var newTestRoot func() *cobra.Command
 func Program(newRoot func() *cobra.Command) (code int, ran bool) {
 	newTestRoot = newRoot
 	cli.DefaultRoster = func() string { return os.Getenv(DefaultRoster) }
+	cli.DefaultChatState = func() string { return os.Getenv(DefaultChatState) }
 	switch os.Getenv(AsProgram) {
 	case "":
 		cli.UnsetVariables()

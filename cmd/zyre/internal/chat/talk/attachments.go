@@ -174,6 +174,9 @@ func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path strin
 	return nil
 }
 
+// IsSendingFile reports whether another chat is fetching an attachment from this one.
+func (c *Chat) IsSendingFile() bool { return c.serving.Load() > 0 }
+
 func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, error) {
 	var request fileRequest
 	if json.Unmarshal(call.Body, &request) != nil || !isHex(request.SHA256, sumDigits) || request.Offset < 0 {
@@ -184,6 +187,8 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 		return nil, service.Fail(404, "this chat does not have the file")
 	}
 	defer file.Close()
+	c.serving.Add(1)
+	defer c.serving.Add(-1)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)() // a long transfer does not hold up Close

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/letters"
@@ -66,6 +67,7 @@ type Chat struct {
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 	closing sync.Once
+	serving atomic.Int32 // files that peers are fetching
 
 	unsaved, drafted, wanted, untold signal
 
@@ -77,6 +79,7 @@ type Chat struct {
 	guests      map[string]*Seat
 	drafts      []draft
 	wants       []want
+	comparing   bool // a want has been taken, and may not be done
 	outbox      outbox
 	seen        []digest // of the last whispers, if there is no history file
 	noticed     map[string]bool

@@ -96,11 +96,19 @@ func (c *Chat) wantOneEach(turn int) {
 	}
 }
 
+// IsFetchingHistory reports whether the chat has yet to compare a room with a chat that is here.
+func (c *Chat) IsFetchingHistory() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.comparing || len(c.wants) > 0
+}
+
 func (c *Chat) nextWant() (w want, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.wants = slices.DeleteFunc(c.wants, func(w want) bool { return !c.canCompare(w) })
-	if len(c.wants) == 0 {
+	c.comparing = len(c.wants) > 0
+	if !c.comparing {
 		return want{}, false
 	}
 	w = c.wants[0]

@@ -1,0 +1,138 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
+)
+
+// longCopy is the size, in bytes, from which a person goes on chatting while a file is copied.
+const longCopy = 20_000_000
+
+// file offers a copy of a file to the current room. Chats take it with /get, and inboxes by package
+// content.
+func (c *chat) file(ctx context.Context, path string) {
+	switch {
+	case path == "":
+		c.note("Which file? /file PATH")
+		return
+	case c.room == "":
+		c.notSent("You are in no group. /join one.")
+		return
+	}
+	path = typedPath(path)
+	name := filepath.Base(path)
+	room := c.room
+	size, err := files.Publishable(path)
+	if err == nil {
+		err = c.files.attach()
+	}
+	if err != nil {
+		c.refuse(err)
+		return
+	}
+	var attachErr error
+	c.copyFile(name, size, func() error {
+		attachErr = withFile(path, func(f io.Reader) error { return c.seat.Attach(ctx, room, name, f) })
+		return filecopy.Publish(ctx, c.files.content, room, path, name)
+	}, func(publishErr error) {
+		switch {
+		case attachErr != nil && publishErr != nil:
+			delete(c.files.arrived, name)
+			c.refuse(publishErr)
+		case errors.Is(attachErr, talk.ErrAlone):
+			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here.", cli.Escape(name), cli.Escape(room))
+		case attachErr != nil:
+			c.note("%s goes only to those in %s who have an --inbox, as long as you are here: %s.",
+				cli.Escape(name), cli.Escape(room), cli.Escape(attachErr.Error()))
+		case publishErr != nil:
+			c.note("Everybody in %s can /get %s, but it goes to no --inbox: %s.", cli.Escape(room), cli.Escape(name), cli.Escape(publishErr.Error()))
+		default:
+			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here. The others can /get it.", cli.Escape(name), cli.Escape(room))
+		}
+	})
+}
+
+// send offers a copy of a file to one person.
+func (c *chat) send(ctx context.Context, rest string) {
+	to, path, ok := c.receivers("/send", "PATH", rest)
+	if !ok {
+		return
+	}
+	path = typedPath(path)
+	name := filepath.Base(path)
+	size, err := files.Publishable(path)
+	if err != nil {
+		c.refuse(err)
+		return
+	}
+	c.copyFile(name, size, func() (err error) {
+		for _, p := range to {
+			err = errors.Join(err, withFile(path, func(f io.Reader) error { return c.seat.AttachFor(ctx, p.Who, name, f) }))
+		}
+		return err
+	}, func(err error) {
+		if err != nil {
+			delete(c.files.arrived, name)
+			c.refuse(err)
+			return
+		}
+		c.note("%s can take %s while this chat runs.", c.style.who(to[0].Who), cli.Escape(name))
+	})
+}
+
+// copyFile runs a job that offers a file.
+func (c *chat) copyFile(name string, size int64, job func() error, done func(error)) {
+	c.markRead()
+	c.files.arrived[name] = false
+	delete(c.files.taken, name)
+	if size >= longCopy {
+		c.note("Copying %s, to send %s as it is now.", cli.SizeText(size), cli.Escape(name))
+	}
+	if size >= longCopy && !c.isScript {
+		c.inBackground(job, done)
+	} else {
+		c.inTurn(job, done)
+	}
+}
+
+func withFile(path string, use func(io.Reader) error) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close() // it is only read
+	return use(f)
+}
+
+// seeTaken tells the user that somebody has fetched a file of theirs.
+func (c *chat) seeTaken(file talk.File, by talk.Who) {
+	c.files.taken[file.Name] = true
+	c.note("%s has taken %s.", c.style.who(by), cli.Escape(file.Name))
+}
+
+// typedPath is a path as people type it, with ~ for their home, and as terminals write it
+// when a file is dropped on them: in quotes, or with backslashes before blanks.
+func typedPath(path string) string {
+	if _, err := os.Lstat(path); err == nil {
+		return path
+	}
+	if n := len(path); n > 1 && path[0] == path[n-1] && strings.IndexByte(`'"`, path[0]) >= 0 {
+		return cli.ExpandHome(path[1 : n-1])
+	}
+	if filepath.Separator == '/' {
+		path = escaped.ReplaceAllString(path, "$1")
+	}
+	return cli.ExpandHome(path)
+}
+
+var escaped = regexp.MustCompile(`\\(.)`)

@@ -1,0 +1,106 @@
+package chat
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// chatPeer is what the user was told about a peer.
+type chatPeer struct {
+	groups  []string // of ours
+	sends   bool     // files
+	isChat  bool     // /get takes its files
+	isBrief bool     // it is a command that only sends or looks, which the chat does not announce
+}
+
+func (v *chatPeer) forget(group string) {
+	v.groups = slices.DeleteFunc(v.groups, func(g string) bool { return g == group })
+}
+
+// seeNode tells the user who comes and goes.
+func (c *chat) seeNode(ev *zyre.Event, who talk.Who) {
+	if c.out.JSON {
+		c.out.Event(ev)
+	}
+	v := c.present[ev.Peer]
+	_, hasSideColumn := c.screen.(*window)
+	switch {
+	case ev.Kind == zyre.Enter:
+		c.entered(ev, c.style.who(who))
+	case v == nil:
+	case ev.Kind == zyre.Join:
+		c.joined(v, ev.Group, c.style.who(who))
+	case ev.Kind == zyre.Leave && slices.Contains(v.groups, ev.Group):
+		v.forget(ev.Group)
+		c.note("%s left %s", c.style.who(who), cli.Escape(ev.Group))
+	case ev.Kind == zyre.Exit:
+		delete(c.present, ev.Peer)
+		if !v.isBrief {
+			c.note("%s %s", c.style.who(who), c.farewell(ev))
+		}
+	case ev.Kind == zyre.Evasive && !hasSideColumn:
+		c.note("%s is quiet; asking", c.style.who(who))
+	case ev.Kind == zyre.Silent:
+		c.note("%s does not answer", c.style.who(who))
+	}
+}
+
+func (c *chat) entered(ev *zyre.Event, who string) {
+	v := &chatPeer{isChat: ev.Headers[talk.Header] != ""}
+	c.present[ev.Peer] = v
+	p, _ := c.node.Peer(ev.Peer) // it has no groups if it has left again
+	v.groups = slices.DeleteFunc(slices.Clone(p.Groups), func(g string) bool { return !c.hasRoom(g) })
+	v.isBrief = len(v.groups) == 0 && ev.Headers[cli.BriefHeader] != ""
+	if v.isBrief {
+		return
+	}
+	where := "not in your groups"
+	if len(v.groups) > 0 {
+		where = "in " + cli.GroupList(v.groups)
+	}
+	c.note("%s is here, %s", who, where)
+	// Without history, /get does not know the files that a chat has offered before.
+	if !v.isChat || c.talk.History() != talk.Shared {
+		c.offered(who, v, p.Groups)
+	}
+}
+
+// joined tells the user about a group that entered has not mentioned.
+func (c *chat) joined(v *chatPeer, group, who string) {
+	if !v.isChat {
+		c.offered(who, v, []string{group})
+	}
+	if c.hasRoom(group) && !slices.Contains(v.groups, group) {
+		v.groups = append(v.groups, group)
+		c.note("%s joined %s", who, cli.Escape(group))
+	}
+}
+
+// exitTexts says in plain words why a peer has left.
+var exitTexts = map[string]string{
+	zyre.ReasonGoodbye:  "said goodbye",
+	zyre.ReasonExpired:  "has not been heard of for too long",
+	zyre.ReasonRefused:  "is gone: its program has ended",
+	zyre.ReasonSequence: "is gone: messages from it were lost",
+	zyre.ReasonOverflow: "is gone: it accepted no more messages",
+	zyre.ReasonReplaced: "started anew",
+	zyre.ReasonProtocol: "is gone: it broke the protocol",
+	zyre.ReasonClosed:   "is gone: the connection broke",
+	zyre.ReasonRevoked:  "may no longer join",
+}
+
+func (c *chat) farewell(exit *zyre.Event) string {
+	text, ok := exitTexts[exit.Reason]
+	if !ok {
+		text = "is gone: " + exit.Reason
+	}
+	// A user who says goodbye has read the screen.
+	if exit.Lost > 0 && exit.Reason != zyre.ReasonGoodbye {
+		text += fmt.Sprintf("; %d of your messages may be lost", exit.Lost)
+	}
+	return text
+}

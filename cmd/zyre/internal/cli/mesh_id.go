@@ -1,0 +1,74 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// DefaultChatState returns the folder of a chat without --state, or "" if the user has no folder for
+// configuration. Tests replace the function, so that they leave the developer's chat alone.
+var DefaultChatState = func() string {
+	dir, err := os.UserConfigDir()
+	if err != nil {
+		return ""
+	}
+	return filepath.Join(dir, "zyre", "chat")
+}
+
+// MeshID returns a text that tells secure meshes apart, or "" for an open mesh. It stays the same when
+// members come and go. s is the security that Config has returned.
+func (f *MeshFlags) MeshID(s *zyre.Security) (string, error) {
+	if s == nil {
+		return "", nil
+	}
+	var parts []string
+	if dir := f.security.usedRoster; dir != "" {
+		r, err := rosterfile.Folder(dir).Load()
+		if err != nil {
+			return "", err
+		}
+		parts = append(parts, fmt.Sprintf("roster %x", []byte(r.Owner)))
+	}
+	if s.Secret != "" {
+		// The result names a folder, so guessing the passphrase from it must be as slow as on the network.
+		parts = append(parts, fmt.Sprintf("secret %x", curve.NewMeshSecret(textfile.Passphrase(s.Secret)).Derive("mesh id")))
+	}
+	if s.Allow == zyre.AllowAny {
+		parts = append(parts, "allow any")
+	}
+	for _, list := range []string{s.Allow, s.Known} {
+		if list == "" || list == zyre.AllowAny {
+			continue
+		}
+		path, err := filepath.Abs(list)
+		if err != nil {
+			return "", err
+		}
+		parts = append(parts, "keys "+path)
+	}
+	if hasList := s.Allow != "" || s.Known != ""; hasList && s.Cert != nil {
+		parts = append(parts, "cert "+s.Cert.PublicKey().String())
+	}
+	return strings.Join(parts, "\n"), nil
+}
+
+// NamesOwnKey reports whether a roster or keyring has a name for the node's key. s is the security
+// that Config has returned.
+func (f *MeshFlags) NamesOwnKey(s *zyre.Security) bool {
+	if f.security.usedRoster != "" {
+		return true
+	}
+	if s == nil || s.Cert == nil || s.Allow == "" || s.Allow == zyre.AllowAny {
+		return false
+	}
+	keys, _ := curve.LoadKeys(s.Allow) // Config has reported the error
+	return slices.ContainsFunc(keys, func(l curve.Listed) bool { return l.Key == s.Cert.PublicKey() && l.Name != "" })
+}

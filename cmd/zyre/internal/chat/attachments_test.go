@@ -13,7 +13,7 @@ func TestAttachmentsNeedNoRule(t *testing.T) {
 	mesh := rostertest.New(t, "owner call reboot", "alice", "bob")
 	alice := clitest.StartChat(t, port, "alice", "--roster", mesh.Dir("alice"))
 	bob := clitest.StartChat(t, port, "bob", "--roster", mesh.Dir("bob"), "--inbox", t.TempDir())
-	alice.Want("* bob is here")
+	alice.Want("* ✓bob is here")
 	alice.Type("/file " + clitest.WriteFile(t, "notes", "first"))
-	bob.Want("* alice sends notes")
+	bob.Want("* ✓alice sends notes")
 }

@@ -64,6 +64,7 @@ func newChat(cmd *cobra.Command, s *settings, core *talk.Chat, scr screen) *chat
 	c.out.TrackKeys(c.node)
 	switch scr := scr.(type) {
 	case *window:
+		scr.seat = c.seat
 		c.display = scr
 	case lineScreen:
 		c.display = newTranscript(scr, c.style, c.isScript)
@@ -105,7 +106,7 @@ func (c *chat) welcome() {
 	case c.talk.History() == talk.Private:
 		c.note("No history (--no-history): you keep none, and others do not keep your messages.")
 	case c.talk.History() == talk.Shared:
-		c.note("Rooms have history, which latecomers read too: %d days, up to %d messages a person.", talk.Days, talk.PerPerson)
+		c.note("Rooms have history, also for latecomers: %d days, %d messages a person.", talk.Days, talk.PerPerson)
 	case c.page != nil:
 		c.note("This chat stores nothing: --state FOLDER gives it history.")
 	}

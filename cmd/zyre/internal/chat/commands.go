@@ -17,7 +17,7 @@ const chatHelp = `/w NAME TEXT   whisper; it waits for a person who is
 /nick NAME     change your name
 /search WORDS  search your rooms and whispers
 /file PATH     offer a file to the room
-/send NAME PATH  offer a file to one person
+/send WHO PATH offer a file to one person
 /get [N|NAME]  save a file, by default the latest
 /link [new]    show or renew the link for guests
 /kick GUEST    dismiss a guest of yours

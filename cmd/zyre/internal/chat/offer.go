@@ -56,6 +56,8 @@ func (c *chat) file(ctx context.Context, path string) {
 				cli.Escape(name), cli.Escape(room), cli.Escape(attachErr.Error()))
 		case publishErr != nil:
 			c.note("Everybody in %s can /get %s, but it goes to no --inbox: %s.", cli.Escape(room), cli.Escape(name), cli.Escape(publishErr.Error()))
+		case !c.isScript:
+			c.note("People in %s can take %s while you are here, or somebody who has taken it.", cli.Escape(room), cli.Escape(name))
 		default:
 			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here. The others can /get it.", cli.Escape(name), cli.Escape(room))
 		}

@@ -14,6 +14,7 @@ import (
 const (
 	timeOfDay   = "15:04"
 	dateAndTime = "2006-01-02 15:04"
+	shortDate   = "2 Jan 15:04"
 	longDate    = "Monday, 2 January 2006"
 )
 

@@ -82,6 +82,13 @@ func TestChatOnATerminal(t *testing.T) {
 	bob.Want("alice: half a line\n")
 	keys(t, user, "/w b\tpsst\r")
 	bob.Want("alice whispers: psst\n")
+	keys(t, user, pasteStart+"/one\rtwo"+pasteEnd+"\r")
+	bob.Want("alice: /one\n" + indent + "two\n")
+	if strings.Contains(alice.shown.String(), "\a") {
+		t.Error("the bell rang without a mention")
+	}
+	bob.Type("lunch, @Alice?")
+	want("\a")
 
 	alice.interrupt()
 	bob.Want("alice said goodbye")
@@ -106,4 +113,26 @@ func TestChatOnADumbTerminal(t *testing.T) {
 	if _, plain := s.(*plainScreen); !plain || cli.IsTerminal(tty) || s.palette().On {
 		t.Errorf("%T, escape codes %t", s, cli.IsTerminal(tty))
 	}
+}
+
+func TestAPersonHasALastingIdentity(t *testing.T) {
+	t.Setenv("NO_COLOR", "1")
+	t.Setenv("USER", `OFFICE\ann`)
+	t.Setenv(clitest.DefaultChatState, t.TempDir())
+	args := clitest.OnLoopback(clitest.Port(t), "chat", "--lines")
+	first := onTerminal(t, 100, args...)
+	first.want("Rooms have history")
+	_, id, _ := strings.Cut(first.shown.String(), "You are ann ")
+	keys(t, first.user, "/nick Ann Lee\rnote to self\r")
+	first.want("Nobody else is in CHAT now.")
+
+	second := onTerminal(t, 100, args...)
+	second.want("This one has a new ID and stores nothing")
+	second.interrupt()
+	first.interrupt()
+
+	again := onTerminal(t, 100, args...)
+	again.want("You are Ann Lee " + id[:6])
+	again.want("Ann Lee: note to self")
+	again.interrupt()
 }

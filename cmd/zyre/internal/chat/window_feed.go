@@ -14,6 +14,7 @@ const maxItems = 2000
 // A feed holds what a window shows beside the messages of package talk. The chat writes it without ever
 // waiting for the terminal, and the window reads it. Any goroutine may use it.
 type feed struct {
+	seat    *talk.Seat // set before the first message
 	changed chan struct{}
 
 	mu sync.Mutex
@@ -28,7 +29,7 @@ type news struct {
 	promptText string
 	status     string // of transfers
 	notices    []item
-	elsewhere  []item // what was said in other rooms than the current one
+	elsewhere  []item // messages that were not in the current room or among the whispers
 	invitation *invitation
 	bells      int // how often the bell was rung
 	messages   int // how many have been said
@@ -108,11 +109,12 @@ func (f *feed) link(urls, code []string) {
 }
 
 func (f *feed) said(m talk.Message) {
+	_, isKept := f.seat.Message(m.ID)
 	f.change(func() {
 		f.messages++
 		f.arrivals.put(m.ID, time.Now())
-		if m.Room != whispers && m.Room != f.room {
-			f.add(&f.elsewhere, item{kind: messageItem, message: &m})
+		if !isKept || m.Room != whispers && m.Room != f.room {
+			f.add(&f.elsewhere, item{kind: messageItem, message: &m, isUnkept: !isKept})
 		}
 	})
 }

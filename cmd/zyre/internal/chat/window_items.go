@@ -29,7 +29,9 @@ type item struct {
 	text    string
 	message *talk.Message
 
-	startsDay, isFirstUnread bool
+	isUnkept      bool // the history had no room for the message, so only this item shows it
+	startsDay     bool
+	isFirstUnread bool
 }
 
 // weave returns the items of a room in their order, with the others where they have happened. Unless
@@ -94,14 +96,15 @@ func (l layout) messageRows(it item) []string {
 	if m.State != "" {
 		lines[len(lines)-1] += l.style.Faint(" · ") + l.style.state(m)
 	}
-	if it.kind == foundItem || !isSameDay(m.Time, it.at) {
-		lines[0] = l.style.Faint(m.Time.Format("Jan 2 ")) + lines[0]
+	var rows []string
+	switch {
+	case it.kind == foundItem:
+		rows = l.wrap(l.style.Faint("found "), l.style.stamp(m, shortDate)+" "+lines[0])
+	case !isSameDay(m.Time, it.at): // it has waited
+		rows = l.wrap("", l.style.stamp(m, shortDate)+" "+lines[0])
+	default:
+		rows = l.wrap(l.style.stamp(m, timeOfDay)+" ", lines[0])
 	}
-	stamp := l.style.stamp(m, timeOfDay) + " "
-	if it.kind == foundItem {
-		stamp = l.style.Faint("┃ ") + stamp
-	}
-	rows := l.wrap(stamp, lines[0])
 	for _, line := range lines[1:] {
 		rows = append(rows, l.wrap(indent, line)...)
 	}
@@ -114,9 +117,11 @@ func (l layout) wrap(lead, line string) []string {
 		return []string{lead + line}
 	}
 	width := max(1, l.width-len(indent))
-	rows := strings.Split(ansi.Wrap(line, width, ""), "\n")
+	// Wrap would break flags and paths at their hyphens. No escaped text has this noncharacter.
+	const hyphen = "\ufdd3"
+	rows := strings.Split(ansi.Wrap(strings.ReplaceAll(line, "-", hyphen), width, ""), "\n")
 	for i, row := range rows {
-		rows[i] = lead + row
+		rows[i] = lead + strings.ReplaceAll(row, hyphen, "-")
 		lead = indent
 	}
 	return carryColors(rows)

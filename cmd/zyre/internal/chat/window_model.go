@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -8,6 +9,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 )
+
+// attentionTime is how long after a line of the user the answers count as read.
+const attentionTime = 20 * time.Second
 
 // What a window is told.
 type (
@@ -31,6 +35,7 @@ type windowModel struct {
 	hidden        *invitation // the user has put it away
 	readMessages  int         // how many had been said when the view was last at the end
 	isBlurred     bool        // the terminal has reported that the user is in another window
+	entered       time.Time   // when the user entered the last line
 	isRechecking  bool
 	body          string // the rows above the rule; "" if they have to be drawn again
 	firstVisible  int    // the index of the first item in body
@@ -83,6 +88,10 @@ func (m *windowModel) read() tea.Cmd {
 	m.side = sideOf(m.talk, m.style, n.room)
 	m.arrange()
 	m.conversation.read(n)
+	if m.isReadingAnswers() {
+		m.talk.MarkRead(n.room)
+		m.conversation.read(n)
+	}
 	if !m.conversation.isScrolled {
 		m.readMessages = n.messages
 	}
@@ -91,6 +100,13 @@ func (m *windowModel) read() tea.Cmd {
 		cmds = append(cmds, tea.Tick(time.Second, func(time.Time) tea.Msg { return recheckMsg{} }))
 	}
 	return tea.Batch(cmds...)
+}
+
+// isReadingAnswers reports whether all that is unread has come right after a line of the user, who is
+// still looking.
+func (m *windowModel) isReadingAnswers() bool {
+	isLooking := !m.isBlurred && !m.conversation.isScrolled && time.Since(m.entered) < attentionTime
+	return isLooking && slices.ContainsFunc(m.conversation.items, func(it item) bool { return it.isFirstUnread && it.at.After(m.entered) })
 }
 
 // blur notes that the user has seen the window until now, so that the mark stands before what follows.
@@ -168,6 +184,7 @@ func (m *windowModel) enter() {
 	if strings.TrimSpace(draft) == "" {
 		return
 	}
+	m.entered = time.Now()
 	select {
 	case m.lines <- inputOf(draft):
 	default:

@@ -71,7 +71,7 @@ func (c *conversation) load(n news) {
 	recent := slices.DeleteFunc(seat.Messages(whispers, c.depth), func(m talk.Message) bool { return !isRecent(m, c.started) })
 	others := append(c.feed.itemsOf(recent), n.notices...)
 	for _, it := range n.elsewhere {
-		if it.message.Room != c.room {
+		if it.message.Room != c.room || it.isUnkept {
 			others = append(others, it)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 // side is the column beside a conversation.
 type side struct {
+	self       string // the name of the user, escaped
 	room       string // the current one
 	rooms      []sideRoom
 	here, away []sidePerson
@@ -34,7 +35,7 @@ type sidePerson struct {
 }
 
 func sideOf(core *talk.Chat, st *style, room string) side {
-	s := side{room: room, whispers: core.Unread(whispers)}
+	s := side{self: st.label(core.Host().Self()), room: room, whispers: core.Unread(whispers)}
 	unread := map[talk.Address]int{}
 	for _, m := range core.Host().Messages(whispers, firstDepth) {
 		if m.Unread {
@@ -107,7 +108,8 @@ func (s side) draw(width, height int, colors cli.Palette) []string {
 			lines = append(lines, line("  "+cli.Escape(r.name), count, r.unread))
 		}
 	}
-	lines = append(lines, "", colors.Strong(fmt.Sprintf("People %d", len(s.here))))
+	lines = append(lines, "", colors.Strong(fmt.Sprintf("People %d", len(s.here)+1)))
+	lines = append(lines, line(colors.Good("● ")+s.self, colors.Faint(" (you)"), 0))
 	for _, p := range s.here {
 		lines = append(lines, line(p.marked(colors), "", p.whispers))
 	}

@@ -126,7 +126,7 @@ func (m *windowModel) hint() string {
 	case c.isScrolled && missed > 0:
 		return m.style.Alarm(fmt.Sprintf("%d new below", missed)) + ": PgDn, or Esc for the end"
 	case c.isScrolled:
-		return c.items[m.firstVisible].at.Format(longDate) + ": PgDn, or Esc for the end"
+		return c.items[m.firstVisible].at.Format(shortDate) + ": PgDn, or Esc for the end"
 	case m.showsCode():
 		return "Guests scan the code or open the link. Esc hides it, /link brings it back"
 	case m.invitation() != nil:

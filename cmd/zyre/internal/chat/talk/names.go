@@ -69,6 +69,10 @@ func (w Who) IsProved() bool {
 
 // marked returns w as it is shown. The caller must hold mu.
 func (c *Chat) marked(w Who) Who {
+	isOtherMember := w.Guest == "" && w.Member != "" && w.Node != c.node.ID()
+	if isOtherMember && !w.IsProved() && c.isReserved(w.Name) {
+		w.Name = w.Member // as the node does with a peer that claims the name of another key
+	}
 	w.Doubtful = !w.IsProved() && (c.provesNames || !isModest(w.Name))
 	return w
 }

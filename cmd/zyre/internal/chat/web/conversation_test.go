@@ -1,0 +1,39 @@
+package web
+
+import (
+	"strconv"
+	"testing"
+)
+
+func TestHistoryIsReadAroundAnyPlace(t *testing.T) {
+	const count = recent + 50
+	s := startServer(t)
+	for i := range count {
+		s.chat.Host().Say(t.Context(), "office", strconv.Itoa(i))
+	}
+	all := s.chat.Host().Messages("office", -1)
+	mia := joined(t, s, "Mia").open()
+	for _, c := range []struct {
+		at                 int
+		want               string
+		hasOlder, hasNewer bool
+	}{
+		{1, "0, 1, 2, 3", false, true},
+		{51, "50, 51, 52, 53", true, true},
+		{52, "51, 52, 53, 54", true, true},
+		{count - 2, "847, 848, 849", true, false},
+	} {
+		reply := mia.ask(request{Do: "read", Conversation: office, Order: all[c.at].Order, Before: 2, After: 2})
+		wantTexts(t, "excerpt", reply.Messages, c.want)
+		if reply.HasOlder != c.hasOlder || reply.HasNewer != c.hasNewer {
+			t.Errorf("around %d: older %v, newer %v", c.at, reply.HasOlder, reply.HasNewer)
+		}
+	}
+	if got := mia.ask(request{Do: "read", Conversation: office, Before: -1, After: 1 << 30}).Messages; len(got) != maxExcerpt {
+		t.Errorf("a greedy page gets %d messages", len(got))
+	}
+	read := map[conversation]int64{office: all[count-4].Order}
+	if got := mia.ask(request{Do: "summarize", Read: read}).Summaries[office]; got.Unread != 3 || got.Last != all[count-1].Order {
+		t.Errorf("summary: %+v", got)
+	}
+}

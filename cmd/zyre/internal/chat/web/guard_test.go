@@ -1,0 +1,69 @@
+package web
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+)
+
+func TestNothingIsServedWithoutToken(t *testing.T) {
+	s := startServer(t)
+	b := newBrowser(t, s)
+	for _, path := range []string{"/", "/page.js", "/api/seat", "/api/socket", "/api/files/0"} {
+		b.do("GET", path, "").want(http.StatusForbidden, "needs an invitation")
+		b.do("GET", path, "", "Cookie", s.cookieName()+"=made.up").want(http.StatusForbidden, "needs an invitation")
+	}
+	b.do("GET", "/?token=", "").want(http.StatusForbidden, "outdated or incomplete")
+	b.do("GET", "/?token=WRONG", "", "Accept", "text/html").want(http.StatusForbidden, "<p>This link is outdated")
+	b.join("Mia").want(http.StatusForbidden, "needs an invitation")
+}
+
+func TestTokenAloneShowsNoMessages(t *testing.T) {
+	b := invited(t, startServer(t))
+	b.do("GET", "/api/socket", "").want(http.StatusForbidden, "pick a name")
+	b.do("GET", "/api/files/0", "").want(http.StatusForbidden, "pick a name")
+	b.upload(office, "1", "a.txt", "a").want(http.StatusForbidden, "pick a name")
+}
+
+func TestForeignHostIsRefused(t *testing.T) {
+	chat, _ := startChat(t, "ann", "")
+	s := serve(t, chat, Options{Hosts: []string{"Chat.Example"}})
+	b := newBrowser(t, s)
+	for _, host := range []string{"other.example", "chat.example.other.example:80", "127.0.0.1.example"} {
+		b.do("GET", pathOfLink(s), "", "Host", host).want(http.StatusForbidden, "--web-host")
+	}
+	for _, host := range []string{"chat.example.:8080", "localhost", "[::1]:8080", "192.0.2.7"} {
+		b.do("GET", pathOfLink(s), "", "Host", host).want(http.StatusOK, "<title>")
+	}
+}
+
+func TestForeignOriginIsRefused(t *testing.T) {
+	b := joined(t, startServer(t), "Mia")
+	for _, origin := range []string{"", "null", "http://other.example", "http://127.0.0.1:1"} {
+		for _, path := range []string{"/api/seat", "/api/files", "/api/files/0"} {
+			b.do("POST", path, "", "Origin", origin).want(http.StatusForbidden, "its own page")
+		}
+		if _, response, err := b.dial(origin); err == nil || response.StatusCode != http.StatusForbidden {
+			t.Errorf("a WebSocket from %q: %v", origin, err)
+		}
+	}
+}
+
+func TestPageHasStrictHeaders(t *testing.T) {
+	s := startServer(t)
+	page := newBrowser(t, s).do("GET", pathOfLink(s), "")
+	for name, want := range map[string]string{
+		"Content-Security-Policy": "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' " +
+			strings.Replace(originOf(s), "http", "ws", 1) + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+		"X-Content-Type-Options": "nosniff",
+		"Referrer-Policy":        "no-referrer",
+	} {
+		if got := page.Header.Get(name); got != want {
+			t.Errorf("%s: %q, want %q", name, got, want)
+		}
+	}
+	cookie := page.Cookies()[0]
+	if !cookie.HttpOnly || cookie.SameSite != http.SameSiteLaxMode || strings.Contains(cookie.Value, s.currentToken()) {
+		t.Errorf("cookie: %v", cookie)
+	}
+}

@@ -1,0 +1,81 @@
+package web
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+)
+
+func TestLinkAndSeatOutlastRestart(t *testing.T) {
+	dir := t.TempDir()
+	chat, stop := startChat(t, "ann", dir)
+	first := serve(t, chat, Options{})
+	b := joined(t, first, "Mia")
+	first.Close(t.Context())
+	stop()
+
+	chat, _ = startChat(t, "ann", dir)
+	second := serve(t, chat, Options{})
+	b.origin = originOf(second)
+	if pathOfLink(second) != pathOfLink(first) || b.open().self.Name != "Mia" {
+		t.Errorf("the link was %s and is %s", pathOfLink(first), pathOfLink(second))
+	}
+	mode := must(os.Stat(filepath.Join(chat.Dir(), tokenFile))).Mode()
+	if runtime.GOOS != "windows" && mode.Perm() != 0o600 {
+		t.Errorf("the token has the mode %v", mode)
+	}
+}
+
+func TestDamagedTokenIsReplaced(t *testing.T) {
+	chat, _ := startChat(t, "ann", t.TempDir())
+	os.WriteFile(filepath.Join(chat.Dir(), tokenFile), nil, 0o600)
+	var notices string
+	s := serve(t, chat, Options{Notice: func(text string) { notices += text }})
+	if !randomText.MatchString(s.currentToken()) || !strings.Contains(notices, "a new one") {
+		t.Errorf("token %q, notices %q", s.currentToken(), notices)
+	}
+}
+
+func TestLinkOpenedAgainFindsTheSameGuest(t *testing.T) {
+	s := startServer(t)
+	b := joined(t, s, "Mia")
+	b.do("GET", pathOfLink(s), "")
+	b.join("Second").want(http.StatusOK, `"seated":true`)
+	if people := s.chat.Host().People(); len(people) != 1 || people[0].Name != "Mia" {
+		t.Errorf("people: %v", people)
+	}
+}
+
+func TestRenewedLinkAdmitsNobodyNew(t *testing.T) {
+	s := startServer(t)
+	old := pathOfLink(s)
+	guest := joined(t, s, "Mia")
+	hesitant := invited(t, s)
+	if err := s.RenewLink(); err != nil {
+		t.Fatal(err)
+	}
+	newBrowser(t, s).do("GET", old, "").want(http.StatusForbidden, "outdated")
+	hesitant.join("bob").want(http.StatusForbidden, "current link")
+	guest.do("GET", old, "").want(http.StatusOK, "<title>")
+	joined(t, s, "bob")
+}
+
+func TestPublicIDIsNoPass(t *testing.T) {
+	s := startServer(t)
+	id := joined(t, s, "Mia").open().self.ID
+	newBrowser(t, s).do("GET", "/api/seat", "", "Cookie", s.cookieName()+"="+id+".").want(http.StatusForbidden, "invitation")
+}
+
+func TestTwoChatsOfOneComputerHaveTwoCookies(t *testing.T) {
+	first := startServer(t)
+	second := startServer(t)
+	b := joined(t, first, "Mia")
+	b.origin = originOf(second)
+	b.do("GET", "/", "").want(http.StatusForbidden, "invitation")
+	b.do("GET", pathOfLink(second), "")
+	b.origin = originOf(first)
+	b.do("GET", "/api/seat", "").want(http.StatusOK, `"seated":true`)
+}

@@ -1,0 +1,279 @@
+// Tests the page of zyre chat --web in headless Chromium. ann is the host, with her chat in tmux. Mia is
+// a guest with a phone, and bob one with a large screen. The tests are one story, and run in their
+// order. run.sh runs them and sets ZYRE and CHROMIUM. These are optional:
+//
+//   OFFLINE      the seconds for which the phone has no network
+//   SCREENSHOTS  a folder for screenshots
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { after, afterEach, before, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { chromium } from "playwright-core";
+import { drawings, Network, patience, picture, Terminal, until } from "./office.mjs";
+
+const { ZYRE, CHROMIUM, SCREENSHOTS, OFFLINE = "2" } = process.env;
+const dir = mkdtempSync(path.join(tmpdir(), "zyre-chat-"));
+const host = "office.test"; // unlike loopback, no secure context
+const wifi = new Network();
+const cable = new Network();
+const complaints = [];
+let browser, ann, mia, bob, token;
+
+async function startChat() {
+  ann.start(ZYRE, "chat", "--name", "ann", "--group", "office", "--state", path.join(dir, "state"),
+    "--interface", "lo", "--port", "-1", "--web", "127.0.0.1:0", "--web-host", host);
+  const link = await ann.sees(/http:\/\/127\.0\.0\.1:(\d+)\/\?token=(\w{26})/);
+  wifi.target = Number(link[1]);
+  cable.target = Number(link[1]);
+  return link[2];
+}
+
+const linkOver = (network) => `http://${host}:${network.port}/?token=${token}`;
+
+// open opens the link. Any error or warning fails the test, except those of a network that is down.
+async function open(network, options) {
+  const context = await browser.newContext({ locale: "en-GB", ...options });
+  context.setDefaultTimeout(patience);
+  const page = await context.newPage();
+  page.on("pageerror", (error) => complaints.push(error.message));
+  page.on("dialog", (dialog) => complaints.push(dialog.message()));
+  page.on("console", (message) => {
+    const isOfNetwork = /^(Failed to load resource: (net::|.*status of (403|422))|WebSocket connection to)/.test(message.text());
+    if (["error", "warning"].includes(message.type()) && !isOfNetwork) complaints.push(message.text());
+  });
+  await page.goto(linkOver(network));
+  return page;
+}
+
+async function shoot(page, name) {
+  for (const colorScheme of SCREENSHOTS ? ["dark", "light"] : []) {
+    await page.emulateMedia({ colorScheme });
+    await page.screenshot({ path: path.join(SCREENSHOTS, `chat-${name}-${page.viewportSize().width}-${colorScheme}.png`), animations: "disabled" });
+  }
+}
+
+const button = (page, name) => page.getByRole("button", { name });
+const field = (page) => page.getByRole("textbox", { name: "Message" });
+const row = (page, text) => page.locator(".row:not(.unsent)", { hasText: text });
+const sees = (page, text) => row(page, text).waitFor();
+
+async function join(page, name) {
+  await page.getByLabel("Your name").fill(name);
+  await button(page, "Join").click();
+}
+
+async function say(page, text) {
+  await field(page).fill(text);
+  await field(page).press("Enter");
+}
+
+async function go(page, name) {
+  if (page === mia) await button(page, "Rooms and people").click();
+  await page.getByRole("navigation").getByRole("button", { name: new RegExp(`^${name}`) }).click();
+  await page.getByRole("heading", { level: 1, name }).waitFor();
+}
+
+async function attach(page, name, buffer) {
+  const chooser = page.waitForEvent("filechooser");
+  await button(page, "Attach a photo or file").click();
+  await (await chooser).setFiles({ name, buffer, mimeType: "application/octet-stream" });
+}
+
+const showsPicture = (page, name) =>
+  until(() => page.getByAltText(name).evaluate((img) => img.complete && img.naturalWidth === 900), () => name);
+
+before(async () => {
+  if (SCREENSHOTS) mkdirSync(SCREENSHOTS, { recursive: true });
+  await wifi.listen();
+  await cable.listen();
+  ann = new Terminal(dir);
+  token = await startChat();
+  const args = ["--no-sandbox", "--no-proxy-server", `--host-resolver-rules=MAP ${host} 127.0.0.1`];
+  browser = await chromium.launch({ executablePath: CHROMIUM, args });
+  mia = await open(wifi, { viewport: { width: 360, height: 640 }, isMobile: true, hasTouch: true, deviceScaleFactor: SCREENSHOTS ? 2 : 1 });
+  bob = await open(cable, { viewport: { width: 1440, height: 900 } });
+});
+
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
+
+after(async () => {
+  await browser?.close();
+  wifi.close();
+  cable.close();
+  try {
+    await ann?.quit();
+  } finally {
+    ann?.close();
+    rmSync(dir, { recursive: true, force: true });
+  }
+});
+
+test("two guests and the terminal talk", async () => {
+  await ann.enter("Good morning. We move to the third floor on Friday.");
+  await mia.getByText("plain HTTP can be read").waitFor();
+  assert.equal(await mia.evaluate(() => isSecureContext), false);
+  await shoot(mia, "join");
+  await shoot(bob, "join");
+  await join(mia, "ANN");
+  await mia.getByText("Somebody else is called ANN").waitFor();
+  await join(mia, "Mia");
+  await sees(mia, "third floor");
+  await join(bob, "bob");
+  await field(bob).fill("Two things to do before then:");
+  await field(bob).press("Shift+Enter");
+  await field(bob).pressSequentially("label your screen, and empty your desk");
+  await field(bob).press("Enter");
+  await row(mia, "empty your desk").getByText("guest of ann").waitFor();
+  assert.match(await row(mia, "empty your desk").innerText(), /then:\nlabel/);
+  await field(mia).fill("Is there a plan of the new floor?");
+  await button(mia, "Send").tap();
+  await sees(bob, "Is there a plan");
+  await ann.sees(/Mia.*guest of ann.*Is there a plan/);
+});
+
+test("a photo goes each way", async () => {
+  writeFileSync(path.join(dir, "third-floor.png"), await picture(browser, drawings.plan, "png"));
+  await ann.enter("/file third-floor.png");
+  await showsPicture(mia, "third-floor.png");
+  await showsPicture(bob, "third-floor.png");
+  await ann.enter("Mia, your desk is the one by the window.");
+  await mia.locator(".mention mark", { hasText: "Mia" }).waitFor();
+  await say(mia, "Lovely, thank you!");
+  await say(bob, "I will bring boxes tomorrow.");
+  await sees(mia, "bring boxes");
+  await sees(bob, "Lovely");
+  await shoot(mia, "room");
+  await shoot(bob, "room");
+
+  const photo = await picture(browser, drawings.board, "jpeg");
+  await attach(mia, "board.jpg", photo);
+  await showsPicture(bob, "board.jpg");
+  await ann.sees(/board\.jpg/);
+  await ann.enter("/get");
+  const saved = () => readdirSync(dir, { recursive: true }).find((name) => name.endsWith("board.jpg"));
+  await until(() => saved() && readFileSync(path.join(dir, saved())).equals(photo), () => `the photo:\n${ann.screen()}`);
+});
+
+test("whispers reach only their receiver", async () => {
+  await go(bob, "Mia");
+  await say(bob, "Shall we get a cake for ann?");
+  await row(bob, "cake").getByText("delivered").waitFor();
+  await attach(bob, "bakery.txt", Buffer.from("lemon or chocolate"));
+  await ann.enter("/msg bob The key is in my drawer.");
+  await button(mia, /Rooms and people.*2.*unread/).click();
+  await shoot(mia, "menu");
+  await mia.keyboard.press("Escape");
+  await go(mia, "bob");
+  await sees(mia, "cake");
+  const download = mia.waitForEvent("download");
+  await mia.getByRole("link", { name: "bakery.txt" }).tap();
+  assert.equal(readFileSync(await (await download).path(), "utf8"), "lemon or chocolate");
+  await say(mia, "Yes, lemon.");
+  await sees(bob, "Yes, lemon.");
+  await shoot(mia, "whisper");
+  await shoot(bob, "whisper");
+  await go(bob, "ann");
+  await sees(bob, "my drawer");
+  await say(bob, "Found it.");
+  await ann.sees(/Found it/);
+  assert.doesNotMatch(ann.screen(), /cake|bakery|lemon/);
+  await button(mia, "Search").click();
+  await mia.getByRole("searchbox").fill("drawer");
+  await mia.getByText("No message has all these words.").waitFor();
+  await mia.getByRole("searchbox").fill("desk");
+  await button(mia, /by the window/).waitFor();
+  await shoot(mia, "search");
+  await button(mia, /by the window/).click();
+  await mia.locator(".sought", { hasText: "by the window" }).waitFor();
+  await button(mia, "Latest").click();
+});
+
+test("a guest who is offline misses nothing, and what she wrote arrives once", async () => {
+  await go(bob, "office");
+  wifi.state = "deaf";
+  await say(mia, "I am in the elevator.");
+  await sees(bob, "elevator");
+  wifi.cut();
+  const outage = sleep(1000 * Number(OFFLINE));
+  await mia.getByText("Offline.").waitFor();
+  await say(mia, "No signal down here.");
+  await ann.enter("Lunch is at noon.");
+  await sees(bob, "Lunch");
+  await go(bob, "Mia");
+  await bob.getByText("Whisper · away").waitFor();
+  await say(bob, "Where are you?");
+  await row(bob, "Where are you?").getByText("held").waitFor();
+  await shoot(mia, "offline");
+  await outage;
+  wifi.state = "up";
+  await sees(mia, "Lunch");
+  await sees(mia, "No signal");
+  await mia.getByRole("heading", { name: "New" }).waitFor();
+  await shoot(mia, "back");
+  await row(bob, "Where are you?").getByText("delivered").waitFor();
+  await go(bob, "office");
+  await sees(bob, "No signal");
+  for (const page of [mia, bob]) assert.equal(await row(page, "elevator").count(), 1);
+  await go(mia, "bob");
+  await sees(mia, "Where are you?");
+  await go(mia, "office");
+});
+
+test("bad input stays text", async () => {
+  const markup = '<img src=x onerror="alert(1)"><b>bold</b>';
+  await button(bob, "Change your name").click();
+  await bob.getByLabel("Your name", { exact: true }).fill("<i>bob</i>");
+  await button(bob, "Save").click();
+  await bob.getByRole("dialog").waitFor({ state: "detached" });
+  await say(bob, `${markup} \x1b[2J \u202edesrever ${"w".repeat(200)}`);
+  await sees(mia, markup);
+  assert.match(await row(mia, markup).innerText(), /<i>bob<\/i>[\s\S]*\[2J \\u202edesrever/);
+  await say(bob, "مرحبا بالجميع!\nשלום לכולם!");
+  await attach(bob, "<b>\u202egnp.svg", Buffer.from('<svg xmlns="http://www.w3.org/2000/svg" onload="alert(1)"/>'));
+  await sees(mia, "<b>\\u202egnp.svg");
+  assert.equal(await mia.locator(".row b, .row i, .text img").count(), 0);
+  assert.equal(await mia.locator(".list").evaluate((list) => list.scrollWidth <= list.clientWidth), true);
+  await shoot(mia, "bad");
+  await say(mia, "a line of a long log\n".repeat(50_000));
+  await mia.getByText("This text is too long").waitFor();
+  await shoot(mia, "long");
+  await button(mia, "Send as a file").click();
+  await sees(bob, "message.txt");
+});
+
+test("a long history is read in parts", async () => {
+  const lines = Array.from({ length: 700 }, (_, i) => `line ${i} of the log`);
+  await ann.quit();
+  const script = `"$0" chat --name ann --group office --state state --interface lo --port -1 --wait 1ms <lines`;
+  writeFileSync(path.join(dir, "lines"), `${lines.join("\n")}\n`);
+  ann.start("sh", "-c", script, ZYRE);
+  await ann.ended();
+  assert.equal(await startChat(), token);
+
+  await sees(bob, lines[0]);
+  const seen = new Set();
+  await until(async () => {
+    const shown = await bob.locator(".row .text").allTextContents();
+    assert.ok(shown.length <= 500, `${shown.length} messages are in the page`);
+    for (const text of shown) seen.add(text);
+    await bob.locator(".list").evaluate((list) => list.scrollBy(0, 1e6));
+    return seen.has(lines.at(-1));
+  }, () => "the last line");
+  assert.deepEqual(lines.filter((line) => !seen.has(line)), []);
+  await until(async () => {
+    await bob.locator(".list").evaluate((list) => list.scrollTo(0, 0));
+    return row(bob, "Good morning.").count();
+  }, () => "the first message");
+});
+
+test("a guest who opens the link again has her seat, until she is dismissed", async () => {
+  await mia.goto(linkOver(wifi));
+  await field(mia).waitFor();
+  assert.doesNotMatch(mia.url(), /token/);
+  await ann.enter("/kick Mia");
+  await mia.getByText(/has dismissed you/).waitFor();
+  await shoot(mia, "dismissed");
+  assert.equal((await mia.reload()).status(), 403);
+});

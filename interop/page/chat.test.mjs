@@ -165,6 +165,7 @@ test("whispers reach only their receiver", async () => {
   await button(mia, /Rooms and people.*2.*unread/).click();
   await shoot(mia, "menu");
   await mia.keyboard.press("Escape");
+  await mia.locator("dialog").waitFor({ state: "detached" });
   await go(mia, "bob");
   await sees(mia, "cake");
   const download = mia.waitForEvent("download");
@@ -183,10 +184,10 @@ test("whispers reach only their receiver", async () => {
   await mia.getByRole("searchbox").fill("drawer");
   await mia.getByText("No message has all these words.").waitFor();
   await mia.getByRole("searchbox").fill("desk");
-  await button(mia, /by the window/).waitFor();
+  await button(mia, /empty your desk/).waitFor();
   await shoot(mia, "search");
-  await button(mia, /by the window/).click();
-  await mia.locator(".sought", { hasText: "by the window" }).waitFor();
+  await button(mia, /empty your desk/).click();
+  await mia.locator(".sought", { hasText: "empty your desk" }).waitFor();
   await button(mia, "Latest").click();
 });
 
@@ -236,7 +237,11 @@ test("bad input stays text", async () => {
   assert.equal(await mia.locator(".row b, .row i, .text img").count(), 0);
   assert.equal(await mia.locator(".list").evaluate((list) => list.scrollWidth <= list.clientWidth), true);
   await shoot(mia, "bad");
-  await say(mia, "a line of a long log\n".repeat(50_000));
+  await field(mia).evaluate((area) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData("text/plain", "a line of a long log\n".repeat(50_000));
+    area.dispatchEvent(new ClipboardEvent("paste", { clipboardData, cancelable: true }));
+  });
   await mia.getByText("This text is too long").waitFor();
   await shoot(mia, "long");
   await button(mia, "Send as a file").click();

@@ -64,20 +64,24 @@ type excerpt struct {
 	hasOlder, hasNewer bool
 }
 
-// around returns up to before messages whose Order is at most order, and up to after that follow them.
-func (c conversation) around(seat *talk.Seat, order int64, before, after int) excerpt {
+// around returns up to before messages that end at a place, and up to after that follow it. Only Order
+// and ID of the place count. Without an ID, it is behind all messages of its Order.
+func (c conversation) around(seat *talk.Seat, place talk.Message, before, after int) excerpt {
 	before = min(max(before, 0), maxExcerpt)
 	after = min(max(after, 0), maxExcerpt)
 	var all []talk.Message
 	if room, ok := c.room(); ok {
 		all = seat.Messages(room, recent)
-		if len(all) >= recent && all[before].Order > order {
+		if len(all) >= recent && all[before].Order >= place.Order {
 			all = seat.Messages(room, -1)
 		}
 	} else {
 		all = slices.DeleteFunc(seat.Messages("", -1), func(m talk.Message) bool { return conversationOf(m) != c })
 	}
-	middle := sort.Search(len(all), func(i int) bool { return all[i].Order > order })
+	if place.ID == "" {
+		place.Order++
+	}
+	middle := sort.Search(len(all), func(i int) bool { return all[i].Compare(place) > 0 })
 	first := max(0, middle-before)
 	end := min(len(all), middle+after)
 	return excerpt{messages: all[first:end], hasOlder: first > 0, hasNewer: end < len(all)}

@@ -23,7 +23,7 @@ func TestHistoryIsReadAroundAnyPlace(t *testing.T) {
 		{52, "51, 52, 53, 54", true, true},
 		{count - 2, "847, 848, 849", true, false},
 	} {
-		reply := mia.ask(request{Do: "read", Conversation: office, Order: all[c.at].Order, Before: 2, After: 2})
+		reply := mia.ask(request{Do: "read", Conversation: office, Order: all[c.at].Order, Message: all[c.at].ID, Before: 2, After: 2})
 		wantTexts(t, "excerpt", reply.Messages, c.want)
 		if reply.HasOlder != c.hasOlder || reply.HasNewer != c.hasNewer {
 			t.Errorf("around %d: older %v, newer %v", c.at, reply.HasOlder, reply.HasNewer)

@@ -25,7 +25,7 @@ type guest struct {
 	seat  *talk.Seat
 	pages chan struct{} // has a value for each open page
 
-	renames, messages, newPages, queries, fetches, uploads, volume *rate.Limiter
+	renames, messages, newPages, queries, searches, fetches, uploads, volume *rate.Limiter
 
 	mu      sync.Mutex
 	sending map[string]bool
@@ -36,7 +36,8 @@ func newGuest(seat *talk.Seat) *guest {
 	return &guest{
 		seat: seat, pages: make(chan struct{}, maxPages), sending: map[string]bool{},
 		renames: renameRate.limiter(), messages: messageRate.limiter(), newPages: pageRate.limiter(),
-		queries: queryRate.limiter(), fetches: fetchRate.limiter(), uploads: uploadRate.limiter(), volume: volumeRate.limiter(),
+		queries: queryRate.limiter(), searches: searchRate.limiter(), fetches: fetchRate.limiter(),
+		uploads: uploadRate.limiter(), volume: volumeRate.limiter(),
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 const (
 	maxHeader  = 64 << 10
 	maxRequest = 8 * talk.MaxText // JSON needs up to six bytes for one of a text
+	maxSearch  = 1000
 	maxUpload  = 256 << 20
 )
 
@@ -52,7 +53,8 @@ var (
 	renameRate  = pace{5, time.Minute}
 	messageRate = pace{60, 500 * time.Millisecond}
 	pageRate    = pace{30, time.Second}             // new WebSockets
-	queryRate   = pace{100, 100 * time.Millisecond} // history, unread counts and searches
+	queryRate   = pace{100, 100 * time.Millisecond} // history and unread counts
+	searchRate  = pace{20, time.Second}
 	fetchRate   = pace{300, 100 * time.Millisecond}
 	uploadRate  = pace{30, 5 * time.Second}
 	volumeRate  = pace{1024, 3 * time.Second} // MiB of uploads

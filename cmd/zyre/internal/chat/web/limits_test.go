@@ -38,9 +38,11 @@ func TestRatesAreLimited(t *testing.T) {
 		},
 		"too many names":     func(key string) string { return mia.ask(request{Do: "rename", Text: key}).Error },
 		"asks too often":     func(string) string { return mia.ask(request{Do: "read"}).Error },
+		"searching too fast": func(string) string { return mia.ask(request{Do: "search"}).Error },
 		"sent many files":    func(key string) string { return b.upload("@nobody", key, "a", "a").body },
 		"people are joining": func(string) string { return visitor.join("").body },
 	} {
+		mia.conn.CloseNow()
 		mia = b.open() // an idle page would be taken for a sleeping one
 		tries := 0
 		for tries < enough && !strings.Contains(try(strconv.Itoa(tries)), want) {

@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"sync"
 	"time"
@@ -31,6 +32,7 @@ type request struct {
 	Key          string                 `json:"key"`
 	Text         string                 `json:"text"`
 	Order        int64                  `json:"order"`
+	Message      string                 `json:"message"`
 	Before       int                    `json:"before"`
 	After        int                    `json:"after"`
 	Read         map[conversation]int64 `json:"read"`
@@ -203,7 +205,7 @@ func (c *socket) answer(ctx context.Context, r request) error {
 		reply.Error = refused.reason
 		reply.Retry = refused.status == http.StatusTooManyRequests
 	case r.Do == "read":
-		part := r.Conversation.around(seat, r.Order, r.Before, r.After)
+		part := r.Conversation.around(seat, talk.Message{Order: r.Order, ID: r.Message}, r.Before, r.After)
 		messages = part.messages
 		reply.HasOlder = part.hasOlder
 		reply.HasNewer = part.hasNewer
@@ -224,7 +226,15 @@ func (c *socket) act(r request) error {
 		return g.once(r.Key, func() error { return g.say(c.server.ctx, r.Conversation, r.Text) })
 	case "rename":
 		return g.rename(r.Text)
-	case "read", "summarize", "search":
+	case "search":
+		if len(r.Text) > maxSearch {
+			return errors.New("search for fewer words")
+		}
+		if !g.searches.Allow() {
+			return notYet("you are searching too fast: try again in a moment")
+		}
+		return nil
+	case "read", "summarize":
 		if !g.queries.Allow() {
 			return notYet("this page asks too often")
 		}

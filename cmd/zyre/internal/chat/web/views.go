@@ -36,12 +36,13 @@ func viewWho(who talk.Who) whoView {
 
 type personView struct {
 	whoView
-	Here  bool           `json:"here"`
-	Rooms []conversation `json:"rooms,omitempty"`
+	Here   bool           `json:"here"`
+	IsHost bool           `json:"isHost,omitempty"` // of this page
+	Rooms  []conversation `json:"rooms,omitempty"`
 }
 
-func viewPerson(p talk.Person) personView {
-	v := personView{whoView: viewWho(p.Who), Here: p.Here}
+func viewPerson(p talk.Person, chat *talk.Chat) personView {
+	v := personView{whoView: viewWho(p.Who), Here: p.Here, IsHost: p.Address == talk.Address{Node: chat.Node().ID()}}
 	for _, room := range p.Rooms {
 		v.Rooms = append(v.Rooms, inRoom(room))
 	}
@@ -76,7 +77,7 @@ func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 	}
 	for _, p := range seat.People() {
 		if p.Command == "" {
-			v.People = append(v.People, viewPerson(p))
+			v.People = append(v.People, viewPerson(p, chat))
 		}
 	}
 	return v

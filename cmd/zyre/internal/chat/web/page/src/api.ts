@@ -11,8 +11,10 @@ export type Who = {
   doubtful?: boolean;
 };
 
-export type Person = Who & { here: boolean; rooms?: string[] };
+export type Person = Who & { here: boolean; isHost?: boolean; rooms?: string[] };
 export type Room = { conversation: string; name: string };
+
+export const isWhisper = (conversation: string) => conversation.startsWith("@");
 
 export type Presence = {
   self: Who;
@@ -44,10 +46,13 @@ export type Message = {
 
 export type Summary = { last: number; unread: number; with?: Who };
 
+/** A Place in a conversation is a message, or the end of all messages of an order. */
+export type Place = { order: number; message?: string };
+
 export type Request =
   | { do: "say"; conversation: string; key: string; text: string }
   | { do: "rename" | "search"; text: string }
-  | { do: "read"; conversation: string; order: number; before: number; after: number }
+  | ({ do: "read"; conversation: string; before: number; after: number } & Place)
   | { do: "summarize"; read: Record<string, number> };
 
 export type Frame = {

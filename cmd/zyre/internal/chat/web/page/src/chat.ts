@@ -1,4 +1,4 @@
-import type { Frame, Message, Person, Presence, Summary } from "./api";
+import { type Frame, isWhisper, type Message, type Person, type Presence, type Summary } from "./api";
 import { Connection, type Ending } from "./connection";
 import { Memory } from "./memory";
 import { Outbox } from "./outbox";
@@ -131,7 +131,7 @@ export class Chat {
     const rooms = presence.rooms.map((room) => room.conversation);
     const hadSameRooms = String(this.presence?.rooms.map((room) => room.conversation)) === String(rooms);
     const wanted = this.timeline?.conversation ?? this.memory.get<string>("open");
-    const isPossible = wanted !== undefined && (wanted.startsWith("@") || rooms.includes(wanted));
+    const isPossible = wanted !== undefined && (isWhisper(wanted) || rooms.includes(wanted));
     const conversation = isPossible ? wanted : rooms[0];
     this.presence = presence;
     if (conversation === undefined) {

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Presence } from "./api";
+import { isWhisper, type Presence } from "./api";
 import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
 import { Icon, IconButton } from "./icon";
@@ -24,10 +24,10 @@ export function Composer(props: Props) {
   const { chat, presence, conversation } = props;
   const [text, setText] = useDraft(props);
   const [pasted, setPasted] = useState<File[]>([]);
+  const [longPaste, setLongPaste] = useState("");
   const area = useRef<HTMLTextAreaElement>(null);
   const isTooLong = bytesOf(text) > presence.maxText;
   const canSend = text.trim() !== "" && !isTooLong;
-  const isWhisper = conversation.startsWith("@");
   useLayoutEffect(() => {
     if (matchMedia("(pointer: fine)").matches) {
       area.current?.focus(); // on a phone, this would open the keyboard
@@ -41,15 +41,20 @@ export function Composer(props: Props) {
       setText("");
     }
   };
-  const onPaste = ({ clipboardData }: ClipboardEvent) => {
-    // A spreadsheet copies its cells both as text and as a picture.
-    if (clipboardData && !clipboardData.types.includes("text/plain")) {
-      setPasted([...clipboardData.files]);
+  const onPaste = (event: ClipboardEvent) => {
+    const pastedText = event.clipboardData?.getData("text/plain") ?? "";
+    if (bytesOf(pastedText) > presence.maxText) {
+      event.preventDefault(); // a text area takes long to lay out megabytes
+      setLongPaste(pastedText);
+    } else if (pastedText === "") {
+      // The text wins, because a spreadsheet copies its cells also as a picture.
+      setPasted([...(event.clipboardData?.files ?? [])]);
     }
   };
   return (
     <div class="composer">
       {isTooLong && <TooLong {...props} text={text} onDone={() => setText("")} />}
+      {longPaste !== "" && <TooLong {...props} text={longPaste} onDone={() => setLongPaste("")} />}
       <form onSubmit={send}>
         <FilePicker chat={chat} />
         <textarea
@@ -58,7 +63,7 @@ export function Composer(props: Props) {
           dir="auto"
           enterkeyhint="send"
           aria-label="Message"
-          placeholder={isWhisper ? "Whisper a message" : "Write a message"}
+          placeholder={isWhisper(conversation) ? "Whisper a message" : "Write a message"}
           value={text}
           onInput={(event) => setText(event.currentTarget.value)}
           onKeyDown={(event) => event.key === "Enter" && !event.shiftKey && !event.isComposing && send(event)}

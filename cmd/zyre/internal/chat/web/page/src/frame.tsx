@@ -1,5 +1,5 @@
 import { useCallback, useState } from "preact/hooks";
-import type { Presence } from "./api";
+import { isWhisper, type Presence } from "./api";
 import type { Chat } from "./chat";
 import { Composer } from "./composer";
 import { Dialog } from "./dialog";
@@ -36,7 +36,7 @@ export function Frame({ chat, presence }: Props) {
           {sidebar}
         </aside>
       )}
-      <main>
+      <main class={timeline && isWhisper(timeline.conversation) ? "whispers" : undefined}>
         <header>
           {!isWide && (
             <button type="button" class="round" onClick={() => setDialog("menu")}>
@@ -49,7 +49,7 @@ export function Frame({ chat, presence }: Props) {
           <IconButton icon="search" label="Search" onClick={() => setDialog("search")} />
         </header>
         <p class="outage" role="status">
-          {chat.outage !== undefined && (chat.outage || "Offline. What you write is sent when the chat is back.")}
+          {chat.outage !== undefined && (chat.outage || "Offline. What you write is sent later.")}
         </p>
         {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} />}
         {timeline && (

@@ -1,5 +1,5 @@
 import { Component, createRef } from "preact";
-import type { Presence } from "./api";
+import { isWhisper, type Presence } from "./api";
 import type { Chat } from "./chat";
 import { Icon } from "./icon";
 import { Rows, UnsentRow } from "./rows";
@@ -92,7 +92,8 @@ export class MessageList extends Component<Props> {
     this.lastTop = list.scrollTop;
     timeline.isFollowing = (below < nearEnd && !timeline.hasNewer) || (wasFollowing && !hasScrolledUp);
     if (!timeline.isFollowing) {
-      timeline.visibleOrder = this.anchor()?.order ?? timeline.visibleOrder;
+      const anchor = this.anchor();
+      timeline.visible = anchor ? { order: anchor.order, message: anchor.id } : timeline.visible;
       if ((timeline.hasOlder && list.scrollTop < nearEdge) || (timeline.hasNewer && below < nearEdge)) {
         timeline.extend();
       }
@@ -104,7 +105,12 @@ export class MessageList extends Component<Props> {
   };
 
   render({ chat, presence, timeline }: Props) {
-    const unsent = chat.outbox.items.filter((item) => item.conversation === timeline.conversation);
+    // What has failed for a room that the host has left would be shown nowhere else.
+    const isGone = (conversation: string) =>
+      !isWhisper(conversation) && !presence.rooms.some((room) => room.conversation === conversation);
+    const unsent = chat.outbox.items.filter(
+      (item) => item.conversation === timeline.conversation || (item.failure && isGone(item.conversation)),
+    );
     const unread = chat.unread(timeline.conversation);
     return (
       <div class="timeline">
@@ -141,7 +147,7 @@ function Beginning({ chat, presence, timeline }: Props) {
     return <p class="beginning">{chat.outage === undefined ? "Loading…" : "More is shown when the chat is back."}</p>;
   }
   const host = <bdi>{presence.host}</bdi>;
-  if (timeline.conversation.startsWith("@")) {
+  if (isWhisper(timeline.conversation)) {
     return <p class="beginning">Whispers are shown only to the two of you. They pass through {host}’s computer.</p>;
   }
   if (presence.days === 0) {

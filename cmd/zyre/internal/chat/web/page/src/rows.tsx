@@ -13,6 +13,9 @@ const runTime = 5 * 60_000;
 
 const address = /(https?:\/\/[^\s<>"\\]*[^\s<>"\\.,;:!?)\]'])/;
 
+/** rightToLeft finds the scripts whose lines need a block of their own to be aligned. */
+const rightToLeft = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
+
 const states: Record<WhisperState, string> = {
   waiting: "waiting",
   held: "held until they are back",
@@ -70,7 +73,7 @@ function Row({ message, mention, startsRun, isFound }: RowProps) {
       <article class={classes.filter(Boolean).join(" ")} data-id={message.id} data-order={message.order}>
         {startsRun && <Byline message={message} />}
         {startsRun && !own && <Avatar who={from} />}
-        <div class="bubble">
+        <div class={file || rightToLeft.test(message.text) ? "bubble" : "bubble spoken"}>
           {file && <Attachment message={message} file={file} />}
           {message.text !== "" && <Text text={message.text} mention={isMention ? mention : undefined} />}
           <p class="meta">

@@ -17,7 +17,7 @@ export function Search({ chat, presence, onClose }: { chat: Chat; presence: Pres
       const isEmpty = words.trim() === "";
       const { messages = [] } = isEmpty ? {} : await chat.connection.ask({ do: "search", text: words });
       setFound(messages.reverse());
-      setStatus(isEmpty ? "" : messages.length > 0 ? "The latest matches:" : "No message has all these words.");
+      setStatus(isEmpty ? "" : messages.length > 0 ? "Newest first" : "No message has all these words.");
     };
     const timer = setTimeout(() => search().catch((error) => setStatus(reasonOf(error))), typingTime);
     return () => clearTimeout(timer);
@@ -39,7 +39,7 @@ export function Search({ chat, presence, onClose }: { chat: Chat; presence: Pres
         value={words}
         onInput={(event) => setWords(event.currentTarget.value)}
       />
-      <p class="soft" role="status">
+      <p class="hint" role="status">
         {status}
       </p>
       <ul class="found">
@@ -49,13 +49,13 @@ export function Search({ chat, presence, onClose }: { chat: Chat; presence: Pres
               <span class="byline">
                 <Name who={message.from} />
                 {message.from.note && <small>{message.from.note}</small>}
-                <small>
-                  <bdi>{place(message) ?? "whisper"}</bdi> · {day(message.time)}, {clock(message.time)}
-                </small>
               </span>
               <span class="text" dir="auto">
                 {message.file?.name ?? message.text}
               </span>
+              <small>
+                {day(message.time)}, {clock(message.time)} · <bdi>{place(message) ?? "whisper"}</bdi>
+              </small>
             </button>
           </li>
         ))}

@@ -36,6 +36,9 @@ export function Sidebar({ chat, presence, onOpen, onRename }: Props) {
         }}
       >
         {content}
+        {chat.outbox.items.some((item) => item.failure && item.conversation === conversation) && (
+          <span class="failure">not sent</span>
+        )}
         <Badge unread={chat.unread(conversation)} />
       </button>
     </li>
@@ -76,7 +79,12 @@ function RoomLabel({ name }: { name: string }) {
 
 function PersonLabel({ person, all }: { person: Person; all: Person[] }) {
   const hasNamesake = all.some((other) => other !== person && other.name === person.name);
-  const details = [person.here ? "here" : "away", hasNamesake && person.id.slice(0, 6), person.note];
+  const details = [
+    person.here ? "here" : "away",
+    hasNamesake && person.id.slice(0, 6),
+    person.note,
+    person.isHost && "your host",
+  ];
   return (
     <>
       <Avatar who={person} here={person.here} />

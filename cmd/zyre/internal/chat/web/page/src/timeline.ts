@@ -1,4 +1,4 @@
-import type { Message } from "./api";
+import type { Message, Place } from "./api";
 import type { Connection } from "./connection";
 
 /** maxShown bounds the messages in the page, however long a conversation is. */
@@ -28,8 +28,8 @@ export class Timeline {
   found?: Message;
   /** target is set until the list has scrolled there. */
   target?: Target;
-  /** visibleOrder is that of a message on the screen. */
-  visibleOrder = theEnd;
+  /** visible is the first message on the screen. */
+  visible: Place = { order: theEnd };
   private reads = 0;
 
   constructor(
@@ -39,21 +39,21 @@ export class Timeline {
   ) {}
 
   showEnd() {
-    return this.read(theEnd, step, "end");
+    return this.read({ order: theEnd }, step, "end");
   }
 
   showUnread(readUpTo: number) {
     this.unreadAfter = readUpTo;
-    return this.read(readUpTo, maxShown - step, "unread");
+    return this.read({ order: readUpTo }, maxShown - step, "unread");
   }
 
   showMessage(message: Message) {
-    return this.read(message.order, step, { id: message.id });
+    return this.read({ order: message.order, message: message.id }, step, { id: message.id });
   }
 
   /** showVisible reads the messages around those on the screen, which stay in their place. */
   showVisible() {
-    return this.read(this.visibleOrder, step);
+    return this.read(this.visible, step);
   }
 
   /** extend is like showVisible for a reader who nears an edge. A failure is mended by the next connection or scroll. */
@@ -93,18 +93,22 @@ export class Timeline {
     }
   }
 
-  private async read(order: number, after: number, target?: Target) {
+  private async read(place: Place, after: number, target?: Target) {
     this.reads++;
     try {
       const { conversation } = this;
-      const reply = await this.connection.ask({ do: "read", conversation, order, before: step, after });
+      const reply = await this.connection.ask({ do: "read", conversation, ...place, before: step, after });
       this.messages = reply.messages ?? [];
       this.hasOlder = reply.hasOlder ?? false;
       this.hasNewer = reply.hasNewer ?? false;
       this.isLoaded = true;
       this.isStale = false;
-      this.isFollowing = target === "end";
       this.target = target;
+      if (target) {
+        this.isFollowing = target === "end";
+      } else if (this.isFollowing) {
+        this.follow(); // the reader has gone to the end meanwhile
+      }
       this.onChange();
     } finally {
       this.reads--;

@@ -32,6 +32,7 @@ type chat struct {
 	out      *cli.Printer // for --json
 	page     *web.Server  // nil without --web
 	files    *chatFiles
+	started  time.Time
 	isScript bool // it reads plain lines, and its exit code tells whether they were sent
 
 	room      string // what plain lines go to; "" for none
@@ -56,7 +57,7 @@ func newChat(cmd *cobra.Command, s *settings, core *talk.Chat, scr screen) *chat
 	c := &chat{
 		settings: s, talk: core, seat: core.Host(), node: core.Node(), screen: scr,
 		style: newStyle(scr.palette(), core.Host()), out: cli.NewPrinter(cmd.OutOrStdout(), s.mesh.JSON),
-		files: newChatFiles(core, s.content), room: core.Rooms()[0],
+		files: newChatFiles(core, s.content), room: core.Rooms()[0], started: time.Now(),
 		present: map[zyre.ID]*chatPeer{}, saved: map[string]bool{}, underWay: map[string]bool{},
 		calls: make(chan func()), ended: make(chan struct{}),
 	}
@@ -73,6 +74,11 @@ func newChat(cmd *cobra.Command, s *settings, core *talk.Chat, scr screen) *chat
 		c.display = newJSONLines(c.out, cmd.ErrOrStderr(), c.style)
 	}
 	return c
+}
+
+func (c *chat) hasWindow() bool {
+	_, ok := c.screen.(*window)
+	return ok
 }
 
 // begin starts what can fail, and then shows the chat.
@@ -206,7 +212,7 @@ func (c *chat) inTurn(job func() error, done func(error)) {
 }
 
 // awaitListeners waits for the newest roster. A script also waits for the first member of a room, and
-// then for others that may come. People see for themselves who is there.
+// then for others that may come and for their history. People see for themselves who is there.
 func (c *chat) awaitListeners(ctx context.Context, room string) error {
 	cli.AwaitNewestRoster(ctx, c.node)
 	if !c.isScript {
@@ -217,7 +223,11 @@ func (c *chat) awaitListeners(ctx context.Context, room string) error {
 		return errors.Join(err, ctx.Err())
 	}
 	cli.AwaitOthers(ctx, c.node, c.wait)
-	return cli.Pause(ctx, min(c.wait, cli.QuietTime))
+	err := cli.Pause(ctx, min(c.wait, cli.QuietTime))
+	for limit := time.Now().Add(c.wait); err == nil && c.talk.IsFetchingHistory() && time.Now().Before(limit); {
+		err = cli.Pause(ctx, lookInterval)
+	}
+	return err
 }
 
 // readLines passes the user's lines to the chat, and then the error that ended them.
@@ -235,14 +245,14 @@ func readLines(ctx context.Context, scr screen, lines chan<- input) {
 	}
 }
 
-// close ends all parts of the chat but its node, and shows what has arrived until then.
+// close ends all parts of the chat but its node.
 func (c *chat) close(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cli.CloseTimeout)
+	defer cancel()
 	if c.page != nil {
 		err = c.page.Close(ctx)
 	}
-	err = errors.Join(err, c.files.close(ctx), c.talk.Close(ctx))
-	c.takeEvents()
-	return err
+	return errors.Join(err, c.files.close(ctx), c.talk.Close(ctx))
 }
 
 // note shows a notice of the program. The caller escapes the arguments.

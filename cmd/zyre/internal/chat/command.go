@@ -3,7 +3,6 @@ package chat
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -159,13 +158,14 @@ func (s *settings) run(cmd *cobra.Command) error {
 	defer report.Close()
 	s.content.Logger = cfg.Logger
 	c := newChat(cmd, s, core, scr)
-	defer s.mesh.ExplainSolitude(core.Node(), scr.logs())()
+	explained := s.mesh.ExplainSolitude(core.Node(), scr.logs())
 	if err = c.begin(ctx); err == nil {
-		err = c.run(ctx)
+		err = errors.Join(c.run(ctx), c.close(ctx))
+		c.takeEvents() // what has arrived at the last moment counts as delivered
+	} else {
+		err = errors.Join(err, c.close(ctx))
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), cli.CloseTimeout)
-	defer cancel()
-	err = errors.Join(err, c.close(last))
+	explained()
 	scr.close() // Deliver may wait, and Ctrl-C must be able to end that
 	return errors.Join(err, cli.Deliver(cmd, core.Node()))
 }

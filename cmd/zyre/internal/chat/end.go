@@ -24,6 +24,9 @@ const (
 func (c *chat) finish(ctx context.Context) error {
 	defer c.markRead()
 	if !c.isScript {
+		if c.jobs > 0 {
+			c.note("Files that are not complete, because you leave: %d.", c.jobs)
+		}
 		c.awaitLastWhispers(ctx)
 		return nil
 	}

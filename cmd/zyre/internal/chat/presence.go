@@ -3,10 +3,17 @@ package chat
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// In its first crowdTime, a window announces only maxCrowd peers, so that the history stays in view.
+const (
+	crowdTime = 3 * time.Second
+	maxCrowd  = 3
 )
 
 // chatPeer is what the user was told about a peer.
@@ -27,7 +34,6 @@ func (c *chat) seeNode(ev *zyre.Event, who talk.Who) {
 		c.out.Event(ev)
 	}
 	v := c.present[ev.Peer]
-	_, hasSideColumn := c.screen.(*window)
 	switch {
 	case ev.Kind == zyre.Enter:
 		c.entered(ev, c.style.who(who))
@@ -42,7 +48,7 @@ func (c *chat) seeNode(ev *zyre.Event, who talk.Who) {
 		if !v.isBrief {
 			c.note("%s %s", c.style.who(who), c.farewell(ev))
 		}
-	case ev.Kind == zyre.Evasive && !hasSideColumn:
+	case ev.Kind == zyre.Evasive && !c.hasWindow(): // its side column shows that
 		c.note("%s is quiet; asking", c.style.who(who))
 	case ev.Kind == zyre.Silent:
 		c.note("%s does not answer", c.style.who(who))
@@ -62,7 +68,13 @@ func (c *chat) entered(ev *zyre.Event, who string) {
 	if len(v.groups) > 0 {
 		where = "in " + cli.GroupList(v.groups)
 	}
-	c.note("%s is here, %s", who, where)
+	isCrowd := c.hasWindow() && time.Since(c.started) < crowdTime && len(c.present) > maxCrowd
+	switch {
+	case !isCrowd:
+		c.note("%s is here, %s", who, where)
+	case len(c.present) == maxCrowd+1:
+		c.note("More people are here: /peers lists them.")
+	}
 	// Without history, /get does not know the files that a chat has offered before.
 	if !v.isChat || c.talk.History() != talk.Shared {
 		c.offered(who, v, p.Groups)

@@ -22,7 +22,9 @@ func (c *chat) say(ctx context.Context, text string) {
 		c.notSent("You are in no group. /join one, or whisper with /w.")
 		return
 	}
-	c.markRead()
+	if !c.isScript { // that would cost a script more than sending does
+		c.markRead()
+	}
 	isRaw := false
 	c.inTurn(func() (err error) {
 		if c.isScript {

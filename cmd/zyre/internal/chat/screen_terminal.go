@@ -85,6 +85,7 @@ func (s *terminalScreen) close() {
 	s.closing.Do(func() {
 		s.unresize()
 		s.t.SetBracketedPasteMode(false)
+		s.t.SetPrompt("")                        // a late log line would bring it back
 		_, _ = io.WriteString(s.out, "\r\x1b[K") // an abandoned prompt
 		_ = term.Restore(int(s.in.Fd()), s.before)
 	})

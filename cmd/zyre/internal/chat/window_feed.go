@@ -102,6 +102,7 @@ func (f *feed) link(urls, code []string) {
 		if len(code) > 0 {
 			f.invitation = &invitation{urls[0], code}
 		}
+		f.add(&f.notices, item{kind: linkItem, text: "The link for guests:"})
 		for _, url := range urls {
 			f.add(&f.notices, item{kind: linkItem, text: url})
 		}

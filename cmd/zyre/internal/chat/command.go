@@ -82,7 +82,7 @@ func New() *cobra.Command {
 	fs.StringArrayVar(&s.web.Hosts, "web-host", nil, "host `name` by which guests reach the page; may be\nrepeated")
 	fs.BoolVar(&s.lines, "lines", false, "do not take the whole terminal: lines and a prompt")
 	cli.PathVar(fs, &s.content.Inbox, "inbox", "receive files in this `folder`, made if there is none\n(default: only those that you /get)")
-	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for a peer before piped lines are sent")
+	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for a peer before piped lines are\nsent")
 	s.bounds.Add(fs)
 	s.mesh.Add(cmd)
 	return cmd
@@ -116,8 +116,8 @@ func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt
 	case !remembers:
 		opt.History = talk.Live
 	}
-	if remembers && !s.mesh.NamesOwnKey(security) {
-		opt.DefaultName = loginName()
+	if remembers {
+		opt.DefaultName = s.mesh.NameOfKey(security, loginName())
 	}
 	if opt.Dir != "" {
 		opt.Mesh, err = s.mesh.MeshID(security)

@@ -3,6 +3,7 @@ package chat
 import (
 	"io"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
@@ -27,6 +28,11 @@ func TestAChatShowsTheNameOfAKey(t *testing.T) {
 	carol.Want("ann is here")
 	carol.Type("/w ann hello")
 	ann.Want("✓carol whispers: hello")
+
+	out := script(t, port, "", "--cert", filepath.Join(certs, "bob"), "--allow", certs, "--state", t.TempDir())
+	if !strings.Contains(out, "You are bob ") {
+		t.Errorf("without --name: %q", out)
+	}
 }
 
 func TestAChatHasTheNameOfItsMember(t *testing.T) {

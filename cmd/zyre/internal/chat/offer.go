@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 )
 
-// longCopy is the size, in bytes, from which a person goes on chatting while a file is copied.
+// longCopy is the size, in bytes, from which a person can chat while a file is copied.
 const longCopy = 20_000_000
 
 // file offers a copy of a file to the current room. Chats take it with /get, and inboxes by package

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -60,15 +59,20 @@ func (f *MeshFlags) MeshID(s *zyre.Security) (string, error) {
 	return strings.Join(parts, "\n"), nil
 }
 
-// NamesOwnKey reports whether a roster or keyring has a name for the node's key. s is the security
-// that Config has returned.
-func (f *MeshFlags) NamesOwnKey(s *zyre.Security) bool {
+// NameOfKey returns the name that a keyring has for the node's key, or fallback. With a roster it returns
+// "", because the node then takes the name of its member. s is the security that Config has returned.
+func (f *MeshFlags) NameOfKey(s *zyre.Security, fallback string) string {
 	if f.security.usedRoster != "" {
-		return true
+		return ""
 	}
 	if s == nil || s.Cert == nil || s.Allow == "" || s.Allow == zyre.AllowAny {
-		return false
+		return fallback
 	}
 	keys, _ := curve.LoadKeys(s.Allow) // Config has reported the error
-	return slices.ContainsFunc(keys, func(l curve.Listed) bool { return l.Key == s.Cert.PublicKey() && l.Name != "" })
+	for _, listed := range keys {
+		if listed.Key == s.Cert.PublicKey() && listed.Name != "" {
+			return listed.Name
+		}
+	}
+	return fallback
 }

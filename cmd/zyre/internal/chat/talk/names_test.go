@@ -3,6 +3,9 @@ package talk
 import (
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestNamesThatPeoplePick(t *testing.T) {
@@ -18,6 +21,7 @@ func TestNamesThatPeoplePick(t *testing.T) {
 }
 
 func TestMarksOfNames(t *testing.T) {
+	node := zyretest.Start(t, zyre.Config{})
 	guest := Address{Guest: "1"}
 	for _, tt := range []struct {
 		who          Who
@@ -31,8 +35,8 @@ func TestMarksOfNames(t *testing.T) {
 		{Who{Address: guest, Name: "Mia", Host: "✓ann"}, "Mia (guest of ~✓ann)", "~Mia (guest of ~✓ann)"},
 		{Who{Address: guest, Name: "ann", Host: "bob", Member: "ann"}, "ann (guest of ✓ann)", "~ann (guest of ✓ann)"},
 	} {
-		open := (&Chat{}).marked(tt.who).String()
-		proved := (&Chat{provesNames: true}).marked(tt.who).String()
+		open := (&Chat{node: node}).marked(tt.who).String()
+		proved := (&Chat{node: node, provesNames: true}).marked(tt.who).String()
 		if open != tt.open || proved != tt.proved {
 			t.Errorf("%+v is %q and %q", tt.who, open, proved)
 		}

@@ -84,7 +84,7 @@ func (c *chat) inputEnded() error {
 // awaitFiles keeps the chat of a script until its files have arrived. Receivers get --wait to ask for
 // them.
 func (c *chat) awaitFiles(ctx context.Context) error {
-	if len(c.files.arrived) == 0 {
+	if c.files.stats().Files == 0 && len(c.files.untaken) == 0 && len(c.files.inboxOnly) == 0 {
 		return nil
 	}
 	c.note("Waiting until the files have arrived.")

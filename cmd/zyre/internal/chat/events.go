@@ -44,7 +44,7 @@ func (c *chat) handleEvent(ev *talk.Event) {
 	case talk.Notice:
 		c.note("%s", cli.Escape(ev.Text))
 	case talk.Taken:
-		c.seeTaken(ev.Message.File, ev.Who)
+		c.seeTaken(ev.Message, ev.Who)
 	case talk.OfNode:
 		c.seeNode(ev.Node, ev.Who)
 	}
@@ -53,6 +53,9 @@ func (c *chat) handleEvent(ev *talk.Event) {
 func (c *chat) seeSaid(m talk.Message) {
 	c.style.number(m)
 	c.display.said(m)
+	if m.Own && m.File != (talk.File{}) {
+		c.files.untaken[m.ID] = m
+	}
 	isForUser := m.Room == whispers || mentions(m.Text, c.seat.Self().Name)
 	if isForUser && !m.Own && time.Since(c.lastBell) >= bellGap {
 		c.lastBell = time.Now()

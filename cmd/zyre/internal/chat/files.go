@@ -18,12 +18,18 @@ type chatFiles struct {
 	events  *files.TransferEvents
 	content *content.Content // nil until it is needed
 	end     func()           // ends what peers send to this node alone
-	arrived map[string]bool  // by the name of each offered file: its last transfer to an inbox has succeeded
-	taken   map[string]bool  // by the name of an offered file: somebody has taken it with /get
+
+	// The files that the user has offered in this run.
+	arrived   map[string]bool         // by name: the last transfer to an inbox has succeeded
+	untaken   map[string]talk.Message // by ID: nobody has taken the attachment with /get
+	inboxOnly map[string]bool         // by name: the file is no attachment
 }
 
 func newChatFiles(core *talk.Chat, opt content.Options) *chatFiles {
-	f := &chatFiles{talk: core, options: opt, events: files.NewTransferEvents(), arrived: map[string]bool{}, taken: map[string]bool{}}
+	f := &chatFiles{
+		talk: core, options: opt, events: files.NewTransferEvents(),
+		arrived: map[string]bool{}, untaken: map[string]talk.Message{}, inboxOnly: map[string]bool{},
+	}
 	f.options.Notify = f.events.Notify
 	return f
 }
@@ -68,8 +74,13 @@ func (f *chatFiles) stats() content.Stats {
 
 // missing returns the number of offered files that no receiver is known to have.
 func (f *chatFiles) missing() (count int) {
-	for name, arrived := range f.arrived {
-		if !arrived && !f.taken[name] {
+	for _, m := range f.untaken {
+		if m.Room == whispers || !f.arrived[m.File.Name] {
+			count++
+		}
+	}
+	for name := range f.inboxOnly {
+		if !f.arrived[name] {
 			count++
 		}
 	}

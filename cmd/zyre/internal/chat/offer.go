@@ -40,14 +40,17 @@ func (c *chat) file(ctx context.Context, path string) {
 		c.refuse(err)
 		return
 	}
+	c.files.arrived[name] = false
 	var attachErr error
 	c.copyFile(name, size, func() error {
 		attachErr = withFile(path, func(f io.Reader) error { return c.seat.Attach(ctx, room, name, f) })
 		return filecopy.Publish(ctx, c.files.content, room, path, name)
 	}, func(publishErr error) {
+		if attachErr != nil && publishErr == nil {
+			c.files.inboxOnly[name] = true
+		}
 		switch {
 		case attachErr != nil && publishErr != nil:
-			delete(c.files.arrived, name)
 			c.refuse(publishErr)
 		case errors.Is(attachErr, talk.ErrAlone):
 			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here.", cli.Escape(name), cli.Escape(room))
@@ -84,7 +87,6 @@ func (c *chat) send(ctx context.Context, rest string) {
 		return err
 	}, func(err error) {
 		if err != nil {
-			delete(c.files.arrived, name)
 			c.refuse(err)
 			return
 		}
@@ -95,8 +97,6 @@ func (c *chat) send(ctx context.Context, rest string) {
 // copyFile runs a job that offers a file.
 func (c *chat) copyFile(name string, size int64, job func() error, done func(error)) {
 	c.markRead()
-	c.files.arrived[name] = false
-	delete(c.files.taken, name)
 	if size >= longCopy {
 		c.note("Copying %s, to send %s as it is now.", cli.SizeText(size), cli.Escape(name))
 	}
@@ -117,9 +117,9 @@ func withFile(path string, use func(io.Reader) error) error {
 }
 
 // seeTaken tells the user that somebody has fetched a file of theirs.
-func (c *chat) seeTaken(file talk.File, by talk.Who) {
-	c.files.taken[file.Name] = true
-	c.note("%s has taken %s.", c.style.who(by), cli.Escape(file.Name))
+func (c *chat) seeTaken(m talk.Message, by talk.Who) {
+	delete(c.files.untaken, m.ID)
+	c.note("%s has taken %s.", c.style.who(by), cli.Escape(m.File.Name))
 }
 
 // typedPath is a path as people type it, with ~ for their home, and as terminals write it

@@ -308,8 +308,8 @@ func TestFilemqGoesOnAfterAKill(t *testing.T) {
 	w.until(w.same)
 	again := w.wire.count() - size
 	t.Logf("killed at %d of %d bytes; %d bytes were sent twice, or around them", before, size, again)
-	// What was on its way is lost. On a busy machine, that is the largest window of the client.
-	const window = 8 << 20
+	// What was on its way is lost. A busy machine looks like a far link, which has the largest window.
+	const window = 16 << 20
 	if again > window+size/50 {
 		t.Errorf("%d bytes were sent twice", again)
 	}

@@ -75,6 +75,14 @@ async function go(page, name) {
   await page.getByRole("heading", { level: 1, name }).waitFor();
 }
 
+async function rename(page, name) {
+  if (page === mia) await button(page, "Rooms and people").click();
+  await button(page, "Change your name").click();
+  await page.getByLabel("Your name", { exact: true }).fill(name);
+  await button(page, "Save").click();
+  await page.locator("dialog").waitFor({ state: "detached" });
+}
+
 async function attach(page, name, buffer) {
   const chooser = page.waitForEvent("filechooser");
   await button(page, "Attach a photo or file").click();
@@ -224,10 +232,7 @@ test("a guest who is offline misses nothing, and what she wrote arrives once", a
 
 test("bad input stays text", async () => {
   const markup = '<img src=x onerror="alert(1)"><b>bold</b>';
-  await button(bob, "Change your name").click();
-  await bob.getByLabel("Your name", { exact: true }).fill("<i>bob</i>");
-  await button(bob, "Save").click();
-  await bob.getByRole("dialog").waitFor({ state: "detached" });
+  await rename(bob, "<i>bob</i>");
   await say(bob, `${markup} \x1b[2J \u202edesrever ${"w".repeat(200)}`);
   await sees(mia, markup);
   assert.match(await row(mia, markup).innerText(), /<i>bob<\/i>[\s\S]*\[2J \\u202edesrever/);
@@ -277,7 +282,8 @@ test("a guest who opens the link again has her seat, until she is dismissed", as
   await mia.goto(linkOver(wifi));
   await field(mia).waitFor();
   assert.doesNotMatch(mia.url(), /token/);
-  await ann.enter("/kick Mia");
+  await rename(mia, "Maria");
+  await ann.enter("/kick Maria");
   await mia.getByText(/has dismissed you/).waitFor();
   await shoot(mia, "dismissed");
   assert.equal((await mia.reload()).status(), 403);

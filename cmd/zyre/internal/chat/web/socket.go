@@ -20,6 +20,9 @@ const (
 	frameBytes = 16 << 10
 	// messageBytes is about the size of a message in a frame, without its text.
 	messageBytes = 300
+	// maxBatch is the number of new messages above which a page is told to read what it shows. So a flood
+	// does not queue up before a slow phone.
+	maxBatch = 50
 	// gatherTime is the least time between two frames with events, which makes a flood arrive in batches.
 	gatherTime = 50 * time.Millisecond
 )
@@ -156,6 +159,10 @@ func (c *socket) writeEvents(ctx context.Context) error {
 	if !c.isSeated() {
 		_ = c.write(ctx, frame{Dismissed: true}) // otherwise, the page learns it when it connects again
 		return talk.ErrDismissed
+	}
+	if len(messages) > maxBatch {
+		messages = nil
+		f.Stale = true
 	}
 	if hasNewPeople {
 		f.Presence = viewPresence(c.server.chat, c.guest.seat)

@@ -3,6 +3,7 @@ import { getSeat, reasonOf, type Seat } from "./api";
 import { Chat } from "./chat";
 import { Card, Ended, Join } from "./entrance";
 import { Frame } from "./frame";
+import { throttled } from "./time";
 import { count } from "./words";
 
 export function App() {
@@ -31,7 +32,7 @@ function Seated({ guest }: { guest: string }) {
   const chat = useMemo(() => new Chat(guest), [guest]);
   const [, setVersion] = useState(0);
   useLayoutEffect(() => {
-    chat.onChange = () => setVersion((version) => version + 1);
+    chat.onChange = throttled(() => setVersion((version) => version + 1));
     // The token stays in the address until now, because some scanners hand the address to another browser.
     history.replaceState(null, "", location.pathname);
     document.addEventListener("visibilitychange", chat.onChange);

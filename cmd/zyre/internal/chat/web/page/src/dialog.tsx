@@ -20,7 +20,7 @@ export function Dialog({ title, kind = "sheet", onClose, children }: Props) {
       ref={dialog}
       class={kind}
       aria-label={title}
-      onClose={onClose}
+      onClose={(event) => event.currentTarget.isConnected && onClose()} // not for one that was replaced
       onClick={(event) => event.target === dialog.current && close()}
     >
       <div class="inside">

@@ -2,11 +2,40 @@
 const clockFormat = new Intl.DateTimeFormat(undefined, { timeStyle: "short" });
 const dayFormat = new Intl.DateTimeFormat("en", { weekday: "long", month: "long", day: "numeric" });
 
+/** longestRest bounds the rest after drawing, in milliseconds. */
+const longestRest = 500;
+
 export const pause = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
+
+/**
+ * throttled returns a function that calls draw at once, and then rests for as long as drawing has taken.
+ * Calls during the rest count as one. So a flood leaves a slow phone time for its user.
+ */
+export function throttled(draw: () => void): () => void {
+  let isBusy = false;
+  let isWanted = false;
+  return async () => {
+    isWanted = true;
+    if (isBusy) {
+      return;
+    }
+    isBusy = true;
+    while (isWanted) {
+      const start = performance.now();
+      isWanted = false;
+      draw();
+      await pause(0); // Preact draws before this ends
+      await pause(Math.min(performance.now() - start, longestRest));
+    }
+    isBusy = false;
+  };
+}
 
 export const clock = (time: number) => clockFormat.format(time);
 
-export const isSameDay = (a: number, b: number) => new Date(a).toDateString() === new Date(b).toDateString();
+const midnight = (time: number) => new Date(time).setHours(0, 0, 0, 0);
+
+export const isSameDay = (a: number, b: number) => midnight(a) === midnight(b);
 
 export function day(time: number): string {
   const now = new Date();

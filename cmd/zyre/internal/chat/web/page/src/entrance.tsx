@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { reasonOf, type Seat, takeSeat } from "./api";
 import type { Ending } from "./connection";
-import { Icon } from "./icon";
+import { Brand, Icon } from "./icon";
 import type { Unsent } from "./outbox";
 import { escaped } from "./words";
 
@@ -14,9 +14,7 @@ export function Card({ title, children }: { title: ComponentChildren; children: 
   return (
     <main class="entrance">
       <div class="card">
-        <p class="brand">
-          <img src="icon.svg" alt="" width="28" height="28" /> zyre chat
-        </p>
+        <Brand />
         <h1>{title}</h1>
         {children}
       </div>

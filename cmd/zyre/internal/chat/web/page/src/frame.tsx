@@ -5,7 +5,7 @@ import { Composer } from "./composer";
 import { Dialog } from "./dialog";
 import { NameForm } from "./entrance";
 import { useDrop, useMedia } from "./hooks";
-import { Icon, IconButton } from "./icon";
+import { Brand, Icon, IconButton } from "./icon";
 import { MessageList } from "./list";
 import { Search } from "./search";
 import { Badge, Sidebar } from "./sidebar";
@@ -30,9 +30,7 @@ export function Frame({ chat, presence }: Props) {
     <div class="frame">
       {isWide && (
         <aside>
-          <p class="brand">
-            <img src="icon.svg" alt="" width="24" height="24" /> zyre chat
-          </p>
+          <Brand />
           {sidebar}
         </aside>
       )}

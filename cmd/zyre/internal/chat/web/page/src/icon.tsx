@@ -31,3 +31,18 @@ export function IconButton({ icon, label, onClick }: { icon: IconName; label: st
     </button>
   );
 }
+
+/** Brand draws its logo itself, because a guest who was dismissed can load nothing. */
+export function Brand() {
+  return (
+    <p class="brand">
+      <svg viewBox="0 0 32 32" width="26" height="26" fill="#2f7dd1" aria-hidden="true">
+        <path d="M16 6 6 24h20z" fill="none" stroke="#2f7dd1" stroke-width="2" />
+        <circle cx="16" cy="6" r="4" />
+        <circle cx="6" cy="24" r="4" />
+        <circle cx="26" cy="24" r="4" />
+      </svg>
+      zyre chat
+    </p>
+  );
+}

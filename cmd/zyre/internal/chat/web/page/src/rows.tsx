@@ -125,7 +125,11 @@ export function UnsentRow({ chat, item }: { chat: Chat; item: Unsent }) {
       <div class="bubble">
         {file ? (
           <div class="file">
-            <FileLabel icon="file" name={escaped(file.name)} detail={`${size(sentBytes)} of ${size(file.size)}`} />
+            <FileLabel
+              icon="file"
+              name={escaped(file.name)}
+              detail={sentBytes > 0 ? `${size(sentBytes)} of ${size(file.size)}` : size(file.size)}
+            />
           </div>
         ) : (
           <Text text={escaped(item.text)} />

@@ -23,6 +23,6 @@ export function Name({ who }: { who: Who }) {
 
 export function Avatar({ who, here }: { who: Who; here?: boolean }) {
   const initial = who.name.match(/[\p{L}\p{N}]/u)?.[0] ?? "?";
-  const tint = Number.parseInt(who.id.slice(0, 6), 16) % tints;
+  const tint = [...who.name].reduce((sum, letter) => sum + letter.charCodeAt(0), 0) % tints;
   return <span class={`avatar tint${tint}${here ? " here" : ""}`} data-initial={initial} aria-hidden="true" />;
 }

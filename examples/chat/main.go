@@ -63,7 +63,9 @@ func chat(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) err
 func show(out io.Writer, ev zyre.Event) {
 	switch ev.Kind {
 	case zyre.Join:
-		fmt.Fprintf(out, "* %q joined %q\n", ev.Name, ev.Group)
+		if ev.Group == group {
+			fmt.Fprintf(out, "* %q joined %q\n", ev.Name, ev.Group)
+		}
 	case zyre.Exit:
 		fmt.Fprintf(out, "* %q left: %s\n", ev.Name, ev.Reason)
 	case zyre.Shout, zyre.Whisper:

@@ -18,10 +18,11 @@ const (
 
 // chatPeer is what the user was told about a peer.
 type chatPeer struct {
-	groups  []string // of ours
-	sends   bool     // files
-	isChat  bool     // /get takes its files
-	isBrief bool     // it is a command that only sends or looks, which the chat does not announce
+	groups    []string // of ours
+	sends     bool     // files
+	isChat    bool     // /get takes its files
+	catchesUp bool     // it misses nothing while it is away
+	isBrief   bool     // it is a command that only sends or looks, which the chat does not announce
 }
 
 func (v *chatPeer) forget(group string) {
@@ -46,7 +47,7 @@ func (c *chat) seeNode(ev *zyre.Event, who talk.Who) {
 	case ev.Kind == zyre.Exit:
 		delete(c.present, ev.Peer)
 		if !v.isBrief {
-			c.note("%s %s", c.style.who(who), c.farewell(ev))
+			c.note("%s %s", c.style.who(who), v.farewell(ev))
 		}
 	case ev.Kind == zyre.Evasive && !c.hasWindow(): // its side column shows that
 		c.note("%s is quiet; asking", c.style.who(who))
@@ -56,7 +57,7 @@ func (c *chat) seeNode(ev *zyre.Event, who talk.Who) {
 }
 
 func (c *chat) entered(ev *zyre.Event, who string) {
-	v := &chatPeer{isChat: ev.Headers[talk.Header] != ""}
+	v := &chatPeer{isChat: ev.Headers[talk.Header] != "", catchesUp: c.talk.CatchesUp(ev.Headers)}
 	c.present[ev.Peer] = v
 	p, _ := c.node.Peer(ev.Peer) // it has no groups if it has left again
 	v.groups = slices.DeleteFunc(slices.Clone(p.Groups), func(g string) bool { return !c.hasRoom(g) })
@@ -105,13 +106,13 @@ var exitTexts = map[string]string{
 	zyre.ReasonRevoked:  "may no longer join",
 }
 
-func (c *chat) farewell(exit *zyre.Event) string {
+func (v *chatPeer) farewell(exit *zyre.Event) string {
 	text, ok := exitTexts[exit.Reason]
 	if !ok {
 		text = "is gone: " + exit.Reason
 	}
 	// A user who says goodbye has read the screen.
-	if exit.Lost > 0 && exit.Reason != zyre.ReasonGoodbye {
+	if exit.Lost > 0 && exit.Reason != zyre.ReasonGoodbye && !v.catchesUp {
 		text += fmt.Sprintf("; %d of your messages may be lost", exit.Lost)
 	}
 	return text

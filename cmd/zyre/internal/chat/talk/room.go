@@ -38,7 +38,7 @@ type entry struct {
 	Reason   string `json:"reason,omitempty"`
 	Letter   string `json:"letter,omitempty"` // the key of the letter that carries it
 
-	verified    bool      // the signature was checked
+	unannounced bool      // it was fetched, and the host has not been given it yet
 	provisional bool      // this chat has heard the plain text, and no chat has written it down yet
 	takers      []Address // who has fetched the host's attachment in this run
 }
@@ -73,17 +73,23 @@ func (r *run) remove(e *entry) {
 	r.bytes -= e.size()
 }
 
+// A share is the part of a room that one author uses.
+type share struct {
+	run
+	unverified map[*entry]bool // their signatures have not been checked
+}
+
 // A room holds the messages of one room, or all whispers.
 type room struct {
 	run
 	byID   map[digest]*entry
-	shares map[string]*run
+	shares map[string]*share
 	heard  heardTexts
 	told   reading // the time of the room, as another chat has told it
 }
 
 func newRoom() *room {
-	return &room{byID: map[digest]*entry{}, shares: map[string]*run{}, heard: newHeardTexts()}
+	return &room{byID: map[digest]*entry{}, shares: map[string]*share{}, heard: newHeardTexts()}
 }
 
 // put adds an entry that the room does not have, whatever the limits are.
@@ -92,9 +98,12 @@ func (r *room) put(e *entry) {
 	r.byID[e.ID] = e
 	key := e.share()
 	if r.shares[key] == nil {
-		r.shares[key] = &run{}
+		r.shares[key] = &share{unverified: map[*entry]bool{}}
 	}
 	r.shares[key].insert(e)
+	if len(e.Signer) > 0 && !e.Outgoing {
+		r.shares[key].unverified[e] = true
+	}
 	r.heard.add(e)
 }
 
@@ -103,6 +112,7 @@ func (r *room) drop(e *entry) {
 	delete(r.byID, e.ID)
 	key := e.share()
 	r.shares[key].remove(e)
+	delete(r.shares[key].unverified, e)
 	if len(r.shares[key].entries) == 0 {
 		delete(r.shares, key)
 	}
@@ -120,15 +130,13 @@ func (r *room) trim(e *entry) (dropped []*entry) {
 		return nil
 	}
 	// Signatures matter only here. Checking each on arrival would triple the time of a first sync.
-	for _, other := range share.entries {
-		if !other.verified && len(other.Signer) > 0 && !ed25519.Verify(other.Signer, other.ID[:], other.Signature) {
+	for other := range share.unverified {
+		if !ed25519.Verify(other.Signer, other.ID[:], other.Signature) {
 			dropped = append(dropped, other)
+			r.drop(other)
 		}
-		other.verified = true
 	}
-	for _, forged := range dropped {
-		r.drop(forged)
-	}
+	share.unverified = map[*entry]bool{} // a map that was large stays slow to iterate
 	for isOver() && r.byID[e.ID] != nil {
 		oldest := share.entries[0]
 		dropped = append(dropped, oldest)

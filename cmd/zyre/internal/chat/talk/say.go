@@ -94,7 +94,6 @@ func (s *Seat) compose(r record) (*entry, error) {
 	e.Direct = true
 	e.Member = self.Member
 	e.Outgoing = true
-	e.verified = true
 	return e, nil
 }
 
@@ -133,10 +132,10 @@ func (c *Chat) receiveRecord(p *peer, r record) {
 	}
 	e, isNew := c.merge(p, r, 0)
 	switch {
-	case !isNew:
-	case isOwn:
+	case isOwn && (isNew || e.unannounced): // a fetch may have overtaken it
+		e.unannounced = false
 		c.emitMessage(Said, e)
-	default:
+	case isNew:
 		c.emitRecalled(r.Room, []*entry{e})
 		c.emit(Event{Kind: Merged, Room: r.Room})
 	}

@@ -96,6 +96,11 @@ func (c *Chat) wantOneEach(turn int) {
 	}
 }
 
+// CatchesUp reports whether a peer with these headers gets from this chat what it has missed.
+func (c *Chat) CatchesUp(headers map[string]string) bool {
+	return c.hasHistory() && c.isChat(headers) && hasWord(headers, wordHistory)
+}
+
 // IsFetchingHistory reports whether the chat has yet to compare a room with a chat that is here.
 func (c *Chat) IsFetchingHistory() bool {
 	c.mu.Lock()
@@ -136,6 +141,10 @@ func (c *Chat) compareRoom(w want) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	gained = slices.DeleteFunc(gained, func(e *entry) bool { return !e.unannounced })
+	for _, e := range gained {
+		e.unannounced = false
+	}
 	c.emitRecalled(w.room, gained)
 	if ctx.Err() != nil && len(gained) > 0 {
 		c.wantHistory(w.peer, w.room)
@@ -234,6 +243,7 @@ func (c *Chat) mergeAll(w want, records []aged) (gained []*entry) {
 			continue
 		}
 		if e, isNew := c.merge(w.peer, r.record, time.Duration(age)*time.Millisecond); isNew {
+			e.unannounced = true
 			gained = append(gained, e)
 		}
 	}

@@ -32,8 +32,8 @@ type chat struct {
 	out      *cli.Printer // for --json
 	page     *web.Server  // nil without --web
 	files    *chatFiles
-	started  time.Time
-	isScript bool // it reads plain lines, and its exit code tells whether they were sent
+	crowded  time.Time // when all peers have begun to enter
+	isScript bool      // it reads plain lines, and its exit code tells whether they were sent
 
 	room      string // what plain lines go to; "" for none
 	present   map[zyre.ID]*chatPeer
@@ -57,7 +57,7 @@ func newChat(cmd *cobra.Command, s *settings, core *talk.Chat, scr screen) *chat
 	c := &chat{
 		settings: s, talk: core, seat: core.Host(), node: core.Node(), screen: scr,
 		style: newStyle(scr.palette(), core.Host()), out: cli.NewPrinter(cmd.OutOrStdout(), s.mesh.JSON),
-		files: newChatFiles(core, s.content), room: core.Rooms()[0], started: time.Now(),
+		files: newChatFiles(core, s.content), room: core.Rooms()[0], crowded: time.Now(),
 		present: map[zyre.ID]*chatPeer{}, saved: map[string]bool{}, underWay: map[string]bool{},
 		calls: make(chan func()), ended: make(chan struct{}),
 	}

@@ -64,6 +64,8 @@ func TestChatCommandsExplainThemselves(t *testing.T) {
 		{"/w carol hello", `nobody is called "carol"; no peer is here`},
 		{"/join", "* Which group? /join GROUP"},
 		{"/join " + strings.Repeat("g", 256), "* Not joined: "},
+		{"for the boss", "* You are in no group."},
+		{"/join CHAT", "* You are in CHAT now"},
 		{"/get", "* Nobody has offered you a file."},
 		{"/get 7", "* No file has the number or name “7”."},
 		{"/send bob", "* write /send NAME PATH"},

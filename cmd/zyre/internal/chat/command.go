@@ -67,7 +67,7 @@ func New() *cobra.Command {
   zyre chat --group TEA --group WORK  # /join WORK makes it the current one`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := s.check(); err != nil {
+			if err := s.check(cmd); err != nil {
 				return err
 			}
 			return s.run(cmd)
@@ -89,11 +89,13 @@ func New() *cobra.Command {
 }
 
 // check returns what is wrong with the flags, and completes the options for files.
-func (s *settings) check() error {
+func (s *settings) check(cmd *cobra.Command) error {
 	hasWebFlags := s.web.CertFile != "" || s.web.KeyFile != "" || len(s.web.Hosts) > 0
 	switch {
 	case s.wait < 0:
 		return cli.Usagef("--wait %v: must not be negative", s.wait)
+	case cmd.Flags().Changed("web") && s.web.Address == "":
+		return cli.Usagef("--web is empty: want an address, such as :8080")
 	case hasWebFlags && s.web.Address == "":
 		return cli.Usagef("--web-cert, --web-key and --web-host need --web ADDRESS")
 	}

@@ -42,6 +42,9 @@ func (c *chat) runLine(ctx context.Context, in input) bool {
 		c.say(ctx, "/"+said)
 		return true
 	}
+	if !c.isScript {
+		c.markRead()
+	}
 	word, rest := cutWord("/" + command)
 	switch strings.ToLower(word) {
 	case "/quit", "/q", "/exit":

@@ -21,6 +21,7 @@ type chatFiles struct {
 
 	// The files that the user has offered in this run.
 	arrived   map[string]bool         // by name: the last transfer to an inbox has succeeded
+	inboxName map[string]string       // by the name of an attachment: the last one that inboxes were given
 	untaken   map[string]talk.Message // by ID: nobody has taken the attachment with /get
 	inboxOnly map[string]bool         // by name: the file is no attachment
 }
@@ -29,6 +30,7 @@ func newChatFiles(core *talk.Chat, opt content.Options) *chatFiles {
 	f := &chatFiles{
 		talk: core, options: opt, events: files.NewTransferEvents(),
 		arrived: map[string]bool{}, untaken: map[string]talk.Message{}, inboxOnly: map[string]bool{},
+		inboxName: map[string]string{},
 	}
 	f.options.Notify = f.events.Notify
 	return f
@@ -72,10 +74,16 @@ func (f *chatFiles) stats() content.Stats {
 	return f.content.Stats()
 }
 
+// offered notes that inboxes are about to get a file.
+func (f *chatFiles) offered(name, inboxName string) {
+	f.inboxName[name] = inboxName
+	f.arrived[inboxName] = false
+}
+
 // missing returns the number of offered files that no receiver is known to have.
 func (f *chatFiles) missing() (count int) {
 	for _, m := range f.untaken {
-		if m.Room == whispers || !f.arrived[m.File.Name] {
+		if m.Room == whispers || !f.arrived[f.inboxName[m.File.Name]] {
 			count++
 		}
 	}

@@ -135,10 +135,14 @@ func TestASentFileStays(t *testing.T) {
 	clitest.WantFile(t, filepath.Join(late, "@CHAT", "notes"), "first")
 
 	alice.Type("/file " + clitest.WriteFile(t, "plan", "second draft"))
-	bob.Want("* not received: plan from alice")
-	bob.Want("the file was changed here")
-	alice.Want("* not sent: plan to bob")
+	bob.Want("* alice sends plan (2)")
+	dave := clitest.StartChat(t, port, "dave") // it has no history, and does not know that the name is taken
+	dave.Want("* bob is here")
+	dave.Type("/file " + clitest.WriteFile(t, "plan", "another plan"))
+	bob.Want("* not received: plan from dave")
+	dave.Want("* not sent: plan to bob")
 	alice.Interrupt()
 	clitest.WantFile(t, edited, "an hour of work")
+	clitest.WantFile(t, edited+" (2)", "second draft")
 	clitest.WantFile(t, filepath.Join(inbox, "@CHAT", "notes"), "first")
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
@@ -40,11 +41,15 @@ func (c *chat) file(ctx context.Context, path string) {
 		c.refuse(err)
 		return
 	}
-	c.files.arrived[name] = false
 	var attachErr error
+	inboxName := name
 	c.copyFile(name, size, func() error {
 		attachErr = withFile(path, func(f io.Reader) error { return c.seat.Attach(ctx, room, name, f) })
-		return filecopy.Publish(ctx, c.files.content, room, path, name)
+		if attachErr == nil {
+			inboxName = nameInInbox(c.seat.Messages(room, -1), name)
+		}
+		c.post(func() { c.files.offered(name, inboxName) })
+		return filecopy.Publish(ctx, c.files.content, room, path, inboxName)
 	}, func(publishErr error) {
 		if attachErr != nil && publishErr == nil {
 			c.files.inboxOnly[name] = true
@@ -65,6 +70,25 @@ func (c *chat) file(ctx context.Context, path string) {
 			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here. The others can /get it.", cli.Escape(name), cli.Escape(room))
 		}
 	})
+}
+
+// nameInInbox returns the name under which inboxes get the user's latest attachment with a name. It has a
+// number if the room has other files of that name, so that all of them stay.
+func nameInInbox(room []talk.Message, name string) string {
+	var sums []string
+	n := 1
+	for _, m := range room {
+		if m.File.Name != name {
+			continue
+		}
+		if !slices.Contains(sums, m.File.SHA256) {
+			sums = append(sums, m.File.SHA256)
+		}
+		if m.Own {
+			n = slices.Index(sums, m.File.SHA256) + 1
+		}
+	}
+	return numbered(name, n)
 }
 
 // send offers a copy of a file to one person.

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// In its first crowdTime, a window announces only maxCrowd peers, so that the history stays in view.
+// For crowdTime after its start or a sleep, a window announces only maxCrowd peers, so that the history stays in view.
 const (
 	crowdTime = 3 * time.Second
 	maxCrowd  = 3
@@ -46,7 +46,10 @@ func (c *chat) seeNode(ev *zyre.Event, who talk.Who) {
 		c.note("%s left %s", c.style.who(who), cli.Escape(ev.Group))
 	case ev.Kind == zyre.Exit:
 		delete(c.present, ev.Peer)
-		if !v.isBrief {
+		// After a laptop has slept, all its peers are replaced at once. The side column shows who is here.
+		if ev.Reason == zyre.ReasonReplaced && c.hasWindow() {
+			c.crowded = time.Now()
+		} else if !v.isBrief {
 			c.note("%s %s", c.style.who(who), v.farewell(ev))
 		}
 	case ev.Kind == zyre.Evasive && !c.hasWindow(): // its side column shows that
@@ -69,7 +72,7 @@ func (c *chat) entered(ev *zyre.Event, who string) {
 	if len(v.groups) > 0 {
 		where = "in " + cli.GroupList(v.groups)
 	}
-	isCrowd := c.hasWindow() && time.Since(c.started) < crowdTime && len(c.present) > maxCrowd
+	isCrowd := c.hasWindow() && time.Since(c.crowded) < crowdTime && len(c.present) > maxCrowd
 	switch {
 	case !isCrowd:
 		c.note("%s is here, %s", who, where)
@@ -100,7 +103,7 @@ var exitTexts = map[string]string{
 	zyre.ReasonRefused:  "is gone: its program has ended",
 	zyre.ReasonSequence: "is gone: messages from it were lost",
 	zyre.ReasonOverflow: "is gone: it accepted no more messages",
-	zyre.ReasonReplaced: "started anew",
+	zyre.ReasonReplaced: "has restarted, or connects again",
 	zyre.ReasonProtocol: "is gone: it broke the protocol",
 	zyre.ReasonClosed:   "is gone: the connection broke",
 	zyre.ReasonRevoked:  "may no longer join",

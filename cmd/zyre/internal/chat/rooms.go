@@ -33,6 +33,18 @@ func (c *chat) ownRoom(name string) string {
 	return name
 }
 
+// knownRoom returns the room that the user or a peer is in under that name, or name. A person need not
+// mind the case.
+func (c *chat) knownRoom(name string) string {
+	name = c.ownRoom(cli.FindGroup(c.node, name))
+	known := append(c.talk.Rooms(), cli.TalkGroups(c.node.PeerGroups())...)
+	i := slices.IndexFunc(known, func(room string) bool { return strings.EqualFold(room, name) })
+	if c.isScript || i < 0 || slices.Contains(known, name) {
+		return name
+	}
+	return known[i]
+}
+
 // company returns the other people who are in a room now.
 func (c *chat) company(room string) []talk.Person {
 	return slices.DeleteFunc(c.seat.People(), func(p talk.Person) bool { return !isIn(p, room) })
@@ -45,9 +57,12 @@ func (c *chat) join(room string) {
 		c.note("Which group? /join GROUP")
 		return
 	}
-	room = c.ownRoom(cli.FindGroup(c.node, room))
+	room = c.knownRoom(room)
 	if err := c.talk.Join(room); err != nil {
-		c.note("Not joined: %s", cli.Escape(err.Error()))
+		c.notSent("Not joined: %s", cli.Escape(err.Error()))
+		if c.isScript {
+			c.setRoom("") // its next lines are not meant for the current room
+		}
 		return
 	}
 	c.markRead()

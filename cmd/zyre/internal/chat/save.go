@@ -88,9 +88,8 @@ func saveNew(dir, name string, content io.Reader) (string, error) {
 
 // reserve makes an empty file with the first free name of "plan.txt", "plan (2).txt" and so on.
 func reserve(dir, name string) (string, error) {
-	extension := filepath.Ext(name)
-	path := filepath.Join(dir, name)
-	for n := 2; ; n++ {
+	for n := 1; ; n++ {
+		path := filepath.Join(dir, numbered(name, n))
 		f, err := createNew(path)
 		if err == nil {
 			return path, f.Close()
@@ -98,8 +97,16 @@ func reserve(dir, name string) (string, error) {
 		if _, statErr := os.Lstat(path); !errors.Is(err, fs.ErrExist) && statErr != nil {
 			return "", err
 		}
-		path = filepath.Join(dir, fmt.Sprintf("%s (%d)%s", strings.TrimSuffix(name, extension), n, extension))
 	}
+}
+
+// numbered returns the name of the nth file of one name.
+func numbered(name string, n int) string {
+	if n == 1 {
+		return name
+	}
+	extension := filepath.Ext(name)
+	return fmt.Sprintf("%s (%d)%s", strings.TrimSuffix(name, extension), n, extension)
 }
 
 func createNew(path string) (*os.File, error) {

@@ -31,12 +31,7 @@ func newInputLine() inputLine {
 	return l
 }
 
-// edit handles a key. The draft stops growing once it is too long to be sent.
-func (l *inputLine) edit(key tea.KeyPressMsg) {
-	if key.Text == "" || l.Position() <= talk.MaxText {
-		l.Model, _ = l.Update(key)
-	}
-}
+func (l *inputLine) edit(key tea.KeyPressMsg) { l.Model, _ = l.Update(key) }
 
 // paste inserts text, and reports whether it fits into a message.
 func (l *inputLine) paste(text string) bool {

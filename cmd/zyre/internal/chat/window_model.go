@@ -32,6 +32,8 @@ type windowModel struct {
 	conversation  conversation
 	side          side
 	input         inputLine
+	burst         burst
+	view          tea.View    // the last one
 	hidden        *invitation // the user has put it away
 	readMessages  int         // how many had been said when the view was last at the end
 	isBlurred     bool        // the terminal has reported that the user is in another window
@@ -66,12 +68,19 @@ func (m *windowModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.isBlurred = false
 	case tea.BlurMsg:
 		m.blur()
+	case burstMsg:
+		return m, m.checkBurst()
 	case tea.PasteMsg:
+		m.endBurst()
 		if !m.input.paste(msg.Content) {
 			m.conversation.toEnd()
 			m.feed.note(pasteRefusal(len(msg.Content)))
 		}
 	case tea.KeyPressMsg:
+		if gathered, cmd := m.gather(msg); gathered {
+			return m, cmd
+		}
+		m.endBurst()
 		return m, m.key(msg)
 	}
 	return m, nil

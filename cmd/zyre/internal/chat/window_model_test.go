@@ -146,6 +146,19 @@ func TestWindowRefusesALongPaste(t *testing.T) {
 	w.want("Not pasted: 1.0 MiB is too long", "CHAT> look ")
 }
 
+func TestAPasteThatComesAsKeys(t *testing.T) {
+	w := newTestWindow(t, 120, 10)
+	w.write(strings.Repeat("x", 2*talk.MaxText))
+	w.Update(tea.KeyPressMsg{Code: tea.KeyEnter})
+	w.want("Not pasted: 31.2 KiB is too long")
+	w.write(strings.Repeat("y", 1000) + " end")
+	w.Update(burstMsg{})
+	w.Update(burstMsg{})
+	if w.want("y end"); len(w.input.Value()) != 1004 || len(w.lines) > 0 {
+		t.Errorf("the draft has %d bytes, and %d lines were sent", len(w.input.Value()), len(w.lines))
+	}
+}
+
 func TestWindowScrollsThroughAllHistory(t *testing.T) {
 	const count = 2*firstDepth + 50
 	w := newTestWindow(t, 60, 40)

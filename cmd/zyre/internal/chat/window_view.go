@@ -66,6 +66,8 @@ func (m *windowModel) arrange() {
 func (m *windowModel) View() tea.View {
 	if m.body == "" {
 		m.drawBody()
+	} else if m.burst.size > 0 {
+		return m.view
 	}
 	v := tea.NewView(m.body + "\n" + m.rule() + "\n" + shownDraft.Replace(m.input.View()))
 	v.AltScreen = true
@@ -75,6 +77,7 @@ func (m *windowModel) View() tea.View {
 		cursor.Y = m.height - 1
 		v.Cursor = cursor
 	}
+	m.view = v
 	return v
 }
 

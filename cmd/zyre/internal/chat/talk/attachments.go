@@ -20,6 +20,8 @@ const filePiece = 64 << 10
 // ErrNotHere means that no chat that is here has an attachment.
 var ErrNotHere = errors.New("nobody who is here has the file")
 
+var errOtherFile = errors.New("what has arrived is not the file that was announced")
+
 // A fileRequest asks for an attachment. Only those who have its message know the digest.
 type fileRequest struct {
 	SHA256 string `json:"sha256"`
@@ -128,8 +130,10 @@ func (c *Chat) fetchFile(ctx context.Context, m Message, path string, progress f
 			return err
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case !errors.As(err, &refusal):
-			failure = fmt.Errorf("the transfer has broken off: %w", err)
+		case errors.Is(err, errOtherFile):
+			failure = err
+		case !errors.As(err, &refusal) || errors.Is(err, service.ErrInDoubt):
+			failure = errors.New("the transfer has broken off: try again to resume it")
 		case id == m.From.Node:
 			failure = fmt.Errorf("%w: ask %s to send it again", ErrNotHere, m.From.Name)
 		}
@@ -147,6 +151,9 @@ func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path strin
 	have, err := part.Seek(0, io.SeekEnd)
 	if err != nil {
 		return err
+	}
+	if progress != nil {
+		progress(min(have, want.Size))
 	}
 	request := encode(fileRequest{SHA256: want.SHA256, Offset: have})
 	for piece, err := range c.mesh.Stream(ctx, c.service+".file", request, service.To(from), service.Patience(patience)) {
@@ -169,7 +176,7 @@ func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path strin
 	}
 	if !hasContent(path, want) {
 		os.Remove(path)
-		return errors.New("what has arrived is not the file that was announced")
+		return errOtherFile
 	}
 	return nil
 }

@@ -74,7 +74,7 @@ func TestAnAttachmentIsResumedAndChecked(t *testing.T) {
 		}
 		var steps []int64
 		got, err := fetch(t.Context(), bob.seat(), m, func(have int64) { steps = append(steps, have) })
-		if err != nil || got != content || steps[0] < 2*filePiece {
+		if err != nil || got != content || steps[0] < filePiece {
 			t.Fatalf("%d bytes, %v, progress %v", len(got), err, steps)
 		}
 

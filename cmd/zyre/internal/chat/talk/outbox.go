@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -55,17 +56,27 @@ func (o *outbox) count(matches func(*entry) bool) (n int) {
 	return n
 }
 
-// openBox lets whispers wait on disk, if it can.
+// openBox lets whispers wait on disk, if it can. It replaces a damaged box, whose whispers are sent again
+// from the history.
 func (c *Chat) openBox() {
 	if c.state == nil {
 		return
 	}
-	box, err := letters.Open(c.mesh, filepath.Join(c.state.dir, "letters.db"), letters.Options{Logger: slog.New(slog.DiscardHandler)})
+	path := filepath.Join(c.state.dir, boxFile)
+	options := letters.Options{Logger: slog.New(slog.DiscardHandler)}
+	box, err := letters.Open(c.mesh, path, options)
+	isDamaged := err != nil && c.state.hasRoom() && os.Rename(path, path+".damaged") == nil
+	if isDamaged {
+		os.Remove(path + "-wal")
+		box, err = letters.Open(c.mesh, path, options)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if isDamaged {
+		c.notice("%s could not be read, and is kept as %s.damaged.", path, boxFile)
+	}
 	if err != nil {
-		c.notice("Whispers to people who are away may wait only while this chat runs: %v.", err)
-		return
+		c.notice("Whispers that wait cannot be stored: %v.", err)
 	}
 	c.box = box
 }

@@ -34,7 +34,13 @@ const (
 type packet struct {
 	Record   *record   `json:"record,omitempty"`
 	Presence *presence `json:"presence,omitempty"`
-	Receipt  digest    `json:"receipt,omitzero"` // a guest has got the whisper that their host held
+	Receipt  *receipt  `json:"receipt,omitempty"`
+}
+
+// A receipt tells what has become of a whisper that a host has held.
+type receipt struct {
+	ID    digest `json:"id"`
+	State State  `json:"state"`
 }
 
 func (p packet) frames() [][]byte { return [][]byte{[]byte(Header), encode(p)} }
@@ -122,10 +128,7 @@ func (c *Chat) receivePacket(p *peer, text []byte) {
 		c.receiveRecord(p, *in.Record)
 	case in.Presence != nil:
 		c.receivePresence(p, in.Presence)
-	default:
-		e := c.room(whispers).byID[in.Receipt]
-		if e != nil && e.Outgoing && e.To.Node == p.id && (e.State == Held || e.State == Waiting) {
-			c.settle(e, Delivered, "")
-		}
+	case in.Receipt != nil:
+		c.receiveReceipt(p, in.Receipt)
 	}
 }

@@ -51,9 +51,8 @@ type peer struct {
 
 	inCluster, isChat, isLasting, hasHistory bool
 
-	told     bool                        // it has this chat's presence
-	receipts []digest                    // that it has yet to be sent
-	fetched  map[string]map[int64]digest // by room and day: what it had when this chat fetched all of it
+	told    bool                        // it has this chat's presence
+	fetched map[string]map[int64]digest // by room and day: what it had when this chat fetched all of it
 }
 
 func (p *peer) who() Who {
@@ -181,11 +180,14 @@ func (c *Chat) takeUntold() map[zyre.ID][]packet {
 		if p.isChat && !p.told {
 			untold[id] = append(untold[id], packet{Presence: own})
 		}
-		for _, receipt := range p.receipts {
-			untold[id] = append(untold[id], packet{Receipt: receipt})
-		}
 		p.told = true
-		p.receipts = nil
+	}
+	for _, e := range c.room(whispers).entries {
+		if sender := e.From.Node; e.OwesReceipt && c.peers[sender] != nil {
+			untold[sender] = append(untold[sender], packet{Receipt: &receipt{e.ID, e.State}})
+			e.OwesReceipt = false
+			c.store(e)
+		}
 	}
 	return untold
 }

@@ -128,6 +128,9 @@ func (s *Seat) Find(name string) ([]Person, error) {
 			return found, nil
 		}
 	}
+	if fold(s.Self().Name) == fold(name) {
+		return nil, fmt.Errorf("only you are called %q", name)
+	}
 	if len(people) == 0 {
 		return nil, fmt.Errorf("nobody is called %q; no peer is here", name)
 	}

@@ -37,6 +37,8 @@ type entry struct {
 	State    State  `json:"state,omitempty"`
 	Reason   string `json:"reason,omitempty"`
 	Letter   string `json:"letter,omitempty"` // the key of the letter that carries it
+	// OwesReceipt means that the sender has last heard that this chat holds the whisper.
+	OwesReceipt bool `json:"owes_receipt,omitempty"`
 
 	unannounced bool      // it was fetched, and the host has not been given it yet
 	provisional bool      // this chat has heard the plain text, and no chat has written it down yet

@@ -142,11 +142,7 @@ func (c *Chat) Dismiss(id string) bool {
 func (c *Chat) dismiss(s *Seat) {
 	delete(c.guests, s.guest)
 	s.emit(Event{Kind: Dismissed})
-	for _, e := range c.room(whispers).entries {
-		if e.Incoming && e.To.Guest == s.guest && e.State == Held {
-			c.settle(e, Failed, "the guest has left")
-		}
-	}
+	c.release(s, Failed)
 	c.presenceChanged()
 }
 
@@ -161,7 +157,7 @@ func (s *Seat) Watch() (w *Watcher, stop func()) {
 	if c.guests[s.guest] != s {
 		w.add(Event{Kind: Dismissed})
 	}
-	c.handOver(s)
+	c.release(s, Delivered)
 	c.presenceChanged()
 	return w, func() {
 		c.mu.Lock()

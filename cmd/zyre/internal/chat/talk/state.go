@@ -32,6 +32,7 @@ const (
 	identityFile = "identity"
 	profileFile  = "profile.json"
 	historyFile  = "history.jsonl"
+	boxFile      = "letters.db"
 )
 
 var errNewer = errors.New("a newer zyre has written it")
@@ -222,6 +223,13 @@ func (c *Chat) forgetAbsent() {
 			c.dismiss(s)
 		}
 	}
+}
+
+// hasRoom reports whether the folder takes more bytes than a new box of letters needs.
+func (st *state) hasRoom() bool {
+	path := filepath.Join(st.dir, "probe")
+	defer os.Remove(path)
+	return savefile.Bytes(path, 0o600, make([]byte, 1<<20)) == nil
 }
 
 // close releases the lock. st may be nil.

@@ -46,11 +46,14 @@ func TestDamagedState(t *testing.T) {
 		bob.restart()
 		ann.want(FirstRoom, "one", "two", "three")
 
-		for name, notice := range map[string]string{profileFile: "has forgotten", identityFile: "a new ID", "letters.db": "may wait only while"} {
+		for name, notice := range map[string]string{profileFile: "has forgotten", identityFile: "a new ID", boxFile: "is kept as"} {
 			ann.edit(name, func([]byte) []byte { return bytes.Repeat([]byte("garbage\n"), 999) })
 			ann.wantNotice(notice)
 		}
 		ann.whisper("bob", "still here")
+		if ann.current().box == nil {
+			t.Error("there is no new box")
+		}
 		bob.want(whispers, "still here")
 	})
 }

@@ -13,6 +13,8 @@ import (
 // maxSeen is how many whispers a chat without a history file recognizes after a restart.
 const maxSeen = 1000
 
+var errGuestLeft = errors.New("the guest has left")
+
 // Whisper says something to one person, of whom only Address and Member count. It does not wait for
 // them: events report the State of the whisper.
 func (s *Seat) Whisper(ctx context.Context, to Who, text string) error {
@@ -91,7 +93,7 @@ func (c *Chat) deliverHere(e *entry) error {
 		seat = c.guests[e.To.Guest]
 	}
 	if seat == nil {
-		return errors.New("the guest has left")
+		return errGuestLeft
 	}
 	e.Incoming = true
 	e.Receiver = seat.who()
@@ -108,7 +110,9 @@ func (c *Chat) deliverHere(e *entry) error {
 // acceptWhisper delivers a whisper of a peer, unless it has arrived before. The caller must hold mu.
 func (c *Chat) acceptWhisper(r record, member string, plain bool) (State, error) {
 	e := c.newEntry(r, 0)
-	if known := c.room(whispers).byID[e.ID]; known != nil {
+	if known := c.room(whispers).byID[e.ID]; known != nil && known.State == Failed {
+		return Failed, errGuestLeft
+	} else if known != nil {
 		return known.State, nil
 	}
 	if slices.Contains(c.seen, e.ID) {
@@ -151,23 +155,34 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 	return []byte(state), nil
 }
 
-// handOver notes that a guest has the whispers that were held for them. The caller must hold mu.
-func (c *Chat) handOver(guest *Seat) {
+// release ends the holding of a guest's whispers, with Delivered or Failed. The caller must hold mu.
+func (c *Chat) release(guest *Seat, state State) {
 	for _, e := range c.room(whispers).entries {
-		if !e.Incoming || e.To.Guest != guest.guest || e.State != Held {
-			continue
-		}
-		c.settle(e, Delivered, "")
-		if sender := c.peers[e.From.Node]; sender != nil && sender.isChat {
-			sender.receipts = append(sender.receipts, e.ID)
+		if e.Incoming && e.To.Guest == guest.guest && e.State == Held {
+			e.OwesReceipt = !e.Outgoing
+			c.endHolding(e, state)
 		}
 	}
-	c.untold.raise()
+}
+
+func (c *Chat) endHolding(e *entry, state State) {
+	if state == Delivered {
+		c.settle(e, Delivered, "")
+	} else {
+		c.settle(e, Failed, errGuestLeft.Error())
+	}
+}
+
+// receiveReceipt settles a whisper to a guest of p. The caller must hold mu.
+func (c *Chat) receiveReceipt(p *peer, r *receipt) {
+	if e := c.room(whispers).byID[r.ID]; e != nil && e.Outgoing && e.To.Node == p.id {
+		c.endHolding(e, r.State)
+	}
 }
 
 // settle changes the state of a whisper. The caller must hold mu.
 func (c *Chat) settle(e *entry, state State, reason string) {
-	if e.State == Delivered {
+	if e.State != Waiting && e.State != Held {
 		return // a receipt has overtaken the answer
 	}
 	e.State = state

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -104,7 +105,8 @@ type process struct {
 	cmd   *exec.Cmd
 	lines *bufio.Scanner
 	wait  func() error
-	id    string // of its node; set by join
+	keys  io.Writer // standard input of a chat
+	id    string    // of its node; set by join
 }
 
 // start starts a command whose node connects to all nodes that have joined.
@@ -127,10 +129,16 @@ func (m *mesh) start(program string, args ...string) *process {
 	if err != nil {
 		m.Fatal(err)
 	}
+	var keys io.Writer
+	if args[0] == "chat" {
+		if keys, err = cmd.StdinPipe(); err != nil {
+			m.Fatal(err)
+		}
+	}
 	if err := cmd.Start(); err != nil {
 		m.Fatal(err)
 	}
-	p := &process{t: m.T, cmd: cmd, lines: bufio.NewScanner(out), wait: sync.OnceValue(cmd.Wait)}
+	p := &process{t: m.T, cmd: cmd, keys: keys, lines: bufio.NewScanner(out), wait: sync.OnceValue(cmd.Wait)}
 	m.Cleanup(func() { p.wait() })
 	return p
 }

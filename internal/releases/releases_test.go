@@ -5,6 +5,7 @@ package releases
 import (
 	"bytes"
 	"crypto/rand"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -34,6 +35,24 @@ func TestMessagesBetweenReleases(t *testing.T) {
 			m.secure = true
 			talk(m, a, b)
 		})
+	})
+}
+
+func TestChatsBetweenReleases(t *testing.T) {
+	bothWays(t, "chat", func(m *mesh, a, b string) {
+		ann := m.join(a, "chat", "--name=ann", "--inbox=inbox", wait)
+		bob := m.join(b, "chat", "--name=bob", wait)
+		m.write("plan.txt", []byte("draft"))
+		fmt.Fprint(bob.keys, "one\ntwo\n/w ann psst\n/file plan.txt\n")
+		for _, want := range []string{"one", "two"} {
+			if got := ann.expect(fields{"type": "SHOUT"}); !got.has(fields{"name": "bob", "frames": []string{want}}) {
+				m.Errorf("got %v, want only %q", got, want)
+			}
+		}
+		if got := ann.expect(fields{"type": "WHISPER"}); !got.has(fields{"frames": []string{"psst"}}) {
+			m.Errorf("got %v, want only the whisper", got)
+		}
+		ann.expect(fields{"type": "DELIVERED"})
 	})
 }
 

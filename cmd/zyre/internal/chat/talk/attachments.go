@@ -152,7 +152,7 @@ func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path strin
 	if err != nil {
 		return err
 	}
-	if progress != nil {
+	if progress != nil && have > 0 {
 		progress(min(have, want.Size))
 	}
 	request := encode(fileRequest{SHA256: want.SHA256, Offset: have})

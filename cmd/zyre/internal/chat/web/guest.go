@@ -3,10 +3,12 @@ package web
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 
 	"golang.org/x/time/rate"
@@ -108,7 +110,18 @@ func (s *Server) join(r *http.Request) error {
 		return notYet("too many people are joining: try again in a few seconds")
 	}
 	_, err := s.chat.Admit(s.passOf(r).guestID(), form.Name)
+	if err != nil && s.hasAbsentGuest(form.Name) {
+		return fmt.Errorf("%w. If that guest was you, the host can free the name with /kick", err)
+	}
 	return err
+}
+
+// hasAbsentGuest reports whether a guest of this chat who is away has a name.
+func (s *Server) hasAbsentGuest(name string) bool {
+	return slices.ContainsFunc(s.chat.Host().People(), func(p talk.Person) bool {
+		isOwnGuest := p.Guest != "" && p.Node == s.chat.Node().ID()
+		return isOwnGuest && !p.Here && strings.EqualFold(p.Name, strings.TrimSpace(name))
+	})
 }
 
 // once calls send, unless a message with that key has been sent. A page repeats a message until it has

@@ -156,6 +156,9 @@ func (s *Server) reachableHosts() []string {
 
 // Warnings returns what the host should know about the link, in whole sentences.
 func (s *Server) Warnings() []string {
+	if s.address.IP.IsLoopback() && len(s.opt.Hosts) > 0 {
+		return s.proxyWarnings()
+	}
 	var warnings []string
 	best := s.linkHosts()[0]
 	switch {
@@ -171,4 +174,13 @@ func (s *Server) Warnings() []string {
 		warnings = append(warnings, fmt.Sprintf("The certificate is not for %s, so browsers will warn of the link.", best))
 	}
 	return warnings
+}
+
+// proxyWarnings is like Warnings for a server behind a proxy, whose scheme and port only the host knows.
+func (s *Server) proxyWarnings() []string {
+	link := url.URL{Scheme: "https", Host: s.opt.Hosts[0], Path: "/", RawQuery: tokenParameter + "=" + s.currentToken()}
+	return []string{
+		fmt.Sprintf("Only this computer can open the link below. Give guests %s with the scheme and port of your proxy.", &link),
+		"Plain HTTP can be read by others on this network, so let the proxy serve HTTPS.",
+	}
 }

@@ -28,6 +28,14 @@ func TestLinksAndWarnings(t *testing.T) {
 	}
 }
 
+func TestHostBehindProxyLearnsItsLink(t *testing.T) {
+	s := &Server{address: &net.TCPAddr{IP: net.IPv6loopback, Port: 8080}, opt: Options{Hosts: []string{"chat.test"}}, token: "T"}
+	warnings := strings.Join(s.Warnings(), " ")
+	if !strings.Contains(warnings, " https://chat.test/?token=T ") || strings.Contains(warnings, "--web") {
+		t.Errorf("warnings: %s", warnings)
+	}
+}
+
 func TestLinkForAllAddressesNamesOne(t *testing.T) {
 	chat, _ := startChat(t, "ann", "")
 	s := &Server{chat: chat, address: &net.TCPAddr{IP: net.IPv6unspecified, Port: 8080}}

@@ -40,7 +40,7 @@ async function open(network, options) {
   page.on("pageerror", (error) => complaints.push(error.message));
   page.on("dialog", (dialog) => complaints.push(dialog.message()));
   page.on("console", (message) => {
-    const isOfNetwork = /^(Failed to load resource: (net::|.*status of (403|422))|WebSocket connection to)/.test(message.text());
+    const isOfNetwork = /^(Failed to load resource: (net::|.*status of (403|422|503))|WebSocket connection to)/.test(message.text());
     if (["error", "warning"].includes(message.type()) && !isOfNetwork) complaints.push(message.text());
   });
   await page.goto(linkOver(network));
@@ -158,6 +158,12 @@ test("a photo goes each way", async () => {
   const photo = await picture(browser, drawings.board, "jpeg");
   await attach(mia, "board.jpg", photo);
   await showsPicture(bob, "board.jpg");
+  await showsPicture(mia, "board.jpg");
+  assert.match(await mia.getByAltText("board.jpg").getAttribute("src"), /^blob:/);
+  await mia.getByAltText("board.jpg").click();
+  await mia.locator("dialog[open]").waitFor();
+  await mia.evaluate(() => history.back());
+  await mia.locator("dialog").waitFor({ state: "detached" });
   await ann.sees(/board\.jpg/);
   await ann.enter("/get");
   const saved = () => readdirSync(dir, { recursive: true }).find((name) => name.endsWith("board.jpg"));
@@ -199,6 +205,30 @@ test("whispers reach only their receiver", async () => {
   await button(mia, "Latest").click();
 });
 
+test("a whisper command stays in the box", async () => {
+  for (const text of ["/w ann psst", " \u200b/MSG ann psst", "\u3164/whisper\nann psst"]) {
+    await say(mia, text);
+    await mia.getByText("To whisper, tap a person").waitFor();
+    assert.equal(await field(mia).inputValue(), text);
+  }
+  await shoot(mia, "command");
+  await say(mia, "/work is full");
+  await ann.sees(/work is full/);
+  assert.doesNotMatch(ann.screen(), /psst/);
+});
+
+test("a draft outlasts its room", async () => {
+  await ann.enter("/join tea");
+  await go(mia, "tea");
+  await field(mia).fill("Green or bl");
+  await ann.enter("/leave tea");
+  await mia.getByRole("status").getByText("The host has left the room tea.").waitFor();
+  await mia.locator(".unsent", { hasText: "Green or bl" }).waitFor();
+  assert.equal(await field(mia).inputValue(), "");
+  await shoot(mia, "left");
+  await button(mia, "Discard").click();
+});
+
 test("a guest who is offline misses nothing, and what she wrote arrives once", async () => {
   await go(bob, "office");
   wifi.state = "deaf";
@@ -206,7 +236,7 @@ test("a guest who is offline misses nothing, and what she wrote arrives once", a
   await sees(bob, "elevator");
   wifi.cut();
   const outage = sleep(1000 * Number(OFFLINE));
-  await mia.getByText("Offline.").waitFor();
+  await mia.getByText("Offline,").waitFor();
   await say(mia, "No signal down here.");
   await ann.enter("Lunch is at noon.");
   await sees(bob, "Lunch");
@@ -276,6 +306,27 @@ test("a long history is read in parts", async () => {
     await bob.locator(".list").evaluate((list) => list.scrollTo(0, 0));
     return row(bob, "Good morning.").count();
   }, () => "the first message");
+});
+
+test("a page follows a flood with few rows, and still sends", async () => {
+  await ann.quit();
+  const chat = `"$0" chat --name ann --group office --state state --interface lo --port -1 --json --web 127.0.0.1:0 --web-host ${host}`;
+  await bob.getByText(/is sent (later|when it is back)/).waitFor();
+  ann.start("sh", "-c", `(read go; seq -f 'flood %g.' 3000; cat) | ${chat} | grep --line-buffered -e PAGE -e afloat`, ZYRE);
+  cable.target = Number((await ann.sees(/127\.0\.0\.1:(\d+)\//))[1]);
+  await bob.getByText(/^\d+ here$/).waitFor();
+  await ann.enter("open the gates");
+  await say(bob, "Still afloat.");
+  await ann.sees(/Still afloat/);
+  await until(async () => {
+    const shown = await bob.locator(".row:not(.unsent) .text").allTextContents();
+    assert.ok(shown.length <= 500, `${shown.length} messages are in the page`);
+    await bob.evaluate(() => document.querySelector(".jump")?.click()); // a page that connects stops at the first unread
+    return shown.includes("flood 3000.");
+  }, () => "the end of the flood");
+  ann.tmux("send-keys", "C-c");
+  await ann.ended();
+  await startChat();
 });
 
 test("a guest who opens the link again has her seat, until she is dismissed", async () => {

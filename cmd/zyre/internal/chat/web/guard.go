@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// pagePolicy lets the page use its own script, style, pictures and server, and nothing else. The
-// WebSocket is named because some browsers do not count it as 'self'.
-const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'%s; " +
+// pagePolicy lets the page use its own script, style, pictures and server, and nothing else. A blob
+// is a guest's own photo. The WebSocket is named because some browsers do not count it as 'self'.
+const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; connect-src 'self'%s; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // guard sets the headers of all answers, and passes on only requests that are for this server, come

@@ -53,7 +53,7 @@ func TestPageHasStrictHeaders(t *testing.T) {
 	s := startServer(t)
 	page := newBrowser(t, s).do("GET", pathOfLink(s), "")
 	for name, want := range map[string]string{
-		"Content-Security-Policy": "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' " +
+		"Content-Security-Policy": "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; connect-src 'self' " +
 			strings.Replace(originOf(s), "http", "ws", 1) + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
 		"X-Content-Type-Options": "nosniff",
 		"Referrer-Policy":        "no-referrer",

@@ -25,6 +25,8 @@ const (
 	maxBatch = 50
 	// gatherTime is the least time between two frames with events, which makes a flood arrive in batches.
 	gatherTime = 50 * time.Millisecond
+	// farewellTime is how long a server that closes waits for a page to take its last frame.
+	farewellTime = time.Second
 )
 
 // A request is what a page sends. One without Do is a sign of life, and gets no reply.
@@ -47,6 +49,7 @@ type frame struct {
 	Messages  []messageView `json:"messages,omitempty"` // new or changed, unless they belong to a reply
 	Stale     bool          `json:"stale,omitempty"`    // the page must read its messages again
 	Dismissed bool          `json:"dismissed,omitempty"`
+	Stopped   bool          `json:"stopped,omitempty"` // the server closes
 
 	Reply     int                          `json:"reply,omitempty"` // the ID of the request
 	More      bool                         `json:"more,omitempty"`  // further frames of the reply follow
@@ -92,8 +95,13 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, g *guest) e
 	defer stop()
 
 	c := &socket{server: s, guest: g, conn: conn, events: events}
-	ctx, cancel := context.WithCancel(s.ctx)
+	ctx, cancel := context.WithCancel(context.WithoutCancel(s.ctx))
 	defer cancel()
+	forget := context.AfterFunc(s.ctx, func() {
+		defer cancel()
+		c.writeFarewell(ctx)
+	})
+	defer forget()
 	if c.write(ctx, frame{Presence: viewPresence(s.chat, g.seat), Stale: true}) != nil {
 		return nil
 	}
@@ -106,6 +114,13 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, g *guest) e
 	cancel()
 	pushing.Wait()
 	return nil
+}
+
+// writeFarewell lets a page tell a chat that has stopped from a network that is down.
+func (c *socket) writeFarewell(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, farewellTime)
+	defer cancel()
+	_ = c.write(ctx, frame{Stopped: true}) // otherwise, the page names both causes
 }
 
 // pushEvents writes events and beats until the connection ends.

@@ -60,6 +60,7 @@ export type Frame = {
   messages?: Message[];
   stale?: boolean;
   dismissed?: boolean;
+  stopped?: boolean;
   reply?: number;
   more?: boolean;
   error?: string;

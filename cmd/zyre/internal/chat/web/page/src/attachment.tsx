@@ -2,33 +2,48 @@ import { useState } from "preact/hooks";
 import { type Attached, fetchToHost, fileAddress, type Message, reasonOf } from "./api";
 import { Dialog } from "./dialog";
 import { Icon, type IconName } from "./icon";
+import { looksLikePicture, originalOf } from "./originals";
 import { size } from "./words";
 
 /** maxAutomatic is the size up to which a picture loads by itself, in bytes. */
 const maxAutomatic = 10 << 20;
 
-const pictureName = /\.(png|jpe?g|gif|webp)$/i;
+/** maxAttempts is how often a picture is loaded before the guest has to ask for it. */
+const maxAttempts = 3;
 
 type Props = { message: Message; file: Attached };
 
 /** Attachment shows a picture. Any other file, and a picture that is large or does not load, waits for a tap. */
 export function Attachment({ message, file }: Props) {
-  const looksLikePicture = pictureName.test(file.name);
-  const [isShown, setShown] = useState(looksLikePicture && file.size <= maxAutomatic);
+  const [isWanted, setWanted] = useState(looksLikePicture(file) && file.size <= maxAutomatic);
+  const [failures, setFailures] = useState(0);
   const [isFetched, setFetched] = useState(false);
-  if (isShown) {
-    return <Picture message={message} file={file} onError={() => setShown(false)} />;
+  const hasFailed = failures >= maxAttempts;
+  if (isWanted && !hasFailed) {
+    const source = (message.own && failures === 0 && originalOf(file)) || fileAddress(message);
+    return (
+      <Picture key={failures} message={message} file={file} source={source} onError={() => setFailures(failures + 1)} />
+    );
   }
-  const isWorthShowing = looksLikePicture && !isFetched;
+  const isWorthShowing = looksLikePicture(file) && !isFetched;
   const onFetched = () => {
     setFetched(true);
     if (isWorthShowing) {
-      setShown(true);
+      setWanted(true);
+      setFailures(0);
     } else {
       save(message, file);
     }
   };
-  return <FileLink message={message} file={file} action={isWorthShowing ? "Show" : "Save"} onFetched={onFetched} />;
+  return (
+    <FileLink
+      message={message}
+      file={file}
+      action={isWorthShowing ? "Show" : "Save"}
+      note={hasFailed ? "The picture has not arrived, or is damaged." : ""}
+      onFetched={onFetched}
+    />
+  );
 }
 
 function save(message: Message, file: Attached) {
@@ -38,17 +53,26 @@ function save(message: Message, file: Attached) {
   link.click();
 }
 
-function Picture({ message, file, onError }: Props & { onError(): void }) {
+function Picture({ message, file, source, onError }: Props & { source: string; onError(): void }) {
+  const [isLoaded, setLoaded] = useState(false);
   const [isOpen, setOpen] = useState(false);
   return (
     <>
       <button type="button" class="picture" title={file.name} onClick={() => setOpen(true)}>
-        <img loading="lazy" decoding="async" src={fileAddress(message)} alt={file.name} onError={onError} />
+        {!isLoaded && <small>Loading {size(file.size)}…</small>}
+        <img
+          loading="lazy"
+          decoding="async"
+          src={source}
+          alt={file.name}
+          onLoad={() => setLoaded(true)}
+          onError={onError}
+        />
       </button>
       <bdi class="caption">{file.name}</bdi>
       {isOpen && (
         <Dialog kind="viewer" title={file.name} onClose={() => setOpen(false)}>
-          <img src={fileAddress(message)} alt={file.name} />
+          <img src={source} alt={file.name} />
           <a class="button" href={fileAddress(message)} download={file.name}>
             <Icon name="download" /> Save ({size(file.size)})
           </a>
@@ -58,7 +82,13 @@ function Picture({ message, file, onError }: Props & { onError(): void }) {
   );
 }
 
-function FileLink({ message, file, action, onFetched }: Props & { action: string; onFetched(): void }) {
+function FileLink({
+  message,
+  file,
+  action,
+  note,
+  onFetched,
+}: Props & { action: string; note: string; onFetched(): void }) {
   const [have, setHave] = useState<number>();
   const [failure, setFailure] = useState("");
   const isFetching = have !== undefined;
@@ -77,12 +107,14 @@ function FileLink({ message, file, action, onFetched }: Props & { action: string
     }
     setHave(undefined);
   };
-  const detail = isFetching ? `${size(have)} of ${size(file.size)}` : `${size(file.size)} · ${action}`;
+  const detail = isFetching ? `${size(have)} of ${size(file.size)}` : size(file.size);
   return (
     <>
       <a class="file" href={fileAddress(message)} download={file.name} onClick={fetchFile}>
         <FileLabel icon="download" name={file.name} detail={detail} />
+        {!isFetching && <strong class="action">{action}</strong>}
       </a>
+      {note && !isFetching && !failure && <small class="note">{note}</small>}
       {isFetching && <progress aria-label="Fetched" max={file.size || 1} value={have} />}
       {failure && (
         <p class="failure" role="alert">

@@ -4,7 +4,7 @@ import { Memory } from "./memory";
 import { Outbox } from "./outbox";
 import { pause } from "./time";
 import { Timeline } from "./timeline";
-import { size } from "./words";
+import { escaped, isWhisperCommand, size } from "./words";
 
 /** refreshTime is the least time between two refreshes, in milliseconds. */
 const refreshTime = 300;
@@ -18,11 +18,14 @@ export class Chat {
   /** outage is set while there is no connection. It has the server's reason, or is empty. */
   outage?: string;
   ending?: Ending;
+  /** leftRoom is the room that was open when the host left it, until the guest goes on. */
+  leftRoom?: string;
   readonly memory: Memory;
   readonly connection: Connection;
   readonly outbox: Outbox;
   /** read has the order up to which the guest has read each conversation. */
   private read: Record<string, number>;
+  private drafts = new Map<string, string>();
   private hasBeenAway = true;
   private needsRefresh = false;
   private isRefreshing = false;
@@ -71,11 +74,29 @@ export class Chat {
     if (conversation === this.timeline?.conversation && !found) {
       return;
     }
+    this.leftRoom = undefined;
     this.timeline = new Timeline(conversation, this.connection, () => this.onChange());
     this.timeline.found = found;
     this.memory.set("open", conversation);
     this.refresh();
     this.onChange();
+  }
+
+  /** whyGone returns a sentence for a room that the host has left, and otherwise nothing. */
+  whyGone(conversation: string): string | undefined {
+    const isThere = isWhisper(conversation) || this.presence?.rooms.some((room) => room.conversation === conversation);
+    return isThere ? undefined : `The host has left the room ${escaped(conversation.slice(1))}.`;
+  }
+
+  draft(conversation: string): string {
+    return this.drafts.get(conversation) ?? this.memory.get(`draft/${conversation}`) ?? "";
+  }
+
+  /** setDraft keeps what the guest is writing. It outlasts the page unless it is too long. */
+  setDraft(conversation: string, text: string) {
+    const fits = text !== "" && text.length <= (this.presence?.maxText ?? 0);
+    this.drafts.set(conversation, text);
+    this.memory.set(`draft/${conversation}`, fits ? text : undefined);
   }
 
   say(text: string) {
@@ -107,6 +128,7 @@ export class Chat {
 
   private send(content: { text: string; file?: File; failure?: string }) {
     if (this.timeline) {
+      this.leftRoom = undefined;
       this.timeline.unreadAfter = undefined;
       this.timeline.follow();
       this.outbox.add({ ...content, conversation: this.timeline.conversation });
@@ -139,8 +161,21 @@ export class Chat {
     } else {
       this.open(conversation);
     }
+    if (wanted !== undefined && !isPossible) {
+      this.noteLeft(wanted);
+    }
     if (!hadSameRooms) {
       this.refresh();
+    }
+  }
+
+  /** noteLeft keeps the draft of a room in sight as not sent. In the box, it could go to the wrong people. */
+  private noteLeft(conversation: string) {
+    const text = this.draft(conversation);
+    this.leftRoom = conversation;
+    if (text.trim() !== "" && !isWhisperCommand(text)) {
+      this.setDraft(conversation, "");
+      this.outbox.add({ conversation, text, failure: "The host had left the room." });
     }
   }
 

@@ -3,17 +3,16 @@ import { isWhisper, type Presence } from "./api";
 import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
 import { Icon, IconButton } from "./icon";
-import { escaped, size } from "./words";
+import { escaped, isWhisperCommand, size } from "./words";
 
 const bytesOf = (text: string) => new TextEncoder().encode(text).length;
 
-/** useDraft is like useState for the text of a conversation, which outlasts the page unless it is too long. */
-function useDraft({ chat, presence, conversation }: Props) {
-  const name = `draft/${conversation}`;
-  const [text, setText] = useState(() => chat.memory.get<string>(name) ?? "");
+/** useDraft is like useState for the text of a conversation. */
+function useDraft({ chat, conversation }: Props) {
+  const [text, setText] = useState(() => chat.draft(conversation));
   const change = (next: string) => {
     setText(next);
-    chat.memory.set(name, next !== "" && next.length <= presence.maxText ? next : undefined);
+    chat.setDraft(conversation, next);
   };
   return [text, change] as const;
 }
@@ -27,7 +26,8 @@ export function Composer(props: Props) {
   const [longPaste, setLongPaste] = useState("");
   const area = useRef<HTMLTextAreaElement>(null);
   const isTooLong = bytesOf(text) > presence.maxText;
-  const canSend = text.trim() !== "" && !isTooLong;
+  const isCommand = isWhisperCommand(text);
+  const canSend = text.trim() !== "" && !isTooLong && !isCommand;
   useLayoutEffect(() => {
     if (matchMedia("(pointer: fine)").matches) {
       area.current?.focus(); // on a phone, this would open the keyboard
@@ -53,6 +53,7 @@ export function Composer(props: Props) {
   };
   return (
     <div class="composer">
+      {isCommand && <NoCommands />}
       {isTooLong && <TooLong {...props} text={text} onDone={() => setText("")} />}
       {longPaste !== "" && <TooLong {...props} text={longPaste} onDone={() => setLongPaste("")} />}
       <form onSubmit={send}>
@@ -91,6 +92,14 @@ function fitHeight(area: HTMLTextAreaElement | null, text: string) {
   }
 }
 
+function NoCommands() {
+  return (
+    <div class="objection">
+      <p role="alert">This is not sent: the page has no commands. To whisper, tap a person in the list of people.</p>
+    </div>
+  );
+}
+
 function FilePicker({ chat }: { chat: Chat }) {
   const input = useRef<HTMLInputElement>(null);
   return (
@@ -116,14 +125,16 @@ function TooLong({ chat, presence, text, onDone }: Props & { text: string; onDon
     onDone();
   };
   return (
-    <div class="too-long">
+    <div class="objection">
       <p role="alert">
         This text is too long: it has {bytesOf(text).toLocaleString("en")} bytes, and a message has up to{" "}
         {presence.maxText.toLocaleString("en")}.
       </p>
-      <button type="button" class="button" onClick={sendAsFile}>
-        Send as a file
-      </button>
+      {!isWhisperCommand(text) && (
+        <button type="button" class="button" onClick={sendAsFile}>
+          Send as a file
+        </button>
+      )}
       <button type="button" class="button" onClick={onDone}>
         Discard
       </button>

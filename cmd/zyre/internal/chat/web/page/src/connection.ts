@@ -10,6 +10,8 @@ const longestDelay = 3_000;
 /** tryAgainLater is the code with which the server closes a WebSocket that is over a limit. */
 const tryAgainLater = 1013;
 
+const stopped = "The host’s chat has ended or is restarting. What you write is sent when it is back.";
+
 export type Ending = "dismissed" | "outdated";
 
 type Listener = {
@@ -35,6 +37,7 @@ export class Connection {
   private lastID = 0;
   private questions = new Map<number, Question>();
   private hasEnded = false;
+  private hasServerStopped = false;
 
   constructor(private listener: Listener) {
     addEventListener("online", () => this.connect());
@@ -105,6 +108,7 @@ export class Connection {
 
   private receive(frame: Frame) {
     this.heardAt = Date.now();
+    this.hasServerStopped = frame.stopped ?? false;
     this.delay = firstDelay;
     this.schedule(silenceTime, () => this.retry());
     if (Math.abs(this.heardAt - this.sentAt) > answerTime) {
@@ -112,6 +116,8 @@ export class Connection {
     }
     if (frame.dismissed) {
       this.end("dismissed");
+    } else if (frame.stopped) {
+      this.retry();
     } else if (frame.reply) {
       this.receiveReply(frame.reply, frame);
     } else {
@@ -153,7 +159,7 @@ export class Connection {
 
   private retry(reason = "") {
     this.drop();
-    this.listener.onLost(reason);
+    this.listener.onLost(reason || (this.hasServerStopped ? stopped : ""));
     this.schedule(this.delay, () => this.connect());
     this.delay = Math.min(2 * this.delay, longestDelay);
   }

@@ -4,12 +4,29 @@ import { IconButton } from "./icon";
 
 type Props = { title: string; kind?: "sheet" | "drawer" | "viewer"; onClose(): void; children: ComponentChildren };
 
+/** dialogEntry marks the entry in the browser's history that lets Back close a dialog. */
+const dialogEntry = "dialog";
+
+// A dialog that is closed in another way leaves its entry for the next one, because removing it takes
+// time, in which that one may open. So Back goes one step further if it finds nothing to close.
+addEventListener("popstate", ({ state }) => {
+  const open = document.querySelector<HTMLDialogElement>("dialog[open]");
+  if (open) {
+    open.close();
+  } else if (state !== dialogEntry) {
+    history.back();
+  }
+});
+
 /** A Dialog is modal while it is drawn. Escape, a phone's back button and a tap beside it close it. */
 export function Dialog({ title, kind = "sheet", onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const close = () => dialog.current?.close();
   useLayoutEffect(() => {
     const element = dialog.current;
+    if (history.state !== dialogEntry) {
+      history.pushState(dialogEntry, "");
+    }
     element?.showModal();
     element?.querySelector<HTMLElement>("input, .solid")?.focus();
     return () => element?.close(); // gives the focus back

@@ -4,12 +4,13 @@ import type { Chat } from "./chat";
 import { Composer } from "./composer";
 import { Dialog } from "./dialog";
 import { NameForm } from "./entrance";
-import { useDrop, useMedia } from "./hooks";
+import { useDrop, useMedia, useSwipe } from "./hooks";
 import { Brand, Icon, IconButton } from "./icon";
 import { MessageList } from "./list";
+import { UnsentRow } from "./rows";
 import { Search } from "./search";
 import { Badge, Sidebar } from "./sidebar";
-import { Name } from "./who";
+import { Name, Note } from "./who";
 
 type Props = { chat: Chat; presence: Presence };
 
@@ -18,6 +19,7 @@ export function Frame({ chat, presence }: Props) {
   const isWide = useMedia("(min-width: 760px)");
   const [dialog, setDialog] = useState<"menu" | "search" | "rename">();
   const isDropping = useDrop(useCallback((files) => chat.attach(files), [chat]));
+  const swipe = useSwipe(() => !isWide && setDialog("menu"));
   const close = () => setDialog(undefined);
   const { timeline } = chat;
   const elsewhere = chat.allUnread - chat.unread(timeline?.conversation ?? "");
@@ -34,7 +36,7 @@ export function Frame({ chat, presence }: Props) {
           {sidebar}
         </aside>
       )}
-      <main class={timeline && isWhisper(timeline.conversation) ? "whispers" : undefined}>
+      <main class={timeline && isWhisper(timeline.conversation) ? "whispers" : undefined} {...swipe}>
         <header>
           {!isWide && (
             <button type="button" class="round" onClick={() => setDialog("menu")}>
@@ -47,13 +49,13 @@ export function Frame({ chat, presence }: Props) {
           <IconButton icon="search" label="Search" onClick={() => setDialog("search")} />
         </header>
         <p class="outage" role="status">
-          {chat.outage !== undefined && (chat.outage || "Offline. What you write is sent later.")}
+          {statusOf(chat)}
         </p>
         {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} />}
         {timeline && (
           <Composer key={timeline.conversation} chat={chat} presence={presence} conversation={timeline.conversation} />
         )}
-        {!timeline && <p class="beginning">The host is in no room. You can still whisper to people.</p>}
+        {!timeline && <NoRoom chat={chat} />}
         {timeline && isDropping && <p class="drop">Drop to send</p>}
       </main>
       {dialog === "menu" && !isWide && (
@@ -67,6 +69,26 @@ export function Frame({ chat, presence }: Props) {
           <NameForm action="Save" initial={presence.self.name} submit={rename} />
         </Dialog>
       )}
+    </div>
+  );
+}
+
+function statusOf(chat: Chat): string | undefined {
+  if (chat.outage !== undefined) {
+    return chat.outage || "Offline, or the host’s chat is off. What you write is sent later.";
+  }
+  return chat.outbox.textDelay ?? (chat.leftRoom && chat.whyGone(chat.leftRoom));
+}
+
+function NoRoom({ chat }: { chat: Chat }) {
+  return (
+    <div class="list">
+      <div class="column">
+        <p class="beginning">The host is in no room. You can still whisper to people.</p>
+        {chat.outbox.items.map((item) => (
+          <UnsentRow key={item.key} chat={chat} item={item} />
+        ))}
+      </div>
     </div>
   );
 }
@@ -93,7 +115,8 @@ function Title({ chat, presence }: Props) {
       {person && (
         <p>
           Whisper · {person.here ? "here" : "away"}
-          {person.note && ` · ${person.note}`}
+          {person.note && " · "}
+          <Note who={person} />
         </p>
       )}
     </div>

@@ -1,4 +1,4 @@
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 
 export function useMedia(query: string): boolean {
   const [matches, setMatches] = useState(matchMedia(query).matches);
@@ -32,4 +32,29 @@ export function useDrop(onDrop: (files: FileList) => void): boolean {
     return () => listening.abort();
   }, [onDrop]);
   return isAbove;
+}
+
+/** swipeDistance is how far a finger must move, in pixels. */
+const swipeDistance = 60;
+
+/** useSwipe returns the handlers for an element in which a swipe to the right calls onSwipe. */
+export function useSwipe(onSwipe: () => void) {
+  const start = useRef<Touch | undefined>(undefined);
+  return {
+    onTouchStart({ touches, target }: TouchEvent) {
+      const isZoomed = (visualViewport?.scale ?? 1) > 1;
+      const hasOwnGestures = (target as Element).closest("textarea, dialog") !== null;
+      start.current = touches.length === 1 && !isZoomed && !hasOwnGestures ? touches[0] : undefined;
+    },
+    onTouchEnd({ changedTouches }: TouchEvent) {
+      const end = changedTouches[0];
+      if (!start.current || !end || getSelection()?.type === "Range") {
+        return;
+      }
+      const right = end.clientX - start.current.clientX;
+      if (right > swipeDistance && right > 2 * Math.abs(end.clientY - start.current.clientY)) {
+        onSwipe();
+      }
+    },
+  };
 }

@@ -106,10 +106,8 @@ export class MessageList extends Component<Props> {
 
   render({ chat, presence, timeline }: Props) {
     // What has failed for a room that the host has left would be shown nowhere else.
-    const isGone = (conversation: string) =>
-      !isWhisper(conversation) && !presence.rooms.some((room) => room.conversation === conversation);
     const unsent = chat.outbox.items.filter(
-      (item) => item.conversation === timeline.conversation || (item.failure && isGone(item.conversation)),
+      (item) => item.conversation === timeline.conversation || (item.failure && chat.whyGone(item.conversation)),
     );
     const unread = chat.unread(timeline.conversation);
     return (

@@ -1,6 +1,7 @@
 import { Refusal, upload } from "./api";
 import type { Connection } from "./connection";
 import type { Memory } from "./memory";
+import { keepOriginal } from "./originals";
 import { pause } from "./time";
 
 /** maxBreaks is how often an upload may break off before the guest has to ask for another try. */
@@ -15,7 +16,7 @@ export type Unsent = {
   file?: File;
   sentBytes?: number;
   breaks?: number;
-  /** delay says why it waits, and failure why it is not tried again. */
+  /** delay says why a file waits, and failure why a text or file is not tried again. */
   delay?: string;
   failure?: string;
   abort?: AbortController;
@@ -29,6 +30,8 @@ const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join("-");
 /** An Outbox sends texts in their order, and files in theirs. Texts outlast the page. */
 export class Outbox {
   items: Unsent[];
+  /** textDelay says why the texts wait, until all are sent. */
+  textDelay?: string;
   private busy = new Set<Lane>();
 
   constructor(
@@ -48,6 +51,9 @@ export class Outbox {
     const serial = Math.max(Date.now(), (this.items.at(-1)?.serial ?? 0) + 1);
     const item = { ...content, key: newKey(), serial };
     this.items.push(item);
+    if (item.file) {
+      keepOriginal(item.file);
+    }
     this.store(item);
     this.flush();
   }
@@ -98,6 +104,10 @@ export class Outbox {
       }
     }
     this.busy.delete(lane);
+    if (lane === "texts") {
+      this.textDelay = undefined;
+      this.onChange();
+    }
   }
 
   private async send(item: Unsent) {
@@ -115,7 +125,9 @@ export class Outbox {
 
   private noteError(item: Unsent, error: unknown) {
     item.sentBytes = 0;
-    if (error instanceof Refusal) {
+    if (error instanceof Refusal && error.retry && !item.file) {
+      this.textDelay = error.message;
+    } else if (error instanceof Refusal) {
       item[error.retry ? "delay" : "failure"] = error.message;
     } else if (item.file) {
       item.breaks = (item.breaks ?? 0) + 1;

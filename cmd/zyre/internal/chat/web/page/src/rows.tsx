@@ -5,8 +5,8 @@ import type { Chat } from "./chat";
 import type { Unsent } from "./outbox";
 import { clock, day, isSameDay } from "./time";
 import type { Timeline } from "./timeline";
-import { Avatar, Name } from "./who";
-import { escaped, mentionOf, size } from "./words";
+import { Author, Avatar } from "./who";
+import { escaped, flattened, mentionOf, size } from "./words";
 
 /** runTime is the longest pause between messages that share one name line, in milliseconds. */
 const runTime = 5 * 60_000;
@@ -71,7 +71,7 @@ function Row({ message, mention, startsRun, isFound }: RowProps) {
     const classes = ["row", own && "own", startsRun && "first", isMention && "mention", isFound && "sought"];
     return (
       <article class={classes.filter(Boolean).join(" ")} data-id={message.id} data-order={message.order}>
-        {startsRun && <Byline message={message} />}
+        {startsRun && (own ? <p class="unseen">You</p> : <Author message={message} />)}
         {startsRun && !own && <Avatar who={from} />}
         <div class={file || rightToLeft.test(message.text) ? "bubble" : "bubble spoken"}>
           {file && <Attachment message={message} file={file} />}
@@ -87,30 +87,18 @@ function Row({ message, mention, startsRun, isFound }: RowProps) {
   }, [message, mention, startsRun, isFound]);
 }
 
-function Byline({ message: { from, own, passedOn } }: { message: Message }) {
-  if (own) {
-    return <p class="unseen">You</p>;
-  }
-  return (
-    <p class="byline">
-      <Name who={from} /> {from.note && <small>{from.note}</small>}
-      {passedOn && from.doubtful && <small title="It has come from another chat than its author’s">passed on</small>}
-    </p>
-  );
-}
-
 /** Text shows a text with links for web addresses, and highlights the guest's name. */
 function Text({ text, mention }: { text: string; mention?: RegExp }) {
   const highlight = (part: string) =>
     mention ? part.split(mention).map((piece, i) => (i % 3 === 2 ? <mark key={i}>{piece}</mark> : piece)) : part;
   const link = (part: string) => (
     <a href={part} target="_blank" rel="noopener noreferrer" dir="ltr">
-      {part}
+      {flattened(part)}
     </a>
   );
   return (
     <p class="text" dir="auto">
-      {text.split(address).map((part, i) => (i % 2 === 1 ? link(part) : highlight(part)))}
+      {text.split(address).map((part, i) => (i % 2 === 1 ? link(part) : highlight(flattened(part))))}
     </p>
   );
 }
@@ -119,6 +107,7 @@ export function UnsentRow({ chat, item }: { chat: Chat; item: Unsent }) {
   const { file, failure, sentBytes = 0 } = item;
   const isOffline = chat.outage !== undefined;
   const isSending = !failure && !isOffline;
+  const whyGone = chat.whyGone(item.conversation);
   const isTooLarge = file !== undefined && file.size > (chat.presence?.maxFile ?? 0);
   return (
     <article class="row own unsent">
@@ -140,12 +129,12 @@ export function UnsentRow({ chat, item }: { chat: Chat; item: Unsent }) {
       {isSending && item.delay && sentBytes === 0 && <small>{item.delay}</small>}
       {failure && (
         <p class="failure" role="alert">
-          {failure}
+          {whyGone ?? failure}
         </p>
       )}
       {(failure || file) && (
         <p class="actions">
-          {failure && !isTooLarge && (
+          {failure && !isTooLarge && !whyGone && (
             <button type="button" onClick={() => chat.outbox.tryAgain(item)}>
               Try again
             </button>

@@ -3,7 +3,8 @@ import { type Message, type Presence, reasonOf } from "./api";
 import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
 import { clock, day } from "./time";
-import { Name } from "./who";
+import { Author } from "./who";
+import { flattened } from "./words";
 
 /** typingTime is the pause after which words are searched, in milliseconds. */
 const typingTime = 250;
@@ -46,12 +47,9 @@ export function Search({ chat, presence, onClose }: { chat: Chat; presence: Pres
         {found.map((message) => (
           <li key={message.id}>
             <button type="button" onClick={() => show(message)}>
-              <span class="byline">
-                <Name who={message.from} />
-                {message.from.note && <small>{message.from.note}</small>}
-              </span>
+              <Author message={message} />
               <span class="text" dir="auto">
-                {message.file?.name ?? message.text}
+                {flattened(message.file?.name ?? message.text)}
               </span>
               <small>
                 {day(message.time)}, {clock(message.time)} · <bdi>{place(message) ?? "whisper"}</bdi>

@@ -3,7 +3,7 @@ import type { Person, Presence } from "./api";
 import type { Chat } from "./chat";
 import { Cautions } from "./entrance";
 import { Icon, IconButton } from "./icon";
-import { Avatar, Name } from "./who";
+import { Avatar, Legend, Name, Note } from "./who";
 import { count } from "./words";
 
 export function Badge({ unread }: { unread: number }) {
@@ -52,12 +52,15 @@ export function Sidebar({ chat, presence, onOpen, onRename }: Props) {
         <ul>{people.map((person) => entry(person.conversation, <PersonLabel person={person} all={people} />))}</ul>
       </nav>
       <footer>
+        <Legend people={[presence.self, ...people]} />
         <Cautions host={presence.host} />
         <div class="self">
           <Avatar who={presence.self} here={chat.outage === undefined} />
           <span class="label">
             <Name who={presence.self} />
-            <small>you · {presence.self.note}</small>
+            <small>
+              you · <Note who={presence.self} />
+            </small>
           </span>
           <IconButton icon="pencil" label="Change your name" onClick={onRename} />
         </div>
@@ -79,17 +82,17 @@ function RoomLabel({ name }: { name: string }) {
 
 function PersonLabel({ person, all }: { person: Person; all: Person[] }) {
   const hasNamesake = all.some((other) => other !== person && other.name === person.name);
-  const details = [
-    person.here ? "here" : "away",
-    hasNamesake && person.id.slice(0, 6),
-    person.note,
-    person.isHost && "your host",
-  ];
+  const details = [person.here ? "here" : "away", hasNamesake && person.id.slice(0, 6), person.isHost && "your host"];
   return (
     <>
       <Avatar who={person} here={person.here} />
       <span class={person.here ? "label" : "label soft"}>
-        <Name who={person} /> <small>{details.filter(Boolean).join(" · ")}</small>
+        <Name who={person} />{" "}
+        <small>
+          {details.filter(Boolean).join(" · ")}
+          {person.note && " · "}
+          <Note who={person} />
+        </small>
       </span>
     </>
   );

@@ -18,3 +18,11 @@ export function mentionOf(name: string): RegExp {
   const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
   return new RegExp(`(^|[^\\p{L}\\p{N}@])(@?${literal})(?![\\p{L}\\p{N}])`, "iu");
 }
+
+/** flattened cuts piles of accents, which no language has and which would cover other lines. */
+export const flattened = (text: string) => text.replace(/(\p{M}{2})\p{M}{5,}/gu, "$1");
+
+/** isWhisperCommand reports whether a text begins like a whisper in a terminal, also after invisible characters. */
+export function isWhisperCommand(text: string): boolean {
+  return /^[\s\p{C}\p{M}\p{DI}\u2800]*\/\p{DI}*(w|whisper|msg)(?![\p{L}\p{N}])/iu.test(text);
+}

@@ -119,6 +119,7 @@ func TestASentFileStays(t *testing.T) {
 	bob := clitest.StartChat(t, port, "bob", "--inbox", inbox)
 	plan := clitest.WriteFile(t, "plan", "draft")
 	notes := clitest.WriteFile(t, "notes", "first")
+	alice.Want("* bob is here")
 	alice.Type("/file " + plan)
 	alice.Type("/file " + notes)
 	bob.Want("* alice sends plan")

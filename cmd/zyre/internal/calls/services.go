@@ -81,7 +81,8 @@ const (
 	tellTrips = 4
 )
 
-// Collect asks every node about each service that it offers and may serve.
+// Collect asks every node about each service that it offers and may serve. It leaves out
+// those that only bridges or chats call.
 func Collect(ctx context.Context, m *service.Mesh) []Offered {
 	ctx, cancel := context.WithTimeout(ctx, tellTime+tellTrips*reach.LongestTrip(m.Node()))
 	defer cancel()
@@ -91,7 +92,8 @@ func Collect(ctx context.Context, m *service.Mesh) []Offered {
 	for _, group := range m.Node().PeerGroups() {
 		name, ok := strings.CutPrefix(group, "@")
 		ofBridges := strings.HasPrefix(name, "bridge/") || name == "bridges/busy"
-		if !ok || ofBridges {
+		ofChats := strings.HasPrefix(name, "zyre-chat/")
+		if !ok || ofBridges || ofChats {
 			continue
 		}
 		wait.Go(func() {

@@ -124,6 +124,7 @@ test("the search finds a node and what happened to it", async (t) => {
   const page = await open(t);
   const dora = node("dora", "--group", "RARE");
   await tile(page, "dora").waitFor();
+  assert.equal(await page.getByText("zyre-chat").count(), 0, "the chat's own service is shown");
   await page.keyboard.press("/");
   await page.keyboard.type("dor");
   await happened(page, "dora").waitFor();

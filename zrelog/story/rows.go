@@ -225,6 +225,9 @@ func (s *Story) tell(n, about *node, c *Change) {
 	row := Row{At: s.now, Level: c.Level, Group: c.Group, Nodes: []zre.ID{about.id}, Names: []string{about.title()}}
 	key := rowKey{node: about.id, group: c.Group}
 	within := expired
+	if strings.HasPrefix(c.Group, "@zyre-chat/") {
+		return // every chat is in this group, and its rooms tell more
+	}
 	switch c.Event {
 	case zrelog.Join:
 		about.join(c.Group)

@@ -90,9 +90,6 @@ func (r *Row) groupWords() string {
 	if name, ok := strings.CutPrefix(r.Group, "@map/"); ok {
 		return map[bool]string{true: " closed", false: " opened"}[left] + " the shared map " + name
 	}
-	if strings.HasPrefix(r.Group, "@zyre-chat/") {
-		return map[bool]string{true: " closed", false: " opened"}[left] + " a chat"
-	}
 	if name, ok := strings.CutPrefix(r.Group, "@"); ok {
 		return " offers " + name + map[bool]string{true: " no more"}[left]
 	}

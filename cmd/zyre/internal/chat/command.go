@@ -169,5 +169,5 @@ func (s *settings) run(cmd *cobra.Command) error {
 	}
 	explained()
 	scr.close() // Deliver may wait, and Ctrl-C must be able to end that
-	return errors.Join(err, cli.Deliver(cmd, core.Node()))
+	return errors.Join(err, c.out.Flush(), cli.Deliver(cmd, core.Node()))
 }

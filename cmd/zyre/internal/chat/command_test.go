@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -99,6 +100,19 @@ func TestAChatWithAPageOutlastsItsInput(t *testing.T) {
 		if !strings.Contains(host.Stderr.String(), want) {
 			t.Errorf("%q is missing: %s", want, host.Stderr)
 		}
+	}
+}
+
+type fullDisk struct{}
+
+func (fullDisk) Write([]byte) (int, error) { return 0, errors.New("no space left") }
+
+func TestJSONThatCannotBeWrittenFailsTheChat(t *testing.T) {
+	stderr := clitest.NewOutput()
+	args := clitest.OnLoopback(clitest.Port(t), "chat", "--json", "--wait", "1ms")
+	code := clitest.Run(clitest.Context(t), args, strings.NewReader(""), fullDisk{}, stderr)
+	if code != cli.ExitFailure || !strings.Contains(stderr.String(), "no space left") {
+		t.Errorf("exit code %d, stderr %q", code, stderr)
 	}
 }
 

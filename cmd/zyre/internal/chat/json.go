@@ -43,7 +43,7 @@ func newJSONLines(out *cli.Printer, errs io.Writer, st *style) *jsonLines {
 	return &jsonLines{t, out}
 }
 
-func (j *jsonLines) refresh() { _ = j.out.Flush() } // a closed pipe ends the process by signal
+func (j *jsonLines) refresh() { _ = j.out.Flush() } // the last Flush returns the error
 
 func (j *jsonLines) said(m talk.Message) {
 	j.isNew(m)

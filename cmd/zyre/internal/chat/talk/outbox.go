@@ -93,17 +93,20 @@ func (c *Chat) post(ctx context.Context, e *entry, isLasting bool) error {
 	if isLasting {
 		life = retention
 	}
+	var postErr error
 	if c.box != nil {
 		letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.service, Body: encode(e.record)}
 		if !isLasting {
 			letter.Expires = c.now().Add(life)
 		}
-		// After an error, there is no key. The user learns of a full disk from save.
-		e.Letter, _ = c.box.Post(ctx, letter)
+		e.Letter, postErr = c.box.Post(ctx, letter)
 	}
 	e.State = Waiting
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if postErr != nil {
+		c.noticeOnce("box", "A whisper cannot be stored: %v. It is sent all the same, but may be lost if you quit while it waits.", postErr)
+	}
 	c.addWhisper(e)
 	c.follow(e, life)
 	return nil

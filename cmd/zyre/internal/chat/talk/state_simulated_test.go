@@ -111,6 +111,17 @@ func TestTheChatOutlivesItsDisk(t *testing.T) {
 	})
 }
 
+func TestAWhisperOutlivesItsBox(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		ann.must(ann.current().box.Close(t.Context()))
+		ann.whisper("bob", "psst")
+		ann.wantNotice("A whisper cannot be stored")
+		bob.want(whispers, "psst")
+	})
+}
+
 func TestWithoutHistoryNoTextIsStored(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")

@@ -47,7 +47,7 @@ type Conn struct {
 	raw     syscall.RawConn // of nc, to read and write without blocking; nil if there is none
 	remote  peer
 	limits  frameLimits
-	release func()  // tells the Listener that the connection has ended, or nil
+	release func()  // tells the Listener that the connection has ended, or nil; guarded by mu
 	records records // nil if frames travel as they are
 
 	// Owned by the reader, and between two readers by the idle poller.
@@ -200,6 +200,20 @@ func (c *Conn) drain(limit time.Duration, expired func()) {
 	c.mu.Unlock()
 	if start {
 		go c.write()
+	}
+}
+
+// releaseAtClose has release called when the connection ends. Conns.Close may have ended it
+// already, and then release is called at once.
+func (c *Conn) releaseAtClose(release func()) {
+	c.mu.Lock()
+	closed := c.state.Load() == stateClosed
+	if !closed {
+		c.release = release
+	}
+	c.mu.Unlock()
+	if closed {
+		release()
 	}
 }
 

@@ -65,3 +65,18 @@ func TestAHandshakeOfARevokedKeyFails(t *testing.T) {
 		}
 	}
 }
+
+// A key may be revoked after the handshake, and before the Listener counts the connection.
+func TestARevokedConnectionFreesItsPlace(t *testing.T) {
+	var conns Conns
+	d, r := curved(t)
+	r.Curve.Authorize = members(&conns, anybody)
+	e := connect(t, tcp, d, r)
+	conns.Close(d.Curve.Cert.PublicKey())
+	released := 0
+	e.a.releaseAtClose(func() { released++ })
+	_, _ = e.aTape.end(t), e.dTape.end(t)
+	if released != 1 {
+		t.Errorf("the place was freed %d times", released)
+	}
+}

@@ -81,12 +81,13 @@ func (g *handshakeConn) open(s session, withFirst bool) (*Conn, error) {
 	if c.records != nil {
 		c.traffic.roundTrip /= 3 // greeting, WELCOME and READY
 	}
+	if len(g.out) > 0 {
+		c.out.write(g.out, len(g.out))
+	}
+	// From here on, Conns.Close may close c.
 	if !c.remote.membership.opened(c) {
 		c.Close()
 		return nil, ErrUnauthorized
-	}
-	if len(g.out) > 0 {
-		c.out.write(g.out, len(g.out))
 	}
 	return c, nil
 }

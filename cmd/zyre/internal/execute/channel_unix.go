@@ -15,6 +15,7 @@ import (
 // command's three files. Its texts are bytes, because JSON changes strings that are not UTF-8.
 type order struct {
 	Path  []byte
+	Dir   []byte
 	Args  [][]byte
 	Env   [][]byte
 	Group int // the process group that the job of a lease joins; zero for a new one

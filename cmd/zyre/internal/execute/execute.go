@@ -21,6 +21,7 @@ import (
 // streams must be set.
 type Command struct {
 	Args   []string
+	Dir    string   // absolute; if empty, our own working directory
 	Env    []string // besides our own environment
 	Stdin  io.Reader
 	Stdout io.Writer // an error of it stops the command
@@ -32,6 +33,15 @@ type Command struct {
 	Until func() time.Duration
 	// Signals are passed on to all processes of the command.
 	Signals <-chan os.Signal
+}
+
+// environment returns all variables of the command.
+func (c *Command) environment() []string {
+	env := os.Environ()
+	if c.Dir != "" {
+		env = append(env, "PWD="+c.Dir)
+	}
+	return append(env, c.Env...)
 }
 
 // FailedError means that a command ended with an exit code other than 0.

@@ -137,7 +137,7 @@ func (g *guard) obey(a arrival) {
 }
 
 func (g *guard) start(a arrival) report {
-	attr := &syscall.ProcAttr{Env: convert[string](a.Env), Sys: commandAttr()}
+	attr := &syscall.ProcAttr{Dir: string(a.Dir), Env: convert[string](a.Env), Sys: commandAttr()}
 	for _, fd := range a.files {
 		attr.Files = append(attr.Files, uintptr(fd))
 	}

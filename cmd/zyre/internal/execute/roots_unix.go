@@ -55,8 +55,8 @@ func (rs *roots) start(c *Command, files [3]*os.File) (*tree, error) {
 
 func orderFor(c *Command, mark string) (order, error) {
 	cmd := exec.Command(c.Args[0], c.Args[1:]...)
-	cmd.Env = append(append(os.Environ(), c.Env...), markVariable+"="+mark)
-	o := order{Path: []byte(cmd.Path), Args: convert[[]byte](cmd.Args), Env: convert[[]byte](cmd.Environ())}
+	cmd.Env = append(c.environment(), markVariable+"="+mark)
+	o := order{Path: []byte(cmd.Path), Dir: []byte(c.Dir), Args: convert[[]byte](cmd.Args), Env: convert[[]byte](cmd.Environ())}
 	if c.Until != nil {
 		o.Group = terminalGroup()
 		o.Until = c.Until()

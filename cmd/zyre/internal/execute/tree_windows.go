@@ -38,7 +38,8 @@ func (*roots) start(c *Command, files [3]*os.File) (*tree, error) {
 	}
 	t := &tree{exited: make(chan struct{}), empty: make(chan struct{}), woken: make(chan struct{}, 1), job: job}
 	cmd := exec.Command(c.Args[0], c.Args[1:]...)
-	cmd.Env = append(os.Environ(), c.Env...)
+	cmd.Dir = c.Dir
+	cmd.Env = c.environment()
 	cmd.Stdin = files[0]
 	cmd.Stdout = files[1]
 	cmd.Stderr = files[2]

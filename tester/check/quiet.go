@@ -90,7 +90,9 @@ func (s *Suite) checkLeader(n *node, at *history.Record) {
 			continue
 		}
 		r := history.Record{At: at.At, Node: n.id, Life: n.life, Peer: l.id}
-		if o := s.nodes[l.id]; o == nil || !o.up || !slices.Contains(o.groups, l.group) {
+		leader := s.nodes[l.id]
+		isStranger := leader == nil && !s.cfg.Sync // a real network may have nodes without records
+		if !isStranger && (leader == nil || !leader.up || !slices.Contains(leader.groups, l.group)) {
 			s.fail("leader", &r, "the leader of group %s is not a member", l.group)
 		}
 		for _, o := range s.order {

@@ -24,6 +24,7 @@ var errLost = errors.New("the agent has left the mesh")
 type agentHandle struct {
 	node   *zyre.Node // the node of the controller
 	ledger *ledger.Ledger
+	cast   *cast
 	id     zre.ID
 	name   string
 	secret signer
@@ -51,13 +52,13 @@ type reply struct {
 	body []byte
 }
 
-func newAgentHandle(node *zyre.Node, l *ledger.Ledger, token string, ev *zyre.Event) *agentHandle {
+func newAgentHandle(node *zyre.Node, l *ledger.Ledger, planned *cast, token string, ev *zyre.Event) *agentHandle {
 	secret := signer{token: token, nonce: ev.Headers[nonceHeader]}
 	if ev.Headers[wordsHeader] != "" {
 		secret = secret.words()
 	}
 	return &agentHandle{
-		node: node, ledger: l, id: ev.Peer, name: ev.Headers[agentHeader], run: rand.Text(),
+		node: node, ledger: l, cast: planned, id: ev.Peer, name: ev.Headers[agentHeader], run: rand.Text(),
 		secret: secret, waiting: map[int]chan reply{}, sources: map[uint32]*ledger.Source{},
 	}
 }
@@ -203,7 +204,7 @@ func (h *agentHandle) item(number uint32, kind byte, body []byte) error {
 		h.sources[number] = s
 	}
 	h.lastRecordAt = h.ledger.Since(at - int64(h.skew))
-	if kind == itemRecord {
+	if kind == itemRecord && h.cast.admits(&r) {
 		s.Record(&r)
 	} else {
 		s.Time(at)

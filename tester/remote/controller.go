@@ -70,6 +70,7 @@ type controller struct {
 	node          *zyre.Node
 	agents        []*agentHandle // the agents that take part, by name
 	nodes         []*testNode
+	cast          cast
 	agentsChanged chan struct{} // holds a token when found has changed
 
 	mu    sync.Mutex               // also guards the marks of the nodes
@@ -108,7 +109,7 @@ func (c *controller) listen(ctx context.Context) {
 		switch ev.Kind {
 		case zyre.Enter:
 			if IsName(ev.Headers[agentHeader]) {
-				strangers[ev.Peer] = newAgentHandle(c.node, c.ledger, c.cfg.Token, &ev)
+				strangers[ev.Peer] = newAgentHandle(c.node, c.ledger, &c.cast, c.cfg.Token, &ev)
 			}
 		case zyre.Join:
 			if h := strangers[ev.Peer]; h != nil && ev.Group == team {
@@ -177,6 +178,9 @@ func (c *controller) play(ctx context.Context) error {
 	}
 	if err == nil {
 		err = c.calm(ctx)
+	}
+	if others := c.cast.others(); others != "" {
+		c.progress("left out of the results, because they are not in the plan: %s", others)
 	}
 	return errors.Join(err, c.release(context.WithoutCancel(ctx)))
 }

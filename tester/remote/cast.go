@@ -1,0 +1,58 @@
+package remote
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/safetext"
+	"github.com/zyremesh/go-zyre/tester/history"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// maxStrangers bounds the other nodes that a cast names.
+const maxStrangers = 20
+
+// A cast tells the nodes of a plan from other nodes on their port. The zero value is ready to use.
+type cast struct {
+	mu        sync.Mutex
+	planned   map[zre.ID]bool   // guarded by mu
+	strangers map[zre.ID]string // guarded by mu; their names
+}
+
+// add adds a node of the plan, before it starts.
+func (c *cast) add(id zre.ID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.planned == nil {
+		c.planned = map[zre.ID]bool{}
+		c.strangers = map[zre.ID]string{}
+	}
+	c.planned[id] = true
+}
+
+// admits reports whether a record belongs in the history. One about a stranger does not, because
+// the history lacks the other side. A stranger can be the leader on which all must agree, though.
+func (c *cast) admits(r *history.Record) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if r.Peer.IsZero() || c.planned[r.Peer] || r.Kind == history.Leader {
+		return true
+	}
+	if r.Kind == history.Enter && c.strangers != nil && len(c.strangers) < maxStrangers {
+		c.strangers[r.Peer] = safetext.Line(r.Name) + " (" + history.Short(r.Peer) + ")"
+	}
+	return false
+}
+
+// others returns a list of the strangers, or "".
+func (c *cast) others() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	list := strings.Join(slices.Sorted(maps.Values(c.strangers)), ", ")
+	if len(c.strangers) == maxStrangers {
+		list += ", and perhaps more"
+	}
+	return list
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"strings"
 )
@@ -51,7 +52,20 @@ func (h *Host) CutFrom(ctx context.Context, iface string, other *Host, otherIfac
 	return h.lab.change(ctx, func(f *faults) { f.cut[portPair{from, to}] = true })
 }
 
-// Mend ends the effects of Cut and CutFrom on an interface of the host.
+// Split drops all packets between the hosts of one side and those of the other, on their
+// interfaces of this name, until Mend. All pairs are cut at the same instant.
+func (l *Lab) Split(ctx context.Context, iface string, one, other []*Host) error {
+	return l.change(ctx, func(f *faults) {
+		for _, a := range one {
+			for _, b := range other {
+				f.cut[portPair{a.ports[iface], b.ports[iface]}] = true
+				f.cut[portPair{b.ports[iface], a.ports[iface]}] = true
+			}
+		}
+	})
+}
+
+// Mend ends the effects of Cut, CutFrom and Split on an interface of the host.
 func (h *Host) Mend(ctx context.Context, iface string) error {
 	port := h.port(iface)
 	return h.lab.change(ctx, func(f *faults) {
@@ -59,8 +73,8 @@ func (h *Host) Mend(ctx context.Context, iface string) error {
 	})
 }
 
-// Lose drops this many of 1000 packets at random on their way through a bridge. 0 ends
-// the loss.
+// Lose drops this many of 1000 packets at random on their way through a bridge or a
+// radio. 0 ends the loss.
 func (l *Lab) Lose(ctx context.Context, of1000 int) error {
 	return l.setLoss(ctx, &l.faults.loss, of1000)
 }
@@ -109,8 +123,17 @@ func (l *Lab) change(ctx context.Context, how func(*faults)) error {
 		l.faults.cut = map[portPair]bool{}
 	}
 	how(&l.faults)
+	for _, r := range l.relays {
+		r.obey(l.faults)
+	}
 	_, err := pipe(ctx, l.faults.rules(), "ip", "netns", "exec", l.bridgeNamespace, "nft", "-f", "-")
 	return err
+}
+
+// drops reports whether a frame between two ports of a radio is lost.
+func (f *faults) drops(from, to string) bool {
+	isCut := f.cut[portPair{from, to}] || f.cut[portPair{from: from}] || f.cut[portPair{to: to}]
+	return isCut || f.loss > 0 && rand.IntN(1000) < f.loss
 }
 
 // rules returns a transaction that replaces the whole table. It first adds the table, so

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net/netip"
 	"os"
@@ -26,7 +27,7 @@ type Radio struct {
 }
 
 // Radio adds a network whose frames pass through this process, which needs /dev/net/tun.
-// Its hosts use the congestion control CUBIC. Cuts and losses of the lab do not affect it.
+// Its hosts use the congestion control CUBIC. Cuts and Lose affect it, but not LoseDatagrams.
 func (l *Lab) Radio(quality Radio) (*Bridge, error) {
 	if quality.Rate <= 0 {
 		return nil, fmt.Errorf("netlab: a rate of %d bit/s: want more than 0", quality.Rate)
@@ -35,11 +36,13 @@ func (l *Lab) Radio(quality Radio) (*Bridge, error) {
 		medium: air.New(air.Quality(quality), rand.Uint64()),
 		sent:   make(chan struct{}, 1),
 		closed: make(chan struct{}),
+		ports:  map[hardwareAddr]string{},
 	}
 	r.work.Go(r.run)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.relays = append(l.relays, r)
+	r.obey(l.faults)
 	return &Bridge{lab: l, relay: r}, nil
 }
 
@@ -63,8 +66,27 @@ type relay struct {
 	work   sync.WaitGroup
 
 	mu     sync.Mutex
-	medium *air.Medium // guarded by mu
-	taps   []*os.File  // guarded by mu
+	medium *air.Medium             // guarded by mu
+	taps   []*os.File              // guarded by mu
+	ports  map[hardwareAddr]string // guarded by mu; the port from which each address has sent
+	faults faults                  // guarded by mu
+}
+
+// hardwareAddr is an Ethernet address.
+type hardwareAddr [6]byte
+
+// senderOf returns the source address of a frame.
+func senderOf(frame []byte) (addr hardwareAddr) {
+	copy(addr[:], frame[min(len(addr), len(frame)):])
+	return addr
+}
+
+// obey makes the relay drop frames as the bridges do.
+func (r *relay) obey(f faults) {
+	f.cut = maps.Clone(f.cut)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.faults = f
 }
 
 // plug gives a host an interface on the medium, and runs the commands that bring it up.
@@ -73,13 +95,16 @@ func (r *relay) plug(ctx context.Context, h *Host, iface string, addr netip.Pref
 	if err != nil {
 		return fmt.Errorf("netlab: making the TAP device %s: %w", iface, err)
 	}
+	port := h.port(iface)
 	r.mu.Lock()
 	r.taps = append(r.taps, tap)
 	station := r.medium.Add(func(frame []byte) {
-		_, _ = tap.Write(frame) // an interface that is down loses the frame
+		if !r.faults.drops(r.ports[senderOf(frame)], port) { // the medium runs under mu
+			_, _ = tap.Write(frame) // an interface that is down loses the frame
+		}
 	})
 	r.mu.Unlock()
-	r.work.Go(func() { r.read(tap, station) })
+	r.work.Go(func() { r.read(tap, station, port) })
 	// Results must not depend on the default of this computer.
 	up = append(up, fmt.Sprintf("route replace %s dev %s congctl cubic", addr.Masked(), iface))
 	if _, err := os.Stat("/proc/net/if_inet6"); err == nil && !h.ipv4Only {
@@ -89,7 +114,7 @@ func (r *relay) plug(ctx context.Context, h *Host, iface string, addr netip.Pref
 }
 
 // read passes the frames of a host to the medium, until its device is closed.
-func (r *relay) read(tap *os.File, station int) {
+func (r *relay) read(tap *os.File, station int, port string) {
 	buf := make([]byte, maxFrame)
 	for {
 		n, err := tap.Read(buf)
@@ -97,6 +122,7 @@ func (r *relay) read(tap *os.File, station int) {
 			return
 		}
 		r.mu.Lock()
+		r.ports[senderOf(buf[:n])] = port
 		r.medium.Send(time.Now(), station, bytes.Clone(buf[:n]))
 		r.mu.Unlock()
 		select {

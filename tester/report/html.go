@@ -6,16 +6,17 @@ import (
 	"io"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/reportpage"
 	"github.com/zyremesh/go-zyre/tester/tally"
 )
 
 //go:embed page.html
 var pageText string
 
-var page = template.Must(template.New("page").Funcs(template.FuncMap{
+var page = template.Must(reportpage.Parse(pageText, template.FuncMap{
 	"round": tally.Round,
 	"at":    func(d time.Duration) string { return d.Round(10 * time.Millisecond).String() },
-}).Parse(pageText))
+}))
 
 // HTML writes the report as one page with plots.
 func (r *Report) HTML(w io.Writer) error {

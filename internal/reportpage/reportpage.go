@@ -1,0 +1,20 @@
+// Package reportpage has the parts that the pages of all testers share.
+package reportpage
+
+import (
+	_ "embed" // embeds the parts
+	"html/template"
+)
+
+//go:embed parts.html
+var parts string
+
+// Parse returns the template of a page. The page can use "head", which takes the title, and
+// "result", a table cell that takes whether an expectation holds.
+func Parse(page string, funcs template.FuncMap) (*template.Template, error) {
+	t, err := template.New("page").Funcs(funcs).Parse(parts)
+	if err != nil {
+		return nil, err
+	}
+	return t.Parse(page)
+}

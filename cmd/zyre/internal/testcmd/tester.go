@@ -20,25 +20,42 @@ import (
 func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tester",
-		Short: "Test a mesh under stress",
-		Long: `Put nodes under stress, and check what their applications see against what this
-library promises. Each violation is printed with its time and its nodes, and the
-exit code is then 1.`,
-		Example: `  zyre tester sim --seeds 100
+		Short: "Test your program, or this library, on a network with faults",
+		Long: `Test your program: "zyre tester app" runs it on several hosts, splits their
+network, kills them, and checks the result. Programs in Go can also be tested in
+virtual time, with package zyretest.
+
+Spread your tests: "zyre call --each" runs them on all machines that serve them.
+
+The other commands test this library. They put nodes under stress, and print
+each broken promise with its time and its nodes. The exit code is then 1.`,
+		Example: `  zyre tester app --check ./check.sh -- ./myapp
+  zyre tester sim --seeds 100
   zyre tester swarm --nodes 20 --duration 30s
   zyre tester mutate --secure
-  zyre tester cluster --quick
-  zyre tester cluster --list`,
+  zyre tester cluster --quick`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Usagef("%s wants one of sim, swarm, mutate, cluster, agent, run, show", cmd.CommandPath())
+				return cli.Usagef("%s wants one of app, sim, swarm, mutate, cluster, agent, run, show", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newTesterSim(), newTesterSwarm(), newTesterMutate(), newTesterCluster(), newTesterAgent(), newTesterRun(), newTesterShow(), newTesterHouse())
+	addGroup(cmd, "Test your program", newTesterApp())
+	addGroup(cmd, "Test this library",
+		newTesterSim(), newTesterSwarm(), newTesterMutate(), newTesterCluster(), newTesterAgent(), newTesterRun(), newTesterShow())
+	cmd.AddCommand(newTesterHouse())
 	return cmd
+}
+
+// addGroup adds commands that the help lists under title.
+func addGroup(parent *cobra.Command, title string, commands ...*cobra.Command) {
+	parent.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, cmd := range commands {
+		cmd.GroupID = title
+	}
+	parent.AddCommand(commands...)
 }
 
 // newTesterHouse returns the command of a process in which testers run nodes that they

@@ -1,0 +1,60 @@
+package apptest
+
+import "time"
+
+// The limits of a Config.
+const (
+	// MaxHosts keeps all pairs of hosts within the kernel's default of 1024 neighbors.
+	MaxHosts    = 30
+	MinDuration = time.Second
+	MaxDuration = 24 * time.Hour
+)
+
+// Config describes a test.
+type Config struct {
+	Hosts    int
+	Duration time.Duration // of the time with faults
+	Settle   time.Duration // how long Check may fail afterwards
+	Seed     uint64
+	Kinds    []Kind
+	WiFi     bool     // the hosts share a radio medium instead of a switch
+	Command  []string // runs on each host
+	Check    string   // a line for the shell, or ""
+	Dir      string   // has the folders of the hosts; if empty, a temporary folder does
+}
+
+// An EventType says what an Event is about.
+type EventType string
+
+// The types of events.
+const (
+	Fault  EventType = "FAULT"  // a fault begins
+	Healed EventType = "HEALED" // a fault ends
+	Output EventType = "OUTPUT" // a program or the check has printed a line
+	Failed EventType = "FAILED" // a program or an attempt of the check has failed
+	Note   EventType = "NOTE"   // any other step of the test
+)
+
+// checkName is the source of events about the check.
+const checkName = "check"
+
+// An Event is a line of the time line.
+type Event struct {
+	Type   EventType     `json:"type"`
+	At     time.Duration `json:"at_ns"`            // since the start of the programs
+	Source string        `json:"source,omitempty"` // the name of a host, or "check"
+	Kind   Kind          `json:"fault,omitempty"`
+	Hosts  []int         `json:"hosts,omitempty"` // the hosts that a fault hits
+	Text   string        `json:"text"`            // has no control characters but tabs
+}
+
+// Label returns the word that stands before the text of e.
+func (e Event) Label() string {
+	switch {
+	case e.Source != "":
+		return e.Source
+	case e.Type == Note:
+		return "tester"
+	}
+	return string(e.Type)
+}

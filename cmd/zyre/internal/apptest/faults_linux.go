@@ -1,0 +1,86 @@
+package apptest
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/zyremesh/go-zyre/tester/netlab"
+)
+
+// causeFaults plays the schedule, and returns at the end of the duration with all faults healed.
+func (l *lab) causeFaults(ctx context.Context) error {
+	var delay time.Duration // on a busy computer, a late step moves the later ones, and shortens no fault
+	for _, s := range steps(schedule(&l.Config)) {
+		if err := pause(ctx, time.Until(l.began.Add(s.at+delay))); err != nil {
+			return err
+		}
+		began := time.Now()
+		if err := l.take(ctx, s); err != nil {
+			return fmt.Errorf("fault %s: %w", s.fault.kind, err)
+		}
+		if time.Since(began) > usualStep {
+			delay += time.Since(began)
+		}
+	}
+	return pause(ctx, time.Until(l.began.Add(l.Duration+delay)))
+}
+
+// usualStep is the time within which a step counts as punctual.
+const usualStep = 200 * time.Millisecond
+
+// take announces a step on the time line, and takes it.
+func (l *lab) take(ctx context.Context, s step) error {
+	f := s.fault
+	victim := l.hosts[f.hosts[0]-1]
+	begins, ends := f.describe()
+	if s.ends {
+		l.emit(Event{Type: Healed, Kind: f.kind, Hosts: f.hosts, Text: ends})
+		return l.heal(ctx, f, victim)
+	}
+	l.emit(Event{Type: Fault, Kind: f.kind, Hosts: f.hosts, Text: begins})
+	return l.cause(ctx, f, victim)
+}
+
+func (l *lab) cause(ctx context.Context, f *fault, victim *host) error {
+	switch f.kind {
+	case Split:
+		return l.network.Split(ctx, iface, l.side(f.hosts), l.side(f.others))
+	case Cut:
+		return l.hosts[f.hosts[1]-1].CutFrom(ctx, iface, victim.Host, iface)
+	case Loss:
+		return l.network.Lose(ctx, f.percent*10)
+	case Slow:
+		return victim.Limit(ctx, iface, f.kbits*1000)
+	case Freeze:
+		victim.freeze()
+	case Kill:
+		victim.kill()
+		l.outputs[victim.number-1].flush()
+	case Address:
+		return victim.move(ctx)
+	}
+	return nil
+}
+
+func (l *lab) heal(ctx context.Context, f *fault, victim *host) (err error) {
+	switch f.kind {
+	case Split, Cut, Loss:
+		err = l.network.MendAll(ctx) // these never overlap
+	case Slow:
+		_, err = victim.tool(ctx, "tc", "qdisc", "del", "dev", iface, "root")
+	case Freeze:
+		victim.thaw()
+	case Kill:
+		err = l.startProgram(victim)
+	}
+	return err
+}
+
+func (l *lab) side(numbers []int) []*netlab.Host {
+	var hosts []*netlab.Host
+	for _, n := range numbers {
+		hosts = append(hosts, l.hosts[n-1].Host)
+	}
+	return hosts
+}

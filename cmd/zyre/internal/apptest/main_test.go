@@ -1,0 +1,71 @@
+package apptest
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"testing"
+	"time"
+
+	"go.uber.org/goleak"
+)
+
+// probeArg makes the test binary run probe.
+const probeArg = "probe"
+
+func TestMain(m *testing.M) {
+	if len(os.Args) == 2 && os.Args[1] == probeArg {
+		fmt.Println(probe())
+		os.Exit(1)
+	}
+	goleak.VerifyTestMain(m)
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// probe broadcasts about 1 Mbit/s of numbered datagrams, and prints what happens to those of
+// the one other host.
+func probe() error {
+	conn, err := net.ListenUDP("udp4", &net.UDPAddr{Port: 7000})
+	if err != nil {
+		return err
+	}
+	me := os.Getenv(hostVariable)
+	go func() {
+		number := 0
+		for range time.Tick(10 * time.Millisecond) {
+			number++
+			_, _ = conn.WriteToUDP(fmt.Appendf(nil, "%s %1400d", me, number), &net.UDPAddr{IP: net.IPv4bcast, Port: 7000})
+		}
+	}()
+	var address string
+	var last int
+	heard := time.Now()
+	for buf := make([]byte, 2000); ; {
+		size, from, err := conn.ReadFromUDP(buf)
+		if err != nil {
+			return err
+		}
+		var sender string
+		var number int
+		if _, err := fmt.Sscan(string(buf[:size]), &sender, &number); err != nil || sender == me {
+			continue
+		}
+		switch {
+		case address != from.IP.String():
+			fmt.Println("hears", from.IP)
+		case number < last:
+			fmt.Println("the other begins again")
+		case time.Since(heard) > time.Second:
+			fmt.Println("a silence is over")
+		case number > last+1:
+			fmt.Println("a gap")
+		}
+		address, last, heard = from.IP.String(), number, time.Now()
+	}
+}

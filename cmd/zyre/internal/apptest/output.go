@@ -1,0 +1,125 @@
+package apptest
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/safetext"
+)
+
+// The limits of what a host shows. A line counts once more for every lineUnit bytes.
+const (
+	maxLine        = 2000 // bytes
+	lineUnit       = 200  // bytes
+	burstLines     = 1000
+	linesPerSecond = 50
+	tailLines      = 40 // of the lines over the limit, the last ones are shown
+	holdTime       = time.Second
+)
+
+// readLines passes each line of r to take, which must not keep it. It cuts long lines.
+func readLines(r io.Reader, take func(line []byte)) {
+	lines := bufio.NewReaderSize(r, 64<<10)
+	for {
+		line, err := lines.ReadSlice('\n')
+		if len(line) > 0 {
+			line = bytes.TrimRight(line, "\r\n")
+			take(line[:min(len(line), maxLine+1)]) // the byte over the limit tells lineText of the cut
+		}
+		for errors.Is(err, bufio.ErrBufferFull) {
+			_, err = lines.ReadSlice('\n')
+		}
+		if err != nil {
+			return
+		}
+	}
+}
+
+// lineText returns a line of readLines as text that is safe to show.
+func lineText(line []byte) string {
+	text := safetext.Lines(string(cli.Truncate(line, maxLine)))
+	if len(line) > maxLine {
+		text += "… (the rest of the line is left out)"
+	}
+	return text
+}
+
+// A tail keeps the last lines that it is given, and counts the others.
+type tail struct {
+	ring  [tailLines][]byte
+	count int
+}
+
+func (t *tail) add(line []byte) {
+	slot := &t.ring[t.count%tailLines]
+	*slot = append((*slot)[:0], line...)
+	t.count++
+}
+
+// drain returns the events of the lines, and empties t.
+func (t *tail) drain(source string) []Event {
+	var events []Event
+	first := max(0, t.count-tailLines)
+	if first > 0 {
+		events = append(events, leftOut(source, first))
+	}
+	for i := first; i < t.count; i++ {
+		events = append(events, Event{Type: Output, Source: source, Text: lineText(t.ring[i%tailLines])})
+	}
+	t.count = 0
+	return events
+}
+
+func leftOut(source string, lines int) Event {
+	return Event{Type: Note, Source: source, Text: fmt.Sprintf("lines left out: %d", lines)}
+}
+
+// A throttle turns the lines of a host into events. Of a flood it passes on the beginning, and
+// then the last lines of each second, so the last words of a program are never lost.
+type throttle struct {
+	source string
+	emit   func(Event)
+
+	mu      sync.Mutex
+	allowed *rate.Limiter // guarded by mu
+	held    tail          // guarded by mu
+	release *time.Timer   // guarded by mu; nil unless lines are held
+}
+
+func newThrottle(source string, emit func(Event)) *throttle {
+	return &throttle{source: source, emit: emit, allowed: rate.NewLimiter(linesPerSecond, burstLines)}
+}
+
+func (t *throttle) take(line []byte) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.release == nil && t.allowed.AllowN(time.Now(), 1+len(line)/lineUnit) {
+		t.emit(Event{Type: Output, Source: t.source, Text: lineText(line)})
+		return
+	}
+	if t.release == nil {
+		t.release = time.AfterFunc(holdTime, t.flush)
+	}
+	t.held.add(line)
+}
+
+// flush passes on the lines that are held.
+func (t *throttle) flush() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.release != nil {
+		t.release.Stop()
+		t.release = nil
+	}
+	for _, e := range t.held.drain(t.source) {
+		t.emit(e)
+	}
+}

@@ -1,0 +1,143 @@
+package apptest
+
+import (
+	_ "embed" // embeds the page
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/reportpage"
+	"github.com/zyremesh/go-zyre/internal/safetext"
+)
+
+//go:embed page.html
+var pageText string
+
+// The resolution of the chart.
+const (
+	ticksPerLane = 300 // marks for output
+	axisLabels   = 8   // at most
+)
+
+// A lane is the row of a host or of the check in the chart.
+type lane struct {
+	Name  string
+	Hue   int
+	Marks []mark
+}
+
+// A mark is a fault, a line or a failure in a lane.
+type mark struct {
+	Class       string
+	Left, Width float64 // percent of the whole time
+	Label       string
+	Title       string
+	Row         int // the index of its event
+}
+
+// A chart shows the time line at a glance.
+type chart struct {
+	Lanes []*lane
+	Axis  []mark
+	whole time.Duration
+}
+
+// HTML writes the report as one page that loads nothing from elsewhere.
+func (r *Report) HTML(w io.Writer) error {
+	page, err := reportpage.Parse(pageText, nil)
+	if err != nil {
+		return err
+	}
+	events := r.timeline()
+	return page.Execute(w, struct {
+		*Report
+		Title, Repeat string
+		Chart         *chart
+		Events        []Event
+	}{
+		Report: r,
+		Title:  safetext.Line(Quote(r.Config.Command...)),
+		Repeat: safetext.Lines(r.Config.CommandLine()),
+		Chart:  newChart(&r.Config, events),
+		Events: events,
+	})
+}
+
+func newChart(cfg *Config, events []Event) *chart {
+	c := &chart{whole: time.Second}
+	if len(events) > 0 {
+		c.whole = max(c.whole, events[len(events)-1].At)
+	}
+	for number := 1; number <= cfg.Hosts; number++ {
+		const goldenAngle = 137 // keeps the colors of neighbors apart
+		c.Lanes = append(c.Lanes, &lane{Name: HostName(number), Hue: (80 + number*goldenAngle) % 360})
+	}
+	if cfg.Check != "" {
+		c.Lanes = append(c.Lanes, &lane{Name: checkName, Hue: 40})
+	}
+	for row, e := range events {
+		if e.Type == Fault {
+			c.addFault(events, row)
+		}
+	}
+	for _, l := range c.Lanes {
+		c.addLines(l, events)
+	}
+	step := axisStep(c.whole)
+	for at := time.Duration(0); at < c.whole; at += step {
+		c.Axis = append(c.Axis, mark{Left: c.percent(at), Label: shortDuration(at)})
+	}
+	return c
+}
+
+func (c *chart) percent(d time.Duration) float64 { return float64(d*10_000/c.whole) / 100 }
+
+// addFault adds the fault that begins in a row to the lanes of its hosts.
+func (c *chart) addFault(events []Event, row int) {
+	e := events[row]
+	m := mark{Class: "of-host", Left: c.percent(e.At), Label: string(e.Kind), Title: e.Text, Row: row}
+	if slices.Contains(networkKinds, e.Kind) {
+		m.Class = "of-network"
+	}
+	if e.Kind != Address {
+		until := c.whole
+		heals := func(later Event) bool { return later.Type == Healed && later.Kind == e.Kind }
+		if i := slices.IndexFunc(events[row:], heals); i >= 0 {
+			until = events[row+i].At
+		}
+		m.Width = c.percent(until - e.At)
+	}
+	for _, number := range e.Hosts {
+		l := c.Lanes[number-1]
+		l.Marks = append(l.Marks, m)
+	}
+}
+
+// addLines adds the output and the failures of a lane's source.
+func (c *chart) addLines(l *lane, events []Event) {
+	var free time.Duration // lines before this time are too close to the last mark
+	for row, e := range events {
+		if e.Source != l.Name || e.Type != Failed && e.At < free {
+			continue
+		}
+		free = e.At + c.whole/ticksPerLane
+		m := mark{Class: "line", Left: c.percent(e.At), Title: fmt.Sprintf("%.2f s: %.200s", e.At.Seconds(), e.Text), Row: row}
+		if e.Type == Failed {
+			m.Class = "failure"
+		}
+		l.Marks = append(l.Marks, m)
+	}
+}
+
+// axisStep returns a round time between the labels of an axis.
+func axisStep(whole time.Duration) time.Duration {
+	for _, unit := range []time.Duration{time.Second, time.Minute, time.Hour} {
+		for _, count := range []time.Duration{1, 2, 5, 10, 30} {
+			if whole <= count*unit*axisLabels {
+				return count * unit
+			}
+		}
+	}
+	return whole
+}

@@ -1,0 +1,68 @@
+//go:build unix
+
+package apptest
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// enterProject enters a new folder with some files.
+func enterProject(t *testing.T) {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	for name, mode := range map[string]os.FileMode{"myapp": 0o755, "app.py": 0o644, "state.db": 0o644} {
+		must(t, os.WriteFile(name, nil, mode))
+	}
+}
+
+func TestLocateCommand(t *testing.T) {
+	enterProject(t)
+	got, advice, err := locateCommand([]string{"./myapp", "-u", "app.py", "./myapp", "myapp", "state.db", "new.py", "."}, "/here")
+	must(t, err)
+	want := []string{"/here/myapp", "-u", "/here/app.py", "/here/myapp", "myapp", "state.db", "new.py", "."}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if len(advice) != 1 || !strings.HasSuffix(advice[0], `write "$PWD"/state.db`) {
+		t.Errorf("advice %q", advice)
+	}
+}
+
+func TestLocateCheck(t *testing.T) {
+	enterProject(t)
+	dir := t.TempDir()
+	const line = `./myapp state.db&&python3 app.py; grep "a app.py b" log`
+	if got, want := locateCheck(line, "/a b", dir), `'/a b/myapp' state.db&&python3 '/a b/app.py'; grep "a app.py b" log`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	must(t, os.WriteFile(filepath.Join(dir, "myapp"), nil, 0o755))
+	if got := locateCheck("./myapp", "/here", dir); got != "./myapp" {
+		t.Errorf("the program in the folder of the check became %s", got)
+	}
+}
+
+func TestAShellReadsQuotedWords(t *testing.T) {
+	words := []string{"plain", "", "a b", "it's", `"$HOME"`, "*", "~", "two\nlines", `back\slash`}
+	out, err := exec.Command("/bin/sh", "-c", "printf '<%s>' "+Quote(words...)).Output()
+	if want := "<" + strings.Join(words, "><") + ">"; err != nil || string(out) != want {
+		t.Errorf("got %q, %v; want %q", out, err, want)
+	}
+}
+
+func TestEnvironment(t *testing.T) {
+	enterProject(t)
+	inherited := []string{"ZYRE_NAME=ann", "ZYRE_INTERFACE=lo", "ZYRE_CERT=state.db", "ZYRE_ALLOW=any", "XDG_CONFIG_HOME=/config"}
+	got := (&exec.Cmd{Env: environmentIn(sharedEnvironment(inherited, "/here", 3), "/d/host-1")}).Environ()
+	want := []string{
+		"ZYRE_CERT=/here/state.db", "ZYRE_ALLOW=any", "ZYRE_INTERFACE=eth0", "ZSYS_INTERFACE=eth0", "ZYRE_TESTER_HOSTS=3",
+		"PYTHONUNBUFFERED=1", "PWD=/d/host-1", "XDG_CONFIG_HOME=/d/host-1/.config",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

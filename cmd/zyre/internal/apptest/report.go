@@ -1,0 +1,127 @@
+package apptest
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/tester/report"
+)
+
+// A report keeps the first and the last events of each host, and all faults.
+const (
+	keptFirst = 500
+	keptLast  = 1500
+)
+
+// A Report is the result of a test.
+type Report struct {
+	Config     Config
+	Began      time.Time
+	Took       time.Duration
+	Checks     []report.Check // of the programs, and of the check if that has come to an end
+	Incomplete string         // why the test has not reached its end, or ""
+
+	count   int
+	sources map[string]*excerpt
+}
+
+// An entry is an event with its place on the time line.
+type entry struct {
+	Event
+	place int
+}
+
+// An excerpt has the events of one source, without the middle if they are too many.
+type excerpt struct {
+	first, last []entry
+	dropped     int
+	gap         entry // the latest that was dropped
+}
+
+func newReport(cfg Config) *Report {
+	return &Report{Config: cfg, Began: time.Now(), sources: map[string]*excerpt{}}
+}
+
+func (r *Report) add(e Event) {
+	x := r.sources[e.Source]
+	if x == nil {
+		x = &excerpt{}
+		r.sources[e.Source] = x
+	}
+	r.count++
+	if len(x.first) < keptFirst || e.Source == "" { // MaxDuration bounds the faults
+		x.first = append(x.first, entry{e, r.count})
+		return
+	}
+	x.last = append(x.last, entry{e, r.count})
+	if len(x.last) > keptLast {
+		x.gap = x.last[0]
+		x.last = x.last[1:]
+		x.dropped++
+	}
+}
+
+// timeline returns the events that the report has kept, with a note for each gap.
+func (r *Report) timeline() []Event {
+	var entries []entry
+	for source, x := range r.sources {
+		entries = append(entries, x.first...)
+		entries = append(entries, x.last...)
+		if x.dropped > 0 {
+			note := leftOut(source, x.dropped)
+			note.At = x.gap.At
+			entries = append(entries, entry{note, x.gap.place})
+		}
+	}
+	slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.place, b.place) })
+	events := make([]Event, len(entries))
+	for i, e := range entries {
+		events[i] = e.Event
+	}
+	return events
+}
+
+// OK reports whether the test is complete and has passed.
+func (r *Report) OK() bool {
+	return r.Incomplete == "" && !slices.ContainsFunc(r.Checks, func(c report.Check) bool { return !c.OK })
+}
+
+// Verdict returns the result in a word or two.
+func (r *Report) Verdict() string {
+	switch {
+	case r.OK():
+		return "passed"
+	case r.Incomplete != "":
+		return "not complete"
+	}
+	return "failed"
+}
+
+// CommandLine returns the line for a shell that runs this test.
+func (c *Config) CommandLine() string {
+	words := []string{
+		"zyre", "tester", "app",
+		"--seed", strconv.FormatUint(c.Seed, 10),
+		"--hosts", strconv.Itoa(c.Hosts),
+		"--duration", shortDuration(c.Duration),
+		"--faults", FormatKinds(c.Kinds),
+	}
+	if c.WiFi {
+		words = append(words, "--link", "wifi")
+	}
+	if c.Dir != "" {
+		words = append(words, "--dir", c.Dir)
+	}
+	if c.Check != "" {
+		words = append(words, "--settle", shortDuration(c.Settle), "--check", c.Check)
+	}
+	return Quote(slices.Concat(words, []string{"--"}, c.Command)...)
+}
+
+// shortDuration returns d as people write it: 1m instead of 1m0s.
+func shortDuration(d time.Duration) string {
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
+}

@@ -1,0 +1,121 @@
+package apptest
+
+import (
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// The names under which this program is the sandbox or the lab.
+const (
+	sandboxName = "zyre-tester-sandbox"
+	labName     = "zyre-tester-lab"
+)
+
+// init turns this process into the sandbox or the lab, so that every program that can call Run
+// can also be those.
+func init() {
+	var err error
+	switch {
+	case len(os.Args) == 2 && os.Args[0] == sandboxName && os.Getpid() == 1:
+		err = beSandbox(os.Args[1])
+	case len(os.Args) == 1 && os.Args[0] == labName && os.Getppid() == 1:
+		err = beLab(os.Stdin, os.Stdout)
+	default:
+		return
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		syscall.Exit(1)
+	}
+	syscall.Exit(0)
+}
+
+// beSandbox runs the lab, and collects orphans. Then it kills all that is left, and removes the
+// folder temporary, unless that is "".
+func beSandbox(temporary string) (err error) {
+	defer func() {
+		_ = syscall.Kill(-1, syscall.SIGKILL) // reaches only this namespace, which may be empty
+		reapUntil(0)
+		err = errors.Join(err, os.RemoveAll(temporary))
+	}()
+	if err := mountPrivately(); err != nil {
+		unable := fmt.Sprintf("%v.\n%s", err, needsNamespaces)
+		return gob.NewEncoder(os.Stdout).Encode(message{Outcome: &outcome{Unable: unable}})
+	}
+	streams := []*os.File{os.Stdin, os.Stdout, os.Stderr}
+	lab, err := os.StartProcess(self, []string{labName}, &os.ProcAttr{Files: streams})
+	if err != nil {
+		return err
+	}
+	if status := reapUntil(lab.Pid); status != 0 {
+		return fmt.Errorf("%s: %s", labName, describeEnd(status))
+	}
+	return nil
+}
+
+// reapUntil collects ended processes until one is pid, or none is left.
+func reapUntil(pid int) (status syscall.WaitStatus) {
+	for {
+		ended, err := syscall.Wait4(-1, &status, 0, nil)
+		if ended == pid || errors.Is(err, syscall.ECHILD) {
+			return status
+		}
+	}
+}
+
+// mountPrivately gives the sandbox its own /proc, and its own /run/netns for the hosts.
+func mountPrivately() error {
+	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
+		return fmt.Errorf("making mounts private: %w", err)
+	}
+	if err := unix.Mount("proc", "/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, ""); err != nil {
+		return fmt.Errorf("mounting /proc: %w", err)
+	}
+	// A user cannot make /run/netns, so a new /run gets all other entries of the old one.
+	old, err := os.Open("/run")
+	if err != nil {
+		return err
+	}
+	defer old.Close()
+	entries, err := old.ReadDir(0)
+	if err != nil {
+		return err
+	}
+	if err := unix.Mount("tmpfs", "/run", "tmpfs", 0, "mode=755"); err != nil {
+		return fmt.Errorf("mounting /run: %w", err)
+	}
+	for _, entry := range entries {
+		if entry.Name() != "netns" {
+			from := fmt.Sprintf("/proc/self/fd/%d/%s", old.Fd(), entry.Name())
+			_ = mirror(from, filepath.Join("/run", entry.Name()), entry.Type()) // it may be gone, or private
+		}
+	}
+	return nil
+}
+
+// mirror makes a file, folder or link appear at a second path.
+func mirror(from, to string, kind fs.FileMode) (err error) {
+	switch kind {
+	case fs.ModeSymlink:
+		target, err := os.Readlink(from)
+		if err != nil {
+			return err
+		}
+		return os.Symlink(target, to)
+	case fs.ModeDir:
+		err = os.Mkdir(to, 0o755)
+	default:
+		err = os.WriteFile(to, nil, 0o644)
+	}
+	if err != nil {
+		return err
+	}
+	return unix.Mount(from, to, "", unix.MS_BIND|unix.MS_REC, "")
+}

@@ -1,0 +1,95 @@
+package apptest
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// A printed command repeats a test only while its seed gives the same faults.
+func TestASeedKeepsItsFaults(t *testing.T) {
+	var got strings.Builder
+	for _, f := range schedule(&Config{Seed: 1, Hosts: 3, Duration: 10 * time.Second, Kinds: allKinds}) {
+		text, _ := f.describe()
+		fmt.Fprintln(&got, f.from, f.until, text)
+	}
+	const want = `2.18s 3.12s kill: host-1 is killed
+2.46s 4.25s cut: nothing passes from host-2 to host-3
+3.91s 6.5s freeze: host-3 does not run
+4.37s 5s loss: 10% of all packets are lost
+5.37s 7.25s split: host-3 | host-1 host-2
+7.01s 7.01s address: host-1 gets a new address
+7.54s 8.75s slow: host-1 sends 256 kbit/s
+`
+	if got.String() != want {
+		t.Errorf("got\n%swant\n%s", &got, want)
+	}
+}
+
+func TestSchedulesKeepTheirRules(t *testing.T) {
+	for _, kinds := range [][]Kind{nil, {Split}, {Kill}, {Loss, Freeze, Address}, allKinds} {
+		for _, duration := range []time.Duration{MinDuration, 5 * time.Second, 30 * time.Second, 10 * time.Minute} {
+			for seed := range uint64(50) {
+				cfg := &Config{Seed: seed, Hosts: 2 + int(seed)%(MaxHosts-1), Duration: duration, Kinds: kinds}
+				faults := schedule(cfg)
+				if !reflect.DeepEqual(faults, schedule(cfg)) {
+					t.Fatalf("%+v: two schedules differ", cfg)
+				}
+				if wrong := brokenRule(cfg, faults); wrong != "" {
+					t.Fatalf("%+v: %s: %+v", cfg, wrong, faults)
+				}
+			}
+		}
+	}
+}
+
+// brokenRule returns what is wrong with a schedule, or "".
+func brokenRule(cfg *Config, faults []fault) string {
+	for _, k := range allKinds {
+		if slices.ContainsFunc(faults, func(f fault) bool { return f.kind == k }) != slices.Contains(cfg.Kinds, k) {
+			return fmt.Sprintf("%s is missing or unwanted", k)
+		}
+	}
+	lasting := map[bool]*fault{} // by whether it is a fault of the network
+	for _, s := range steps(faults) {
+		f := s.fault
+		lane := slices.Contains(networkKinds, f.kind)
+		hosts := slices.Sorted(slices.Values(slices.Concat(f.hosts, f.others)))
+		switch {
+		case s.at <= 0 || s.at >= cfg.Duration:
+			return "a step is outside the duration"
+		case hosts[0] < 1 || hosts[len(hosts)-1] > cfg.Hosts || len(slices.Compact(slices.Clone(hosts))) < len(hosts):
+			return "a host does not exist, or is named twice"
+		case f.kind == Split && (len(hosts) != cfg.Hosts || len(f.others) == 0):
+			return "a split does not divide all hosts"
+		case s.ends && lasting[lane] == f:
+			delete(lasting, lane)
+		case s.ends || lasting[lane] != nil:
+			return "two faults of one lane overlap"
+		case f.kind != Address:
+			lasting[lane] = f
+		}
+	}
+	if len(lasting) > 0 {
+		return "a fault is not healed"
+	}
+	return ""
+}
+
+// The guide promises these durations for a split that nodes with default settings notice.
+func TestLongTestsOutlastExpiry(t *testing.T) {
+	for seed := range uint64(200) {
+		for _, cfg := range []Config{
+			{Seed: seed, Hosts: 3, Duration: time.Minute, Kinds: []Kind{Split}},
+			{Seed: seed, Hosts: 3, Duration: 3 * time.Minute, Kinds: allKinds},
+		} {
+			isLong := func(f fault) bool { return f.kind == Split && f.until-f.from > 30*time.Second }
+			if !slices.ContainsFunc(schedule(&cfg), isLong) {
+				t.Fatalf("%+v has no split of more than 30 s", cfg)
+			}
+		}
+	}
+}

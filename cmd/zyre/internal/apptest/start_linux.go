@@ -1,0 +1,109 @@
+package apptest
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"time"
+)
+
+// self is this very program, also after an update has replaced its file.
+const self = "/proc/self/exe"
+
+// leaveTime is how long the sandbox may take to end after an interrupt, before it is killed.
+const leaveTime = 20 * time.Second
+
+// needsNamespaces is the advice for a user who may not make namespaces.
+const needsNamespaces = `Run it as root, or allow user namespaces: the sysctls user.max_user_namespaces and
+kernel.unprivileged_userns_clone must not be 0, and kernel.apparmor_restrict_unprivileged_userns
+must be 0. A container needs --privileged.`
+
+// toolPath returns the PATH of the lab. That of a user often lacks the folders of ip and nft.
+func toolPath() string { return os.Getenv("PATH") + ":/usr/local/sbin:/usr/sbin:/sbin" }
+
+// Able returns an error that matches ErrUnable if a program for the network is missing.
+func Able() error {
+	for _, tool := range []struct{ name, of string }{{"ip", "iproute2"}, {"tc", "iproute2"}, {"nft", "nftables"}} {
+		hasTool := func(dir string) bool {
+			_, err := exec.LookPath(filepath.Join(dir, tool.name))
+			return err == nil
+		}
+		if !slices.ContainsFunc(filepath.SplitList(toolPath()), hasTool) {
+			return fmt.Errorf("%w: the program %s is missing: install %s", ErrUnable, tool.name, tool.of)
+		}
+	}
+	return nil
+}
+
+// A sandbox is the caller's side of that process.
+type sandbox struct {
+	cmd      *exec.Cmd
+	orders   io.WriteCloser // closing it ends the test
+	messages io.Reader
+	stderr   bytes.Buffer // only this program writes to it
+}
+
+// startSandbox starts the sandbox, which removes the folder temporary at its end.
+func startSandbox(ctx context.Context, temporary string, ownUsers bool) (s *sandbox, err error) {
+	s = &sandbox{cmd: exec.CommandContext(ctx, self, temporary)}
+	s.cmd.Args[0] = sandboxName
+	s.cmd.Env = append(os.Environ(), "PATH="+toolPath())
+	s.cmd.Stderr = &s.stderr
+	s.cmd.Cancel = func() error { return s.orders.Close() }
+	s.cmd.WaitDelay = leaveTime
+	// In a session of its own, the sandbox survives signals to the caller's group, and cleans up.
+	attr := &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET}
+	if ownUsers {
+		attr.Cloneflags |= syscall.CLONE_NEWUSER
+		attr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
+		attr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
+	}
+	s.cmd.SysProcAttr = attr
+	if s.orders, err = s.cmd.StdinPipe(); err != nil {
+		return nil, err
+	}
+	if s.messages, err = s.cmd.StdoutPipe(); err != nil {
+		return nil, errors.Join(err, s.orders.Close())
+	}
+	return s, s.cmd.Start()
+}
+
+// runSandbox lets a lab carry out an order, and returns when the sandbox has ended.
+func runSandbox(ctx context.Context, o *order, temporary string, see func(Event)) (*outcome, error) {
+	isRoot := os.Geteuid() == 0
+	s, err := startSandbox(ctx, temporary, !isRoot)
+	if isRoot && errors.Is(err, syscall.EPERM) {
+		s, err = startSandbox(ctx, temporary, true) // root of a container may lack the capability
+	}
+	if refused := syscall.Errno(0); errors.As(err, &refused) {
+		return nil, fmt.Errorf("%w: the kernel refuses new namespaces: %w.\n%s", ErrUnable, refused, needsNamespaces)
+	}
+	if err != nil {
+		return nil, err
+	}
+	_ = gob.NewEncoder(s.orders).Encode(o) // a sandbox that has ended says why below
+	messages := gob.NewDecoder(s.messages)
+	var m message
+	for m.Outcome == nil {
+		m = message{}
+		if messages.Decode(&m) != nil {
+			break
+		}
+		if m.Event != nil {
+			see(*m.Event)
+		}
+	}
+	err = s.cmd.Wait()
+	if m.Outcome == nil {
+		return nil, fmt.Errorf("the lab has ended without a result: %w\n%s", err, bytes.TrimSpace(s.stderr.Bytes()))
+	}
+	return m.Outcome, nil
+}

@@ -1,0 +1,82 @@
+// Command shared posts 40 notes, and writes those of all hosts to notes.txt. It keeps them in
+// a shared map, so it passes "zyre tester app" with all faults, unlike command shouted. See
+// docs/tester-app.md.
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/shared"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	notes    = 40
+	interval = 250 * time.Millisecond
+)
+
+func main() {
+	log.SetFlags(0)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	if err := run(ctx, "host-"+os.Getenv("ZYRE_TESTER_HOST"), "."); err != nil && ctx.Err() == nil {
+		log.Fatal(err)
+	}
+}
+
+func run(ctx context.Context, name, dir string) error {
+	// By default, a node bridges 30 s of silence. Two seconds keep the test short.
+	node, err := zyre.Start(ctx, zyre.Config{Name: name, Discard: true, Evasive: time.Second, Expired: 2 * time.Second})
+	if err != nil {
+		return err
+	}
+	defer node.Close(ctx)
+	mesh, err := service.Attach(node, service.Options{})
+	if err != nil {
+		return err
+	}
+	defer mesh.Close(ctx)
+	board, err := shared.Open(ctx, mesh, "notes", shared.Options{File: filepath.Join(dir, "notes.map")})
+	if err != nil {
+		return err
+	}
+	defer board.Close(ctx)
+	file, err := os.Create(filepath.Join(dir, "notes.txt"))
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	go post(ctx, board, name)
+	for change, err := range board.Watch(ctx, "") { // first what there is, then what comes
+		if err != nil {
+			return err
+		}
+		if change.New != nil {
+			fmt.Fprintln(file, change.Key)
+		}
+	}
+	return nil
+}
+
+func post(ctx context.Context, board *shared.Map, name string) {
+	for i := range notes {
+		note := fmt.Sprintf("%s/%d", name, i)
+		if _, posted := board.Get(note); posted {
+			continue // an earlier run has posted it
+		}
+		if err := board.Set(ctx, note, nil); err != nil {
+			log.Print(err)
+			return
+		}
+		time.Sleep(interval)
+	}
+	log.Printf("posted %d notes", notes)
+}

@@ -99,8 +99,31 @@ func (h *Host) Limit(ctx context.Context, iface string, rate int) error {
 	if err := ip(ctx, h.ns, "link set "+iface+" gso_max_segs 1"); err != nil {
 		return err
 	}
-	_, err := pipe(ctx, "", "tc", "-n", h.ns, "qdisc", "replace", "dev", iface, "root",
-		"tbf", "rate", fmt.Sprintf("%dbit", rate), "burst", "8k", "latency", "100ms")
+	return shape(ctx, h.ns, iface, rate)
+}
+
+// Throttle is like Limit, but on a bridge it also limits what the interface receives. A rate
+// of 0 ends an earlier Throttle.
+func (h *Host) Throttle(ctx context.Context, iface string, rate int) error {
+	if err := h.Limit(ctx, iface, rate); err != nil {
+		return err
+	}
+	h.lab.mu.Lock()
+	onRadio := slices.Contains(h.radios, iface)
+	h.lab.mu.Unlock()
+	if onRadio {
+		return nil
+	}
+	return shape(ctx, h.lab.bridgeNamespace, h.port(iface), rate)
+}
+
+// shape limits what a device sends, or ends the limit if rate is 0.
+func shape(ctx context.Context, ns, device string, rate int) error {
+	change := []string{"replace", "dev", device, "root", "tbf", "rate", fmt.Sprintf("%dbit", rate), "burst", "8k", "latency", "100ms"}
+	if rate == 0 {
+		change = []string{"del", "dev", device, "root"}
+	}
+	_, err := pipe(ctx, "", "tc", append([]string{"-n", ns, "qdisc"}, change...)...)
 	return err
 }
 

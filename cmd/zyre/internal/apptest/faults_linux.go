@@ -51,7 +51,7 @@ func (l *lab) cause(ctx context.Context, f *fault, victim *host) error {
 	case Loss:
 		return l.network.Lose(ctx, f.percent*10)
 	case Slow:
-		return victim.Limit(ctx, iface, f.kbits*1000)
+		return victim.Throttle(ctx, iface, f.kbits*1000)
 	case Freeze:
 		victim.freeze()
 	case Kill:
@@ -68,7 +68,7 @@ func (l *lab) heal(ctx context.Context, f *fault, victim *host) (err error) {
 	case Split, Cut, Loss:
 		err = l.network.MendAll(ctx) // these never overlap
 	case Slow:
-		_, err = victim.tool(ctx, "tc", "qdisc", "del", "dev", iface, "root")
+		err = victim.Throttle(ctx, iface, 0)
 	case Freeze:
 		victim.thaw()
 	case Kill:

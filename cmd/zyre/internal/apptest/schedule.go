@@ -138,7 +138,7 @@ func (f *fault) describe() (begins, ends string) {
 	case Loss:
 		return fmt.Sprintf("loss: %d%% of all packets are lost", f.percent), "the loss is over"
 	case Slow:
-		return fmt.Sprintf("slow: %s sends %d kbit/s", first, f.kbits), first + " is fast again"
+		return fmt.Sprintf("slow: the link of %s carries %d kbit/s", first, f.kbits), first + " is fast again"
 	case Freeze:
 		return "freeze: " + first + " does not run", first + " runs again"
 	case Kill:

@@ -22,7 +22,7 @@ func TestASeedKeepsItsFaults(t *testing.T) {
 4.37s 5s loss: 10% of all packets are lost
 5.37s 7.25s split: host-3 | host-1 host-2
 7.01s 7.01s address: host-1 gets a new address
-7.54s 8.75s slow: host-1 sends 256 kbit/s
+7.54s 8.75s slow: the link of host-1 carries 256 kbit/s
 `
 	if got.String() != want {
 		t.Errorf("got\n%swant\n%s", &got, want)

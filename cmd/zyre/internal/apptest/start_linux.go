@@ -83,10 +83,12 @@ func runSandbox(ctx context.Context, o *order, temporary string, see func(Event)
 	if isRoot && errors.Is(err, syscall.EPERM) {
 		s, err = startSandbox(ctx, temporary, true) // root of a container may lack the capability
 	}
-	if refused := syscall.Errno(0); errors.As(err, &refused) {
+	switch refused := syscall.Errno(0); {
+	case errors.Is(err, syscall.ENOSPC):
+		return nil, fmt.Errorf("%w: the kernel allows this user no more namespaces.\n%s", ErrUnable, needsNamespaces)
+	case errors.As(err, &refused):
 		return nil, fmt.Errorf("%w: the kernel refuses new namespaces: %w.\n%s", ErrUnable, refused, needsNamespaces)
-	}
-	if err != nil {
+	case err != nil:
 		return nil, err
 	}
 	_ = gob.NewEncoder(s.orders).Encode(o) // a sandbox that has ended says why below

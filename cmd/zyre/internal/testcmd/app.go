@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"strings"
 	"time"
 
@@ -90,18 +91,37 @@ func (o *appOptions) complete() (err error) {
 	if o.Kinds, err = apptest.ParseKinds(o.faults, o.Hosts); err != nil {
 		return cli.Usagef("--faults: %w", err)
 	}
-	if err := execute.Check(o.Command); err != nil {
-		return err
+	err = execute.Check(o.Command)
+	if err != nil && len(o.Command) > 0 && !strings.Contains(o.Command[0], "/") {
+		if local := "./" + o.Command[0]; execute.Check([]string{local}) == nil {
+			return fmt.Errorf("%w; did you mean %s?", err, local)
+		}
+	}
+	return err
+}
+
+// prepareFiles makes sure that the test can write its files. The page may be in the folder.
+func (o *appOptions) prepareFiles() error {
+	if o.Dir != "" {
+		if err := os.MkdirAll(o.Dir, 0o777); err != nil {
+			return fmt.Errorf("--dir: %w", err)
+		}
 	}
 	if o.html != "" {
 		if err := savefile.Check(o.html); err != nil {
 			return fmt.Errorf("--html: %w", err)
 		}
 	}
-	return apptest.Able()
+	return nil
 }
 
 func (o *appOptions) run(cmd *cobra.Command) error {
+	if err := apptest.Able(); err != nil {
+		return err
+	}
+	if err := o.prepareFiles(); err != nil {
+		return err
+	}
 	out := appPrinter{cli.NewPrinter(cmd.OutOrStdout(), o.json), cli.PaletteOf(cmd.OutOrStdout())}
 	r, err := apptest.Run(cmd.Context(), o.Config, out.event)
 	if r == nil {

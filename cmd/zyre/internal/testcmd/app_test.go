@@ -47,8 +47,9 @@ func TestTesterAppRefusesBeforeItMakesAnything(t *testing.T) {
 }
 
 func TestTesterAppReportsAFailure(t *testing.T) {
-	page := filepath.Join(t.TempDir(), "run.html")
-	code, stdout, stderr := testerApp(t, "--hosts", "1", "--faults", "none", "--duration", "1m", "--seed", "7", "--html", page,
+	dir := filepath.Join(t.TempDir(), "new")
+	page := filepath.Join(dir, "run.html")
+	code, stdout, stderr := testerApp(t, "--hosts", "1", "--faults", "none", "--duration", "1m", "--seed", "7", "--dir", dir, "--html", page,
 		"--", "sh", "-c", `printf '\033[2Jbye'; exit 3`)
 	if code != cli.ExitFailure || stderr != "zyre: the test has failed\n" {
 		t.Errorf("exit code %d, stderr %s", code, stderr)
@@ -56,7 +57,7 @@ func TestTesterAppReportsAFailure(t *testing.T) {
 	for _, want := range []string{
 		`s host-1  | \x1b[2Jbye` + "\n",
 		"\nFAILED programs  host-1 ended with exit code 3 after ",
-		`zyre tester app --seed 7 --hosts 1 --duration 1m --faults none -- sh -c 'printf '\''\033[2Jbye'\''; exit 3'`,
+		`zyre tester app --seed 7 --hosts 1 --duration 1m --faults none --dir ` + apptest.Quote(dir) + ` -- sh -c 'printf '\''\033[2Jbye'\''; exit 3'`,
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("stdout lacks %q:\n%s", want, stdout)

@@ -46,9 +46,12 @@ func (x *execution) run() ([]byte, *Failure) {
 	began := time.Now()
 	x.request = Request{Name: r.Name, Key: r.Key, Caller: r.Caller, CallerKey: r.CallerKey, Body: r.Body, exec: x}
 	body, err := x.call(&x.request)
-	x.service.figures.add(time.Since(began), err)
+	failure := failureOf(err)
+	if failure != engine.Busy {
+		x.service.figures.add(time.Since(began), err)
+	}
 	x.cancel()
-	return body, failureOf(err)
+	return body, failure
 }
 
 // failureOf returns what the caller is told about the error of a handler.

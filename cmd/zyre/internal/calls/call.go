@@ -20,6 +20,7 @@ type callFlags struct {
 	all, idempotent, raw bool
 	to                   string
 	wait, timeout        time.Duration
+	each                 eachFlags
 }
 
 // NewCall returns the command "call".
@@ -39,14 +40,27 @@ terminal gets control characters as escapes. --raw does neither.
 If all nodes are busy, the call waits for one. Once a node has begun, the call
 is not sent to another, unless --idempotent says that it may run twice. Output
 that was printed already is not printed again; if the second node's output
-differs from it, the call fails.`,
+differs from it, the call fails.
+
+--each makes one call, a job, for each line of standard input, and keeps all
+nodes busy. It prints each job when it has ended, and at the end what failed.
+--with sends a folder to nodes that have a --workspace, without .git and what
+git ignores. --timeout then bounds each job. --resume skips the jobs that have
+ended; with --idempotent, it repeats those that were not ok.`,
 		Example: `  zyre call upper hello
   zyre call test --timeout 10m - < suite.txt
-  zyre call status --all --json`,
+  zyre call status --all --json
+  go list ./... | zyre call test --each --with . --idempotent`,
 		Args: cli.Wants(1, -1, "NAME [TEXT...|-]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(args[0], flags.JSON); err != nil {
 				return err
+			}
+			if err := f.checkEach(cmd.Flags(), args); err != nil {
+				return err
+			}
+			if f.each.on {
+				return f.callEach(cmd, &flags, args[0])
 			}
 			body, err := cli.Content(cmd, args[1:])
 			if err != nil {
@@ -64,6 +78,7 @@ differs from it, the call fails.`,
 	fs.BoolVar(&f.raw, "raw", false, "print the bytes of the answer, and nothing else")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a node that offers the service")
 	cli.DurationVar(fs, &f.timeout, "timeout", 0, "give up after this `time` (default: never)")
+	f.each.add(fs)
 	flags.Add(cmd)
 	flags.CompleteFirst(cmd, cli.ServiceNames)
 	return cmd

@@ -4,17 +4,20 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
-	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // handler runs a command for each call, and prints a line when it has ended.
 type handler struct {
+	service  string
 	commands *execute.Supervisor
 	args     []string
 	node     *zyre.Node
@@ -22,33 +25,44 @@ type handler struct {
 	stderr   io.Writer
 }
 
-func (h *handler) answer(ctx context.Context, r *service.Request) ([]byte, error) {
-	caller := cli.CallerName(h.node, r.Caller, r.CallerKey)
+func (h *handler) answer(ctx context.Context, t *farm.Task) error {
+	caller := cli.CallerName(h.node, t.Caller, t.CallerKey)
 	began := time.Now()
-	err := h.run(ctx, r, caller)
+	err := h.run(ctx, t, caller)
 	took := time.Since(began)
+	what := h.service
+	if t.Job != 0 {
+		what = fmt.Sprintf("%s, job %d", h.service, t.Job)
+	}
 	result := "done"
 	if err != nil {
 		result = "failed: " + cli.Escape(err.Error())
 	}
-	h.out.Linef("%s %s from %s: %s, %s", h.out.Clock(), r.Name, cli.NameWithID(caller, r.Caller), result, cli.FormatDuration(took))
-	h.out.Object(served{"CALL", r.Name, r.Caller.String(), caller, err == nil, took.Milliseconds()})
+	h.out.Linef("%s %s from %s: %s, %s", h.out.Clock(), what, cli.NameWithID(caller, t.Caller), result, cli.FormatDuration(took))
+	h.out.Object(served{"CALL", h.service, t.Caller.String(), caller, err == nil, took.Milliseconds(), t.Job})
 	_ = h.out.Flush() // The error is reported when zyre ends. It is no failure of this call.
-	return nil, err
+	return err
 }
 
 // run sends the command's output to the caller as it is written.
-func (h *handler) run(ctx context.Context, r *service.Request, caller string) error {
+func (h *handler) run(ctx context.Context, t *farm.Task, caller string) error {
 	stderr := &execute.LastLine{W: h.stderr}
-	env := []string{"ZYRE_SERVICE=" + r.Name, "ZYRE_CALLER=" + r.Caller.String(), "ZYRE_CALLER_NAME=" + cli.Escape(caller)}
+	if t.Stderr != nil {
+		stderr.W = t.Stderr
+	}
+	env := []string{"ZYRE_SERVICE=" + h.service, "ZYRE_CALLER=" + t.Caller.String(), "ZYRE_CALLER_NAME=" + cli.Escape(caller)}
 	err := h.commands.Run(ctx, &execute.Command{
 		Args:   h.args,
-		Env:    append(env, cli.PeerVariables(h.node, r.CallerKey)...),
-		Stdin:  bytes.NewReader(r.Body),
-		Stdout: execute.WriterFunc(func(piece []byte) error { return r.Send(ctx, piece) }),
+		Dir:    t.Dir,
+		Env:    slices.Concat(env, cli.PeerVariables(h.node, t.CallerKey), t.Env),
+		Stdin:  bytes.NewReader(t.Body),
+		Stdout: t.Stdout,
 		Stderr: stderr,
 	})
 	if failed, ok := errors.AsType[*execute.FailedError](err); ok && failed.Signal == "" && stderr.String() != "" {
+		if t.Job != 0 {
+			return fmt.Errorf("%w: %s", err, stderr)
+		}
 		return errors.New(stderr.String())
 	}
 	if errors.Is(err, context.Canceled) {
@@ -67,4 +81,5 @@ type served struct {
 	Name    string `json:"name"`
 	OK      bool   `json:"ok"`
 	Millis  int64  `json:"ms"`
+	Job     int    `json:"job,omitempty"`
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
 	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -68,6 +69,7 @@ type stats struct {
 	Version   string            `json:"version"`
 	Metadata  map[string]string `json:"metadata"`
 	Endpoints []struct {
+		Subject    string        `json:"subject"`
 		Requests   int           `json:"num_requests"`
 		Errors     int           `json:"num_errors"`
 		Processing time.Duration `json:"processing_time"`
@@ -122,6 +124,9 @@ func Collect(ctx context.Context, m *service.Mesh) []Offered {
 func (o *Offered) add(s stats) {
 	calls, busy := 0, time.Duration(0)
 	for _, e := range s.Endpoints {
+		if farm.IsForTrees(e.Subject) {
+			continue
+		}
 		calls += e.Requests
 		o.Errors += e.Errors
 		busy += e.Processing

@@ -57,6 +57,10 @@ func (e *FailedError) Error() string {
 	return fmt.Sprintf("the command ended with exit code %d", e.Code)
 }
 
+// IsFromOutside reports whether the command ended by a signal with which people and service
+// managers stop programs.
+func (e *FailedError) IsFromOutside() bool { return e.Signal == "SIGTERM" || e.Signal == "SIGKILL" }
+
 var (
 	// ErrStopped means that a command was stopped because zyre ends.
 	ErrStopped = errors.New("the command was stopped, because zyre was told to end")

@@ -6,10 +6,12 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/sha256"
+	"crypto/sha3"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -138,7 +140,10 @@ func (c *Chat) applyIdentity(secret []byte, cfg *zyre.Config) error {
 	security := *cfg.Security
 	cfg.Security = &security
 	var err error
-	security.Cert, err = curve.New(bytes.NewReader(derive("curve")))
+	// curve.New rejects a few keys, and then reads on.
+	further := sha3.NewSHAKE256()
+	_, _ = further.Write(derive("further curves")) // never fails
+	security.Cert, err = curve.New(io.MultiReader(bytes.NewReader(derive("curve")), further))
 	return err
 }
 

@@ -8,8 +8,26 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
+
+// About one secret in 85 gives a first key that package curve rejects.
+func TestEverySecretGivesALastingKey(t *testing.T) {
+	for i := range 256 {
+		var keys [2]string
+		for run := range keys {
+			cfg := zyre.Config{Security: &zyre.Security{}}
+			if err := new(Chat).applyIdentity([]byte{byte(i)}, &cfg); err != nil {
+				t.Fatalf("secret %d: %v", i, err)
+			}
+			keys[run] = cfg.Security.Cert.PublicKey().String()
+		}
+		if keys[0] != keys[1] {
+			t.Fatalf("secret %d gives the keys %q", i, keys)
+		}
+	}
+}
 
 func (d *desk) path(name string) string { return filepath.Join(d.current().Dir(), name) }
 

@@ -18,6 +18,7 @@ const SignalGap = 200 * time.Millisecond
 type signals struct {
 	incoming     chan os.Signal
 	first        os.Signal       // set before that context ends
+	echoesOver   chan struct{}   // closed when the next signal counts as the second
 	second       context.Context // ends with the second signal, if that is wanted
 	secondWanted atomic.Bool
 }
@@ -29,7 +30,7 @@ func untilSignal() context.Context {
 	incoming := make(chan os.Signal, 1)
 	signal.Notify(incoming, os.Interrupt, syscall.SIGTERM)
 	second, endSecond := context.WithCancel(context.Background())
-	s := &signals{incoming: incoming, second: second}
+	s := &signals{incoming: incoming, echoesOver: make(chan struct{}), second: second}
 	first, endFirst := context.WithCancel(context.WithValue(context.Background(), signalsKey{}, s))
 	go func() {
 		defer signal.Stop(incoming)
@@ -38,6 +39,7 @@ func untilSignal() context.Context {
 			endSecond()
 		}
 		skipEchoes(incoming, endFirst)
+		close(s.echoesOver)
 		if s.secondWanted.Load() {
 			<-incoming
 			skipEchoes(incoming, endSecond)
@@ -76,6 +78,18 @@ func SecondSignal(ctx context.Context) context.Context {
 	}
 	s.secondWanted.Store(true)
 	return s.second
+}
+
+// EchoesOver returns a channel that is closed SignalGap after the first signal. Only then may a
+// command ask for a second one, which would otherwise be dropped. ctx is that of the command, and
+// has ended.
+func EchoesOver(ctx context.Context) <-chan struct{} {
+	if s, ok := ctx.Value(signalsKey{}).(*signals); ok {
+		return s.echoesOver
+	}
+	over := make(chan struct{})
+	time.AfterFunc(SignalGap, func() { close(over) })
+	return over
 }
 
 // urgentSignals end a process at once, unless its command has called CatchUrgentSignals.

@@ -46,8 +46,13 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 	}()
 	patience, cancel := cli.ForAtMost(d.again, d.limit)
 	defer cancel()
-	if !closedWithin(patience, closed, cli.SignalGap) && patience.Err() == nil {
-		d.sayWaiting(s.Running())
+	select {
+	case <-cli.EchoesOver(d.cmd.Context()):
+		if !isClosed(closed) && patience.Err() == nil {
+			d.sayWaiting(s.Running())
+		}
+	case <-closed:
+	case <-patience.Done():
 	}
 	select {
 	case <-closed:

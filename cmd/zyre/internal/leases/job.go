@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"sync"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
@@ -53,9 +52,10 @@ func (h *holder) passSignals(ctx, running context.Context, signals chan<- os.Sig
 		return
 	}
 	signals <- first
-	for slow := time.After(cli.SignalGap); ; {
+	for slow := cli.EchoesOver(ctx); ; {
 		select {
 		case <-slow:
+			slow = nil
 			h.cmd.PrintErrln("zyre: waiting for the command to end; another Ctrl-C or SIGTERM kills it")
 		case <-h.again.Done():
 			signals <- os.Kill

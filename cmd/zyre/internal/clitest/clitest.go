@@ -84,7 +84,7 @@ func Context(t *testing.T) context.Context {
 }
 
 // Port returns a value for --port that nobody else uses.
-func Port(t *testing.T) string {
+func Port(t testing.TB) string {
 	t.Helper()
 	return strconv.Itoa(testport.Free(t))
 }

@@ -136,7 +136,7 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 	if err != nil || number < 1 {
 		return nil, service.Fail(400, "this endpoint takes the jobs of zyre call --each")
 	}
-	t := &Task{Request: r, Job: number, Env: []string{"ZYRE_JOB=" + strconv.Itoa(number)}}
+	t := &Task{Request: r, Job: number, Env: []string{"ZYRE_JOB_NUMBER=" + strconv.Itoa(number)}}
 	t.Stdout = markedWriter(ctx, r, stdoutMark)
 	t.Stderr = markedWriter(ctx, r, stderrMark)
 	running, stop := context.WithCancelCause(ctx)

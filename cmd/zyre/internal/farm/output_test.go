@@ -1,0 +1,42 @@
+package farm
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestLongOutputLeavesMemory(t *testing.T) {
+	var o Output
+	defer o.Close()
+	var want bytes.Buffer
+	for i := range 50_000 {
+		s := []Stream{Stdout, Stdout, Stderr}[i%3]
+		fmt.Fprintf(&want, "%c%d\n", s, i)
+		if err := o.Add(s, fmt.Appendln(nil, i)); err != nil || len(o.recent) > inMemory {
+			t.Fatalf("%d bytes in memory, %v", len(o.recent), err)
+		}
+	}
+	var got bytes.Buffer
+	err := o.Each(func(s Stream, text []byte) error {
+		_, err := fmt.Fprintf(&got, "%c%s", s, text)
+		return err
+	})
+	if err != nil || !bytes.Equal(got.Bytes(), want.Bytes()) {
+		t.Errorf("%d bytes, want %d; %v", got.Len(), want.Len(), err)
+	}
+	excerpt, err := o.Excerpt(Stderr, 12)
+	if text := string(excerpt); err != nil || !strings.HasPrefix(text, "2\n5\n8\n\n[") || !strings.HasSuffix(text, "left out]\n49997\n") {
+		t.Errorf("%q, %v", excerpt, err)
+	}
+}
+
+func TestShortOutputIsItsOwnExcerpt(t *testing.T) {
+	var o Output
+	o.Add(Stdout, []byte("12345"))
+	o.Add(Stdout, []byte("67890"))
+	if got, err := o.Excerpt(Stdout, 10); string(got) != "1234567890" || err != nil {
+		t.Errorf("%q, %v", got, err)
+	}
+}

@@ -1,0 +1,101 @@
+package workspace
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"go.uber.org/goleak"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+const kib = 1 << 10
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func open(t *testing.T, dir string, limit int64) *Workspace {
+	w, err := Open(t.Context(), dir, limit)
+	must(t, err)
+	return w
+}
+
+// use acquires a checkout, and writes a file of that size into its tree.
+func use(t *testing.T, w *Workspace, origin string, size int64) *Checkout {
+	t.Helper()
+	c, err := w.Acquire(t.Context(), origin, size)
+	must(t, err)
+	t.Cleanup(func() { c.lock.Close() })
+	must(t, os.WriteFile(filepath.Join(c.Tree, "f"), make([]byte, size), 0o644))
+	return c
+}
+
+func exists(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil
+}
+
+func TestAnOriginKeepsItsFolderUnlessRunsOverlap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		first := use(t, open(t, dir, 100*kib), "host:/src/my-app", 4*kib)
+		other := open(t, dir, 100*kib) // another worker
+		second := use(t, other, "host:/src/my-app", 4*kib)
+		if first.Tree == second.Tree || !strings.Contains(first.Tree, "zyre-my-app-") {
+			t.Errorf("%s and %s", first.Tree, second.Tree)
+		}
+		time.AfterFunc(handoverTime/2, func() { first.Release() })
+		if third := use(t, other, "host:/src/my-app", 4*kib); third.Tree != first.Tree {
+			t.Errorf("the next run has %s", third.Tree)
+		}
+		if odd := use(t, other, "../../..", 4*kib); filepath.Dir(filepath.Dir(odd.Tree)) != dir {
+			t.Errorf("%s leads out", odd.Tree)
+		}
+	})
+}
+
+func TestIdleCheckoutsMakeRoom(t *testing.T) {
+	dir := t.TempDir()
+	foreign := filepath.Join(dir, "zyre-notes", sizeFile)
+	must(t, os.Mkdir(filepath.Dir(foreign), 0o755))
+	must(t, os.WriteFile(foreign, []byte("999999999"), 0o644))
+	w := open(t, dir, 100*kib)
+	old, recent, busy := use(t, w, "old", 32*kib), use(t, w, "recent", 32*kib), use(t, w, "busy", 32*kib)
+	must(t, errors.Join(old.Release(), recent.Release()))
+	must(t, os.Chtimes(filepath.Join(dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
+	use(t, w, "new", 32*kib)
+	if exists(old.Tree) || !exists(recent.Tree) || !exists(busy.Tree) {
+		t.Errorf("old %v, recent %v, busy %v", exists(old.Tree), exists(recent.Tree), exists(busy.Tree))
+	}
+	if _, err := w.Acquire(t.Context(), "crowded", 40*kib); !errors.Is(err, ErrCrowded) {
+		t.Errorf("beside two runs: %v", err)
+	}
+	if _, err := w.Acquire(t.Context(), "large", 101*kib); err == nil || !strings.Contains(err.Error(), "--workspace-size") {
+		t.Errorf("a tree beyond the limit: %v", err)
+	}
+	if !exists(foreign) || !exists(busy.Tree) {
+		t.Error("a user's folder or a busy checkout was removed")
+	}
+}
+
+func TestOnlyTheRunThatGrowsIsStopped(t *testing.T) {
+	w := open(t, t.TempDir(), 100*kib)
+	modest, greedy := use(t, w, "modest", 32*kib), use(t, w, "greedy", 4*kib)
+	must(t, os.WriteFile(filepath.Join(greedy.Cache, "c"), make([]byte, 80*kib), 0o644))
+	if err := greedy.Check(t.Context()); err == nil {
+		t.Error("the greedy run continues")
+	}
+	must(t, errors.Join(modest.Check(t.Context()), greedy.Release(), modest.Release()))
+	if exists(greedy.Cache) || !exists(modest.Tree) {
+		t.Errorf("greedy %v, modest %v", exists(greedy.Cache), exists(modest.Tree))
+	}
+}

@@ -18,7 +18,7 @@ import (
 // of language shell, need root, other machines or minutes, so the tests check only their flags.
 var userPages = []string{
 	"README.md", "docs/getting-started.md", "docs/discovery.md", "docs/security.md", "docs/files.md", "docs/logging.md", "docs/cli.md",
-	"docs/services.md", "docs/shared.md", "docs/letters.md", "docs/roster.md",
+	"docs/services.md", "docs/shared.md", "docs/letters.md", "docs/roster.md", "docs/farm.md",
 }
 
 var (

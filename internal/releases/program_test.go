@@ -105,7 +105,7 @@ type process struct {
 	cmd   *exec.Cmd
 	lines *bufio.Scanner
 	wait  func() error
-	keys  io.Writer // standard input of a chat
+	keys  io.Writer // standard input of a chat, or of call --each
 	id    string    // of its node; set by join
 }
 
@@ -130,7 +130,7 @@ func (m *mesh) start(program string, args ...string) *process {
 		m.Fatal(err)
 	}
 	var keys io.Writer
-	if args[0] == "chat" {
+	if args[0] == "chat" || slices.Contains(args, "--each") {
 		if keys, err = cmd.StdinPipe(); err != nil {
 			m.Fatal(err)
 		}

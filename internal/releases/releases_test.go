@@ -62,6 +62,11 @@ func TestCallsBetweenReleases(t *testing.T) {
 		m.start(b, "call", "upper", "hello", wait).finish(fields{"type": "ANSWER", "text": "HELLO", "peer": upper.id})
 		m.join(a, "serve", "broken", "--", "false")
 		m.start(b, "call", "broken", wait).expect(fields{"type": "FAILED", "code": 500})
+		if b == current {
+			each := m.start(b, "call", "upper", "--each", wait)
+			fmt.Fprintln(each.keys, "job")
+			each.expect(fields{"type": "ANSWER", "input": "job", "text": "JOB", "peer": upper.id})
+		}
 	})
 }
 

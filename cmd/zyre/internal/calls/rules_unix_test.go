@@ -4,6 +4,7 @@ package calls
 
 import (
 	"context"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -41,6 +42,24 @@ func TestCommandsObeyTheRules(t *testing.T) {
 		if got := tc.c.Stdout.String() + tc.c.Stderr.String(); code != tc.code || !strings.Contains(got, tc.text) {
 			t.Errorf("exit code %d and %q, want %d and %q", code, got, tc.code, tc.text)
 		}
+	}
+}
+
+func TestAFarmNeedsOnlyTheRulesOfItsService(t *testing.T) {
+	t.Parallel()
+	r := rostertest.New(t, "gw serve test\ns1 call test", "gw", "s1")
+	port := clitest.Port(t)
+	as := func(member string, args ...string) []string {
+		return clitest.OnLoopback(port, append(args, "--roster", r.Dir(member))...)
+	}
+	clitest.Start(t, nil, append(as("gw", "serve", "test", "--workspace", t.TempDir()), "--", "xargs", "cat")...).Want("offers test")
+	file := clitest.WriteFile(t, "f", "from the tree")
+	call := []string{"call", "test", "--each", "--with", filepath.Dir(file), "--wait", "1m"}
+	if code, out, errs := clitest.Execute(t, "f", as("s1", call...)...); code != cli.ExitOK || !strings.Contains(out, "from the tree") {
+		t.Errorf("with a rule: %d, %s, %s", code, out, errs)
+	}
+	if code, _, errs := clitest.Execute(t, "f", as("owner", call...)...); code != cli.ExitFailure || !strings.Contains(errs, `may not call "test"`) {
+		t.Errorf("without one: %d, %s", code, errs)
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 const (
 	// checkPause is the shortest time between two measurements of a checkout.
 	checkPause = time.Second
-	// checkShare bounds the time of these measurements to one part in so many.
+	// checkShare is how many times longer a pause is at least than the measurement before it.
 	checkShare = 50
 )
 

@@ -90,7 +90,8 @@ func (e *Engine) tickStopping(now mono.Time, fx *Effects) {
 // none, as it fails on messages that it does not know. Peers of this library first learn what
 // this node has read, so that their EXIT counts only the other messages as lost.
 func (e *Engine) sayGoodbye(p *peer, fx *Effects) {
-	if p.canSend() && e.outs[p.box.link] != nil && !isSwappedUUID(p.id) {
+	mayBeNetMQ := !p.profile.sameLib && isSwappedUUID(p.id)
+	if p.canSend() && e.outs[p.box.link] != nil && !mayBeNetMQ {
 		if p.recv.box != 0 && p.recv.count > 0 {
 			fx.Sends = append(fx.Sends, Send{Link: p.box.link, Seq: p.nextSeq(p.box), Msg: p.ackMsg()})
 		}

@@ -59,6 +59,20 @@ func TestWhatWasReadBeforeCloseIsNotLost(t *testing.T) {
 	})
 }
 
+// One arbitrary ID in 68 has the form by which a node knows NetMQ, which gets no GOODBYE.
+func TestGoodbyeReachesAnyIDOfThisLibrary(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLAN()
+		alice := l.start(t, Config{Name: "alice", ID: ID{7: 0x40, 8: 0x80}, BeaconPort: -1})
+		bob := l.start(t, Config{Name: "bob", Peers: alice.Endpoints(), BeaconPort: -1})
+		meet(t, alice, bob)
+		send(t, bob.Close(t.Context()))
+		if exit := awaitEvent(t, alice, Exit, bob); exit.Reason != ReasonGoodbye {
+			t.Errorf("EXIT is %s", &exit)
+		}
+	})
+}
+
 // A peer that accepts no data cannot delay Close for long.
 func TestCloseIsBounded(t *testing.T) {
 	for _, c := range []struct {

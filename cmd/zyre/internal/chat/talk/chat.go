@@ -154,6 +154,9 @@ func (c *Chat) headers(own map[string]string) map[string]string {
 	return all
 }
 
+// maxServed bounds the calls of peers that a chat handles at once.
+const maxServed = 256
+
 // begin offers the services of the chat, and starts its goroutines.
 func (c *Chat) begin() (err error) {
 	if c.mesh, err = service.Attach(c.node, service.Options{}); err != nil {
@@ -169,12 +172,15 @@ func (c *Chat) begin() (err error) {
 	c.resumeWhispers()
 	c.profileChanged()
 	c.mu.Unlock()
-	for endpoint, handler := range map[string]service.Handler{
+	handlers := map[string]service.Handler{
 		"": c.serveWhisper, ".days": service.Func(c.serveDays), ".fetch": c.serveFetch, ".file": c.serveFile,
-	} {
-		if _, err := c.mesh.Serve(c.service+endpoint, handler); err != nil {
-			return err
-		}
+	}
+	serve := func(ctx context.Context, r *service.Request) ([]byte, error) {
+		return handlers[strings.TrimPrefix(r.Name, c.service)](ctx, r)
+	}
+	// Peers call as soon as they see the service, so all its endpoints must appear together.
+	if _, err := c.mesh.Serve(c.service, serve, service.Also("days", "fetch", "file"), service.Parallel(maxServed)); err != nil {
+		return err
 	}
 	for _, run := range []func(){c.readEvents, c.tellPresence, c.fetchHistory, c.writeDownDrafts, c.keepState} {
 		c.running.Go(run)

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -48,6 +49,8 @@ const (
 	stopTimeout     = 100 * time.Millisecond // until all know of a polite stop
 	crashTimeout    = time.Second            // until all know of a dead process
 )
+
+var errLateExit = errors.New("the last EXIT came late")
 
 // endFunc ends a node.
 type endFunc func(context.Context, *testbed, *host) error
@@ -154,7 +157,7 @@ func (s *testbed) gone(ctx context.Context, h *host, others []*host, from time.D
 	}
 	s.took("all had reported EXIT after", longest)
 	if longest > within {
-		return fmt.Errorf("the last EXIT came after %v: want at most %v", longest, within)
+		return fmt.Errorf("%w: after %v, want at most %v", errLateExit, longest, within)
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/diskfree"
 )
 
 // Room limits what others can deliver to a folder, in bytes. A zero field sets no limit.
@@ -39,7 +40,7 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 	if size <= minSpaceCheck && room.Reserve == 0 {
 		return nil
 	}
-	free, ok := freeBytes(s.files)
+	free, ok := diskfree.Bytes(s.files.root)
 	if !ok {
 		return nil
 	}

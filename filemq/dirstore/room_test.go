@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/diskfree"
 )
 
 func TestRoomBoundsDeliveries(t *testing.T) {
@@ -44,7 +45,7 @@ func TestRoomKeepsAReserve(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if _, ok := freeBytes(s.files); !ok {
+	if _, ok := diskfree.Bytes(s.files.root); !ok {
 		t.Skip("the system does not say how much is free")
 	}
 	if _, err := s.Create(t.Context(), filemq.Entry{Path: "small", Size: 1}); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "stay free") {

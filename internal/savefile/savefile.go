@@ -156,6 +156,13 @@ func follow(path string) (string, error) {
 	return "", &fs.PathError{Op: "write", Path: path, Err: errors.New("too many symbolic links")}
 }
 
+// Replaces reports whether a second Write to path replaces the first. A device, a named pipe or a
+// descriptor would get both.
+func Replaces(path string) bool {
+	target, err := Store(path)
+	return err == nil && !isDescriptor(target)
+}
+
 // isDescriptor reports whether path stands for an open file of a process.
 func isDescriptor(path string) bool {
 	return strings.HasPrefix(path, "/proc/") || strings.HasPrefix(path, "/dev/fd/")

@@ -21,7 +21,7 @@ const (
 	OK      Verdict = "ok"
 	Failed  Verdict = "failed"
 	InDoubt Verdict = "in doubt" // its worker was lost, and it may have run
-	Stopped Verdict = "stopped"  // the run has ended before it
+	Stopped Verdict = "stopped"  // it was under way when the run ended
 )
 
 // A Result is the end of a job.
@@ -143,7 +143,7 @@ func (a *attempt) judge(ctx context.Context) {
 		a.Verdict = OK
 	case ctx.Err() != nil && !isFailure:
 		a.Verdict = Stopped
-		a.Why = "the run has ended before it"
+		a.Why = "it was under way when the run ended"
 	case errors.Is(a.err, service.ErrInDoubt):
 		a.Verdict = InDoubt
 		a.Why = "its worker was lost"

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
@@ -34,12 +35,14 @@ const (
 )
 
 // A worker is a node that offers the service, as the dispatcher sees it. Other goroutines use
-// only peer and toKey.
+// only the first group of fields.
 type worker struct {
-	peer  zyre.Peer // as it was found
-	toKey service.CallOption
-	leave context.CancelFunc // ends its joiner
+	peer      zyre.Peer // as it was found
+	toKey     service.CallOption
+	isSending atomic.Bool
+	sent      atomic.Int64 // bytes of files
 
+	leave   context.CancelFunc // ends its joiner
 	phase   phase
 	terms   terms
 	why     error     // it is unfit, or was before it joined again

@@ -57,7 +57,9 @@ type Status struct {
 	Read    int  // jobs that the input has had so far
 	HasAll  bool // the input has ended
 	Running int
-	Workers int // that take jobs
+	Workers int   // that take jobs
+	Sending int   // nodes that are getting files
+	Sent    int64 // bytes that have reached these
 }
 
 // A dispatcher gives jobs to workers. One goroutine owns it.
@@ -155,7 +157,14 @@ func (d *dispatcher) run(ctx context.Context) (err error) {
 
 func (d *dispatcher) status() Status {
 	hasAll := d.input.ended.Load() // before the count, which is then final
-	return Status{Read: int(d.input.count.Load()), HasAll: hasAll, Running: d.running, Workers: d.count(ready)}
+	s := Status{Read: int(d.input.count.Load()), HasAll: hasAll, Running: d.running, Workers: d.count(ready)}
+	for _, w := range d.workers {
+		if w.isSending.Load() {
+			s.Sending++
+			s.Sent += w.sent.Load()
+		}
+	}
+	return s
 }
 
 // admit takes a job from the input, or nil at its end.

@@ -110,7 +110,7 @@ func TestAnInterruptStopsTheJobs(t *testing.T) {
 		addWorker(lan, "w", 2, false)
 		ctx, cancel := context.WithCancel(t.Context())
 		time.AfterFunc(5*time.Second, cancel)
-		start(ctx, caller, Config{}, 9, "sleep 1h").want(t, "interrupted", map[string]int{"stopped: begun the run has ended before it": 2})
+		start(ctx, caller, Config{}, 9, "sleep 1h").want(t, "interrupted", map[string]int{"stopped: begun it was under way when the run ended": 2})
 		r := start(t.Context(), caller, Config{}, 2, "sleep 1s")
 		r.want(t, "", map[string]int{slept: 2})
 		r.wantWithin(t, 2*time.Second)

@@ -23,7 +23,7 @@ const (
 	// pingPatience is how long nothing may move before a node counts as one without $ping.
 	pingPatience = 3 * time.Second
 	// partBytes is the size of one call with files.
-	partBytes = 1 << 20
+	partBytes = 512 << 10
 )
 
 var (
@@ -145,8 +145,12 @@ func explain(err error) error {
 func (j *joiner) send(ctx context.Context, wanted tree.Wanted, opts []service.CallOption) error {
 	files, bytes := j.cfg.Tree.Count(wanted)
 	j.tell(news{notice: fmt.Sprintf("sending %s (%s) to %s", Count(files, "file"), cli.SizeText(bytes), j.worker.label())})
+	j.worker.sent.Store(0)
+	j.worker.isSending.Store(true)
+	defer j.worker.isSending.Store(false)
 	parts := bufio.NewWriterSize(execute.WriterFunc(func(part []byte) error {
 		_, err := j.mesh.Call(ctx, j.cfg.Service+filesEndpoint, part, opts...)
+		j.worker.sent.Add(int64(len(part)))
 		return err
 	}), partBytes)
 	if err := j.cfg.Tree.Send(parts, wanted); err != nil {

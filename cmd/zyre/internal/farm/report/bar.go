@@ -52,8 +52,13 @@ func barText(s farm.Status, done, failed int, took time.Duration) string {
 	if failed > 0 {
 		text += fmt.Sprintf(", %d failed", failed)
 	}
-	if s.Workers == 0 && s.Running == 0 {
-		return fmt.Sprintf("%s, waiting for a worker, %v", text, took.Truncate(time.Second))
+	switch {
+	case s.Workers > 0 || s.Running > 0:
+		text += fmt.Sprintf(", %d running on %s", s.Running, farm.Count(s.Workers, "worker"))
+	case s.Sending > 0:
+		text += fmt.Sprintf(", sending files (%s so far)", cli.SizeText(s.Sent))
+	default:
+		text += ", waiting for a worker"
 	}
-	return fmt.Sprintf("%s, %d running on %s, %v", text, s.Running, farm.Count(s.Workers, "worker"), took.Truncate(time.Second))
+	return fmt.Sprintf("%s, %v", text, took.Truncate(time.Second))
 }

@@ -53,9 +53,25 @@ type text struct {
 	Text string `xml:",cdata"`
 }
 
+var errUnfinished = errors.New("the run has not ended, or was killed")
+
+// openJUnit replaces the results of an earlier run, which must not pass for those of this one.
 func openJUnit(path, service string) (*junit, error) {
+	if savefile.Replaces(path) {
+		j, err := newJUnit(path, service)
+		if err != nil {
+			return nil, err
+		}
+		if err := errors.Join(j.write(time.Now(), errUnfinished), j.cases.Close()); err != nil {
+			return nil, err
+		}
+	}
+	return newJUnit(path, service)
+}
+
+func newJUnit(path, service string) (*junit, error) {
 	if err := savefile.Check(path); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("--junit: %w", err)
 	}
 	cases, err := scratch.New()
 	if err != nil {

@@ -50,18 +50,18 @@ type Report struct {
 	listed   []string // a line for each job that was not ok
 }
 
-// Open checks the files of the report, and reads the log of the run to resume. It changes none of
-// them. The report must be closed.
+// Open checks the files of the report, and reads the log of the run to resume. The report must be
+// closed.
 func Open(cfg Config) (_ *Report, err error) {
 	r := &Report{cfg: cfg, verdicts: map[farm.Verdict]int{}, bar: newBar(cfg.Stderr)}
-	if cfg.JUnit != "" {
-		if r.junit, err = openJUnit(cfg.JUnit, cfg.Service); err != nil {
-			return nil, fmt.Errorf("--junit: %w", err)
-		}
-	}
 	if cfg.Log != "" {
 		if r.log, err = openLog(cfg.Log, cfg.Service, cfg.Resume); err != nil {
-			return nil, errors.Join(fmt.Errorf("--joblog: %w", err), r.Close())
+			return nil, fmt.Errorf("--joblog: %w", err)
+		}
+	}
+	if cfg.JUnit != "" {
+		if r.junit, err = openJUnit(cfg.JUnit, cfg.Service); err != nil {
+			return nil, errors.Join(err, r.Close())
 		}
 	}
 	return r, nil

@@ -108,6 +108,17 @@ func TestJUnitIsValidWhateverJobsPrint(t *testing.T) {
 	}
 }
 
+func TestAKilledRunLeavesNoPassedJUnit(t *testing.T) {
+	cfg := Config{JUnit: filepath.Join(t.TempDir(), "junit.xml")}
+	run(t, cfg, nil, "a")
+	r, err := Open(cfg)
+	must(t, err)
+	defer r.Close()
+	if text, _ := os.ReadFile(cfg.JUnit); !bytes.Contains(text, []byte(`errors="1"`)) {
+		t.Errorf("the file has:\n%s", text)
+	}
+}
+
 func TestResumeSkipsWhatHasEnded(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "log")
 	odd := []string{"=1+1", `"q"`, "t\tab", "twice"}
@@ -169,6 +180,7 @@ func TestTheBar(t *testing.T) {
 	for want, s := range map[string]farm.Status{
 		"[####............] 5 of 20, 1 failed, 3 running on 2 workers, 1m1s": {Read: 20, HasAll: true, Running: 3, Workers: 2},
 		"5 of at least 20, 1 failed, waiting for a worker, 1m1s":             {Read: 20},
+		"5 of at least 20, 1 failed, sending files (2.0 KiB so far), 1m1s":   {Read: 20, Sending: 1, Sent: 2048},
 	} {
 		if got := barText(s, 5, 1, 61500*time.Millisecond); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -14,6 +14,9 @@ import (
 // sendLess is the remedy for a tree that is too large.
 const sendLess = "choose a smaller folder, or list what the jobs don't need in .gitignore"
 
+// WorkspaceMark is a file that every workspace has. A tree with one in it would grow with each run.
+const WorkspaceMark = "zyre-workspace.lock"
+
 // A lister finds the entries of a tree. It reads no files.
 type lister struct {
 	top     string        // absolute
@@ -64,6 +67,9 @@ func (l *lister) add(ctx context.Context, name string, isRuled bool) error {
 	case len(l.entries) == MaxEntries:
 		return fmt.Errorf("it has more than %d files and folders: %s", MaxEntries, sendLess)
 	case slices.ContainsFunc(l.skip, func(s fs.FileInfo) bool { return os.SameFile(s, info) }):
+		return nil
+	case info.IsDir() && exists(filepath.Join(l.top, name, WorkspaceMark)):
+		l.remarks = append(l.remarks, name+" is left out: it is the workspace of a worker")
 		return nil
 	case info.IsDir():
 		l.entries = append(l.entries, entry{kind: folder, path: name})

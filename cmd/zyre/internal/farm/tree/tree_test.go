@@ -163,7 +163,7 @@ func TestSimilarTreesGiveTheirFiles(t *testing.T) {
 }
 
 func TestASnapshotOutlastsChanges(t *testing.T) {
-	from := write(t, t.TempDir(), files{"a": "old", "b": "old", "log": "left out"})
+	from := write(t, t.TempDir(), files{"a": "old", "b": "old", "log": "left out", "jobs/" + WorkspaceMark: ""})
 	s := take(t, from, filepath.Join(from, "log"), "")
 	write(t, from, files{"a": "newer", "b": "dir", "c": "new"})
 	to := t.TempDir()

@@ -24,6 +24,8 @@ const (
 	maxSimilar = 8
 	// maxLabel bounds the part of a checkout's name that people read.
 	maxLabel = 32
+	// spareBytes is the room on the disk that a run should find besides that of its tree.
+	spareBytes = 1 << 20
 )
 
 // A Checkout is the folder of one run.
@@ -71,6 +73,11 @@ func (w *Workspace) Acquire(ctx context.Context, origin string, room int64) (*Ch
 // take locks one checkout, and reserves its room. The caller must hold the lock of the workspace.
 func (w *Workspace) take(name string, room int64) (*Checkout, error) {
 	dir := filepath.Join(w.dir, name)
+	_ = os.Chmod(dir, 0o700) // A job may have changed it. What follows reports a lasting fault.
+	diskHasRoom, err := w.freeDisk(name, room-measure(filepath.Join(dir, treeFolder))+spareBytes)
+	if err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -79,7 +86,7 @@ func (w *Workspace) take(name string, room int64) (*Checkout, error) {
 		return nil, err
 	}
 	c := &Checkout{Tree: filepath.Join(dir, treeFolder), Cache: filepath.Join(dir, cacheFolder), space: w, name: name, lock: lock}
-	if err := c.reserve(room); err != nil {
+	if err := c.reserve(room, diskHasRoom); err != nil {
 		// The record makes the folder count, and lets a later run remove it.
 		_ = c.record(measure(c.Tree) + measure(c.Cache))
 		return nil, errors.Join(err, lock.Close())
@@ -87,9 +94,9 @@ func (w *Workspace) take(name string, room int64) (*Checkout, error) {
 	return c, nil
 }
 
-func (c *Checkout) reserve(room int64) error {
+func (c *Checkout) reserve(room int64, diskHasRoom bool) error {
 	c.reserved = room + measure(c.Cache)
-	if c.reserved > c.space.limit {
+	if c.reserved > c.space.limit || !diskHasRoom {
 		c.reserved = room
 		if err := c.removePart(cacheFolder); err != nil {
 			return err
@@ -166,6 +173,7 @@ func (c *Checkout) account(size int64) error {
 
 // Release ends the run. A checkout that has grown too large is removed.
 func (c *Checkout) Release() error {
+	_ = os.Chmod(filepath.Dir(c.Tree), 0o700) // as in take; otherwise, it would no longer count
 	size := measure(c.Tree) + measure(c.Cache)
 	defer c.lock.Close() // also if the workspace cannot be locked
 	return c.space.withLock(context.Background(), func() error {

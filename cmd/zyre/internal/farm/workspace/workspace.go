@@ -4,7 +4,7 @@
 // another one needs its room. Several workers may share a workspace, because all its state is in
 // files and their locks:
 //
-//	zyre.lock              held while checkouts are chosen, measured or removed
+//	zyre-workspace.lock    held while checkouts are chosen, measured or removed
 //	zyre-NAME/size         the bytes that the checkout takes; its time is that of the last use
 //	zyre-NAME/size.lock    held by the run
 //	zyre-NAME/tree/        the caller's files
@@ -24,6 +24,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/diskfree"
 	"github.com/zyremesh/go-zyre/internal/filelock"
 )
 
@@ -46,6 +47,8 @@ var ErrCrowded = errors.New("other runs fill the workspace")
 type Workspace struct {
 	dir   string // absolute
 	limit int64  // bytes of all checkouts
+
+	hasFree func(dir string, bytes int64) bool
 }
 
 // Open creates the folder if it is missing, and checks that it can be used.
@@ -54,7 +57,7 @@ func Open(ctx context.Context, dir string, limit int64) (*Workspace, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Workspace{dir: dir, limit: limit}
+	w := &Workspace{dir: dir, limit: limit, hasFree: diskHasFree}
 	return w, w.withLock(ctx, func() error {
 		_, _, err := w.makeRoom("", 0) // The limit may be lower than last time.
 		return err
@@ -67,7 +70,7 @@ func (w *Workspace) withLock(ctx context.Context, work func() error) error {
 		return err
 	}
 	for {
-		lock, err := filelock.Beside(filepath.Join(w.dir, "zyre"))
+		lock, err := filelock.Beside(filepath.Join(w.dir, strings.TrimSuffix(tree.WorkspaceMark, ".lock")))
 		if err == nil {
 			return errors.Join(work(), lock.Close())
 		}
@@ -130,20 +133,54 @@ func (w *Workspace) makeRoom(own string, size int64) (fits bool, others int, _ e
 		if size <= w.limit && others < maxCheckouts {
 			break
 		}
-		lock, err := filelock.Beside(filepath.Join(w.dir, c.name, sizeFile))
-		if errors.Is(err, filelock.ErrInUse) {
-			continue
-		}
-		if err == nil {
-			err = errors.Join(lock.Close(), w.remove(c.name))
-		}
+		removed, err := w.removeIfIdle(c.name)
 		if err != nil {
-			return false, 0, fmt.Errorf("making room in the workspace: %w", err)
+			return false, 0, err
 		}
-		size -= c.size
-		others--
+		if removed {
+			size -= c.size
+			others--
+		}
 	}
 	return size <= w.limit && others < maxCheckouts, others, nil
+}
+
+// freeDisk removes idle checkouts besides own, the oldest first, until the disk has some bytes
+// free. It reports whether it has. The caller must hold the lock.
+func (w *Workspace) freeDisk(own string, bytes int64) (bool, error) {
+	all, err := w.others(own)
+	for _, c := range slices.Backward(all) {
+		if err != nil || w.hasFree(w.dir, bytes) {
+			break
+		}
+		_, err = w.removeIfIdle(c.name)
+	}
+	return w.hasFree(w.dir, bytes), err
+}
+
+// diskHasFree reports whether the disk of dir has some bytes free, or does not tell.
+func diskHasFree(dir string, bytes int64) bool {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return true
+	}
+	defer root.Close()
+	free, isKnown := diskfree.Bytes(root)
+	return !isKnown || free >= bytes
+}
+
+func (w *Workspace) removeIfIdle(name string) (removed bool, _ error) {
+	lock, err := filelock.Beside(filepath.Join(w.dir, name, sizeFile))
+	if errors.Is(err, filelock.ErrInUse) {
+		return false, nil
+	}
+	if err == nil {
+		err = errors.Join(lock.Close(), w.remove(name))
+	}
+	if err != nil {
+		return false, fmt.Errorf("making room in the workspace: %w", err)
+	}
+	return true, nil
 }
 
 // remove removes a checkout. Its size file goes last, so that the rest counts after a crash.

@@ -87,6 +87,19 @@ func TestIdleCheckoutsMakeRoom(t *testing.T) {
 	}
 }
 
+func TestAFullDiskCostsIdleCheckouts(t *testing.T) {
+	w := open(t, t.TempDir(), 1<<30)
+	old, recent := use(t, w, "old", 4*kib), use(t, w, "recent", 4*kib)
+	must(t, os.Chmod(filepath.Dir(old.Tree), 0o500)) // as a job might
+	must(t, errors.Join(old.Release(), recent.Release()))
+	must(t, os.Chtimes(filepath.Join(w.dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
+	w.hasFree = func(string, int64) bool { return !exists(old.Tree) }
+	use(t, w, "new", 4*kib)
+	if exists(old.Tree) || !exists(recent.Tree) {
+		t.Errorf("old %v, recent %v", exists(old.Tree), exists(recent.Tree))
+	}
+}
+
 func TestOnlyTheRunThatGrowsIsStopped(t *testing.T) {
 	w := open(t, t.TempDir(), 100*kib)
 	modest, greedy := use(t, w, "modest", 32*kib), use(t, w, "greedy", 4*kib)

@@ -1,15 +1,17 @@
 //go:build linux || darwin || freebsd
 
-package dirstore
+package diskfree
 
 import (
+	"os"
+
 	"golang.org/x/sys/unix"
 )
 
-// freeBytes returns the free space of a folder's disk for this user. ok is false if it is
+// Bytes returns the free space of a folder's disk for this user. ok is false if it is
 // not known.
-func freeBytes(f folder) (free int64, ok bool) {
-	dir, err := f.root.Open(".")
+func Bytes(root *os.Root) (free int64, ok bool) {
+	dir, err := root.Open(".")
 	if err != nil {
 		return 0, false
 	}

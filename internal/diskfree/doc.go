@@ -1,0 +1,2 @@
+// Package diskfree tells how much room a disk has left.
+package diskfree

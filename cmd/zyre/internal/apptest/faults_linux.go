@@ -11,6 +11,7 @@ import (
 // causeFaults plays the schedule, and returns at the end of the duration with all faults healed.
 func (l *lab) causeFaults(ctx context.Context) error {
 	var delay time.Duration // on a busy computer, a late step moves the later ones, and shortens no fault
+	var lastStart time.Time // of a restarted program
 	for _, s := range steps(schedule(&l.Config)) {
 		if err := pause(ctx, time.Until(l.began.Add(s.at+delay))); err != nil {
 			return err
@@ -22,12 +23,23 @@ func (l *lab) causeFaults(ctx context.Context) error {
 		if time.Since(began) > usualStep {
 			delay += time.Since(began)
 		}
+		if time.Since(began) > lateStep {
+			l.emit(Event{Type: Note, Text: fmt.Sprintf("the faults are %.1f s late: the computer or the reader of this output is slow", delay.Seconds())})
+		}
+		if s.ends && s.fault.kind == Kill {
+			lastStart = time.Now()
+		}
 	}
-	return pause(ctx, time.Until(l.began.Add(l.Duration+delay)))
+	return pause(ctx, max(time.Until(l.began.Add(l.Duration+delay)), time.Until(lastStart.Add(lastLife))))
 }
 
-// usualStep is the time within which a step counts as punctual.
-const usualStep = 200 * time.Millisecond
+const (
+	// usualStep is the time within which a step counts as punctual. Beyond lateStep, the user is told.
+	usualStep = 200 * time.Millisecond
+	lateStep  = 2 * time.Second
+	// lastLife is how long a restarted program runs at least before the check, so that it can fail.
+	lastLife = 3 * time.Second
+)
 
 // take announces a step on the time line, and takes it.
 func (l *lab) take(ctx context.Context, s step) error {

@@ -15,7 +15,10 @@ var scriptEndings = []string{".py", ".js", ".mjs", ".cjs", ".ts", ".sh", ".bash"
 
 var (
 	plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
-	shellWord = regexp.MustCompile(`[^\s;&|()]+`)
+	// shellToken matches a word, or an operator that ends a command.
+	shellToken  = regexp.MustCompile(`[^\s;&|()]+|[;&|()\n]`)
+	shell       = regexp.MustCompile(`(^|/)(ba|da|k|z)?sh$`)
+	interpreter = regexp.MustCompile(shell.String() + `|^\.$|(^|/)(source|python|pypy|pytest|uv|node|nodejs|deno|bun|tsx|ts-node|ruby|perl|php|lua|luajit|java)[\d.]*$`)
 )
 
 // Quote returns words as a line for a POSIX shell.
@@ -30,15 +33,17 @@ func Quote(words ...string) string {
 	return strings.Join(quoted, " ")
 }
 
-// isProgram reports whether word is the relative path of a script, or of an executable file
-// with a slash. Other files don't count, because all hosts would write to the same one.
-func isProgram(word string) bool {
+// isProgram reports whether word is the relative path of an executable file with a slash, or of
+// a script after its interpreter. Other files don't count, because the test would change those of
+// the user. before has the earlier words of the same command.
+func isProgram(word string, before []string) bool {
 	info, err := os.Stat(word)
-	if err != nil || filepath.IsAbs(word) || !info.Mode().IsRegular() {
+	isRedirection := len(before) > 0 && strings.HasSuffix(before[len(before)-1], ">")
+	if err != nil || filepath.IsAbs(word) || !info.Mode().IsRegular() || isRedirection {
 		return false
 	}
 	isExecutable := info.Mode()&0o111 != 0 && strings.Contains(word, "/")
-	return isExecutable || slices.Contains(scriptEndings, filepath.Ext(word))
+	return isExecutable || slices.Contains(scriptEndings, filepath.Ext(word)) && slices.ContainsFunc(before, interpreter.MatchString)
 }
 
 // locateCommand returns a command that finds the programs of the folder here from any other
@@ -52,11 +57,14 @@ func locateCommand(command []string, here string) (located, advice []string, err
 		program = filepath.Join(here, program)
 	}
 	located = []string{program}
-	for _, arg := range command[1:] {
+	for i, arg := range command[1:] {
+		before := command[:i+1]
 		_, missing := os.Stat(arg)
 		looksRelative := !filepath.IsAbs(arg) && strings.ContainsAny(arg, "./") && strings.Trim(arg, "./") != ""
 		switch {
-		case isProgram(arg):
+		case i > 0 && before[i] == "-c" && shell.MatchString(before[i-1]):
+			arg = locateLine(arg, here, "")
+		case isProgram(arg, before):
 			arg = filepath.Join(here, arg)
 		case missing == nil && looksRelative:
 			advice = append(advice, fmt.Sprintf(`each host looks for %s in its own folder; for yours, write "$PWD"/%[1]s`, Quote(arg)))
@@ -66,18 +74,25 @@ func locateCommand(command []string, here string) (located, advice []string, err
 	return located, advice, nil
 }
 
-// locateCheck returns a line for a shell in dir that finds the programs of the folder here,
-// unless dir has them too. It leaves all from the first quote on unchanged.
-func locateCheck(line, here, dir string) string {
+// locateLine returns a line for a shell that finds the programs of the folder here, unless it
+// runs in a folder dir that has them too. It leaves all from the first quote on unchanged.
+func locateLine(line, here, dir string) string {
 	end := strings.IndexAny(line, `'"\`)
 	if end < 0 {
 		end = len(line)
 	}
-	located := shellWord.ReplaceAllStringFunc(line[:end], func(word string) string {
-		if _, missing := os.Stat(filepath.Join(dir, word)); missing != nil && isProgram(word) {
-			return Quote(filepath.Join(here, word))
+	var before []string
+	located := shellToken.ReplaceAllStringFunc(line[:end], func(token string) string {
+		if strings.ContainsAny(token, ";&|()\n") {
+			before = nil
+			return token
 		}
-		return word
+		_, missing := os.Stat(filepath.Join(dir, token))
+		if (dir == "" || missing != nil) && isProgram(token, before) {
+			token = Quote(filepath.Join(here, token))
+		}
+		before = append(before, token)
+		return token
 	})
 	return located + line[end:]
 }

@@ -22,9 +22,9 @@ func enterProject(t *testing.T) {
 
 func TestLocateCommand(t *testing.T) {
 	enterProject(t)
-	got, advice, err := locateCommand([]string{"./myapp", "-u", "app.py", "./myapp", "myapp", "state.db", "new.py", "."}, "/here")
+	got, advice, err := locateCommand([]string{"./myapp", "python3", "-u", "app.py", "./myapp", "myapp", "state.db", "new.py", "."}, "/here")
 	must(t, err)
-	want := []string{"/here/myapp", "-u", "/here/app.py", "/here/myapp", "myapp", "state.db", "new.py", "."}
+	want := []string{"/here/myapp", "python3", "-u", "/here/app.py", "/here/myapp", "myapp", "state.db", "new.py", "."}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -33,15 +33,28 @@ func TestLocateCommand(t *testing.T) {
 	}
 }
 
-func TestLocateCheck(t *testing.T) {
+func TestOnlyWhatRunsIsLocated(t *testing.T) {
+	enterProject(t)
+	for command, want := range map[string]string{
+		"rm,app.py": "app.py",
+		"sh,-c,python3 app.py > app.py; rm app.py; ./myapp >> ./myapp": "python3 /here/app.py > app.py; rm app.py; /here/myapp >> ./myapp",
+	} {
+		got, _, err := locateCommand(strings.Split(command, ","), "/here")
+		if err != nil || got[len(got)-1] != want {
+			t.Errorf("got %q, %v; want %q", got, err, want)
+		}
+	}
+}
+
+func TestLocateLine(t *testing.T) {
 	enterProject(t)
 	dir := t.TempDir()
 	const line = `./myapp state.db&&python3 app.py; grep "a app.py b" log`
-	if got, want := locateCheck(line, "/a b", dir), `'/a b/myapp' state.db&&python3 '/a b/app.py'; grep "a app.py b" log`; got != want {
+	if got, want := locateLine(line, "/a b", dir), `'/a b/myapp' state.db&&python3 '/a b/app.py'; grep "a app.py b" log`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	must(t, os.WriteFile(filepath.Join(dir, "myapp"), nil, 0o755))
-	if got := locateCheck("./myapp", "/here", dir); got != "./myapp" {
+	if got := locateLine("./myapp", "/here", dir); got != "./myapp" {
 		t.Errorf("the program in the folder of the check became %s", got)
 	}
 }

@@ -23,6 +23,7 @@ type Report struct {
 	Took       time.Duration
 	Checks     []report.Check // of the programs, and of the check if that has come to an end
 	Incomplete string         // why the test has not reached its end, or ""
+	Warning    string         // what to know about the verdict, or ""
 
 	count   int
 	sources map[string]*excerpt
@@ -107,7 +108,9 @@ func (c *Config) CommandLine() string {
 		"--seed", strconv.FormatUint(c.Seed, 10),
 		"--hosts", strconv.Itoa(c.Hosts),
 		"--duration", shortDuration(c.Duration),
-		"--faults", FormatKinds(c.Kinds),
+	}
+	if !slices.Equal(c.Kinds, allKinds) {
+		words = append(words, "--faults", FormatKinds(c.Kinds))
 	}
 	if c.WiFi {
 		words = append(words, "--link", "wifi")

@@ -21,6 +21,7 @@ type order struct {
 	Config
 	Env   []string // of all hosts
 	Notes []string // begin the time line
+	Stale string   // says which hosts begin with files, or is ""
 }
 
 // A message goes from the lab to the caller of Run. The last one has an outcome.
@@ -56,6 +57,7 @@ func Run(ctx context.Context, cfg Config, see func(Event)) (_ *Report, err error
 		return nil, err
 	}
 	r := newReport(cfg)
+	r.Warning = o.Stale
 	end, err := runSandbox(ctx, o, temporary, func(e Event) {
 		r.add(e)
 		see(e)
@@ -85,7 +87,7 @@ func prepare(cfg Config, dir string) (*order, error) {
 	if o.Command, o.Notes, err = locateCommand(cfg.Command, here); err != nil {
 		return nil, err
 	}
-	o.Check = locateCheck(cfg.Check, here, o.Dir)
+	o.Check = locateLine(cfg.Check, here, o.Dir)
 	var used []int
 	for number := 1; number <= cfg.Hosts; number++ {
 		folder := filepath.Join(o.Dir, HostName(number))
@@ -97,7 +99,8 @@ func prepare(cfg Config, dir string) (*order, error) {
 		}
 	}
 	if len(used) > 0 {
-		o.Notes = append(o.Notes, fmt.Sprintf("%s already has files in %s", dir, hostNames(used)))
+		o.Stale = safetext.Line(fmt.Sprintf("%s already had files in %s, which may decide the verdict", dir, hostNames(used)))
+		o.Notes = append(o.Notes, o.Stale)
 	}
 	for i, note := range o.Notes {
 		o.Notes[i] = safetext.Line(note)

@@ -53,6 +53,9 @@ leaves nothing behind but DIR. docs/tester-app.md has an example.`,
 			if !cmd.Flags().Changed("seed") {
 				o.Seed = 1 + rand.Uint64N(randomSeeds)
 			}
+			if cmd.Flags().Changed("check") && strings.TrimSpace(o.Check) == "" {
+				return cli.Usagef("--check is empty: want a line for the shell")
+			}
 			if err := o.complete(); err != nil {
 				return err
 			}

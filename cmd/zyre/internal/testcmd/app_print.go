@@ -46,8 +46,9 @@ func (p appPrinter) report(r *apptest.Report) {
 		Took       float64            `json:"took_s"`
 		Checks     []testreport.Check `json:"checks"`
 		Incomplete string             `json:"failed,omitempty"`
+		Warning    string             `json:"warning,omitempty"`
 		Repeat     string             `json:"repeat"`
-	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, r.Incomplete, repeat})
+	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, r.Incomplete, r.Warning, repeat})
 	p.Linef("")
 	for _, c := range r.Checks {
 		word := p.colors.Good("ok    ")
@@ -55,6 +56,9 @@ func (p appPrinter) report(r *apptest.Report) {
 			word = p.colors.Bad("FAILED")
 		}
 		p.Linef("%s %-8s  %s", word, c.Name, c.Got)
+	}
+	if r.Warning != "" {
+		p.Linef("%s %s", p.colors.Alarm("note  "), r.Warning)
 	}
 	p.Linef("\n%s after %.1f s, with seed %d. To repeat it:", p.colors.Strong(r.Verdict()), r.Took.Seconds(), r.Config.Seed)
 	p.Linef("  %s", safetext.Lines(repeat))

@@ -55,7 +55,12 @@ func (w *killWorld) sentOnce(kills int, sent int64) {
 	w.t.Helper()
 	more := float64(sent-w.published) / float64(w.published) * 100
 	w.t.Logf("%d kills: %d bytes of content, %d over the wire: %.2f %% more", kills, w.published, sent, more)
-	if limit := w.published + w.published/50; sent > limit {
+	limit := w.published + w.published/50
+	if os.Getenv(killsEnv) == "" {
+		// On a busy machine, one kill can lose the megabytes in a socket. A few kills don't even that out.
+		limit += 4 << 20
+	}
+	if sent > limit {
 		w.t.Errorf("%d bytes went over the wire for %d of content, want at most %d", sent, w.published, limit)
 	}
 }

@@ -47,7 +47,8 @@ service. At Ctrl-C or SIGTERM, zyre takes no more calls and waits for the
 running commands. A second signal stops them, with all that they have started.
 
 With --workspace, the jobs of "zyre call --each --with DIR" run in a copy of the
-caller's DIR. So callers can run any code here: see "zyre roster --help".`,
+caller's DIR. So callers can run any code here: see "zyre roster --help". Jobs
+have ZYRE_JOB_NUMBER, and in ZYRE_BUILD_CACHE a folder that lasts between runs.`,
 		Example: `  zyre serve upper -- tr a-z A-Z
   zyre serve test --workspace ~/jobs -- xargs go test   # on each machine`,
 		Args: f.checkArgs,

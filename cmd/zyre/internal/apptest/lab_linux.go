@@ -197,12 +197,3 @@ func (l *lab) stopPrograms() {
 	}
 	l.watchers.Wait()
 }
-
-// pause waits for d, or returns the error of ctx.
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err()
-}

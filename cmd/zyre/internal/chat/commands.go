@@ -118,5 +118,5 @@ func (c *chat) search(words string) {
 		c.note("These are the latest %d messages with “%s”. More words find older ones.", maxFound, cli.Escape(words))
 		return
 	}
-	c.note("Found %s with “%s”.", countOf(len(found), "message"), cli.Escape(words))
+	c.note("Found %s with “%s”.", cli.Count(len(found), "message"), cli.Escape(words))
 }

@@ -170,11 +170,3 @@ func (s *style) dayLine(day time.Time) string {
 func (s *style) unreadLine() string { return s.Alarm("── new, unread ──") }
 
 func isSameDay(a, b time.Time) bool { return a.Year() == b.Year() && a.YearDay() == b.YearDay() }
-
-// countOf returns a number with its noun.
-func countOf(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}

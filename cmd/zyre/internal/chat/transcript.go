@@ -106,7 +106,7 @@ func (t *transcript) recalled(room string, messages []talk.Message) {
 	}
 	first := max(0, firstUnread-readContext)
 	if first > 0 {
-		t.note(fmt.Sprintf("/search finds %s before these.", countOf(first, "message")))
+		t.note(fmt.Sprintf("/search finds %s before these.", cli.Count(first, "message")))
 	}
 	var lines []string
 	for i := first; i < len(messages); i++ {

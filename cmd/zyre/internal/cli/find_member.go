@@ -53,11 +53,12 @@ func FindNode(node *zyre.Node, peers []zyre.Peer, who string) (zyre.Peer, error)
 		return []bool{p.Headers[BriefHeader] != "", p.State != zyre.Ready, !SameName(p.Name, who)}
 	}
 	return slices.MinFunc(found, func(a, b zyre.Peer) int {
-		return cmp.Or(slices.CompareFunc(drawbacks(a), drawbacks(b), falseFirst), a.ID.Compare(b.ID))
+		return cmp.Or(slices.CompareFunc(drawbacks(a), drawbacks(b), FalseFirst), a.ID.Compare(b.ID))
 	}), nil
 }
 
-func falseFirst(a, b bool) int {
+// FalseFirst compares two booleans for sorting.
+func FalseFirst(a, b bool) int {
 	switch {
 	case a == b:
 		return 0

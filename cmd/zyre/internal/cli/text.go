@@ -64,6 +64,14 @@ func FormatDuration(d time.Duration) string {
 	}
 }
 
+// Count returns a number with its noun: 1 file, 2 files.
+func Count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
 // Cell returns s, or a mark for an empty cell.
 func Cell(s string) string {
 	if s == "" {

@@ -66,9 +66,9 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 	<-closed
 	switch {
 	case stopped > 0 && d.again.Err() == nil:
-		return fmt.Errorf("stopped %s after --drain %v", countCommands(stopped), d.limit)
+		return fmt.Errorf("stopped %s after --drain %v", cli.Count(stopped, "command"), d.limit)
 	case stopped > 0:
-		return fmt.Errorf("stopped %s because of a signal", countCommands(stopped))
+		return fmt.Errorf("stopped %s because of a signal", cli.Count(stopped, "command"))
 	case err != nil:
 		return fmt.Errorf("not all answers have left: %w", err)
 	}
@@ -84,12 +84,5 @@ func (d *Drain) sayWaiting(running int) {
 		d.cmd.PrintErrf("zyre: waiting%s for the last answers to leave; another Ctrl-C or SIGTERM gives up\n", limit)
 		return
 	}
-	d.cmd.PrintErrf("zyre: waiting%s for %s to end; another Ctrl-C or SIGTERM stops the work\n", limit, countCommands(running))
-}
-
-func countCommands(n int) string {
-	if n == 1 {
-		return "1 command"
-	}
-	return fmt.Sprintf("%d commands", n)
+	d.cmd.PrintErrf("zyre: waiting%s for %s to end; another Ctrl-C or SIGTERM stops the work\n", limit, cli.Count(running, "command"))
 }

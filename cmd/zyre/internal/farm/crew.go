@@ -175,21 +175,11 @@ func (d *dispatcher) freeWorker() (best *worker) {
 		if !w.isFree() {
 			continue
 		}
-		if best == nil || cmp.Or(compareBool(w.crowded, best.crowded), w.running-best.running) < 0 {
+		if best == nil || cmp.Or(cli.FalseFirst(w.crowded, best.crowded), w.running-best.running) < 0 {
 			best = w
 		}
 	}
 	return best
-}
-
-func compareBool(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case b:
-		return -1
-	}
-	return 1
 }
 
 func (d *dispatcher) count(p phase) (n int) {

@@ -144,7 +144,7 @@ func explain(err error) error {
 
 func (j *joiner) send(ctx context.Context, wanted tree.Wanted, opts []service.CallOption) error {
 	files, bytes := j.cfg.Tree.Count(wanted)
-	j.tell(news{notice: fmt.Sprintf("sending %s (%s) to %s", Count(files, "file"), cli.SizeText(bytes), j.worker.label())})
+	j.tell(news{notice: fmt.Sprintf("sending %s (%s) to %s", cli.Count(files, "file"), cli.SizeText(bytes), j.worker.label())})
 	j.worker.sent.Store(0)
 	j.worker.isSending.Store(true)
 	defer j.worker.isSending.Store(false)
@@ -157,12 +157,4 @@ func (j *joiner) send(ctx context.Context, wanted tree.Wanted, opts []service.Ca
 		return err
 	}
 	return parts.Flush()
-}
-
-// Count returns a number with its noun: 1 file, 2 files.
-func Count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

@@ -101,9 +101,9 @@ func (w *Worker) Close(ctx context.Context) error {
 	return err
 }
 
-// takeSlot waits for up to patience. A freed slot goes to the call that has waited longest, so
+// takeSlot waits for up to turnTime. A freed slot goes to the call that has waited longest, so
 // callers take turns.
-func (w *Worker) takeSlot(ctx context.Context, patience time.Duration) bool {
+func (w *Worker) takeSlot(ctx context.Context) bool {
 	if w.closing.Err() != nil {
 		return false
 	}
@@ -115,7 +115,7 @@ func (w *Worker) takeSlot(ctx context.Context, patience time.Duration) bool {
 	select {
 	case w.slots <- struct{}{}:
 		return true
-	case <-time.After(patience):
+	case <-time.After(turnTime):
 	case <-w.closing.Done():
 	case <-ctx.Done():
 	}
@@ -123,7 +123,7 @@ func (w *Worker) takeSlot(ctx context.Context, patience time.Duration) bool {
 }
 
 func (w *Worker) answerCall(ctx context.Context, r *service.Request) ([]byte, error) {
-	if !w.takeSlot(ctx, turnTime) { // Only jobs can be in its way.
+	if !w.takeSlot(ctx) { // Only jobs can be in its way.
 		return nil, service.ErrBusy
 	}
 	defer func() { <-w.slots }()
@@ -151,7 +151,7 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 		t.Dir = l.checkout.Tree
 		t.Env = append(t.Env, "ZYRE_BUILD_CACHE="+l.checkout.Cache)
 	}
-	if !w.takeSlot(running, turnTime) {
+	if !w.takeSlot(running) {
 		return nil, service.ErrBusy
 	}
 	end, err := w.runJob(running, t)

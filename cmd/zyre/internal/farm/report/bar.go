@@ -54,7 +54,7 @@ func barText(s farm.Status, done, failed int, took time.Duration) string {
 	}
 	switch {
 	case s.Workers > 0 || s.Running > 0:
-		text += fmt.Sprintf(", %d running on %s", s.Running, farm.Count(s.Workers, "worker"))
+		text += fmt.Sprintf(", %d running on %s", s.Running, cli.Count(s.Workers, "worker"))
 	case s.Sending > 0:
 		text += fmt.Sprintf(", sending files (%s so far)", cli.SizeText(s.Sent))
 	default:

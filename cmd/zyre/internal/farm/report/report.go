@@ -149,7 +149,7 @@ func (r *Report) End(runErr error) error {
 	r.bar.clear()
 	if r.stale > 0 {
 		r.Notice(fmt.Sprintf("%s of the job log came from other files than these; leave out --resume to run all jobs",
-			farm.Count(r.stale, "result")))
+			cli.Count(r.stale, "result")))
 	}
 	if len(r.listed) > 0 {
 		fmt.Fprintf(r.cfg.Stderr, "\n%s\n", strings.Join(r.listed, "\n"))
@@ -186,7 +186,7 @@ func (r *Report) summary() string {
 		add(r.verdicts[v], string(v))
 	}
 	add(r.status.Read-r.results, "not run")
-	text := fmt.Sprintf("%s in %s: %s", farm.Count(r.status.Read, "job"), cli.FormatDuration(time.Since(r.began)), strings.Join(parts, ", "))
+	text := fmt.Sprintf("%s in %s: %s", cli.Count(r.status.Read, "job"), cli.FormatDuration(time.Since(r.began)), strings.Join(parts, ", "))
 	if r.earlier > 0 {
 		text += fmt.Sprintf("; %d from the job log", r.earlier)
 	}

@@ -47,6 +47,7 @@ type MeshFlags struct {
 	interval     time.Duration
 	evasive      time.Duration
 	expired      time.Duration
+	lowPower     bool
 	secure       bool // set by Config
 	listen       string
 	peers        []string
@@ -91,6 +92,7 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	DurationVar(fs, &f.interval, "interval", time.Second, "`time` between beacons")
 	DurationVar(fs, &f.evasive, "evasive", 5*time.Second, "`time` of silence after which a peer gets a PING")
 	DurationVar(fs, &f.expired, "expired", 30*time.Second, "`time` of silence after which a peer counts as gone")
+	fs.BoolVar(&f.lowPower, "low-power", false, "wake up less often at rest, and notice silent peers\nlater")
 	fs.StringVar(&f.listen, "listen", "", "inbox `address`: host:port, a port, or a range\n41000-41010 (default: any free port)")
 	fs.StringArrayVar(&f.peers, "peer", nil, "keep a connection to this `endpoint`, tcp://host:port;\nmay be repeated")
 	fs.StringArrayVar(&f.gossipTo, "gossip-connect", nil, "find peers by the gossip hub at this `endpoint`;\nmay be repeated")
@@ -100,7 +102,7 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	fs.BoolVar(&f.report, "report", true, "report to the collectors of the mesh; see zyre log")
 	fs.StringVar(&f.LogLevel, "log-level", "warn", "`level` of the log on standard error: debug, info,\nwarn, error or off")
 	fs.BoolVarP(&f.JSON, "json", "j", false, "print one JSON object per line")
-	BindVariables(cmd, "name", "port", "cluster")
+	BindVariables(cmd, "name", "port", "cluster", "low-power")
 	f.completeFlags(cmd)
 	fs.VisitAll(func(flag *pflag.Flag) {
 		if !own[flag.Name] {
@@ -115,7 +117,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 		Name: f.Name, Groups: f.Groups, Contest: f.contest, Cluster: f.cluster, Interface: f.Interface,
 		BeaconPort: f.Port, Interval: f.interval, Evasive: f.evasive, Expired: f.expired,
 		Listen: CleanAddress(f.listen), Peers: cleanEndpoints(f.peers), GossipConnect: cleanEndpoints(f.gossipTo), GossipBind: cleanEndpoints(f.gossipAt), Headers: map[string]string{},
-		ID: f.ID, Discard: f.Discard, Limits: f.Limits,
+		ID: f.ID, Discard: f.Discard, Limits: f.Limits, LowPower: f.lowPower,
 	}
 	var err error
 	if cfg.Security, err = f.security.Security(); err != nil {

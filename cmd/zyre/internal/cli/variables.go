@@ -15,6 +15,7 @@ var variables = map[string]string{
 	"name":        "ZYRE_NAME",
 	"port":        "ZYRE_PORT",
 	"cluster":     "ZYRE_CLUSTER",
+	"low-power":   "ZYRE_LOW_POWER",
 	"roster":      "ZYRE_ROSTER",
 	"cert":        "ZYRE_CERT",
 	"allow":       "ZYRE_ALLOW",

@@ -25,7 +25,7 @@ func TestRepository(t *testing.T) {
 		name string
 		find func(*Tree) []Finding
 	}{
-		{"words", Words}, {"journeys", Journeys}, {"sections", Sections}, {"leaks", Leaks}, {"links", Links}, {"plain", Plain},
+		{"words", Words}, {"names", Names}, {"leaks", Leaks}, {"links", Links},
 	} {
 		t.Run(rule.name, func(t *testing.T) { report(t, rule.find(tree)) })
 	}

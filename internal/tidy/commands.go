@@ -1,0 +1,167 @@
+package tidy
+
+import (
+	"fmt"
+	"io/fs"
+	"iter"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	// shellWord matches a word with its quotes, or a sign that ends a command.
+	shellWord = regexp.MustCompile(`(?:'[^']*'|"[^"]*"|[^\s'"|&;()])+|[|&;()]`)
+	// remark matches what follows a command in its line: a comment, or a second column.
+	remark = regexp.MustCompile(`(^| )#.*|\b {3}.*`)
+	// flagDeclaration matches the declaration of a flag in a test, and captures its name.
+	flagDeclaration = regexp.MustCompile(`\bflag\.\w+\((?:&[\w.]+, )?"([\w-]+)"`)
+)
+
+// goTestFlags are the flags of go test that pages use. Add others as needed.
+var goTestFlags = []string{"args", "bench", "benchmem", "benchtime", "count", "cpu", "exec", "fuzz", "fuzztime", "parallel", "race", "run", "short", "tags", "timeout", "v"}
+
+// selects maps the flags of go test that take a pattern to the functions that they choose from.
+var selects = map[string]string{"run": "Test|Example|Fuzz", "bench": "Benchmark", "fuzz": "Fuzz"}
+
+// recipes calls yield with the number and text of each line in a block of shell commands.
+func recipes(body string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		fenced, shell := false, false
+		for i, line := range strings.Split(body, "\n") {
+			if language, ok := strings.CutPrefix(strings.TrimSpace(line), "```"); ok {
+				fenced = !fenced
+				shell = fenced && slices.Contains([]string{"sh", "shell", "text", ""}, language)
+			} else if shell && !yield(i+1, line) {
+				return
+			}
+		}
+	}
+}
+
+// commandsOf splits a line into commands, and those into words without quotes. It leaves out
+// the variables that are set before a command.
+func commandsOf(line string) [][]string {
+	commands := [][]string{nil}
+	for _, word := range shellWord.FindAllString(remark.ReplaceAllString(line, ""), -1) {
+		last := &commands[len(commands)-1]
+		switch {
+		case strings.Contains("|&;()", word):
+			commands = append(commands, nil)
+		case len(*last) > 0 || !strings.Contains(word, "="):
+			*last = append(*last, strings.Trim(word, `'"`))
+		}
+	}
+	return commands
+}
+
+// missingInCommands checks the commands of one line.
+func (t *Tree) missingInCommands(line string) []string {
+	var faults []string
+	for _, words := range commandsOf(line) {
+		if len(words) < 2 {
+			continue
+		}
+		switch words[0] {
+		case "make":
+			faults = append(faults, t.undefined("Makefile", "\n%s:", words[1:])...)
+		case ".ci/run":
+			faults = append(faults, t.undefined(".ci/run", "\nstep_%s()", words[1:])...)
+		case "go":
+			faults = append(faults, t.missingInGo(words[1], words[2:])...)
+		}
+	}
+	return faults
+}
+
+// undefined checks that a file has a definition of this form for each name. Words with
+// capitals are variables, or stand for any name.
+func (t *Tree) undefined(file, form string, names []string) []string {
+	var faults []string
+	body, _ := fs.ReadFile(t.files, file) // a missing file defines nothing
+	for _, name := range names {
+		if name == strings.ToLower(name) && !strings.Contains(string(body), fmt.Sprintf(form, name)) {
+			faults = append(faults, file+" has no "+name)
+		}
+	}
+	return faults
+}
+
+// missingInGo checks the packages of a go command, and the flags and patterns of go test. A
+// command that names no single package of the repository may be meant for the reader's module.
+func (t *Tree) missingInGo(verb string, args []string) []string {
+	var dirs []string
+	for _, arg := range args {
+		if !strings.HasPrefix(arg, "./") || strings.HasSuffix(arg, "...") {
+			continue
+		}
+		if len(t.in(path.Clean(arg))) == 0 {
+			return []string{"there is no package " + arg}
+		}
+		dirs = append(dirs, path.Clean(arg))
+		if verb == "run" {
+			break // the other arguments belong to the program
+		}
+	}
+	if verb != "test" || len(dirs) == 0 {
+		return nil
+	}
+	return missingInTests(t.testSource(dirs), args)
+}
+
+// testSource returns the text of all tests in these folders.
+func (t *Tree) testSource(dirs []string) string {
+	var source strings.Builder
+	for _, file := range t.Texts {
+		if strings.HasSuffix(file.Path, "_test.go") && slices.Contains(dirs, path.Dir(file.Path)) {
+			source.WriteString(file.Body)
+		}
+	}
+	return source.String()
+}
+
+// missingInTests checks the arguments of go test against the source of the tests.
+func missingInTests(source string, args []string) []string {
+	flags := slices.Clone(goTestFlags)
+	for _, m := range flagDeclaration.FindAllStringSubmatch(source, -1) {
+		flags = append(flags, m[1])
+	}
+	if strings.Contains(source, module+`/internal/golden"`) {
+		flags = append(flags, "rewrite")
+	}
+	var faults []string
+	for i, arg := range args {
+		if !strings.HasPrefix(arg, "-") {
+			continue
+		}
+		flag, value, joined := strings.Cut(strings.TrimLeft(arg, "-"), "=")
+		if !joined && i+1 < len(args) {
+			value = args[i+1]
+		}
+		if !slices.Contains(flags, flag) {
+			faults = append(faults, "the tests have no flag -"+flag)
+		}
+		if kinds := selects[flag]; kinds != "" && value != "^$" {
+			for _, pattern := range unmatched(source, kinds, value) {
+				faults = append(faults, fmt.Sprintf("-%s %s matches nothing", flag, pattern))
+			}
+		}
+	}
+	return faults
+}
+
+// unmatched returns the alternatives of a pattern that match no function of these kinds. It
+// ignores what the pattern says about subtests.
+func unmatched(source, kinds, pattern string) []string {
+	functions := regexp.MustCompile(`(?m)^func ((?:`+kinds+`)\w*)\(`).FindAllStringSubmatch(source, -1)
+	alternatives := []string{pattern}
+	if !strings.Contains(pattern, "(") {
+		alternatives = strings.Split(pattern, "|")
+	}
+	return slices.DeleteFunc(alternatives, func(alternative string) bool {
+		top, _, _ := strings.Cut(alternative, "/")
+		re, err := regexp.Compile(top)
+		return err == nil && slices.ContainsFunc(functions, func(m []string) bool { return re.MatchString(m[1]) })
+	})
+}

@@ -13,7 +13,7 @@ import (
 
 var (
 	codeSpan    = regexp.MustCompile("`([^`]+)`")
-	commandLine = regexp.MustCompile(`(?:^|[|&;$] *|[A-Z_]+=\S+ )zyre ((?:"[^"]*"|'[^']*'|[^|&;#>"'])*)`)
+	commandLine = regexp.MustCompile(`(?:^|[|&;$] *|[A-Z_]+=\S+ |go run \./cmd/)zyre ((?:"[^"]*"|'[^']*'|[^|&;#>"'])*)`)
 	longFlag    = regexp.MustCompile(`(?:^|\s)(--[a-z-]+)`)
 )
 

@@ -30,13 +30,14 @@ var (
 	// fixedPort matches a port, which the tests replace with a free one.
 	fixedPort = regexp.MustCompile(`(:|--swim |--listen )(\d{4,5})\b`)
 	comment   = regexp.MustCompile(`\s+#.*$`)
+	// builds matches commands that need a clone, and often minutes. They do not run here:
+	// internal/tidy checks their packages, tests, flags and targets.
+	builds = regexp.MustCompile(`^(go|make)( |$)`)
 )
 
 // prelude defines shell functions for the recipes. background starts a command that runs until
-// it is interrupted, and waits for its first line. Other tests check the commands go and make.
+// it is interrupted, and waits for its first line.
 const prelude = `
-go() { :; }
-make() { :; }
 served=
 background() {
 	"$@" </dev/null >"served$#" 2>&1 &
@@ -69,23 +70,25 @@ func TestRecipesRun(t *testing.T) {
 			t.Parallel()
 			ran := 0
 			for _, b := range blocksOf(t, page) {
-				if b.language == "sh" {
+				if b.language != "sh" {
+					continue
+				}
+				if script := scriptOf(t, b.text); script != "" {
 					ran++
-					run(t, bin, &b)
+					run(t, bin, &b, script)
 				}
 			}
 			if ran == 0 {
-				t.Errorf("%s has no recipes", page)
+				t.Errorf("%s has no recipe that runs", page)
 			}
 		})
 	}
 }
 
-func run(t *testing.T, bin string, b *block) {
+func run(t *testing.T, bin string, b *block, script string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	script := scriptOf(t, b.text)
 	cmd := exec.CommandContext(ctx, "sh", "-e", "-c", prelude+script)
 	cmd.Dir = t.TempDir()
 	cmd.Env = append(os.Environ(), "ZYRE_INTERFACE=lo", "HOME="+cmd.Dir, "XDG_CONFIG_HOME="+cmd.Dir, "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
@@ -97,7 +100,8 @@ func run(t *testing.T, bin string, b *block) {
 }
 
 // scriptOf prepares the text of a recipe. It changes the ports, so that no other nodes
-// interfere, and puts background before commands that don't end by themselves.
+// interfere, and puts background before commands that don't end by themselves. It leaves out
+// the commands go and make, except that the built program stands for go run ./cmd/zyre.
 func scriptOf(t *testing.T, text string) string {
 	t.Helper()
 	beacons := fmt.Sprintf("--port %d ", testport.Free(t))
@@ -112,6 +116,10 @@ func scriptOf(t *testing.T, text string) string {
 	var script strings.Builder
 	for line := range strings.Lines(text) {
 		line = comment.ReplaceAllString(strings.TrimSpace(line), "")
+		line = strings.ReplaceAll(line, "go run ./cmd/zyre ", "zyre ")
+		if line == "" || builds.MatchString(line) {
+			continue
+		}
 		if !strings.Contains(line, "--port ") {
 			line = joins.ReplaceAllString(line+" ", "zyre $1 "+beacons)
 		}
@@ -125,7 +133,7 @@ func scriptOf(t *testing.T, text string) string {
 
 // TestScriptOf shows how scriptOf changes a recipe.
 func TestScriptOf(t *testing.T) {
-	got := scriptOf(t, "zyre receive in &   # everywhere\nzyre gossip show tcp://127.0.0.1:5669\n")
+	got := scriptOf(t, "zyre receive in &   # everywhere\nmake lint\ngo run ./cmd/zyre gossip show tcp://127.0.0.1:5669\n")
 	want := regexp.MustCompile(`^background zyre receive --port \d+ in\s*\nzyre gossip show tcp://127.0.0.1:\d+\s*\n$`)
 	if !want.MatchString(got) || strings.Contains(got, ":5669") {
 		t.Errorf("got %q", got)

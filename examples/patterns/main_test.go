@@ -31,6 +31,27 @@ func start(t *testing.T, n int) (context.Context, []*service.Mesh) {
 	return ctx, all
 }
 
+// addHost adds a host to a simulation, with a node that is ready for services.
+func addHost(t *testing.T, lan *zyretest.LAN, name string) (*zyretest.Host, *service.Mesh) {
+	t.Helper()
+	ready := make(chan *service.Mesh, 1)
+	host := lan.Host(name, func(ctx context.Context, _ string) error {
+		node, err := zyre.Start(ctx, zyre.Config{Name: name, Discard: true})
+		if err != nil {
+			return err
+		}
+		defer node.Close(ctx)
+		m, err := service.Attach(node, service.Options{})
+		if err != nil {
+			return err
+		}
+		ready <- m
+		<-ctx.Done()
+		return m.Close(ctx)
+	})
+	return host, <-ready
+}
+
 func check(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

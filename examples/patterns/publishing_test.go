@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -22,17 +23,21 @@ func TestEspresso(t *testing.T) {
 
 // A member that joins late gets the last value of each key.
 func TestLastValueCaching(t *testing.T) {
-	ctx, m := start(t, 2)
-	prices, err := shared.Open(ctx, m[0], "prices", shared.Options{})
-	check(t, err)
-	defer prices.Close(ctx)
-	check(t, prices.Set(ctx, "tea", []byte("3")))
-	check(t, prices.Set(ctx, "tea", []byte("4")))
-	late, err := shared.Open(ctx, m[1], "prices", shared.Options{})
-	check(t, err)
-	defer late.Close(ctx)
-	tea, _ := late.Get("tea")
-	want(t, string(tea.Value), "4")
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ctx := t.Context()
+		_, ann := addHost(t, lan, "ann")
+		_, bob := addHost(t, lan, "bob")
+		prices, err := shared.Open(ctx, ann, "prices", shared.Options{})
+		check(t, err)
+		defer prices.Close(ctx)
+		check(t, prices.Set(ctx, "tea", []byte("3")))
+		check(t, prices.Set(ctx, "tea", []byte("4")))
+		late, err := shared.Open(ctx, bob, "prices", shared.Options{})
+		check(t, err)
+		defer late.Close(ctx)
+		tea, _ := late.Get("tea")
+		want(t, string(tea.Value), "4")
+	})
 }
 
 // A member that falls behind misses messages instead of delaying the others, and the sender
@@ -71,21 +76,25 @@ func TestBlackBox(t *testing.T) {
 
 // All members share the same state, and each of them may change it.
 func TestClone(t *testing.T) {
-	ctx, m := start(t, 2)
-	var maps []*shared.Map
-	for _, member := range m {
-		lobby, err := shared.Open(ctx, member, "lobby", shared.Options{})
-		check(t, err)
-		defer lobby.Close(ctx)
-		maps = append(maps, lobby)
-	}
-	check(t, maps[0].Set(ctx, "a1", []byte("red")))
-	check(t, maps[1].Set(ctx, "b2", []byte("blue"), shared.TTL(time.Minute)))
-	for _, lobby := range maps {
-		zyretest.Wait(t, func() bool {
-			_, a1 := lobby.Get("a1")
-			_, b2 := lobby.Get("b2")
-			return a1 && b2
-		}, "a change does not arrive")
-	}
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ctx := t.Context()
+		_, ann := addHost(t, lan, "ann")
+		_, bob := addHost(t, lan, "bob")
+		var maps []*shared.Map
+		for _, member := range []*service.Mesh{ann, bob} {
+			lobby, err := shared.Open(ctx, member, "lobby", shared.Options{})
+			check(t, err)
+			defer lobby.Close(ctx)
+			maps = append(maps, lobby)
+		}
+		check(t, maps[0].Set(ctx, "a1", []byte("red")))
+		check(t, maps[1].Set(ctx, "b2", []byte("blue"), shared.TTL(time.Minute)))
+		for _, lobby := range maps {
+			zyretest.Wait(t, func() bool {
+				_, a1 := lobby.Get("a1")
+				_, b2 := lobby.Get("b2")
+				return a1 && b2
+			}, "a change does not arrive")
+		}
+	})
 }

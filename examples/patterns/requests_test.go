@@ -90,8 +90,10 @@ func TestLazyPirate(t *testing.T) {
 		cancel()
 		if err == nil {
 			want(t, string(answer), "late")
+			want(t, tries > 1, true)
 			return
 		}
+		check(t, ctx.Err())
 	}
 }
 
@@ -172,27 +174,48 @@ func TestTitanic(t *testing.T) {
 	want(t, string(answer), "yes")
 }
 
-// Two nodes compete for the active role, and three voters grant it to one at a time.
+// Two nodes compete for the active role, and three voters grant it to one at a time. When the
+// active node fails, the other one takes over.
 func TestBinaryStar(t *testing.T) {
-	ctx, m := start(t, 5)
-	opts := lease.Options{}
-	for _, voter := range m[2:] {
-		v, err := lease.Vote(voter, "primary", filepath.Join(t.TempDir(), "primary.lease"))
-		check(t, err)
-		defer v.Close(ctx)
-		opts.Voters = append(opts.Voters, voter.Node().ID())
-	}
-	var epochs []uint64
-	for _, node := range m[:2] {
-		l, err := lease.Open(node, "primary", opts)
-		check(t, err)
-		defer l.Close(ctx)
-		term, err := l.Hold(ctx)
-		check(t, err)
-		epochs = append(epochs, term.Epoch())
-		check(t, term.Close(ctx)) // let the other node take over
-	}
-	want(t, epochs[1] > epochs[0], true)
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ctx := t.Context()
+		opts := lease.Options{}
+		for _, name := range []string{"voter1", "voter2", "voter3"} {
+			_, voter := addHost(t, lan, name)
+			v, err := lease.Vote(voter, "primary", filepath.Join(t.TempDir(), "primary.lease"))
+			check(t, err)
+			defer v.Close(ctx)
+			opts.Voters = append(opts.Voters, voter.Node().ID())
+		}
+		type role struct {
+			host *zyretest.Host
+			term *lease.Term
+			err  error
+		}
+		active := make(chan role, 2)
+		for _, name := range []string{"ann", "bob"} {
+			host, m := addHost(t, lan, name)
+			l, err := lease.Open(m, "primary", opts)
+			check(t, err)
+			defer l.Close(ctx)
+			go func() {
+				term, err := l.Hold(ctx)
+				active <- role{host, term, err}
+			}()
+		}
+		primary := <-active
+		check(t, primary.err)
+		select {
+		case <-active:
+			t.Fatal("both nodes are active")
+		case <-time.After(time.Minute): // in virtual time
+		}
+		lan.Partition(primary.host)
+		backup := <-active
+		check(t, backup.err)
+		want(t, primary.term.Context().Err() != nil, true) // it was told to stop first
+		want(t, backup.term.Epoch() > primary.term.Epoch(), true)
+	})
 }
 
 // The caller asks all nodes that offer the service and uses the first answer.
@@ -205,8 +228,9 @@ func TestFreelance(t *testing.T) {
 	for answer, err := range m[0].CallAll(ctx, "time", nil) {
 		check(t, err)
 		want(t, string(answer.Body), "noon")
-		break
+		return
 	}
+	t.Error("no clock has answered")
 }
 
 // Nodes send PINGs to silent peers, so each knows which peers are alive even when no

@@ -111,7 +111,7 @@ func (b *Bridge) start(nc *nats.Conn) error {
 	b.mu.Lock()
 	b.client = nc
 	b.alarm = alarm.New(b.tick, &b.tasks)
-	b.engine = engine.New(now(), engine.Config{
+	b.engine = engine.New(bootclock.Mono(), engine.Config{
 		ID: b.node.ID(), Site: b.cfg.Site, Cluster: b.cfg.Cluster,
 		Groups: b.cfg.Groups, Export: b.cfg.Export, Import: b.cfg.Import,
 		Inbox: nc.NewInbox(), Seed: virtual.Seed(b.node.Network(), "bridge"),
@@ -132,9 +132,6 @@ func (b *Bridge) start(nc *nats.Conn) error {
 	return nil
 }
 
-// now returns the time of a clock that also runs while the computer sleeps.
-func now() mono.Time { return mono.Time(bootclock.Now()) }
-
 // do calls the engine, and performs its effects.
 func (b *Bridge) do(f func(now mono.Time)) {
 	b.mu.Lock()
@@ -142,11 +139,11 @@ func (b *Bridge) do(f func(now mono.Time)) {
 	if b.stopped || b.engine == nil {
 		return
 	}
-	at := now()
-	b.engine.Behind(at, len(b.fromServer) > maxBehind)
-	f(at)
+	now := bootclock.Mono()
+	b.engine.Behind(now, len(b.fromServer) > maxBehind)
+	f(now)
 	b.perform(b.engine.Effects())
-	b.alarm.Set(at, b.engine.Next())
+	b.alarm.Set(now, b.engine.Next())
 	b.moved.Broadcast()
 }
 
@@ -170,13 +167,12 @@ func (b *Bridge) await(ctx context.Context, reached func() bool) error {
 
 func (b *Bridge) tick() {
 	b.do(func(now mono.Time) {
-		b.alarm.Rang(mono.Never) // The timer's clock may differ from now, which also counts sleep.
 		b.engine.Tick(now)
 		if carrying, loaded := b.uplink.check(now); carrying {
 			b.engine.Carrying(now, loaded)
 		}
 		if b.session != nil && b.session.failed() != nil {
-			signal(b.changed)
+			alarm.Wake(b.changed)
 		}
 	})
 }
@@ -187,14 +183,6 @@ func (b *Bridge) Acting() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.ctx.Err() == nil && b.engine.Acting()
-}
-
-// signal leaves an element in a channel of size 1.
-func signal(wake chan struct{}) {
-	select {
-	case wake <- struct{}{}:
-	default: // It has one already.
-	}
 }
 
 // sleep waits for d, and reports whether ctx is still alive.

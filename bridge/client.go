@@ -14,6 +14,7 @@ import (
 
 	shouts "github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/natsurl"
@@ -69,7 +70,7 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 	for _, handler := range []*nats.ConnHandler{&o.ConnectedCB, &o.ReconnectedCB, &o.ClosedCB} {
 		own := *handler
 		*handler = func(nc *nats.Conn) {
-			signal(b.changed)
+			alarm.Wake(b.changed)
 			if own != nil {
 				own(nc)
 			}
@@ -77,7 +78,7 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 	}
 	disconnected := o.DisconnectedErrCB
 	o.DisconnectedErrCB = func(nc *nats.Conn, err error) {
-		signal(b.changed)
+		alarm.Wake(b.changed)
 		if disconnected != nil {
 			disconnected(nc, err)
 		}

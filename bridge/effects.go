@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/alarm"
 )
 
 // perform queues the effects of the engine. The caller must hold mu, so that they stay in order.
@@ -27,7 +28,7 @@ func (b *Bridge) perform(fx engine.Effects) {
 		r.Ref.(*waiter).cancel()
 	}
 	for _, ref := range fx.Wake {
-		signal(ref.(*waiter).wake)
+		alarm.Wake(ref.(*waiter).wake)
 	}
 	for _, n := range fx.Notices {
 		b.queueNotice(n)

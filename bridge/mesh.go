@@ -9,6 +9,7 @@ import (
 	shouts "github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -101,7 +102,7 @@ func (b *Bridge) readMesh() {
 	buf := make([]zyre.Event, maxBatch)
 	for {
 		b.toServer.room()
-		err := b.await(b.ctx, func() bool { return !b.engine.Congested(now()) })
+		err := b.await(b.ctx, func() bool { return !b.engine.Congested(bootclock.Mono()) })
 		if err == nil {
 			err = b.readEvents(b.ctx, buf)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -122,7 +123,7 @@ func newServerConn(inner net.Conn, u *uplink) *serverConn {
 func (c *serverConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	if n > 0 {
-		c.uplink.read(now(), n)
+		c.uplink.read(bootclock.Mono(), n)
 	}
 	if err != nil {
 		err = c.fail(err)

@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -106,10 +107,10 @@ func (b *Bridge) pingOnce() {
 	if s == nil || !s.isAlive() {
 		return
 	}
-	sent := now()
+	sent := bootclock.Mono()
 	b.uplink.beginPing(sent)
 	err := s.ping(b.ctx)
-	b.uplink.endPing(now(), err == nil)
+	b.uplink.endPing(bootclock.Mono(), err == nil)
 	if err != nil {
 		return
 	}

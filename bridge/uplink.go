@@ -6,6 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -64,7 +65,7 @@ func (u *uplink) current() *serverConn {
 }
 
 // askPing makes the next PING leave as soon as the last one is answered.
-func (u *uplink) askPing() { signal(u.wake) }
+func (u *uplink) askPing() { alarm.Wake(u.wake) }
 
 // abort closes the connection, which frees the goroutines that wait to write.
 func (u *uplink) abort() {

@@ -107,7 +107,6 @@ func (c *driver) onAlarm() {
 		return
 	}
 	now := c.now()
-	c.alarm.Rang(now)
 	if now >= c.engine.Next() {
 		c.step(&engine.Tick{Busy: c.isBusy != nil && c.isBusy()})
 	}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/alarm"
+	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/internal/leasename"
-	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/safetext"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	rules "github.com/zyremesh/go-zyre/lease/engine"
@@ -110,7 +110,7 @@ func (c *candidate) leave(l *Lease) {
 			c.endWait(ticket, nil)
 		}
 	}
-	c.perform(c.engine.GiveUp(now(), tickets...), &l.frees)
+	c.perform(c.engine.GiveUp(bootclock.Mono(), tickets...), &l.frees)
 	l.held = c.term != nil && c.term.lease == l
 	if l.held {
 		c.release()
@@ -128,9 +128,8 @@ func (c *candidate) leave(l *Lease) {
 func (c *candidate) ring() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.alarm.Rang(mono.Never) // timers follow another clock, so a ring may be early
 	c.applyRules()
-	c.perform(c.engine.Tick(now()), nil)
+	c.perform(c.engine.Tick(bootclock.Mono()), nil)
 }
 
 // perform performs effects. If frees is not nil, it counts the requests that give the lease
@@ -153,7 +152,7 @@ func (c *candidate) perform(fx engine.CandidateEffects, frees *sync.WaitGroup) {
 		logs := c.loggers()
 		c.work.Go(func() { c.report(logs, fx) })
 	}
-	c.alarm.Set(now(), c.engine.Next())
+	c.alarm.Set(bootclock.Mono(), c.engine.Next())
 }
 
 // endWait lets a call of Hold return. The caller must hold mu.
@@ -167,7 +166,7 @@ func (c *candidate) release() {
 	t := c.term
 	t.until = c.engine.Until()
 	t.end(nil)
-	c.perform(c.engine.Release(now()), &t.frees)
+	c.perform(c.engine.Release(bootclock.Mono()), &t.frees)
 	c.term = nil
 	t.lease.frees.Go(t.frees.Wait)
 }
@@ -224,8 +223,8 @@ func (c *candidate) ask(parent context.Context, a engine.Ask) {
 	defer c.mu.Unlock()
 	c.applyRules()
 	result = c.count(a.Voter, key, result)
-	c.perform(c.engine.Answered(now(), a, result), nil)
-	c.perform(c.engine.Voting(now(), voting), nil)
+	c.perform(c.engine.Answered(bootclock.Mono(), a, result), nil)
+	c.perform(c.engine.Voting(bootclock.Mono(), voting), nil)
 }
 
 // resultOf describes the end of a call for the engine.
@@ -299,8 +298,6 @@ func (c *candidate) describe(reason engine.Reason) string {
 	}
 	return fmt.Sprintf("%s (%s)", reason.Text, safetext.Line(p.Name))
 }
-
-func now() mono.Time { return mono.Time(Clock()) }
 
 // await waits for a group of goroutines, or until ctx ends.
 func await(ctx context.Context, group *sync.WaitGroup) error {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/internal/errtext"
 	rules "github.com/zyremesh/go-zyre/lease/engine"
 	"github.com/zyremesh/go-zyre/lease/internal/engine"
@@ -29,7 +30,7 @@ func (c *candidate) applyRules() {
 		c.waits[ticket].refusal = refusal
 		c.endWait(ticket, nil)
 	}
-	c.perform(c.engine.GiveUp(now(), tickets...), nil)
+	c.perform(c.engine.GiveUp(bootclock.Mono(), tickets...), nil)
 }
 
 // count returns the result of a request as it counts by the rules. asked is the key that the
@@ -51,7 +52,7 @@ func (c *candidate) count(voter zyre.ID, asked curve.Key, result engine.Result) 
 		return result
 	}
 	limit := c.seatsOfEach(policy)
-	if !c.seats.Take(now(), engine.Key(key), voter, limit) {
+	if !c.seats.Take(bootclock.Mono(), engine.Key(key), voter, limit) {
 		m, _ := policy.Member(key)
 		text := fmt.Sprintf("%s counts for only %d of them, so run each voter as another member, or let fewer members vote", m, limit)
 		return engine.Result{Outcome: engine.Uncounted, Text: text}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -65,7 +66,7 @@ func (ctx termContext) Err() error {
 	defer c.mu.Unlock()
 	if c.term == ctx.term {
 		c.applyRules()
-		c.perform(c.engine.Tick(now()), nil)
+		c.perform(c.engine.Tick(bootclock.Mono()), nil)
 	}
 	return ctx.Context.Err()
 }

@@ -43,7 +43,7 @@ func (x *exchange) takeTexts() {
 			continue
 		}
 		x.mu.Lock()
-		x.perform(x.engine.Rejected(x.now()))
+		x.perform(x.engine.Rejected(x.clock.Now()))
 		x.mu.Unlock()
 	}
 }
@@ -74,7 +74,7 @@ func (x *exchange) apply() error {
 func (x *exchange) announce(saveError error) {
 	x.current = x.newest
 	x.inMemory = saveError != nil
-	x.perform(x.engine.Changed(x.now(), versionOf(x.current), len(x.current.Text)))
+	x.perform(x.engine.Changed(x.clock.Now(), versionOf(x.current), len(x.current.Text)))
 }
 
 func (x *exchange) saveOrWarn() error {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/nodelog"
@@ -29,7 +30,7 @@ type exchange struct {
 	node    *zyre.Node
 	guard   *access.Guard
 	log     *slog.Logger
-	start   time.Time
+	clock   alarm.Clock
 	wake    chan struct{}
 	looks   chan chan<- error // Sync asks run to look at the folder, and gets the error of saving
 	ctx     context.Context   // ends with the node
@@ -57,14 +58,12 @@ func versionOf(r *rosterfile.Roster) engine.Version {
 	return engine.Version{Serial: r.Serial, Hash: r.Hash}
 }
 
-func (x *exchange) now() mono.Time { return mono.Time(time.Since(x.start)) }
-
 // Attach implements access.Roster.
 func (x *exchange) Attach(node any, guard *access.Guard) (func(stop <-chan struct{}), error) {
 	x.node = node.(*zyre.Node)
 	x.guard = guard
 	x.log = nodelog.Of(node)
-	x.start = time.Now()
+	x.clock = alarm.StartClock()
 	x.wake = make(chan struct{}, 1)
 	x.looks = make(chan chan<- error)
 	x.current = x.newest
@@ -97,9 +96,9 @@ func (x *exchange) observe(ev *zyre.Event) {
 		if key := x.guard.Key(ev.Peer); !slices.Contains(x.met, key) {
 			x.met = append(x.met, key)
 		}
-		x.perform(x.engine.Entered(x.now(), ev.Peer, x.guard.Key(ev.Peer)))
+		x.perform(x.engine.Entered(x.clock.Now(), ev.Peer, x.guard.Key(ev.Peer)))
 	case ev.Kind == zyre.Exit:
-		x.perform(x.engine.Exited(x.now(), ev.Peer))
+		x.perform(x.engine.Exited(x.clock.Now(), ev.Peer))
 	}
 }
 
@@ -114,7 +113,7 @@ func (x *exchange) receive(ev *zyre.Event) {
 	case engine.Have:
 		if v, ok := engine.ParseVersion(body); ok {
 			unsaved := len(ev.Frames) > 2 && string(ev.Frames[2]) == engine.Unsaved
-			x.perform(x.engine.Have(x.now(), ev.Peer, v, unsaved))
+			x.perform(x.engine.Have(x.clock.Now(), ev.Peer, v, unsaved))
 		}
 	case engine.Want:
 		x.perform(x.engine.Want(ev.Peer))
@@ -149,10 +148,7 @@ func (x *exchange) perform(fx engine.Effects) {
 	}
 	close(x.changed)
 	x.changed = make(chan struct{})
-	select {
-	case x.wake <- struct{}{}:
-	default:
-	}
+	alarm.Wake(x.wake)
 }
 
 // run does all that takes time, until stop is closed: it checks signatures, applies and saves
@@ -180,7 +176,7 @@ func (x *exchange) run(stop <-chan struct{}) {
 		x.tick()
 		x.mu.Lock()
 		if next := x.engine.Next(); next != mono.Never {
-			deadline.Reset(next.Sub(x.now()))
+			deadline.Reset(next.Sub(x.clock.Now()))
 		}
 		x.startSenders()
 		x.mu.Unlock()
@@ -190,7 +186,7 @@ func (x *exchange) run(stop <-chan struct{}) {
 // tick gives the engine its deadline, if that has come.
 func (x *exchange) tick() {
 	x.mu.Lock()
-	isDue := x.now() >= x.engine.Next()
+	isDue := x.clock.Now() >= x.engine.Next()
 	x.mu.Unlock()
 	if !isDue {
 		return
@@ -198,7 +194,7 @@ func (x *exchange) tick() {
 	meeting := isMeeting(x.node.Diagnose())
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.perform(x.engine.Tick(x.now(), meeting))
+	x.perform(x.engine.Tick(x.clock.Now(), meeting))
 }
 
 // isMeeting reports whether a peer is likely to enter soon.

@@ -95,7 +95,7 @@ func (s *Service) drain() {
 	}
 	m.draining = append(m.draining, ending...)
 	for _, ends := range ending {
-		m.engine.Drain(m.now(), ends.offer)
+		m.engine.Drain(m.clock.Now(), ends.offer)
 	}
 	m.perform()
 }
@@ -285,12 +285,12 @@ func (m *Mesh) end() {
 	}
 }
 
-// halt ends all goroutines and the timer. It does not call the node.
+// halt ends all goroutines and the alarm. It does not call the node.
 func (m *Mesh) halt() {
 	m.end()
 	m.endSending()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.timer.Stop()
+	m.alarm.Stop()
 	m.dismissWorkers()
 }

@@ -76,7 +76,7 @@ func failureOf(err error) *Failure {
 // which finish unlocks while it sends.
 func (x *execution) finish(body []byte, failure *Failure) {
 	m := x.mesh
-	answers := m.engine.Finish(m.now(), x.engineRun, body, failure)
+	answers := m.engine.Finish(m.clock.Now(), x.engineRun, body, failure)
 	m.perform()
 	for _, a := range answers {
 		o := m.outboxOf(a.Peer())

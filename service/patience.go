@@ -45,7 +45,7 @@ func (stalledError) Unwrap() error   { return context.DeadlineExceeded }
 
 // watch gives a call a watchdog. The caller must hold mu.
 func (m *Mesh) watch(c call, patience time.Duration, request int) call {
-	c.dog = &watchdog{patience: patience, request: request, since: m.now()}
+	c.dog = &watchdog{patience: patience, request: request, since: m.clock.Now()}
 	c.ctx, c.dog.cancel = context.WithCancelCause(c.ctx)
 	c.dog.timer = time.AfterFunc(patience, func() { m.checkProgress(c) })
 	return c
@@ -67,7 +67,7 @@ func (m *Mesh) checkProgress(c call) {
 	if remote && !paced {
 		allowance += time.Duration(c.dog.request+wholeAnswer) * byteTime
 	}
-	now := m.now()
+	now := m.clock.Now()
 	still := now.Sub(max(moved, c.Moved(), c.dog.since.Min(now)))
 	if still-allowance >= c.dog.patience {
 		c.dog.cancel(stalledError{c.dog.patience})

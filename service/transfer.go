@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -23,14 +24,14 @@ func (m *Mesh) transfer(ctx context.Context, to zyre.ID, messages ...[]byte) err
 	for _, data := range messages {
 		size += len(data)
 	}
-	if m.pacer.Admit(m.now(), to, size) {
+	if m.pacer.Admit(m.clock.Now(), to, size) {
 		sent, err := m.whisper(ctx, to, messages)
 		m.unsent(to, messages[sent:])
 		return err
 	}
 	t := m.pacer.Send(to, messages)
 	for t.State() == pacer.Sending {
-		now := m.now()
+		now := m.clock.Now()
 		unsent := t.Unsent()
 		whispers, again := m.pacer.Next(now, t)
 		m.performPacer()
@@ -48,7 +49,7 @@ func (m *Mesh) transfer(ctx context.Context, to zyre.ID, messages ...[]byte) err
 			break
 		}
 		if err != nil && len(unsent) > 0 {
-			m.pacer.Cancel(m.now(), t)
+			m.pacer.Cancel(m.clock.Now(), t)
 			m.performPacer()
 			m.unsent(to, unsent)
 			return err
@@ -84,7 +85,7 @@ func (m *Mesh) whisper(ctx context.Context, to zyre.ID, whispers [][]byte) (int,
 func (m *Mesh) awaitTurn(ctx context.Context, t *pacer.Transfer, limit time.Duration) error {
 	wake := make(chan struct{}, 1)
 	t.Ref = wake
-	timer := time.AfterFunc(limit, func() { signal(wake) })
+	timer := time.AfterFunc(limit, func() { alarm.Wake(wake) })
 	defer timer.Stop()
 	m.mu.Unlock()
 	defer m.mu.Lock()
@@ -104,15 +105,12 @@ func (m *Mesh) performPacer() {
 		m.change()
 	}
 	for _, msg := range fx.Failures {
-		m.engine.Receive(m.now(), msg.Peer, msg.Data)
+		m.engine.Receive(m.clock.Now(), msg.Peer, msg.Data)
 	}
 }
 
 // signal wakes the goroutine that waits on ref, if ref is a channel.
 func signal(ref any) {
 	wake, _ := ref.(chan struct{})
-	select {
-	case wake <- struct{}{}:
-	default: // Nobody waits, or the goroutine is awake already.
-	}
+	alarm.Wake(wake)
 }

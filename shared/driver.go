@@ -15,10 +15,10 @@ import (
 )
 
 // now returns the steady time. The caller must hold mu.
-func (sm *Map) now() mono.Time { return mono.Time(time.Since(sm.start) + sm.slept) }
+func (sm *Map) now() mono.Time { return sm.clock.Now().Add(sm.slept) }
 
 // steady returns the steady time of an instant. The caller must hold mu.
-func (sm *Map) steady(t time.Time) mono.Time { return mono.Time(t.Sub(sm.start) + sm.slept) }
+func (sm *Map) steady(t time.Time) mono.Time { return sm.clock.At(t).Add(sm.slept) }
 
 // readWall tells the machine the wall clock. The caller must hold mu.
 func (sm *Map) readWall(now mono.Time) {
@@ -27,7 +27,8 @@ func (sm *Map) readWall(now mono.Time) {
 
 // countSleep lets a TTL pass while the computer sleeps. The caller must hold mu.
 func (sm *Map) countSleep() {
-	if slept := bootclock.Now() - sm.booted - time.Since(sm.start); slept > sm.slept+time.Second {
+	slept := bootclock.Now() - sm.booted - time.Duration(sm.clock.Now())
+	if slept > sm.slept+time.Second {
 		sm.slept = slept
 	}
 }
@@ -126,8 +127,7 @@ func (sm *Map) logNotes(notes []engine.Note) {
 
 // ring is called at the deadline of the machine.
 func (sm *Map) ring() {
-	sm.input(func(now mono.Time) {
-		sm.alarm.Rang(now)
+	sm.input(func(mono.Time) {
 		sm.countSleep()
 		sm.readWall(sm.now())
 	})

@@ -56,8 +56,8 @@ type Map struct {
 	name     string
 	group    string
 	log      *slog.Logger
-	start    time.Time
-	booted   time.Duration   // the boot clock at start
+	clock    alarm.Clock
+	booted   time.Duration   // the boot clock at the epoch of clock
 	ctx      context.Context // ends with the map or its node
 	end      context.CancelFunc
 	open     context.Context // also ends when Close begins

@@ -52,7 +52,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 		name:      name,
 		group:     "@map/" + name,
 		log:       opts.Logger,
-		start:     time.Now(),
+		clock:     alarm.StartClock(),
 		booted:    bootclock.Now(),
 		watchers:  map[*watcher]bool{},
 		calls:     map[*engine.Call]context.CancelFunc{},

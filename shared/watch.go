@@ -7,6 +7,7 @@ import (
 	"iter"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/alarm"
 	content "github.com/zyremesh/go-zyre/shared/engine"
 )
 
@@ -120,10 +121,7 @@ func (w *watcher) add(c content.Change) {
 	if p.Old == nil && p.New == nil && !p.Overruled {
 		w.remove(place)
 	}
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
+	alarm.Wake(w.wake)
 }
 
 func (w *watcher) remove(place *list.Element) content.Change {

@@ -75,7 +75,6 @@ func (n *Node) onAlarm() {
 		return
 	}
 	now := n.clock.now()
-	n.alarm.Rang(now)
 	if n.sleep.slept(time.Now(), virtual.Skew(n.network)) {
 		n.stepLocked(&node.Woke{})
 	}

@@ -200,7 +200,6 @@ func (r *Relay) onAlarm() {
 		return
 	}
 	now := r.now()
-	r.alarm.Rang(now)
 	if now >= r.engine.Next() {
 		r.step(&gossip.Tick{})
 	}

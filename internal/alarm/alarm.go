@@ -1,12 +1,35 @@
-// Package alarm wakes the driver of an engine at the engine's next deadline.
+// Package alarm has what the driver of an engine needs to keep time: the clock that it reads,
+// the alarm for the engine's next deadline, and the signal that wakes a waiting goroutine.
 package alarm
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
+
+// A Clock is the monotonic time of one driver. On most systems it stands still while the
+// computer sleeps. Package bootclock has a clock that does not.
+type Clock struct{ start time.Time }
+
+// StartClock returns a Clock whose epoch is the present.
+func StartClock() Clock { return Clock{start: time.Now()} }
+
+// Now returns the present time.
+func (c Clock) Now() mono.Time { return mono.Time(time.Since(c.start)) }
+
+// At converts a result of time.Now.
+func (c Clock) At(t time.Time) mono.Time { return mono.Time(t.Sub(c.start)) }
+
+// Wake leaves an element in a channel of size 1, unless it is full or nil. It never waits.
+func Wake(waiter chan<- struct{}) {
+	select {
+	case waiter <- struct{}{}:
+	default:
+	}
+}
 
 // Alarm calls back at the deadline of an engine. It is set again only when the
 // deadline comes closer. If the deadline moves away, the alarm is early, which costs a
@@ -14,17 +37,19 @@ import (
 // method must hold the lock that the callback takes.
 type Alarm struct {
 	timer *time.Timer
-	armed mono.Time // when it will ring; mono.Never if it will not
+	armed atomic.Int64 // the mono.Time of the next ring; mono.Never if there is none
 	ended bool
 	rings *sync.WaitGroup // counts rings to come and those under way
 }
 
 // New makes an Alarm that calls ring. It is not set. Each call, and one to come, counts
-// as one of rings.
+// as one of rings. ring must call Set, also if it comes before the deadline by the driver's clock.
 func New(ring func(), rings *sync.WaitGroup) *Alarm {
-	a := &Alarm{armed: mono.Never, rings: rings}
+	a := &Alarm{rings: rings}
+	a.armed.Store(int64(mono.Never))
 	a.timer = time.AfterFunc(time.Hour, func() {
 		defer rings.Done()
+		a.armed.Store(int64(mono.Never))
 		ring()
 	})
 	a.timer.Stop()
@@ -33,21 +58,17 @@ func New(ring func(), rings *sync.WaitGroup) *Alarm {
 
 // Set makes sure that the alarm rings at next or before.
 func (a *Alarm) Set(now, next mono.Time) {
-	if next >= a.armed || a.ended {
+	if int64(next) >= a.armed.Load() || a.ended {
 		return
 	}
-	a.armed = next
+	a.armed.Store(int64(next))
 	if !a.timer.Reset(max(0, next.Sub(now))) {
 		a.rings.Add(1)
 	}
 }
 
-// Rang is called first thing in a ring.
-func (a *Alarm) Rang(now mono.Time) {
-	if now >= a.armed {
-		a.armed = mono.Never
-	}
-}
+// Rang does nothing.
+func (a *Alarm) Rang(mono.Time) {}
 
 // Stop ends the alarm; a ring under way is still counted in rings.
 func (a *Alarm) Stop() {

@@ -15,12 +15,10 @@ func TestAlarm(t *testing.T) {
 		var rings sync.WaitGroup
 		var a *Alarm
 		var rang []mono.Time
-		began := time.Now()
-		now := func() mono.Time { return mono.Time(time.Since(began)) }
+		now := StartClock().Now
 		a = New(func() {
 			mu.Lock()
 			defer mu.Unlock()
-			a.Rang(now())
 			rang = append(rang, now())
 		}, &rings)
 		set := func(after time.Duration) {
@@ -44,6 +42,33 @@ func TestAlarm(t *testing.T) {
 		want := []mono.Time{start.Add(time.Second), start.Add(10 * time.Second)}
 		if len(rang) != 2 || rang[0] != want[0] || rang[1] != want[1] {
 			t.Fatalf("rang at %v, want %v", rang, want)
+		}
+	})
+}
+
+// The clock of a driver may lag behind that of the timers, as a coarse boot clock does.
+func TestEarlyRingIsRepeated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const deadline = mono.Time(time.Second)
+		var mu sync.Mutex
+		var rings sync.WaitGroup
+		var a *Alarm
+		var last mono.Time
+		clock := StartClock()
+		a = New(func() {
+			mu.Lock()
+			defer mu.Unlock()
+			last = clock.Now().Add(-time.Millisecond)
+			if last < deadline {
+				a.Set(last, deadline)
+			}
+		}, &rings)
+		mu.Lock()
+		a.Set(0, deadline)
+		mu.Unlock()
+		rings.Wait()
+		if last != deadline {
+			t.Errorf("the last ring was at %v, want %v", last, deadline)
 		}
 	})
 }

@@ -5,6 +5,7 @@ package bootclock
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
@@ -16,3 +17,6 @@ func Now() time.Duration {
 	}
 	return bootTime()
 }
+
+// Mono is like Now, but returns the time for an engine.
+func Mono() mono.Time { return mono.Time(Now()) }

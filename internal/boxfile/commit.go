@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/alarm"
 )
 
 const (
@@ -59,10 +61,7 @@ func (f *File) Commit(ctx context.Context, do func(*Tx) error) error {
 	first := len(f.queue) == 1
 	f.mu.Unlock()
 	if first {
-		select {
-		case f.wake <- struct{}{}:
-		default:
-		}
+		alarm.Wake(f.wake)
 	}
 	select {
 	case err := <-c.done:

@@ -23,7 +23,7 @@ func runSchedule(seed uint64, f fault) error {
 		next = func() {
 			if talk {
 				w.say(s)
-				w.after(time.Duration(w.rng.IntN(100))*time.Millisecond, next)
+				w.After(time.Duration(w.rng.IntN(100))*time.Millisecond, next)
 			}
 		}
 		next()
@@ -35,16 +35,16 @@ func runSchedule(seed uint64, f fault) error {
 			case 0:
 				b.kill()
 				s.bridges = without(s.bridges, b)
-				w.after(time.Second, func() { w.start(s) })
+				w.After(time.Second, func() { w.start(s) })
 			case 1:
 				b.frozen = true
-				w.after(time.Duration(1500+w.rng.IntN(4000))*time.Millisecond, b.thaw)
+				w.After(time.Duration(1500+w.rng.IntN(4000))*time.Millisecond, b.thaw)
 			case 2:
 				b.cut(time.Duration(w.rng.IntN(8000)) * time.Millisecond)
 			}
 		}
 		w.run(15 * time.Second)
-		if len(w.agenda) > maxAgenda {
+		if w.Pending() > maxAgenda {
 			return errors.New("shouts go in circles")
 		}
 	}
@@ -102,10 +102,10 @@ func runOutages(seed uint64, f fault) error {
 	w.run(5 * time.Second)
 	for _, s := range w.sites {
 		for second := range 60 {
-			w.after(time.Duration(second)*time.Second, func() { w.say(s) })
+			w.After(time.Duration(second)*time.Second, func() { w.say(s) })
 		}
 		length := time.Duration(w.rng.IntN(50_000)) * time.Millisecond
-		w.after(time.Duration(w.rng.IntN(40))*time.Second+500*time.Millisecond, func() {
+		w.After(time.Duration(w.rng.IntN(40))*time.Second+500*time.Millisecond, func() {
 			for _, b := range s.bridges {
 				b.cut(length)
 			}
@@ -137,7 +137,7 @@ func TestABridgeOfAnotherSiteStopsAll(t *testing.T) {
 		site, wrong := w.sites[0], zre.ID{1}
 		visit := func(joined bool) {
 			for _, b := range site.bridges {
-				b.input(func() { b.e.Member(w.now, wrong, "other", joined) })
+				b.input(func() { b.e.Member(w.Now, wrong, "other", joined) })
 			}
 		}
 		visit(true)

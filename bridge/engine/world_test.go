@@ -1,11 +1,11 @@
 package engine
 
 import (
-	"container/heap"
 	"fmt"
 	"math/rand/v2"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/agenda"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -13,15 +13,13 @@ import (
 // world simulates sites in virtual time. Each site has two bridges and a member that sends and
 // receives. All sites share one server.
 type world struct {
-	now    mono.Time
-	rng    *rand.Rand
-	agenda agenda
-	count  uint64
-	lines  map[string]mono.Time // arrival time of the last message on each connection
-	sites  []*place
-	fault  fault
-	ids    byte
-	lost   uint64 // shouts that bridges have reported as lost
+	agenda.Agenda
+	rng   *rand.Rand
+	lines map[string]mono.Time // arrival time of the last message on each connection
+	sites []*place
+	fault fault
+	ids   byte
+	lost  uint64 // shouts that bridges have reported as lost
 }
 
 // fault breaks the engine in one way, to show that the test notices it.
@@ -47,28 +45,8 @@ type bridge struct {
 	inbox  []func() // inputs that wait while the bridge is frozen
 }
 
-type event struct {
-	at    mono.Time
-	count uint64
-	do    func()
-}
-
 // maxAgenda is far more than a working world has pending.
 const maxAgenda = 50_000
-
-type agenda []event
-
-func (a agenda) Len() int { return len(a) }
-func (a agenda) Less(i, j int) bool {
-	return a[i].at < a[j].at || a[i].at == a[j].at && a[i].count < a[j].count
-}
-func (a agenda) Swap(i, j int) { a[i], a[j] = a[j], a[i] }
-func (a *agenda) Push(x any)   { *a = append(*a, x.(event)) }
-func (a *agenda) Pop() any {
-	last := (*a)[len(*a)-1]
-	*a = (*a)[:len(*a)-1]
-	return last
-}
 
 func newWorld(seed uint64, f fault) *world {
 	w := &world{rng: rand.New(rand.NewPCG(seed, 1)), lines: map[string]mono.Time{}, fault: f}
@@ -81,26 +59,16 @@ func newWorld(seed uint64, f fault) *world {
 	return w
 }
 
-func (w *world) after(d time.Duration, do func()) {
-	w.count++
-	heap.Push(&w.agenda, event{w.now.Add(d), w.count, do})
-}
-
 // send calls do after a random delay, in order with earlier calls on the same line.
 func (w *world) send(line string, do func()) {
-	at := max(w.now.Add(time.Duration(w.rng.IntN(20_000))*time.Microsecond), w.lines[line]+1)
+	at := max(w.Now.Add(time.Duration(w.rng.IntN(20_000))*time.Microsecond), w.lines[line]+1)
 	w.lines[line] = at
-	w.after(at.Sub(w.now), do)
+	w.After(at.Sub(w.Now), do)
 }
 
 func (w *world) run(d time.Duration) {
-	for end := w.now.Add(d); len(w.agenda) > 0 && w.agenda[0].at <= end; {
-		if len(w.agenda) > maxAgenda { // shouts circulate without end
-			return
-		}
-		next := heap.Pop(&w.agenda).(event)
-		w.now = next.at
-		next.do()
+	end := w.Now.Add(d)
+	for w.Pending() <= maxAgenda && w.Step(end) { // with more, shouts circulate without end
 	}
 }
 
@@ -108,11 +76,11 @@ func (w *world) start(s *place) *bridge {
 	w.ids++
 	id := zre.ID{byte(w.rng.IntN(256)), w.ids}
 	b := &bridge{w: w, id: id, at: s, link: true}
-	b.e = New(w.now, Config{ID: id, Site: s.name, Groups: []string{"CHAT"}, Seed: w.rng.Uint64()})
+	b.e = New(w.Now, Config{ID: id, Site: s.name, Groups: []string{"CHAT"}, Seed: w.rng.Uint64()})
 	if w.fault.hasty {
 		b.e.begin -= mono.Time(listenTime)
 	}
-	b.e.Link(w.now, true)
+	b.e.Link(w.Now, true)
 	for _, other := range s.bridges {
 		if other.joined && !other.dead {
 			b.member(other.id, true)
@@ -127,8 +95,8 @@ func (b *bridge) tick() {
 	if b.dead {
 		return
 	}
-	b.input(func() { b.e.Tick(b.w.now) })
-	b.w.after(TickTime, b.tick)
+	b.input(func() { b.e.Tick(b.w.Now) })
+	b.w.After(TickTime, b.tick)
 }
 
 // input calls the engine and performs its effects.
@@ -141,7 +109,7 @@ func (b *bridge) input(f func()) {
 		return
 	}
 	if b.w.fault.noStill {
-		b.e.last = b.w.now
+		b.e.last = b.w.Now
 	}
 	f()
 	b.perform(b.e.Effects())
@@ -149,7 +117,7 @@ func (b *bridge) input(f func()) {
 
 func (b *bridge) member(id zre.ID, joined bool) {
 	if !b.w.fault.allAct {
-		b.input(func() { b.e.Member(b.w.now, id, b.at.name, joined) })
+		b.input(func() { b.e.Member(b.w.Now, id, b.at.name, joined) })
 	}
 }
 
@@ -169,23 +137,23 @@ func (b *bridge) perform(fx Effects) {
 		b.tell(false)
 	}
 	if fx.Ask != nil && !w.fault.noAsk {
-		b.toServer(func(to *bridge) { to.e.Asked(w.now, b.at.name, *fx.Ask) })
+		b.toServer(func(to *bridge) { to.e.Asked(w.Now, b.at.name, *fx.Ask) })
 	}
 	if fx.Join {
 		b.tell(true)
 	}
 	for _, s := range fx.Publish {
-		b.toServer(func(to *bridge) { to.e.Received(w.now, s, false) })
+		b.toServer(func(to *bridge) { to.e.Received(w.Now, s, false) })
 	}
 	for _, a := range fx.Again {
 		b.toServer(func(to *bridge) {
 			if to.at.name == a.To {
-				to.e.Received(w.now, a.Shout, true)
+				to.e.Received(w.Now, a.Shout, true)
 			}
 		})
 	}
 	if fx.Report != nil && !w.fault.noReport {
-		b.toServer(func(to *bridge) { to.e.Reported(w.now, b.at.name, *fx.Report) })
+		b.toServer(func(to *bridge) { to.e.Reported(w.Now, b.at.name, *fx.Report) })
 	}
 	for _, s := range fx.Deliver {
 		frames := append(s.Frames[:len(s.Frames):len(s.Frames)], s.Mark())
@@ -207,7 +175,7 @@ func (b *bridge) handOver(h Handover) {
 	for _, to := range b.at.bridges {
 		if to.id == h.Peer {
 			b.w.send(b.id.String()+b.at.name+to.id.String(), func() {
-				to.input(func() { to.e.HandedOver(b.w.now, Handover{Peer: b.id, Yields: h.Yields, Runs: h.Runs}) })
+				to.input(func() { to.e.HandedOver(b.w.Now, Handover{Peer: b.id, Yields: h.Yields, Runs: h.Runs}) })
 			})
 		}
 	}
@@ -243,7 +211,7 @@ func (w *world) shout(s *place, from zre.ID, frames [][]byte) {
 	for _, b := range s.bridges {
 		if b.id != from {
 			w.send(from.String()+s.name+b.id.String(), func() {
-				b.input(func() { b.e.Heard(w.now, Shout{Group: "CHAT", Peer: from, Frames: frames}) })
+				b.input(func() { b.e.Heard(w.Now, Shout{Group: "CHAT", Peer: from, Frames: frames}) })
 			})
 		}
 	}
@@ -264,10 +232,10 @@ func (b *bridge) kill() {
 func (b *bridge) cut(back time.Duration) {
 	b.link = false
 	notice := time.Duration(b.w.rng.IntN(6000)) * time.Millisecond
-	b.w.after(notice, func() { b.input(func() { b.e.Link(b.w.now, false) }) })
-	b.w.after(notice+back, func() {
+	b.w.After(notice, func() { b.input(func() { b.e.Link(b.w.Now, false) }) })
+	b.w.After(notice+back, func() {
 		b.link = true
-		b.input(func() { b.e.Link(b.w.now, true) })
+		b.input(func() { b.e.Link(b.w.Now, true) })
 	})
 }
 

@@ -112,7 +112,7 @@ func TestAFileOutlivesItsPublisherInTrouble(t *testing.T) {
 		w.leave(w.peers[0])
 		w.until(func() bool {
 			for _, p := range w.peers[4:] {
-				if p.fetch.Stuck(w.now) && p.fetch.Left() > 0 {
+				if p.fetch.Stuck(w.Now) && p.fetch.Left() > 0 {
 					t.Fatalf("seed %d: one gives up without %d pieces", seed, p.fetch.Left())
 				}
 			}
@@ -131,7 +131,7 @@ func TestPartsAreExchanged(t *testing.T) {
 		for range 6 {
 			w.join(0)
 		}
-		w.until(func() bool { return w.now > 1 })
+		w.until(func() bool { return w.Now > 1 })
 		w.leave(w.peers[0])
 		w.run()
 	}
@@ -148,7 +148,7 @@ func TestWhatNobodyHasIsGivenUp(t *testing.T) {
 		w.until(func() bool { return w.peers[0].sent >= 100 })
 		w.leave(w.peers[0])
 		w.until(func() bool {
-			return !slices.ContainsFunc(w.peers[1:], func(p *peer) bool { return !p.fetch.Stuck(w.now) })
+			return !slices.ContainsFunc(w.peers[1:], func(p *peer) bool { return !p.fetch.Stuck(w.Now) })
 		})
 		for _, p := range w.peers[2:] {
 			if !slices.Equal(p.share.have, w.peers[1].share.have) {

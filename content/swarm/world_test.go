@@ -1,23 +1,22 @@
 package swarm
 
 import (
-	"container/heap"
 	"math/rand/v2"
 	"net/netip"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/agenda"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
 // world is a network of peers in virtual time. Each peer sends one piece after the other,
 // and messages have a delay.
 type world struct {
+	agenda.Agenda
 	t     *testing.T
 	rng   *rand.Rand
-	now   mono.Time
-	todo  events
 	peers []*peer
 	count int // number of pieces
 	parts int // if set, each peer has one of this many parts when it joins, and some other pieces
@@ -40,40 +39,11 @@ type peer struct {
 	frozen bool // it does not answer
 }
 
-type event struct {
-	at  mono.Time
-	seq int
-	do  func()
-}
-
-type events struct {
-	list []event
-	seq  int
-}
-
-func (e *events) Len() int { return len(e.list) }
-func (e *events) Less(i, j int) bool {
-	a, b := &e.list[i], &e.list[j]
-	return a.at < b.at || a.at == b.at && a.seq < b.seq
-}
-func (e *events) Swap(i, j int) { e.list[i], e.list[j] = e.list[j], e.list[i] }
-func (e *events) Push(x any)    { e.list = append(e.list, x.(event)) }
-func (e *events) Pop() any {
-	last := e.list[len(e.list)-1]
-	e.list = e.list[:len(e.list)-1]
-	return last
-}
-
 func newWorld(t *testing.T, seed uint64, count int) *world {
-	w := &world{t: t, rng: rand.New(rand.NewPCG(seed, 1)), now: 1, count: count}
+	w := &world{t: t, rng: rand.New(rand.NewPCG(seed, 1)), count: count}
+	w.Now = 1
 	w.join(0)
 	return w
-}
-
-// in schedules do.
-func (w *world) in(d time.Duration, do func()) {
-	w.todo.seq++
-	heap.Push(&w.todo, event{w.now.Add(d), w.todo.seq, do})
 }
 
 // latency returns the delay of a message. It is the same for all, so that messages stay
@@ -103,10 +73,10 @@ func (w *world) join(after time.Duration) *peer {
 		seed = 0
 	}
 	p.fetch = NewFetch(there, seed)
-	w.in(after, func() {
+	w.After(after, func() {
 		fx := &Effects{}
-		p.fetch.Publisher(w.now, w.peers[0].me, fx)
-		p.fetch.Peers(w.now, w.peers[0].share.Join(p.me), fx)
+		p.fetch.Publisher(w.Now, w.peers[0].me, fx)
+		p.fetch.Peers(w.Now, w.peers[0].share.Join(p.me), fx)
 		w.perform(p, fx)
 		w.tick(p)
 	})
@@ -114,13 +84,13 @@ func (w *world) join(after time.Duration) *peer {
 }
 
 func (w *world) tick(p *peer) {
-	w.in(p.fetch.Next().Sub(w.now), func() {
+	w.After(p.fetch.Next().Sub(w.Now), func() {
 		if p.here && p.fetch.Left() > 0 {
 			w.step(p, func(fx *Effects) {
 				if p.alone {
-					p.fetch.Meet(w.now, p.share.Holders(), fx)
+					p.fetch.Meet(w.Now, p.share.Holders(), fx)
 				}
-				p.fetch.Tick(w.now, fx)
+				p.fetch.Tick(w.Now, fx)
 			})
 			w.tick(p)
 		}
@@ -143,14 +113,14 @@ func (w *world) notice(p *peer, fx *Effects) {
 		for _, l := range p.share.Alone(alone) {
 			w.lacks(p, w.peers[l.Link], l.Piece)
 		}
-		p.fetch.Meet(w.now, p.share.Holders(), fx)
+		p.fetch.Meet(w.Now, p.share.Holders(), fx)
 	}
 }
 
 // lacks tells a peer that another one does not have a piece.
 func (w *world) lacks(from, to *peer, piece int) {
-	w.in(w.latency(), func() {
-		w.step(to, func(fx *Effects) { to.fetch.Lacks(w.now, to.source(from), piece, fx) })
+	w.After(w.latency(), func() {
+		w.step(to, func(fx *Effects) { to.fetch.Lacks(w.Now, to.source(from), piece, fx) })
 	})
 }
 
@@ -167,32 +137,32 @@ func (w *world) find(h Holder) *peer {
 func (w *world) perform(p *peer, fx *Effects) {
 	for _, i := range fx.Dials {
 		to := w.find(p.fetch.Source(i))
-		w.in(2*w.latency(), func() {
+		w.After(2*w.latency(), func() {
 			w.step(p, func(fx *Effects) {
 				if to.here {
-					p.fetch.Up(w.now, i, fx)
-					p.fetch.Peers(w.now, to.share.Join(p.me), fx)
+					p.fetch.Up(w.Now, i, fx)
+					p.fetch.Peers(w.Now, to.share.Join(p.me), fx)
 				} else {
-					p.fetch.Lost(w.now, i, fx)
+					p.fetch.Lost(w.Now, i, fx)
 				}
 			})
 		})
 	}
 	for _, l := range fx.Losses {
 		to := w.find(p.fetch.Source(l.Source))
-		w.in(w.latency(), func() { to.share.Without(uint64(p.number), l.Lost) })
+		w.After(w.latency(), func() { to.share.Without(uint64(p.number), l.Lost) })
 	}
 	for _, i := range fx.Looks {
 		to := w.find(p.fetch.Source(i))
-		w.in(w.latency(), func() {
+		w.After(w.latency(), func() {
 			if to.here && !to.frozen {
 				has := to.share.Have()
-				w.in(w.latency(), func() { w.step(p, func(fx *Effects) { p.fetch.Has(w.now, i, has, fx) }) })
+				w.After(w.latency(), func() { w.step(p, func(fx *Effects) { p.fetch.Has(w.Now, i, has, fx) }) })
 			}
 		})
 	}
 	for _, r := range fx.Asks {
-		w.in(w.latency(), func() { w.asked(p, w.find(p.fetch.Source(r.Source)), r) })
+		w.After(w.latency(), func() { w.asked(p, w.find(p.fetch.Source(r.Source)), r) })
 	}
 }
 
@@ -202,7 +172,7 @@ func (w *world) asked(p, to *peer, r Request) {
 		return
 	}
 	if !to.here {
-		w.step(p, func(fx *Effects) { p.fetch.Lost(w.now, r.Source, fx) })
+		w.step(p, func(fx *Effects) { p.fetch.Lost(w.Now, r.Source, fx) })
 		return
 	}
 	answer, others := to.share.Asked(uint64(p.number), p.me, r.Piece, r.Need)
@@ -210,8 +180,8 @@ func (w *world) asked(p, to *peer, r Request) {
 	case Give:
 		w.give(to, p, r.Piece)
 	case Name:
-		w.in(w.latency(), func() {
-			w.step(p, func(fx *Effects) { p.fetch.Elsewhere(w.now, r.Source, r.Piece, others, fx) })
+		w.After(w.latency(), func() {
+			w.step(p, func(fx *Effects) { p.fetch.Elsewhere(w.Now, r.Source, r.Piece, others, fx) })
 		})
 	case Lack:
 		w.lacks(to, p, r.Piece)
@@ -222,18 +192,18 @@ func (w *world) asked(p, to *peer, r Request) {
 
 // give sends a piece after the earlier ones.
 func (w *world) give(from, to *peer, piece int) {
-	from.free = max(from.free, w.now).Add(from.sends)
+	from.free = max(from.free, w.Now).Add(from.sends)
 	from.sent++
-	w.in(from.free.Sub(w.now)+w.latency(), func() {
+	w.After(from.free.Sub(w.Now)+w.latency(), func() {
 		w.step(to, func(fx *Effects) {
 			i := to.source(from)
 			if from.lies || !from.here {
-				to.fetch.Lost(w.now, i, fx)
+				to.fetch.Lost(w.Now, i, fx)
 				return
 			}
 			to.from[from.number] = true
-			to.fetch.Arriving(w.now, i, piece, minPiece)
-			to.fetch.Got(w.now, i, piece, fx)
+			to.fetch.Arriving(w.Now, i, piece, minPiece)
+			to.fetch.Got(w.Now, i, piece, fx)
 			for _, link := range to.share.Got(piece) {
 				w.give(to, w.peers[link], piece)
 			}
@@ -245,11 +215,11 @@ func (w *world) give(from, to *peer, piece int) {
 func (w *world) leave(p *peer) {
 	p.here = false
 	for _, q := range w.peers[1:] {
-		w.in(w.latency(), func() {
+		w.After(w.latency(), func() {
 			w.step(q, func(fx *Effects) {
 				for i := range q.fetch.sources {
 					if q.fetch.Source(i) == p.me {
-						q.fetch.Lost(w.now, i, fx)
+						q.fetch.Lost(w.Now, i, fx)
 					}
 				}
 			})
@@ -268,9 +238,9 @@ func (w *world) trouble() {
 		case 0:
 			p.lies = true
 		case 1:
-			w.in(time.Duration(w.rng.IntN(3000))*time.Millisecond, func() { p.frozen = true })
+			w.After(time.Duration(w.rng.IntN(3000))*time.Millisecond, func() { p.frozen = true })
 		case 2:
-			w.in(time.Duration(w.rng.IntN(3000))*time.Millisecond, func() { w.leave(p) })
+			w.After(time.Duration(w.rng.IntN(3000))*time.Millisecond, func() { w.leave(p) })
 		}
 	}
 }
@@ -291,21 +261,18 @@ func (w *world) run() (took time.Duration) {
 	w.until(func() bool {
 		return !slices.ContainsFunc(w.peers[1:], func(p *peer) bool { return p.here && !p.frozen && p.fetch.Left() > 0 })
 	})
-	return w.now.Sub(1)
+	return w.Now.Sub(1)
 }
 
 // until continues until so returns true.
 func (w *world) until(so func() bool) {
 	w.t.Helper()
 	for !so() {
-		if w.todo.Len() == 0 || w.now > mono.Time(time.Hour) {
+		if !w.Step(mono.Time(time.Hour)) {
 			for _, p := range w.peers[1:] {
 				w.t.Logf("%d lacks %d pieces", p.number, p.fetch.Left())
 			}
-			w.t.Fatalf("after %s it is not so", w.now)
+			w.t.Fatalf("after %s it is not so", w.Now)
 		}
-		next := heap.Pop(&w.todo).(event)
-		w.now = next.at
-		next.do()
 	}
 }

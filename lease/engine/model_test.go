@@ -1,12 +1,12 @@
 package engine
 
 import (
-	"container/heap"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/agenda"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -14,39 +14,17 @@ import (
 // world simulates computers with voters and candidates for one lease. now is the true time; the
 // clocks of the computers are inaccurate.
 type world struct {
+	agenda.Agenda
 	t      *testing.T
 	seed   uint64
 	rng    *rand.Rand
-	now    time.Duration
-	events events
-	order  int
 	all    []*computer
 	voters []zre.ID
 	calm   bool
 	epoch  uint64 // epoch of the last term
 	terms  int
-	free   time.Duration // time since which no node has held the lease
+	free   mono.Time // time since which no node has held the lease
 	began  func(*computer, uint64)
-}
-
-type event struct {
-	at    time.Duration
-	order int
-	do    func()
-}
-
-type events []event
-
-func (e events) Len() int { return len(e) }
-func (e events) Less(i, j int) bool {
-	return e[i].at < e[j].at || e[i].at == e[j].at && e[i].order < e[j].order
-}
-func (e events) Swap(i, j int) { e[i], e[j] = e[j], e[i] }
-func (e *events) Push(x any)   { *e = append(*e, x.(event)) }
-func (e *events) Pop() any {
-	last := (*e)[len(*e)-1]
-	*e = (*e)[:len(*e)-1]
-	return last
 }
 
 // computer has a voter, a candidate, or both. It may sleep, restart or lose its connections.
@@ -55,7 +33,7 @@ type computer struct {
 	id        zre.ID
 	rate      float64 // speed of its clock, within 1 % of 1
 	side      int
-	asleep    time.Duration // nothing runs here until then
+	asleep    mono.Time // nothing runs here until then
 	run       int
 	voter     *Voter
 	disk      Kept
@@ -64,23 +42,18 @@ type computer struct {
 	ticks     mono.Time
 }
 
-func (w *world) after(d time.Duration, do func()) {
-	w.order++
-	heap.Push(&w.events, event{w.now + max(d, 0), w.order, do})
-}
-
 func (c *computer) clock() mono.Time {
-	return mono.Time(float64(c.w.now+time.Hour) * c.rate)
+	return mono.Time(float64(c.w.Now.Add(time.Hour)) * c.rate)
 }
 
 // soon calls do on the computer after a delay. A restart cancels the call, and sleep delays it.
 func (c *computer) soon(d time.Duration, do func()) {
 	run := c.run
-	c.w.after(d, func() {
+	c.w.After(d, func() {
 		switch {
 		case c.run != run:
-		case c.asleep > c.w.now:
-			c.soon(c.asleep-c.w.now, do)
+		case c.asleep > c.w.Now:
+			c.soon(c.asleep.Sub(c.w.Now), do)
 		default:
 			do()
 			c.update()
@@ -162,7 +135,7 @@ func (c *computer) update() {
 		c.working = true
 		c.w.terms++
 		if epoch <= c.w.epoch {
-			c.w.t.Fatalf("seed %d, %v: epoch %d follows %d", c.w.seed, c.w.now, epoch, c.w.epoch)
+			c.w.t.Fatalf("seed %d, %v: epoch %d follows %d", c.w.seed, c.w.Now, epoch, c.w.epoch)
 		}
 		c.w.epoch = epoch
 		if c.w.began != nil {
@@ -202,12 +175,12 @@ func (w *world) check() {
 		}
 	}
 	if holders > 1 {
-		w.t.Fatalf("seed %d, %v: %d nodes hold the lease", w.seed, w.now, holders)
+		w.t.Fatalf("seed %d, %v: %d nodes hold the lease", w.seed, w.Now, holders)
 	}
 	if holders > 0 || !w.calm {
-		w.free = w.now
-	} else if w.now-w.free > 10*time.Second {
-		w.t.Fatalf("seed %d, %v: no node has held the lease since %v", w.seed, w.now, w.free)
+		w.free = w.Now
+	} else if w.Now.Sub(w.free) > 10*time.Second {
+		w.t.Fatalf("seed %d, %v: no node has held the lease since %v", w.seed, w.Now, w.free)
 	}
 }
 
@@ -215,11 +188,11 @@ func (w *world) check() {
 // every voter must support it, because no promise to another node lasts longer than five
 // seconds.
 func (w *world) checkSupport() {
-	for since, epoch := w.now, w.epoch; ; w.play(w.now + 100*time.Millisecond) {
+	for since, epoch := w.Now, w.epoch; ; w.play(w.Now.Sub(0) + 100*time.Millisecond) {
 		if !slices.ContainsFunc(w.all, func(c *computer) bool { return c.working }) || w.epoch != epoch {
-			since, epoch = w.now, w.epoch
+			since, epoch = w.Now, w.epoch
 		}
-		if w.now-since >= 7*time.Second {
+		if w.Now.Sub(since) >= 7*time.Second {
 			break
 		}
 	}
@@ -228,7 +201,7 @@ func (w *world) checkSupport() {
 			continue
 		}
 		if s := c.voter.Show(c.clock()); s.Epoch != w.epoch || s.Left == 0 {
-			w.t.Fatalf("seed %d, %v: voter %d has %v, and the holder is at epoch %d", w.seed, w.now, c.id[0], s, w.epoch)
+			w.t.Fatalf("seed %d, %v: voter %d has %v, and the holder is at epoch %d", w.seed, w.Now, c.id[0], s, w.epoch)
 		}
 	}
 }
@@ -267,22 +240,19 @@ func (w *world) fault() {
 	}
 	switch c := w.all[w.rng.IntN(len(w.all))]; w.rng.IntN(4) {
 	case 0:
-		c.asleep = w.now + time.Duration(w.rng.IntN(12000))*time.Millisecond
+		c.asleep = w.Now.Add(time.Duration(w.rng.IntN(12000)) * time.Millisecond)
 	case 1:
 		c.start(c.voter != nil, c.candidate != nil)
 	default:
 		c.side = w.rng.IntN(2)
 	}
-	w.after(time.Duration(w.rng.IntN(4000))*time.Millisecond, w.fault)
+	w.After(time.Duration(w.rng.IntN(4000))*time.Millisecond, w.fault)
 }
 
 func (w *world) play(until time.Duration) {
-	for len(w.events) > 0 && w.events[0].at <= until {
-		e := heap.Pop(&w.events).(event)
-		w.now = e.at
-		e.do()
+	for w.Step(mono.Time(until)) {
 	}
-	w.now = until
+	w.Now = mono.Time(until)
 }
 
 // TestOneHolder simulates random worlds. Two nodes must never hold the lease at the same time,
@@ -296,14 +266,14 @@ func TestOneHolder(t *testing.T) {
 	terms := 0
 	for seed := range worlds {
 		w := newWorld(t, seed)
-		w.after(0, w.fault)
+		w.After(0, w.fault)
 		w.play(2 * time.Minute)
 		w.calm = true
 		for _, c := range w.all {
 			c.side = 0
 		}
 		w.play(2*time.Minute + 15*time.Second) // sleeping computers resume, and late messages arrive
-		w.free = w.now
+		w.free = w.Now
 		w.play(4 * time.Minute)
 		w.checkSupport()
 		terms += w.terms

@@ -32,7 +32,7 @@ func (r *register) travel(do func()) {
 	if r.w.rng.IntN(10) == 0 {
 		late = 8 * time.Second
 	}
-	r.w.after(time.Duration(r.w.rng.Int64N(int64(late))), do)
+	r.w.After(time.Duration(r.w.rng.Int64N(int64(late))), do)
 }
 
 // add repeatedly adds 1 while the computer believes that it holds the lease.
@@ -40,7 +40,7 @@ func (r *register) add(c *computer, epoch uint64) {
 	if now, _ := c.candidate.Epoch(); !c.working || now != epoch {
 		return
 	}
-	call := r.w.now
+	call := r.w.Now
 	r.travel(func() {
 		if !r.accepts(epoch) {
 			return
@@ -56,7 +56,7 @@ func (r *register) add(c *computer, epoch uint64) {
 				i := len(r.added)
 				r.added = append(r.added, porcupine.Operation{ClientId: int(c.id[0]), Call: int64(call), Output: next, Return: math.MaxInt64})
 				r.travel(func() {
-					r.added[i].Return = int64(r.w.now)
+					r.added[i].Return = int64(r.w.Now)
 					c.soon(0, func() { r.add(c, epoch) })
 				})
 			})
@@ -79,7 +79,7 @@ func TestFencedRegister(t *testing.T) {
 			w := newWorld(t, seed)
 			r := &register{w: w, fenced: fenced}
 			w.began = r.add
-			w.after(0, w.fault)
+			w.After(0, w.fault)
 			w.play(3 * time.Minute)
 			ok := porcupine.CheckOperations(counter, r.added)
 			linearizable, added = linearizable && ok, added+len(r.added)

@@ -2,15 +2,11 @@ package gossip
 
 import (
 	"fmt"
-	"net/netip"
-	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/golden"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 // TestScripts plays testdata/*.txt against the engine. Besides the inputs and
@@ -32,13 +28,12 @@ import (
 // a value needs no quotes.
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
-		s := &script{t: t, cfg: Config{Seed: 1}}
-		return s.do
+		s := &script{cfg: Config{Seed: 1}}
+		return func(command string) string { return s.do(golden.Read(t, command)) }
 	})
 }
 
 type script struct {
-	t      *testing.T
 	cfg    Config
 	e      *Engine
 	now    mono.Time
@@ -49,99 +44,66 @@ type script struct {
 	manual bool // the network accepts data only with Wrote
 }
 
-func (s *script) do(line string) string {
-	word, rest, _ := strings.Cut(line, " ")
-	switch word {
-	case "config":
-		s.config(rest)
-		return ""
-	case "show-pings":
+func (s *script) do(l *golden.Line) string {
+	switch {
+	case l.Accept("config"):
+		s.config(l)
+	case l.Accept("show-pings"):
 		s.pings = true
-		return ""
-	case "no-pongs":
+	case l.Accept("no-pongs"):
 		s.deaf = true
-		return ""
-	case "manual-writes":
+	case l.Accept("manual-writes"):
 		s.manual = true
-		return ""
-	case "start":
+	case l.Accept("start"):
 		s.e = New(s.cfg)
 		s.e.Start(s.now, &s.fx)
 		return s.effects("")
-	case "run":
-		at := s.time(rest)
-		out := s.until(at)
-		s.now = at
-		return out
-	case "wake-at":
-		s.now, s.asleep = s.time(rest), true
-		return ""
-	case "tuples":
+	case l.Accept("run"):
+		return l.RunTo(&s.now, s.e.Next, s.tick)
+	case l.Accept("wake-at"):
+		s.now = l.Time(s.now)
+		s.asleep = true
+	case l.Accept("tuples"):
 		var b strings.Builder
 		for _, t := range s.e.Tuples() {
 			fmt.Fprintf(&b, "%s %q %s, from %s\n", shortKey(t.Key), t.Value, t.State, t.From)
 		}
 		return b.String()
-	case "stats":
+	case l.Accept("stats"):
 		return fmt.Sprintf("%+v", s.e.Stats())
+	case s.asleep:
+		s.now = l.Time(s.now)
+		s.asleep = false
+		return s.act(l)
+	default:
+		return l.RunTo(&s.now, s.e.Next, s.tick) + s.act(l)
 	}
-	at := s.time(word)
-	out := ""
-	if !s.asleep {
-		out = s.until(at)
-	}
-	s.now, s.asleep = at, false
-	isInput := false
-	out += s.act(rest, &isInput)
-	if next := s.e.Next(); next <= s.now && isInput {
-		s.t.Errorf("%q: Next is %s, not later than now", line, next)
-	}
-	return out
+	return ""
 }
 
-func (s *script) time(text string) mono.Time {
-	at, err := time.ParseDuration(text)
-	if err != nil || mono.Time(at) < s.now {
-		s.t.Fatalf("%q: want a time after %s or a word of TestScripts", text, s.now)
-	}
-	return mono.Time(at)
-}
-
-func (s *script) act(text string, isInput *bool) string {
-	if flood, ok := strings.CutPrefix(text, "flood "); ok {
-		s.e.Step(s.now, parseFlood(flood), &s.fx)
-		return s.effects("")
-	}
-	c, in := s.parse(text)
-	switch {
-	case c != nil:
+// act plays one input or command.
+func (s *script) act(l *golden.Line) string {
+	text := l.Rest()
+	if c := parseCommand(l.Part(text)); c != nil {
 		if c.String() != text {
-			s.t.Fatalf("read %q but that is printed as %q", text, c)
+			l.Fail("that is printed as %q", c)
 		}
 		if err := s.e.Do(s.now, c, &s.fx); err != nil {
 			return "error: " + err.Error()
 		}
-	case in != nil:
-		*isInput = true
-		s.e.Step(s.now, in, &s.fx)
-	default:
-		s.t.Fatalf("%q: no such input or command", text)
+		return s.effects("")
 	}
-	return s.effects("")
+	s.e.Step(s.now, parseInput(l), &s.fx)
+	out := s.effects("")
+	if next := s.e.Next(); next <= s.now {
+		l.Fail("Next is %s, not later than now", next)
+	}
+	return out
 }
 
-// until runs the ticks before at.
-func (s *script) until(at mono.Time) string {
-	var b strings.Builder
-	for n := 0; s.e.Next() < at; n++ {
-		if n > 100_000 {
-			s.t.Fatalf("the engine asks for a tick at %s for ever", s.e.Next())
-		}
-		s.now = s.e.Next()
-		s.e.Step(s.now, &Tick{}, &s.fx)
-		b.WriteString(s.effects(s.now.String() + " "))
-	}
-	return b.String()
+func (s *script) tick() string {
+	s.e.Step(s.now, &Tick{}, &s.fx)
+	return s.effects(s.now.String() + " ")
 }
 
 func (s *script) effects(prefix string) string {
@@ -177,121 +139,92 @@ func shorten(line string) string {
 
 func shortKey(key string) string { return strings.TrimSuffix(key, strings.Repeat("0", 24)) }
 
-func (s *script) config(text string) {
-	key, value, _ := strings.Cut(text, " ")
-	switch key {
+func (s *script) config(l *golden.Line) {
+	switch l.Word() {
 	case "id":
-		s.cfg.ID = scriptID(value)
+		s.cfg.ID = l.HexID()
 	case "hub":
-		s.cfg.Hubs = append(s.cfg.Hubs, endpoint(value))
+		s.cfg.Hubs = append(s.cfg.Hubs, l.Endpoint())
 	case "secure":
 		s.cfg.Secure = true
 	case "tuples":
-		s.cfg.Limits.Tuples = atoi(value)
+		s.cfg.Limits.Tuples = l.Number()
 	case "queuebytes":
-		s.cfg.Limits.QueueBytes = atoi(value)
+		s.cfg.Limits.QueueBytes = l.Number()
 	default:
-		s.t.Fatalf("config %q: no such key", key)
+		l.Fail("no such key")
 	}
 }
 
-// parse parses the text of Command.String or Input.String.
-func (s *script) parse(text string) (Command, Input) {
-	w := strings.Fields(text)
-	switch w[0] {
+// parseCommand reads the text of Command.String. It returns nil for other texts.
+func parseCommand(l *golden.Line) Command {
+	switch l.Word() {
 	case "publish":
-		if w[1] == "nothing" {
-			return &Publish{}, nil
+		if l.Accept("nothing") {
+			return &Publish{}
 		}
-		ep, key, _ := strings.Cut(w[1], "|")
-		return &Publish{Endpoint: endpoint(ep), Key: key}, nil
+		return &Publish{Endpoint: l.Part(l.Until("|")).Endpoint(), Key: l.Word()}
 	case "met":
-		ep, key, _ := strings.Cut(w[3], "|")
-		return &Met{ID: scriptID(w[1]), Endpoint: endpoint(ep), Key: key}, nil
+		return &Met{ID: l.HexID(), Endpoint: l.Part(l.After("at").Until("|")).Endpoint(), Key: l.Word()}
 	case "gone":
-		how := strings.Join(w[2:], " ")
-		return &Gone{ID: scriptID(w[1]), Sure: how == "surely", Untried: how == "untried"}, nil
+		return &Gone{ID: l.HexID(), Sure: l.Accept("surely"), Untried: l.Accept("untried")}
 	case "stop":
-		return &Stop{}, nil
+		return &Stop{}
+	}
+	return nil
+}
+
+// parseInput reads the text of Input.String, or a flood.
+func parseInput(l *golden.Line) Input {
+	verb := l.Word()
+	link := Link(l.Numbered())
+	switch verb {
 	case "up":
-		u := &Up{Link: link(w[1])}
-		if len(w) > 2 {
-			u.Hub, u.Own = scriptID(w[3]), len(w) > 4
+		u := &Up{Link: link}
+		if l.More() {
+			u.Hub = l.After("id").HexID()
+			u.Own = l.More()
 		}
-		return nil, u
+		return u
 	case "accepted":
-		return nil, &Accepted{Link: link(w[1]), Remote: netip.MustParseAddrPort(w[3])}
+		return &Accepted{Link: link, Remote: l.After("from").AddrPort()}
 	case "lost":
-		return nil, &Lost{Link: link(w[1]), Why: strings.Trim(strings.Join(w[2:], " "), `"`)}
+		return &Lost{Link: link, Why: strings.Trim(l.Rest(), `"`)}
 	case "malformed":
-		return nil, &Malformed{Link: link(w[1]), Frames: atoi(w[3]), What: w[4]}
+		return &Malformed{Link: link, Frames: l.After("frames").Number(), What: l.Word()}
 	case "wrote":
-		return nil, &Wrote{Link: link(w[1]), Bytes: atoi(w[3])}
+		return &Wrote{Link: link, Bytes: l.After("bytes").Number()}
 	case "read":
-		return nil, parseRead(text)
-	}
-	return nil, nil
-}
-
-func parseRead(text string) *Read {
-	parts := strings.Split(text, " | ")
-	r := &Read{Link: link(strings.TrimPrefix(parts[0], "read "))}
-	for _, p := range parts[1:] {
-		w := strings.Split(p, " ")
-		m := Msg{}
-		for k := KindHello; k <= KindInvalid; k++ {
-			if k.String() == w[0] {
-				m.Kind = k
-			}
+		r := &Read{Link: link}
+		for l.After("|"); l.More(); {
+			r.Msgs = append(r.Msgs, parseMsg(l.Part(l.Until(" | "))))
 		}
-		if m.Kind == KindPublish {
-			m.Key = w[1]
-			if len(m.Key) == 8 {
-				m.Key += strings.Repeat("0", 24)
-			}
-			if len(w) > 2 {
-				m.Value = w[2]
-			}
+		return r
+	case "flood":
+		r := &Read{Link: link}
+		for i := range l.Number() {
+			r.Msgs = append(r.Msgs, Msg{KindPublish, fmt.Sprintf("%032X", i+1), "tcp://10.0.0.9:9"})
 		}
-		r.Msgs = append(r.Msgs, m)
+		return r
 	}
-	return r
+	l.Fail("no such input or command")
+	return nil
 }
 
-// parseFlood reads "leaf2 1000".
-func parseFlood(text string) *Read {
-	who, count, _ := strings.Cut(text, " ")
-	r := &Read{Link: link(who)}
-	for i := range atoi(count) {
-		r.Msgs = append(r.Msgs, Msg{KindPublish, fmt.Sprintf("%032X", i+1), "tcp://10.0.0.9:9"})
+func parseMsg(l *golden.Line) Msg {
+	var m Msg
+	kind := l.Word()
+	for k := KindHello; k <= KindInvalid; k++ {
+		if k.String() == kind {
+			m.Kind = k
+		}
 	}
-	return r
-}
-
-func link(s string) Link {
-	return Link(atoi(strings.TrimPrefix(strings.TrimPrefix(s, "hub"), "leaf")))
-}
-
-func endpoint(s string) zre.Endpoint {
-	ep, err := zre.ParseEndpoint(s)
-	if err != nil {
-		panic(err)
+	if m.Kind == KindPublish {
+		m.Key = l.Word()
+		if len(m.Key) == 8 {
+			m.Key += strings.Repeat("0", 24)
+		}
+		m.Value = l.Word()
 	}
-	return ep
-}
-
-func atoi(s string) int {
-	n, err := strconv.Atoi(s)
-	if err != nil {
-		panic(err)
-	}
-	return n
-}
-
-func scriptID(s string) zre.ID {
-	id, err := zre.ParseID(s + strings.Repeat("0", 32-len(s)))
-	if err != nil {
-		panic(err)
-	}
-	return id
+	return m
 }

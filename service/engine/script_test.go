@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/golden"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -62,14 +61,10 @@ func (s *script) do(line string) string {
 func (s *script) presence(verb string, a *golden.Line) bool {
 	switch verb {
 	case "wait":
-		for end := s.now.Add(a.Duration()); ; s.settle() {
-			if s.e.Next() > end {
-				s.now = end
-				break
-			}
-			s.now = max(s.now, s.e.Next())
+		a.Pass(&s.now, s.now.Add(a.Duration()), s.e.Next, func() {
 			s.e.Tick(s.now)
-		}
+			s.settle()
+		})
 	case "joins":
 		s.e.Joined(a.Node(), a.Word())
 	case "leaves":
@@ -134,9 +129,8 @@ func (s *script) caller(verb string, a *golden.Line) bool {
 	switch verb {
 	case "call": // CALL NAME [idempotent|nowait|stream|to=PEER|key=KEY|timeout=D]… TEXT
 		name, req := a.Word(), Request{Name: a.Word()}
-		rest := a.Rest()
-		s.options(&req, &rest)
-		req.Body = text(rest)
+		options(&req, a)
+		req.Body = text(a.Rest())
 		c, err := s.e.Call(req)
 		s.note("error", err)
 		if c != nil {
@@ -175,9 +169,9 @@ func (s *script) caller(verb string, a *golden.Line) bool {
 	return true
 }
 
-func (s *script) options(req *Request, rest *string) {
-	for {
-		word, after, _ := strings.Cut(*rest, " ")
+func options(req *Request, a *golden.Line) {
+	for ; ; a.Word() {
+		word, _, _ := strings.Cut(a.Rest(), " ")
 		name, value, _ := strings.Cut(word, "=")
 		switch name {
 		case "idempotent":
@@ -191,11 +185,10 @@ func (s *script) options(req *Request, rest *string) {
 		case "key":
 			req.Key = value
 		case "timeout":
-			req.Timeout, _ = time.ParseDuration(value)
+			req.Timeout = a.Part(value).Duration()
 		default:
 			return
 		}
-		*rest = after
 	}
 }
 

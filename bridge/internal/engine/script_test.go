@@ -99,7 +99,7 @@ func (s *script) ofBridge(verb string, line *golden.Line) bool {
 		s.link = false
 		s.e.LinkDown(s.now)
 	case "wait":
-		s.wait(line.Duration())
+		line.Pass(&s.now, s.now.Add(line.Duration()), s.e.Next, s.tick)
 	case "nats":
 		s.receive(line)
 	case "denied":
@@ -133,17 +133,12 @@ func (s *script) configure(line *golden.Line) {
 	}
 }
 
-func (s *script) wait(d time.Duration) {
-	end := s.now.Add(d)
-	for s.e.Next() <= end {
-		s.now = max(s.now, s.e.Next())
-		s.e.Tick(s.now)
-		s.perform()
-		if s.now.Sub(s.pinged) >= time.Second {
-			s.ping()
-		}
+func (s *script) tick() {
+	s.e.Tick(s.now)
+	s.perform()
+	if s.now.Sub(s.pinged) >= time.Second {
+		s.ping()
 	}
-	s.now = end
 }
 
 func (s *script) ping() {

@@ -53,18 +53,6 @@ func (s *script) print(format string, args ...any) {
 	fmt.Fprintf(&s.out, "%.2f %s\n", s.now.Sub(0).Seconds(), fmt.Sprintf(format, args...))
 }
 
-// pass lets time pass until end, and calls tick at each deadline. It stops early if tick
-// reports true.
-func (s *script) pass(end mono.Time, next func() mono.Time, tick func() bool) {
-	for next() <= end {
-		s.now = max(s.now, next())
-		if tick() {
-			return
-		}
-	}
-	s.now = end
-}
-
 // A candidateScript plays the candidate SELF with the voters A, B and C. Its commands are:
 //
 //	wait N, giveup N, release    the inputs of these names
@@ -91,12 +79,14 @@ func (s *candidateScript) do(l *golden.Line) {
 	case "release":
 		s.show(s.c.Release(s.now))
 	case "pass":
-		s.pass(s.now.Add(l.Duration()), s.c.Next, func() bool {
-			s.show(s.c.Tick(s.now))
-			return false
-		})
+		l.Pass(&s.now, s.now.Add(l.Duration()), s.c.Next, func() { s.show(s.c.Tick(s.now)) })
 	case "next":
-		s.pass(mono.Never-1, s.c.Next, func() bool { return s.show(s.c.Tick(s.now)) })
+		for shown := false; !shown; shown = s.show(s.c.Tick(s.now)) {
+			if s.c.Next() == mono.Never {
+				l.Fail("the candidate has no deadline")
+			}
+			s.now = max(s.now, s.c.Next())
+		}
 	case "sleep":
 		s.now = s.now.Add(l.Duration())
 		s.show(s.c.Tick(s.now))
@@ -193,9 +183,8 @@ func (s *voterScript) do(l *golden.Line) {
 		}
 		s.show(s.v.Saved(s.now, err))
 	case "pass":
-		s.pass(s.now.Add(l.Duration()), s.v.Next, func() bool {
+		l.Pass(&s.now, s.now.Add(l.Duration()), s.v.Next, func() {
 			s.show(s.v.Tick(s.now))
-			return false
 		})
 	case "restart":
 		s.v = NewVoter(s.now, rules.Kept{Highest: uint64(l.Number()), Epoch: uint64(l.Number()), Holder: l.Node()})

@@ -71,12 +71,7 @@ func (s *script) do(command string) string {
 func (s *script) world(verb string, l *golden.Line) bool {
 	switch verb {
 	case "wait":
-		end := s.now.Add(l.Duration())
-		for s.e.Next() <= end {
-			s.now = max(s.now, s.e.Next())
-			s.settle()
-		}
-		s.now = end
+		l.Pass(&s.now, s.now.Add(l.Duration()), s.e.Next, s.settle)
 	case "clock":
 		s.view.Wall += l.Duration().Milliseconds()
 	case "enters":

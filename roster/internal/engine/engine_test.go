@@ -59,16 +59,12 @@ func (s *script) do(l *golden.Line) {
 	case "pass":
 		end := s.now.Add(l.Duration())
 		meeting := l.Word() == "meeting"
-		for s.e.Next() <= end {
-			s.now = max(s.now, s.e.Next())
-			s.show(s.e.Tick(s.now, meeting))
-		}
-		s.now = end
+		l.Pass(&s.now, end, s.e.Next, func() { s.show(s.e.Tick(s.now, meeting)) })
 	case "holders":
 		h := s.e.Holders()
 		s.print("have [%s], unsaved [%s], lack [%s]", members(h.Have), members(h.Unsaved), members(h.Lack))
 	default:
-		l.Check(fmt.Errorf("no command %q", word))
+		l.Fail("no command %q", word)
 	}
 }
 

@@ -2,9 +2,9 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/golden"
@@ -50,7 +50,8 @@ import (
 //	DELETE PATH
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
-		return (&script{t: t}).do
+		s := new(script)
+		return func(command string) string { return s.do(golden.Read(t, command)) }
 	})
 }
 
@@ -62,7 +63,6 @@ type machine interface {
 }
 
 type script struct {
-	t      *testing.T
 	m      machine
 	now    mono.Time
 	fx     Effects
@@ -71,90 +71,60 @@ type script struct {
 	keeps  bool // no Keep is performed by itself
 }
 
-func (s *script) do(text string) string {
-	word, rest, _ := strings.Cut(text, " ")
-	switch word {
-	case "server":
-		s.m = NewServer(serverConfig(s.t, rest))
-		return ""
-	case "client":
-		c := NewClient(clientConfig(s.t, rest))
+func (s *script) do(l *golden.Line) string {
+	switch {
+	case l.Accept("server"):
+		s.m = NewServer(serverConfig(l))
+	case l.Accept("client"):
+		c := NewClient(clientConfig(l))
 		s.m = c
 		c.Start(s.now, &s.fx)
 		return s.effects("")
-	case "manual-writes":
+	case l.Accept("manual-writes"):
 		s.writes = true
-		return ""
-	case "manual-loads":
+	case l.Accept("manual-loads"):
 		s.loads = true
-		return ""
-	case "manual-keeps":
+	case l.Accept("manual-keeps"):
 		s.keeps = true
-		return ""
-	case "run":
-		at := s.time(rest)
-		out := s.until(at)
-		s.now = at
-		return out
-	case "stats":
+	case l.Accept("run"):
+		return l.RunTo(&s.now, s.m.Next, s.tick)
+	case l.Accept("stats"):
 		if c, ok := s.m.(*Client); ok {
 			return fmt.Sprintf("%+v", c.Stats())
 		}
 		return fmt.Sprintf("%+v", s.m.(*Server).Stats())
+	default:
+		out := l.RunTo(&s.now, s.m.Next, s.tick) + s.act(l)
+		if next := s.m.Next(); next <= s.now {
+			l.Fail("Next is %s, not later than now", next)
+		}
+		return out
 	}
-	at := s.time(word)
-	out := s.until(at)
-	s.now = at
-	out += s.act(rest)
-	if next := s.m.Next(); next <= s.now {
-		s.t.Errorf("%q: Next is %s, not later than now", text, next)
-	}
-	return out
+	return ""
 }
 
-func (s *script) time(text string) mono.Time {
-	at, err := time.ParseDuration(text)
-	if err != nil || mono.Time(at) < s.now {
-		s.t.Fatalf("%q: want a time after %s or a word of TestScripts", text, s.now)
-	}
-	return mono.Time(at)
-}
-
-func (s *script) act(text string) string {
-	switch w := strings.Fields(text); w[0] {
-	case "stop":
+func (s *script) act(l *golden.Line) string {
+	switch {
+	case l.Accept("stop"):
 		s.m.Stop(&s.fx)
-	case "subscribe":
-		if err := s.m.(*Client).Subscribe(s.now, number(s.t, w[1]), w[2], &s.fx); err != nil {
+	case l.Accept("subscribe"):
+		if err := s.m.(*Client).Subscribe(s.now, l.Numbered(), l.Word(), &s.fx); err != nil {
 			return "error: " + err.Error()
 		}
-	case "hugz":
-		hugz := make([]wire.Msg, number(s.t, w[2]))
-		for i := range hugz {
-			hugz[i].Kind = wire.HUGZ
-		}
-		s.m.Step(s.now, &Read{Link: Link(number(s.t, w[1])), Msgs: hugz}, &s.fx)
+	case l.Accept("hugz"):
+		s.m.Step(s.now, &Read{Link: parseLink(l), Msgs: slices.Repeat([]wire.Msg{{Kind: wire.HUGZ}}, l.Number())}, &s.fx)
 		if n := len(s.fx.Sends); n > 1 {
 			s.fx.Sends = s.fx.Sends[n-1:]
 		}
 	default:
-		s.m.Step(s.now, parseInput(s.t, w, text), &s.fx)
+		s.m.Step(s.now, parseInput(l), &s.fx)
 	}
 	return s.effects("")
 }
 
-// until runs the ticks before at.
-func (s *script) until(at mono.Time) string {
-	var b strings.Builder
-	for n := 0; s.m != nil && s.m.Next() < at; n++ {
-		if n > 10_000 {
-			s.t.Fatalf("the engine asks for a tick at %s forever", s.m.Next())
-		}
-		s.now = s.m.Next()
-		s.m.Step(s.now, &Tick{}, &s.fx)
-		b.WriteString(s.effects(s.now.String() + " "))
-	}
-	return b.String()
+func (s *script) tick() string {
+	s.m.Step(s.now, &Tick{}, &s.fx)
+	return s.effects(s.now.String() + " ")
 }
 
 // effects prints the effects, and performs those that the script does not perform itself.

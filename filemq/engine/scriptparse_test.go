@@ -4,296 +4,271 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/golden"
 )
 
-func number(t *testing.T, s string) int {
-	t.Helper()
-	n, err := strconv.Atoi(strings.TrimLeft(s, "#abcdefghijklmnopqrstuvwxyz"))
-	if err != nil {
-		t.Fatalf("%q: %v", s, err)
-	}
-	return n
-}
+func parseLink(l *golden.Line) Link { return Link(l.Numbered()) }
 
-// large parses a number that may not fit an int.
-func large(t *testing.T, s string) uint64 {
-	t.Helper()
-	n, err := strconv.ParseUint(s, 10, 64)
-	if err != nil {
-		t.Fatalf("%q: %v", s, err)
-	}
-	return n
-}
-
-func serverConfig(t *testing.T, text string) (c ServerConfig) {
-	for _, kv := range strings.Fields(text) {
-		key, value, _ := strings.Cut(kv, "=")
-		switch key {
+func serverConfig(l *golden.Line) (c ServerConfig) {
+	for l.More() {
+		setting := l.Part(l.Word())
+		switch key := setting.Until("="); key {
 		case "pieces":
-			c.Pieces = uint16(number(t, value))
+			c.Pieces = uint16(setting.Number())
 		case "from":
-			c.PiecesFrom = int64(number(t, value))
+			c.PiecesFrom = int64(setting.Number())
 		case "timeout":
-			c.Timeout = time.Duration(number(t, value)) * time.Second
+			c.Timeout = time.Duration(setting.Number()) * time.Second
 		case "clients":
-			c.Limits.Clients = number(t, value)
+			c.Limits.Clients = setting.Number()
 		case "subs":
-			c.Limits.Subscriptions = number(t, value)
+			c.Limits.Subscriptions = setting.Number()
 		case "queue":
-			c.Limits.QueueBytes = number(t, value)
+			c.Limits.QueueBytes = setting.Number()
 		case "cache":
-			c.Limits.CacheEntries = number(t, value)
+			c.Limits.CacheEntries = setting.Number()
 		case "chunk":
-			c.Limits.Chunk = number(t, value)
+			c.Limits.Chunk = setting.Number()
 		case "credit":
-			c.Limits.Credit = uint64(number(t, value))
+			c.Limits.Credit = setting.Uint64()
 		default:
-			t.Fatalf("server %s: no such key", kv)
+			l.Fail("no key %s", key)
 		}
 	}
 	return c
 }
 
-func clientConfig(t *testing.T, text string) (c ClientConfig) {
+func clientConfig(l *golden.Line) (c ClientConfig) {
 	c.Seed = 1
-	for _, kv := range strings.Fields(text) {
-		key, value, _ := strings.Cut(kv, "=")
-		switch key {
+	for l.More() {
+		setting := l.Part(l.Word())
+		switch key := setting.Until("="); key {
 		case "interval":
-			c.Interval = time.Duration(number(t, value)) * time.Second
+			c.Interval = time.Duration(setting.Number()) * time.Second
 		case "links":
 			c.Links = true
 		case "name":
-			c.Name = value
+			c.Name = setting.Word()
 		case "cachebytes":
-			c.Limits.CacheBytes = number(t, value)
+			c.Limits.CacheBytes = setting.Number()
 		case "file":
-			c.Limits.File = int64(number(t, value))
+			c.Limits.File = int64(setting.Number())
 		case "window":
-			c.Limits.Window = number(t, value)
+			c.Limits.Window = setting.Number()
 		default:
-			t.Fatalf("client %s: no such key", kv)
+			l.Fail("no key %s", key)
 		}
 	}
 	return c
 }
 
-func parseInput(t *testing.T, w []string, text string) Input {
-	t.Helper()
-	link := func() Link { return Link(number(t, w[1])) }
-	failure := ""
-	if i := strings.Index(text, " error "); i >= 0 {
-		failure = text[i+len(" error "):]
-	}
-	switch w[0] {
+func parseInput(whole *golden.Line) Input {
+	l := whole.Part(whole.Until(" error "))
+	failure := whole.Rest()
+	switch word := l.Word(); word {
 	case "accepted":
-		return &Accepted{Link: link(), Remote: netip.MustParseAddrPort("10.0.0.1:" + strconv.Itoa(int(link())))}
+		link := parseLink(l)
+		return &Accepted{Link: link, Remote: netip.MustParseAddrPort("10.0.0.1:" + strconv.Itoa(int(link)))}
 	case "lost":
-		return &Lost{Link: link(), Why: strings.Join(w[2:], " ")}
+		return &Lost{Link: parseLink(l), Why: l.Rest()}
 	case "wrote":
-		return &Wrote{Link: link(), Bytes: number(t, w[2])}
+		return &Wrote{Link: parseLink(l), Bytes: l.Number()}
 	case "malformed":
-		return &Malformed{Link: link(), Frames: number(t, w[2]), What: "a frame"}
+		return &Malformed{Link: parseLink(l), Frames: l.Number(), What: "a frame"}
 	case "tick", "busy":
-		return &Tick{Busy: w[0] == "busy"}
+		return &Tick{Busy: word == "busy"}
 	case "up":
-		return &Up{Link: link()}
+		return &Up{Link: parseLink(l)}
 	case "read":
-		in := &Read{Link: link()}
-		for _, m := range strings.Split(text, " | ")[1:] {
-			in.Msgs = append(in.Msgs, parseMessage(t, strings.Fields(m)))
+		in := &Read{Link: parseLink(l)}
+		for l.After("|"); l.More(); {
+			in.Msgs = append(in.Msgs, parseMessage(l.Part(l.Until(" | "))))
 		}
 		return in
 	case "changed", "all":
-		in := &Changed{Mount: number(t, w[1]), All: w[0] == "all"}
-		for _, f := range w[2:] {
-			e, _ := parseFile(t, f)
+		in := &Changed{Mount: l.Numbered(), All: word == "all"}
+		for l.More() {
+			e, _ := parseFile(l)
 			in.Entries = append(in.Entries, e)
 		}
 		return in
 	case "early":
-		e, _ := parseFile(t, w[1])
+		e, _ := parseFile(l)
 		e.SHA1 = SHA1{}
-		return &Early{Entry: e, Ended: len(w) > 2 && w[2] == "ended"}
+		return &Early{Entry: e, Ended: l.Accept("ended")}
 	case "loaded":
-		in := &Loaded{Link: link(), Err: failure}
+		in := &Loaded{Link: parseLink(l), Err: failure}
 		if failure == "" {
-			in.Data = parseLoaded(t, w[2])
+			in.Data = parseLoaded(l)
 		}
 		return in
 	case "prepared":
-		in := &Prepared{Sub: number(t, w[1]), Serial: uint64(number(t, w[2])), Err: failure}
-		for _, f := range w[3:] {
-			if failure != "" {
-				break
-			}
-			if f == "pieces" || f == "early" {
-				in.Pieces, in.Early = true, f == "early"
-				continue
-			}
-			if e, held := parseFile(t, f); held >= 0 {
-				in.Begun = append(in.Begun, Held{e, held})
-			} else {
-				in.Files = append(in.Files, e)
-			}
-		}
-		return in
+		return parsePrepared(l, failure)
 	case "kept":
 		why, never := strings.CutPrefix(failure, "forever: ")
 		why, plain := strings.CutPrefix(why, "no pieces: ")
-		return &Kept{Serial: uint64(number(t, w[1])), Err: why, Never: never, Plain: plain, Ended: why == "ended"}
+		return &Kept{Serial: uint64(l.Numbered()), Err: why, Never: never, Plain: plain, Ended: why == "ended"}
 	case "stored":
 		return &Stored{}
 	case "fetching":
-		return &Fetching{Serial: uint64(number(t, w[1])), Bytes: int64(number(t, w[2]))}
+		return &Fetching{Serial: uint64(l.Numbered()), Bytes: int64(l.Number())}
 	}
-	t.Fatalf("%q: no such input", text)
+	l.Fail("no such input")
 	return nil
 }
 
-// parseLoaded reads a number of bytes, or sha1-DIGEST.
-func parseLoaded(t *testing.T, text string) []byte {
-	t.Helper()
-	if digest, ok := strings.CutPrefix(text, "sha1-"); ok {
-		return append([]byte{byte(number(t, digest))}, make([]byte, len(SHA1{})-1)...)
+func parsePrepared(l *golden.Line, failure string) *Prepared {
+	in := &Prepared{Sub: l.Numbered(), Serial: uint64(l.Numbered()), Err: failure}
+	for l.More() {
+		if early := l.Accept("early"); early || l.Accept("pieces") {
+			in.Pieces = true
+			in.Early = early
+		} else if e, held := parseFile(l); held >= 0 {
+			in.Begun = append(in.Begun, Held{e, held})
+		} else {
+			in.Files = append(in.Files, e)
+		}
 	}
-	return make([]byte, number(t, text))
+	return in
 }
 
-// parseFile parses PATH=SIZE@DIGEST:HELD. Without HELD, held is -1.
-func parseFile(t *testing.T, text string) (e Entry, held int64) {
-	t.Helper()
-	path, rest, _ := strings.Cut(text, "=")
-	e, held = parseContent(t, rest)
+// parseLoaded reads a number of bytes, or sha1-DIGEST.
+func parseLoaded(l *golden.Line) []byte {
+	if digest, ok := strings.CutPrefix(l.Rest(), "sha1-"); ok {
+		sum := SHA1{byte(l.Part(digest).Number())}
+		return sum[:]
+	}
+	return make([]byte, l.Number())
+}
+
+// parseFile reads PATH=SIZE@DIGEST:HELD. Without HELD, held is -1.
+func parseFile(l *golden.Line) (e Entry, held int64) {
+	path := l.Until("=")
+	e, held = parseContent(l)
 	e.Path = path
 	return e, held
 }
 
-func parseContent(t *testing.T, text string) (e Entry, held int64) {
-	t.Helper()
-	if text == "deleted" {
+func parseContent(l *golden.Line) (e Entry, held int64) {
+	if l.Accept("deleted") {
 		return Entry{Deleted: true}, -1
 	}
-	text, heldText, has := strings.Cut(text, ":")
-	if held = -1; has {
-		held = int64(number(t, heldText))
+	word := l.Part(l.Word())
+	size, digest, _ := strings.Cut(word.Until(":"), "@")
+	held = -1
+	if word.More() {
+		held = int64(word.Number())
 	}
-	size, digest, _ := strings.Cut(text, "@")
-	e.Size = int64(number(t, size))
+	e.Size = int64(l.Part(size).Number())
 	e.ModTime = time.Unix(1_700_000_000, 5)
 	if digest, ok := strings.CutPrefix(digest, "sha256-"); ok {
-		e.SHA256 = SHA256{byte(number(t, digest))}
+		e.SHA256 = SHA256{byte(l.Part(digest).Number())}
 	} else if digest != "" {
-		e.SHA1, e.SHA256 = SHA1{byte(number(t, digest))}, SHA256{byte(number(t, digest))}
+		e.SHA256 = SHA256{byte(l.Part(digest).Number())}
+		e.SHA1 = SHA1{e.SHA256[0]}
 	}
 	return e, held
 }
 
-func parseMessage(t *testing.T, w []string) wire.Msg {
-	t.Helper()
+func parseMessage(l *golden.Line) wire.Msg {
 	for _, k := range []wire.Kind{wire.OHAIOK, wire.ICANHAZOK, wire.HUGZ, wire.HUGZOK, wire.KTHXBAI} {
-		if w[0] == k.String() {
+		if l.Accept(k.String()) {
 			return wire.Msg{Kind: k}
 		}
 	}
-	switch w[0] {
+	var m wire.Msg
+	switch l.Word() {
 	case "OHAI":
-		if len(w) > 1 {
-			return wire.Msg{Kind: wire.OHAI, Protocol: w[1], Version: uint16(number(t, w[2]))}
+		m = wire.Hello()
+		if l.More() {
+			m = wire.Msg{Kind: wire.OHAI, Protocol: l.Word(), Version: uint16(l.Number())}
 		}
-		return wire.Hello()
 	case "ICANHAZ-NEW":
-		return wire.Msg{Kind: wire.ICANHAZ, Path: w[1]}
+		m = wire.Msg{Kind: wire.ICANHAZ, Path: l.Word()}
 	case "ICANHAZ":
-		return parseICANHAZ(t, w)
+		m = parseICANHAZ(l)
 	case "ICANHAZ-PIECES":
-		m := parseICANHAZ(t, w)
+		m = parseICANHAZ(l)
 		m.Options.Add(optionPieces, "1")
-		return m
 	case "ICANHAZ-EARLY":
-		m := parseICANHAZ(t, w)
+		m = parseICANHAZ(l)
 		m.Options.Add(optionPieces, piecesEarly)
-		return m
 	case "HAS":
-		e, bytes := parseFile(t, w[1])
-		m := wire.Msg{Kind: wire.ICANHAZ, Path: e.Path}
+		e, bytes := parseFile(l)
+		m = wire.Msg{Kind: wire.ICANHAZ, Path: e.Path}
 		h := heldFile{complete: bytes < 0, sha256: e.SHA256, path: e.Path}
 		m.Options.Add(optionHeld, string(h.append(nil)))
-		return m
 	case "NOM":
-		m := wire.Msg{Kind: wire.NOM, Credit: large(t, w[1])}
-		if len(w) > 2 {
-			m.Sequence = large(t, w[2])
+		m = wire.Msg{Kind: wire.NOM, Credit: l.Uint64()}
+		if l.More() {
+			m.Sequence = l.Uint64()
 		}
-		return m
 	case "ICANHAZ-CREDIT":
-		m := wire.Msg{Kind: wire.ICANHAZ, Path: w[1]}
-		m.Options.Add(optionCredit, w[2])
-		return m
+		m = wire.Msg{Kind: wire.ICANHAZ, Path: l.Word()}
+		m.Options.Add(optionCredit, l.Word())
 	case "ICANHAZ-NAME":
-		m := wire.Msg{Kind: wire.ICANHAZ, Path: w[1]}
-		m.Options.Add(optionName, w[2])
-		return m
+		m = wire.Msg{Kind: wire.ICANHAZ, Path: l.Word()}
+		m.Options.Add(optionName, l.Word())
 	case "SRSLY":
-		return wire.Msg{Kind: wire.SRSLY, Reason: strings.Join(w[1:], " ")}
+		m = wire.Msg{Kind: wire.SRSLY, Reason: l.Rest()}
 	case "RTFM":
-		return wire.Msg{Kind: wire.RTFM, Reason: strings.Join(w[1:], " ")}
+		m = wire.Msg{Kind: wire.RTFM, Reason: l.Rest()}
 	case "DELETE":
 		// C servers leave old values in these fields.
-		return wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Delete, Name: w[1], Offset: 77, Chunk: []byte("stale")}
+		m = wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Delete, Name: l.Word(), Offset: 77, Chunk: []byte("stale")}
 	case "CHEEZBURGER":
-		return parseBurger(t, w)
+		m = parseBurger(l)
+	default:
+		l.Fail("no such message")
 	}
-	t.Fatalf("%q: no such message", w)
-	return wire.Msg{}
+	return m
 }
 
-func parseBurger(t *testing.T, w []string) wire.Msg {
-	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: strings.ReplaceAll(w[1], "%20", " ")}
-	m.Offset, m.Chunk = large(t, w[2]), make([]byte, number(t, w[3]))
-	for _, word := range w[4:] {
-		switch word {
-		case "end":
+func parseBurger(l *golden.Line) wire.Msg {
+	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: strings.ReplaceAll(l.Word(), "%20", " ")}
+	m.Offset = l.Uint64()
+	m.Chunk = make([]byte, l.Number())
+	for l.More() {
+		switch {
+		case l.Accept("end"):
 			m.EOF = true
-		case "abort":
+		case l.Accept("abort"):
 			m.Headers.Add(headerAbort, "1")
-		case "pieces":
+		case l.Accept("pieces"):
 			m.Headers.Add(headerPieces, "7000")
-		case "early":
+		case l.Accept("early"):
 			m.Headers.Add(headerEarly, SHA256{9}.String())
 		default:
-			e, _ := parseContent(t, word)
+			e, _ := parseContent(l)
 			m.Headers = headersOf(&e)
 		}
 	}
 	return m
 }
 
-func parseICANHAZ(t *testing.T, w []string) wire.Msg {
-	m := wire.Msg{Kind: wire.ICANHAZ, Path: w[1]}
+func parseICANHAZ(l *golden.Line) wire.Msg {
+	m := wire.Msg{Kind: wire.ICANHAZ, Path: l.Word()}
 	m.Options.Add(optionResync, "1")
+	for l.More() {
+		if l.Accept("held") {
+			m.Options.Add(optionHeld, parseHeldFiles(l))
+		} else {
+			m.Cache.Add(l.Until("="), SHA1{byte(l.Number())}.String())
+		}
+	}
+	return m
+}
+
+// parseHeldFiles reads the rest of the line, and returns the value of the option that lists it.
+func parseHeldFiles(l *golden.Line) string {
 	var held []byte
-	inHeld := false
-	for _, word := range w[2:] {
-		if word == "held" {
-			inHeld = true
-			continue
-		}
-		if !inHeld {
-			name, digest, _ := strings.Cut(word, "=")
-			m.Cache.Add(name, SHA1{byte(number(t, digest))}.String())
-			continue
-		}
-		e, bytes := parseFile(t, word)
+	for l.More() {
+		e, bytes := parseFile(l)
 		h := heldFile{complete: bytes == e.Size, sha256: e.SHA256, bytes: bytes, path: e.Path}
 		held = h.append(held)
 	}
-	if inHeld {
-		m.Options.Add(optionHeld, string(held))
-	}
-	return m
+	return string(held)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -66,6 +67,8 @@ type Options struct {
 
 	attachments bool                 // see filecopy.TakeAttachments
 	admits      func(curve.Key) bool // see filecopy.ServeOnly; may be nil
+
+	subscribed func(filecopy.Subscription) // see filecopy.OnSubscription; may be nil
 }
 
 // Kind says what happened.

@@ -2,6 +2,7 @@ package access
 
 import (
 	"encoding/hex"
+	"maps"
 	"slices"
 
 	"golang.org/x/text/unicode/norm"
@@ -164,6 +165,24 @@ func (p *Policy) HasRole(key curve.Key, role string) bool {
 	}
 	return slices.Contains(p.members[key].words[2:], Fold(role))
 }
+
+// WithRole returns the members that have a role, sorted by name.
+func (p *Policy) WithRole(role string) (members []Member) {
+	if !p.IsRole(role) {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.names)) {
+		for _, o := range p.names[name] {
+			if p.HasRole(o.key, role) {
+				members = append(members, p.members[o.key].Member)
+			}
+		}
+	}
+	return members
+}
+
+// HasNames reports whether any key is listed with a name.
+func (p *Policy) HasNames() bool { return p != nil && len(p.names) > 0 }
 
 // ShownName returns the name of a node that has key and claims a name: the claim, unless
 // that is a name or role of other keys.

@@ -8,7 +8,10 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
+	"slices"
+	"strings"
 	"sync"
 	"syscall"
 
@@ -160,11 +163,7 @@ func (s *Receipts) rewrite() error {
 	for _, r := range s.of {
 		_ = enc.Encode(s.format.Line(r)) // w keeps the error
 	}
-	err = w.Flush()
-	if e := file.Sync(); !errors.Is(e, errors.ErrUnsupported) && !errors.Is(e, syscall.EINVAL) { // else the file system can't flush
-		err = errors.Join(err, e)
-	}
-	if err = errors.Join(err, file.Close()); err != nil {
+	if err := errors.Join(w.Flush(), flush(file), file.Close()); err != nil {
 		_ = s.root.Remove(temp) // otherwise, the next rewrite replaces it
 		return err
 	}
@@ -181,6 +180,29 @@ func (s *Receipts) Get(name string) Receipt {
 	r := s.of[name]
 	r.Name = name
 	return r
+}
+
+// All returns the receipts, sorted by name.
+func (s *Receipts) All() []Receipt {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.SortedFunc(maps.Values(s.of), func(a, b Receipt) int { return strings.Compare(a.Name, b.Name) })
+}
+
+// Sync makes the stored receipts survive a loss of power.
+func (s *Receipts) Sync() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return flush(s.file)
+}
+
+// flush writes a file to the disk, if its file system can do that.
+func flush(file *os.File) error {
+	err := file.Sync()
+	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) {
+		return nil
+	}
+	return err
 }
 
 // Put stores a receipt. One without a sender frees its name.

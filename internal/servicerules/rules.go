@@ -13,6 +13,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 )
 
+// Results is the service by which a receiver tells a publisher what has become of its files. The
+// receiver checks the verb Publish for each name.
+const Results = "zyre-results"
+
 const (
 	// offers is content.OfferService.
 	offers = "files"
@@ -38,7 +42,7 @@ var systemEndpoints = []string{"$ping", "$info", "$stats"}
 func IsReserved(name string) bool {
 	service, endpoint, _ := strings.Cut(name, ".")
 	layer, _, isLayer := strings.Cut(service, "/")
-	return name == offers || isLayer && slices.Contains(layerEndpoints[layer], endpoint)
+	return name == offers || name == Results || isLayer && slices.Contains(layerEndpoints[layer], endpoint)
 }
 
 // isOffer reports whether body has the form of content.Content.Offer.
@@ -69,7 +73,7 @@ func Allows(p *access.Policy, key curve.Key, verb access.Verb, name string, body
 // MayOffer reports whether the owner of key may serve a service, or an endpoint that a line names.
 func MayOffer(p *access.Policy, key curve.Key, service string) bool {
 	layer, _, isLayer := strings.Cut(service, "/")
-	isOwn := service == offers || isLayer && layerEndpoints[layer] != nil
+	isOwn := service == offers || service == Results || isLayer && layerEndpoints[layer] != nil
 	return isOwn || p.Allows(key, access.Serve, service) || p.AllowsEndpoint(key, access.Serve, service)
 }
 

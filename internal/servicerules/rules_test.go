@@ -41,6 +41,8 @@ func TestWhatALineCovers(t *testing.T) {
 		{"zyre-chat/a", "", true, true},
 		{"zyre-chat/a.fetch", "", true, true},
 		{"zyre-chat/a.reboot", "", false, false},
+		{servicerules.Results, "", true, true},
+		{servicerules.Results + ".other", "", false, false},
 		{"chat", "", false, false},
 		{content.OfferService, offer, true, true},
 		{content.OfferService, `{"file":"a"}`, false, false},

@@ -1,0 +1,115 @@
+package content
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/fileguard"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func init() {
+	filecopy.InboxOf = func(c any) filecopy.Inbox { return inboxView{c.(*Content)} }
+	filecopy.Published = func(ctx context.Context, c any) iter.Seq[[]filecopy.File] { return c.(*Content).published(ctx) }
+	filecopy.OnSubscription = func(opt any, f func(filecopy.Subscription)) { opt.(*Options).subscribed = f }
+}
+
+// published implements filecopy.Published.
+func (c *Content) published(ctx context.Context) iter.Seq[[]filecopy.File] {
+	return func(yield func([]filecopy.File) bool) {
+		out, err := c.openOutbox()
+		for err == nil && out.Settle(ctx) == nil {
+			var st filemq.State
+			st, err = out.Snapshot(ctx)
+			var files []filecopy.File
+			for _, e := range st.Entries {
+				if !e.Deleted {
+					group, name := splitPath(e.Path)
+					files = append(files, filecopy.File{Group: group, Name: name, SHA256: e.SHA256.String()})
+				}
+			}
+			if err != nil || !yield(files) {
+				return
+			}
+			_, err = out.Changes(ctx, st.Revision)
+		}
+	}
+}
+
+// notifySubscription passes an event of a server on to filecopy.OnSubscription.
+func (c *Content) notifySubscription(ev *filemq.Event) {
+	if c.opt.subscribed == nil || ev.Kind != filemq.Subscribed && ev.Kind != filemq.Disconnected {
+		return
+	}
+	s := filecopy.Subscription{Key: ev.Key, Ended: ev.Kind == filemq.Disconnected}
+	s.Peer, _ = zyre.ParseID(ev.Client) // zero if the client does not run this library
+	group, name := splitPath(ev.Path)
+	s.Group = group
+	if name == "" || s.Ended { // a subscription to one file says nothing of the others
+		c.opt.subscribed(s)
+	}
+}
+
+// inboxView implements filecopy.Inbox.
+type inboxView struct{ c *Content }
+
+func (v inboxView) Path(f filecopy.File) string {
+	name, err := storeName(f.Group, f.Name)
+	if err != nil {
+		return ""
+	}
+	return name
+}
+
+func (v inboxView) Receipts() (all []filecopy.Receipt) {
+	for _, stored := range v.c.senders.All() {
+		r := filecopy.Receipt{File: filecopy.File{SHA256: stored.SHA256}}
+		r.Group, r.Name = splitPath(stored.Name)
+		kind, sender, _ := strings.Cut(stored.Sender, " ")
+		if kind == "key" {
+			r.Key, _ = curve.ParseKey(sender) // a damaged key proves nothing
+		} else {
+			r.Peer = sender
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+func (v inboxView) Expects(from zyre.ID, key curve.Key, f filecopy.File) error {
+	p, there := v.c.node.Peer(from)
+	name := v.Path(f)
+	switch {
+	case !there || v.c.keyOf(&p) != key:
+		return zyre.ErrUnknownPeer
+	case engine.CheckName(name) != nil:
+		return engine.ErrName
+	case !v.c.accepts(&p):
+		return errors.New("it receives no files from this peer")
+	case f.Group != "" && !slices.Contains(v.c.node.Groups(), f.Group):
+		return fmt.Errorf("it is not in the group %q", f.Group)
+	}
+	return v.c.rightsOf(&p).refusal(name)
+}
+
+func (v inboxView) Has(ctx context.Context, from zyre.ID, f filecopy.File) (bool, error) {
+	p, there := v.c.node.Peer(from)
+	if !there {
+		return false, zyre.ErrUnknownPeer
+	}
+	in := v.c.inboxOf(v.c.rightsOf(&p))
+	want := fileguard.Receipt{SHA256: f.SHA256}.Digest()
+	present, err := in.check(ctx, v.Path(f), want, in.quickDigest(want))
+	if err == nil {
+		err = in.Moved()
+	}
+	return err == nil && !present.IsZero() && present == want, err
+}

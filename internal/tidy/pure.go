@@ -17,6 +17,7 @@ var pure = map[string][]string{
 	"curve":                  {"system.go"}, // makes and loads keys in one line
 	"gossip":                 nil,
 	"internal/errtext":       nil,
+	"internal/indexheap":     nil,
 	"internal/mono":          nil,
 	"internal/preset":        nil,
 	"internal/textfile":      {"read.go"},

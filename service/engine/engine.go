@@ -130,7 +130,7 @@ func New(cfg Config) *Engine {
 	e := &Engine{
 		cfg: cfg, idPrefix: fmt.Sprintf("%016x-", cfg.Run), rng: rand.New(rand.NewPCG(cfg.Seed, cfg.Run)), peers: map[zre.ID]*peer{},
 		services: map[string]*service{}, offers: map[string]*Offer{}, keys: map[string]*Run{}, growsCredit: growsCredit,
-		homes: homes{byKey: map[string]*list.Element{}},
+		homes: homes{byKey: map[string]*list.Element{}}, timers: newTimers(),
 	}
 	e.key = e.keyOf(cfg.ID)
 	return e
@@ -288,5 +288,5 @@ func (e *Engine) Idle() bool {
 			return false
 		}
 	}
-	return e.waitingBytes == 0 && e.unsentBytes == 0 && len(e.timers) == len(e.kept)
+	return e.waitingBytes == 0 && e.unsentBytes == 0 && e.timers.Len() == len(e.kept)
 }

@@ -111,7 +111,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 			e.end(c, ErrNoInstance)
 		case len(c.busy) > 0 && c.req.NoWait:
 			e.end(c, ErrBusy)
-		case len(c.busy) > 0 && c.timer.index == 0:
+		case len(c.busy) > 0 && !c.timer.isSet():
 			e.timers.set(&c.timer, now.Add(c.backoff))
 			c.backoff = min(2*c.backoff, longerBackoff)
 		}

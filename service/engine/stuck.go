@@ -21,7 +21,7 @@ func (e *Engine) crowded(now mono.Time, o *Offer, caller zre.ID) {
 	if len(o.turnedAway) < 2 && !slices.Contains(o.turnedAway, caller) {
 		o.turnedAway = append(o.turnedAway, caller)
 	}
-	if o.timer.index == 0 {
+	if !o.timer.isSet() {
 		e.timers.set(&o.timer, now.Add(stuckTime))
 	}
 }

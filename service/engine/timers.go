@@ -1,70 +1,51 @@
 package engine
 
 import (
-	"container/heap"
-
+	"github.com/zyremesh/go-zyre/internal/indexheap"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
 // timer is the one deadline of a call, an answer, a run or an offer.
 type timer struct {
 	at    mono.Time
-	index int // in the heap, plus 1; 0: not set
+	place indexheap.Place
 	owner interface {
 		expired(e *Engine, now mono.Time)
 	}
 }
 
-type timers []*timer
+func (t *timer) isSet() bool { return t.place.Queued() }
 
-func (h timers) Len() int           { return len(h) }
-func (h timers) Less(i, j int) bool { return h[i].at < h[j].at }
-func (h timers) Swap(i, j int) {
-	h[i], h[j] = h[j], h[i]
-	h[i].index, h[j].index = i+1, j+1
-}
+// timers has the timers that are set, the earliest first.
+type timers struct{ *indexheap.Heap[timer] }
 
-func (h *timers) Push(x any) {
-	t := x.(*timer)
-	*h = append(*h, t)
-	t.index = len(*h)
-}
-
-func (h *timers) Pop() any {
-	old := *h
-	t := old[len(old)-1]
-	old[len(old)-1] = nil
-	*h = old[:len(old)-1]
-	t.index = 0
-	return t
+func newTimers() timers {
+	earlier := func(a, b *timer) bool { return a.at < b.at }
+	return timers{indexheap.New(earlier, func(t *timer) *indexheap.Place { return &t.place })}
 }
 
 // set moves a timer to at; Never stops it.
-func (h *timers) set(t *timer, at mono.Time) {
-	switch {
-	case t.index == 0 && at == mono.Never:
-	case t.index == 0:
-		t.at = at
-		heap.Push(h, t)
-	case at == mono.Never:
-		heap.Remove(h, t.index-1)
-	default:
-		t.at = at
-		heap.Fix(h, t.index-1)
+func (h timers) set(t *timer, at mono.Time) {
+	if at == mono.Never {
+		h.Remove(t)
+		return
 	}
+	t.at = at
+	h.Put(t)
 }
 
 // Next returns when Tick has to be called.
 func (e *Engine) Next() mono.Time {
-	if len(e.timers) == 0 {
-		return mono.Never
+	if t := e.timers.First(); t != nil {
+		return t.at
 	}
-	return e.timers[0].at
+	return mono.Never
 }
 
 // Tick does what is due.
 func (e *Engine) Tick(now mono.Time) {
-	for len(e.timers) > 0 && e.timers[0].at <= now {
-		heap.Pop(&e.timers).(*timer).owner.expired(e, now)
+	for t := e.timers.First(); t != nil && t.at <= now; t = e.timers.First() {
+		e.timers.Remove(t)
+		t.owner.expired(e, now)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/indexheap"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -66,9 +67,9 @@ type Entry struct {
 	bucket  uint8
 	message []byte // carries the entry; Value is its end
 	seen    []Stamp
-	ends    int64  // by the stamp until a map takes the entry, and then by its member's clock; 0: never
-	counted uint64 // what it adds to the digest of its bucket; 0: not yet counted
-	index   int    // in the queue of entries that end, plus 1
+	ends    int64           // by the stamp until a map takes the entry, and then by its member's clock; 0: never
+	counted uint64          // what it adds to the digest of its bucket; 0: not yet counted
+	place   indexheap.Place // in the heap of entries that end
 }
 
 // Deleted reports whether the entry says that the key has no value.

@@ -1,54 +1,28 @@
 package engine
 
-import "container/heap"
+import "github.com/zyremesh/go-zyre/internal/indexheap"
 
-// expiries are the entries that end by themselves, the first one first.
-type expiries []*Entry
-
-func (h expiries) Len() int           { return len(h) }
-func (h expiries) Less(i, j int) bool { return h[i].ends < h[j].ends }
-func (h expiries) Swap(i, j int) {
-	h[i], h[j] = h[j], h[i]
-	h[i].index, h[j].index = i+1, j+1
-}
-
-func (h *expiries) Push(x any) {
-	*h = append(*h, x.(*Entry))
-	(*h)[len(*h)-1].index = len(*h)
-}
-
-func (h *expiries) Pop() any {
-	old := *h
-	e := old[len(old)-1]
-	old[len(old)-1] = nil
-	*h = old[:len(old)-1]
-	e.index = 0
-	return e
-}
-
-func (h *expiries) push(e *Entry) { heap.Push(h, e) }
-
-func (h *expiries) remove(e *Entry) {
-	if e.index > 0 {
-		heap.Remove(h, e.index-1)
-	}
+// newExpiries returns a heap for the entries that end by themselves, the earliest first.
+func newExpiries() *indexheap.Heap[Entry] {
+	earlier := func(a, b *Entry) bool { return a.ends < b.ends }
+	return indexheap.New(earlier, func(e *Entry) *indexheap.Place { return &e.place })
 }
 
 // Next returns when Tick has to be called, by this member's clock; false if never.
 func (m *Map) Next() (now int64, ok bool) {
-	if len(m.expiry) == 0 {
-		return 0, false
+	if e := m.expiry.First(); e != nil {
+		return e.ends, true
 	}
-	return m.expiry[0].ends, true
+	return 0, false
 }
 
 // Tick ends entries whose time is over. Each member does so by itself: the entry keeps
 // its stamp, and nobody has to be told.
 func (m *Map) Tick(now int64) {
-	for len(m.expiry) > 0 && m.expiry[0].ends <= now {
-		ended := *m.expiry[0]
+	for e := m.expiry.First(); e != nil && e.ends <= now; e = m.expiry.First() {
+		ended := *e
 		ended.expire()
-		m.replace(m.expiry[0], &ended, false)
+		m.replace(e, &ended, false)
 	}
 }
 
@@ -68,6 +42,6 @@ func (e *Entry) expire() {
 	rest := e.message[len(Magic+" SET") : len(e.message)-len(e.Value)]
 	e.deleted = true
 	e.counted = 0
-	e.index = 0
+	e.place = indexheap.Place{}
 	e.setMessage(append([]byte(Magic+" DEL"), rest...), 0)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/indexheap"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -22,7 +23,7 @@ type Map struct {
 	ahead   int64            // the time of the map, in the same measure
 	offset  uint64           // added to the stamps that this member makes for others
 	owners  map[zre.ID]*owner
-	expiry  expiries
+	expiry  *indexheap.Heap[Entry]
 
 	count, deleted int
 	bytes          int64
@@ -64,6 +65,7 @@ func NewMap(id zre.ID, limits Limits) *Map {
 		clocks: map[zre.ID]int64{},
 		offset: uint64(binary.BigEndian.Uint16(sum[:])),
 		owners: map[zre.ID]*owner{},
+		expiry: newExpiries(),
 	}
 }
 
@@ -243,7 +245,7 @@ func (m *Map) replace(old, e *Entry, overruled bool) {
 
 func (m *Map) place(it *item, e *Entry) {
 	if e.ends > 0 && !e.deleted {
-		m.expiry.push(e)
+		m.expiry.Put(e)
 	}
 	if e.Bound {
 		o := m.owner(e.Stamp.Writer)
@@ -266,7 +268,7 @@ func (m *Map) place(it *item, e *Entry) {
 }
 
 func (m *Map) release(it *item, e *Entry) {
-	m.expiry.remove(e)
+	m.expiry.Remove(e)
 	if e.Bound {
 		o := m.owner(e.Stamp.Writer)
 		delete(o.entries, e.Key)

@@ -1,12 +1,12 @@
 package engine
 
 import (
-	"container/heap"
 	"container/list"
 	"math/rand/v2"
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/indexheap"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -48,8 +48,8 @@ type Chain struct {
 	pause  time.Duration
 	failed []zre.ID // instances that have not taken Letter since the last pause
 
-	at    mono.Time // when a queued chain is due
-	index int       // of a queued chain in the queue
+	at      mono.Time // when a queued chain is due
+	inQueue indexheap.Place
 
 	route route         // for which a parked chain waits
 	place *list.Element // of a parked chain in the list of its route
@@ -94,7 +94,7 @@ type Outbox struct {
 	largeBytes int
 
 	chains map[string]*Chain
-	queue  queue
+	queue  *indexheap.Heap[Chain]
 	busy   map[route]int // letters under way, or the bytes of large ones
 	parked map[route]*list.List
 	freed  []route // routes that may have room for parked chains
@@ -121,6 +121,7 @@ func NewOutbox(seed uint64, grace time.Duration) *Outbox {
 		admits:     func(*Letter, zre.ID) bool { return true },
 		largeBytes: 1,
 		chains:     map[string]*Chain{},
+		queue:      newQueue(),
 		busy:       map[route]int{},
 		parked:     map[route]*list.List{},
 		present:    map[zre.ID]bool{},
@@ -219,18 +220,18 @@ func (o *Outbox) due(now mono.Time) *Chain {
 		}
 		o.freed = o.freed[1:]
 	}
-	if len(o.queue) > 0 && o.queue[0].at <= now {
-		return o.queue[0]
+	if c := o.queue.First(); c != nil && c.at <= now {
+		return c
 	}
 	return nil
 }
 
 // Next returns when Ready may have something. Ready must have returned nil.
 func (o *Outbox) Next() mono.Time {
-	if len(o.queue) == 0 {
-		return mono.Never
+	if c := o.queue.First(); c != nil {
+		return c.at
 	}
-	return o.queue[0].at
+	return mono.Never
 }
 
 // Freed reports whether a letter has ended for which another one waits.
@@ -294,7 +295,7 @@ func (o *Outbox) enqueue(c *Chain, at mono.Time) {
 	o.dequeue(c)
 	c.phase = queued
 	c.at = at
-	heap.Push(&o.queue, c)
+	o.queue.Put(c)
 }
 
 func (o *Outbox) park(c *Chain, r route) {
@@ -313,7 +314,7 @@ func (o *Outbox) park(c *Chain, r route) {
 func (o *Outbox) dequeue(c *Chain) {
 	switch c.phase {
 	case queued:
-		heap.Remove(&o.queue, c.index)
+		o.queue.Remove(c)
 	case parked:
 		waiting := o.parked[c.route]
 		waiting.Remove(c.place)
@@ -324,34 +325,8 @@ func (o *Outbox) dequeue(c *Chain) {
 	c.phase = idle
 }
 
-// queue is a heap that has the next chain to try first.
-type queue []*Chain
-
-func (q queue) Len() int { return len(q) }
-
-func (q queue) Less(i, j int) bool {
-	if q[i].at != q[j].at {
-		return q[i].at < q[j].at
-	}
-	return q[i].Letter.Seq < q[j].Letter.Seq
-}
-
-func (q queue) Swap(i, j int) {
-	q[i], q[j] = q[j], q[i]
-	q[i].index = i
-	q[j].index = j
-}
-
-func (q *queue) Push(x any) {
-	c := x.(*Chain)
-	c.index = len(*q)
-	*q = append(*q, c)
-}
-
-func (q *queue) Pop() any {
-	old := *q
-	c := old[len(old)-1]
-	old[len(old)-1] = nil
-	*q = old[:len(old)-1]
-	return c
+// newQueue returns a heap that has the next chain to try first.
+func newQueue() *indexheap.Heap[Chain] {
+	sooner := func(a, b *Chain) bool { return a.at < b.at || a.at == b.at && a.Letter.Seq < b.Letter.Seq }
+	return indexheap.New(sooner, func(c *Chain) *indexheap.Place { return &c.inQueue })
 }

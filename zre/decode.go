@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+
+	"github.com/zyremesh/go-zyre/internal/namecache"
 )
 
 const (
@@ -18,8 +20,8 @@ var errEmptyGroup = errors.New("empty name")
 // remembers a few group names, so that a stream of SHOUTs does not allocate: use
 // one for each connection, not from two goroutines at a time.
 type Decoder struct {
-	Limits Limits // of each message
-	groups nameCache
+	Limits Limits    // of each message
+	groups [8]string // for package namecache
 }
 
 // Decode reads the message whose ZeroMQ frames are frames, header frame first,
@@ -178,5 +180,5 @@ func (d *Decoder) groupName(c *cursor, name []byte) string {
 		c.fail("group", errEmptyGroup)
 		return ""
 	}
-	return d.groups.text(name)
+	return namecache.Text(d.groups[:], name)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/zyremesh/go-zyre/internal/namecache"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -13,7 +14,9 @@ import (
 const maxFields = 32
 
 // Decoder parses LOGs and RECORDs. The zero value is ready. It is not for concurrent use.
-type Decoder struct{ names nameCache }
+type Decoder struct {
+	names [32]string // for package namecache
+}
 
 // Parse parses a message into r. r.Received is 0, and r shares no memory with frame. For
 // a LOG, r.Attrs has the hash of the node, and that of the peer if it is not 0. The error
@@ -42,7 +45,7 @@ func (d *Decoder) record(frame []byte, r *Record) error {
 		return fmt.Errorf("%w: a RECORD of %d bytes, want %d to %d", ErrMalformed, len(frame), recordBytes+1, MaxFrame)
 	}
 	r.Seq, r.Replayed = binary.BigEndian.Uint64(frame[seqAt:]), frame[flagsAt]&flagReplayed != 0
-	c := cursor{rest: frame[recordBytes:], values: 2*MaxValues + 2*maxFields, names: &d.names}
+	c := cursor{rest: frame[recordBytes:], values: 2*MaxValues + 2*maxFields, names: d.names[:]}
 	c.record(r)
 	switch {
 	case c.err != nil:
@@ -67,7 +70,7 @@ type cursor struct {
 	rest   []byte
 	values int // number of further values allowed
 	err    error
-	names  *nameCache
+	names  []string
 }
 
 func (c *cursor) fail(what string) {
@@ -121,11 +124,11 @@ func (c *cursor) record(r *Record) {
 		case "event":
 			r.Event = Event(c.small())
 		case "group":
-			r.Group = c.names.text(c.textBytes())
+			r.Group = namecache.Text(c.names, c.textBytes())
 		case "level":
 			r.Level = Level(c.small())
 		case "name":
-			r.Name = c.names.text(c.textBytes())
+			r.Name = namecache.Text(c.names, c.textBytes())
 		case "node":
 			r.Node = c.id()
 		case "peer":
@@ -269,7 +272,7 @@ func (c *cursor) group(b byte, depth int) map[string]any {
 	}
 	attrs := make(map[string]any, n)
 	for range n {
-		key := c.names.text(c.textBytes())
+		key := namecache.Text(c.names, c.textBytes())
 		attrs[key] = c.value(depth)
 	}
 	return attrs

@@ -19,6 +19,7 @@ var pure = map[string][]string{
 	"internal/errtext":       nil,
 	"internal/indexheap":     nil,
 	"internal/mono":          nil,
+	"internal/namecache":     nil,
 	"internal/preset":        nil,
 	"internal/textfile":      {"read.go"},
 	"node":                   nil,

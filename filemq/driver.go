@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/link"
 )
@@ -41,17 +42,17 @@ type driver struct {
 
 	// mu guards the fields below. It is locked for a call of the engine and its effects,
 	// and never while anything blocks.
-	mu         sync.Mutex
-	stopped    bool
-	fx         engine.Effects // empty between calls
-	alarm      *alarm.Alarm
-	frame      []byte // scratch
-	flush      []*link.Conn
-	events     []Event
-	notes      []engine.Note
-	notifying  bool       // a goroutine is doing the deferred work
-	room       *sync.Cond // of mu: events were passed to Notify
-	lastLogged map[string]time.Time
+	mu        sync.Mutex
+	stopped   bool
+	fx        engine.Effects // empty between calls
+	alarm     *alarm.Alarm
+	frame     []byte // scratch
+	flush     []*link.Conn
+	events    []Event
+	notes     []engine.Note
+	notifying bool                     // a goroutine is doing the deferred work
+	room      *sync.Cond               // of mu: events were passed to Notify
+	logLimit  loglimit.Limiter[string] // by the text of a note
 }
 
 func (c *driver) init(e stateMachine, notify func(Event), log *slog.Logger) {
@@ -59,7 +60,8 @@ func (c *driver) init(e stateMachine, notify func(Event), log *slog.Logger) {
 	c.log = cmp.Or(c.log, slog.New(slog.DiscardHandler))
 	c.start, c.done = time.Now(), make(chan struct{})
 	c.ctx, c.cancel = context.WithCancel(context.Background())
-	c.room, c.lastLogged = sync.NewCond(&c.mu), map[string]time.Time{}
+	c.room = sync.NewCond(&c.mu)
+	c.logLimit.Window = logInterval
 	c.alarm = alarm.New(c.onAlarm, &c.work)
 }
 
@@ -170,11 +172,9 @@ const logInterval = 10 * time.Second
 // note logs a note, unless its text is too frequent. Only one goroutine calls it at a
 // time.
 func (c *driver) note(n *engine.Note) {
-	now := time.Now()
-	if last, ok := c.lastLogged[n.Text]; ok && now.Sub(last) < logInterval {
+	if _, ok := c.logLimit.Allow(n.Text, time.Now()); !ok {
 		return
 	}
-	c.lastLogged[n.Text] = now // texts are constants of the engine
 	c.log.LogAttrs(context.Background(), slog.LevelInfo, n.Text, slog.String("info", n.Info))
 }
 

@@ -2,7 +2,10 @@
 // does not fill a disk.
 package loglimit
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 const (
 	window    = time.Minute // between two lines of one kind
@@ -13,8 +16,9 @@ const (
 // A Limiter allows Burst lines of each kind at once, and then one in each window. It is not
 // for concurrent use.
 type Limiter[Kind comparable] struct {
-	Burst int // if zero, 1
-	rates map[Kind]*rate
+	Burst  int           // if zero, 1
+	Window time.Duration // if zero, a minute that doubles while the lines keep coming
+	rates  map[Kind]*rate
 }
 
 type rate struct {
@@ -37,9 +41,11 @@ func (l *Limiter[Kind]) Allow(kind Kind, now time.Time) (suppressed int, ok bool
 	}
 	if r.expired(now) {
 		if r.suppressed > 0 {
-			r.window, r.remaining = min(2*r.window, windowMax), 1
+			r.window = cmp.Or(l.Window, min(2*r.window, windowMax))
+			r.remaining = 1
 		} else {
-			r.window, r.remaining = window, max(l.Burst, 1)
+			r.window = cmp.Or(l.Window, window)
+			r.remaining = max(l.Burst, 1)
 		}
 		r.since = now
 	}

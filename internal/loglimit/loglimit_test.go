@@ -56,3 +56,14 @@ func TestKindsAreBounded(t *testing.T) {
 		t.Error("there is no room for a new kind after the others were quiet")
 	}
 }
+
+func TestFixedWindowDoesNotGrow(t *testing.T) {
+	l := Limiter[string]{Window: 10 * time.Second}
+	start := time.Now()
+	for second := range 100 {
+		_, ok := l.Allow("line", start.Add(time.Duration(second)*time.Second))
+		if want := second%10 == 0; ok != want {
+			t.Fatalf("second %d: allowed is %v, want %v", second, ok, want)
+		}
+	}
+}

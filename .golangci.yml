@@ -39,7 +39,7 @@ linters:
             - github.com/zyremesh/go-zyre/filemq/engine$
             - github.com/zyremesh/go-zyre/beacon$
             - github.com/zyremesh/go-zyre/link$
-        # The chat shows that the public packages are enough. The two others only write files.
+        # The chat shows that the public packages are enough. The others only write files, or have its name.
         chat:
           files: ["**/chat/talk/*.go", "!$test"]
           list-mode: strict
@@ -52,6 +52,7 @@ linters:
             - github.com/zyremesh/go-zyre/service$
             - github.com/zyremesh/go-zyre/letters$
             - github.com/zyremesh/go-zyre/internal/filelock$
+            - github.com/zyremesh/go-zyre/internal/naming$
             - github.com/zyremesh/go-zyre/internal/savefile$
         # Each of these modules may be used in one place only, so that other programs don't include it.
         programs:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -36,7 +37,7 @@ func (c *Config) Check() error {
 		return errors.New("nothing to bridge: name a group, or a service to export or import")
 	}
 	for _, g := range c.Groups {
-		if g == "" || len(g) > 255 || strings.HasPrefix(g, "@") {
+		if g == "" || len(g) > 255 || strings.HasPrefix(g, naming.ServiceGroup) {
 			return fmt.Errorf("group %q: want 1 to 255 bytes that do not begin with @", g)
 		}
 	}

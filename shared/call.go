@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	content "github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/shared/internal/engine"
@@ -35,7 +36,7 @@ const (
 	lengthSize = 4                // bytes before each entry of a put
 )
 
-func (sm *Map) endpoint(name string) string { return "map/" + sm.name + "." + name }
+func (sm *Map) endpoint(name string) string { return naming.MapService + sm.name + "." + name }
 
 // call makes a call of the machine.
 func (sm *Map) call(ctx context.Context, c *engine.Call) {

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/internal/engine"
@@ -28,7 +29,7 @@ const graceTime = 250 * time.Millisecond
 // Under the rules of a roster, only a member that may keep the map gives all of it. If none is
 // there, Open returns with what the writers that are there may write.
 func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map, error) {
-	if service.CheckName("map/"+name+".sync") != nil {
+	if service.CheckName(naming.MapService+name+".sync") != nil {
 		return nil, fmt.Errorf("map %q: want a name of 1 to 64 letters, digits, - and _", name)
 	}
 	sm := newMap(m, name, opts)
@@ -50,7 +51,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 		mesh:      m,
 		node:      m.Node(),
 		name:      name,
-		group:     "@map/" + name,
+		group:     naming.MapGroup + name,
 		log:       opts.Logger,
 		clock:     alarm.StartClock(),
 		booted:    bootclock.Now(),

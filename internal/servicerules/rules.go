@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 // Results is the service by which a receiver tells a publisher what has become of its files. The
@@ -26,12 +27,12 @@ const (
 	digestDigits = 64
 )
 
-// layerEndpoints has the endpoints of the library's services LAYER/NAME.
+// layerEndpoints has the endpoints of the library's services, by the prefix of their names.
 var layerEndpoints = map[string][]string{
-	"map":   {"sync", "read", "put", "get", "write"},
-	"lease": {"show", "take", "keep", "free"},
+	naming.MapService:   {"sync", "read", "put", "get", "write"},
+	naming.LeaseService: {"show", "take", "keep", "free"},
 	// Whispers are letters, which have no endpoint.
-	"zyre-chat": {"", "days", "fetch", "file"},
+	naming.ChatService: {"", "days", "fetch", "file"},
 }
 
 // systemEndpoints are those that every service has.
@@ -42,7 +43,7 @@ var systemEndpoints = []string{"$ping", "$info", "$stats"}
 func IsReserved(name string) bool {
 	service, endpoint, _ := strings.Cut(name, ".")
 	layer, _, isLayer := strings.Cut(service, "/")
-	return name == offers || name == Results || isLayer && slices.Contains(layerEndpoints[layer], endpoint)
+	return name == offers || name == Results || isLayer && slices.Contains(layerEndpoints[layer+"/"], endpoint)
 }
 
 // isOffer reports whether body has the form of content.Content.Offer.
@@ -73,7 +74,7 @@ func Allows(p *access.Policy, key curve.Key, verb access.Verb, name string, body
 // MayOffer reports whether the owner of key may serve a service, or an endpoint that a line names.
 func MayOffer(p *access.Policy, key curve.Key, service string) bool {
 	layer, _, isLayer := strings.Cut(service, "/")
-	isOwn := service == offers || service == Results || isLayer && layerEndpoints[layer] != nil
+	isOwn := service == offers || service == Results || isLayer && layerEndpoints[layer+"/"] != nil
 	return isOwn || p.Allows(key, access.Serve, service) || p.AllowsEndpoint(key, access.Serve, service)
 }
 

@@ -20,6 +20,7 @@ var pure = map[string][]string{
 	"internal/indexheap":     nil,
 	"internal/mono":          nil,
 	"internal/namecache":     nil,
+	"internal/naming":        nil,
 	"internal/preset":        nil,
 	"internal/textfile":      {"read.go"},
 	"node":                   nil,

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -162,11 +163,11 @@ func emptied[T any](s []T) []T {
 }
 
 // Group returns the group whose members offer a service.
-func Group(service string) string { return "@" + service }
+func Group(service string) string { return naming.ServiceGroup + service }
 
 // ServiceOf returns the service that members of group offer; false for other groups.
 func ServiceOf(group string) (string, bool) {
-	s, ok := strings.CutPrefix(group, "@")
+	s, ok := strings.CutPrefix(group, naming.ServiceGroup)
 	return s, ok && validService(s)
 }
 

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -30,7 +31,7 @@ func (a *actor) useMap(ctx context.Context, ask Ask) (any, error) {
 	var m *member
 	err := a.do(ctx, func() {
 		if m = a.maps; m == nil {
-			a.ownGroup("@map/"+mapName, true)
+			a.ownGroup(naming.MapGroup+mapName, true)
 		}
 	})
 	if err == nil && m == nil {

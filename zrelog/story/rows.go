@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
@@ -225,7 +226,7 @@ func (s *Story) tell(n, about *node, c *Change) {
 	row := Row{At: s.now, Level: c.Level, Group: c.Group, Nodes: []zre.ID{about.id}, Names: []string{about.title()}}
 	key := rowKey{node: about.id, group: c.Group}
 	within := expired
-	if strings.HasPrefix(c.Group, "@zyre-chat/") {
+	if strings.HasPrefix(c.Group, naming.ChatGroup) {
 		return // every chat is in this group, and its rooms tell more
 	}
 	switch c.Event {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -87,10 +88,10 @@ func (r *Row) What() string {
 // groupWords tells of a group. Members of @NAME offer a service, those of @map/NAME share a map.
 func (r *Row) groupWords() string {
 	left := r.Text == "left"
-	if name, ok := strings.CutPrefix(r.Group, "@map/"); ok {
+	if name, ok := strings.CutPrefix(r.Group, naming.MapGroup); ok {
 		return map[bool]string{true: " closed", false: " opened"}[left] + " the shared map " + name
 	}
-	if name, ok := strings.CutPrefix(r.Group, "@"); ok {
+	if name, ok := strings.CutPrefix(r.Group, naming.ServiceGroup); ok {
 		return " offers " + name + map[bool]string{true: " no more"}[left]
 	}
 	return map[bool]string{true: " left ", false: " joined "}[left] + r.Group

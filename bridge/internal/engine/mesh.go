@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	services "github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -28,7 +29,7 @@ func newMesh(names []string, mayServe func(zre.ID, string) bool) mesh {
 // shouts.
 func (e *Engine) Offers(peer zre.ID, group string, joined bool) {
 	// Bridges of older releases are only in the group of their site.
-	if group == BusyGroup || strings.HasPrefix(group, groupPrefix) {
+	if group == BusyGroup || strings.HasPrefix(group, naming.BridgeGroup) {
 		e.mesh.noteBridge(peer, group, joined)
 	}
 	name, isService := services.ServiceOf(group)

@@ -6,19 +6,19 @@ import (
 
 	shouts "github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
-	groupPrefix = "@bridge/"
 	// BusyGroup has the bridges that understand BusyMessage, also those without a link.
-	BusyGroup = "@bridges/busy"
+	BusyGroup = naming.BusyBridges
 	// BusyMessage says that shouts of a bridge are on their way to the server.
 	BusyMessage = shouts.Magic + " BUSY\n\n"
 )
 
 // BridgeGroup returns the group of the bridges of a site that have a link.
-func BridgeGroup(site string) string { return groupPrefix + shouts.Encode(site) }
+func BridgeGroup(site string) string { return naming.BridgeGroup + shouts.Encode(site) }
 
 // Acting reports whether this bridge handles the shouts of its site.
 func (e *Engine) Acting() bool { return e.shouts.Acting() }
@@ -45,7 +45,7 @@ func (e *Engine) MeshTrip(trip time.Duration) { e.shouts.MeshTrip(trip) }
 
 // Member notes that a peer has joined or left a group, in order with its shouts.
 func (e *Engine) Member(now mono.Time, peer zre.ID, group string, joined bool) {
-	word, isBridge := strings.CutPrefix(group, groupPrefix)
+	word, isBridge := strings.CutPrefix(group, naming.BridgeGroup)
 	site, valid := shouts.Decode(word)
 	if !isBridge || !valid {
 		return

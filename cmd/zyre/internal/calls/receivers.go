@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -27,7 +28,7 @@ func (f *callFlags) prepare(ctx context.Context, node *zyre.Node, out *cli.Print
 		return opts, f.await(ctx, node, out, name, body)
 	}
 	offered, _, _ := strings.Cut(name, ".")
-	peer, err := cli.AwaitMember(ctx, node, out, "@"+offered, f.to, f.wait)
+	peer, err := cli.AwaitMember(ctx, node, out, naming.ServiceGroup+offered, f.to, f.wait)
 	if err != nil {
 		return nil, fmt.Errorf("among the nodes that offer %q: %w", offered, err)
 	}
@@ -39,7 +40,7 @@ func (f *callFlags) prepare(ctx context.Context, node *zyre.Node, out *cli.Print
 // that may not.
 func servers(node *zyre.Node, name string, body []byte) (_ []zyre.Peer, refusal error) {
 	offered, _, _ := strings.Cut(name, ".")
-	return cli.Servers(node, node.PeersByGroup("@"+offered), name, body)
+	return cli.Servers(node, node.PeersByGroup(naming.ServiceGroup+offered), name, body)
 }
 
 // await waits for a node that may serve a request or, if all are called, until no more come.
@@ -59,7 +60,7 @@ func (f *callFlags) await(ctx context.Context, node *zyre.Node, out *cli.Printer
 	case len(peers) == 0:
 		return fmt.Errorf("waited %v: no node offers %q; \"zyre services\" lists what there is", f.wait, offered)
 	case err == nil && f.all:
-		_, _, err = cli.AwaitMembers(ctx, node, out, "@"+offered, f.wait)
+		_, _, err = cli.AwaitMembers(ctx, node, out, naming.ServiceGroup+offered, f.wait)
 	}
 	return err
 }

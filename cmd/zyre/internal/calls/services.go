@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -92,9 +93,9 @@ func Collect(ctx context.Context, m *service.Mesh) []Offered {
 	var mu sync.Mutex
 	var wait sync.WaitGroup
 	for _, group := range m.Node().PeerGroups() {
-		name, ok := strings.CutPrefix(group, "@")
-		ofBridges := strings.HasPrefix(name, "bridge/") || name == "bridges/busy"
-		ofChats := strings.HasPrefix(name, "zyre-chat/")
+		name, ok := strings.CutPrefix(group, naming.ServiceGroup)
+		ofBridges := strings.HasPrefix(group, naming.BridgeGroup) || group == naming.BusyBridges
+		ofChats := strings.HasPrefix(group, naming.ChatGroup)
 		if !ok || ofBridges || ofChats {
 			continue
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -184,14 +185,14 @@ func GroupNames(node *zyre.Node) []string {
 // ServiceNames are the services that peers offer.
 func ServiceNames(node *zyre.Node) []string {
 	return typableGroups(node, func(g string) (string, bool) {
-		name, ok := strings.CutPrefix(g, serviceGroups)
+		name, ok := strings.CutPrefix(g, naming.ServiceGroup)
 		return name, ok && !strings.Contains(name, "/")
 	})
 }
 
 // MapNames are the shared maps that peers have.
 func MapNames(node *zyre.Node) []string {
-	return typableGroups(node, func(g string) (string, bool) { return strings.CutPrefix(g, "@map/") })
+	return typableGroups(node, func(g string) (string, bool) { return strings.CutPrefix(g, naming.MapGroup) })
 }
 
 func typableGroups(node *zyre.Node, name func(group string) (string, bool)) []string {

@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/safetext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -83,12 +84,8 @@ func Cell(s string) string {
 // StateWord returns a state for people: ready, evasive or silent.
 func StateWord(s zyre.PeerState) string { return strings.ToLower(s.String()) }
 
-// Prefixes of groups that only packages use: content announces files in the first, and
-// services and shared maps have groups with the second.
-const (
-	fileGroups    = "X-FILEMQ"
-	serviceGroups = "@"
-)
+// fileGroups begins the names of the groups in which package content announces files.
+const fileGroups = "X-FILEMQ"
 
 // TalkGroups returns the groups in which people talk.
 func TalkGroups(groups []string) []string {
@@ -96,7 +93,7 @@ func TalkGroups(groups []string) []string {
 }
 
 func isTalk(group string) bool {
-	return !strings.HasPrefix(group, fileGroups) && !strings.HasPrefix(group, serviceGroups)
+	return !strings.HasPrefix(group, fileGroups) && !strings.HasPrefix(group, naming.ServiceGroup)
 }
 
 // GroupList returns the names of groups, separated by commas.

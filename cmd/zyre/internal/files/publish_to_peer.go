@@ -11,11 +11,12 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // takesOffers is the group of the nodes that receive files for themselves alone.
-const takesOffers = "@" + content.OfferService
+const takesOffers = naming.ServiceGroup + content.OfferService
 
 // keyOf returns the key that a peer has proved, or zero without security.
 func (d *direct) keyOf(p *zyre.Peer) curve.Key { return cli.KeyOf(d.node, p.Headers) }

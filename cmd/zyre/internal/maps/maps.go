@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/shared"
@@ -66,7 +67,7 @@ func visiting(c *cobra.Command, exact bool, work func(context.Context, *reader, 
 }
 
 func checkMap(name string) error {
-	if service.CheckName("map/"+name+".sync") != nil {
+	if service.CheckName(naming.MapService+name+".sync") != nil {
 		return cli.Usagef("map %q: want 1 to 64 letters, digits, - and _", name)
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -63,7 +64,7 @@ type snapshot struct {
 	asked   map[zyre.ID]bool // the writers, and the peers among them that only listen
 }
 
-func (r *reader) endpoint(name string) string { return "map/" + r.name + "." + name }
+func (r *reader) endpoint(name string) string { return naming.MapService + r.name + "." + name }
 
 // first waits for a member, and reads the map.
 func (r *reader) first(ctx context.Context) (snapshot, error) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -30,7 +31,7 @@ func (p source) keeps() bool { return p.rights.Keeps() }
 
 func (r *reader) guard() *access.Guard { return access.Of(r.mesh.Node()) }
 
-func (r *reader) group() string { return "@map/" + r.name }
+func (r *reader) group() string { return naming.MapGroup + r.name }
 
 func (r *reader) rightsOf(id zyre.ID) access.MapRights {
 	g := r.guard()

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/calls"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -67,7 +68,7 @@ func (o *offers) ask(ctx context.Context) page.Shared {
 		return out
 	}
 	for _, s := range calls.Collect(ctx, m) {
-		if s.Calls != nil && !strings.HasPrefix(s.Service, mapPrefix) {
+		if s.Calls != nil && !strings.HasPrefix(s.Service, naming.MapService) {
 			out.Services = append(out.Services, page.Offer{
 				Service: s.Service, Node: s.Peer, Calls: *s.Calls, Errors: s.Errors, Average: s.Average.Seconds() * 1000,
 			})
@@ -75,7 +76,7 @@ func (o *offers) ask(ctx context.Context) page.Shared {
 	}
 	seen := map[string]*watchedMap{}
 	for _, group := range m.Node().PeerGroups() {
-		if name, ok := strings.CutPrefix(group, "@"+mapPrefix); ok && len(seen) < maxMaps {
+		if name, ok := strings.CutPrefix(group, naming.MapGroup); ok && len(seen) < maxMaps {
 			w := o.maps[name]
 			if w == nil {
 				w = &watchedMap{content: engine.NewMap(m.Node().ID(), engine.Limits{Entries: mapKeys, Bytes: mapBytes})}
@@ -88,16 +89,13 @@ func (o *offers) ask(ctx context.Context) page.Shared {
 	return out
 }
 
-// mapPrefix starts the names of the services of shared maps.
-const mapPrefix = "map/"
-
 // look reads the changes, and asks all members whether they have the last one.
 func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) page.SharedMap {
 	ctx, cancel := context.WithTimeout(ctx, askTime+reach.ConnectTime(m.Node()))
 	defer cancel()
 	now := time.Now().UnixMilli()
 	var members []zyre.ID
-	for _, p := range m.Node().PeersByGroup("@" + mapPrefix + name) {
+	for _, p := range m.Node().PeersByGroup(naming.MapGroup + name) {
 		members = append(members, p.ID)
 	}
 	for _, id := range w.members {
@@ -110,7 +108,7 @@ func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) pag
 		if w.full {
 			break
 		}
-		for entry, err := range m.Stream(ctx, mapPrefix+name+".sync", w.content.Digests(), service.To(id), service.NoWait()) {
+		for entry, err := range m.Stream(ctx, naming.MapService+name+".sync", w.content.Digests(), service.To(id), service.NoWait()) {
 			if err == nil && len(entry) > 0 {
 				w.full = w.full || errors.Is(w.content.Receive(now, id, entry), engine.ErrFull)
 			}
@@ -137,7 +135,7 @@ func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) pag
 	if last == nil || out.More || now-last.Stamp.Millis() < underWay.Milliseconds() {
 		return out
 	}
-	for a, err := range m.CallAll(ctx, mapPrefix+name+".get", []byte(last.Key)) {
+	for a, err := range m.CallAll(ctx, naming.MapService+name+".get", []byte(last.Key)) {
 		var failure *service.Failure
 		if err == nil && !bytes.Equal(a.Body, last.Value) || errors.As(err, &failure) && failure.Code == http.StatusNotFound {
 			out.Behind = append(out.Behind, a.Peer.String())

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -69,7 +70,7 @@ func TestOffersOfNodes(t *testing.T) {
 func TestWatchedMapsAreBounded(t *testing.T) {
 	var groups []string
 	for i := range maxMaps + 10 {
-		groups = append(groups, "@"+mapPrefix+strconv.Itoa(i))
+		groups = append(groups, "@"+naming.MapService+strconv.Itoa(i))
 	}
 	node := zyretest.Start(t, zyre.Config{}, zyretest.Start(t, zyre.Config{Groups: groups}))
 	var o offers

@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -43,7 +44,7 @@ func (p *poster) service() string { return cmp.Or(p.letter.Service, "inbox") }
 // one that may not.
 func (s *sender) receivers() (_ []zyre.Peer, refusal error) {
 	policy := access.Of(s.node).Policy()
-	meant := cli.FilterPeers(s.node.PeersByGroup("@"+s.service()), func(p zyre.Peer) bool {
+	meant := cli.FilterPeers(s.node.PeersByGroup(naming.ServiceGroup+s.service()), func(p zyre.Peer) bool {
 		if s.letter.Member != "" {
 			return policy.HasName(cli.KeyOf(s.node, p.Headers), s.letter.Member)
 		}

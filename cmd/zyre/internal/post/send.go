@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -73,7 +74,7 @@ func (s *sender) awaitAnswer(ctx context.Context) error {
 }
 
 // inboxes returns the peers that take letters.
-func (s *sender) inboxes() []zyre.Peer { return s.node.PeersByGroup("@inbox") }
+func (s *sender) inboxes() []zyre.Peer { return s.node.PeersByGroup(naming.ServiceGroup + "inbox") }
 
 // meet addresses the letter to the peer that takes letters under a name that the box does not know.
 func (s *sender) meet(ctx context.Context, wait time.Duration) error {

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -118,7 +119,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 func newChat(cluster string, opt Options) *Chat {
 	c := &Chat{
 		history: opt.History, cluster: cluster, now: opt.Now, events: newWatcher(false),
-		service: "zyre-chat/" + hashOf([]string{cluster}).String()[:16],
+		service: naming.ChatService + hashOf([]string{cluster}).String()[:16],
 		unsaved: newSignal(), drafted: newSignal(), wanted: newSignal(), untold: newSignal(),
 		rooms: map[string]*room{}, peers: map[zyre.ID]*peer{}, known: map[zyre.ID]*acquaintance{},
 		guests: map[string]*Seat{}, noticed: map[string]bool{}, outbox: newOutbox(),

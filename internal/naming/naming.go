@@ -1,0 +1,24 @@
+// Package naming has the beginnings of the names that the library gives its own services and
+// groups. They are part of the protocols, so none of them can change.
+package naming
+
+// The service of a layer is one of these prefixes and a name.
+const (
+	MapService   = "map/"
+	LeaseService = "lease/"
+	ChatService  = "zyre-chat/"
+)
+
+// The group of those that offer a service is ServiceGroup and the name of that service.
+const (
+	ServiceGroup = "@"
+	MapGroup     = ServiceGroup + MapService
+	LeaseGroup   = ServiceGroup + LeaseService
+	ChatGroup    = ServiceGroup + ChatService
+)
+
+// The groups of bridges look like those of services, but nobody can call them.
+const (
+	BridgeGroup = ServiceGroup + "bridge/"      // and the name of a site
+	BusyBridges = ServiceGroup + "bridges/busy" // a whole name
+)

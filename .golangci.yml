@@ -39,6 +39,20 @@ linters:
             - github.com/zyremesh/go-zyre/filemq/engine$
             - github.com/zyremesh/go-zyre/beacon$
             - github.com/zyremesh/go-zyre/link$
+        # The shared parts stand below the packages that use them. Only helpers of tests start nodes.
+        parts:
+          files: ["${base-path}/internal/**", "!${base-path}/internal/*test/*.go", "!$test"]
+          deny:
+            - {pkg: github.com/zyremesh/go-zyre/zyre$, desc: "let package zyre set a function, as in internal/nodelog"}
+            - {pkg: github.com/zyremesh/go-zyre/service$, desc: use service/engine}
+        # A program pays only for the layers that it uses. All of them stand on service.
+        layers:
+          files: ["${base-path}/{service,shared,letters,lease,bridge}/**", "!$test"]
+          deny:
+            - {pkg: github.com/zyremesh/go-zyre/shared$, desc: put what layers share into internal}
+            - {pkg: github.com/zyremesh/go-zyre/letters$, desc: put what layers share into internal}
+            - {pkg: github.com/zyremesh/go-zyre/lease$, desc: put what layers share into internal}
+            - {pkg: github.com/zyremesh/go-zyre/bridge$, desc: put what layers share into internal}
         # The chat shows that the public packages are enough. The others only write files, or have its name.
         chat:
           files: ["**/chat/talk/*.go", "!$test"]

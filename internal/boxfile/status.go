@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -22,7 +22,7 @@ const MeetingTime = 5 * time.Second
 // CheckService returns an error if letters can't go to a service. Only services are announced,
 // so a sender could not find the nodes that have an endpoint.
 func CheckService(name string) error {
-	if service.CheckName(name) != nil || strings.Contains(name, ".") {
+	if _, endpoint, ok := engine.Split(name); !ok || endpoint != "" {
 		return fmt.Errorf("service %q takes no letters: want 1 to 64 letters, digits, - and _, without an endpoint", name)
 	}
 	return nil
@@ -123,8 +123,8 @@ func (f *File) Outcome(key string) (state, reason string, answer []byte, err err
 }
 
 // Refusal returns the failure that the reason of a refused letter describes.
-func Refusal(reason string) *service.Failure {
-	f := &service.Failure{}
+func Refusal(reason string) *engine.Failure {
+	f := &engine.Failure{}
 	code, text, _ := strings.Cut(reason, " ")
 	if _, err := fmt.Sscan(code, &f.Code); err == nil {
 		f.Text = text

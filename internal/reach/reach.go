@@ -4,8 +4,6 @@ package reach
 
 import (
 	"time"
-
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
@@ -19,20 +17,13 @@ const (
 	maxRTT = 2 * time.Second
 )
 
-// ConnectTime returns how long a new connection with the most distant peer may take.
-func ConnectTime(n *zyre.Node) time.Duration { return connectTrips * min(LongestTrip(n), maxRTT) }
+// These functions take a *zyre.Node. Package zyre sets them.
+var (
+	// LongestTrip returns the round trip to the most distant peer.
+	LongestTrip func(node any) time.Duration
+	// Meeting reports whether the node is connecting with one that has not entered yet.
+	Meeting func(node any) bool
+)
 
-// LongestTrip returns the round trip to the most distant peer.
-func LongestTrip(n *zyre.Node) time.Duration {
-	var longest time.Duration
-	for _, p := range n.Peers() {
-		longest = max(longest, p.RTT)
-	}
-	return longest
-}
-
-// Meeting reports whether n is connecting with a node that has not entered yet.
-func Meeting(n *zyre.Node) bool {
-	st := n.Stats()
-	return st.Connections > 2*st.Peers // a session has one connection in each direction
-}
+// ConnectTime returns how long a new connection of a *zyre.Node with its most distant peer may take.
+func ConnectTime(node any) time.Duration { return connectTrips * min(LongestTrip(node), maxRTT) }

@@ -8,15 +8,8 @@ package main
 
 import (
 	"os"
-	"runtime"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/menu"
 )
 
-func main() {
-	root := newRoot()
-	if runtime.GOOS == "windows" {
-		expandWildcards(root)
-	}
-	os.Exit(cli.Main(root))
-}
+func main() { os.Exit(menu.Main(newRoot())) }

@@ -37,7 +37,7 @@ func FindNodes(node *zyre.Node, peers []zyre.Peer, who string) ([]zyre.Peer, err
 	}
 	found := FilterPeers(peers, func(p zyre.Peer) bool { return policy.HasName(KeyOf(node, p.Headers), who) })
 	if len(found) == 0 {
-		return nil, fmt.Errorf("%w: no node of the member %q is here%s", errNoPeer, who, listPeers(peers))
+		return nil, fmt.Errorf("%w: no node of the member %q is here%s", ErrNoPeer, who, listPeers(peers))
 	}
 	return found, nil
 }
@@ -80,7 +80,7 @@ func FindReaders(node *zyre.Node, who string) ([]zyre.Peer, error) {
 		return command == "" || command == "ping"
 	})
 	if len(readers) == 0 {
-		return nil, fmt.Errorf("%w: the member %q only runs commands that show no messages%s", errNoPeer, who, listPeers(found))
+		return nil, fmt.Errorf("%w: the member %q only runs commands that show no messages%s", ErrNoPeer, who, listPeers(found))
 	}
 	return readers, nil
 }

@@ -35,7 +35,7 @@ func TestTheNameOfAMemberMeansOnlyItsKey(t *testing.T) {
 	} {
 		got, err := FindNodes(node, peers, who)
 		isSame := slices.EqualFunc(got, want, func(a, b zyre.Peer) bool { return a.ID == b.ID })
-		if !isSame || errors.Is(err, errNoPeer) != (want == nil) {
+		if !isSame || errors.Is(err, ErrNoPeer) != (want == nil) {
 			t.Errorf("%q means %v: %v", who, got, err)
 		}
 	}

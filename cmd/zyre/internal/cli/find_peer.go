@@ -13,8 +13,8 @@ import (
 // MinPrefix is how many digits of an ID can stand for it.
 const MinPrefix = 4
 
-// errNoPeer means that no peer with that name or ID has entered yet.
-var errNoPeer = errors.New("no such peer")
+// ErrNoPeer means that no peer with that name or ID has entered yet.
+var ErrNoPeer = errors.New("no such peer")
 
 // FindPeer returns the peer that who means: an ID in any form, a name, or the first
 // digits of an ID, tried in this order. It refuses a name that several peers have.
@@ -26,7 +26,7 @@ func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 				return p, nil
 			}
 		}
-		return zyre.Peer{}, fmt.Errorf("%w: nobody has the ID %s", errNoPeer, id)
+		return zyre.Peer{}, fmt.Errorf("%w: nobody has the ID %s", ErrNoPeer, id)
 	}
 	found := FilterPeers(peers, func(p zyre.Peer) bool { return p.Name == who })
 	if len(found) == 0 {
@@ -40,7 +40,7 @@ func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 	case 1:
 		return found[0], nil
 	case 0:
-		return zyre.Peer{}, fmt.Errorf("%w: nobody is called %q%s", errNoPeer, who, listPeers(peers))
+		return zyre.Peer{}, fmt.Errorf("%w: nobody is called %q%s", ErrNoPeer, who, listPeers(peers))
 	}
 	var b strings.Builder
 	for _, p := range found {

@@ -34,12 +34,12 @@ func TestFindPeer(t *testing.T) {
 		}
 	}
 	for _, who := range []string{"carol", "", "333", "BOB", "55550000000000000000000000000009"} {
-		if _, err := FindPeer(peers, who); !errors.Is(err, errNoPeer) {
+		if _, err := FindPeer(peers, who); !errors.Is(err, ErrNoPeer) {
 			t.Errorf("findPeer(%q): %v, want errNobody", who, err)
 		}
 	}
 	_, err := FindPeer(peers, "bob")
-	if err == nil || errors.Is(err, errNoPeer) {
+	if err == nil || errors.Is(err, ErrNoPeer) {
 		t.Fatalf("two peers are called bob, and one was chosen: %v", err)
 	}
 	for _, p := range peers[:2] {

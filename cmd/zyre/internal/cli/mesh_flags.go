@@ -30,7 +30,9 @@ const BriefHeader = "X-BRIEF"
 
 // MeshFlags are the flags of every command that joins a mesh.
 type MeshFlags struct {
-	logger *slog.Logger // of the node that WithNode has started
+	// These belong to the node that WithNode has started.
+	logger   *slog.Logger
+	reporter *zrelog.Reporter
 
 	// ShowHint shows the lines of ExplainSolitude, for a command that has its own place for them.
 	ShowHint func(lines []string)

@@ -16,9 +16,9 @@ var (
 	configField = regexp.MustCompile(`\bConfig\.([A-Z][A-Za-z.]*[A-Za-z])`)
 )
 
-// message returns the text of err for users: with flags, not fields, and without the
+// Message returns the text of err for users: with flags, not fields, and without the
 // names of packages. The text of another node stays as it is.
-func message(err error) string {
+func Message(err error) string {
 	ours, theirs := err.Error(), ""
 	if failure := (*service.Failure)(nil); errors.As(err, &failure) {
 		if i := strings.Index(ours, failure.Error()); i >= 0 {

@@ -27,7 +27,7 @@ func TestMessagesAreForUsers(t *testing.T) {
 		{errors.New("zyre: Config.Seed: x"), "Config.Seed: x"},
 		{fmt.Errorf("zyre: call: %w", service.Fail(500, "disk: content: broken")), "call: disk: content: broken (500)"}, // what another node says
 	} {
-		if got := message(c.err); got != c.want {
+		if got := Message(c.err); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)
 		}
 	}

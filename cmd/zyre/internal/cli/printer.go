@@ -2,8 +2,6 @@ package cli
 
 import (
 	"bufio"
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -11,10 +9,7 @@ import (
 	"strings"
 	"sync"
 	"time"
-	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/safetext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -80,36 +75,23 @@ func (p *Printer) Paragraph(indent, text string) {
 
 // Object prints a line of JSON, and nothing without --json.
 func (p *Printer) Object(v any) {
-	if !p.JSON {
-		return
+	if p.JSON {
+		_, _ = p.W.Write(JSONLine(v)) // the error sticks to w
 	}
-	var line bytes.Buffer
-	enc := json.NewEncoder(&line)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
-		panic("invariant: cli: a line of JSON can be encoded: " + err.Error())
-	}
-	_, _ = p.W.Write(safetext.JSON(line.Bytes())) // the error sticks to w
 }
 
 // Ready prints the name and ID of this node.
 func (p *Printer) Ready(node *zyre.Node) {
-	endpoint := ""
-	if all := node.Endpoints(); len(all) > 0 {
-		endpoint = all[0]
-	}
-	self := ProofOf(node, access.Of(node).Self().Key)
-	p.Object(JSONEvent{Type: "READY", Peer: node.ID().String(), Name: node.Name(), Endpoint: &endpoint, Proof: self})
-	p.Linef("%s %-7s %s %s", p.Clock(), "READY", NameWithID(node.Name(), node.ID()), endpoint)
+	ready := JSONReady(node)
+	p.Object(ready)
+	p.Linef("%s %-7s %s %s", p.Clock(), "READY", NameWithID(node.Name(), node.ID()), *ready.Endpoint)
 }
 
 // Event prints one event.
 func (p *Printer) Event(ev *zyre.Event) {
 	p.Track(ev)
 	if p.JSON {
-		j := jsonOf(ev)
-		j.Proof = p.ProofOf(ev.Peer)
-		p.Object(j)
+		p.Object(JSONEventOf(ev, p.ProofOf(ev.Peer)))
 		return
 	}
 	who := NameWithID(ev.Name, ev.Peer)
@@ -145,51 +127,4 @@ func detail(ev *zyre.Event) string {
 		}
 	}
 	return b.String()
-}
-
-// JSONEvent is an event as --json prints it, with the fields in this order. A nil pointer
-// means that this kind of event does not have the field.
-type JSONEvent struct {
-	Type     string             `json:"type"`
-	Peer     string             `json:"peer"`
-	Name     string             `json:"name"`
-	Headers  *map[string]string `json:"headers,omitempty"`
-	Endpoint *string            `json:"endpoint,omitempty"`
-	Group    string             `json:"group,omitempty"`
-	Frames   *[]string          `json:"frames,omitempty"`
-	Frames64 *[][]byte          `json:"frames64,omitempty"`
-	Reason   string             `json:"reason,omitempty"`
-	Lost     int                `json:"lost,omitempty"`
-	Proof
-}
-
-func jsonOf(ev *zyre.Event) JSONEvent {
-	j := JSONEvent{
-		Type: ev.Kind.String(), Peer: ev.Peer.String(), Name: ev.Name,
-		Group: ev.Group, Reason: ev.Reason, Lost: ev.Lost,
-	}
-	switch ev.Kind {
-	case zyre.Enter:
-		headers := ev.Headers
-		if headers == nil {
-			headers = map[string]string{}
-		}
-		j.Headers, j.Endpoint = &headers, &ev.Endpoint
-	case zyre.Whisper, zyre.Shout:
-		j.setFrames(ev.Frames)
-	}
-	return j
-}
-
-// setFrames chooses text, or base64 for all frames if one of them is not text.
-func (j *JSONEvent) setFrames(frames [][]byte) {
-	texts := make([]string, len(frames))
-	for i, f := range frames {
-		if !utf8.Valid(f) {
-			j.Frames64 = &frames // encoding/json writes bytes as base64
-			return
-		}
-		texts[i] = string(f)
-	}
-	j.Frames = &texts
 }

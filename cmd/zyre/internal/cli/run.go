@@ -61,7 +61,7 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 		return exit.Code // the command has printed why
 	}
 	err = configError(cmd.Flags(), err)
-	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", safetext.Lines(message(err))) // it may quote a peer or a plan
+	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", safetext.Lines(Message(err))) // it may quote a peer or a plan
 	if usage := (*UsageError)(nil); errors.As(err, &usage) {
 		_, _ = fmt.Fprintf(stderr, "See '%s --help'.\n", cmd.CommandPath())
 		return ExitUsage

@@ -19,9 +19,6 @@ func isAnyTerminal(w io.Writer) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// MaxLine bounds a line of input, in bytes.
-const MaxLine = 1 << 20
-
 // Lines for people are as wide as the terminal, within these bounds.
 const (
 	MinPageWidth = 20

@@ -18,7 +18,7 @@ func NewVersion() *cobra.Command {
 		Example: "  zyre version",
 		Args:    Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "zyre %s\n", Version())
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s\n", cmd.Root().Name(), Version())
 			return err
 		},
 	}

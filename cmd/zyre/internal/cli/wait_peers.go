@@ -39,13 +39,13 @@ func AwaitReaders(ctx context.Context, node *zyre.Node, out *Printer, who string
 func awaitFound[T any](ctx context.Context, node *zyre.Node, out *Printer, wait time.Duration, find func() (T, error), all bool) (found T, err error) {
 	isHere := func() bool {
 		_, err := find()
-		return !errors.Is(err, errNoPeer) // one, or too many
+		return !errors.Is(err, ErrNoPeer) // one, or too many
 	}
 	if err := await(ctx, node, out, wait, isHere, all); err != nil {
 		return found, err
 	}
 	found, err = find()
-	if errors.Is(err, errNoPeer) {
+	if errors.Is(err, ErrNoPeer) {
 		err = fmt.Errorf("waited %v: %w", wait, err)
 	}
 	return found, err

@@ -31,8 +31,8 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	if err != nil {
 		return err
 	}
-	report := zrelog.Attach(node, f.Reports())
-	defer report.Close()
+	f.reporter = zrelog.Attach(node, f.Reports())
+	defer f.reporter.Close()
 	out := NewPrinter(cmd.OutOrStdout(), f.JSON)
 	out.TrackKeys(node)
 	if f.JSON {
@@ -52,6 +52,9 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	}
 	return errors.Join(err, Leave(node))
 }
+
+// Reporter returns the reporter of the node that WithNode has started.
+func (f *MeshFlags) Reporter() *zrelog.Reporter { return f.reporter }
 
 // Follow hands every event to see, until ctx ends, the node closes or see
 // returns an error. ErrEnough and a context's end are no errors.

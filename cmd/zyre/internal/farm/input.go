@@ -1,16 +1,11 @@
 package farm
 
 import (
-	"bufio"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"sync/atomic"
-
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 )
@@ -51,7 +46,7 @@ func readInput(ctx context.Context, r io.Reader) *input {
 	in := &input{jobs: make(chan *Job, aheadUnits), ahead: make(chan struct{}, aheadUnits)}
 	go func() {
 		defer close(in.jobs)
-		err := Lines(r, cli.MaxLine, func(line []byte, isWhole bool) bool { return in.add(ctx, line, isWhole) })
+		err := cli.Lines(r, cli.MaxLine, func(line []byte, isWhole bool) bool { return in.add(ctx, line, isWhole) })
 		if err != nil {
 			in.err = fmt.Errorf("standard input: %w", err)
 		}
@@ -81,37 +76,4 @@ func (in *input) taken(job *Job) {
 	for range job.units() {
 		<-in.ahead
 	}
-}
-
-// Lines calls see for each line that has more than blanks, until it returns false. It reads text
-// as people save it: with any line ends, with a byte-order mark, and in UTF-16. Of a line with more
-// than limit bytes, see gets the beginning. It must not keep the slice.
-func Lines(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) error {
-	text := bufio.NewReader(decoded(bufio.NewReader(r)))
-	var line []byte
-	for {
-		b, err := text.ReadByte()
-		if err != nil && !errors.Is(err, io.EOF) {
-			return err
-		}
-		if err == nil && b != '\n' && b != '\r' {
-			if len(line) <= limit {
-				line = append(line, b)
-			}
-			continue
-		}
-		if len(bytes.TrimSpace(line)) > 0 && !see(line, len(line) <= limit) || err != nil {
-			return nil
-		}
-		line = line[:0]
-	}
-}
-
-// decoded obeys a byte-order mark. The decoder waits for three bytes, so it is only used if the
-// first may begin a mark.
-func decoded(r *bufio.Reader) io.Reader {
-	if first, _ := r.Peek(1); len(first) == 0 || first[0] < 0xef {
-		return r
-	}
-	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }

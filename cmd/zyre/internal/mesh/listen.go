@@ -1,5 +1,5 @@
 // Package mesh has the commands that take part in a mesh or watch it: listen,
-// whisper, shout, ping, peers and top.
+// whisper, shout, ping and peers.
 package mesh
 
 import (

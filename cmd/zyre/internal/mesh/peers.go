@@ -45,7 +45,7 @@ MEMBER and ROLES are what the roster or keyring says of the peer's key.`,
 				peers := node.Peers()
 				if out.JSON {
 					for _, p := range peers {
-						out.Object(jsonPeerOf(p, cli.PeerProof(node, p)))
+						out.Object(cli.JSONPeerOf(p, cli.PeerProof(node, p)))
 					}
 					return nil
 				}
@@ -93,30 +93,4 @@ func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 	rows = cli.WithColumn(rows, 2, "ROLES", roles)
 	rows = cli.WithColumn(rows, 2, "MEMBER", members)
 	return cli.WriteTable(w, rows, cli.ColumnsOf(rows[0], "NAME", "MEMBER", "ROLES", "GROUPS", "HEADERS")...)
-}
-
-type jsonPeer struct {
-	Type     string            `json:"type"`
-	Peer     string            `json:"peer"`
-	Name     string            `json:"name"`
-	Headers  map[string]string `json:"headers"`
-	Endpoint string            `json:"endpoint"`
-	Groups   []string          `json:"groups"`
-	State    string            `json:"state"`
-	RTT      int64             `json:"rtt_us"`
-	cli.Proof
-}
-
-func jsonPeerOf(p zyre.Peer, proof cli.Proof) jsonPeer {
-	j := jsonPeer{
-		Type: "PEER", Peer: p.ID.String(), Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint,
-		Groups: p.Groups, State: cli.StateWord(p.State), RTT: p.RTT.Microseconds(), Proof: proof,
-	}
-	if j.Headers == nil {
-		j.Headers = map[string]string{}
-	}
-	if j.Groups == nil {
-		j.Groups = []string{}
-	}
-	return j
 }

@@ -108,7 +108,7 @@ func openLog(path, service string, resume bool) (*jobLog, error) {
 func (l *jobLog) read(resume bool) error {
 	isFirst := true
 	isOther := false
-	err := farm.Lines(l.file, maxLogLine, func(line []byte, _ bool) bool {
+	err := cli.Lines(l.file, maxLogLine, func(line []byte, _ bool) bool {
 		fields := strings.Split(string(line), "\t")
 		for i := range fields {
 			fields[i] = unquoted(fields[i])

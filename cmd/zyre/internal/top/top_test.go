@@ -1,4 +1,4 @@
-package mesh
+package top
 
 import (
 	"encoding/json"

@@ -1,14 +1,16 @@
-package cli
+package main
 
 import (
 	"os"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 )
 
-// NewMan returns the command "man", which writes manual pages for packages.
-func NewMan() *cobra.Command {
+// newMan returns the command "man", which writes manual pages for packages.
+func newMan() *cobra.Command {
 	return &cobra.Command{
 		Use:    "man DIR",
 		Hidden: true,
@@ -16,7 +18,7 @@ func NewMan() *cobra.Command {
 		Long: `Write a manual page for each command into a folder. SOURCE_DATE_EPOCH sets their
 date.`,
 		Example: "  zyre man /usr/local/share/man/man1",
-		Args:    Wants(1, 1, "a folder"),
+		Args:    cli.Wants(1, 1, "a folder"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return err

@@ -1,4 +1,5 @@
-package mesh
+// Package top has the command "top", which watches the peers of a mesh.
+package top
 
 import (
 	"context"
@@ -14,8 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// NewTop returns the command "top".
-func NewTop() *cobra.Command {
+// New returns the command "top".
+func New() *cobra.Command {
 	flags := cli.MeshFlags{Brief: true}
 	var every time.Duration
 	var count int

@@ -1,4 +1,4 @@
-package mesh
+package top
 
 import (
 	"cmp"
@@ -204,14 +204,14 @@ func (l *topSnapshot) print(out *cli.Printer) error {
 	if out.JSON {
 		for i := range rows {
 			out.Object(struct {
-				jsonPeer
+				cli.JSONPeer
 				Silence  int64   `json:"silence_ms"`
 				Queued   int     `json:"queued"`
 				Messages float64 `json:"messages_per_s"`
 				Bytes    float64 `json:"bytes_per_s"`
 
 				Services []calls.Offered `json:"services,omitempty"`
-			}{jsonPeerOf(rows[i].Peer, rows[i].proof), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
+			}{cli.JSONPeerOf(rows[i].Peer, rows[i].proof), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
 		}
 		return nil
 	}

@@ -1,4 +1,4 @@
-package main
+package menu
 
 import (
 	"bytes"
@@ -10,7 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/meshlog"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/testcmd"
 )
+
+func newRoot() *cobra.Command { return New("zyre", Large{Log: meshlog.New(), Tester: testcmd.New()}) }
 
 func TestWildcardsAreExpandedInPathsOnly(t *testing.T) {
 	t.Chdir(t.TempDir())

@@ -1,0 +1,47 @@
+package menu
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logline"
+)
+
+// lacking returns a hidden command that names the full program, whatever its arguments are.
+func lacking(name string) *cobra.Command {
+	why := func(cmd *cobra.Command) string {
+		program, path, _ := strings.Cut(cmd.CommandPath(), " ")
+		return fmt.Sprintf("%s has no command %q: run \"zyre %s\" of the full program, on any computer of the mesh", program, path, path)
+	}
+	cmd := &cobra.Command{
+		Use:                name,
+		Hidden:             true,
+		DisableFlagParsing: true,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			cmd.PrintErrln("zyre:", why(cmd))
+			return &cli.ExitError{Code: cli.ExitUsage}
+		},
+	}
+	cmd.SetHelpFunc(func(cmd *cobra.Command, _ []string) { cmd.Println(why(cmd)) })
+	return cmd
+}
+
+// writingLog returns the command "log" without collector and databases.
+func writingLog() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "log",
+		Short:   "Write to the log of the mesh",
+		Long:    "Send lines to the collectors of the mesh. The full program collects and reads\nthem.",
+		Example: `  zyre log write "pump started"`,
+		Args:    cli.NoSuchCommand,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(logline.New())
+	for _, name := range []string{"tail", "collect", "query", "stats", "trace", "export", "rotate"} {
+		cmd.AddCommand(lacking(name))
+	}
+	return cmd
+}

@@ -1,0 +1,89 @@
+// Package menu puts the commands together, for the full program and for the one for devices.
+package menu
+
+import (
+	"cmp"
+	"runtime"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/calls"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/doctor"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/hub"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/keys"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leases"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/maps"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/members"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pipe"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/post"
+)
+
+// Large has the commands that would make the program for devices too large. In the place of a nil
+// one, there is a command that names the full program.
+type Large struct {
+	Chat, Top, Log, Bridge, Demo, Bench, Tester, Man *cobra.Command
+}
+
+// New returns the root command of the program with that name.
+func New(name string, large Large) *cobra.Command {
+	root := &cobra.Command{Use: name, Short: "Talk to the Zyre nodes of your network", Version: cli.Version()}
+	root.SetVersionTemplate(name + " {{.Version}}\n")
+	group(root, "talk", "Talk to nodes",
+		cmp.Or(large.Chat, lacking("chat")),
+		suggest(mesh.NewWhisper(), "send", "msg", "tell"),
+		suggest(mesh.NewShout(), "send", "broadcast"),
+		post.NewPost(), post.NewInbox(), post.NewLetters(),
+		calls.NewServe(), calls.NewCall(),
+		suggest(pipe.New(), "rpc", "stdio"))
+	group(root, "share", "Share files, state and jobs",
+		suggest(files.NewPublish(), "send", "upload", "share"),
+		suggest(files.NewReceive(), "download"),
+		files.NewTrack(), files.NewFilemq(), maps.New(),
+		suggest(leases.New(), "lock"))
+	group(root, "look", "Look at the mesh, and find nodes",
+		suggest(mesh.NewPeers(), "members", "nodes", "who"),
+		suggest(cmp.Or(large.Top, lacking("top")), "status", "monitor"),
+		mesh.NewListen(), mesh.NewPing(), calls.NewServices(),
+		suggest(doctor.New(), "status", "diagnose"),
+		cmp.Or(large.Log, writingLog()), hub.New(),
+		suggest(cmp.Or(large.Bridge, lacking("bridge")), "join", "site", "nats"))
+	group(root, "secure", "Secure a mesh",
+		suggest(members.New(), "invite", "join", "init"), keys.NewKeygen(), keys.NewKeyring())
+	group(root, "develop", "Develop and test",
+		cmp.Or(large.Demo, lacking("demo")),
+		cmp.Or(large.Bench, lacking("bench")),
+		suggest(cmp.Or(large.Tester, lacking("tester")), "test"))
+	root.AddCommand(cli.NewVersion(), cmp.Or(large.Man, lacking("man")))
+	return root
+}
+
+// Main runs the command line of the process under root, and returns the exit code.
+func Main(root *cobra.Command) int {
+	if runtime.GOOS == "windows" {
+		expandWildcards(root)
+	}
+	return cli.Main(root)
+}
+
+// group adds commands to root that its help lists under title. Hidden ones need no title.
+func group(root *cobra.Command, id, title string, commands ...*cobra.Command) {
+	for _, cmd := range commands {
+		if cmd.Hidden {
+			continue
+		}
+		cmd.GroupID = id
+		if !root.ContainsGroup(id) {
+			root.AddGroup(&cobra.Group{ID: id, Title: title})
+		}
+	}
+	root.AddCommand(commands...)
+}
+
+// suggest makes the program suggest cmd when a user types one of these words instead.
+func suggest(cmd *cobra.Command, words ...string) *cobra.Command {
+	cmd.SuggestFor = words
+	return cmd
+}

@@ -1,0 +1,57 @@
+package pipe
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logline"
+)
+
+type logParams struct {
+	Text  string         `json:"text" need:"true"`
+	Level string         `json:"level"`
+	Attrs map[string]any `json:"attrs"`
+}
+
+// log never waits: the reporter keeps the newest lines for collectors that come later.
+func (s *session) log(p logParams) (task, error) {
+	level, err := logline.ParseLevel(cmp.Or(p.Level, "info"))
+	if err != nil {
+		return task{}, errorf(codeParams, "level %v", err)
+	}
+	if !s.reporter.On() {
+		return task{}, errorf(codeFailed, "--report=false keeps lines from the collectors: leave it out")
+	}
+	convertAttrs(p.Attrs)
+	return task{lane: "log", run: func(context.Context) (any, error) {
+		s.reporter.Log(level, p.Text, p.Attrs)
+		return map[string]int{"collectors": s.reporter.Stats().Connected}, nil
+	}}, nil
+}
+
+// convertAttrs gives values of JSON the types of a record. An array becomes its text.
+func convertAttrs(attrs map[string]any) {
+	for key, value := range attrs {
+		switch value := value.(type) {
+		case map[string]any:
+			convertAttrs(value)
+		case []any:
+			line := cli.JSONLine(value)
+			attrs[key] = string(line[:len(line)-1])
+		case json.Number:
+			attrs[key] = numberOf(value)
+		}
+	}
+}
+
+func numberOf(text json.Number) any {
+	if whole, err := text.Int64(); err == nil {
+		return whole
+	}
+	if fraction, err := text.Float64(); err == nil {
+		return fraction
+	}
+	return text.String()
+}

@@ -126,10 +126,14 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 		return err
 	}
 	want.SHA256 = a.id
-	get := host.Get(pieces.Job{Name: a.name, Want: want, Digest: a.digest, Part: part, Progress: a.reportProgress, Commit: func() (err error) {
-		a.got, err = part.Commit(a.ctx, a.wanted())
-		return err
-	}})
+	get := host.Get(pieces.Job{
+		Name: a.name, Want: want, Digest: a.digest, Part: part, Progress: a.reportProgress,
+		Old: func() (filemq.Content, error) { return a.in.openOld(a.ctx, a.name) },
+		Commit: func() (err error) {
+			a.got, err = part.Commit(a.ctx, a.wanted())
+			return err
+		},
+	})
 	if err = get.Ask(a.ctx, from); err == nil {
 		a.get = get
 		close(a.started)

@@ -118,7 +118,7 @@ type Event struct {
 	// Path is the path of a Delivered file in the inbox.
 	Path string
 	// Offset is the number of bytes that have arrived (Progress), or that were there
-	// before this transfer (Delivered).
+	// before this transfer, also in an old version (Delivered).
 	Offset int64
 	Reason string // why it Failed
 }

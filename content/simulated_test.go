@@ -56,7 +56,7 @@ func simulatedHosts(lan *zyretest.LAN, quality zyretest.Link, names ...string) [
 func distribute(t *testing.T, hosts []*simulatedHost, size int, limit time.Duration) float64 {
 	t.Helper()
 	publisher, receivers := hosts[0].files, hosts[1:]
-	if err := publisher.PublishReader(bytes.NewReader(make([]byte, size)), "f"); err != nil {
+	if err := publisher.PublishReader(bytes.NewReader(noise(1, size)), "f"); err != nil {
 		t.Fatal(err)
 	}
 	began := time.Now()

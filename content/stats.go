@@ -10,8 +10,9 @@ type Stats struct {
 	// Sent is how often a file was sent completely. Had is how often it was not sent
 	// because the receiver had it.
 	Sent, Had uint64
-	// SentBytes counts bytes that this node sent, HadBytes bytes that receivers already
-	// had, and SharedBytes bytes that receivers got from each other.
+	// SentBytes counts bytes of files that this node sent, as they are before compression.
+	// HadBytes counts bytes that receivers already had, also in an old version, and SharedBytes
+	// bytes that receivers got from each other.
 	SentBytes, HadBytes, SharedBytes uint64
 	// PassedBytes counts bytes that this node sent of files that other nodes publish.
 	PassedBytes uint64

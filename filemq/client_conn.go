@@ -74,24 +74,33 @@ func (ln *clientConn) close(cl *engine.Close) {
 
 // Receive handles the messages of one read. It returns when the inboxes have stored them,
 // which makes the server wait.
-func (ln *clientConn) Receive(_ *link.Conn, b *link.Batch) {
-	c := ln.c
+func (ln *clientConn) Receive(conn *link.Conn, b *link.Batch) {
 	if b.Take() {
 		defer b.Free() // so that its memory is reused
 	}
 	var bad int
 	var what string
 	ln.msgs, bad, what = parseBatch(ln.msgs[:0], b)
-	c.mu.Lock()
-	if len(ln.msgs) > 0 && !c.stopped {
-		c.step(&engine.Read{Link: ln.link, Msgs: ln.msgs})
+	if err := ln.unpackAndDeliver(ln.msgs); err != nil {
+		// Dropping the message would lose the credit that it has used.
+		ln.deliver(&engine.Lost{Link: ln.link, Why: "the server sent " + err.Error()})
+		conn.Close()
 	}
-	if bad > 0 && !c.stopped {
-		c.step(&engine.Malformed{Link: ln.link, Frames: bad, What: what})
+	if bad > 0 {
+		ln.deliver(&engine.Malformed{Link: ln.link, Frames: bad, What: what})
+	}
+	ln.msgs = reuse(ln.msgs)
+}
+
+// deliver gives the engine an input, and returns when the inboxes have stored its chunks.
+func (ln *clientConn) deliver(in engine.Input) {
+	c := ln.c
+	c.mu.Lock()
+	if !c.stopped {
+		c.step(in)
 	}
 	c.unlockAndWait()
 	c.write()
-	ln.msgs = reuse(ln.msgs)
 }
 
 // Wrote does nothing: a client sends little.

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -31,6 +32,7 @@ type driver struct {
 	notify        func(Event)
 	callbacks     goroutine.Callbacks // of notify
 	log           *slog.Logger
+	codec         packing.Codec
 	start         time.Time
 	ctx           context.Context // ends with Close
 	cancel        context.CancelFunc

@@ -31,6 +31,13 @@ type EarlyFetcher interface {
 	FetchEarly(want Entry, from Origin)
 }
 
+// deltaFetcher is a Fetcher that takes what it can of a changed file from the old version. It gets
+// changed files in pieces even if they are smaller than ServerConfig.PiecesFrom.
+type deltaFetcher interface {
+	Fetcher
+	ReusesOldVersions()
+}
+
 // Origin is the first peer to ask for pieces.
 type Origin struct {
 	Addr netip.AddrPort

@@ -285,6 +285,7 @@ func listInbox(ctx context.Context, inbox Store, in *engine.Prepared) error {
 	in.Files = st.Entries
 	_, in.Pieces = inbox.(Fetcher)
 	_, in.Early = inbox.(EarlyFetcher)
+	_, in.Delta = inbox.(deltaFetcher)
 	for _, b := range begun {
 		if len(b.Have) > 0 && b.Have[0].Start == 0 && b.Entry.Size > 0 {
 			in.Begun = append(in.Begun, engine.Held{Entry: b.Entry, Bytes: b.Have[0].End})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -28,6 +29,8 @@ type loader struct {
 	content Content
 	entry   Entry // the entry of content
 	buf     *[]byte
+	packer  *packing.Packer
+	packed  []byte // memory for compressed chunks
 }
 
 // headRoom is the free space before the content of a file, for the header of the message.
@@ -79,6 +82,7 @@ func (ln *serverConn) load() {
 			in.Err = err.Error()
 		} else {
 			in.Data = data
+			in.Packed = ln.pack(l, data)
 		}
 		s.mu.Lock()
 		if !s.stopped && !ln.ended {
@@ -102,6 +106,7 @@ func (ln *serverConn) load() {
 	}
 	buffers.Put(ln.buf)
 	ln.buf = nil
+	ln.packed = nil
 	s.unlock()
 }
 

@@ -27,6 +27,7 @@ func (s *Server) accept(conn *link.Conn) {
 	}
 	s.last++
 	ln := &serverConn{s: s, link: s.last, conn: conn}
+	ln.packer = s.codec.Packer(conn.Local(), conn.Remote())
 	s.conns[ln.link] = ln
 	s.work.Add(1)
 	conn.Start(ln)

@@ -3,6 +3,7 @@ package filemq_test
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -16,10 +17,12 @@ import (
 func storeWith(prefix string, files, size int) filemq.Store {
 	ctx := context.Background()
 	store := memstore.New(memstore.Options{})
+	data := make([]byte, size)
+	rand.NewChaCha8([32]byte{}).Read(data) // so that it is not compressed
 	for i := range files {
 		entry := filemq.Entry{Path: fmt.Sprintf("%s%0200d", prefix, i), Size: int64(size)}
 		part := servicetest.Must(store.Create(ctx, entry))
-		servicetest.Must(part.WriteAt(make([]byte, size), 0))
+		servicetest.Must(part.WriteAt(data, 0))
 		servicetest.Must(part.Commit(ctx, entry))
 	}
 	return store

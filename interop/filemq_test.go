@@ -152,7 +152,7 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 	await(filemq.Disconnected, "")
 	s = filemqC(t, "server", endpoint, folder, "/photos")
 	await(filemq.Subscribed, "/photos")
-	if e := s.await(ctx, "icanhaz"); len(e.Headers) != 2 || e.Headers["RESYNC"] != "1" || e.Headers["X-CREDIT"] == "" || e.Count != 3 {
+	if e := s.await(ctx, "icanhaz"); len(e.Headers) != 3 || e.Headers["RESYNC"] != "1" || e.Headers["X-CREDIT"] == "" || e.Headers["X-ZSTD"] != "1" || e.Count != 3 {
 		t.Errorf("our ICANHAZ has the options %v and a cache of %d", e.Headers, e.Count)
 	}
 	write("again", []byte("again"))

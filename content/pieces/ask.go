@@ -14,6 +14,7 @@ import (
 
 var (
 	errStuck         = errors.New("pieces: the publisher has left or changed the file, and no other peer has the rest: what has arrived is kept, and the transfer resumes when the file is published again")
+	errNoAnswer      = fmt.Errorf("%w: no answer in time", filemq.ErrPieces)
 	errDigestsDiffer = errors.New("pieces: the digests differ from those of the first publisher")
 )
 
@@ -57,6 +58,7 @@ func (g *Get) Ask(ctx context.Context, from filemq.Origin) error {
 		s.conn.Close()
 		return err
 	}
+	had := g.Had()
 	g.step(func(fx *swarm.Effects) {
 		s.number = g.fetch.Publisher(g.now(), s.holder, fx)
 		g.sources[s.number] = s
@@ -64,7 +66,7 @@ func (g *Get) Ask(ctx context.Context, from filemq.Origin) error {
 		if len(s.peers) > 0 {
 			g.requestDigests()
 		}
-		s.reportProgress(g.had)
+		s.reportProgress(had)
 		if g.ended {
 			s.conn.Close()
 		}
@@ -83,7 +85,7 @@ func await(ctx context.Context, limit time.Duration, answer <-chan error) error 
 	case err := <-answer:
 		return err
 	case <-late.C:
-		return fmt.Errorf("%w: no answer in time", filemq.ErrPieces)
+		return errNoAnswer
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
@@ -112,22 +114,24 @@ func (g *Get) underWay() bool {
 // other peers have pieces. The first call also checks the existing part. said has the
 // digests that s has sent, or nil if it was not asked. The caller must hold asking.
 func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
-	g.mu.Lock()
-	first, company := g.fetch == nil, len(s.peers) > 0
-	g.mu.Unlock()
-	if !first {
+	if g.underWay() {
 		return g.compare(ctx, s.holder, said)
 	}
+	sums, err := g.reuseOld(ctx, s)
+	if err != nil {
+		return err
+	}
 	have := g.job.Part.Have()
-	var sums []byte
-	if company || len(have) > 0 {
-		var err error
+	g.mu.Lock()
+	company := len(s.peers) > 0
+	g.mu.Unlock()
+	if sums == nil && (company || len(have) > 0) {
 		if sums, err = g.fetchDigests(ctx, s.holder); err != nil {
 			return err
 		}
 	}
 	g.have = make([]bool, g.layout.Count())
-	if err := g.verify(ctx, have, sums); err != nil {
+	if err := g.verify(ctx, have, sums, knowsUpdates(s.conn)); err != nil {
 		return err
 	}
 	g.bytes = g.had
@@ -146,17 +150,23 @@ func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
 	return nil
 }
 
-// verify finds the pieces that are complete and correct.
-func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte) error {
+// verify finds the pieces that are complete and correct. With ranges, it also records the gaps of
+// those that are there in part. No source is in use yet.
+func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte, ranges bool) error {
 	sum := newPieceDigest()
 	for i := range g.have {
 		off, n := g.layout.Span(i)
 		if there := filemq.Within(have, off); there < n {
+			g.mu.Lock()
 			if there > 0 {
-				g.mu.Lock()
 				g.partialBytes[i] = there
-				g.mu.Unlock()
 			}
+			if gaps := gapsOf(have, off, n); ranges && bytesIn(gaps) < n {
+				g.gaps[i] = gaps
+				g.reused[i] = n - bytesIn(gaps)
+				g.had += g.reused[i]
+			}
+			g.mu.Unlock()
 			continue
 		}
 		if err := ctx.Err(); err != nil {

@@ -7,17 +7,20 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/link"
 )
 
 // digestRequest is a connection that asks a publisher for the digests of all pieces, and
-// for nothing else. It receives the callbacks of the connection.
+// maybe for the chunks. It receives the callbacks of the connection.
 type digestRequest struct {
 	g      *Get
 	answer chan error
-	sums   []byte // written before answer
+	cuts   bool   // the chunks are requested too
+	sums   []byte // written before answer, like chunks
+	chunks []delta.Chunk
 
 	answered bool // used only by the callbacks
 }
@@ -26,44 +29,83 @@ type digestRequest struct {
 // reads the whole file for the digests.
 const minDiskRate = 20 << 20
 
+// maxExtensions is how often the time for an answer begins anew, because firstChunk bytes or more
+// have arrived meanwhile. A list of chunks has up to 800 KB.
+const maxExtensions = 30
+
 // fetchDigests asks a publisher for the digests.
 func (g *Get) fetchDigests(ctx context.Context, who swarm.Holder) ([]byte, error) {
+	q := &digestRequest{g: g}
+	if err := q.run(ctx, who); err != nil {
+		return nil, err
+	}
+	return q.sums, nil
+}
+
+// fetchChunks asks a publisher for the digests and the chunks.
+func (g *Get) fetchChunks(ctx context.Context, who swarm.Holder) ([]byte, []delta.Chunk, error) {
+	q := &digestRequest{g: g, cuts: true}
+	if err := q.run(ctx, who); err != nil {
+		return nil, nil, err
+	}
+	return q.sums, q.chunks, nil
+}
+
+// run connects and waits for the answer.
+func (q *digestRequest) run(ctx context.Context, who swarm.Holder) error {
+	g := q.g
 	conn, err := g.dial(ctx, who, true)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", filemq.ErrPieces, err)
+		return fmt.Errorf("%w: %w", filemq.ErrPieces, err)
 	}
-	q := &digestRequest{g: g, answer: make(chan error, 1)}
+	limit := answerTimeout + time.Duration(g.job.Want.Size/minDiskRate)*time.Second
+	if q.cuts {
+		conn.Queue((&swarm.Msg{Kind: swarm.Cut}).Append(nil), nil)
+	}
+	q.answer = make(chan error, 1)
 	if err := g.startConn(conn, q); err != nil {
-		return nil, err
+		return err
 	}
 	defer conn.Close()
-	if err := await(ctx, answerTimeout+time.Duration(g.job.Want.Size/minDiskRate)*time.Second, q.answer); err != nil {
-		return nil, err
+	for range maxExtensions {
+		before, _ := conn.Moved()
+		err = await(ctx, limit, q.answer)
+		if after, _ := conn.Moved(); !errors.Is(err, errNoAnswer) || after-before < firstChunk {
+			break
+		}
 	}
-	return q.sums, g.checkDigests(q.sums)
+	return err
 }
 
 // Receive handles the answer.
 func (q *digestRequest) Receive(_ *link.Conn, b *link.Batch) {
-	for i := range b.Len() {
-		m, err := swarm.Parse(b.Head(i))
-		switch {
-		case err != nil:
-			q.reply(nil, err)
-		case m.Kind == swarm.Digests:
-			q.reply(m.Sums, nil)
-		case m.Kind != swarm.Peers:
-			q.reply(nil, fmt.Errorf("%w: %q", errNoFile, m.Reason))
+	for i := 0; i < b.Len() && !q.answered; i++ {
+		err := q.g.h.parse(b.Head(i), q.handle)
+		if err != nil || q.sums != nil && (!q.cuts || q.chunks != nil) {
+			q.reply(err)
 		}
 	}
 }
 
-// reply passes the answer to fetchDigests, once.
-func (q *digestRequest) reply(sums []byte, err error) {
+func (q *digestRequest) handle(m *swarm.Msg) (err error) {
+	switch {
+	case m.Kind == swarm.Digests:
+		q.sums = bytes.Clone(m.Sums)
+		err = q.g.checkDigests(q.sums)
+	case m.Kind == swarm.Chunks && q.cuts:
+		q.chunks, err = delta.ParseChunks(m.Data, q.g.layout.Size)
+	case m.Kind != swarm.Peers:
+		err = fmt.Errorf("%w: %q", errNoFile, m.Reason)
+	}
+	return err
+}
+
+// reply passes the answer to run, once.
+func (q *digestRequest) reply(err error) {
 	if q.answered {
 		return
 	}
-	q.answered, q.sums = true, bytes.Clone(sums)
+	q.answered = true
 	q.answer <- err
 }
 
@@ -72,7 +114,7 @@ func (q *digestRequest) Wrote(*link.Conn, int, int) {}
 
 // Closed is the last callback.
 func (q *digestRequest) Closed(conn *link.Conn, err error) {
-	q.reply(nil, errors.Join(errNoFile, err))
+	q.reply(errors.Join(errNoFile, err))
 	q.g.h.endConn(conn)
 	q.g.work.Done()
 }

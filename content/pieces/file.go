@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/link"
@@ -41,6 +42,8 @@ type file struct {
 	removed   bool                 // guarded by mu
 	sums      []byte               // guarded by mu; digests of all pieces, one after the other; nil if not known
 	summing   sync.Mutex           // locked while they are computed
+	chunks    []byte               // guarded by mu; the list of chunks; nil if not known, or if no connection is open
+	cutting   sync.Mutex           // locked while it is computed
 }
 
 // join adds a connection, and tells it and the latest others about each other. The error
@@ -126,6 +129,7 @@ func (f *file) closeIfIdle() {
 		return
 	}
 	f.idle.Store(time.Now().UnixNano())
+	f.chunks = nil
 	if f.closer != nil {
 		_ = f.closer.Close() // the file was only read
 	}
@@ -215,6 +219,7 @@ func (f *file) setPublisherGone(is bool) (told []*link.Conn) {
 	defer f.mu.Unlock()
 	for _, l := range f.share.Alone(is) {
 		if g := f.uploaders[l.Link]; g != nil {
+			delete(g.waiting, l.Piece)
 			g.send(&swarm.Msg{Kind: swarm.No, Piece: uint32(l.Piece)})
 			told = append(told, g.conn)
 		}
@@ -233,14 +238,17 @@ func (f *file) requesters() []swarm.Holder {
 func (f *file) pieceArrived(piece int) {
 	f.mu.Lock()
 	var to []*uploader
+	var ranges [][]delta.Range
 	for _, number := range f.share.Got(piece) {
 		if g := f.uploaders[number]; g != nil {
 			to = append(to, g)
+			ranges = append(ranges, g.waiting[piece])
+			delete(g.waiting, piece)
 		}
 	}
 	f.mu.Unlock()
-	for _, g := range to {
-		g.add(pieceRange{piece: piece})
+	for i, g := range to {
+		g.add(pieceRange{piece: piece, only: ranges[i]})
 	}
 }
 

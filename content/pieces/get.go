@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -36,8 +37,14 @@ func (g *Get) resumeOffset(r swarm.Request) uint32 {
 // discardPartial requests a whole piece again, because the part that had arrived may be
 // wrong.
 func (g *Get) discardPartial(s *source, piece int) {
+	g.writing.Lock()
+	g.had -= g.reused[piece]
+	g.bytes -= g.reused[piece]
+	delete(g.reused, piece)
+	g.writing.Unlock()
 	g.step(func(fx *swarm.Effects) {
 		delete(g.partialBytes, piece)
+		delete(g.gaps, piece)
 		g.fetch.Spoilt(g.now(), s.number, piece, fx)
 	})
 }
@@ -53,6 +60,9 @@ type Job struct {
 	Digest <-chan filemq.SHA256
 	// Part receives the pieces. Pieces that it already has are verified.
 	Part filemq.Partial
+	// Old opens another version of the file. What that has in common with the new one is copied
+	// from it, and not sent. If Old is nil or fails, the whole file is sent.
+	Old func() (filemq.Content, error)
 	// Progress is called with the number of bytes that have arrived, by one goroutine at
 	// a time.
 	Progress func(there int64)
@@ -75,34 +85,43 @@ type Get struct {
 	servesIncoming bool          // written with file; true if other peers may download what has arrived
 
 	writing  sync.Mutex
-	have     []bool      // guarded by writing
-	inFlight map[int]int // guarded by writing; number of sources that are sending a missing piece
-	bytes    int64       // guarded by writing; number of bytes that have arrived
-	had      int64       // written before fetch is set
+	have     []bool        // guarded by writing
+	inFlight map[int]int   // guarded by writing; number of sources that are sending a missing piece
+	bytes    int64         // guarded by writing; number of bytes that have arrived
+	had      int64         // guarded by writing; number of bytes that were there before
+	reused   map[int]int64 // guarded by writing; those of them that are in incomplete pieces
 
 	mu           sync.Mutex
-	fetch        *swarm.Fetch    // guarded by mu; nil before a publisher has answered
-	sources      map[int]*source // guarded by mu; by number in fetch
-	queue        []*link.Conn    // guarded by mu; connections to flush
-	noPublisher  bool            // guarded by mu; the last result of fetch.Alone
-	ended        bool            // guarded by mu; no new connections or requests
-	id           filemq.SHA256   // guarded by mu; by which the file is requested: its SHA-256, or the early id
-	early        bool            // guarded by mu; id is an early id
-	sums         []byte          // guarded by mu; digests of all pieces; nil while the publisher is the only source
-	learning     bool            // guarded by mu; requestDigests is running
-	namedLater   []*source       // guarded by mu; holders to connect to when sums is known
-	partialBytes map[int]int64   // guarded by mu; bytes that have arrived of incomplete pieces
+	fetch        *swarm.Fetch          // guarded by mu; nil before a publisher has answered
+	sources      map[int]*source       // guarded by mu; by number in fetch
+	queue        []*link.Conn          // guarded by mu; connections to flush
+	noPublisher  bool                  // guarded by mu; the last result of fetch.Alone
+	ended        bool                  // guarded by mu; no new connections or requests
+	id           filemq.SHA256         // guarded by mu; by which the file is requested: its SHA-256, or the early id
+	early        bool                  // guarded by mu; id is an early id
+	sums         []byte                // guarded by mu; digests of all pieces; nil while the publisher is the only source
+	learning     bool                  // guarded by mu; requestDigests is running
+	namedLater   []*source             // guarded by mu; holders to connect to when sums is known
+	partialBytes map[int]int64         // guarded by mu; bytes that have arrived of incomplete pieces
+	gaps         map[int][]delta.Range // guarded by mu; what was missing at first of pieces that were there in part
 }
 
 // Get starts to get a file of 1 to swarm.MaxSize bytes.
 func (h *Host) Get(job Job) *Get {
 	g := &Get{h: h, job: job, id: job.Want.SHA256, early: job.Digest != nil, layout: swarm.LayoutOf(job.Want.Size), start: time.Now(), sources: map[int]*source{}, inFlight: map[int]int{}, partialBytes: map[int]int64{}}
+	g.reused = map[int]int64{}
+	g.gaps = map[int][]delta.Range{}
 	g.ctx, g.stop = context.WithCancelCause(h.ctx)
 	return g
 }
 
-// Had returns how many correct bytes there were before the transfer.
-func (g *Get) Had() int64 { return g.had }
+// Had returns how many correct bytes there were before the transfer, in the part or in the old
+// version.
+func (g *Get) Had() int64 {
+	g.writing.Lock()
+	defer g.writing.Unlock()
+	return g.had
+}
 
 func (g *Get) now() mono.Time { return mono.Time(time.Since(g.start)) + 1 }
 
@@ -219,7 +238,7 @@ func (g *Get) step(do func(*swarm.Effects)) {
 		g.send(i, &swarm.Msg{Kind: swarm.Look})
 	}
 	for _, r := range fx.Asks {
-		g.send(r.Source, &swarm.Msg{Kind: swarm.Ask, Piece: uint32(r.Piece), Need: r.Need, Offset: g.resumeOffset(r)})
+		g.send(r.Source, g.request(r))
 	}
 	flush := g.queue
 	g.queue = nil
@@ -240,19 +259,21 @@ func (g *Get) send(to int, m *swarm.Msg) {
 }
 
 // begin handles the start of a piece from s. It returns the digests, if they are known,
-// and the offset from which the piece was requested. asked is false if it was not
-// requested.
-func (g *Get) begin(s *source, piece int) (sums []byte, rest int64, asked bool) {
+// and the offset from which the piece was requested, or its ranges. asked is false if it
+// was not requested.
+func (g *Get) begin(s *source, piece int) (sums []byte, rest int64, gaps []delta.Range, asked bool) {
 	g.mu.Lock()
 	asked, sums, rest = g.fetch.Asked(s.number, piece), g.sums, s.rests[piece]
+	gaps = s.gaps[piece]
 	delete(s.rests, piece)
+	delete(s.gaps, piece)
 	g.mu.Unlock()
 	g.writing.Lock()
 	defer g.writing.Unlock()
 	if asked && !g.have[piece] {
 		g.inFlight[piece]++
 	}
-	return sums, rest, asked
+	return sums, rest, gaps, asked
 }
 
 // write writes a part of a piece, unless the piece is complete.
@@ -308,7 +329,8 @@ func (g *Get) markPiece(piece int) (news bool, there int64) {
 	}
 	delete(g.inFlight, piece)
 	g.have[piece] = true
-	g.bytes += n
+	g.bytes += n - g.reused[piece]
+	delete(g.reused, piece)
 	g.job.Progress(g.bytes)
 	return true, g.bytes
 }

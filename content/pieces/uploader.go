@@ -7,7 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
+	"github.com/zyremesh/go-zyre/internal/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -41,8 +43,15 @@ type uploader struct {
 	holder      swarm.Holder
 	reported    uint64 // number of bytes that the receiver reports
 	hasReported bool   // the receiver has reported a number
+	hasCut      bool   // it has asked for the chunks
 
-	sentBytes int64 // number of bytes sent; used only by upload
+	// Used only by upload.
+	sentBytes int64 // number of bytes sent
+	wireBytes int64 // their size in messages
+	packer    *packing.Packer
+	packed    []byte // memory for a PACKED
+
+	waiting map[int][]delta.Range // guarded by file.mu; requested ranges of pieces that have not arrived
 
 	mu      sync.Mutex
 	moved   *sync.Cond   // of mu: the network has accepted data, or the connection has ended
@@ -51,10 +60,11 @@ type uploader struct {
 	closed  bool         // guarded by mu
 }
 
-// pieceRange is a piece from an offset on.
+// pieceRange is a piece from an offset on, or some parts of it.
 type pieceRange struct {
 	piece int
 	from  int64
+	only  []delta.Range // if set, it replaces from
 }
 
 // Receive handles requests.
@@ -78,7 +88,15 @@ func (g *uploader) handle(m *swarm.Msg) bool {
 	}
 	switch m.Kind {
 	case swarm.Ask:
-		return g.handleAsk(pieceRange{int(m.Piece), int64(m.Offset)}, m.Need)
+		return g.handleAsk(pieceRange{piece: int(m.Piece), from: int64(m.Offset)}, m.Need)
+	case swarm.Ranges:
+		return g.handleRanges(m)
+	case swarm.Cut:
+		if g.hasCut {
+			return false
+		}
+		g.hasCut = true
+		g.handleCut()
 	case swarm.Without:
 		g.file.mu.Lock()
 		g.file.share.Without(g.number, m.Holders[0])
@@ -125,10 +143,13 @@ func (g *uploader) handleWant(m *swarm.Msg) bool {
 func (g *uploader) send(m *swarm.Msg) { g.conn.Queue(m.Append(nil), nil) }
 
 // handleAsk sends a piece, or names other holders. A receiver that has to wait for a
-// piece gets all of it.
+// piece gets it from byte 0, unless it has named ranges.
 func (g *uploader) handleAsk(p pieceRange, need swarm.Need) bool {
 	g.file.mu.Lock()
 	answer, others := g.file.share.Asked(g.number, g.holder, p.piece, need)
+	if answer == swarm.Wait {
+		g.waiting[p.piece] = p.only
+	}
 	g.file.mu.Unlock()
 	switch answer {
 	case swarm.Give:
@@ -162,12 +183,9 @@ func (g *uploader) add(p pieceRange) bool {
 
 var errOffset = errors.New("pieces: the request is beyond the end of the piece")
 
-// buffers has buffers to read pieces into.
-var buffers = sync.Pool{New: func() any { return new([swarm.PieceHead + chunk]byte) }}
-
 // upload sends the queued pieces.
 func (g *uploader) upload() {
-	buf := buffers.Get().(*[swarm.PieceHead + chunk]byte)
+	buf := buffers.Get().(*buffer)
 	defer buffers.Put(buf)
 	for {
 		g.mu.Lock()
@@ -187,40 +205,60 @@ func (g *uploader) upload() {
 }
 
 // piece sends one piece as fast as the network accepts it.
-func (g *uploader) piece(p pieceRange, buf *[swarm.PieceHead + chunk]byte) error {
+func (g *uploader) piece(p pieceRange, buf *buffer) error {
 	f := g.file
 	f.mu.Lock()
 	off, size := f.layout.Span(p.piece)
 	publishes := f.publishes
 	f.mu.Unlock()
-	if p.from >= size {
+	ranges := p.only
+	if ranges == nil {
+		ranges = []delta.Range{{Start: p.from, End: size}}
+	}
+	if p.from >= size || ranges[len(ranges)-1].End > size {
 		return errOffset
 	}
-	for at, n := p.from, int64(0); at < size && g.room(); at += n {
-		n = min(g.chunkSize(), size-at)
-		g.sentBytes += n
-		m := swarm.Msg{Kind: swarm.Piece, Piece: uint32(p.piece), Offset: uint32(at)}
-		m.Append(buf[:0])
-		if err := f.read(buf[swarm.PieceHead:swarm.PieceHead+n], off+at); err != nil {
-			return err
-		}
-		g.h.count(func(s *Stats) {
-			if publishes {
-				s.Sent += uint64(n)
-			} else {
-				s.Passed += uint64(n)
+	for _, r := range ranges {
+		for at, n := r.Start, int64(0); at < r.End && g.room(); at += n {
+			n = min(g.chunkSize(), r.End-at)
+			m := swarm.Msg{Kind: swarm.Piece, Piece: uint32(p.piece), Offset: uint32(at)}
+			m.Append(buf[:0])
+			if err := f.read(buf[swarm.PieceHead:swarm.PieceHead+n], off+at); err != nil {
+				return err
 			}
-		})
-		g.conn.QueueLarge(buf[:swarm.PieceHead+n], nil).FlushBlocking()
+			g.sendPiece(buf[:swarm.PieceHead+n], publishes)
+		}
 	}
 	return nil
 }
 
+// sendPiece counts and sends the frame of a PIECE, packed if that is faster.
+func (g *uploader) sendPiece(frame []byte, publishes bool) {
+	n := len(frame) - swarm.PieceHead
+	g.h.count(func(s *Stats) {
+		if publishes {
+			s.Sent += uint64(n)
+		} else {
+			s.Passed += uint64(n)
+		}
+	})
+	packed, ok := g.packer.Pack(packedHead(g.packed), frame)
+	g.packed = packed
+	g.sentBytes += int64(n)
+	if ok {
+		frame = packed
+	}
+	g.wireBytes += int64(len(frame))
+	g.conn.QueueLarge(frame, nil).FlushBlocking()
+}
+
 // chunkSize returns the size of the next message. The receiver sees progress only in whole
-// messages, so one should not take longer than chunkTime.
+// messages, so one should not take longer than chunkTime. The least size is that after
+// compression, because small messages shrink less.
 func (g *uploader) chunkSize() int64 {
 	parts := max(64, int64(time.Since(g.since)/chunkTime))
-	return min(max(firstChunk, g.sentBytes/parts), chunk)
+	ratio := max(1, g.sentBytes/max(1, g.wireBytes))
+	return min(max(firstChunk*ratio, g.sentBytes/parts), chunk)
 }
 
 // room waits for room in the queue. It reports false if the connection has ended.

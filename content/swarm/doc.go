@@ -33,12 +33,16 @@
 //	3   THERE      bytes:8
 //	4   WITHOUT    holder
 //	5   LOOK
+//	6   RANGES     piece:4  need:1  start:4  end:4 …
+//	7   CUT
 //	16  DIGESTS    sha256:32 …
 //	17  PIECE      piece:4  offset:4  data
 //	18  ELSEWHERE  piece:4  holder …
 //	19  NO         piece:4  reason
 //	20  HAS        set  [offsets:1]
 //	21  PEERS      holder …
+//	22  CHUNKS     size:varint  digest:8 …
+//	23  PACKED     data
 //
 // WANT comes first. port is the port where the receiver itself gives pieces. If digests
 // is 1, it is answered with the digests of all pieces, in order. An ASK is answered with
@@ -54,6 +58,11 @@
 // byte 0. A holder is port:2 address:16 key:32. An IPv4 address is mapped into IPv6, and
 // the key is zero without CURVE. A longstr has a length of four bytes. data, reason, set
 // and lists extend to the end of the frame.
+//
+// RANGES, CUT, CHUNKS and PACKED go only to an end whose ZMTP identity is "updates". RANGES is an
+// ASK for up to 256 rising parts of a piece, and its PIECEs have exactly those. A publisher answers
+// CUT with CHUNKS, which lists the whole file as package content/internal/delta cuts it. PACKED is
+// the frame of a PIECE or of CHUNKS, of up to 257 KiB, compressed with zstd.
 //
 // The size of a piece is a power of two from 256 KiB to 4 MiB: the smallest with which
 // the file has at most 16 384 pieces, or 4 MiB.

@@ -17,12 +17,16 @@ const (
 	There     Kind = 3
 	Without   Kind = 4
 	Look      Kind = 5
+	Ranges    Kind = 6
+	Cut       Kind = 7
 	Digests   Kind = 16
 	Piece     Kind = 17
 	Elsewhere Kind = 18
 	No        Kind = 19
 	Has       Kind = 20
 	Peers     Kind = 21
+	Chunks    Kind = 22
+	Packed    Kind = 23
 )
 
 const (
@@ -56,8 +60,8 @@ type Msg struct {
 	SHA256  [32]byte
 	Name    string
 
-	Piece uint32 // Ask, Piece, Elsewhere, No
-	Need  Need   // Ask
+	Piece uint32 // Ask, Ranges, Piece, Elsewhere, No
+	Need  Need   // Ask, Ranges
 
 	Bytes uint64 // There
 
@@ -66,7 +70,7 @@ type Msg struct {
 	Sums []byte // Digests: 32 bytes each; in a parsed message, it shares the memory of the frame
 
 	Offset uint32 // Piece, Ask: offset in the piece
-	Data   []byte // Piece; in a parsed message, it shares the memory of the frame
+	Data   []byte // Piece, Ranges, Chunks, Packed; in a parsed message, it shares the memory of the frame
 
 	Holders []Holder // Elsewhere, Peers; Without has one
 	Reason  string   // No
@@ -89,8 +93,10 @@ func (m *Msg) Append(dst []byte) []byte {
 		return append(dst, m.Sums...)
 	case Without, Peers:
 		return appendHolders(dst, m.Holders)
-	case Look:
+	case Look, Cut:
 		return dst
+	case Chunks, Packed:
+		return append(dst, m.Data...)
 	case Has:
 		return append(dst, m.Have...)
 	}
@@ -100,6 +106,8 @@ func (m *Msg) Append(dst []byte) []byte {
 		if dst = append(dst, byte(m.Need)); m.Offset > 0 {
 			dst = binary.BigEndian.AppendUint32(dst, m.Offset)
 		}
+	case Ranges:
+		dst = append(append(dst, byte(m.Need)), m.Data...)
 	case Piece:
 		dst = append(binary.BigEndian.AppendUint32(dst, m.Offset), m.Data...)
 	case Elsewhere:
@@ -156,13 +164,15 @@ func Parse(b []byte) (m Msg, err error) {
 		m.Holders, ok = parseHolders(b, 1)
 	case Peers:
 		m.Holders, ok = parseHolders(b, MaxPeers)
-	case Look:
+	case Look, Cut:
 		ok = len(b) == 0
+	case Chunks, Packed:
+		m.Data, ok = b, len(b) > 0
 	case Has:
 		m.Have, ok = b, len(b) > 0 && len(b) <= MaxPieces/8
 	case Digests:
 		m.Sums, ok = b, len(b) > 0 && len(b)%32 == 0 && len(b) <= 32*MaxPieces
-	case Ask, Piece, Elsewhere, No:
+	case Ask, Ranges, Piece, Elsewhere, No:
 		if len(b) >= 4 {
 			m.Piece = binary.BigEndian.Uint32(b)
 			ok = m.parsePiece(b[4:])
@@ -196,6 +206,11 @@ func (m *Msg) parsePiece(b []byte) bool {
 			m.Offset = binary.BigEndian.Uint32(b[1:])
 			return m.Offset > 0 // the whole piece has no offset
 		}
+	case Ranges:
+		if len(b) <= 1 || Need(b[0]) > Must {
+			return false
+		}
+		m.Need, m.Data = Need(b[0]), b[1:]
 	case Piece:
 		if len(b) <= 4 {
 			return false

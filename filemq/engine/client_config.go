@@ -15,6 +15,8 @@ type ClientConfig struct {
 	// Links accepts files whose names end in ".ln". A C server follows such files as
 	// links if it publishes the folder.
 	Links bool
+	// Zstd lets the server compress chunks. The driver then has to call Unpack.
+	Zstd bool
 	// Name is the name that the client tells the server, up to MaxClientName bytes. It
 	// may be empty.
 	Name   string

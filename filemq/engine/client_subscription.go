@@ -68,6 +68,9 @@ func (c *Client) prepared(now mono.Time, in *Prepared, fx *Effects) {
 	default:
 		w.message.Options.Add(optionPieces, "1")
 	}
+	if in.Delta {
+		w.message.Options.Add(optionDelta, "1")
+	}
 	c.sendSubscribe(now, fx)
 }
 
@@ -80,6 +83,9 @@ func (c *Client) subscribeMsg(w *subscription, files []Entry, fx *Effects) wire.
 	m.Options.Add(optionCredit, strconv.Itoa(c.cfg.Limits.Window))
 	if c.cfg.Name != "" {
 		m.Options.Add(optionName, c.cfg.Name)
+	}
+	if c.cfg.Zstd {
+		m.Options.Add(optionZstd, "1")
 	}
 	var held []byte
 	full := func() bool { return m.Cache.Size()+len(held) > c.cfg.Limits.CacheBytes }

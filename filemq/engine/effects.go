@@ -25,7 +25,7 @@ type Effects struct {
 // Dial requests a connection to the server, as Link. Up or Lost reports the result.
 type Dial struct{ Link Link }
 
-// Send requests that Msg is queued on Link. Its Chunk is the Data of a Loaded.
+// Send requests that Msg is queued on Link. Its Chunk is Data or Packed of a Loaded.
 type Send struct {
 	Link Link
 	Msg  wire.Msg
@@ -40,6 +40,7 @@ type Load struct {
 	Offset int64
 	N      int
 	Digest bool // load the N bytes of the SHA-1 of the whole file, not its content
+	Pack   bool // the client accepts the bytes compressed
 }
 
 // Prepare requests the files of an inbox. Prepared reports them, maybe much later.
@@ -137,6 +138,9 @@ func (l *Load) String() string {
 	}
 	if l.Digest {
 		return fmt.Sprintf("load %s SHA-1 of %s", l.Link, l.Entry.Path)
+	}
+	if l.Pack {
+		return fmt.Sprintf("load %s %s at %d, %d bytes to pack", l.Link, l.Entry.Path, l.Offset, l.N)
 	}
 	return fmt.Sprintf("load %s %s at %d, %d bytes", l.Link, l.Entry.Path, l.Offset, l.N)
 }

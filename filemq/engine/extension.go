@@ -16,6 +16,8 @@ const (
 	optionPieces = "X-PIECES"
 	optionCredit = "X-CREDIT" // decimal, bytes
 	optionName   = "X-NAME"
+	optionZstd   = "X-ZSTD"
+	optionDelta  = "X-DELTA"
 
 	headerSize   = "size"   // decimal, bytes
 	headerTime   = "mtime"  // decimal, nanoseconds since 1970
@@ -24,6 +26,7 @@ const (
 	headerAbort  = "abort"  // the file ends here and is incomplete
 	headerPieces = "pieces" // the content comes in pieces from this port, decimal
 	headerEarly  = "early"  // in place of the digests, which are not known yet: an id for the pieces, hex
+	headerZstd   = "zstd"   // the chunk is compressed, and unpacks to this many bytes, decimal
 )
 
 // piecesEarly is the value of X-PIECES from a client that supports early announcements.

@@ -71,6 +71,8 @@ type Loaded struct {
 	Link Link
 	Data []byte
 	Err  string
+	// Packed is all of Data, compressed with zstd. It may be set if the Load had Pack.
+	Packed []byte
 }
 
 // Up means that the link to the server has finished its ZMTP handshake.
@@ -84,6 +86,7 @@ type Prepared struct {
 	Begun  []Held  // incomplete files
 	Pieces bool    // the inbox can get large files in pieces
 	Early  bool    // the inbox can begin to get them before their digests are known
+	Delta  bool    // the inbox takes pieces of a changed file from its old version
 	Err    string  // why the inbox could not be listed
 }
 

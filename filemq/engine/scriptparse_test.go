@@ -50,6 +50,8 @@ func clientConfig(l *golden.Line) (c ClientConfig) {
 			c.Interval = time.Duration(setting.Number()) * time.Second
 		case "links":
 			c.Links = true
+		case "zstd":
+			c.Zstd = true
 		case "name":
 			c.Name = setting.Word()
 		case "cachebytes":
@@ -104,6 +106,9 @@ func parseInput(whole *golden.Line) Input {
 		if failure == "" {
 			in.Data = parseLoaded(l)
 		}
+		if l.Accept("packed") {
+			in.Packed = parseLoaded(l)
+		}
 		return in
 	case "prepared":
 		return parsePrepared(l, failure)
@@ -126,6 +131,9 @@ func parsePrepared(l *golden.Line, failure string) *Prepared {
 		if early := l.Accept("early"); early || l.Accept("pieces") {
 			in.Pieces = true
 			in.Early = early
+		} else if l.Accept("delta") {
+			in.Pieces = true
+			in.Delta = true
 		} else if e, held := parseFile(l); held >= 0 {
 			in.Begun = append(in.Begun, Held{e, held})
 		} else {
@@ -196,6 +204,15 @@ func parseMessage(l *golden.Line) wire.Msg {
 	case "ICANHAZ-EARLY":
 		m = parseICANHAZ(l)
 		m.Options.Add(optionPieces, piecesEarly)
+	case "ICANHAZ-DELTA":
+		m := parseICANHAZ(l)
+		m.Options.Add(optionPieces, "1")
+		m.Options.Add(optionDelta, "1")
+		return m
+	case "ICANHAZ-ZSTD":
+		m := parseICANHAZ(l)
+		m.Options.Add(optionZstd, "1")
+		return m
 	case "HAS":
 		e, bytes := parseFile(l)
 		m = wire.Msg{Kind: wire.ICANHAZ, Path: e.Path}

@@ -24,6 +24,7 @@ type client struct {
 	subs      []*sub
 	credit    uint64 // bytes of content that it accepts
 	minCredit int64  // credit to wait for before sending; 0 without X-CREDIT
+	zstd      bool   // it accepts compressed chunks
 	sequence  uint64 // number of the next CHEEZBURGER
 	cur       *outgoingFile
 	loading   bool  // waits for a Loaded
@@ -41,6 +42,7 @@ type sub struct {
 	until      uint64 // the subscription ends at this revision, where a larger one takes over
 	pieces     bool   // large files are only announced
 	early      bool   // also before their digests are known
+	delta      bool   // smaller ones too, if they have changed
 
 	// The files that the client has, without those that were offered since.
 	cache        map[string]SHA1
@@ -109,6 +111,7 @@ func (s *Server) forget(c *client, why string, fx *Effects) {
 	}
 	s.drop(c, fx)
 	c.clientName, c.ready, c.credit, c.minCredit, c.sequence = "", false, 0, 0, 0
+	c.zstd = false
 }
 
 // remove removes a client whose connection has ended.
@@ -149,6 +152,8 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	news := &sub{path: path, position: s.tree.rev, cacheUntil: s.tree.rev, until: forever}
 	pieces, ok := m.Options.Get(optionPieces)
 	news.pieces, news.early = ok, string(pieces) == piecesEarly
+	_, news.delta = m.Options.Get(optionDelta)
+	_, c.zstd = m.Options.Get(optionZstd)
 	s.applyCredit(c, m)
 	if name, ok := m.Options.Get(optionName); ok {
 		c.clientName = string(name[:min(len(name), MaxClientName)])

@@ -47,7 +47,7 @@ func (s *Server) sendMore(now mono.Time, c *client, fx *Effects) {
 			return
 		}
 		c.loading = true
-		fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: cur.entry, Offset: cur.at, N: n})
+		fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: cur.entry, Offset: cur.at, N: n, Pack: c.zstd})
 	}
 }
 
@@ -66,8 +66,11 @@ func (s *Server) loaded(now mono.Time, in *Loaded, fx *Effects) {
 	case in.Err != "" || len(in.Data) == 0:
 		s.abort(now, c, in.Err, fx)
 	default:
-		in.Data = in.Data[:min(int64(len(in.Data)), cur.entry.Size-cur.at)]
-		s.sendChunk(c, wire.Msg{Offset: uint64(cur.at), Chunk: in.Data}, fx)
+		if left := cur.entry.Size - cur.at; int64(len(in.Data)) > left {
+			in.Data = in.Data[:left]
+			in.Packed = nil
+		}
+		s.sendChunk(c, chunkOf(c, in), fx)
 		c.credit -= min(c.credit, uint64(len(in.Data)))
 		cur.at += int64(len(in.Data))
 		s.stats.SentBytes += uint64(len(in.Data))
@@ -80,7 +83,11 @@ func (s *Server) loaded(now mono.Time, in *Loaded, fx *Effects) {
 func (s *Server) sendChunk(c *client, m wire.Msg, fx *Effects) {
 	m.Kind, m.Op, m.Name, m.Sequence = wire.CHEEZBURGER, wire.Create, c.cur.entry.Path, c.sequence
 	if !c.cur.started {
+		own := m.Headers
 		m.Headers = headersOf(&c.cur.entry)
+		for name, value := range own.All() {
+			m.Headers.Add(string(name), string(value))
+		}
 		c.cur.started = true
 	}
 	c.sequence++
@@ -219,7 +226,7 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 		s.stats.Skipped++
 		return false
 	}
-	if sub.pieces && s.cfg.Pieces != 0 && e.Size >= s.cfg.PiecesFrom {
+	if s.inPieces(sub, e, f.replaced || !sha1.IsZero() || held.complete) {
 		if getting == e.SHA256 {
 			c.inPieces[e.Path] = getting
 			return false

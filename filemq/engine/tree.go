@@ -21,6 +21,8 @@ type file struct {
 	entry Entry
 	mount int
 	rev   uint64
+	// replaced says that the content has taken the place of another, which clients may have.
+	replaced bool
 }
 
 // change is a line of the log. It is superseded if its file has changed again.
@@ -45,6 +47,8 @@ func (t *tree) set(mount int, e Entry) bool {
 		// time either.
 		f.entry = e
 		return false
+	default:
+		f.replaced = !f.entry.Deleted
 	}
 	t.rev++
 	f.entry, f.rev = e, t.rev

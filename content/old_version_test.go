@@ -1,0 +1,30 @@
+package content_test
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/rostertest"
+)
+
+func TestOnlyItsSenderLearnsOfAnOldVersion(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	owner := m.member(r.Config(rostertest.Owner), content.Options{})
+	data := noise(1, 200_000)
+	publish := func(from *station) (had int64) {
+		data = withInsertion(data, 100)
+		from.must(from.Publish(file(t, string(data)), "firmware/a"))
+		had = owner.until(content.Delivered, "firmware/a").Offset
+		owner.has("firmware/a", string(data))
+		return had
+	}
+	gw := m.member(r.Config("gw"), content.Options{})
+	publish(gw)
+	if had := publish(gw); had < 190_000 {
+		t.Errorf("only %d bytes of the sender's own version were used", had)
+	}
+	gw.close()
+	if had := publish(m.member(r.Config("gw2"), content.Options{})); had != 0 {
+		t.Errorf("%d bytes of another member's version were used", had)
+	}
+}

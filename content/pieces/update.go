@@ -1,0 +1,127 @@
+package pieces
+
+import (
+	"context"
+	"errors"
+	"io"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/content/internal/delta"
+	"github.com/zyremesh/go-zyre/content/swarm"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/link"
+)
+
+// A receiver with an older version copies what that has into the part, before it requests any
+// piece. From then on, the file is one that has arrived in part: each piece is verified by its
+// digest, and requested whole if it is wrong. So nothing depends on the list of chunks, or on the
+// old version staying as it is.
+
+// updatesIdentity is the ZMTP identity of an end that knows RANGES, CUT, CHUNKS and PACKED.
+// Earlier versions have none, and ignore that of their peer.
+const updatesIdentity = "updates"
+
+// knowsUpdates reports whether the other end of a connection knows these messages.
+func knowsUpdates(conn *link.Conn) bool { return string(conn.PeerIdentity()) == updatesIdentity }
+
+// reuseOld copies what the old version has into the part, and returns the digests of all pieces.
+// They are nil if there is no old version, or if the publisher does not tell its chunks.
+func (g *Get) reuseOld(ctx context.Context, s *source) (sums []byte, err error) {
+	if g.job.Old == nil || !knowsUpdates(s.conn) {
+		return nil, nil
+	}
+	old, err := g.job.Old()
+	if err != nil {
+		return nil, nil
+	}
+	defer old.Close() // it was only read
+	cutting, stopCutting := context.WithCancel(ctx)
+	defer stopCutting()
+	var older []delta.Chunk
+	var work sync.WaitGroup
+	work.Go(func() {
+		// An old version that can't be read has no chunks.
+		older, _ = delta.Cut(cutting, io.NewSectionReader(old, 0, old.Entry().Size), g.layout.Size)
+	})
+	sums, newer, err := g.fetchChunks(ctx, s.holder)
+	if err != nil {
+		stopCutting()
+	}
+	work.Wait()
+	if err != nil {
+		g.h.cfg.Logger.Debug("the old version is not used", "file", g.job.Name, "error", err)
+		return nil, context.Cause(ctx)
+	}
+	return sums, g.copyMatches(ctx, old, delta.Matches(newer, older))
+}
+
+// copyMatches copies the ranges that the part lacks, until the old version can't be read.
+func (g *Get) copyMatches(ctx context.Context, old io.ReaderAt, matches []delta.Match) error {
+	buf := buffers.Get().(*buffer)
+	defer buffers.Put(buf)
+	have := g.job.Part.Have()
+	for _, m := range matches {
+		for at := filemq.Within(have, m.New); at < m.Size; at += chunk {
+			if ctx.Err() != nil {
+				return context.Cause(ctx)
+			}
+			b := buf[:min(chunk, m.Size-at)]
+			if n, _ := old.ReadAt(b, m.Old+at); n < len(b) {
+				return nil // the rest comes over the network
+			}
+			if _, err := g.job.Part.WriteAt(b, m.New+at); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// cut returns the list of the chunks of a file. The first call reads the whole file.
+func (f *file) cut(ctx context.Context) ([]byte, error) {
+	f.cutting.Lock()
+	defer f.cutting.Unlock()
+	f.mu.Lock()
+	list, size, publishes := f.chunks, f.layout.Size, f.publishes
+	f.mu.Unlock()
+	switch {
+	case list != nil:
+		return list, nil
+	case !publishes:
+		return nil, errNotPublisher
+	}
+	chunks, err := delta.Cut(ctx, io.NewSectionReader(f, 0, size), size)
+	if err != nil {
+		return nil, err
+	}
+	list = delta.AppendChunks(nil, chunks)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.chunks = list
+	return list, nil
+}
+
+var errNotPublisher = errors.New("pieces: only a publisher tells the chunks of a file")
+
+// ReadAt implements io.ReaderAt, for ranges within the file.
+func (f *file) ReadAt(b []byte, off int64) (int, error) {
+	if err := f.read(b, off); err != nil {
+		return 0, err
+	}
+	return len(b), nil
+}
+
+// handleCut sends the chunks of the file.
+func (g *uploader) handleCut() {
+	list, err := g.file.cut(g.h.ctx)
+	if err != nil {
+		g.send(&swarm.Msg{Kind: swarm.No, Piece: swarm.WholeFile, Reason: err.Error()})
+		return
+	}
+	frame := (&swarm.Msg{Kind: swarm.Chunks, Data: list}).Append(nil)
+	// The chunks of padding are all the same. g.packer belongs to another goroutine.
+	if packed, ok := g.newPacker().Pack(packedHead(nil), frame); ok {
+		frame = packed
+	}
+	g.conn.Queue(frame, nil)
+}

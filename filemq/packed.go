@@ -1,0 +1,70 @@
+package filemq
+
+import (
+	"fmt"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/packing"
+)
+
+// pack returns the compressed form of loaded bytes, or nil if they are to be sent as they are.
+func (ln *serverConn) pack(l *engine.Load, data []byte) []byte {
+	if !l.Pack {
+		return nil
+	}
+	if l.Offset == 0 {
+		ln.packer.NextFile()
+	}
+	packed, ok := ln.packer.Pack(ln.packed[:0], data)
+	ln.packed = packed
+	if !ok {
+		return nil
+	}
+	return packed
+}
+
+// unpackRoom has the unpacked chunks of a connection until the inboxes have stored them.
+type unpackRoom [packing.MaxPlain]byte
+
+var unpackRooms = sync.Pool{New: func() any { return new(unpackRoom) }}
+
+// unpackAndDeliver delivers the messages of one read. If their chunks do not fit one unpackRoom,
+// it does so in several steps, so that a small read can't take much memory.
+func (ln *clientConn) unpackAndDeliver(msgs []wire.Msg) error {
+	var room *unpackRoom
+	var used, delivered, next int
+	unpack := func(packed []byte, size int) ([]byte, error) {
+		if size < 1 || size > len(room) {
+			return nil, fmt.Errorf("%w: %d bytes, want 1 to %d", packing.ErrDamaged, size, len(room))
+		}
+		if room == nil {
+			room = unpackRooms.Get().(*unpackRoom)
+		}
+		if used+size > len(room) {
+			ln.deliver(&engine.Read{Link: ln.link, Msgs: msgs[delivered:next]})
+			delivered = next
+			used = 0
+		}
+		plain, err := ln.c.codec.Unpack(room[used:used+size], packed)
+		if err == nil && len(plain) != size {
+			err = fmt.Errorf("%w: %d bytes, want %d", packing.ErrDamaged, len(plain), size)
+		}
+		used += size
+		return plain, err
+	}
+	var err error
+	for ; next < len(msgs); next++ {
+		if err = engine.Unpack(&msgs[next], unpack); err != nil {
+			break
+		}
+	}
+	if next > delivered {
+		ln.deliver(&engine.Read{Link: ln.link, Msgs: msgs[delivered:next]})
+	}
+	if room != nil {
+		unpackRooms.Put(room)
+	}
+	return err
+}

@@ -1,0 +1,69 @@
+package packing
+
+import "time"
+
+// A sender that packs can't see how fast its link is. So if the encoder takes much of its time,
+// it tries plain messages, and stays with them while they are faster.
+
+const (
+	// roundBytes is how many bytes of plain data one measurement covers.
+	roundBytes = 2 << 20
+	// busyRatio says when to try plain messages: if the encoder takes this part of the time.
+	busyRatio = 3
+	// maxPause is the most rounds between two such trials.
+	maxPause = 64
+)
+
+// pace decides whether the link of a connection is slower than the encoder. It reads no clock.
+// With the zero value, it is.
+type pace struct {
+	plain bool          // messages are not packed in this round
+	began time.Duration // when the round began
+	bytes int64         // plain bytes of the round
+	busy  time.Duration // how long the encoder has delayed them
+
+	// perByte is the least time that the encoder has needed for a byte, in nanoseconds. Longer
+	// times may include those in which other programs ran.
+	perByte    float64
+	packedTime time.Duration // how long roundBytes took when they were last packed
+	pause      int           // rounds between the last trial and the next
+	left       int           // what is left of that pause
+}
+
+// next counts a message that is about to be sent, and reports whether to pack it.
+func (p *pace) next(now time.Duration, size int64) bool {
+	elapsed := now - p.began
+	switch {
+	case p.plain && elapsed > p.packedTime:
+		p.pause = min(2*p.pause+1, maxPause)
+		p.left = p.pause
+		p.beginRound(now, false)
+	case p.bytes < roundBytes:
+	case p.plain:
+		p.pause = 0
+		p.beginRound(now, true)
+	default:
+		p.packedTime = time.Duration(float64(elapsed) * roundBytes / float64(p.bytes))
+		isTrialDue := p.left == 0 && p.busy*busyRatio > elapsed
+		p.left = max(p.left-1, 0)
+		p.beginRound(now, isTrialDue)
+	}
+	p.bytes += size
+	return !p.plain
+}
+
+func (p *pace) beginRound(now time.Duration, plain bool) {
+	p.plain = plain
+	p.began = now
+	p.bytes = 0
+	p.busy = 0
+}
+
+// packed records how long a message has waited for the encoder, and how long that has worked.
+func (p *pace) packed(size int64, waited, worked time.Duration) {
+	perByte := float64(worked) / float64(size)
+	if p.busy == 0 || perByte < p.perByte { // each round measures anew, as the data may change
+		p.perByte = perByte
+	}
+	p.busy += waited + time.Duration(p.perByte*float64(size))
+}

@@ -1,0 +1,70 @@
+package packing
+
+import (
+	"net/netip"
+	"time"
+)
+
+const (
+	// minPlain is the smallest message that is worth packing, in bytes.
+	minPlain = 128
+	// minSaving says when a message has shrunk: by this part of its size, or more.
+	minSaving = 32
+	// After data that does not shrink, a skipRatio-th as many bytes are sent without a try, up
+	// to maxSkip. So little is missed where the data changes its kind.
+	skipRatio = 4
+	maxSkip   = 4 << 20
+)
+
+// A Packer decides which messages of one connection to pack. One goroutine may use it at a time.
+// A nil Packer packs nothing.
+type Packer struct {
+	codec    *Codec
+	start    time.Time
+	pace     pace
+	unshrunk int64 // bytes since a message has last shrunk
+	skip     int64 // bytes to send before the next try
+}
+
+// Packer returns a Packer for a connection between two addresses. It returns nil if both are of
+// this computer, which copies faster than it packs.
+func (c *Codec) Packer(local, remote netip.AddrPort) *Packer {
+	if addr := remote.Addr(); addr.IsLoopback() || addr == local.Addr() {
+		return nil
+	}
+	return &Packer{codec: c, start: time.Now()}
+}
+
+// NextFile forgets whether the data so far has shrunk.
+func (p *Packer) NextFile() {
+	if p != nil {
+		p.unshrunk = 0
+		p.skip = 0
+	}
+}
+
+// Pack appends the packed form of a message to dst. If ok is false, the caller has to send plain
+// itself, and packed is only memory for the next call. Call Pack right before each message is
+// sent: the times of the calls tell the speed of the link.
+func (p *Packer) Pack(dst, plain []byte) (packed []byte, ok bool) {
+	size := int64(len(plain))
+	if p == nil || size < minPlain || size > MaxPlain {
+		return dst, false
+	}
+	if !p.pace.next(time.Since(p.start), size) {
+		return dst, false
+	}
+	p.unshrunk += size
+	if p.skip > 0 {
+		p.skip -= size
+		return dst, false
+	}
+	packed, waited, worked := p.codec.pack(dst, plain)
+	p.pace.packed(size, waited, worked)
+	if int64(len(packed)-len(dst)) > size-size/minSaving {
+		p.skip = min(p.unshrunk/skipRatio-size, maxSkip)
+		return packed, false
+	}
+	p.unshrunk = 0
+	return packed, true
+}

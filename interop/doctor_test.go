@@ -180,7 +180,7 @@ for i in range(240):
 }
 
 func TestDoctorFindsNoInterface(t *testing.T) {
-	alone := newCableHost(t, "alone")
+	alone := newCableHost(t, newLab(t))
 	r := alone.doctor("--interface", "eth0")
 	problems(t, &r, "no-interface")
 	r = alone.doctor() // without other interfaces, loopback is used

@@ -8,54 +8,59 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// cableHost is a network namespace without a name. It lasts as long as the process that holds
-// it.
+// A cableHost is a host in a lab of its test.
 type cableHost struct {
-	t    *testing.T
-	name string
-	pid  int // of that process
+	*netlab.Host
+	t *testing.T
 }
 
-// newCableHost creates a host that has only a loopback interface.
-func newCableHost(t *testing.T, name string) *cableHost {
+// newLab returns a lab that ends with the test. It skips the test if there can be none.
+func newLab(t *testing.T) *netlab.Lab {
 	t.Helper()
-	if os.Getuid() != 0 {
-		t.Skip("needs root: it makes network namespaces")
+	if err := netlab.Able(); err != nil {
+		t.Skip(err)
 	}
-	holder := exec.Command("cat")
-	holder.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
-	stdin, err := holder.StdinPipe() // cat ends with this test's process
+	lab, err := netlab.New(t.Context())
+	check(t, err)
+	t.Cleanup(func() { check(t, lab.Close()) })
+	return lab
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := holder.Start(); err != nil {
-		t.Skipf("this system makes no network namespaces: %v", err)
-	}
-	t.Cleanup(func() {
-		_ = stdin.Close()
-		_ = holder.Wait()
-	})
-	h := &cableHost{t: t, name: name, pid: holder.Process.Pid}
-	h.ip("link", "set", "lo", "up")
+}
+
+// newCableHost creates a host that has only a loopback interface. It turns off duplicate address
+// detection, so that addresses work at once.
+func newCableHost(t *testing.T, lab *netlab.Lab) *cableHost {
+	t.Helper()
+	host, err := lab.Host(t.Context())
+	check(t, err)
+	h := &cableHost{host, t}
+	h.run("sh", "-c", "echo 0 > /proc/sys/net/ipv6/conf/default/accept_dad")
 	return h
 }
 
 // on returns the command that starts a program on the host. It execs the program, so there is
 // no process in between.
 func (h *cableHost) on(argv ...string) []string {
-	return append([]string{"nsenter", "-t", strconv.Itoa(h.pid), "-n", "--"}, argv...)
+	return append(h.Command(h.t.Context(), "env").Args, argv...)
 }
 
 // run runs a program on the host and returns what it prints.
@@ -80,37 +85,25 @@ func (h *cableHost) filter(rule string) {
 	h.run("nft", "add table inet zyre; add chain inet zyre in { type filter hook input priority 0; }; add rule inet zyre in "+rule)
 }
 
-// cable connects two hosts, each by an interface eth0. It turns off duplicate address
-// detection, as there are no other hosts.
-func cable(t *testing.T, a, b *cableHost) {
-	t.Helper()
-	a.ip("link", "add", "eth0", "type", "veth", "peer", "name", "eth0", "netns", strconv.Itoa(b.pid))
-	for _, h := range []*cableHost{a, b} {
-		h.run("sh", "-c", "echo 0 > /proc/sys/net/ipv6/conf/eth0/accept_dad")
-		h.ip("link", "set", "eth0", "up")
-	}
-	for _, h := range []*cableHost{a, b} { // the link takes a moment to come up
-		h.run("sh", "-c", `for i in $(seq 250); do
-	ip -br link show eth0 | grep -q ' UP ' && ip -6 -br addr show dev eth0 scope link | grep -q fe80 && exit 0
-	sleep 0.02
-done
-echo 'the cable does not come up' >&2
-exit 1`)
-	}
-}
-
-// twoHosts returns two connected hosts. Each pair of addrs holds their addresses on eth0, as
-// CIDRs.
+// twoHosts returns two hosts that are connected by their interfaces eth0, with link-local IPv6
+// addresses. Each pair of addrs holds further addresses of them, as CIDRs.
 func twoHosts(t *testing.T, addrs ...[2]string) (a, b *cableHost) {
 	t.Helper()
-	a, b = newCableHost(t, "a"), newCableHost(t, "b")
-	cable(t, a, b)
-	for _, pair := range addrs {
-		for i, h := range []*cableHost{a, b} {
+	lab := newLab(t)
+	lan, err := lab.Bridge(t.Context())
+	check(t, err)
+	var hosts [2]*cableHost
+	for i := range hosts {
+		h := newCableHost(t, lab)
+		h.OnlyIPv4() // the kernel adds no address by itself
+		linkLocal := netip.MustParsePrefix(fmt.Sprintf("fe80::%d/64", i+1))
+		check(t, h.Plug(t.Context(), "eth0", lan, linkLocal))
+		for _, pair := range addrs {
 			h.ip("addr", "add", pair[i], "dev", "eth0")
 		}
+		hosts[i] = h
 	}
-	return a, b
+	return hosts[0], hosts[1]
 }
 
 var buildZyre = sync.OnceValues(func() (string, error) {

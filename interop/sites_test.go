@@ -200,14 +200,7 @@ func (s *labSite) where(site string) {
 // TestTwoSites connects two sites of 30 nodes. Each shout must arrive once at every node while
 // bridges are killed and a site loses its link. Calls are served within the site if possible.
 func TestTwoSites(t *testing.T) {
-	if err := netlab.Able(); err != nil {
-		t.Skip(err)
-	}
-	lab, err := netlab.New(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = lab.Close() })
+	lab := newLab(t)
 	wan, err := lab.Bridge(t.Context())
 	if err != nil {
 		t.Fatal(err)

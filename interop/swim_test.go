@@ -4,7 +4,7 @@ package interop
 
 import (
 	"fmt"
-	"strconv"
+	"net/netip"
 	"testing"
 	"time"
 
@@ -15,16 +15,16 @@ import (
 // interface of a router of its own, so broadcasts don't get from one to another.
 func threeSubnets(t *testing.T) (hosts [3]*cableHost) {
 	t.Helper()
-	router := newCableHost(t, "router")
+	lab := newLab(t)
+	router := newCableHost(t, lab)
 	router.run("sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward")
 	for i := range hosts {
-		h := newCableHost(t, fmt.Sprint("host ", i))
-		subnet, port := fmt.Sprintf("10.98.%d.", i), fmt.Sprint("net", i)
-		router.ip("link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", strconv.Itoa(h.pid))
-		router.ip("addr", "add", subnet+"1/24", "dev", port)
-		router.ip("link", "set", port, "up")
-		h.ip("addr", "add", subnet+"2/24", "dev", "eth0")
-		h.ip("link", "set", "eth0", "up")
+		h := newCableHost(t, lab)
+		subnet := fmt.Sprintf("10.98.%d.", i)
+		lan, err := lab.Bridge(t.Context())
+		check(t, err)
+		check(t, router.Plug(t.Context(), fmt.Sprint("net", i), lan, netip.MustParsePrefix(subnet+"1/24")))
+		check(t, h.Plug(t.Context(), "eth0", lan, netip.MustParsePrefix(subnet+"2/24")))
 		h.ip("route", "add", "default", "via", subnet+"1")
 		hosts[i] = h
 	}

@@ -60,6 +60,9 @@ func (h *Host) Dummy(ctx context.Context, iface string, addr netip.Prefix) error
 }
 
 func addAddr(iface string, addr netip.Prefix) string {
+	if addr.Addr().Is6() { // IPv6 has no broadcasts
+		return fmt.Sprintf("addr add %s dev %s", addr, iface)
+	}
 	return fmt.Sprintf("addr add %s brd + dev %s", addr, iface)
 }
 

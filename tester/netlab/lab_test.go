@@ -164,7 +164,10 @@ func TestSweep(t *testing.T) {
 	ctx := t.Context()
 	self, err := thisProcess()
 	must(t, err)
-	dead := owner{pid: self.pid, started: "1"} // an earlier process with our number
+	dead := owner{pid: self.pid, started: "1", pidSpace: self.pidSpace} // an earlier process with our number
+	foreign := owner{pid: self.pid, started: "1", pidSpace: "1"}.namespaceName(1, "h2")
+	must(t, ip(ctx, "", "netns add "+foreign))
+	defer func() { must(t, removeNamespace(ctx, foreign)) }()
 	must(t, ip(ctx, "", "netns add "+dead.namespaceName(1, "h1")))
 	lab, err := New(ctx) // New removes what is left
 	must(t, err)
@@ -174,6 +177,9 @@ func TestSweep(t *testing.T) {
 	must(t, err)
 	if strings.Contains(list, dead.namespaceName(1, "h1")) {
 		t.Error("a dead process's namespace is still there")
+	}
+	if !strings.Contains(list, foreign) {
+		t.Error("the namespace of a process that we cannot see was removed")
 	}
 	if !strings.Contains(list, lab.bridgeNamespace) {
 		t.Error("our own namespace was removed")
@@ -205,7 +211,10 @@ func TestCloseKillsWhatRuns(t *testing.T) {
 }
 
 func TestNamesTellTheOwner(t *testing.T) {
-	o := owner{pid: 4711, started: "99"}
+	o := owner{pid: 4711, started: "99", pidSpace: "4026531836"}
+	if got, ok := ownerOf("zyre-lab-4711-99-3-h12"); !ok || got != (owner{pid: 4711, started: "99"}) {
+		t.Errorf("the name of an earlier release: %v %v", got, ok)
+	}
 	if got, ok := ownerOf(o.namespaceName(3, "h12")); !ok || got != o {
 		t.Errorf("%v %v", got, ok)
 	}

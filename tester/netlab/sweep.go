@@ -18,12 +18,17 @@ const namePrefix = "zyre-lab-"
 type owner struct {
 	pid     int
 	started string
+	// pidSpace is the number of the PID namespace in which pid counts. It is empty in the names of
+	// earlier releases.
+	pidSpace string
 }
 
 func thisProcess() (owner, error) {
 	pid := os.Getpid()
 	started, err := startOf(pid)
-	return owner{pid, started}, err
+	// The link reads "pid:[4026531836]". A kernel without PID namespaces has none.
+	link, _ := os.Readlink("/proc/self/ns/pid")
+	return owner{pid: pid, started: started, pidSpace: strings.Trim(link, "pid:[]")}, err
 }
 
 // startOf is field 22 of /proc/PID/stat. Field 2, in parentheses, may hold
@@ -42,18 +47,18 @@ func startOf(pid int) (string, error) {
 
 // namespaceName is the name of one namespace of a lab.
 func (o owner) namespaceName(lab int64, part string) string {
-	return fmt.Sprintf("%s%d-%s-%d-%s", namePrefix, o.pid, o.started, lab, part)
+	return fmt.Sprintf("%s%d-%s-%d-%s-%s", namePrefix, o.pid, o.started, lab, part, o.pidSpace)
 }
 
-// ownerOf reads what spaceName wrote.
+// ownerOf reads what namespaceName wrote.
 func ownerOf(name string) (owner, bool) {
 	rest, ours := strings.CutPrefix(name, namePrefix)
 	parts := strings.Split(rest, "-")
-	if !ours || len(parts) != 4 {
+	if !ours || len(parts) < 4 || len(parts) > 5 {
 		return owner{}, false
 	}
 	pid, err := strconv.Atoi(parts[0])
-	return owner{pid, parts[1]}, err == nil && pid > 0
+	return owner{pid: pid, started: parts[1], pidSpace: strings.Join(parts[4:], "")}, err == nil && pid > 0
 }
 
 func (o owner) alive() bool {
@@ -62,8 +67,13 @@ func (o owner) alive() bool {
 }
 
 // Sweep removes the namespaces of runs that were killed, and kills what still
-// runs in them. It leaves those of active runs alone.
+// runs in them. It leaves those of active runs alone, and those of other PID
+// namespaces, whose processes it cannot see.
 func Sweep(ctx context.Context) error {
+	self, err := thisProcess()
+	if err != nil {
+		return err
+	}
 	list, err := pipe(ctx, "", "ip", "netns", "list")
 	if err != nil {
 		return err
@@ -71,7 +81,9 @@ func Sweep(ctx context.Context) error {
 	var errs []error
 	for line := range strings.Lines(list) {
 		name, _, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if o, ours := ownerOf(name); ours && !o.alive() {
+		o, ours := ownerOf(name)
+		visible := o.pidSpace == self.pidSpace || o.pidSpace == ""
+		if ours && visible && !o.alive() {
 			errs = append(errs, removeNamespace(ctx, name))
 		}
 	}

@@ -4,13 +4,11 @@ import (
 	"bufio"
 	"context"
 	"database/sql"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"sync"
@@ -19,6 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/proctest"
 	"github.com/zyremesh/go-zyre/internal/testport"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -28,23 +27,17 @@ import (
 
 var kills = flag.Int("kills", 6, "how often TestKilledAtAnyMoment kills each side")
 
-// role makes the test binary run one side of TestKilledAtAnyMoment: "sender" or "receiver".
-const role = "ZYRE_TEST_ROLE"
-
 func TestMain(m *testing.M) {
-	if r := os.Getenv(role); r != "" {
-		if err := play(r, os.Args[1], os.Args[2], os.Args[3], os.Args[4]); err != nil {
-			fmt.Fprintln(os.Stderr, r, err)
-			os.Exit(1)
-		}
+	if proctest.Play("side", play) {
 		return
 	}
 	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("database/sql.(*DB).connectionOpener"))
 }
 
-// play runs one side until it is killed. box is its database, to the ID of the receiver, and
-// own and other are the ports of both sides.
-func play(role, box, to, own, other string) error {
+// play runs the "sender" or the "receiver" until it is killed. box is its database, to the ID of
+// the receiver, and own and other are the ports of both sides.
+func play(args []string) error {
+	role, box, to, own, other := args[0], args[1], args[2], args[3], args[4]
 	ctx := context.Background()
 	id, err := letters.NodeID(box)
 	if err != nil {
@@ -90,39 +83,6 @@ func keep(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 	return nil, err
 }
 
-// side is a process that is killed and restarted.
-type side struct {
-	t    *testing.T
-	role string
-	args []string
-	cmd  *exec.Cmd
-	in   io.WriteCloser
-	out  io.Reader
-}
-
-func (s *side) start() {
-	s.t.Helper()
-	s.cmd = exec.Command(os.Args[0], s.args...)
-	s.cmd.Env = append(os.Environ(), role+"="+s.role)
-	s.cmd.Stderr = os.Stderr
-	var err, err2 error
-	s.in, err = s.cmd.StdinPipe()
-	s.out, err2 = s.cmd.StdoutPipe()
-	if err := errors.Join(err, err2); err != nil {
-		s.t.Fatal(err)
-	}
-	if err := s.cmd.Start(); err != nil {
-		s.t.Fatal(err)
-	}
-}
-
-func (s *side) kill() {
-	if err := s.cmd.Process.Kill(); err != nil {
-		s.t.Error(err)
-	}
-	_ = s.cmd.Wait() // it was killed
-}
-
 // TestKilledAtAnyMoment kills the sender and the receiver at random moments. Each letter that
 // Post has confirmed must be handled once, and in order.
 func TestKilledAtAnyMoment(t *testing.T) {
@@ -133,39 +93,40 @@ func TestKilledAtAnyMoment(t *testing.T) {
 		t.Fatal(err)
 	}
 	ports := [2]string{strconv.Itoa(testport.Free(t)), strconv.Itoa(testport.Free(t))}
-	receiver := &side{t: t, role: "receiver", args: []string{paths[1], "", ports[1], ports[0]}}
-	sender := &side{t: t, role: "sender", args: []string{paths[0], id.String(), ports[0], ports[1]}}
-	receiver.start()
+	receiverArgs := []string{"receiver", paths[1], "", ports[1], ports[0]}
+	senderArgs := []string{"sender", paths[0], id.String(), ports[0], ports[1]}
+	receiver := proctest.StartRole(t, "side", receiverArgs...)
+	var sender *proctest.Process
 	var killer sync.WaitGroup
+	defer killer.Wait() // also after a failure
 	killer.Go(func() {
 		for range *kills {
 			<-time.After(time.Duration(rand.IntN(200)) * time.Millisecond)
-			receiver.kill()
-			receiver.start()
+			receiver.Kill()
+			receiver = proctest.StartRole(t, "side", receiverArgs...)
 		}
 	})
 	confirmed := map[int]bool{}
 	n := 0
 	for k := range *kills + 1 {
-		sender.start()
+		sender = proctest.StartRole(t, "side", senderArgs...)
 		until := n + 1 + rand.IntN(60)
 		last := k == *kills
-		confirmations := bufio.NewScanner(sender.out)
 		for ; n < until; n++ {
-			if _, err := fmt.Fprintln(sender.in, n); err != nil {
+			if _, err := fmt.Fprintln(sender.In, n); err != nil {
 				t.Fatal(err)
 			}
 			if !last && n == until-1 {
 				break // the sender is killed while it posts this letter
 			}
-			if !confirmations.Scan() || confirmations.Text() != strconv.Itoa(n) {
-				t.Fatalf("letter %d is not confirmed: %q", n, confirmations.Text())
+			if !sender.Lines.Scan() || sender.Lines.Text() != strconv.Itoa(n) {
+				t.Fatalf("letter %d is not confirmed: %q", n, sender.Lines.Text())
 			}
 			confirmed[n] = true
 		}
 		n = until
 		if !last {
-			sender.kill()
+			sender.Kill()
 		}
 	}
 	killer.Wait()
@@ -173,8 +134,8 @@ func TestKilledAtAnyMoment(t *testing.T) {
 		got := arrived(t, paths[1])
 		return len(got) > 0 && got[len(got)-1] == n-1
 	}, "the last letter does not arrive")
-	sender.kill()
-	receiver.kill()
+	sender.Kill()
+	receiver.Kill()
 	before := -1
 	for _, got := range arrived(t, paths[1]) {
 		if got <= before {

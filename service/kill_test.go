@@ -1,14 +1,12 @@
 package service_test
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -16,6 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/proctest"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -24,26 +23,18 @@ import (
 
 var kills = flag.Int("kills", 10, "how many workers TestKilledWorkers kills")
 
-// workerFor is an environment variable with the endpoint of a node. It makes the test binary a
-// worker for that node.
-const workerFor = "ZYRE_TEST_WORKER_FOR"
-
 func TestMain(m *testing.M) {
-	if endpoint := os.Getenv(workerFor); endpoint != "" {
-		if err := work(endpoint); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
+	if proctest.Play("worker", work) {
 		return
 	}
 	goleak.VerifyTestMain(m)
 }
 
-// work offers a service until the process is killed. It prints each request before handling it,
-// so that the test knows of every request.
-func work(endpoint string) error {
+// work offers a service to the nodes at these endpoints until the process is killed. It prints
+// each request before handling it, so that the test knows of every request.
+func work(endpoints []string) error {
 	ctx := context.Background()
-	node, err := zyre.Start(ctx, zyre.Config{Interface: "lo", BeaconPort: -1, Peers: []string{endpoint}, Discard: true})
+	node, err := zyre.Start(ctx, zyre.Config{Interface: "lo", BeaconPort: -1, Peers: endpoints, Discard: true})
 	if err != nil {
 		return err
 	}
@@ -75,31 +66,17 @@ type begun struct {
 	done  sync.WaitGroup
 }
 
-func (b *begun) start(t *testing.T, endpoint string) *exec.Cmd {
+func (b *begun) start(t *testing.T, endpoint string) *proctest.Process {
 	t.Helper()
-	c := exec.Command(os.Args[0])
-	c.Env = append(os.Environ(), workerFor+"="+endpoint)
-	c.Stderr = os.Stderr
-	_, err := c.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := c.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
+	worker := proctest.StartRole(t, "worker", endpoint)
 	b.done.Go(func() {
-		for lines := bufio.NewScanner(out); lines.Scan(); {
+		for worker.Lines.Scan() {
 			b.mu.Lock()
-			b.times[lines.Text()]++
+			b.times[worker.Lines.Text()]++
 			b.mu.Unlock()
 		}
-		_ = c.Wait() // it was killed
 	})
-	return c
+	return worker
 }
 
 // TestKilledWorkers kills workers at random moments under constant load. Every idempotent call
@@ -107,7 +84,7 @@ func (b *begun) start(t *testing.T, endpoint string) *exec.Cmd {
 func TestKilledWorkers(t *testing.T) {
 	m := servicetest.Attach(t, zyretest.Start(t, zyre.Config{}))
 	b := &begun{times: map[string]int{}}
-	workers := make([]*exec.Cmd, 3)
+	workers := make([]*proctest.Process, 3)
 	for i := range workers {
 		workers[i] = b.start(t, m.Node().Endpoints()[0])
 	}
@@ -138,17 +115,13 @@ func TestKilledWorkers(t *testing.T) {
 		until := answered.Load() + 1 + rand.Int64N(200)
 		zyretest.Wait(t, func() bool { return answered.Load() >= until }, "no call is answered")
 		i := rand.IntN(len(workers))
-		if err := workers[i].Process.Kill(); err != nil {
-			t.Fatal(err)
-		}
+		workers[i].Kill()
 		workers[i] = b.start(t, m.Node().Endpoints()[0])
 	}
 	over.Store(true)
 	calls.Wait()
 	for _, w := range workers {
-		if err := w.Process.Kill(); err != nil {
-			t.Error(err)
-		}
+		w.Kill()
 	}
 	b.done.Wait()
 	for token, n := range b.times {

@@ -3,17 +3,16 @@
 package releases
 
 import (
-	"bufio"
 	"context"
 	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/proctest"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -121,27 +120,15 @@ func (h *host) fails(text, program string, args ...string) {
 }
 
 // start starts a command, which is killed at the end of the test.
-func (h *host) start(program string, args ...string) *process {
+func (h *host) start(program string, args ...string) *proctest.Process {
 	h.t.Helper()
-	cmd := h.command(program, args...)
-	cmd.Stderr = h.t.Output()
-	out, err := cmd.StdoutPipe()
-	check(h.t, err)
-	check(h.t, cmd.Start())
-	p := &process{t: h.t, cmd: cmd, lines: bufio.NewScanner(out), wait: sync.OnceValue(cmd.Wait)}
-	h.t.Cleanup(func() { p.wait() })
-	return p
+	return proctest.Start(h.t, h.command(program, args...))
 }
 
 // keep is like start, but waits until the node is ready. The command must have --json.
-func (h *host) keep(program string, args ...string) *process {
+func (h *host) keep(program string, args ...string) *proctest.Process {
 	h.t.Helper()
 	p := h.start(program, args...)
-	p.id, _ = p.expect(fields{"type": "READY"})["peer"].(string)
+	p.AwaitReady()
 	return p
-}
-
-func (p *process) kill() {
-	check(p.t, p.cmd.Process.Kill())
-	p.wait()
 }

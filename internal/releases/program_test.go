@@ -3,20 +3,18 @@
 package releases
 
 import (
-	"bufio"
 	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/proctest"
 )
 
 var programs = flag.String("programs", "", "absolute path of a `folder` with the program of each release")
@@ -87,64 +85,30 @@ func (m *mesh) write(name string, data []byte) {
 }
 
 // fields is a line of JSON output, or a part of one.
-type fields map[string]any
-
-// has reports whether f has all fields of want, with values that print the same.
-func (f fields) has(want fields) bool {
-	for name, value := range want {
-		if fmt.Sprint(f[name]) != fmt.Sprint(value) {
-			return false
-		}
-	}
-	return true
-}
-
-// A process is a running command. It is killed at the end of the test.
-type process struct {
-	t     *testing.T
-	cmd   *exec.Cmd
-	lines *bufio.Scanner
-	wait  func() error
-	keys  io.Writer // standard input of a chat, or of call --each
-	id    string    // of its node; set by join
-}
+type fields = proctest.Fields
 
 // start starts a command whose node connects to all nodes that have joined.
-func (m *mesh) start(program string, args ...string) *process {
+func (m *mesh) start(program string, args ...string) *proctest.Process {
 	m.Helper()
 	end := slices.Index(args, "--")
 	if end < 0 {
 		end = len(args)
 	}
 	args = slices.Concat(args[:end], []string{"--json", "--port=-1"}, m.flags, args[end:])
-	m.Log(filepath.Base(program), args)
 	ctx, cancel := context.WithTimeout(m.Context(), patience)
 	m.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = m.dir
 	cmd.Env = []string{"ZYRE_INTERFACE=lo", "HOME=" + m.dir, "PATH=" + os.Getenv("PATH")}
-	cmd.Stderr = m.Output()
 	cmd.WaitDelay = 10 * time.Second
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		m.Fatal(err)
-	}
-	var keys io.Writer
 	if args[0] == "chat" || slices.Contains(args, "--each") {
-		if keys, err = cmd.StdinPipe(); err != nil {
-			m.Fatal(err)
-		}
+		return proctest.StartWithInput(m.T, cmd)
 	}
-	if err := cmd.Start(); err != nil {
-		m.Fatal(err)
-	}
-	p := &process{t: m.T, cmd: cmd, keys: keys, lines: bufio.NewScanner(out), wait: sync.OnceValue(cmd.Wait)}
-	m.Cleanup(func() { p.wait() })
-	return p
+	return proctest.Start(m.T, cmd)
 }
 
 // join is like start, but waits until the node is ready. Later nodes connect to it.
-func (m *mesh) join(program string, args ...string) *process {
+func (m *mesh) join(program string, args ...string) *proctest.Process {
 	m.Helper()
 	key := ""
 	if m.secure {
@@ -157,36 +121,7 @@ func (m *mesh) join(program string, args ...string) *process {
 		args = slices.Insert(args, 1, "--cert="+path)
 	}
 	p := m.start(program, args...)
-	ready := p.expect(fields{"type": "READY"})
-	p.id = fmt.Sprint(ready["peer"])
-	m.flags = append(m.flags, fmt.Sprint("--peer=", ready["endpoint"], key))
+	p.AwaitReady()
+	m.flags = append(m.flags, "--peer="+p.Endpoint+key)
 	return p
-}
-
-// expect reads the output up to the next line that has the fields, and returns that line.
-func (p *process) expect(want fields) fields {
-	p.t.Helper()
-	for p.lines.Scan() {
-		p.t.Logf("%s: %.300s", p.cmd.Args[1], p.lines.Text())
-		var line fields
-		if json.Unmarshal(p.lines.Bytes(), &line) == nil && line.has(want) {
-			return line
-		}
-	}
-	p.t.Fatalf("%v has not printed %v: %v", p.cmd, want, p.wait())
-	return nil
-}
-
-// finish expects the lines in this order, and then exit code 0.
-func (p *process) finish(lines ...fields) {
-	p.t.Helper()
-	for _, line := range lines {
-		p.expect(line)
-	}
-	for p.lines.Scan() {
-		p.t.Logf("%s: %.300s", p.cmd.Args[1], p.lines.Text())
-	}
-	if err := p.wait(); err != nil {
-		p.t.Fatalf("%v: %v", p.cmd, err)
-	}
 }

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/proctest"
 )
 
 // wait gives a command enough time to find its peer on a busy machine.
@@ -19,13 +21,13 @@ const wait = "--wait=1m"
 func TestMessagesBetweenReleases(t *testing.T) {
 	talk := func(m *mesh, a, b string) {
 		ann := m.join(a, "listen", "--name=ann", "--group=CHAT")
-		m.start(b, "whisper", "ann", "grüß dich", "--name=bob", "--group=OTHER", wait).finish()
-		ann.expect(fields{"type": "ENTER", "name": "bob"})
-		ann.expect(fields{"type": "JOIN", "group": "OTHER"})
-		ann.expect(fields{"type": "WHISPER", "frames": []string{"grüß dich"}})
-		ann.expect(fields{"type": "EXIT", "reason": "goodbye"})
-		m.start(b, "shout", "CHAT", "lunch", wait).finish()
-		ann.expect(fields{"type": "SHOUT", "group": "CHAT", "frames": []string{"lunch"}})
+		m.start(b, "whisper", "ann", "grüß dich", "--name=bob", "--group=OTHER", wait).Finish()
+		ann.Expect(fields{"type": "ENTER", "name": "bob"})
+		ann.Expect(fields{"type": "JOIN", "group": "OTHER"})
+		ann.Expect(fields{"type": "WHISPER", "frames": []string{"grüß dich"}})
+		ann.Expect(fields{"type": "EXIT", "reason": "goodbye"})
+		m.start(b, "shout", "CHAT", "lunch", wait).Finish()
+		ann.Expect(fields{"type": "SHOUT", "group": "CHAT", "frames": []string{"lunch"}})
 	}
 	t.Run("open", func(t *testing.T) { bothWays(t, "listen", talk) })
 	t.Run("encrypted", func(t *testing.T) {
@@ -43,29 +45,29 @@ func TestChatsBetweenReleases(t *testing.T) {
 		ann := m.join(a, "chat", "--name=ann", "--inbox=inbox", wait)
 		bob := m.join(b, "chat", "--name=bob", wait)
 		m.write("plan.txt", []byte("draft"))
-		fmt.Fprint(bob.keys, "one\ntwo\n/w ann psst\n/file plan.txt\n")
+		fmt.Fprint(bob.In, "one\ntwo\n/w ann psst\n/file plan.txt\n")
 		for _, want := range []string{"one", "two"} {
-			if got := ann.expect(fields{"type": "SHOUT"}); !got.has(fields{"name": "bob", "frames": []string{want}}) {
+			if got := ann.Expect(fields{"type": "SHOUT"}); !got.Has(fields{"name": "bob", "frames": []string{want}}) {
 				m.Errorf("got %v, want only %q", got, want)
 			}
 		}
-		if got := ann.expect(fields{"type": "WHISPER"}); !got.has(fields{"frames": []string{"psst"}}) {
+		if got := ann.Expect(fields{"type": "WHISPER"}); !got.Has(fields{"frames": []string{"psst"}}) {
 			m.Errorf("got %v, want only the whisper", got)
 		}
-		ann.expect(fields{"type": "DELIVERED"})
+		ann.Expect(fields{"type": "DELIVERED"})
 	})
 }
 
 func TestCallsBetweenReleases(t *testing.T) {
 	bothWays(t, "call", func(m *mesh, a, b string) {
 		upper := m.join(a, "serve", "upper", "--", "tr", "a-z", "A-Z")
-		m.start(b, "call", "upper", "hello", wait).finish(fields{"type": "ANSWER", "text": "HELLO", "peer": upper.id})
+		m.start(b, "call", "upper", "hello", wait).Finish(fields{"type": "ANSWER", "text": "HELLO", "peer": upper.ID})
 		m.join(a, "serve", "broken", "--", "false")
-		m.start(b, "call", "broken", wait).expect(fields{"type": "FAILED", "code": 500})
+		m.start(b, "call", "broken", wait).Expect(fields{"type": "FAILED", "code": 500})
 		if b == current {
 			each := m.start(b, "call", "upper", "--each", wait)
-			fmt.Fprintln(each.keys, "job")
-			each.expect(fields{"type": "ANSWER", "input": "job", "text": "JOB", "peer": upper.id})
+			fmt.Fprintln(each.In, "job")
+			each.Expect(fields{"type": "ANSWER", "input": "job", "text": "JOB", "peer": upper.ID})
 		}
 	})
 }
@@ -74,28 +76,28 @@ func TestMapsBetweenReleases(t *testing.T) {
 	bothWays(t, "map", func(m *mesh, a, b string) {
 		m.join(a, "map", "keep", "lobby")
 		first := m.join(a, "map", "watch", "lobby")
-		first.expect(fields{"type": "READY"}) // the map is open
-		m.start(b, "map", "set", "lobby", "color", "blue").finish()
-		first.expect(fields{"type": "SET", "key": "color", "value": "blue"})
+		first.Expect(fields{"type": "READY"}) // the map is open
+		m.start(b, "map", "set", "lobby", "color", "blue").Finish()
+		first.Expect(fields{"type": "SET", "key": "color", "value": "blue"})
 		// The writer has left, so a newcomer gets the entry from the other program.
 		second := m.join(b, "map", "watch", "lobby")
-		second.expect(fields{"key": "color", "value": "blue"})
-		m.start(a, "map", "del", "lobby", "color").finish()
-		second.expect(fields{"type": "DELETE", "key": "color"})
+		second.Expect(fields{"key": "color", "value": "blue"})
+		m.start(a, "map", "del", "lobby", "color").Finish()
+		second.Expect(fields{"type": "DELETE", "key": "color"})
 	})
 }
 
 func TestLettersBetweenReleases(t *testing.T) {
 	bothWays(t, "post", func(m *mesh, a, b string) {
 		for _, text := range []string{"one", "two"} {
-			m.start(a, "post", "@print", text, "--box=ann.db", "--wait=1ms").finish(fields{"state": "waiting"})
+			m.start(a, "post", "@print", text, "--box=ann.db", "--wait=1ms").Finish(fields{"state": "waiting"})
 		}
 		bob := m.join(b, "inbox", "--service=print", "--box=bob.db")
-		m.start(a, "post", "@print", "three", "--box=ann.db", wait).finish(fields{"state": "done"})
+		m.start(a, "post", "@print", "three", "--box=ann.db", wait).Finish(fields{"state": "done"})
 		// The sender upgrades, or stays current, and keeps its box.
-		m.start(current, "post", "@print", "four", "--box=ann.db", wait).finish(fields{"state": "done"})
+		m.start(current, "post", "@print", "four", "--box=ann.db", wait).Finish(fields{"state": "done"})
 		for _, want := range []string{"one", "two", "three", "four"} {
-			if got := bob.expect(fields{"type": "LETTER"}); got["text"] != want {
+			if got := bob.Expect(fields{"type": "LETTER"}); got["text"] != want {
 				m.Errorf("got %v, want %q", got, want)
 			}
 		}
@@ -107,14 +109,14 @@ func TestLeaseBetweenReleases(t *testing.T) {
 		one := m.join(a, "lease", "vote", "job", "--file=one")
 		two := m.join(b, "lease", "vote", "job", "--file=two")
 		absent := strings.Repeat("3", 32) // so a majority needs both programs
-		hold := []string{"lease", "hold", "job", "--voter", one.id, "--voter", two.id, "--voter", absent, "--"}
+		hold := []string{"lease", "hold", "job", "--voter", one.ID, "--voter", two.ID, "--voter", absent, "--"}
 		// The first job outlasts a promise, so it needs renewals. The second fails if it starts early.
 		first := m.start(a, slices.Concat(hold, []string{"sh", "-c", "sleep 6 && touch ended"})...)
-		before, _ := first.expect(fields{"type": "HOLD"})["epoch"].(float64)
+		before, _ := first.Expect(fields{"type": "HOLD"})["epoch"].(float64)
 		second := m.start(b, slices.Concat(hold, []string{"test", "-e", "ended"})...)
-		first.finish()
-		after, _ := second.expect(fields{"type": "HOLD"})["epoch"].(float64)
-		second.finish()
+		first.Finish()
+		after, _ := second.Expect(fields{"type": "HOLD"})["epoch"].(float64)
+		second.Finish()
 		if before < 1 || after <= before {
 			m.Errorf("epoch %v follows %v", after, before)
 		}
@@ -123,7 +125,7 @@ func TestLeaseBetweenReleases(t *testing.T) {
 
 func TestFilesBetweenReleases(t *testing.T) {
 	bothWays(t, "publish", func(m *mesh, a, b string) {
-		inboxes := map[string]*process{
+		inboxes := map[string]*proctest.Process{
 			"one": m.join(a, "receive", "one"),
 			"two": m.join(b, "receive", "two"),
 		}
@@ -133,7 +135,7 @@ func TestFilesBetweenReleases(t *testing.T) {
 			m.write(name, data)
 			m.start(a, "publish", name, "--stay")
 			for dir, receiver := range inboxes {
-				receiver.expect(fields{"type": "DELIVERED"})
+				receiver.Expect(fields{"type": "DELIVERED"})
 				if got, err := os.ReadFile(filepath.Join(m.dir, dir, name)); err != nil || !bytes.Equal(got, data) {
 					m.Errorf("%s/%s differs, and has %d of %d bytes: %v", dir, name, len(got), size, err)
 				}
@@ -146,8 +148,8 @@ func TestLogBetweenReleases(t *testing.T) {
 	bothWays(t, "log", func(m *mesh, a, b string) {
 		collector := m.join(a, "log", "tail", "--history")
 		reporter := m.join(b, "listen", "--name=bob")
-		collector.expect(fields{"event": "ENTER", "node": reporter.id, "name": "bob", "peer": collector.id})
+		collector.Expect(fields{"event": "ENTER", "node": reporter.ID, "name": "bob", "peer": collector.ID})
 		guest := m.join(a, "listen", "--group=CHAT")
-		collector.expect(fields{"event": "JOIN", "node": reporter.id, "peer": guest.id, "group": "CHAT"})
+		collector.Expect(fields{"event": "JOIN", "node": reporter.ID, "peer": guest.ID, "group": "CHAT"})
 	})
 }

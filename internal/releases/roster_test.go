@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/proctest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -26,8 +27,8 @@ const slowest = 25 * time.Second
 type office struct {
 	*testing.T
 	hosts     map[string]*host
-	listeners map[string]*process // one on each host
-	old       string              // the path of a program that checks nothing
+	listeners map[string]*proctest.Process // one on each host
+	old       string                       // the path of a program that checks nothing
 }
 
 var devices = []struct{ name, role string }{
@@ -40,7 +41,7 @@ func TestRosterOnEightHosts(t *testing.T) {
 	if *programs == "" {
 		t.Skip("needs the released programs: run make releases")
 	}
-	o := &office{T: t, listeners: map[string]*process{}, old: filepath.Join(*programs, lastWithoutRoster)}
+	o := &office{T: t, listeners: map[string]*proctest.Process{}, old: filepath.Join(*programs, lastWithoutRoster)}
 	if _, err := os.Stat(o.old); err != nil {
 		t.Skip(err)
 	}
@@ -72,11 +73,11 @@ func (o *office) found() {
 	owner.run(current, "roster", "roles", "office", "admin")
 	for _, d := range devices {
 		invite := owner.start(current, "roster", "invite", d.name, "--role", d.role, "--json")
-		code := fmt.Sprint(invite.expect(fields{"type": "INVITE"})["code"])
+		code := fmt.Sprint(invite.Expect(fields{"type": "INVITE"})["code"])
 		began := time.Now()
 		o.hosts[d.name].run(current, "roster", "join", code)
 		o.took("join", began)
-		invite.finish()
+		invite.Finish()
 		o.listeners[d.name] = o.hosts[d.name].keep(current, "listen", "--json")
 	}
 	o.listeners["office"] = owner.keep(current, "listen", "--json")
@@ -161,7 +162,7 @@ func (o *office) trySensor() {
 	for _, a := range actionsOf(gw) {
 		gw.succeeds(o.old, unchecked(a.args...)...)
 	}
-	receiver.expect(fields{"type": "DELIVERED", "member": "gw"})
+	receiver.Expect(fields{"type": "DELIVERED", "member": "gw"})
 	firmware, err := filepath.Glob(door.path("inbox/firmware/*"))
 	check(o.T, err)
 	o.expectWords("firmware", strings.Join(firmware, " "), door.path("inbox/firmware/gw"))
@@ -185,7 +186,7 @@ func (o *office) tryPosing() {
 	serve := []string{"serve", "update", "--name=gw", "--json", "--", "sh", "-c", "echo called >> calls"}
 	sensor.fails(`s1 may not serve "update"`, current, serve...)
 	poser := sensor.keep(o.old, unchecked(serve...)...)
-	o.listeners["office"].expect(fields{"type": "ENTER", "peer": poser.id, "name": "s1"})
+	o.listeners["office"].Expect(fields{"type": "ENTER", "peer": poser.ID, "name": "s1"})
 	owner.fails(`s1 may not serve "update"`, current, "call", "update", "--wait=2s")
 	o.expectWords("calls", sensor.read("calls"), "")
 	o.setRules(rulesOfGuide(o.T) + "s1 serve update\n")
@@ -196,25 +197,25 @@ func (o *office) tryPosing() {
 // removeSensor removes a member whose program ignores that, while the lamp is off.
 func (o *office) removeSensor() {
 	for _, name := range []string{"lamp", "s1"} {
-		o.listeners[name].kill()
+		o.listeners[name].Kill()
 		delete(o.listeners, name)
 	}
 	removed := o.hosts["s1"].keep(o.old, unchecked("listen", "--json")...)
-	enters := fields{"type": "ENTER", "peer": removed.id}
-	exits := fields{"type": "EXIT", "peer": removed.id, "reason": "revoked"}
+	enters := fields{"type": "ENTER", "peer": removed.ID}
+	exits := fields{"type": "EXIT", "peer": removed.ID, "reason": "revoked"}
 	for _, listener := range o.listeners {
-		listener.expect(enters)
+		listener.Expect(enters)
 	}
 	began := time.Now()
 	remove := o.hosts["office"].start(current, "roster", "remove", "s1")
 	for _, listener := range o.listeners {
-		listener.expect(exits)
+		listener.Expect(exits)
 	}
 	o.took("from the start of remove until the member is out everywhere", began)
-	remove.finish()
+	remove.Finish()
 
 	// The lamp first meets only the removed member. It never meets the owner.
-	o.listeners["office"].kill()
+	o.listeners["office"].Kill()
 	lamp := o.hosts["lamp"]
 	for name, other := range o.hosts {
 		if name != "lamp" && name != "s1" {
@@ -222,12 +223,12 @@ func (o *office) removeSensor() {
 		}
 	}
 	listener := lamp.keep(current, "listen", "--json")
-	listener.expect(enters)
+	listener.Expect(enters)
 	check(o.T, lamp.Mend(o.Context(), cable))
-	for listener.expect(fields{"type": "ENTER"})["name"] == "s1" {
+	for listener.Expect(fields{"type": "ENTER"})["name"] == "s1" {
 		o.Log("another node of the removed member has entered")
 	}
 	began = time.Now()
-	listener.expect(exits)
+	listener.Expect(exits)
 	o.took("from meeting a member until the removed one is out at the lamp", began)
 }

@@ -16,9 +16,9 @@ func TestChat(t *testing.T) {
 		m.write("plan.txt", []byte("draft"))
 		script(a, "ann", "grüß dich\r\n/file plan.txt\r\n", "--wait=1ms")
 		ann := m.join(a, "chat", "--state=ann", "--web=127.0.0.1:0")
-		ann.expect(fields{"type": "HISTORY", "name": "ann", "frames": []string{"grüß dich"}})
+		ann.Expect(fields{"type": "HISTORY", "name": "ann", "frames": []string{"grüß dich"}})
 		script(b, "bob", "/get\n/w ann thanks\n", "--inbox=inbox", wait)
-		ann.expect(fields{"type": "WHISPER", "name": "bob", "frames": []string{"thanks"}})
+		ann.Expect(fields{"type": "WHISPER", "name": "bob", "frames": []string{"thanks"}})
 		if !m.has("inbox/plan.txt", []byte("draft")) {
 			m.Error("the attachment has not arrived")
 		}

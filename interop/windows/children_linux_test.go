@@ -60,7 +60,7 @@ func (tr *tree) awaitEnd() {
 // holdLease starts a voter on Linux, and a holder on Windows that runs the tree.
 func holdLease(m *mesh, tr *tree) (voter, holder *process) {
 	voter = m.join(linux, "lease", "vote", "job")
-	holder = m.start(windows, tr.after("lease", "hold", "job", "--voter", voter.id)...)
+	holder = m.start(windows, tr.after("lease", "hold", "job", "--voter", voter.ID)...)
 	tr.awaitStart()
 	return voter, holder
 }
@@ -69,7 +69,7 @@ func TestDescendantsEndWithTheTerm(t *testing.T) {
 	m := newMesh(t)
 	tr := newTree(m)
 	voter, _ := holdLease(m, tr)
-	voter.signal(syscall.SIGSTOP)
+	voter.Signal(syscall.SIGSTOP)
 	tr.awaitEnd()
 }
 
@@ -77,7 +77,7 @@ func TestDescendantsEndWithTheTermOfAFrozenHolder(t *testing.T) {
 	m := newMesh(t)
 	tr := newTree(m)
 	_, holder := holdLease(m, tr)
-	holder.signal(syscall.SIGSTOP)
+	holder.Signal(syscall.SIGSTOP)
 	tr.awaitEnd()
 }
 
@@ -85,13 +85,13 @@ func TestAChildInTheBackgroundDelaysNoAnswer(t *testing.T) {
 	m := newMesh(t)
 	tr := newTree(m)
 	m.serve(windows, "orphan", job("orphan", tr.listener.Addr().String()), "")
-	m.start(linux, "call", "orphan", wait).finish(fields{"type": "ANSWER"})
+	m.start(linux, "call", "orphan", wait).Finish(fields{"type": "ANSWER"})
 }
 
 func TestLeasePassesOnStandardInput(t *testing.T) {
 	m := newMesh(t)
 	voter := m.join(linux, "lease", "vote", "job")
-	hold := []string{"lease", "hold", "job", "--voter", voter.id}
+	hold := []string{"lease", "hold", "job", "--voter", voter.ID}
 	cmd := m.command(windows, slices.Concat(hold, m.flags, []string{"--json=false", "--"}, job("upper"))...)
 	cmd.Stdin = strings.NewReader("one\r\ntwo\n")
 	if out := m.output(cmd, 0); out != "ONE\r\nTWO\n" {
@@ -105,10 +105,10 @@ func TestDescendantsEndWithACanceledCall(t *testing.T) {
 	server := m.join(windows, tr.after("serve", "tree")...)
 	caller := m.start(linux, "call", "tree", wait)
 	tr.awaitStart()
-	caller.signal(os.Interrupt)
+	caller.Signal(os.Interrupt)
 	tr.awaitEnd()
-	server.signal(os.Interrupt)
-	server.finish()
+	server.Signal(os.Interrupt)
+	server.Finish()
 }
 
 func TestDescendantsEndWithAKilledZyre(t *testing.T) {
@@ -140,7 +140,7 @@ func TestDescendantsEndWithAKilledZyre(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m := newMesh(t)
 			tr := newTree(m)
-			start(m, tr).signal(os.Kill)
+			start(m, tr).Signal(os.Kill)
 			tr.awaitEnd()
 		})
 	}

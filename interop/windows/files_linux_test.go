@@ -30,7 +30,7 @@ func TestFiles(t *testing.T) {
 			m.write(name, data)
 		}
 		m.join(b, "receive", "in")
-		m.start(a, "publish", "album", wait).finish(fields{"type": "DONE"})
+		m.start(a, "publish", "album", wait).Finish(fields{"type": "DONE"})
 		for name, data := range files {
 			m.await(name+" has arrived", func() bool { return m.has("in/"+name, data) })
 		}
@@ -58,7 +58,7 @@ func TestWildcards(t *testing.T) {
 		m.write(name, []byte(name))
 	}
 	m.join(linux, "receive", "in")
-	m.start(windows, "publish", "*.jpg", `s*\?.png`, wait).finish(fields{"type": "DONE", "file": "3 files"})
+	m.start(windows, "publish", "*.jpg", `s*\?.png`, wait).Finish(fields{"type": "DONE", "file": "3 files"})
 	m.await("the matches have arrived", func() bool {
 		return slices.Equal(m.names("in"), []string{"[b].JPG", "a.jpg", "d.png"})
 	})
@@ -73,5 +73,5 @@ func TestWildcards(t *testing.T) {
 	}
 
 	m.serve(windows, "args", job("args", "*.jpg", "a b"), "")
-	m.start(linux, "call", "args", wait).finish(fields{"type": "ANSWER", "text": "[*.jpg a b]"})
+	m.start(linux, "call", "args", wait).Finish(fields{"type": "ANSWER", "text": "[*.jpg a b]"})
 }

@@ -18,13 +18,13 @@ func TestDemo(t *testing.T) {
 func TestMessages(t *testing.T) {
 	talk := func(m *mesh, a, b system) {
 		ann := m.join(a, "listen", "--name=ann", "--group=CHAT")
-		m.start(b, "whisper", "ann", "grüß dich", "--name=bob", wait).finish()
-		ann.expect(fields{"type": "WHISPER", "name": "bob", "frames": []string{"grüß dich"}})
-		ann.expect(fields{"type": "EXIT", "reason": "goodbye"})
-		m.start(b, "shout", "CHAT", "*", wait).finish()
-		ann.expect(fields{"type": "SHOUT", "group": "CHAT", "frames": []string{"*"}})
-		ann.signal(os.Interrupt)
-		ann.finish()
+		m.start(b, "whisper", "ann", "grüß dich", "--name=bob", wait).Finish()
+		ann.Expect(fields{"type": "WHISPER", "name": "bob", "frames": []string{"grüß dich"}})
+		ann.Expect(fields{"type": "EXIT", "reason": "goodbye"})
+		m.start(b, "shout", "CHAT", "*", wait).Finish()
+		ann.Expect(fields{"type": "SHOUT", "group": "CHAT", "frames": []string{"*"}})
+		ann.Signal(os.Interrupt)
+		ann.Finish()
 	}
 	t.Parallel()
 	t.Run("open", func(t *testing.T) { bothWays(t, talk) })
@@ -49,9 +49,9 @@ func (m *mesh) serve(on system, name string, job []string, line string) *process
 func TestServe(t *testing.T) {
 	bothWays(t, func(m *mesh, a, b system) {
 		upper := m.serve(a, "upper", job("upper"), "tr a-z A-Z")
-		m.start(b, "call", "upper", "hello", wait).finish(fields{"type": "ANSWER", "text": "HELLO", "peer": upper.id})
+		m.start(b, "call", "upper", "hello", wait).Finish(fields{"type": "ANSWER", "text": "HELLO", "peer": upper.ID})
 		m.serve(a, "broken", job("exit", "3"), "exit 3")
-		m.start(b, "call", "broken", wait).expect(fields{"type": "FAILED", "code": 500})
+		m.start(b, "call", "broken", wait).Expect(fields{"type": "FAILED", "code": 500})
 	})
 }
 
@@ -59,29 +59,29 @@ func TestMap(t *testing.T) {
 	bothWays(t, func(m *mesh, a, b system) {
 		keeper := m.join(a, "map", "keep", "lobby", "--file=lobby.map")
 		watcher := m.join(a, "map", "watch", "lobby")
-		watcher.expect(fields{"type": "READY"}) // the map is open
+		watcher.Expect(fields{"type": "READY"}) // the map is open
 		// These commands wait only briefly for beacons.
-		m.start(b, "map", "set", "lobby", "color", "blue", "--peer", keeper.endpoint).finish()
-		watcher.expect(fields{"type": "SET", "key": "color", "value": "blue"})
-		watcher.signal(os.Interrupt)
-		watcher.finish()
-		m.start(b, "map", "get", "lobby", "color", "--peer", keeper.endpoint).finish(fields{"value": "blue"})
+		m.start(b, "map", "set", "lobby", "color", "blue", "--peer", keeper.Endpoint).Finish()
+		watcher.Expect(fields{"type": "SET", "key": "color", "value": "blue"})
+		watcher.Signal(os.Interrupt)
+		watcher.Finish()
+		m.start(b, "map", "get", "lobby", "color", "--peer", keeper.Endpoint).Finish(fields{"value": "blue"})
 
 		// After all members have left, the other system reads the entry from the file.
-		keeper.signal(os.Interrupt)
-		keeper.finish()
+		keeper.Signal(os.Interrupt)
+		keeper.Finish()
 		m.join(b, "map", "keep", "lobby", "--file=lobby.map")
-		m.join(a, "map", "watch", "lobby").expect(fields{"key": "color", "value": "blue"})
+		m.join(a, "map", "watch", "lobby").Expect(fields{"key": "color", "value": "blue"})
 	})
 }
 
 func TestLetters(t *testing.T) {
 	bothWays(t, func(m *mesh, a, b system) {
-		m.start(a, "post", "@print", "one", "--box=ann.db", "--wait=1ms").finish(fields{"state": "waiting"})
+		m.start(a, "post", "@print", "one", "--box=ann.db", "--wait=1ms").Finish(fields{"state": "waiting"})
 		bob := m.join(b, "inbox", "--service=print", "--box=bob.db")
-		m.start(a, "post", "@print", "two", "--box=ann.db", wait).finish(fields{"state": "done"})
+		m.start(a, "post", "@print", "two", "--box=ann.db", wait).Finish(fields{"state": "done"})
 		for _, want := range []string{"one", "two"} {
-			if got := bob.expect(fields{"type": "LETTER"}); got["text"] != want {
+			if got := bob.Expect(fields{"type": "LETTER"}); got["text"] != want {
 				m.Errorf("got %v, want %q", got, want)
 			}
 		}
@@ -93,13 +93,13 @@ func TestLease(t *testing.T) {
 	one := m.join(windows, "lease", "vote", "job", "--file=one")
 	two := m.join(linux, "lease", "vote", "job", "--file=two")
 	absent := strings.Repeat("3", 32) // so a majority needs both systems
-	hold := []string{"lease", "hold", "job", "--voter", one.id, "--voter", two.id, "--voter", absent, "--"}
+	hold := []string{"lease", "hold", "job", "--voter", one.ID, "--voter", two.ID, "--voter", absent, "--"}
 
 	first := m.start(linux, slices.Concat(hold, []string{"true"})...)
-	before, _ := first.expect(fields{"type": "HOLD"})["epoch"].(float64)
+	before, _ := first.Expect(fields{"type": "HOLD"})["epoch"].(float64)
 	second := m.start(windows, slices.Concat(hold, job("exit", "7"))...)
-	first.finish()
-	after, _ := second.expect(fields{"type": "HOLD"})["epoch"].(float64)
+	first.Finish()
+	after, _ := second.Expect(fields{"type": "HOLD"})["epoch"].(float64)
 	if before < 1 || after <= before {
 		t.Errorf("epoch %v follows %v", after, before)
 	}
@@ -121,6 +121,6 @@ func TestLogRotation(t *testing.T) {
 	if !knows("monday.db", "ann") || knows("monday.db", "bob") {
 		t.Errorf("the old log should know ann only:\n%s", m.run(windows, "log", "query", "--db=monday.db"))
 	}
-	collector.signal(os.Interrupt)
-	collector.finish(fields{"type": "COLLECTED", "lost": 0})
+	collector.Signal(os.Interrupt)
+	collector.Finish(fields{"type": "COLLECTED", "lost": 0})
 }

@@ -1,21 +1,19 @@
 package windows
 
 import (
-	"bufio"
 	"bytes"
 	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/proctest"
 	"github.com/zyremesh/go-zyre/internal/testport"
 )
 
@@ -99,27 +97,12 @@ func (m *mesh) await(what string, holds func() bool) {
 }
 
 // fields is a line of JSON output, or a part of one.
-type fields map[string]any
+type fields = proctest.Fields
 
-// has reports whether f has all fields of want, with values that print the same.
-func (f fields) has(want fields) bool {
-	for name, value := range want {
-		if fmt.Sprint(f[name]) != fmt.Sprint(value) {
-			return false
-		}
-	}
-	return true
-}
-
-// A process is a running command. It is killed at the end of the test.
+// A process is a running command. Wine turns its signal SIGINT into Ctrl-C.
 type process struct {
-	m     *mesh
-	name  string
-	cmd   *exec.Cmd
-	lines *bufio.Scanner
-	wait  func() error
-
-	id, endpoint string // of its node; set by join
+	*proctest.Process
+	m *mesh
 }
 
 // command returns a command that runs zyre with exactly these arguments. Wine's loader becomes
@@ -178,68 +161,29 @@ func (m *mesh) start(on system, args ...string) *process {
 		end = len(args)
 	}
 	cmd := m.command(on, slices.Concat(args[:end], m.flags, args[end:])...)
-	cmd.Stderr = m.Output()
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		m.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		m.Fatal(err)
-	}
-	context.AfterFunc(m.ctx, func() { out.Close() }) // a surviving child may keep the pipe open
-	p := &process{m: m, name: fmt.Sprint(on, " ", args[0]), cmd: cmd, lines: bufio.NewScanner(out), wait: sync.OnceValue(cmd.Wait)}
-	m.Cleanup(func() { p.wait() })
-	return p
+	p := proctest.Start(m.T, cmd)
+	context.AfterFunc(m.ctx, p.CloseOutput)
+	return &process{p, m}
 }
 
 // join is like start, but waits until the node is ready.
 func (m *mesh) join(on system, args ...string) *process {
 	m.Helper()
 	p := m.start(on, args...)
-	ready := p.expect(fields{"type": "READY"})
-	p.id = fmt.Sprint(ready["peer"])
-	p.endpoint = fmt.Sprint(ready["endpoint"])
+	p.AwaitReady()
 	return p
 }
 
-// expect reads the output up to the next line that has the fields, and returns that line.
-func (p *process) expect(want fields) fields {
+// exit expects the lines in this order, and then an exit code.
+func (p *process) exit(code int, lines ...fields) {
 	p.m.Helper()
-	for p.lines.Scan() {
-		p.m.Logf("%s: %.300s", p.name, p.lines.Text())
-		var line fields
-		if json.Unmarshal(p.lines.Bytes(), &line) == nil && line.has(want) {
-			return line
-		}
-	}
-	p.m.Fatalf("%v has not printed %v: %v", p.cmd, want, p.wait())
-	return nil
-}
-
-// exit reads the rest of the output, and expects an exit code.
-func (p *process) exit(code int) {
-	p.m.Helper()
-	for p.lines.Scan() {
-		p.m.Logf("%s: %.300s", p.name, p.lines.Text())
-	}
-	if err := p.wait(); !p.m.hasExited(p.cmd, code) {
-		p.m.Fatalf("%v: got %v, want exit code %d", p.cmd, err, code)
+	if err := p.Wait(lines...); !p.m.hasExited(p.Cmd, code) {
+		p.m.Fatalf("%v: got %v, want exit code %d", p.Cmd, err, code)
 	}
 }
 
-// finish expects the lines in this order, and then exit code 0.
-func (p *process) finish(lines ...fields) {
+// Finish is like that of proctest, but allows for an exit code that Wine has lost.
+func (p *process) Finish(lines ...fields) {
 	p.m.Helper()
-	for _, line := range lines {
-		p.expect(line)
-	}
-	p.exit(0)
-}
-
-// signal sends a signal. Wine turns SIGINT into Ctrl-C.
-func (p *process) signal(s os.Signal) {
-	p.m.Helper()
-	if err := p.cmd.Process.Signal(s); err != nil {
-		p.m.Fatal(err)
-	}
+	p.exit(0, lines...)
 }

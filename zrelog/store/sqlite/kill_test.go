@@ -1,38 +1,30 @@
 package sqlite_test
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/proctest"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
-// victimEnv is the environment variable with the file to which a copy of the test program
-// appends until it is killed.
-const victimEnv = "SQLITE_TEST_VICTIM"
-
-// victim appends records with consecutive numbers, and prints the last number of each
-// batch once it is stored.
-func victim(path string) int {
+// victim appends records with consecutive numbers to the file args[0], and prints the last
+// number of each batch once it is stored.
+func victim(args []string) error {
 	ctx := context.Background()
-	s, err := sqlite.Open(ctx, path, sqlite.Options{})
+	s, err := sqlite.Open(ctx, args[0], sqlite.Options{})
 	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
+		return err
 	}
 	st, err := s.Stats(ctx)
 	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
+		return err
 	}
 	for seq := uint64(st.Records); ; {
 		var batch []zrelog.Record
@@ -41,8 +33,7 @@ func victim(path string) int {
 			batch = append(batch, zrelog.Record{Time: int64(seq) * int64(time.Millisecond), Seq: seq, Level: zrelog.Info, Text: fmt.Sprint("record ", seq)})
 		}
 		if err := s.Append(ctx, batch); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return 1
+			return err
 		}
 		fmt.Println(seq)
 	}
@@ -92,21 +83,12 @@ func TestKillLosesNothing(t *testing.T) {
 // returns the last number that it printed.
 func killed(t *testing.T, path string) (acknowledged uint64) {
 	t.Helper()
-	cmd := exec.Command(os.Args[0])
-	cmd.Env = append(os.Environ(), victimEnv+"="+path)
-	cmd.Stderr = os.Stderr
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(out)
+	process := proctest.StartRole(t, "victim", path)
+	lines := process.Lines
 	batches := 1 + rand.IntN(40)
 	for range batches {
 		if !lines.Scan() {
-			t.Fatalf("the victim ended by itself: %v", cmd.Wait())
+			t.Fatalf("the victim ended by itself: %v", process.Wait())
 		}
 		if _, err := fmt.Sscan(lines.Text(), &acknowledged); err != nil {
 			t.Fatal(err)
@@ -115,14 +97,11 @@ func killed(t *testing.T, path string) (acknowledged uint64) {
 	moment := time.NewTimer(time.Duration(rand.IntN(20_000)) * time.Microsecond)
 	defer moment.Stop()
 	<-moment.C
-	if err := cmd.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	process.Kill()
 	for lines.Scan() { // read what it printed before it was killed
 		if _, err := fmt.Sscan(lines.Text(), &acknowledged); err != nil {
 			break // an incomplete line
 		}
 	}
-	_ = cmd.Wait()
 	return acknowledged
 }

@@ -1,21 +1,21 @@
 package sqlite_test
 
 import (
-	"os"
 	"path/filepath"
 	"runtime"
 	"testing"
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/proctest"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 	"github.com/zyremesh/go-zyre/zrelog/store/storetest"
 )
 
 func TestMain(m *testing.M) {
-	if path := os.Getenv(victimEnv); path != "" {
-		os.Exit(victim(path))
+	if proctest.Play("victim", victim) {
+		return
 	}
 	goleak.VerifyTestMain(m)
 }

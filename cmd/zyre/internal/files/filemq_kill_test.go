@@ -78,15 +78,10 @@ type killWorld struct {
 
 func newKillWorld(t *testing.T) *killWorld {
 	t.Setenv(clitest.AsProgram, "yes")
-	w := &killWorld{
+	return &killWorld{
 		t: t, rng: rand.New(rand.NewPCG(1, 2)), source: t.TempDir(), inbox: t.TempDir(),
 		history: map[string]bool{},
 	}
-	t.Cleanup(func() {
-		kill(w.server)
-		kill(w.client)
-	})
-	return w
 }
 
 // edit changes a few files. It keeps a large one until it has arrived, so that each must be
@@ -151,51 +146,56 @@ func edition(name string, data []byte) string { return fmt.Sprintf("%s %x", name
 func (w *killWorld) start() {
 	w.t.Helper()
 	if w.server == nil {
-		w.server = w.launch("filemq", "server", "--json", "--bind", "tcp://127.0.0.1:*", "--quiet", "10ms", "--publish", w.source+":/p", "--log-level", "off")
-		w.wire.lead(strings.TrimPrefix(w.server.endpoint, "tcp://"))
+		w.server = w.spawn("filemq", "server", "--json", "--bind", "tcp://127.0.0.1:*", "--quiet", "10ms", "--publish", w.source+":/p", "--log-level", "off")
+		w.wire.lead(strings.TrimPrefix(w.awaitReady(w.server), "tcp://"))
 	}
 	if w.client == nil {
-		w.client = w.launch("filemq", "client", "--json", "--connect", "tcp://"+w.wire.addr(), "--subscribe", "/p", "--inbox", w.inbox, "--log-level", "off")
+		w.client = w.spawn("filemq", "client", "--json", "--connect", "tcp://"+w.wire.addr(), "--subscribe", "/p", "--inbox", w.inbox, "--log-level", "off")
+		w.awaitReady(w.client)
 	}
 }
 
 // mortal is a process of this program for the test to kill.
 type mortal struct {
 	*cli.Child
-	endpoint string // from its line READY
-	ended    chan struct{}
+	ready chan string // gets the endpoint of its line READY
+	ended chan struct{}
 }
 
-// launch starts a process and waits until it is ready.
-func (w *killWorld) launch(args ...string) *mortal {
+// spawn starts a process, which is killed at the end of the test at the latest.
+func (w *killWorld) spawn(args ...string) *mortal {
 	w.t.Helper()
 	c, err := cli.StartChild(context.Background(), args...)
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	m := &mortal{Child: c, ended: make(chan struct{})}
-	ready := make(chan string, 1)
+	m := &mortal{Child: c, ready: make(chan string, 1), ended: make(chan struct{})}
+	w.t.Cleanup(func() { kill(m) })
 	go func() {
 		defer close(m.ended)
 		c.EachLine(func(ev cli.JSONEvent) {
-			if ev.Type == "READY" {
-				ready <- *ev.Endpoint
+			if ev.Type == "READY" && ev.Endpoint != nil {
+				m.ready <- *ev.Endpoint
 			}
 		})
 	}()
-	select {
-	case m.endpoint = <-ready:
-	case <-m.ended:
-		w.t.Fatalf("%q has ended: %s", args, c.Stderr.String())
-	}
 	return m
 }
 
-func kill(m *mortal) {
-	if m != nil {
-		_ = m.Kill()
-		<-m.ended
+// awaitReady waits until a process is ready, and returns its endpoint.
+func (w *killWorld) awaitReady(m *mortal) (endpoint string) {
+	w.t.Helper()
+	select {
+	case endpoint = <-m.ready:
+	case <-m.ended:
+		w.t.Fatalf("a process has ended: %s", m.Stderr.String())
 	}
+	return endpoint
+}
+
+func kill(m *mortal) {
+	_ = m.Kill()
+	<-m.ended
 }
 
 func (w *killWorld) killOne() {

@@ -1,7 +1,6 @@
 package files
 
 import (
-	"context"
 	"fmt"
 	"io/fs"
 	"net"
@@ -12,14 +11,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
 // track keeps copying a folder, however often it is killed.
 func TestTrackSurvivesKills(t *testing.T) {
 	w := newKillWorld(t)
-	w.survives(killsOr(3), w.edit, []*role{{args: []string{"track", w.source, w.inbox, "--json", "--log-level", "off"}}})
+	w.survives(killsOr(3), w.edit, [][]string{{"track", w.source, w.inbox, "--json", "--log-level", "off"}})
 }
 
 // Two nodes publish and one receives. Any of them may be killed.
@@ -27,11 +25,11 @@ func TestPublishSurvivesKills(t *testing.T) {
 	w := newKillWorld(t)
 	t.Setenv("TMPDIR", t.TempDir()) // killed publishers leave files there
 	port := clitest.Port(t)
-	roles := []*role{{args: clitest.OnLoopback(port, "receive", w.inbox, "--json", "--name", "r", "--log-level", "off")}}
+	roles := [][]string{clitest.OnLoopback(port, "receive", w.inbox, "--json", "--name", "r", "--log-level", "off")}
 	for _, name := range []string{"alice", "bob"} {
 		w.write(name, 1<<20)
 		path := filepath.Join(w.source, name)
-		roles = append(roles, &role{args: clitest.OnLoopback(port, "publish", path, "--stay", "--json", "--name", name, "--log-level", "off")})
+		roles = append(roles, clitest.OnLoopback(port, "publish", path, "--stay", "--json", "--name", name, "--log-level", "off"))
 	}
 	w.survives(killsOr(4), func() {
 		if name := []string{"alice", "bob"}[w.rng.IntN(2)]; w.arrived(name) {
@@ -40,59 +38,29 @@ func TestPublishSurvivesKills(t *testing.T) {
 	}, roles)
 }
 
-// role is a process that the test starts again after each kill.
-type role struct {
-	args  []string
-	child *cli.Child
-	ended chan struct{}
-}
-
-func (r *role) start(t *testing.T) {
-	t.Helper()
-	if r.child != nil {
-		return
-	}
-	c, err := cli.StartChild(context.Background(), r.args...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.child, r.ended = c, make(chan struct{})
-	go func(ended chan struct{}) {
-		defer close(ended)
-		c.EachLine(func(cli.JSONEvent) {})
-	}(r.ended)
-}
-
-func (r *role) kill() {
-	if r.child != nil {
-		_ = r.child.Kill()
-		<-r.ended
-		r.child = nil
-	}
-}
-
 // survives kills the processes at random points, one at a time, while the published files
 // change. No incomplete file may get its final name, and in the end the inbox must equal the
-// source.
-func (w *killWorld) survives(kills int, edit func(), roles []*role) {
-	w.t.Cleanup(func() {
-		for _, r := range roles {
-			r.kill()
+// source. Each role is the arguments of a process.
+func (w *killWorld) survives(kills int, edit func(), roles [][]string) {
+	running := make([]*mortal, len(roles))
+	start := func() {
+		for i, args := range roles {
+			if running[i] == nil {
+				running[i] = w.spawn(args...)
+			}
 		}
-	})
+	}
 	before, counted := loopbackBytes(w.t)
 	for range kills {
 		edit()
-		for _, r := range roles {
-			r.start(w.t)
-		}
+		start()
 		w.awaitArrival(w.rng.Int64N(12 << 20))
-		roles[w.rng.IntN(len(roles))].kill()
+		victim := w.rng.IntN(len(roles))
+		kill(running[victim])
+		running[victim] = nil
 		w.nothingIsHalf()
 	}
-	for _, r := range roles {
-		r.start(w.t)
-	}
+	start()
 	w.until(w.same)
 	if w.t.Failed() || !counted {
 		return

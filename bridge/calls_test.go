@@ -245,6 +245,7 @@ func TestAPieceDoesNotWaitForTheNext(t *testing.T) {
 		if string(piece) != "first" {
 			t.Errorf("got %q, %v", piece, err)
 		}
-		break
+		return
 	}
+	t.Error("the stream has ended without a piece")
 }

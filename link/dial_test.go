@@ -184,13 +184,19 @@ func TestDialOverIPv6(t *testing.T) {
 
 // For a link-local address without a zone, every link is tried.
 func TestLinkLocalWithoutAZoneIsTriedOnEveryLink(t *testing.T) {
-	addrs, err := addresses(t.Context(), zre.Endpoint{Host: "fe80::5", Port: 1}, time.Second)
-	if err != nil && len(addrs) == 0 {
-		t.Skipf("no link on this system: %v", err)
-	}
 	links, err := netif.List()
 	if err != nil {
 		t.Fatal(err)
+	}
+	up := 0
+	for _, l := range links {
+		if l.Flags&net.FlagUp != 0 && !l.Loopback() {
+			up++
+		}
+	}
+	addrs, err := addresses(t.Context(), zre.Endpoint{Host: "fe80::5", Port: 1}, time.Second)
+	if len(addrs) != min(up, maxAddresses) || (err == nil) != (up > 0) {
+		t.Errorf("with %d links: %v, %v", up, addrs, err)
 	}
 	for i, a := range addrs {
 		link := slices.IndexFunc(links, func(l netif.Interface) bool { return l.Name == a.Zone() })

@@ -127,10 +127,15 @@ func TestAHandlerClosesItsService(t *testing.T) {
 		svc <- serve(t, bob.Mesh, "quit", func(context.Context, *service.Request) ([]byte, error) {
 			return []byte("bye"), errors.Join((<-svc).Close(context.Background()), bob.Mesh.Close(context.Background()))
 		})
+		pieces := 0
 		for piece, err := range ann.Mesh.Stream(within(t, time.Second), "quit", nil) {
+			pieces++
 			if err := errors.Join(err, ann.Mesh.Close(context.Background())); err != nil || string(piece) != "bye" {
 				t.Errorf("%q, %v", piece, err)
 			}
+		}
+		if pieces != 1 {
+			t.Errorf("got %d pieces, want 1", pieces)
 		}
 	})
 }

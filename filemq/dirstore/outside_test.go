@@ -57,8 +57,12 @@ func TestTheSystemReportsLinkedFiles(t *testing.T) {
 	var o outsideFiles
 	defer o.reset()
 	o.note("name", filepath.Join(dir, "file"))
-	if o.watchFresh() == nil || o.failed {
+	fresh := o.watchFresh()
+	if o.from == nil || o.failed {
 		t.Skip("the system reports no changes")
+	}
+	if len(fresh) != 1 {
+		t.Fatalf("newly watched: %q", fresh)
 	}
 	write(t, dir, "other", "not linked")
 	write(t, dir, "file", "second")

@@ -81,11 +81,20 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 		return nil, fmt.Errorf("bridge: %w", err)
 	}
 	b := &Bridge{
-		cfg: cfg, node: node, log: cfg.Logger,
-		uplink: newUplink(), changed: make(chan struct{}, 1), fromServer: make(chan *nats.Msg, maxPending),
-		toServer: newQueue(), toMesh: newQueue(), toOffers: newQueue(), toLog: newQueue(),
-		served: map[string]map[string]*service.Service{}, barred: map[string]bool{}, closed: make(chan struct{}),
-		limiter: loglimit.Limiter[string]{Burst: logBurst},
+		cfg:        cfg,
+		node:       node,
+		log:        cfg.Logger,
+		uplink:     newUplink(),
+		changed:    make(chan struct{}, 1),
+		fromServer: make(chan *nats.Msg, maxPending),
+		toServer:   newQueue(),
+		toMesh:     newQueue(),
+		toOffers:   newQueue(),
+		toLog:      newQueue(),
+		served:     map[string]map[string]*service.Service{},
+		barred:     map[string]bool{},
+		closed:     make(chan struct{}),
+		limiter:    loglimit.Limiter[string]{Burst: logBurst},
 	}
 	if b.log == nil {
 		b.log = slog.New(slog.DiscardHandler)
@@ -112,10 +121,16 @@ func (b *Bridge) start(nc *nats.Conn) error {
 	b.client = nc
 	b.alarm = alarm.New(b.tick, &b.tasks)
 	b.engine = engine.New(bootclock.Mono(), engine.Config{
-		ID: b.node.ID(), Site: b.cfg.Site, Cluster: b.cfg.Cluster,
-		Groups: b.cfg.Groups, Export: b.cfg.Export, Import: b.cfg.Import,
-		Inbox: nc.NewInbox(), Seed: virtual.Seed(b.node.Network(), "bridge"),
-		Codec: microCodec{started: virtual.Now(b.node.Network()).UTC()}, MayServe: mayServe(access.Of(b.node)),
+		ID:       b.node.ID(),
+		Site:     b.cfg.Site,
+		Cluster:  b.cfg.Cluster,
+		Groups:   b.cfg.Groups,
+		Export:   b.cfg.Export,
+		Import:   b.cfg.Import,
+		Inbox:    nc.NewInbox(),
+		Seed:     virtual.Seed(b.node.Network(), "bridge"),
+		Codec:    microCodec{started: virtual.Now(b.node.Network()).UTC()},
+		MayServe: mayServe(access.Of(b.node)),
 	})
 	b.mu.Unlock()
 	go b.toLog.run() // Close does not wait for it without a bound, because a log handler may call Close.

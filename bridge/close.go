@@ -84,7 +84,8 @@ func (b *Bridge) finish(ctx context.Context) error {
 	err = joinNew(err, b.toMesh.wait(ctx))
 	b.do(func(mono.Time) { answers = b.engine.Unanswered() })
 	if shouts+answers > 0 {
-		err = errors.Join(err, fmt.Errorf("bridge: %d shouts and %d answers have not reached the NATS server: %w", shouts, answers, zyre.ErrUnconfirmed))
+		lost := fmt.Errorf("bridge: %d shouts and %d answers have not reached the NATS server: %w", shouts, answers, zyre.ErrUnconfirmed)
+		err = errors.Join(err, lost)
 	}
 	return err
 }

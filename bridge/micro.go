@@ -20,7 +20,12 @@ type microCodec struct{ started time.Time }
 
 // Encode returns the answer to a question.
 func (c microCodec) Encode(verb string, d engine.Description) []byte {
-	identity := micro.ServiceIdentity{Name: d.Name, ID: d.ID, Version: "1.0.0", Metadata: map[string]string{siteKey: d.Site, directKey: d.Direct}}
+	identity := micro.ServiceIdentity{
+		Name:     d.Name,
+		ID:       d.ID,
+		Version:  "1.0.0",
+		Metadata: map[string]string{siteKey: d.Site, directKey: d.Direct},
+	}
 	var answer any = micro.Ping{ServiceIdentity: identity, Type: micro.PingResponseType}
 	switch verb {
 	case engine.InfoVerb:

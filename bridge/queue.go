@@ -8,6 +8,9 @@ import (
 // maxQueue is how many bytes may wait on one side. Above it, the other side is not read.
 const maxQueue = 16 << 20
 
+// jobSize is how many bytes a job counts for besides its data.
+const jobSize = 128
+
 // job is something to be done on one side, in order.
 type job struct {
 	do   func()
@@ -31,8 +34,8 @@ func newQueue() *queue {
 
 func (q *queue) put(size int, do func()) {
 	q.mu.Lock()
-	q.jobs = append(q.jobs, job{do, size + 128})
-	q.bytes += size + 128
+	q.jobs = append(q.jobs, job{do, size + jobSize})
+	q.bytes += size + jobSize
 	q.mu.Unlock()
 	q.moved.Broadcast()
 }

@@ -24,7 +24,8 @@ const (
 )
 
 // errInTransaction refuses a write that would wait for its own caller.
-var errInTransaction = errors.New("the handler has called Delivery.Begin, so the box can write nothing else until it returns: call this before Begin")
+var errInTransaction = errors.New("the handler has called Delivery.Begin, so the box can write nothing else until it returns: " +
+	"call this before Begin")
 
 // Close stops sending and receiving. It waits for running handlers until ctx ends, and then
 // cancels them. Other goroutines can't use the box meanwhile, but the handlers can. Close may be
@@ -149,12 +150,19 @@ func (b *Box) caller(ctx context.Context) *Delivery {
 	return nil
 }
 
-// usable returns an error if a method of the box must not begin. needsWrite says that the method
-// waits for a transaction.
-func (b *Box) usable(ctx context.Context, needsWrite bool) error {
+// purpose says what a method needs the file for.
+type purpose int
+
+const (
+	forReading purpose = iota
+	forWriting         // The method waits for a transaction.
+)
+
+// usable returns an error if a method of the box must not begin.
+func (b *Box) usable(ctx context.Context, need purpose) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	mayDeadlock := needsWrite && b.file.InHold()
+	mayDeadlock := need == forWriting && b.file.InHold()
 	if !b.closing && !mayDeadlock {
 		return ctx.Err()
 	}

@@ -92,9 +92,11 @@ func (l *logger) report(r engine.Report) func() {
 	case engine.AnswerLost:
 		return l.line(slog.LevelWarn, about(answerLost), "key", r.Key, "error", r.Text)
 	case engine.NewID:
-		return l.line(slog.LevelWarn, about("a name has changed to a new ID: letters that wait for the old ID stay with that"), "name", r.Text, "old", r.Former)
+		return l.line(slog.LevelWarn, about("a name has changed to a new ID: letters that wait for the old ID stay with that"),
+			"name", r.Text, "old", r.Former)
 	}
-	return l.line(slog.LevelWarn, about("another node takes letters under a name that is in use: write to it by its ID"), "name", r.Text, "holder", r.Former)
+	return l.line(slog.LevelWarn, about("another node takes letters under a name that is in use: write to it by its ID"),
+		"name", r.Text, "holder", r.Former)
 }
 
 // expired names the letters that have expired, or counts them if they are many.

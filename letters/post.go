@@ -102,7 +102,7 @@ func newNumbers(host virtual.Network) *engine.Numbers {
 // same key. A handler can't post after Delivery.Begin. If the rules of the roster do not let this
 // node call the service, the error matches roster.ErrDenied.
 func (b *Box) Post(ctx context.Context, l Letter) (key string, err error) {
-	if err := b.usable(ctx, true); err != nil {
+	if err := b.usable(ctx, forWriting); err != nil {
 		return "", err
 	}
 	p, err := newPosting(&l, b.mesh.Node().Network())

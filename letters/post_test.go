@@ -49,7 +49,7 @@ func TestPostAndAddShareTheLimits(t *testing.T) {
 	servicetest.Must(add(ctx, letter(4)))
 	wantFull(0)
 	boxfile.Use(ctx, path, func(f *boxfile.File) error {
-		_, err := f.Cancel(ctx, posted, time.Now().UnixMilli(), true)
+		_, err := f.Cancel(ctx, posted, time.Now().UnixMilli())
 		return err
 	})
 	servicetest.Must(box.Post(ctx, letter(4)))

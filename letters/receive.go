@@ -170,7 +170,15 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	if answer, repeats := last.Repeats(number); repeats {
 		return engine.Reply(answer)
 	}
-	d := &Delivery{Body: r.Body, From: r.Caller, FromKey: r.CallerKey, Key: r.Key, box: b, goroutine: goroutine.Current(), beginning: new(virtual.Mutex)}
+	d := &Delivery{
+		Body:      r.Body,
+		From:      r.Caller,
+		FromKey:   r.CallerKey,
+		Key:       r.Key,
+		box:       b,
+		goroutine: goroutine.Current(),
+		beginning: new(virtual.Mutex),
+	}
 	if err := b.admit(d); err != nil {
 		return nil, err
 	}

@@ -75,7 +75,8 @@ func (b *Box) try(ctx context.Context, s engine.Send) func(mono.Time) {
 		return gone
 	}
 	toKey := servicerules.ToKey(s.PeerKey).(service.CallOption) // The ID may have passed to another key meanwhile.
-	answer, err := b.mesh.Call(ctx, s.Service, l.Body, service.Key(l.Key), service.To(s.Peer), toKey, service.NoWait(), service.Patience(engine.AnswerTime))
+	answer, err := b.mesh.Call(ctx, s.Service, l.Body,
+		service.Key(l.Key), service.To(s.Peer), toKey, service.NoWait(), service.Patience(engine.AnswerTime))
 	return func(mono.Time) { b.engine.Answered(s.Seq, answer, err) }
 }
 

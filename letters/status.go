@@ -41,7 +41,7 @@ type Status struct {
 // after it was settled, without its content.
 func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 	return func(yield func(Status, error) bool) {
-		if err := b.usable(ctx, false); err != nil {
+		if err := b.usable(ctx, forReading); err != nil {
 			yield(Status{}, err)
 			return
 		}
@@ -51,8 +51,15 @@ func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 				return
 			}
 			status := Status{
-				Key: s.Key, State: State(s.State), Reason: s.Why(), To: s.To, Member: s.Member, Service: s.Service,
-				Posted: time.UnixMilli(s.Posted), Expires: time.UnixMilli(s.Expires), Size: s.Size,
+				Key:     s.Key,
+				State:   State(s.State),
+				Reason:  s.Why(),
+				To:      s.To,
+				Member:  s.Member,
+				Service: s.Service,
+				Posted:  time.UnixMilli(s.Posted),
+				Expires: time.UnixMilli(s.Expires),
+				Size:    s.Size,
 			}
 			if !yield(status, nil) {
 				return
@@ -65,7 +72,7 @@ func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 // after a restart too. An error says why there is no answer: a *service.Failure if the
 // receiver has refused the letter, ErrExpired or ErrCanceled.
 func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
-	if err := b.usable(ctx, false); err != nil {
+	if err := b.usable(ctx, forReading); err != nil {
 		return nil, err
 	}
 	for {
@@ -77,7 +84,7 @@ func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 			b.mu.Unlock()
 			return answer, cmp.Or(b.explain(err), outcome(State(state), reason))
 		}
-		if err := b.usable(ctx, true); err != nil {
+		if err := b.usable(ctx, forWriting); err != nil {
 			return nil, err
 		}
 		select {
@@ -123,10 +130,10 @@ func outcome(state State, reason string) error {
 // Cancel stops sending a letter. It returns ErrSettled if that is too late. A letter that
 // was sent before may have been handled.
 func (b *Box) Cancel(ctx context.Context, key string) error {
-	if err := b.usable(ctx, true); err != nil {
+	if err := b.usable(ctx, forWriting); err != nil {
 		return err
 	}
-	l, err := b.file.Cancel(ctx, key, b.wall().UnixMilli(), false)
+	l, err := b.file.Cancel(ctx, key, b.wall().UnixMilli())
 	if err == nil {
 		b.do(func(mono.Time) { b.ended(l) })
 	}

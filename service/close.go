@@ -80,7 +80,8 @@ func (s *Service) Close(ctx context.Context) error {
 
 // drain stops offering a service. The caller must hold mu.
 func (s *Service) drain() {
-	m, g := s.mesh, s.group
+	m := s.mesh
+	g := s.group
 	i := slices.Index(g.own, s)
 	if i < 0 {
 		return
@@ -205,10 +206,10 @@ func (m *Mesh) linger() {
 // hurry cancels what runs, and waits until the Mesh is detached. It reports whether a call was
 // cut off.
 func (m *Mesh) hurry() (cut bool) {
-	m.abort(false)
+	m.abort(runningHandlers)
 	m.end()
 	// Answers that are too long for the time get a FAIL, which needs a moment too.
-	giveUp := time.AfterFunc(lastWords*4/5, func() { m.abort(true) })
+	giveUp := time.AfterFunc(lastWords*4/5, func() { m.abort(allCalls) })
 	defer giveUp.Stop()
 	stop := time.AfterFunc(lastWords, m.endSending)
 	defer stop.Stop()
@@ -218,13 +219,20 @@ func (m *Mesh) hurry() (cut bool) {
 	return m.cut
 }
 
-// abort fails the calls whose handlers run. If all is true, it also fails those whose answers are
-// under way.
-func (m *Mesh) abort(all bool) {
+// abortScope says which calls abort fails.
+type abortScope int
+
+const (
+	runningHandlers abortScope = iota
+	allCalls                   // also those whose answers are under way
+)
+
+// abort fails calls of the services that are closed.
+func (m *Mesh) abort(scope abortScope) {
 	m.do(func(e *engine.Engine, _ mono.Time) {
 		failed := m.active
 		for _, s := range m.draining {
-			failed += e.Abort(s.offer, all)
+			failed += e.Abort(s.offer, scope == allCalls)
 		}
 		m.cut = m.cut || failed > 0
 	})

@@ -80,7 +80,7 @@ func (x *execution) finish(body []byte, failure *Failure) {
 	m.perform()
 	for _, a := range answers {
 		o := m.outboxOf(a.Peer())
-		lead, put := false, false
+		var lead, put bool
 		if a.Short(maxParcel) && a.Peer() != m.node.ID() {
 			msg, _, _ := a.Next()
 			lead, put = o.put(engine.Message{Peer: a.Peer(), Data: msg}, maxParcels)

@@ -42,15 +42,18 @@ func (m *Mesh) Instances(name string) []Instance {
 		known, ok := m.details[key]
 		m.mu.Unlock()
 		if ok {
-			in.Version, in.Metadata = known.Version, known.Metadata
+			in.Version = known.Version
+			in.Metadata = known.Metadata
 			continue
 		}
 		wait.Go(func() {
 			ctx, cancel := context.WithTimeout(m.ctx, detailTime+patientTrips*m.roundTrip(in.Peer))
 			defer cancel()
 			var said identity
-			if answer, err := m.Call(ctx, name+".$ping", nil, To(in.Peer), NoWait()); err == nil && json.Unmarshal(answer, &said) == nil {
-				in.Version, in.Metadata = said.Version, said.Metadata
+			answer, err := m.Call(ctx, name+".$ping", nil, To(in.Peer), NoWait())
+			if err == nil && json.Unmarshal(answer, &said) == nil {
+				in.Version = said.Version
+				in.Metadata = said.Metadata
 			}
 			m.mu.Lock()
 			if _, there := m.engine.Instances(name)[in.Peer]; there {
@@ -84,6 +87,9 @@ func (m *Mesh) instances(name string) []Instance {
 	slices.SortFunc(all, func(a, b Instance) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.Peer.Compare(b.Peer)) })
 	return all
 }
+
+// queueGroup is the default queue group of NATS micro.
+const queueGroup = "q"
 
 // The answers of $ping, $info and $stats are those of NATS micro, so that its tools read
 // them.
@@ -166,7 +172,7 @@ func (m *Mesh) info(own []*Service) any {
 	var all []endpointInfo
 	for _, s := range own {
 		_, endpoint, _ := engine.Split(s.name)
-		all = append(all, endpointInfo{cmp.Or(endpoint, s.name), s.name, "q", s.metadata})
+		all = append(all, endpointInfo{Name: cmp.Or(endpoint, s.name), Subject: s.name, QueueGroup: queueGroup, Metadata: s.metadata})
 	}
 	return struct {
 		identity
@@ -181,7 +187,16 @@ func (m *Mesh) stats(g *group, own []*Service) any {
 		_, endpoint, _ := engine.Split(s.name)
 		f := &s.figures
 		f.mu.Lock()
-		all = append(all, endpointStats{cmp.Or(endpoint, s.name), s.name, "q", f.requests, f.errors, f.last, f.processing, f.processing / time.Duration(max(1, f.requests))})
+		all = append(all, endpointStats{
+			Name:       cmp.Or(endpoint, s.name),
+			Subject:    s.name,
+			QueueGroup: queueGroup,
+			Requests:   f.requests,
+			Errors:     f.errors,
+			LastError:  f.last,
+			Processing: f.processing,
+			Average:    f.processing / time.Duration(max(1, f.requests)),
+		})
 		f.mu.Unlock()
 	}
 	return struct {

@@ -56,8 +56,9 @@ func Parallel(n int) ServeOption { return func(s *Service) { s.parallel = n } }
 // cannot run at once goes to another instance.
 func Waiting(n int) ServeOption {
 	return func(s *Service) {
-		if s.waiting = n; n == 0 {
-			s.waiting = -1
+		s.waiting = n
+		if n == 0 {
+			s.waiting = -1 // To the engine, zero means the default.
 		}
 	}
 }

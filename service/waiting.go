@@ -11,7 +11,8 @@ func (m *Mesh) noteWaiting(c *call) {
 	if c.report != nil || c.Waits() == nil {
 		return
 	}
-	waiting, name := c.Call, c.name
+	waiting := c.Call
+	name := c.name
 	var report *time.Timer
 	report = time.AfterFunc(quietWait, func() {
 		m.mu.Lock()

@@ -129,7 +129,7 @@ func TestWatchEndsOnABusyMap(t *testing.T) {
 func TestAStuckWatchKeepsNothingOfKeysThatWent(t *testing.T) {
 	simulate(t, func(s *scene) {
 		m := s.open(s.host("ann", 0))
-		w := m.newWatcher("", false)
+		w := m.newWatcher(selection{prefix: ""})
 		for _, key := range []string{"a", "b", "c"} {
 			s.set(m, key, "value")
 			s.must(m.Delete(s.Context(), key))

@@ -40,7 +40,7 @@ func (sm *Map) input(f func(now mono.Time)) {
 	sm.readRules(now)
 	f(now)
 	waiting := len(sm.shouts)
-	notes, _ := sm.perform(now, false)
+	notes, _ := sm.perform(now, unsaved)
 	if len(sm.shouts) > waiting {
 		sm.done.Go(sm.sendShouts)
 	}
@@ -49,8 +49,9 @@ func (sm *Map) input(f func(now mono.Time)) {
 }
 
 // perform performs the effects of the machine, except that it only queues shouts and returns
-// the notes. If takesWrite is true, it also returns a quick write. The caller must hold mu.
-func (sm *Map) perform(now mono.Time, takesWrite bool) (notes []engine.Note, quick *engine.Write) {
+// the notes. If the caller waits until its entry is written, perform also returns a quick write
+// for the caller to do. The caller must hold mu.
+func (sm *Map) perform(now mono.Time, how saving) (notes []engine.Note, quick *engine.Write) {
 	fx := sm.machine.Effects(now)
 	if len(sm.watchers) > 0 {
 		for w := range sm.watchers {
@@ -86,7 +87,7 @@ func (sm *Map) perform(now mono.Time, takesWrite bool) (notes []engine.Note, qui
 	if look := fx.Look; look != nil {
 		sm.done.Go(func() { sm.look(look) })
 	}
-	if w := fx.Write; w != nil && w.Quick && takesWrite {
+	if w := fx.Write; w != nil && w.Quick && how == written {
 		quick = w
 	} else if w != nil {
 		sm.done.Go(func() { sm.writeFile(w) })

@@ -157,7 +157,7 @@ func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(sm.open, cancel)()
-	w := sm.newWatcher(string(r.Body), r.Line(exactLine) == "1")
+	w := sm.newWatcher(selection{prefix: string(r.Body), exact: r.Line(exactLine) == "1"})
 	defer sm.endWatcher(w)
 	follows := r.Line(followLine) == "1"
 	for {

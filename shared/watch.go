@@ -28,7 +28,7 @@ type Change struct {
 // between. It ends when ctx does, with its error, or with zyre.ErrClosed.
 func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		w := sm.newWatcher(prefix, false)
+		w := sm.newWatcher(selection{prefix: prefix})
 		defer sm.endWatcher(w)
 		for {
 			changes, ready, err := sm.nextChanges(ctx, w, 1)
@@ -48,13 +48,18 @@ func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error
 	}
 }
 
+// A selection is the keys that begin with prefix.
+type selection struct {
+	prefix string
+	exact  bool // prefix is the whole key
+}
+
 // watcher holds what a loop of Watch or a call of read has not seen yet: one change for each key
 // at most. The Map's mu guards it.
 type watcher struct {
-	prefix string
-	exact  bool     // prefix is the whole key
-	first  []string // the keys that were there at the start and are still to be told, sorted
-	ready  bool     // the end of first was told
+	selection
+	first []string // the keys that were there at the start and are still to be told, sorted
+	ready bool     // the end of first was told
 
 	order   list.List // of *content.Change
 	pending map[string]*list.Element
@@ -62,17 +67,17 @@ type watcher struct {
 	wake    chan struct{}
 }
 
-func (sm *Map) newWatcher(prefix string, exact bool) *watcher {
-	w := &watcher{prefix: prefix, exact: exact, pending: map[string]*list.Element{}, wake: make(chan struct{}, 1)}
-	if exact {
-		w.first = []string{prefix}
+func (sm *Map) newWatcher(keys selection) *watcher {
+	w := &watcher{selection: keys, pending: map[string]*list.Element{}, wake: make(chan struct{}, 1)}
+	if w.exact {
+		w.first = []string{w.prefix}
 		sm.mu.Lock()
 		defer sm.mu.Unlock()
 		sm.watchers[w] = true
 		return w
 	}
 	sm.scan(func() {
-		w.first = sm.machine.Keys(prefix)
+		w.first = sm.machine.Keys(w.prefix)
 		sm.watchers[w] = true
 	})
 	return w

@@ -92,7 +92,7 @@ func (sm *Map) write(ctx context.Context, how saving, do func(now mono.Time) err
 	if err == nil && how != unsaved {
 		wait = sm.newFileWait(how)
 	}
-	notes, quick := sm.perform(now, how == written)
+	notes, quick := sm.perform(now, how)
 	shouts := sm.takeShouts()
 	paces := sm.paces
 	sm.paces = false

@@ -27,6 +27,12 @@ type item struct {
 	over  bool // it is heard and handled, or too old
 }
 
+// The values of item.early.
+const (
+	handledFirst = true
+	heardFirst   = false
+)
+
 // held has the shouts of one direction, in the order in which they came.
 type held struct {
 	queue     []*item
@@ -42,7 +48,7 @@ func newHeld(earlyTime time.Duration) held {
 
 // hold adds a shout; nil if it was handled before.
 func (h *held) hold(now mono.Time, key string, s Shout) *item {
-	if h.match(now, key, true) {
+	if h.match(now, key, handledFirst) {
 		return nil
 	}
 	return h.add(&item{shout: s, key: key, at: now})
@@ -50,10 +56,10 @@ func (h *held) hold(now mono.Time, key string, s Shout) *item {
 
 // handle notes that a shout was handled, and reports whether it was held.
 func (h *held) handle(now mono.Time, key string) bool {
-	if h.match(now, key, false) {
+	if h.match(now, key, heardFirst) {
 		return true
 	}
-	h.add(&item{key: key, at: now, early: true})
+	h.add(&item{key: key, at: now, early: handledFirst})
 	return false
 }
 

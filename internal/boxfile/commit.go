@@ -27,7 +27,8 @@ const (
 )
 
 var (
-	errSlow = fmt.Errorf("a transaction has taken %v: the disk is slow, another program locks the file, or a handler is slow after Begin", slowTime)
+	errSlow = fmt.Errorf("a transaction has taken %v: "+
+		"the disk is slow, another program locks the file, or a handler is slow after Begin", slowTime)
 	errHeld = fmt.Errorf("a handler has kept the transaction of Delivery.Begin for %v", heldPatience)
 )
 

@@ -48,7 +48,7 @@ type File struct {
 	ended chan struct{} // closed when the writer has ended
 	watch func(error)
 
-	isOwner bool        // this program has the lock of the box
+	role    role
 	wasAway atomic.Bool // the owner has tried to make a spare
 	spare   spare       // guarded by turn
 
@@ -63,20 +63,28 @@ type File struct {
 	closed bool
 }
 
+// role says whether this program has the lock of the box.
+type role int
+
+const (
+	guest role = iota
+	owner
+)
+
 // Open opens a file, and creates it if there is none. Unless watch is nil, it is called with the
 // result of each transaction, and with an error if one is slow.
 func Open(ctx context.Context, path string, watch func(error)) (*File, error) {
-	return openAs(ctx, path, watch, false)
+	return openAs(ctx, path, watch, guest)
 }
 
-func openAs(ctx context.Context, path string, watch func(error), isOwner bool) (*File, error) {
+func openAs(ctx context.Context, path string, watch func(error), as role) (*File, error) {
 	f := &File{
-		isOwner: isOwner,
-		hot:     map[string]*sql.Stmt{},
-		watch:   watch,
-		ended:   make(chan struct{}),
-		turn:    make(chan struct{}, 1),
-		wake:    make(chan struct{}, 1),
+		role:  as,
+		hot:   map[string]*sql.Stmt{},
+		watch: watch,
+		ended: make(chan struct{}),
+		turn:  make(chan struct{}, 1),
+		wake:  make(chan struct{}, 1),
 	}
 	if watch == nil {
 		f.watch = func(error) {}
@@ -89,7 +97,7 @@ func openAs(ctx context.Context, path string, watch func(error), isOwner bool) (
 		}
 		return nil, fmt.Errorf("%s: %w", path, errors.Join(err, f.closeDatabases()))
 	}
-	if isOwner {
+	if as == owner {
 		noteInode(f.path, inode(f.info))
 	}
 	f.slow = time.AfterFunc(time.Hour, func() { f.watch(errSlow) })
@@ -103,7 +111,7 @@ func (f *File) find(path string) (err error) {
 	if f.path, err = savefile.Store(path); err != nil {
 		return err
 	}
-	if f.info, err = checkPlace(f.path, f.isOwner); err != nil || f.info != nil {
+	if f.info, err = checkPlace(f.path, f.role); err != nil || f.info != nil {
 		return err
 	}
 	if _, err = savefile.Database(f.path); err != nil {
@@ -175,7 +183,7 @@ func (f *File) Close() error {
 		f.watch(err)
 	}
 	err := f.closeDatabases()
-	if f.isOwner && !savefile.Moved(f.path, f.info) {
+	if f.role == owner && !savefile.Moved(f.path, f.info) {
 		noteInode(f.path, "")
 	}
 	return err

@@ -59,6 +59,7 @@ func (t *Tx) PutOwner(o Owner) error {
 
 // ForgetOwners deletes the owners of IDs that no name means and no letter has.
 func (t *Tx) ForgetOwners() error {
-	_, err := t.tx.Exec("DELETE FROM settings WHERE " + isOwner + " AND substr(name, 7) NOT IN (SELECT peer FROM names UNION SELECT peer FROM letters)")
+	_, err := t.tx.Exec("DELETE FROM settings WHERE " + isOwner +
+		" AND substr(name, 7) NOT IN (SELECT peer FROM names UNION SELECT peer FROM letters)")
 	return err
 }

@@ -28,13 +28,13 @@ const placeTries = 10
 func CheckPlace(path string) error {
 	path, err := savefile.Store(path)
 	if err == nil {
-		_, err = checkPlace(path, false)
+		_, err = checkPlace(path, guest)
 	}
 	return err
 }
 
 // checkPlace is like CheckPlace, and returns the file that it has seen, or nil if there is none.
-func checkPlace(path string, isOwner bool) (os.FileInfo, error) {
+func checkPlace(path string, as role) (os.FileInfo, error) {
 	for try := 1; ; try++ {
 		// A new box gets its file first, so these are read before that.
 		owned, _ := os.ReadFile(path + ".lock") // Without an inode, only a missing file is noticed.
@@ -45,14 +45,16 @@ func checkPlace(path string, isOwner bool) (os.FileInfo, error) {
 			return nil, err
 		}
 		away := missing && log != nil || len(owned) > 0 && (missing || inode(info) != string(owned))
-		inUse := away && !isOwner && isLocked(path)
+		inUse := away && as == guest && isLocked(path)
 		switch {
 		case inUse && try < placeTries:
 			time.Sleep(lockPoll)
 		case inUse:
-			return nil, errors.New("another program has this box open, but its file was moved, removed or replaced: move the file back, or stop that program")
+			return nil, errors.New("another program has this box open, but its file was moved, removed or replaced: " +
+				"move the file back, or stop that program")
 		case missing && log != nil && log.Size() > 0:
-			return nil, fmt.Errorf("the file is missing, but %s-wal has its last letters: move the file back, or remove that log to begin a new box", path)
+			return nil, fmt.Errorf("the file is missing, but %s-wal has its last letters: "+
+				"move the file back, or remove that log to begin a new box", path)
 		default:
 			return info, nil
 		}
@@ -129,7 +131,7 @@ type spare struct {
 // completeMoved writes the last commits into a moved file, and empties the log. The owner makes a
 // spare first. It returns an error that says what has happened. The caller must have the turn.
 func (f *File) completeMoved() error {
-	if f.isOwner && !f.wasAway.Load() {
+	if f.role == owner && !f.wasAway.Load() {
 		f.wasAway.Store(true)
 		f.spare.path, f.spare.err = f.copyAside()
 	}

@@ -28,7 +28,8 @@ type tally struct {
 	cancels int64 // the mark of other programs' cancellations that the load includes
 }
 
-const insertLetter = "INSERT INTO letters(key, chain, peer, service, posted, expires, state, size, body) VALUES (?, ?, ?, ?, ?, ?, 'waiting', ?, ?)"
+const insertLetter = "INSERT INTO letters(key, chain, peer, service, posted, expires, state, size, body)" +
+	" VALUES (?, ?, ?, ?, ?, ?, 'waiting', ?, ?)"
 
 // Insert adds a letter.
 func (t *Tx) Insert(l *Letter) error {
@@ -46,7 +47,8 @@ const (
 	newest   = "(SELECT coalesce(max(seq), 0) FROM letters)"
 	added    = "coalesce((SELECT CAST(value AS INTEGER) FROM settings WHERE name = 'added'), 0)"
 	cancels  = "coalesce((SELECT CAST(value AS INTEGER) FROM settings WHERE name = 'cancels'), 0)"
-	countNew = "SELECT count(*), coalesce(sum(size), 0), " + newest + ", " + cancels + " FROM letters NOT INDEXED WHERE seq > ? AND " + unsettled
+	countNew = "SELECT count(*), coalesce(sum(size), 0), " + newest + ", " + cancels +
+		" FROM letters NOT INDEXED WHERE seq > ? AND " + unsettled
 )
 
 // Load returns the exact load. The first call on a File reads the whole table.
@@ -92,12 +94,14 @@ type Limits struct {
 // Limits returns what SetLimits has stored.
 func (f *File) Limits() (l Limits, err error) {
 	const value = "coalesce((SELECT CAST(value AS INTEGER) FROM settings WHERE name = ?), 0)"
-	err = f.read.QueryRow("SELECT "+value+", "+value+", "+value, "limit letters", "limit bytes", "limit life").Scan(&l.Letters, &l.Bytes, &l.Life)
+	row := f.read.QueryRow("SELECT "+value+", "+value+", "+value, "limit letters", "limit bytes", "limit life")
+	err = row.Scan(&l.Letters, &l.Bytes, &l.Life)
 	return l, err
 }
 
 // SetLimits stores limits for the programs that add letters.
 func (t *Tx) SetLimits(l Limits) error {
-	_, err := t.tx.Exec("INSERT OR REPLACE INTO settings VALUES ('limit letters', ?), ('limit bytes', ?), ('limit life', ?)", l.Letters, l.Bytes, int64(l.Life))
+	_, err := t.tx.Exec("INSERT OR REPLACE INTO settings VALUES ('limit letters', ?), ('limit bytes', ?), ('limit life', ?)",
+		l.Letters, l.Bytes, int64(l.Life))
 	return err
 }

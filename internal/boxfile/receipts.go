@@ -31,7 +31,8 @@ func (f *File) Lanes() (count int, used int64, err error) {
 	return count, used, err
 }
 
-const insertReceipt = "INSERT INTO lanes VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET number = excluded.number, used = excluded.used, answer = excluded.answer"
+const insertReceipt = "INSERT INTO lanes VALUES (?, ?, ?, ?)" +
+	" ON CONFLICT DO UPDATE SET number = excluded.number, used = excluded.used, answer = excluded.answer"
 
 // PutReceipt replaces the receipt of a lane.
 func (t *Tx) PutReceipt(r Receipt) error {

@@ -16,8 +16,10 @@ import (
 func Damaged(err error) bool { return sqliteCode(err) == corrupt }
 
 // readAll reads every table and index, without the content of letters.
-const readAll = "SELECT (SELECT count(size) FROM letters NOT INDEXED) + (SELECT count(key) FROM letters INDEXED BY sqlite_autoindex_letters_1)" +
-	" + (SELECT count(chain) FROM letters INDEXED BY unsettled WHERE " + unsettled + ") + (SELECT count(expires) FROM letters INDEXED BY ending WHERE " + unsettled + ")" +
+const readAll = "SELECT (SELECT count(size) FROM letters NOT INDEXED)" +
+	" + (SELECT count(key) FROM letters INDEXED BY sqlite_autoindex_letters_1)" +
+	" + (SELECT count(chain) FROM letters INDEXED BY unsettled WHERE " + unsettled + ")" +
+	" + (SELECT count(expires) FROM letters INDEXED BY ending WHERE " + unsettled + ")" +
 	" + (SELECT count(used) FROM lanes) + (SELECT count(value) FROM settings) + (SELECT count(peer) FROM names)" +
 	" + (SELECT count(error) FROM letters_notes) + (SELECT count(rank) FROM names_ranks)"
 
@@ -29,7 +31,7 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 		return nil, err
 	}
 	noteInode(path, "")
-	f, err := openAs(ctx, path, watch, true)
+	f, err := openAs(ctx, path, watch, owner)
 	if err == nil {
 		var n int
 		if err = f.read.QueryRow(readAll).Scan(&n); err == nil {
@@ -43,7 +45,7 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 	if err := rescueFile(ctx, path); err != nil {
 		return nil, fmt.Errorf("%s is damaged, and its intact letters cannot be saved: %w", path, err)
 	}
-	return openAs(ctx, path, watch, true)
+	return openAs(ctx, path, watch, owner)
 }
 
 // rescueFile moves a damaged file aside once a new one has what is whole.

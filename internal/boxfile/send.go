@@ -57,7 +57,8 @@ func (t *Tx) MarkSent(seq int64, to zre.ID, doubts []zre.ID) (bool, error) {
 	}
 	n, err := r.RowsAffected()
 	if err == nil && n > 0 && len(doubts) > 0 {
-		_, err = t.tx.Exec("INSERT INTO letters_notes(seq, doubts) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET doubts = ?2", seq, formatIDs(doubts...))
+		_, err = t.tx.Exec("INSERT INTO letters_notes(seq, doubts) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET doubts = ?2",
+			seq, formatIDs(doubts...))
 	}
 	return n > 0, err
 }
@@ -169,13 +170,13 @@ func (f *File) Withdraw(ctx context.Context, key string) (withdrawn bool, err er
 }
 
 // Cancel ends a letter at the time wall. It returns ErrUnknown or ErrSettled if no such letter
-// waits. With tell, the program that has the box open notices that within a second.
-func (f *File) Cancel(ctx context.Context, key string, wall int64, tell bool) (Ended, error) {
+// waits. If another program has the box open, it notices the end within a second.
+func (f *File) Cancel(ctx context.Context, key string, wall int64) (Ended, error) {
 	var ended []Ended
 	err := f.Commit(ctx, func(t *Tx) error {
 		rows, err := t.tx.Query(settle+"key = ?4"+returning, Canceled, nil, "", key)
 		ended, err = t.ended(rows, err, &Ending{Wall: wall})
-		if err == nil && tell && len(ended) > 0 {
+		if err == nil && f.role == guest && len(ended) > 0 {
 			_, err = t.tx.Exec(markCanceled)
 		}
 		return err

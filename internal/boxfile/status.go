@@ -47,8 +47,10 @@ type Status struct {
 }
 
 const (
-	selectStatus = "SELECT l.seq, key, chain, state, reason, peer, service, posted, expires, size, last, doubts, coalesce(failures, 0), coalesce(error, '')," +
-		" " + unsettled + " AND EXISTS (SELECT 1 FROM letters WHERE " + unsettled + " AND chain = l.chain AND seq < l.seq), state = 'waiting' AND failures IS NOT NULL" +
+	selectStatus = "SELECT l.seq, key, chain, state, reason, peer, service, posted, expires, size, last, doubts," +
+		" coalesce(failures, 0), coalesce(error, '')," +
+		" " + unsettled + " AND EXISTS (SELECT 1 FROM letters WHERE " + unsettled + " AND chain = l.chain AND seq < l.seq)," +
+		" state = 'waiting' AND failures IS NOT NULL" +
 		" FROM letters l LEFT JOIN letters_notes USING (seq) WHERE "
 	selectHead = selectStatus + unsettled + " AND chain = ? ORDER BY l.seq LIMIT 1"
 )

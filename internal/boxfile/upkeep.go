@@ -10,7 +10,8 @@ type View struct {
 	Due     int64 // when the next letter expires
 }
 
-const selectView = "SELECT " + newest + ", " + added + ", " + cancels + ", coalesce((SELECT min(expires) FROM letters WHERE " + unsettled + "), ?)"
+const selectView = "SELECT " + newest + ", " + added + ", " + cancels +
+	", coalesce((SELECT min(expires) FROM letters WHERE " + unsettled + "), ?)"
 
 // View reads a view. It fails while the file is moved.
 func (f *File) View() (v View, err error) {

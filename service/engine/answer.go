@@ -48,7 +48,11 @@ func (e *Engine) newAnswer(now mono.Time, from zre.ID, id string, r *Run, m *wir
 	return a
 }
 
-func (a *Answer) finish(r *Run) { a.rest, a.done = r.result, true }
+// finish gives an answer the result of its run.
+func (a *Answer) finish(r *Run) {
+	a.rest = r.result
+	a.done = true
+}
 
 // Next returns the next message to send to Peer. If there is none, over says whether
 // the answer is complete; otherwise the driver calls Next again when Effects.Wake has
@@ -59,13 +63,16 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 		return nil, true, true
 	case a.hasPart && a.credit > 0:
 		msg = encode("PART", a.part, a.id)
-		a.part, a.hasPart = nil, false
+		a.part = nil
+		a.hasPart = false
 	case a.hasPart || !a.done:
 		return nil, false, false
 	case a.run.failure == Busy:
 		return encode("BUSY", nil, a.id), true, false
 	case a.run.failure != nil:
-		return encode("FAIL", []byte(a.run.failure.Text[:min(len(a.run.failure.Text), maxText)]), a.id, strconv.Itoa(a.run.failure.Code)), true, false
+		f := a.run.failure
+		text := f.Text[:min(len(f.Text), maxText)]
+		return encode("FAIL", []byte(text), a.id, strconv.Itoa(f.Code)), true, false
 	case !a.streams || len(a.rest) <= partSize:
 		return encode("DONE", a.rest, a.id), true, false
 	case a.credit > 0:
@@ -149,10 +156,12 @@ func (e *Engine) drop(a *Answer) {
 	if a.peer.answers[a.id] == a {
 		delete(a.peer.answers, a.id)
 	}
-	r, o := a.run, a.run.Offer
+	r := a.run
+	o := r.Offer
 	r.answers = slices.DeleteFunc(r.answers, func(other *Answer) bool { return other == a })
 	delete(o.answers, a.number)
-	if o.callers[a.peer.id]--; o.callers[a.peer.id] == 0 {
+	o.callers[a.peer.id]--
+	if o.callers[a.peer.id] == 0 {
 		delete(o.callers, a.peer.id)
 	}
 	e.fx.Wake = append(e.fx.Wake, a)

@@ -86,7 +86,8 @@ func (e *Engine) Call(req Request) (*Call, error) {
 	case !ok:
 		return nil, fmt.Errorf("service name %q: want 1 to 64 letters, digits, - and _, and perhaps a dot and an endpoint", req.Name)
 	case len(req.Body) > e.cfg.Limits.Message:
-		return nil, &Failure{CodeTooLarge, fmt.Sprintf("a request has %d bytes, and at most %d are accepted: send large data as a file", len(req.Body), e.cfg.Limits.Message)}
+		const form = "a request has %d bytes, and at most %d are accepted: send large data as a file"
+		return nil, &Failure{CodeTooLarge, fmt.Sprintf(form, len(req.Body), e.cfg.Limits.Message)}
 	case len(req.Lines) > wire.MaxHead/2:
 		return nil, fmt.Errorf("the lines of a request have %d bytes: want at most %d", len(req.Lines), wire.MaxHead/2)
 	}

@@ -60,9 +60,14 @@ const (
 
 func (l Limits) withDefaults() Limits {
 	return Limits{
-		Parallel: cmp.Or(l.Parallel, 64), Waiting: cmp.Or(l.Waiting, 1024), WaitingBytes: cmp.Or(l.WaitingBytes, 64<<20),
-		Message: cmp.Or(l.Message, 16<<20), Credit: cmp.Or(l.Credit, 256<<10), PeerCredit: cmp.Or(l.PeerCredit, 4<<20),
-		Keys: cmp.Or(l.Keys, 10_000), KeyBytes: cmp.Or(l.KeyBytes, 64<<20),
+		Parallel:     cmp.Or(l.Parallel, 64),
+		Waiting:      cmp.Or(l.Waiting, 1024),
+		WaitingBytes: cmp.Or(l.WaitingBytes, 64<<20),
+		Message:      cmp.Or(l.Message, 16<<20),
+		Credit:       cmp.Or(l.Credit, 256<<10),
+		PeerCredit:   cmp.Or(l.PeerCredit, 4<<20),
+		Keys:         cmp.Or(l.Keys, 10_000),
+		KeyBytes:     cmp.Or(l.KeyBytes, 64<<20),
 	}
 }
 
@@ -129,9 +134,16 @@ func New(cfg Config) *Engine {
 	growsCredit := cfg.Limits.Credit == 0 && cfg.Limits.PeerCredit == 0
 	cfg.Limits = cfg.Limits.withDefaults()
 	e := &Engine{
-		cfg: cfg, idPrefix: fmt.Sprintf("%016x-", cfg.Run), rng: rand.New(rand.NewPCG(cfg.Seed, cfg.Run)), peers: map[zre.ID]*peer{},
-		services: map[string]*service{}, offers: map[string]*Offer{}, keys: map[string]*Run{}, growsCredit: growsCredit,
-		homes: homes{byKey: map[string]*list.Element{}}, timers: newTimers(),
+		cfg:         cfg,
+		idPrefix:    fmt.Sprintf("%016x-", cfg.Run),
+		rng:         rand.New(rand.NewPCG(cfg.Seed, cfg.Run)),
+		peers:       map[zre.ID]*peer{},
+		services:    map[string]*service{},
+		offers:      map[string]*Offer{},
+		keys:        map[string]*Run{},
+		growsCredit: growsCredit,
+		homes:       homes{byKey: map[string]*list.Element{}},
+		timers:      newTimers(),
 	}
 	e.key = e.keyOf(cfg.ID)
 	return e

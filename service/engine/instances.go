@@ -149,36 +149,39 @@ func (e *Engine) pick(c *Call) *instance {
 	}
 	usable := e.usable(c, s)
 	to := e.homes.receiver(c, usable)
-	fits := func(in *instance, late bool) bool {
-		return in.late == late && (to.IsZero() || to == in.id) && !slices.Contains(c.busy, in.id)
-	}
 	for _, late := range [...]bool{false, true} {
+		fits := func(in *instance) bool {
+			return in.late == late && (to.IsZero() || to == in.id) && !slices.Contains(c.busy, in.id)
+		}
 		n := 0
 		for _, in := range usable {
-			if fits(in, late) {
+			if fits(in) {
 				n++
 			}
 		}
 		if n == 0 {
 			continue
 		}
-		first, second := e.rng.IntN(n), e.rng.IntN(n)
-		var a, b *instance
-		for i, k := 0, 0; k <= max(first, second); i++ {
-			if in := usable[i]; fits(in, late) {
-				if k == first {
-					a = in
-				}
-				if k == second {
-					b = in
-				}
-				k++
-			}
-		}
+		a := nth(usable, fits, e.rng.IntN(n))
+		b := nth(usable, fits, e.rng.IntN(n))
 		if b.calls < a.calls {
 			return b
 		}
 		return a
+	}
+	return nil
+}
+
+// nth returns the instance that fits after n others that do, or nil.
+func nth(all []*instance, fits func(*instance) bool, n int) *instance {
+	for _, in := range all {
+		if !fits(in) {
+			continue
+		}
+		if n == 0 {
+			return in
+		}
+		n--
 	}
 	return nil
 }

@@ -52,7 +52,8 @@ func (r *Run) Line(name string) string {
 
 // called takes a CALL.
 func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
-	id, name, key := string(m.ID()), m.Word(1), ""
+	id := string(m.ID())
+	name := m.Word(1)
 	service, _, ok := Split(name)
 	if !ok {
 		e.fail(from, id, &Failure{CodeNoName, "the call names no service"})
@@ -74,14 +75,15 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	case o == nil && e.offersAny(service):
 		e.fail(from, id, &Failure{CodeNoEndpoint, "no such endpoint"})
 		return
-	case o == nil || o.draining || max(len(o.answers), o.running+len(o.queue)) >= o.places || o.callers[from] >= max(1, o.places/4):
+	case o == nil || o.draining || !o.hasPlaceFor(from):
 		e.reply(from, "BUSY", "", id)
 		return
 	case len(m.Body) > e.cfg.Limits.Message:
 		e.fail(from, id, &Failure{CodeTooLarge, "the request is too large"})
 		return
 	}
-	if key, _ = m.Line("key"); key != "" && (len(key) < 16 || len(key) > 128) {
+	key, _ := m.Line("key")
+	if key != "" && (len(key) < 16 || len(key) > 128) {
 		e.fail(from, id, &Failure{CodeNoName, "want a key of 16 to 128 bytes"})
 		return
 	}
@@ -110,6 +112,12 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 		o.queue = append(o.queue, r)
 		e.waitingBytes += int64(len(r.Body))
 	}
+}
+
+// hasPlaceFor reports whether an offer takes another call. One caller gets a quarter of the places.
+func (o *Offer) hasPlaceFor(caller zre.ID) bool {
+	taken := max(len(o.answers), o.running+len(o.queue))
+	return taken < o.places && o.callers[caller] < max(1, o.places/4)
 }
 
 func (e *Engine) offersAny(service string) bool {

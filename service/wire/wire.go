@@ -61,10 +61,12 @@ func Parse(magic string, b []byte) (Message, error) {
 	if !ok || len(verb) == 0 || len(verb) > maxVerb || !all(verb, func(c byte) bool { return c >= 'A' && c <= 'Z' }) {
 		return m, errVerb
 	}
-	m.Verb, m.words = verb, words
+	m.Verb = verb
+	m.words = words
 	for more := true; more; {
 		var w []byte
-		if w, words, more = bytes.Cut(words, []byte(" ")); !IsWord(w) {
+		w, words, more = bytes.Cut(words, []byte(" "))
+		if !IsWord(w) {
 			return m, errWord
 		}
 	}

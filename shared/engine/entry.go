@@ -176,10 +176,11 @@ func newEntry(u update, stamp Stamp, over []*Entry) *Entry {
 		b = wire.AppendNumber(b, "ttl", ms)
 		e.ends = stamp.Millis() + ms
 	}
-	for i, s := range e.seen {
-		b = s.append(append(b, []string{"seen: ", " "}[min(i, 1)]...))
-	}
 	if len(e.seen) > 0 {
+		b = append(b, "seen:"...)
+		for _, s := range e.seen {
+			b = s.append(append(b, ' '))
+		}
 		b = append(b, '\n')
 	}
 	if u.bound {

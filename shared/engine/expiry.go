@@ -22,7 +22,7 @@ func (m *Map) Tick(now int64) {
 	for e := m.expiry.First(); e != nil && e.ends <= now; e = m.expiry.First() {
 		ended := *e
 		ended.expire()
-		m.replace(e, &ended, false)
+		m.replace(e, &ended, notOverruled)
 	}
 }
 

@@ -32,6 +32,12 @@ var (
 	ErrTooLarge = errors.New("the value is too large for a shared map")
 )
 
+// A member writes up to its limits, and takes entries of others up to twice as much.
+const (
+	ownRoom    = 1
+	othersRoom = 2
+)
+
 // makeRoom reports whether the map can take e within its limits, multiplied by times. Deleted
 // bound entries give way to a new one.
 func (m *Map) makeRoom(e *Entry, times int) bool {
@@ -80,7 +86,7 @@ func (m *Map) forgetDeleted(e *Entry) {
 	}
 	all := m.entries((*Entry).Deleted)
 	for _, old := range all[:len(all)-max(m.limits.Deleted, 0)] {
-		m.replace(old, nil, false)
+		m.replace(old, nil, notOverruled)
 	}
 }
 
@@ -92,6 +98,6 @@ func (m *Map) forgetDeletedBound(o *owner) {
 		}
 	}
 	for _, old := range sortByStamp(all) {
-		m.replace(old, nil, false)
+		m.replace(old, nil, notOverruled)
 	}
 }

@@ -216,6 +216,9 @@ func (m *Map) owner(id zre.ID) *owner {
 	return o
 }
 
+// notOverruled tells replace that no other member has overwritten a write of this one.
+const notOverruled = false
+
 // replace puts e in the place of old, and notes what that changes. Either may be nil.
 func (m *Map) replace(old, e *Entry, overruled bool) {
 	key := cmp.Or(old, e).Key
@@ -292,7 +295,7 @@ func (m *Map) Exited(now int64, id zre.ID) {
 		return
 	}
 	for _, e := range m.owners[id].sorted() {
-		m.replace(e, nil, false)
+		m.replace(e, nil, notOverruled)
 	}
 	delete(m.owners, id)
 	delete(m.clocks, id)

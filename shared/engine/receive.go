@@ -72,7 +72,7 @@ func (m *Map) merge(now int64, from zre.ID, e *Entry, left int64) error {
 		return fmt.Errorf("%w: %d bytes, and at most %d are accepted here", ErrTooLarge, len(e.Value), m.limits.Value)
 	case held != nil && held.Stamp.Compare(e.Stamp) >= 0:
 		return nil
-	case !isStored && !m.makeRoom(e, 2):
+	case !isStored && !m.makeRoom(e, othersRoom):
 		return fmt.Errorf("%w: it has twice as much as Limits allow here: set the same Limits at all members", ErrFull)
 	}
 	if e.Bound {

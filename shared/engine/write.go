@@ -84,7 +84,7 @@ func (m *Map) write(now int64, u update) error {
 	it := m.items[u.key]
 	over := it.all()
 	e := newEntry(u, m.nextStamp(now, u.writer, over), over)
-	if !m.makeRoom(e, 1) {
+	if !m.makeRoom(e, ownRoom) {
 		return m.full(e)
 	}
 	if e.Bound {
@@ -93,7 +93,7 @@ func (m *Map) write(now int64, u update) error {
 	if e.ends > 0 {
 		e.endAfter(now, e.ttl())
 	}
-	m.replace(it.held(e), e, false)
+	m.replace(it.held(e), e, notOverruled)
 	m.shouts.add(e)
 	return nil
 }

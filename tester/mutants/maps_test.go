@@ -13,7 +13,7 @@ var mapMutants = []scripted{
 		`all = append(all, seen...)`, ``, "shared/engine.TestMembersAgree",
 	}, {
 		"map-ttl-forgets", "no deleted key returns", "shared/engine/Map.Tick",
-		`replace(e, &ended, false)`, `replace(e, nil, false)`, "shared/engine.TestMembersAgree",
+		`replace(e, &ended, notOverruled)`, `replace(e, nil, notOverruled)`, "shared/engine.TestMembersAgree",
 	}, {
 		"map-ahead-refused", "members whose clocks are days off end with the same", "shared/engine/Map.Receive",
 		`_, isMember := clocks[from]`, `isMember := false`, "shared/engine.TestMembersAgree",

@@ -103,11 +103,16 @@ type Engine struct {
 // New returns an engine without a link, which begins to listen now.
 func New(now mono.Time, cfg Config) *Engine {
 	e := &Engine{
-		cfg: cfg, prefix: "zyre." + shouts.Encode(cfg.Cluster) + ".", site: shouts.Encode(cfg.Site),
+		cfg:      cfg,
+		prefix:   "zyre." + shouts.Encode(cfg.Cluster) + ".",
+		site:     shouts.Encode(cfg.Site),
 		rng:      rand.New(rand.NewPCG(cfg.Seed, 1)),
-		nextTick: now, closing: mono.Never,
-		shouts: shouts.New(now, shouts.Config{ID: cfg.ID, Site: cfg.Site, Groups: cfg.Groups, Seed: cfg.Seed}),
-		mesh:   newMesh(slices.Concat(cfg.Export, cfg.Import), cfg.MayServe), runs: newRuns(), calls: map[uint64]*Call{},
+		nextTick: now,
+		closing:  mono.Never,
+		shouts:   shouts.New(now, shouts.Config{ID: cfg.ID, Site: cfg.Site, Groups: cfg.Groups, Seed: cfg.Seed}),
+		mesh:     newMesh(slices.Concat(cfg.Export, cfg.Import), cfg.MayServe),
+		runs:     newRuns(),
+		calls:    map[uint64]*Call{},
 	}
 	e.shouts.Confirmed(now, now)
 	for _, name := range unique(cfg.Export) {

@@ -65,7 +65,9 @@ type export struct {
 
 func (e *Engine) addExport(name string) {
 	e.exports = append(e.exports, &export{name: name})
-	e.fx.Subscribe = append(e.fx.Subscribe, Subscription{Subject: e.subject("ctl", shouts.Encode(name))}, Subscription{Subject: e.directSubject(name)})
+	e.fx.Subscribe = append(e.fx.Subscribe,
+		Subscription{Subject: e.subject("ctl", shouts.Encode(name))},
+		Subscription{Subject: e.directSubject(name)})
 }
 
 // directSubject returns the subject on which only this bridge takes the calls of a service. No

@@ -80,7 +80,8 @@ func (e *Engine) importRound(in *imported) {
 	switch {
 	case in.absent != patience+1:
 	case in.foreign:
-		e.notice(Warn, "an import waits for a site of this cluster to export the service: only other clusters have it", "service", in.name, "cluster", e.cfg.Cluster)
+		e.notice(Warn, "an import waits for a site of this cluster to export the service: only other clusters have it",
+			"service", in.name, "cluster", e.cfg.Cluster)
 	default:
 		e.notice(Warn, "an import waits for another site to export the service", "service", in.name)
 	}

@@ -52,7 +52,8 @@ func (e *Engine) shoutSize(s *shouts.Shout) int {
 
 // tooLarge reports whether the server refuses a shout.
 func (e *Engine) tooLarge(s *shouts.Shout) bool {
-	const fixedHeaders, sizeWord = 256, 12 // more bytes than these ever have
+	const fixedHeaders = 256 // more bytes than the headers without name and sizes ever have
+	const sizeWord = 12      // more bytes than the size of a frame ever has
 	bound := fixedHeaders + 3*len(s.Name)
 	for _, f := range s.Frames {
 		bound += len(f) + sizeWord
@@ -81,7 +82,8 @@ func parseShout(site, group string, m *Message) (s shouts.Shout, err error) {
 	if !ok {
 		return s, fmt.Errorf("header %s: %.80q is not a shout", headHeader, head)
 	}
-	if s.Run, s.Number, ok = shouts.ParseID(id); !ok {
+	s.Run, s.Number, ok = shouts.ParseID(id)
+	if !ok {
 		return s, fmt.Errorf("header %s: %.80q has no run and number", headHeader, head)
 	}
 	s.Name, err = decodeName("header "+nameHeader, m.get(nameHeader))

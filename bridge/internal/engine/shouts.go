@@ -171,7 +171,8 @@ func (e *Engine) takeShoutEffects() {
 		e.losses.add(loss)
 	}
 	for _, peer := range fx.Unmet {
-		e.notice(Warn, "this bridge waits up to 15 s to meet another one of its site, which the NATS server has but this mesh has not", "peer", peer)
+		e.notice(Warn, "this bridge waits up to 15 s to meet another one of its site, which the NATS server has but this mesh has not",
+			"peer", peer)
 	}
 }
 

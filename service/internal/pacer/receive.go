@@ -27,6 +27,12 @@ const (
 	maxID = 64
 )
 
+// A refusal is about a request of this node, or about an answer.
+const (
+	ofRequest = true
+	ofAnswer  = false
+)
+
 // A partial is a message of which some pieces have arrived.
 type partial struct {
 	data  []byte
@@ -60,9 +66,9 @@ func (e *Pacer) Receive(now mono.Time, from zre.ID, data []byte) []byte {
 			p.probeEnd = now.Add(overtakeTime)
 		}
 	case "BUSY", "FAIL":
-		e.unwanted(now, p, data, true)
+		e.unwanted(now, p, data, ofRequest)
 	case "STOP":
-		e.unwanted(now, p, data, false)
+		e.unwanted(now, p, data, ofAnswer)
 	}
 	if isProbe {
 		e.learn(p, wholeOnly)

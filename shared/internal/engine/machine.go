@@ -107,7 +107,7 @@ func (m *Machine) Effects(now mono.Time) Effects {
 		// The steady clock is rounded down, so its present millisecond is not over.
 		m.content.Tick(m.steady(now) - 1)
 		m.tickOpening(now)
-		m.tickOverdue(now, false)
+		m.tickOverdue(now, atDeadline)
 		m.release()
 		m.tickAsking(now)
 		m.tickLarge(now)

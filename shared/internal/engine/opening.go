@@ -64,7 +64,7 @@ func (m *Machine) tickOpening(now mono.Time) {
 	case !m.isPartial():
 		m.trusted = true
 		m.enter(Open)
-		m.tickOverdue(now, true)
+		m.tickOverdue(now, atOpening)
 		return
 	case now.Sub(m.cutAt) >= cutTime:
 		m.err = errCut

@@ -83,6 +83,12 @@ func (m *Machine) endOverdue(now mono.Time, key string) {
 	}
 }
 
+// The occasions of tickOverdue.
+const (
+	atOpening  = true
+	atDeadline = false
+)
+
 // tickOverdue ends the overdue keys that cannot wait. A newcomer first hears its members.
 func (m *Machine) tickOverdue(now mono.Time, opens bool) {
 	endsAll := now >= m.overdue.next() || len(m.overdue.keys) > maxOverdue

@@ -66,7 +66,8 @@ func (m *Machine) SetRules(now mono.Time, rules Rules) {
 	kept := m.own.Keeps()
 	m.own = rules(m.key)
 	if kept && !m.own.Keeps() && m.disk != nil {
-		m.note(Note{Level: Info, Text: "this member lacks the right to keep a shared map: others get from its file only the keys that it may write"})
+		const text = "this member lacks the right to keep a shared map: others get from its file only the keys that it may write"
+		m.note(Note{Level: Info, Text: text})
 	}
 	m.recheckTime = firstRecheck
 	if m.recheckAt != mono.Never {

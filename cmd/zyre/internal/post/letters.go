@@ -208,7 +208,7 @@ are in "zyre letters ls". A letter that was sent before may have been handled.`,
 		if f == nil {
 			return fmt.Errorf("%q: %w", key, boxfile.ErrUnknown)
 		}
-		l, err := f.Cancel(cmd.Context(), key, time.Now().UnixMilli(), true)
+		l, err := f.Cancel(cmd.Context(), key, time.Now().UnixMilli())
 		if errors.Is(err, boxfile.ErrSettled) {
 			if s, unread := f.Status(key); unread == nil {
 				err = fmt.Errorf("%w: its state is %s", err, s.State)

@@ -120,8 +120,8 @@ func New(cfg Config) (*Engine, error) {
 		e.joinOwn(g)
 		e.elections.getOrCreate(g).contests = true
 	}
-	e.tellsLimits = true
-	e.tellsLimits = e.checkHello() == nil // leave it out rather than refuse a HELLO that is full
+	// Leave the limits out rather than refuse a HELLO that is full.
+	e.tellsLimits = e.checkHelloWith(longestSessionInfo.header(), e.messageLimits().header()) == nil
 	if err := e.checkHello(); err != nil {
 		own := len(e.cfg.Headers) - given + 1 // and sessionHeader
 		return nil, fmt.Errorf("%w: name, groups or headers, %d of which are this library's: %w", ErrTooLarge, own, err)

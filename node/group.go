@@ -77,7 +77,12 @@ func (e *Engine) join(now mono.Time, name string, fx *Effects) error {
 
 // checkHello returns an error if our HELLO exceeds what peers accept.
 func (e *Engine) checkHello() error {
-	return zre.Validate(e.helloMsg(zre.Endpoint{Host: "255.255.255.255", Port: 65535}, &longestSessionInfo), zre.Limits{})
+	return e.checkHelloWith(e.sessionHeaders(&longestSessionInfo)...)
+}
+
+// checkHelloWith is like checkHello for a HELLO with the configured headers and extra.
+func (e *Engine) checkHelloWith(extra ...zre.Header) error {
+	return zre.Validate(e.helloMsg(zre.Endpoint{Host: "255.255.255.255", Port: 65535}, extra), zre.Limits{})
 }
 
 func (e *Engine) leaveOwn(name string) bool {

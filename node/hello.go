@@ -29,19 +29,25 @@ func (e *Engine) greet(now mono.Time, p *peer, b *mailbox, local netip.AddrPort,
 
 // sendHello queues HELLO as the first message of b, with t if it is not nil.
 func (e *Engine) sendHello(now mono.Time, b *mailbox, local netip.AddrPort, t *sessionInfo, fx *Effects) {
-	m := e.helloMsg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), t)
+	m := e.helloMsg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), e.sessionHeaders(t))
 	b.seq = 1
 	e.queue(now, b, m, b.seq, fx)
 }
 
-func (e *Engine) helloMsg(ep zre.Endpoint, t *sessionInfo) *zre.Msg {
-	headers := e.cfg.Headers
-	if t != nil {
-		headers = append(slices.Clip(headers), t.header())
-		if e.tellsLimits {
-			headers = append(headers, e.messageLimits().header())
-		}
+// sessionHeaders returns the headers that only peers of this library get. For others, t is nil.
+func (e *Engine) sessionHeaders(t *sessionInfo) []zre.Header {
+	switch {
+	case t == nil:
+		return nil
+	case e.tellsLimits:
+		return []zre.Header{t.header(), e.messageLimits().header()}
 	}
+	return []zre.Header{t.header()}
+}
+
+// helloMsg returns our HELLO, with extra after the configured headers.
+func (e *Engine) helloMsg(ep zre.Endpoint, extra []zre.Header) *zre.Msg {
+	headers := append(slices.Clip(e.cfg.Headers), extra...)
 	if len(e.cfg.Advertise) > 0 {
 		ep = e.cfg.Advertise[0]
 	}

@@ -22,7 +22,7 @@ import (
 
 const (
 	maxPending = 65_536 // shouts from the server that wait
-	maxBehind  = 1024   // of these, before the bridge counts as behind
+	maxBehind  = 1024   // waiting shouts at which the bridge counts as behind
 	logBurst   = 10     // lines of one kind, before the log counts the rest
 
 	// peerCredit bounds the answers that are under way from one instance. The bridge calls for
@@ -63,10 +63,10 @@ type Bridge struct {
 	engine    *engine.Engine
 	alarm     *alarm.Alarm
 	limiter   loglimit.Limiter[string]
-	retries   loglimit.Limiter[string] // of the warnings of this outage
-	client    *nats.Conn               // the latest one
+	retries   loglimit.Limiter[string] // limits the warnings of this outage
+	client    *nats.Conn               // the latest client
 	session   *session                 // nil without a link
-	pings     uint64                   // that have been sent
+	pings     uint64                   // number of PINGs sent
 	confirmed uint64                   // the number of the last PING whose answer the engine has
 	stopped   bool                     // The engine gets no more inputs.
 }

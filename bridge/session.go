@@ -23,7 +23,7 @@ const (
 // knows of the break.
 type session struct {
 	nc         *nats.Conn
-	reconnects uint64      // of the client, before this connection
+	reconnects uint64      // reconnects of the client before this connection
 	conn       *serverConn // nil if the server is in this process
 	maxPayload int         // as the engine knows it; guarded by the bridge's mu
 

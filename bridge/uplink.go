@@ -12,13 +12,13 @@ import (
 
 const (
 	pingTime     = time.Second            // between two PINGs, unless the engine asks for one
-	pingBytes    = 32 << 10               // of messages, after which a PING follows at once
+	pingBytes    = 32 << 10               // bytes of messages after which a PING follows at once
 	lateTime     = 100 * time.Millisecond // after which the engine is told that a PING waits
 	loadBytes    = 4 << 10                // around one PING, from which the link counts as loaded
-	doubtTime    = time.Second            // of unexplained silence, until another bridge may take over
-	deadTime     = 5 * time.Second        // of unexplained silence, until the connection is closed
-	maxStall     = 20 * time.Second       // of silence that a long round trip can explain
-	maxCrowded   = 5 * time.Minute        // of silence that another bridge of the site can explain
+	doubtTime    = time.Second            // unexplained silence after which another bridge may take over
+	deadTime     = 5 * time.Second        // unexplained silence after which the connection is closed
+	maxStall     = 20 * time.Second       // longest silence that a long round trip can explain
+	maxCrowded   = 5 * time.Minute        // longest silence that another bridge of the site can explain
 	slowestRate  = 4000                   // bytes a second: half of a link of 64 kbit/s
 	maxFlushTime = 24 * time.Hour         // the NATS client demands a deadline
 )
@@ -36,7 +36,7 @@ type uplink struct {
 	pinged   mono.Time // when the unanswered PING was sent; Never if there is none
 	rtt      time.Duration
 	before   traffic // between the last answered PING and the unanswered one
-	since    traffic // since the latest PING
+	since    traffic // traffic since the latest PING
 }
 
 // traffic counts bytes.

@@ -34,7 +34,7 @@ type Delivery struct {
 	FromKey curve.Key
 
 	box       *Box
-	goroutine goroutine.ID   // of the handler
+	goroutine goroutine.ID   // the handler runs on it
 	beginning *virtual.Mutex // lets one call of Begin run at a time
 
 	// The box's mu guards these.

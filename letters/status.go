@@ -17,12 +17,12 @@ type State string
 
 // States of letters.
 const (
-	Waiting  State = "waiting"  // for its receiver
-	Sent     State = "sent"     // and not acknowledged yet
-	Done     State = "done"     // acknowledged
-	Failed   State = "failed"   // refused by the receiver
-	Expired  State = "expired"  // before the receiver acknowledged it
-	Canceled State = "canceled" // by Cancel
+	Waiting  State = "waiting"  // it waits for its receiver
+	Sent     State = "sent"     // it was sent, and is not acknowledged yet
+	Done     State = "done"     // the receiver has acknowledged it
+	Failed   State = "failed"   // the receiver has refused it
+	Expired  State = "expired"  // its life ended before the receiver acknowledged it
+	Canceled State = "canceled" // Cancel has stopped it
 )
 
 // Status is a letter in the box.

@@ -35,14 +35,14 @@ const (
 
 // lifecycle has what a Mesh needs to end. The Mesh's mu guards the fields after the contexts.
 type lifecycle struct {
-	ctx        context.Context // of handlers and calls
+	ctx        context.Context // context of handlers and calls
 	cancel     context.CancelFunc
-	sending    context.Context // of answers and replies; it outlasts ctx
+	sending    context.Context // context of answers and replies; it outlasts ctx
 	endSending context.CancelFunc
 	done       chan struct{} // closed when the Mesh is detached
 
 	phase    phase
-	draining []*Service    // that are closed, and still have calls
+	draining []*Service    // closed services that still have calls
 	left     time.Time     // when this node last left the group of a service
 	active   int           // calls of this node
 	cut      bool          // a call was ended because the context of Close had

@@ -15,10 +15,10 @@ import (
 // Instance is a peer that offers a service, or this node.
 type Instance struct {
 	Peer     zyre.ID
-	Name     string            // of the peer
+	Name     string            // name of the peer
 	Version  string            // "" if the instance does not tell
 	Metadata map[string]string // nil if the instance does not tell
-	Calls    int               // of this node, under way there
+	Calls    int               // calls of this node that are under way there
 }
 
 type detailKey struct {

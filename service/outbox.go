@@ -36,7 +36,7 @@ type outbox struct {
 	busy    bool             // a goroutine sends, which owns the fields below
 	lone    int              // messages in a row that were sent without others
 	spare   []engine.Message // memory for the next parcels
-	frames  [][]byte         // of the messages that are being sent
+	frames  [][]byte         // the messages that are being sent
 	batch   [][][]byte       // these frames, each alone
 }
 

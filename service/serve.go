@@ -21,8 +21,8 @@ type Handler = func(ctx context.Context, r *Request) ([]byte, error)
 
 // Request is a call as its handler sees it.
 type Request struct {
-	Name   string // that was called: service, or service.endpoint
-	Key    string // of repeated calls; "" without
+	Name   string // the name that was called: service, or service.endpoint
+	Key    string // the caller's option Key; "" if it has none
 	Caller zyre.ID
 	Body   []byte // must not be changed
 

@@ -12,7 +12,7 @@ const maxIdle = 16
 
 // workers are the goroutines that run handlers. The Mesh's mu guards the fields.
 type workers struct {
-	begun     []*execution // that no goroutine has taken yet
+	begun     []*execution // executions that no goroutine has taken yet
 	starting  bool         // a goroutine is about to take one
 	idle      int          // goroutines that wait for wake
 	wake      chan struct{}

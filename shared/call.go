@@ -18,21 +18,21 @@ import (
 
 // Lines of calls. See docs/protocols/maps.md.
 const (
-	clockLine  = "clock"  // of sync: the caller's milliseconds since 1970
-	putLine    = "put"    // of sync: the caller has the endpoint put
-	stateLine  = "state"  // of sync: the caller understands STATE
-	fileLine   = "file"   // of sync: the caller has a file
-	rulesLine  = "rules"  // of sync: the caller has a roster
-	saveLine   = "save"   // of put: answer when the entries are on the disk
-	exactLine  = "exact"  // of read: the request is a whole key
-	followLine = "follow" // of read: continue with the changes
+	clockLine  = "clock"  // sync: the caller's milliseconds since 1970
+	putLine    = "put"    // sync: the caller has the endpoint put
+	stateLine  = "state"  // sync: the caller understands STATE
+	fileLine   = "file"   // sync: the caller has a file
+	rulesLine  = "rules"  // sync: the caller has a roster
+	saveLine   = "save"   // put: answer when the entries are on the disk
+	exactLine  = "exact"  // read: the request is a whole key
+	followLine = "follow" // read: continue with the changes
 )
 
 const (
 	// answerTime is how long an answer may stand still. A member that sends no pieces needs
 	// over two minutes for a value of 1 MiB at 64 kbit/s.
 	answerTime = 10 * time.Minute
-	putTime    = 10 * time.Second // without progress, after which a put has stalled
+	putTime    = 10 * time.Second // time without progress after which a put has stalled
 	lengthSize = 4                // bytes before each entry of a put
 )
 

@@ -55,7 +55,7 @@ type file struct {
 	head    []byte
 	lock    *os.File // beside the file: Windows neither reads a locked file nor replaces an open one
 	f       handle
-	info    fs.FileInfo // of f, when it was opened
+	info    fs.FileInfo // describes f as it was opened
 	size    int64
 	buf     []byte
 	damaged bool        // the file is to be copied before it is rewritten

@@ -31,7 +31,7 @@ var (
 // Limits bound a map. All members must have the same.
 type Limits = content.Limits
 
-// Options of a map. The zero value works.
+// Options configure a map. The zero value works.
 type Options struct {
 	Limits Limits
 	// File keeps the map on disk, so that it outlives its last member. Entries that are
@@ -45,7 +45,7 @@ type Options struct {
 // Entry is the value of a key.
 type Entry struct {
 	Value []byte    // must not be changed
-	By    zyre.ID   // as the peer that sent the entry claims
+	By    zyre.ID   // the writer, as the peer that sent the entry claims
 	Time  time.Time // when it was written, by the clocks of the members
 }
 
@@ -71,23 +71,23 @@ type Map struct {
 
 	guard     *access.Guard
 	hasRoster bool
-	key       curve.Key // of this member
+	key       curve.Key // key of this member
 
 	writing  virtual.Mutex // keeps shouts in the order of their stamps; comes before the node's lock
 	scanning virtual.Mutex // lets the node wait for one pass over all keys at most; comes before mu
 
 	mu        sync.Mutex // comes after the node's lock
 	machine   *engine.Machine
-	policy    *access.Policy // that the machine has
+	policy    *access.Policy // the policy that the machine has
 	phase     engine.Phase
 	alarm     *alarm.Alarm
-	slept     time.Duration // by the computer, which Go's monotonic clock does not count
+	slept     time.Duration // sleep of the computer, which Go's monotonic clock does not count
 	shouts    []*content.Entry
 	spare     []*content.Entry // the memory of earlier shouts
 	paces     bool             // the next write looks at the members' queues
 	watchers  map[*watcher]bool
 	calls     map[*engine.Call]context.CancelFunc
-	questions map[*engine.Question]chan struct{} // held ones
+	questions map[*engine.Question]chan struct{} // questions that the machine holds back
 	waits     map[*engine.Wait]chan struct{}
 }
 

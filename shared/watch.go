@@ -61,7 +61,7 @@ type watcher struct {
 	first []string // the keys that were there at the start and are still to be told, sorted
 	ready bool     // the end of first was told
 
-	order   list.List // of *content.Change
+	order   list.List // has *content.Change
 	pending map[string]*list.Element
 	batch   []content.Change
 	wake    chan struct{}

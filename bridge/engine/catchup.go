@@ -16,7 +16,7 @@ const (
 
 // Ask is a question for what a site has missed.
 type Ask struct {
-	Ago  time.Duration     // since when
+	Ago  time.Duration     // how far back the question reaches
 	Have map[string]uint64 // by site, a dot and run: up to which number nothing is missing
 }
 

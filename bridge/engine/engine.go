@@ -18,7 +18,7 @@ const (
 	ignoreTime   = 250 * time.Millisecond
 	joinTime     = 500 * time.Millisecond // between subscribing and joining the bridges
 	probation    = time.Second            // a member does not act before
-	takeoverTime = 250 * time.Millisecond // for what the last acting bridge sent
+	takeoverTime = 250 * time.Millisecond // wait for the last shouts of the bridge that acted before
 	stuckTime    = 2 * time.Second        // without progress, the acting bridge is passed over
 	stillTime    = time.Second            // between two inputs: the process stood still
 
@@ -27,10 +27,10 @@ const (
 
 // Config is what an engine needs from its driver.
 type Config struct {
-	ID     zre.ID // of this node
+	ID     zre.ID // this node
 	Site   string
 	Groups []string
-	Seed   uint64 // at random for each run
+	Seed   uint64 // drawn at random for each run
 }
 
 // Effects is what the driver has to do, in this order.
@@ -70,8 +70,8 @@ type Engine struct {
 	rng    *rand.Rand
 	fx     Effects
 	link   bool
-	last   mono.Time // of the last input
-	begin  mono.Time // of listening
+	last   mono.Time // time of the last input
+	begin  mono.Time // when the bridge began to listen
 	heed   mono.Time // shouts of the mesh count from then on; Never before the subscription
 	joinAt mono.Time // when to join the bridges; Never if not planned
 	away   mono.Time // when the link was lost

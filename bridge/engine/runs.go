@@ -68,7 +68,7 @@ func (r *run) follow(ready []Shout) []Shout {
 
 // runs remembers numbers, so that nothing is taken twice.
 type runs struct {
-	site      string // of this bridge
+	site      string // the site of this bridge
 	all       map[runName]*run
 	reporting map[string]bool // sites that send reports
 	caughtUp  map[string]bool // sites that have reported since this bridge was last away

@@ -20,7 +20,7 @@ type Shout struct {
 	Number uint64 // from 1 in each run
 	Group  string
 	Peer   zre.ID // the author
-	Name   string // of the author
+	Name   string // name of the author
 	Frames [][]byte
 	again  bool // it answers an Ask
 }

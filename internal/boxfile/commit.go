@@ -44,7 +44,7 @@ type Tx struct {
 // A change is a part of a transaction.
 type change struct {
 	do    func(*Tx) error
-	taken atomic.Bool // by the writer, or by a caller that gives up
+	taken atomic.Bool // set by the writer, or by a caller that gives up
 	done  chan error
 }
 

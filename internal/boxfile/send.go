@@ -102,7 +102,7 @@ func (t *Tx) NoteCrowded(seqs []int64) error {
 // An Ending is what becomes of letters.
 type Ending struct {
 	State  string
-	Reason string // of a refusal
+	Reason string // why the receiver has refused the letter
 	Answer []byte
 	Wall   int64 // now
 	// Promptly is the wait in milliseconds up to which the time of the ending is not stored.

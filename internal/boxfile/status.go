@@ -41,7 +41,7 @@ type Status struct {
 	Last            zre.ID   // the peer to which it was sent last, unless that has reported a failure
 	Doubts          []zre.ID // other peers that may have handled it
 	Failures        int
-	Error           string // of the last try that failed
+	Error           string // error of the last try that failed
 	Behind          bool   // an earlier letter of its chain waits
 	Crowded         bool   // see NoteCrowded
 }

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	lookPause = 500 * time.Millisecond // and up to as much again, at random
-	takeTime  = 500 * time.Millisecond // to win a majority, besides two round trips
+	lookPause = 500 * time.Millisecond // shortest pause between looks; up to as much is added at random
+	takeTime  = 500 * time.Millisecond // time to win a majority, besides two round trips
 	keepEvery = time.Second
 	restTime  = time.Second // after giving the lease back
 	// maxTrip is the longest round trip to a voter that can begin a term. Taking the lease and
@@ -62,8 +62,8 @@ type Candidate struct {
 	rest    mono.Time // until then others go first
 	highest uint64    // heard or tried
 	epoch   uint64
-	free    map[zre.ID]bool      // that said so in this round
-	refused map[zre.ID]bool      // that did not promise in this round
+	free    map[zre.ID]bool      // voters that called the lease free in this round
+	refused map[zre.ID]bool      // voters that did not promise in this round
 	until   map[zre.ID]mono.Time // promises count until then
 	asks    []Ask
 

@@ -37,7 +37,7 @@ type Kept struct {
 // State is what a voter answers: the highest epoch that it has seen, and its last promise.
 type State struct {
 	Kept
-	Left time.Duration // of the promise; 0: the lease is free here
+	Left time.Duration // time that the promise still lasts; 0: the lease is free here
 }
 
 func (s State) String() string {

@@ -21,7 +21,7 @@ type Letter struct {
 	Seq     int64  // its number in the store
 	To      zre.ID // zero: any instance of Service
 	Service string
-	Last    zre.ID // had it before; zero if nobody did
+	Last    zre.ID // the peer that had it before; zero if none did
 	Size    int
 }
 
@@ -29,14 +29,14 @@ type Letter struct {
 type Chain struct {
 	Name   string
 	Letter Letter
-	Peer   zre.ID // to which Letter is to be sent
+	Peer   zre.ID // the peer that is to get Letter
 	state  *rules.Chain
 }
 
 // Outbox is the letters of one sender.
 type Outbox struct {
 	state *rules.Outbox
-	now   mono.Time // of the latest call that had a time
+	now   mono.Time // time of the latest call that had one
 }
 
 // New returns an outbox without letters.

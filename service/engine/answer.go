@@ -27,7 +27,7 @@ type Answer struct {
 	done     bool      // rest or failure is the end
 	over     bool      // nothing more may be sent
 	gone     bool      // the caller has exited; the run continues for its key
-	deadline mono.Time // of the caller
+	deadline mono.Time // when the caller stops waiting
 	timer    timer
 }
 

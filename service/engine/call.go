@@ -16,7 +16,7 @@ import (
 type Request struct {
 	Name       string // service or service.endpoint
 	Body       []byte
-	Lines      []byte        // of the application, as wire.AppendLine writes them
+	Lines      []byte        // the application's lines, as wire.AppendLine writes them
 	Key        string        // makes repetitions one call
 	Timeout    time.Duration // told to the instance; 0: none
 	To         zre.ID        // the only instance that will do; zero: any
@@ -30,7 +30,7 @@ type Request struct {
 type Call struct {
 	Ref    any // the driver's
 	req    Request
-	name   string // of the service
+	name   string // name of the service
 	id     string
 	number uint64
 	phase  callPhase
@@ -47,14 +47,14 @@ type Call struct {
 	barred  *Failure      // why the instances that are there may not serve it
 	barEnds mono.Time     // when it fails for that reason
 	service *service      // while it waits for an instance
-	element *list.Element // in service.waiting
+	element *list.Element // its place in service.waiting
 	timer   timer
-	ends    mono.Time // of req.Timeout, from the first Pull
+	ends    mono.Time // end of req.Timeout, counted from the first Pull
 
 	window int64 // credit that is under way at most
 	share  int64 // the part of the window that counts against Limits.PeerCredit
-	left   int64 // of the credit
-	taken  int64 // since the last MORE
+	left   int64 // credit that the instance has left
+	taken  int64 // bytes taken since the last MORE
 	pace   pace
 	answer []byte
 	pieces []piece
@@ -63,13 +63,13 @@ type Call struct {
 
 type piece struct {
 	body []byte
-	size int64 // of its message
+	size int64 // bytes of its message
 }
 
 type callPhase uint8
 
 const (
-	callWaiting callPhase = iota // for an instance, or until busy ones are asked again
+	callWaiting callPhase = iota // it waits for an instance, or until busy ones are asked again
 	callSent
 	callEnded
 )

@@ -18,10 +18,10 @@ const (
 
 // pace is what a caller measures of an answer, so that its credit can follow the link.
 type pace struct {
-	sent    mono.Time     // of the CALL
-	moved   mono.Time     // of the last PART
+	sent    mono.Time     // when the CALL was sent
+	moved   mono.Time     // when the last PART arrived
 	trip    time.Duration // from the CALL to the first PART, so at least a round trip
-	granted mono.Time     // of the last MORE, or the first PART
+	granted mono.Time     // time of the last MORE, or of the first PART
 	parts   bool          // a PART has arrived
 	extra   int64         // bytes by which the credit has grown
 }

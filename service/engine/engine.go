@@ -22,9 +22,9 @@ const Magic = "ZSV1"
 
 // Config is what an engine needs from its driver.
 type Config struct {
-	ID     zre.ID // of this node
+	ID     zre.ID // this node
 	Run    uint64 // drawn at random for each run: it makes the ids of calls unique
-	Seed   uint64 // of the choice among instances
+	Seed   uint64 // seeds the choice among instances
 	Limits Limits
 	Rules  Rules // nil in an open mesh
 
@@ -35,14 +35,14 @@ type Config struct {
 // and PeerCredit are both zero, the credit of a call grows as far as the link needs it: up to
 // 8 MiB, and by 16 MiB for all calls to one peer.
 type Limits struct {
-	Parallel     int   // calls that run at once, for each service: 64
-	Waiting      int   // calls that wait, for each service: 1024
-	WaitingBytes int64 // of all requests that wait: 64 MiB
-	Message      int   // bytes of a request, and of an answer that is not streamed: 16 MiB
-	Credit       int64 // bytes of an answer under way, for each call: 256 KiB
-	PeerCredit   int64 // the same for all calls to one peer: 4 MiB; each further call gets 64 KiB
-	Keys         int   // answers kept for repeated keys: 10 000
-	KeyBytes     int64 // of these answers: 64 MiB
+	Parallel     int   // calls that run at once, for each endpoint; default 64
+	Waiting      int   // calls that wait, for each endpoint; default 1024
+	WaitingBytes int64 // bytes of all requests that wait; default 64 MiB
+	Message      int   // bytes of a request, or of an answer that is not streamed; default 16 MiB
+	Credit       int64 // bytes of an answer under way, for each call; default 256 KiB
+	PeerCredit   int64 // the same for all calls to one peer; default 4 MiB, then 64 KiB for each further call
+	Keys         int   // answers kept for repeated keys; default 10 000
+	KeyBytes     int64 // bytes of these answers; default 64 MiB
 }
 
 const (
@@ -75,18 +75,18 @@ func (l Limits) withDefaults() Limits {
 // be called at the same time.
 type Engine struct {
 	cfg      Config
-	key      curve.Key // of this node
+	key      curve.Key // key of this node
 	rng      *rand.Rand
 	fx       Effects
-	idPrefix string // of calls
+	idPrefix string // begins the ids of calls
 	peers    map[zre.ID]*peer
-	services map[string]*service // of which an instance is known, or a call waits for one
+	services map[string]*service // services with a known instance or a waiting call
 	offers   map[string]*Offer   // by full name
 	keys     map[string]*Run     // by service, endpoint and key
 	kept     []*Run              // finished runs in keys, oldest first
 	homes    homes
 	timers   timers
-	calls    uint64      // made so far
+	calls    uint64      // number of calls so far
 	scratch  []*instance // memory for usable
 
 	growsCredit bool // the application has set no limit on credit
@@ -102,10 +102,10 @@ type Engine struct {
 type peer struct {
 	id      zre.ID
 	key     curve.Key
-	answers map[string]*Answer // to its calls, by their ids
+	answers map[string]*Answer // answers to its calls, by their ids
 	calls   map[string]*Call   // under way there, by their ids
-	credit  int64              // given for these
-	extra   int64              // by which the credit of calls has grown
+	credit  int64              // credit given for these calls
+	extra   int64              // bytes by which the credit of calls has grown
 	fed     mono.Time          // when it last gave credit
 }
 
@@ -126,7 +126,7 @@ type Owner interface{ owner() }
 type Message struct {
 	Peer   zre.ID
 	Data   []byte
-	Begins *Call // of a CALL; nil for all others
+	Begins *Call // the call that a CALL begins; nil for other messages
 }
 
 // New returns an engine for one run of a node.

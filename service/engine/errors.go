@@ -22,7 +22,7 @@ var (
 // Failure is an answer that says that a call failed.
 type Failure struct {
 	Code int    // 400 to 599
-	Text string // for people; at most 1024 bytes
+	Text string // the reason, for people; at most 1024 bytes
 }
 
 func (f *Failure) Error() string { return fmt.Sprintf("%s (%d)", f.Text, f.Code) }

@@ -11,14 +11,14 @@ import (
 // other's keys, so a repetition has to go to the same one.
 type homes struct {
 	byKey map[string]*list.Element // by name and key
-	order list.List                // of *home, oldest first
+	order list.List                // has *home, oldest first
 }
 
 // A home is the instance that may know a key.
 type home struct {
 	key      string
 	instance zre.ID
-	attempts int // that it has not refused
+	attempts int // attempts that it has not refused
 }
 
 // homeKey returns the key in homes, or "" if the call needs no home.

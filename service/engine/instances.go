@@ -21,7 +21,7 @@ type service struct {
 type instance struct {
 	id    zre.ID
 	key   curve.Key
-	calls int  // of ours under way
+	calls int  // calls of this node that are under way there
 	late  bool // a call ran out of time here, and nothing was heard since
 }
 

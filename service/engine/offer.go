@@ -17,8 +17,8 @@ type Offer struct {
 	parallel int
 	places   int // running and waiting
 	running  int
-	queue    []*Run             // that wait to begin
-	answers  map[uint64]*Answer // that are not yet sent, by their numbers
+	queue    []*Run             // runs that wait to begin
+	answers  map[uint64]*Answer // answers that are not yet sent, by their numbers
 	callers  map[zre.ID]int
 	draining bool
 	drained  bool

@@ -12,7 +12,7 @@ type output struct {
 	taken hash.Hash
 	size  int64
 
-	again   hash.Hash // of the beginning of the new answer
+	again   hash.Hash // digest of the beginning of the new answer
 	missing int64     // bytes of that beginning that have not arrived
 }
 

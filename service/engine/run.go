@@ -15,21 +15,21 @@ import (
 // each call under that key.
 type Run struct {
 	Offer  *Offer
-	Name   string // that was called
+	Name   string // the name that was called
 	Caller zre.ID // who asked first
 	Key    string
-	Body   []byte // of the request; it must not be changed
+	Body   []byte // the request; it must not be changed
 	Ref    any    // the driver's
 
-	CallerKey curve.Key // that Caller had proved; zero in an open mesh
+	CallerKey curve.Key // the key that Caller had proved; zero in an open mesh
 
-	slot     string // in Engine.keys; "" without a key
-	lines    []byte // of the request's head
+	slot     string // its index in Engine.keys; "" without a key
+	lines    []byte // lines of the request's head
 	phase    runPhase
 	canceled bool
 	streamed bool               // a piece of the answer has been passed on
 	holds    bool               // keeps its place until its answer is sent
-	sum      *[sha256.Size]byte // of Body, with a key
+	sum      *[sha256.Size]byte // digest of Body; nil without a key
 	answers  []*Answer
 	result   []byte
 	failure  *Failure

@@ -69,7 +69,7 @@ type Entry struct {
 	seen    []Stamp
 	ends    int64           // by the stamp until a map takes the entry, and then by its member's clock; 0: never
 	counted uint64          // what it adds to the digest of its bucket; 0: not yet counted
-	place   indexheap.Place // in the heap of entries that end
+	place   indexheap.Place // its place in the heap of entries that end
 }
 
 // Deleted reports whether the entry says that the key has no value.
@@ -87,7 +87,7 @@ func (e *Entry) size() int64 { return int64(len(e.message)) }
 const (
 	maxKey   = 255
 	maxSeen  = 8
-	headSize = 100 // of most entries, without the key
+	headSize = 100 // bytes of the head of most entries, without the key
 	maxTTL   = 10 * 365 * 24 * time.Hour
 )
 

@@ -7,12 +7,12 @@ import (
 
 // Limits bound a map. Zero fields mean the defaults named here.
 type Limits struct {
-	Entries    int   // 1 000 000
-	Bytes      int64 // 256 MiB
-	Value      int   // 1 MiB
-	Deleted    int   // deleted entries that are remembered: 100 000
-	Bound      int   // bound entries of one member: 10 000
-	BoundBytes int64 // of these: 16 MiB
+	Entries    int   // entries of the map; default 1 000 000
+	Bytes      int64 // bytes of these entries; default 256 MiB
+	Value      int   // bytes of one value; default 1 MiB
+	Deleted    int   // deleted entries that are remembered; default 100 000
+	Bound      int   // bound entries of one member; default 10 000
+	BoundBytes int64 // bytes of these entries; default 16 MiB
 }
 
 func (l Limits) withDefaults() Limits {

@@ -18,7 +18,7 @@ type Map struct {
 	limits  Limits
 	items   map[string]*item
 	highest uint64           // time and count of the greatest stamp written or taken, unless that is far ahead
-	clocks  map[zre.ID]int64 // of members, in milliseconds ahead of ours
+	clocks  map[zre.ID]int64 // milliseconds by which each member's clock is ahead of ours
 	trusted []zre.ID         // the members whose clocks count; nil: all
 	ahead   int64            // the time of the map, in the same measure
 	offset  uint64           // added to the stamps that this member makes for others

@@ -28,8 +28,8 @@ type Call struct {
 	Request
 
 	service  *imported
-	number   uint64 // of the latest attempt
-	id       string // of that attempt, and the subject of its answers
+	number   uint64 // number of the latest attempt
+	id       string // ID of that attempt, and the subject of its answers
 	route    route
 	refusals []string // subjects
 

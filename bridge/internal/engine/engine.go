@@ -15,7 +15,7 @@ const (
 	roundTime = 2 * time.Second  // between two questions about services and calls
 	patience  = 3                // rounds after which a silent site or a missing service is given up or named
 	maxChecks = 16               // calls of each direction that one round asks about
-	drainTime = 30 * time.Second // of standstill, after which a closing bridge gives up a call
+	drainTime = 30 * time.Second // standstill after which a closing bridge gives up a call
 
 	// MaxCalls bounds the calls of other sites that run here. One site, and one service, may
 	// have half of them.
@@ -23,16 +23,16 @@ const (
 	// Credit is how many bytes of an answer may be under way.
 	Credit = 256 << 10
 
-	maxEndpoints = 256 // of one service
+	maxEndpoints = 256 // endpoints of one service
 )
 
 // Config is what an engine needs from its driver.
 type Config struct {
-	ID                     zre.ID // of this node
+	ID                     zre.ID // this node
 	Site, Cluster          string
 	Groups, Export, Import []string
 	Inbox                  string // a subject that no other client ever has
-	Seed                   uint64 // at random for each run
+	Seed                   uint64 // drawn at random for each run
 	Codec                  Codec
 
 	// MayServe reports whether the rules of the mesh let a peer offer a service. If it is nil, all may.
@@ -72,7 +72,7 @@ type Whisper struct {
 // Engine is one bridge. Its methods must not be called at the same time.
 type Engine struct {
 	cfg    Config
-	prefix string // of the subjects of the cluster
+	prefix string // begins the subjects of the cluster
 	site   string // encoded
 	rng    *rand.Rand
 	fx     Effects
@@ -82,7 +82,7 @@ type Engine struct {
 	nextTick   mono.Time
 	lastRound  mono.Time // when the questions of the last round were sent
 	answered   mono.Time // when the last answered PING was sent
-	closing    mono.Time // since when; Never while the bridge is open
+	closing    mono.Time // when closing began; Never while the bridge is open
 	left       bool      // The bridge has left the others, and ignores shouts.
 
 	shouts *shouts.Engine
@@ -91,13 +91,13 @@ type Engine struct {
 	mesh    mesh
 	exports []*export
 	imports []*imported
-	count   uint64 // of the calls in both directions
+	count   uint64 // number of calls in both directions
 	runs    runs
 	calls   map[uint64]*Call
 	stops   []Message // for calls that a broken link has ended here
 
-	keySites     keys[string] // of imported services
-	keyInstances keys[zre.ID] // of exported ones
+	keySites     keys[string] // where the keys of imported services went
+	keyInstances keys[zre.ID] // where the keys of exported services went
 }
 
 // New returns an engine without a link, which begins to listen now.

@@ -37,7 +37,7 @@ type Endpoint struct {
 	Name, Subject    string
 	Requests, Errors int
 	LastError        string
-	Time             time.Duration // of all finished requests
+	Time             time.Duration // total time of all finished requests
 }
 
 // Codec has the JSON of NATS micro.
@@ -57,7 +57,7 @@ type Inspection struct {
 // export is a service of this mesh that other sites may call.
 type export struct {
 	name       string
-	endpoints  []*Endpoint // that are offered; none while the mesh has no instance
+	endpoints  []*Endpoint // offered endpoints; none while the mesh has no instance
 	inspecting bool
 	inspected  int // counts the inspections, so that the instances take turns
 	absent     int // rounds without an instance

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	plainTimeout = 30 * time.Second // of a request of a NATS program that names none
+	plainTimeout = 30 * time.Second // timeout for a request of a NATS program that names none
 	maxCallTime  = time.Hour
 	maxCredit    = 1 << 40
-	callerTime   = 10 * time.Second // of silence, after which the bridge checks that a caller exists
+	callerTime   = 10 * time.Second // silence after which the bridge checks that a caller exists
 
 	minKey, maxKey = 16, 128 // bytes, as services demand
 	maxSiteWord    = 192     // bytes of an encoded name of a site
@@ -46,7 +46,7 @@ type Run struct {
 
 	credit   int64
 	sent     int64     // bytes of the answer
-	pieces   [][]byte  // that wait to be sent
+	pieces   [][]byte  // pieces that wait to be sent
 	linger   mono.Time // until then a lone piece waits, because it may be the last one
 	produced bool      // The instance has sent output, so the call has begun.
 	finished bool      // The result is known.

@@ -32,7 +32,7 @@ type Request struct {
 	Caller zre.ID
 	Verb   rules.Verb
 	Body   string
-	Key    Key // of the caller
+	Key    Key // key of the caller
 	// Refusal, if not empty, says why the rules of the roster do not allow the request.
 	Refusal string
 }

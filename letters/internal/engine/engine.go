@@ -18,7 +18,7 @@ type Millis = int64
 
 // Config is what an engine needs from its driver.
 type Config struct {
-	Seed  uint64        // of the choice among the instances of a service
+	Seed  uint64        // seeds the choice among the instances of a service
 	Grace time.Duration // see NewOutbox
 	Lanes int           // number of senders' lanes to remember
 
@@ -47,7 +47,7 @@ type Effects struct {
 // A Report is something that the owner of the box should learn.
 type Report struct {
 	Kind    ReportKind
-	Key     string // of the letter
+	Key     string // key of the letter
 	Service string
 	Peer    zre.ID
 	Former  zre.ID

@@ -29,7 +29,7 @@ var (
 type Limits struct {
 	Letters int
 	Bytes   int64
-	Life    time.Duration // of letters without a time of their own
+	Life    time.Duration // life of a letter without a time of its own
 }
 
 // WithDefaults returns the limits with defaults for zero fields.

@@ -24,7 +24,7 @@ type Members interface {
 // whose key the box has learned a name for it stays its owner.
 type identities struct {
 	members Members              // nil in an open mesh
-	keys    map[zre.ID]curve.Key // of this node and the connected peers
+	keys    map[zre.ID]curve.Key // keys of this node and the connected peers
 	owners  map[zre.ID]string
 }
 

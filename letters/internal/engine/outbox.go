@@ -42,7 +42,7 @@ type Letter struct {
 type Chain struct {
 	Name   string
 	Letter Letter
-	Peer   zre.ID // to which Letter was sent last
+	Peer   zre.ID // the peer that got Letter last
 
 	phase  phase
 	pause  time.Duration
@@ -51,8 +51,8 @@ type Chain struct {
 	at      mono.Time // when a queued chain is due
 	inQueue indexheap.Place
 
-	route route         // for which a parked chain waits
-	place *list.Element // of a parked chain in the list of its route
+	route route         // the route for which a parked chain waits
+	place *list.Element // place of a parked chain in the list of its route
 }
 
 type phase uint8

@@ -21,7 +21,7 @@ type Send struct {
 	Seq     int64
 	Service string
 	Peer    zre.ID
-	PeerKey curve.Key // that Peer must have; zero in an open mesh
+	PeerKey curve.Key // the key that Peer must have; zero in an open mesh
 	Doubts  []zre.ID  // to be recorded too
 	Wall    Millis    // A letter that has expired by then must not leave.
 }

@@ -81,11 +81,11 @@ type upkeep struct {
 	nextTidy mono.Time
 	offset   Millis // the wall clock at time zero, as the times in the file have it
 	known    int64  // letters up to this number have times that fit offset
-	seen     View   // at the last successful search
+	seen     View   // the view at the last successful search
 	scanAll  bool
 
-	view View      // of the chore under way
-	at   mono.Time // of view
+	view View      // the view of the chore under way
+	at   mono.Time // when view was taken
 }
 
 func millis(t mono.Time) Millis { return time.Duration(t).Milliseconds() }

@@ -42,7 +42,7 @@ type Pacer struct {
 	run        uint64
 	maxMessage int64 // bytes of a message in pieces, with its head
 	peers      map[zre.ID]*peer
-	numbers    int64 // of messages and probes so far
+	numbers    int64 // counts messages and probes
 	held       int64 // bytes of memory for the unfinished messages of all peers
 	fx         Effects
 }

@@ -37,7 +37,7 @@ type Transfer struct {
 	state    State
 	queued   bool
 	probeEnd mono.Time // when it stops waiting for the answer to a probe
-	number   int64     // of the first message, if it is sent in pieces
+	number   int64     // number of the first message, if it is sent in pieces
 	offset   int       // bytes of it that are sent
 }
 

@@ -51,15 +51,15 @@ type window struct {
 	began    mono.Time // when the first unmarked byte was sent
 	active   mono.Time // when something was last sent or confirmed
 	marks    []mark    // not confirmed, oldest first
-	serial   int64     // of the last mark
+	serial   int64     // number of the last mark
 
 	base   time.Duration // one-way delay of the empty link, plus the offset of the clocks
 	rebase mono.Time     // when base is to be measured again
-	rtt    time.Duration // of the last mark
+	rtt    time.Duration // round trip of the last mark
 	share  float64       // the part of size that may wait; the rest fills the link
 	trip   time.Duration // shortest round trip since base was measured, without our own queue
 
-	arrived mono.Time // of the last mark, on the peer's clock
+	arrived mono.Time // when the last mark arrived, by the peer's clock
 	carried float64   // bytes of recent marks; older ones fade out
 	busy    float64   // seconds that the link needed for them
 	speed   float64   // bytes a second at which pieces may leave; zero if unknown
@@ -68,7 +68,7 @@ type window struct {
 
 // A mark asks the peer to confirm all that was sent before it.
 type mark struct {
-	bytes       int // since the mark before; zero if this one measures the empty link
+	bytes       int // bytes since the mark before; zero if this one measures the empty link
 	began, sent mono.Time
 }
 

@@ -10,7 +10,7 @@ import (
 // backlog has the entries that one member has not confirmed: the newest of each slot, in the
 // order in which the slots began to wait. The zero value is empty.
 type backlog struct {
-	order list.List // of *content.Entry
+	order list.List // has *content.Entry
 	slots map[string]*list.Element
 	bytes int
 }

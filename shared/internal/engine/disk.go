@@ -51,7 +51,7 @@ type Wait struct {
 // disk decides what is written to the file when. One write and one flush may be under way.
 type disk struct {
 	queue []*content.Entry
-	bytes int // of queue
+	bytes int // size of queue
 	size  int64
 	waits []*Wait
 

@@ -13,8 +13,8 @@ type Effects struct {
 	Shouts  []*content.Entry // for the group, in this order
 	Measure bool             // the next write waits for Pace
 
-	Calls    []*Call     // to begin; Ended follows for each
-	Cancels  []*Call     // to end early
+	Calls    []*Call     // calls to begin; Ended follows for each
+	Cancels  []*Call     // calls to end early
 	Released []*Question // held questions that continue
 	Look     *Look       // Looked follows
 
@@ -56,9 +56,9 @@ const (
 type Call struct {
 	Verb    Verb
 	To      zre.ID
-	Digests []byte           // of Sync
-	Clock   int64            // of Sync: the wall clock in milliseconds since 1970
-	Entries []*content.Entry // of Put
+	Digests []byte           // for Sync: the request
+	Clock   int64            // for Sync: the wall clock in milliseconds since 1970
+	Entries []*content.Entry // for Put: the request
 
 	member *member
 	progress
@@ -92,7 +92,7 @@ type View struct {
 type Peer struct {
 	ID      zre.ID
 	RTT     time.Duration
-	Silence time.Duration // since its last message
+	Silence time.Duration // time since its last message
 	Queued  int           // messages that wait for it
 }
 

@@ -31,7 +31,7 @@ type state struct {
 	word    string
 	clock   int64
 	hasFile bool
-	waited  int64    // of stateCut: milliseconds since the answer broke off
+	waited  int64    // for stateCut: milliseconds since the answer broke off
 	owners  []zre.ID // other members that have bound entries
 }
 

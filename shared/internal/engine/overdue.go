@@ -18,7 +18,7 @@ const maxOverdue = 100_000
 // by any clock.
 type overdue struct {
 	keys    map[string]*overdueKey
-	bytes   int64     // of the records
+	bytes   int64     // size of the records
 	certain mono.Time // when all have ended, even if no time has passed between the runs
 }
 

@@ -14,7 +14,7 @@ import (
 // A member without keep cannot use up the stamps of a key, which would make its entry final.
 const (
 	lastWriterStamp = 1 << 62 // in the year 4199
-	maxStep         = 1 << 24 // by which a later stamp may exceed the newest one of its key
+	maxStep         = 1 << 24 // most by which a later stamp may exceed the newest one of its key
 )
 
 // Rights are what a roster allows one key on this map.

@@ -17,7 +17,7 @@ const (
 	paceEvery = 1024                   // shouts between looks at the members' queues
 	paceAbove = 16_384                 // messages that wait for one member
 	paceTime  = time.Millisecond       // between two looks while a writer waits
-	stuckTime = 100 * time.Millisecond // without progress, after which no writer waits for a member
+	stuckTime = 100 * time.Millisecond // time without progress after which no writer waits for a member
 )
 
 // ErrAskAnother is the answer to a write that another member may pass on, and this one may not.

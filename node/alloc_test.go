@@ -27,11 +27,16 @@ func TestTheEngineAllocatesNothing(t *testing.T) {
 		}
 		fx.Reset()
 	}
+	send := func(c Command) {
+		if err := e.Do(now, c, &fx); err != nil {
+			t.Fatal(err)
+		}
+	}
 	for name, do := range map[string]func(){
-		"whisper": func() { _ = e.Do(now, whisper, &fx); written() },
-		"shout":   func() { _ = e.Do(now, shout, &fx); written() },
+		"whisper": func() { send(whisper); written() },
+		"shout":   func() { send(shout); written() },
 		"stream": func() {
-			_ = e.Do(now, whisper, &fx)
+			send(whisper)
 			if _, _, ok := e.Append(p.id, content, 64); !ok {
 				t.Fatal("nothing was appended")
 			}

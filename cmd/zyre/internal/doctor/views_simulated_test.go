@@ -35,6 +35,7 @@ func TestDoctorComparesViews(t *testing.T) {
 func (s scene) play(t *testing.T, lan *zyretest.LAN) {
 	const doctorStarts = time.Minute
 	hosts := map[string]*zyretest.Host{}
+	checked := make(chan bool, 1)
 	hosts["doctor"] = lan.Host("doctor", func(ctx context.Context, _ string) error {
 		time.Sleep(doctorStarts)
 		node, err := zyre.Start(ctx, zyre.Config{Headers: askForViews})
@@ -46,6 +47,7 @@ func (s scene) play(t *testing.T, lan *zyretest.LAN) {
 		r, err := diagnose(ctx, &cli.MeshFlags{}, node, cli.NewPrinter(io.Discard, false), 4*time.Second, told)
 		if err == nil {
 			s.check(t, r, told)
+			checked <- true
 		}
 		return err
 	})
@@ -62,6 +64,9 @@ func (s scene) play(t *testing.T, lan *zyretest.LAN) {
 		lan.Heal()
 	}
 	time.Sleep(time.Minute)
+	if len(checked) == 0 {
+		t.Error("the doctor has not finished")
+	}
 }
 
 func (s scene) check(t *testing.T, r *zyre.Report, told views) {

@@ -1,5 +1,5 @@
-// Package beacon is the UDP part of discovery. It broadcasts datagrams on every chosen
-// network interface, over IPv4 and IPv6, receives those of others, and watches interfaces
+// Package beacon is part of zyre: it does discovery over UDP. It broadcasts datagrams on every
+// chosen network interface, over IPv4 and IPv6, receives those of others, and watches interfaces
 // and addresses.
 //
 // It does not know the content of beacons, or when to send them (RFC 36, "Node Discovery

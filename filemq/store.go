@@ -9,7 +9,14 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// Entry describes a file, or its deletion. In a store, its Path has no leading slash.
+// Entry describes a file, or its deletion. It has these fields:
+//
+//	Path    string    // with a leading slash in messages, and without one in a store
+//	Deleted bool      // ModTime is then when that was noticed, and size and digests are zero
+//	Size    int64     // in bytes
+//	ModTime time.Time // when the content last changed; zero if unknown
+//	SHA1    SHA1      // digest of the content; zero if unknown
+//	SHA256  SHA256    // digest of the content; zero if unknown
 type Entry = engine.Entry
 
 // Digests of a file's content.

@@ -1,7 +1,7 @@
-// Package gossip implements ZGOSSIP, with which Zyre nodes find each other where beacons
-// do not reach. Leaves connect to a hub at a known endpoint, and exchange tuples of key
-// and value through it. The package works with hubs and leaves of CZMQ (zgossip). It
-// remembers tuples that they lose, and expires tuples that they would keep forever.
+// Package gossip is part of zyre: it implements ZGOSSIP, with which Zyre nodes find each other
+// where beacons do not reach. Leaves connect to a hub at a known endpoint, and exchange tuples of
+// key and value through it. The package works with hubs and leaves of CZMQ (zgossip). It remembers
+// tuples that they lose, and expires tuples that they would keep forever.
 //
 // It has the codec, and the protocol as a state machine without sockets, clock or
 // goroutines. Package gossip/relay drives it over TCP. The rules for a driver are those

@@ -1,5 +1,5 @@
-// Package interop runs this project's nodes against programs that it did not
-// write: zyre.js, libzmq, and the sockets of go-zeromq/zmq4.
+// Package interop is part of the tests of go-zyre: it runs this project's nodes against programs
+// that it did not write. These are zyre.js, libzmq, and the sockets of go-zeromq/zmq4.
 //
 // It holds only tests, and they need root, two network namespaces and foreign
 // programs, so they are built with the tag interop and started by run.sh

@@ -33,12 +33,18 @@ const Unordered = engine.Unordered
 
 // Errors of letters.
 var (
-	ErrFull     = engine.ErrFull
+	// ErrFull means that as many letters or bytes wait as Options allow.
+	ErrFull = engine.ErrFull
+	// ErrTooLarge means that the body of a letter has more than 16 MiB.
 	ErrTooLarge = engine.ErrTooLarge
-	ErrUnknown  = boxfile.ErrUnknown
-	ErrExpired  = errors.New("the letter has expired")
+	// ErrUnknown means that the box has no letter with a key.
+	ErrUnknown = boxfile.ErrUnknown
+	// ErrExpired means that the life of a letter has ended before its answer came.
+	ErrExpired = errors.New("the letter has expired")
+	// ErrCanceled means that a letter has no answer because it was canceled.
 	ErrCanceled = errors.New("the letter was canceled")
-	ErrSettled  = boxfile.ErrSettled
+	// ErrSettled means that it is too late to cancel a letter.
+	ErrSettled = boxfile.ErrSettled
 )
 
 // A posting is a letter on its way into a file.

@@ -1,5 +1,5 @@
-// Package node is the ZRE peering engine: a state machine without sockets, clock, goroutines
-// or locks.
+// Package node is part of zyre: it is the ZRE peering engine, a state machine without sockets,
+// clock, goroutines or locks.
 //
 // A driver reports inputs with Step (a beacon heard, messages read, a link up or lost, a
 // deadline reached) and passes on the application's commands with Do (join, leave, whisper,

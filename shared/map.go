@@ -21,14 +21,23 @@ import (
 
 // Errors of writes.
 var (
-	ErrFull     = content.ErrFull
+	// ErrFull means that the map has as many entries or bytes as Limits allow.
+	ErrFull = content.ErrFull
+	// ErrTooLarge means that a value has more than Limits.Value bytes.
 	ErrTooLarge = content.ErrTooLarge
 	// ErrNotSaved means that a write has happened and goes to the other members, but is not in
 	// the file of this one. The map keeps trying to save it.
 	ErrNotSaved = errors.New("the change is in the shared map, but was not saved")
 )
 
-// Limits bound a map. All members must have the same.
+// Limits bound a map. All members must have the same. A zero field has its default:
+//
+//	Entries    int   // entries of the map; default 1 000 000
+//	Bytes      int64 // bytes of these entries; default 256 MiB
+//	Value      int   // bytes of one value; default 1 MiB
+//	Deleted    int   // deleted entries that are remembered; default 100 000
+//	Bound      int   // bound entries of one member; default 10 000
+//	BoundBytes int64 // bytes of these entries; default 16 MiB
 type Limits = content.Limits
 
 // Options configure a map. The zero value works.

@@ -1,6 +1,7 @@
-// Package tester simulates a mesh: real engines of package node, each with an application
-// that talks, in a network where everything goes wrong that goes wrong in networks. It
-// runs on one goroutine, in virtual time, and one seed decides everything.
+// Package tester is part of the tests of go-zyre: it simulates a mesh. It has real engines of
+// package node, each with an application that talks, in a network where everything goes wrong that
+// goes wrong in networks. It runs on one goroutine, in virtual time, and one seed decides
+// everything.
 //
 // Draw makes a Scenario from a seed: the nodes and their configuration, the network, and
 // the faults with their times. Play runs it and returns what was violated. The same

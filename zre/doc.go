@@ -1,8 +1,7 @@
-// Package zre is the wire format of ZRE version 2, the protocol of Zyre: the
-// messages that nodes exchange over TCP and the beacons they broadcast by UDP
-// (RFC 36, "TCP Protocol Grammar" and "Node Discovery and Presence"; RFC 43
-// for the secure beacon). It turns bytes into values and back, and does nothing
-// else: no socket, clock or lock.
+// Package zre is part of zyre: it is the wire format of ZRE version 2, the protocol of Zyre. It has
+// the messages that nodes exchange over TCP and the beacons they broadcast by UDP (RFC 36, "TCP
+// Protocol Grammar" and "Node Discovery and Presence"; RFC 43 for the secure beacon). It turns
+// bytes into values and back, and does nothing else: no socket, clock or lock.
 //
 // Numbers are unsigned and big-endian. Text comes in two sizes:
 //

@@ -14,7 +14,17 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// GossipStats is the type of Stats.Gossip.
+// GossipStats is the type of Stats.Gossip. It has these fields:
+//
+//	Hubs   int // connected hubs
+//	Leaves int // connected leaves that have sent HELLO
+//	Tuples int // shown tuples, which are sent to others
+//	Hidden int // hidden and doubted tuples
+//	Dead   int // dead tuples
+//	Sent      uint64 // queued messages
+//	Received  uint64 // received messages
+//	Malformed uint64 // malformed frames, which were dropped
+//	Ignored   uint64 // ignored messages: about this node, too many, too often, or about dead tuples
 type GossipStats = gossip.Stats
 
 // gossipState connects a node with its gossip relay. The relay's finds are hints for the

@@ -1,5 +1,5 @@
-// Package engine decides which shouts cross between the mesh of one site and the other
-// sites, so that each arrives once although several bridges hear it. It does no I/O: the
+// Package engine is part of bridge: it decides which shouts cross between the mesh of one site and
+// the other sites, so that each arrives once although several bridges hear it. It does no I/O: the
 // driver passes it the messages of both sides, and performs its Effects.
 //
 // Every bridge of a site holds each shout until it sees that it was handled: a shout of

@@ -1,5 +1,5 @@
-// Package pieces exchanges pieces of files between peers over TCP, by the rules of
-// package content/swarm. Publishers announce their files by FILEMQ: see
+// Package pieces is part of content: it exchanges pieces of files between peers over TCP, by the
+// rules of package content/swarm. Publishers announce their files by FILEMQ: see
 // filemq.ServerConfig.Pieces.
 //
 // # Verification

@@ -1,5 +1,5 @@
-// Package swarm decides which peer sends which piece of a file when several peers want it
-// at the same time. It is pure: package content/pieces has the connections.
+// Package swarm is part of content: it decides which peer sends which piece of a file when several
+// peers want it at the same time. It is pure: package content/pieces has the connections.
 //
 // # The rule
 //

@@ -1,5 +1,5 @@
-// Package dirstore makes a folder a filemq.Store. Files in the folder are published, and
-// received files are delivered to it.
+// Package dirstore is part of filemq: it makes a folder a filemq.Store. Files in the folder are
+// published, and received files are delivered to it.
 //
 // # Published files
 //

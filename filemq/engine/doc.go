@@ -1,7 +1,7 @@
-// Package engine has the server and the client of FILEMQ as state machines, without
-// sockets, files, clock or goroutines. Package filemq drives them. The rules for a driver
-// are those of package node: make one call at a time, never let now go back, perform
-// effects in the order of their fields, and queue all Sends of a link in order.
+// Package engine is part of filemq: it has the server and the client of FILEMQ as state machines,
+// without sockets, files, clock or goroutines. Package filemq drives them. The rules for a driver
+// are those of package node: make one call at a time, never let now go back, perform effects in the
+// order of their fields, and queue all Sends of a link in order.
 //
 // # Protocol
 //

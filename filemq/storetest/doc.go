@@ -1,2 +1,2 @@
-// Package storetest tests implementations of filemq.Store.
+// Package storetest is part of filemq: it tests implementations of filemq.Store.
 package storetest

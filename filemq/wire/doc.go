@@ -1,5 +1,5 @@
-// Package wire is the codec of FILEMQ, as in the C implementation (filemq 2.0). It
-// differs from RFC 35 in that path and filename are longstr, and that only clients send
+// Package wire is part of filemq: it is the codec of FILEMQ, as in the C implementation (filemq
+// 2.0). It differs from RFC 35 in that path and filename are longstr, and that only clients send
 // HUGZ.
 //
 // # Messages

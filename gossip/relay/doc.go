@@ -1,5 +1,5 @@
-// Package relay drives the engine of package gossip over TCP. A Relay listens as a hub,
-// connects to other hubs, or does both. In package zyre, each node with gossip has one.
+// Package relay is part of zyre: it drives the engine of package gossip over TCP. A Relay listens
+// as a hub, connects to other hubs, or does both. In package zyre, each node with gossip has one.
 // Without a node, it is a hub that is not a peer.
 //
 // # Goroutines

@@ -25,7 +25,7 @@ func TestRepository(t *testing.T) {
 		name string
 		find func(*Tree) []Finding
 	}{
-		{"words", Words}, {"names", Names}, {"leaks", Leaks}, {"links", Links},
+		{"words", Words}, {"names", Names}, {"leaks", Leaks}, {"links", Links}, {"reference", Reference},
 	} {
 		t.Run(rule.name, func(t *testing.T) { report(t, rule.find(tree)) })
 	}

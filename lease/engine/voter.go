@@ -1,5 +1,5 @@
-// Package engine has the rules of leases, for voters and for candidates. It has no clock,
-// socket, file, goroutine or lock. Package lease drives it.
+// Package engine is part of lease: it has the rules of leases, for voters and for candidates. It
+// has no clock, socket, file, goroutine or lock. Package lease drives it.
 //
 // A majority of the named voters promises a lease to one node at a time, for five seconds
 // and under an epoch that only grows. The holder renews its promises each second, and stops

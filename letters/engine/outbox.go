@@ -1,6 +1,6 @@
-// Package engine decides when each letter is sent, and to whom. It has no clock, file,
-// goroutine or lock. It is the part of the rules of package letters that a program with a
-// store of its own can drive.
+// Package engine is part of letters: it decides when each letter is sent, and to whom. It has no
+// clock, file, goroutine or lock. It is the part of the rules of package letters that a program
+// with a store of its own can drive.
 //
 // Letters that have to arrive in order are a chain, of which the first is on its way at
 // most. What is not settled is tried again with growing pauses, and at once when a

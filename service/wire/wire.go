@@ -1,5 +1,5 @@
-// Package wire reads and writes the messages that services, shared maps and letters
-// exchange in whispers and shouts:
+// Package wire is part of service: it reads and writes the messages that services, shared maps and
+// letters exchange in whispers and shouts. This is one:
 //
 //	ZSV1 CALL 9f3c1b7ad204e6f8-1 reverse
 //	timeout: 5000

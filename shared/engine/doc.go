@@ -1,5 +1,5 @@
-// Package engine holds the content of one shared map and the rules by which it changes.
-// It has no clock, socket, goroutine or lock. Package shared drives it.
+// Package engine is part of shared: it holds the content of one shared map and the rules by which
+// it changes. It has no clock, socket, goroutine or lock. Package shared drives it.
 //
 // Every member holds the whole map. For each key the entry with the greatest stamp wins,
 // so members that have seen the same entries hold the same, in whatever order these came.

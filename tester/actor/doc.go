@@ -1,5 +1,5 @@
-// Package actor runs nodes under test, with applications that greet, answer, join and
-// leave as configured. The applications number their messages, and record everything they
+// Package actor is part of tester: it runs nodes under test, with applications that greet, answer,
+// join and leave as configured. The applications number their messages, and record everything they
 // do and see as package history defines it.
 //
 // Actors run in a Home: a House in this process, or a Process of their own, which can be

@@ -1,6 +1,6 @@
-// Package check compares the history of a mesh with what a node promises its application.
-// A Suite takes one record at a time, during a test or from a file, and reports what was
-// violated, when, and between which nodes.
+// Package check is part of tester: it compares the history of a mesh with what a node promises its
+// application. A Suite takes one record at a time, during a test or from a file, and reports what
+// was violated, when, and between which nodes.
 //
 // The rules:
 //

@@ -1,8 +1,7 @@
-// Package cluster runs scenarios on networks of several hosts. Each host is a network
-// namespace with real processes. Links are cut and restored, interfaces go down,
-// addresses change, and processes sleep or are killed. Each scenario has expectations
-// with numbers, and package check looks for broken promises. It needs what package netlab
-// needs.
+// Package cluster is part of tester: it runs scenarios on networks of several hosts. Each host is a
+// network namespace with real processes. Links are cut and restored, interfaces go down, addresses
+// change, and processes sleep or are killed. Each scenario has expectations with numbers, and
+// package check looks for broken promises. It needs what package netlab needs.
 package cluster
 
 import (

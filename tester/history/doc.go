@@ -1,6 +1,6 @@
-// Package history records what happened in a mesh, as its applications saw it. A
-// simulation or a test over real sockets writes a stream of Records, and package check
-// judges it, at once or later from a file.
+// Package history is part of tester: it records what happened in a mesh, as its applications saw
+// it. A simulation or a test over real sockets writes a stream of Records, and package check judges
+// it, at once or later from a file.
 //
 // A history is a sequence of msgpack maps. The first is the header, {"format": "zyre
 // history", "version": 1}. Each of the others is a Record, with short names of fields.

@@ -1,5 +1,5 @@
-// Package impostor has peers that are no nodes, for tests: one listens to what nodes tell
-// a stranger, and one wastes their connections.
+// Package impostor is part of tester: it has peers that are no nodes. One listens to what nodes
+// tell a stranger, and one wastes their connections.
 package impostor
 
 import (

@@ -1,5 +1,5 @@
-// Package ledger combines the records of several homes into one history, and judges it as
-// it grows: package check looks for broken promises, package tally counts, and package
+// Package ledger is part of tester: it combines the records of several homes into one history, and
+// judges it as it grows. Package check looks for broken promises, package tally counts, and package
 // trace can keep it.
 package ledger
 

@@ -1,6 +1,6 @@
-// Package merge puts items of several sources into one order by time, as they arrive.
-// Each source adds its items in order. An item is passed on when no source can add an
-// older one.
+// Package merge is part of tester: it puts items of several sources into one order by time, as they
+// arrive. Each source adds its items in order. An item is passed on when no source can add an older
+// one.
 package merge
 
 import (

@@ -1,5 +1,5 @@
-// Package mutants tests the simulator of package tester. It breaks the engine on purpose,
-// one clause of RFC 36 or one promise at a time, and plays worlds until a checker
+// Package mutants is part of tester: it tests the simulator of package tester. It breaks the engine
+// on purpose, one clause of RFC 36 or one promise at a time, and plays worlds until a checker
 // complains. A simulator without the right faults or rules would accept every engine.
 //
 // A mutant is an edit of one function of package node. The tests build it with go build

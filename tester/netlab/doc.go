@@ -1,7 +1,7 @@
-// Package netlab creates hosts that share a network, on one Linux computer. Each host is
-// a network namespace, with virtual cables to bridges in a namespace of their own. Cables
-// can be cut in one direction or both, lose packets, or be unplugged. Addresses can be
-// added and removed, and rates limited. Instead of a bridge, hosts can share a [Radio].
+// Package netlab is part of tester: it creates hosts that share a network, on one Linux computer.
+// Each host is a network namespace, with virtual cables to bridges in a namespace of their own.
+// Cables can be cut in one direction or both, lose packets, or be unplugged. Addresses can be added
+// and removed, and rates limited. Instead of a bridge, hosts can share a [Radio].
 //
 //	lab, err := netlab.New(ctx)
 //	if err != nil {

@@ -1,6 +1,6 @@
-// Package plan reads the plan of a distributed test: which nodes run on which agents, how
-// their applications talk, which faults happen when, and what is expected. A plan is a
-// page of YAML:
+// Package plan is part of tester: it reads the plan of a distributed test. A plan says which nodes
+// run on which agents, how their applications talk, which faults happen when, and what is expected.
+// It is a page of YAML:
 //
 //	name: kitchen and hall
 //	agents: 2

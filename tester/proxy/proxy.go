@@ -1,5 +1,5 @@
-// Package proxy passes on the TCP connections between nodes, and can record and change
-// their data.
+// Package proxy is part of tester: it passes on the TCP connections between nodes, and can record
+// and change their data.
 package proxy
 
 import (

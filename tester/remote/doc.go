@@ -1,7 +1,7 @@
-// Package remote runs a plan on several machines. Each of them runs an agent, which is an
-// ordinary node of a mesh. A controller, Run, finds the agents on the mesh. It makes them
-// start the nodes under test and cause the faults of the plan, collects their records,
-// and writes one report.
+// Package remote is part of tester: it runs a plan on several machines. Each of them runs an agent,
+// which is an ordinary node of a mesh. A controller, Run, finds the agents on the mesh. It makes
+// them start the nodes under test and cause the faults of the plan, collects their records, and
+// writes one report.
 //
 // An agent does only what a plan can say: start nodes of this library with the
 // applications of package actor, and stop, kill, suspend or pause them. It runs no other

@@ -1,6 +1,6 @@
-// Package report has the result of a distributed test: the agents, what happened, the
-// figures, and whether they are as expected. It writes text, JSON, and a page with plots
-// that loads nothing from elsewhere.
+// Package report is part of tester: it has the result of a distributed test. That is the agents,
+// what happened, the figures, and whether they are as expected. It writes text, JSON, and a page
+// with plots that loads nothing from elsewhere.
 package report
 
 import (

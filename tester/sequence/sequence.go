@@ -1,5 +1,5 @@
-// Package sequence draws a diagram of two nodes of a history: their messages as arrows,
-// with the events of their applications beside them.
+// Package sequence is part of tester: it draws a diagram of two nodes of a history. Their messages
+// are arrows, with the events of their applications beside them.
 package sequence
 
 import (

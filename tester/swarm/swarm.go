@@ -1,6 +1,6 @@
-// Package swarm runs the tester of the ZeroMQ Guide ("Testing and Simulation") over real
-// sockets on loopback. Every half second to second, one of many nodes starts or ends,
-// politely or not, while all of them talk and change groups. Their records are judged as
+// Package swarm is part of tester: it runs the tester of the ZeroMQ Guide ("Testing and
+// Simulation") over real sockets on loopback. Every half second to second, one of many nodes starts
+// or ends, politely or not, while all of them talk and change groups. Their records are judged as
 // they arrive.
 package swarm
 

@@ -1,5 +1,5 @@
-// Package tally counts a history: messages sent and received, the time to find peers and
-// to notice their end, and the state of the mesh in each second.
+// Package tally is part of tester: it counts a history. It has the messages sent and received, the
+// time to find peers and to notice their end, and the state of the mesh in each second.
 package tally
 
 import (

@@ -1,7 +1,7 @@
-// Package tamper changes the data of live nodes: all their connections and beacons pass
-// through a proxy that flips, removes, repeats, reorders, truncates and inserts bytes.
-// Nodes must survive that, meet again afterwards, and leave nothing behind. Secure nodes
-// must believe nothing that no node sent.
+// Package tamper is part of tester: it changes the data of live nodes. All their connections and
+// beacons pass through a proxy that flips, removes, repeats, reorders, truncates and inserts bytes.
+// Nodes must survive that, meet again afterwards, and leave nothing behind. Secure nodes must
+// believe nothing that no node sent.
 package tamper
 
 import (

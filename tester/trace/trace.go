@@ -1,4 +1,5 @@
-// Package trace writes histories to files during a test, and reads them later.
+// Package trace is part of tester: it writes histories to files during a test, and reads them
+// later.
 package trace
 
 import (

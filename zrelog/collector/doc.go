@@ -1,5 +1,5 @@
-// Package collector receives the log of a mesh. A Collector is a node with the header
-// X-ZRELOG. Peers with a reporter connect to the endpoint in it: see package zrelog. The
+// Package collector is part of zrelog: it receives the log of a mesh. A Collector is a node with
+// the header X-ZRELOG. Peers with a reporter connect to the endpoint in it: see package zrelog. The
 // Collector stores the records in a Sink, in batches.
 //
 //	c, err := collector.Start(ctx, collector.Config{Sink: store})

@@ -1,5 +1,5 @@
-// Package page serves the live page of a log collector. It shows the nodes, their groups
-// and their reports, now or at any earlier time that is in the store.
+// Package page is part of zrelog: it serves the live page of a log collector. It shows the nodes,
+// their groups and their reports, now or at any earlier time that is in the store.
 //
 // At /metrics, Prometheus gets the metrics of the whole mesh.
 //

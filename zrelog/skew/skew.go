@@ -1,5 +1,5 @@
-// Package skew compares what two nodes have reported about each other, and estimates the
-// difference between their clocks.
+// Package skew is part of zrelog: it compares what two nodes have reported about each other, and
+// estimates the difference between their clocks.
 //
 // It pairs events with the same cause: ENTER with ENTER, EXIT with EXIT, SEND with RECV,
 // and a JOIN or LEAVE with the peer's report about it. If there are several candidates,

@@ -1,5 +1,5 @@
-// Package store stores the log of a mesh and answers queries. A collector writes to a
-// Store, and zyre log reads it. Package sqlite stores the log in a file, and package
+// Package store is part of zrelog: it stores the log of a mesh and answers queries. A collector
+// writes to a Store, and zyre log reads it. Package sqlite stores the log in a file, and package
 // postgres in a PostgreSQL server. Package storetest tests implementations.
 //
 // # Time

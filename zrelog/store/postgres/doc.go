@@ -1,5 +1,5 @@
-// Package postgres stores a log in a PostgreSQL database. Use it for more records than
-// one file can handle, or to run your own SQL queries from other computers. The server
+// Package postgres is part of zrelog: it stores a log in a PostgreSQL database. Use it for more
+// records than one file can handle, or to run your own SQL queries from other computers. The server
 // must have version 12 or later.
 //
 // # Tables

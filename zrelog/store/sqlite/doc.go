@@ -1,5 +1,5 @@
-// Package sqlite stores a log in one SQLite file, the default of collectors. Other
-// programs can read it with SQLite's own tools, best with the view log.
+// Package sqlite is part of zrelog: it stores a log in one SQLite file, the default of collectors.
+// Other programs can read it with SQLite's own tools, best with the view log.
 //
 // # Tables
 //

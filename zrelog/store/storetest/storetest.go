@@ -1,4 +1,4 @@
-// Package storetest tests implementations of store.Store.
+// Package storetest is part of zrelog: it tests implementations of store.Store.
 package storetest
 
 import (

@@ -1,0 +1,132 @@
+package tidy
+
+import (
+	"go/ast"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+var (
+	// indexLink matches a link to a package of this module in the comment of the root package.
+	indexLink = regexp.MustCompile(`\[` + regexp.QuoteMeta(module) + `/([\w/]+)\]`)
+	number    = regexp.MustCompile(`\b\d+\b`)
+)
+
+// Reference finds what a reader of go doc would miss. The root package lists the packages that
+// applications import. Each of them has an example, and shows the fields of its aliases. Every
+// other public package says what it is part of.
+func Reference(t *Tree) []Finding {
+	var listed []string
+	_, index := t.packageComment(".")
+	for _, link := range indexLink.FindAllStringSubmatch(index, -1) {
+		listed = append(listed, link[1])
+	}
+	var found []Finding
+	for _, dir := range listed {
+		if !t.hasExample(dir) {
+			found = append(found, t.whole(dir, "doc.go lists this package, and it has no Example"))
+		}
+		found = append(found, t.hiddenFields(dir)...)
+	}
+	for _, dir := range t.dirs() {
+		name, comment := t.packageComment(dir)
+		isPublic := name != "" && name != "main" && !slices.Contains(strings.Split(dir, "/"), "internal")
+		begin := "Package " + name + " is part of "
+		if isPublic && dir != "." && !slices.Contains(listed, dir) && !strings.HasPrefix(comment, begin) {
+			found = append(found, t.whole(dir, "begin the comment with %q, or list the package in doc.go", begin))
+		}
+	}
+	return found
+}
+
+// packageComment returns the name and the comment of a package. A folder of tests has neither.
+func (t *Tree) packageComment(dir string) (name, comment string) {
+	for _, f := range t.in(dir) {
+		if !f.Test {
+			name = f.AST.Name.Name
+			comment += f.AST.Doc.Text()
+		}
+	}
+	return name, comment
+}
+
+func (t *Tree) hasExample(dir string) bool {
+	for _, f := range t.in(dir) {
+		for _, decl := range f.AST.Decls {
+			if fn, ok := decl.(*ast.FuncDecl); ok && f.Test && strings.HasPrefix(fn.Name.Name, "Example") {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// A typeDecl is an exported type, with the comment that go doc shows for it.
+type typeDecl struct {
+	*ast.TypeSpec
+	file    *GoFile
+	comment string
+}
+
+func (t *Tree) exportedTypes(dir string) []typeDecl {
+	var all []typeDecl
+	for _, f := range t.in(dir) {
+		for _, decl := range f.AST.Decls {
+			group, ok := decl.(*ast.GenDecl)
+			if !ok || f.Test {
+				continue
+			}
+			for _, spec := range group.Specs {
+				if spec, ok := spec.(*ast.TypeSpec); ok && spec.Name.IsExported() {
+					all = append(all, typeDecl{spec, f, group.Doc.Text() + spec.Doc.Text()})
+				}
+			}
+		}
+	}
+	return all
+}
+
+// hiddenFields finds the fields that the comment of an alias does not list. go doc shows none of
+// them by itself. The line of a field has all numbers of its own comment, such as a default.
+func (t *Tree) hiddenFields(dir string) []Finding {
+	var found []Finding
+	for _, alias := range t.exportedTypes(dir) {
+		for _, field := range t.aliasedFields(alias) {
+			want := number.FindAllString(field.Comment.Text(), -1)
+			for _, name := range field.Names {
+				line := regexp.MustCompile(`(?m)^\t` + name.Name + ` .*`).FindString(alias.comment)
+				if name.IsExported() && (line == "" || !slices.Equal(number.FindAllString(line, -1), want)) {
+					found = append(found, t.at(alias.Pos(), "list the field %s in the comment, with the numbers %v", name, want))
+				}
+			}
+		}
+	}
+	return found
+}
+
+// aliasedFields returns the fields of the struct of this module for which alias stands, or nil.
+func (t *Tree) aliasedFields(alias typeDecl) []*ast.Field {
+	target, ok := alias.Type.(*ast.SelectorExpr)
+	if !ok || !alias.Assign.IsValid() {
+		return nil
+	}
+	for _, spec := range alias.file.AST.Imports {
+		imported, _ := strconv.Unquote(spec.Path.Value)
+		name := path.Base(imported)
+		if spec.Name != nil {
+			name = spec.Name.Name
+		}
+		if name != target.X.(*ast.Ident).Name {
+			continue
+		}
+		for _, decl := range t.exportedTypes(strings.TrimPrefix(imported, module+"/")) {
+			if fields, ok := decl.Type.(*ast.StructType); ok && decl.Name.Name == target.Sel.Name {
+				return fields.Fields.List
+			}
+		}
+	}
+	return nil
+}

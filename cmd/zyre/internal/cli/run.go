@@ -75,7 +75,9 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 func strict(root *cobra.Command) {
 	root.SilenceErrors, root.SilenceUsage = true, true
 	root.Args = NoSuchCommand
-	root.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+	if root.RunE == nil {
+		root.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+	}
 	root.SetUsageFunc(usage)
 	root.SetFlagErrorFunc(flagError)
 	root.InitDefaultHelpCmd()

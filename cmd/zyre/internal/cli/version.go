@@ -17,11 +17,25 @@ func NewVersion() *cobra.Command {
 		Long:    "Print this program's version, the Go release that built it, and its platform.",
 		Example: "  zyre version",
 		Args:    Wants(0, 0, ""),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s\n", cmd.Root().Name(), Version())
-			return err
-		},
+		RunE:    printVersion,
 	}
+}
+
+// AddVersionFlag adds --version to root. The flag of cobra needs a template for our text. Package
+// template calls methods by name, so the linker would keep all of them, which takes megabytes.
+func AddVersionFlag(root *cobra.Command) {
+	asked := root.Flags().BoolP("version", "v", false, "version for "+root.Name())
+	root.RunE = func(cmd *cobra.Command, args []string) error {
+		if *asked {
+			return printVersion(cmd, args)
+		}
+		return cmd.Help()
+	}
+}
+
+func printVersion(cmd *cobra.Command, _ []string) error {
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s\n", cmd.Root().Name(), Version())
+	return err
 }
 
 // Version returns the version and commit that the Go tool recorded in the program, or

@@ -29,8 +29,8 @@ type Large struct {
 
 // New returns the root command of the program with that name.
 func New(name string, large Large) *cobra.Command {
-	root := &cobra.Command{Use: name, Short: "Talk to the Zyre nodes of your network", Version: cli.Version()}
-	root.SetVersionTemplate(name + " {{.Version}}\n")
+	root := &cobra.Command{Use: name, Short: "Talk to the Zyre nodes of your network"}
+	cli.AddVersionFlag(root)
 	group(root, "talk", "Talk to nodes",
 		cmp.Or(large.Chat, lacking("chat")),
 		suggest(mesh.NewWhisper(), "send", "msg", "tell"),

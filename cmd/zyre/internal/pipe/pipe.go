@@ -15,15 +15,18 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+// limits bound the events that wait in the node while a program reads slowly.
+var limits = zyre.Limits{EventMsgs: 4096, EventBytes: maxQueued}
+
 // New returns the command "pipe".
 func New() *cobra.Command {
-	flags := cli.MeshFlags{Limits: zyre.Limits{EventMsgs: maxQueued / minWeight, EventBytes: maxQueued}}
+	flags := cli.MeshFlags{Limits: limits}
 	cmd := &cobra.Command{
 		Use:   "pipe",
 		Short: "Be the node of a program in any language, by JSON-RPC",
-		Long: `Join the mesh for a program that has started this command. It writes JSON-RPC 2.0
-to standard input and reads it from standard output, one message a line. The end
-of input says goodbye. A BODY is "text", or "body64" for any bytes in base64.
+		Long: `Join the mesh for a program that has started this command. The two speak
+JSON-RPC 2.0 on standard input and output, one message a line. The end of input
+says goodbye. A BODY is "text", or "body64" for any bytes in base64.
 
   METHOD     PARAMS                                RESULT
   peers      [group]                               peers
@@ -35,8 +38,8 @@ of input says goodbye. A BODY is "text", or "body64" for any bytes in base64.
              wait, timeout]
   serve      service, [parallel]
   map.get    map, key                              BODY, by, time; or null
-  map.set    map, key, BODY, [ttl, bound]
-  map.del    map, key
+  map.set    map, key, BODY, [ttl, bound]          members
+  map.del    map, key                              members
   map.watch  map, [prefix]
   log        text, [level, attrs]                  collectors
 

@@ -6,12 +6,12 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(New, mesh.NewListen)); ran {
+	if code, ran := clitest.Program(clitest.Root(New, chat.New)); ran {
 		os.Exit(code)
 	}
 	goleak.VerifyTestMain(m)

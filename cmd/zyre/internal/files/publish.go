@@ -15,8 +15,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -30,8 +32,11 @@ type publishJob struct {
 	groups      []string
 	keepRunning bool
 	wait        time.Duration
-	to          string        // the flag --to
-	patience    time.Duration // how long to wait for that peer
+	to          string           // the flag --to
+	patience    time.Duration    // how long to wait for that peer
+	expect      []string         // names and roles
+	tracker     *rollout.Tracker // nil with --to
+	awaited     awaited
 }
 
 // NewPublish returns the command "publish".
@@ -58,6 +63,14 @@ The exit code is 1 if no receiver comes within --wait, if nobody got a file, or
 if a file was left out because it is unreadable, its name cannot travel, or no
 rule of the roster lets this member publish it.
 
+With --expect, it also waits for the named devices, or for all members that have
+a role, and exits with 1 unless each has confirmed the files. It waits --wait
+for a device that is away, and as long as a transfer or command goes on. With
+--stay, the exit code tells how things stood at the interruption.
+
+If a receiver has a command (zyre receive DIR -- COMMAND), publish waits for its
+end, and exits with 1 if it fails.
+
 With --to, only that peer gets the files. The command waits until the peer is
 there and receives, and ends when it has them. If the command was interrupted,
 start it again. A name that the roster or --allow has means only its key.
@@ -70,15 +83,17 @@ An interrupted transfer resumes when you start it again.`,
   zyre publish *.jpg
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # and its changes
-  zyre publish holiday.mp4 --to ann     # when she is back`,
+  zyre publish holiday.mp4 --to ann     # when she is back
+  zyre publish firmware.bin --expect sensor --wait 5m`,
 		Args:        cli.Wants(1, -1, "FILE..., or FILE NAME"),
 		Annotations: map[string]string{cli.PublishesFiles: ""},
 		RunE:        func(cmd *cobra.Command, args []string) error { return p.execute(cmd, &flags, args) },
 	}
 	cmd.Flags().StringVar(&p.as, "as", "", "`name` for the file or folder at the receivers")
 	cmd.Flags().StringVar(&p.to, "to", "", "send to this `peer` only, a name or an ID, and wait until it\nis there")
+	cmd.Flags().StringArrayVar(&p.expect, "expect", nil, "fail unless this `device`, or all with this role, confirm;\nmay be repeated, or a list with commas")
 	cmd.Flags().BoolVar(&p.keepRunning, "stay", false, "continue until interrupted")
-	cli.DurationVar(cmd.Flags(), &p.wait, "wait", 3*time.Second, "`time` to wait for the first receiver; with --to, as long as it\ntakes unless given")
+	cli.DurationVar(cmd.Flags(), &p.wait, "wait", 3*time.Second, "`time` to wait for the first receiver; unless given, 30s\nwith --expect, and as long as it takes with --to")
 	flags.Add(cmd)
 	return cmd
 }
@@ -89,6 +104,11 @@ func (p *publishJob) execute(cmd *cobra.Command, flags *cli.MeshFlags, args []st
 	if err != nil {
 		return err
 	}
+	part, err := p.checkExpect(cmd)
+	if err != nil {
+		return err
+	}
+	flags.ExtraHeaders = map[string]string{rollout.Header: part}
 	p.added.to = cmd.ErrOrStderr()
 	if err := p.take(args); err != nil {
 		p.left.report(cmd.ErrOrStderr(), log)
@@ -105,13 +125,21 @@ func (p *publishJob) execute(cmd *cobra.Command, flags *cli.MeshFlags, args []st
 		err := p.runTo(cmd, flags)
 		return cmp.Or(err, p.left.failure())
 	}
-	err = flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+	err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) (err error) {
+		node := m.Node()
+		p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{Expect: p.expect, Wait: p.wait, Stay: p.keepRunning})
+		if err != nil {
+			return err
+		}
 		opt := content.Options{Quiet: -1, Logger: log}
+		p.tracker.Watch(&opt)
 		show := newTransferPrinter(out, cmd.OutOrStdout())
 		return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 			if err := p.publish(c, cmd.ErrOrStderr(), log); err != nil {
 				return err
 			}
+			p.tracker.Start(ctx, c)
+			defer p.tracker.Stop()
 			return p.explain(node, p.run(ctx, node, c, events, show))
 		})
 	})
@@ -147,8 +175,11 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 	for {
 		select {
 		case ev := <-events:
-			if !p.keepRunning && (ev.Kind == content.Sent || ev.Kind == content.Failed) {
-				state.note(&ev)
+			if ev.Kind == content.Sent || ev.Kind == content.Failed {
+				p.tracker.Note(&ev)
+				if !p.keepRunning {
+					state.note(&ev)
+				}
 			}
 			if err := out.event(&ev); err != nil {
 				return err
@@ -166,23 +197,17 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 				return err
 			}
 			p.added.look(time.Now(), out)
-			if len(events) > 0 && !p.keepRunning {
+			if len(events) > 0 {
 				continue // the result depends on them
 			}
-			if err := p.checkDone(&state, st, time.Now()); errors.Is(err, cli.ErrEnough) {
+			if err := p.checkAll(&state, &st, out); errors.Is(err, cli.ErrEnough) {
 				return p.ended(out, events, &st)
 			} else if err != nil {
 				out.clear()
 				return err
 			}
 		case <-ctx.Done():
-			out.clear()
-			st := c.Stats()
-			isComplete := state.sent(&st) && st.Behind == 0 && state.failed() == nil && p.missing(&state, &st) == nil
-			if p.keepRunning || isComplete {
-				return nil
-			}
-			return fmt.Errorf("stopped before everybody had %s; start it again to resume", p.title())
+			return p.interrupted(&state, c.Stats(), out)
 		}
 	}
 }
@@ -239,11 +264,6 @@ func (s *publicationState) sent(st *content.Stats) bool { return st.Sent+st.Had 
 // checkDone returns ErrEnough if all receivers have the files, and an error if nobody
 // will get them.
 func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.Time) error {
-	if !p.keepRunning {
-		if err := p.checkPresent(s); err != nil {
-			return err
-		}
-	}
 	s.mostClients = max(s.mostClients, st.Clients)
 	s.caughtUp = s.caughtUp || st.Files >= p.count() && st.Clients > st.Behind
 	if st != s.last || st.Behind > 0 || st.Files < p.count() { // files are still being read or sent

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -35,6 +36,8 @@ type direct struct {
 	content *content.Content
 	box     *letters.Box
 	out     *transferPrinter // of run alone
+	lines   chan func()      // print to out
+	results rollout.One
 	log     *slog.Logger
 	last    zyre.ID                   // the peer that got the last offers
 	key     atomic.Pointer[curve.Key] // of that peer, which alone may fetch the files
@@ -75,6 +78,8 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		}
 		opt := content.Options{Quiet: -1, Unlisted: true, Logger: log}
 		d := &direct{publishJob: p, node: m.Node(), box: box, out: newTransferPrinter(out, cmd.OutOrStdout()), log: log}
+		d.lines = make(chan func())
+		d.results = rollout.NewOne(m)
 		d.proved.Store(access.Of(d.node).Policy().IsProved(p.to))
 		filecopy.ServeOnly(&opt, d.isReceiver)
 		err = withContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
@@ -135,6 +140,11 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 		select {
 		case ev := <-events:
 			if err := d.out.event(&ev); err != nil {
+				return err
+			}
+		case lines := <-d.lines:
+			lines()
+			if err := d.out.Flush(); err != nil {
 				return err
 			}
 		case <-tick.C:
@@ -219,7 +229,10 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 			err = errors.Join(err, fmt.Errorf("%s does not take %s: %w", d.label(&peer), cli.Escape(d.files[i].name), refused))
 		}
 	}
-	return peer, false, err
+	if err == nil && peer.Headers[rollout.Header] == rollout.Runs {
+		again, err = d.awaitCommand(ctx, here, &peer)
+	}
+	return peer, again, err
 }
 
 // cancelLetters cancels offers that are out of date: those made to a peer that has left, or

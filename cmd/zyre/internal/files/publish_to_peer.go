@@ -8,15 +8,11 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// takesOffers is the group of the nodes that receive files for themselves alone.
-const takesOffers = naming.ServiceGroup + content.OfferService
 
 // keyOf returns the key that a peer has proved, or zero without security.
 func (d *direct) keyOf(p *zyre.Peer) curve.Key { return cli.KeyOf(d.node, p.Headers) }
@@ -62,7 +58,7 @@ func (d *direct) meant(peers []zyre.Peer) bool {
 
 // receives reports whether --to can mean a peer that receives. Several commands may run under one
 // name, and the others do not count.
-func (d *direct) receives() bool { return d.meant(d.node.PeersByGroup(takesOffers)) }
+func (d *direct) receives() bool { return d.meant(d.node.PeersByGroup(rollout.OffersGroup)) }
 
 // awaitReceiver waits for the node that --to means.
 func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
@@ -83,7 +79,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 		if err := cli.Pause(ctx, cli.QuietTime); err != nil {
 			return zyre.Peer{}, err
 		}
-		if receivers := d.node.PeersByGroup(takesOffers); d.meant(receivers) {
+		if receivers := d.node.PeersByGroup(rollout.OffersGroup); d.meant(receivers) {
 			return d.find(receivers)
 		}
 	}
@@ -116,5 +112,37 @@ func (d *direct) isGone(receiver *zyre.Peer) bool {
 	if !here || !d.hasItsID(receiver) {
 		return true
 	}
-	return !slices.Contains(peer.Groups, takesOffers) && d.receives()
+	return !slices.Contains(peer.Groups, rollout.OffersGroup) && d.receives()
+}
+
+// awaitCommand waits for the command of a receiver that has the files. It reports again if the
+// receiver has not told all results, for example because it restarts.
+func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) (again bool, err error) {
+	name := cmp.Or(d.member(peer), peer.Name)
+	d.show(ctx, func() { printWaiting(d.out, []string{name}) })
+	failures, err := d.results.Await(here, d.content, peer)
+	if err != nil {
+		d.log.Info("the receiver has not told the result of its command", "peer", name, "error", err)
+		err := cli.Pause(ctx, answerTime)
+		return err == nil, err
+	}
+	for _, r := range failures {
+		r.Device = name
+		r.Peer = peer.ID.String()
+		r.Label = d.label(peer)
+		d.show(ctx, func() { d.printReport(d.out, &r) })
+	}
+	if len(failures) == 0 {
+		return false, nil
+	}
+	failures[0].More = len(failures) - 1
+	return false, fmt.Errorf("%s: %s", d.label(peer), failures[0].Why())
+}
+
+// show makes the goroutine of run print something.
+func (d *direct) show(ctx context.Context, lines func()) {
+	select {
+	case d.lines <- lines:
+	case <-ctx.Done():
+	}
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -24,20 +26,17 @@ type receiveOptions struct {
 	count int
 	asker *asker // asks about each file; nil: all are received
 
-	ends time.Time // when limit is over; zero before the first READY
-	seen int       // how many files were delivered
+	command  *rollout.Command // nil if there is none
+	drain    execute.Drain
+	results  *rollout.Receiver // of the open inbox; nil for zyre track
+	outcomes chan rollout.Outcome
+
+	ends     time.Time // when limit is over; zero before the first READY
+	seen     int       // how many files were delivered; with a command, how often that has ended
+	failures int       // how often the command has failed
 }
 
-// NewReceive returns the command "receive".
-func NewReceive() *cobra.Command {
-	var flags cli.MeshFlags
-	var r receiveOptions
-	var bounds InboxFlags
-	var ask bool
-	cmd := &cobra.Command{
-		Use:   "receive DIR",
-		Short: "Receive the files that peers publish",
-		Long: `Receive what is published on the mesh (zyre publish, and programs with package
+const receiveHelp = `Receive what is published on the mesh (zyre publish, and programs with package
 content) in a folder, which is created if missing. A file appears under its name
 when it is complete and verified. Files for a group that --group joins go to the
 folder @GROUP in it. A file that its publisher takes back is deleted.
@@ -47,11 +46,34 @@ that may publish it. Your own files in the folder, and received ones that you
 have changed, are never replaced or deleted.
 
 An interrupted transfer resumes when you start the command again. If DIR is
-moved, removed or replaced, the command continues in a folder of that name.`,
+moved, removed or replaced, the command continues in a folder of that name.
+
+COMMAND runs for each verified file, one after the other, and has the file on
+standard input. ZYRE_FILE is its path; ZYRE_FILE_NAME, ZYRE_FILE_GROUP and
+ZYRE_FILE_SHA256 describe it. ZYRE_PEER and ZYRE_PEER_NAME are the publisher.
+What that has proved is in ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
+
+zyre publish waits for COMMAND, and gets its exit code and last line of standard
+error. After a failure, publishing the file again repeats COMMAND; after a
+success, it does not. If COMMAND is interrupted, as by a reboot, it runs again
+at the next start, and ZYRE_ATTEMPT counts up from 1. At Ctrl-C or SIGTERM, zyre
+waits for it. With --count, a failure of COMMAND gives exit code 1.`
+
+// NewReceive returns the command "receive".
+func NewReceive() *cobra.Command {
+	var flags cli.MeshFlags
+	var r receiveOptions
+	var bounds InboxFlags
+	var ask bool
+	cmd := &cobra.Command{
+		Use:   "receive DIR [-- COMMAND...]",
+		Short: "Receive the files that peers publish",
+		Long:  receiveHelp,
 		Example: `  zyre receive inbox
   zyre receive inbox --group DEPLOY --count 1   # wait for one file
-  zyre receive inbox --ask                      # decide about each file`,
-		Args: cli.Paths(1, 1, "DIR"),
+  zyre receive inbox --ask                      # decide about each file
+  zyre receive inbox -- sh -c './install "$ZYRE_FILE"'`,
+		Args: checkReceiveArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if r.limit < 0 || r.count < 0 {
 				return cli.Usagef("--for and --count must not be negative")
@@ -61,6 +83,11 @@ moved, removed or replaced, the command continues in a folder of that name.`,
 				return err
 			}
 			r.dir = args[0]
+			part, err := r.prepareCommand(cmd, args[1:], flags.JSON)
+			if err != nil {
+				return err
+			}
+			flags.ExtraHeaders = map[string]string{rollout.Header: part}
 			opt := content.Options{Inbox: r.dir, Logger: log}
 			if err := bounds.Apply(&opt); err != nil {
 				return err
@@ -76,13 +103,18 @@ moved, removed or replaced, the command continues in a folder of that name.`,
 			}
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
 				flags.WarnOpen(cmd.ErrOrStderr())
-				return r.receive(ctx, m, opt, newTransferPrinter(out, cmd.OutOrStdout()))
+				if r.command != nil {
+					cli.WarnOpenCommand(cmd, m.Node(), args[1])
+				}
+				err := r.receive(ctx, m, opt, newTransferPrinter(out, cmd.OutOrStdout()))
+				return errors.Join(err, r.failure())
 			})
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &r.limit, "for", 0, "stop after this `time` (default: never)")
 	cmd.Flags().IntVar(&r.count, "count", 0, "stop after `N` files (default: never)")
 	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
+	r.drain.AddFlag(cmd)
 	bounds.Add(cmd.Flags())
 	flags.Add(cmd)
 	return cmd
@@ -118,18 +150,13 @@ func (r *receiveOptions) receive(ctx context.Context, m *service.Mesh, opt conte
 
 // receiveOnce opens the inbox, and receives in it.
 func (r *receiveOptions) receiveOnce(ctx context.Context, m *service.Mesh, opt content.Options, out *transferPrinter) error {
-	node := m.Node()
-	return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+	return withContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		end, err := TakeOffers(m, c)
 		if err != nil {
 			return err
 		}
 		defer end()
-		out.Linef("%s %-9s %s receives in %s", out.Clock(), "READY", cli.NameWithID(node.Name(), node.ID()), r.dir)
-		if err := out.Flush(); err != nil {
-			return err
-		}
-		return r.run(ctx, events, out)
+		return r.withResults(ctx, m, c, opt.Logger, events, out)
 	})
 }
 
@@ -185,24 +212,28 @@ func (r *receiveOptions) rest() time.Duration {
 func (r *receiveOptions) run(ctx context.Context, events <-chan content.Event, out *transferPrinter) error {
 	ctx, cancel := cli.ForAtMost(ctx, r.rest())
 	defer cancel()
-	for {
+	for r.count == 0 || r.seen < r.count {
 		select {
+		case o := <-r.outcomes:
+			if err := r.outcome(o, out); err != nil {
+				return err
+			}
 		case ev := <-events:
+			if r.results != nil {
+				r.results.Note(&ev)
+			}
 			r.asker.hide()
 			if err := out.event(&ev); err != nil {
 				return err
 			}
 			r.asker.show()
-			if ev.Kind != content.Delivered {
-				continue
-			}
-			r.seen++
-			if r.seen == r.count {
-				return nil
+			if ev.Kind == content.Delivered && r.command == nil {
+				r.seen++
 			}
 		case <-ctx.Done():
 			out.clear()
 			return nil
 		}
 	}
+	return nil
 }

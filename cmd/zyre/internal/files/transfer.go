@@ -42,18 +42,10 @@ func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	read := make(chan struct{})
-	go func() {
-		defer close(read)
-		for _, err := range node.Events(ctx) {
-			if err != nil {
-				return
-			}
-		}
-	}()
+	stopDropping := cli.DropEvents(node)
 	err = work(ctx, c, t.Events)
 	cancel()
-	<-read
+	stopDropping()
 	close(t.Ended)
 	goodbye, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
 	defer cancel()

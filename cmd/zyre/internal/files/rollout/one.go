@@ -1,0 +1,52 @@
+package rollout
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// One waits for the command of a single receiver, which has taken offers of the files.
+type One struct{ asker }
+
+// NewOne returns a One for a run of a publisher.
+func NewOne(m *service.Mesh) One { return One{newAsker(m)} }
+
+// Await waits until the command of a peer has ended for all files of c, and returns the failures.
+// The error means that the peer has not told all results.
+func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (failures []Report, err error) {
+	var all []filecopy.File
+	for all = range filecopy.Published(ctx, c) {
+		break
+	}
+	if len(all) == 0 {
+		return nil, errors.Join(errors.New("no file is published anymore"), ctx.Err())
+	}
+	for files := range slices.Chunk(all, maxAsked) {
+		results := map[filecopy.File]result{}
+		asking, cancel := context.WithCancel(ctx)
+		err := o.ask(asking, p, files, func(f filecopy.File, is result) {
+			results[f] = is
+			if is.State == absent {
+				cancel() // only another offer brings the file
+			}
+		})
+		cancel()
+		for _, f := range files {
+			is, isKnown := results[f]
+			switch {
+			case !isKnown || !is.State.isAnswer():
+				return nil, errors.Join(errors.New("no result for "+cli.Escape(f.Name)), err)
+			case is.State != done:
+				failures = append(failures, Report{Type: Failed, Command: true, File: f.Name, Exit: is.Exit, Reason: is.Reason})
+			}
+		}
+	}
+	return failures, nil
+}

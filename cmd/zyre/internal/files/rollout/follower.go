@@ -83,7 +83,7 @@ func (t *Tracker) update(f *follower, p *zyre.Peer, now time.Time) {
 	if f.cancel != nil || !isHere || len(f.files) == 0 || f.isSettled() {
 		return
 	}
-	if f.part == "" && !t.isQuiet(now) {
+	if f.part == "" && !t.isQuiet(f, now) {
 		return // an offer would compete with the transfer
 	}
 	if f.part == "" && !f.takesOffers() {

@@ -76,14 +76,15 @@ func (t *Tracker) Note(ev *content.Event) {
 	file := filecopy.File{Group: ev.Group, Name: ev.File.Path}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if p := t.client(id).peer; p != nil {
-		t.meet(p, time.Now()) // its command may end the receiver before the next Look
-	}
 	if ev.Kind == content.Failed {
 		t.client(id).failures[file] = cli.WithoutPackages(ev.Reason)
 		return
 	}
-	delete(t.client(id).failures, file)
+	c := t.client(id)
+	delete(c.failures, file)
+	if c.peer != nil {
+		t.meet(c.peer, time.Now()) // its command may end the receiver before the next Look
+	}
 	for _, f := range t.followers {
 		if f.id != id {
 			continue
@@ -96,9 +97,10 @@ func (t *Tracker) Note(ev *content.Event) {
 	}
 }
 
-// isQuiet reports whether all connected receivers have had the time to report failures.
-func (t *Tracker) isQuiet(now time.Time) bool {
-	return t.stats.Behind == 0 && now.Sub(t.moved) >= cli.QuietTime+reach.ConnectTime(t.node)
+// isQuiet reports whether a receiver has had the time to fetch the files and to report failures.
+func (t *Tracker) isQuiet(f *follower, now time.Time) bool {
+	quiet := min(now.Sub(t.moved), now.Sub(f.met))
+	return t.stats.Behind == 0 && quiet >= cli.QuietTime+reach.ConnectTime(t.node)
 }
 
 // takesOffers reports whether offers can ask the receiver. They cannot name a file of a group.

@@ -119,7 +119,9 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) []Report {
 		t.update(f, here[f.id], now)
 	}
 	for i := range peers {
-		t.meet(&peers[i], now)
+		if peers[i].State == zyre.Ready { // a silent one may have been replaced already
+			t.meet(&peers[i], now)
+		}
 	}
 	t.prune(here, now)
 	news := t.news

@@ -81,7 +81,8 @@ func (t *Tracker) subjects() (all []subject) {
 		all = append(all, s)
 	}
 	for _, f := range t.followers {
-		if f.part == Runs && !counted[f] && f.takesFiles() {
+		matters := f.takesFiles() && (f.isHere || f.isInvolved)
+		if f.part == Runs && matters && !counted[f] {
 			all = append(all, subject{follower: f})
 		}
 	}

@@ -119,7 +119,8 @@ func (t *Tracker) Waiting(now time.Time) (names []string) {
 	if !isWorthWaiting {
 		return nil
 	}
-	return names
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // hasHope reports whether a receiver is at work, or has not been idle or away for too long.

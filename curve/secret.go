@@ -26,11 +26,13 @@ const ProofSize = 32
 type MeshSecret struct{ key *[keySize]byte }
 
 // NewMeshSecret derives the secret from a passphrase. This takes about 50 ms and 46 MiB, so that each
-// guess of an attacker costs as much.
+// guess of an attacker costs as much. It then runs the garbage collector, which returns that memory to
+// the operating system.
 func NewMeshSecret(passphrase string) *MeshSecret {
 	text := []byte(passphrase)
 	defer clear(text)
 	key := argon2.IDKey(text, []byte(secretSalt), secretPasses, secretMemory, secretLanes, keySize)
+	releaseMemory()
 	return &MeshSecret{key: (*[keySize]byte)(key)}
 }
 

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/errtext"
@@ -16,8 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/textfile"
 )
 
-// This file has all uses of the operating system: randomness, files, the log and the
-// processor.
+// This file has all uses of the operating system: randomness, files, the log, memory and
+// the processor.
 
 // secretSuffix is what CZMQ appends to a certificate's name for the file that
 // has the secret key.
@@ -26,6 +27,10 @@ const secretSuffix = "_secret"
 // fastSalsa reports whether x/crypto computes four blocks of Salsa20 on this processor
 // in the time of one.
 const fastSalsa = runtime.GOARCH == "amd64"
+
+// releaseMemory returns unused memory to the operating system. A process at rest would keep it
+// for minutes.
+func releaseMemory() { debug.FreeOSMemory() }
 
 // Generate makes a key pair with the randomness of the operating system.
 func Generate() (*Cert, error) { return New(rand.Reader) }

@@ -50,6 +50,7 @@ type Config struct {
 	Multicast netip.Addr
 	// Rescan is the time between two scans of the interfaces, at least 10 ms. If zero or
 	// negative, it is 1 s. The shortest one in the process applies to all its Beacons.
+	// Linux reports changes, so there it is the least time, and scans at rest are rare.
 	Rescan time.Duration
 	// Logger receives paths that come and go, and failures. A repeated line is logged at
 	// most once a minute, and less and less often. If nil, nothing is logged.
@@ -95,6 +96,7 @@ type Beacon struct {
 
 	mu        sync.Mutex
 	closed    bool
+	watch     *watcher // writes toLog; nil until the Beacon is registered
 	ifaces    []netif.Interface
 	scanned   time.Time
 	scanErr   error
@@ -204,7 +206,7 @@ func (b *Beacon) receive(p Packet, now time.Time) {
 }
 
 // admit counts a datagram, and reports whether it is for this Beacon. It sets the
-// interface if the system did not report it.
+// interface if the system did not report it, and its name as the zone of the sender.
 func (b *Beacon) admit(p *Packet, now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -219,6 +221,9 @@ func (b *Beacon) admit(p *Packet, now time.Time) bool {
 	r.heard++
 	r.lastHeard = now
 	p.Interface = r.Path.Index
+	if from := p.From.Addr(); from.Zone() != "" {
+		p.From = netip.AddrPortFrom(from.WithZone(r.Path.Name), p.From.Port())
+	}
 	return r.Own
 }
 
@@ -326,8 +331,12 @@ type logEntry struct {
 
 // note adds a line to the log, unless it repeats. The caller must hold b.mu.
 func (b *Beacon) note(e logEntry, now time.Time) {
-	if _, ok := b.logged.Allow(e, now); ok {
-		b.toLog = append(b.toLog, e)
+	if _, ok := b.logged.Allow(e, now); !ok {
+		return
+	}
+	b.toLog = append(b.toLog, e)
+	if b.watch != nil {
+		b.watch.request()
 	}
 }
 

@@ -145,6 +145,11 @@ func (h *portSockets) refresh() {
 	}
 }
 
+// joinedAll reports whether refresh has nothing to repair.
+func (h *portSockets) joinedAll() bool {
+	return !slices.ContainsFunc(h.receivers(), (*receiver).lacksGroup)
+}
+
 // receive passes a datagram to every Beacon.
 func (h *portSockets) receive(p Packet) {
 	if len(p.Data) > MaxPayload {

@@ -42,6 +42,9 @@ func register(b *Beacon) {
 	if shared.watch == nil {
 		shared.watch = newWatcher()
 	}
+	b.mu.Lock()
+	b.watch = shared.watch
+	b.mu.Unlock()
 	shared.watch.add(b)
 }
 

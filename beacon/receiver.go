@@ -126,6 +126,18 @@ func (r *receiver) rejoin() {
 	}
 }
 
+// lacksGroup reports whether a group could not be joined.
+func (r *receiver) lacksGroup() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, joined := range r.groups {
+		if !joined {
+			return true
+		}
+	}
+	return false
+}
+
 // groupMember has the multicast options of a socket.
 type groupMember interface {
 	JoinGroup(*net.Interface, net.Addr) error
@@ -206,6 +218,7 @@ func (r *receiver) read(conn *net.UDPConn, in *recvBuffer) (heard bool, err erro
 // recvBuffer is the memory of a reading goroutine.
 type recvBuffer struct {
 	data, oob []byte
+	source    datagramSource
 	v4        ipv4.ControlMessage
 	v6        ipv6.ControlMessage
 }
@@ -217,7 +230,7 @@ func newRecvBuffer() *recvBuffer {
 
 // next waits for a datagram. Its data shares the memory of in.
 func (in *recvBuffer) next(conn *net.UDPConn) (Packet, error) {
-	n, oobn, _, from, err := conn.ReadMsgUDPAddrPort(in.data, in.oob)
+	n, oobn, from, err := in.source.read(conn, in.data, in.oob)
 	if err != nil {
 		return Packet{}, err
 	}

@@ -1,6 +1,7 @@
 package beacon
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -8,11 +9,19 @@ import (
 	"github.com/zyremesh/go-zyre/internal/netif"
 )
 
+const (
+	// restRescan is the time between two scans while the system reports no change.
+	restRescan = 30 * time.Second
+	// settleTime is the time from a report of a change to the scan. Changes come in groups, as
+	// when an address replaces another.
+	settleTime = 100 * time.Millisecond
+)
+
 // watcher is the goroutine that scans the interfaces of the host for all Beacons of the
 // process. It also writes their logs, so that neither sending nor receiving waits for a
 // log handler.
 type watcher struct {
-	wake chan struct{} // holds a token after a change of beacons
+	wake chan struct{} // holds a token after a request
 	stop chan struct{}
 	done chan struct{} // closed when the goroutine has ended
 
@@ -36,10 +45,7 @@ func (w *watcher) add(b *Beacon) {
 	w.mu.Lock()
 	w.beacons = append(slices.Clip(w.beacons), b)
 	w.mu.Unlock()
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
+	w.request()
 }
 
 // remove reports whether b was the last one.
@@ -61,34 +67,66 @@ func (w *watcher) members() ([]*Beacon, time.Duration) {
 	return w.beacons, every
 }
 
-// run scans at intervals. A new Beacon does not postpone the next scan.
+// request asks for a scan soon. It never waits.
+func (w *watcher) request() {
+	select {
+	case w.wake <- struct{}{}:
+	default:
+	}
+}
+
+// run scans at intervals. If the system reports changes, it scans after them, at most as often,
+// and otherwise rarely. A request does not postpone the next scan.
 func (w *watcher) run() {
 	defer close(w.done)
+	stop, err := netif.Notify(w.request)
+	polls := err != nil
+	if !polls {
+		defer stop()
+	}
 	var s netif.Scanner
 	last := time.Now()
+	requested := last // when the first request since the last scan came; zero without one
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
 		_, every := w.members()
-		timer.Reset(time.Until(last.Add(every)))
+		wait := time.Until(last.Add(every))
+		switch {
+		case polls:
+		case requested.IsZero():
+			wait = max(wait, time.Until(last.Add(restRescan)))
+		default:
+			wait = max(wait, time.Until(requested.Add(min(every, settleTime))))
+		}
+		timer.Reset(wait)
 		select {
 		case <-w.stop:
 			return
 		case <-w.wake:
+			requested = cmp.Or(requested, time.Now())
 			continue
 		case <-timer.C:
 		}
+		if !polls {
+			s = netif.Scanner{} // a full scan, which also sees an address move
+		}
 		last = time.Now()
+		requested = time.Time{}
 		w.scanOnce(&s)
 	}
 }
 
-// scanOnce scans once, and passes the result to every Beacon.
+// scanOnce scans once, and passes the result to every Beacon. It requests another scan if
+// something has failed.
 func (w *watcher) scanOnce(s *netif.Scanner) {
 	members, _ := w.members() // before the scan: Beacons that are opened meanwhile scan themselves
 	ifaces, err := s.Scan()
 	for _, b := range members {
 		b.ifacesChanged(ifaces, err)
 		b.writeLog()
+		if err != nil || b.sockets != nil && !b.sockets.joinedAll() {
+			w.request()
+		}
 	}
 }

@@ -86,3 +86,11 @@ func (s *Store) elsewhere() []string {
 	}
 	return names
 }
+
+// mayHaveLinks reports whether elsewhere can return names. Otherwise, the scanner sleeps from
+// one scan to the next.
+func (s *Store) mayHaveLinks() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.direct) > 0 || len(s.links) > 0
+}

@@ -16,6 +16,9 @@ type Config struct {
 	Hubs []zre.Endpoint
 	// Secure ignores tuples without a public key, whose nodes a secure node can't meet.
 	Secure bool
+	// LowPower sends a hub of this library a PING every 10 s instead of 2 s. The hub then
+	// counts as lost after 30 s of silence instead of 16 s.
+	LowPower bool
 	// Hidden is how long a tuple is remembered after its leaf has gone. If zero, it is
 	// DefaultHidden.
 	Hidden time.Duration
@@ -70,6 +73,11 @@ const (
 
 	// silentPings is how many PING intervals a hub may stay silent.
 	silentPings = 8
+
+	// With LowPower, pingRare replaces pingSlow and maxTickInterval, and a hub may stay silent
+	// for rareSilence. A PING then leaves together with the publication of this node's tuple.
+	pingRare    = republishInterval
+	rareSilence = 3 * pingRare
 
 	// republishInterval is the time between two publications of this node's tuple. If the
 	// hub has forgotten this node, it answers INVALID.

@@ -167,7 +167,11 @@ func (e *Engine) wakeTable(t mono.Time) {
 // tick does what is due, and sets the time of the next tick.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.next = mono.Never
-	if len(e.hubs) > 0 {
+	switch {
+	case len(e.hubs) == 0:
+	case e.cfg.LowPower:
+		e.next = now.Add(pingRare)
+	default:
 		e.next = now.Add(maxTickInterval)
 	}
 	for _, h := range e.hubs {

@@ -17,6 +17,7 @@ type hub struct {
 	// The state of the connection.
 	conn        *conn // nil until it is up
 	sameLib     bool  // it runs this library, and does not forget leaves
+	rarePings   bool  // sameLib, and this node has LowPower
 	lastHeard   mono.Time
 	lastSent    mono.Time // time of the last PING, HELLO or PUBLISH
 	pinged      mono.Time
@@ -33,14 +34,22 @@ const ownHub = "our own hub"
 
 // pingEvery returns the interval of PINGs to the hub.
 func (h *hub) pingEvery() time.Duration {
-	if h.sameLib {
+	switch {
+	case h.rarePings:
+		return pingRare
+	case h.sameLib:
 		return pingSlow
 	}
 	return pingFast
 }
 
 // silentAt returns when to close the connection if the hub stays silent.
-func (h *hub) silentAt() mono.Time { return h.lastHeard.Add(silentPings * h.pingEvery()) }
+func (h *hub) silentAt() mono.Time {
+	if h.rarePings {
+		return h.lastHeard.Add(rareSilence)
+	}
+	return h.lastHeard.Add(silentPings * h.pingEvery())
+}
 
 // connLost schedules the next dial. The backoff doubles each time, and is reset after a
 // connection that lasted.
@@ -142,6 +151,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		return
 	}
 	h.sameLib, h.lastHeard = !in.Hub.IsZero(), now
+	h.rarePings = h.sameLib && e.cfg.LowPower
 	e.greet(now, h, fx)
 	e.wake(now)
 }

@@ -145,6 +145,8 @@ func (s *script) config(l *golden.Line) {
 		s.cfg.ID = l.HexID()
 	case "hub":
 		s.cfg.Hubs = append(s.cfg.Hubs, l.Endpoint())
+	case "lowpower":
+		s.cfg.LowPower = true
 	case "secure":
 		s.cfg.Secure = true
 	case "tuples":

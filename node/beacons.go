@@ -61,7 +61,8 @@ func (e *Engine) tickBeacons(now mono.Time, fx *Effects) {
 // at random a sixteenth less, so that nodes that started together drift apart. The beacon is
 // due at a multiple of that sixteenth, so the nodes of one process often wake up together.
 func (e *Engine) idleBeaconInterval(now mono.Time) time.Duration {
-	step := max(1, e.cfg.Interval/16)
-	at := now.Add(e.cfg.Interval).Truncate(step)
+	interval := e.beaconInterval()
+	step := max(1, interval/16)
+	at := now.Add(interval).Truncate(step)
 	return at.Add(-step * time.Duration(e.rng.IntN(2))).Sub(now)
 }

@@ -53,6 +53,9 @@ type Config struct {
 	Evasive  time.Duration // silence before PING and EVASIVE; if zero, DefaultEvasive
 	Expired  time.Duration // silence before EXIT; if zero, DefaultExpired
 	SlowPeer time.Duration // time in which a peer accepts nothing before EXIT; if zero, DefaultSlowPeer
+	// LowPower makes a node at rest send fewer beacons and PINGs. If zero, Interval is then 2 s
+	// and Expired 60 s. If Evasive is zero, a peer at rest may be silent for up to 30 s.
+	LowPower bool
 
 	Limits Limits
 	Seed   uint64 // seed of the random number generator
@@ -79,6 +82,10 @@ type Limits struct {
 func (c Config) withDefaults() Config {
 	if c.Name == "" {
 		c.Name = c.ID.String()[:6]
+	}
+	if c.LowPower {
+		preset.Set(&c.Interval, LowPowerInterval)
+		preset.Set(&c.Expired, LowPowerExpired)
 	}
 	preset.Set(&c.Interval, DefaultInterval)
 	preset.Set(&c.Evasive, DefaultEvasive)

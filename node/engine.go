@@ -14,6 +14,7 @@ import (
 // Engine is the protocol state of one node. See the package comment.
 type Engine struct {
 	cfg      Config
+	saves    savings
 	rng      *rand.Rand
 	tokens   *rand.ChaCha8 // source of session tokens, see sessionInfo
 	flush    flushState
@@ -74,6 +75,7 @@ type outbound struct {
 // New checks cfg and returns an engine that has not started. Its errors match ErrInvalidGroup,
 // ErrTooLarge or ErrKey, or name the wrong field.
 func New(cfg Config) (*Engine, error) {
+	saves := savingsOf(&cfg)
 	cfg = cfg.withDefaults()
 	given := len(cfg.Headers)
 	if cfg.ID.IsZero() {
@@ -94,6 +96,7 @@ func New(cfg Config) (*Engine, error) {
 	}
 	e := &Engine{
 		cfg:            cfg,
+		saves:          saves,
 		rng:            rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.ID[0])<<56|uint64(cfg.ID[15]))),
 		tokens:         newTokenSource(&cfg),
 		peers:          table{byID: map[zre.ID]*peer{}},
@@ -267,7 +270,7 @@ func (e *Engine) forgetIn(l *inbound) {
 // so traffic cannot delay it.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.tickedAt = now
-	e.next = now.Add(maxTickInterval)
+	e.next = now.Add(e.tickInterval())
 	e.tickBeacons(now, fx)
 	e.tickAwaitingHello(now, fx)
 	for _, s := range e.statics {

@@ -69,7 +69,7 @@ func (e *Engine) pingDue(p *peer) mono.Time {
 	if !p.profile.sameLib {
 		return p.live.lastHeard.Add(gap)
 	}
-	spared := p.canSend() && p.box.acked == p.box.sent && !p.beaconsMissing(e.tickedAt, e.beaconTimeout())
+	spared := p.canSend() && p.box.acked == p.box.sent && e.seemsPresent(p)
 	if spared {
 		gap = e.pingInterval()
 	}
@@ -87,10 +87,14 @@ func (e *Engine) pingDue(p *peer) mono.Time {
 // peers it grows with their number, so a node sends no more PINGs in a large mesh than in a
 // small one. It leaves half of Expired to find out whether the peer answers.
 func (e *Engine) pingInterval() time.Duration {
+	quiet := e.cfg.Evasive
 	if n := len(e.peers.sorted); n > manyPeers {
-		return max(e.cfg.Evasive, min(e.cfg.Evasive*time.Duration(n)/manyPeers, e.cfg.Expired/2))
+		quiet = e.cfg.Evasive * time.Duration(n) / manyPeers
 	}
-	return e.cfg.Evasive
+	if e.saves.pings {
+		quiet = max(quiet, lowPowerQuiet)
+	}
+	return max(e.cfg.Evasive, min(quiet, e.cfg.Expired/2))
 }
 
 // beaconsMissing reports whether p's beacons have stopped, or never came.

@@ -19,7 +19,7 @@ import (
 //
 //	config KEY VALUE…     before start: id, seed, name, group, contest, header,
 //	                      cluster, incarnation, port, static, advertise,
-//	                      interval, evasive, expired, slowpeer, queuemsgs, queuebytes, groups, peers,
+//	                      interval, evasive, expired, lowpower, slowpeer, queuemsgs, queuebytes, groups, peers,
 //	                      nobeacon, key
 //	uuid ID FORM          the rest of ID: v4, or swapped as .NET writes it
 //	start                 at time 0
@@ -304,6 +304,8 @@ func (s *script) config(text string) {
 		s.cfg.Advertise = append(s.cfg.Advertise, endpoint(value))
 	case "interval":
 		s.cfg.Interval = duration()
+	case "lowpower":
+		s.cfg.LowPower = true
 	case "evasive":
 		s.cfg.Evasive = duration()
 	case "expired":

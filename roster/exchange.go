@@ -13,13 +13,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/nodelog"
+	"github.com/zyremesh/go-zyre/internal/pulse"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/roster/internal/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// folderPoll is the time between two looks at the folder, which other programs may write.
-const folderPoll = time.Second
 
 // exchange keeps the roster of one node equal to that of its folder and its peers. It drives
 // the engine.
@@ -154,8 +152,7 @@ func (x *exchange) perform(fx engine.Effects) {
 // run does all that takes time, until stop is closed: it checks signatures, applies and saves
 // rosters, and looks at the folder.
 func (x *exchange) run(stop <-chan struct{}) {
-	poll := time.NewTicker(folderPoll)
-	defer poll.Stop()
+	poll := pulse.Of(x.node) // other programs may write the folder
 	deadline := time.NewTimer(0)
 	defer deadline.Stop()
 	for {
@@ -166,7 +163,7 @@ func (x *exchange) run(stop <-chan struct{}) {
 			return
 		case <-x.wake:
 		case <-deadline.C:
-		case <-poll.C:
+		case <-poll:
 			_ = x.look() // is logged
 		case result := <-x.looks:
 			result <- x.look()

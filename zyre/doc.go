@@ -116,7 +116,7 @@
 //
 // All nodes of a process share one goroutine that watches the network interfaces,
 // one or two for each UDP port (the second for IPv6), and on Linux one that waits
-// for idle connections.
+// for idle connections and one that waits for changes of the interfaces.
 //
 // When Close returns, all goroutines of the node have ended. The exception is a
 // call of Config.Logger that takes longer than a second.

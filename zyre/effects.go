@@ -27,6 +27,7 @@ type engineDriver struct {
 	fx       node.Effects // empty between calls
 	alarm    *alarm.Alarm
 	sleep    sleepWatch
+	pulses   pulses
 	deferred *deferredWork
 	swim     *swimState // nil without SWIM
 }
@@ -81,6 +82,7 @@ func (n *Node) onAlarm() {
 	if now >= n.engine.Next() {
 		n.stepLocked(&node.Tick{})
 	}
+	n.pulses.beat(now, n.engine.Next())
 	n.alarm.Set(now, n.engine.Next())
 }
 

@@ -48,7 +48,7 @@ func (n *Node) openGossip(ctx context.Context, s *settings) (err error) {
 	g.relay, err = relay.Open(ctx, relay.Config{
 		ID: n.id, Bind: s.gossipBind, Hubs: s.gossipConnect, Link: n.limits.link(), Seed: s.engine.Seed,
 		Transport: gossipTransport{n.transport, n.curve, s.gossipKeys}, Handler: gossipHandler{n}, Serves: n.serves,
-		Secure: n.auth != nil,
+		Secure: n.auth != nil, LowPower: s.engine.LowPower,
 	})
 	if err != nil {
 		return fmt.Errorf("zyre: Config.GossipBind: %w", err)

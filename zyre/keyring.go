@@ -6,15 +6,15 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// keyringInterval is the time between two checks of the files of Security.
-const keyringInterval = time.Second
+// keyringInterval is the time between two checks of the files of Security. A node checks them
+// at its pulses.
+const keyringInterval = pulseInterval
 
 // The texts of notes about unreadable files of Security. Diagnose looks for them.
 const (
@@ -69,15 +69,13 @@ func fileStamp(path string) (string, error) {
 	return b.String(), nil
 }
 
-// watchList reloads the list every second until stop is closed.
-func (g *authorizer) watchList(stop <-chan struct{}, warn func(text string, err error)) {
-	tick := time.NewTicker(keyringInterval)
-	defer tick.Stop()
+// watchList reloads the list of g at each tick until stop is closed.
+func watchList[Tick any](g *authorizer, stop <-chan struct{}, tick <-chan Tick, warn func(text string, err error)) {
 	for {
 		select {
 		case <-stop:
 			return
-		case <-tick.C:
+		case <-tick:
 		}
 		policy, err := g.list.Reload()
 		if err != nil {
@@ -99,7 +97,7 @@ func (n *Node) attachList() (run func(stop <-chan struct{}), err error) {
 	if roster := n.auth.guard.Roster(); roster != nil {
 		return roster.Attach(n, n.auth.guard)
 	}
-	return func(stop <-chan struct{}) { n.auth.watchList(stop, n.warnStale) }, nil
+	return func(stop <-chan struct{}) { watchList(n.auth, stop, n.newPulse(), n.warnStale) }, nil
 }
 
 // warnStale logs, and tells Diagnose, that a file of Security can't be read. The level is

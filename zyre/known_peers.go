@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 )
@@ -220,14 +219,13 @@ func (k *knownPeers) save() error {
 func (n *Node) keepKnown() {
 	defer n.work.Done()
 	k := n.auth.known
-	tick := time.NewTicker(keyringInterval)
-	defer tick.Stop()
+	tick := n.newPulse()
 	for running := true; running; {
 		select {
 		case <-n.stopped:
 			running = false
 		case <-k.wake:
-		case <-tick.C:
+		case <-tick:
 		}
 		if err := errors.Join(k.reload(), k.save()); err != nil {
 			n.warnStale(noteStaleKnown, err)

@@ -42,8 +42,9 @@ type Security struct {
 	Secret string
 	// Allow is AllowAny, or a file or folder of public keys, as written by zyre
 	// keygen, zyre keyring and CZMQ: see curve.LoadKeys. The node checks it
-	// every second, and disconnects a peer whose key was removed, with reason
-	// revoked. While the file can't be read, its last content applies.
+	// every second, or two with LowPower, and disconnects a peer whose key was
+	// removed, with reason revoked. While the file can't be read, its last
+	// content applies.
 	//
 	// If the list names its keys, a peer that claims the name of another key gets
 	// the name of its own: see Node.Identity.

@@ -19,7 +19,9 @@ type Config struct {
 	Hubs []zre.Endpoint
 	// Secure ignores tuples without a public key.
 	Secure bool
-	Limits gossip.Limits
+	// LowPower sends fewer PINGs to hubs of this library.
+	LowPower bool
+	Limits   gossip.Limits
 	// Link limits connections. The relay sets Message and Frames itself.
 	Link link.Limits
 	Seed uint64

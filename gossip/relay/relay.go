@@ -69,7 +69,7 @@ func Open(ctx context.Context, cfg Config) (*Relay, error) {
 	r.dials, r.cancel = context.WithCancel(context.Background())
 	r.alarm = alarm.New(r.onAlarm, &r.work)
 	r.engine = gossip.New(gossip.Config{
-		ID: cfg.ID, Hubs: cfg.Hubs, Secure: cfg.Secure, Limits: cfg.Limits, Seed: r.cfg.Seed,
+		ID: cfg.ID, Hubs: cfg.Hubs, Secure: cfg.Secure, LowPower: cfg.LowPower, Limits: cfg.Limits, Seed: r.cfg.Seed,
 	})
 	for _, addr := range cfg.Bind {
 		l, err := r.transport.Listen(ctx, addr, r.hubConfig(), r.accept)

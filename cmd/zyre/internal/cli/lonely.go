@@ -30,6 +30,7 @@ const (
 // company: they still meet when all other members refuse them.
 type company struct {
 	node *zyre.Node
+	exit chan struct{} // holds a token after a peer has left
 
 	mu       sync.Mutex
 	others   int
@@ -51,6 +52,23 @@ func (c *company) observe(ev *zyre.Event) {
 		}
 		delete(c.siblings, ev.Peer)
 		c.lastExit = time.Now()
+		select {
+		case c.exit <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// awaitSolitude waits while the node has company, or until ctx ends.
+func (c *company) awaitSolitude(ctx context.Context) {
+	for ctx.Err() == nil {
+		if news, _ := c.state(); news != nil {
+			return
+		}
+		select {
+		case <-c.exit:
+		case <-ctx.Done():
+		}
 	}
 }
 
@@ -72,7 +90,7 @@ func (c *company) state() (news []mismatch.Kind, lastExit time.Time) {
 // of the nodes around it. It does so after a few seconds alone, or in stop if the node has never
 // met a peer. The hint goes to ShowHint, or to w.
 func (f *MeshFlags) ExplainSolitude(node *zyre.Node, w io.Writer) (stop func()) {
-	c := company{node: node, siblings: map[zyre.ID]bool{}}
+	c := company{node: node, exit: make(chan struct{}, 1), siblings: map[zyre.ID]bool{}}
 	unobserve := node.Observe(zyre.Observer{Event: c.observe, Present: true})
 	hint := func() []string {
 		news, since := c.state()
@@ -94,7 +112,7 @@ func (f *MeshFlags) ExplainSolitude(node *zyre.Node, w io.Writer) (stop func()) 
 	var watcher sync.WaitGroup
 	var told []string
 	watcher.Go(func() {
-		if told = awaitHint(ctx, hint); told != nil {
+		if told = c.awaitHint(ctx, hint); told != nil {
 			show(told)
 		}
 	})
@@ -119,7 +137,7 @@ func WriteHint(w io.Writer, lines []string) {
 }
 
 // awaitHint returns the second of two hints in a row, or nil when ctx ends.
-func awaitHint(ctx context.Context, hint func() []string) []string {
+func (c *company) awaitHint(ctx context.Context, hint func() []string) []string {
 	var earlier []string
 	for Pause(ctx, aloneLook) == nil {
 		lines := hint()
@@ -127,6 +145,7 @@ func awaitHint(ctx context.Context, hint func() []string) []string {
 			return lines
 		}
 		earlier = lines
+		c.awaitSolitude(ctx)
 	}
 	return nil
 }

@@ -143,6 +143,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	case f.interval == 0 || f.evasive == 0 || f.expired == 0:
 		return zyre.Config{}, Usagef("--interval, --evasive and --expired: want times over 0")
 	}
+	f.leaveTimesToLowPower(&cfg)
 	if err := cfg.Check(); err != nil {
 		return zyre.Config{}, configError(f.flags, err)
 	}
@@ -163,6 +164,19 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 		cfg.ID, err = zyre.LoadID(f.idFile)
 	}
 	return cfg, err
+}
+
+// leaveTimesToLowPower clears the times that no flag has set, because those of a Config win
+// over LowPower.
+func (f *MeshFlags) leaveTimesToLowPower(cfg *zyre.Config) {
+	if !f.lowPower {
+		return
+	}
+	for name, value := range map[string]*time.Duration{"interval": &cfg.Interval, "evasive": &cfg.Evasive, "expired": &cfg.Expired} {
+		if !f.flags.Changed(name) {
+			*value = 0
+		}
+	}
 }
 
 // warnPassphrase warns if other nodes may read the same passphrase differently.

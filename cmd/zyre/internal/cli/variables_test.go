@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -60,7 +61,7 @@ func TestVariablesSetFlags(t *testing.T) {
 func TestErrorsNameTheVariable(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	for _, c := range [][2]string{
-		{"ZYRE_PORT", "many"}, {"ZYRE_PORT", "70000"}, {"ZYRE_NAME", strings.Repeat("n", 256)},
+		{"ZYRE_LOW_POWER", "maybe"}, {"ZYRE_PORT", "many"}, {"ZYRE_PORT", "70000"}, {"ZYRE_NAME", strings.Repeat("n", 256)},
 		{"ZYRE_CLUSTER", strings.Repeat("c", 256)}, {"ZYRE_CERT", missing}, {"ZYRE_ALLOW", missing}, {"ZYRE_SECRET_FILE", missing},
 	} {
 		t.Run(c[0], func(t *testing.T) {
@@ -88,5 +89,13 @@ func TestChildrenHaveNoVariables(t *testing.T) {
 	got := withoutVariables([]string{"ZYRE_NAME=alice", "ZYRE_INTERFACE=lo", "ZYRE_PORT=1", "HOME=/"})
 	if strings.Join(got, " ") != "ZYRE_INTERFACE=lo HOME=/" {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestFlagsWinOverLowPower(t *testing.T) {
+	t.Setenv("ZYRE_LOW_POWER", "1")
+	cfg, err := configOf(t, "--evasive", "5s")
+	if err != nil || !cfg.LowPower || cfg.Interval != 0 || cfg.Evasive != 5*time.Second || cfg.Expired != 0 {
+		t.Errorf("got LowPower %t and times %v, %v, %v, error %v; want true, and only Evasive", cfg.LowPower, cfg.Interval, cfg.Evasive, cfg.Expired, err)
 	}
 }

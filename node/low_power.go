@@ -1,0 +1,52 @@
+package node
+
+import (
+	"slices"
+	"time"
+)
+
+// The times of Config.LowPower. Peers need not know of them.
+const (
+	// LowPowerInterval is the time between beacons. It is below the beaconTimeout of an
+	// ordinary node, which therefore sees no break in them.
+	LowPowerInterval = 2 * time.Second
+	// lowPowerQuiet is how long a peer at rest may be silent before it is sent a PING.
+	lowPowerQuiet = 30 * time.Second
+	// LowPowerExpired leaves a peer as much time to answer that PING as ordinary times do.
+	LowPowerExpired = 60 * time.Second
+)
+
+// savings is what Config.LowPower changes. A time that Config sets is not changed.
+type savings struct {
+	beacons bool // they are sent every LowPowerInterval
+	pings   bool // a peer at rest may be silent for lowPowerQuiet
+}
+
+// savingsOf returns the savings of cfg, which has no defaults yet.
+func savingsOf(cfg *Config) savings {
+	return savings{beacons: cfg.LowPower && cfg.Interval == 0, pings: cfg.LowPower && cfg.Evasive == 0}
+}
+
+// beaconInterval returns the time between beacons. Other implementations count beacons as signs
+// of life and report EVASIVE after 5 s without one, so they get the usual number.
+func (e *Engine) beaconInterval() time.Duration {
+	isForeign := func(p *peer) bool { return p.visible() && !p.profile.sameLib }
+	if e.saves.beacons && slices.ContainsFunc(e.peers.sorted, isForeign) {
+		return DefaultInterval
+	}
+	return e.cfg.Interval
+}
+
+// tickInterval returns the longest time between two ticks.
+func (e *Engine) tickInterval() time.Duration {
+	if e.saves.pings {
+		return LowPowerInterval
+	}
+	return maxTickInterval
+}
+
+// seemsPresent reports whether p may be spared PINGs, because its beacons arrive. With low
+// power, that also holds for a peer that was found in another way.
+func (e *Engine) seemsPresent(p *peer) bool {
+	return !p.beaconsMissing(e.tickedAt, e.beaconTimeout()) || e.saves.pings && len(p.addrs.beacons) == 0
+}

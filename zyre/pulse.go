@@ -1,0 +1,44 @@
+package zyre
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/pulse"
+)
+
+// pulseInterval is the longest time between two pulses, unless the engine sleeps for longer.
+const pulseInterval = time.Second
+
+func init() {
+	pulse.Of = func(node any) <-chan struct{} { return node.(*Node).newPulse() }
+}
+
+// pulses has the channels of package pulse. Guarded by Node.mu.
+type pulses struct {
+	ticks []chan struct{}
+	last  mono.Time
+}
+
+// newPulse implements pulse.Of.
+func (n *Node) newPulse() <-chan struct{} {
+	tick := make(chan struct{}, 1)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.pulses.ticks = append(n.pulses.ticks, tick)
+	return tick
+}
+
+// beat ticks, unless the next wake-up is still early enough for that.
+func (p *pulses) beat(now, next mono.Time) {
+	if next.Sub(p.last) <= pulseInterval {
+		return
+	}
+	p.last = now
+	for _, tick := range p.ticks {
+		select {
+		case tick <- struct{}{}:
+		default:
+		}
+	}
+}

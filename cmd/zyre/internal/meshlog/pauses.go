@@ -34,7 +34,7 @@ func markStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logg
 	if last == 0 {
 		return
 	}
-	p := pause.Pause{From: min(last, now.UnixNano()), To: now.UnixNano(), Started: true}
+	p := pause.Pause{From: min(collectedUntil(s, last), now.UnixNano()), To: now.UnixNano(), Started: true}
 	if err := s.Append(ctx, []zrelog.Record{p.Record()}); err != nil {
 		log.Warn("the start of the collector was not stored", "err", err)
 	}

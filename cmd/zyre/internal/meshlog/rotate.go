@@ -73,6 +73,7 @@ func rotate(ctx context.Context, db, to string) (err error) {
 	if err := checkNewName(db, to); err != nil {
 		return err
 	}
+	askForHeld(ctx, db)
 	request := db + requestSuffix
 	if err := os.WriteFile(request, nil, 0o600); err != nil {
 		return err

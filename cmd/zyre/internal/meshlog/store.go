@@ -60,8 +60,13 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 	case dsn != "":
 		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write, Logger: h.log})
 	case db != "" && h.create:
-		return openRotating(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
+		s, err := openRotating(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
+		if err != nil || h.sync {
+			return s, err
+		}
+		return holdStatus(s, db, h.log), nil
 	case db != "":
+		askForHeld(ctx, db)
 		s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: !h.create, ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
 		if !h.write && errors.Is(err, store.ErrReadOnly) {
 			// The file is of an earlier version, or a crash has left it in a state that

@@ -1,6 +1,6 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-files bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
+.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-files bench-rest bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -41,6 +41,9 @@ bench-rsync: ## compare zyre publish with rsync for a large file; installs rsync
 
 bench-files: ## processor time of publish, receive and track for 1 000 and 10 000 files, and at rest (Linux)
 	interop/bench-files.sh
+
+bench-rest: ## size, memory and wake-ups of nodes at rest, and what their collector writes (13 minutes; Linux)
+	interop/bench-rest.sh
 
 bench-wifi: ## messages, calls and files on emulated WiFi, or only ROWS (six minutes; root, Linux)
 	go run ./tester/internal/cmd/benchwifi $(ROWS)

@@ -1,0 +1,105 @@
+#!/usr/bin/env bash
+# Measures nodes at rest: the size of the program, and for meshes of 8 the resident memory and the
+# wake-ups of one process. A wake-up is a voluntary context switch of any thread. It then measures
+# what a collector of 8 nodes writes. It reads /proc, so it needs Linux.
+#   interop/bench-rest.sh
+# REST is the number of seconds for wake-ups, 60 by default. COLLECT is that for the collector, 600
+# by default, and 0 skips it. The log is in a folder of TMPDIR, by default /var/tmp: it has to be on
+# a disk. DEVICE is the program of the nodes, and ZYRE that of the collector. The script builds
+# those that are unset; if only ZYRE is set, it is both.
+set -euo pipefail
+rest=${REST:-60} collect=${COLLECT:-600} settle=10
+export ZYRE_INTERFACE=lo TMPDIR=${TMPDIR:-/var/tmp}
+
+dir=$(mktemp -d)
+trap 'kill $(jobs -p) $(cat "$dir/collector" 2>/dev/null) 2>/dev/null || true; wait; rm -rf "$dir"' EXIT
+
+# build builds a command as for a release, and prints its path.
+build() {
+	(cd "$(dirname "$0")/.." && CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o "$dir/$1" "./cmd/$1") && echo "$dir/$1"
+}
+device=${DEVICE:-${ZYRE:-$(build zyre-device)}}
+((collect == 0)) || zyre=${ZYRE:-$(build zyre)}
+port=$((20000 + $$ % 10000))
+
+# mesh starts 8 nodes with some flags on a new port, and lists their processes in pids.
+mesh() {
+	pids=()
+	port=$((port + 1))
+	for i in 1 2 3 4 5 6 7 8; do
+		"$device" listen --port $port "$@" >"$dir/$i.log" &
+		pids+=($!)
+	done
+	sleep $settle
+	if (($(grep -c ENTER "$dir/1.log") < 7)); then
+		echo "bench-rest: the nodes have not met" >&2
+		exit 1
+	fi
+}
+
+# end ends the nodes of mesh.
+end() {
+	kill "${pids[@]}"
+	wait "${pids[@]}" || true
+}
+
+# total prints the sum of a field in some files of /proc.
+total() { awk -v field="$1:" '$1 == field { sum += $2 } END { printf "%.0f", sum }' "${@:2}"; }
+
+# switches prints the wake-ups of all nodes so far.
+switches() {
+	local pid sum=0
+	for pid in "${pids[@]}"; do sum=$((sum + $(total voluntary_ctxt_switches /proc/"$pid"/task/*/status))); done
+	echo $sum
+}
+
+# resident prints the memory of the largest node, in KiB.
+resident() { for pid in "${pids[@]}"; do echo "$(total VmRSS /proc/"$pid"/status)"; done | sort -n | tail -1; }
+
+# row prints a name, the value of an expression, and its unit.
+row() { awk -v name="$1" -v unit="$3" "BEGIN { printf \"%-34s %7.1f %s\\n\", name, $2, unit }"; }
+
+# wakeups measures a mesh with some flags.
+wakeups() {
+	mesh "${@:2}"
+	local before
+	before=$(switches)
+	sleep "$rest"
+	row "wake-ups, $1" "($(switches) - $before) / 8 / $rest" "a second"
+	row "memory, $1" "$(resident) * 1024 / 1e6" MB
+	end
+}
+
+row "program" "$(wc -c <"$device") / 1e6" MB
+wakeups ordinary
+if [[ $("$device" listen --help) == *--low-power* ]]; then wakeups "all with --low-power" --low-power; fi
+(umask 077 && echo "a passphrase for a benchmark" >"$dir/secret")
+mesh --secret-file "$dir/secret"
+row "memory, with a passphrase" "$(resident) * 1024 / 1e6" MB
+end
+((collect > 0)) || exit 0
+
+# A shell adds the counts of a child that has ended to its own. So the figure includes what the
+# collector has held back, and its last checkpoint: a longer run gives a little less.
+(
+	shell=$BASHPID
+	"$zyre" log collect --db "$dir/mesh.db" --port $((port + 1)) >/dev/null &
+	echo $! >"$dir/collector"
+	wait
+	total write_bytes /proc/$shell/io >"$dir/written"
+) &
+parent=$!
+mesh
+sleep $settle
+sync "$dir"/mesh.db*
+before=$(total write_bytes /proc/"$(<"$dir/collector")"/io)
+if ((before == 0)); then
+	echo "bench-rest: $TMPDIR counts no writes: set TMPDIR to a folder on a disk" >&2
+	exit 1
+fi
+sleep "$collect"
+kill "$(<"$dir/collector")"
+wait $parent
+rm "$dir/collector"
+row "collector, written" "($(<"$dir/written") - $before) / $collect * 86400 / 1e6" "MB a day"
+end

@@ -67,9 +67,6 @@ func (a *Alarm) Set(now, next mono.Time) {
 	}
 }
 
-// Rang does nothing.
-func (a *Alarm) Rang(mono.Time) {}
-
 // Stop ends the alarm; a ring under way is still counted in rings.
 func (a *Alarm) Stop() {
 	a.ended = true

@@ -123,6 +123,9 @@ func TestWatchEndsOnABusyMap(t *testing.T) {
 			s.set(m, "key", "value")
 			time.Sleep(210 * time.Millisecond)
 		}
+		if rounds != 6 {
+			s.Errorf("the watch has ended after %d rounds, want 6", rounds)
+		}
 	})
 }
 

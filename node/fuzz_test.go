@@ -66,8 +66,8 @@ type fuzzer struct {
 }
 
 var (
-	fuzzIDs   = []zre.ID{scriptID("A0000000"), scriptID("B0000000000040008"), scriptID("C0000000"), scriptID("FF000000"), {}}
-	fuzzKeys  = []curve.Key{scriptKey("A1000000"), scriptKey("B2000000"), scriptKey("E5000000")}
+	fuzzIDs   = []zre.ID{{0xA0}, {0: 0xB0, 6: 0x40, 8: 0x80}, {0xC0}, {0xFF}, {}}
+	fuzzKeys  = []curve.Key{{0xA1}, {0xB2}, {0xE5}}
 	fuzzAddrs = []netip.Addr{
 		netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("10.0.0.2"),
 		netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("fe80::2%eth0"),
@@ -82,11 +82,11 @@ var (
 func newFuzzer(t *testing.T, data []byte, secure bool) *fuzzer {
 	var own, static curve.Key
 	if secure {
-		own, static = scriptKey("FF000000"), fuzzKeys[0]
+		own, static = curve.Key{0xFF}, fuzzKeys[0]
 	}
 	e, err := New(Config{
-		ID: scriptID("FF000000"), Port: 40000, Beacon: true, Seed: uint64(len(data)), Groups: []string{"A"}, Contest: []string{"B"},
-		Static: []Target{{Endpoint: endpoint("tcp://10.0.0.2:5000"), Key: static}}, Cluster: "red", Key: own,
+		ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: uint64(len(data)), Groups: []string{"A"}, Contest: []string{"B"},
+		Static: []Target{{Endpoint: zre.Endpoint{Host: "10.0.0.2", Port: 5000}, Key: static}}, Cluster: "red", Key: own,
 		Limits: Limits{Peers: 2, Groups: 3, QueueMsgs: 6, QueueBytes: 600, Message: 400},
 	})
 	if err != nil {

@@ -2,12 +2,9 @@ package node
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/golden"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -41,17 +38,13 @@ import (
 // "flood in2 from 2 count 1000" is that number of whispers, read at once.
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
-		s := &script{
-			t: t, ids: map[string]zre.ID{},
-			cfg: Config{ID: scriptID("FF000000"), Port: 40000, Beacon: true, Seed: 1},
-		}
-		return s.do
+		s := &script{ids: map[zre.ID]zre.ID{}, cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: 1}}
+		return func(command string) string { return s.do(golden.Read(t, command)) }
 	})
 }
 
 type script struct {
-	t   *testing.T
-	ids map[string]zre.ID
+	ids map[zre.ID]zre.ID // IDs that are not zero after the first 8 digits, by their short form
 	cfg Config
 	e   *Engine
 	now mono.Time
@@ -67,22 +60,17 @@ type script struct {
 	manualWrites bool
 }
 
-func (s *script) do(line string) string {
-	word, rest, _ := strings.Cut(line, " ")
-	switch word {
-	case "config":
-		s.config(rest)
-		return ""
-	case "uuid":
-		s.uuid(rest)
-		return ""
-	case "show-beacons":
+func (s *script) do(l *golden.Line) string {
+	switch {
+	case l.Accept("config"):
+		s.config(l)
+	case l.Accept("uuid"):
+		s.uuid(l)
+	case l.Accept("show-beacons"):
 		s.beacons = true
-		return ""
-	case "manual-writes":
+	case l.Accept("manual-writes"):
 		s.manualWrites = true
-		return ""
-	case "start":
+	case l.Accept("start"):
 		e, err := New(s.cfg)
 		if err != nil {
 			return "error: " + err.Error()
@@ -90,111 +78,86 @@ func (s *script) do(line string) string {
 		s.e = e
 		e.Start(s.now, &s.fx)
 		return s.effects("")
-	case "run":
-		return s.run(rest)
-	case "wake-at":
-		s.now, s.asleep = s.time(rest), true
-		return ""
-	case "peers":
+	case l.Accept("run"):
+		return l.RunTo(&s.now, s.e.Next, s.tick)
+	case l.Accept("wake-at"):
+		s.now = l.Time(s.now)
+		s.asleep = true
+	case l.Accept("peers"):
 		return s.peers()
-	case "known":
+	case l.Accept("known"):
 		return s.known()
-	case "leaders":
+	case l.Accept("leaders"):
 		return s.leaders()
+	case strings.Fields(l.Rest() + " -")[1] == "seq":
+		s.fastForward(l)
+	default:
+		return s.timed(l)
 	}
-	if n, ok := strings.CutPrefix(rest, "seq "); ok {
-		s.fastForward(word, uint16(atoi(n)))
-		return ""
+	return ""
+}
+
+// timed lets time pass, and plays the input or command that follows the time.
+func (s *script) timed(l *golden.Line) (out string) {
+	if s.asleep {
+		s.now = l.Time(s.now)
+		s.asleep = false
+	} else {
+		out = l.RunTo(&s.now, s.e.Next, s.tick)
 	}
-	at := s.time(word)
-	out := ""
-	if !s.asleep {
-		out = s.until(at)
-	}
-	s.now, s.asleep = at, false
-	out += s.act(rest)
-	if next := s.e.Next(); next <= s.now && rest != "stop" && !strings.HasPrefix(rest, "connect") {
-		s.t.Errorf("%q: Next is %s, not later than now", line, next)
+	text := l.Rest()
+	out += s.act(l)
+	if next := s.e.Next(); next <= s.now && text != "stop" && !strings.HasPrefix(text, "connect") {
+		l.Fail("Next is %s, not later than now", next)
 	}
 	return out
 }
 
-func (s *script) time(text string) mono.Time {
-	at, err := time.ParseDuration(text)
-	if err != nil {
-		s.t.Fatalf("%q: want a time or a word of TestScripts", text)
-	}
-	if mono.Time(at) < s.now {
-		s.t.Fatalf("%s is before %s", text, s.now)
-	}
-	return mono.Time(at)
-}
-
 // act plays one input or command.
-func (s *script) act(text string) string {
-	if hello, ok := strings.CutPrefix(text, "meet "); ok {
-		return s.meet(hello, false)
-	}
-	if hello, ok := strings.CutPrefix(text, "meet-ours "); ok {
-		return s.meet(hello, true)
-	}
-	if flood, ok := strings.CutPrefix(text, "flood "); ok {
-		s.e.Step(s.now, parseFlood(flood), &s.fx)
+func (s *script) act(l *golden.Line) string {
+	switch {
+	case l.Accept("meet"):
+		return s.meet(l, false)
+	case l.Accept("meet-ours"):
+		return s.meet(l, true)
+	case l.Accept("flood"):
+		s.e.Step(s.now, parseFlood(l), &s.fx)
 		return s.effects("")
 	}
-	if c := parseCommand(text, s.ids); c != nil {
+	text := l.Rest()
+	if c := s.parseCommand(l.Part(text)); c != nil {
 		if err := s.e.Do(s.now, c, &s.fx); err != nil {
 			return "error: " + err.Error() + "\n" + s.effects("")
 		}
 		return s.effects("")
 	}
-	in, err := parseInput(text, s.ids)
-	if err != nil {
-		s.t.Fatalf("%q: %v", text, err)
-	}
+	in := s.parseInput(l)
 	if in.String() != text {
-		s.t.Fatalf("read %q but that is printed as %q", text, in)
+		l.Fail("%q is printed as %q", text, in)
 	}
 	s.e.Step(s.now, in, &s.fx)
 	return s.effects("")
 }
 
 // meet plays how a healthy peer and this node find each other.
-func (s *script) meet(text string, ours bool) string {
-	w := &words{rest: text}
-	id, in := w.next(), w.next()
-	hello := "HELLO seq 1 " + w.rest
-	w.expect("endpoint")
-	at := addrOf(endpoint(w.next()))
-	out := s.act(fmt.Sprintf("heard %s port %d from %s", id, at.Port(), at.Addr()))
-	up := fmt.Sprintf("up %s local 10.0.0.1:33000 remote %s", s.dialled, at)
+func (s *script) meet(l *golden.Line, ours bool) string {
+	id, in := l.Word(), l.Word()
+	hello := "HELLO seq 1 " + l.Rest()
+	at := addrOf(l.After("endpoint").Endpoint())
+	act := func(format string, args ...any) string { return s.act(l.Part(fmt.Sprintf(format, args...))) }
+	out := act("heard %s port %d from %s", id, at.Port(), at.Addr())
+	announced := ""
 	if ours {
-		up += " peer " + id
+		announced = " peer " + id
 	}
-	out += s.act(up)
-	out += s.act(fmt.Sprintf("accepted %s peer %s remote %s:44000", in, id, at.Addr()))
-	return out + s.act(fmt.Sprintf("read %s | %s", in, hello))
+	out += act("up %s local 10.0.0.1:33000 remote %s%s", s.dialled, at, announced)
+	out += act("accepted %s peer %s remote %s:44000", in, id, at.Addr())
+	return out + act("read %s | %s", in, hello)
 }
 
-func (s *script) run(to string) string {
-	at := s.time(to)
-	out := s.until(at)
-	s.now = at
-	return out
-}
-
-// until runs the ticks before at.
-func (s *script) until(at mono.Time) string {
-	var b strings.Builder
-	for n := 0; s.e.Next() < at; n++ {
-		if n > 100_000 {
-			s.t.Fatalf("the engine asks for a tick at %s for ever", s.e.Next())
-		}
-		s.now = s.e.Next()
-		s.e.Step(s.now, &Tick{}, &s.fx)
-		b.WriteString(s.effects(s.now.String() + " "))
-	}
-	return b.String()
+func (s *script) tick() string {
+	s.e.Step(s.now, &Tick{}, &s.fx)
+	return s.effects(s.now.String() + " ")
 }
 
 func (s *script) effects(prefix string) string {
@@ -238,117 +201,79 @@ func (s *script) leaders() string {
 }
 
 // uuid sets the bits that show which implementation made an ID.
-func (s *script) uuid(text string) {
-	name, form, _ := strings.Cut(text, " ")
-	id := scriptID(name)
+func (s *script) uuid(l *golden.Line) {
+	name := l.HexID()
+	id := name
 	id[8] = 0x80
-	switch form {
+	switch l.Word() {
 	case "v4":
 		id[6] = 0x40
 	case "swapped":
 		id[7] = 0x40
 	default:
-		s.t.Fatalf("uuid %q: no such form", form)
+		l.Fail("no such form")
 	}
 	s.ids[name] = id
 }
 
 // fastForward sets a sequence number, so that a script about its wrap needs few lines.
-func (s *script) fastForward(who string, seq uint16) {
-	if n, ok := strings.CutPrefix(who, "out"); ok {
-		s.e.outs[Link(atoi(n))].box.seq = seq
+func (s *script) fastForward(l *golden.Line) {
+	who := l.Part(l.Word())
+	seq := uint16(l.After("seq").Number())
+	if strings.HasPrefix(who.Rest(), "out") {
+		s.e.outs[parseLink(who)].box.seq = seq
 		return
 	}
-	s.e.peers.get((&words{who, s.ids}).id()).recv.lastSeq = seq
+	s.e.peers.get(s.parseID(who)).recv.lastSeq = seq
 }
 
-func (s *script) config(text string) {
-	key, value, _ := strings.Cut(text, " ")
-	duration := func() time.Duration {
-		d, err := time.ParseDuration(value)
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		return d
-	}
-	switch key {
+func (s *script) config(l *golden.Line) {
+	switch l.Word() {
 	case "id":
-		s.cfg.ID = (&words{rest: value, ids: s.ids}).id()
+		s.cfg.ID = s.parseID(l)
 	case "seed":
-		seed, err := strconv.ParseUint(value, 10, 64)
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		s.cfg.Seed = seed
+		s.cfg.Seed = l.Uint64()
 	case "name":
-		s.cfg.Name = value
+		s.cfg.Name = l.Rest()
 	case "group":
-		s.cfg.Groups = append(s.cfg.Groups, value)
+		s.cfg.Groups = append(s.cfg.Groups, l.Rest())
 	case "contest":
-		s.cfg.Contest = append(s.cfg.Contest, value)
+		s.cfg.Contest = append(s.cfg.Contest, l.Rest())
 	case "header":
-		k, v, _ := strings.Cut(value, "=")
-		s.cfg.Headers = append(s.cfg.Headers, zre.Header{Name: k, Value: v})
+		s.cfg.Headers = append(s.cfg.Headers, zre.Header{Name: l.Until("="), Value: l.Rest()})
 	case "cluster":
-		s.cfg.Cluster = value
+		s.cfg.Cluster = l.Rest()
 	case "incarnation":
-		s.cfg.Incarnation = uint64(atoi(value))
+		s.cfg.Incarnation = l.Uint64()
 	case "port":
-		s.cfg.Port = uint16(atoi(value))
+		s.cfg.Port = uint16(l.Number())
 	case "static":
-		w := &words{rest: value}
-		s.cfg.Static = append(s.cfg.Static, Target{Endpoint: endpoint(w.next()), Key: w.key()})
+		s.cfg.Static = append(s.cfg.Static, Target{Endpoint: l.Endpoint(), Key: optionalKey(l)})
 	case "key":
-		s.cfg.Key = scriptKey(value)
+		s.cfg.Key = parseKey(l)
 	case "advertise":
-		s.cfg.Advertise = append(s.cfg.Advertise, endpoint(value))
+		s.cfg.Advertise = append(s.cfg.Advertise, l.Endpoint())
 	case "interval":
-		s.cfg.Interval = duration()
+		s.cfg.Interval = l.Duration()
 	case "lowpower":
 		s.cfg.LowPower = true
 	case "evasive":
-		s.cfg.Evasive = duration()
+		s.cfg.Evasive = l.Duration()
 	case "expired":
-		s.cfg.Expired = duration()
+		s.cfg.Expired = l.Duration()
 	case "slowpeer":
-		s.cfg.SlowPeer = duration()
+		s.cfg.SlowPeer = l.Duration()
 	case "queuemsgs":
-		s.cfg.Limits.QueueMsgs = atoi(value)
+		s.cfg.Limits.QueueMsgs = l.Number()
 	case "queuebytes":
-		s.cfg.Limits.QueueBytes = atoi(value)
+		s.cfg.Limits.QueueBytes = l.Number()
 	case "groups":
-		s.cfg.Limits.Groups = atoi(value)
+		s.cfg.Limits.Groups = l.Number()
 	case "peers":
-		s.cfg.Limits.Peers = atoi(value)
+		s.cfg.Limits.Peers = l.Number()
 	case "nobeacon":
 		s.cfg.Beacon = false
 	default:
-		s.t.Fatalf("config %q: no such key", key)
+		l.Fail("no such key")
 	}
 }
-
-func endpoint(s string) zre.Endpoint {
-	ep, err := zre.ParseEndpoint(s)
-	if err != nil {
-		panic(err)
-	}
-	return ep
-}
-
-func atoi(s string) int {
-	n, err := strconv.Atoi(s)
-	if err != nil {
-		panic(err)
-	}
-	return n
-}
-
-func scriptID(s string) zre.ID {
-	id, err := zre.ParseID(s + strings.Repeat("0", 32-len(s)))
-	if err != nil {
-		panic(err)
-	}
-	return id
-}
-
-func addrPort(s string) netip.AddrPort { return netip.MustParseAddrPort(s) }

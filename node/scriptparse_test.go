@@ -1,201 +1,115 @@
 package node
 
 import (
-	"encoding/hex"
-	"fmt"
 	"net/netip"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/golden"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// words splits a line of a script into words. A quoted string is one word.
-type words struct {
-	rest string
-	ids  map[string]zre.ID // IDs that are not zero after the first 8 digits
-}
-
-func (w *words) id() zre.ID {
-	s := w.next()
-	if id, ok := w.ids[s]; ok {
-		return id
+func (s *script) parseID(l *golden.Line) zre.ID {
+	id := l.HexID()
+	if whole, ok := s.ids[id]; ok {
+		return whole
 	}
-	return scriptID(s)
+	return id
 }
 
-func (w *words) next() string {
-	w.rest = strings.TrimLeft(w.rest, " ")
-	if strings.HasPrefix(w.rest, `"`) {
-		q, err := strconv.QuotedPrefix(w.rest)
-		if err != nil {
-			panic(err)
+func parseLink(l *golden.Line) Link { return Link(l.Numbered()) }
+
+func parseKey(l *golden.Line) curve.Key { return curve.Key(l.Hex(len(curve.Key{}))) }
+
+// optionalKey reads "key" and the first 8 hex digits of a key, unless the line has ended.
+func optionalKey(l *golden.Line) curve.Key {
+	if !l.More() {
+		return curve.Key{}
+	}
+	return parseKey(l.After("key"))
+}
+
+func parseFrames(l *golden.Line) [][]byte {
+	var frames [][]byte
+	for l.More() {
+		word := l.Text()
+		if n, long := strings.CutPrefix(word, "<"); long && l.Accept("bytes>") {
+			word = strings.Repeat("x", l.Part(n).Number()) // scripts have only the length of long frames
 		}
-		w.rest = w.rest[len(q):]
-		s, _ := strconv.Unquote(q)
-		return s
+		frames = append(frames, []byte(word))
 	}
-	word, rest, _ := strings.Cut(w.rest, " ")
-	w.rest = rest
-	return word
-}
-
-func (w *words) expect(word string) {
-	if got := w.next(); got != word {
-		panic(fmt.Errorf("got %q, want %q", got, word))
-	}
-}
-
-func (w *words) more() bool { return strings.TrimLeft(w.rest, " ") != "" }
-
-func (w *words) link() Link {
-	s := w.next()
-	n := atoi(strings.TrimPrefix(strings.TrimPrefix(s, "out"), "in"))
-	return Link(n)
-}
-
-// key reads "key" and the first 8 hex digits of a key, if they come next.
-func (w *words) key() (k curve.Key) {
-	if w.more() {
-		w.expect("key")
-		k = scriptKey(w.next())
-	}
-	return k
-}
-
-func scriptKey(s string) (k curve.Key) {
-	b, err := hex.DecodeString(s)
-	if err != nil {
-		panic(err)
-	}
-	copy(k[:], b)
-	return k
-}
-
-func (w *words) frames() [][]byte {
-	var fs [][]byte
-	for w.more() {
-		word := w.next()
-		if n, long := strings.CutPrefix(word, "<"); long && strings.HasPrefix(w.rest, "bytes>") {
-			w.next()
-			word = strings.Repeat("x", atoi(n)) // scripts have only the length of long frames
-		}
-		fs = append(fs, []byte(word))
-	}
-	return fs
+	return frames
 }
 
 // parseInput reads the text of Input.String.
-func parseInput(text string, ids map[string]zre.ID) (in Input, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("%v", r)
-		}
-	}()
-	w := &words{text, ids}
-	word := w.next()
-	switch word {
+func (s *script) parseInput(l *golden.Line) Input {
+	switch word := l.Word(); word {
 	case "heard":
-		h := &Heard{Beacon: zre.Beacon{ID: w.id()}}
-		w.expect("port")
-		h.Beacon.Port = uint16(atoi(w.next()))
-		w.expect("from")
-		h.From = netip.MustParseAddr(w.next())
-		h.Beacon.Key = w.key()
+		h := &Heard{Beacon: zre.Beacon{ID: s.parseID(l), Port: uint16(l.After("port").Number())}}
+		h.From = netip.MustParseAddr(l.After("from").Word())
+		h.Beacon.Key = optionalKey(l)
 		h.Beacon.Secure = h.Beacon.Key != [32]byte{}
-		return h, nil
+		return h
 	case "up":
-		u := &Up{Link: w.link()}
-		w.expect("local")
-		u.Local = addrPort(w.next())
-		w.expect("remote")
-		u.Remote = addrPort(w.next())
-		if strings.HasPrefix(w.rest, "peer") {
-			w.expect("peer")
-			u.Peer = w.id()
+		u := &Up{Link: parseLink(l), Local: l.After("local").AddrPort(), Remote: l.After("remote").AddrPort()}
+		if l.Accept("peer") {
+			u.Peer = s.parseID(l)
 		}
-		if w.more() {
-			w.expect("rtt")
-			u.RoundTrip, err = time.ParseDuration(w.next())
+		if l.Accept("rtt") {
+			u.RoundTrip = l.Duration()
 		}
-		return u, err
+		return u
 	case "accepted":
-		a := &Accepted{Link: w.link()}
-		w.expect("peer")
-		a.Peer = w.id()
-		w.expect("remote")
-		a.Remote = addrPort(w.next())
-		a.Key = w.key()
-		return a, nil
+		return &Accepted{Link: parseLink(l), Peer: s.parseID(l.After("peer")), Remote: l.After("remote").AddrPort(), Key: optionalKey(l)}
 	case "read":
-		head, msgs, _ := strings.Cut(w.rest, " | ")
-		r := &Read{Link: (&words{rest: head}).link()}
-		for _, m := range strings.Split(msgs, " | ") {
-			r.Msgs = append(r.Msgs, parseMsg(m))
+		r := &Read{Link: parseLink(l)}
+		for l.After("|"); l.More(); {
+			r.Msgs = append(r.Msgs, parseMsg(l.Part(l.Until(" | "))))
 		}
-		return r, nil
-	}
-	return parseOther(w, word)
-}
-
-// parseOther reads the inputs that parseInput does not.
-func parseOther(w *words, word string) (Input, error) {
-	switch word {
+		return r
 	case "receiving":
-		return &Receiving{Link: w.link()}, nil
+		return &Receiving{Link: parseLink(l)}
 	case "drained":
-		return &Drained{Link: w.link()}, nil
+		return &Drained{Link: parseLink(l)}
 	case "malformed":
-		return &Malformed{Link: w.link(), What: w.next()}, nil
+		return &Malformed{Link: parseLink(l), What: l.Text()}
 	case "lost":
-		l := &Lost{Link: w.link()}
-		if strings.TrimSpace(w.rest) == "refused" {
-			l.Refused = true
-		} else {
-			l.Why = w.next()
-		}
-		return l, nil
+		lost := &Lost{Link: parseLink(l), Refused: l.Accept("refused")}
+		lost.Why = l.Text()
+		return lost
 	case "wrote":
-		r := &Wrote{Link: w.link()}
-		w.expect("msgs")
-		r.Msgs = atoi(w.next())
-		w.expect("bytes")
-		r.Bytes = atoi(w.next())
-		return r, nil
+		return &Wrote{Link: parseLink(l), Msgs: l.After("msgs").Number(), Bytes: l.After("bytes").Number()}
 	case "paused", "resumed":
-		return &Paused{Link: w.link(), On: word == "paused"}, nil
+		return &Paused{Link: parseLink(l), On: word == "paused"}
 	case "addrs":
 		a := &Addrs{}
-		for w.more() {
-			a.Own = append(a.Own, netip.MustParsePrefix(w.next()))
+		for l.More() {
+			a.Own = append(a.Own, netip.MustParsePrefix(l.Text()))
 		}
-		return a, nil
+		return a
 	case "found":
-		f := &Found{ID: w.id()}
-		w.expect("by")
-		f.Source = w.next()
-		for w.more() && !strings.HasPrefix(w.rest, "key ") {
-			f.Endpoints = append(f.Endpoints, endpoint(w.next()))
+		f := &Found{ID: s.parseID(l)}
+		f.Source = l.After("by").Text()
+		for l.More() && !strings.HasPrefix(l.Rest(), "key ") {
+			f.Endpoints = append(f.Endpoints, l.Endpoint())
 		}
-		f.Key = w.key()
-		return f, nil
+		f.Key = optionalKey(l)
+		return f
 	case "tick":
-		return &Tick{}, nil
+		return &Tick{}
 	case "woke":
-		return &Woke{}, nil
+		return &Woke{}
 	case "revoked":
-		return &Revoked{Key: scriptKey(w.next())}, nil
+		return &Revoked{Key: parseKey(l)}
 	}
-	return nil, fmt.Errorf("no such input")
+	l.Fail("no such input")
+	return nil
 }
 
 // parseMsg reads the text of msgString.
-func parseMsg(text string) zre.Msg {
-	kind, rest, _ := strings.Cut(text, " seq ")
-	w := &words{rest: rest}
-	m := zre.Msg{Seq: uint16(atoi(w.next()))}
+func parseMsg(l *golden.Line) zre.Msg {
+	kind := l.Until(" seq ")
+	m := zre.Msg{Seq: uint16(l.Number())}
 	for k := range 256 {
 		if zre.Kind(k).String() == kind {
 			m.Kind = zre.Kind(k)
@@ -203,78 +117,62 @@ func parseMsg(text string) zre.Msg {
 	}
 	switch m.Kind {
 	case zre.KindHello:
-		m.Hello = parseHello(&m, w)
+		m.Hello = parseHello(&m, l)
 	case zre.KindJoin, zre.KindLeave:
-		w.expect("group")
-		m.Group = w.next()
-		w.expect("status")
-		m.Status = byte(atoi(w.next()))
+		m.Group = l.After("group").Text()
+		m.Status = byte(l.After("status").Number())
 	case zre.KindShout:
-		w.expect("group")
-		m.Group = w.next()
+		m.Group = l.After("group").Text()
 	case zre.KindElect, zre.KindLeader:
-		w.expect("group")
-		m.Group = w.next()
-		w.expect("node")
-		m.Node = w.next()
+		m.Group = l.After("group").Text()
+		m.Node = l.After("node").Text()
 	}
-	m.Content = w.frames()
+	m.Content = parseFrames(l)
 	return m
 }
 
 // parseFlood reads "in2 from 2 count 1000".
-func parseFlood(text string) *Read {
-	w := &words{rest: text}
-	r := &Read{Link: w.link()}
-	w.expect("from")
-	seq := atoi(w.next())
-	w.expect("count")
-	for i := range atoi(w.next()) {
+func parseFlood(l *golden.Line) *Read {
+	r := &Read{Link: parseLink(l)}
+	seq := l.After("from").Number()
+	for i := range l.After("count").Number() {
 		r.Msgs = append(r.Msgs, zre.Msg{Kind: zre.KindWhisper, Seq: uint16(seq + i), Content: [][]byte{{}}})
 	}
 	return r
 }
 
-func parseHello(m *zre.Msg, w *words) *zre.Hello {
+func parseHello(m *zre.Msg, l *golden.Line) *zre.Hello {
 	h := &zre.Hello{}
-	w.expect("endpoint")
-	h.Endpoint = w.next()
-	w.expect("groups")
-	list, rest, _ := strings.Cut(w.rest, "]")
-	w.rest = rest
-	h.Groups = strings.Fields(strings.TrimLeft(list, " ["))
-	w.expect("status")
-	m.Status = byte(atoi(w.next()))
-	w.expect("name")
-	h.Name = w.next()
-	for w.more() {
-		k, v, _ := strings.Cut(w.next(), "=")
+	h.Endpoint = l.After("endpoint").Text()
+	h.Groups = strings.Fields(strings.TrimPrefix(l.After("groups").Until("]"), "["))
+	m.Status = byte(l.After("status").Number())
+	h.Name = l.After("name").Text()
+	for l.More() {
+		k, v, _ := strings.Cut(l.Text(), "=")
 		h.Headers = append(h.Headers, zre.Header{Name: k, Value: v})
 	}
 	return h
 }
 
 // parseCommand reads the text of Command.String. It returns nil for other texts.
-func parseCommand(text string, ids map[string]zre.ID) Command {
-	w := &words{text, ids}
-	switch w.next() {
+func (s *script) parseCommand(l *golden.Line) Command {
+	switch l.Word() {
 	case "join":
-		return &JoinGroup{Group: w.next()}
+		return &JoinGroup{Group: l.Text()}
 	case "leave":
-		return &LeaveGroup{Group: w.next()}
+		return &LeaveGroup{Group: l.Text()}
 	case "whisper":
-		return &WhisperTo{Peer: w.id(), Content: w.frames()}
+		return &WhisperTo{Peer: s.parseID(l), Content: parseFrames(l)}
 	case "shout":
-		return &ShoutTo{Group: w.next(), Content: w.frames()}
+		return &ShoutTo{Group: l.Text(), Content: parseFrames(l)}
 	case "partial":
-		w.expect("shout")
-		return &ShoutTo{Group: w.next(), Content: w.frames(), Partial: true}
+		return &ShoutTo{Group: l.After("shout").Text(), Content: parseFrames(l), Partial: true}
 	case "connect":
-		return &ConnectTo{Endpoint: endpoint(w.next()), Key: w.key()}
+		return &ConnectTo{Endpoint: l.Endpoint(), Key: optionalKey(l)}
 	case "stop":
-		return &StopNode{Now: w.rest == "now", Flush: w.rest == "flush"}
+		return &StopNode{Now: l.Rest() == "now", Flush: l.Rest() == "flush"}
 	case "latest":
-		return &ShoutLatest{Group: w.next(), Key: w.next(), Content: w.frames()}
+		return &ShoutLatest{Group: l.Text(), Key: l.Text(), Content: parseFrames(l)}
 	}
 	return nil
 }

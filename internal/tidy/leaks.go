@@ -15,7 +15,7 @@ func Leaks(t *Tree) []Finding {
 			tested = tested || f.Test
 			ast.Inspect(f.AST, func(n ast.Node) bool {
 				call, ok := n.(*ast.SelectorExpr)
-				checked = checked || ok && f.Test && call.Sel.Name == "VerifyTestMain"
+				checked = checked || ok && f.Test && checksLeaks(call)
 				return !checked
 			})
 		}
@@ -24,6 +24,12 @@ func Leaks(t *Tree) []Finding {
 		}
 	}
 	return found
+}
+
+// checksLeaks reports whether a name is goleak.VerifyTestMain, or clitest.Main, which calls that.
+func checksLeaks(name *ast.SelectorExpr) bool {
+	pkg, ok := name.X.(*ast.Ident)
+	return name.Sel.Name == "VerifyTestMain" || ok && pkg.Name == "clitest" && name.Sel.Name == "Main"
 }
 
 // concurrent reports whether the code of a folder, or of one of ours that it

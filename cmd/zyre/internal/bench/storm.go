@@ -216,9 +216,7 @@ func newStormSink() *cobra.Command {
 				return err
 			}
 			_, _ = io.Copy(io.Discard, cmd.InOrStdin())
-			ctx, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-			defer cancel()
-			err = c.Close(ctx)
+			err = cli.CloseInTime(c)
 			return errors.Join(err, json.NewEncoder(cmd.OutOrStdout()).Encode(c.Stats()))
 		},
 	}

@@ -14,6 +14,13 @@ import (
 // CloseTimeout bounds how long a command takes to close its layers.
 const CloseTimeout = 5 * time.Second
 
+// CloseInTime closes a layer within CloseTimeout, also after the command's context has ended.
+func CloseInTime(layer interface{ Close(context.Context) error }) error {
+	ctx, cancel := context.WithTimeout(context.Background(), CloseTimeout)
+	defer cancel()
+	return layer.Close(ctx)
+}
+
 // ErrEnough ends Follow: the command needs no more events.
 var ErrEnough = errors.New("enough")
 

@@ -18,9 +18,7 @@ func (f *MeshFlags) WithServices(cmd *cobra.Command, work func(ctx context.Conte
 			return err
 		}
 		err = work(ctx, m, out)
-		last, cancel := context.WithTimeout(context.Background(), CloseTimeout)
-		defer cancel()
-		return errors.Join(err, m.Close(last))
+		return errors.Join(err, CloseInTime(m))
 	})
 }
 

@@ -50,6 +50,15 @@ func Program(newRoot func() *cobra.Command) (code int, ran bool) {
 	return cli.Main(newRoot()), true
 }
 
+// Main is the TestMain of a package with commands. It calls Program, runs the tests unless the
+// process is that program, and looks for leaked goroutines.
+func Main(m *testing.M, newRoot func() *cobra.Command, ignored ...goleak.Option) {
+	if code, ran := Program(newRoot); ran {
+		os.Exit(code)
+	}
+	goleak.VerifyTestMain(m, ignored...)
+}
+
 // IgnoreProbe lets goleak ignore a probe of SWIM: one that is under way cannot be
 // canceled.
 func IgnoreProbe() goleak.Option {

@@ -1,18 +1,12 @@
 package doctor
 
 import (
-	"os"
 	"testing"
-
-	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(New, mesh.NewListen)); ran {
-		os.Exit(code)
-	}
-	goleak.VerifyTestMain(m, clitest.IgnoreProbe())
+	clitest.Main(m, clitest.Root(New, mesh.NewListen), clitest.IgnoreProbe())
 }

@@ -1,7 +1,6 @@
 package files
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -102,9 +101,7 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 	} else {
 		feed.end()
 	}
-	goodbye, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer cancel()
-	return errors.Join(err, c.Close(goodbye), open.close())
+	return errors.Join(err, cli.CloseInTime(c), open.close())
 }
 
 func (f *filemqClient) subscribeAll(c *filemq.Client, open *folders) error {

@@ -116,8 +116,6 @@ func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fi
 	if err == nil {
 		err = feed.follow(ctx, 0, out.file)
 	}
-	goodbye, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer cancel()
-	_ = s.Close(goodbye) // clients that were too slow for the rest resume with the next server
+	_ = cli.CloseInTime(s) // clients that were too slow for the rest resume with the next server
 	return err
 }

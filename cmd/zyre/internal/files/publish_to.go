@@ -89,9 +89,7 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 			d.content = c
 			return d.run(ctx, events)
 		})
-		last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-		defer cancel()
-		return errors.Join(err, box.Close(last))
+		return errors.Join(err, cli.CloseInTime(box))
 	})
 }
 

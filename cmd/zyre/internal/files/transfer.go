@@ -47,9 +47,7 @@ func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work
 	cancel()
 	stopDropping()
 	close(t.Ended)
-	goodbye, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer cancel()
-	closeErr := c.Close(goodbye)
+	closeErr := cli.CloseInTime(c)
 	if errors.Is(closeErr, context.DeadlineExceeded) {
 		closeErr = errors.New("stopped while files were on their way; start it again to resume")
 	}

@@ -109,9 +109,7 @@ func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
 	go func() { printed <- printFinds(ctx, out, finds) }()
 	err = waitPrinted(ctx, printed)
 	close(ended)
-	goodbye, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer cancel()
-	return errors.Join(err, hub.Close(goodbye))
+	return errors.Join(err, cli.CloseInTime(hub))
 }
 
 // printTimeout bounds how long the command waits at its end for a reader of standard

@@ -112,9 +112,7 @@ func (h *holder) run() error {
 			return err
 		}
 		err = h.runInTerms(ctx, l, out)
-		last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-		defer cancel()
-		return errors.Join(err, l.Close(last))
+		return errors.Join(err, cli.CloseInTime(l))
 	})
 }
 
@@ -129,9 +127,7 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *cli.Printe
 		}
 		h.say(out, "HOLD", term)
 		err = h.runJob(ctx, term)
-		last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-		closeErr := term.Close(last)
-		cancel()
+		closeErr := cli.CloseInTime(term)
 		lost := errors.Is(err, lease.ErrLost) || errors.Is(err, execute.ErrOverdue)
 		failed, hasFailed := errors.AsType[*execute.FailedError](err)
 		switch {

@@ -50,9 +50,7 @@ loses the right later warns, and promises nothing until it has it again.`,
 					return err
 				}
 				err = awaitEnd(ctx, access.Of(m.Node()), name)
-				last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-				defer cancel()
-				return errors.Join(err, v.Close(last))
+				return errors.Join(err, cli.CloseInTime(v))
 			})
 		},
 	}

@@ -2,11 +2,8 @@ package logline_test
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
-
-	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
@@ -15,10 +12,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(meshlog.New)); ran {
-		os.Exit(code)
-	}
-	goleak.VerifyTestMain(m)
+	clitest.Main(m, clitest.Root(meshlog.New))
 }
 
 func TestLinesReachTheCollector(t *testing.T) {

@@ -264,7 +264,5 @@ func keep(ctx context.Context, m *service.Mesh, name string, opts shared.Options
 	if err == nil {
 		<-ctx.Done()
 	}
-	last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer cancel()
-	return errors.Join(err, sm.Close(last))
+	return errors.Join(err, cli.CloseInTime(sm))
 }

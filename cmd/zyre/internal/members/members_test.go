@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/hub"
@@ -20,10 +18,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(New, mesh.NewListen, hub.New)); ran {
-		os.Exit(code)
-	}
-	goleak.VerifyTestMain(m)
+	clitest.Main(m, clitest.Root(New, mesh.NewListen, hub.New))
 }
 
 // A network runs commands on a port of its own.

@@ -1,10 +1,7 @@
 package mesh
 
 import (
-	"os"
 	"testing"
-
-	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
@@ -12,8 +9,5 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(NewListen, NewWhisper, NewShout, NewPing, NewPeers, top.New, chat.New)); ran {
-		os.Exit(code)
-	}
-	goleak.VerifyTestMain(m, clitest.IgnoreProbe())
+	clitest.Main(m, clitest.Root(NewListen, NewWhisper, NewShout, NewPing, NewPeers, top.New, chat.New), clitest.IgnoreProbe())
 }

@@ -2,7 +2,6 @@ package meshlog
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -159,9 +158,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 
 // closeCollector ends a collector and prints how much it has stored.
 func closeCollector(out *cli.Printer, pal cli.Palette, col *collector.Collector) error {
-	end, stop := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer stop()
-	complete := col.Close(end) == nil
+	complete := cli.CloseInTime(col) == nil
 	return printCollected(out, pal, col.Stats(), complete)
 }
 

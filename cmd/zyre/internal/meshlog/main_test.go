@@ -1,10 +1,7 @@
 package meshlog
 
 import (
-	"os"
 	"testing"
-
-	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
@@ -12,8 +9,5 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(New, mesh.NewListen, chat.New)); ran {
-		os.Exit(code)
-	}
-	goleak.VerifyTestMain(m, clitest.IgnoreProbe())
+	clitest.Main(m, clitest.Root(New, mesh.NewListen, chat.New), clitest.IgnoreProbe())
 }

@@ -1,7 +1,6 @@
 package meshlog
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"time"
@@ -118,9 +117,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	default:
 		<-ctx.Done()
 	}
-	end, stop := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer stop()
-	closed := c.Close(end)
+	closed := cli.CloseInTime(c)
 	return errors.Join(err, sink.failure(), closed)
 }
 

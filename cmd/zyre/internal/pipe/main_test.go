@@ -1,10 +1,7 @@
 package pipe
 
 import (
-	"os"
 	"testing"
-
-	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/calls"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
@@ -14,8 +11,5 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(New, mesh.NewListen, calls.NewCall, maps.New, members.New)); ran {
-		os.Exit(code)
-	}
-	goleak.VerifyTestMain(m)
+	clitest.Main(m, clitest.Root(New, mesh.NewListen, calls.NewCall, maps.New, members.New))
 }

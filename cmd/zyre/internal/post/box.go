@@ -98,8 +98,6 @@ func withBox(cmd *cobra.Command, flags *cli.MeshFlags, path string, work func(co
 			return err
 		}
 		err = work(ctx, b, m, out)
-		last, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-		defer cancel()
-		return errors.Join(err, b.Close(last))
+		return errors.Join(err, cli.CloseInTime(b))
 	})
 }

@@ -1,7 +1,6 @@
 package post
 
 import (
-	"os"
 	"testing"
 
 	"go.uber.org/goleak"
@@ -10,8 +9,5 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(NewPost, NewInbox, NewLetters)); ran {
-		os.Exit(code)
-	}
-	goleak.VerifyTestMain(m, clitest.IgnoreProbe(), goleak.IgnoreTopFunction("database/sql.(*DB).connectionOpener"))
+	clitest.Main(m, clitest.Root(NewPost, NewInbox, NewLetters), clitest.IgnoreProbe(), goleak.IgnoreTopFunction("database/sql.(*DB).connectionOpener"))
 }

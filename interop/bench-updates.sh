@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Compares zyre with rsync on a link of 20 Mbit/s between two network namespaces. Each row
 # starts both programs anew, and gives the bytes on the link in both directions, and the time
-# from the start of the sending program until the receiver has all files on its disk.
-#   interop/bench-updates.sh [ROW...]      log small-log changed inserted firmware grown many
+# from the start of the sending program until the receiver has all files. zyre flushes each
+# one to the disk before it gets its name. rsync does so only in the row many-fsync.
+#   interop/bench-updates.sh [ROW...]      log small-log changed inserted firmware grown many many-fsync
 # It needs Linux, rsync, ip and tc, and root or user namespaces. The files are in a folder of
 # TMPDIR. ZYRE is the program to measure; if it is unset, the script builds one. PUBLISHER and
 # RECEIVER replace it at one end. FLAGS are added to both commands, and RATE replaces 20mbit.
@@ -25,7 +26,7 @@ if [[ ${1:-} != --inside ]]; then
 fi
 cd "$2"
 shift 2
-(($#)) || set -- log small-log changed inserted firmware grown many
+(($#)) || set -- log small-log changed inserted firmware grown many many-fsync
 read -ra flags <<<"${FLAGS:-}"
 
 # The receiver has a namespace of its own. Its processes end with this script.
@@ -71,7 +72,7 @@ by_zyre() {
 by_rsync() {
 	local before begin end
 	before=$(moved) begin=$EPOCHREALTIME
-	rsync --recursive --fsync "$@" out/ rsync://10.9.0.2:8730/in/
+	rsync --recursive "$@" out/ rsync://10.9.0.2:8730/in/
 	end=$EPOCHREALTIME
 	diff -r out by-rsync >&2
 	echo "$(($(moved) - before)) $begin $end"
@@ -120,7 +121,8 @@ edit() {
 
 printf '%-10s %11s %11s %6s %8s %8s %6s\n' row zyre_bytes rsync_bytes ratio zyre_s rsync_s ratio
 for row; do
-	rm -rf out by-zyre by-rsync
+	# Nothing is removed before the end: ext4 can be slow to create files where many were removed.
+	[[ ! -e out ]] || mv out by-zyre by-rsync "$(mktemp -d done.XXXX)"
 	mkdir out by-zyre by-rsync
 	options=()
 	case $row in
@@ -130,12 +132,13 @@ for row; do
 	inserted) random 16M >out/file && deliver && edit between ;;
 	firmware) random 2M >out/file && deliver && edit between ;;
 	grown) log $((16 << 20)) >out/file && deliver && log $((17 << 20)) >out/file && options=(-z) ;;
-	many) random 2000K | split --bytes 1K --suffix-length 4 --numeric-suffixes - out/file ;;
+	many | many-fsync) random 2000K | split --bytes 1K --suffix-length 4 --numeric-suffixes - out/file ;;
 	*)
 		echo "bench-updates: there is no row $row: see the head of $0" >&2
 		exit 2
 		;;
 	esac
+	[[ $row != many-fsync ]] || options=(--fsync)
 	touch --date '1 minute ago' out/* # so that zyre does not wait for more changes
 	sync --file-system out
 	sleep 1

@@ -205,14 +205,12 @@ func parseMessage(l *golden.Line) wire.Msg {
 		m = parseICANHAZ(l)
 		m.Options.Add(optionPieces, piecesEarly)
 	case "ICANHAZ-DELTA":
-		m := parseICANHAZ(l)
+		m = parseICANHAZ(l)
 		m.Options.Add(optionPieces, "1")
 		m.Options.Add(optionDelta, "1")
-		return m
 	case "ICANHAZ-ZSTD":
-		m := parseICANHAZ(l)
+		m = parseICANHAZ(l)
 		m.Options.Add(optionZstd, "1")
-		return m
 	case "HAS":
 		e, bytes := parseFile(l)
 		m = wire.Msg{Kind: wire.ICANHAZ, Path: e.Path}

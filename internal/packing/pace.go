@@ -12,6 +12,9 @@ const (
 	busyRatio = 3
 	// maxPause is the most rounds between two such trials.
 	maxPause = 64
+	// maxLead is how much of the time that plain messages have saved may make up for a delay,
+	// in rounds. So a pause of either program does not end them.
+	maxLead = 8
 )
 
 // pace decides whether the link of a connection is slower than the encoder. It reads no clock.
@@ -26,6 +29,7 @@ type pace struct {
 	// times may include those in which other programs ran.
 	perByte    float64
 	packedTime time.Duration // how long roundBytes took when they were last packed
+	lead       time.Duration // how much time plain messages have saved since
 	pause      int           // rounds between the last trial and the next
 	left       int           // what is left of that pause
 }
@@ -34,12 +38,14 @@ type pace struct {
 func (p *pace) next(now time.Duration, size int64) bool {
 	elapsed := now - p.began
 	switch {
-	case p.plain && elapsed > p.packedTime:
+	case p.plain && elapsed > p.packedTime+p.lead:
+		p.lead = 0
 		p.pause = min(2*p.pause+1, maxPause)
 		p.left = p.pause
 		p.beginRound(now, false)
 	case p.bytes < roundBytes:
 	case p.plain:
+		p.lead = min(p.lead+p.packedTime-elapsed, maxLead*p.packedTime)
 		p.pause = 0
 		p.beginRound(now, true)
 	default:

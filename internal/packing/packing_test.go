@@ -94,7 +94,7 @@ func TestOnlyLinksSlowerThanTheEncoderArePacked(t *testing.T) {
 	}{
 		{100 * time.Millisecond, messages, messages},
 		{encoding / 4, 0, 20},
-		{2 * encoding, messages - 100, messages},
+		{2 * encoding, messages - 150, messages},
 		{encoding / 4, 0, maxPause*roundBytes/size + 20},
 	} {
 		packed := 0

@@ -1,6 +1,6 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-files bench-rest bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
+.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -38,6 +38,9 @@ bench-libzmq: ## compare zyre bench all with libzmq's sockets; needs a C compile
 
 bench-rsync: ## compare zyre publish with rsync for a large file; installs rsync on Debian
 	interop/bench-rsync.sh
+
+bench-updates: ## bytes and time of logs, changed files and many files at 20 Mbit/s, beside rsync, or only ROWS (Linux)
+	interop/bench-updates.sh $(ROWS)
 
 bench-files: ## processor time of publish, receive and track for 1 000 and 10 000 files, and at rest (Linux)
 	interop/bench-files.sh

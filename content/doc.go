@@ -42,6 +42,12 @@
 // The first pieces are sent while the publisher reads the file for its SHA-256. A receiver
 // gives the file its name when it knows the digest, and the file has it.
 //
+// # Updates
+//
+// Of a changed file of 128 KiB or more, a receiver gets only what its old version lacks. With
+// security, the same key must have delivered that version. Files are compressed on their way
+// while the link is slower than the compressor. Both need this version of the library at both ends.
+//
 // # How peers find a server
 //
 // A node announces its server by joining a group whose name contains the endpoint: see

@@ -18,15 +18,16 @@ import (
 // another sender, or that the owner of the inbox has changed.
 type inbox struct {
 	*dirstore.Store
-	senders  *senders
-	sender   string
-	rights   *rights
-	folder   string // "@group/", or "" for everybody
-	offered  string // the name in the store of the only file, or ""
-	incoming *incomingFiles
-	slots    chan struct{}                                     // one for each file that arrives in pieces
-	ask      func(ctx context.Context, want filemq.Entry) bool // whether to receive a file; nil: yes
-	notify   func(filemq.Event)                                // reports events when the sender has left
+	senders     *senders
+	sender      string
+	rights      *rights
+	folder      string // "@group/", or "" for everybody
+	offered     string // the name in the store of the only file, or ""
+	incoming    *incomingFiles
+	slots       chan struct{}                                     // one for each large file that arrives in pieces
+	updateSlots chan struct{}                                     // one for each smaller one
+	ask         func(ctx context.Context, want filemq.Entry) bool // whether to receive a file; nil: yes
+	notify      func(filemq.Event)                                // reports events when the sender has left
 }
 
 // name returns the name of a file in the whole store.

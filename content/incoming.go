@@ -11,8 +11,12 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// maxIncoming is how many files of one sender arrive in pieces at a time.
-const maxIncoming = 2
+const (
+	// maxIncoming is how many large files of one sender arrive in pieces at a time.
+	maxIncoming = 2
+	// maxUpdates is the same for smaller files that have changed. They don't wait for large ones.
+	maxUpdates = 8
+)
 
 // incomingFiles has the files that arrive in pieces. They continue when their sender has
 // left, as other peers may have the rest.
@@ -106,12 +110,16 @@ func (c *incomingFiles) run(a *incomingFile, from filemq.Origin) {
 }
 
 func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
+	slots := a.in.slots
+	if a.wanted().Size < piecesFrom {
+		slots = a.in.updateSlots
+	}
 	select {
-	case a.in.slots <- struct{}{}:
+	case slots <- struct{}{}:
 	case <-a.ctx.Done():
 		return context.Cause(a.ctx)
 	}
-	defer func() { <-a.in.slots }()
+	defer func() { <-slots }()
 	want := a.wanted()
 	if a.in.has(a.ctx, a.name, &want) {
 		a.got = want

@@ -153,6 +153,7 @@ func (c *Content) inboxOf(r *rights) *inbox {
 	in := &inbox{
 		Store: c.in, senders: c.senders, sender: c.senderID(p), rights: r,
 		incoming: c.incoming, slots: make(chan struct{}, maxIncoming), notify: c.notifier(p),
+		updateSlots: make(chan struct{}, maxUpdates),
 	}
 	if c.opt.Ask != nil {
 		in.ask = func(ctx context.Context, want filemq.Entry) bool {

@@ -151,6 +151,24 @@ func TestEightReceiversAreUpdated(t *testing.T) {
 	})
 }
 
+// Each version needs two seconds on the link, and has nothing in common with the last.
+func TestAFileThatKeepsChangingArrives(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		hosts := simulatedHosts(lan, zyretest.Link{Rate: 100_000}, "ann", "bob")
+		const size, versions = 200_000, 12
+		update(t, hosts[0], noise(0, size), hosts[1])
+		for i := 1; i <= versions; i++ {
+			update(t, hosts[0], noise(byte(i), size+i))
+			time.Sleep(time.Second)
+		}
+		info, err := os.Stat(filepath.Join(hosts[1].inbox, "f"))
+		if err != nil || info.Size() < size+versions/2 {
+			t.Errorf("no recent version has arrived: %v, %v", info, err)
+		}
+		awaitVersion(t, noise(versions, size+versions), hosts[1])
+	})
+}
+
 func TestAKilledUpdateResumes(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := simulatedHosts(lan, zyretest.Link{Rate: 50_000}, "ann", "bob")

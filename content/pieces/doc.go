@@ -12,9 +12,15 @@
 // A publisher can give a file whose SHA-256 it does not know yet, by a random id in its place
 // (Job.Digest, Host.Identify).
 //
+// # Updates
+//
+// A Job with an old version takes from it what both have in common, and requests only the
+// gaps. Messages are compressed while the link is slower than the encoder. Both need peers that
+// announce them.
+//
 // # Goroutines
 //
 // A Host has the goroutines of its listener and connections (package link), and one for
 // each connection over which it is sending pieces. A Get has one for each dial, and one for
-// each source, which writes its pieces while the next ones are read.
+// each source, which writes its pieces while the next ones are read. One more reads the old version.
 package pieces

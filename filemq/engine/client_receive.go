@@ -20,6 +20,7 @@ type incomingFile struct {
 	at     int64  // number of bytes that have arrived
 	skip   bool   // the file is no longer wanted; the rest is dropped
 	link   Link   // for a file in pieces: the connection that announced it
+	delta  bool   // for a file in pieces: the server sends it if asked
 }
 
 // finished is the last file that has ended.

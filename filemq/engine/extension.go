@@ -18,6 +18,7 @@ const (
 	optionName   = "X-NAME"
 	optionZstd   = "X-ZSTD"
 	optionDelta  = "X-DELTA"
+	optionWhole  = "X-WHOLE"
 
 	headerSize   = "size"   // decimal, bytes
 	headerTime   = "mtime"  // decimal, nanoseconds since 1970
@@ -26,6 +27,7 @@ const (
 	headerAbort  = "abort"  // the file ends here and is incomplete
 	headerPieces = "pieces" // the content comes in pieces from this port, decimal
 	headerEarly  = "early"  // in place of the digests, which are not known yet: an id for the pieces, hex
+	headerDelta  = "delta"  // with "pieces": the client may ask for the whole file instead
 	headerZstd   = "zstd"   // the chunk is compressed, and unpacks to this many bytes, decimal
 )
 

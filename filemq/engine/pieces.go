@@ -17,6 +17,9 @@ import (
 func (s *Server) announcePieces(c *client, e *Entry, fx *Effects) {
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: headersOf(e)}
 	m.Headers.Add(headerPieces, strconv.Itoa(int(s.cfg.Pieces)))
+	if e.Size < s.cfg.PiecesFrom {
+		m.Headers.Add(headerDelta, "1")
+	}
 	c.sequence++
 	s.send(c, m, fx)
 	if c.inPieces == nil {
@@ -84,6 +87,7 @@ func (c *Client) fetch(w *subscription, name string, port uint16, m *wire.Msg, f
 	e.Path = name
 	c.serial++
 	a := &incomingFile{serial: c.serial, sub: w.sub, path: m.Name, entry: e, link: c.server.link}
+	_, a.delta = m.Headers.Get(headerDelta)
 	switch {
 	case e.Size == Unknown || e.SHA256.IsZero():
 		c.stats.Ignored++
@@ -91,6 +95,8 @@ func (c *Client) fetch(w *subscription, name string, port uint16, m *wire.Msg, f
 	case e.Size > c.cfg.Limits.File:
 		c.tooLarge(w, m.Name, e, fx)
 		c.report(a, false, fx)
+	case a.delta && w.plain:
+		c.askWhole(a, fx)
 	default:
 		c.ending[a.serial] = a
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepFetch, Serial: a.serial, Sub: w.sub, Entry: e, Pieces: port})
@@ -110,14 +116,23 @@ func (c *Client) fetched(now mono.Time, a *incomingFile, in *Kept, fx *Effects) 
 			c.subs[i].plain = true
 		}
 	}
-	c.report(a, in.Err == "", fx)
 	c.server.sent = now
+	if a.delta && in.Err != "" && !in.Never {
+		c.askWhole(a, fx)
+		return false
+	}
+	c.report(a, in.Err == "", fx)
 	return true
+}
+
+// isOpen reports whether a link is still the connection to the server.
+func (c *Client) isOpen(l Link) bool {
+	return !c.stopped && c.server.state == open && c.server.link == l
 }
 
 // report tells the server that a file is complete, or has failed.
 func (c *Client) report(a *incomingFile, complete bool, fx *Effects) {
-	if c.stopped || c.server.state != open || c.server.link != a.link {
+	if !c.isOpen(a.link) {
 		return
 	}
 	h := heldFile{complete: complete, sha256: a.entry.SHA256, bytes: a.from, path: a.path}

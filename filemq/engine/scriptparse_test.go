@@ -211,6 +211,10 @@ func parseMessage(l *golden.Line) wire.Msg {
 	case "ICANHAZ-ZSTD":
 		m = parseICANHAZ(l)
 		m.Options.Add(optionZstd, "1")
+	case "WHOLE":
+		e, _ := parseFile(l)
+		m = wire.Msg{Kind: wire.ICANHAZ, Path: e.Path}
+		m.Options.Add(optionWhole, e.SHA256.String())
 	case "HAS":
 		e, bytes := parseFile(l)
 		m = wire.Msg{Kind: wire.ICANHAZ, Path: e.Path}
@@ -254,6 +258,8 @@ func parseBurger(l *golden.Line) wire.Msg {
 			m.Headers.Add(headerAbort, "1")
 		case l.Accept("pieces"):
 			m.Headers.Add(headerPieces, "7000")
+		case l.Accept("delta"):
+			m.Headers.Add(headerDelta, "1")
 		case l.Accept("early"):
 			m.Headers.Add(headerEarly, SHA256{9}.String())
 		default:

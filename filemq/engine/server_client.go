@@ -149,6 +149,10 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 		s.fetched(c, held, fx)
 		return
 	}
+	if _, ok := m.Options.Get(optionWhole); ok {
+		s.sendWhole(now, c, m, fx)
+		return
+	}
 	news := &sub{path: path, position: s.tree.rev, cacheUntil: s.tree.rev, until: forever}
 	pieces, ok := m.Options.Get(optionPieces)
 	news.pieces, news.early = ok, string(pieces) == piecesEarly

@@ -17,7 +17,7 @@ type outgoingFile struct {
 	tries   int   // number of failed tries
 }
 
-// retry is a file that could not be read, and will be tried again.
+// retry is a file that could not be read, or that a client could not get in pieces.
 type retry struct {
 	at    mono.Time
 	path  string
@@ -124,13 +124,17 @@ func (s *Server) abort(now mono.Time, c *client, why string, fx *Effects) {
 	if f == nil || !f.entry.SameContent(&cur.entry) || cur.tries >= maxRetries || len(c.retries) >= maxRetryFiles {
 		return
 	}
-	r := retry{at: now.Add(retryBackoff << cur.tries), path: f.entry.Path, rev: f.rev, tries: cur.tries + 1}
+	c.addRetry(retry{at: now.Add(retryBackoff << cur.tries), path: f.entry.Path, rev: f.rev, tries: cur.tries + 1})
+	s.wake(c.retries[0].at)
+}
+
+// addRetry adds a retry, in the order of their times.
+func (c *client) addRetry(r retry) {
 	i := 0
 	for i < len(c.retries) && c.retries[i].at <= r.at {
 		i++
 	}
 	c.retries = slices.Insert(c.retries, i, r)
-	s.wake(c.retries[0].at)
 }
 
 // nextFile starts the next file, or sends a deletion. It reports false if there is
@@ -226,7 +230,10 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 		s.stats.Skipped++
 		return false
 	}
-	if s.inPieces(sub, e, f.replaced || !sha1.IsZero() || held.complete) {
+	hasOld := f.replaced || !sha1.IsZero() || held.complete
+	// A new version ends the pieces of the last one. A file that keeps changing would never arrive.
+	isOvertaken := !getting.IsZero() && getting != e.SHA256
+	if s.inPieces(sub, e, hasOld && !isOvertaken) {
 		if getting == e.SHA256 {
 			c.inPieces[e.Path] = getting
 			return false

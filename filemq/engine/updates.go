@@ -4,23 +4,49 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
 // Two additions make updates small. A client that sends X-ZSTD may get chunks that are compressed.
 // The drivers compress and unpack, and offsets and credit count the bytes of the file. A client
 // that sends X-DELTA gets a changed file in pieces even if it is not large, because it takes most
-// of them from its old version.
+// of them from its old version. Such an announcement has the header "delta". It is only an offer:
+// if anything goes wrong, the client answers with X-WHOLE, and the server sends the file itself.
 
 // deltaFrom is the size, in bytes, from which a changed file is worth the connections for pieces.
 const deltaFrom = 128 << 10
 
-// inPieces reports whether a subscriber gets a file in pieces. hasOld says that it probably has
-// another version.
-func (s *Server) inPieces(sub *sub, e *Entry, hasOld bool) bool {
+// inPieces reports whether a subscriber gets a file in pieces. mayDelta says that it probably has
+// another version, and is not still getting one.
+func (s *Server) inPieces(sub *sub, e *Entry, mayDelta bool) bool {
 	if !sub.pieces || s.cfg.Pieces == 0 {
 		return false
 	}
-	return e.Size >= s.cfg.PiecesFrom || sub.delta && hasOld && e.Size >= deltaFrom
+	return e.Size >= s.cfg.PiecesFrom || sub.delta && mayDelta && e.Size >= deltaFrom
+}
+
+// sendWhole handles X-WHOLE: it sends a file that was announced with "delta".
+func (s *Server) sendWhole(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
+	value, _ := m.Options.Get(optionWhole)
+	var sha256 SHA256
+	decode(sha256[:], value)
+	f := s.tree.byPath[m.Path]
+	if f == nil || sha256.IsZero() || c.inPieces[m.Path] != sha256 || f.entry.SHA256 != sha256 {
+		return // the next version follows
+	}
+	delete(c.inPieces, m.Path)
+	// Retries go before new announcements, so these are at most as many as there are files.
+	c.addRetry(retry{at: now, path: m.Path, rev: f.rev})
+	s.sendMore(now, c, fx)
+}
+
+// askWhole asks the server to send a file that it has announced with "delta".
+func (c *Client) askWhole(a *incomingFile, fx *Effects) {
+	if c.isOpen(a.link) {
+		m := wire.Msg{Kind: wire.ICANHAZ, Path: a.path}
+		m.Options.Add(optionWhole, a.entry.SHA256.String())
+		fx.Sends = append(fx.Sends, Send{Link: a.link, Msg: m})
+	}
 }
 
 // chunkOf returns the fields of a CHEEZBURGER that has the loaded bytes.

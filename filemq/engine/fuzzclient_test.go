@@ -87,6 +87,9 @@ func (w *wildClient) input(op, arg byte) Input {
 		if m.Headers = headersOf(&e); arg&8 == 8 {
 			m.Headers.Add(headerPieces, "7000")
 		}
+		if arg&9 == 9 {
+			m.Headers.Add(headerDelta, "1")
+		}
 	case 12:
 		m.EOF, m.Chunk = true, nil
 	}

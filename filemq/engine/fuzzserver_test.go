@@ -104,9 +104,7 @@ func (w *wildServer) input(op, arg byte) Input {
 	case 11:
 		return &Read{Link: link, Msgs: []wire.Msg{{Kind: wire.Kind(arg & 15)}}}
 	case 12:
-		m := wire.Msg{Kind: wire.ICANHAZ, Path: path}
-		m.Options.Add(optionHeld, string((&heldFile{complete: arg&8 == 8, bytes: int64(arg), sha256: SHA256{arg >> 4}, path: path}).append(nil)))
-		return &Read{Link: link, Msgs: []wire.Msg{m}}
+		return &Read{Link: link, Msgs: []wire.Msg{wildReport(path, arg)}}
 	case 13:
 		line.ours = true
 		if c := w.s.client(link); c != nil && c.ready && c.minCredit == 0 && arg > 0 {
@@ -120,6 +118,18 @@ func (w *wildServer) input(op, arg byte) Input {
 		return &Read{Link: link, Msgs: []wire.Msg{m}}
 	}
 	return &Tick{}
+}
+
+// wildReport returns what a client says about a file in pieces.
+func wildReport(path string, arg byte) wire.Msg {
+	m := wire.Msg{Kind: wire.ICANHAZ, Path: path}
+	h := heldFile{complete: arg&8 == 8, bytes: int64(arg), sha256: SHA256{arg >> 4}, path: path}
+	if arg&12 == 4 {
+		m.Options.Add(optionWhole, h.sha256.String())
+	} else {
+		m.Options.Add(optionHeld, string(h.append(nil)))
+	}
+	return m
 }
 
 // check checks that the server sends no more than was granted, one file after the other,

@@ -264,6 +264,11 @@ func (s *publicationState) sent(st *content.Stats) bool { return st.Sent+st.Had 
 // checkDone returns ErrEnough if all receivers have the files, and an error if nobody
 // will get them.
 func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.Time) error {
+	if !p.keepRunning {
+		if err := p.checkPresent(s); err != nil {
+			return err
+		}
+	}
 	s.mostClients = max(s.mostClients, st.Clients)
 	s.caughtUp = s.caughtUp || st.Files >= p.count() && st.Clients > st.Behind
 	if st != s.last || st.Behind > 0 || st.Files < p.count() { // files are still being read or sent

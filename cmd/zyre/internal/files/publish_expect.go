@@ -113,13 +113,11 @@ func (p *publishJob) verdict(out *transferPrinter) error {
 
 // checkAll is like checkDone, but also waits for expected devices and for commands.
 func (p *publishJob) checkAll(s *publicationState, st *content.Stats, out *transferPrinter) error {
-	if !p.keepRunning {
-		if err := p.checkPresent(s); err != nil {
-			return err
-		}
-	}
 	now := time.Now()
 	transfers := p.checkDone(s, *st, now)
+	if errors.Is(transfers, errRemoved) {
+		return transfers
+	}
 	isWaiting, err := p.follow(out, st, now)
 	if err != nil || isWaiting || p.keepRunning {
 		return err

@@ -175,13 +175,15 @@ func (p *publishJob) checkRules(node *zyre.Node, s *publicationState) error {
 // filesPerCheck is how many files one call of checkPresent looks at.
 const filesPerCheck = 20
 
-// checkPresent returns an error if a file has been removed. It looks at the files in turn.
+var errRemoved = errors.New("has been removed while it was published")
+
+// checkPresent returns errRemoved if a file has been removed. It looks at the files in turn.
 func (p *publishJob) checkPresent(s *publicationState) error {
 	for range min(len(p.files), filesPerCheck) {
 		f := p.files[s.checked%len(p.files)]
 		s.checked++
 		if _, err := os.Stat(f.path); errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%s has been removed while it was published", cli.Escape(f.path))
+			return fmt.Errorf("%s %w", cli.Escape(f.path), errRemoved)
 		}
 	}
 	return nil

@@ -31,6 +31,17 @@ func (d *durationValue) Set(text string) error {
 func (d *durationValue) Type() string   { return "duration" }
 func (d *durationValue) String() string { return time.Duration(*d).String() }
 
+// listValue is a flag that may be repeated. That of fs.StringArrayVar allocates 4 KiB when it is
+// registered, which comes to a megabyte for the mesh flags of all commands.
+type listValue []string
+
+func (l *listValue) Set(text string) error {
+	*l = append(*l, text)
+	return nil
+}
+func (l *listValue) Type() string   { return "stringArray" }
+func (l *listValue) String() string { return strings.Join(*l, ",") }
+
 // PathVar is like fs.StringVar for a path, in which ~ is the home folder: shells do not
 // replace it in --flag=~/path.
 func PathVar(fs *pflag.FlagSet, to *string, name, usage string) {

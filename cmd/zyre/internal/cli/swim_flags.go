@@ -21,7 +21,7 @@ type swimFlags struct {
 
 func (f *swimFlags) add(fs *pflag.FlagSet) {
 	fs.StringVar(&f.at, "swim", "", "find peers by SWIM, and listen for it at this\n`address`, host:port or a port (default with\n--swim-join: 7946)")
-	fs.StringArrayVar(&f.join, "swim-join", nil, "find peers by SWIM, and join it by the member at this\n`address`, host:port or host; may be repeated")
+	fs.Var((*listValue)(&f.join), "swim-join", "find peers by SWIM, and join it by the member at this\n`address`, host:port or host; may be repeated")
 	PathVar(fs, &f.key, "swim-key-file", "encrypt SWIM with the key in this `file`: 16, 24 or 32\nbytes in base64 (default: derived from the passphrase)")
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/pulse"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -122,12 +123,13 @@ func NewReceive() *cobra.Command {
 
 // receive receives until a limit is reached, in whichever folder has the name of the inbox.
 func (r *receiveOptions) receive(ctx context.Context, m *service.Mesh, opt content.Options, out *transferPrinter) error {
+	tick := pulse.Of(m.Node())
 	for {
 		opened, err := os.Stat(r.dir)
 		if err != nil {
 			return fmt.Errorf("inbox: %w", err)
 		}
-		here, moved := untilMoved(ctx, func() bool {
+		here, moved := untilMoved(ctx, tick, func() bool {
 			present, err := os.Stat(r.dir)
 			return err != nil || !os.SameFile(opened, present)
 		})

@@ -177,20 +177,18 @@ func (t *trackOptions) await(ctx context.Context, log *slog.Logger) error {
 	}
 }
 
-// untilMoved returns a context that ends when isMoved finds that a folder is not where it was.
-// moved, which ends it too, reports whether that has happened.
-func untilMoved(ctx context.Context, isMoved func() bool) (_ context.Context, moved func() bool) {
+// untilMoved returns a context that ends when isMoved, which it calls at each tick, finds that a
+// folder is not where it was. moved, which ends it too, reports whether that has happened.
+func untilMoved[Tick any](ctx context.Context, tick <-chan Tick, isMoved func() bool) (_ context.Context, moved func() bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	done, found := make(chan struct{}), false
 	go func() {
 		defer close(done)
-		tick := time.NewTicker(checkInterval)
-		defer tick.Stop()
 		for !found {
 			select {
 			case <-ctx.Done():
 				return
-			case <-tick.C:
+			case <-tick:
 			}
 			found = isMoved()
 		}
@@ -265,7 +263,7 @@ func (t *trackOptions) track(ctx context.Context, log *slog.Logger, work func(co
 	if err := client.Subscribe("/", dst); err != nil {
 		return false, err
 	}
-	here, movedNow := untilMoved(ctx, func() bool { return src.Moved() != nil || dst.Moved() != nil })
+	here, movedNow := untilMoved(ctx, time.Tick(checkInterval), func() bool { return src.Moved() != nil || dst.Moved() != nil })
 	err = work(here, events.Events)
 	moved = movedNow()
 	if isTimeOver := err == nil && !moved && ctx.Err() == nil; isTimeOver {

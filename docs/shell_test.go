@@ -18,12 +18,12 @@ import (
 // of language shell, need root, other machines or minutes, so the tests check only their flags.
 var userPages = []string{
 	"README.md", "docs/getting-started.md", "docs/discovery.md", "docs/security.md", "docs/files.md", "docs/logging.md", "docs/cli.md",
-	"docs/services.md", "docs/shared.md", "docs/letters.md", "docs/roster.md", "docs/farm.md",
+	"docs/services.md", "docs/shared.md", "docs/letters.md", "docs/roster.md", "docs/farm.md", "docs/pipe.md",
 }
 
 var (
 	// joins matches commands that join a mesh. The tests give them another port.
-	joins = regexp.MustCompile(`\bzyre (chat|listen|ping|whisper|shout|publish|receive|peers|top|doctor|log collect|log tail|serve|call|services|map [a-z]+|post|inbox|roster [a-z]+) `)
+	joins = regexp.MustCompile(`\bzyre (chat|listen|ping|whisper|shout|publish|receive|peers|top|doctor|log collect|log tail|serve|call|services|map [a-z]+|post|inbox|pipe|roster [a-z]+) `)
 	// serves matches commands that run until they are interrupted.
 	serves = regexp.MustCompile(`^zyre (listen|ping|receive|top|track|log collect|log tail|gossip serve|filemq server|serve|map keep|inbox) `)
 	bounds = regexp.MustCompile(` --(for|count) `)

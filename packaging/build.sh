@@ -23,27 +23,43 @@ mkdir -p "$work"
 GOBIN=$work go install "$nfpm"
 GOBIN=$work go install "$cyclonedx"
 
-# build FILE compiles the program for GOOS and GOARCH. The program reports its commit.
-build() { go build -buildvcs=true -ldflags='-s -w' -o "$1" ./cmd/zyre; }
+# build NAME FILE compiles a program for GOOS and GOARCH. The program reports its commit.
+build() { go build -buildvcs=true -ldflags='-s -w' -o "$2" "./cmd/$1"; }
 
-# licenses prints the licenses of Go, of each module in the program for a target, and of the
+# licenses NAME prints the licenses of Go, of each module in a program for a target, and of the
 # packages in the page's script.
 licenses() {
 	local module dir
 	{
 		echo "Go $(go env GOROOT)"
-		go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' ./cmd/zyre | sort -u
+		go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' "./cmd/$1" | sort -u
 	} | while read -r module dir; do
 		find "$dir" -maxdepth 1 -type f \( -iname 'licen[sc]e*' -o -iname 'copying*' -o -iname 'notice*' \) | sort >"$work/found"
 		[[ -s $work/found ]] || { echo "$module has no license" >&2 && return 1; }
 		printf '\n==== %s\n\n' "$module"
 		xargs -d '\n' cat <"$work/found"
 	done
+	[[ $1 == zyre ]] || return 0
 	printf '\n==== zrelog/page\n\n'
 	cat zrelog/page/dist/licenses.md
 }
 
-build "$work/zyre"
+# archive PROGRAM FOLDER adds a program to a folder of $work, and writes the folder's archive and SBOM.
+archive() {
+	local name=$2 folder=$work/$2 file=$work/$2/$1
+	echo "$name"
+	[[ $GOOS != windows ]] || file+=.exe
+	build "$1" "$file"
+	licenses "$1" >"$folder/THIRD_PARTY_LICENSES"
+	"$work/cyclonedx-gomod" bin -json -noserial -notimestamp -output "dist/$name.sbom.json" "$file"
+	find "$folder" -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
+	case $GOOS in
+	windows) (cd "$work" && find "$name" | sort | zip -qX "../$name.zip" -@) ;;
+	*) tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner -c "$name" | gzip -9n >"dist/$name.tar.gz" ;;
+	esac
+}
+
+build zyre "$work/zyre"
 version=$(go version -m "$work/zyre" | awk '$1 == "mod" { print $3 }')
 [[ $version == v* ]] || { echo "Go finds no commit here: use a clone, not a worktree" >&2 && exit 1; }
 # Packages name a commit without a tag by its time.
@@ -62,22 +78,14 @@ done
 
 for target in "${targets[@]}"; do
 	export GOOS=${target%/*} GOARCH=${target#*/}
-	name=zyre_${VERSION}_${GOOS}_${GOARCH/%arm/armv6}
-	echo "$name"
-	folder=$work/$name
-	cp -r "$common" "$folder"
-	[[ $GOOS != linux ]] || cp -r packaging/systemd "$folder"
-	program=$folder/zyre
-	[[ $GOOS != windows ]] || program+=.exe
-	build "$program"
-	licenses >"$folder/THIRD_PARTY_LICENSES"
-	"$work/cyclonedx-gomod" bin -json -noserial -notimestamp -output "dist/$name.sbom.json" "$program"
-	find "$folder" -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
-	case $GOOS in
-	windows) (cd "$work" && find "$name" | sort | zip -qX "../$name.zip" -@) ;;
-	*) tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner -c "$name" | gzip -9n >"dist/$name.tar.gz" ;;
-	esac
+	suffix=${VERSION}_${GOOS}_${GOARCH/%arm/armv6}
+	name=zyre_$suffix
+	cp -r "$common" "$work/$name"
+	[[ $GOOS != linux ]] || cp -r packaging/systemd "$work/$name"
+	archive zyre "$name"
 	[[ $GOOS == linux ]] || continue
+	install -D -m 644 LICENSE "$work/zyre-device_$suffix/LICENSE"
+	archive zyre-device "zyre-device_$suffix"
 	ln -sfn "$name" "$work/package"
 	for packager in deb rpm apk; do
 		ARCH=${GOARCH/%arm/arm6} "$work/nfpm" package -f packaging/nfpm.yaml -p "$packager" -t dist >/dev/null

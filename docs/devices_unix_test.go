@@ -1,0 +1,103 @@
+//go:build unix
+
+package docs
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testport"
+)
+
+// need skips a test that needs a missing program, unless CI is set.
+func need(t *testing.T, program string) {
+	t.Helper()
+	if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") == "true" {
+		t.Fatal(err)
+	} else if err != nil {
+		t.Skip(err)
+	}
+}
+
+// runTour runs a script in dir, in a mesh of its own, and then ends the programs that it has left
+// running. It returns all that they have printed.
+func runTour(t *testing.T, dir, script string) string {
+	t.Helper()
+	bin := zyreFolder(t)
+	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+	defer cancel()
+	const end = "trap 'code=$?; trap \"\" TERM; kill 0; exit $code' EXIT\n"
+	cmd := exec.CommandContext(ctx, "sh", "-e", "-c", end+script)
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "ZYRE_INTERFACE=lo", fmt.Sprint("ZYRE_PORT=", testport.Free(t)),
+		"XDG_CONFIG_HOME="+dir, "HOME="+dir, "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	var out bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &out // Run waits until all programs have closed it.
+	if err := cmd.Run(); err != nil {
+		t.Fatalf("%v\n%s", err, &out)
+	}
+	return out.String()
+}
+
+func wantAll(t *testing.T, output string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).MatchString(output) {
+			t.Errorf("nothing matches %s in:\n%s", pattern, output)
+		}
+	}
+}
+
+// TestGuideOfDevices follows the guide in one shell, without changing a line.
+func TestGuideOfDevices(t *testing.T) {
+	t.Parallel()
+	need(t, "python3")
+	dir := t.TempDir()
+	var script strings.Builder
+	for _, b := range blocksOf(t, "docs/devices.md") {
+		switch b.language {
+		case "sh":
+			script.WriteString(b.text)
+		case "python":
+			if err := os.WriteFile(filepath.Join(dir, "sensor.py"), []byte(b.text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	script.WriteString("zyre post s1 led on\nuntil zyre log query --db mesh.db | grep 'new settings'; do sleep 1; done\n")
+	wantAll(t, runTour(t, dir, script.String()),
+		`s1/load = \d+\.\d\d`, `s2/load = `, `(?m)^the LED is on`, `s2 .*: the LED is off`, `a sensor may give no commands`,
+		`s1 .*the battery is low`, `confirmed by .*2`, `new settings every=2`)
+}
+
+// TestDeviceInNode runs the example for Node in a mesh with a passphrase.
+func TestDeviceInNode(t *testing.T) {
+	t.Parallel()
+	need(t, "node")
+	example, err := filepath.Abs(filepath.Join(repository, "examples", "devices", "sensor.mjs"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantAll(t, runTour(t, t.TempDir(), `
+echo "four long random words" > secret
+export ZYRE_SECRET_FILE=secret
+zyre log tail > log &
+node '`+example+`' --name n1 &
+until zyre map get readings n1/load; do sleep 0.1; done
+until zyre map set settings every 2; do sleep 0.1; done
+zyre call led on --wait 1m
+zyre call led blink --wait 1m || true
+until grep 'new settings' log; do sleep 0.1; done
+`), `(?m)^\d+\.\d\d$`, `the LED is on`, `want on or off`, `n1 .*new settings every=2`)
+}

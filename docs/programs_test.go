@@ -33,11 +33,11 @@ func TestProgramsCompile(t *testing.T) {
 	var body strings.Builder
 	for _, page := range pages(t) {
 		for _, b := range blocksOf(t, page) {
-			if b.language != "go" {
-				continue
-			}
 			if b.copyOf != "" && b.text != readPage(t, b.copyOf) {
 				t.Errorf("%s:%d differs from %s: copy that file", b.page, b.line, b.copyOf)
+			}
+			if b.language != "go" {
+				continue
 			}
 			if regexp.MustCompile(`(?m)^package `).MatchString(b.text) {
 				programs++

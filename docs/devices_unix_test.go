@@ -75,10 +75,10 @@ func TestGuideOfDevices(t *testing.T) {
 			}
 		}
 	}
-	script.WriteString("zyre post s1 led on\nuntil zyre log query --db mesh.db | grep 'new settings'; do sleep 1; done\n")
+	script.WriteString("until zyre log query --db mesh.db --event text | grep 'new settings'; do sleep 1; done\n")
 	wantAll(t, runTour(t, dir, script.String()),
-		`s1/load = \d+\.\d\d`, `s2/load = `, `(?m)^the LED is on`, `s2 .*: the LED is off`, `a sensor may give no commands`,
-		`s1 .*the battery is low`, `confirmed by .*2`, `new settings every=2`)
+		`s1/load = \d+\.\d\d`, `s2/load = `, `(?m)^the LED is on`, `s\d .*: the LED is off`, `a sensor may give no commands`,
+		`s1 .*the battery is low`, `confirmed by 2 devices`, `new settings every=2`)
 }
 
 // TestDeviceInNode runs the example for Node in a mesh with a passphrase.

@@ -44,8 +44,14 @@ for side in command there; do
 done
 export ZYRE_INTERFACE=wire
 printf 'use chroot = no\nreverse lookup = no\n[in]\npath = %s\nread only = no\n' "$PWD/by-rsync" >rsyncd.conf
-grep -q deny /proc/self/setgroups || printf 'uid = 0\ngid = 0\n' >>rsyncd.conf
-there rsync --daemon --no-detach --port 8730 --config rsyncd.conf --log-file rsyncd.log </dev/null &
+# As root, rsync sets its groups, which a user namespace forbids.
+as_nobody=()
+if grep -q deny /proc/self/setgroups; then
+	as_nobody=(unshare --user)
+else
+	printf 'uid = 0\ngid = 0\n' >>rsyncd.conf
+fi
+there "${as_nobody[@]}" rsync --daemon --no-detach --port 8730 --config rsyncd.conf --log-file rsyncd.log </dev/null &
 until grep -qs listening rsyncd.log; do sleep 0.05; done
 
 # moved prints the bytes that both ends have sent, with the headers of all packets.

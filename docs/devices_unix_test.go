@@ -90,6 +90,7 @@ func TestDeviceInNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantAll(t, runTour(t, t.TempDir(), `
+umask 077
 echo "four long random words" > secret
 export ZYRE_SECRET_FILE=secret
 zyre log tail > log &

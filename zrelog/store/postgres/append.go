@@ -1,12 +1,10 @@
 package postgres
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 
@@ -14,41 +12,21 @@ import (
 
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
-const (
-	// maxKnown is how many entries a cache may have before it is emptied.
-	maxKnown = 1 << 16
-	// rowBytes is about what a record takes besides its texts.
-	rowBytes = 400
-
-	flagCut, flagReplayed = 1, 2
-)
+// rowBytes is about what a record takes besides its texts.
+const rowBytes = 400
 
 // batch is the columns of records to be inserted.
 type batch struct {
-	filed, time, received, seq            []int64
-	source, node, peer, group, size       []int32
-	flags, level, event                   []int16
-	text, words                           []string
-	attrs                                 []*string
-	minutes                               map[minute]tally
-	came                                  map[hour]int64  // records received
-	last                                  map[int32]int64 // the largest seq of each source
-	minute, minuteNode                    []int32
-	minuteLevel, minuteEvent              []int16
-	minuteRecords, minuteLost, minuteSize []int64
+	filed, time, received, seq      []int64
+	source, node, peer, group, size []int32
+	flags, level, event             []int16
+	text, words                     []string
+	attrs                           []*string
+	tally                           tables.Tally
 }
-
-// minute is a row of the table minutes, tally what is counted there.
-type minute struct {
-	at, node     int32
-	level, event int16
-}
-type tally struct{ records, lost, size int64 }
-
-// hour is a row of the table arrivals.
-type hour struct{ at, node int32 }
 
 const insertRecords = `INSERT INTO records(filed, time, received, seq, source, node, peer, grp, size, flags, level, event, text, attrs, words)
 SELECT f, t, rc, sq, so, n, p, g, sz, fl, l, e, tx, a::json, array_to_tsvector(string_to_array(w, ' '))
@@ -80,7 +58,7 @@ func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
 		if !errors.Is(err, errForgotten) || attempt == maxAttempts {
 			return s.wrapError(err)
 		}
-		s.ids = newIDs()
+		s.ids.Forget()
 	}
 }
 
@@ -89,13 +67,12 @@ const maxAttempts = 5
 
 // append stores a batch. It returns errForgotten if a number of s.ids is out of date.
 func (s *Store) append(ctx context.Context, records []zrelog.Record) error {
-	b := batch{minutes: map[minute]tally{}, came: map[hour]int64{}, last: map[int32]int64{}}
+	b := batch{tally: tables.NewTally()}
 	for i := range records {
 		if err := s.add(ctx, &b, &records[i]); err != nil {
 			return err
 		}
 	}
-	b.count()
 	tx, err := s.pool.Begin(ctx)
 	if err != nil {
 		return err
@@ -116,17 +93,17 @@ func (s *Store) insert(ctx context.Context, tx pgx.Tx, b *batch) error {
 		b.flags, b.level, b.event, b.text, b.attrs, b.words); err != nil {
 		return err
 	}
-	for _, source := range slices.Sorted(maps.Keys(b.last)) {
-		if _, err := tx.Exec(ctx, "UPDATE sources SET last = greatest(last, $1) WHERE id = $2", b.last[source], source); err != nil {
+	for _, source := range slices.Sorted(maps.Keys(b.tally.Last)) {
+		if _, err := tx.Exec(ctx, "UPDATE sources SET last = greatest(last, $1) WHERE id = $2", b.tally.Last[source], source); err != nil {
 			return err
 		}
 	}
-	for _, h := range slices.SortedFunc(maps.Keys(b.came), func(x, y hour) int { return cmp.Or(cmp.Compare(x.at, y.at), cmp.Compare(x.node, y.node)) }) {
-		if _, err := tx.Exec(ctx, insertArrivals, h.at, h.node, b.came[h]); err != nil {
+	for _, h := range slices.SortedFunc(maps.Keys(b.tally.Arrivals), tables.Hour.Compare) {
+		if _, err := tx.Exec(ctx, insertArrivals, h.At, h.Node, b.tally.Arrivals[h]); err != nil {
 			return err
 		}
 	}
-	_, err := tx.Exec(ctx, insertMinutes, b.minute, b.minuteNode, b.minuteLevel, b.minuteEvent, b.minuteRecords, b.minuteLost, b.minuteSize)
+	_, err := tx.Exec(ctx, insertMinutes, minuteColumns(b.tally)...)
 	return err
 }
 
@@ -145,73 +122,47 @@ func (s *Store) writable(ctx context.Context) error {
 
 // add adds a record to the columns of b.
 func (s *Store) add(ctx context.Context, b *batch, r *zrelog.Record) error {
-	node, err := s.node(ctx, r.Node, r.Name)
+	c, err := s.ids.Columns(ctx, r)
 	if err != nil {
 		return err
-	}
-	source, err := number(ctx, s, s.ids.sources, run{node, r.Run, r.Name}, "sources(node, run, name)", "node = $1 AND run = $2 AND name = $3", node, r.Run, r.Name)
-	if err != nil {
-		return err
-	}
-	b.last[source] = max(b.last[source], int64(min(r.Seq, math.MaxInt64)))
-	var peer, group int32
-	if !r.Peer.IsZero() {
-		name := ""
-		if r.Event == zrelog.Enter {
-			name = r.Text
-		}
-		if peer, err = s.node(ctx, r.Peer, name); err != nil {
-			return err
-		}
-	}
-	if r.Group != "" {
-		if group, err = number(ctx, s, s.ids.groups, r.Group, "groups(name)", "name = $1", r.Group); err != nil {
-			return err
-		}
-	}
-	flags := int16(0)
-	if r.Cut {
-		flags |= flagCut
-	}
-	if r.Replayed {
-		flags |= flagReplayed
-	}
-	var attrs *string
-	if len(r.Attrs) > 0 {
-		text := string(store.AppendAttrs(nil, r.Attrs))
-		attrs = &text
 	}
 	words := strings.TrimPrefix(string(store.AppendRecord(nil, r)), " ")
 	size := rowBytes + len(r.Text) + 3*len(words)
-	if attrs != nil {
-		size += len(*attrs)
+	if c.Attrs != nil {
+		size += len(*c.Attrs)
 	}
 	filed := store.Filed(r)
-	b.filed, b.time, b.received, b.seq = append(b.filed, filed), append(b.time, r.Time), append(b.received, r.Received), append(b.seq, int64(r.Seq))
-	b.source, b.node, b.peer, b.group = append(b.source, source), append(b.node, node), append(b.peer, peer), append(b.group, group)
-	b.flags, b.level, b.event = append(b.flags, flags), append(b.level, int16(r.Level)), append(b.event, int16(r.Event))
-	b.text, b.words, b.attrs, b.size = append(b.text, r.Text), append(b.words, words), append(b.attrs, attrs), append(b.size, int32(size))
-	m := minute{minuteOf(filed), node, int16(r.Level), int16(r.Event)}
-	t := b.minutes[m]
-	t.records++
-	t.lost += store.Lost(r)
-	t.size += int64(size)
-	b.minutes[m] = t
-	b.came[hour{int32(store.ArrivalHour(r)), node}]++
+	b.filed = append(b.filed, filed)
+	b.time = append(b.time, r.Time)
+	b.received = append(b.received, r.Received)
+	b.seq = append(b.seq, int64(r.Seq))
+	b.source = append(b.source, int32(c.Source))
+	b.node = append(b.node, int32(c.Node))
+	b.peer = append(b.peer, int32(c.Peer))
+	b.group = append(b.group, int32(c.Group))
+	b.size = append(b.size, int32(size))
+	b.flags = append(b.flags, c.Flags)
+	b.level = append(b.level, int16(r.Level))
+	b.event = append(b.event, int16(r.Event))
+	b.text = append(b.text, r.Text)
+	b.words = append(b.words, words)
+	b.attrs = append(b.attrs, c.Attrs)
+	b.tally.Add(r, &c, filed/60_000_000_000, int64(size)) // It divides as removeOld does.
 	return nil
 }
 
-// minuteOf divides like SQL.
-func minuteOf(filed int64) int32 { return int32(filed / 60_000_000_000) }
-
-// count fills the columns of minutes.
-func (b *batch) count() {
-	for _, m := range slices.SortedFunc(maps.Keys(b.minutes), func(x, y minute) int {
-		return cmp.Or(cmp.Compare(x.at, y.at), cmp.Compare(x.node, y.node), cmp.Compare(x.level, y.level), cmp.Compare(x.event, y.event))
-	}) {
-		t := b.minutes[m]
-		b.minute, b.minuteNode = append(b.minute, m.at), append(b.minuteNode, m.node)
-		b.minuteLevel, b.minuteEvent = append(b.minuteLevel, m.level), append(b.minuteEvent, m.event)
-		b.minuteRecords, b.minuteLost, b.minuteSize = append(b.minuteRecords, t.records), append(b.minuteLost, t.lost), append(b.minuteSize, t.size)
+// minuteColumns returns the arguments of insertMinutes.
+func minuteColumns(t tables.Tally) []any {
+	var at, node, level, event, records, lost, size []int64
+	for _, m := range slices.SortedFunc(maps.Keys(t.Minutes), tables.Minute.Compare) {
+		sums := t.Minutes[m]
+		at = append(at, m.At)
+		node = append(node, m.Node)
+		level = append(level, int64(m.Level))
+		event = append(event, int64(m.Event))
+		records = append(records, sums.Records)
+		lost = append(lost, sums.Lost)
+		size = append(size, sums.Size)
 	}
+	return []any{at, node, level, event, records, lost, size}
 }

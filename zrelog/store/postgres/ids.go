@@ -10,29 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
-
-// ids has the numbers that stand for nodes, runs and groups in rows.
-type ids struct {
-	nodes   map[zre.ID]cachedNode
-	sources map[run]int32
-	groups  map[string]int32
-}
-
-// cachedNode is a row of nodes, run one of sources.
-type cachedNode struct {
-	id   int32
-	name string
-}
-type run struct {
-	node int32
-	run  int64
-	name string
-}
-
-func newIDs() ids {
-	return ids{nodes: map[zre.ID]cachedNode{}, sources: map[run]int32{}, groups: map[string]int32{}}
-}
 
 // errForgotten means that another process has removed a row whose number is cached here.
 var errForgotten = errors.New("a row of nodes, sources or groups was removed meanwhile")
@@ -65,50 +44,47 @@ func (s *Store) lockRows(ctx context.Context, tx pgx.Tx, b *batch) error {
 	return err
 }
 
-// node returns the number of a node, and stores its name unless that is empty. It uses a
-// separate transaction, so that no other process has to wait for the batch.
-func (s *Store) node(ctx context.Context, id zre.ID, name string) (int32, error) {
-	k, ok := s.ids.nodes[id]
-	if ok && (name == "" || name == k.name) {
-		return k.id, nil
-	}
+// registry implements tables.Registry. It uses separate transactions, so that no other process
+// has to wait for the batch.
+type registry struct{ s *Store }
+
+func (r registry) Node(ctx context.Context, id zre.ID, name string) (row tables.Node, err error) {
 	// Try SELECT first, because an INSERT uses up a number even if there is a conflict.
-	err := s.pool.QueryRow(ctx, "SELECT id, name FROM nodes WHERE uuid = $1", [16]byte(id)).Scan(&k.id, &k.name)
-	if errors.Is(err, pgx.ErrNoRows) || err == nil && name != "" && name != k.name {
+	err = r.s.pool.QueryRow(ctx, "SELECT id, name FROM nodes WHERE uuid = $1", [16]byte(id)).Scan(&row.Number, &row.Name)
+	if errors.Is(err, pgx.ErrNoRows) || err == nil && name != "" && name != row.Name {
 		text := "UPDATE nodes SET name = $2 WHERE uuid = $1 RETURNING id, name"
 		if err != nil {
 			text = "INSERT INTO nodes AS n (uuid, name) VALUES($1, $2) ON CONFLICT (uuid) DO UPDATE " +
 				"SET name = CASE excluded.name WHEN '' THEN n.name ELSE excluded.name END RETURNING id, name"
 		}
-		err = s.pool.QueryRow(ctx, text, [16]byte(id), name).Scan(&k.id, &k.name)
+		err = r.s.pool.QueryRow(ctx, text, [16]byte(id), name).Scan(&row.Number, &row.Name)
 	}
 	if errors.Is(err, pgx.ErrNoRows) {
-		return 0, errForgotten // the row was removed between the two statements
+		err = errForgotten // the row was removed between the two statements
 	}
-	if err != nil {
-		return 0, err
-	}
-	cachePut(s.ids.nodes, id, k)
-	return k.id, nil
+	return row, err
+}
+
+func (r registry) Source(ctx context.Context, s tables.Source) (int64, error) {
+	return r.number(ctx, "sources(node, run, name)", "node = $1 AND run = $2 AND name = $3", s.Node, s.Run, s.Name)
+}
+
+func (r registry) Group(ctx context.Context, name string) (int64, error) {
+	return r.number(ctx, "groups(name)", "name = $1", name)
 }
 
 // number returns the number of a row, and adds the row if it does not exist.
-func number[K comparable](ctx context.Context, s *Store, cache map[K]int32, key K, table, where string, args ...any) (id int32, err error) {
-	if id, ok := cache[key]; ok {
-		return id, nil
-	}
+func (r registry) number(ctx context.Context, table, where string, args ...any) (id int64, err error) {
 	name, _, _ := strings.Cut(table, "(")
 	find := "SELECT id FROM " + name + " WHERE " + where
 	insert := "INSERT INTO " + table + " VALUES(" + []string{1: "$1", 3: "$1, $2, $3"}[len(args)] + ") ON CONFLICT DO NOTHING RETURNING id"
 	// Another process may add it between the first two.
 	for _, text := range []string{find, insert, find} {
-		if err = s.pool.QueryRow(ctx, text, args...).Scan(&id); !errors.Is(err, pgx.ErrNoRows) {
+		if err = r.s.pool.QueryRow(ctx, text, args...).Scan(&id); !errors.Is(err, pgx.ErrNoRows) {
 			break
 		}
 	}
-	if err == nil {
-		cachePut(cache, key, id)
-	} else if breaksReference(err) {
+	if breaksReference(err) {
 		err = errForgotten // its node was removed meanwhile
 	}
 	return id, err
@@ -119,12 +95,4 @@ func number[K comparable](ctx context.Context, s *Store, cache map[K]int32, key 
 func breaksReference(err error) bool {
 	var e *pgconn.PgError
 	return errors.As(err, &e) && e.Code == "23503"
-}
-
-// cachePut adds v to a cache of limited size.
-func cachePut[K comparable, V any](cache map[K]V, k K, v V) {
-	if len(cache) >= maxKnown {
-		clear(cache)
-	}
-	cache[k] = v
 }

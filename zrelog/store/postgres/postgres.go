@@ -15,11 +15,13 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
 // Options is the configuration of Open. With the zero value, Open creates missing tables.
@@ -42,9 +44,9 @@ type Store struct {
 	readOnly bool
 	closed   atomic.Bool
 
-	mu    sync.Mutex // locked by Append and Prune
-	ids   ids        // guarded by mu
-	doubt *doubt     // guarded by mu; nil if the result of the last Append is known
+	mu    sync.Mutex      // locked by Append and Prune
+	ids   *tables.Numbers // guarded by mu
+	doubt *doubt          // guarded by mu; nil if the result of the last Append is known
 }
 
 var _ store.Store = (*Store)(nil)
@@ -80,7 +82,8 @@ func lacksConversion(err error) bool {
 
 // openPool opens the log with a configuration, which it changes.
 func openPool(ctx context.Context, cfg *pgxpool.Config, o Options) (_ *Store, err error) {
-	s := &Store{schema: o.Schema, readOnly: o.ReadOnly, ids: newIDs()}
+	s := &Store{schema: o.Schema, readOnly: o.ReadOnly}
+	s.ids = tables.NewNumbers(registry{s})
 	s.schema = cmp.Or(s.schema, DefaultSchema)
 	cfg.ConnConfig.RuntimeParams["search_path"] = pgx.Identifier{s.schema}.Sanitize()
 	cfg.ConnConfig.RuntimeParams["application_name"] = "zyre log"
@@ -160,9 +163,21 @@ func (e connectTimeoutError) Error() string {
 
 func (e connectTimeoutError) Unwrap() error { return e.error }
 
-// each calls see for every row of a query.
-func each(ctx context.Context, q queryer, text string, args []any, see func(pgx.Rows) error) error {
-	rows, err := q.Query(ctx, text, args...)
+// reader implements tables.Reader.
+type reader struct{ queryer }
+
+func (reader) ID(id *zre.ID) any { return (*idColumn)(id) }
+
+// idColumn scans a uuid or NULL.
+type idColumn zre.ID
+
+func (c *idColumn) ScanUUID(v pgtype.UUID) error {
+	*c = v.Bytes
+	return nil
+}
+
+func (r reader) Each(ctx context.Context, text string, args []any, see func(tables.Row) error) error {
+	rows, err := r.Query(ctx, text, args...)
 	if err != nil {
 		return err
 	}
@@ -178,7 +193,6 @@ func each(ctx context.Context, q queryer, text string, args []any, see func(pgx.
 // queryer is a pool, or a transaction.
 type queryer interface {
 	Query(ctx context.Context, text string, args ...any) (pgx.Rows, error)
-	QueryRow(ctx context.Context, text string, args ...any) pgx.Row
 }
 
 // Last implements store.Store.
@@ -191,28 +205,15 @@ func (s *Store) Last(ctx context.Context, node zre.ID, run int64) (seq uint64, e
 
 // Nodes implements store.Store.
 func (s *Store) Nodes(ctx context.Context) ([]store.Node, error) {
-	var nodes []store.Node
-	err := each(ctx, s.pool, "SELECT uuid, name, EXISTS (SELECT 1 FROM sources s WHERE s.node = n.id) FROM nodes n "+
-		"WHERE uuid <> $1 ORDER BY uuid", []any{[16]byte{}}, func(rows pgx.Rows) error {
-		var n store.Node
-		err := rows.Scan((*[16]byte)(&n.ID), &n.Name, &n.Reporter)
-		nodes = append(nodes, n)
-		return err
-	})
+	nodes, err := tables.Nodes(ctx, reader{s.pool}, "'00000000-0000-0000-0000-000000000000'")
 	return nodes, s.wrapError(err)
 }
 
 // idsOf returns the numbers of the nodes that are stored.
-func (s *Store) idsOf(ctx context.Context, nodes []zre.ID) (numbers []int32, err error) {
+func (s *Store) idsOf(ctx context.Context, nodes []zre.ID) ([]int64, error) {
 	all := make([][16]byte, len(nodes))
 	for i, id := range nodes {
 		all[i] = id
 	}
-	err = each(ctx, s.pool, "SELECT id FROM nodes WHERE uuid = ANY($1::uuid[])", []any{all}, func(rows pgx.Rows) error {
-		var n int32
-		err := rows.Scan(&n)
-		numbers = append(numbers, n)
-		return err
-	})
-	return numbers, err
+	return tables.List(ctx, reader{s.pool}, "SELECT id FROM nodes WHERE uuid = ANY($1::uuid[])", all)
 }

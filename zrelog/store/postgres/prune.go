@@ -3,17 +3,13 @@ package postgres
 import (
 	"context"
 	"fmt"
-	"maps"
 	"math"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
-
-// pruneStep is how many records one transaction removes.
-const pruneStep = 5000
 
 // removeBefore removes up to $2 of the oldest records filed before $1, and removeOf up to
 // $2 of those of node $1. Both also update the counts in minutes and arrivals.
@@ -58,21 +54,12 @@ func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, er
 	if err := s.writable(ctx); err != nil {
 		return 0, err
 	}
-	before := r.Before
-	if r.Keep > 0 {
-		var hours []int64
-		if err := each(ctx, s.pool, "SELECT DISTINCT hour FROM arrivals ORDER BY hour DESC", nil, func(rows pgx.Rows) error {
-			hours = append(hours, 0)
-			return rows.Scan(&hours[len(hours)-1])
-		}); err != nil {
-			return 0, s.wrapError(err)
-		}
-		if old := store.Cutoff(r.Now, r.Keep, hours); old.After(before) {
-			before = old
-		}
+	before, err := tables.Before(ctx, reader{s.pool}, r)
+	if err != nil {
+		return 0, s.wrapError(err)
 	}
 	if !before.IsZero() {
-		removed, err = s.remove(ctx, removeBefore, before.UnixNano(), math.MaxInt64)
+		removed, err = tables.Remove(s.step(ctx, removeBefore, before.UnixNano()), math.MaxInt64)
 	}
 	for err == nil && r.Bytes > 0 {
 		var n int64
@@ -111,37 +98,17 @@ func (s *Store) removeExcess(ctx context.Context, most int64) (removed int64, er
 	if err := s.pool.QueryRow(ctx, "SELECT coalesce(sum(records), 0)::bigint, coalesce(sum(size), 0)::bigint FROM minutes").Scan(&records, &size); err != nil || size <= most {
 		return 0, err
 	}
-	var held []store.Arrivals
-	if err := each(ctx, s.pool, "SELECT hour, node, records FROM arrivals", nil, func(rows pgx.Rows) error {
-		var a store.Arrivals
-		err := rows.Scan(&a.Hour, &a.Node, &a.Records)
-		held = append(held, a)
-		return err
-	}); err != nil {
+	held, err := tables.Arrivals(ctx, reader{s.pool})
+	if err != nil {
 		return 0, err
 	}
-	lost := store.Removal(int64(float64(records)*float64(size-most)/float64(size))+1, held)
-	for _, node := range slices.Sorted(maps.Keys(lost)) {
-		n, err := s.remove(ctx, removeOf, node, lost[node])
-		if removed += n; err != nil {
-			return removed, err
-		}
-	}
-	return removed, nil
+	return tables.RemoveExcess(held, records, size, most, func(node int64) tables.Step { return s.step(ctx, removeOf, node) })
 }
 
-// remove runs removeBefore or removeOf until most records are removed, or none is left.
-func (s *Store) remove(ctx context.Context, text string, of, most int64) (removed int64, err error) {
-	for most > removed {
-		var n int64
-		if err := s.alone(ctx, func(tx pgx.Tx) error {
-			return tx.QueryRow(ctx, text, of, min(pruneStep, most-removed)).Scan(&n)
-		}); err != nil {
-			return removed, err
-		}
-		if removed += n; n == 0 {
-			break
-		}
+// step returns the step that runs removeBefore or removeOf.
+func (s *Store) step(ctx context.Context, text string, of int64) tables.Step {
+	return func(most int64) (removed int64, err error) {
+		err = s.alone(ctx, func(tx pgx.Tx) error { return tx.QueryRow(ctx, text, of, most).Scan(&removed) })
+		return removed, err
 	}
-	return removed, nil
 }

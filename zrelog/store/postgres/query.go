@@ -5,10 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
 const (
@@ -37,12 +36,14 @@ func (s *Store) query(ctx context.Context, f *store.Filter) (page store.Page, er
 	limit := f.Most()
 	// Select the page before the joins, so that they have few rows.
 	text := columns + "FROM (SELECT * FROM records r " + c.where() + order + fmt.Sprintf("LIMIT %d) r ", limit+1) + joins + order
-	err = each(ctx, s.pool, text, c.args, func(rows pgx.Rows) error {
+	db := reader{s.pool}
+	err = db.Each(ctx, text, c.args, func(row tables.Row) error {
 		if len(page.Entries) == limit {
 			page.More = true
 			return nil
 		}
-		e, err := scan(rows)
+		var e store.Entry
+		err := tables.ScanEntry(db, row, &e, &e.Place.At, &e.Place.Seq)
 		page.Entries = append(page.Entries, e)
 		return err
 	})
@@ -74,7 +75,7 @@ func (c *conditions) where() string {
 
 // oneOf adds a condition for one of some numbers. For a single number, there is an index
 // in the order of time.
-func oneOf[T int16 | int32](c *conditions, column string, numbers []T) {
+func oneOf[T int16 | int64](c *conditions, column string, numbers []T) {
 	if len(numbers) == 1 {
 		c.add(column+" = $%d", numbers[0])
 		return
@@ -101,7 +102,7 @@ func (c *conditions) choose(ctx context.Context, s *Store, f *store.Filter) (som
 		c.add("r.peer <> 0")
 	}
 	if len(f.Groups) > 0 {
-		n, err := s.groupsOf(ctx, f.Groups)
+		n, err := tables.Groups(ctx, reader{s.pool}, f.Groups, "SELECT id, name FROM groups WHERE name = $1")
 		if err != nil || len(n) == 0 {
 			return false, err
 		}
@@ -140,52 +141,4 @@ func (c *conditions) choose(ctx context.Context, s *Store, f *store.Filter) (som
 		}))
 	}
 	return true, nil
-}
-
-// groupsOf returns the numbers of groups with these names or, if there are none, with the
-// same words.
-func (s *Store) groupsOf(ctx context.Context, names []string) (found []int32, err error) {
-	for _, name := range names {
-		n := len(found)
-		see := func(rows pgx.Rows) error {
-			var id int32
-			var other string
-			err := rows.Scan(&id, &other)
-			if other == name || store.SameWords(other, name) {
-				found = append(found, id)
-			}
-			return err
-		}
-		if err = each(ctx, s.pool, "SELECT id, name FROM groups WHERE name = $1", []any{name}, see); err == nil && len(found) == n {
-			err = each(ctx, s.pool, "SELECT id, name FROM groups", nil, see)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	return found, nil
-}
-
-// scan reads a row of columns.
-func scan(rows pgx.Rows) (e store.Entry, err error) {
-	var seq int64
-	var flags, level, event int16
-	var attrs, group *string
-	var peer *[16]byte
-	if err := rows.Scan(&e.Place.At, &e.Place.Seq, &e.Time, &e.Received, &seq, &flags, &level, &event, &e.Text, &attrs,
-		(*[16]byte)(&e.Node), &e.Name, &e.Run, &peer, &group); err != nil {
-		return store.Entry{}, err
-	}
-	e.Seq, e.Level, e.Event = uint64(seq), zrelog.Level(level), zrelog.Event(event)
-	e.Cut, e.Replayed = flags&flagCut != 0, flags&flagReplayed != 0
-	if peer != nil {
-		e.Peer = *peer
-	}
-	if group != nil {
-		e.Group = *group
-	}
-	if attrs != nil {
-		e.Attrs, err = store.ParseAttrs([]byte(*attrs))
-	}
-	return e, err
 }

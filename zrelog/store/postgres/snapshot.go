@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/zyremesh/go-zyre/zre"
-	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
 // snapshotTx makes all queries of a transaction see the same state.
@@ -28,38 +28,27 @@ const selectFacts = `SELECT n.uuid, p.uuid, coalesce(g.name, ''), r.event, r.fil
 // Snapshot implements store.Store. It reads all presences before that time.
 func (s *Store) Snapshot(ctx context.Context, at time.Time) (snap store.Snapshot, err error) {
 	err = pgx.BeginTxFunc(ctx, s.pool, snapshotTx, func(tx pgx.Tx) error {
+		db := reader{tx}
 		names := map[zre.ID]string{}
-		if err := each(ctx, tx, "SELECT uuid, name FROM nodes", nil, func(rows pgx.Rows) error {
+		if err := db.Each(ctx, "SELECT uuid, name FROM nodes", nil, func(row tables.Row) error {
 			var id zre.ID
 			var name string
-			err := rows.Scan((*[16]byte)(&id), &name)
+			err := row.Scan(db.ID(&id), &name)
 			names[id] = name
 			return err
 		}); err != nil {
 			return err
 		}
-		var witnesses []store.Witness
-		if err := each(ctx, tx, selectWitnesses, []any{at.UnixNano()}, func(rows pgx.Rows) error {
-			var w store.Witness
-			err := rows.Scan((*[16]byte)(&w.Node), &w.Run, &w.Received)
-			witnesses = append(witnesses, w)
-			return err
-		}); err != nil {
+		witnesses, err := tables.Collect(ctx, db, func(w *store.Witness) []any {
+			return []any{db.ID(&w.Node), &w.Run, &w.Received}
+		}, selectWitnesses, at.UnixNano())
+		if err != nil {
 			return err
 		}
-		var facts []store.Fact
-		if err := each(ctx, tx, selectFacts, []any{at.UnixNano()}, func(rows pgx.Rows) error {
-			var a store.Fact
-			var peer *[16]byte
-			var event int16
-			err := rows.Scan((*[16]byte)(&a.Node), &peer, &a.Group, &event, &a.Place.At, &a.Place.Seq, &a.Run, &a.Received)
-			if peer != nil {
-				a.Peer = *peer
-			}
-			a.Event = zrelog.Event(event)
-			facts = append(facts, a)
-			return err
-		}); err != nil {
+		facts, err := tables.Collect(ctx, db, func(a *store.Fact) []any {
+			return []any{db.ID(&a.Node), db.ID(&a.Peer), &a.Group, &a.Event, &a.Place.At, &a.Place.Seq, &a.Run, &a.Received}
+		}, selectFacts, at.UnixNano())
+		if err != nil {
 			return err
 		}
 		snap = store.Fold(at, facts, witnesses, func(c store.Cursor) time.Time { return time.Unix(0, c.At).UTC() }, names)
@@ -71,7 +60,7 @@ func (s *Store) Snapshot(ctx context.Context, at time.Time) (snap store.Snapshot
 // Stats implements store.Store. Bytes is computed from the stored records, because
 // PostgreSQL keeps the space of removed ones for reuse.
 func (s *Store) Stats(ctx context.Context) (store.Stats, error) {
-	st := store.Stats{Levels: map[zrelog.Level]int64{}, Events: map[zrelog.Event]int64{}, Nodes: map[zre.ID]int64{}}
+	st := tables.NewStats()
 	err := pgx.BeginTxFunc(ctx, s.pool, snapshotTx, func(tx pgx.Tx) error {
 		var first, last *int64
 		if err := tx.QueryRow(ctx, "SELECT (SELECT filed FROM records ORDER BY filed LIMIT 1), "+
@@ -81,22 +70,8 @@ func (s *Store) Stats(ctx context.Context) (store.Stats, error) {
 		if first != nil && last != nil {
 			st.Oldest, st.Newest = time.Unix(0, *first).UTC(), time.Unix(0, *last).UTC()
 		}
-		return each(ctx, tx, "SELECT n.uuid, m.level, m.event, sum(m.records)::bigint, sum(m.lost)::bigint, sum(m.size)::bigint "+
-			"FROM minutes m JOIN nodes n ON n.id = m.node GROUP BY n.uuid, m.level, m.event HAVING sum(m.records) > 0", nil, func(rows pgx.Rows) error {
-			var id zre.ID
-			var level, event int16
-			var records, lost, size int64
-			if err := rows.Scan((*[16]byte)(&id), &level, &event, &records, &lost, &size); err != nil {
-				return err
-			}
-			st.Records += records
-			st.Lost += lost
-			st.Bytes += size
-			st.Levels[zrelog.Level(level)] += records
-			st.Events[zrelog.Event(event)] += records
-			st.Nodes[id] += records
-			return nil
-		})
+		return tables.AddStats(ctx, reader{tx}, &st, "SELECT n.uuid, m.level, m.event, sum(m.records)::bigint, sum(m.lost)::bigint, sum(m.size)::bigint "+
+			"FROM minutes m JOIN nodes n ON n.id = m.node GROUP BY n.uuid, m.level, m.event HAVING sum(m.records) > 0")
 	})
 	return st, s.wrapError(err)
 }

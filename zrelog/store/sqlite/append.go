@@ -5,13 +5,13 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/savefile"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
 const (
@@ -22,10 +22,6 @@ const (
 	maxKeyShift = 1_000_000
 	// maxMicros keeps keys within 63 bits: the year 2255.
 	maxMicros = 1<<53 - 1
-	// maxKnown is how many entries a cache may have before it is emptied.
-	maxKnown = 1 << 16
-
-	flagCut, flagReplayed = 1, 2
 )
 
 // writer is the only connection that writes. Guarded by Store.mu.
@@ -35,26 +31,12 @@ type writer struct {
 	db   *sql.DB
 	conn *sql.Conn
 	stmt map[string]*sql.Stmt
-	ids  ids
+	ids  *tables.Numbers
 
-	order []int            // of the records of a batch
-	next  map[int64]int64  // by microsecond, the first key that may be free
-	words []byte           // of one record
-	count map[minute]tally // of a batch
-	came  map[hour]int64   // of a batch, the records received
-	last  map[int64]int64  // of a batch, by source, the largest seq
+	order []int           // of the records of a batch
+	next  map[int64]int64 // by microsecond, the first key that may be free
+	words []byte          // of one record
 }
-
-// minute is a row of the table minutes, tally what is counted there.
-type minute struct {
-	at, node int64
-	level    zrelog.Level
-	event    zrelog.Event
-}
-type tally struct{ records, lost int64 }
-
-// hour is a row of the table arrivals.
-type hour struct{ at, node int64 }
 
 const (
 	insertRecord = "INSERT INTO records(key, time, received, source, seq, flags, level, event, node, peer, grp, text, attrs) " +
@@ -66,7 +48,8 @@ const (
 )
 
 func newWriter(ctx context.Context, path string, o Options) (w *writer, err error) {
-	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, ids: newIDs(), next: map[int64]int64{}, count: map[minute]tally{}, came: map[hour]int64{}, last: map[int64]int64{}}
+	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, next: map[int64]int64{}}
+	w.ids = tables.NewNumbers(w)
 	if !o.Existing {
 		if _, err := savefile.Database(path); err != nil {
 			return nil, err
@@ -173,7 +156,7 @@ func (s *Store) write(ctx context.Context, work func(context.Context, *writer) e
 		}
 	}
 	if err := writeTx(ctx, s.w.conn, func() error { return work(ctx, s.w) }); err != nil {
-		s.w.ids.forget() // the new ones were not stored
+		s.w.ids.Forget() // the new ones were not stored
 		clear(s.w.next)
 		return fmt.Errorf("%s: %w", s.path, s.wrapError(err))
 	}
@@ -189,21 +172,31 @@ func (w *writer) append(ctx context.Context, records []zrelog.Record) error {
 	slices.SortStableFunc(w.order, func(a, b int) int {
 		return int(micros(&records[a]) - micros(&records[b]))
 	})
-	clear(w.count)
-	clear(w.came)
-	clear(w.last)
-	if len(w.next) > maxKnown {
+	if len(w.next) > tables.MaxCached {
 		clear(w.next)
 	}
+	tally := tables.NewTally()
 	for _, i := range w.order {
-		if err := w.record(ctx, &records[i]); err != nil {
+		if err := w.record(ctx, &records[i], tally); err != nil {
 			return err
 		}
 	}
-	if err := w.writeCounts(ctx); err != nil {
-		return err
+	return w.writeTally(ctx, tally)
+}
+
+// writeTally adds what was counted to the tables minutes, arrivals and sources.
+func (w *writer) writeTally(ctx context.Context, t tables.Tally) error {
+	for m, sums := range t.Minutes {
+		if err := w.exec(ctx, insertMinute, m.At, m.Node, m.Level, m.Event, sums.Records, sums.Lost); err != nil {
+			return err
+		}
 	}
-	for source, seq := range w.last {
+	for h, n := range t.Arrivals {
+		if err := w.exec(ctx, insertArrivals, h.At, h.Node, n); err != nil {
+			return err
+		}
+	}
+	for source, seq := range t.Last {
 		if err := w.exec(ctx, "UPDATE sources SET last = max(last, ?) WHERE id = ?", seq, source); err != nil {
 			return err
 		}
@@ -211,31 +204,16 @@ func (w *writer) append(ctx context.Context, records []zrelog.Record) error {
 	return nil
 }
 
-// writeCounts adds what was counted to the tables minutes and arrivals.
-func (w *writer) writeCounts(ctx context.Context) error {
-	for m, t := range w.count {
-		if err := w.exec(ctx, insertMinute, m.at, m.node, m.level, m.event, t.records, t.lost); err != nil {
-			return err
-		}
-	}
-	for h, n := range w.came {
-		if err := w.exec(ctx, insertArrivals, h.at, h.node, n); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (w *writer) record(ctx context.Context, r *zrelog.Record) error {
-	row, err := w.rowOf(ctx, r)
+func (w *writer) record(ctx context.Context, r *zrelog.Record, tally tables.Tally) error {
+	row, err := w.ids.Columns(ctx, r)
 	if err != nil {
 		return err
 	}
 	at := micros(r)
 	key := max(w.next[at], at*slots)
 	for {
-		err := w.exec(ctx, insertRecord, key, r.Time, r.Received, row.source, int64(r.Seq), row.flags, r.Level, r.Event,
-			row.node, row.peer, row.group, r.Text, row.attrs)
+		err := w.exec(ctx, insertRecord, key, r.Time, r.Received, row.Source, int64(r.Seq), row.Flags, r.Level, r.Event,
+			row.Node, row.Peer, row.Group, r.Text, row.Attrs)
 		if err == nil {
 			break
 		}
@@ -247,17 +225,11 @@ func (w *writer) record(ctx context.Context, r *zrelog.Record) error {
 		}
 	}
 	w.next[at] = key + 1
-	w.last[row.source] = max(w.last[row.source], int64(min(r.Seq, math.MaxInt64)))
-	w.words = row.appendTags(store.AppendRecord(w.words[:0], r), r)
+	w.words = appendTags(store.AppendRecord(w.words[:0], r), r, &row)
 	if err := w.exec(ctx, insertWords, key, string(w.words)); err != nil {
 		return err
 	}
-	m := minute{key / keysPerMinute, row.node, r.Level, r.Event}
-	t := w.count[m]
-	t.records++
-	t.lost += store.Lost(r)
-	w.count[m] = t
-	w.came[hour{store.ArrivalHour(r), row.node}]++
+	tally.Add(r, &row, key/keysPerMinute, 0)
 	return nil
 }
 

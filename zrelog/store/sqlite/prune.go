@@ -4,19 +4,15 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"maps"
 	"math"
-	"slices"
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
 const (
-	// pruneStep is how many records are removed at a time. Between steps, others can
-	// write.
-	pruneStep = 5000
 	// mergePages is how many pages of the full-text index a step may merge.
 	mergePages = 200
 	// vacuumPages is how many free pages a step returns to the file system.
@@ -29,24 +25,14 @@ const (
 // size. The full-text index shrinks some time later, so after a single call, the file may
 // still be too large, or somewhat smaller than necessary.
 func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, err error) {
-	before := r.Before
-	if r.Keep > 0 {
-		var hours []int64
-		s.reading.RLock()
-		err := s.readTx(ctx, func(tx *sql.Tx) (err error) {
-			hours, err = list(ctx, tx, "SELECT DISTINCT hour FROM arrivals ORDER BY hour DESC")
-			return err
-		})
-		s.reading.RUnlock()
-		if err != nil {
-			return 0, s.wrapError(err)
-		}
-		if old := store.Cutoff(r.Now, r.Keep, hours); old.After(before) {
-			before = old
-		}
+	s.reading.RLock()
+	before, err := tables.Before(ctx, reader{s.read}, r)
+	s.reading.RUnlock()
+	if err != nil {
+		return 0, s.wrapError(err)
 	}
 	if !before.IsZero() {
-		removed, err = s.remove(ctx, selection{before: keyOf(before)}, math.MaxInt64)
+		removed, err = tables.Remove(s.step(ctx, selection{before: keyOf(before)}), math.MaxInt64)
 	}
 	if err == nil && r.Bytes > 0 {
 		var more int64
@@ -70,27 +56,17 @@ func (s *Store) removeExcess(ctx context.Context, most int64) (removed int64, er
 		if have, err = sizeOf(ctx, tx); err != nil || have <= most {
 			return err
 		}
-		return each(ctx, tx, "SELECT hour, node, records FROM arrivals", nil, func(rows *sql.Rows) error {
-			var a store.Arrivals
-			err := rows.Scan(&a.Hour, &a.Node, &a.Records)
-			held = append(held, a)
-			n += a.Records
-			return err
-		})
+		held, err = tables.Arrivals(ctx, reader{tx})
+		return err
 	})
 	s.reading.RUnlock()
+	for _, a := range held {
+		n += a.Records
+	}
 	if err != nil || n == 0 {
 		return 0, s.wrapError(err)
 	}
-	excess := int64(float64(n)*float64(have-most)/float64(have)) + 1
-	lost := store.Removal(excess, held)
-	for _, node := range slices.Sorted(maps.Keys(lost)) {
-		n, err := s.remove(ctx, selection{node: node}, lost[node])
-		if removed += n; err != nil {
-			return removed, err
-		}
-	}
-	return removed, nil
+	return tables.RemoveExcess(held, n, have, most, func(node int64) tables.Step { return s.step(ctx, selection{node: node}) })
 }
 
 // selection selects records to remove: those before a key, or those of a node.
@@ -107,45 +83,32 @@ func (s *selection) query(most int64) (text string, args []any) {
 	return removedColumns + "records r WHERE r.key < ? ORDER BY r.key LIMIT ?", []any{s.before, most}
 }
 
-// remove removes the oldest records of a selection, up to most.
-func (s *Store) remove(ctx context.Context, of selection, most int64) (removed int64, err error) {
-	for most > removed {
-		n := int64(0)
-		if err := s.write(ctx, func(ctx context.Context, w *writer) (err error) {
-			n, err = w.removeStep(ctx, of, min(pruneStep, most-removed))
+// step returns the step that removes records of a selection.
+func (s *Store) step(ctx context.Context, of selection) tables.Step {
+	return func(most int64) (removed int64, err error) {
+		err = s.write(ctx, func(ctx context.Context, w *writer) (err error) {
+			removed, err = w.removeStep(ctx, of, most)
 			return err
-		}); err != nil {
-			return removed, err
-		}
-		if removed += n; n == 0 {
-			break
-		}
+		})
+		return removed, err
 	}
-	return removed, nil
 }
 
 func (w *writer) removeStep(ctx context.Context, of selection, most int64) (removed int64, err error) {
-	clear(w.count)
-	clear(w.came)
+	tally := tables.NewTally()
 	keys := []byte{'['}
 	text, args := of.query(most)
-	if err := each(ctx, w.conn, text, args, func(rows *sql.Rows) error {
-		var key, filed int64
-		var m minute
+	if err := (reader{w.conn}).Each(ctx, text, args, func(row tables.Row) error {
+		var key, node int64
 		var r zrelog.Record
 		var attrs sql.RawBytes
-		if err := rows.Scan(&key, &m.node, &m.level, &m.event, &r.Received, &filed, &attrs); err != nil {
+		if err := row.Scan(&key, &node, &r.Level, &r.Event, &r.Received, &r.Time, &attrs); err != nil {
 			return err
 		}
-		if r.Event, r.Time = m.event, filed; m.event == zrelog.Gap {
+		if r.Event == zrelog.Gap {
 			r.Attrs, _ = store.ParseAttrs(attrs) // damaged attributes were not counted
 		}
-		m.at = key / keysPerMinute
-		t := w.count[m]
-		t.records--
-		t.lost -= store.Lost(&r)
-		w.count[m] = t
-		w.came[hour{store.ArrivalHour(&r), m.node}]--
+		tally.Remove(&r, node, key/keysPerMinute)
 		keys = append(strconv.AppendInt(keys, key, 10), ',')
 		removed++
 		return nil
@@ -161,16 +124,16 @@ func (w *writer) removeStep(ctx context.Context, of selection, most int64) (remo
 			return 0, err
 		}
 	}
-	if err := w.writeCounts(ctx); err != nil {
+	if err := w.writeTally(ctx, tally); err != nil {
 		return 0, err
 	}
-	for m := range w.count {
-		if err := w.exec(ctx, "DELETE FROM minutes WHERE minute = ? AND node = ? AND records <= 0", m.at, m.node); err != nil {
+	for m := range tally.Minutes {
+		if err := w.exec(ctx, "DELETE FROM minutes WHERE minute = ? AND node = ? AND records <= 0", m.At, m.Node); err != nil {
 			return 0, err
 		}
 	}
-	for h := range w.came {
-		if err := w.exec(ctx, "DELETE FROM arrivals WHERE hour = ? AND node = ? AND records <= 0", h.at, h.node); err != nil {
+	for h := range tally.Arrivals {
+		if err := w.exec(ctx, "DELETE FROM arrivals WHERE hour = ? AND node = ? AND records <= 0", h.At, h.Node); err != nil {
 			return 0, err
 		}
 	}
@@ -187,7 +150,7 @@ func (s *Store) shrink(ctx context.Context) error {
 			return store.ErrClosed
 		}
 		ctx := context.WithoutCancel(ctx)
-		err := each(ctx, s.w.conn, fmt.Sprintf("PRAGMA incremental_vacuum(%d)", vacuumPages), nil, func(*sql.Rows) error { return nil })
+		err := reader{s.w.conn}.Each(ctx, fmt.Sprintf("PRAGMA incremental_vacuum(%d)", vacuumPages), nil, func(tables.Row) error { return nil })
 		if err == nil {
 			err = s.w.conn.QueryRowContext(ctx, "PRAGMA freelist_count").Scan(&free)
 		}

@@ -33,7 +33,7 @@ func (s *Store) pruneUnused(ctx context.Context) error {
 				if err != nil || last == 0 {
 					return err
 				}
-				w.ids.forget()
+				w.ids.Forget()
 				_, err = w.conn.ExecContext(ctx, fmt.Sprintf("DELETE FROM %s WHERE id > ? AND id <= ? AND %s", t.table, t.unused), from, last)
 				return err
 			}); err != nil {

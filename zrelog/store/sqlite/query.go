@@ -2,7 +2,6 @@ package sqlite
 
 import (
 	"context"
-	"database/sql"
 	"math"
 	"slices"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
 const columns = "SELECT r.key, r.time, r.received, r.seq, r.flags, r.level, r.event, r.text, r.attrs, n.uuid, s.name, s.run, p.uuid, g.name "
@@ -48,10 +48,12 @@ func (s *Store) query(ctx context.Context, f *store.Filter) (page store.Page, er
 			page.More = true
 			break
 		}
-		e, err := entryOf(rows)
-		if err != nil {
+		var e store.Entry
+		var key int64
+		if err := tables.ScanEntry(reader{s.read}, rows, &e, &key); err != nil {
 			return store.Page{}, err
 		}
+		e.Place = cursorAt(key)
 		if len(scan) == 0 || hasTerms(&e.Record, scan) {
 			page.Entries = append(page.Entries, e)
 		}
@@ -155,14 +157,14 @@ func (s *Store) match(ctx context.Context, f *store.Filter) (match string, some 
 		if len(c.ids) == 0 {
 			continue
 		}
-		n, err := numbers(ctx, s.read, "SELECT id FROM nodes WHERE uuid = ?", c.ids, func(id zre.ID) any { return id[:] })
+		n, err := s.numbersOf(ctx, c.ids)
 		if err != nil || len(n) == 0 {
 			return "", false, err
 		}
 		one(c.tag, n)
 	}
 	if len(f.Groups) > 0 {
-		n, err := s.groupsOf(ctx, f.Groups)
+		n, err := tables.Groups(ctx, reader{s.read}, f.Groups, "SELECT id, name FROM groups WHERE name = ?")
 		if err != nil || len(n) == 0 {
 			return "", false, err
 		}
@@ -190,67 +192,14 @@ func (s *Store) match(ctx context.Context, f *store.Filter) (match string, some 
 	return strings.Join(all, " AND "), true, nil
 }
 
-// groupsOf returns the numbers of groups with these names or, if there are none, with the
-// same words.
-func (s *Store) groupsOf(ctx context.Context, names []string) (found []int64, err error) {
-	for _, name := range names {
-		n := len(found)
-		see := func(rows *sql.Rows) error {
-			var id int64
-			var other string
-			err := rows.Scan(&id, &other)
-			if other == name || store.SameWords(other, name) {
-				found = append(found, id)
-			}
-			return err
-		}
-		if err = each(ctx, s.read, "SELECT id, name FROM groups WHERE name = ?", []any{name}, see); err == nil && len(found) == n {
-			err = each(ctx, s.read, "SELECT id, name FROM groups", nil, see)
-		}
+// numbersOf returns the numbers of the nodes that are stored.
+func (s *Store) numbersOf(ctx context.Context, nodes []zre.ID) (found []int64, err error) {
+	for _, id := range nodes {
+		n, err := tables.List(ctx, reader{s.read}, "SELECT id FROM nodes WHERE uuid = ?", id[:])
 		if err != nil {
 			return nil, err
 		}
+		found = append(found, n...)
 	}
 	return found, nil
-}
-
-// numbers returns the numbers of all that are stored.
-func numbers[T any](ctx context.Context, db *sql.DB, text string, all []T, arg func(T) any) ([]int64, error) {
-	var found []int64
-	for _, v := range all {
-		rows, err := db.QueryContext(ctx, text, arg(v))
-		if err != nil {
-			return nil, err
-		}
-		for rows.Next() {
-			var n int64
-			if err := rows.Scan(&n); err != nil {
-				_ = rows.Close()
-				return nil, err
-			}
-			found = append(found, n)
-		}
-		if err := rows.Err(); err != nil {
-			return nil, err
-		}
-	}
-	return found, nil
-}
-
-// entryOf reads a row of columns.
-func entryOf(rows *sql.Rows) (e store.Entry, err error) {
-	var key, seq, flags int64
-	var attrs, node, peer sql.RawBytes
-	var group sql.NullString
-	if err := rows.Scan(&key, &e.Time, &e.Received, &seq, &flags, &e.Level, &e.Event, &e.Text, &attrs,
-		&node, &e.Name, &e.Run, &peer, &group); err != nil {
-		return store.Entry{}, err
-	}
-	e.Place, e.Seq = cursorAt(key), uint64(seq)
-	e.Cut, e.Replayed = flags&flagCut != 0, flags&flagReplayed != 0
-	copy(e.Node[:], node)
-	copy(e.Peer[:], peer)
-	e.Group = group.String
-	e.Attrs, err = store.ParseAttrs(attrs)
-	return e, err
 }

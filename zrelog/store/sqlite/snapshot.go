@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
 // presences is the condition of the index of that name. SQLite only uses the index for
@@ -44,22 +45,21 @@ type snapshotReader struct {
 func snapshot(ctx context.Context, tx *sql.Tx, at time.Time) (snap store.Snapshot, err error) {
 	l := snapshotReader{last: keyOf(at) + slots - 1, ids: map[int64]zre.ID{}, groups: map[int64]string{}}
 	names := map[zre.ID]string{}
-	if err := each(ctx, tx, "SELECT id, uuid, name FROM nodes", nil, func(rows *sql.Rows) error {
+	db := reader{tx}
+	if err := db.Each(ctx, "SELECT id, uuid, name FROM nodes", nil, func(row tables.Row) error {
 		var n int64
-		var uuid sql.RawBytes
-		var name string
-		err := rows.Scan(&n, &uuid, &name)
 		var id zre.ID
-		copy(id[:], uuid)
+		var name string
+		err := row.Scan(&n, db.ID(&id), &name)
 		l.ids[n], names[id] = id, name
 		return err
 	}); err != nil {
 		return snap, err
 	}
-	if err := each(ctx, tx, "SELECT id, name FROM groups", nil, func(rows *sql.Rows) error {
+	if err := db.Each(ctx, "SELECT id, name FROM groups", nil, func(row tables.Row) error {
 		var n int64
 		var name string
-		err := rows.Scan(&n, &name)
+		err := row.Scan(&n, &name)
 		l.groups[n] = name
 		return err
 	}); err != nil {
@@ -87,7 +87,7 @@ func (l *snapshotReader) witnesses(ctx context.Context, tx *sql.Tx) (found []sto
 		return nil, err
 	}
 	defer func() { _ = latest.Close() }()
-	reporters, err := list(ctx, tx, "SELECT DISTINCT node FROM sources")
+	reporters, err := tables.List(ctx, reader{tx}, "SELECT DISTINCT node FROM sources")
 	for _, n := range reporters {
 		w := store.Witness{Node: l.ids[n]}
 		err := latest.QueryRowContext(ctx, fmt.Sprintf(`"%s%d"`, tagNode, n), l.last).Scan(&w.Run, &w.Received)
@@ -100,17 +100,6 @@ func (l *snapshotReader) witnesses(ctx context.Context, tx *sql.Tx) (found []sto
 		found = append(found, w)
 	}
 	return found, err
-}
-
-// list returns a column of numbers.
-func list(ctx context.Context, q queryer, text string) (all []int64, err error) {
-	err = each(ctx, q, text, nil, func(rows *sql.Rows) error {
-		var n int64
-		err := rows.Scan(&n)
-		all = append(all, n)
-		return err
-	})
-	return all, err
 }
 
 // readFacts fills facts.

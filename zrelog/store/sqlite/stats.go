@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/zre"
-	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
 // Stats implements store.Store. It reads the counts of minutes, not the records.
 func (s *Store) Stats(ctx context.Context) (store.Stats, error) {
 	s.reading.RLock()
 	defer s.reading.RUnlock()
-	st := store.Stats{Levels: map[zrelog.Level]int64{}, Events: map[zrelog.Event]int64{}, Nodes: map[zre.ID]int64{}}
+	st := tables.NewStats()
 	err := s.readTx(ctx, func(tx *sql.Tx) error { return fill(ctx, tx, &st) })
 	return st, s.wrapError(err)
 }
@@ -31,34 +31,17 @@ func fill(ctx context.Context, tx *sql.Tx, st *store.Stats) error {
 		{&st.Oldest, "SELECT filed FROM records ORDER BY key LIMIT 1"},
 		{&st.Newest, "SELECT filed FROM records ORDER BY key DESC LIMIT 1"},
 	} {
-		if err := each(ctx, tx, end.text, nil, func(rows *sql.Rows) error {
+		if err := (reader{tx}).Each(ctx, end.text, nil, func(row tables.Row) error {
 			var ns int64
-			err := rows.Scan(&ns)
+			err := row.Scan(&ns)
 			*end.at = time.Unix(0, ns).UTC()
 			return err
 		}); err != nil {
 			return err
 		}
 	}
-	return each(ctx, tx, "SELECT n.uuid, m.level, m.event, sum(m.records), sum(m.lost) "+
-		"FROM minutes m JOIN nodes n ON n.id = m.node GROUP BY m.node, m.level, m.event", nil, func(rows *sql.Rows) error {
-		var uuid sql.RawBytes
-		var level zrelog.Level
-		var event zrelog.Event
-		var records, lost int64
-		err := rows.Scan(&uuid, &level, &event, &records, &lost)
-		if err != nil || records == 0 {
-			return err
-		}
-		var id zre.ID
-		copy(id[:], uuid)
-		st.Records += records
-		st.Lost += lost
-		st.Levels[level] += records
-		st.Events[event] += records
-		st.Nodes[id] += records
-		return nil
-	})
+	return tables.AddStats(ctx, reader{tx}, st, "SELECT n.uuid, m.level, m.event, sum(m.records), sum(m.lost), 0 "+
+		"FROM minutes m JOIN nodes n ON n.id = m.node GROUP BY m.node, m.level, m.event")
 }
 
 // queryer is a connection, or a transaction on one.
@@ -84,9 +67,22 @@ func (s *Store) readTx(ctx context.Context, work func(tx *sql.Tx) error) error {
 	return work(tx)
 }
 
-// each calls see for every row of a query.
-func each(ctx context.Context, q queryer, text string, args []any, see func(*sql.Rows) error) error {
-	rows, err := q.QueryContext(ctx, text, args...)
+// reader implements tables.Reader.
+type reader struct{ queryer }
+
+func (reader) ID(id *zre.ID) any { return (*idColumn)(id) }
+
+// idColumn scans a BLOB or NULL.
+type idColumn zre.ID
+
+func (c *idColumn) Scan(value any) error {
+	blob, _ := value.([]byte)
+	copy(c[:], blob)
+	return nil
+}
+
+func (r reader) Each(ctx context.Context, text string, args []any, see func(tables.Row) error) error {
+	rows, err := r.QueryContext(ctx, text, args...)
 	if err != nil {
 		return err
 	}
@@ -113,17 +109,6 @@ func (s *Store) Last(ctx context.Context, node zre.ID, run int64) (seq uint64, e
 func (s *Store) Nodes(ctx context.Context) ([]store.Node, error) {
 	s.reading.RLock()
 	defer s.reading.RUnlock()
-	var nodes []store.Node
-	err := each(ctx, s.read, "SELECT uuid, name, EXISTS (SELECT 1 FROM sources s WHERE s.node = n.id) FROM nodes n "+
-		"WHERE uuid <> zeroblob(16) ORDER BY uuid", nil, func(rows *sql.Rows) error {
-		var uuid sql.RawBytes
-		var n store.Node
-		if err := rows.Scan(&uuid, &n.Name, &n.Reporter); err != nil {
-			return err
-		}
-		copy(n.ID[:], uuid)
-		nodes = append(nodes, n)
-		return nil
-	})
+	nodes, err := tables.Nodes(ctx, reader{s.read}, "zeroblob(16)")
 	return nodes, s.wrapError(err)
 }

@@ -1,0 +1,60 @@
+package tables
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+// pruneStep is how many records one transaction removes. Between steps, others can write.
+const pruneStep = 5000
+
+// Before returns the time before which records are too old for r. It is zero if none are.
+func Before(ctx context.Context, db Reader, r store.Retention) (time.Time, error) {
+	if r.Keep <= 0 {
+		return r.Before, nil
+	}
+	hours, err := List(ctx, db, "SELECT DISTINCT hour FROM arrivals ORDER BY hour DESC")
+	if old := store.Cutoff(r.Now, r.Keep, hours); old.After(r.Before) {
+		return old, err
+	}
+	return r.Before, err
+}
+
+// Arrivals reads the table arrivals.
+func Arrivals(ctx context.Context, db Reader) ([]store.Arrivals, error) {
+	return Collect(ctx, db, func(a *store.Arrivals) []any { return []any{&a.Hour, &a.Node, &a.Records} },
+		"SELECT hour, node, records FROM arrivals")
+}
+
+// A Step removes up to most of the oldest records of a selection, in one transaction.
+type Step func(most int64) (removed int64, err error)
+
+// Remove takes steps until most records are removed, or none is left.
+func Remove(step Step, most int64) (removed int64, err error) {
+	for removed < most {
+		n, err := step(min(pruneStep, most-removed))
+		if err != nil || n == 0 {
+			return removed, err
+		}
+		removed += n
+	}
+	return removed, nil
+}
+
+// RemoveExcess removes the share of records by which size exceeds most. It divides the loss
+// fairly among the nodes in held. stepOf selects the records of a node.
+func RemoveExcess(held []store.Arrivals, records, size, most int64, stepOf func(node int64) Step) (removed int64, err error) {
+	lost := store.Removal(int64(float64(records)*float64(size-most)/float64(size))+1, held)
+	for _, node := range slices.Sorted(maps.Keys(lost)) {
+		n, err := Remove(stepOf(node), lost[node])
+		removed += n
+		if err != nil {
+			return removed, err
+		}
+	}
+	return removed, nil
+}

@@ -1,0 +1,123 @@
+package tables
+
+import (
+	"context"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+// ScanEntry reads a row into e. The first columns of the row go to place. They are followed by
+// time, received, seq, flags, level, event, text, attrs, node, name, run, peer and group.
+func ScanEntry(db Reader, row Row, e *store.Entry, place ...any) (err error) {
+	var seq, flags int64
+	var attrs, group []byte
+	if err := row.Scan(append(place, &e.Time, &e.Received, &seq, &flags, &e.Level, &e.Event, &e.Text, &attrs,
+		db.ID(&e.Node), &e.Name, &e.Run, db.ID(&e.Peer), &group)...); err != nil {
+		return err
+	}
+	e.Seq = uint64(seq)
+	e.Cut = flags&flagCut != 0
+	e.Replayed = flags&flagReplayed != 0
+	e.Group = string(group)
+	e.Attrs, err = store.ParseAttrs(attrs)
+	return err
+}
+
+// Groups returns the numbers of groups with these names or, if there are none, with the same
+// words. byName selects the number and the name of the group that its argument names.
+func Groups(ctx context.Context, db Reader, names []string, byName string) (found []int64, err error) {
+	for _, name := range names {
+		n := len(found)
+		see := func(row Row) error {
+			var number int64
+			var other string
+			err := row.Scan(&number, &other)
+			if other == name || store.SameWords(other, name) {
+				found = append(found, number)
+			}
+			return err
+		}
+		if err = db.Each(ctx, byName, []any{name}, see); err == nil && len(found) == n {
+			err = db.Each(ctx, "SELECT id, name FROM groups", nil, see)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return found, nil
+}
+
+// Nodes returns all nodes but the one with the zero ID, for which zero is the SQL.
+func Nodes(ctx context.Context, db Reader, zero string) ([]store.Node, error) {
+	return Collect(ctx, db, func(n *store.Node) []any { return []any{db.ID(&n.ID), &n.Name, &n.Reporter} },
+		"SELECT uuid, name, EXISTS (SELECT 1 FROM sources s WHERE s.node = n.id) FROM nodes n WHERE uuid <> "+zero+" ORDER BY uuid")
+}
+
+// NewStats returns the figures of an empty store.
+func NewStats() store.Stats {
+	return store.Stats{Levels: map[zrelog.Level]int64{}, Events: map[zrelog.Event]int64{}, Nodes: map[zre.ID]int64{}}
+}
+
+// AddStats adds the table minutes to st. text selects a node's ID, a level, an event and their Sums.
+func AddStats(ctx context.Context, db Reader, st *store.Stats, text string) error {
+	return db.Each(ctx, text, nil, func(row Row) error {
+		var id zre.ID
+		var level zrelog.Level
+		var event zrelog.Event
+		var sums Sums
+		if err := row.Scan(db.ID(&id), &level, &event, &sums.Records, &sums.Lost, &sums.Size); err != nil || sums.Records == 0 {
+			return err
+		}
+		st.Records += sums.Records
+		st.Lost += sums.Lost
+		st.Bytes += sums.Size
+		st.Levels[level] += sums.Records
+		st.Events[event] += sums.Records
+		st.Nodes[id] += sums.Records
+		return nil
+	})
+}
+
+// Counting has the statements for Counts. Each selects a time, an event, a number of records, and
+// the number of lost ones.
+type Counting struct {
+	// Minutes reads the table minutes, from its first argument to its second.
+	Minutes string
+	// Records reads the records, and selects the step as their time. Its arguments are the start
+	// and the length of a step in nanoseconds, the last step, the end, and those in More.
+	Records string
+	More    []any
+}
+
+// Counts does the work of store.Store's Counts, with arguments that are checked.
+func Counts(ctx context.Context, db Reader, c Counting, since, until time.Time, steps int) ([]store.Bin, error) {
+	columns := func(m *store.Minute) []any { return []any{&m.Minute, &m.Event, &m.Records, &m.Lost} }
+	minutes, err := Collect(ctx, db, columns, c.Minutes, since.Unix()/60-1, until.Unix()/60+1)
+	if err != nil {
+		return nil, err
+	}
+	var all int64
+	for _, m := range minutes {
+		all += m.Records
+	}
+	step := int64(until.Sub(since)) / int64(steps)
+	if all > store.Exactly || step >= int64(store.Coarse) {
+		return store.Spread(since, until, steps, minutes), nil
+	}
+	bins := make([]store.Bin, steps)
+	args := append([]any{since.UnixNano(), step, int64(steps - 1), until.UnixNano()}, c.More...)
+	err = db.Each(ctx, c.Records, args, func(row Row) error {
+		var i, records, lost int64
+		var event zrelog.Event
+		err := row.Scan(&i, &event, &records, &lost)
+		if err == nil {
+			bins[i].Add(event, records)
+			bins[i].Lost += lost
+		}
+		return err
+	})
+	return bins, err
+}

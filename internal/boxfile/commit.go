@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/alarm"
+	"github.com/zyremesh/go-zyre/internal/sqlitefile"
 )
 
 const (
@@ -174,7 +175,7 @@ func (f *File) whileBusy(ctx context.Context, try func() error) error {
 	moved := time.Now()
 	for pause := time.Millisecond; ; pause = min(2*pause, lockPoll) {
 		err := try()
-		if sqliteCode(err) != busy {
+		if sqlitefile.Code(err) != sqlitefile.Busy {
 			return err
 		}
 		before := commits

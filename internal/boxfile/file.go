@@ -9,29 +9,19 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"net/url"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/savefile"
-	"github.com/zyremesh/go-zyre/internal/sqlitetemp"
+	"github.com/zyremesh/go-zyre/internal/sqlitefile"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // ErrClosed is returned by writes after Close.
 var ErrClosed = errors.New("the file is closed")
-
-// Codes of SQLite's errors.
-const (
-	busy        = 5  // SQLITE_BUSY: another connection has a lock
-	ioFailure   = 10 // SQLITE_IOERR: also means that the index of the log finds no room
-	corrupt     = 11 // SQLITE_CORRUPT: some pages cannot be read
-	notDatabase = 26 // SQLITE_NOTADB
-)
 
 // readers is the number of connections that read.
 const readers = 4
@@ -92,7 +82,7 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 	f.ctx, f.end = context.WithCancelCause(context.Background())
 	if err := f.open(ctx, path); err != nil {
 		f.end(ErrClosed)
-		if sqliteCode(err) == ioFailure {
+		if sqlitefile.Code(err) == sqlitefile.IOFailure {
 			err = fmt.Errorf("%w: the disk may be full", err)
 		}
 		return nil, fmt.Errorf("%s: %w", path, errors.Join(err, f.closeDatabases()))
@@ -126,7 +116,7 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 		return err
 	}
 	// On macOS, only fullfsync empties the cache of the disk. The writer waits for locks in whileBusy.
-	writer := source(f.path, "busy_timeout(0)", "synchronous(FULL)", "fullfsync(1)")
+	writer := sqlitefile.Source(f.path, "rw", "busy_timeout(0)", "synchronous(FULL)", "fullfsync(1)")
 	if f.write, err = f.pool(writer + "&_txlock=immediate"); err != nil {
 		return err
 	}
@@ -157,14 +147,8 @@ func (f *File) heat(db *sql.DB, text string) (err error) {
 	return err
 }
 
-// source returns the name by which the driver opens a file that exists.
-func source(path string, pragmas ...string) string {
-	u := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(path), "/")}
-	return u.String() + "?" + url.Values{"mode": {"rw"}, "_pragma": append(pragmas, sqlitetemp.Pragma())}.Encode()
-}
-
 func readSource(path string) string {
-	return source(path, "busy_timeout(5000)", "query_only(1)", "fullfsync(1)")
+	return sqlitefile.Source(path, "rw", "busy_timeout(5000)", "query_only(1)", "fullfsync(1)")
 }
 
 // Path returns the absolute path of the file.
@@ -205,15 +189,6 @@ func Use(ctx context.Context, path string, do func(*File) error) error {
 		return err
 	}
 	return errors.Join(do(f), f.Close())
-}
-
-// sqliteCode returns the code of an error of SQLite, or 0.
-func sqliteCode(err error) int {
-	var e interface{ Code() int }
-	if errors.As(err, &e) {
-		return e.Code() & 0xff
-	}
-	return 0
 }
 
 // collect reads all rows, each into the places that scan returns for it.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/filelock"
 	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/sqlitefile"
 )
 
 // SQLite finds the log of a database, NAME-wal, by the path. Any other database at that path would
@@ -168,7 +169,7 @@ func (f *File) copyAside() (string, error) {
 
 // useLog gives a database the journal mode of a box, and flushes it.
 func useLog(path string) error {
-	db, err := sql.Open("sqlite", source(path, "synchronous(FULL)", "fullfsync(1)"))
+	db, err := sql.Open("sqlite", sqlitefile.Source(path, "rw", "synchronous(FULL)", "fullfsync(1)"))
 	if err != nil {
 		return err
 	}

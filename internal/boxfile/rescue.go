@@ -10,10 +10,11 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/sqlitefile"
 )
 
 // Damaged reports whether an error says that pages of a file can't be read.
-func Damaged(err error) bool { return sqliteCode(err) == corrupt }
+func Damaged(err error) bool { return sqlitefile.Code(err) == sqlitefile.Corrupt }
 
 // readAll reads every table and index, without the content of letters.
 const readAll = "SELECT (SELECT count(size) FROM letters NOT INDEXED)" +

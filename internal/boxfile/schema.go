@@ -5,6 +5,8 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+
+	"github.com/zyremesh/go-zyre/internal/sqlitefile"
 )
 
 // version is that of the schema. applicationID marks the file: "ZLTR".
@@ -71,7 +73,7 @@ func missing(row *sql.Row) (string, error) {
 	var id, found, tables, sides int
 	err := row.Scan(&id, &found, &tables, &sides)
 	switch {
-	case sqliteCode(err) == notDatabase:
+	case sqlitefile.Code(err) == sqlitefile.NotDatabase:
 		return "", errors.New("this is not a box of letters: choose another file")
 	case err != nil:
 		return "", err

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/sqlitefile"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
@@ -55,7 +56,7 @@ func newWriter(ctx context.Context, path string, o Options) (w *writer, err erro
 			return nil, err
 		}
 	}
-	if w.db, err = sql.Open("sqlite", dataSource(path, "rw")); err != nil {
+	if w.db, err = sql.Open("sqlite", sqlitefile.Source(path, "rw", busyTimeout)); err != nil {
 		return nil, err
 	}
 	if w.conn, err = w.db.Conn(ctx); err == nil {
@@ -217,7 +218,7 @@ func (w *writer) record(ctx context.Context, r *zrelog.Record, tally tables.Tall
 		if err == nil {
 			break
 		}
-		if codeOf(err) != codeConstraint {
+		if sqlitefile.Code(err) != sqlitefile.Constraint {
 			return err
 		}
 		if key, err = w.freeKey(ctx, key); err != nil {

@@ -7,25 +7,22 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"net/url"
 	"os"
-	"path/filepath"
-	"strings"
 	"sync"
 	"sync/atomic"
 
-	driver "modernc.org/sqlite" // registers itself as "sqlite"
+	_ "modernc.org/sqlite" // registers itself as "sqlite"
 
 	"github.com/zyremesh/go-zyre/internal/savefile"
-	"github.com/zyremesh/go-zyre/internal/sqlitetemp"
+	"github.com/zyremesh/go-zyre/internal/sqlitefile"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 const (
 	// readers is how many queries run at a time. Others wait.
 	readers = 4
-	// busyTimeout is how long a statement waits for other programs, in milliseconds.
-	busyTimeout = 5000
+	// busyTimeout is the pragma for how long a statement waits for other programs, in milliseconds.
+	busyTimeout = "busy_timeout(5000)"
 	// writerCache and readerCache are the cache sizes of a connection, in KiB.
 	writerCache, readerCache = 64 << 10, 16 << 10
 	// walPages is the number of 4 KiB pages in the write-ahead log at which they are
@@ -92,7 +89,7 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 		return s, err
 	}
 	err = s.checkVersion(ctx)
-	if code := codeOf(err); (code == codeReadOnly || code == codeCannotOpen) && !pending(path) {
+	if code := sqlitefile.Code(err); (code == sqlitefile.ReadOnly || code == sqlitefile.CannotOpen) && !pending(path) {
 		// SQLite can't create its files beside the database. No program writes to the
 		// database then, so it can be read without them.
 		_ = s.read.Close()
@@ -105,7 +102,7 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 
 // readSource returns the data source name for reading.
 func readSource(path string) string {
-	return dataSource(path, "ro", fmt.Sprintf("cache_size(-%d)", readerCache), "query_only(1)")
+	return sqlitefile.Source(path, "ro", busyTimeout, fmt.Sprintf("cache_size(-%d)", readerCache), "query_only(1)")
 }
 
 // openReaders opens the connections for reading.
@@ -152,24 +149,6 @@ func (s *Store) checkVersion(ctx context.Context) error {
 	return nil
 }
 
-// dataSource returns the data source name of a connection with these pragmas.
-func dataSource(path, mode string, pragmas ...string) string {
-	if abs, err := filepath.Abs(path); err == nil {
-		path = abs
-	}
-	path = filepath.ToSlash(path)
-	if !strings.HasPrefix(path, "/") {
-		path = "/" + path // C:/…
-	}
-	u := url.URL{Scheme: "file", Path: path}
-	q := url.Values{"mode": {mode}, "_pragma": {fmt.Sprintf("busy_timeout(%d)", busyTimeout), sqlitetemp.Pragma()}}
-	for _, p := range pragmas {
-		q.Add("_pragma", p)
-	}
-	u.RawQuery = q.Encode()
-	return u.String()
-}
-
 // Close implements store.Store. It may be called again.
 func (s *Store) Close() error {
 	s.closed.Store(true)
@@ -186,21 +165,9 @@ func (s *Store) Close() error {
 	return err
 }
 
-// The primary result codes of SQLite: the low byte.
-const (
-	codeBusy       = 5
-	codeLocked     = 6
-	codeReadOnly   = 8
-	codeCorrupt    = 11
-	codeFull       = 13
-	codeCannotOpen = 14
-	codeConstraint = 19
-	codeNotADB     = 26
-)
-
 var errorsByCode = map[int]error{
-	codeBusy: store.ErrBusy, codeLocked: store.ErrBusy, codeReadOnly: store.ErrReadOnly,
-	codeCorrupt: store.ErrCorrupt, codeFull: store.ErrFull, codeNotADB: store.ErrForeign,
+	sqlitefile.Busy: store.ErrBusy, sqlitefile.Locked: store.ErrBusy, sqlitefile.ReadOnly: store.ErrReadOnly,
+	sqlitefile.Corrupt: store.ErrCorrupt, sqlitefile.Full: store.ErrFull, sqlitefile.NotDatabase: store.ErrForeign,
 }
 
 // wrapError makes err match an error of package store.
@@ -211,16 +178,8 @@ func (s *Store) wrapError(err error) error {
 	if s.closed.Load() {
 		return store.ErrClosed
 	}
-	if meaning := errorsByCode[codeOf(err)]; meaning != nil {
+	if meaning := errorsByCode[sqlitefile.Code(err)]; meaning != nil {
 		return fmt.Errorf("%w (%w)", meaning, err)
 	}
 	return err
-}
-
-// codeOf returns the code of an SQLite error, and 0 for other errors.
-func codeOf(err error) int {
-	if e := (*driver.Error)(nil); errors.As(err, &e) {
-		return e.Code() & 0xff
-	}
-	return 0
 }

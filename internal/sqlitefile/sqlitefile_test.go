@@ -1,4 +1,4 @@
-package sqlitetemp
+package sqlitefile
 
 import (
 	"os"
@@ -6,12 +6,12 @@ import (
 	"testing"
 )
 
-func TestPragma(t *testing.T) {
+func TestTempStore(t *testing.T) {
 	dir := t.TempDir()
 	for temp, want := range map[string]string{dir: "temp_store(DEFAULT)", filepath.Join(dir, "none"): "temp_store(MEMORY)"} {
 		t.Setenv("TMPDIR", temp)
 		t.Setenv("TMP", temp) // for Windows
-		if got := Pragma(); got != want {
+		if got := tempStore(); got != want {
 			t.Errorf("%s: %s, want %s", temp, got, want)
 		}
 	}

@@ -4,39 +4,32 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
 	"io/fs"
 	"os"
 	"sync"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/crcframe"
 	"github.com/zyremesh/go-zyre/internal/filelock"
 	"github.com/zyremesh/go-zyre/internal/savefile"
 	content "github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/shared/internal/engine"
 )
 
-// The first line of a file has the version of the format and the name of the map. Records
-// follow:
-//
-//	length:4  crc32c:4  message
-//
-// A message is an entry as members send it in answers of sync. The newest of a key counts.
+// The first line of a file has the version of the format and the name of the map. Frames of
+// package crcframe follow. Each has a message: an entry as members send it in answers of sync.
+// The newest of a key counts.
 const (
 	fileVersion   = 1
 	fileForm      = "zyre map 1 "
-	recordHead    = 8
 	recordStart   = content.Magic + " "
 	maxFirstLine  = 100
 	maxBuffer     = 64 << 10 // bytes of records whose memory is used again
 	damagedSuffix = ".damaged"
 )
-
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // handle is the part of an *os.File that is used after the start.
 type handle interface {
@@ -122,13 +115,13 @@ func (s *file) read(f *os.File) (engine.File, error) {
 	_, _ = s.seal.Write(data)
 	stored := engine.File{Size: s.size}
 	for at := len(s.head); at < len(data); {
-		if message, ok := record(data[at:]); ok {
+		if message, ok := crcframe.Parse(data[at:]); ok && len(message) > 0 { // Zeros look like an empty frame.
 			stored.Messages = append(stored.Messages, message)
-			at += recordHead + len(message)
+			at += crcframe.HeadSize + len(message)
 			continue
 		}
 		stored.Damaged = true
-		next := bytes.Index(data[min(at+recordHead+1, len(data)):], []byte(recordStart))
+		next := bytes.Index(data[min(at+crcframe.HeadSize+1, len(data)):], []byte(recordStart))
 		if next < 0 {
 			break
 		}
@@ -147,23 +140,8 @@ func (s *file) foreign(data []byte) error {
 	return fmt.Errorf("%s begins with %.30q, and the file of this map with %q: choose another file", s.path, first, bytes.TrimSpace(s.head))
 }
 
-// record returns the message at the beginning of b.
-func record(b []byte) ([]byte, bool) {
-	if len(b) < recordHead {
-		return nil, false
-	}
-	size := binary.BigEndian.Uint32(b)
-	if size == 0 || int64(size) > int64(len(b)-recordHead) {
-		return nil, false
-	}
-	message := b[recordHead : recordHead+int(size)]
-	return message, crc32.Checksum(message, castagnoli) == binary.BigEndian.Uint32(b[4:])
-}
-
 func appendRecord(b, message []byte) []byte {
-	b = binary.BigEndian.AppendUint32(b, uint32(len(message)))
-	b = binary.BigEndian.AppendUint32(b, crc32.Checksum(message, castagnoli))
-	return append(b, message...)
+	return crcframe.Append(b, func(b []byte) []byte { return append(b, message...) })
 }
 
 // keepDamaged copies a damaged file, unless that has been done.

@@ -6,10 +6,12 @@ import (
 	"io"
 	"io/fs"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/crcframe"
 )
 
 // markSize is how many bytes of a write identify it: the length and checksum of its first record.
-const markSize = recordHead
+const markSize = crcframe.HeadSize
 
 // A seal shows whether another program has written to an open file.
 type seal struct {
@@ -26,7 +28,7 @@ func (s *seal) Write(data []byte) (int, error) {
 	s.mark = append(s.mark[:0], data[:min(len(data), markSize)]...)
 	s.markAt = s.summed
 	s.summed += int64(len(data))
-	s.sum = crc32.Update(s.sum, castagnoli, data)
+	s.sum = crc32.Update(s.sum, crcframe.Table, data)
 	return len(data), nil
 }
 
@@ -48,7 +50,7 @@ func (s *seal) isBroken(f handle) bool {
 	case info.ModTime().Equal(s.modified):
 		return false
 	}
-	sum := crc32.New(castagnoli)
+	sum := crc32.New(crcframe.Table)
 	if _, err := io.Copy(sum, io.NewSectionReader(f, 0, s.summed)); err != nil {
 		return false
 	}

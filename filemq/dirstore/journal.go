@@ -12,6 +12,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/crcframe"
 )
 
 // The store's own folder and its files.
@@ -85,7 +87,7 @@ func (j *journal) replay(r *bufio.Reader, each func(*record)) {
 	}
 	j.size = int64(len(magic))
 	for {
-		j.buf, err = readFrame(r, j.buf)
+		j.buf, err = crcframe.Read(r, j.buf, maxFrame)
 		if err != nil {
 			return
 		}
@@ -93,7 +95,7 @@ func (j *journal) replay(r *bufio.Reader, each func(*record)) {
 		if !ok {
 			return
 		}
-		j.size += 8 + int64(len(j.buf))
+		j.size += crcframe.HeadSize + int64(len(j.buf))
 		j.frames++
 		each(rec)
 	}
@@ -116,7 +118,7 @@ func (j *journal) append(r *record, all map[string]*record) {
 			return
 		}
 	}
-	j.buf = appendFrame(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
+	j.buf = crcframe.Append(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
 	if _, err := j.file.WriteAt(j.buf, j.size); err != nil {
 		j.missed = 1 // the incomplete record will be ignored
 		j.log.Warn("journal not written: digests and deletions would be forgotten in a restart", "error", err)
@@ -138,7 +140,7 @@ func (j *journal) rewrite(all map[string]*record) error {
 	_, err = w.Write(journalMagic)
 	size := int64(len(journalMagic))
 	for _, r := range slices.SortedFunc(maps.Values(all), func(a, b *record) int { return cmp.Compare(a.rev, b.rev) }) {
-		j.buf = appendFrame(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
+		j.buf = crcframe.Append(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
 		_, err = w.Write(j.buf)
 		size += int64(len(j.buf))
 	}

@@ -1,69 +1,17 @@
 package dirstore
 
 import (
-	"bufio"
 	"encoding/binary"
-	"errors"
-	"hash/crc32"
-	"io"
 	"runtime"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// The store's own files are sequences of frames, with big-endian numbers:
-//
-//	length of the body:4, CRC-32C of the body:4, body
-//
-// The first incomplete or damaged frame ends the sequence.
+// The store's own files are sequences of the frames of package crcframe. The first incomplete or
+// damaged frame ends the sequence.
 
 const maxFrame = 1 << 16 // size of a body: two paths and some more bytes
-
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
-// errFrame means that the sequence ends with an incomplete or damaged frame.
-var errFrame = errors.New("dirstore: no whole frame")
-
-// appendFrame appends a frame whose body fill appends.
-func appendFrame(b []byte, fill func([]byte) []byte) []byte {
-	start := len(b)
-	b = fill(append(b, 0, 0, 0, 0, 0, 0, 0, 0))
-	body := b[start+8:]
-	binary.BigEndian.PutUint32(b[start:], uint32(len(body)))
-	binary.BigEndian.PutUint32(b[start+4:], crc32.Checksum(body, castagnoli))
-	return b
-}
-
-// readFrame reads the next body into buf, which it may replace. The error is io.EOF at
-// the end, or errFrame.
-func readFrame(r *bufio.Reader, buf []byte) ([]byte, error) {
-	var head [8]byte
-	switch _, err := io.ReadFull(r, head[:]); {
-	case errors.Is(err, io.ErrUnexpectedEOF):
-		return buf, errFrame
-	case err != nil:
-		return buf, err
-	}
-	n := binary.BigEndian.Uint32(head[:])
-	if n > maxFrame {
-		return buf, errFrame
-	}
-	if uint32(cap(buf)) < n {
-		buf = make([]byte, n)
-	}
-	buf = buf[:n]
-	switch _, err := io.ReadFull(r, buf); {
-	case errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):
-		return buf, errFrame
-	case err != nil:
-		return buf, err
-	}
-	if crc32.Checksum(buf, castagnoli) != binary.BigEndian.Uint32(head[4:]) {
-		return buf, errFrame
-	}
-	return buf, nil
-}
 
 // The flags in the first byte of a record.
 const (

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/crcframe"
 )
 
 // sample returns records of every kind.
@@ -47,7 +48,7 @@ func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
 
 func FuzzRecord(f *testing.F) {
 	for _, r := range sample() {
-		f.Add(appendFrame(nil, func(b []byte) []byte { return appendRecord(b, r) }))
+		f.Add(crcframe.Append(nil, func(b []byte) []byte { return appendRecord(b, r) }))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if r, ok := parseRecord(b); ok {
@@ -58,7 +59,7 @@ func FuzzRecord(f *testing.F) {
 		}
 		r := bufio.NewReader(bytes.NewReader(b))
 		for {
-			body, err := readFrame(r, nil)
+			body, err := crcframe.Read(r, nil, maxFrame)
 			if err != nil {
 				break
 			}
@@ -96,7 +97,7 @@ func TestJournalIsCutWhereItIsDamaged(t *testing.T) {
 	whole := bytes.Clone(journalMagic)
 	ends := []int{len(whole)}
 	for _, r := range sample() {
-		whole = appendFrame(whole, func(b []byte) []byte { return appendRecord(b, r) })
+		whole = crcframe.Append(whole, func(b []byte) []byte { return appendRecord(b, r) })
 		ends = append(ends, len(whole))
 	}
 	try := func(name string, content []byte, good int) {
@@ -171,11 +172,11 @@ func TestJournalDoesNotGrowForEver(t *testing.T) {
 func TestFramesOfAnySizeClaimed(t *testing.T) {
 	huge := []byte{0xff, 0xff, 0xff, 0xff, 0, 0, 0, 0}
 	allocated := testing.AllocsPerRun(10, func() {
-		if _, err := readFrame(bufio.NewReaderSize(bytes.NewReader(huge), 16), nil); err != errFrame {
+		if _, err := crcframe.Read(bufio.NewReaderSize(bytes.NewReader(huge), 16), nil, maxFrame); err != crcframe.ErrDamaged {
 			t.Errorf("%v", err)
 		}
 	})
-	if _, err := readFrame(bufio.NewReader(bytes.NewReader(nil)), nil); err != io.EOF {
+	if _, err := crcframe.Read(bufio.NewReader(bytes.NewReader(nil)), nil, maxFrame); err != io.EOF {
 		t.Errorf("at the end: %v", err)
 	}
 	if allocated > 5 {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/crcframe"
 )
 
 // partMeta records which ranges of an incomplete file have arrived, for a later Store. It
@@ -82,13 +83,13 @@ func (p *partial) note() error {
 	p.exists = true
 	var b []byte
 	if !p.noted {
-		b = appendFrame(b, func(b []byte) []byte { return appendRecord(b, &record{entry: p.part.want}) })
+		b = crcframe.Append(b, func(b []byte) []byte { return appendRecord(b, &record{entry: p.part.want}) })
 	}
 	if p.grows {
 		p.unsaved = []filemq.Span{grownMark}
 	}
 	for _, s := range p.unsaved {
-		b = appendFrame(b, func(b []byte) []byte { return appendSpan(b, s) })
+		b = crcframe.Append(b, func(b []byte) []byte { return appendSpan(b, s) })
 	}
 	_, err = file.Write(b)
 	if err == nil && !p.noted {
@@ -110,7 +111,7 @@ func (f folder) readNotes(name string) *part {
 	}
 	defer file.Close() // it was only read
 	r := bufio.NewReader(file)
-	buf, err := readFrame(r, nil)
+	buf, err := crcframe.Read(r, nil, maxFrame)
 	if err != nil {
 		return nil
 	}
@@ -120,7 +121,7 @@ func (f folder) readNotes(name string) *part {
 	}
 	p := &part{want: rec.entry}
 	for {
-		if buf, err = readFrame(r, buf); err != nil {
+		if buf, err = crcframe.Read(r, buf, maxFrame); err != nil {
 			return p
 		}
 		span, ok := parseSpan(buf, p.want.Size)

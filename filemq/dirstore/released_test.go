@@ -4,6 +4,8 @@ import (
 	"crypto/sha256"
 	"log/slog"
 	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -42,5 +44,26 @@ func TestReleasedJournal(t *testing.T) {
 	}
 	if len(entries) != 2 || !entries["gone.txt"].Deleted {
 		t.Errorf("want one file and one deletion: %+v", entries)
+	}
+}
+
+func TestReleasedPartIsContinued(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(filepath.Join(dir, partFolder), os.DirFS("testdata/v1.part")); err != nil {
+		t.Fatal(err)
+	}
+	data := []byte(strings.Repeat("0123456789", 10))
+	want := filemq.Entry{Path: "digits", Size: 100, SHA256: sha256.Sum256(data)}
+	p, err := open(t, still(dir)).Create(t.Context(), want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, gap := range []filemq.Span{{Start: 20, End: 50}, {Start: 70, End: 100}} {
+		if _, err := p.WriteAt(data[gap.Start:gap.End], gap.Start); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := p.Commit(t.Context(), want); err != nil {
+		t.Error(err)
 	}
 }

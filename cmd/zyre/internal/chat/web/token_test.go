@@ -79,3 +79,12 @@ func TestTwoChatsOfOneComputerHaveTwoCookies(t *testing.T) {
 	b.origin = originOf(first)
 	b.do("GET", "/api/seat", "").want(http.StatusOK, `"seated":true`)
 }
+
+// "zyre chat --web" wrote the sample, which admits to nothing. Never rewrite it.
+func TestVersion1OfTheTokenOpens(t *testing.T) {
+	chat, _ := startChat(t, "ann", t.TempDir())
+	os.WriteFile(filepath.Join(chat.Dir(), tokenFile), must(os.ReadFile("testdata/v1-web-token")), 0o600)
+	if token := serve(t, chat, Options{}).currentToken(); token != "QIBOJ4DD4MSU23YBLX6N57VEQC" {
+		t.Errorf("the token is %s", token)
+	}
+}

@@ -1,0 +1,35 @@
+package cli
+
+import (
+	"os"
+	"testing"
+	"testing/fstest"
+)
+
+// "zyre publish" wrote the sample, whose key protects nothing. Never rewrite it.
+func TestVersion1OfThePublisherKeyOpens(t *testing.T) {
+	for _, name := range []string{"XDG_CONFIG_HOME", "HOME", "AppData"} {
+		t.Setenv(name, t.TempDir())
+	}
+	dir, err := os.UserConfigDir()
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile("testdata/v1-publish.key")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.CopyFS(dir, fstest.MapFS{"zyre/publish.key": {Data: text}}); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Chmod(dir+"/zyre/publish.key", 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cert, err := publisherKey()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if key := cert.PublicKey().String(); key != "i>IWsnS[ZWjC{:WWVvv}Sz/n&P:Zg*[SXMqnAk!i" {
+		t.Errorf("the key is %s", key)
+	}
+}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/zyremesh/go-zyre/gossip/swim"
 	"github.com/zyremesh/go-zyre/internal/textfile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -33,7 +32,10 @@ func (f *swimFlags) config() (*zyre.SwimConfig, error) {
 		}
 		return nil, nil
 	}
-	cfg := &zyre.SwimConfig{Driver: swim.Driver, Bind: CleanAddress(f.at)}
+	if swimDriver == nil {
+		return nil, Usagef("this program was built without SWIM: use --gossip-connect or --peer, or the full program zyre")
+	}
+	cfg := &zyre.SwimConfig{Driver: swimDriver, Bind: CleanAddress(f.at)}
 	if _, err := strconv.ParseUint(cfg.Bind, 10, 16); err == nil {
 		cfg.Bind = ":" + cfg.Bind
 	}

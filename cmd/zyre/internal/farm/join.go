@@ -2,6 +2,7 @@ package farm
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -28,6 +29,7 @@ const (
 
 var (
 	errNoWorkspace = errors.New("it has no --workspace")
+	errNoPong      = errors.New("it has not said in time whether it has a --workspace")
 	errNoEndpoint  = errors.New("it takes no trees now")
 	errEnding      = errors.New("it is ending")
 )
@@ -84,6 +86,9 @@ func (j *joiner) ask(ctx context.Context) (_ terms, takesTrees bool, _ error) {
 	answer, err := j.mesh.Call(ctx, j.cfg.Service+".$ping", nil, append(j.worker.options(), service.Patience(pingPatience))...)
 	if isLoss(err) || errors.Is(err, service.ErrBusy) {
 		return terms{}, false, errLost
+	}
+	if errors.Is(err, context.DeadlineExceeded) && j.cfg.Tree != nil {
+		return terms{}, false, cmp.Or(ctx.Err(), errNoPong)
 	}
 	var said struct {
 		ID       string            `json:"id"`

@@ -24,9 +24,14 @@ func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 	late, away := e.pingInterval()+e.cfg.Evasive/5, e.beaconTimeout()
 	for _, p := range e.peers.sorted {
 		quiet := now.Sub(p.live.lastHeard)
-		if p.due.check <= now || quiet >= e.cfg.Evasive && (quiet >= late || p.beaconsMissing(now, away)) {
+		switch {
+		case p.due.check <= now || quiet >= e.cfg.Evasive && (quiet >= late || p.beaconsMissing(now, away)):
 			e.toCheck = append(e.toCheck, p)
-		} else {
+		case p.due.check < e.next && len(p.addrs.beacons) > 1:
+			// Each beacon moves leftDeadline away. With IPv4 and IPv6, every peer would cause
+			// a needless tick every few beacons.
+			e.scheduleCheck(p)
+		default:
 			e.wake(p.due.check)
 		}
 	}

@@ -6,10 +6,11 @@
 # REST is the number of seconds for wake-ups, 60 by default. COLLECT is that for the collector, 600
 # by default, and 0 skips it. The log is in a folder of TMPDIR, by default /var/tmp: it has to be on
 # a disk. DEVICE is the program of the nodes, and ZYRE that of the collector. The script builds
-# those that are unset; if only ZYRE is set, it is both.
+# those that are unset; if only ZYRE is set, it is both. INTERFACE is lo by default; one with IPv4 and
+# IPv6 carries twice as many beacons.
 set -euo pipefail
 rest=${REST:-60} collect=${COLLECT:-600} settle=10
-export ZYRE_INTERFACE=lo TMPDIR=${TMPDIR:-/var/tmp}
+export ZYRE_INTERFACE=${INTERFACE:-lo} TMPDIR=${TMPDIR:-/var/tmp}
 
 dir=$(mktemp -d)
 trap 'kill $(jobs -p) $(cat "$dir/collector" 2>/dev/null) 2>/dev/null || true; wait; rm -rf "$dir"' EXIT

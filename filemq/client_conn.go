@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/linkdriver"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -78,18 +79,16 @@ func (ln *clientConn) Receive(conn *link.Conn, b *link.Batch) {
 	if b.Take() {
 		defer b.Free() // so that its memory is reused
 	}
-	var bad int
-	var what string
-	ln.msgs, bad, what = parseBatch(ln.msgs[:0], b)
-	if err := ln.unpackAndDeliver(ln.msgs); err != nil {
+	msgs, bad := linkdriver.Parse(ln.msgs, b, wire.Parse, errFrames)
+	if err := ln.unpackAndDeliver(msgs); err != nil {
 		// Dropping the message would lose the credit that it has used.
 		ln.deliver(&engine.Lost{Link: ln.link, Why: "the server sent " + err.Error()})
 		conn.Close()
 	}
-	if bad > 0 {
-		ln.deliver(&engine.Malformed{Link: ln.link, Frames: bad, What: what})
+	if len(bad) > 0 {
+		ln.deliver(&engine.Malformed{Link: ln.link, Frames: len(bad), What: bad[0].Error()})
 	}
-	ln.msgs = reuse(ln.msgs)
+	ln.msgs = linkdriver.Reuse(msgs)
 }
 
 // deliver gives the engine an input, and returns when the inboxes have stored its chunks.

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/alarm"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/linkdriver"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/packing"
@@ -33,7 +34,7 @@ type driver struct {
 	callbacks     goroutine.Callbacks // of notify
 	log           *slog.Logger
 	codec         packing.Codec
-	start         time.Time
+	clock         alarm.Clock
 	ctx           context.Context // ends with Close
 	cancel        context.CancelFunc
 
@@ -60,18 +61,17 @@ type driver struct {
 func (c *driver) init(e stateMachine, notify func(Event), log *slog.Logger) {
 	c.engine, c.notify, c.log = e, notify, log
 	c.log = cmp.Or(c.log, slog.New(slog.DiscardHandler))
-	c.start, c.done = time.Now(), make(chan struct{})
+	c.clock = alarm.StartClock()
+	c.done = make(chan struct{})
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.room = sync.NewCond(&c.mu)
 	c.logLimit.Window = logInterval
 	c.alarm = alarm.New(c.onAlarm, &c.work)
 }
 
-func (c *driver) now() mono.Time { return mono.Time(time.Since(c.start)) }
-
 // step gives the engine an input and performs the effects. The caller must hold mu.
 func (c *driver) step(in engine.Input) {
-	c.engine.Step(c.now(), in, &c.fx)
+	c.engine.Step(c.clock.Now(), in, &c.fx)
 	c.performEffects()
 }
 
@@ -83,7 +83,7 @@ func (c *driver) performEffects() {
 	}
 	c.notes = append(c.notes, c.fx.Notes...)
 	c.fx.Reset()
-	c.alarm.Set(c.now(), c.engine.Next())
+	c.alarm.Set(c.clock.Now(), c.engine.Next())
 }
 
 // event queues an event for Notify. Of consecutive Progress events of one file, it keeps
@@ -110,7 +110,7 @@ func (c *driver) onAlarm() {
 	if c.stopped {
 		return
 	}
-	now := c.now()
+	now := c.clock.Now()
 	if now >= c.engine.Next() {
 		c.step(&engine.Tick{Busy: c.isBusy != nil && c.isBusy()})
 	}
@@ -197,19 +197,7 @@ func (c *driver) await(ctx context.Context, hurry func()) error {
 	if c.callbacks.Inside() {
 		return nil
 	}
-	select {
-	case <-c.done:
-		return nil
-	case <-ctx.Done():
-	}
-	select {
-	case <-c.done:
-		return nil
-	default:
-	}
-	hurry()
-	<-c.done
-	return ctx.Err()
+	return linkdriver.Await(ctx, c.done, hurry)
 }
 
 const (

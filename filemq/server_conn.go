@@ -1,8 +1,11 @@
 package filemq
 
 import (
+	"errors"
+
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/linkdriver"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -46,55 +49,22 @@ func (ln *serverConn) close(c *engine.Close) {
 // Receive handles the messages of one read.
 func (ln *serverConn) Receive(_ *link.Conn, b *link.Batch) {
 	s := ln.s
-	var bad int
-	var what string
-	ln.msgs, bad, what = parseBatch(ln.msgs[:0], b)
+	msgs, bad := linkdriver.Parse(ln.msgs, b, wire.Parse, errFrames)
 	s.mu.Lock()
 	defer s.unlockAndWait()
 	if s.stopped {
 		return
 	}
-	if len(ln.msgs) > 0 {
-		s.step(&engine.Read{Link: ln.link, Msgs: ln.msgs})
+	if len(msgs) > 0 {
+		s.step(&engine.Read{Link: ln.link, Msgs: msgs})
 	}
-	if bad > 0 {
-		s.step(&engine.Malformed{Link: ln.link, Frames: bad, What: what})
+	if len(bad) > 0 {
+		s.step(&engine.Malformed{Link: ln.link, Frames: len(bad), What: bad[0].Error()})
 	}
-	ln.msgs = reuse(ln.msgs)
+	ln.msgs = linkdriver.Reuse(msgs)
 }
 
-// keepMsgs is the number of messages whose memory a connection keeps.
-const keepMsgs = 64
-
-// reuse returns an empty list with the memory of msgs, unless that is too large.
-func reuse(msgs []wire.Msg) []wire.Msg {
-	if cap(msgs) > keepMsgs {
-		return nil
-	}
-	clear(msgs)
-	return msgs[:0]
-}
-
-// parseBatch appends the messages of a batch. It skips malformed frames, and returns
-// their number and what is wrong with the first.
-func parseBatch(msgs []wire.Msg, b *link.Batch) (_ []wire.Msg, bad int, what string) {
-	for i := range b.Len() {
-		frames := b.Message(i)
-		m, err := wire.Parse(frames[0])
-		switch {
-		case err == nil && len(frames) == 1:
-			msgs = append(msgs, m)
-			continue
-		case bad > 0:
-		case err != nil:
-			what = err.Error()
-		default:
-			what = "more than one frame"
-		}
-		bad++
-	}
-	return msgs, bad, what
-}
+var errFrames = errors.New("more than one frame")
 
 // Wrote tells the engine how much the network has accepted.
 func (ln *serverConn) Wrote(_ *link.Conn, _, bytes int) {

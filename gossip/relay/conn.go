@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
+	"github.com/zyremesh/go-zyre/internal/linkdriver"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -119,37 +120,18 @@ func (r *Relay) closeLink(c *gossip.Close) {
 
 // Receive handles the messages of one read. It skips malformed frames.
 func (w *relayConn) Receive(_ *link.Conn, b *link.Batch) {
-	bad, what := 0, ""
-	w.msgs = w.msgs[:0]
-	for i := range b.Len() {
-		frames := b.Message(i)
-		m, err := gossip.Parse(frames[0])
-		if err == nil && len(frames) > 1 {
-			err = errFrames
-		}
-		if err != nil {
-			bad, what = bad+1, err.Error()
-			continue
-		}
-		w.msgs = append(w.msgs, m)
-	}
+	msgs, bad := linkdriver.Parse(w.msgs, b, gossip.Parse, errFrames)
 	r := w.r
 	r.mu.Lock()
 	defer r.unlock()
-	if len(w.msgs) > 0 {
-		r.step(&gossip.Read{Link: w.link, Msgs: w.msgs})
+	if len(msgs) > 0 {
+		r.step(&gossip.Read{Link: w.link, Msgs: msgs})
 	}
-	if bad > 0 {
-		r.step(&gossip.Malformed{Link: w.link, Frames: bad, What: what})
+	if n := len(bad); n > 0 {
+		r.step(&gossip.Malformed{Link: w.link, Frames: n, What: bad[n-1].Error()})
 	}
-	if cap(w.msgs) > keepMsgs {
-		w.msgs = nil
-	}
-	clear(w.msgs)
+	w.msgs = linkdriver.Reuse(msgs)
 }
-
-// keepMsgs is the number of messages whose memory a connection keeps.
-const keepMsgs = 64
 
 // Wrote tells the engine how much the network has accepted.
 func (w *relayConn) Wrote(_ *link.Conn, _, bytes int) {
@@ -182,25 +164,15 @@ func (w *relayConn) Closed(_ *link.Conn, err error) {
 // It may be called more than once.
 func (r *Relay) Close(ctx context.Context) error {
 	r.Stop()
-	select {
-	case <-r.done:
-		return nil
-	case <-ctx.Done():
-	}
-	select {
-	case <-r.done:
-		return nil
-	default:
-	}
-	r.mu.Lock()
-	for _, w := range r.conns {
-		if w.conn != nil {
-			w.conn.Close()
+	return linkdriver.Await(ctx, r.done, func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		for _, w := range r.conns {
+			if w.conn != nil {
+				w.conn.Close()
+			}
 		}
-	}
-	r.mu.Unlock()
-	<-r.done
-	return ctx.Err()
+	})
 }
 
 // Stop starts to close the relay, and does not wait.
@@ -210,7 +182,7 @@ func (r *Relay) Stop() {
 	if r.stopped {
 		return
 	}
-	now := r.now()
+	now := r.clock.Now()
 	_ = r.engine.Do(now, &gossip.Stop{}, &r.fx) // fails only if the engine has stopped
 	r.perform(now)
 	r.stopped = true

@@ -20,7 +20,7 @@ type Relay struct {
 	cfg       Config
 	self      zre.ID // ID of the hub: Config.ID, or a random one
 	transport Transport
-	start     time.Time
+	clock     alarm.Clock
 	dials     context.Context
 	cancel    context.CancelFunc
 	inboxes   []Listener
@@ -51,7 +51,7 @@ type Relay struct {
 // open then.
 func Open(ctx context.Context, cfg Config) (*Relay, error) {
 	r := &Relay{
-		cfg: cfg, self: cfg.ID, transport: cfg.Transport, start: time.Now(),
+		cfg: cfg, self: cfg.ID, transport: cfg.Transport, clock: alarm.StartClock(),
 		done: make(chan struct{}), nextIn: 2,
 		conns: map[gossip.Link]*relayConn{},
 	}
@@ -90,7 +90,7 @@ func (r *Relay) Run() {
 	if r.stopped {
 		return
 	}
-	now := r.now()
+	now := r.clock.Now()
 	r.engine.Start(now, &r.fx)
 	r.perform(now)
 }
@@ -103,7 +103,7 @@ func (r *Relay) Do(c gossip.Command) error {
 	if r.stopped {
 		return gossip.ErrStopped
 	}
-	now := r.now()
+	now := r.clock.Now()
 	err := r.engine.Do(now, c, &r.fx)
 	r.perform(now)
 	return err
@@ -137,7 +137,7 @@ func (r *Relay) Stats() gossip.Stats {
 func (r *Relay) Hubs() []Hub {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	now := r.now()
+	now := r.clock.Now()
 	list := make([]Hub, len(r.cfg.Hubs))
 	for i, h := range r.engine.Hubs() {
 		list[i] = Hub{KnownHub: h, Endpoint: r.cfg.Hubs[i], Ago: now.Sub(h.FailedAt)}
@@ -152,14 +152,12 @@ type Hub struct {
 	Ago      time.Duration
 }
 
-func (r *Relay) now() mono.Time { return mono.Time(time.Since(r.start)) }
-
 // step gives the engine an input and performs the effects. The caller must hold mu.
 func (r *Relay) step(in gossip.Input) {
 	if r.stopped {
 		return
 	}
-	now := r.now()
+	now := r.clock.Now()
 	r.engine.Step(now, in, &r.fx)
 	r.perform(now)
 }
@@ -199,7 +197,7 @@ func (r *Relay) onAlarm() {
 	if r.stopped {
 		return
 	}
-	now := r.now()
+	now := r.clock.Now()
 	if now >= r.engine.Next() {
 		r.step(&gossip.Tick{})
 	}

@@ -1,15 +1,18 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
+.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-test: ## all tests that need no root, network or installs
+test: ## the quick tests; they need no root, network or installs
 	go test ./...
 
-race: ## the same tests under the race detector
+long: ## the same with the tests that take long, and with more seeds
+	ZYRE_TEST_LONG=1 go test -count=1 -timeout 20m ./...
+
+race: ## quick and long tests under the race detector
 	.ci/run race
 
 lint: ## go.mod, golangci-lint, govulncheck, the API of all releases

@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -24,7 +25,10 @@ import (
 
 var flood = flag.Int("flood", 10_000, "number of shouts in the test of a flood")
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	long.Overlap()
+	goleak.VerifyTestMain(m)
+}
 
 // startServer starts a NATS server on loopback. port 0 means any.
 func startServer(t testing.TB, port int) *server.Server {
@@ -193,6 +197,7 @@ func TestShoutsCrossOnce(t *testing.T) {
 
 // TestAFloodCrossesOnce sends shouts faster than they can cross.
 func TestAFloodCrossesOnce(t *testing.T) {
+	t.Parallel()
 	hub := startServer(t, 0)
 	a := startSite(t, bridge.Config{URL: hub.ClientURL(), Site: "berlin", Groups: []string{"CHAT"}})
 	b := startSite(t, bridge.Config{URL: hub.ClientURL(), Site: "hamburg", Groups: []string{"CHAT"}})
@@ -228,6 +233,7 @@ func serve(t testing.TB, node *zyre.Node, name string, h service.Handler) *servi
 }
 
 func TestServicesCross(t *testing.T) {
+	t.Parallel()
 	hub := startServer(t, 0)
 	names := []string{"print", "render"}
 	a := startSite(t, bridge.Config{URL: hub.ClientURL(), Site: "berlin", Export: names, Import: names})

@@ -24,6 +24,7 @@ func (w lineWriter) Write(line []byte) (int, error) {
 }
 
 func TestRevokedPasswordWarnsOnce(t *testing.T) {
+	t.Parallel()
 	opts := serverOptions(-1, 0)
 	opts.Username = "a"
 	opts.Password = "old"

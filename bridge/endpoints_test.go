@@ -16,6 +16,7 @@ import (
 
 // A member of the mesh and a NATS program each offer a service with 300 endpoints.
 func TestEndpointsAreBounded(t *testing.T) {
+	t.Parallel()
 	hub := startServer(t, 0)
 	nc := connectNATS(t, hub.ClientURL())
 	far, err := micro.AddService(nc, micro.Config{Name: "far", Version: "1.0.0"})

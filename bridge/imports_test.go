@@ -8,6 +8,7 @@ import (
 
 // TestOnlyBridgesNeedNATS checks that programs without a bridge don't include NATS.
 func TestOnlyBridgesNeedNATS(t *testing.T) {
+	t.Parallel()
 	if _, err := exec.LookPath("go"); err != nil {
 		t.Skip("needs the go command")
 	}

@@ -53,6 +53,7 @@ func askHelp(t *testing.T, args []string) (text, command string) {
 
 // TestCommandsExist checks every command line of every page, with its flags.
 func TestCommandsExist(t *testing.T) {
+	t.Parallel()
 	seen := map[string]bool{}
 	checked := 0
 	for _, page := range pages(t) {

@@ -52,6 +52,7 @@ func TestEveryCFunctionHasARow(t *testing.T) {
 
 // TestExamplesOfTheCTableCompile compiles each example as a function.
 func TestExamplesOfTheCTableCompile(t *testing.T) {
+	t.Parallel()
 	var program strings.Builder
 	program.WriteString("package main\n\nimport (\n\t\"context\"\n\t\"fmt\"\n\t\"log/slog\"\n\t\"time\"\n\n" +
 		"\t\"github.com/zyremesh/go-zyre/zyre\"\n)\n\nvar _, _, _ = fmt.Println, slog.Default, time.Second\n\nfunc main() {}\n")

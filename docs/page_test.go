@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // repository is the path from this folder to the root of the repository.
@@ -114,6 +116,7 @@ func zyreFolder(t *testing.T) string {
 }
 
 func TestMain(m *testing.M) {
+	long.Overlap()
 	code := m.Run()
 	_ = os.RemoveAll(folder)
 	os.Exit(code)

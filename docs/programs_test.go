@@ -29,6 +29,7 @@ const module = "github.com/zyremesh/go-zyre/"
 // TestProgramsCompile compiles every program, and all fragments together as functions of one
 // program.
 func TestProgramsCompile(t *testing.T) {
+	t.Parallel()
 	programs, fragments := 0, 0
 	var body strings.Builder
 	for _, page := range pages(t) {

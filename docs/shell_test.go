@@ -61,6 +61,7 @@ trap finish EXIT
 
 // TestRecipesRun runs each block of shell commands in an empty folder.
 func TestRecipesRun(t *testing.T) {
+	t.Parallel()
 	if _, err := exec.LookPath("sh"); err != nil {
 		t.Skip("needs a shell")
 	}

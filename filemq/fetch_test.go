@@ -126,6 +126,7 @@ func TestFilesAreAnnouncedEarly(t *testing.T) {
 }
 
 func TestWithoutPiecesTheFileIsSent(t *testing.T) {
+	t.Parallel()
 	source := store()
 	put(t, source, "large", random(1_000_000))
 	inbox := newFetcher(source)

@@ -113,6 +113,7 @@ func (p *frailPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entr
 
 // Every failure of an inbox is reported, and the file is sent again.
 func TestInboxThatFails(t *testing.T) {
+	t.Parallel()
 	for _, op := range []string{"create", "write", "commit", "snapshot"} {
 		t.Run(op, func(t *testing.T) {
 			t.Parallel()
@@ -132,6 +133,7 @@ func TestInboxThatFails(t *testing.T) {
 
 // A file that a source can't read, or reads wrongly, is delivered once it can be read.
 func TestSourceThatFails(t *testing.T) {
+	t.Parallel()
 	for _, op := range []string{"open", "read", "lie", "snapshot", "changes"} {
 		t.Run(op, func(t *testing.T) {
 			t.Parallel()

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -23,10 +24,7 @@ var (
 
 // seeds returns the range of seeds to play.
 func seeds(many, few uint64) (first, end uint64) {
-	n := many
-	if testing.Short() {
-		n = few
-	}
+	n := long.Pick(few, many)
 	if *worlds > 0 {
 		n = *worlds
 	}

@@ -22,6 +22,7 @@ import (
 // has become free (Client.repair without a time), and a server that continues a partial
 // file of another content (Server.offer).
 func TestSeveralPublishers(t *testing.T) {
+	t.Parallel()
 	for seed, end := seeds(200, 15); seed < end; seed++ {
 		m := newMarket(seed)
 		for range 40 {

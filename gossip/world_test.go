@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -17,10 +18,7 @@ import (
 // all running nodes have to meet within five seconds. In the end, dead tuples must be
 // forgotten, and only messages that keep connections alive may be sent.
 func TestWorld(t *testing.T) {
-	seeds := uint64(300)
-	if testing.Short() {
-		seeds = 30
-	}
+	seeds := long.Pick(30, uint64(300))
 	for seed := range seeds {
 		w := newWorld(seed)
 		w.trouble(60)

@@ -11,6 +11,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
@@ -18,7 +19,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	long.Overlap()
+	goleak.VerifyTestMain(m)
+}
 
 // voters starts a voter on each of the first three nodes, with new files.
 func voters(t *testing.T, nodes []*zyre.Node) (ids []zyre.ID, all []*service.Mesh) {
@@ -49,6 +53,7 @@ func open(t *testing.T, m *service.Mesh, ids []zyre.ID) *lease.Lease {
 }
 
 func TestOneAfterTheOther(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	ids, m := voters(t, zyretest.Mesh(t, 4))
 	first, second := open(t, m[0], ids), open(t, m[3], ids)
@@ -80,6 +85,7 @@ func TestOneAfterTheOther(t *testing.T) {
 }
 
 func TestLostMajorityEndsTheTerm(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	nodes := zyretest.Mesh(t, 4)
 	ids, m := voters(t, nodes)

@@ -17,6 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/proctest"
 	"github.com/zyremesh/go-zyre/internal/testport"
 	"github.com/zyremesh/go-zyre/letters"
@@ -31,6 +32,7 @@ func TestMain(m *testing.M) {
 	if proctest.Play("side", play) {
 		return
 	}
+	long.Overlap()
 	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("database/sql.(*DB).connectionOpener"))
 }
 

@@ -39,6 +39,7 @@ var tableBounds = map[string]int{
 
 // Unknown peers send everything that they can, under new names all the time.
 func TestStrangersFillNoTable(t *testing.T) {
+	t.Parallel()
 	e, err := New(Config{
 		ID: zre.ID{15: 1}, Port: 9, Beacon: true, Contest: []string{"G1"}, Groups: []string{"G2"}, Limits: Limits{Peers: fewPeers, Groups: fewGroups},
 		Static: []Target{{Endpoint: zre.Endpoint{Host: "10.9.9.9", Port: 1}}},

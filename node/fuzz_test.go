@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -29,7 +30,8 @@ func FuzzEngine(f *testing.F) {
 
 // TestRandomInputs does the same in every test run, with bytes from seeds.
 func TestRandomInputs(t *testing.T) {
-	for seed := range uint64(1500) {
+	t.Parallel()
+	for seed := range long.Pick[uint64](300, 1500) {
 		fz := newFuzzer(t, randomBytes(seed, 1200), seed%3 == 0)
 		if err := fz.run(); err != nil {
 			for _, line := range fz.log[max(0, len(fz.log)-30):] {

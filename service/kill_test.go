@@ -14,6 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/proctest"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/service"
@@ -27,6 +28,7 @@ func TestMain(m *testing.M) {
 	if proctest.Play("worker", work) {
 		return
 	}
+	long.Overlap()
 	goleak.VerifyTestMain(m)
 }
 

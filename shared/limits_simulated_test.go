@@ -12,7 +12,7 @@ import (
 	content "github.com/zyremesh/go-zyre/shared/engine"
 )
 
-var long = flag.Bool("long", false, "also reach the limits that take minutes and gigabytes")
+var limits = flag.Bool("limits", false, "also reach the limits that take minutes and gigabytes")
 
 // fill writes keys until the map is full, and returns how many there are.
 func (s *scene) fill(m *Map, value []byte, opts ...SetOption) int {
@@ -56,15 +56,15 @@ func TestLimitOfBoundEntries(t *testing.T) { reachLimit(t, 10_000, 10, Bound()) 
 func TestLimitOfBoundBytes(t *testing.T) { reachLimit(t, 15, 1<<20, Bound()) }
 
 func TestLimitOfEntries(t *testing.T) {
-	if !*long {
-		t.Skip("needs -long")
+	if !*limits {
+		t.Skip("needs -limits")
 	}
 	reachLimit(t, 1_000_000, 10)
 }
 
 func TestLimitOfBytes(t *testing.T) {
-	if !*long {
-		t.Skip("needs -long")
+	if !*limits {
+		t.Skip("needs -limits")
 	}
 	reachLimit(t, 255, 1<<20)
 }

@@ -14,6 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -21,7 +22,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	long.Overlap()
+	goleak.VerifyTestMain(m)
+}
 
 func open(t testing.TB, node *zyre.Node, name string, opts shared.Options) *shared.Map {
 	t.Helper()
@@ -152,6 +156,7 @@ func TestWatch(t *testing.T) {
 }
 
 func TestManyWritersAgree(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	m := maps(t, 4)
 	var wait sync.WaitGroup

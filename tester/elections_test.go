@@ -1,14 +1,13 @@
 package tester
 
 import (
-	"flag"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
-)
 
-var manyElections = flag.Bool("elections", false, "play 5000 elections in TestElections and in TestMixedElections, not 300")
+	"github.com/zyremesh/go-zyre/internal/long"
+)
 
 // TestElections simulates elections of 2 to 20 nodes that start, crash, stop, sleep, lose
 // connections, join and leave, while the network is split for a time. Afterwards, all members
@@ -17,7 +16,7 @@ var manyElections = flag.Bool("elections", false, "play 5000 elections in TestEl
 // get another one within the expiry time plus two seconds.
 func TestElections(t *testing.T) {
 	t.Parallel()
-	playElections(t, elections(), func(seed uint64) *electoral {
+	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electoral {
 		e := newElectoral(t, seed, 0, 0)
 		e.turmoil()
 		e.checkLeaders()
@@ -32,7 +31,7 @@ func TestElections(t *testing.T) {
 // elections are never sent a vote.
 func TestMixedElections(t *testing.T) {
 	t.Parallel()
-	playElections(t, elections(), func(seed uint64) *electoral {
+	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electoral {
 		if rng := rand.New(rand.NewPCG(seed, 9)); rng.IntN(2) == 0 {
 			e := newElectoral(t, seed, 1+rng.IntN(3), rng.IntN(3))
 			e.turmoil()
@@ -49,7 +48,7 @@ func TestMixedElections(t *testing.T) {
 // ELECT in each direction. Nodes that elect like C often end with different leaders or none. If
 // they didn't do that here, the simulation would prove nothing about our nodes.
 func TestFiveElectOneLeader(t *testing.T) {
-	playElections(t, 300, func(seed uint64) *electoral {
+	playElections(t, long.Pick[uint64](60, 300), func(seed uint64) *electoral {
 		e := fiveElect(t, seed, Ours)
 		if e.checkLeaders(); e.report.Votes != 5*4 {
 			e.fail("votes", nil, "%d votes were sent", e.report.Votes)
@@ -88,22 +87,12 @@ func fiveElect(t *testing.T, seed uint64, k Kind) *electoral {
 	return e
 }
 
-func elections() uint64 {
-	if *manyElections {
-		return 5000
-	}
-	return 300
-}
-
 // playElections plays seeds until one fails.
 func playElections(t *testing.T, n uint64, play func(seed uint64) *electoral) {
 	t.Helper()
 	first := uint64(1)
-	switch {
-	case *oneSeed != 0:
+	if *oneSeed != 0 {
 		first, n = *oneSeed, 1
-	case testing.Short():
-		n /= 5
 	}
 	for seed := first; seed < first+n; seed++ {
 		if e := play(seed); e.failure != nil {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/zre"
@@ -16,7 +17,7 @@ import (
 // sessions.
 func TestMoves(t *testing.T) {
 	t.Parallel()
-	playElections(t, elections()/3, func(seed uint64) *electoral {
+	playElections(t, long.Pick[uint64](20, 100), func(seed uint64) *electoral {
 		rng := rand.New(rand.NewPCG(seed, 21))
 		m := &moving{electoral: newElectoral(t, seed, 0, 0), exits: map[pair]string{}, heard: map[pair]int{}}
 		m.World.watch.Record = m.see

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -13,7 +14,7 @@ import (
 // and one ENTER.
 func TestRestarts(t *testing.T) {
 	t.Parallel()
-	playElections(t, 300, func(seed uint64) *electoral {
+	playElections(t, long.Pick[uint64](60, 300), func(seed uint64) *electoral {
 		e := newElectoral(t, seed, 0, 0)
 		e.restarts(rand.New(rand.NewPCG(seed, 18)))
 		return e

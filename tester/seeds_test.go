@@ -9,10 +9,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // TestKnownSeeds plays the seeds that once found a fault.
 func TestKnownSeeds(t *testing.T) {
+	long.Only(t)
 	text, err := os.ReadFile("testdata/seeds.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -63,7 +66,7 @@ func draw(t *testing.T, seed uint64, o Options) *Scenario {
 // and that another seed gives another hash.
 func TestOneSeedIsOneRun(t *testing.T) {
 	hashes := map[[32]byte]uint64{}
-	for seed := uint64(100); seed < 108; seed++ {
+	for seed := uint64(100); seed < long.Pick[uint64](102, 108); seed++ {
 		first := Play(draw(t, seed, Options{}), Watch{})
 		if second := Play(draw(t, seed, Options{}), Watch{}); second.Hash != first.Hash {
 			t.Errorf("seed %d gives two hashes", seed)

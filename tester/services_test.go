@@ -3,9 +3,11 @@ package tester
 import (
 	"flag"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
-var serviceSeeds = flag.Uint64("services", 24, "number of worlds that TestServiceWorlds plays")
+var serviceSeeds = flag.Uint64("services", long.Pick[uint64](3, 24), "number of worlds that TestServiceWorlds plays")
 
 // TestServiceWorlds plays worlds in which nodes call each other's services.
 func TestServiceWorlds(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
@@ -12,12 +13,12 @@ var (
 	oneSeed   = flag.Uint64("seed", 0, "the one seed that TestWorlds is to play, with what happens in it")
 	strain    = flag.Bool("strain", false, "as Options.Strain, in TestWorlds")
 	firstSeed = flag.Uint64("first", 1, "the first of the seeds that TestWorlds plays")
-	worlds    = flag.Int("worlds", 0, "how many seeds TestWorlds plays; if 0, 40")
+	worlds    = flag.Int("worlds", 0, "how many seeds TestWorlds plays; if 0, 6, or 40 in a long run")
 )
 
 // TestWorlds plays small worlds, each drawn from its seed.
 func TestWorlds(t *testing.T) {
-	first, n := *firstSeed, uint64(40)
+	first, n := *firstSeed, long.Pick[uint64](6, 40)
 	if *worlds > 0 {
 		n = uint64(*worlds)
 	}

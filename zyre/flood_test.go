@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -17,9 +18,7 @@ import (
 // A thousand silent clients and ten thousand that send nonsense cost a node little
 // memory. It serves its peers, and accepts new ones, all the time.
 func TestHostileClients(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	long.Only(t)
 	alice, bob := pair(t, loopback(t))
 	target := strings.TrimPrefix(alice.Endpoints()[0], "tcp://")
 	before := memory()

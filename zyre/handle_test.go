@@ -8,6 +8,8 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 func TestALayerTakesItsOwnMessages(t *testing.T) {
@@ -155,10 +157,7 @@ func TestDiscard(t *testing.T) {
 	var taken int
 	_, err := bob.Handle("L", func(*Event) { taken++ })
 	send(t, err)
-	count := 3 * defaultEventMsgs
-	if testing.Short() {
-		count /= 10
-	}
+	count := long.Pick(3*defaultEventMsgs/10, 3*defaultEventMsgs)
 	for range count {
 		send(t, alice.Whisper(t.Context(), bob.ID(), []byte("x")))
 	}

@@ -10,6 +10,8 @@ import (
 	"runtime"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // loopback returns the configuration of nodes that only meet each other, on lo and an
@@ -92,10 +94,7 @@ func TestStartAndCloseOftenLeavesNothing(t *testing.T) {
 	}
 	cycle()
 	fds, goroutines := descriptors(t), runtime.NumGoroutine()
-	cycles := 1000
-	if testing.Short() {
-		cycles = 20
-	}
+	cycles := long.Pick(20, 1000)
 	for range cycles {
 		cycle()
 	}

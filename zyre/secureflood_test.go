@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // halfHandshake returns what a CURVE client sends before it has heard anything: the
@@ -33,9 +34,7 @@ func halfHandshake(t *testing.T, server curve.Key) []byte {
 // computation and a place until its timeout. The node serves its peers meanwhile, and
 // accepts new ones.
 func TestHalfOpenHandshakesHurtNobody(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	long.Only(t)
 	const attacks, parallel = 10_000, 200
 	cfg := loopback(t)
 	cfg.Security = &Security{Allow: AllowAny}

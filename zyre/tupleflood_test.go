@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -58,9 +59,7 @@ func (r *rawGossip) flood(t *testing.T, tuple func(int) *gossip.Msg) {
 // eachWay runs a test with tuples of a million nodes, and with a million values of one
 // tuple.
 func eachWay(t *testing.T, test func(t *testing.T, tuple func(int) *gossip.Msg)) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	long.Only(t)
 	t.Run("distinct", func(t *testing.T) { test(t, tupleOf) })
 	t.Run("flapping", func(t *testing.T) { test(t, flapOf) })
 }

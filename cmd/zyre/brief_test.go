@@ -9,6 +9,7 @@ import (
 
 // A chat does not announce nodes of commands that only send a message or look around.
 func TestChatsDoNotAnnounceCommands(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	file := clitest.WriteFile(t, "menu.txt", "soup")
 	c := clitest.StartChat(t, port, "alice")

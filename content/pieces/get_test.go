@@ -247,6 +247,7 @@ func TestWhatHasArrivedIsKept(t *testing.T) {
 }
 
 func TestWithoutPiecesOrPublisher(t *testing.T) {
+	t.Parallel()
 	alice := newPeer(t, true)
 	_, e := alice.publish(3)
 	nobody := newPeer(t, true)

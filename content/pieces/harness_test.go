@@ -15,10 +15,14 @@ import (
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/link"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	long.Overlap()
+	goleak.VerifyTestMain(m)
+}
 
 // patience bounds a wait that should end much sooner.
 const patience = time.Minute

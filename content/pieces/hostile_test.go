@@ -93,6 +93,7 @@ func (i *impostor) enter(alice *peer, e *filemq.Entry) {
 }
 
 func TestWhoGivesWhatIsWrongHarmsNobody(t *testing.T) {
+	t.Parallel()
 	for name, answer := range map[string]func(*impostor, *link.Conn, *swarm.Msg){
 		"another content": func(i *impostor, conn *link.Conn, m *swarm.Msg) {
 			gift := i.gift(m.Piece)
@@ -139,6 +140,7 @@ func TestWhoGivesWhatIsWrongHarmsNobody(t *testing.T) {
 		"an end": func(_ *impostor, conn *link.Conn, _ *swarm.Msg) { conn.Close() },
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			alice := newPeer(t, true)
 			data, e := alice.publish(12)
 			mallory := &impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data, answer: answer}
@@ -155,6 +157,7 @@ func TestWhoGivesWhatIsWrongHarmsNobody(t *testing.T) {
 
 // A file from a publisher that sends wrong data is not delivered.
 func TestAPublisherThatLies(t *testing.T) {
+	t.Parallel()
 	alice := newPeer(t, true)
 	data, e := alice.publish(12)
 	e.SHA256[0]++

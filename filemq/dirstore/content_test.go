@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 func TestAFileThatChangesWhileItIsSent(t *testing.T) {
@@ -91,7 +92,7 @@ func TestWhatIsPublishedIsWhatCanBeRead(t *testing.T) {
 		// between for longer than Quiet, the store can't notice the write.
 		cfg.Quiet = 300 * time.Millisecond
 		s := open(t, cfg)
-		const bursts = 6
+		bursts := long.Pick(2, 6)
 		proceed := make(chan bool, bursts)
 		var writer sync.WaitGroup
 		writer.Go(func() {

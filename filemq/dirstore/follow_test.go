@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // tree returns all files of a folder except those of the store, by name.
@@ -107,15 +108,13 @@ func upset(t *testing.T, rng *rand.Rand, dir string) {
 // A folder follows another over FILEMQ, whatever changes in the first, and even if either
 // end restarts.
 func TestOneFolderFollowsAnother(t *testing.T) {
+	t.Parallel()
 	seed := rand.Uint64()
 	t.Logf("the seed is %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 4))
 	src, dst := quick(t.TempDir()), quick(t.TempDir())
 	addr := "127.0.0.1:0"
-	rounds := 6
-	if testing.Short() {
-		rounds = 2
-	}
+	rounds := long.Pick(2, 6)
 	for round := range rounds {
 		for range 20 {
 			upset(t, rng, src.Dir)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // arena is an inbox among files that must not change, with links to them.
@@ -166,10 +167,7 @@ func TestHostileNamesWriteNothingOutside(t *testing.T) {
 	a := newArena(t)
 	seed := rand.Uint64()
 	rng := rand.New(rand.NewPCG(seed, 2))
-	names := 20_000
-	if testing.Short() {
-		names = 2000
-	}
+	names := long.Pick(2000, 20_000)
 	taken := 0
 	for i := range names {
 		name := hostile(rng, a.top)

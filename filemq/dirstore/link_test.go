@@ -12,6 +12,7 @@ import (
 )
 
 func TestLinkFilesPublishWhatTheyPointTo(t *testing.T) {
+	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		data := t.TempDir()
 		cfg.Links = []string{t.TempDir(), data}

@@ -27,6 +27,7 @@ func linkMany(t *testing.T, s *Store, dir string) int {
 }
 
 func TestManyLinkedFilesAreFollowed(t *testing.T) {
+	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		data := cfg.Dir
 		cfg.Dir = filecopy.NoFolder

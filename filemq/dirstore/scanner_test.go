@@ -83,6 +83,7 @@ func next(t *testing.T, s *Store, st filemq.State) filemq.State {
 }
 
 func TestFoldersComeGoAndMove(t *testing.T) {
+	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		s := open(t, cfg)
 		write(t, cfg.Dir, "a/b/c/1", "1")

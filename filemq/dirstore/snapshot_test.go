@@ -47,6 +47,7 @@ func grow(t *testing.T, file string) (stop func()) {
 }
 
 func TestAGrowingFileIsPublishedAsSnapshots(t *testing.T) {
+	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		cfg.Snapshot = 200 * time.Millisecond
 		cfg.Quiet = time.Second

@@ -48,6 +48,7 @@ func write(t testing.TB, dir, name, data string) {
 }
 
 func TestIsAStore(t *testing.T) {
+	t.Parallel()
 	for name, noWatch := range map[string]bool{"watched": false, "scanned": true} {
 		t.Run(name, func(t *testing.T) {
 			storetest.Run(t, func(t *testing.T) storetest.Fixture {

@@ -14,12 +14,14 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/gossip/swim"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/testport"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestMain(m *testing.M) {
 	// A running probe can't be canceled: see the package comment.
+	long.Overlap()
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
 }
 
@@ -95,6 +97,7 @@ func TestMembersMeetBySeeds(t *testing.T) {
 
 // Two nodes with one ID report it, and so does their peer.
 func TestTwoMembersWithOneIDAreTold(t *testing.T) {
+	t.Parallel()
 	one := start(t, zyre.Config{}, zyre.SwimConfig{})
 	seed, id := zyre.SwimConfig{Seeds: []string{one.SwimAddr()}}, zyre.ID{1, 2}
 	for _, n := range []*zyre.Node{one, start(t, zyre.Config{ID: id}, seed), start(t, zyre.Config{ID: id}, seed)} {
@@ -108,6 +111,7 @@ func TestTwoMembersWithOneIDAreTold(t *testing.T) {
 
 // A seed that has not started yet is tried again until it has.
 func TestSeedsAreRetried(t *testing.T) {
+	t.Parallel()
 	c, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -121,6 +125,7 @@ func TestSeedsAreRetried(t *testing.T) {
 
 // A peer that is found by beacons, gossip, SWIM and by name is one peer.
 func TestAllWaysAddUp(t *testing.T) {
+	t.Parallel()
 	hub, err := zyre.ServeGossip(t.Context(), zyre.Config{GossipBind: []string{"tcp://127.0.0.1:*"}}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -150,6 +155,7 @@ func TestAllWaysAddUp(t *testing.T) {
 }
 
 func TestKeysAndClustersKeepApart(t *testing.T) {
+	t.Parallel()
 	key := []byte("0123456789abcdef")
 	one := start(t, zyre.Config{Cluster: "A"}, zyre.SwimConfig{Key: key})
 	seeds := []string{one.SwimAddr()}
@@ -180,6 +186,7 @@ func TestKeysAndClustersKeepApart(t *testing.T) {
 
 // With security, the metadata has the public key, which peers need to dial.
 func TestSecureMembersMeet(t *testing.T) {
+	t.Parallel()
 	safe := func() zyre.Config { return zyre.Config{Security: &zyre.Security{Secret: "plant-a, 2026"}} }
 	one := start(t, safe(), zyre.SwimConfig{})
 	seeds := []string{one.SwimAddr()}
@@ -197,6 +204,7 @@ func TestSecureMembersMeet(t *testing.T) {
 // The passphrase also protects SWIM: a node with another one, or without one, can't
 // become a member.
 func TestSecretIsTheKey(t *testing.T) {
+	t.Parallel()
 	secret := func(s string) zyre.Config { return zyre.Config{Security: &zyre.Security{Secret: s}} }
 	one := start(t, secret("plant-a, 2026"), zyre.SwimConfig{})
 	seeds := []string{one.SwimAddr()}
@@ -226,6 +234,7 @@ func TestSecretIsTheKey(t *testing.T) {
 
 // SwimConfig.Key takes precedence over the key derived from the passphrase.
 func TestKeyBesideASecret(t *testing.T) {
+	t.Parallel()
 	cfg := zyre.Config{Security: &zyre.Security{Secret: "plant-a, 2026"}}
 	key := []byte("0123456789abcdef")
 	one := start(t, cfg, zyre.SwimConfig{Key: key})

@@ -12,10 +12,14 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	long.Overlap()
+	goleak.VerifyTestMain(m)
+}
 
 // A subject is a public type with a Close method.
 type subject struct {
@@ -114,6 +118,9 @@ func TestEndingIsSafe(t *testing.T) {
 	for _, s := range subjects {
 		for name, play := range scenarios {
 			t.Run(s.name+"/"+name, func(t *testing.T) {
+				if s.name == "lease.Term" {
+					long.Only(t) // new voters wait before they vote
+				}
 				t.Parallel()
 				// A deadlock can't be ended, and only the stacks explain it.
 				defer time.AfterFunc(patience, func() { panic(t.Name() + " hangs\n" + stacks()) }).Stop()

@@ -24,8 +24,8 @@ const (
 	brokenTest    = "package units\n\nimport \"testing\"\n\nfunc TestBroken(t *testing.T) { t.Fatal(\"broken a second ago\") }\n"
 )
 
-// goTest runs the short tests of the packages on its standard input.
-var goTest = []string{"env", "ZYRE_INTERFACE=lo", "xargs", "go", "test", "-short", "-count=1", "-vet=off"}
+// goTest runs the quick tests of the packages on its standard input.
+var goTest = []string{"env", "ZYRE_INTERFACE=lo", "xargs", "go", "test", "-count=1", "-vet=off"}
 
 // jobLine is what "call --each --json" prints for a job.
 type jobLine struct {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -23,7 +24,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-var rosterSeeds = flag.Uint64("roster-seeds", 4, "number of seeds for TestRoster")
+var rosterSeeds = flag.Uint64("roster-seeds", long.Pick[uint64](1, 4), "number of seeds for TestRoster")
 
 // The hosts of a club. The first three vote on its lease. Two more come with an invitation.
 const (

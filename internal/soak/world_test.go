@@ -16,6 +16,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -36,13 +37,19 @@ func must[T any](v T, err error) T {
 	return v
 }
 
+// quick names the conditions that are played also outside of a long run.
+var quick = []string{"secure", "64kbit", "kills", "outage"}
+
 // simulate runs a test once for each seed.
 func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.LAN, seed uint64)) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint(name, "/", seed), func(t *testing.T) {
+			if !slices.Contains(quick, name) {
+				long.Only(t)
+			}
 			defer func() {
 				if t.Failed() {
-					t.Logf("this package needs the flag -first %d for that", seed)
+					t.Logf("this package needs %s=1 and the flag -first %d for that", long.Variable, seed)
 				}
 			}()
 			zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { test(t, lan, seed) })

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/agenda"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -259,10 +260,7 @@ func (w *world) play(until time.Duration) {
 // and no epoch may repeat. Within ten seconds after the last fault, a node must hold the lease
 // again.
 func TestOneHolder(t *testing.T) {
-	worlds := uint64(100)
-	if testing.Short() {
-		worlds = 20
-	}
+	worlds := long.Pick(20, uint64(100))
 	terms := 0
 	for seed := range worlds {
 		w := newWorld(t, seed)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -242,10 +243,7 @@ func (m *member) content() string {
 // match the content, and a writer must learn if another member has overruled it without knowing
 // its write.
 func TestMembersAgree(t *testing.T) {
-	worlds := uint64(600)
-	if testing.Short() {
-		worlds = 60
-	}
+	worlds := long.Pick(60, uint64(600))
 	told := 0
 	for seed := range worlds {
 		w := newWorld(t, seed)

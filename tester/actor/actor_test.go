@@ -15,6 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -31,6 +32,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
+	long.Overlap()
 	goleak.VerifyTestMain(m)
 }
 
@@ -183,6 +185,7 @@ func launch(t *testing.T, h Home, s Spec) zre.ID {
 }
 
 func TestActorsTalk(t *testing.T) {
+	t.Parallel()
 	v, tape := newVillage(t), newTape()
 	h := v.house(tape)
 	chatty := Talk{Greet: true, Answer: true, Churn: 1, Every: 10 * time.Millisecond, Size: 300}

@@ -6,6 +6,7 @@ import (
 )
 
 func TestActorsShareAMap(t *testing.T) {
+	t.Parallel()
 	v := newVillage(t)
 	h := v.house(newTape())
 	for _, name := range []string{"a", "b"} {

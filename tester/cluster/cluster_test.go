@@ -12,6 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
@@ -27,6 +28,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
+	long.Overlap()
 	goleak.VerifyTestMain(m)
 }
 
@@ -69,6 +71,7 @@ func TestShortScenarios(t *testing.T) {
 
 // TestFailures checks that errors are reported, and that nothing is left behind.
 func TestFailures(t *testing.T) {
+	long.Only(t)
 	cfg := three(t)
 	cut := Scenario{Name: "cut", play: func(ctx context.Context, s *testbed) error {
 		hosts, err := s.startAll(ctx)

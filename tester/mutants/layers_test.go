@@ -24,9 +24,7 @@ func TestLayerEditsApply(t *testing.T) {
 
 // TestLayers checks that each mutant fails its test.
 func TestLayers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	needRequest(t)
 	for i := range layers {
 		s := &layers[i]
 		if *all || named(s.name) || *only == "" && i%len(layers) == len(layers)/2 {

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	_ "github.com/zyremesh/go-zyre/tester" // so that go test runs again when the simulator changes
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 var (
@@ -70,12 +72,10 @@ func TestEditsApply(t *testing.T) {
 // TestMutants checks that the simulator notices every mutant, and accepts the unchanged
 // engine.
 func TestMutants(t *testing.T) {
+	needRequest(t)
 	play, seeds := choose(), someSeeds
-	switch {
-	case *all || *only != "":
+	if *all || *only != "" {
 		seeds = maxSeeds
-	case testing.Short():
-		t.Skip("builds programs")
 	}
 	unharmed(t, 1, seeds)
 	fates := make([]fate, len(play))
@@ -96,6 +96,14 @@ func TestMutants(t *testing.T) {
 	})
 	if *all && *rewrite && !t.Failed() {
 		writeTable(t, fates)
+	}
+}
+
+// needRequest skips a test that builds programs, unless this is a long run or a flag asks for mutants.
+func needRequest(t *testing.T) {
+	t.Helper()
+	if !*all && *only == "" {
+		long.Only(t)
 	}
 }
 

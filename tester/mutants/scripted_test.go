@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // scripted is a mutant that no world can show, with the test that does.
@@ -42,9 +44,7 @@ func (s *scripted) held() string {
 // TestScripted checks that each mutant fails its test. That the test passes without it is
 // checked by go test.
 func TestScripted(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	needRequest(t)
 	for i := range scripts {
 		s := &scripts[i]
 		if *all || named(s.name) || *only == "" && i%len(scripts) == len(scripts)/2 {
@@ -62,6 +62,7 @@ func (s *scripted) play(t *testing.T) {
 	args := []string{"test", "-count=1", "-vet=off", "-failfast", "-timeout=2m", "-overlay", m.overlay(t, t.TempDir()), "-run", test, "./" + pkg}
 	cmd := exec.CommandContext(t.Context(), "go", args...)
 	cmd.Dir = filepath.Join("..", "..")
+	cmd.Env = append(os.Environ(), long.Variable+"=1")
 	out, err := cmd.CombinedOutput()
 	switch text := string(out); {
 	case err == nil:

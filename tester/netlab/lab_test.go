@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // envServe is an environment variable with an address at which the test binary then
@@ -25,6 +27,7 @@ func TestMain(m *testing.M) {
 		serve(addr)
 		return
 	}
+	long.Overlap()
 	goleak.VerifyTestMain(m)
 }
 

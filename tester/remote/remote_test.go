@@ -17,6 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/plan"
@@ -52,6 +53,7 @@ func TestMain(m *testing.M) {
 			os.Exit(1)
 		}
 	default:
+		long.Overlap()
 		goleak.VerifyTestMain(m)
 	}
 }

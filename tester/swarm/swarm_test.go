@@ -12,6 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -28,6 +29,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
+	long.Overlap()
 	goleak.VerifyTestMain(m)
 }
 
@@ -73,6 +75,7 @@ func TestSwarmInThisProcess(t *testing.T) {
 }
 
 func TestSwarmWithProcesses(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	cfg := short(t)
 	cfg.Process = inProcess

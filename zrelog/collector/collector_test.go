@@ -15,6 +15,7 @@ import (
 )
 
 func TestRecordsArriveInOrderAndOnce(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	var sink memory
 	alice, a := node(t, cfg, "alice", zrelog.Options{})
@@ -76,6 +77,7 @@ func TestSeveralCollectorsGetTheSame(t *testing.T) {
 // After a collector is killed, the next one stores no record twice, and gets those that
 // the reporter still has.
 func TestTheNextCollectorGoesOnWhereTheLastOneEnded(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	var sink memory
 	alice, a := node(t, cfg, "alice", zrelog.Options{Records: 64})
@@ -134,6 +136,7 @@ func TestASinkThatFailsIsAskedAgain(t *testing.T) {
 
 // A Sink that blocks delays neither the mesh nor Close.
 func TestASinkThatTakesNothing(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	block := make(chan struct{})
 	sink := memory{block: block}
@@ -164,6 +167,7 @@ func TestASinkThatTakesNothing(t *testing.T) {
 }
 
 func TestCloseDoesNotWaitForASinkForEver(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	sink := memory{fail: errDisk}
 	c := collect(t, cfg, Config{Sink: &sink, Records: 10})
@@ -206,6 +210,7 @@ func TestWhatACollectorCannotBe(t *testing.T) {
 
 // In a secure mesh, records are encrypted, and a node can't report for another one.
 func TestASecureMeshReportsInSecret(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	cfg.Security = &zyre.Security{Secret: "five random words or more"}
 	var sink memory

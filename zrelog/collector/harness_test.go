@@ -12,12 +12,16 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	long.Overlap()
+	goleak.VerifyTestMain(m)
+}
 
 // patience bounds a wait that should end much sooner.
 const patience = time.Minute

@@ -11,6 +11,7 @@ import (
 )
 
 func TestAReporterCannotUseTheNameOfAnotherKey(t *testing.T) {
+	t.Parallel()
 	members := rostertest.New(t, "", "gw", "s1")
 	network := mesh(t)
 	with := func(member zyre.Config) zyre.Config {

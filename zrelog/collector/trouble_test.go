@@ -107,6 +107,7 @@ func TestOtherProtocolsAreDropped(t *testing.T) {
 }
 
 func TestBrokenMessagesEndTheConnection(t *testing.T) {
+	t.Parallel()
 	var sink memory
 	c := collect(t, mesh(t), Config{Sink: &sink})
 	good := line(stranger, 1, 1, "good")
@@ -133,6 +134,7 @@ func TestBrokenMessagesEndTheConnection(t *testing.T) {
 // A connection can only report for one node, so a reporter can't use up the numbers of
 // others.
 func TestAReporterThatLies(t *testing.T) {
+	t.Parallel()
 	var sink memory
 	cfg := mesh(t)
 	c := collect(t, cfg, Config{Sink: &sink})
@@ -206,6 +208,7 @@ func TestLogsAreUnderstood(t *testing.T) {
 
 // In a secure mesh, a node can only report for itself.
 func TestASecureMeshKnowsWhoReports(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	cert, err := curve.Generate()
 	if err != nil {
@@ -259,6 +262,7 @@ func TestASecureMeshKnowsWhoReports(t *testing.T) {
 // every possible form. The collector stores none of the latter, and closes the
 // connection.
 func TestEachEntryIsChecked(t *testing.T) {
+	t.Parallel()
 	for _, secure := range []bool{false, true} {
 		cfg := mesh(t)
 		if secure {

@@ -13,17 +13,17 @@ import (
 	"time"
 )
 
-var long = flag.Bool("long", false, "also run the tests that take real time, and need namespaces")
+var namespaces = flag.Bool("namespaces", false, "also run the tests that take real time, and need namespaces")
 
-func needLong(t *testing.T) {
+func needFlag(t *testing.T) {
 	t.Helper()
-	if !*long {
-		t.Skip("needs -long")
+	if !*namespaces {
+		t.Skip("needs -namespaces")
 	}
 }
 
 func TestEachFaultIsFelt(t *testing.T) {
-	needLong(t)
+	needFlag(t)
 	t.Parallel()
 	program, err := os.Executable()
 	must(t, err)
@@ -61,7 +61,7 @@ func TestEachFaultIsFelt(t *testing.T) {
 
 // TestTheExamples runs the programs of docs/tester-app.md, with the seed of that page.
 func TestTheExamples(t *testing.T) {
-	needLong(t)
+	needFlag(t)
 	t.Parallel()
 	examples, err := filepath.Abs("../../../../examples/notes")
 	must(t, err)
@@ -93,7 +93,7 @@ func TestTheExamples(t *testing.T) {
 
 // TestWithoutRoot runs other tests as the user nobody, whose PATH lacks /usr/sbin.
 func TestWithoutRoot(t *testing.T) {
-	needLong(t)
+	needFlag(t)
 	if os.Geteuid() != 0 {
 		t.Skip("all tests run without root")
 	}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // probeArg makes the test binary run probe.
@@ -18,6 +20,7 @@ func TestMain(m *testing.M) {
 		fmt.Println(probe())
 		os.Exit(1)
 	}
+	long.Overlap()
 	goleak.VerifyTestMain(m)
 }
 

@@ -11,6 +11,7 @@ import (
 )
 
 func TestACommandIsAService(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	run := func(args ...string) (int, string, string) {
 		t.Helper()
@@ -39,6 +40,7 @@ func TestACommandIsAService(t *testing.T) {
 }
 
 func TestANameMeansTheNodeThatOffersTheService(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	clitest.Start(t, nil, append(clitest.OnLoopback(port, "serve", "other", "--name", "d7"), "--", "true")...).Want("offers other")
 	s := clitest.Start(t, nil, append(clitest.OnLoopback(port, "serve", "up", "--name", "d7"), "--", "printf", "ok")...)

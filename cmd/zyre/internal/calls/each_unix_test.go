@@ -16,6 +16,7 @@ import (
 )
 
 func TestJobsRunInTheCallersTree(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	src := t.TempDir()
 	script := func(text string) {

@@ -53,6 +53,7 @@ func TestOnlyAScriptWithStateGetsHistory(t *testing.T) {
 }
 
 func TestHistoryStaysInItsMesh(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	state := t.TempDir()
 	secret := clitest.WriteFile(t, "secret", "five words make a passphrase")
@@ -66,6 +67,7 @@ func TestHistoryStaysInItsMesh(t *testing.T) {
 }
 
 func TestAWhisperWaitsAndIsPrintedOnce(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	state := t.TempDir()
 	ann := clitest.StartChat(t, port, "ann", "--state", t.TempDir())

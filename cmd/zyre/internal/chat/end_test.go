@@ -9,6 +9,7 @@ import (
 )
 
 func TestAScriptWaitsForItsFiles(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	inbox := t.TempDir()
 	clitest.StartChat(t, port, "bob", "--inbox", inbox)

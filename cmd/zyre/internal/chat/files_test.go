@@ -112,6 +112,7 @@ func TestTypedPath(t *testing.T) {
 
 // A file is sent as it is at that moment, also to a member that joins later.
 func TestASentFileStays(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	inbox := t.TempDir()
 	late := t.TempDir()

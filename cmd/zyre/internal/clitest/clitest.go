@@ -14,6 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/testport"
 )
 
@@ -51,11 +52,12 @@ func Program(newRoot func() *cobra.Command) (code int, ran bool) {
 }
 
 // Main is the TestMain of a package with commands. It calls Program, runs the tests unless the
-// process is that program, and looks for leaked goroutines.
+// process is that program, and looks for leaked goroutines. Parallel tests overlap, as in long.Overlap.
 func Main(m *testing.M, newRoot func() *cobra.Command, ignored ...goleak.Option) {
 	if code, ran := Program(newRoot); ran {
 		os.Exit(code)
 	}
+	long.Overlap()
 	goleak.VerifyTestMain(m, ignored...)
 }
 

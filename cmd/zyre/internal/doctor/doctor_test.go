@@ -15,6 +15,7 @@ import (
 )
 
 func TestDoctorNamesTheCause(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	_, id := clitest.StartListen(t, port, "bob", "--cluster", "red")
 	code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "doctor", "--cluster", "blue", "--wait", "1500ms")...)
@@ -57,6 +58,7 @@ func TestDoctorNamesAMissingInterface(t *testing.T) {
 }
 
 func TestCheckFailsOnAProblem(t *testing.T) {
+	t.Parallel()
 	args := []string{"doctor", "-i", "nosuch0", "-p", clitest.Port(t), "--wait", "100ms", "--log-level", "off"}
 	for want, more := range map[int][]string{cli.ExitOK: nil, cli.ExitFailure: {"--check"}} {
 		code, stdout, stderr := clitest.Execute(t, "", append(slices.Clone(args), more...)...)
@@ -80,6 +82,7 @@ func TestSeveritiesHaveColors(t *testing.T) {
 }
 
 func TestDoctorOfAHealthyMesh(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	_, id := clitest.StartListen(t, port, "bob")
 	// Use another port than the standard one, where other programs may send beacons.
@@ -90,6 +93,7 @@ func TestDoctorOfAHealthyMesh(t *testing.T) {
 }
 
 func TestDoctorWithoutBeacons(t *testing.T) {
+	t.Parallel()
 	l, _ := clitest.StartListen(t, clitest.Port(t), "bob", "--port", "-1")
 	endpoint := clitest.Events(t, l.Stdout.String())[0].Endpoint
 	r := report(t, "--interface", "lo", "--port", "-1", "--wait", "2s", "--peer", *endpoint, "--peer", "tcp://no-such-host.invalid:1",

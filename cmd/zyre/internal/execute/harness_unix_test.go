@@ -4,7 +4,6 @@ package execute_test
 
 import (
 	"bufio"
-	"flag"
 	"io"
 	"os"
 	"os/exec"
@@ -22,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leases"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/post"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 func TestMain(m *testing.M) {
@@ -29,7 +29,7 @@ func TestMain(m *testing.M) {
 	if code, ran := clitest.Program(root); ran {
 		syscall.Exit(code) // Under the race detector, os.Exit takes a second.
 	}
-	flag.Set("test.parallel", "8") // The tests mostly wait, above all for new voters.
+	long.Overlap()
 	goleak.VerifyTestMain(m, clitest.IgnoreProbe())
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // runaways starts processes that ignore SIGTERM, and leave the script's process group, session or
@@ -170,6 +172,7 @@ func TestTheFirstSignalReachesTheCommand(t *testing.T) {
 }
 
 func TestTheJobOfAFrozenHolderEnds(t *testing.T) {
+	long.Only(t)
 	forEach(t, []user{hold}, func(r *trial) {
 		r.start(runaways + `wait`)
 		r.hear()

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // killsEnv is the number of kills in each of these tests. If it is unset, there are only a few.
@@ -32,7 +33,7 @@ func killsOr(few int) int {
 // written, replaced, shortened and deleted. No incomplete file may get its final name. In the
 // end both folders must be equal, and little may have been sent twice.
 func TestFilemqSurvivesKills(t *testing.T) {
-	kills := killsOr(12)
+	kills := killsOr(long.Pick(3, 12))
 	w := newKillWorld(t)
 	w.wire = newCountingWire(t)
 	for range kills {
@@ -295,6 +296,7 @@ func (w *killWorld) nothingIsHalf() {
 // A client that was killed after nine tenths of a file gets only the last tenth after its
 // restart.
 func TestFilemqGoesOnAfterAKill(t *testing.T) {
+	long.Only(t)
 	const size = 100 << 20
 	w := newKillWorld(t)
 	w.wire = newCountingWire(t)

@@ -72,6 +72,7 @@ func TestFilemqDelivers(t *testing.T) {
 // With --idle, a client of several folders ends when no more files arrive. It does not fetch
 // files that it has already.
 func TestFilemqFetchesAndEnds(t *testing.T) {
+	t.Parallel()
 	source, inbox := t.TempDir(), t.TempDir()
 	writeFiles(t, source, "x/a", "y/b", "z/c")
 	_, at := filemqServe(t, source, "--read-only")

@@ -16,6 +16,7 @@ import (
 )
 
 func TestReceiveIsBounded(t *testing.T) {
+	t.Parallel()
 	port, in := clitest.Port(t), t.TempDir()
 	r := receiver(t, port, in, "bob", "--max-file", "1k", "--from", "alice")
 	large, small := clitest.WriteFile(t, "large", strings.Repeat("x", 1025)), clitest.WriteFile(t, "small", "x")

@@ -56,6 +56,7 @@ func TestPublishNames(t *testing.T) {
 }
 
 func TestPublishSeveralFiles(t *testing.T) {
+	t.Parallel()
 	port, in := clitest.Port(t), t.TempDir()
 	receiver(t, port, in, "bob")
 	dir := pictures(t)

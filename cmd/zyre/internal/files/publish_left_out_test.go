@@ -14,6 +14,7 @@ import (
 )
 
 func TestPublishNamesWhatItLeavesOut(t *testing.T) {
+	t.Parallel()
 	port, in := clitest.Port(t), t.TempDir()
 	receiver(t, port, in, "bob")
 	dir := pictures(t)

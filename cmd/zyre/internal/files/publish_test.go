@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // receiver starts "receive --json" and waits until it is ready.
@@ -22,6 +23,7 @@ func receiver(t *testing.T, port, dir, name string, args ...string) *clitest.Com
 }
 
 func TestPublishEndsWhenAllHaveIt(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	text := strings.Repeat("holiday ", 500_000)
 	path := clitest.WriteFile(t, "film", text)
@@ -50,6 +52,7 @@ func TestPublishEndsWhenAllHaveIt(t *testing.T) {
 }
 
 func TestPublishAgainWhatWasJustRemoved(t *testing.T) {
+	t.Parallel()
 	port, in := clitest.Port(t), t.TempDir()
 	receiver(t, port, in, "bob")
 	path := clitest.WriteFile(t, "plan", "north")
@@ -76,6 +79,7 @@ func TestDeletionIsNotSentAsAnEmptyFile(t *testing.T) {
 }
 
 func TestPublishToAGroup(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	in, out := t.TempDir(), t.TempDir()
 	member, other := receiver(t, port, in, "member", "--group", "CREW"), receiver(t, port, out, "other")
@@ -96,6 +100,7 @@ func TestPublishToAGroup(t *testing.T) {
 }
 
 func TestPublishStays(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	path := clitest.WriteFile(t, "config", "first")
 	p := clitest.Start(t, nil, clitest.OnLoopback(port, "publish", path, "--stay", "--wait", "0s")...)
@@ -116,6 +121,7 @@ func TestPublishStays(t *testing.T) {
 
 // A receiver that was stopped and restarted does not get the same bytes again.
 func TestReceiveGoesOn(t *testing.T) {
+	long.Only(t)
 	port := clitest.Port(t)
 	text := strings.Repeat("0123456789", 20_000_000)
 	path := clitest.WriteFile(t, "big", text)

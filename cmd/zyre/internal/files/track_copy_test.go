@@ -10,6 +10,7 @@ import (
 )
 
 func TestTrackLosesNoChangedCopy(t *testing.T) {
+	t.Parallel()
 	src := t.TempDir()
 	dst := t.TempDir()
 	write(t, filepath.Join(dst, "seeded"), "first") // it is never copied
@@ -49,6 +50,7 @@ func TestTrackLosesNoChangedCopy(t *testing.T) {
 
 // The first releases wrote a journal, and no receipts.
 func TestTrackProtectsCopiesWithoutReceipts(t *testing.T) {
+	t.Parallel()
 	src := t.TempDir()
 	dst := t.TempDir()
 	write(t, filepath.Join(src, "edited"), "first")

@@ -30,6 +30,7 @@ func TestTrackNamesWhatHasFailed(t *testing.T) {
 }
 
 func TestTrackForATimeFailsIfAFileCannotBeCopied(t *testing.T) {
+	t.Parallel()
 	src := t.TempDir()
 	write(t, filepath.Join(src, "good"), "text")
 	args := []string{"track", src, t.TempDir(), "--for", "1ms", "--log-level", "off"}

@@ -44,6 +44,7 @@ func write(t *testing.T, path, text string) {
 }
 
 func TestTrackFollows(t *testing.T) {
+	t.Parallel()
 	src, dst := t.TempDir(), filepath.Join(t.TempDir(), "made")
 	write(t, filepath.Join(src, "a", "one"), "first")
 	write(t, filepath.Join(src, "two"), "second")
@@ -86,6 +87,7 @@ func TestTrackFollows(t *testing.T) {
 }
 
 func TestTrackMendsWhatWasJustRemoved(t *testing.T) {
+	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
 	write(t, filepath.Join(src, "removed"), "1")
 	write(t, filepath.Join(src, "changed"), "2")
@@ -105,6 +107,7 @@ func TestTrackMendsWhatWasJustRemoved(t *testing.T) {
 
 // Hidden files and files that end in .ln are copied too.
 func TestTrackLeavesNothingOut(t *testing.T) {
+	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
 	write(t, filepath.Join(src, ".env"), "secret")
 	write(t, filepath.Join(src, "x.ln"), "text")
@@ -115,6 +118,7 @@ func TestTrackLeavesNothingOut(t *testing.T) {
 
 // track follows the folders that are now at SRC and DST, even if they replace others.
 func TestTrackNoticesOtherFolders(t *testing.T) {
+	t.Parallel()
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows moves no folder that is open")
 	}
@@ -142,6 +146,7 @@ func TestTrackNoticesOtherFolders(t *testing.T) {
 }
 
 func TestTrackLeavesItsSourceAlone(t *testing.T) {
+	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
 	write(t, filepath.Join(src, "f"), "x")
 	r := clitest.Start(t, nil, "track", "--read-only", src, dst)

@@ -12,16 +12,19 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // track keeps copying a folder, however often it is killed.
 func TestTrackSurvivesKills(t *testing.T) {
+	long.Only(t)
 	w := newKillWorld(t)
 	w.survives(killsOr(3), w.edit, [][]string{{"track", w.source, w.inbox, "--json", "--log-level", "off"}})
 }
 
 // Two nodes publish and one receives. Any of them may be killed.
 func TestPublishSurvivesKills(t *testing.T) {
+	long.Only(t)
 	w := newKillWorld(t)
 	t.Setenv("TMPDIR", t.TempDir()) // killed publishers leave files there
 	port := clitest.Port(t)

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
@@ -113,6 +114,8 @@ func (p *place) useLab() {
 // TestHoldersNeverOverlap freezes, kills or disconnects the holder of a lease. Another holder
 // must take over, but only after all processes of the first one's job have ended.
 func TestHoldersNeverOverlap(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
 	for name, fault := range map[string]func(*program) error{
 		"frozen":  func(holder *program) error { return holder.Process.Signal(syscall.SIGSTOP) },
 		"killed":  func(holder *program) error { return holder.Process.Kill() },

@@ -45,6 +45,7 @@ func TestHoldGivesUp(t *testing.T) {
 }
 
 func TestHoldSaysWhyItWaitsAndFailsIfStopped(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	file := clitest.WriteFile(t, "job.lease", "0 0 "+nobody)
 	v := clitest.Start(t, nil, clitest.OnLoopback(port, "lease", "vote", "job", "--file", file)...)

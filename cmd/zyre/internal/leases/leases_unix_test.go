@@ -16,6 +16,7 @@ import (
 )
 
 func TestHold(t *testing.T) {
+	t.Parallel()
 	port, dir := clitest.Port(t), t.TempDir()
 	args := []string{"lease", "hold", "job"}
 	for _, name := range []string{"a", "b", "c"} {

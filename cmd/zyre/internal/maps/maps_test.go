@@ -12,6 +12,7 @@ import (
 )
 
 func TestMap(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	file := filepath.Join(t.TempDir(), "lobby.map")
 	run := func(want int, args ...string) string {
@@ -43,6 +44,7 @@ func TestMap(t *testing.T) {
 }
 
 func TestReadersAreNoMembers(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	watch := clitest.Start(t, nil, clitest.OnLoopback(port, "map", "watch", "lobby", "--json")...)
 	var wait sync.WaitGroup

@@ -63,6 +63,7 @@ func TestListenEnds(t *testing.T) {
 }
 
 func TestWhisperByNameAndID(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	l, id := clitest.StartListen(t, port, "bob")
 	for i, who := range []string{"bob", id, strings.ToLower(id), id[:8]} {
@@ -84,6 +85,7 @@ func TestWhisperByNameAndID(t *testing.T) {
 }
 
 func TestWhisperToNobody(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	_, _ = clitest.StartListen(t, port, "bob")
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "whisper", "carol", "x", "--wait", "500ms")...)
@@ -103,6 +105,7 @@ func TestWhisperToTwoOfOneName(t *testing.T) {
 }
 
 func TestShoutReachesEveryMember(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	a, _ := clitest.StartListen(t, port, "a", "--group", "CHAT")
 	b, _ := clitest.StartListen(t, port, "b", "--group", "CHAT")
@@ -140,6 +143,7 @@ func TestShoutFindsTheGroupThatReadsTheSame(t *testing.T) {
 }
 
 func TestPeersTable(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	code, stdout, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "peers", "--wait", "50ms")...)
 	if code != cli.ExitOK || stdout != "No peer was heard within 50ms.\n" {
@@ -223,6 +227,7 @@ func TestAFullDiskIsAFailure(t *testing.T) {
 }
 
 func TestListenContests(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	a, first := clitest.StartListen(t, port, "a", "--contest", "CHAT")
 	b, second := clitest.StartListen(t, port, "b", "--contest", "CHAT")

@@ -39,6 +39,7 @@ func freeAddress(t *testing.T) string {
 // Two nodes meet without beacons: the second one knows the address of the first. A third node
 // has another key and meets neither.
 func TestNodesMeetBySwim(t *testing.T) {
+	t.Parallel()
 	key, other := clitest.WriteFile(t, "key", "MDEyMzQ1Njc4OWFiY2RlZg=="), clitest.WriteFile(t, "key", "ZmVkY2JhOTg3NjU0MzIxMA==")
 	at := freeAddress(t)
 	mesh := []string{"listen", "--port", "-1", "--interface", "lo", "--json", "--name"}

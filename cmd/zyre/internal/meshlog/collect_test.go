@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -96,6 +97,7 @@ func awaitStored(t *testing.T, db string, id zyre.ID, line string) kept {
 // database. Every record must be stored once, or counted as missing by a GAP. Only the node
 // that keeps too few records may have gaps.
 func TestCollectorIsKilled(t *testing.T) {
+	long.Only(t)
 	t.Setenv(clitest.AsProgram, "1")
 	port, db := clitest.Port(t), filepath.Join(t.TempDir(), "mesh.db")
 	nodes, logs := reporters(t, port, 20)

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
@@ -16,6 +17,8 @@ import (
 // One node offers a service and a map. Another node claims to be a member of that map but has
 // none of its keys.
 func TestOffersOfNodes(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
 	nodes := zyretest.Mesh(t, 3)
 	var o offers
 	if got := o.ask(t.Context()); len(got.Services)+len(got.Maps) > 0 {

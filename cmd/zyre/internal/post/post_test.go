@@ -14,6 +14,7 @@ import (
 )
 
 func TestLetters(t *testing.T) {
+	t.Parallel()
 	port, dir := clitest.Port(t), t.TempDir()
 	box := func(name string) string { return filepath.Join(dir, name+".db") }
 	post := func(text, wait string) string {

@@ -93,6 +93,7 @@ func forward(ctx context.Context, client net.Conn, address *string) {
 }
 
 func TestBridgeWaitsForItsHub(t *testing.T) {
+	t.Parallel()
 	address, server := startProxy(t)
 	b := clitest.Start(t, nil, bridgeArgs(t, "--nats", address)...)
 	if !b.Stderr.Await("waiting for the NATS server") {

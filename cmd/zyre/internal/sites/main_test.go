@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 func TestMain(m *testing.M) {
@@ -17,5 +18,6 @@ func TestMain(m *testing.M) {
 	for _, variable := range []string{"NATS_URL", "NATS_CREDS", "NATS_NKEY", "NATS_CA", "NATS_CERT", "NATS_KEY"} {
 		_ = os.Unsetenv(variable) // fails for impossible names only
 	}
+	long.Overlap()
 	goleak.VerifyTestMain(m, clitest.IgnoreProbe())
 }

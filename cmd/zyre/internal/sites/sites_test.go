@@ -21,6 +21,7 @@ func hubOf(t *testing.T, r *clitest.Command) string {
 }
 
 func TestBridgeJoinsTwoMeshes(t *testing.T) {
+	t.Parallel()
 	berlin, hamburg := clitest.Port(t), clitest.Port(t)
 	hub := clitest.Start(t, nil, clitest.OnLoopback(berlin, "bridge", "--site", "berlin", "--group", "CHAT", "--hub", "127.0.0.1:0")...)
 	other := clitest.Start(t, nil, clitest.OnLoopback(hamburg, "bridge", "--site", "hamburg", "--group", "CHAT", "--nats", hubOf(t, hub))...)
@@ -37,6 +38,7 @@ func TestBridgeJoinsTwoMeshes(t *testing.T) {
 }
 
 func TestSiteClustersAreApart(t *testing.T) {
+	t.Parallel()
 	url := hubOf(t, clitest.Start(t, nil, "bridge", "--hub", "127.0.0.1:0"))
 	nc, err := nats.Connect(url)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -50,6 +51,7 @@ func TestTesterSwarmAsJSON(t *testing.T) {
 }
 
 func TestTesterAgentAndRun(t *testing.T) {
+	long.Only(t)
 	t.Setenv(clitest.AsProgram, "yes")
 	t.Setenv(tokenVariable, "secret")
 	port, mesh := clitest.Port(t), clitest.Port(t)
@@ -126,6 +128,7 @@ func TestTesterUsage(t *testing.T) {
 }
 
 func TestTesterMutate(t *testing.T) {
+	long.Only(t)
 	code, stdout, stderr := clitest.Execute(t, "", "tester", "mutate", "--nodes", "3", "--duration", "1s", "--settle", "60s", "--seed", "4", "--secure")
 	if code != cli.ExitOK {
 		t.Fatalf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)

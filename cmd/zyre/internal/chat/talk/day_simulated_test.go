@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -28,6 +29,7 @@ type office struct {
 }
 
 func TestADayInTheOffice(t *testing.T) {
+	long.Only(t)
 	for seed := range uint64(*daySeeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

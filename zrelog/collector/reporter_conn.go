@@ -184,12 +184,13 @@ func (in *reporterConn) checkPeer(id zre.ID) error {
 	}
 	ctx, cancel := context.WithTimeout(in.c.ctx, entryTimeout)
 	defer cancel()
-	var peer zyre.Peer
-	err := n.WaitFor(ctx, func() (there bool) {
-		peer, there = n.Peer(id)
-		return there
+	// The guard also knows peers that have left, as a short command may have by now.
+	isProved := func() bool { return access.Of(n).Key(id) == in.conn.PeerKey() }
+	_ = n.WaitFor(ctx, func() bool { // After an error, the node is not proved.
+		_, isHere := n.Peer(id)
+		return isHere || isProved()
 	})
-	if err != nil || peer.Headers[zre.KeyHeader] != in.conn.PeerKey().String() {
+	if !isProved() {
 		return fmt.Errorf("%w: %s", errStranger, id)
 	}
 	return nil

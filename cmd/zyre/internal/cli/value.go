@@ -59,7 +59,12 @@ func (v *Value) read(text []byte) {
 		_, _ = io.WriteString(v.out, safetext.Lines(lines)) // the error sticks to out
 		return
 	}
-	v.binary = v.binary || !utf8.Valid(text) || bytes.ContainsFunc(text, isNeverInText)
+	v.binary = v.binary || !IsText(text)
+}
+
+// IsText reports whether content is UTF-8 without control characters other than those of terminals.
+func IsText(content []byte) bool {
+	return utf8.Valid(content) && !bytes.ContainsFunc(content, isNeverInText)
 }
 
 // isNeverInText reports whether r is a control character that not even terminals use.

@@ -11,14 +11,13 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(meshlog.New))
-}
+func TestMain(m *testing.M) { clitest.Main(m, clitest.Root(meshlog.New)) }
 
 func TestLinesReachTheCollector(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	tail := clitest.Start(t, nil, clitest.OnLoopback(port, "log", "tail")...)
+	tail.Want("collects at") // It shows no line from before its start.
 	write := func(stdin string, args ...string) {
 		t.Helper()
 		args = clitest.OnLoopback(port, append([]string{"log", "write", "--wait", "1m"}, args...)...)

@@ -2,12 +2,12 @@ package logline
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -17,11 +17,6 @@ const (
 	// drops none.
 	aheadLines = zrelog.DefaultRecords / 4
 	aheadBytes = zrelog.DefaultBytes / 4
-	// patience is how long a known collector may take nothing.
-	patience = 10 * time.Second
-	// The reporter has no events, so a writer looks at it, less often the longer it waits.
-	firstPoll = time.Millisecond
-	lastPoll  = 200 * time.Millisecond
 )
 
 // A writer gives lines to a reporter no faster than its collectors take them.
@@ -77,37 +72,15 @@ func (w *writer) write(text string) {
 	}
 }
 
-// flush waits until all connected collectors, and at least one, were sent all lines.
 func (w *writer) flush(ctx context.Context) error {
-	moved := time.Now()
-	var sent uint64
-	for pause := firstPoll; w.lines > 0; pause = min(2*pause, lastPoll) {
-		stats := w.reporter.Stats()
-		if stats.Sent != sent {
-			sent = stats.Sent
-			moved = time.Now()
-		}
-		still := time.Since(moved)
-		switch {
-		case stats.Connected > 0 && stats.Behind == 0:
-			w.lines = 0
-			w.bytes = 0
-		case stats.Collectors > 0 && still > max(w.wait, patience+reach.ConnectTime(w.node)):
-			return fmt.Errorf("a collector has taken nothing for %v: check it, and its port in the firewall", still.Round(time.Second))
-		case stats.Collectors == 0 && still > w.wait && !w.isMeeting(still):
-			return fmt.Errorf("waited %v: no collector is here: start \"zyre log collect\", or give a longer --wait", w.wait)
-		case stats.Connected > 0:
-			_ = cli.Pause(context.Background(), pause) // After Ctrl-C, the last lines still leave.
-		default:
-			if err := cli.Pause(ctx, pause); err != nil {
-				return fmt.Errorf("waiting for a collector: %w", err)
-			}
-		}
+	if w.lines == 0 {
+		return nil
 	}
-	return nil
-}
-
-// isMeeting reports whether a peer on a slow link is about to enter.
-func (w *writer) isMeeting(waited time.Duration) bool {
-	return waited < w.wait+reach.MeetingTime && reach.Meeting(w.node)
+	w.lines = 0
+	w.bytes = 0
+	err := Flush(ctx, w.node, w.reporter, w.wait)
+	if errors.Is(err, ErrNoCollector) {
+		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or give a longer --wait", w.wait, err)
+	}
+	return err
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logline"
@@ -26,9 +28,22 @@ func (s *session) log(p logParams) (task, error) {
 	}
 	convertAttrs(p.Attrs)
 	return task{lane: "log", run: func(context.Context) (any, error) {
+		s.hasLogged.Store(true)
 		s.reporter.Log(level, p.Text, p.Attrs)
 		return map[string]int{"collectors": s.reporter.Stats().Connected}, nil
 	}}, nil
+}
+
+// flushLog sends the lines of the program to the collectors, while the node is still in the mesh.
+func (s *session) flushLog(ctx context.Context) {
+	if !s.hasLogged.Load() {
+		return
+	}
+	if err := logline.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logline.ErrNoCollector) {
+		note(s.notes, "no collector is here, so the last log lines may be lost")
+	} else if err != nil {
+		note(s.notes, "the last log lines: %s", cli.Message(err))
+	}
 }
 
 // convertAttrs gives values of JSON the types of a record. An array becomes its text.

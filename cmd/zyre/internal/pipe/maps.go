@@ -102,10 +102,13 @@ type value struct {
 func (s *session) mapGet(p keyParams) (task, error) {
 	return s.onKey(p, func(_ context.Context, m *openMap) (any, error) {
 		e, ok := m.Get(p.Key)
-		if !ok {
-			return nil, nil
+		switch {
+		case ok:
+			return value{bodyOf(e.Value), e.By.String(), e.Time}, nil
+		case m.Members() == 0:
+			return nil, errorf(codeNobody, "this node has no key %q, and no other node with the map is here", p.Key)
 		}
-		return value{bodyOf(e.Value), e.By.String(), e.Time}, nil
+		return nil, nil
 	})
 }
 

@@ -61,17 +61,24 @@ var null = json.RawMessage("null")
 // isResponse reports whether m answers a request of ours.
 func (m *message) isResponse() bool { return m.Method == "" && (m.Result != nil || m.Error != nil) }
 
-// parse reads a line of the program. With an error, it returns as much as it has understood.
-func parse(line []byte) (message, error) {
-	var m message
-	if !utf8.Valid(line) {
-		return m, errorf(codeParse, "the line is not UTF-8: send other bytes as body64")
+// parse reads a line of the program, or the beginning of one that is too long. With an error, it
+// returns as much as it has understood.
+func parse(line []byte, isWhole bool) (message, error) {
+	if !isWhole {
+		return salvage(line), errorf(codeTooLarge, "the line has more than %d MiB: send large content as a file", maxLine>>20)
 	}
+	if !utf8.Valid(line) {
+		return salvage(line), errorf(codeParse, "the line is not UTF-8: send other bytes as body64")
+	}
+	var m message
 	err := json.Unmarshal(line, &m)
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
+		if m = salvage(line); !m.isResponse() {
+			m.ID = nil // JSON-RPC wants null here.
+		}
 		return m, errorf(codeParse, "the line is not JSON: %v", err)
 	}
-	if m.ID != nil && bytes.ContainsAny(m.ID[:1], "{[tf") {
+	if m.ID != nil && !isID(m.ID) {
 		m.ID = nil
 		return m, errorf(codeRequest, "id: want a number or a string")
 	}
@@ -86,6 +93,33 @@ func parse(line []byte) (message, error) {
 		return m, errorf(codeRequest, `want a "method", a "result" or an "error"`)
 	}
 	return m, nil
+}
+
+// isID reports whether a value of JSON is a number, a string or null.
+func isID(value json.RawMessage) bool {
+	return utf8.Valid(value) && !bytes.ContainsAny(value[:1], "{[tf")
+}
+
+// salvage reads the fields at the beginning of a bad line, so that nobody waits for it in vain. It
+// only tells the ID, and whether the line is a response.
+func salvage(line []byte) (m message) {
+	fields := json.NewDecoder(bytes.NewReader(line[:min(len(line), writeSize)]))
+	if first, _ := fields.Token(); first != json.Delim('{') {
+		return m
+	}
+	for {
+		name, err := fields.Token()
+		if name == "result" || name == "error" {
+			m.Result = null
+		}
+		var value json.RawMessage
+		if err != nil || fields.Decode(&value) != nil {
+			return m
+		}
+		if name == "id" && isID(value) {
+			m.ID = value
+		}
+	}
 }
 
 // lineOf encodes a request, or a notification if id is nil.

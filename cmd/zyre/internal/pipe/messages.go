@@ -3,9 +3,11 @@ package pipe
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -60,12 +62,15 @@ type groupParams struct {
 	Group string `json:"group" need:"true"`
 }
 
-func (s *session) join(p groupParams) (task, error) {
-	return task{lane: meshLane, run: func(context.Context) (any, error) { return done{}, s.node.Join(p.Group) }}, nil
-}
+func (s *session) join(p groupParams) (task, error) { return onGroup(p.Group, s.node.Join) }
 
-func (s *session) leave(p groupParams) (task, error) {
-	return task{lane: meshLane, run: func(context.Context) (any, error) { return done{}, s.node.Leave(p.Group) }}, nil
+func (s *session) leave(p groupParams) (task, error) { return onGroup(p.Group, s.node.Leave) }
+
+func onGroup(group string, change func(string) error) (task, error) {
+	if strings.HasPrefix(group, naming.ServiceGroup) {
+		return task{}, errorf(codeParams, "groups that begin with %s belong to services and maps: choose another name", naming.ServiceGroup)
+	}
+	return task{lane: meshLane, run: func(context.Context) (any, error) { return done{}, change(group) }}, nil
 }
 
 type whisperParams struct {
@@ -85,8 +90,9 @@ func (s *session) whisper(p whisperParams) (task, error) {
 			return nil, err
 		}
 		peers, err := cli.FindReaders(s.node, p.Peer)
+		s.hasSent.Store(true)
+		s.losses.sendsTo(peers)
 		for _, peer := range peers {
-			s.hasSent.Store(true)
 			err = errors.Join(err, cli.WhisperTo(ctx, s.node, peer, content))
 		}
 		return done{}, err
@@ -105,13 +111,15 @@ func (s *session) shout(p shoutParams) (task, error) {
 		return task{}, errorf(codeParams, "%s", cli.Message(err))
 	}
 	content, err := p.bytes()
-	members := func() int { return len(s.node.PeersByGroup(p.Group)) }
+	isHere := func() bool { return len(s.node.PeersByGroup(p.Group)) > 0 }
 	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
-		if err := s.await(ctx, p.Wait, func() bool { return members() > 0 }); err != nil {
+		if err := s.await(ctx, p.Wait, isHere); err != nil {
 			return nil, err
 		}
 		s.hasSent.Store(true)
-		result := map[string]int{"members": members()}
+		members := s.node.PeersByGroup(p.Group)
+		s.losses.sendsTo(members)
+		result := map[string]int{"members": len(members)}
 		if p.Latest != "" {
 			return result, s.node.ShoutLatest(p.Group, p.Latest, content)
 		}

@@ -1,6 +1,7 @@
 package pipe
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -13,15 +14,18 @@ import (
 )
 
 const (
-	// maxQueued is the size of the lines that may wait for the program. One more line, of any size,
-	// is accepted below it.
-	maxQueued = 4 << 20
+	// maxQueued is the size of the lines that may wait for the program, and again of the responses
+	// among them. One more line, of any size, is accepted below it.
+	maxQueued = 8 << 20
 	// stallTime is how long a program may take no byte before it counts as not reading.
 	stallTime = 2 * time.Second
+	// minPace is what a program must take in each stallTime, for events to wait for it. While they
+	// wait, the node reads nothing, so a slower program would cut it off from its peers.
+	minPace = 512 << 10
 	// lastPatience is how long the last responses wait for a program that takes no byte.
 	lastPatience = 30 * time.Second
 	// writeSize bounds one write. It is the unit in which a pipe makes room, so that a slow
-	// program is seen to read.
+	// program is seen to read. A pipe takes that much whole or not at all.
 	writeSize = 4 << 10
 )
 
@@ -35,26 +39,40 @@ type output struct {
 
 	mu      sync.Mutex
 	queue   []byte        // whole lines, of which the first may be written in part
+	written int64         // bytes that have left the queue
 	moved   time.Time     // when the program last took bytes, or when the queue stopped being empty
+	paced   time.Time     // the same for minPace bytes
 	changed chan struct{} // closed and replaced when there may be room
 	writing bool          // the goroutine runs
-	owed    int           // bytes of the queue up to the end of its last response
 	dropped int           // events since the last DROPPED
 	isLast  bool          // no more requests come, so their responses need not wait for room
 	err     error         // of the failed write
+
+	responses []span // in the queue
+	owed      int    // their size
+}
+
+// A span is the place of a line among all bytes of the output.
+type span struct {
+	end  int64
+	size int
 }
 
 func newOutput(w io.Writer) *output {
 	return &output{w: w, failed: make(chan struct{}), changed: make(chan struct{})}
 }
 
-// respond queues a response. It waits for room, and so stops further requests.
+// respond queues a response. It waits for room, and so stops further requests. Other lines take
+// none of that room: a program may read them only after it has written its request.
 func (o *output) respond(ctx context.Context, line []byte) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	_ = o.await(ctx, 0, o.mayRespond) // Even at the end, the line is owed.
-	o.add(line)
-	o.owed = len(o.queue)
+	_ = o.await(ctx, nil, 0, func() bool { return o.owed < maxQueued || o.isLast }) // Even at the end, the line is owed.
+	if o.err == nil {
+		o.add(line)
+		o.responses = append(o.responses, span{o.written + int64(len(o.queue)), len(line)})
+		o.owed += len(line)
+	}
 }
 
 // notify queues a notification that must not be dropped. It waits for room, and after the end of
@@ -62,7 +80,7 @@ func (o *output) respond(ctx context.Context, line []byte) {
 func (o *output) notify(ctx context.Context, line []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	_ = o.await(ctx, 0, o.mayRespond) // The next wait has the same error.
+	_ = o.await(ctx, nil, 0, func() bool { return o.hasRoom() || o.isLast }) // The next wait has the same error.
 	return o.addIfRead(ctx, line)
 }
 
@@ -75,19 +93,20 @@ func (o *output) offer(ctx context.Context, line []byte) error {
 
 // addIfRead is like offer, but the caller must hold mu.
 func (o *output) addIfRead(ctx context.Context, line []byte) error {
-	err := o.await(ctx, stallTime, o.hasRoom)
+	err := o.await(ctx, &o.moved, stallTime, o.hasRoom)
 	if err == nil {
 		o.add(line)
 	}
 	return err
 }
 
-// event is like offer, and counts the line if the program does not read. It reports whether that
-// line is the first of a gap.
+// event queues a line, or counts it if the program does not keep up. A gap lasts until half of the
+// queue is free. event reports whether the line is the first of a gap.
 func (o *output) event(ctx context.Context, line []byte) (beginsGap bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.addIfRead(ctx, line) == nil {
+	if o.dropped == 0 && o.await(ctx, &o.paced, stallTime, o.hasRoom) == nil {
+		o.add(line)
 		return false
 	}
 	o.dropped++
@@ -107,8 +126,8 @@ func (o *output) expectLast() {
 func (o *output) close(ctx context.Context, why error, notes *cli.Printer) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	_ = o.await(ctx, lastPatience, func() bool { return o.owed == 0 }) // The rest is examined below.
-	_ = o.await(context.Background(), stallTime, func() bool { return len(o.queue) == 0 })
+	_ = o.await(ctx, &o.moved, lastPatience, func() bool { return o.owed == 0 }) // The rest is examined below.
+	_ = o.await(context.Background(), &o.moved, stallTime, func() bool { return len(o.queue) == 0 })
 	switch {
 	case errors.Is(o.err, syscall.EPIPE): // The program has ended.
 	case o.err != nil:
@@ -123,15 +142,13 @@ func (o *output) close(ctx context.Context, why error, notes *cli.Printer) error
 
 func (o *output) hasRoom() bool { return len(o.queue) < maxQueued }
 
-func (o *output) mayRespond() bool { return o.hasRoom() || o.isLast }
-
-// await waits until isDone returns true. Unless patience is 0, it gives up when the program has
-// taken nothing for that time. The caller must hold mu, which await releases meanwhile.
-func (o *output) await(ctx context.Context, patience time.Duration, isDone func() bool) error {
+// await waits until isDone returns true. Unless progress is nil, it gives up when that time is
+// older than patience. The caller must hold mu, which await releases meanwhile.
+func (o *output) await(ctx context.Context, progress *time.Time, patience time.Duration, isDone func() bool) error {
 	for o.err == nil && !isDone() {
 		var stalled <-chan time.Time
-		if patience > 0 {
-			left := patience - time.Since(o.moved)
+		if progress != nil {
+			left := patience - time.Since(*progress)
 			if left <= 0 {
 				return errNotReading
 			}
@@ -161,6 +178,7 @@ func (o *output) add(line []byte) {
 	if !o.writing {
 		o.writing = true
 		o.moved = time.Now()
+		o.paced = o.moved
 		go o.write()
 	}
 }
@@ -171,6 +189,9 @@ func (o *output) write() {
 	defer o.mu.Unlock()
 	for len(o.queue) > 0 && o.err == nil {
 		part := o.queue[:min(len(o.queue), writeSize)]
+		if end := bytes.LastIndexByte(part, '\n'); end >= 0 {
+			part = part[:end+1] // If we give up, the program is left with whole lines.
+		}
 		o.mu.Unlock()
 		_, err := o.w.Write(part)
 		o.mu.Lock()
@@ -189,9 +210,16 @@ func (o *output) took(n int, err error) {
 		return
 	}
 	o.queue = o.queue[n:]
-	o.owed = max(o.owed-n, 0)
 	o.moved = time.Now()
-	if o.dropped > 0 && o.hasRoom() {
+	if o.written/minPace != (o.written+int64(n))/minPace {
+		o.paced = o.moved
+	}
+	o.written += int64(n)
+	for len(o.responses) > 0 && o.responses[0].end <= o.written {
+		o.owed -= o.responses[0].size
+		o.responses = o.responses[1:]
+	}
+	if o.dropped > 0 && len(o.queue) <= maxQueued/2 {
 		o.add(lineOf(nil, "event", gap{Type: "DROPPED", Count: o.dropped}))
 		o.dropped = 0
 	}

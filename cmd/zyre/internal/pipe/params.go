@@ -9,7 +9,8 @@ import (
 	"reflect"
 	"strings"
 	"time"
-	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 )
 
 // maxSeconds bounds the times of requests: ten years.
@@ -21,9 +22,10 @@ type body struct {
 	Body64 *string `json:"body64,omitempty"`
 }
 
-// bodyOf chooses text if it can.
+// bodyOf chooses text, unless the content has zeros or similar bytes, which would take six times
+// their size.
 func bodyOf(content []byte) body {
-	if utf8.Valid(content) {
+	if cli.IsText(content) {
 		return body{Text: new(string(content))}
 	}
 	return body{Body64: new(base64.StdEncoding.EncodeToString(content))}

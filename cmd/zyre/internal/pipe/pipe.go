@@ -15,8 +15,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// limits bound the events that wait in the node while a program reads slowly.
-var limits = zyre.Limits{EventMsgs: 4096, EventBytes: maxQueued}
+// limits keep few events in the node. It then stops reading for short times only, also if the program
+// is slow.
+var limits = zyre.Limits{EventMsgs: 256, EventBytes: minPace / 4}
 
 // New returns the command "pipe".
 func New() *cobra.Command {
@@ -46,7 +47,7 @@ says goodbye. A BODY is "text", or "body64" for any bytes in base64.
 Times are in seconds. The program gets the notifications "event" and "change",
 with the fields of "listen --json" and "map watch --json". A call to a served
 name is the request "call": answer it with a BODY or an error. If the program
-stops reading, events are dropped, and the event DROPPED has their count.`,
+falls far behind, events are dropped, and the event DROPPED has their count.`,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"peers"}' | zyre pipe
   zyre pipe --name pump --group ALARM --low-power`,
 		Args: cli.Wants(0, 0, ""),

@@ -1,7 +1,9 @@
 package pipe
 
 import (
+	"errors"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -25,6 +27,10 @@ func TestPipeInARoster(t *testing.T) {
 		if code, _, stderr := clitest.Execute(t, "", args...); code != cli.ExitOK {
 			t.Fatalf("%q: %s", args, stderr)
 		}
+	}
+	rules, err := os.ReadFile(filepath.Join(dir, "gw", "roster"))
+	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "s1", "roster"), rules, 0o600)); err != nil {
+		t.Fatal(err)
 	}
 	stdin, in := io.Pipe()
 	defer in.Close()

@@ -20,6 +20,7 @@ import (
 // A program is the other end of a session on a simulated host.
 type program struct {
 	t       *testing.T
+	host    *zyretest.Host
 	node    *zyre.Node
 	in      *io.PipeWriter
 	out     *io.PipeReader
@@ -39,7 +40,7 @@ func startProgram(t *testing.T, lan *zyretest.LAN, name string) *program {
 		notes: clitest.NewOutput(), records: make(chan zrelog.Record, 16), ended: make(chan error, 1),
 	}
 	started := make(chan struct{})
-	lan.Host(name, func(ctx context.Context, _ string) (err error) {
+	p.host = lan.Host(name, func(ctx context.Context, _ string) (err error) {
 		p.node, err = zyre.Start(ctx, zyre.Config{Name: name, Limits: limits})
 		close(started)
 		if err != nil {

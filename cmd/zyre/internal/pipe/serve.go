@@ -31,7 +31,7 @@ type server struct {
 	mu      sync.Mutex
 	used    bool // the program has asked to serve
 	names   map[string]bool
-	waiting map[string]chan reply // by the ID of our request
+	waiting map[uint64]chan reply // by the ID of our request
 	lastID  uint64
 }
 
@@ -84,6 +84,9 @@ func (s *session) ask(ctx context.Context, r *service.Request) ([]byte, error) {
 		Service: r.Name, body: bodyOf(r.Body),
 		Peer: r.Caller.String(), Name: cli.CallerName(s.node, r.Caller, r.CallerKey), Proof: cli.ProofOf(s.node, r.CallerKey),
 	})
+	if s.served.hasEnded() && r.Caller == s.node.ID() {
+		return nil, errEnded // The call would wait for this node, and the node's end for the call.
+	}
 	if s.served.hasEnded() || s.out.offer(ctx, line) != nil {
 		return nil, service.ErrBusy // The program has not seen the call, so another node may take it.
 	}
@@ -152,10 +155,10 @@ func (v *server) expect() (id json.RawMessage, answer <-chan reply, forget func(
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.lastID++
-	key := strconv.FormatUint(v.lastID, 10)
+	key := v.lastID
 	answers := make(chan reply, 1)
 	v.waiting[key] = answers
-	return json.RawMessage(key), answers, func() {
+	return strconv.AppendUint(nil, key, 10), answers, func() {
 		v.mu.Lock()
 		defer v.mu.Unlock()
 		delete(v.waiting, key)
@@ -182,8 +185,12 @@ func (v *server) answer(m *message, bad error) error {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if answers, ok := v.waiting[string(m.ID)]; ok {
-		delete(v.waiting, string(m.ID))
+	id, _ := strconv.ParseUint(string(m.ID), 10, 64) // No request has the ID 0.
+	if bad == nil && (id == 0 || id > v.lastID) {
+		return errorf(codeRequest, "no call had the id %.40s: answer with the number of the request", cmp.Or(string(m.ID), "null"))
+	}
+	if answers, ok := v.waiting[id]; ok {
+		delete(v.waiting, id)
 		answers <- r
 	}
 	return bad

@@ -13,8 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -24,10 +22,11 @@ import (
 const (
 	// maxLine has room for the largest call, 16 MiB, in base64.
 	maxLine = 32 << 20
-	// maxPending is the size of the lines whose requests are under way, for calls and again for
-	// all others. A line counts at least minWeight, so there are at most 1024 of each.
-	maxPending = 4 << 20
-	minWeight  = 4 << 10
+	// maxPending bounds the calls that are under way, and again all other requests. The next two
+	// bound the size of their lines.
+	maxPending    = 1024
+	maxCallBytes  = 64 << 20
+	maxOtherBytes = 4 << 20
 	// quietEnd is how long the end waits for requests without saying so.
 	quietEnd = 4 * time.Second
 	// orphanTime is how long requests continue after the output has failed. A program that ends
@@ -88,11 +87,13 @@ type session struct {
 	notes    *cli.Printer // standard error
 	began    time.Time
 
-	hasSent atomic.Bool // a message or a change of a map, which the node must deliver before it ends
-	settled sync.Once   // the peers that were there at the start have entered
+	hasSent   atomic.Bool // a message or a change of a map, which the node must deliver before it ends
+	hasLogged atomic.Bool
+	losses    *losses
+	settled   sync.Once // the peers that were there at the start have entered
 
-	calls, others *semaphore.Weighted // maxPending each
-	running       chan struct{}       // has an element for each call that the mesh has
+	calls, others *budget
+	running       chan struct{} // has an element for each call that the mesh has
 	tasks         sync.WaitGroup
 	served        server
 	maps          openMaps
@@ -103,10 +104,11 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, out *output, notes *
 	reporter.SetLevel(zrelog.Debug) // The program chooses what it logs.
 	return &session{
 		node: m.Node(), mesh: m, reporter: reporter, out: out, notes: notes, began: time.Now(),
-		calls:   semaphore.NewWeighted(maxPending),
-		others:  semaphore.NewWeighted(maxPending),
+		losses:  &losses{receivers: map[zyre.ID]bool{}},
+		calls:   newBudget(maxCallBytes),
+		others:  newBudget(maxOtherBytes),
 		running: make(chan struct{}, maxRunning),
-		served:  server{ended: make(chan struct{}), waiting: map[string]chan reply{}, names: map[string]bool{}},
+		served:  server{ended: make(chan struct{}), waiting: map[uint64]chan reply{}, names: map[string]bool{}},
 		maps:    openMaps{byName: map[string]*openMap{}},
 		lanes:   lanes{last: map[string]chan struct{}{}},
 	}
@@ -118,6 +120,7 @@ func (s *session) run(ctx context.Context, in io.Reader, events *cli.Printer) er
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	_ = s.out.notify(ctx, lineOf(nil, "event", cli.JSONReady(s.node))) // The queue is empty.
+	defer s.losses.watch(s.node)()
 	var background sync.WaitGroup
 	background.Go(func() { s.forward(ctx, events) })
 	background.Go(func() {
@@ -138,6 +141,10 @@ func (s *session) run(ctx context.Context, in io.Reader, events *cli.Printer) er
 	slow.Stop()
 
 	err = errors.Join(err, s.maps.close())
+	if ctx.Err() == nil {
+		s.flushLog(ctx)
+		err = errors.Join(err, s.losses.err())
+	}
 	if errors.Is(context.Cause(ctx), errOrphan) {
 		err = errors.Join(err, errOrphan)
 	}
@@ -152,7 +159,7 @@ func (s *session) forward(ctx context.Context, keys *cli.Printer) {
 	_ = cli.Follow(ctx, s.node, keys, func(ev *zyre.Event) error { // Nothing is printed, so nothing fails.
 		line := lineOf(nil, "event", cli.JSONEventOf(ev, keys.ProofOf(ev.Peer)))
 		if s.out.event(ctx, line) {
-			s.reporter.Log(zrelog.Warning, "the program of zyre pipe does not read: its events are dropped", nil)
+			s.reporter.Log(zrelog.Warning, "the program of zyre pipe does not keep up: its events are dropped", nil)
 		}
 		return nil
 	})
@@ -192,17 +199,13 @@ func (s *session) read(ctx context.Context, in io.Reader) error {
 
 // handle acts on one line. It waits while too many requests are under way.
 func (s *session) handle(ctx context.Context, line []byte, isWhole bool) {
-	if !isWhole {
-		s.out.respond(ctx, responseOf(null, nil, errorf(codeTooLarge, "the line has more than %d MiB: send large content as a file", maxLine>>20)))
-		return
-	}
-	m, err := parse(line)
+	m, err := parse(line, isWhole)
 	switch {
 	case m.isResponse():
 		err = s.served.answer(&m, err)
 		m.ID = null // The ID is one of ours.
 	case err == nil:
-		err = s.start(ctx, &m, min(max(int64(len(line)), minWeight), maxPending))
+		err = s.start(ctx, &m, len(line))
 	case m.ID == nil:
 		m.ID = null
 	}
@@ -212,7 +215,7 @@ func (s *session) handle(ctx context.Context, line []byte, isWhole bool) {
 }
 
 // start checks a request, and runs it in the background.
-func (s *session) start(ctx context.Context, m *message, weight int64) error {
+func (s *session) start(ctx context.Context, m *message, size int) error {
 	prepare, ok := methods[m.Method]
 	if !ok {
 		return errorf(codeMethod, "there is no method %.40q: want %s", m.Method, strings.Join(slices.Sorted(maps.Keys(methods)), ", "))
@@ -222,13 +225,13 @@ func (s *session) start(ctx context.Context, m *message, weight int64) error {
 		return err
 	}
 	m.Params = nil
-	room, err := s.reserve(ctx, t, weight)
+	release, err := s.reserve(ctx, t, size)
 	if err != nil {
 		return err
 	}
 	awaitTurn, endTurn := s.lanes.enqueue(t.lane)
 	s.tasks.Go(func() {
-		defer room.Release(weight)
+		defer release()
 		awaitTurn()
 		defer endTurn()
 		result, err := t.run(ctx)
@@ -240,18 +243,19 @@ func (s *session) start(ctx context.Context, m *message, weight int64) error {
 	return nil
 }
 
-// reserve waits for room for a task, and returns where it has found it.
-func (s *session) reserve(ctx context.Context, t task, weight int64) (*semaphore.Weighted, error) {
+// reserve waits for room for a task whose line has that size.
+func (s *session) reserve(ctx context.Context, t task, size int) (release func(), _ error) {
 	switch {
 	case t.lane != "":
-		return s.others, s.others.Acquire(ctx, weight)
+		return s.others.take(ctx, size)
 	case !s.served.isUsed():
-		return s.calls, s.calls.Acquire(ctx, weight)
-	case s.calls.TryAcquire(weight):
-		return s.calls, nil
+		return s.calls.take(ctx, size)
 	}
 	// The calls may depend on answers of this program, which would wait behind this line.
-	return nil, errorf(codeBusy, "%d calls, or %d MiB of them, are under way: wait for their responses", maxPending/minWeight, maxPending>>20)
+	if release, ok := s.calls.tryTake(size); ok {
+		return release, nil
+	}
+	return nil, errorf(codeBusy, "%d calls, or %d MiB of them, are under way: wait for their responses", maxPending, maxCallBytes>>20)
 }
 
 // reply responds to a request. A notification gets no response, so its error goes to standard error.

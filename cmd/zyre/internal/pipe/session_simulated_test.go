@@ -1,11 +1,9 @@
 package pipe
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/zrelog"
 )
@@ -31,7 +29,7 @@ func TestMessages(t *testing.T) {
 
 func TestTheEndOfInputSendsAllAndSaysGoodbye(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *program) {
-		const count = 3 * maxPending / minWeight
+		const count = 3 * maxPending
 		go func() {
 			for i := range count {
 				ann.send(`"method":"whisper","params":{"peer":"bob","text":"%d"}`, i)
@@ -61,9 +59,10 @@ func TestBadLinesGetErrors(t *testing.T) {
 			head + `"method":5}`:         `"id":7,"error":{"code":-32600,"message":"method: want a string`,
 			head + `"method":"fly"}`:     `"id":7,"error":{"code":-32601`,
 			head + `"result":"HI"}`:      `"id":null,"error":{"code":-32600,"message":"the response to 7: want an object`,
+			head + `"result":{}}`:        `"id":null,"error":{"code":-32600,"message":"no call had the id 7`,
 
 			head + `"method":"join","params":["G"]}`: `"code":-32602,"message":"want an object`,
-			strings.Repeat("x", maxLine+1):           `"code":413`,
+			head + strings.Repeat(" ", maxLine):      `"id":7,"error":{"code":413`,
 		} {
 			ann.write(line)
 			ann.want(want)
@@ -72,6 +71,7 @@ func TestBadLinesGetErrors(t *testing.T) {
 			{"join", ``, "group is missing"},
 			{"join", `"grop":"G"`, `unknown field \"grop\"; the fields are group`},
 			{"join", `"group":"` + strings.Repeat("g", 256) + `"`, "-32602"},
+			{"leave", `"group":"@s"`, "belong to services"},
 			{"shout", `"group":"G","text":21`, "text: want a string"},
 			{"shout", `"group":"G","text":"","body64":""`, "not both"},
 			{"shout", `"group":"G","body64":"?"`, "want base64"},
@@ -102,6 +102,8 @@ func TestCalls(t *testing.T) {
 			{`"error":{"code":404,"message":"no"}`, `"error":{"code":404,"message":"no"}`},
 			{`"error":{"code":-1,"message":"no"}`, `"error":{"code":500,"message":"no"}`},
 			{`"result":5`, "invalid answer"},
+			{`"result":{"text":'a'}`, "invalid answer"},
+			{`"result":{"text":"\u0000"}`, `"result":{"body64":"AA=="}`},
 		} {
 			ann.send(`"id":"c","method":"call","params":{"service":"upper","text":"hi","to":"bob"}`)
 			bob.want(fmt.Sprintf(`"id":%d,"method":"call"`, i+1), `"service":"upper","text":"hi"`, `"name":"ann"`)
@@ -123,7 +125,7 @@ func TestCalls(t *testing.T) {
 func TestTooManyCallsToItselfAreRefused(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, _ *program) {
 		ann.send(`"method":"serve","params":{"service":"self"}`)
-		for i := range maxPending/minWeight + 1 {
+		for i := range maxPending + 1 {
 			ann.send(`"id":"%d","method":"call","params":{"service":"self","timeout":10}`, i)
 		}
 		ann.want(`"id":"1024"`, `"code":-32002`)
@@ -133,8 +135,18 @@ func TestTooManyCallsToItselfAreRefused(t *testing.T) {
 	})
 }
 
+func TestACallToItselfEndsWithTheInput(t *testing.T) {
+	simulate(t, func(t *testing.T, ann, _ *program) {
+		ann.send(`"method":"serve","params":{"service":"self"}`)
+		ann.send(`"id":"c","method":"call","params":{"service":"self"}`)
+		ann.in.Close()
+		ann.want(`"id":"c"`, "the program has ended")
+	})
+}
+
 func TestMaps(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *program) {
+		ann.ask("map.get", `"map":"m","key":"a/1"`, `"code":-32001`)
 		ann.send(`"method":"map.set","params":{"map":"m","key":"a/1","text":"one"}`)
 		ann.ask("map.get", `"map":"m","key":"a/1"`, `"result":{"text":"one","by":"`+ann.node.ID().String())
 		bob.ask("map.get", `"map":"m","key":"none"`, `"result":null`)
@@ -162,68 +174,9 @@ func TestLog(t *testing.T) {
 		if got.Text != "hot" || got.Level != zrelog.Debug || fmt.Sprint(got.Attrs) != want {
 			t.Errorf("got %+v", got)
 		}
-	})
-}
-
-// flood whispers count messages of 64 KiB to bob.
-func flood(t *testing.T, ann *program, count int) {
-	bob, err := ann.node.WaitPeer(t.Context(), "bob")
-	for i := 0; i < count && err == nil; i++ {
-		err = ann.node.Whisper(t.Context(), bob.ID, []byte(strings.Repeat("x", 64<<10)))
-	}
-	if err != nil {
-		t.Error(err)
-	}
-}
-
-func TestAProgramThatDoesNotRead(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
-		const count = 300
-		bob.send(`"method":"serve","params":{"service":"s"}`)
-		flood(t, ann, count)
-		time.Sleep(time.Minute)
-		bob.output.mu.Lock()
-		if n := len(bob.output.queue); n > maxQueued+65<<10 {
-			t.Errorf("%d bytes wait", n)
-		}
-		bob.output.mu.Unlock()
-		ann.ask("peers", ``, `"state":"ready"`)
-		ann.ask("call", `"service":"s","timeout":1`, `"code":-32002`)
-		bob.send(`"method":"whisper","params":{"peer":"ann","text":"alive"}`)
-		ann.want("alive")
-		if r := <-bob.records; !strings.Contains(r.Text, "does not read") {
-			t.Errorf("the log has %q", r.Text)
-		}
-
-		dropped := bob.want(`"type":"DROPPED"`)
-		got := strings.Count(strings.Join(bob.skipped, ""), `"WHISPER"`)
-		if !strings.Contains(dropped, fmt.Sprintf(`"count":%d}`, count-got)) {
-			t.Errorf("%d of %d messages have come, and %s", got, count, dropped)
-		}
-	})
-}
-
-func TestASlowProgramMissesNothing(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
-		const count = 150
-		flood(t, ann, count)
-		for range count {
-			bob.want(`"WHISPER"`)
-			time.Sleep(stallTime / 20)
-		}
-	})
-}
-
-func TestTheEndDoesNotWaitForAProgramForever(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
-		ann.send(`"id":1,"method":"peers"`)
-		ann.in.Close()
-		if err := <-ann.ended; err == nil || !strings.Contains(err.Error(), "has not read its last responses") {
-			t.Errorf("got %v", err)
-		}
-		bob.out.Close()
-		if err := <-bob.ended; !errors.Is(err, errOrphan) {
-			t.Errorf("got %v", err)
+		ann.end()
+		if <-ann.ended; !strings.Contains(ann.notes.String(), "no collector is here") {
+			t.Errorf("the line was lost silently: %q", ann.notes)
 		}
 	})
 }

@@ -65,6 +65,7 @@ linters:
             - github.com/zyremesh/go-zyre/zyre$
             - github.com/zyremesh/go-zyre/service$
             - github.com/zyremesh/go-zyre/letters$
+            - github.com/zyremesh/go-zyre/bridge/engine$
             - github.com/zyremesh/go-zyre/internal/filelock$
             - github.com/zyremesh/go-zyre/internal/naming$
             - github.com/zyremesh/go-zyre/internal/savefile$

@@ -16,6 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/textfile"
 )
 
+var errNoName = errors.New("the folder of the roster has no name: give its path, such as zyre/roster in the user's configuration")
+
 // The files of a folder.
 const (
 	rosterFile      = "roster"
@@ -65,7 +67,7 @@ func (f Folder) Stat() (fs.FileInfo, error) { return os.Stat(f.path(rosterFile))
 // Load returns the roster of the folder. The error matches fs.ErrNotExist if there is none.
 func (f Folder) Load() (*Roster, error) {
 	if f == "" {
-		return nil, errors.New("the folder of the roster has no name")
+		return nil, errNoName
 	}
 	if !f.IsMember() {
 		text := fmt.Sprintf("%s has no roster: found a mesh with zyre roster init, or join one with zyre roster join", f)

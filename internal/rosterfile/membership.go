@@ -21,7 +21,7 @@ var allFiles = []string{rosterFile, ownerFile, unconfirmedFile, signingFile, sec
 // attempt to join. The error matches fs.ErrExist if the folder belongs to a mesh.
 func (f Folder) CheckVacant() error {
 	if f == "" {
-		return errors.New("the folder of the roster has no name")
+		return errNoName
 	}
 	entries, err := os.ReadDir(string(f))
 	if errors.Is(err, fs.ErrNotExist) {

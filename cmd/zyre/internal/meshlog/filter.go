@@ -32,7 +32,7 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 	fs.StringArrayVar(&f.nodes, "node", nil, "reported by this `node`: a name, an ID or its\nbeginning; may be repeated")
 	fs.StringArrayVar(&f.peers, "peer", nil, "about this `peer`, named like a node; may be repeated")
 	fs.StringArrayVar(&f.groups, "group", nil, "about this `group`; may be repeated")
-	fs.StringSliceVar(&f.events, "event", nil, "one of these `events`: text, join, leave, enter, exit,\nsend, recv, evasive, silent, leader, gap")
+	fs.StringSliceVar(&f.events, "event", nil, "one of these `events`: text, join, leave, enter, exit,\nsend, recv, evasive, silent, leader, gap, status,\nheard")
 	fs.StringVar(&f.level, "level", "", "as important as this `level` or more: error,\nwarning, info, debug")
 	fs.StringVar(&f.text, "text", "", "with all these `words` in the text or the attributes;\nconn* matches words that begin with conn")
 }

@@ -40,7 +40,7 @@ stored. With --history, earlier records that nodes still have are printed too.`,
 	cli.DurationVar(fs, &tail.end.time, "for", 0, "stop after this `time` (default: never)")
 	fs.IntVar(&tail.end.count, "count", 0, "stop after `N` records (default: never)")
 	fs.StringVar(&tail.level, "level", "", "print this `level` and more important ones: error,\nwarning, info or debug (default: all)")
-	fs.StringArrayVar(&tail.events, "event", nil, "print only this `event`: text, join, leave, enter,\nexit, send, recv, evasive, silent, leader, gap;\nmay be repeated")
+	fs.StringArrayVar(&tail.events, "event", nil, "print only this `event`: text, join, leave, enter,\nexit, send, recv, evasive, silent, leader, gap,\nstatus, heard; may be repeated")
 	fs.StringArrayVar(&tail.nodes, "node", nil, "print only what this `node` reports: a name, an ID\nor its beginning; may be repeated")
 	fs.BoolVar(&tail.history, "history", false, "also print earlier records that nodes still have")
 	addFold(cmd, &tail.fold)

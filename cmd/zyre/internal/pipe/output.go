@@ -21,7 +21,7 @@ const (
 	stallTime = 2 * time.Second
 	// minPace is what a program must take in each stallTime, for events to wait for it. While they
 	// wait, the node reads nothing, so a slower program would cut it off from its peers.
-	minPace = 512 << 10
+	minPace = 128 << 10
 	// lastPatience is how long the last responses wait for a program that takes no byte.
 	lastPatience = 30 * time.Second
 	// writeSize bounds one write. It is the unit in which a pipe makes room, so that a slow

@@ -17,7 +17,7 @@ import (
 
 // limits keep few events in the node. It then stops reading for short times only, also if the program
 // is slow.
-var limits = zyre.Limits{EventMsgs: 256, EventBytes: minPace / 4}
+var limits = zyre.Limits{EventMsgs: 256, EventBytes: minPace / 2}
 
 // New returns the command "pipe".
 func New() *cobra.Command {

@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -47,6 +48,20 @@ func shownText(frame []byte) string {
 	return text
 }
 
+// textsOf returns the frames of a message that are for people. Those from another site begin with
+// their author, who is only a claim of the bridge.
+func textsOf(ev *zyre.Event) [][]byte {
+	shout, isMarked := engine.ParseMark(ev.Group, ev.Frames)
+	if !isMarked || ev.Kind != zyre.Shout {
+		return ev.Frames
+	}
+	var texts [][]byte
+	for _, frame := range shout.Frames {
+		texts = append(texts, fmt.Appendf(nil, "[%.255s@%.255s] %s", shout.Name, shout.Site, frame))
+	}
+	return texts
+}
+
 // A draft is plain text that this chat writes down at a certain time, unless another has done so.
 type draft struct {
 	entry *entry
@@ -61,7 +76,7 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 	if ev.Kind == zyre.Whisper && p.command == "ping" {
 		return // a greeting for programs
 	}
-	for _, frame := range ev.Frames {
+	for _, frame := range textsOf(ev) {
 		r := record{From: Address{Node: p.id}, Name: p.who().Name, Time: c.now().UnixMilli(), Text: shownText(frame)}
 		r.Fleeting = !p.inCluster || !utf8.ValidString(r.Text)
 		if ev.Kind == zyre.Whisper {

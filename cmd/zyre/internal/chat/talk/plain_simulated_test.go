@@ -32,6 +32,16 @@ func TestOtherProgramsGetPlainTextOnce(t *testing.T) {
 	})
 }
 
+func TestAShoutFromAnotherSiteNamesItsAuthor(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bridge, _ := addProgram(lan, "bridge")
+		bridge.Shout(t.Context(), FirstRoom, []byte("hi"), []byte("ZBR1 SHOUT -\nsite: berlin\nname: alice\n\n"))
+		time.Sleep(time.Minute)
+		ann.want(FirstRoom, "[alice@berlin] hi")
+	})
+}
+
 func TestPlainTextIsInTheHistoryOnce(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		desks := []*desk{addDesk(t, lan, "ann"), addDesk(t, lan, "bob"), addDesk(t, lan, "carol")}

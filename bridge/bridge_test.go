@@ -197,7 +197,7 @@ func TestShoutsCrossOnce(t *testing.T) {
 
 // TestAFloodCrossesOnce sends shouts faster than they can cross.
 func TestAFloodCrossesOnce(t *testing.T) {
-	t.Parallel()
+	long.Only(t)
 	hub := startServer(t, 0)
 	a := startSite(t, bridge.Config{URL: hub.ClientURL(), Site: "berlin", Groups: []string{"CHAT"}})
 	b := startSite(t, bridge.Config{URL: hub.ClientURL(), Site: "hamburg", Groups: []string{"CHAT"}})

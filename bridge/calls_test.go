@@ -202,7 +202,6 @@ func TestADeadBridgeEndsItsCalls(t *testing.T) {
 
 // Callers that do not read their answers leave room for a large answer to another one.
 func TestStuckCallersHoldUpNobody(t *testing.T) {
-	t.Parallel()
 	hub := startServer(t, 0)
 	_, stuck := startOffices(t, hub, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		for len(r.Body) > 0 {

@@ -24,7 +24,6 @@ func endedContext() context.Context {
 
 // Forty calls are running when a bridge is closed. All get their answers.
 func TestCloseLosesNoAnswer(t *testing.T) {
-	t.Parallel()
 	for _, closed := range []string{"exporter", "importer"} {
 		t.Run(closed, func(t *testing.T) {
 			t.Parallel()

@@ -39,7 +39,6 @@ func mute(t *testing.T) string {
 // A missing name is reported and resolved again, because it may get an address later, and
 // then another one.
 func TestSeedNamesAreResolvedAgain(t *testing.T) {
-	t.Parallel()
 	names := fakedns.Start(t)
 	member := start(t, zyre.Config{}, zyre.SwimConfig{})
 	_, port, err := net.SplitHostPort(member.SwimAddr())

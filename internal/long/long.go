@@ -13,23 +13,27 @@ import (
 // Variable is the environment variable that asks for full runs.
 const Variable = "ZYRE_TEST_LONG"
 
-// waiters is how many parallel tests run at once after Overlap.
-const waiters = 16
+// These many parallel tests run at once after Overlap. Full runs have fewer, since their tests
+// compute more, above all under the race detector.
+const (
+	quickWaiters = 16
+	fullWaiters  = 8
+)
 
-// Wanted reports whether tests are to run in full.
-func Wanted() bool { return os.Getenv(Variable) == "1" }
+// wanted reports whether tests are to run in full.
+func wanted() bool { return os.Getenv(Variable) == "1" }
 
 // Only skips a test unless tests are to run in full.
 func Only(t testing.TB) {
 	t.Helper()
-	if !Wanted() {
+	if !wanted() {
 		t.Skip("takes long: set " + Variable + "=1")
 	}
 }
 
 // Pick returns full if tests are to run in full, and otherwise quick.
 func Pick[T any](quick, full T) T {
-	if Wanted() {
+	if wanted() {
 		return full
 	}
 	return quick
@@ -45,6 +49,7 @@ func Overlap() {
 		keep = keep || f.Name == "test.parallel" || f.Name == "test.fuzz"
 	})
 	if !keep {
-		_ = flag.Set("test.parallel", strconv.Itoa(max(waiters, runtime.GOMAXPROCS(0)))) // any number is valid
+		waiters := max(Pick(quickWaiters, fullWaiters), runtime.GOMAXPROCS(0))
+		_ = flag.Set("test.parallel", strconv.Itoa(waiters)) // any number is valid
 	}
 }

@@ -25,9 +25,22 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 	}
 	present, err = b.senders.Check(ctx, name, next, digest)
 	if errors.Is(err, fileguard.ErrChanged) {
+		if b.rights.c.opt.overwrite && !present.IsZero() { // a link or a folder has no digest
+			return present, nil
+		}
 		err = fmt.Errorf("%w, so it stays: rename or remove it to receive this version", err)
 	}
 	return present, err
+}
+
+// isAsDelivered reports whether the store knows that a file has not been changed.
+func (b *inbox) isAsDelivered(ctx context.Context, name string) bool {
+	f, err := b.Store.Open(ctx, name)
+	if err != nil {
+		return false
+	}
+	defer f.Close() // it was only read
+	return b.senders.Get(name).Covers(f.Entry().SHA256)
 }
 
 // lastCheck is like check, right before the change. It asks the rules last, because reading the

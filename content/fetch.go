@@ -34,9 +34,15 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 		same, known := a.is(&want, mine)
 		switch {
 		case same && !news:
+			a.isOvertaken.Store(false)
 			a.join(ctx, from)
-		case !same && mine:
-			a.stop(errNotWanted)
+		case !same:
+			b.overtake(a)
+		}
+		if same && !mine && a.isAbandoned() && b.mayOvertake(name) {
+			if got, had, isDone := b.adopt(ctx, a, progress); isDone {
+				return got, had, nil
+			}
 		}
 		if same && mine {
 			got, had, err = a.await(ctx, progress)
@@ -54,6 +60,19 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 	}
 }
 
+// adopt waits for a file in place of its publisher, which has left. It reports whether the file
+// now counts as delivered by this sender.
+func (b *inbox) adopt(ctx context.Context, a *incomingFile, progress func(int64)) (got filemq.Entry, had int64, isDone bool) {
+	got, had, err := a.await(ctx, progress)
+	if err != nil {
+		return got, 0, false
+	}
+	if isDone = b.has(ctx, a.name, &got); !isDone {
+		a.notifyEnd()
+	}
+	return got, had, isDone
+}
+
 // join adds another publisher of the file as a source. If that fails, the file arrives
 // without it.
 func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
@@ -68,12 +87,16 @@ func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 }
 
 // has reports whether a file of the same sender already has the announced content. It then
-// counts as delivered.
+// counts as delivered, and what has arrived of another version is dropped.
 func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
+	if next, isWritten := fileguard.OpenParts(b.Store)[name]; isWritten && next != want.SHA256 {
+		return false
+	}
 	present, err := b.check(ctx, name, want.SHA256, b.quickDigest(want.SHA256))
 	if err != nil || present.IsZero() || present != want.SHA256 || b.Moved() != nil || b.rights.check(name) != nil {
 		return false
 	}
+	fileguard.DropPart(b.Store, name)
 	return b.senders.Put(fileguard.Receipt{Name: name, Sender: b.sender, SHA256: present.String()}) == nil
 }
 

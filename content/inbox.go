@@ -53,8 +53,10 @@ func (b *inbox) localName(name string) (path string, ok bool) {
 }
 
 // Snapshot implements filemq.Source. It has only the files that the sender needs to know, as
-// they were delivered: a change by the owner of the inbox is no reason to send one again.
+// they were delivered: a change by the owner of the inbox is no reason to send one again,
+// unless the owner lets senders overwrite it.
 func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
+	arriving := b.incoming.versions() // first, so that a version that is completed meanwhile is in either list
 	st, err := b.candidates(ctx)
 	if b.Moved() != nil {
 		st.Entries = nil // the files then fail, which tells both ends
@@ -69,12 +71,17 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
 			e = filemq.Entry{SHA256: r.Digest()}
 		}
+		if b.rights.c.opt.overwrite && !b.isAsDelivered(ctx, b.folder+path) {
+			e = filemq.Entry{}
+		}
 		e.Path = path
 		kept = append(kept, e)
 	}
-	st.Entries = kept
+	st.Entries = b.hideContested(kept, arriving)
 	return st, err
 }
+
+func comparePath(e filemq.Entry, path string) int { return strings.Compare(e.Path, path) }
 
 // candidates returns the files of the store that the sender may publish. An offer has one, so
 // that its cost does not grow with the inbox.
@@ -105,7 +112,7 @@ func (b *inbox) Partials(ctx context.Context) ([]filemq.Begun, error) {
 // Create implements filemq.Store.
 func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
 	if name, err := b.name(want.Path); err == nil {
-		b.incoming.clear(ctx, name, b.sender, errNotWanted)
+		b.clear(ctx, name)
 	}
 	return b.create(ctx, want, b.Store.Create)
 }
@@ -148,9 +155,13 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err != nil {
 		return err
 	}
-	b.incoming.clear(ctx, name, b.sender, filemq.ErrRetracted)
+	mayOvertake := b.mayOvertake(name)
+	b.clear(ctx, name)
 	if err := b.rights.check(name); err != nil {
 		return err
+	}
+	if mayOvertake && fileguard.DropPart(b.Store, name) && b.senders.Missing(name) && !b.owns(name) {
+		return nil // the first version had not arrived yet
 	}
 	if !b.owns(name) {
 		return fmt.Errorf("content: %q is not removed: it did not come from this sender", name)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/content/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
@@ -21,10 +22,11 @@ const (
 // incomingFiles has the files that arrive in pieces. They continue when their sender has
 // left, as other peers may have the rest.
 type incomingFiles struct {
-	host *pieces.Host
-	ctx  context.Context
-	stop context.CancelFunc
-	work sync.WaitGroup
+	host  *pieces.Host
+	store filemq.Store // the inbox; set when that is opened
+	ctx   context.Context
+	stop  context.CancelFunc
+	work  sync.WaitGroup
 
 	mu    sync.Mutex
 	files map[string]*incomingFile // guarded by mu; by name in the inbox
@@ -41,6 +43,8 @@ type incomingFile struct {
 	stop    context.CancelCauseFunc
 	started chan struct{} // closed when get is set, or will never be
 	ended   chan struct{}
+
+	isOvertaken atomic.Bool // another sender has published the name since
 
 	get *pieces.Get  // set before started is closed; nil after an error
 	got filemq.Entry // set before ended is closed, like had and err
@@ -93,9 +97,6 @@ func (c *incomingFiles) find(in *inbox, name string, want *filemq.Entry, from fi
 func (c *incomingFiles) run(a *incomingFile, from filemq.Origin) {
 	err := a.arrive(c.host, from)
 	a.stop(nil)
-	c.mu.Lock()
-	delete(c.files, a.name)
-	c.mu.Unlock()
 	a.mu.Lock()
 	a.err, a.done = err, true
 	alone := a.waiting == 0
@@ -103,10 +104,13 @@ func (c *incomingFiles) run(a *incomingFile, from filemq.Origin) {
 	if a.get == nil {
 		close(a.started)
 	}
-	close(a.ended)
 	if alone && c.ctx.Err() == nil {
-		a.notifyEnd()
+		a.notifyEnd() // before the next version can begin, so that their events are in order
 	}
+	c.mu.Lock()
+	delete(c.files, a.name)
+	c.mu.Unlock()
+	close(a.ended)
 }
 
 func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
@@ -192,6 +196,7 @@ func (a *incomingFile) await(ctx context.Context, progress func(int64)) (got fil
 	a.waiting++
 	a.progress = progress
 	a.mu.Unlock()
+	a.isOvertaken.Store(false)
 	select {
 	case <-a.ended:
 	case <-ctx.Done():
@@ -212,22 +217,6 @@ func (a *incomingFile) await(ctx context.Context, progress func(int64)) (got fil
 		<-a.ended
 	}
 	return a.got, a.had, a.err
-}
-
-// clear stops the incoming file of a name if it comes from that sender, and waits until
-// it has ended.
-func (c *incomingFiles) clear(ctx context.Context, name, sender string, why error) {
-	c.mu.Lock()
-	a := c.files[name]
-	c.mu.Unlock()
-	if a == nil || a.in.sender != sender {
-		return
-	}
-	a.stop(why)
-	select {
-	case <-a.ended:
-	case <-ctx.Done():
-	}
 }
 
 // leaveGroups stops files for groups that are not in joined.

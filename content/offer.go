@@ -97,7 +97,10 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	in := c.inboxOf(c.rightsOf(&p))
 	in.folder = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the folder
 	in.offered = o.File
-	if in.has(ctx, o.File, &want) {
+	if c.incoming.isContested(o.File, want.SHA256) {
+		in.clear(ctx, o.File)
+	}
+	if !c.incoming.isContested(o.File, want.SHA256) && in.has(ctx, o.File, &want) {
 		return nil
 	}
 	part, err := in.create(ctx, want, in.Store.Resume)

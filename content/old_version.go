@@ -3,6 +3,8 @@ package content
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/filemq"
 )
@@ -19,6 +21,9 @@ func (b *inbox) ReusesOldVersions() {}
 func (b *inbox) openOld(ctx context.Context, name string) (filemq.Content, error) {
 	f, err := b.Store.Open(ctx, name)
 	if err != nil {
+		f, err = b.openUnknown(ctx, name)
+	}
+	if err != nil {
 		return nil, err
 	}
 	r := b.senders.Get(name)
@@ -27,3 +32,29 @@ func (b *inbox) openOld(ctx context.Context, name string) (filemq.Content, error
 	}
 	return f, nil
 }
+
+// openUnknown opens a file that the store has not read since it got another time or inode.
+func (b *inbox) openUnknown(ctx context.Context, name string) (filemq.Content, error) {
+	root := b.senders.Root()
+	info, err := root.Lstat(filepath.FromSlash(name))
+	if err != nil || !info.Mode().IsRegular() {
+		return nil, errNotReusable
+	}
+	digest, err := b.senders.ReadDigest(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	file, err := root.Open(filepath.FromSlash(name))
+	if err != nil {
+		return nil, err
+	}
+	return oldFile{file, filemq.Entry{Path: name, Size: info.Size(), SHA256: digest}}, nil
+}
+
+// oldFile is a file of the inbox as a filemq.Content.
+type oldFile struct {
+	*os.File
+	entry filemq.Entry
+}
+
+func (f oldFile) Entry() filemq.Entry { return f.entry }

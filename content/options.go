@@ -66,6 +66,7 @@ type Options struct {
 	Logger *slog.Logger
 
 	attachments bool                 // see filecopy.TakeAttachments
+	overwrite   bool                 // see filecopy.Overwrite
 	admits      func(curve.Key) bool // see filecopy.ServeOnly; may be nil
 
 	subscribed func(filecopy.Subscription) // see filecopy.OnSubscription; may be nil

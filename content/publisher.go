@@ -83,6 +83,7 @@ func (c *Content) syncPublishers() {
 	c.senders.setPresent(present)
 	c.incoming.leaveGroups(mine)
 	c.incoming.stopRefused()
+	c.incoming.stopOvertaken()
 	for _, id := range slices.Collect(maps.Keys(c.publishers)) {
 		s := c.publishers[id]
 		isUnwanted := !subset(s.subs, there[id]) // the peer is gone, or this node has left a group

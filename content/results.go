@@ -111,5 +111,21 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f filecopy.File) (bool
 	if err == nil {
 		err = in.Moved()
 	}
-	return err == nil && !present.IsZero() && present == want, err
+	has := err == nil && !present.IsZero() && present == want
+	if has {
+		fileguard.DropPart(in.Store, v.Path(f))
+	}
+	return has, err
+}
+
+func (v inboxView) CheckLatest(f filecopy.File) error {
+	name := v.Path(f)
+	want := fileguard.Receipt{SHA256: f.SHA256}.Digest()
+	if v.c.incoming.isContested(name, want) {
+		return errOtherVersion
+	}
+	if r := v.c.senders.Get(name); r.Sender != "" && !r.Covers(want) {
+		return errors.New("another version has replaced it")
+	}
+	return nil
 }

@@ -18,6 +18,7 @@ import (
 
 func init() {
 	filecopy.TakeAttachments = func(opt any) { opt.(*Options).attachments = true }
+	filecopy.Overwrite = func(opt any) { opt.(*Options).overwrite = true }
 	filecopy.ServeOnly = func(opt any, admits func(curve.Key) bool) { opt.(*Options).admits = admits }
 }
 

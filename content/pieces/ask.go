@@ -58,7 +58,7 @@ func (g *Get) Ask(ctx context.Context, from filemq.Origin) error {
 		s.conn.Close()
 		return err
 	}
-	had := g.Had()
+	had := g.present()
 	g.step(func(fx *swarm.Effects) {
 		s.number = g.fetch.Publisher(g.now(), s.holder, fx)
 		g.sources[s.number] = s
@@ -75,6 +75,29 @@ func (g *Get) Ask(ctx context.Context, from filemq.Origin) error {
 		}
 	})
 	return nil
+}
+
+// present returns how many bytes need not be requested anymore. For a publisher that joins, they
+// were there before.
+func (g *Get) present() int64 {
+	g.mu.Lock()
+	begun := map[int]int64{}
+	for piece, at := range g.partialBytes {
+		begun[piece] = at
+		if gaps := g.gaps[piece]; gaps != nil {
+			begun[piece] = bytesIn(gaps) - bytesIn(rangesFrom(gaps, at))
+		}
+	}
+	g.mu.Unlock()
+	g.writing.Lock()
+	defer g.writing.Unlock()
+	n := g.bytes
+	for piece, bytes := range begun {
+		if !g.have[piece] {
+			n += bytes
+		}
+	}
+	return n
 }
 
 // await waits for an answer.

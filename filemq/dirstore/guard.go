@@ -20,6 +20,32 @@ func init() {
 	fileguard.MarkDeleted = func(store filemq.Store, name string, at time.Time) error {
 		return store.(*Store).markDeleted(name, at)
 	}
+	fileguard.OpenParts = func(store filemq.Store) map[string]filemq.SHA256 { return store.(*Store).openParts() }
+	fileguard.DropPart = func(store filemq.Store, name string) bool { return store.(*Store).dropIdlePart(name) }
+}
+
+// openParts implements fileguard.OpenParts.
+func (s *Store) openParts() map[string]filemq.SHA256 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	open := map[string]filemq.SHA256{}
+	for name, p := range s.parts {
+		if p.writer != nil {
+			open[name] = p.want.SHA256
+		}
+	}
+	return open
+}
+
+// dropIdlePart implements fileguard.DropPart.
+func (s *Store) dropIdlePart(name string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if p := s.parts[name]; p == nil || p.writer != nil || s.checkOpen() != nil {
+		return false
+	}
+	s.dropOrWarn(name)
+	return true
 }
 
 // markDeleted implements fileguard.MarkDeleted.

@@ -241,8 +241,13 @@ func (s *Store) dropOldest() {
 	}
 	if oldest != nil {
 		s.log.Warn("part of a file dropped for another", "file", oldest.want.Path)
-		if err := s.dropPart(oldest.want.Path); err != nil {
-			s.log.Warn("part of a file not removed", "file", oldest.want.Path, "error", err)
-		}
+		s.dropOrWarn(oldest.want.Path)
+	}
+}
+
+// dropOrWarn is like dropPart, but logs the error.
+func (s *Store) dropOrWarn(name string) {
+	if err := s.dropPart(name); err != nil {
+		s.log.Warn("part of a file not removed", "file", name, "error", err)
 	}
 }

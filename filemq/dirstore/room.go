@@ -1,7 +1,9 @@
 package dirstore
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/diskfree"
@@ -19,8 +21,8 @@ type Room struct {
 const minSpaceCheck = 64 << 10
 
 // checkSpace returns an error if there is no room for a file of which the ranges have
-// have arrived. A file of unknown size is checked while it arrives: see checkEnd. The
-// caller must hold mu.
+// have arrived. It drops incomplete files that nobody writes, if that makes the room. A file
+// of unknown size is checked while it arrives: see checkEnd. The caller must hold mu.
 func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 	room, size := s.cfg.Room, max(want.Size, 0)
 	if err := s.checkEnd(size); err != nil {
@@ -30,10 +32,10 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 		used := s.index.bytes(want.Path)
 		for path, p := range s.parts {
 			if path != want.Path {
-				used += max(p.want.Size, 0)
+				used += p.finalBytes()
 			}
 		}
-		if used+size > room.Folder {
+		if !s.makeRoom(want.Path, used+size-room.Folder, (*part).finalBytes) {
 			return fmt.Errorf("dirstore: %w: the folder has %d bytes of at most %d, and the file takes %d", filemq.ErrFull, used, room.Folder, size)
 		}
 	}
@@ -47,7 +49,7 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 	for _, span := range have {
 		size -= span.End - span.Start
 	}
-	if size > free-room.Reserve {
+	if !s.makeRoom(want.Path, size-(free-room.Reserve), (*part).presentBytes) {
 		reserve := ""
 		if room.Reserve > 0 {
 			reserve = fmt.Sprintf(", of which %d stay free", room.Reserve)
@@ -55,6 +57,42 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 		return fmt.Errorf("dirstore: %w: the disk has %d bytes%s, and the file takes %d", filemq.ErrFull, free, reserve, size)
 	}
 	return nil
+}
+
+// makeRoom frees the bytes that a file lacks, and reports whether it could. It drops the oldest
+// other parts that nobody writes, and none if all of them would not be enough. The caller must hold mu.
+func (s *Store) makeRoom(name string, lacking int64, bytesOf func(*part) int64) bool {
+	if lacking <= 0 {
+		return true
+	}
+	var idle []*part
+	for path, p := range s.parts {
+		if p.writer == nil && path != name {
+			idle = append(idle, p)
+		}
+	}
+	slices.SortFunc(idle, func(a, b *part) int { return cmp.Compare(a.order, b.order) })
+	needed := 0
+	for ; needed < len(idle) && lacking > 0; needed++ {
+		lacking -= bytesOf(idle[needed])
+	}
+	if lacking > 0 {
+		return false
+	}
+	for _, p := range idle[:needed] {
+		s.log.Warn("part of a file dropped for another", "file", p.want.Path)
+		s.dropOrWarn(p.want.Path)
+	}
+	return true
+}
+
+func (p *part) finalBytes() int64 { return max(p.want.Size, 0) }
+
+func (p *part) presentBytes() (n int64) {
+	for _, span := range p.have {
+		n += span.End - span.Start
+	}
+	return n
 }
 
 // checkEnd returns an error if a file must not have bytes up to end.

@@ -13,6 +13,9 @@ import (
 // "pieces" has the port to ask first. The client reports that it has the file, or has
 // failed, in an ICANHAZ without RESYNC, which the server does not answer.
 
+// reasonNotStored is all that a server knows of a failure that a client reports.
+const reasonNotStored = "the client has not stored it"
+
 // announcePieces announces a file to a client that gets it in pieces.
 func (s *Server) announcePieces(c *client, e *Entry, fx *Effects) {
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: headersOf(e)}
@@ -52,7 +55,7 @@ func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 		if h.complete {
 			s.stats.Sent++
 		} else {
-			ev.Kind, ev.Reason = Failed, "the client could not get it in pieces"
+			ev.Kind, ev.Reason = Failed, reasonNotStored
 		}
 		c.emit(ev, fx)
 	}
@@ -67,7 +70,7 @@ func (s *Server) notStored(c *client, h *heldFile, fx *Effects) {
 	if c.cur != nil && c.cur.entry.Path == h.path && c.cur.entry.SHA256 == h.sha256 {
 		c.cur.dropped = true
 	}
-	c.emit(Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: "the client has not stored it"}, fx)
+	c.emit(Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: reasonNotStored}, fx)
 }
 
 // piecesPort returns the port for the pieces of a file, or 0 if the server sends the file

@@ -9,3 +9,7 @@ var TakeAttachments func(opt any)
 // ServeOnly changes opt, a *content.Options, so that a secure node gives its files only to the
 // keys that admits accepts. Package content sets the function.
 var ServeOnly func(opt any, admits func(curve.Key) bool)
+
+// Overwrite changes opt, a *content.Options, so that a sender also replaces and deletes those of
+// its files that were changed in the inbox. Package content sets the function.
+var Overwrite func(opt any)

@@ -33,6 +33,8 @@ type Inbox interface {
 	// Has reports whether f was delivered and still has that content, which it reads. The error
 	// says why a peer cannot give the name that content.
 	Has(ctx context.Context, from zre.ID, f File) (bool, error)
+	// CheckLatest returns an error if another version has replaced f, or is on its way.
+	CheckLatest(f File) error
 }
 
 // Subscription is a change of the files that a peer asks a publisher for.

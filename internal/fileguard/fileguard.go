@@ -56,6 +56,14 @@ var FirstDigests func(dir string) map[string]filemq.SHA256
 // had. It does nothing for other names. Package dirstore sets the function.
 var MarkDeleted func(store filemq.Store, name string, at time.Time) error
 
+// OpenParts returns the digests of the files that are being written to store, a *dirstore.Store,
+// by name. A digest is zero if it is unknown. Package dirstore sets the function.
+var OpenParts func(store filemq.Store) map[string]filemq.SHA256
+
+// DropPart removes what has arrived of a file in store, a *dirstore.Store, unless it is being
+// written. It reports whether it has. Package dirstore sets the function.
+var DropPart func(store filemq.Store, name string) bool
+
 // A Digester returns the SHA-256 of a regular file in the folder.
 type Digester func(ctx context.Context, name string) (filemq.SHA256, error)
 

@@ -69,7 +69,9 @@ for a device that is away, and as long as a transfer or command goes on. With
 --stay, the exit code tells how things stood at the interruption.
 
 If a receiver has a command (zyre receive DIR -- COMMAND), publish waits for its
-end, and exits with 1 if it fails.
+end, and exits with 1 if it fails. Give all versions of firmware one name with
+--as: updates then send little, and to roll back, you publish the old version.
+Under a name of its own, a version that was installed once is not run again.
 
 With --to, only that peer gets the files. The command waits until the peer is
 there and receives, and ends when it has them. If the command was interrupted,
@@ -78,13 +80,14 @@ start it again. A name that the roster or --allow has means only its key.
 With a passphrase and no --cert, the command keeps a key in your configuration
 folder, by which receivers know that a new version is yours.
 
-An interrupted transfer resumes when you start it again.`,
+An interrupted transfer resumes when you start it again. Receivers may also
+complete it from each other: to withdraw it, publish another version.`,
 		Example: `  zyre publish holiday.mp4
   zyre publish *.jpg
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # and its changes
   zyre publish holiday.mp4 --to ann     # when she is back
-  zyre publish firmware.bin --expect sensor --wait 5m`,
+  zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m`,
 		Args:        cli.Wants(1, -1, "FILE..., or FILE NAME"),
 		Annotations: map[string]string{cli.PublishesFiles: ""},
 		RunE:        func(cmd *cobra.Command, args []string) error { return p.execute(cmd, &flags, args) },
@@ -335,6 +338,9 @@ func (p *publishJob) progress(out *transferPrinter, st *content.Stats) error {
 	return out.progress(p.title(), have, all, p.json("PROGRESS", st))
 }
 
+// notableShare says from which part of the files the last line tells what receivers have shared.
+const notableShare = 100
+
 // ended prints the last lines.
 func (p *publishJob) ended(out *transferPrinter, events <-chan content.Event, st *content.Stats) error {
 	for len(events) > 0 {
@@ -346,7 +352,7 @@ func (p *publishJob) ended(out *transferPrinter, events <-chan content.Event, st
 	out.clear()
 	out.Object(p.json("DONE", st))
 	shared := ""
-	if st.SharedBytes > 0 {
+	if st.SharedBytes > uint64(p.size/notableShare) {
 		shared = "; receivers got " + cli.SizeText(int64(st.SharedBytes)) + " from each other"
 	}
 	out.Linef("%s: sent %s, %s it already%s", cli.Escape(p.title()), times(st.Sent), had(st.Had), shared)

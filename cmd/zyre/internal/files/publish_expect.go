@@ -80,6 +80,10 @@ func (p *publishJob) printReport(out *transferPrinter, r *rollout.Report) {
 	switch {
 	case r.Type != rollout.Confirmed:
 		text = r.Label + ": " + r.Why()
+	case r.Command && r.Earlier == r.Files:
+		text += ", and its command has succeeded before: it did not run now"
+	case r.Command && r.Earlier > 0:
+		text += ", and its command has succeeded; it did not run again for " + cli.Count(r.Earlier, "file")
 	case r.Command:
 		text += ", and its command has succeeded"
 	}

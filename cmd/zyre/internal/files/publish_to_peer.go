@@ -120,23 +120,23 @@ func (d *direct) isGone(receiver *zyre.Peer) bool {
 func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) (again bool, err error) {
 	name := cmp.Or(d.member(peer), peer.Name)
 	d.show(ctx, func() { printWaiting(d.out, []string{name}) })
-	failures, err := d.results.Await(here, d.content, peer)
+	reports, err := d.results.Await(here, d.content, peer)
 	if err != nil {
 		d.log.Info("the receiver has not told the result of its command", "peer", name, "error", err)
 		err := cli.Pause(ctx, answerTime)
 		return err == nil, err
 	}
-	for _, r := range failures {
+	for _, r := range reports {
 		r.Device = name
 		r.Peer = peer.ID.String()
 		r.Label = d.label(peer)
 		d.show(ctx, func() { d.printReport(d.out, &r) })
 	}
-	if len(failures) == 0 {
+	if reports[0].Type == rollout.Confirmed {
 		return false, nil
 	}
-	failures[0].More = len(failures) - 1
-	return false, fmt.Errorf("%s: %s", d.label(peer), failures[0].Why())
+	reports[0].More = len(reports) - 1
+	return false, fmt.Errorf("%s: %s", d.label(peer), reports[0].Why())
 }
 
 // show makes the goroutine of run print something.

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/pulse"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -44,7 +45,8 @@ folder @GROUP in it. A file that its publisher takes back is deleted.
 
 A name belongs to the peer that used it first; with a roster, to all members
 that may publish it. Your own files in the folder, and received ones that you
-have changed, are never replaced or deleted.
+have changed, are never replaced or deleted. With --overwrite, changes to
+received files are lost instead, which suits a device that nobody attends.
 
 An interrupted transfer resumes when you start the command again. If DIR is
 moved, removed or replaced, the command continues in a folder of that name.
@@ -65,7 +67,7 @@ func NewReceive() *cobra.Command {
 	var flags cli.MeshFlags
 	var r receiveOptions
 	var bounds InboxFlags
-	var ask bool
+	var ask, overwrite bool
 	cmd := &cobra.Command{
 		Use:   "receive DIR [-- COMMAND...]",
 		Short: "Receive the files that peers publish",
@@ -93,6 +95,9 @@ func NewReceive() *cobra.Command {
 			if err := bounds.Apply(&opt); err != nil {
 				return err
 			}
+			if overwrite {
+				filecopy.Overwrite(&opt)
+			}
 			if ask {
 				if r.asker, err = newAsker(cmd.InOrStdin(), cmd.ErrOrStderr(), cmd.Context().Done()); err != nil {
 					return err
@@ -115,6 +120,7 @@ func NewReceive() *cobra.Command {
 	cli.DurationVar(cmd.Flags(), &r.limit, "for", 0, "stop after this `time` (default: never)")
 	cmd.Flags().IntVar(&r.count, "count", 0, "stop after `N` files (default: never)")
 	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
+	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere changed here")
 	r.drain.AddFlag(cmd)
 	bounds.Add(cmd.Flags())
 	flags.Add(cmd)
@@ -177,7 +183,7 @@ func TakeOffers(m *service.Mesh, c *content.Content) (end func(), err error) {
 		case errors.Is(err, filemq.ErrDeclined):
 			return nil, service.Fail(409, "declined")
 		case errors.Is(err, content.ErrNotTaken):
-			return nil, service.Fail(409, strings.TrimPrefix(err.Error(), content.ErrNotTaken.Error()+": "))
+			return nil, service.Fail(409, rollout.WithAdvice(strings.TrimPrefix(err.Error(), content.ErrNotTaken.Error()+": ")))
 		}
 		return nil, err
 	})
@@ -222,6 +228,7 @@ func (r *receiveOptions) run(ctx context.Context, events <-chan content.Event, o
 			}
 		case ev := <-events:
 			if r.results != nil {
+				ev.Reason = rollout.WithAdvice(ev.Reason)
 				r.results.Note(&ev)
 			}
 			r.asker.hide()

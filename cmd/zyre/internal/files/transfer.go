@@ -108,7 +108,7 @@ func TransferLine(ev *content.Event) string {
 	case ev.Kind == content.Delivered || ev.Kind == content.Sent:
 		words = append(words, cli.SizeText(ev.File.Size))
 		if ev.Offset > 0 {
-			words = append(words, "of which "+cli.SizeText(ev.Offset)+" were there")
+			words = append(words, "("+cli.SizeText(ev.File.Size-ev.Offset)+" transferred)")
 		}
 	}
 	preposition := "from"

@@ -52,10 +52,21 @@ func (r *Receiver) tell(f filecopy.File, is result) {
 	path := r.inbox.Path(f)
 	for q := range r.open {
 		if i, isAsked := q.index[path]; isAsked && q.files[i] == f {
-			q.set(i, is)
+			q.set(i, r.unlessOutdated(f, is))
 			r.runner.claim(path, q)
 		}
 	}
+}
+
+// unlessOutdated returns a result, but no success for a version that another one is replacing.
+func (r *Receiver) unlessOutdated(f filecopy.File, is result) result {
+	if is.State != done {
+		return is
+	}
+	if err := r.inbox.CheckLatest(f); err != nil {
+		return result{State: refused, Reason: err.Error()}
+	}
+	return is
 }
 
 // answer is the handler of the service. It sends the state of all files, and then each change.
@@ -129,7 +140,7 @@ func (r *Receiver) examine(ctx context.Context, q *openQuestion, i int) {
 	defer r.mu.Unlock()
 	before := r.runner.job(path)
 	if before.answers(f, q) {
-		q.set(i, before.result)
+		q.set(i, r.unlessOutdated(f, before.result))
 		r.runner.claim(path, q)
 		return
 	}
@@ -140,11 +151,13 @@ func (r *Receiver) examine(ctx context.Context, q *openQuestion, i int) {
 	switch {
 	case q.results[i].State != absent || r.runner.job(path) != before: // an event was quicker
 	case has && r.runner == nil:
-		q.set(i, result{State: done})
+		q.set(i, r.unlessOutdated(f, result{State: done}))
+	case before.hasSucceeded(f) && (has || r.runner.journal.Missing(path)): // the command may move the file
+		q.set(i, r.unlessOutdated(f, result{State: done, Earlier: true}))
 	case has:
 		r.runner.requested(f, q)
 	case err != nil:
-		q.set(i, result{State: refused, Reason: cli.WithoutPackages(err.Error())})
+		q.set(i, result{State: refused, Reason: WithAdvice(cli.WithoutPackages(err.Error()))})
 	case wasRefused && why.sender == q.sender.id:
 		q.set(i, result{State: refused, Reason: why.reason})
 	}

@@ -132,7 +132,7 @@ func (t *Tracker) set(f *follower, file filecopy.File, is result) {
 	case is.State == failed:
 		t.news = append(t.news, f.report(Failed, file, is))
 	case f.isComplete():
-		t.news = append(t.news, f.report(Confirmed, filecopy.File{}, is))
+		t.news = append(t.news, f.confirmation())
 	}
 }
 

@@ -19,8 +19,8 @@ type One struct{ asker }
 func NewOne(m *service.Mesh) One { return One{newAsker(m)} }
 
 // Await waits until the command of a peer has ended for all files of c, and returns the failures.
-// The error means that the peer has not told all results.
-func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (failures []Report, err error) {
+// Without any, it returns one confirmation. The error means that the peer has not told all results.
+func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (reports []Report, err error) {
 	var all []filecopy.File
 	for all = range filecopy.Published(ctx, c) {
 		break
@@ -28,6 +28,8 @@ func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (failu
 	if len(all) == 0 {
 		return nil, errors.Join(errors.New("no file is published anymore"), ctx.Err())
 	}
+	confirmation := Report{Type: Confirmed, Command: true, Files: len(all)}
+	var failures []Report
 	for files := range slices.Chunk(all, maxAsked) {
 		results := map[filecopy.File]result{}
 		asking, cancel := context.WithCancel(ctx)
@@ -45,8 +47,13 @@ func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (failu
 				return nil, errors.Join(errors.New("no result for "+cli.Escape(f.Name)), err)
 			case is.State != done:
 				failures = append(failures, Report{Type: Failed, Command: true, File: f.Name, Exit: is.Exit, Reason: is.Reason})
+			case is.Earlier:
+				confirmation.Earlier++
 			}
 		}
+	}
+	if len(failures) == 0 {
+		return []Report{confirmation}, nil
 	}
 	return failures, nil
 }

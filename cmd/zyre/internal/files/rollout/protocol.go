@@ -74,6 +74,8 @@ type result struct {
 	State  state  `json:"state"`
 	Exit   int    `json:"exit,omitempty"`
 	Reason string `json:"reason,omitempty"`
+	// Earlier means that the command had succeeded before this run of the publisher.
+	Earlier bool `json:"earlier,omitempty"`
 }
 
 // asker asks questions for one run of a publisher.

@@ -15,16 +15,22 @@ type job struct {
 	isEarly bool
 }
 
-// answers reports whether the job has the answer to a question about f. A failure is no answer
-// to a later run of a publisher, which gets another attempt. j may be nil.
+// answers reports whether the job has the answer to a question about f. The end of its command is
+// no answer to a later run of a publisher. That gets another attempt after a failure, and after a
+// success, the file may have been changed. j may be nil.
 func (j *job) answers(f filecopy.File, q *openQuestion) bool {
 	if j == nil || j.file != f {
 		return false
 	}
-	if j.result.State == failed {
+	if j.result.State.isFinal() {
 		return j.run == q.run || j.isUnclaimedOf(q)
 	}
-	return j.result.State == done || j.result.State == waiting
+	return j.result.State == waiting
+}
+
+// hasSucceeded reports whether the command has succeeded for f. j may be nil.
+func (j *job) hasSucceeded(f filecopy.File) bool {
+	return j != nil && j.file == f && j.result.State == done
 }
 
 func (j *job) isUnclaimedOf(q *openQuestion) bool { return j.run == "" && j.sender.id == q.sender.id }
@@ -104,7 +110,9 @@ func (n *runner) delivered(f filecopy.File, from sender) {
 	wasEarly := j.isEarly
 	j.isEarly = false
 	switch is := j.result.State; {
-	case is == done, is == waiting:
+	case is == done:
+		n.tell(f, result{State: done, Earlier: j.sender.id != from.id})
+	case is == waiting:
 		n.tell(f, j.result)
 	case is != failed || !wasEarly:
 		n.replace(&job{file: f, sender: from})

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/fileguard"
 	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -87,6 +89,14 @@ func (r *Receiver) Note(ev *content.Event) {
 	case ev.Kind == content.Retracted && r.runner != nil:
 		r.runner.forget(path)
 	}
+}
+
+// WithAdvice adds to the reason of a failure how a device can take files that were changed there.
+func WithAdvice(reason string) string {
+	if !strings.Contains(reason, fileguard.ErrChanged.Error()) {
+		return reason
+	}
+	return reason + ", or use zyre receive --overwrite"
 }
 
 // noteRefusal tells the sender of a file why it was not stored. The caller must hold mu.

@@ -33,6 +33,7 @@ type Report struct {
 	Device  string `json:"device"` // the proved name, if there is one
 	Peer    string `json:"peer,omitempty"`
 	Command bool   `json:"command,omitempty"` // the receiver has one
+	Earlier int    `json:"earlier,omitempty"` // files whose command had succeeded before, and has not run now
 	Group   string `json:"group,omitempty"`
 	File    string `json:"file,omitempty"` // the first one that the receiver lacks
 	More    int    `json:"more,omitempty"` // how many others it lacks
@@ -40,6 +41,7 @@ type Report struct {
 	Reason  string `json:"reason,omitempty"`
 
 	Label string `json:"-"` // the receiver as text
+	Files int    `json:"-"` // how many a confirmation is about
 }
 
 func (f *follower) report(kind string, file filecopy.File, is result) Report {
@@ -47,6 +49,18 @@ func (f *follower) report(kind string, file filecopy.File, is result) Report {
 		Type: kind, Device: f.name(), Peer: f.id.peer.String(), Command: f.part == Runs, Label: f.label(),
 		Group: file.Group, File: file.Name, Exit: is.Exit, Reason: is.Reason,
 	}
+}
+
+// confirmation returns the report on a receiver that has all files.
+func (f *follower) confirmation() Report {
+	r := f.report(Confirmed, filecopy.File{}, result{})
+	r.Files = len(f.files)
+	for _, is := range f.results {
+		if is.Earlier {
+			r.Earlier++
+		}
+	}
+	return r
 }
 
 // Why returns the file and the reason as text.
@@ -177,7 +191,7 @@ func (t *Tracker) Verdicts() (all []Report) {
 // verdict returns the worst result of a receiver.
 func (f *follower) verdict() Report {
 	if f.isComplete() {
-		return f.report(Confirmed, filecopy.File{}, result{})
+		return f.confirmation()
 	}
 	if len(f.files) == 0 {
 		reason := "is in none of the groups"

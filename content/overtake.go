@@ -1,0 +1,128 @@
+package content
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/fileguard"
+)
+
+// A file in pieces continues when its publisher has left, so it could replace a version that was
+// published later. Therefore, a later publication of the name overtakes it. The inbox claims no
+// version of a name while another one is on its way. So a publisher also announces a version that
+// is there already.
+
+var errOtherVersion = errors.New("another version is on its way")
+
+// isContested reports whether a version without that digest is on its way.
+func (c *incomingFiles) isContested(name string, digest filemq.SHA256) bool {
+	next, isArriving := c.versions()[name]
+	return isArriving && next != digest
+}
+
+// versions returns the digests of all files that are on their way, in pieces or not. A digest that
+// is not known yet matches no content.
+func (c *incomingFiles) versions() map[string]filemq.SHA256 {
+	inPieces := c.all()
+	all := fileguard.OpenParts(c.store)
+	for _, a := range inPieces {
+		all[a.name] = a.wanted().SHA256
+	}
+	return all
+}
+
+// hideContested changes the entries of a snapshot, so that the sender offers or deletes each name
+// of which another version is on its way.
+func (b *inbox) hideContested(entries []filemq.Entry, arriving map[string]filemq.SHA256) []filemq.Entry {
+	for name, next := range arriving {
+		path, ok := b.localName(name)
+		if !ok || b.offered != "" && name != b.offered || !b.mayOvertake(name) {
+			continue
+		}
+		i, isThere := slices.BinarySearchFunc(entries, path, comparePath)
+		switch {
+		case !isThere:
+			entries = slices.Insert(entries, i, filemq.Entry{Path: path})
+		case entries[i].SHA256 != next:
+			entries[i] = filemq.Entry{Path: path}
+		}
+	}
+	return entries
+}
+
+// mayOvertake reports whether the sender may end the arrival of another version of a name.
+func (b *inbox) mayOvertake(name string) bool {
+	if b.rights.refusal(name) != nil {
+		return false
+	}
+	if a := b.incoming.get(name); b.owns(name) || a != nil && a.in.sender == b.sender {
+		return true
+	}
+	if !b.senders.Missing(name) {
+		return false
+	}
+	policy := b.rights.c.guard.Policy()
+	_, published := splitPath(name)
+	return !b.senders.secure || policy.IsRoster() && policy.Allows(b.rights.key, access.Publish, published)
+}
+
+// overtake ends the arrival of a if it comes from the same sender, and otherwise as soon as its
+// publisher has left. It reports whether a ends now.
+func (b *inbox) overtake(a *incomingFile) bool {
+	if a.in.sender != b.sender {
+		if !b.mayOvertake(a.name) {
+			return false
+		}
+		a.isOvertaken.Store(true)
+		if !a.isAbandoned() {
+			return false
+		}
+	}
+	a.stop(errNotWanted)
+	return true
+}
+
+// clear overtakes what arrives under a name, and waits until that has ended.
+func (b *inbox) clear(ctx context.Context, name string) {
+	if a := b.incoming.get(name); a != nil && b.overtake(a) {
+		select {
+		case <-a.ended:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// isAbandoned reports whether the publisher has left, and no other one waits for the file.
+func (a *incomingFile) isAbandoned() bool {
+	r := a.in.rights
+	p, isHere := r.c.node.Peer(r.peer.ID)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.waiting == 0 && (!isHere || r.c.keyOf(&p) != r.key)
+}
+
+// stopOvertaken stops the overtaken files whose publishers have left since.
+func (c *incomingFiles) stopOvertaken() {
+	for _, a := range c.all() {
+		if a.isOvertaken.Load() && a.isAbandoned() {
+			a.stop(errNotWanted)
+		}
+	}
+}
+
+// get returns the incoming file of a name, or nil.
+func (c *incomingFiles) get(name string) *incomingFile {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.files[name]
+}
+
+func (c *incomingFiles) all() []*incomingFile {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Collect(maps.Values(c.files))
+}

@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"encoding/json"
+	"time"
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -19,6 +20,14 @@ func JSONLine(v any) []byte {
 		panic("invariant: cli: a line of JSON can be encoded: " + err.Error())
 	}
 	return safetext.JSON(line.Bytes())
+}
+
+// JSONTime returns a time that a peer has chosen, or the last one that JSON can hold.
+func JSONTime(t time.Time) time.Time {
+	if last := time.Date(9999, time.December, 30, 0, 0, 0, 0, time.UTC); t.After(last) {
+		return last
+	}
+	return t
 }
 
 // JSONEvent is an event as --json prints it, with the fields in this order. A nil pointer

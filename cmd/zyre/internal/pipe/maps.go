@@ -104,7 +104,7 @@ func (s *session) mapGet(p keyParams) (task, error) {
 		e, ok := m.Get(p.Key)
 		switch {
 		case ok:
-			return value{bodyOf(e.Value), e.By.String(), e.Time}, nil
+			return value{bodyOf(e.Value), e.By.String(), cli.JSONTime(e.Time)}, nil
 		case m.Members() == 0:
 			return nil, errorf(codeNobody, "this node has no key %q, and no other node with the map is here", p.Key)
 		}
@@ -213,7 +213,7 @@ func changeOf(name string, c shared.Change) change {
 	case c.New == nil:
 		return change{Type: "DELETE", Map: name, Key: c.Key}
 	}
-	j := change{Type: "SET", Map: name, Key: c.Key, By: c.New.By.String(), Time: &c.New.Time}
+	j := change{Type: "SET", Map: name, Key: c.Key, By: c.New.By.String(), Time: new(cli.JSONTime(c.New.Time))}
 	if utf8.Valid(c.New.Value) {
 		j.Value = new(string(c.New.Value))
 	} else {

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -164,6 +166,23 @@ func TestMaps(t *testing.T) {
 		ann.in.Close()
 		bob.want(`"type":"DELETE"`, `"a/3"`)
 	})
+}
+
+func TestADeviceThatBootsIn1970CanWrite(t *testing.T) {
+	simulate(t, func(t *testing.T, ann, bob *program) {
+		bob.host.SetClock(time.Unix(0, 0))
+		ann.ask("map.set", `"map":"m","key":"k","text":"old"`, `"members":0`)
+		ann.ask("map.watch", `"map":"m"`, `"result":{}`)
+		bob.ask("map.set", `"map":"m","key":"k","text":"new"`, `"members":1`)
+		ann.want(`"value":"new"`)
+	})
+}
+
+func TestTheLatestStampCanBePrinted(t *testing.T) {
+	entry := shared.Entry{Time: time.UnixMilli(1<<48 - 1)}
+	if line := lineOf(nil, "change", changeOf("m", shared.Change{Key: "k", New: &entry})); !strings.Contains(string(line), "9999-") {
+		t.Errorf("got %s", line)
+	}
 }
 
 func TestLog(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -17,26 +17,30 @@ import (
 // One node offers a service and a map. Another node claims to be a member of that map but has
 // none of its keys.
 func TestOffersOfNodes(t *testing.T) {
-	long.Only(t)
-	t.Parallel()
-	nodes := zyretest.Mesh(t, 3)
+	zyretest.Simulate(t, 1, playOffers)
+}
+
+func playOffers(t *testing.T, lan *zyretest.LAN) {
+	started := make(chan *zyre.Node, 1)
+	lan.Host("collector", func(ctx context.Context, _ string) error {
+		node, err := zyre.Start(ctx, zyre.Config{Discard: true})
+		if err != nil {
+			return err
+		}
+		started <- node
+		<-ctx.Done()
+		return node.Close(ctx)
+	})
 	var o offers
 	if got := o.ask(t.Context()); len(got.Services)+len(got.Maps) > 0 {
 		t.Errorf("before there is a node: %+v", got)
 	}
-	if err := o.attach(nodes[0]); err != nil {
+	if err := o.attach(<-started); err != nil {
 		t.Fatal(err)
 	}
 	defer o.close()
-	attach := func(i int) *service.Mesh {
-		m, err := service.Attach(nodes[i], service.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = m.Close(context.Background()) })
-		return m
-	}
-	owner, other := attach(1), attach(2)
+	owner := servicetest.AddHost(lan, "owner").Mesh
+	other := servicetest.AddHost(lan, "other").Mesh
 	if _, err := owner.Serve("echo", func(_ context.Context, r *service.Request) ([]byte, error) { return r.Body, nil }); err != nil {
 		t.Fatal(err)
 	}
@@ -62,10 +66,10 @@ func TestOffersOfNodes(t *testing.T) {
 		got = o.ask(t.Context())
 		return len(got.Services) == 1 && len(got.Maps) == 1 && len(got.Maps[0].Behind) == 1
 	}, "%+v", &got)
-	if s := got.Services[0]; s.Service != "echo" || s.Node != nodes[1].ID().String() || s.Calls != 1 || s.Errors != 0 {
+	if s := got.Services[0]; s.Service != "echo" || s.Node != owner.Node().ID().String() || s.Calls != 1 || s.Errors != 0 {
 		t.Errorf("%+v", s)
 	}
-	if m := got.Maps[0]; m.Name != "settings" || m.Keys != 2 || m.More || m.By != nodes[1].ID().String() || m.Behind[0] != nodes[2].ID().String() {
+	if m := got.Maps[0]; m.Name != "settings" || m.Keys != 2 || m.More || m.By != owner.Node().ID().String() || m.Behind[0] != other.Node().ID().String() {
 		t.Errorf("%+v", m)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -137,6 +138,7 @@ func TestAStuckReceiverHoldsUpNoOther(t *testing.T) {
 }
 
 func TestStuckLargeLettersHoldUpOthersOnlyAtTheBound(t *testing.T) {
+	long.Only(t)
 	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
 		bob.handles("inbox", hanging)
 		stick := func() string {

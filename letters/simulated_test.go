@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -69,6 +70,7 @@ func TestALostAnswerRepeatsNoEffect(t *testing.T) {
 
 // The letter gets half of 64 kbit/s, so it travels for more than an hour.
 func TestTheLargestLetterTravelsOnceOnASlowLink(t *testing.T) {
+	long.Only(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		const size = 16 << 20
 		const rate = 4000

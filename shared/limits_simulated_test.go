@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	content "github.com/zyremesh/go-zyre/shared/engine"
 )
@@ -95,6 +96,7 @@ func TestLimitsOfKeyValueAndTTL(t *testing.T) {
 }
 
 func TestLimitOfDeletedKeys(t *testing.T) {
+	long.Only(t)
 	const now = 1_800_000_000_000
 	m := content.NewMap([16]byte{1}, Limits{})
 	var values []*content.Entry

@@ -61,6 +61,7 @@ func reads(t *testing.T, want string, all ...*shared.Map) {
 }
 
 func TestWriteAndRead(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	m := maps(t, 3)
 	ctx := servicetest.Context(t)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
@@ -54,6 +55,9 @@ var mishaps = []mishap{
 // TestDetectionTable measures the time from a fault of a node until the others see
 // EVASIVE, SILENT and EXIT, and ENTER if it returns.
 func TestDetectionTable(t *testing.T) {
+	if !*allTables {
+		long.Only(t)
+	}
 	var rows []row
 	for _, m := range mishaps {
 		for _, talks := range []bool{false, true} {

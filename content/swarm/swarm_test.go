@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -104,6 +105,7 @@ func TestAFileOutlivesItsPublisher(t *testing.T) {
 
 // The same with three receivers that misbehave.
 func TestAFileOutlivesItsPublisherInTrouble(t *testing.T) {
+	long.Only(t)
 	const count = 200
 	for seed := range uint64(100) {
 		w := newWorld(t, seed, count)

@@ -38,7 +38,7 @@ func must[T any](v T, err error) T {
 }
 
 // quick names the conditions that are played also outside of a long run.
-var quick = []string{"secure", "64kbit", "kills", "outage"}
+var quick = []string{"secure", "kills", "outage"}
 
 // simulate runs a test once for each seed.
 func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.LAN, seed uint64)) {

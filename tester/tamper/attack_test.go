@@ -137,6 +137,7 @@ func TestAMessageComesAgain(t *testing.T) {
 // TestAStrangerWithAKey attacks with a valid key that is not on the list, or without the
 // passphrase, under a new ID and under that of bob.
 func TestAStrangerWithAKey(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name   string
 		secure func(*curve.Cert, string) *zyre.Security
@@ -211,6 +212,7 @@ func TestAStolenID(t *testing.T) {
 // TestForgedBeacons sends beacons in bob's name: that he leaves, has another key or
 // address, or has no security. It also announces another node at his address.
 func TestForgedBeacons(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name   string
 		secure func(*curve.Cert, string) *zyre.Security

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // saved returns a file with the lines of an earlier run.
@@ -130,6 +131,7 @@ func TestBenchMeshInProcesses(t *testing.T) {
 }
 
 func TestBenchLoad(t *testing.T) {
+	long.Only(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("no process can be stopped there")
 	}

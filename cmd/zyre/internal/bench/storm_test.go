@@ -6,9 +6,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 func TestBenchStorm(t *testing.T) {
+	long.Only(t)
 	t.Setenv(clitest.AsProgram, "yes")
 	code, stdout, stderr := clitest.Execute(t, "", "bench", "storm", "2000", "2")
 	if code != cli.ExitOK {

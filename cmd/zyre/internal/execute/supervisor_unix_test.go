@@ -75,6 +75,7 @@ func TestEndlessOutputStopsTheCommand(t *testing.T) {
 }
 
 func TestNoProcessOutlivesAKill(t *testing.T) {
+	t.Parallel()
 	for name, victim := range map[string]func(zyre, guard int) int{
 		"of zyre":      func(zyre, _ int) int { return zyre },
 		"of its group": func(zyre, _ int) int { return -zyre },
@@ -152,6 +153,7 @@ func TestDrainBoundsTheWait(t *testing.T) {
 }
 
 func TestTheFirstSignalReachesTheCommand(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		user user
 		got  string

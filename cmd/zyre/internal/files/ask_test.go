@@ -9,9 +9,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 func TestReceiveAsks(t *testing.T) {
+	long.Only(t)
 	ownConfig(t)
 	port, dir := clitest.Port(t), t.TempDir()
 	in, keys := io.Pipe()

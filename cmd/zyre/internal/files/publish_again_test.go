@@ -7,9 +7,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
+	long.Only(t)
 	ownConfig(t)
 	port := clitest.Port(t)
 	in := t.TempDir()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/rostertest"
 )
 
@@ -40,6 +41,7 @@ func TestPublishToAMemberSendsWhatTheRulesAllow(t *testing.T) {
 }
 
 func TestAWaitingPublisherEndsWhenItLosesTheRight(t *testing.T) {
+	long.Only(t)
 	ownConfig(t)
 	r := rostertest.New(t, "", "away")
 	args := []string{"publish", clitest.WriteFile(t, "fw", "x"), "--roster", r.Dir(rostertest.Owner), "--json"}

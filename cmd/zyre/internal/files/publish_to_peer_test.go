@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -24,6 +25,7 @@ func namesake(t *testing.T, port string) *zyre.Node {
 }
 
 func TestPublishToMeansTheNodeThatReceives(t *testing.T) {
+	long.Only(t)
 	ownConfig(t)
 	port := clitest.Port(t)
 	namesake(t, port)
@@ -44,6 +46,7 @@ func TestPublishToMeansTheNodeThatReceives(t *testing.T) {
 }
 
 func TestPublishToSaysThatTheIDHasChanged(t *testing.T) {
+	long.Only(t)
 	ownConfig(t)
 	port := clitest.Port(t)
 	first := namesake(t, port)

@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // hubOf waits until a command has started its NATS server, and returns the URL.
@@ -60,6 +61,7 @@ func TestSiteClustersAreApart(t *testing.T) {
 
 // TestUsersHaveTheirSite runs a hub with the configuration file in docs/sites.md.
 func TestUsersHaveTheirSite(t *testing.T) {
+	long.Only(t)
 	page, err := os.ReadFile("../../../../docs/sites.md")
 	if err != nil {
 		t.Fatal(err)

@@ -34,6 +34,7 @@ func TestTesterSwarm(t *testing.T) {
 }
 
 func TestTesterSwarmAsJSON(t *testing.T) {
+	long.Only(t)
 	t.Setenv(clitest.AsProgram, "yes")
 	code, stdout, stderr := clitest.Execute(t, "", "tester", "swarm", "--nodes", "2", "--duration", "1s", "--settle", "10s", "--seed", "6", "--json")
 	var line struct {

@@ -31,7 +31,8 @@ type watcher struct {
 
 func newWatcher() *watcher {
 	w := &watcher{wake: make(chan struct{}, 1), stop: make(chan struct{}), done: make(chan struct{})}
-	go w.run()
+	stopReports, _ := netif.Notify(w.request) // Without reports, run polls.
+	go w.run(stopReports)
 	return w
 }
 
@@ -77,12 +78,12 @@ func (w *watcher) request() {
 
 // run scans at intervals. If the system reports changes, it scans after them, at most as often,
 // and otherwise rarely. A request does not postpone the next scan.
-func (w *watcher) run() {
+// stopReports is nil if the system reports nothing.
+func (w *watcher) run(stopReports func()) {
 	defer close(w.done)
-	stop, err := netif.Notify(w.request)
-	polls := err != nil
+	polls := stopReports == nil
 	if !polls {
-		defer stop()
+		defer stopReports()
 	}
 	var s netif.Scanner
 	last := time.Now()

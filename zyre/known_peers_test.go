@@ -158,6 +158,7 @@ func TestKnownFileThatBreaks(t *testing.T) {
 		bob := l.start(t, peer(ID{0xB0}, b))
 		awaitEvent(t, alice, Enter, bob)
 		knows(t, file, knownLine(bob.ID(), b, "peer"))
+		synctest.Wait() // The node must not see the empty file in the middle of the write.
 		send(t, os.WriteFile(file, []byte("junk\n"), 0o600))
 		carol := l.start(t, peer(ID{0xCA}, c))
 		awaitEvent(t, alice, Enter, carol)

@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -86,6 +87,7 @@ func codeOf(err error) int {
 }
 
 func TestClustersKeepServicesApart(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	url := startServer(t, 0).ClientURL()
 	startOffice(t, bridge.Config{URL: url, Cluster: "production", Site: "a"}, says("production"))

@@ -10,12 +10,14 @@ import (
 	"github.com/nats-io/nats.go/micro"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // A member of the mesh and a NATS program each offer a service with 300 endpoints.
 func TestEndpointsAreBounded(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	hub := startServer(t, 0)
 	nc := connectNATS(t, hub.ClientURL())

@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -78,6 +79,7 @@ func lowerMaxPayload(t *testing.T, hub *server.Server) {
 
 // The server closes the connection for a piece over its new limit, and the client gives up.
 func TestCallsOutlastALoweredMaxPayload(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	hub := startServer(t, 0)
 	_, importer := startOffices(t, hub, sized)
@@ -92,6 +94,7 @@ func TestCallsOutlastALoweredMaxPayload(t *testing.T) {
 }
 
 func TestShoutsOutlastALoweredMaxPayload(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	hub := startServer(t, 0)
 	var closed atomic.Bool

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/rostertest"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -37,6 +38,7 @@ func answerWithCaller(node *zyre.Node) service.Handler {
 }
 
 func TestBridgeHasTheRightsOfItsMember(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	hub := startServer(t, -1)
 	near := rostertest.New(t, "owner call *", "link", "s1")

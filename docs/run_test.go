@@ -49,6 +49,7 @@ func zyre(t *testing.T, dir string, args ...string) {
 // TestReadmeProgramRuns shouts to the program of the README, which must print the shout. Both
 // use the standard port, where other nodes may be, so the sender has a unique name.
 func TestReadmeProgramRuns(t *testing.T) {
+	t.Parallel()
 	cmd := program(t, "README.md")
 	out, err := cmd.StdoutPipe()
 	if err != nil {

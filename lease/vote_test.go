@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -15,6 +16,7 @@ import (
 
 // Renewals don't change the promise, but they bring back its file.
 func TestAVoterWritesAMovedFileAgain(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	node, file := zyretest.Start(t, zyre.Config{}), filepath.Join(t.TempDir(), "primary.lease")
 	m := servicetest.Attach(t, node)

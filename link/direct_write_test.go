@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // The caller may change the content as soon as Flush has returned. Messages stay in order.
@@ -84,6 +86,7 @@ func TestLargeMessagesToAPeerThatDoesNotRead(t *testing.T) {
 }
 
 func TestLargeMessagesToAConnectionThatCloses(t *testing.T) {
+	long.Only(t)
 	for range 50 {
 		client, c, r := foreign(t, router)
 		done := make(chan bool)

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // Peers choose the names of their services, so nothing may stay of one that has ended.
 func TestDetailsEndWithTheirInstances(t *testing.T) {
+	long.Only(t)
 	nodes := zyretest.Mesh(t, 2)
 	m, err := Attach(nodes[0], Options{})
 	if err := errors.Join(err, nodes[1].Join("@a"), nodes[1].Join("@b")); err != nil {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/rostertest"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -124,6 +125,7 @@ func TestInstanceRefusesACallerWithoutARule(t *testing.T) {
 }
 
 func TestCallerAvoidsAnInstanceWithoutARule(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	r := rostertest.New(t, "* call *\ngw serve time\ns1 serve door.open", "gw", "s1")
 	all := ruled(t, r.Config("owner"), r.Config("gw"), r.Unchecked("s1"), r.Config("s1"))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -84,6 +85,7 @@ func tally(t *testing.T, serve func(net.Conn)) (endpoint string, count *atomic.I
 // A peer that names a false collector is dialed less and less often. A real collector is
 // not affected.
 func TestACollectorThatLies(t *testing.T) {
+	long.Only(t)
 	cfg := mesh(t)
 	node, s := start(t, cfg, "node"), listen(t, all)
 	r := attach(t, node, Options{})

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -84,6 +85,7 @@ var badPrograms = map[string]struct {
 }
 
 func TestBadPrograms(t *testing.T) {
+	long.Only(t)
 	if *badProgram != "" {
 		lookInterval = 50 * time.Millisecond
 		if *badProgram == "spin" {

@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // A chat does not announce nodes of commands that only send a message or look around.
 func TestChatsDoNotAnnounceCommands(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	port := clitest.Port(t)
 	file := clitest.WriteFile(t, "menu.txt", "soup")

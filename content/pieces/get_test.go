@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -247,6 +248,7 @@ func TestWhatHasArrivedIsKept(t *testing.T) {
 }
 
 func TestWithoutPiecesOrPublisher(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	alice := newPeer(t, true)
 	_, e := alice.publish(3)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -157,6 +158,7 @@ func TestWhoGivesWhatIsWrongHarmsNobody(t *testing.T) {
 
 // A file from a publisher that sends wrong data is not delivered.
 func TestAPublisherThatLies(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	alice := newPeer(t, true)
 	data, e := alice.publish(12)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // both runs a test with a folder that is watched, and with one that is only scanned.
@@ -140,6 +141,7 @@ func stat(t *testing.T, file string) os.FileInfo {
 }
 
 func TestAFileThatGrowsIsNotPublishedBeforeItIsQuiet(t *testing.T) {
+	long.Only(t)
 	both(t, func(t *testing.T, cfg Config) {
 		cfg.Quiet = 300 * time.Millisecond
 		s := open(t, cfg)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/gossip/swim"
 	"github.com/zyremesh/go-zyre/internal/fakedns"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -39,6 +40,7 @@ func mute(t *testing.T) string {
 // A missing name is reported and resolved again, because it may get an address later, and
 // then another one.
 func TestSeedNamesAreResolvedAgain(t *testing.T) {
+	long.Only(t)
 	names := fakedns.Start(t)
 	member := start(t, zyre.Config{}, zyre.SwimConfig{})
 	_, port, err := net.SplitHostPort(member.SwimAddr())

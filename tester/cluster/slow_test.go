@@ -6,12 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/tester/internal/workload"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
 // TestLinksAreSlow checks only lower bounds, which hold on any computer.
 func TestLinksAreSlow(t *testing.T) {
+	long.Only(t)
 	cfg := three(t)
 	tun, err := os.Open("/dev/net/tun")
 	if err != nil {

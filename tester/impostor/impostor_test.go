@@ -9,6 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -74,6 +75,7 @@ func TestGreetingsOfSomebodyWhoIsNotThere(t *testing.T) {
 }
 
 func TestBeacons(t *testing.T) {
+	long.Only(t)
 	w := meadow(t)
 	n := w.node(t, "a")
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)

@@ -110,6 +110,7 @@ func (s *station) reaches(addr string) bool {
 }
 
 func TestCables(t *testing.T) {
+	long.Only(t)
 	needLab(t)
 	ctx := t.Context()
 	lab, err := New(ctx)

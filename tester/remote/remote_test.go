@@ -118,6 +118,7 @@ func cook(t *testing.T, text string) *plan.Plan {
 }
 
 func TestAPlanWithEverything(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	port := freePort(t)
 	startAgent(t, agentConfig("lab1", port))
@@ -172,6 +173,7 @@ expect: {discovery: 10s, detection: 5s, delivered: 50}
 // TestAnAgentDies kills the process of an agent. The run continues, and the report says
 // what is not known.
 func TestAnAgentDies(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	port := freePort(t)
 	startAgent(t, agentConfig("lab1", port))

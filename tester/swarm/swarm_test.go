@@ -64,6 +64,7 @@ func inProcess(sink actor.Sink) (*actor.Process, error) {
 }
 
 func TestSwarmInThisProcess(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	out, err := Run(t.Context(), short(t))
 	must(t, err)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -212,6 +213,7 @@ func TestAStolenID(t *testing.T) {
 // TestForgedBeacons sends beacons in bob's name: that he leaves, has another key or
 // address, or has no security. It also announces another node at his address.
 func TestForgedBeacons(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, tt := range []struct {
 		name   string

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // wantFigures checks that stdout has exactly these lines, as patterns.
@@ -69,6 +70,7 @@ func TestBenchFloor(t *testing.T) {
 }
 
 func TestBenchMesh(t *testing.T) {
+	long.Only(t)
 	for _, args := range [][]string{{"bench", "mesh", "5", "1"}, {"bench", "mesh", "5", "1", "--secure"}} {
 		code, stdout, stderr := clitest.Execute(t, "", args...)
 		if code != cli.ExitOK {

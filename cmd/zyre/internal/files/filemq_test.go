@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // writeFiles writes files into a folder. The content of each is its name.
@@ -93,6 +94,7 @@ func TestFilemqFetchesAndEnds(t *testing.T) {
 }
 
 func TestFilemqEncrypts(t *testing.T) {
+	long.Only(t)
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"server", "alice", "mallory"} {
 		if code, _, stderr := clitest.Execute(t, "", "keygen", name); code != cli.ExitOK {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // becomes waits until a file has this content. The content "-" means that the file is gone.
@@ -118,6 +119,7 @@ func TestTrackLeavesNothingOut(t *testing.T) {
 
 // track follows the folders that are now at SRC and DST, even if they replace others.
 func TestTrackNoticesOtherFolders(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows moves no folder that is open")

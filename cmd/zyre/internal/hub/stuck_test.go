@@ -12,12 +12,14 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/gossip"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // A hub whose output is not read still connects nodes, and ends when it is stopped.
 func TestGossipServeThatNobodyReads(t *testing.T) {
+	long.Only(t)
 	ctx, stop := context.WithTimeout(context.Background(), clitest.Timeout)
 	defer stop()
 	stdout, w := io.Pipe()

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/hub"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -132,6 +133,7 @@ func TestAGossipHubLearnsOfNewMembers(t *testing.T) {
 }
 
 func TestWhichSecurityACommandHas(t *testing.T) {
+	long.Only(t)
 	m := rostertest.New(t, "", "gw")
 	secret := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte("five random words and more\n"), 0o600); err != nil {

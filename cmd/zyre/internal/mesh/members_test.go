@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/rostertest"
 )
 
@@ -47,6 +48,7 @@ func TestCommandsShowMembersAndWhisperToAllTheirNodes(t *testing.T) {
 }
 
 func TestListenSaysThatThePassphraseDiffers(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	port := clitest.Port(t)
 	listen, _ := clitest.StartListen(t, port, "ann", "--secret-file", clitest.WriteFile(t, "ann", "one passphrase"))

@@ -9,12 +9,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // A node that keeps its ID is killed and restarted at once, on the same port or another one.
 // Its peers must see one EXIT and one ENTER.
 func TestKilledAndRestartedIsOneExitAndOneEnter(t *testing.T) {
+	long.Only(t)
 	t.Setenv(clitest.AsProgram, "yes")
 	ctx := clitest.Context(t)
 	port, err := cli.FreePort()

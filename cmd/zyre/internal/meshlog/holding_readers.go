@@ -69,7 +69,7 @@ func holdStatus(s store.Store, db string, log *slog.Logger) store.Store {
 	return h
 }
 
-// renewStamp makes the file anew, so it follows no link that another user has put there. If that
+// renewStamp creates the file again, so it follows no link that another user has put there. If that
 // fails, a pause after a kill begins with the last stored record.
 func (h *sharedHolder) renewStamp() {
 	_ = os.Remove(h.stamp)

@@ -97,9 +97,11 @@ func hourOfLosses(w *sites) {
 		at.mu.Lock()
 		missing := at.heard[len(at.heard)-1] - len(at.heard)
 		at.mu.Unlock()
-		// Each bridge counts for itself, and the two return within seconds of each other.
+		// Each bridge counts for itself, and the two return within seconds of each other. One stops
+		// counting when the other acts.
 		const slack = 5
-		if logged := w.a.losses.of(from.name); logged < missing || logged > missing+slack {
+		logged := max(w.a.losses[0].of(from.name), w.a.losses[1].of(from.name))
+		if logged < missing || logged > missing+slack {
 			w.t.Errorf("%d shouts of site %s are missing, and %d were logged as lost", missing, from.name, logged)
 		}
 	}

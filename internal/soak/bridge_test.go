@@ -30,7 +30,7 @@ type site struct {
 	bridges     []*zyretest.Host
 	mesh        *service.Mesh
 	connections atomic.Int32 // that its bridges have made to the server
-	losses      losses       // that its first bridge has logged
+	losses      [2]losses    // that each bridge has logged
 
 	mu    sync.Mutex
 	quiet bool
@@ -263,7 +263,8 @@ func TestBridges(t *testing.T) {
 			}
 			for _, s := range []*site{w.a, w.b} {
 				lan.Host(s.name, s.member)
-				for i, log := range []*slog.Logger{slog.New(&s.losses), nil} {
+				for i := range s.losses {
+					log := slog.New(&s.losses[i])
 					run := func(ctx context.Context, _ string) error { return s.bridge(ctx, log) }
 					s.bridges = append(s.bridges, lan.Host(fmt.Sprint(s.name, "-bridge", i), run))
 				}
@@ -273,7 +274,7 @@ func TestBridges(t *testing.T) {
 			time.Sleep(90 * time.Second)
 			w.a.check(t, w.b, c.lossy)
 			w.b.check(t, w.a, c.lossy)
-			if lost := w.a.losses.of("a") + w.a.losses.of("b") + w.b.losses.of("a") + w.b.losses.of("b"); lost > 0 && !c.lossy {
+			if lost := w.a.losses[0].of("a") + w.a.losses[0].of("b") + w.b.losses[0].of("a") + w.b.losses[0].of("b"); lost > 0 && !c.lossy {
 				t.Errorf("the bridges have logged %d lost shouts", lost)
 			}
 		})

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/zyremesh/go-zyre/internal/long"
 )
 
 // play runs a shell script as the program, and skips the test if this computer can't. It returns
@@ -104,7 +102,6 @@ func TestAnInterruptLeavesNothing(t *testing.T) {
 
 // Each run leaves a daemon that holds a lock. The next run gets it only if a kill has hit the daemon.
 func TestAKillHitsDaemonsAndKeepsFiles(t *testing.T) {
-	long.Only(t)
 	r, lines := play(t, Config{Hosts: 1, Duration: 2 * time.Second, Settle: time.Minute, Kinds: []Kind{Kill}, Check: "test -f host-1/lock"},
 		`exec 9>>lock; flock -n 9 || exit 5; (setsid sleep 3600 &); sleep 3600`)
 	wantVerdict(t, r, "passed", "none ended")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -90,7 +91,7 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 // serverOf returns the peer that a call names. If it names none, serverOf only checks that a
 // node serves it.
 func (s *session) serverOf(p *callParams, request []byte) (zyre.Peer, error) {
-	peers, refusal := cli.Servers(s.node, s.node.PeersByGroup("@"+p.offered()), p.Service, request)
+	peers, refusal := cli.Servers(s.node, s.node.PeersByGroup(naming.ServiceGroup+p.offered()), p.Service, request)
 	switch {
 	case p.To != "":
 		return cli.FindNode(s.node, peers, p.To)

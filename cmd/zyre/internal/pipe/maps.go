@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -52,10 +53,8 @@ func (o *openMaps) open(ctx context.Context, mesh *service.Mesh, name string) (*
 	return m, err
 }
 
-// close leaves all maps, which ends their watches. No task may run.
-func (o *openMaps) close() error {
-	ctx, cancel := context.WithTimeout(context.Background(), cli.CloseTimeout)
-	defer cancel()
+// Close leaves all maps, which ends their watches. No task may run.
+func (o *openMaps) Close(ctx context.Context) error {
 	var err error
 	for _, m := range o.byName {
 		if m.Map != nil {
@@ -67,7 +66,7 @@ func (o *openMaps) close() error {
 
 // onMap returns a task that works on a map.
 func (s *session) onMap(name string, work func(context.Context, *openMap) (any, error)) (task, error) {
-	if service.CheckName("map/"+name+".sync") != nil {
+	if service.CheckName(naming.MapService+name+".sync") != nil {
 		return task{}, errorf(codeParams, "map %.80q: want 1 to 64 letters, digits, - and _", name)
 	}
 	return task{lane: "map/" + name, run: func(ctx context.Context) (any, error) {

@@ -140,7 +140,7 @@ func (s *session) run(ctx context.Context, in io.Reader, events *cli.Printer) er
 	s.tasks.Wait()
 	slow.Stop()
 
-	err = errors.Join(err, s.maps.close())
+	err = errors.Join(err, cli.CloseInTime(&s.maps))
 	if ctx.Err() == nil {
 		s.flushLog(ctx)
 		err = errors.Join(err, s.losses.err())

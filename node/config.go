@@ -65,6 +65,9 @@ type Config struct {
 type Target struct {
 	Endpoint zre.Endpoint
 	Key      curve.Key
+	// Remembered means that no user has named the endpoint: a peer was reached there
+	// earlier. Its dials are guarded (see Dial), and their failures are not reported.
+	Remembered bool
 }
 
 // Limits bounds what peers and this node's application can make the engine hold. Zero means

@@ -25,7 +25,10 @@ type Known struct {
 	Connected  bool      // our mailbox is open: this node can reach it
 	Unanswered int       // our HELLOs without an answer, 3 at most
 	Greeted    mono.Time // when our last HELLO was sent; negative if none was
-	Attempt    Attempt
+	Attempt    Attempt   // if Out is not Direct, the last attempt to dial the peer directly
+
+	Out, In Path       // of our mailbox, and of the peer's connection to our inbox
+	From    netip.Addr // the source address of that connection; invalid if there is none, or if it is relayed
 }
 
 // Source is an address that beacons came from, with the time of the last one.

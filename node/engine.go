@@ -255,7 +255,7 @@ func (e *Engine) do(now mono.Time, c Command, fx *Effects) error {
 	case *LeaveGroup:
 		return e.leave(now, c.Group, fx)
 	case *ConnectTo:
-		return e.connect(now, Target{c.Endpoint, c.Key})
+		return e.connect(now, Target{Endpoint: c.Endpoint, Key: c.Key})
 	}
 	return fmt.Errorf("zyre: unknown command %T", c)
 }

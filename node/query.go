@@ -22,6 +22,8 @@ type PeerInfo struct {
 	LastHeard   mono.Time
 	QueuedMsgs  int // not yet accepted by the network
 	QueuedBytes int
+	Path        Path   // the less direct one of the two directions
+	Relay       zre.ID // the node that forwards; zero unless Path is Relayed
 }
 
 // ID returns this node's ID.

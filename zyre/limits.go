@@ -44,6 +44,11 @@ type Limits struct {
 	HalfOpenPerAddr int           // accepted connections in their handshake from one address: 64
 	Conns           int           // accepted connections: 8192
 	ConnsPerAddr    int           // accepted connections from one address: 2048
+
+	// A node with Config.Relay refuses to forward more connections than these. A
+	// session between two peers needs two, and a file transfer two more.
+	Relayed        int // connections that are forwarded: 4096
+	RelayedPerPeer int // of those, the connections that one peer has requested: 256
 }
 
 // The defaults of Limits that this package defines.
@@ -57,6 +62,8 @@ const (
 	defaultHalfOpenAddr = 64
 	defaultConns        = 8192
 	defaultConnsAddr    = 2048
+	defaultRelayed      = 4096
+	defaultRelayedPeer  = 256
 )
 
 // resolve fills in the defaults. The error names the field that is wrong.
@@ -82,6 +89,8 @@ func (l Limits) resolve() (Limits, error) {
 		{"HalfOpenPerAddr", &l.HalfOpenPerAddr, defaultHalfOpenAddr},
 		{"Conns", &l.Conns, defaultConns},
 		{"ConnsPerAddr", &l.ConnsPerAddr, defaultConnsAddr},
+		{"Relayed", &l.Relayed, defaultRelayed},
+		{"RelayedPerPeer", &l.RelayedPerPeer, defaultRelayedPeer},
 	} {
 		if *f.value < 0 {
 			return l, configError("Limits."+f.name, *f.value, fmt.Sprintf("1 or more, or 0 for %d", f.def))

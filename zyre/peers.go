@@ -17,6 +17,14 @@ type Peer struct {
 	RTT      time.Duration     // round-trip time of the last PING, or of the handshake before the first
 	LastSeen time.Time         // when its last message arrived
 	Queued   int               // messages to it that the network has not accepted yet
+
+	// Path is how the two nodes are connected: "direct" if each has dialed the
+	// other, "reverse" if one of them has opened the connections for both
+	// directions, and "relay" if a third node forwards at least one direction.
+	// Unless it is "direct", this node may be unable to dial Endpoint.
+	Path string
+	// Relay is the node that forwards if Path is "relay", and otherwise zero.
+	Relay ID
 }
 
 // PeerState says how well a peer answers: Ready, Evasive or Silent. Evasive and
@@ -74,5 +82,6 @@ func (n *Node) peer(i *node.PeerInfo) Peer {
 	return Peer{
 		ID: i.ID, Name: i.Name, Endpoint: i.Endpoint, Headers: i.Headers, Groups: i.Groups,
 		State: i.State, RTT: i.RTT, LastSeen: n.clock.wall(i.LastHeard), Queued: i.QueuedMsgs,
+		Path: i.Path.String(), Relay: i.Relay,
 	}
 }

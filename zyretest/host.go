@@ -113,6 +113,28 @@ func (h *Host) crash(what string, end func(stop func())) {
 	synctest.Wait()
 }
 
+// BlockIncoming turns the host's firewall on or off. While it is on, the host silently drops
+// connection requests from other hosts, so their dials hang. Established connections, outgoing
+// connections and datagrams still work.
+//
+// The setting survives restarts, Heal and Chaos. Call it directly after LAN.Host, and no
+// connection gets in.
+func (h *Host) BlockIncoming(block bool) {
+	h.lan.note("block incoming connections to %s: %t", h, block)
+	h.net.BlockIncoming(block)
+}
+
+// Isolate turns client isolation on or off for the host, as a Wi-Fi access point does. No packet
+// passes between two isolated hosts, as in a Partition, but both reach every host that is not
+// isolated.
+//
+// The setting survives restarts, Heal and Chaos. Call it directly after LAN.Host, and the host
+// never hears from another isolated one.
+func (h *Host) Isolate(isolated bool) {
+	h.lan.note("isolate %s: %t", h, isolated)
+	h.net.Isolate(isolated)
+}
+
 // SetClock sets the wall clock that this library reads on the host, for the stamps of maps, the
 // expiry of letters and the times of logs. The clock runs on from there, also across restarts.
 // Timers, the times of files and the program's own time.Now do not change. The year must be

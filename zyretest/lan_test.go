@@ -87,6 +87,54 @@ func TestCut(t *testing.T) {
 	})
 }
 
+func TestBlockIncoming(t *testing.T) {
+	withPair(t, func(t *testing.T, lan *LAN, a, b *bare) {
+		out, in := connect(a, b)
+		b.BlockIncoming(true)
+		lan.Heal()
+		if _, err := a.dial(b); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("dial to the blocking host: %v", err)
+		}
+		io.WriteString(out, "established")
+		if got, err := read(in, time.Second); got != "established" {
+			t.Errorf("the established connection delivers %q, %v", got, err)
+		}
+		if n := broadcasts(a, b); n != 200 {
+			t.Errorf("%d of 200 datagrams arrive", n)
+		}
+		connect(b, a)
+		connect(b, b)
+		b.BlockIncoming(false)
+		connect(a, b)
+	})
+}
+
+func TestIsolate(t *testing.T) {
+	withPair(t, func(t *testing.T, lan *LAN, a, b *bare) {
+		gateway := addBare(lan, "gateway")
+		a.Isolate(true)
+		_, in := connect(a, b)
+		b.Isolate(true)
+		lan.Heal()
+		began := time.Now()
+		if _, err := read(in, time.Hour); !errors.Is(err, syscall.ETIMEDOUT) {
+			t.Errorf("the established connection: %v", err)
+		}
+		wantTook(t, "the accepting end", began, 30*time.Second, 31*time.Second)
+		if n := broadcasts(a, b) + broadcasts(b, a); n != 0 {
+			t.Errorf("%d datagrams pass between isolated hosts", n)
+		}
+		if _, err := a.dial(b); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("dial between isolated hosts: %v", err)
+		}
+		connect(a, gateway)
+		connect(gateway, b)
+		connect(a, a)
+		a.Isolate(false)
+		connect(b, a)
+	})
+}
+
 func TestDelayAndJitter(t *testing.T) {
 	withPair(t, func(t *testing.T, lan *LAN, a, b *bare) {
 		out, in := connect(a, b)

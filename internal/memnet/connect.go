@@ -90,7 +90,9 @@ func (p *Process) dial(ctx context.Context, address string) (*conn, error) {
 	flow := to.index<<16 | int(port)
 	for pause := time.Duration(0); ; pause = lastRetry {
 		from.net.sleep(ctx, pause+from.delay(to, flow)+to.delay(from, flow))
-		answered := from.reaches(to) && to.reaches(from) && !from.loses(to, flow) && !to.loses(from, flow)
+		passes := from.reaches(to) && to.reaches(from) && !from.loses(to, flow) && !to.loses(from, flow)
+		blocked := to.blocking && to != from
+		answered := passes && !blocked
 		switch l := to.process.listeners[port]; {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()

@@ -40,7 +40,13 @@ func (n *Net) faultyPath(from, to *Host) *path {
 	return n.paths[r]
 }
 
-func (h *Host) reaches(to *Host) bool { return !h.off && !to.off && !h.pathTo(to).cut }
+func (h *Host) reaches(to *Host) bool { return !h.off && !to.off && !h.cutOff(to) }
+
+// cutOff reports whether the network drops every packet from h to another host.
+func (h *Host) cutOff(to *Host) bool {
+	bothIsolated := h != to && h.isolated && to.isolated
+	return bothIsolated || h.pathTo(to).cut
+}
 
 // delay returns how long a packet of a flow travels if it leaves now.
 func (h *Host) delay(to *Host, flow int) time.Duration {

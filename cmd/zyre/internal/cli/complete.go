@@ -110,7 +110,8 @@ func (f *MeshFlags) completion(words Words) cobra.CompletionFunc {
 		}
 		node, err := zyre.Start(cmd.Context(), zyre.Config{
 			Cluster: cfg.Cluster, Interface: cfg.Interface, BeaconPort: cfg.BeaconPort, Security: cfg.Security,
-			Peers: cfg.Peers, GossipConnect: cfg.GossipConnect, Headers: map[string]string{BriefHeader: "complete"}, Discard: true,
+			Peers: cfg.Peers, GossipConnect: cfg.GossipConnect, NoReverse: cfg.NoReverse,
+			Headers: map[string]string{BriefHeader: "complete"}, Discard: true,
 		})
 		if err != nil {
 			return nil, none

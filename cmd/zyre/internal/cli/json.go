@@ -98,6 +98,8 @@ type JSONPeer struct {
 	Groups   []string          `json:"groups"`
 	State    string            `json:"state"`
 	RTT      int64             `json:"rtt_us"`
+	Path     string            `json:"path"`
+	Relay    string            `json:"relay,omitempty"` // the ID of the node that forwards
 	Proof
 }
 
@@ -105,7 +107,10 @@ type JSONPeer struct {
 func JSONPeerOf(p zyre.Peer, proof Proof) JSONPeer {
 	j := JSONPeer{
 		Type: "PEER", Peer: p.ID.String(), Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint,
-		Groups: p.Groups, State: StateWord(p.State), RTT: p.RTT.Microseconds(), Proof: proof,
+		Groups: p.Groups, State: StateWord(p.State), RTT: p.RTT.Microseconds(), Path: p.Path, Proof: proof,
+	}
+	if !p.Relay.IsZero() {
+		j.Relay = p.Relay.String()
 	}
 	if j.Headers == nil {
 		j.Headers = map[string]string{}

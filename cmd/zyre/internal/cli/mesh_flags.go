@@ -55,6 +55,7 @@ type MeshFlags struct {
 	peers        []string
 	gossipTo     []string // hubs
 	gossipAt     []string // where this node is a hub
+	paths        PathFlags
 	swim         swimFlags
 	security     SecurityFlags
 	LogLevel     string
@@ -97,6 +98,7 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	fs.BoolVar(&f.lowPower, "low-power", false, "wake up less often at rest, and notice silent peers\nlater")
 	fs.StringVar(&f.listen, "listen", "", "inbox `address`: host:port, a port, or a range\n41000-41010 (default: any free port)")
 	fs.Var((*listValue)(&f.peers), "peer", "keep a connection to this `endpoint`, tcp://host:port;\nmay be repeated")
+	f.paths.Add(cmd)
 	fs.Var((*listValue)(&f.gossipTo), "gossip-connect", "find peers by the gossip hub at this `endpoint`;\nmay be repeated")
 	fs.Var((*listValue)(&f.gossipAt), "gossip-bind", "run a gossip hub at this `endpoint`, tcp://*:port;\nmay be repeated")
 	f.swim.add(fs)
@@ -121,7 +123,10 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 		Listen: CleanAddress(f.listen), Peers: cleanEndpoints(f.peers), GossipConnect: cleanEndpoints(f.gossipTo), GossipBind: cleanEndpoints(f.gossipAt), Headers: map[string]string{},
 		ID: f.ID, Discard: f.Discard, Limits: f.Limits, LowPower: f.lowPower,
 	}
-	var err error
+	err := f.paths.Apply(&cfg)
+	if err != nil {
+		return zyre.Config{}, err
+	}
 	if cfg.Security, err = f.security.Security(); err != nil {
 		return zyre.Config{}, err
 	}

@@ -43,7 +43,7 @@ func badValue(value string, err error) error {
 	if number := (*strconv.NumError)(nil); errors.As(err, &number) {
 		want := "want a number"
 		if number.Func == "ParseBool" {
-			want = "want true or false"
+			want = "want true or false (1 or 0)"
 		}
 		return errors.New(quoted + want)
 	}

@@ -16,6 +16,8 @@ var variables = map[string]string{
 	"port":        "ZYRE_PORT",
 	"cluster":     "ZYRE_CLUSTER",
 	"low-power":   "ZYRE_LOW_POWER",
+	"relay":       "ZYRE_RELAY",
+	"no-reverse":  "ZYRE_NO_REVERSE",
 	"roster":      "ZYRE_ROSTER",
 	"cert":        "ZYRE_CERT",
 	"allow":       "ZYRE_ALLOW",

@@ -18,6 +18,7 @@ type hubFlags struct {
 	connect  []string
 	iface    string
 	security cli.SecurityFlags
+	paths    cli.PathFlags
 	logLevel string
 	limit    time.Duration
 	json     bool
@@ -44,6 +45,7 @@ and leave, and runs until interrupted.`,
 	fs.StringVarP(&f.iface, "interface", "i", "", "serve only these `interfaces`, as for other commands")
 	cli.DurationVar(fs, &f.limit, "for", 0, "end after this `time`")
 	f.security.Add(cmd)
+	f.paths.Add(cmd)
 	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info,\nwarn, error or off")
 	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
 	return cmd
@@ -66,6 +68,14 @@ func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
 		cli.CheckValue("--connect", zyre.Config{GossipConnect: f.connect, Security: cfg.Security}),
 		cli.CheckValue("--interface", zyre.Config{Interface: f.iface}))
 	if err != nil {
+		return cfg, err
+	}
+	for _, name := range cli.PathFlagNames {
+		if cmd.Flags().Changed(name) && f.security.UsedRoster() == "" {
+			return cfg, cli.Usagef("--%s needs a node, and a hub without a roster has none: use zyre listen --gossip-bind ENDPOINT --%[1]s", name)
+		}
+	}
+	if err := f.paths.Apply(&cfg); err != nil {
 		return cfg, err
 	}
 	if f.limit < 0 {

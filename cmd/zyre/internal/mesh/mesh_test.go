@@ -152,7 +152,7 @@ func TestPeersTable(t *testing.T) {
 	_, id := clitest.StartListen(t, port, "Ann\x1bLee", "--group", "A", "--group", "B", "--header", "X-ROLE=cook")
 	code, stdout, _ = clitest.Execute(t, "", clitest.OnLoopback(port, "peers", "--wait", "500ms")...)
 	lines := strings.Split(stdout, "\n")
-	if code != cli.ExitOK || len(lines) != 3 || strings.Join(strings.Fields(lines[0]), " ") != "ID NAME ENDPOINT GROUPS HEADERS STATE RTT" {
+	if code != cli.ExitOK || len(lines) != 3 || strings.Join(strings.Fields(lines[0]), " ") != "ID NAME ENDPOINT GROUPS HEADERS STATE RTT PATH" {
 		t.Fatalf("exit code %d, stdout %q", code, stdout)
 	}
 	for _, s := range []string{id[:6], `Ann\x1bLee`, "tcp://127.0.0.1:", "A B", "X-ROLE=cook", "ready"} {
@@ -163,7 +163,7 @@ func TestPeersTable(t *testing.T) {
 	_, stdout, _ = clitest.Execute(t, "", clitest.OnLoopback(port, "peers", "--wait", "500ms", "--json")...)
 	for _, s := range []string{
 		`{"type":"READY"`, `{"type":"PEER","peer":"` + id + `","name":"Ann\u001bLee","headers":{"X-ROLE":"cook"}`,
-		`"groups":["A","B"],"state":"ready","rtt_us":`,
+		`"groups":["A","B"],"state":"ready","rtt_us":`, `"path":"direct"`,
 	} {
 		if !strings.Contains(stdout, s) {
 			t.Errorf("--json lacks %s:\n%s", s, stdout)

@@ -25,7 +25,8 @@ func NewPeers() *cobra.Command {
 		Short: "List the peers of the mesh",
 		Long: `Join the mesh, wait --wait for peers to be heard, and print a table of them.
 RTT is the round trip of the last PING or of the handshake. NAME is a claim.
-MEMBER and ROLES are what the roster or keyring says of the peer's key.`,
+MEMBER and ROLES are what the roster or keyring says of the peer's key.
+PATH is direct, reverse (only one side can dial the other), or relay:NAME.`,
 		Example: `  zyre peers
   zyre peers --wait 500ms --interface lo
   zyre peers --json | jq -r 'select(.type == "PEER").name'`,
@@ -68,7 +69,7 @@ MEMBER and ROLES are what the roster or keyring says of the peer's key.`,
 
 // writePeers prints the table.
 func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
-	rows := [][]string{{"ID", "NAME", "ENDPOINT", "GROUPS", "HEADERS", "STATE", "RTT"}}
+	rows := [][]string{{"ID", "NAME", "ENDPOINT", "GROUPS", "HEADERS", "STATE", "RTT", "PATH"}}
 	var members, roles []string
 	for _, p := range peers {
 		proof := cli.PeerProof(node, p)
@@ -88,9 +89,9 @@ func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 		}
 		rows = append(rows, []string{cli.ShortID(p.ID), cli.Cell(cli.Escape(p.Name)),
 			cli.Escape(p.Endpoint), cli.Cell(cli.Escape(strings.Join(cli.TalkGroups(p.Groups), " "))),
-			cli.Cell(strings.Join(headers, " ")), cli.StateWord(p.State), rtt})
+			cli.Cell(strings.Join(headers, " ")), cli.StateWord(p.State), rtt, cli.PathText(node, p)})
 	}
 	rows = cli.WithColumn(rows, 2, "ROLES", roles)
 	rows = cli.WithColumn(rows, 2, "MEMBER", members)
-	return cli.WriteTable(w, rows, cli.ColumnsOf(rows[0], "NAME", "MEMBER", "ROLES", "GROUPS", "HEADERS")...)
+	return cli.WriteTable(w, rows, cli.ColumnsOf(rows[0], "NAME", "MEMBER", "ROLES", "GROUPS", "HEADERS", "PATH")...)
 }

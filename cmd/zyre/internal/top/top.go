@@ -23,13 +23,13 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "top",
 		Short: "Watch the peers live: state, round trip, rates, queues",
-		Long: `Join the mesh and watch its peers: how well each answers, its round trip, what
-is queued to it, and what it sends to this node: its whispers, and the shouts in
-every --group.
+		Long: `Join the mesh and watch its peers: how well each answers, its round trip, its
+path, what is queued to it, and what it sends to this node: its whispers, and
+the shouts in every --group.
 
 Keys: arrows choose a peer, Enter shows all of it; s chooses what to sort by, r
-reverses; / filters by name, member, role, ID, endpoint, group or header; space
-stops the picture; q leaves.
+reverses; / filters by name, member, role, ID, endpoint, path, group or header;
+space stops the picture; q leaves.
 
 When standard output is no terminal, or with --json, a table or an object a
 peer is printed each --every, --count times.`,

@@ -123,6 +123,7 @@ type topSnapshot struct {
 type topPeer struct {
 	zyre.Peer
 	proof    cli.Proof
+	path     string        // with the name of the relay
 	silence  time.Duration // since it was heard
 	messages float64       // a second, to us
 	bytes    float64
@@ -144,7 +145,7 @@ func (t *topMeter) measure(now time.Time) *topSnapshot {
 	for _, p := range peers {
 		said, before := t.received[p.ID], t.last.received[p.ID]
 		l.peers = append(l.peers, topPeer{
-			Peer: p, proof: cli.PeerProof(t.node, p), silence: max(0, now.Sub(p.LastSeen)),
+			Peer: p, proof: cli.PeerProof(t.node, p), path: cli.PathText(t.node, p), silence: max(0, now.Sub(p.LastSeen)),
 			messages: per(said.messages, before.messages), bytes: per(said.bytes, before.bytes),
 			services: t.services[p.ID.String()],
 		})
@@ -184,7 +185,7 @@ func (l *topSnapshot) arrange(order topOrder, reverse bool, filter string) []top
 
 func (p *topPeer) has(text string) bool {
 	in := func(s string) bool { return strings.Contains(strings.ToLower(s), text) }
-	if in(p.proof.Member) || slices.ContainsFunc(p.proof.Roles, in) {
+	if in(p.path) || in(p.proof.Member) || slices.ContainsFunc(p.proof.Roles, in) {
 		return true
 	}
 	if in(p.Name) || in(p.ID.String()) || in(p.Endpoint) || in(cli.StateWord(p.State)) || in(topStates[p.State]) || slices.ContainsFunc(p.Groups, in) {
@@ -217,7 +218,7 @@ func (l *topSnapshot) print(out *cli.Printer) error {
 	}
 	out.Linef("%s  %s", out.Clock(), l.summary())
 	table := topTable(rows)
-	if err := cli.WriteTable(out.W, table, cli.ColumnsOf(table[0], "NAME", "MEMBER", "GROUPS")...); err != nil {
+	if err := cli.WriteTable(out.W, table, cli.ColumnsOf(table[0], "NAME", "MEMBER", "PATH", "GROUPS")...); err != nil {
 		return err
 	}
 	for i := range rows {
@@ -234,7 +235,7 @@ func (l *topSnapshot) summary() string {
 		l.stats.Peers, l.stats.Connections, l.sent, l.received, l.beacons, l.stats.Events)
 }
 
-var topHeads = []string{"NAME", "ID", "STATE", "RTT", "SILENCE", "MSG/S", "BYTES/S", "QUEUE", "GROUPS"}
+var topHeads = []string{"NAME", "ID", "STATE", "RTT", "SILENCE", "MSG/S", "BYTES/S", "QUEUE", "PATH", "GROUPS"}
 
 // topTable returns the heads, and a row for each peer.
 func topTable(peers []topPeer) [][]string {
@@ -258,7 +259,7 @@ func (p *topPeer) cells() []string {
 	}
 	return []string{
 		cli.Cell(cli.Escape(p.Name)), cli.ShortID(p.ID), topStates[p.State], rtt, cli.FormatDuration(p.silence.Truncate(time.Millisecond)), topRate(p.messages), topRate(p.bytes),
-		fmt.Sprint(p.Queued), cli.Cell(cli.GroupList(cli.TalkGroups(p.Groups))),
+		fmt.Sprint(p.Queued), cli.Cell(p.path), cli.Cell(cli.GroupList(cli.TalkGroups(p.Groups))),
 	}
 }
 

@@ -166,12 +166,23 @@ func fitColumns(cells [][]string, width int) []table.Column {
 	for _, c := range columns[:last] {
 		left -= c.Width + padding
 	}
+	// On a narrow screen, a column that says "direct" in every row is the first to go.
+	path := slices.Index(cells[0], "PATH")
+	isIndirect := func(row []string) bool { return row[path] != "direct" }
+	hasIndirect := slices.ContainsFunc(cells[1:], isIndirect)
+	if left < least && !hasIndirect {
+		left += columns[path].Width + padding
+		columns[path].Width = 0
+	}
+	if hasIndirect {
+		names = append(names, path) // it can contain the name of a relay
+	}
 	for _, c := range names {
 		cut := max(0, min(least-left, columns[c].Width-least))
 		columns[c].Width -= cut
 		left += cut
 	}
-	if hasMembers := len(names) > 1; hasMembers && left < least { // STATE tells of a long silence too.
+	if isCrowded := len(names) > 1; isCrowded && left < least { // STATE tells of a long silence too.
 		silence := &columns[slices.Index(cells[0], "SILENCE")]
 		left += silence.Width + padding
 		silence.Width = 0
@@ -202,6 +213,7 @@ func (m *topModel) details() []string {
 	lines := []string{
 		"",
 		m.color.Name(cli.Escape(p.Name)) + " " + p.ID.String() + p.proof.Remark() + " " + cli.Escape(p.Endpoint),
+		"path: " + cli.Cell(p.path),
 		"groups: " + cli.Cell(cli.GroupList(cli.TalkGroups(p.Groups))),
 	}
 	lines = append(lines, p.serviceLines()...)

@@ -1,6 +1,6 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wifi page page-test releases interop windows postgres chaos kills demo dist ci
+.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wifi page page-test releases interop windows postgres chaos kills demo demo-svg dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -81,6 +81,10 @@ kills: ## kill zyre publish, track and filemq 200 times each, or KILLS times (ro
 
 demo: ## a mesh on loopback that explains itself
 	go run ./cmd/zyre demo
+
+demo-svg: ## record the demo as docs/demo.svg, for the README
+	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir/zyre" ./cmd/zyre && \
+		go run ./internal/cmd/record docs/demo.svg 'zyre demo --pace 2.5s' "$$dir/zyre" demo --pace 2.5s
 
 dist: ## archives, packages, checksums and SBOMs of a release, in dist/
 	packaging/build.sh

@@ -2,12 +2,15 @@ package docs
 
 import (
 	"bufio"
-	"fmt"
+	"context"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 )
 
 // program builds the first program of a page and returns a command that runs it on
@@ -46,37 +49,37 @@ func zyre(t *testing.T, dir string, args ...string) {
 	}
 }
 
-// TestReadmeProgramRuns shouts to the program of the README, which must print the shout. Both
-// use the standard port, where other nodes may be, so the sender has a unique name.
+// TestReadmeProgramRuns starts the program of the README twice, as the page says. Each copy must
+// print a shout, which shows that the program both sends and receives. Other nodes may be on the
+// standard port, so the test waits for the text of this program.
 func TestReadmeProgramRuns(t *testing.T) {
 	t.Parallel()
-	cmd := program(t, "README.md")
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
+	built := program(t, "README.md")
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	var outputs []io.Reader
+	for range 2 {
+		cmd := exec.CommandContext(ctx, built.Path)
+		cmd.Dir, cmd.Env = built.Dir, built.Env
+		out, err := cmd.StdoutPipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = cmd.Wait() }) // cancel has killed it
+		outputs = append(outputs, out)
 	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	name := fmt.Sprint("reader-", os.Getpid())
-	printed := make(chan bool, 1)
-	go func() {
+	shout := regexp.MustCompile(`^SHOUT \w+ \["hello, mesh"\]$`)
+	for i, out := range outputs {
 		lines := bufio.NewScanner(out)
-		for lines.Scan() && lines.Text() != "SHOUT "+name+" CHAT" {
+		for lines.Scan() && !shout.MatchString(lines.Text()) {
 		}
-		printed <- lines.Text() != ""
-	}()
-	for range 20 { // the first shout may end before both nodes have met
-		zyre(t, "", "shout", "CHAT", "hello", "--name", name, "--wait", "1m")
-		if len(printed) > 0 {
-			break
+		if !shout.MatchString(lines.Text()) {
+			t.Errorf("copy %d of the program did not print the other's shout", i+1)
 		}
 	}
-	_ = cmd.Process.Kill()
-	if !<-printed {
-		t.Error("the program did not print the shout")
-	}
-	_ = cmd.Wait()
 }
 
 // TestSecurityProgramRuns runs the program that decides which nodes may join.

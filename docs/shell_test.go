@@ -19,6 +19,7 @@ import (
 var userPages = []string{
 	"README.md", "docs/getting-started.md", "docs/discovery.md", "docs/security.md", "docs/files.md", "docs/logging.md", "docs/cli.md",
 	"docs/services.md", "docs/shared.md", "docs/letters.md", "docs/roster.md", "docs/farm.md", "docs/pipe.md",
+	"docs/rollouts.md", "docs/filemq.md",
 }
 
 var (

@@ -17,7 +17,7 @@ import (
 var packages = map[string]string{
 	"content": module + "content", "filemq": module + "filemq", "dirstore": module + "filemq/dirstore",
 	"memstore": module + "filemq/memstore", "swim": module + "gossip/swim", "zyre": module + "zyre", "curve": module + "curve",
-	"metrics": module + "zyre/metrics", "zrelog": module + "zrelog",
+	"metrics": module + "zyre/metrics", "zrelog": module + "zrelog", "zyretest": module + "zyretest",
 	"bridge": module + "bridge", "service": module + "service", "shared": module + "shared", "letters": module + "letters", "lease": module + "lease", "slices": "slices",
 	"prometheus": "github.com/prometheus/client_golang/prometheus",
 	"promhttp":   "github.com/prometheus/client_golang/prometheus/promhttp",
@@ -62,8 +62,9 @@ func TestProgramsCompile(t *testing.T) {
 // parametersOf returns the variables that the text of a page gives its fragments.
 func parametersOf(page string) string {
 	return map[string]string{
-		"docs/lease.md":   ", voters []zyre.ID, work func(context.Context, uint64) error",
-		"docs/letters.md": ", ann zyre.ID",
+		"docs/lease.md":                 ", voters []zyre.ID, work func(context.Context, uint64) error",
+		"docs/letters.md":               ", ann zyre.ID",
+		"docs/test-your-application.md": ", lan *zyretest.LAN, program, relayProgram zyretest.Program",
 	}[page]
 }
 

@@ -105,15 +105,33 @@ func TestOnlyAnUnconfirmedMemberIsReplaced(t *testing.T) {
 	wantError(t, err, "belongs to the member")
 }
 
-func TestVersion1Opens(t *testing.T) {
-	f := Folder(t.TempDir())
-	files, err := os.ReadDir("testdata/v1")
+// copySample copies the files of a directory in testdata to f.
+func copySample(t *testing.T, f Folder, sample string) {
+	t.Helper()
+	files, err := os.ReadDir(filepath.Join("testdata", sample))
 	must(t, err)
 	for _, file := range files {
-		data, err := os.ReadFile(filepath.Join("testdata/v1", file.Name()))
+		data, err := os.ReadFile(filepath.Join("testdata", sample, file.Name()))
 		must(t, err)
 		must(t, os.WriteFile(f.path(file.Name()), data, 0o600))
 	}
+}
+
+func TestReleasedUnconfirmedMemberCanBeReplaced(t *testing.T) {
+	f := Folder(t.TempDir())
+	copySample(t, f, "v1")
+	copySample(t, f, "v1-invited")
+	if replaces, err := f.CheckInvitation("lamp", nil); err != nil || !replaces {
+		t.Errorf("a second invitation of lamp: replaces %v, error %v", replaces, err)
+	}
+	if _, err := f.CheckInvitation("s1", nil); err == nil {
+		t.Error("an invitation would replace the confirmed member s1")
+	}
+}
+
+func TestVersion1Opens(t *testing.T) {
+	f := Folder(t.TempDir())
+	copySample(t, f, "v1")
 	r, _, err := f.Open()
 	must(t, err)
 	if r.Serial != 5 || len(r.Members) != 2 || !r.Policy.IsProved("old") || !r.Policy.Allows(r.Members[1].Key, "write", "readings/s1/t") {

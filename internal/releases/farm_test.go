@@ -129,8 +129,3 @@ func output(t *testing.T, dir string, args ...string) string {
 	check(t, err)
 	return string(out)
 }
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
-}

@@ -51,13 +51,6 @@ func newHosts(t *testing.T, names ...string) map[string]*host {
 	return hosts
 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func (h *host) path(name string) string { return filepath.Join(h.home, name) }
 
 func (h *host) command(program string, args ...string) *exec.Cmd {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/proctest"
+	"github.com/zyremesh/go-zyre/internal/testport"
 )
 
 var programs = flag.String("programs", "", "absolute path of a `folder` with the program of each release")
@@ -41,12 +43,15 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// lacks lists the tested commands that a release doesn't have.
-var lacks = map[string][]string{"b68ff69": {"call", "map", "post", "lease"}}
+// lacks lists the tested commands and features that a release doesn't have.
+var lacks = map[string][]string{
+	"b68ff69": {"call", "map", "post", "lease", "roster", "chat history", "farm", "roll-out"},
+	"9dde00a": {"roster", "chat history", "farm", "roll-out"},
+}
 
-// bothWays runs test twice for each release that has the command. Of the programs a and b,
+// bothWays runs test twice for each release that has the feature. Of the programs a and b,
 // one is released and the other is current.
-func bothWays(t *testing.T, command string, test func(m *mesh, a, b string)) {
+func bothWays(t *testing.T, feature string, test func(m *mesh, a, b string)) {
 	if *programs == "" {
 		t.Skip("needs the released programs: run make releases")
 	}
@@ -56,7 +61,7 @@ func bothWays(t *testing.T, command string, test func(m *mesh, a, b string)) {
 		t.Fatalf("no programs in %s: %v", *programs, err)
 	}
 	for _, file := range files {
-		if slices.Contains(lacks[file.Name()], command) {
+		if slices.Contains(lacks[file.Name()], feature) {
 			continue
 		}
 		old := filepath.Join(*programs, file.Name())
@@ -69,7 +74,8 @@ func bothWays(t *testing.T, command string, test func(m *mesh, a, b string)) {
 	}
 }
 
-// A mesh is the processes of one test. They send no beacons, so tests can't meet each other.
+// A mesh is the processes of one test. They send no beacons, or use a port of their own for them,
+// so the nodes of different tests don't discover each other.
 type mesh struct {
 	*testing.T
 	dir    string   // working folder and home of all processes
@@ -84,8 +90,33 @@ func (m *mesh) write(name string, data []byte) {
 	}
 }
 
+// expectFile checks the content of a file in the working directory.
+func (m *mesh) expectFile(name, want string) {
+	m.Helper()
+	got, err := os.ReadFile(filepath.Join(m.dir, name))
+	if err != nil || string(got) != want {
+		m.Errorf("%s contains %.100q, want %.100q: %v", name, got, want, err)
+	}
+}
+
+// useBeacons makes all further nodes discover each other by beacons on loopback.
+func (m *mesh) useBeacons() {
+	m.flags = append(m.flags, fmt.Sprint("--port=", testport.Free(m)))
+}
+
 // fields is a line of JSON output, or a part of one.
 type fields = proctest.Fields
+
+// command prepares a process that stays on loopback and in the directory of the mesh.
+func (m *mesh) command(program string, args ...string) *exec.Cmd {
+	ctx, cancel := context.WithTimeout(m.Context(), patience)
+	m.Cleanup(cancel)
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir = m.dir
+	cmd.Env = []string{"ZYRE_INTERFACE=lo", "HOME=" + m.dir, "PATH=" + os.Getenv("PATH")}
+	cmd.WaitDelay = 10 * time.Second
+	return cmd
+}
 
 // start starts a command whose node connects to all nodes that have joined.
 func (m *mesh) start(program string, args ...string) *proctest.Process {
@@ -95,16 +126,19 @@ func (m *mesh) start(program string, args ...string) *proctest.Process {
 		end = len(args)
 	}
 	args = slices.Concat(args[:end], []string{"--json", "--port=-1"}, m.flags, args[end:])
-	ctx, cancel := context.WithTimeout(m.Context(), patience)
-	m.Cleanup(cancel)
-	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Dir = m.dir
-	cmd.Env = []string{"ZYRE_INTERFACE=lo", "HOME=" + m.dir, "PATH=" + os.Getenv("PATH")}
-	cmd.WaitDelay = 10 * time.Second
+	cmd := m.command(program, args...)
 	if args[0] == "chat" || slices.Contains(args, "--each") {
 		return proctest.StartWithInput(m.T, cmd)
 	}
 	return proctest.Start(m.T, cmd)
+}
+
+// keep is like start, but waits until the node is ready.
+func (m *mesh) keep(program string, args ...string) *proctest.Process {
+	m.Helper()
+	p := m.start(program, args...)
+	p.AwaitReady()
+	return p
 }
 
 // join is like start, but waits until the node is ready. Later nodes connect to it.
@@ -120,8 +154,32 @@ func (m *mesh) join(program string, args ...string) *proctest.Process {
 		key = "|" + strings.TrimSpace(string(out))
 		args = slices.Insert(args, 1, "--cert="+path)
 	}
-	p := m.start(program, args...)
-	p.AwaitReady()
+	p := m.keep(program, args...)
 	m.flags = append(m.flags, "--peer="+p.Endpoint+key)
 	return p
+}
+
+// closeInput closes the standard input of a chat, or of a call with --each.
+func (m *mesh) closeInput(p *proctest.Process) {
+	m.Helper()
+	check(m.T, p.In.(io.Closer).Close())
+}
+
+// endInput is like closeInput, but also expects the lines and exit code 0.
+func (m *mesh) endInput(p *proctest.Process, lines ...fields) {
+	m.Helper()
+	m.closeInput(p)
+	p.Finish(lines...)
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }

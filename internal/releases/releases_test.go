@@ -45,15 +45,18 @@ func TestChatsBetweenReleases(t *testing.T) {
 		ann := m.join(a, "chat", "--name=ann", "--inbox=inbox", wait)
 		bob := m.join(b, "chat", "--name=bob", wait)
 		m.write("plan.txt", []byte("draft"))
-		fmt.Fprint(bob.In, "one\ntwo\n/w ann psst\n/file plan.txt\n")
+		fmt.Fprint(bob.In, "one\ntwo\n")
 		for _, want := range []string{"one", "two"} {
 			if got := ann.Expect(fields{"type": "SHOUT"}); !got.Has(fields{"name": "bob", "frames": []string{want}}) {
 				m.Errorf("got %v, want only %q", got, want)
 			}
 		}
+		// Whispers are stored and forwarded separately, so one could overtake the messages above.
+		fmt.Fprintln(bob.In, "/w ann psst")
 		if got := ann.Expect(fields{"type": "WHISPER"}); !got.Has(fields{"frames": []string{"psst"}}) {
 			m.Errorf("got %v, want only the whisper", got)
 		}
+		fmt.Fprintln(bob.In, "/file plan.txt")
 		ann.Expect(fields{"type": "DELIVERED"})
 	})
 }

@@ -1,0 +1,73 @@
+//go:build unix
+
+package releases
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// TestFarmBetweenReleases has a worker that runs a, and a caller that runs b.
+func TestFarmBetweenReleases(t *testing.T) {
+	bothWays(t, "farm", func(m *mesh, a, b string) {
+		check(m.T, os.Mkdir(filepath.Join(m.dir, "book"), 0o700))
+		m.write("book/one", []byte("first"))
+		job := `cat "$(cat)" 2>/dev/null || { printf unreadable >&2; exit 3; }`
+		worker := m.join(a, "serve", "read", "--workspace=jobs", "--", "sh", "-c", job)
+		call := []string{"call", "read", "--each", "--with=book", "--joblog=run.tsv", wait}
+
+		first := m.start(b, call...)
+		fmt.Fprintln(first.In, "one")
+		m.endInput(first, fields{"type": "ANSWER", "input": "one", "text": "first", "peer": worker.ID})
+
+		// The worker updates its copy of the tree, and reports the exit code of a failed job.
+		m.write("book/one", []byte("second edition"))
+		second := m.start(b, call...)
+		fmt.Fprintln(second.In, "one")
+		second.Expect(fields{"type": "ANSWER", "input": "one", "text": "second edition"})
+		fmt.Fprintln(second.In, "two")
+		second.Expect(fields{"type": "FAILED", "input": "two", "result": "failed", "exit": 3, "stderr": "unreadable"})
+		m.closeInput(second)
+		if err := second.Wait(fields{"type": "SUMMARY", "ok": 1, "failed": 1}); err == nil {
+			m.Error("a run with a failed job has succeeded")
+		}
+
+		// The other program resumes from the job log, and repeats only the failed job.
+		m.write("book/two", []byte("appendix"))
+		third := m.start(a, append(call, "--resume", "--idempotent")...)
+		fmt.Fprint(third.In, "one\ntwo\n")
+		m.endInput(third, fields{"type": "ANSWER", "input": "two", "text": "appendix"}, fields{"type": "SUMMARY", "earlier": 1})
+	})
+}
+
+// TestRollOutBetweenReleases has a device that runs a, and a publisher that runs b.
+func TestRollOutBetweenReleases(t *testing.T) {
+	bothWays(t, "roll-out", func(m *mesh, a, b string) {
+		install := `test ! -e locked || { echo flash is locked >&2; exit 3; }; cat >> installed`
+		receive := []string{"receive", "inbox", "--name=lamp", "--", "sh", "-c", install}
+		publish := []string{"publish", "fw.bin", "--expect=lamp", "--name=desk", "--id-file=desk.id", wait}
+		device := m.join(a, receive...)
+		m.write("fw.bin", []byte("version 1;"))
+		m.write("locked", nil)
+
+		failure := fields{"type": "FAILED", "device": "lamp", "file": "fw.bin", "exit": 3}
+		if err := m.start(b, publish...).Wait(failure, fields{"type": "RESULTS", "ok": false}); err == nil {
+			m.Error("a roll-out whose command failed has succeeded")
+		}
+		check(m.T, os.Remove(filepath.Join(m.dir, "locked")))
+		m.start(b, publish...).Finish(fields{"type": "CONFIRMED", "peer": device.ID, "command": true})
+		m.expectFile("installed", "version 1;")
+
+		// The device switches to the other program, which must not install that version again.
+		device.Signal(os.Interrupt)
+		device.Finish()
+		m.flags = nil
+		m.join(b, receive...)
+		m.start(a, publish...).Finish(fields{"type": "CONFIRMED", "device": "lamp", "earlier": 1})
+		m.write("fw.bin", []byte("version 2;"))
+		m.start(a, publish...).Finish(fields{"type": "RESULTS", "ok": true})
+		m.expectFile("installed", "version 1;version 2;")
+	})
+}

@@ -1,5 +1,5 @@
-/*  A small ZRE node on CZMQ's sockets and beacons. C Zyre uses the same ones, but no
-    package archive has it. It takes the same commands and prints the same events as
+/*  A small ZRE node on CZMQ's sockets and beacons. C Zyre uses the same ones, but is
+    not installed everywhere. It takes the same commands and prints the same events as
     ../zyrejs/peer.js, with string members only and without escapes. It supports only
     what the tests need: HELLO, WHISPER, SHOUT, JOIN and PING. See ../README.md. */
 

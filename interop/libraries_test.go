@@ -1,0 +1,118 @@
+//go:build interop
+
+package interop
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// libraryName is the name of every libraryNode.
+const libraryName = "third-party"
+
+// A libraryNode is a process with a node of C Zyre or pyre. Both accept the same commands, and
+// name their events as ZRE does: ENTER, JOIN, WHISPER and so on.
+type libraryNode struct {
+	*program
+	id zyre.ID
+}
+
+// withEachLibrary runs a test with C Zyre and with pyre, on the other host. The node has not been
+// started. A library that is not installed is skipped, even in CI, which installs neither.
+func withEachLibrary(t *testing.T, test func(t *testing.T, peer *libraryNode)) {
+	t.Run("C", func(t *testing.T) { test(t, loadCZyre(t)) })
+	t.Run("pyre", func(t *testing.T) { test(t, loadPyre(t)) })
+}
+
+// libzyreFlags returns the compiler flags for libzyre, or skips the test.
+func libzyreFlags(t *testing.T) []string {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), "pkg-config", "--cflags", "--libs", "libzyre").Output()
+	if err != nil {
+		t.Skipf("C Zyre is not installed: pkg-config libzyre: %v", err)
+	}
+	return strings.Fields(string(out))
+}
+
+// loadCZyre starts the process, but not yet the node.
+func loadCZyre(t *testing.T) *libraryNode {
+	t.Helper()
+	flags := libzyreFlags(t)
+	needHosts(t)
+	peer := compile(t, "libzyre/peer.c", append(flags, "-pthread")...)
+	return &libraryNode{program: startProgram(t, there, ".", peer, iface, libraryName)}
+}
+
+// loadDraftCZyre is like loadCZyre, but skips the test if the library lacks the draft API.
+func loadDraftCZyre(t *testing.T) *libraryNode {
+	t.Helper()
+	if !strings.Contains(strings.Join(libzyreFlags(t), " "), "-DZYRE_BUILD_DRAFT_API") {
+		t.Skip("C Zyre was built without its draft API")
+	}
+	return loadCZyre(t)
+}
+
+// loadPyre starts the process, but not yet the node.
+func loadPyre(t *testing.T) *libraryNode {
+	t.Helper()
+	// Unrelated packages are also called pyre, so look for the class.
+	if err := exec.CommandContext(t.Context(), "python3", "-c", "from pyre import Pyre").Run(); err != nil {
+		t.Skipf("pyre is not installed: python3 cannot import it: %v", err)
+	}
+	needHosts(t)
+	return &libraryNode{program: startProgram(t, there, ".", "python3", "pyrepeer/peer.py", iface, libraryName)}
+}
+
+// start starts the node.
+func (n *libraryNode) start(ctx context.Context) {
+	n.t.Helper()
+	n.do("start")
+	id, err := zyre.ParseID(n.await(ctx, "started").Peer)
+	check(n.t, err)
+	n.id = id
+}
+
+// meet waits until both nodes have reported ENTER, and returns both events.
+func (n *libraryNode) meet(ctx context.Context, us *ours) (zyre.Event, told) {
+	n.t.Helper()
+	ours, _ := us.await(ctx, zyre.Enter, n.id)
+	return ours, n.await(ctx, "ENTER", sees(us))
+}
+
+// whispersBothWays sends the frames in each direction, and waits until they have arrived intact.
+func (n *libraryNode) whispersBothWays(ctx context.Context, us *ours, frames ...[]byte) {
+	n.t.Helper()
+	us.whisper(ctx, n.id, frames...)
+	n.await(ctx, "WHISPER", sees(us), hasFrames(frames))
+	n.do("whisper", "peer", us.ID().String(), "frames", hexFrames(frames))
+	us.await(ctx, zyre.Whisper, n.id, saying(frames...))
+}
+
+// shoutsBothWays is like whispersBothWays. Each node must know that the other is in the group.
+func (n *libraryNode) shoutsBothWays(ctx context.Context, us *ours, group string, frames ...[]byte) {
+	n.t.Helper()
+	check(n.t, us.Shout(ctx, group, frames...))
+	n.await(ctx, "SHOUT", sees(us), of(group), hasFrames(frames))
+	n.do("shout", "group", group, "frames", hexFrames(frames))
+	us.await(ctx, zyre.Shout, n.id, inGroup(group), saying(frames...))
+}
+
+// hexFrames encodes frames for a command, in a form that C can parse without a JSON library.
+func hexFrames(frames [][]byte) string {
+	var text []byte
+	for _, frame := range frames {
+		text = fmt.Appendf(text, "%x,", frame)
+	}
+	return string(text)
+}
+
+// hasFrames matches events with exactly these frames.
+func hasFrames(frames [][]byte) func(*told) bool {
+	return func(e *told) bool { return slices.EqualFunc(e.Frames, frames, content.is) }
+}

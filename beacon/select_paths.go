@@ -102,7 +102,7 @@ func isPath(ifc netif.Interface, p netip.Prefix, sel Selector) (bool, string) {
 	if verdict == Named {
 		return true, fmt.Sprintf("named by %q", term)
 	}
-	if why := excludedBecause(ifc.Name); why != "" {
+	if why := netif.Virtual(ifc.Name); why != "" {
 		return false, fmt.Sprintf("left out by default: %s; name it to use it", why)
 	}
 	if loopback {

@@ -130,21 +130,3 @@ func chooseCases() []chooseCase {
 			"-docker0 172.17.0.1/16: not among the chosen interfaces"}},
 	}
 }
-
-func TestLeftOutTableIsSound(t *testing.T) {
-	for name, want := range map[string]bool{
-		"docker0": true, "br-1a2b3c": true, "veth12ab": true, "utun3": true, "tailscale0": true, "bridge100": true,
-		"vEthernet (WSL (Hyper-V firewall))": true, "vEthernet (Default Switch)": true,
-		"eth0": false, "br0": false, "bridge0": false, "en0": false, "wlan0": false, "bond0": false, "Wi-Fi": false,
-		"vEthernet (External)": false, "lo": false,
-	} {
-		if got := excludedBecause(name) != ""; got != want {
-			t.Errorf("%s left out: %v, want %v", name, got, want)
-		}
-	}
-	for _, l := range defaultExcludes {
-		if _, problem := parseTerm(l.glob); problem != "" || l.why == "" {
-			t.Errorf("entry %q: why %q, problem %q", l.glob, l.why, problem)
-		}
-	}
-}

@@ -25,6 +25,9 @@ type Met struct {
 	ID       zre.ID
 	Endpoint zre.Endpoint
 	Key      string
+	// Indirect means that the session uses a reverse connection or a relay. Others may be
+	// unable to dial Endpoint, so the engine does not publish it.
+	Indirect bool
 }
 
 // Gone means that a session has ended, or that a hint was useless. Sure is true if the
@@ -52,7 +55,11 @@ func (c *Publish) String() string {
 }
 
 func (c *Met) String() string {
-	return fmt.Sprintf("met %s at %s", short(c.ID), (&Hint{Endpoint: c.Endpoint, Key: c.Key}).Value())
+	verb := "met"
+	if c.Indirect {
+		verb = "met indirectly"
+	}
+	return fmt.Sprintf("%s %s at %s", verb, short(c.ID), (&Hint{Endpoint: c.Endpoint, Key: c.Key}).Value())
 }
 
 func (c *Gone) String() string {

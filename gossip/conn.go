@@ -17,6 +17,10 @@ type conn struct {
 	hello  mono.Time      // time of the last HELLO
 	queued int            // bytes that the network has not accepted yet
 
+	local    netip.Addr // this end of a connection to a hub
+	observes bool       // the other end has announced observedExtension
+	leaf     leafClaim  // from that announcement
+
 	tuples         int         // number of tuples that it brought
 	newTuples      tokenBucket // limits new and changed tuples
 	contradictions tokenBucket // limits contradictions
@@ -57,6 +61,7 @@ func (e *Engine) subscribe(now mono.Time, ln *conn, fx *Effects) {
 	for _, t := range e.table.sorted {
 		if t.shown && (t.hub == nil || t.hub != ln.hub) {
 			e.send(now, ln, Msg{KindPublish, t.key, t.value}, fx)
+			e.sendObserved(now, ln, t, fx)
 		}
 	}
 }
@@ -115,6 +120,9 @@ func (e *Engine) forgetConn(now mono.Time, ln *conn, why string, fx *Effects) {
 		if t.dispute == ln {
 			t.dispute, t.disputeAt = nil, mono.Never
 		}
+		if t.observed.source == ln {
+			t.observed.source = nil
+		}
 		if t.conn != ln {
 			continue
 		}
@@ -145,6 +153,7 @@ func (e *Engine) fromLeaf(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 			e.stats.Ignored++ // the leaf has not read the last answer yet
 			return
 		}
+		e.acceptExtension(now, ln, m, fx)
 		e.subscribe(now, ln, fx)
 	case KindPublish:
 		if !ln.open {
@@ -152,6 +161,7 @@ func (e *Engine) fromLeaf(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 			e.send(now, ln, Msg{Kind: KindInvalid}, fx)
 		}
 		e.published(now, ln, m, fx)
+		e.observeLeaf(now, ln, m, fx)
 	case KindPing:
 		e.send(now, ln, Msg{Kind: KindPong}, fx)
 	default:

@@ -37,6 +37,18 @@
 // it. A node publishes it when it stops, and for a peer that has said goodbye or whose
 // process has ended.
 //
+// # Observed endpoints
+//
+// A node behind NAT publishes an address that others cannot dial. Its hub then publishes a
+// second tuple, with the key "observed/ID". The value is an endpoint with the source address of
+// the node's connection and the port of the node's tuple; an empty value withdraws it. It is
+// stored with the node's tuple, and ends when that changes or ends.
+//
+// These tuples are sent only on connections whose two ends have announced the extension. A leaf
+// does so if the hub has an ID in READY: its HELLO has the body of a PUBLISH, with the key
+// "observed". The value is "ID,address", with the local address of the connection, or empty if
+// the leaf is not a node. The hub answers with such a HELLO, whose value is empty.
+//
 // # States of a tuple
 //
 // A tuple is shown, which means that it is sent to others, while its leaf is connected,

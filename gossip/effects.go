@@ -33,6 +33,9 @@ type Send struct {
 type Find struct {
 	Hint
 	Gone bool
+	// Observed is a second endpoint to try if the node is behind NAT: the address from which
+	// it reached a hub, with the port of Endpoint. Otherwise it is zero.
+	Observed zre.Endpoint
 }
 
 // Close requests that Link is closed. If Flush is set, the driver first sends what is
@@ -82,7 +85,11 @@ func (f *Find) String() string {
 	if f.Gone {
 		return "find " + short(f.ID) + " gone"
 	}
-	return "find " + short(f.ID) + " " + f.Value()
+	text := "find " + short(f.ID) + " " + f.Value()
+	if f.Observed.Port != 0 {
+		text += " observed at " + f.Observed.String()
+	}
+	return text
 }
 
 func (c *Close) String() string {

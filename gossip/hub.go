@@ -129,7 +129,7 @@ func (e *Engine) greet(now mono.Time, h *hub, fx *Effects) {
 	h.greetDue, h.relistDue = false, false
 	h.lastSent, h.pinged = now, now
 	h.republishAt = now.Add(republishInterval)
-	e.send(now, h.conn, Msg{Kind: KindHello}, fx)
+	e.send(now, h.conn, e.helloMsg(h), fx)
 	if h.conn != nil {
 		e.subscribe(now, h.conn, fx)
 	}
@@ -142,7 +142,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		return // the dial was dropped, and its Close is on its way
 	}
 	delete(e.dials, in.Link)
-	ln := &conn{link: in.Link, hub: h, since: now}
+	ln := &conn{link: in.Link, hub: h, since: now, local: in.Local}
 	e.conns[in.Link], h.conn = ln, ln
 	if in.Own {
 		e.note("gossip hub is our own", h.ep.String(), fx)
@@ -176,6 +176,8 @@ func (e *Engine) fromHub(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 			h.greetDue = true
 		}
 		e.wake(ln.hello.Add(helloInterval))
+	case KindHello:
+		e.extensionAccepted(now, ln, m, fx)
 	case KindPong:
 	default:
 		e.stats.Ignored++

@@ -31,11 +31,13 @@ type Input interface {
 
 // Up means that a dialed link has finished its ZMTP handshake. Hub is the ID that a hub
 // of this library announces in READY; zero for a CZMQ hub. Own is true if the link leads to
-// a listener of this node. Another node may have the same ID.
+// a listener of this node. Another node may have the same ID. Local is the address of this end
+// of the link; if it is invalid, the hub publishes no observed endpoint for this node.
 type Up struct {
-	Link Link
-	Hub  zre.ID
-	Own  bool
+	Link  Link
+	Hub   zre.ID
+	Own   bool
+	Local netip.Addr
 }
 
 // Accepted means that a leaf has connected.

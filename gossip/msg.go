@@ -39,18 +39,24 @@ const (
 	maxKey    = 255 // the maximum of a length field with one byte
 )
 
-// Msg is a message. Key and Value are only for PUBLISH, and do not contain NUL.
+// Msg is a message. Key and Value are for PUBLISH, and for a HELLO that announces an extension:
+// see the package comment. They do not contain NUL.
 type Msg struct {
 	Kind  Kind
 	Key   string // 1 to 255 bytes
 	Value string
 }
 
+// hasBody reports whether Key and Value are sent.
+func (m *Msg) hasBody() bool {
+	return m.Kind == KindPublish || m.Kind == KindHello && m.Key == observedExtension
+}
+
 // Append appends the frame of m. It panics if Key has more than 255 bytes, because that
 // is a bug of the caller.
 func (m *Msg) Append(dst []byte) []byte {
 	dst = append(dst, signature>>8, signature&0xff, byte(m.Kind), version)
-	if m.Kind != KindPublish {
+	if !m.hasBody() {
 		return dst
 	}
 	if len(m.Key) > maxKey {
@@ -63,7 +69,7 @@ func (m *Msg) Append(dst []byte) []byte {
 
 // Size returns the number of bytes that Append adds.
 func (m *Msg) Size() int {
-	if m.Kind != KindPublish {
+	if !m.hasBody() {
 		return headBytes
 	}
 	return headBytes + 1 + len(m.Key) + 4 + len(m.Value) + ttlBytes
@@ -79,10 +85,18 @@ func Parse(frame []byte) (m Msg, err error) {
 	switch {
 	case kind < KindHello || kind > KindInvalid:
 		return Msg{}, errUnknown
-	case kind != KindPublish:
-		return Msg{Kind: kind}, nil
+	case kind == KindPublish:
+		return parseBody(kind, frame[headBytes:])
+	case kind == KindHello:
+		if m, err := parseBody(kind, frame[headBytes:]); err == nil && m.hasBody() {
+			return m, nil
+		}
 	}
-	rest := frame[headBytes:]
+	return Msg{Kind: kind}, nil
+}
+
+// parseBody parses the key and the value of a message.
+func parseBody(kind Kind, rest []byte) (Msg, error) {
 	if len(rest) == 0 || len(rest)-1 < int(rest[0]) {
 		return Msg{}, errCut
 	}
@@ -103,8 +117,8 @@ func Parse(frame []byte) (m Msg, err error) {
 
 // String formats the message for scripts and traces.
 func (m *Msg) String() string {
-	if m.Kind != KindPublish {
+	if !m.hasBody() {
 		return m.Kind.String()
 	}
-	return fmt.Sprintf("PUBLISH %.40q %.340q", m.Key, m.Value)
+	return fmt.Sprintf("%s %.48q %.340q", m.Kind, m.Key, m.Value)
 }

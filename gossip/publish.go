@@ -13,6 +13,10 @@ func (e *Engine) published(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 	if e.conns[ln.link] != ln {
 		return // the connection was closed meanwhile
 	}
+	if id, ok := parseObservedKey(m.Key); ok {
+		e.receiveObserved(now, ln, id, m.Value, fx)
+		return
+	}
 	key, id, isNode := nodeKey(m.Key)
 	t, bye := e.table.get(key), isNode && isFarewell(m.Value)
 	switch {
@@ -182,8 +186,8 @@ func (e *Engine) handleFarewell(now mono.Time, ln *conn, t *tuple, fx *Effects) 
 func (e *Engine) contradictFarewell(now mono.Time, t *tuple, fx *Effects) {
 	ln := t.dispute
 	t.dispute, t.disputeAt = nil, mono.Never
-	if ln != nil && t.shown {
-		e.contradict(now, ln, Msg{KindPublish, t.key, t.value}, fx)
+	if ln != nil && t.shown && e.contradict(now, ln, Msg{KindPublish, t.key, t.value}, fx) {
+		e.sendObserved(now, ln, t, fx)
 	}
 }
 

@@ -1,6 +1,11 @@
 package gossip
 
-import "github.com/zyremesh/go-zyre/internal/mono"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
 
 // Tuple is a snapshot of one tuple.
 type Tuple struct {
@@ -47,9 +52,15 @@ func (e *Engine) Tuples() []Tuple {
 	if e.own != "" {
 		all = append(all, Tuple{Key: e.cfg.ID.String(), Value: e.own, From: FromOwn})
 	}
+	own := len(all)
 	for _, t := range e.table.sorted {
 		all = append(all, Tuple{Key: t.key, Value: t.value, State: t.state(), From: t.source()})
+		if t.isObserved() {
+			m := t.observedMsg()
+			all = append(all, Tuple{Key: m.Key, Value: m.Value, State: t.state(), From: t.source()})
+		}
 	}
+	slices.SortFunc(all[own:], func(a, b Tuple) int { return cmp.Compare(a.Key, b.Key) })
 	return all
 }
 

@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 	"testing"
 
@@ -134,6 +135,7 @@ func (e *Engine) ownLine() string { m := e.ownMsg(); return m.String() + "\n" }
 
 // shorten removes the zeros of IDs, and quotes.
 func shorten(line string) string {
+	line = strings.ReplaceAll(line, strings.Repeat("0", 24)+",", ",")
 	return strings.ReplaceAll(strings.ReplaceAll(line, strings.Repeat("0", 24)+`" `, `" `), `"`, "")
 }
 
@@ -167,7 +169,7 @@ func parseCommand(l *golden.Line) Command {
 		}
 		return &Publish{Endpoint: l.Part(l.Until("|")).Endpoint(), Key: l.Word()}
 	case "met":
-		return &Met{ID: l.HexID(), Endpoint: l.Part(l.After("at").Until("|")).Endpoint(), Key: l.Word()}
+		return &Met{Indirect: l.Accept("indirectly"), ID: l.HexID(), Endpoint: l.Part(l.After("at").Until("|")).Endpoint(), Key: l.Word()}
 	case "gone":
 		return &Gone{ID: l.HexID(), Sure: l.Accept("surely"), Untried: l.Accept("untried")}
 	case "stop":
@@ -185,6 +187,9 @@ func parseInput(l *golden.Line) Input {
 		u := &Up{Link: link}
 		if l.More() {
 			u.Hub = l.After("id").HexID()
+			if l.Accept("from") {
+				u.Local = netip.MustParseAddr(l.Word())
+			}
 			u.Own = l.More()
 		}
 		return u
@@ -221,10 +226,15 @@ func parseMsg(l *golden.Line) Msg {
 			m.Kind = k
 		}
 	}
-	if m.Kind == KindPublish {
+	zeros := strings.Repeat("0", 24)
+	switch m.Kind {
+	case KindHello:
 		m.Key = l.Word()
-		if len(m.Key) == 8 {
-			m.Key += strings.Repeat("0", 24)
+		m.Value = strings.Replace(l.Word(), ",", zeros+",", 1)
+	case KindPublish:
+		m.Key = l.Word()
+		if len(strings.TrimPrefix(m.Key, observedPrefix)) == 8 {
+			m.Key += zeros
 		}
 		m.Value = l.Word()
 	}

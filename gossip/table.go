@@ -36,6 +36,8 @@ type tuple struct {
 	dispute   *conn
 	disputeAt mono.Time
 	changes   tokenBucket
+
+	observed observation
 }
 
 // mayShow reports whether t has a source.
@@ -51,8 +53,9 @@ func (t *tuple) mayShow() bool {
 	return t.hub != nil
 }
 
-// set sets the value of t.
+// set sets the value of t, and discards what was observed for the previous one.
 func (t *tuple) set(value string, id zre.ID, isNode bool) {
+	t.observed.endpoint, t.observed.source = zre.Endpoint{}, nil
 	t.value, t.isHint = value, false
 	if isNode {
 		if h, err := ParseHint(t.key, value); err == nil {

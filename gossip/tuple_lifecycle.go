@@ -24,13 +24,16 @@ func (e *Engine) updateVisibility(now mono.Time, t *tuple, from *conn, fx *Effec
 	t.shown, t.sinceAt = show, now
 	if show {
 		e.broadcast(now, Msg{KindPublish, t.key, t.value}, from, fx)
+		if t.isObserved() {
+			e.broadcastObserved(now, t, from, fx)
+		}
 	}
 }
 
 // emitFind passes a hint to the node.
 func (e *Engine) emitFind(t *tuple, gone bool, fx *Effects) {
 	if t.isHint {
-		fx.Finds = append(fx.Finds, Find{Hint: t.hint, Gone: gone})
+		fx.Finds = append(fx.Finds, Find{Hint: t.hint, Gone: gone, Observed: t.observed.endpoint})
 	}
 }
 
@@ -58,6 +61,9 @@ func (e *Engine) met(now mono.Time, c *Met, fx *Effects) {
 	e.sessions[c.ID] = s
 	t := e.table.get(c.ID.String())
 	if t == nil || t.dead {
+		if c.Indirect {
+			return
+		}
 		s.vouchAt = now.Add(vouchWait + time.Duration(e.rng.Int64N(int64(vouchWait))))
 		e.vouching = append(e.vouching, c.ID)
 		e.wakeTable(s.vouchAt)

@@ -6,9 +6,11 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/gossip/relay"
+	"github.com/zyremesh/go-zyre/internal/netif"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -30,10 +32,12 @@ type GossipStats = gossip.Stats
 // gossipState connects a node with its gossip relay. The relay's finds are hints for the
 // engine, and the engine's peers are news for the relay.
 type gossipState struct {
-	relay *relay.Relay
+	relay      *relay.Relay
+	advertises bool // Config.Advertise replaces the addresses of this host
 
 	// Guarded by Node.mu.
 	local     netip.Addr       // the local address of a connection to a hub or leaf
+	tunneled  bool             // local is on an interface without beacons, such as a VPN
 	published zre.Endpoint     // the endpoint published last
 	pending   []gossip.Command // for the relay, in order
 	telling   bool             // a goroutine passes them to the relay
@@ -44,7 +48,7 @@ func (n *Node) openGossip(ctx context.Context, s *settings) (err error) {
 	if len(s.gossipBind) == 0 && len(s.gossipConnect) == 0 {
 		return nil
 	}
-	g := &gossipState{}
+	g := &gossipState{advertises: len(s.engine.Advertise) > 0}
 	g.relay, err = relay.Open(ctx, relay.Config{
 		ID: n.id, Bind: s.gossipBind, Hubs: s.gossipConnect, Link: n.limits.link(), Seed: s.engine.Seed,
 		Transport: gossipTransport{n.transport, n.curve, s.gossipKeys}, Handler: gossipHandler{n}, Serves: n.serves,
@@ -95,6 +99,9 @@ func (h gossipHandler) Found(f gossip.Find) {
 	in := node.Found{ID: f.ID, Source: "gossip"}
 	if !f.Gone {
 		in.Endpoints = []zre.Endpoint{f.Endpoint}
+		if f.Observed.Port != 0 {
+			in.Endpoints = append(in.Endpoints, f.Observed)
+		}
 	}
 	if h.n.auth != nil {
 		in.Key, _ = curve.ParseKey(f.Key) // a malformed key counts as no key
@@ -103,15 +110,34 @@ func (h gossipHandler) Found(f gossip.Find) {
 }
 
 // Connected handles the local address of a connection to a hub or a leaf: other nodes can
-// probably reach this one there.
+// probably reach this one there. An address on a chosen interface is kept for as long as it
+// exists. That of a VPN is replaced by the next one, because the node is not told when it ends.
 func (h gossipHandler) Connected(local netip.Addr) {
 	n := h.n
 	n.mu.Lock()
 	defer n.unlock()
-	if g := n.gossip; !n.isOurs(g.local) && n.isOurs(local.Unmap()) && !local.IsLoopback() {
-		g.local = local.Unmap()
+	g, local := n.gossip, local.Unmap()
+	if n.isOurs(g.local) || local.IsLoopback() {
+		return
+	}
+	tunneled := !g.advertises && n.acceptsFromAfar(local)
+	if tunneled || n.isOurs(local) {
+		g.local, g.tunneled = local, tunneled
 		n.publish()
 	}
+}
+
+// acceptsFromAfar reports whether other hosts can connect to the inbox at local, an address of
+// this host. The caller must hold mu.
+func (n *Node) acceptsFromAfar(local netip.Addr) bool {
+	bound := n.inbox.Addr().Addr().Unmap()
+	listens := bound.IsUnspecified() || bound == local
+	if !listens || !n.serves(local) || !local.IsGlobalUnicast() {
+		return false
+	}
+	return !slices.ContainsFunc(n.beacon.Report().Addresses, func(a beacon.AddressReport) bool {
+		return a.Addr() == local && netif.IsInternal(a.Name)
+	})
 }
 
 // Note logs a note, and keeps it for Diagnose.
@@ -133,6 +159,9 @@ func (n *Node) publish() {
 	if n.gossip == nil || !n.phase.active() {
 		return
 	}
+	if n.isOurs(n.gossip.local) {
+		n.gossip.tunneled = false // so that the address is withdrawn when its interface loses it
+	}
 	if ep := n.published(); ep != n.gossip.published {
 		n.gossip.published = ep
 		p := &gossip.Publish{Endpoint: ep}
@@ -145,6 +174,9 @@ func (n *Node) publish() {
 
 // published returns the endpoint for this node's tuple, which has room for one.
 func (n *Node) published() (first zre.Endpoint) {
+	if g := n.gossip; g.tunneled {
+		return zre.Endpoint{Host: g.local.String(), Port: n.inbox.Addr().Port()}
+	}
 	for _, ep := range n.engine.Endpoints() {
 		addr, literal := ep.Addr()
 		switch {
@@ -166,7 +198,8 @@ func (n *Node) reportPeers(events []node.Event) {
 		switch ev := &events[i]; ev.Kind {
 		case Enter:
 			if ep, err := zre.ParseEndpoint(ev.Endpoint); err == nil {
-				met := &gossip.Met{ID: ev.Peer, Endpoint: ep}
+				peer, _ := n.engine.Peer(ev.Peer)
+				met := &gossip.Met{ID: ev.Peer, Endpoint: ep, Indirect: peer.Path != node.Direct}
 				if n.auth != nil {
 					met.Key = ev.Headers[zre.KeyHeader] // the engine has compared it with the proved key
 				}

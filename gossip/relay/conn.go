@@ -59,7 +59,7 @@ func (r *Relay) finishDial(ctx context.Context, w *relayConn, eps []zre.Endpoint
 	default:
 		r.run(w, conn)
 		hub, _ := zre.ParseIdentity(conn.PeerIdentity()) // zero: CZMQ announces none
-		r.step(&gossip.Up{Link: w.link, Hub: hub, Own: hub == r.self && r.listensAt(conn)})
+		r.step(&gossip.Up{Link: w.link, Hub: hub, Own: hub == r.self && r.listensAt(conn), Local: conn.Local().Addr()})
 	}
 }
 

@@ -1,11 +1,13 @@
-package beacon
+package netif
 
 import "path"
 
-// defaultExcludes has the interfaces that are only used if a selector names them. Peers
-// usually can't dial this host there, or the network is inside this host. The first match
-// counts.
-var defaultExcludes = []struct{ glob, why string }{
+// kind describes the interfaces whose name matches glob.
+type kind struct{ glob, text string }
+
+// internalKinds lead to containers, virtual machines or nearby devices, and not to a network of
+// other hosts. The first match counts.
+var internalKinds = []kind{
 	{"docker*", "Docker bridge"},
 	{"br-*", "Docker network bridge"},
 	{"podman*", "Podman bridge"},
@@ -28,6 +30,10 @@ var defaultExcludes = []struct{ glob, why string }{
 	{"bridge1[0-9][0-9]", "macOS virtual machine bridge"},
 	{"awdl*", "Apple peer-to-peer link"},
 	{"llw*", "Apple peer-to-peer link"},
+}
+
+// vpnKinds lead to other hosts, but usually carry no broadcasts.
+var vpnKinds = []kind{
 	{"tun*", "VPN"},
 	{"tap*", "VPN"},
 	{"utun*", "VPN"},
@@ -39,11 +45,23 @@ var defaultExcludes = []struct{ glob, why string }{
 	{"ppp*", "dial-up or VPN"},
 }
 
-// excludedBecause returns why an interface with this name is excluded by default, or "".
-func excludedBecause(name string) string {
-	for _, l := range defaultExcludes {
-		if ok, _ := path.Match(l.glob, name); ok {
-			return l.why
+// IsInternal reports whether an interface with this name usually leads into this host, so that
+// other hosts cannot dial its addresses.
+func IsInternal(name string) bool { return describe(internalKinds, name) != "" }
+
+// Virtual describes an internal or VPN interface, such as "Docker bridge". It returns "" for the
+// name of any other interface.
+func Virtual(name string) string {
+	if text := describe(internalKinds, name); text != "" {
+		return text
+	}
+	return describe(vpnKinds, name)
+}
+
+func describe(kinds []kind, name string) string {
+	for _, k := range kinds {
+		if ok, _ := path.Match(k.glob, name); ok {
+			return k.text
 		}
 	}
 	return ""

@@ -42,7 +42,8 @@ const (
 type Invitation struct {
 	Code string
 	// Peers are the endpoints of the inviter, as Config.Peers takes them. A device that beacons do
-	// not reach passes one of them to Join.
+	// not reach passes one or more of them to Join. Those of Config.Advertise come first. The list
+	// includes addresses on a VPN, and ends with link-local and loopback addresses.
 	Peers []string
 	// Replaces means that the roster has the name already, for a device that has never confirmed its
 	// invitation nor met the owner. The new device takes its place.
@@ -53,7 +54,8 @@ type Invitation struct {
 // returns when the device has joined: with the names of the members that have the new roster. It
 // gives up after InviteTime, or when ctx ends.
 //
-// Invite starts two nodes with cfg: one of the owner, and one that only the device can meet.
+// Invite starts two nodes with cfg: one of the owner, and one that only the device can meet. If the
+// device cannot dial this host, add the device's endpoint and key to cfg.Peers.
 // If the device was added and has not confirmed that, the error says so, and the same name can be
 // invited again.
 func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, roles []string, show func(Invitation)) (members []string, err error) {
@@ -79,8 +81,11 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 	if _, err := mesh.Serve(joinService, in.handle, service.Parallel(1)); err != nil {
 		return nil, err
 	}
+	if err := dialNewcomers(codeNode, cfg.Peers, in.folder, name); err != nil {
+		return nil, err
+	}
 	invitation := Invitation{Code: code, Replaces: replaces}
-	for _, endpoint := range codeNode.Endpoints() {
+	for _, endpoint := range invitationEndpoints(codeNode) {
 		invitation.Peers = append(invitation.Peers, endpoint+"|"+in.codeGuard.Self().Key.String())
 	}
 	show(invitation)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -133,4 +134,16 @@ func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestTheOwnerDialsTheDevice(t *testing.T) {
+	mesh := rostertest.New(t, "")
+	cert, err := rosterfile.Folder(mesh.Dir("s1")).Prepare()
+	must(t, err)
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		in := invite(lan, mesh, "owner", zyre.Config{BeaconPort: -1, Peers: []string{"tcp://device:5000|" + cert.String()}})
+		time.Sleep(time.Minute)
+		done := join(lan, mesh, "device", "s1", in.Code, zyre.Config{BeaconPort: -1, Listen: "5000"})
+		must(t, errors.Join(<-done, <-in.done))
+	})
 }

@@ -97,7 +97,7 @@ func startWithCode(ctx context.Context, cfg zyre.Config, security *zyre.Security
 	node, err := zyre.Start(ctx, zyre.Config{
 		Interface: cfg.Interface, Multicast: cfg.Multicast, BeaconPort: cfg.BeaconPort, Network: cfg.Network,
 		Interval: cfg.Interval, Evasive: cfg.Evasive, Expired: cfg.Expired, Listen: cfg.Listen, Advertise: cfg.Advertise,
-		Logger: cfg.Logger, Security: security, Discard: true,
+		Logger: cfg.Logger, Security: security, Discard: true, NoReverse: cfg.NoReverse,
 	})
 	if err != nil {
 		return nil, nil, err

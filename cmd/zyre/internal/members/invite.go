@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
 	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // jsonInvite is an invitation as --json prints it.
@@ -86,12 +89,43 @@ func printInvitation(out *cli.Printer, in roster.Invitation, port int) {
 	if len(in.Peers) == 0 {
 		return
 	}
-	if port > 0 {
-		out.Linef("If beacons don't reach it, run this instead:\n")
-	} else {
-		out.Linef("On the new device, run:\n")
+	peers := peersToPrint(in.Peers)
+	command := "this"
+	if len(peers) > 1 {
+		command = "a line with an address that it can reach"
 	}
-	out.Linef("%s --peer '%s'\n", join, in.Peers[0])
+	if port > 0 {
+		out.Linef("If beacons don't reach it, run %s instead:\n", command)
+	} else {
+		out.Linef("On the new device, run %s:\n", command)
+	}
+	for _, peer := range peers {
+		out.Linef("%s --peer '%s'", join, peer)
+	}
+	out.Linef("")
+}
+
+// peersToPrint selects the entries of a nonempty Invitation.Peers that are worth a line. Link-local
+// and loopback addresses are the last resort, and one address is enough for each IPv6 network,
+// in which a host often has several temporary ones.
+func peersToPrint(all []string) (peers []string) {
+	const ipv6NetworkBits = 64
+	seen := map[netip.Prefix]bool{}
+	for _, peer := range all {
+		text, _, _ := strings.Cut(peer, "|")
+		endpoint, _ := zre.ParseEndpoint(text) // the node has formatted it
+		addr, isLiteral := endpoint.Addr()
+		network := netip.PrefixFrom(addr, ipv6NetworkBits).Masked()
+		if isLiteral && !addr.IsGlobalUnicast() || addr.Is6() && seen[network] {
+			continue
+		}
+		seen[network] = true
+		peers = append(peers, peer)
+	}
+	if len(peers) == 0 {
+		return all[:1]
+	}
+	return peers
 }
 
 // withoutContext drops the words of package context from the end of an error.
@@ -131,6 +165,11 @@ func join(cmd *cobra.Command, flags *cli.MeshFlags, code string) error {
 	notice.Stop()
 	if err != nil && cmd.Context().Err() != nil {
 		return errors.New("the command was interrupted: run it again while the invitation waits")
+	}
+	withoutBeacons := len(cfg.Peers) > 0 || flags.Port < 0
+	if errors.Is(err, roster.ErrNoInvitation) && withoutBeacons {
+		cmd.PrintErrf("zyre: if only the owner can dial this host, join with --listen PORT, and have the owner invite with --peer 'tcp://HOST:PORT|%s'\n",
+			rosterfile.Folder(dir).PreparedKey())
 	}
 	if err != nil {
 		return err

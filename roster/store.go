@@ -44,6 +44,9 @@ func (s *store) Reload() (*access.Policy, error) {
 	return stored.Policy, nil
 }
 
+// AddressBook implements access.Roster. Any goroutine may call it.
+func (s *store) AddressBook() access.AddressBook { return s.folder }
+
 func isSameFile(a, b fs.FileInfo) bool {
 	return os.SameFile(a, b) && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
 }

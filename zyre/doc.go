@@ -103,7 +103,7 @@
 //     write at once;
 //   - one for each peer that is being dialed; all nodes of the process together
 //     dial a few dozen peers at a time;
-//   - one that watches Security.Allow, if that is a file or folder, or two that keep
+//   - one that watches Security.Allow, if that is a file or folder, or three that keep
 //     a roster; one that keeps Security.Known;
 //   - one that writes shouts to many members, and one that writes to Config.Logger,
 //     while there is something to write;

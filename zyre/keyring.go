@@ -95,7 +95,10 @@ func (n *Node) attachList() (run func(stop <-chan struct{}), err error) {
 	}
 	n.auth.guard.OnChange(n.applyPolicy)
 	if roster := n.auth.guard.Roster(); roster != nil {
-		return roster.Attach(n, n.auth.guard)
+		if run, err = roster.Attach(n, n.auth.guard); err != nil {
+			return nil, err
+		}
+		return n.withAddressBook(roster.AddressBook(), run), nil
 	}
 	return func(stop <-chan struct{}) { watchList(n.auth, stop, n.newPulse(), n.warnStale) }, nil
 }

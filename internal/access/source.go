@@ -18,6 +18,8 @@ type Roster interface {
 	// run on a goroutine, which takes the place of its calls of Reload. run must return
 	// once stop is closed.
 	Attach(node any, g *Guard) (run func(stop <-chan struct{}), err error)
+	// AddressBook returns the addresses that the nodes of this member share.
+	AddressBook() AddressBook
 }
 
 // UseRoster makes a *zyre.Security take its members from a roster. Each node that starts with

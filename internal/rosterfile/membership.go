@@ -15,7 +15,7 @@ import (
 )
 
 // allFiles are in the order of their removal: the folder stops being a member before it loses a key.
-var allFiles = []string{rosterFile, ownerFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
+var allFiles = []string{rosterFile, ownerFile, addressFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
 
 // CheckVacant returns an error unless the folder is missing, empty, or left over from an
 // attempt to join. The error matches fs.ErrExist if the folder belongs to a mesh.

@@ -44,6 +44,12 @@ type lawless struct{ members []access.Member }
 
 func (l lawless) Reload() (*access.Policy, error) { return access.OfRoster(l.members, nil, nil), nil }
 
+func (l lawless) AddressBook() access.AddressBook { return l }
+
+func (lawless) Addresses() ([]access.Address, error) { return nil, nil }
+
+func (lawless) Remember([]access.Address, *access.Policy) error { return nil }
+
 func (lawless) Attach(_ any, g *access.Guard) (func(<-chan struct{}), error) {
 	g.Settle()
 	return func(stop <-chan struct{}) { <-stop }, nil

@@ -1,0 +1,25 @@
+package access
+
+import (
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Address is an endpoint at which a member was dialed successfully.
+type Address struct {
+	Key curve.Key
+	// BeaconPort is the UDP port of the node that dialed. Members can use one roster for several
+	// meshes on different ports, and remembered addresses must not join those.
+	BeaconPort uint16
+	Endpoint   zre.Endpoint
+}
+
+// AddressBook stores where other members were reached. Its methods are safe for concurrent use,
+// also by several processes, and may wait for the disk.
+type AddressBook interface {
+	// Addresses returns the stored addresses. With an error, it returns those that are intact.
+	Addresses() ([]Address, error)
+	// Remember adds the addresses in reached, and removes those of keys that policy does not
+	// list. It writes only if that changes the book, or if the book is damaged.
+	Remember(reached []Address, policy *Policy) error
+}

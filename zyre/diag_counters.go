@@ -31,6 +31,8 @@ type diagCounters struct {
 	foreign  []foreignPacket
 	ifaces   []ifaceBeacons
 	doctors  []*doctor
+
+	fixedPorts string // see InboxReport.FixedPorts
 }
 
 type trouble struct {

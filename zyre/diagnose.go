@@ -28,6 +28,7 @@ func (n *Node) Diagnose() Report {
 	known, statics := n.engine.Known(), n.engine.Statics()
 	r.Beacon.Heard = n.counts.beacons
 	r.Inbox.Interface, r.Inbox.OtherCluster = n.counts.refused, n.engine.OtherCluster()
+	r.Inbox.FixedPorts = n.diag.fixedPorts
 	n.reportCounters(&r)
 	for _, i := range interfaces(&air) {
 		a := n.diag.iface(i.Index)
@@ -51,8 +52,19 @@ func (n *Node) Diagnose() Report {
 		s := &statics[i]
 		r.Static[i] = StaticReport{Endpoint: s.Endpoint, Peer: s.Peer, Greeted: s.Greeted, Own: s.Own, DialReport: n.dialReport(now, &s.Attempt)}
 	}
+	if n.network == nil { // the routes of the operating system do not apply to a Config.Network
+		r.inspectRoutes()
+	}
 	r.addFindings()
 	return r
+}
+
+// fixedPorts returns the port or range in a valid Config.Listen, or "" for a random port.
+func fixedPorts(listen string) string {
+	if _, ports, _ := parseListen(listen); ports != "0" {
+		return ports
+	}
+	return ""
 }
 
 // hubReports returns the state of the gossip hubs of Config.GossipConnect.
@@ -124,7 +136,8 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 		ID: k.ID, Name: k.Name, Cluster: k.Cluster, Endpoint: k.Endpoint,
 		Heard: make([]HeardReport, len(k.Heard)), Offered: append([]string{}, k.Offered...), Hinted: append([]string{}, k.Hinted...),
 		ReachesUs: k.Helloed, Reached: k.Connected, RTT: k.RTT, Queued: k.QueuedMsgs,
-		DialReport: n.dialReport(now, &k.Attempt),
+		DialReport: n.dialReport(now, &k.Attempt), Groups: append([]string{}, k.Groups...),
+		facts: pathFacts{out: k.Out, in: k.In, from: k.From.Unmap()},
 	}
 	for i, h := range k.Heard {
 		p.Heard[i] = HeardReport{Address: h.Addr.String(), Last: n.clock.wall(h.Last)}
@@ -132,6 +145,8 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 	switch {
 	case k.Entered:
 		p.State = k.State.String()
+		p.Path = k.Path.String()
+		p.Relay = k.Relay
 		member, _ := n.auth.guardOrNil().Policy().Member(provedKey(k.Headers))
 		p.Member = member.Name
 	case k.Refused:

@@ -2,7 +2,10 @@ package zyre
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/reach"
 )
 
 // checkInterfaces finds what keeps beacons from being sent.
@@ -50,15 +53,29 @@ func (r *Report) checkAddress(i *InterfaceReport, a *AddressReport) {
 			Text:   fmt.Sprintf("Beacons cannot be sent on %s (%s): %s.", i.Name, a.Address, a.Error),
 			Advice: "A firewall on this host forbids it, or the interface has no network. The node tries again with every beacon."})
 	case a.Used && a.Sent >= 3 && a.Heard == 0:
-		r.add(Problem, Finding{Code: findOwnUnheard, Interface: i.Name,
-			Text: fmt.Sprintf("%d beacons were sent on %s (%s), and none is heard there, not even this node's own: a firewall on this host drops UDP port %d.",
-				a.Sent, i.Name, a.Address, r.Beacon.Port),
-			Advice: fmt.Sprintf("Allow UDP port %d in this host's firewall.", r.Beacon.Port)})
+		r.ownBeaconsUnheard(i, a)
 	case !a.Own && a.Heard > 0:
 		r.add(Warning, Finding{Code: findElsewhere, Interface: i.Name,
 			Text:   fmt.Sprintf("%d beacons were heard on %s (%s) and ignored: %s.", a.Heard, i.Name, a.Address, a.Why),
 			Advice: fmt.Sprintf("To meet the nodes there, choose the interface: Config.Interface, --interface or ZYRE_INTERFACE %q.", i.Name)})
 	}
+}
+
+// ownBeaconsUnheard reports a firewall that drops beacons. A node that has connected through that
+// firewall works, so it gets only a remark.
+func (r *Report) ownBeaconsUnheard(i *InterfaceReport, a *AddressReport) {
+	f := Finding{Code: findOwnUnheard, Interface: i.Name}
+	f.Text = fmt.Sprintf("%d beacons were sent on %s (%s), and none is heard there, not even this node's own: a firewall on this host drops UDP port %d.",
+		a.Sent, i.Name, a.Address, r.Beacon.Port)
+	if slices.ContainsFunc(r.Peers, func(p PeerReport) bool { return p.isIndirect() }) {
+		f.Text += " This node finds only the peers that it is told about, by --peer, gossip or a relay."
+		f.Advice = reach.Optional + r.openHere()
+		r.add(Remark, f)
+		return
+	}
+	f.Advice = "To let beacons and connections in, " + r.openHere() +
+		"\n\nAlternatively, name one node with --peer tcp://HOST:PORT. If that node runs with --relay, it introduces the others."
+	r.add(Problem, f)
 }
 
 func (r *Report) interfaceNames() string {
@@ -103,11 +120,12 @@ func (r *Report) checkListening() {
 // checkNobodyHeard explains why a node has heard of no other node.
 func (r *Report) checkNobodyHeard() {
 	b := &r.Beacon
-	if b.Port <= 0 || b.Heard > 0 || len(r.Peers) > 0 || r.has(findNoInterface) || r.has(findNoList) || r.has(findCannotListen) {
+	if b.Port <= 0 || b.Heard > 0 || len(r.Peers) > 0 || r.has(findNoInterface) || r.has(findNoList) || r.has(findCannotListen) || r.has(reach.VPNRoute) {
 		return
 	}
 	r.add(Warning, Finding{Code: findNobody,
 		Text: fmt.Sprintf("No beacon of another node was heard on UDP port %d in %s.", b.Port, r.Uptime.Round(slowAnswer/10)),
 		Advice: "If other nodes run, they may use another port or interface, a firewall may drop UDP, or the network may carry no broadcasts, " +
-			"as is usual for VPNs, clouds, containers and isolating access points. Then name the peers (Config.Peers, --peer), or use gossip."})
+			"as is usual for VPNs, clouds, containers and isolating access points. Then name a peer (Config.Peers, --peer), or use gossip. " +
+			"If an access point isolates its clients, run a node with --relay on a wired host."})
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// The codes of findings; docs/discovery.md says what each means.
+// The codes of findings; docs/discovery.md says what each means. Package reach has those about paths.
 const (
 	findNoInterface   = "no-interface"
 	findNoList        = "interfaces-unknown"
@@ -26,10 +26,6 @@ const (
 	findElsewhere     = "heard-on-unused-interface"
 	findNobody        = "nobody-heard"
 	findForeign       = "foreign-datagrams"
-	findBlocked       = "tcp-blocked"
-	findClosed        = "tcp-refused"
-	findDial          = "dial-failed"
-	findUnanswered    = "hello-unanswered"
 	findMechanism     = "security-mismatch"
 	findSecureBeacon  = "secure-beacon"
 	findPlainBeacon   = "plain-beacon"
@@ -57,6 +53,7 @@ func (r *Report) addFindings() {
 	for i := range r.Peers {
 		r.checkPeer(&r.Peers[i])
 	}
+	r.checkDetours()
 	r.checkSecurity()
 	r.checkIDs()
 	r.checkApplication()
@@ -95,84 +92,28 @@ func (p *PeerReport) title() string {
 	return p.Name + " (" + short + ")"
 }
 
-// address returns the host at which a peer was heard, or the one that it announces, and
-// the port of its inbox.
-func (p *PeerReport) address() (host, port string) {
-	all := slices.Clone(p.Targets)
-	for _, h := range p.Heard {
-		all = append(all, h.Address)
-	}
-	all = slices.Concat(all, p.Hinted, p.Offered)
-	if len(all) == 0 {
-		return "an unknown address", "unknown"
-	}
-	// Prefer other addresses to link-local ones, which say less to people.
-	best := slices.IndexFunc(all, func(a string) bool { return !strings.Contains(a, "[fe80:") })
-	at := strings.TrimPrefix(all[max(best, 0)], "tcp://")
-	if i := strings.LastIndexByte(at, ':'); i >= 0 {
-		return strings.Trim(at[:i], "[]"), at[i+1:]
-	}
-	return "an unknown address", "unknown"
-}
-
-// checkPeer explains why a peer has not entered.
+// checkPeer explains why a peer has not entered, or has no direct path.
 func (r *Report) checkPeer(p *PeerReport) {
-	host, port := p.address()
-	known := "its beacon is heard"
+	host, _ := p.address()
+	failed := p.State == stateUnreachable
 	switch {
-	case len(p.Heard) > 0:
-	case p.ReachesUs:
-		known = "it connects to this node"
-	case len(p.Hinted) > 0:
-		known = "gossip names it"
-	default:
-		known = "it was connected before"
-	}
-	switch p.State {
-	case stateRefused:
+	case p.State == stateRefused:
 		r.add(Problem, Finding{Code: findCluster, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s is in cluster %q, and this node is in %q: they do not meet.", p.title(), host, p.Cluster, r.Cluster),
 			Advice: "To let them meet, give both the same Config.Cluster (--cluster), or none."})
-	case stateUnanswered:
-		r.add(Problem, Finding{Code: findUnanswered, Peer: p.ID,
-			Text: fmt.Sprintf("%s accepts a connection at %s, port %s, but does not connect to this node: it cannot reach TCP port %s of this host, or it hangs.",
-				p.title(), host, port, portOf(r.Inbox.Address)),
-			Advice: fmt.Sprintf("Allow TCP port %s in this host's firewall. To have a fixed port or range, set Config.Listen (--listen).", portOf(r.Inbox.Address))})
-	case stateUnreachable:
-		r.unreachable(p, known, host, port)
-	}
-}
-
-// unreachable explains why a dial failed.
-func (r *Report) unreachable(p *PeerReport, known, host, port string) {
-	f := Finding{Peer: p.ID}
-	switch {
-	case errors.Is(p.cause, link.ErrMechanism):
-		f.Code = findMechanism
-		f.Text = fmt.Sprintf("%s at %s uses another security mechanism: %s.", p.title(), host, p.Error)
-		f.Advice = r.adviceOn(mismatch.Plain, "Nodes with and without security never meet. Give both Config.Security (--allow, --secret-file), or none.")
-	case errors.Is(p.cause, errOtherKey):
-		f.Code = findOtherKey
-		f.Text = fmt.Sprintf("%s at %s is refused: %s.", p.title(), host, p.Error)
-		f.Advice = "If the peer has a new key, remove its line from the file of known peers (Security.Known, --known). Otherwise, another node pretends to be this peer."
-	case r.mismatchOf(p.ID, &p.DialReport) != "":
+	case failed && errors.Is(p.cause, link.ErrMechanism):
+		r.add(Problem, Finding{Code: findMechanism, Peer: p.ID,
+			Text:   fmt.Sprintf("%s at %s uses another security mechanism: %s.", p.title(), host, p.Error),
+			Advice: r.adviceOn(mismatch.Plain, "Nodes with and without security never meet. Give both Config.Security (--allow, --secret-file), or none.")})
+	case failed && errors.Is(p.cause, errOtherKey):
+		r.add(Problem, Finding{Code: findOtherKey, Peer: p.ID,
+			Text:   fmt.Sprintf("%s at %s is refused: %s.", p.title(), host, p.Error),
+			Advice: "If the peer has a new key, remove its line from the file of known peers (Security.Known, --known). Otherwise, another node pretends to be this peer."})
+	case failed && r.mismatchOf(p.ID, &p.DialReport) != "":
 		r.unauthorized(p, host)
-		return
-	case link.Refused(p.cause):
-		f.Code = findClosed
-		f.Text = fmt.Sprintf("%s: %s, but %s refuses TCP on port %s: a firewall rejects it, or the node has just ended.", p.title(), known, host, port)
-		f.Advice = fmt.Sprintf("If the node runs, allow TCP in the firewall of %s, port %s.", host, port)
-	case p.Error == "" || link.TimedOut(p.cause):
-		f.Code = findBlocked
-		f.Text = fmt.Sprintf("%s: %s, but TCP to %s, port %s, gets no answer: a firewall drops it.", p.title(), known, host, port)
-		f.Advice = fmt.Sprintf("Allow TCP in the firewall of %s, port %s. To have a fixed port or range, set Config.Listen (--listen) there. "+
-			"Also check that the network lets its hosts talk to each other: access points often isolate them.", host, port)
-	default:
-		f.Code = findDial
-		f.Text = fmt.Sprintf("%s: %s, but it cannot be reached: %s.", p.title(), known, p.Error)
-		f.Advice = fmt.Sprintf("Check that this host has a route to %s, and that no firewall blocks it.", host)
+	case p.isObstructed():
+		r.checkPath(p)
 	}
-	r.add(Problem, f)
 }
 
 func portOf(addr string) string {

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -161,24 +162,24 @@ func namedFindings() []findingCase {
 
 func peerFindings() []findingCase {
 	return []findingCase{
-		{findBlocked, Problem, func(r *Report) {
+		{reach.Blocked, Problem, func(r *Report) {
 			p := unmet(stateUnreachable)
 			p.Dialling = 3 * time.Second
 			r.Peers = append(r.Peers, p)
-		}, []string{"its beacon is heard", "10.0.0.2, port 5000", "firewall drops"}},
-		{findBlocked, Problem, func(r *Report) {
+		}, []string{"its beacon is heard", "10.0.0.2, port 5000", "firewall on that host drops"}},
+		{reach.Blocked, Problem, func(r *Report) {
 			p := unmet(stateUnreachable)
 			p.ReachesUs = true
 			p.Heard, p.Offered = nil, []string{"tcp://10.0.0.2:5000"}
 			p.fail(&net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded})
 			r.Peers = append(r.Peers, p)
-		}, []string{"it connects to this node", "firewall drops"}},
-		{findClosed, Problem, func(r *Report) {
+		}, []string{"it connects to this node", "firewall on that host drops"}},
+		{reach.Refused, Problem, func(r *Report) {
 			p := unmet(stateUnreachable)
 			p.fail(refusal())
 			r.Peers = append(r.Peers, p)
 		}, []string{"10.0.0.2 refuses TCP on port 5000"}},
-		{findDial, Problem, func(r *Report) {
+		{reach.DialFailed, Problem, func(r *Report) {
 			p := unmet(stateUnreachable)
 			p.fail(errors.New("no route to host"))
 			r.Peers = append(r.Peers, p)
@@ -188,7 +189,7 @@ func peerFindings() []findingCase {
 			p.fail(fmt.Errorf("%w: CURVE", link.ErrMechanism))
 			r.Peers = append(r.Peers, p)
 		}, []string{"CURVE", "Config.Security"}},
-		{findUnanswered, Problem, func(r *Report) { r.Peers = append(r.Peers, unmet(stateUnanswered)) },
+		{reach.Unanswered, Problem, func(r *Report) { r.Peers = append(r.Peers, unmet(stateUnanswered)) },
 			[]string{"10.0.0.2, port 5000", "TCP port 41000 of this host"}},
 		{findCluster, Problem, func(r *Report) {
 			p := unmet(stateRefused)
@@ -217,7 +218,7 @@ func peerFindings() []findingCase {
 			r.Peers[0].Cluster = "red"
 			r.Peers = append(r.Peers, PeerReport{ID: ID{15: 2}, Name: "eve", State: "READY", Cluster: "blue"})
 		}, []string{`["blue" "red"]`}},
-		{findBlocked, Problem, func(r *Report) {
+		{reach.Blocked, Problem, func(r *Report) {
 			p := unmet(stateUnreachable)
 			p.Heard, p.Hinted = nil, []string{"tcp://10.0.0.2:5000"}
 			r.Peers = append(r.Peers, p)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -66,7 +67,7 @@ func TestDiagnoseStrangers(t *testing.T) {
 			<-time.After(time.Second)
 		}
 		r := n.Diagnose()
-		if got := codes(n); !slices.Contains(got, findClosed) || !slices.Contains(got, findSecureBeacon) || !slices.Contains(got, findForeign) {
+		if got := codes(n); !slices.Contains(got, reach.Refused) || !slices.Contains(got, findSecureBeacon) || !slices.Contains(got, findForeign) {
 			t.Errorf("found %v\n%+v", got, r.Peers)
 		}
 		if f := r.Beacon.Foreign; len(f) != 1 || f[0].Count != 5 || f[0].LastFrom != from.String() {

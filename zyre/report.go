@@ -34,7 +34,8 @@ type Report struct {
 	// latest first. The same text about the same peer is one of them.
 	Troubles []Trouble `json:"troubles"`
 
-	setup mismatch.Setup
+	setup   mismatch.Setup
+	detours []detour
 }
 
 // Finding is a conclusion, and what to do about it.
@@ -45,8 +46,10 @@ type Finding struct {
 	Code      string `json:"code"`
 	Peer      ID     `json:"peer,omitzero"`
 	Interface string `json:"interface,omitempty"`
-	Text      string `json:"text"`             // what is wrong
-	Advice    string `json:"advice,omitempty"` // what to do
+	Text      string `json:"text"` // what is wrong
+	// Advice says what to do. It can have several paragraphs, with an empty line
+	// between them. Any line after the first of a paragraph is a command.
+	Advice string `json:"advice,omitempty"`
 }
 
 // Severity says how serious a finding is.
@@ -129,13 +132,21 @@ type PeerReport struct {
 	Cluster    string        `json:"cluster,omitempty"`
 	Endpoint   string        `json:"endpoint,omitempty"` // where it was reached
 	Heard      []HeardReport `json:"heard"`              // where its beacons came from, latest first
-	Hinted     []string      `json:"hinted"`             // where it may be, according to gossip
+	Hinted     []string      `json:"hinted"`             // where it may be, according to gossip or a relay
 	Offered    []string      `json:"offered"`            // where it can be dialed, according to its HELLO
 	ReachesUs  bool          `json:"reaches_us"`         // its HELLO has arrived
 	Reached    bool          `json:"reached"`            // our connection to it is open
 	RTT        time.Duration `json:"rtt_ns"`
 	Queued     int           `json:"queued"`
-	DialReport               // the current dial, or the last one
+	DialReport               // the current direct dial, or the last one
+
+	// Path and Relay are those of Peer. Path is empty until the peer has entered.
+	Path  string `json:"path,omitempty"`
+	Relay ID     `json:"relay,omitzero"`
+	// Groups are the peer's groups. They are known only if ReachesUs is true.
+	Groups []string `json:"groups"`
+
+	facts pathFacts
 }
 
 // HeardReport is an address from which beacons of a peer came.
@@ -188,8 +199,10 @@ type SeedReport struct {
 
 // InboxReport counts the connections that peers made to this node.
 type InboxReport struct {
-	Address  string `json:"address"`
-	Accepted uint64 `json:"accepted"`
+	Address string `json:"address"`
+	// FixedPorts is the port or range of Config.Listen; empty if the port is random.
+	FixedPorts string `json:"fixed_ports,omitempty"`
+	Accepted   uint64 `json:"accepted"`
 	// Refused connections, by reason: too many, no answer in time, another
 	// protocol, another security mechanism, an invalid identity, an interface
 	// that is not chosen, and others.

@@ -1,5 +1,6 @@
 // Package reach tells how long the peers of a node may take to connect, for programs that
-// would otherwise end before a distant peer has had its turn.
+// would otherwise end before a distant peer has had its turn. It also has the codes and advice
+// that Node.Diagnose and the commands share for peers that cannot be dialed.
 package reach
 
 import (

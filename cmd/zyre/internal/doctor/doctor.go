@@ -30,10 +30,11 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor",
 		Short: "Find out why nodes do not see each other",
-		Long: `Join the mesh for --wait, and report what is wrong and how to mend it: unused
-interfaces, firewalls, other clusters, ports or security, and peers that cannot
-be reached or do not see each other. Run it on the host of the node that has the
-problem, and with the flags of that node.`,
+		Long: `Join the mesh for --wait, and report what keeps nodes apart and how to fix it:
+firewalls, NAT, Wi-Fi client isolation, VPN routes, unused interfaces, and
+mismatched clusters, ports or security. An obstacle that a reverse or relayed
+connection bypasses is a REMARK, not a PROBLEM. Run it on the host of the node
+that has the problem, and with the flags of that node.`,
 		Example: `  zyre doctor
   zyre doctor --cluster PLANT --port 5671
   zyre doctor --check || echo "see to the network"
@@ -99,6 +100,7 @@ func diagnose(ctx context.Context, flags *cli.MeshFlags, node *zyre.Node, out *c
 		}
 		told.conclude(&report, gaps)
 	}
+	told.detectOwnNAT(&report)
 	return &report, nil
 }
 
@@ -109,18 +111,6 @@ func show(out *cli.Printer, r *zyre.Report, colors cli.Palette) error {
 		return nil
 	}
 	return writeReport(out, r, colors)
-}
-
-// colored returns the word for a severity in its color.
-func colored(s zyre.Severity, colors cli.Palette) string {
-	word := strings.ToUpper(string(s))
-	switch s {
-	case zyre.Problem:
-		return colors.Bad(word)
-	case zyre.Warning:
-		return colors.Alarm(word)
-	}
-	return word
 }
 
 type jsonReport struct {
@@ -141,18 +131,12 @@ func writeReport(out *cli.Printer, r *zyre.Report, colors cli.Palette) error {
 	if len(r.Findings) == 0 {
 		out.Linef("Nothing is wrong as far as this node can see.")
 	}
-	for _, f := range r.Findings {
-		out.Linef("")
-		out.Paragraph("", colored(f.Severity, colors)+": "+cli.Escape(f.Text))
-		if f.Advice != "" {
-			out.Paragraph("  ", cli.Escape(f.Advice))
-		}
-	}
+	writeFindings(out, r.Findings, colors)
 	peers := peerTable(r)
 	for _, table := range []struct {
 		rows [][]string
 		long []int // columns that can be cut
-	}{{interfaceTable(r), nil}, {peers, cli.ColumnsOf(peers[0], "NAME", "MEMBER", "HEARD AT")}, {staticTable(r), nil}, {hubTable(r), nil}} {
+	}{{interfaceTable(r), nil}, {peers, cli.ColumnsOf(peers[0], "NAME", "MEMBER", "PATH", "HEARD AT")}, {staticTable(r), nil}, {hubTable(r), nil}} {
 		if len(table.rows) == 1 {
 			continue // the heads alone
 		}
@@ -184,17 +168,17 @@ func interfaceTable(r *zyre.Report) [][]string {
 }
 
 func peerTable(r *zyre.Report) [][]string {
-	rows := [][]string{{"PEER", "NAME", "STATE", "REACHES US", "REACHED", "HEARD AT", "CLUSTER", "LAST DIAL ERROR"}}
+	rows := [][]string{{"PEER", "NAME", "STATE", "PATH", "REACHES US", "REACHED", "HEARD AT", "CLUSTER", "LAST DIAL ERROR"}}
 	for _, p := range r.Peers {
 		heard := make([]string, len(p.Heard))
 		for i, h := range p.Heard {
 			heard[i] = h.Address
 		}
-		rows = append(rows, []string{cli.ShortID(p.ID), cli.Cell(cli.Escape(p.Name)), p.State, yesNo(p.ReachesUs), yesNo(p.Reached),
+		rows = append(rows, []string{cli.ShortID(p.ID), cli.Cell(cli.Escape(p.Name)), p.State, pathText(r, &p), yesNo(p.ReachesUs), yesNo(p.Reached),
 			cli.Cell(strings.Join(heard, " ")), cli.Cell(cli.Escape(p.Cluster)), cli.Cell(cli.Escape(p.Error))})
 	}
 	// On narrow terminals, columns without news cost the room of others.
-	for last := len(rows[0]) - 1; !slices.ContainsFunc(rows[1:], func(row []string) bool { return row[last] != "-" }) && last > 5; last-- {
+	for last := len(rows[0]) - 1; !slices.ContainsFunc(rows[1:], func(row []string) bool { return row[last] != "-" }) && last > 6; last-- {
 		for i := range rows {
 			rows[i] = rows[i][:last]
 		}
@@ -204,6 +188,15 @@ func peerTable(r *zyre.Report) [][]string {
 		members[i] = cli.Escape(p.Member)
 	}
 	return cli.WithColumn(rows, 2, "MEMBER", members)
+}
+
+// pathText returns the path of a peer as zyre peers prints it.
+func pathText(r *zyre.Report, p *zyre.PeerReport) string {
+	relayName := ""
+	if i := slices.IndexFunc(r.Peers, func(q zyre.PeerReport) bool { return q.ID == p.Relay }); i >= 0 {
+		relayName = r.Peers[i].Name
+	}
+	return cli.Cell(cli.PathLabel(p.Path, p.Relay, relayName))
 }
 
 func staticTable(r *zyre.Report) [][]string {

@@ -14,10 +14,6 @@ import (
 // maxNamed is how many nodes or pairs a finding names.
 const maxNamed = 6
 
-const gapAdvice = "Messages are not relayed, so nodes that do not meet miss each other's shouts. " +
-	"If they are in different networks or on different ports, use gossip or name the peers (--peer). " +
-	"Otherwise, look for a firewall or an access point that isolates its clients, and run the doctor on their hosts."
-
 // views has the peers of each peer that has told them.
 type views map[zyre.ID]map[zyre.ID]peerview.Peer
 
@@ -41,9 +37,15 @@ func (v views) handleEvent(ev *zyre.Event) error {
 // A gap is two nodes that have not met. If one of them is this node, it is the first.
 type gap struct{ first, second zyre.ID }
 
+// gapFacts describes a gap.
+type gapFacts struct {
+	text  string
+	inLAN bool // both nodes are in the same subnet of this host
+}
+
 // gaps returns the gaps that no other finding explains, each with its description.
-func (v views) gaps(r *zyre.Report) map[gap]string {
-	gaps := map[gap]string{}
+func (v views) gaps(r *zyre.Report) map[gap]gapFacts {
+	gaps := map[gap]gapFacts{}
 	explained := map[zyre.ID]bool{r.ID: true}
 	for _, f := range r.Findings {
 		explained[f.Peer] = true
@@ -56,13 +58,16 @@ func (v views) gaps(r *zyre.Report) map[gap]string {
 		name := cli.NameWithID(a.Name, a.ID)
 		for _, p := range v[a.ID] {
 			if p.Ready && !explained[p.ID] {
-				gaps[gap{r.ID, p.ID}] = fmt.Sprintf("%s sees %s at %s", name, cli.NameWithID(p.Name, p.ID), p.Endpoint)
+				text := fmt.Sprintf("%s sees %s at %s", name, cli.NameWithID(p.Name, p.ID), p.Endpoint)
+				gaps[gap{r.ID, p.ID}] = gapFacts{text, lanOf(r, p.Endpoint).IsValid()}
 			}
 		}
 		for _, b := range met[:i] {
 			otherCluster := a.Cluster != "" && b.Cluster != "" && a.Cluster != b.Cluster
 			if !otherCluster && (v.misses(a.ID, b.ID) || v.misses(b.ID, a.ID)) {
-				gaps[gap{a.ID, b.ID}] = name + " and " + cli.NameWithID(b.Name, b.ID)
+				lan := lanOf(r, a.Endpoint)
+				inLAN := lan.IsValid() && lan == lanOf(r, b.Endpoint)
+				gaps[gap{a.ID, b.ID}] = gapFacts{name + " and " + cli.NameWithID(b.Name, b.ID), inLAN}
 			}
 		}
 	}
@@ -83,25 +88,32 @@ func metPeers(r *zyre.Report) []zyre.PeerReport {
 
 // conclude adds findings about the gaps that were there earlier too. Others may be nodes
 // that are just starting or leaving.
-func (v views) conclude(r *zyre.Report, earlier map[gap]string) {
+func (v views) conclude(r *zyre.Report, earlier map[gap]gapFacts) {
 	gaps := v.gaps(r)
-	maps.DeleteFunc(gaps, func(g gap, _ string) bool { return earlier[g] == "" })
-	var unseen, apart []string
-	for g, text := range gaps {
+	maps.DeleteFunc(gaps, func(g gap, _ gapFacts) bool { return earlier[g].text == "" })
+	var unseen, apart []gapFacts
+	for g, facts := range gaps {
 		if g.first == r.ID {
-			unseen = append(unseen, text)
+			unseen = append(unseen, facts)
 		} else {
-			apart = append(apart, text)
+			apart = append(apart, facts)
 		}
 	}
-	warn(r, "unseen-node", "Peers see nodes that this node does not see", unseen)
-	warn(r, "peers-apart", "Peers of this node do not see each other", apart)
+	warn(r, "unseen-node", "Peers see nodes that this node does not see", "the peer that sees both", unseen)
+	warn(r, "peers-apart", "Peers of this node do not see each other", "a node on this host", apart)
 }
 
-// warn adds a warning that lists gaps, if there are any. It comes before the remarks.
-func warn(r *zyre.Report, code, text string, gaps []string) {
-	if len(gaps) == 0 {
+// warn adds a warning that lists gaps, if there are any. It comes before the remarks. relay
+// names the node that could close them.
+func warn(r *zyre.Report, code, text, relay string, facts []gapFacts) {
+	if len(facts) == 0 {
 		return
+	}
+	var gaps []string
+	inLAN := true
+	for _, f := range facts {
+		gaps = append(gaps, f.text)
+		inLAN = inLAN && f.inLAN
 	}
 	slices.Sort(gaps)
 	if more := len(gaps) - maxNamed; more > 0 {
@@ -112,6 +124,6 @@ func warn(r *zyre.Report, code, text string, gaps []string) {
 		at = len(r.Findings)
 	}
 	r.Findings = slices.Insert(r.Findings, at, zyre.Finding{
-		Severity: zyre.Warning, Code: code, Text: text + ": " + strings.Join(gaps, "; ") + ".", Advice: gapAdvice,
+		Severity: zyre.Warning, Code: code, Text: text + ": " + strings.Join(gaps, "; ") + ".", Advice: gapAdvice(inLAN, relay),
 	})
 }

@@ -1,0 +1,245 @@
+package zyre
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// An obstacle is what keeps one node from dialing another. Its texts start in lower case.
+type obstacle struct {
+	code  string
+	iface string
+	cause string // without a final period
+	fix   string // sentences, then commands on lines of their own
+	// bypass is what else would connect the nodes, for a peer that has not entered.
+	bypass string
+}
+
+// checkPath explains why a peer has no direct path. If a reverse or relayed connection works,
+// that is only a remark.
+func (r *Report) checkPath(p *PeerReport) {
+	o := r.obstacleOf(p)
+	f := Finding{Code: o.code, Peer: p.ID, Interface: o.iface}
+	if p.isIndirect() {
+		f.Text = fmt.Sprintf("%s is connected %s, because %s.", p.title(), r.pathText(p), o.cause)
+		f.Advice = reach.Optional + o.fix
+		r.add(Remark, f)
+		return
+	}
+	f.Text = fmt.Sprintf("%s is not connected%s: %s.", p.title(), p.knownBy(), o.cause)
+	prose, commands, _ := strings.Cut(o.fix, "\n")
+	f.Advice = strings.ToUpper(prose[:1]) + prose[1:]
+	if commands != "" {
+		f.Advice += "\n" + commands
+	}
+	if o.bypass != "" {
+		f.Advice += "\n\nAlternatively, " + o.bypass + "."
+	}
+	r.add(Problem, f)
+}
+
+// pathText describes a path that is not direct.
+func (r *Report) pathText(p *PeerReport) string {
+	if p.Path != node.Relayed.String() {
+		return "over a reverse connection"
+	}
+	if i := slices.IndexFunc(r.Peers, func(q PeerReport) bool { return q.ID == p.Relay }); i >= 0 {
+		return "through the relay " + r.Peers[i].title()
+	}
+	return "through a relay"
+}
+
+// knownBy returns how this node knows of a peer that has not entered.
+func (p *PeerReport) knownBy() string {
+	switch {
+	case p.Reached:
+		return ""
+	case len(p.Heard) > 0:
+		return ", although its beacon is heard"
+	case p.ReachesUs:
+		return ", although it connects to this node"
+	case len(p.Hinted) > 0:
+		return ", although a relay or gossip names it"
+	}
+	return " any more"
+}
+
+// obstacleOf returns the most likely obstacle. If neither node can dial the other, it is the one
+// that stops this node's dials: the evidence is better, and one open direction is enough.
+func (r *Report) obstacleOf(p *PeerReport) obstacle {
+	if d, ok := r.detourTo(p.addr(), p.facts.source); ok {
+		return d.obstacle()
+	}
+	weDialIt := p.State == stateUnanswered || p.isIndirect() && p.facts.out == node.Direct
+	if weDialIt {
+		return r.obstacleHere(p)
+	}
+	if o, ok := r.natThere(p); ok {
+		return o
+	}
+	if o, ok := r.isolation(p); ok {
+		return o
+	}
+	return r.obstacleThere(p)
+}
+
+// reverseAdvice applies if one direction works, and still no reverse connection was opened.
+const reverseAdvice = "let a reverse connection bypass it: that needs a current release of go-zyre on both nodes, without --no-reverse"
+
+// obstacleHere explains why a peer that this node can dial does not dial back.
+func (r *Report) obstacleHere(p *PeerReport) obstacle {
+	host, port := p.address()
+	addr := p.addr()
+	inbox, _ := netip.ParseAddrPort(r.Inbox.Address) // an invalid address is not loopback
+	if inbox.Addr().IsLoopback() && !addr.IsLoopback() {
+		return obstacle{code: reach.Unanswered,
+			cause: fmt.Sprintf("this node listens only on %s, which %s cannot dial", inbox, host),
+			fix:   "remove the address from --listen (Config.Listen), and keep only the port."}
+	}
+	source := p.facts.source
+	isRouted := addr.IsValid() && !r.isOnLink(addr)
+	if isRouted && looksTranslated(source, addr) {
+		return obstacle{code: reach.OwnNAT, bypass: reverseAdvice,
+			cause: fmt.Sprintf("this node appears to be behind NAT: %s cannot dial its private address %s", host, source),
+			fix:   reach.OwnNATAdvice("NAT-ADDRESS", r.Inbox.FixedPorts)}
+	}
+	o := obstacle{code: reach.Unanswered, fix: r.openHere(), bypass: reverseAdvice}
+	o.cause = fmt.Sprintf("it cannot connect to TCP port %s of this host, while this node reaches it at %s, port %s: a firewall on this host blocks incoming connections",
+		portOf(r.Inbox.Address), host, port)
+	if isRouted {
+		o.cause += ", or a router or NAT between the subnets does"
+	}
+	if !p.isIndirect() {
+		o.cause += ", or the peer hangs"
+	}
+	return o
+}
+
+// openHere returns how to open this host's firewall.
+func (r *Report) openHere() string {
+	if r.Inbox.FixedPorts != "" {
+		return "open the ports in this host's firewall." + reach.FirewallCommands(r.Inbox.FixedPorts, r.Beacon.Port)
+	}
+	return fmt.Sprintf("start the nodes on this host with --listen %s (Config.Listen) instead of a random port, and open the ports in this host's firewall.", reach.SuggestedPorts) +
+		reach.FirewallCommands(reach.SuggestedPorts, r.Beacon.Port)
+}
+
+// natThere detects a peer whose connections come from another address than its own.
+func (r *Report) natThere(p *PeerReport) (obstacle, bool) {
+	_, port := p.address()
+	claimed, from := p.claimedAddr(), p.facts.from
+	isTranslated := claimed.Is4() && from.Is4() && claimed != from && !from.IsLoopback()
+	if isTranslated && len(p.Heard) == 0 {
+		return obstacle{code: reach.PeerNAT, bypass: reverseAdvice,
+			cause: fmt.Sprintf("it is behind NAT: it announces the address %s, but its connections come from %s, and neither accepts TCP on port %s", claimed, from, port),
+			fix:   reach.NATAdvice("that node", from.String(), port)}, true
+	}
+	return obstacle{}, false
+}
+
+// isolation detects a peer in a local subnet with which this host cannot exchange any packet.
+// Host firewalls let ARP and outgoing beacons pass, which tells the two apart.
+func (r *Report) isolation(p *PeerReport) (obstacle, bool) {
+	addr := p.addr()
+	lan, isLocal := r.subnetOf(addr)
+	if !isLocal || p.dialsUs() || link.Refused(p.cause) {
+		return obstacle{}, false
+	}
+	missesBeacons := len(p.Heard) == 0 && r.hearsBeaconsOn(lan.iface)
+	var evidence string
+	switch {
+	case p.facts.unresolved:
+		evidence = "does not answer ARP"
+	case missesBeacons && (p.isIndirect() || errors.Is(p.cause, syscall.EHOSTUNREACH)):
+		evidence = "neither its beacons nor its connections arrive"
+	default:
+		return obstacle{}, false
+	}
+	o := obstacle{code: reach.Isolation, iface: lan.iface, fix: reach.IsolationAdvice, bypass: reach.RelayAdvice + ", such as a wired one"}
+	o.cause = fmt.Sprintf("%s is in the subnet of %s, but %s: the Wi-Fi access point or switch isolates its clients", addr, lan.iface, evidence)
+	if !p.isIndirect() {
+		o.cause += ", or that host is offline"
+	}
+	return o, true
+}
+
+// obstacleThere explains a failed dial by its error.
+func (r *Report) obstacleThere(p *PeerReport) obstacle {
+	host, port := p.address()
+	isRouted := p.addr().IsValid() && !r.isOnLink(p.addr())
+	o := obstacle{bypass: reach.RelayAdvice}
+	if p.dialsUs() {
+		o.bypass = reverseAdvice
+	}
+	o.fix = fmt.Sprintf("open the ports in the firewall of %s. Start that node with --listen %s (Config.Listen), or its port changes at every start.", host, port) +
+		reach.FirewallCommands(port, r.Beacon.Port)
+	switch {
+	case port == unknownPort:
+		o.code = reach.DialFailed
+		o.cause = "it has no address that this node can dial"
+		o.fix = "start that node with --advertise ADDRESS (Config.Advertise)."
+	case link.Refused(p.cause):
+		o.code = reach.Refused
+		o.cause = fmt.Sprintf("%s refuses TCP on port %s: a firewall on that host rejects it", host, port)
+		if !p.isIndirect() {
+			o.cause += ", or the node has just exited"
+		}
+	case p.Error == "" || link.TimedOut(p.cause):
+		o.code = reach.Blocked
+		o.cause = fmt.Sprintf("TCP to %s, port %s, gets no answer: a firewall on that host drops it", host, port)
+		if isRouted {
+			o.cause += ", or a router or NAT between the subnets does"
+		} else if !p.dialsUs() && !p.isIndirect() {
+			o.bypass += ". If that host has no firewall, run zyre doctor there: a VPN may capture its replies"
+		}
+	case errors.Is(p.cause, syscall.EHOSTUNREACH) && (!isRouted || p.dialsUs()):
+		o.code = reach.DialFailed
+		o.cause = fmt.Sprintf(`TCP to %s, port %s, fails with "no route to host": a firewall on that host rejects it, as firewalld does by default`, host, port)
+	default:
+		o.code = reach.DialFailed
+		o.cause = fmt.Sprintf("this host cannot dial %s (%s)", host, strings.TrimPrefix(p.Error, "link: "))
+		o.fix = fmt.Sprintf("give this host a route to %s, and let the routers and firewalls on the way pass TCP port %s.", host, port)
+	}
+	return o
+}
+
+// dialsUs reports whether the peer has dialed this node directly.
+func (p *PeerReport) dialsUs() bool { return p.ReachesUs && p.facts.in == node.Direct }
+
+// hearsBeaconsOn reports whether any beacon, even this node's own, has arrived on an interface.
+func (r *Report) hearsBeaconsOn(name string) bool {
+	hears := func(a AddressReport) bool { return a.Used && a.Heard > 0 }
+	return slices.ContainsFunc(r.Interfaces, func(i InterfaceReport) bool { return i.Name == name && slices.ContainsFunc(i.Addresses, hears) })
+}
+
+// obstacle describes a detour to one host.
+func (d detour) obstacle() obstacle {
+	return obstacle{
+		code: reach.VPNRoute, iface: d.via,
+		cause: fmt.Sprintf("this host routes %s through %s instead of %s: a VPN has captured the route to the LAN", d.to, d.via, d.lan.iface),
+		fix: d.fix() + fmt.Sprintf(" On Linux, this overrides the route for one host:\nsudo ip route replace %[1]s dev %[2]s && sudo ip rule add to %[1]s lookup main priority 100",
+			d.to, d.lan.iface),
+	}
+}
+
+func (d detour) fix() string {
+	return fmt.Sprintf("allow LAN access in the VPN client, or exclude %s from its routes (WireGuard: AllowedIPs; Tailscale: --exit-node-allow-lan-access).", d.lan.prefix.Masked())
+}
+
+// checkDetours reports the subnets that a VPN has captured.
+func (r *Report) checkDetours() {
+	for _, d := range r.detours {
+		r.add(Problem, Finding{Code: reach.VPNRoute, Interface: d.via,
+			Text: fmt.Sprintf("This host routes its LAN %s through %s instead of %s: a VPN has captured the route, so nodes in the LAN cannot connect.",
+				d.lan.prefix.Masked(), d.via, d.lan.iface),
+			Advice: "To reach them, " + d.fix()})
+	}
+}

@@ -74,6 +74,9 @@ func AwaitMembers(ctx context.Context, node *zyre.Node, out *Printer, name strin
 	group = FindGroup(node, name)
 	members = node.PeersByGroup(group)
 	if len(members) == 0 {
+		if text := UnreachableMembers(node, group); text != "" {
+			return "", nil, fmt.Errorf("waited %v: no member is connected: %s", wait, text)
+		}
 		return "", nil, fmt.Errorf("waited %v: nobody is in group %q%s", wait, group, listPeers(node.Peers()))
 	}
 	return group, members, nil

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net/netip"
 	"slices"
@@ -37,6 +38,7 @@ type publishJob struct {
 	expect      []string         // names and roles
 	tracker     *rollout.Tracker // nil with --to
 	awaited     awaited
+	stderr      io.Writer
 }
 
 // NewPublish returns the command "publish".
@@ -112,6 +114,7 @@ func (p *publishJob) execute(cmd *cobra.Command, flags *cli.MeshFlags, args []st
 		return err
 	}
 	flags.ExtraHeaders = map[string]string{rollout.Header: part}
+	p.stderr = cmd.ErrOrStderr()
 	p.added.to = cmd.ErrOrStderr()
 	if err := p.take(args); err != nil {
 		p.left.report(cmd.ErrOrStderr(), log)
@@ -143,7 +146,11 @@ func (p *publishJob) execute(cmd *cobra.Command, flags *cli.MeshFlags, args []st
 			}
 			p.tracker.Start(ctx, c)
 			defer p.tracker.Stop()
-			return p.explain(node, p.run(ctx, node, c, events, show))
+			err := p.run(ctx, node, c, events, show)
+			if !p.keepRunning {
+				err = p.reportUnreached(node, err)
+			}
+			return p.explain(node, err)
 		})
 	})
 	return cmp.Or(err, p.left.failure())
@@ -199,6 +206,7 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			if err := p.progress(out, &st); err != nil {
 				return err
 			}
+			p.warnWhileStaying(node, &state, out)
 			p.added.look(time.Now(), out)
 			if len(events) > 0 {
 				continue // the result depends on them
@@ -221,6 +229,7 @@ type publicationState struct {
 	last        content.Stats // then
 	connectTime time.Duration // how long the most distant peer may take to subscribe
 	meeting     bool          // the first peers are still being met
+	warned      bool          // see warnWhileStaying
 	settled     bool          // the node has compared its roster with those of its peers
 	mostPeers   int           // the largest number of peers so far
 	checked     int           // how many looks checkPresent has taken
@@ -292,7 +301,7 @@ func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.T
 	case s.sent(&st) && quiet >= cli.QuietTime:
 		return cli.ErrEnough
 	case !s.sent(&st) && quiet >= p.wait:
-		return fmt.Errorf("waited %v: nobody receives %s; is there a zyre receive?", p.wait, p.audience())
+		return fmt.Errorf("waited %v: %w %s; is there a zyre receive?", p.wait, errNobody, p.audience())
 	}
 	return nil
 }

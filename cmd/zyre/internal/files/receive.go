@@ -91,6 +91,9 @@ func NewReceive() *cobra.Command {
 				return err
 			}
 			flags.ExtraHeaders = map[string]string{rollout.Header: part}
+			if len(bounds.from) > 0 {
+				flags.ExtraHeaders[selectiveHeader] = "1"
+			}
 			opt := content.Options{Inbox: r.dir, Logger: log}
 			if err := bounds.Apply(&opt); err != nil {
 				return err

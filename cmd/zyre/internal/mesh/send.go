@@ -69,7 +69,10 @@ func NewShout() *cobra.Command {
 		Short: "Send one message to a group",
 		Long: `Wait for members of a group, send them one message of one frame, and leave. The
 command does not join the group. The words of TEXT are joined by blanks; "-"
-alone sends what standard input holds, byte for byte.`,
+alone sends what standard input holds, byte for byte.
+
+If a node that may be a member cannot be reached, the command sends to the
+others and warns on standard error.`,
 		Example: `  zyre shout CHAT "lunch is ready"
   zyre shout SENSORS - < reading.json`,
 		Args: cli.Wants(2, -1, "GROUP TEXT..."),
@@ -88,6 +91,7 @@ alone sends what standard input holds, byte for byte.`,
 				if err != nil {
 					return err
 				}
+				cli.Warn(cmd.ErrOrStderr(), cli.UnreachableMembers(node, group))
 				for _, m := range members {
 					out.Linef("to %s", cli.NameWithID(m.Name, m.ID))
 				}

@@ -48,6 +48,14 @@ func (t *Tracker) client(id clientID) *client {
 	return t.clients[id]
 }
 
+// HasConnected reports whether a peer has subscribed to files, or has been sent one.
+func (t *Tracker) HasConnected(p *zyre.Peer) bool {
+	id := t.clientOf(p)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.clients[id] != nil
+}
+
 // Watch makes a Content with these options report its subscribers to t.
 func (t *Tracker) Watch(opt *content.Options) {
 	filecopy.OnSubscription(opt, func(s filecopy.Subscription) {

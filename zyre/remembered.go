@@ -17,10 +17,6 @@ import (
 // A node with a roster remembers where it has reached other members, and dials them at its next
 // start. So a host that hears no beacons needs Config.Peers only once.
 
-// fixedPortHeader is set by a member whose inbox will have the same port after a restart. Only
-// such nodes are remembered. The number of a port does not show whether it is ephemeral.
-const fixedPortHeader = "X-ZYRE-FIXED-PORT"
-
 // recallAddresses adds the remembered addresses to the static endpoints, and announces a fixed
 // port. Call it after secure, checkDiscovery and checkInbox.
 func (s *settings) recallAddresses(cfg *Config) error {
@@ -29,7 +25,7 @@ func (s *settings) recallAddresses(cfg *Config) error {
 		return nil
 	}
 	if isFixedPort(cfg.Listen) {
-		s.engine.Headers = append(s.engine.Headers, zre.Header{Name: fixedPortHeader, Value: "1"})
+		s.engine.Headers = append(s.engine.Headers, zre.Header{Name: access.FixedPortHeader, Value: "1"})
 	}
 	stored, err := guard.Roster().AddressBook().Addresses()
 	if err != nil && cfg.Logger != nil {
@@ -66,14 +62,16 @@ func (n *Node) withAddressBook(book access.AddressBook, run func(stop <-chan str
 	changed := make(chan struct{}, 1)
 	n.auth.guard.OnChange(func() { alarm.Wake(changed) })
 	n.Observe(Observer{Event: func(ev *Event) {
-		if ev.Kind == Enter && ev.Headers[fixedPortHeader] != "" {
+		if ev.Kind == Enter && ev.Headers[access.FixedPortHeader] != "" {
 			alarm.Wake(changed)
 		}
 	}})
 	return func(stop <-chan struct{}) {
+		lastFailure := ""
+		save := func() { lastFailure = n.saveAddresses(book, lastFailure) }
 		// The last update follows run, which may still apply a roster after stop is closed. It
 		// also records sessions that have moved to another address, which causes no event.
-		defer n.saveAddresses(book)
+		defer save()
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
@@ -82,7 +80,7 @@ func (n *Node) withAddressBook(book access.AddressBook, run func(stop <-chan str
 		for {
 			select {
 			case <-changed:
-				n.saveAddresses(book)
+				save()
 			case <-done:
 				return
 			}
@@ -90,18 +88,22 @@ func (n *Node) withAddressBook(book access.AddressBook, run func(stop <-chan str
 	}
 }
 
-// saveAddresses updates book. The book is only a cache, so errors are logged. The caller must not
-// hold mu.
-func (n *Node) saveAddresses(book access.AddressBook) {
+// saveAddresses updates book. The book is only a cache, so an error is logged, unless it repeats
+// lastFailure. The result is the text of the error. The caller must not hold mu.
+func (n *Node) saveAddresses(book access.AddressBook, lastFailure string) (failure string) {
 	err := book.Remember(n.reachedAddresses(), n.auth.guard.Policy())
 	if err == nil {
-		return
+		return ""
+	}
+	if err.Error() == lastFailure {
+		return lastFailure
 	}
 	level := slog.LevelWarn
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
 		level = slog.LevelInfo // a read-only directory is usually intended, and every command would warn
 	}
 	n.logLimiter.writeAt(level, &node.Note{Text: "cannot save the addresses of members", Info: err.Error()})
+	return err.Error()
 }
 
 // reachedAddresses returns the fixed ports of other members that this node has dialed itself.
@@ -113,7 +115,7 @@ func (n *Node) reachedAddresses() (reached []access.Address) {
 	for i := range peers {
 		p := &peers[i]
 		dialed := p.Entered && p.Out == node.Direct
-		if !dialed || p.Headers[fixedPortHeader] == "" {
+		if !dialed || p.Headers[access.FixedPortHeader] == "" {
 			continue
 		}
 		key := provedKey(p.Headers)

@@ -5,6 +5,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
+// FixedPortHeader is set by a member whose inbox will have the same port after a restart. Only
+// such nodes are remembered. The number of a port does not show whether it is ephemeral.
+const FixedPortHeader = "X-ZYRE-FIXED-PORT"
+
 // Address is an endpoint at which a member was dialed successfully.
 type Address struct {
 	Key curve.Key

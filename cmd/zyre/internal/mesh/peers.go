@@ -78,7 +78,7 @@ func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 		headers := make([]string, 0, len(p.Headers))
 		for _, k := range slices.Sorted(maps.Keys(p.Headers)) {
 			// A member's name says more than the headers that every member has.
-			isImplied := proof.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader)
+			isImplied := proof.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader || k == access.FixedPortHeader)
 			if !isImplied {
 				headers = append(headers, cli.Escape(k)+"="+cli.Escape(p.Headers[k]))
 			}

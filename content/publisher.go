@@ -181,7 +181,7 @@ func (c *Content) senderID(p *zyre.Peer) string {
 func (c *Content) connect(p *zyre.Peer, endpoint string, notify func(filemq.Event)) (*filemq.Client, error) {
 	cfg := filemq.ClientConfig{
 		Endpoint: endpoint, Name: c.node.ID().String(), Notify: notify, Logger: c.log,
-		Curve: c.node.Curve(), Network: c.node.Network(),
+		Curve: c.node.Curve(), Network: c.node.PeerNetwork(p.ID),
 	}
 	if cfg.Curve != nil {
 		key, err := curve.ParseKey(p.Headers[zre.KeyHeader])

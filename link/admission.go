@@ -11,6 +11,7 @@ import (
 // handshake is an accepted connection whose handshake has not ended.
 type handshake struct {
 	nc      net.Conn
+	accept  func(*Conn)
 	network netip.Addr // see networkOf
 	since   time.Time
 	surplus bool // its network has HalfOpenPerAddr others; guarded by admission.mu

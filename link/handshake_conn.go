@@ -110,6 +110,8 @@ func (g *handshakeConn) checkNext() error {
 // protocol is refused at its first byte.
 func (g *handshakeConn) admitGreeting(b []byte) (int, error) {
 	switch {
+	case g.startsWithPreamble(b):
+		return 0, errPreamble
 	case len(b) > 0 && b[0] != signatureFirst,
 		len(b) > signatureEnd && b[signatureEnd] != signatureLast:
 		return 0, fmt.Errorf("%w: begins with % x", ErrGreeting, b[:min(len(b), 10)])

@@ -14,6 +14,7 @@ type peer struct {
 	identity   []byte      // a copy; nil: the property is missing or empty
 	key        curve.Key   // proved by CURVE; zero with NULL
 	membership *membership // nil unless Curve.Authorize let it in
+	diverts    bool        // it has announced Config.Divert
 }
 
 const (
@@ -31,6 +32,9 @@ func appendMetadata(dst []byte, c *Config) []byte {
 	dst = appendProperty(dst, socketProperty, string(c.Socket))
 	if c.Socket.announcesIdentity() {
 		dst = appendProperty(dst, identityProperty, string(c.Identity))
+	}
+	if c.Divert != nil {
+		dst = appendProperty(dst, divertProperty, divertVersion)
 	}
 	return dst
 }
@@ -63,6 +67,8 @@ func parseMetadata(b []byte) (peer, error) {
 		case strings.EqualFold(name, identityProperty) && !haveIdentity:
 			haveIdentity = true
 			p.identity = append([]byte(nil), value...)
+		case strings.EqualFold(name, divertProperty):
+			p.diverts = string(value) == divertVersion
 		}
 	}
 	return p, nil

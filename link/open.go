@@ -25,6 +25,7 @@ func Open(nc net.Conn, server bool, cfg Config) (*Conn, error) {
 		nc.Close()
 		return nil, err
 	}
+	cfg.Divert = nil
 	return open(nc, server, &cfg)
 }
 
@@ -39,6 +40,9 @@ func open(nc net.Conn, server bool, cfg *Config) (*Conn, error) {
 	// Grammar"; RFC 37 has the same handshake. Our identity is in the session's READY.
 	w := &recordedSession{session: cfg.mechanism.session(cfg, netif.AddrPort(nc.RemoteAddr()))}
 	_, err := zmq4.Open(g, w, zmq4.SocketType(cfg.Socket), nil, server, nil)
+	if errors.Is(g.failure, errPreamble) {
+		return nil, g.readPreamble()
+	}
 	if err != nil {
 		if errors.Is(w.failure, ErrUnauthorized) {
 			_ = g.flush() // so that the peer learns that it is refused

@@ -3,6 +3,8 @@ package link
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/tunnel"
 )
 
 const (
@@ -42,7 +44,7 @@ func (c *Conn) Moved() (in, out int64) {
 // Unconfirmed returns how many bytes the kernel has accepted, and the peer's host has not confirmed.
 // It returns 0 on other systems than Linux and macOS.
 func (c *Conn) Unconfirmed() (n int) {
-	if simulated, ok := c.nc.(interface{ Unconfirmed() int }); ok {
+	if simulated, ok := tunnel.Socket(c.nc).(interface{ Unconfirmed() int }); ok {
 		return simulated.Unconfirmed()
 	}
 	if c.raw != nil {

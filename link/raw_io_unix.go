@@ -8,6 +8,8 @@ import (
 	"os"
 	"syscall"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/tunnel"
 )
 
 // writeStallTimeout is how long one blocking write lasts before its progress is reported and the
@@ -17,7 +19,7 @@ const writeStallTimeout = 250 * time.Millisecond
 // rawConn returns the descriptor of a TCP connection, to read and write without blocking. It
 // returns nil for other connections.
 func rawConn(nc net.Conn) syscall.RawConn {
-	tcp, ok := nc.(*net.TCPConn)
+	tcp, ok := tunnel.Socket(nc).(*net.TCPConn)
 	if !ok {
 		return nil
 	}

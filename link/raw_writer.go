@@ -6,6 +6,8 @@ import (
 	"os"
 	"syscall"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/tunnel"
 )
 
 // rawWriter writes to a connection.
@@ -43,7 +45,7 @@ func (s *rawWriter) wait(v *net.Buffers, patience time.Duration) (int64, error) 
 	if err := s.nc.SetWriteDeadline(time.Now().Add(patience)); err != nil {
 		return 0, err
 	}
-	n, err := v.WriteTo(s.nc)
+	n, err := v.WriteTo(tunnel.Socket(s.nc))
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = nil
 	}

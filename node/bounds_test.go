@@ -25,16 +25,19 @@ const (
 // tableBounds is the maximum size of each table of the engine, whatever the network sends.
 var tableBounds = map[string]int{
 	"table.byID": fewPeers, "table.sorted": fewPeers, "Engine.toCheck": fewPeers,
-	"Engine.ports": 1 << 16, "Engine.outs": 2*fewPeers + maxStatics, "Engine.ins": fewConns,
+	"Engine.ports": 1 << 16, "Engine.outs": 3*fewPeers + maxStatics, "Engine.ins": fewConns,
 	"Engine.slow": fewPeers, "Engine.ready": fewPeers, "flushState.unconfirmed": fewPeers,
 	"Engine.awaitingHello": 2*fewConns + maxAwaitingHello + 1,
 	"Engine.runs":          maxRuns, "Engine.ownGroups": 2, "Engine.addrs": 1, "Engine.statics": 1,
 	"Engine.groups": memberships, "elections.byGroup": memberships + 1, "elections.sorted": memberships + 1, "elections.dirty": memberships + 1,
 	"election.contenders": fewPeers, "election.newMembers": fewPeers, "wave.voters": fewPeers,
 
-	"addresses.beacons": maxBeaconAddrs, "addresses.offered": 2 + maxOffered, "addresses.hints": 2, "hint.eps": maxBeaconAddrs,
+	"addresses.beacons": maxBeaconAddrs, "addresses.offered": 2 + maxOffered, "addresses.hints": 3, "hint.eps": maxBeaconAddrs,
 	"mailbox.eps": 2*maxBeaconAddrs + maxOffered + 3, "Attempt.Targets": 2*maxBeaconAddrs + maxOffered + 3, "copyList.refs": maxCopies,
 	"recvState.pending": maxPending, "profile.headers": zre.DefaultHeaders, "profile.groups": fewGroups,
+
+	"Engine.listeners": maxListeners, "Engine.relays": fewPeers, "Engine.toIntroduce": fewPeers,
+	"pathState.intros": fewPeers, "pathState.ports": maxListeners, "introduction.eps": maxOffered,
 }
 
 // Unknown peers send everything that they can, under new names all the time.
@@ -98,7 +101,7 @@ func (s *strangers) step(in Input) {
 	for _, d := range slices.Clone(s.fx.Dials) {
 		if s.rng.IntN(3) > 0 && len(d.Endpoints) > 0 {
 			addr := addrOf(d.Endpoints[0])
-			s.step(&Up{Link: d.Link, Local: netip.MustParseAddrPort("10.0.0.1:3"), Remote: addr, Peer: d.Peer})
+			s.step(&Up{Link: d.Link, Local: netip.MustParseAddrPort("10.0.0.1:3"), Remote: addr, Peer: d.Peer, Preambles: true})
 		}
 	}
 }
@@ -163,6 +166,14 @@ func (s *strangers) talk() {
 	m.Kind = []zre.Kind{zre.KindWhisper, zre.KindJoin, zre.KindJoin, zre.KindLeave, zre.KindElect, zre.KindLeader}[s.rng.IntN(6)]
 	if p := s.e.peers.get(c.Peer); p != nil && len(p.profile.groups) > 0 && m.Kind != zre.KindJoin {
 		m.Group = p.profile.groups[0]
+	}
+	if s.rng.IntN(4) == 0 {
+		m.Kind = zre.KindLeader
+		m.Group = pathGroup
+		m.Node = fmt.Sprintf("%s %s - %s", verbPeer, s.id(), endpointOf(s.addr()))
+		if s.rng.IntN(4) == 0 {
+			m.Node = verbPorts + strings.Repeat(" 80", 2*maxListeners)
+		}
 	}
 	s.step(&Read{Link: c.Link, Msgs: []zre.Msg{m}})
 }

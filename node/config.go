@@ -48,6 +48,8 @@ type Config struct {
 	Advertise []zre.Endpoint // told to peers instead of this host's addresses; other implementations learn only the first
 	Static    []Target       // dialed forever
 	Beacon    bool           // send and handle beacons
+	NoReverse bool           // never open reverse connections
+	Relay     bool           // introduce peers to each other; the driver forwards between them
 
 	Interval time.Duration // between beacons; if zero, DefaultInterval
 	Evasive  time.Duration // silence before PING and EVASIVE; if zero, DefaultEvasive

@@ -84,7 +84,13 @@ func (e *Engine) Known() []Known {
 		k := Known{
 			PeerInfo: p.info(), Entered: p.visible(), Refused: p.phase == phaseOtherCluster, Cluster: p.profile.cluster,
 			Helloed: p.recv.helloed, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.last,
-			Attempt: p.dial.attempt.withDial(p.box),
+			Attempt: p.dial.attempt.withDial(p.box), Out: p.path.out.Path, In: p.path.in,
+		}
+		if p.isIndirect() {
+			k.Attempt = p.dial.attempt.withDial(p.path.handover.next)
+		}
+		if l := e.ins[p.recv.link]; l != nil {
+			k.From = l.remote
 		}
 		for _, c := range p.addrs.beacons {
 			k.Heard = append(k.Heard, Source{c.addr, c.last})
@@ -110,7 +116,7 @@ func (e *Engine) OtherCluster() uint64 { return e.otherClusters }
 func (e *Engine) Statics() []KnownStatic {
 	list := make([]KnownStatic, 0, len(e.statics))
 	for _, s := range e.statics {
-		if s.hasOwnID {
+		if s.hasOwnID || s.remembered {
 			continue
 		}
 		k := KnownStatic{Endpoint: s.ep.Local(), Greeted: s.awaitingHello(), Attempt: s.attempt.withDial(s.box)}

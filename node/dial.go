@@ -34,13 +34,7 @@ func (p *peer) requestDial(now mono.Time) {
 // tickDial dials p if that is due: again if it has no mailbox, or beside its mailbox if it has
 // moved.
 func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
-	to, ok := e.migrateTo(now, p)
-	if !ok {
-		to, ok = e.migrateToHint(now, p)
-	}
-	if !ok {
-		to, ok = e.redialSuspect(now, p)
-	}
+	to, ok := e.redialTarget(now, p)
 	if ok && now >= p.dial.last.Add(p.dial.backoff) && !e.keepsMailbox(now, p, to) {
 		why := "the peer's beacon has another endpoint: dialing that"
 		if to == p.box.remote {
@@ -64,12 +58,27 @@ func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	eps := e.withoutTaken(now, p, e.endpoints(p))
-	if len(eps) == 0 {
+	if len(eps) == 0 && len(e.relaysTo(p)) == 0 {
 		return
 	}
 	e.hintDials += p.hintDialCost()
 	e.recordDial(now, p)
 	p.box = e.dialLink(now, eps, &outbound{peer: p}, fx)
+}
+
+// redialTarget returns where to dial p beside its mailbox, if that is due. A reverse or relayed
+// mailbox has no address to migrate from: see tickFailover.
+func (e *Engine) redialTarget(now mono.Time, p *peer) (to netip.AddrPort, ok bool) {
+	if p.isIndirect() {
+		return to, false
+	}
+	if to, ok = e.migrateTo(now, p); ok {
+		return to, true
+	}
+	if to, ok = e.migrateToHint(now, p); ok {
+		return to, true
+	}
+	return e.redialSuspect(now, p)
 }
 
 // resetBackoff shortens the backoff of a peer whose session lasts.
@@ -92,8 +101,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	if d == nil {
 		return // the dial was dropped, and its Close is on its way
 	}
-	d.box.remote = netip.AddrPortFrom(in.Remote.Addr().Unmap(), in.Remote.Port())
-	d.box.local = in.Local.Addr().Unmap()
+	d.box.connected(in)
 	d.box.localOwned = e.ownsAddr(d.box.local)
 	e.notePorts(d)
 	if d.static != nil && d.peer == nil {
@@ -101,7 +109,13 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		return
 	}
 	p := d.peer
-	p.dial.attempt = Attempt{}
+	if d.box == p.path.handover.next {
+		e.probeUp(now, p, in, fx)
+		return
+	}
+	if d.box.path == Direct {
+		p.dial.attempt = Attempt{}
+	}
 	p.hung = false
 	if !in.Peer.IsZero() && in.Peer != p.id {
 		e.wrongPeer(now, p, d.box, in.Peer, fx)
@@ -116,19 +130,13 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	case p.newBox == d.box && p.repeatsHello():
 		e.greetAgain(now, p, in.Local, fx)
 		return
-	case p.newBox == d.box && (e.migrationObsolete(p) || p.profile.sameLib && e.keepsMailbox(now, p, d.box.remote)):
+	case p.newBox == d.box && (e.migrationObsolete(p) || p.profile.sameLib && e.keepsMailbox(now, p, p.newAddr())):
 		e.dropMailbox(p.newBox, "the connection in use works again", fx)
 		p.newBox = nil
 		return
 	case p.newBox == d.box:
-		e.dropMailbox(p.box, "moved to "+d.box.remote.String(), fx)
-		before := p.box
-		p.box, p.newBox = d.box, nil
-		if p.canResume(before) {
-			e.resumeSession(now, p, before, in.Local, fx)
-			return
-		}
-		e.endSession(now, p, ReasonReplaced, before, fx)
+		e.replaceMailbox(now, p, in.Local, fx)
+		return
 	case p.reconnecting() && p.canResume(p.box):
 		e.dropMailbox(p.newBox, "the peer answers at its earlier endpoint", fx)
 		p.newBox = nil
@@ -141,11 +149,36 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	e.enter(now, p, fx)
 }
 
+// newAddr returns the address of p's new mailbox. A relay says nothing about where p is, so a
+// change to or from one counts as no move.
+func (p *peer) newAddr() netip.AddrPort {
+	if p.canSend() && (p.box.path == Relayed || p.newBox.path == Relayed) {
+		return p.box.remote
+	}
+	return p.newBox.remote
+}
+
+// replaceMailbox makes p's new mailbox, which has finished its handshake, the one in use. It
+// resumes the session if it can, and otherwise starts another.
+func (e *Engine) replaceMailbox(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
+	before := p.box
+	p.box = p.newBox
+	p.newBox = nil
+	e.dropMailbox(before, "moved to "+p.box.remote.String(), fx)
+	if p.canResume(before) {
+		e.resumeSession(now, p, before, local, fx)
+		return
+	}
+	e.endSession(now, p, ReasonReplaced, before, fx)
+	e.greet(now, p, p.box, local, fx)
+	e.enter(now, p, fx)
+}
+
 // wrongPeer handles a dial that has led to another node, which uses the port now. If p's
 // mailbox broke there, p is gone. Otherwise p may be at another address.
 func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx *Effects) {
 	e.note(p.id, "another node answers at this peer's endpoint", short(found)+" at "+b.remote.String(), fx)
-	if p.reconnecting() && p.box == b {
+	if p.reconnectsDirectly() && p.box == b {
 		e.exit(now, p, ReasonReplaced, fx)
 		return
 	}
@@ -163,8 +196,12 @@ func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx 
 		p.newBox = nil
 		return
 	}
+	if p.reconnecting() {
+		e.reconnect(now, p, b, nil, fx) // by a relay, or until the peer opens a reverse connection
+		return
+	}
 	p.box = nil
-	if len(e.endpoints(p)) > 0 {
+	if e.canDial(p) {
 		e.scheduleDial(now, p)
 	}
 }
@@ -183,6 +220,8 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 	switch p := d.peer; {
 	case p == nil:
 		e.lostStatic(now, d.static, in, fx)
+	case p.path.handover.next == d.box:
+		e.probeFailed(now, p, in, fx)
 	case p.newBox == d.box:
 		p.newBox = nil
 		p.dial.attempt.failed(now, d.box, in)
@@ -210,8 +249,17 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	p.phase = phaseReconnecting
 	p.due.reconnect = now.Add(p.patience(reconnectTimeout, dialTrips))
 	e.markActive(p, p.due.reconnect)
-	eps := []zre.Endpoint{endpointOf(broken.remote)}
-	if e.secure() { // a false beacon may have led to a relay, which proves nothing by closing
+	if p.isHandingOver() {
+		broken.up = false
+		e.continueHandover(now, p, fx)
+		return
+	}
+	var eps []zre.Endpoint
+	if broken.path == Direct {
+		eps = append(eps, endpointOf(broken.remote))
+	}
+	// In a secure mesh, a false beacon may have led to a proxy, which proves nothing by closing.
+	if e.secure() || broken.path != Direct {
 		for _, ep := range e.endpoints(p) {
 			if !slices.Contains(eps, ep) {
 				eps = append(eps, ep)
@@ -238,8 +286,11 @@ func (e *Engine) tickReconnect(now mono.Time, p *peer, fx *Effects) {
 
 // lostDial handles a failed dial of a peer without a mailbox.
 func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
-	p.dial.attempt.failed(now, p.box, in)
-	if p.reconnecting() && in.Refused {
+	p.box.failed = true
+	if len(p.box.eps) > 0 {
+		p.dial.attempt.failed(now, p.box, in)
+	}
+	if p.reconnectsDirectly() && in.Refused {
 		e.exit(now, p, ReasonRefused, fx)
 		return
 	}

@@ -30,7 +30,11 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 	}
 	if p != nil && p.noteBeacon(addr, key, now, e.beaconTimeout()) {
 		e.addDialAddr(now, p, addr, fx)
-		switch c := p.beaconAddr(addr, key); {
+		c := p.beaconAddr(addr, key)
+		if c.since == now {
+			e.probeSoon(now, p)
+		}
+		switch {
 		case p.box == nil && p.dial.at == mono.Never:
 			e.scheduleDial(now, p)
 		case c.since == now && p.canSend() && now.Sub(p.live.lastHeard) > e.beaconTimeout():
@@ -184,8 +188,13 @@ func (e *Engine) addrsChanged(now mono.Time, in *Addrs, fx *Effects) {
 	}
 }
 
-// redialIfAddrGone dials p again if its mailbox uses an address that this host has lost.
+// redialIfAddrGone dials p again if its mailbox uses an address that this host has lost. A relayed
+// mailbox follows its relay instead: the driver closes it when that has moved.
 func (e *Engine) redialIfAddrGone(now mono.Time, p *peer, fx *Effects) {
+	e.probeSoon(now, p)
+	if p.box.path == Relayed {
+		return
+	}
 	here := e.ownsAddr(p.box.local)
 	if p.box.localOwned = p.box.localOwned || here; p.box.localOwned && !here && p.newBox == nil {
 		e.note(p.id, "our address has changed: dialing again", p.box.local.String(), fx)

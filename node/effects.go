@@ -3,6 +3,7 @@ package node
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/zre"
@@ -12,14 +13,16 @@ import (
 // performs the fields in their order, before the next call. Slices and messages are valid
 // until then, except the contents of Events, which belong to the application.
 type Effects struct {
-	Dials   []Dial
-	Sends   []Send
-	Missed  []zre.ID // members that a partial ShoutTo left out, sorted by ID
-	Events  []Event
-	Closes  []Close
-	Beacons []Beacon
-	Lapses  []HintExpired
-	Notes   []Note
+	Dials     []Dial
+	Callbacks []Callback
+	Sends     []Send
+	Missed    []zre.ID // members that a partial ShoutTo left out, sorted by ID
+	Events    []Event
+	Closes    []Close
+	Moves     []Move
+	Beacons   []Beacon
+	Lapses    []HintExpired
+	Notes     []Note
 }
 
 // HintExpired means that a peer was forgotten that a Found had named and that has never
@@ -36,6 +39,16 @@ type Dial struct {
 	Peer      zre.ID // the expected node; zero for a static endpoint
 	Endpoints []zre.Endpoint
 	Key       curve.Key // the key of that node; zero unless Config.Key is set
+
+	// Relays are further candidates, after Endpoints and a delay of RelayAfter. If that is
+	// zero, they come first. Endpoints may be empty.
+	Relays     []zre.ID
+	RelayAfter time.Duration
+	// Reverse means that the driver does not dial, but uses the connection of the Reversed
+	// that caused this effect.
+	Reverse bool
+	// Guarded restricts the dial to local addresses at which the inbox accepts connections.
+	Guarded bool
 }
 
 // Send requests that Msg is queued on Link with the sequence number Seq. All members of a
@@ -77,6 +90,8 @@ func (fx *Effects) Reset() {
 	fx.Dials, fx.Sends, fx.Events = fx.Dials[:0], fx.Sends[:0], fx.Events[:0]
 	fx.Closes, fx.Beacons, fx.Notes = fx.Closes[:0], fx.Beacons[:0], fx.Notes[:0]
 	fx.Lapses, fx.Missed = fx.Lapses[:0], fx.Missed[:0]
+	fx.Callbacks = fx.Callbacks[:0]
+	fx.Moves = fx.Moves[:0]
 }
 
 // String formats fx with one effect on each line, in the order in which they are performed.
@@ -84,6 +99,9 @@ func (fx *Effects) String() string {
 	var b strings.Builder
 	for i := range fx.Dials {
 		fmt.Fprintln(&b, &fx.Dials[i])
+	}
+	for i := range fx.Callbacks {
+		fmt.Fprintln(&b, &fx.Callbacks[i])
 	}
 	for i := range fx.Sends {
 		fmt.Fprintln(&b, &fx.Sends[i])
@@ -96,6 +114,9 @@ func (fx *Effects) String() string {
 	}
 	for i := range fx.Closes {
 		fmt.Fprintln(&b, &fx.Closes[i])
+	}
+	for i := range fx.Moves {
+		fmt.Fprintln(&b, &fx.Moves[i])
 	}
 	for i := range fx.Beacons {
 		fmt.Fprintln(&b, &fx.Beacons[i])
@@ -120,6 +141,18 @@ func (d *Dial) String() string {
 	}
 	if !d.Key.IsZero() {
 		b.WriteString(" key " + shortKey(d.Key))
+	}
+	for _, relay := range d.Relays {
+		b.WriteString(" relay " + short(relay))
+	}
+	if d.RelayAfter > 0 {
+		b.WriteString(" after " + d.RelayAfter.String())
+	}
+	if d.Reverse {
+		b.WriteString(" reverse")
+	}
+	if d.Guarded {
+		b.WriteString(" guarded")
 	}
 	return b.String()
 }

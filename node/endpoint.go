@@ -8,6 +8,16 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
+// offeredOn is like offered for a HELLO that came by l. Without a source address to fall back to, a
+// relayed HELLO may name an endpoint that means something else here.
+func (e *Engine) offeredOn(l *inbound, h *zre.Hello) []zre.Endpoint {
+	eps := offered(h, l.remote)
+	if l.path == Relayed {
+		eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return !e.reachable(ep) })
+	}
+	return eps
+}
+
 // offered returns where the sender of a HELLO can be dialed, best first. Peers of this library
 // name all the endpoints that they advertise.
 func offered(h *zre.Hello, remote netip.Addr) []zre.Endpoint {

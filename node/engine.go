@@ -39,6 +39,13 @@ type Engine struct {
 	addrs   []netip.Prefix // addresses of this host
 	statics []*staticEndpoint
 
+	listeners     []uint16  // see Listening
+	preambles     uint64    // counter of the last preamble that was signed
+	toIntroduce   []*peer   // see queueIntroduction
+	relays        []*peer   // peers that have introduced others, sorted by ID
+	intros        int       // the number of their introductions
+	reintroduceAt mono.Time // see tickIntroductions
+
 	otherClusters uint64 // number of HELLOs from other clusters
 
 	runs        []idRun // runs of nodes that keep their ID, latest HELLO last
@@ -105,6 +112,7 @@ func New(cfg Config) (*Engine, error) {
 		ins:            map[Link]*inbound{},
 		nextLink:       1,
 		hintsCountedAt: longAgo,
+		reintroduceAt:  mono.Never,
 		ownIDHeard:     ownIDHeard{since: longAgo, last: longAgo},
 		groups:         groups{}, slow: slowPeers{},
 		elections: elections{byGroup: map[string]*election{}},
@@ -210,10 +218,19 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 		e.woke(now, fx)
 	case *Revoked:
 		e.revoked(now, in, fx)
+	case *Reversed:
+		e.reversed(now, in, fx)
+	case *CallbackWanted:
+		e.callbackWanted(now, in, fx)
+	case *Listening:
+		e.listening(now, in, fx)
 	case *Tick:
 	}
 	if now >= e.next {
 		e.tick(now, fx)
+	}
+	if len(e.toIntroduce) > 0 {
+		e.reviewIntroductions(now, fx)
 	}
 	if len(e.elections.dirty) > 0 {
 		e.reviewElections(now, fx)
@@ -238,6 +255,9 @@ func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
 		return ErrClosed
 	}
 	err := e.do(now, c, fx)
+	if err == nil {
+		e.reviewIntroductions(now, fx)
+	}
 	e.reviewElections(now, fx)
 	return err
 }
@@ -276,6 +296,7 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	for _, s := range e.statics {
 		e.tickStatic(now, s, fx)
 	}
+	e.tickIntroductions(now, fx)
 	e.tickPeers(now, fx)
 	e.tickElections(now, fx)
 }
@@ -293,8 +314,18 @@ func (e *Engine) woke(now mono.Time, fx *Effects) {
 	}
 }
 
-// dialLink starts a dial to eps over a new link.
+// dialLink starts a dial to eps over a new link. That of a peer falls back to its relays.
 func (e *Engine) dialLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Effects) *mailbox {
+	b, dial := e.newLink(now, eps, d, fx)
+	if d.peer != nil {
+		e.addRelays(dial, d.peer)
+		b.hasRelays = len(dial.Relays) > 0
+	}
+	return b
+}
+
+// newLink starts a dial to eps only. The caller may still change the returned effect.
+func (e *Engine) newLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Effects) (*mailbox, *Dial) {
 	link := e.nextLink
 	e.nextLink += 2
 	d.box = newMailbox(now, link, eps)
@@ -302,13 +333,15 @@ func (e *Engine) dialLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Ef
 	dial := Dial{Link: link, Endpoints: eps}
 	if d.peer != nil {
 		dial.Peer, d.box.key = d.peer.id, d.peer.key
+		dial.Guarded = e.isGuarded(d.peer)
 	} else {
 		d.box.key = d.static.key
+		dial.Guarded = d.static.remembered
 	}
 	dial.Key = d.box.key
 	e.notePorts(d)
 	fx.Dials = append(fx.Dials, dial)
-	return d.box
+	return d.box, &fx.Dials[len(fx.Dials)-1]
 }
 
 // dropMailbox closes and forgets a mailbox. It does nothing if b is nil or already lost.

@@ -19,6 +19,9 @@ func (e *Engine) exit(now mono.Time, p *peer, reason string, fx *Effects) {
 	e.peers.remove(p)
 	e.prunePorts()
 	e.retryStatics(now, p)
+	if e.isIntroduced(p.id) {
+		e.reintroduceAfter(now.Add(reintroduceDelay))
+	}
 }
 
 // endSession ends p's session, with EXIT if it had entered, but keeps p and its links. EXIT
@@ -32,6 +35,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)
 	}
 	p.held = nil
+	e.endPaths(p, fx)
 	for _, g := range p.profile.groups {
 		e.groups.remove(g, p)
 		e.memberLeft(p, g)

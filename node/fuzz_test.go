@@ -89,6 +89,7 @@ func newFuzzer(t *testing.T, data []byte, secure bool) *fuzzer {
 	e, err := New(Config{
 		ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: uint64(len(data)), Groups: []string{"A"}, Contest: []string{"B"},
 		Static: []Target{{Endpoint: zre.Endpoint{Host: "10.0.0.2", Port: 5000}, Key: static}}, Cluster: "red", Key: own,
+		Relay: len(data)%2 == 0,
 		Limits: Limits{Peers: 2, Groups: 3, QueueMsgs: 6, QueueBytes: 600, Message: 400},
 	})
 	if err != nil {
@@ -277,7 +278,7 @@ func (f *fuzzer) upLink() Input {
 	}
 	addr := pick(f, fuzzAddrs)
 	up := &Up{Link: link, Local: netip.AddrPortFrom(addr, 33000), Remote: netip.AddrPortFrom(addr, f.port())}
-	if d := f.e.outs[link]; d != nil && f.n(4) > 0 {
+	if d := f.e.outs[link]; d != nil && len(d.box.eps) > 0 && f.n(4) > 0 {
 		up.Remote = addrOf(d.box.eps[0])
 	}
 	if f.n(3) == 0 {

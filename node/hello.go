@@ -21,10 +21,12 @@ func (e *Engine) greet(now mono.Time, p *peer, b *mailbox, local netip.AddrPort,
 	p.hello.last = now
 	if !p.profile.sameLib {
 		e.sendHello(now, b, local, nil, fx)
+		e.mailboxOpened(now, p, fx)
 		return
 	}
 	b.sendState = sendState{token: max(1, e.tokens.Uint64())}
 	e.sendHello(now, b, local, e.sessionInfo(p), fx)
+	e.mailboxOpened(now, p, fx)
 }
 
 // sendHello queues HELLO as the first message of b, with t if it is not nil.
@@ -70,7 +72,9 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 		e.refuse(now, l, "HELLO whose sequence is not 1", l.remote.String(), fx)
 		return
 	}
-	if ep, err := zre.ParseEndpoint(m.Hello.Endpoint); err == nil && e.isOwnInbox(addrOf(ep)) {
+	// Containers on different hosts can have the same address and port, so the source decides.
+	isFromThisHost := l.remote.IsLoopback() || e.ownsAddr(l.remote.WithZone(""))
+	if ep, err := zre.ParseEndpoint(m.Hello.Endpoint); err == nil && isFromThisHost && e.isOwnInbox(addrOf(ep)) {
 		e.refuse(now, l, "HELLO naming our own endpoint", l.remote.String(), fx)
 		return
 	}
@@ -78,7 +82,7 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 		e.refuse(now, l, why, l.remote.String(), fx)
 		return
 	}
-	said := offered(m.Hello, l.remote)
+	said := e.offeredOn(l, m.Hello)
 	if c, ok := m.Hello.Headers.Get(clusterHeader); ok && c != e.cfg.Cluster && c != "" && e.cfg.Cluster != "" {
 		e.rejectCluster(now, l, m, c, fx)
 		return
@@ -111,6 +115,7 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	said = slices.DeleteFunc(said, func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), l.id) })
 	e.cancelRepeat(p, "the peer has answered", fx)
 	t := parseSessionInfo(m.Hello)
+	p.path.signer.use(t.token)
 	if t.peerToken != 0 && p.box != nil && p.box.token == t.peerToken {
 		p.box.ack(t.received)
 	}
@@ -156,9 +161,8 @@ func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, sa
 	if p.recv.link != 0 && p.recv.link != l.link {
 		e.closeInbound(p.recv.link, "peer starts a new session", fx)
 	}
-	l.peer = p
-	p.setInLink(l.link)
 	p.phase, p.recv.helloed = phaseKnown, true
+	e.inboundOpened(p, l)
 	p.live.lastHeard, p.recv.lastSeq, p.profile.status = now, 1, m.Status
 	p.recv.count, p.recv.resentLeft, p.recv.pings = 0, 0, 0
 	e.takePending(p)
@@ -173,7 +177,7 @@ func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, sa
 		}
 	}
 	if p.box == nil && !e.adoptStatic(now, p, fx) {
-		if len(e.endpoints(p)) == 0 {
+		if !e.canDial(p) {
 			e.note(p.id, "HELLO without an endpoint that can be dialed", m.Hello.Endpoint, fx)
 		}
 		e.scheduleDial(now, p)
@@ -201,7 +205,8 @@ func (e *Engine) enter(now mono.Time, p *peer, fx *Effects) {
 	if p.recv.paused {
 		p.live.keepAliveAt = now.Add(keepAliveInterval)
 	}
-	e.emitEnter(now, p, endpointOf(p.box.remote).String(), fx)
+	e.emitEnter(now, p, e.shownEndpoint(p), fx)
+	e.queueIntroduction(p)
 	e.wake(e.deadline(p))
 }
 
@@ -274,7 +279,7 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 	}
 	e.bind(p, l.key, fx)
 	if p.box == nil && now >= p.hello.last.Add(helloTimeout) {
-		p.phase, p.addrs.offered = phaseKnown, offered(m.Hello, l.remote) // for this dial only
+		p.phase, p.addrs.offered = phaseKnown, e.offeredOn(l, m.Hello) // for this dial only
 		p.requestDial(now)
 		e.tickDial(now, p, fx)
 	}

@@ -49,6 +49,7 @@ func (e *Engine) greetAgain(now mono.Time, p *peer, local netip.AddrPort, fx *Ef
 	p.hello.last = now
 	e.sendHello(now, p.box, local, e.sessionInfo(p), fx)
 	e.markActive(p, p.helloDeadline())
+	e.mailboxOpened(now, p, fx)
 }
 
 // cancelRepeat ends the dial of repeatHello, if there is one.

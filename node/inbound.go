@@ -13,7 +13,9 @@ import (
 type inbound struct {
 	link   Link
 	id     zre.ID
-	remote netip.Addr
+	remote netip.Addr // invalid if the connection is relayed
+	path   Path
+	relay  zre.ID    // zero unless path is Relayed
 	key    curve.Key // the key that the peer has proved; zero unless secure
 	peer   *peer     // the peer whose session it carries; nil before HELLO
 	closed bool      // closed or lost, so no longer in Engine.ins
@@ -29,7 +31,10 @@ type awaitedHello struct {
 
 // accepted adds a new connection to our inbox.
 func (e *Engine) accepted(now mono.Time, in *Accepted) {
-	l := &inbound{link: in.Link, id: in.Peer, remote: in.Remote.Addr().Unmap(), key: in.Key}
+	l := &inbound{link: in.Link, id: in.Peer, remote: in.Remote.Addr().Unmap(), key: in.Key, path: in.Path, relay: in.Relay}
+	if l.path == Relayed {
+		l.remote = netip.Addr{}
+	}
 	e.ins[in.Link] = l
 	if len(e.awaitingHello) > 2*len(e.ins)+maxAwaitingHello {
 		e.awaitingHello = slices.DeleteFunc(e.awaitingHello, func(l awaitedHello) bool { return l.closed || l.peer != nil })
@@ -84,7 +89,7 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound) {
 	if p.hello.unconfirmed {
 		p.recv.lostAt = now.Add(-inboundGrace) // it has dropped our HELLO
 	}
-	e.markActive(p, p.inboundDeadline())
+	e.markActive(p, p.inboundDeadline().Min(e.reverseDue(p)))
 }
 
 // markHelloUnconfirmed makes a PING confirm our HELLO before the peer may enter. The peer's

@@ -49,6 +49,8 @@ type Up struct {
 	Peer zre.ID
 	// RoundTrip is the time of one round trip in the handshake, or 0 if it is not known.
 	RoundTrip time.Duration
+	Preambles bool   // READY has announced that the peer's inbox accepts preambles
+	Relay     zre.ID // the one of Dial.Relays that forwards the link; Remote is then ignored
 }
 
 // Accepted is a new connection of a peer's DEALER to our inbox. Peer comes from its ZMTP
@@ -58,6 +60,8 @@ type Accepted struct {
 	Peer   zre.ID
 	Remote netip.AddrPort
 	Key    curve.Key // proved by the peer; zero unless Config.Key is set
+	Path   Path
+	Relay  zre.ID // forwards the link, and Remote is ignored; zero unless Path is Relayed
 }
 
 // Read is a batch of messages, in the order in which they arrived on one link. The engine
@@ -165,11 +169,23 @@ func (i *Up) String() string {
 	if i.RoundTrip > 0 {
 		s += " rtt " + i.RoundTrip.String()
 	}
+	if i.Preambles {
+		s += " preambles"
+	}
+	if !i.Relay.IsZero() {
+		s += " relay " + short(i.Relay)
+	}
 	return s
 }
 
 func (i *Accepted) String() string {
 	s := fmt.Sprintf("accepted %s peer %s remote %s", i.Link, short(i.Peer), i.Remote)
+	switch i.Path {
+	case Reverse:
+		s += " reverse"
+	case Relayed:
+		s += " relay " + short(i.Relay)
+	}
 	if !i.Key.IsZero() {
 		s += " key " + shortKey(i.Key)
 	}

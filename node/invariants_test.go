@@ -55,7 +55,7 @@ func (o *observer) ended(l Link) { o.links[l].ended = true }
 func (o *observer) saw(fx *Effects) error {
 	for i := range fx.Dials {
 		d := &fx.Dials[i]
-		if !d.Link.Dialled() || d.Link <= o.lastOut || len(d.Endpoints) == 0 {
+		if !d.Link.Dialled() || d.Link <= o.lastOut || len(d.Endpoints)+len(d.Relays) == 0 {
 			return fmt.Errorf("%s: not a new link of ours to somewhere", d)
 		}
 		if d.Key.IsZero() == o.e.secure() {
@@ -226,7 +226,7 @@ func (o *observer) tables() error {
 	}
 	for l, d := range e.outs {
 		seen := o.links[l]
-		owned := d.peer != nil && (d.peer.box == d.box || d.peer.newBox == d.box) || d.static != nil && d.static.box == d.box
+		owned := d.peer != nil && (d.peer.box == d.box || d.peer.newBox == d.box || d.peer.path.handover.next == d.box) || d.static != nil && d.static.box == d.box
 		if seen == nil || seen.ended || !owned {
 			return fmt.Errorf("%s is kept but not in use", l)
 		}

@@ -42,6 +42,9 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	default:
 		e.tickNotEntered(now, p, fx)
 	}
+	if p.phase != phaseRemoved {
+		e.tickPaths(now, p, fx)
+	}
 }
 
 // tickSilence handles the silence of an entered peer. RFC 36, "The PING Command": after
@@ -124,7 +127,7 @@ func (e *Engine) deadline(p *peer) mono.Time {
 	}
 	at := p.due.leave.Min(p.dial.at).Min(p.inboundDeadline()).Min(p.due.goneCheck)
 	if p.canSend() {
-		at = at.Min(p.box.overflowAt(&e.cfg))
+		at = at.Min(p.box.overflowAt(&e.cfg)).Min(e.pathDeadline(p))
 	}
 	switch {
 	case !p.visible():

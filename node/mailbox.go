@@ -23,6 +23,12 @@ type mailbox struct {
 	key        curve.Key      // the peer's key; zero unless secure
 	seq        uint16         // the last sequence number sent
 
+	relay     zre.ID // zero unless path is Relayed
+	path      Path
+	preambles bool // the peer's inbox accepts preambles
+	hasRelays bool // the dial falls back to relays
+	failed    bool // the dial has failed
+
 	// The queue: what the network has not accepted yet.
 	msgs, bytes int
 	progressAt  mono.Time // when the network last accepted something, or the queue began
@@ -68,9 +74,10 @@ func newMailbox(now mono.Time, link Link, eps []zre.Endpoint) *mailbox {
 	}
 }
 
-// port returns the peer's port, or that of the first endpoint during a dial.
+// port returns the peer's port, or that of the first endpoint during a dial. It is 0 if
+// the peer is reached only by a relay.
 func (b *mailbox) port() uint16 {
-	if b.remote.IsValid() {
+	if b.remote.IsValid() || len(b.eps) == 0 {
 		return b.remote.Port()
 	}
 	return b.eps[0].Port

@@ -15,6 +15,8 @@ import (
 // connection in use tells, see migrateTo.
 func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, fx *Effects) {
 	switch {
+	case p.isIndirect():
+		e.probeSoon(now, p)
 	case !p.box.remote.IsValid(), p.box.remote == addr:
 	case p.box.remote.Port() != addr.Port() && e.secure() && p.canSend():
 		// Anybody can repeat a beacon with another port, and relay what comes there: ask
@@ -48,7 +50,7 @@ func (e *Engine) addDialEndpoint(now mono.Time, p *peer, ep zre.Endpoint, fx *Ef
 	if b == nil {
 		b = p.box
 	}
-	if b == nil || b.remote.IsValid() || b.eps[0].Port != ep.Port || slices.Contains(b.eps, ep) || p.bound != e.secure() {
+	if b == nil || b.remote.IsValid() || b.port() != ep.Port || slices.Contains(b.eps, ep) || p.bound != e.secure() {
 		return
 	}
 	eps := append([]zre.Endpoint{ep}, b.eps...)
@@ -182,7 +184,7 @@ func (e *Engine) leftDeadline(p *peer) mono.Time {
 // already closed that connection in favor of the new one.
 func (e *Engine) migrationObsolete(p *peer) bool {
 	return p.profile.sameLib && p.canSend() && p.live.allAnsweredAt > p.dial.last &&
-		(e.secure() || p.newBox.remote.Port() == p.box.remote.Port())
+		(e.secure() || p.newAddr().Port() == p.box.remote.Port())
 }
 
 // migrateDeadline returns when migrateTo has to look at a peer whose beacons have come back,

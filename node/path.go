@@ -1,6 +1,17 @@
 package node
 
-// Path is how a connection between two nodes was opened.
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Path is how a connection between two nodes was opened. It does not affect ZMTP, CURVE or ZRE:
+// the sender is always the DEALER. docs/protocols/paths.md describes the paths.
 type Path uint8
 
 // The paths, from the most direct to the least.
@@ -12,3 +23,177 @@ const (
 
 // String returns "direct", "reverse" or "relay".
 func (p Path) String() string { return [...]string{"direct", "reverse", "relay"}[p] }
+
+// Route is how this node's mailbox reaches a peer. Further connections to that peer take the same
+// route.
+type Route struct {
+	Path  Path
+	Local netip.Addr
+	// Remote is the peer's inbox. It can be dialed only if Path is Direct. If Path is Relayed, it
+	// is derived from the peer's ID, and has no port.
+	Remote    netip.AddrPort
+	Relay     zre.ID // zero unless Path is Relayed
+	Preambles bool   // the peer's inbox accepts preambles
+}
+
+// Move reports that a peer's mailbox has been replaced by one with another route. Other
+// connections on the old route may be dead.
+type Move struct {
+	Peer     zre.ID
+	From, To Route
+}
+
+func (m *Move) String() string {
+	return fmt.Sprintf("move %s from %s to %s", short(m.Peer), m.From.text(), m.To.text())
+}
+
+func (r *Route) text() string {
+	if r.Path == Relayed {
+		return "relay " + short(r.Relay)
+	}
+	return fmt.Sprintf("%s %s>%s", r.Path, r.Local, r.Remote)
+}
+
+// pathState is how a peer is connected, and what is under way to connect it better.
+type pathState struct {
+	out     Route  // of the last mailbox that was open
+	in      Path   // of the last connection that carried the peer's session
+	inRelay zre.ID // forwards that connection; zero unless in is Relayed
+
+	reverse  reverseState
+	handover handoverState
+	signer   signer
+	ports    []uint16 // of the listeners that the peer's inbox serves
+
+	introduced bool           // this node is a relay, and has introduced the peer to others
+	intros     []introduction // what the peer has introduced as a relay, sorted by ID
+}
+
+// Route returns the route to an entered peer. While the peer reconnects, that is the last one.
+func (e *Engine) Route(id zre.ID) (Route, bool) {
+	if p := e.peers.get(id); p != nil && p.visible() {
+		return p.path.out, true
+	}
+	return Route{}, false
+}
+
+// connected records what Up says about the connection of b.
+func (b *mailbox) connected(in *Up) {
+	b.local = in.Local.Addr().Unmap()
+	b.preambles = in.Preambles && !in.Peer.IsZero()
+	switch {
+	case b.path == Reverse: // the preamble has named the peer's inbox
+	case !in.Relay.IsZero():
+		b.path = Relayed
+		b.relay = in.Relay
+		b.remote = netip.AddrPortFrom(preamble.RelayedAddr(in.Peer), 0)
+	default:
+		b.remote = netip.AddrPortFrom(in.Remote.Addr().Unmap(), in.Remote.Port())
+	}
+}
+
+// mailboxOpened runs after HELLO has been queued on a new mailbox of p. Messages about paths may
+// have been lost with the mailbox before, so their state is sent again.
+func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
+	if !p.canSend() {
+		return // a full queue has ended the session
+	}
+	b := p.box
+	before := p.path.out
+	p.path.out = Route{Path: b.path, Local: b.local, Remote: b.remote, Relay: b.relay, Preambles: b.preambles}
+	if before.Remote.IsValid() && before != p.path.out {
+		fx.Moves = append(fx.Moves, Move{Peer: p.id, From: before, To: p.path.out})
+	}
+	if b.path != before.Path {
+		e.note(p.id, "the path to the peer has changed", p.path.out.text(), fx)
+	}
+	e.restartProbes(now, p, fx)
+	if !b.preambles {
+		return
+	}
+	e.markActive(p, e.pathDeadline(p))
+	if len(e.listeners) > 0 {
+		e.sendPorts(now, p, fx)
+	}
+}
+
+// inboundOpened makes l the connection that carries p's session.
+func (e *Engine) inboundOpened(p *peer, l *inbound) {
+	l.peer = p
+	p.setInLink(l.link)
+	p.path.in = l.path
+	p.path.inRelay = l.relay
+	if l.path != Relayed {
+		p.path.reverse.backoff = 0
+	}
+	e.markActive(p, e.reverseDue(p))
+}
+
+// endPaths forgets what belonged to the session of p that has just ended.
+func (e *Engine) endPaths(p *peer, fx *Effects) {
+	e.cancelHandover(p, "the session has ended", fx)
+	e.forgetIntroductions(p)
+	e.queueIntroduction(p)
+	p.path.ports = nil
+}
+
+// tickPaths does what is due to connect p, or to connect it better.
+func (e *Engine) tickPaths(now mono.Time, p *peer, fx *Effects) {
+	e.tickReverse(now, p, fx)
+	e.tickFailover(now, p, fx)
+	e.tickHandover(now, p, fx)
+}
+
+// pathDeadline returns when tickPaths has something to do for p.
+func (e *Engine) pathDeadline(p *peer) mono.Time {
+	return e.reverseDue(p).Min(p.handoverDue())
+}
+
+// addRelays lets the dial d of p fall back to the relays that have introduced p.
+func (e *Engine) addRelays(d *Dial, p *peer) {
+	d.Relays = e.relaysTo(p)
+	switch {
+	case len(d.Relays) == 0:
+	case p.path.out.Path == Relayed, p.path.in == Relayed:
+		// Direct dials have failed before. Probes find out whether that has changed.
+	case p.visible():
+		d.RelayAfter = failoverRelayDelay
+	default:
+		d.RelayAfter = p.patience(relayDelay, dialTrips)
+	}
+}
+
+// isGuarded reports whether p's addresses may come from a relay or from an earlier run. No user
+// has chosen such an address, so it must not lead a restricted node out of its networks.
+func (e *Engine) isGuarded(p *peer) bool {
+	if i := slices.IndexFunc(e.statics, func(s *staticEndpoint) bool { return s.peer == p }); i >= 0 {
+		return e.statics[i].remembered
+	}
+	return slices.ContainsFunc(p.addrs.hints, isIntroduction)
+}
+
+// canDial reports whether there is an address or a relay for a dial of p.
+func (e *Engine) canDial(p *peer) bool {
+	return len(e.endpoints(p)) > 0 || len(e.relaysTo(p)) > 0
+}
+
+// shownEndpoint returns the endpoint that the application sees for p, whose mailbox is open. A
+// relayed peer has no address here, so it is shown at the one that it claims.
+func (e *Engine) shownEndpoint(p *peer) string {
+	if p.box.path != Relayed {
+		return endpointOf(p.box.remote).String()
+	}
+	if eps := slices.Concat(p.addrs.offered, e.endpoints(p)); len(eps) > 0 {
+		return eps[0].String()
+	}
+	return endpointOf(netip.AddrPortFrom(p.box.remote.Addr(), e.cfg.Port)).String()
+}
+
+// shownPath returns the less direct path of the two directions, and its relay. Both nodes then
+// report the same path.
+func (p *peer) shownPath() (Path, zre.ID) {
+	if p.path.in > p.path.out.Path {
+		return p.path.in, p.path.inRelay
+	}
+	return p.path.out.Path, p.path.out.Relay
+}

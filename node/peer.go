@@ -55,6 +55,7 @@ type peer struct {
 	profile profile
 	live    liveness
 	link    linkState
+	path    pathState
 	due     deadlines
 	held    *heldShouts // nil unless messages of ShoutLatest wait
 }
@@ -163,6 +164,7 @@ func newPeer(id zre.ID) *peer {
 		recv:  recvState{lostAt: mono.Never},
 		live:  liveness{lastBeacon: longAgo, keepAliveAt: mono.Never, mailboxSuspectAt: mono.Never},
 		link:  linkState{receivingAt: longAgo, ackedAt: longAgo},
+		path:  pathState{reverse: reverseState{offeredAt: longAgo}},
 		due:   deadlines{leave: mono.Never, reconnect: mono.Never, goneCheck: mono.Never, check: longAgo},
 	}
 }
@@ -172,6 +174,10 @@ func (p *peer) visible() bool { return p.phase == phaseEntered || p.phase == pha
 
 // reconnecting reports whether p's mailbox broke and EXIT is pending.
 func (p *peer) reconnecting() bool { return p.phase == phaseReconnecting }
+
+// reconnectsDirectly reports whether p is reconnecting, and the mailbox that broke was direct.
+// Only then does the result of a dial tell whether p still runs.
+func (p *peer) reconnectsDirectly() bool { return p.reconnecting() && p.path.out.Path == Direct }
 
 // canSend reports whether our HELLO is sent or queued, so that messages may follow.
 func (p *peer) canSend() bool { return p.box != nil && p.box.up }
@@ -282,12 +288,13 @@ func (p *peer) beaconEndpoints() []zre.Endpoint {
 }
 
 // mayBeAt reports whether p is, or may be, at addr. While p reconnects, that includes the
-// endpoints that are dialed.
+// endpoints that are dialed. The address of a reverse connection does not count, because
+// several hosts behind one NAT can share it.
 func (p *peer) mayBeAt(addr netip.AddrPort) bool {
-	if p.box != nil && p.box.remote == addr {
+	if p.box != nil && p.box.path == Direct && p.box.remote == addr {
 		return true
 	}
-	if p.reconnecting() && p.box != nil && slices.ContainsFunc(p.box.eps, func(ep zre.Endpoint) bool { return addrOf(ep) == addr }) {
+	if p.reconnectsDirectly() && p.box != nil && slices.ContainsFunc(p.box.eps, func(ep zre.Endpoint) bool { return addrOf(ep) == addr }) {
 		return true
 	}
 	return p.beaconAddr(addr, p.key) != nil

@@ -130,6 +130,7 @@ func (p *peer) info() PeerInfo {
 		ID: p.id, Name: p.profile.name, Endpoint: p.profile.endpoint, Headers: headerMap(p.profile.headers),
 		Groups: slices.Clone(p.profile.groups), State: p.live.state, RTT: p.link.sample, LastHeard: p.live.lastHeard,
 	}
+	i.Path, i.Relay = p.shownPath()
 	if p.box != nil {
 		i.QueuedMsgs = p.box.msgs + p.held.len()
 		i.QueuedBytes = p.box.bytes + p.held.size()

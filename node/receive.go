@@ -50,8 +50,7 @@ func (e *Engine) senderOf(now mono.Time, l *inbound, fx *Effects) *peer {
 		// A DEALER that reconnects continues its sequence on the new link.
 		e.closeInbound(p.recv.link, "identity handed over to "+l.link.String(), fx)
 	}
-	l.peer = p
-	p.setInLink(l.link)
+	e.inboundOpened(p, l)
 	return p
 }
 
@@ -141,15 +140,20 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		}
 	case zre.KindPingOK:
 		e.pingOK(now, p)
+		e.continueHandover(now, p, fx)
 		e.releaseHeld(now, p, fx)
 	case zre.KindGoodbye:
 		e.exit(now, p, ReasonGoodbye, fx)
 	case zre.KindElect, zre.KindLeader:
-		if m.Group == sessionHeader {
+		switch m.Group {
+		case sessionHeader:
 			e.handleAck(now, p, m.Node)
-			return
+			e.continueHandover(now, p, fx)
+		case pathGroup:
+			e.pathMsg(now, p, m.Node, fx)
+		default:
+			e.vote(now, p, m, fx)
 		}
-		e.vote(now, p, m, fx)
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 //	config KEY VALUE…     before start: id, seed, name, group, contest, header,
 //	                      cluster, incarnation, port, static, advertise,
 //	                      interval, evasive, expired, lowpower, slowpeer, queuemsgs, queuebytes, groups, peers,
-//	                      nobeacon, key
+//	                      nobeacon, key, noreverse, relay, remembered
 //	uuid ID FORM          the rest of ID: v4, or swapped as .NET writes it
 //	start                 at time 0
 //	run 5s                tick whenever Next says so, until 5s
@@ -34,8 +34,8 @@ import (
 // written as its first 8 hex digits; the others are zero. The node's own is
 // FF000000 unless config says otherwise. One more input stands for four: "10ms meet A0000000 in2 endpoint …"
 // is a beacon heard, our link up, a link accepted and the HELLO read from it; with
-// "meet-ours" the link up announces the peer's ID, as this library does. And
-// "flood in2 from 2 count 1000" is that number of whispers, read at once.
+// "meet-ours" the link up announces the peer's ID, as this library does, and with
+// "meet-paths" also preambles. And "flood in2 from 2 count 1000" is that number of whispers, read at once.
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{ids: map[zre.ID]zre.ID{}, cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: 1}}
@@ -117,9 +117,11 @@ func (s *script) timed(l *golden.Line) (out string) {
 func (s *script) act(l *golden.Line) string {
 	switch {
 	case l.Accept("meet"):
-		return s.meet(l, false)
+		return s.meet(l, "")
 	case l.Accept("meet-ours"):
-		return s.meet(l, true)
+		return s.meet(l, " peer ID")
+	case l.Accept("meet-paths"):
+		return s.meet(l, " peer ID preambles")
 	case l.Accept("flood"):
 		s.e.Step(s.now, parseFlood(l), &s.fx)
 		return s.effects("")
@@ -139,17 +141,14 @@ func (s *script) act(l *golden.Line) string {
 	return s.effects("")
 }
 
-// meet plays how a healthy peer and this node find each other.
-func (s *script) meet(l *golden.Line, ours bool) string {
+// meet plays how a healthy peer and this node find each other. ready is what the peer announces.
+func (s *script) meet(l *golden.Line, ready string) string {
 	id, in := l.Word(), l.Word()
 	hello := "HELLO seq 1 " + l.Rest()
 	at := addrOf(l.After("endpoint").Endpoint())
 	act := func(format string, args ...any) string { return s.act(l.Part(fmt.Sprintf(format, args...))) }
 	out := act("heard %s port %d from %s", id, at.Port(), at.Addr())
-	announced := ""
-	if ours {
-		announced = " peer " + id
-	}
+	announced := strings.Replace(ready, "ID", id, 1)
 	out += act("up %s local 10.0.0.1:33000 remote %s%s", s.dialled, at, announced)
 	out += act("accepted %s peer %s remote %s:44000", in, id, at.Addr())
 	return out + act("read %s | %s", in, hello)
@@ -186,6 +185,9 @@ func (s *script) peers() string {
 	for _, p := range s.e.Peers() {
 		state := strings.ToLower(p.State.String())
 		fmt.Fprintf(&b, "%s %s %s %v %s rtt %s queued %d\n", short(p.ID), p.Name, p.Endpoint, p.Groups, state, p.RTT, p.QueuedMsgs)
+		if p.Path != Direct {
+			fmt.Fprintf(&b, "%s has the path %s\n", short(p.ID), p.Path)
+		}
 	}
 	return b.String()
 }
@@ -271,6 +273,12 @@ func (s *script) config(l *golden.Line) {
 		s.cfg.Limits.Groups = l.Number()
 	case "peers":
 		s.cfg.Limits.Peers = l.Number()
+	case "noreverse":
+		s.cfg.NoReverse = true
+	case "relay":
+		s.cfg.Relay = true
+	case "remembered":
+		s.cfg.Static = append(s.cfg.Static, Target{Endpoint: l.Endpoint(), Remembered: true})
 	case "nobeacon":
 		s.cfg.Beacon = false
 	default:

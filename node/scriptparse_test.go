@@ -58,9 +58,15 @@ func (s *script) parseInput(l *golden.Line) Input {
 		if l.Accept("rtt") {
 			u.RoundTrip = l.Duration()
 		}
+		u.Preambles = l.Accept("preambles")
+		if l.Accept("relay") {
+			u.Relay = s.parseID(l)
+		}
 		return u
 	case "accepted":
-		return &Accepted{Link: parseLink(l), Peer: s.parseID(l.After("peer")), Remote: l.After("remote").AddrPort(), Key: optionalKey(l)}
+		return s.parseAccepted(l)
+	case "reversed", "callback-wanted", "listening":
+		return s.parsePathInput(word, l)
 	case "read":
 		r := &Read{Link: parseLink(l)}
 		for l.After("|"); l.More(); {
@@ -106,6 +112,29 @@ func (s *script) parseInput(l *golden.Line) Input {
 	return nil
 }
 
+func (s *script) parseAccepted(l *golden.Line) *Accepted {
+	in := &Accepted{Link: parseLink(l), Peer: s.parseID(l.After("peer")), Remote: l.After("remote").AddrPort()}
+	switch {
+	case l.Accept("reverse"):
+		in.Path = Reverse
+	case l.Accept("relay"):
+		in.Path = Relayed
+		in.Relay = s.parseID(l)
+	}
+	in.Key = optionalKey(l)
+	return in
+}
+
+func (s *script) parsePathInput(word string, l *golden.Line) Input {
+	switch word {
+	case "reversed":
+		return &Reversed{Peer: s.parseID(l), Remote: l.After("remote").AddrPort(), Replaces: Link(l.After("replaces").Number())}
+	case "callback-wanted":
+		return &CallbackWanted{Peer: s.parseID(l), Nonce: l.After("nonce").Uint64()}
+	}
+	return &Listening{Ports: parsePorts(l.Rest())}
+}
+
 // parseMsg reads the text of msgString.
 func parseMsg(l *golden.Line) zre.Msg {
 	kind := l.Until(" seq ")
@@ -125,7 +154,11 @@ func parseMsg(l *golden.Line) zre.Msg {
 		m.Group = l.After("group").Text()
 	case zre.KindElect, zre.KindLeader:
 		m.Group = l.After("group").Text()
-		m.Node = l.After("node").Text()
+		if l.After("node"); m.Group == pathGroup {
+			m.Node = l.Until(" | ")
+			return m
+		}
+		m.Node = l.Text()
 	}
 	m.Content = parseFrames(l)
 	return m

@@ -17,7 +17,7 @@ const shortContent = 255
 // others, it calls Append or Do.
 func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.canSend() || p.profile.limits.bytes < shortContent {
+	if p == nil || !p.visible() || e.closing() || !p.takesMessages() || p.profile.limits.bytes < shortContent {
 		return 0, 0, 0
 	}
 	b := p.box
@@ -64,6 +64,9 @@ var (
 	goodbyeMsg = zre.Msg{Kind: zre.KindGoodbye}
 )
 
+// takesMessages reports whether a whisper or shout that can wait may be queued for p now.
+func (p *peer) takesMessages() bool { return p.canSend() && !p.isHandingOver() }
+
 // whisper sends a message to one peer.
 func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	p := e.peers.get(c.Peer)
@@ -78,7 +81,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	if !p.canSend() || !p.box.room(size, &e.cfg.Limits) {
+	if !p.takesMessages() || !p.box.room(size, &e.cfg.Limits) {
 		return ErrSlowPeer
 	}
 	e.scratch = zre.Msg{Kind: zre.KindWhisper, Content: content}
@@ -103,7 +106,7 @@ func (e *Engine) keepCopy(p *peer, content [][]byte) {
 // false, Append has done nothing, and the caller uses Do.
 func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.canSend() {
+	if p == nil || !p.visible() || e.closing() || !p.takesMessages() {
 		return 0, 0, false
 	}
 	b, l := p.box, &e.cfg.Limits
@@ -167,8 +170,8 @@ func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effec
 // up the others no longer.
 func (e *Engine) awaitRoom(now mono.Time, members []*peer, size int) (full bool) {
 	for _, p := range members {
-		if !p.canSend() {
-			full = true // it is reconnecting, for reconnectTimeout at most
+		if !p.takesMessages() {
+			full = true // it is reconnecting or changing its path, which has its own timeout
 		} else if b := p.box; !b.room(size, &e.cfg.Limits) {
 			full = true
 			if b.fullAt == mono.Never {

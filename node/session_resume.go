@@ -15,9 +15,11 @@ import (
 
 // canResume reports whether this node may ask p to resume the session over a new mailbox. The
 // mailbox before it broke, or leads to an address that p has left. p decides, see
-// acceptResume. Another port means another process, which cannot resume.
+// acceptResume. On direct paths, another port means another process, which cannot resume.
 func (p *peer) canResume(before *mailbox) bool {
-	return p.visible() && before.token != 0 && p.recv.token != 0 && before.port() == p.box.remote.Port()
+	portsAreComparable := p.path.out.Path == Direct && p.box.path == Direct
+	isOtherProcess := portsAreComparable && before.port() != p.box.remote.Port()
+	return p.visible() && before.token != 0 && p.recv.token != 0 && !isOtherProcess
 }
 
 // resumeSession asks p to resume the session over its new mailbox, and repeats the messages
@@ -27,7 +29,7 @@ func (e *Engine) resumeSession(now mono.Time, p *peer, before *mailbox, local ne
 	b := p.box
 	b.sendState, b.up = before.sendState, true
 	b.resumePending, p.live.mailboxSuspectAt = true, mono.Never
-	p.profile.endpoint = endpointOf(b.remote).String()
+	p.profile.endpoint = e.shownEndpoint(p)
 	p.phase, p.hello.last, p.due.reconnect = phaseEntered, now, mono.Never
 	again := e.unackedMsgs(b)
 	t := e.sessionInfo(p)
@@ -48,6 +50,8 @@ func (e *Engine) resumeSession(now mono.Time, p *peer, before *mailbox, local ne
 		}
 	}
 	e.markActive(p, mono.Never)
+	e.mailboxOpened(now, p, fx)
+	e.queueIntroduction(p)
 	e.sendAck(now, p, fx)
 	if asked && p.canSend() {
 		e.ping(now, p, fx)
@@ -117,8 +121,7 @@ func (e *Engine) continueSession(now mono.Time, p *peer, l *inbound, m *zre.Msg,
 	if p.recv.link != 0 && p.recv.link != l.link {
 		e.closeInbound(p.recv.link, "session resumed on "+l.link.String(), fx)
 	}
-	l.peer = p
-	p.setInLink(l.link)
+	e.inboundOpened(p, l)
 	p.recv.lastSeq, p.recv.pings, p.recv.box, p.addrs.offered = 1, 0, t.box, said
 	p.recv.resentLeft = p.recv.count - (t.sent - t.resent)
 	p.profile.headers = shownHeaders(m.Hello.Headers)
@@ -166,7 +169,11 @@ func (e *Engine) checkReturnPath(now mono.Time, p *peer, l *inbound, unheard boo
 		p.live.mailboxSuspectAt = now
 		e.ping(now, p, fx) // also if a PING is open: the peer may have read that one before
 	}
-	if p.box == nil || len(p.addrs.offered) == 0 {
+	if p.isIndirect() {
+		e.probeSoon(now, p) // if the mailbox is dead, see tickFailover and reversed
+		return
+	}
+	if p.box == nil || len(p.addrs.offered) == 0 || l.path == Relayed {
 		return
 	}
 	to := p.addrs.offered
@@ -177,7 +184,7 @@ func (e *Engine) checkReturnPath(now mono.Time, p *peer, l *inbound, unheard boo
 		to = []zre.Endpoint{endpointOf(p.box.remote)}
 	}
 	if p.reconnecting() {
-		if broken := p.box; !overlap(to, broken.eps) {
+		if broken := p.box; !overlap(to, broken.eps) && !p.isReversing() {
 			e.dropMailbox(broken, "peer is elsewhere", fx)
 			e.reconnect(now, p, broken, to, fx)
 		}

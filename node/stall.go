@@ -25,7 +25,7 @@ func (e *Engine) shiftDeadlines(late time.Duration) {
 		shift(late, &el.since, &el.nextLeaderAt, &el.wave.timeoutAt)
 	}
 	e.slow.shift(late)
-	shift(late, &e.noHintRoomUntil, &e.hintsCountedAt, &e.ownIDHeard.since, &e.ownIDHeard.last, &e.ownIDDialAt, &e.flush.since)
+	shift(late, &e.noHintRoomUntil, &e.hintsCountedAt, &e.ownIDHeard.since, &e.ownIDHeard.last, &e.ownIDDialAt, &e.flush.since, &e.reintroduceAt)
 }
 
 func (s slowPeers) shift(late time.Duration) {
@@ -40,6 +40,8 @@ func (p *peer) shift(late time.Duration) {
 	p.due.shift(late)
 	p.box.shift(late)
 	p.newBox.shift(late)
+	p.path.handover.next.shift(late)
+	shift(late, &p.path.handover.at, &p.path.reverse.offeredAt)
 	shift(late, &p.dial.last, &p.dial.at, &p.hello.last, &p.recv.lostAt, &p.link.receivingAt, &p.link.ackedAt)
 }
 

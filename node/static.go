@@ -27,11 +27,12 @@ type staticEndpoint struct {
 
 	// hasOwnID is true if no user has named the endpoint, but a hint for this node's ID. It
 	// is dialed for as long as a node with that ID answers.
-	hasOwnID bool
+	hasOwnID   bool
+	remembered bool // see Target.Remembered
 }
 
 func newStaticEndpoint(to Target) *staticEndpoint {
-	return &staticEndpoint{ep: to.Endpoint, key: to.Key, backoff: dialBackoff}
+	return &staticEndpoint{ep: to.Endpoint, key: to.Key, backoff: dialBackoff, remembered: to.Remembered}
 }
 
 // ownEndpoint is the reason why a static endpoint fails at the node that it names.
@@ -54,6 +55,7 @@ func (e *Engine) connect(now mono.Time, to Target) error {
 	}
 	for _, s := range e.statics {
 		if s.ep == to.Endpoint && s.key == to.Key {
+			s.remembered = false
 			return nil
 		}
 	}
@@ -149,6 +151,7 @@ func (e *Engine) giveStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up, f
 	s.attempt = Attempt{}
 	if p.canSend() || p.reconnecting() || p.phase == phaseOtherCluster {
 		e.dropMailbox(box, "peer is connected already", fx)
+		e.probeSoon(now, p)
 		return
 	}
 	if p.ownsID() && p.key != box.key {
@@ -177,6 +180,7 @@ func (e *Engine) dialingPeer(s *staticEndpoint) *peer {
 	for _, p := range e.peers.sorted {
 		switch {
 		case p.box == nil || p.box.key != s.key:
+		case p.isIndirect(): // it has no address of its own
 		case p.box.up && p.box.remote == addrOf(s.ep), !p.box.up && slices.Contains(p.box.eps, s.ep):
 			return p
 		}
@@ -259,7 +263,9 @@ func (e *Engine) lostStatic(now mono.Time, s *staticEndpoint, in *Lost, fx *Effe
 		return
 	}
 	s.attempt.failed(now, s.box, in)
-	e.note(zre.ID{}, "cannot reach static endpoint", s.ep.String()+": "+in.Why, fx)
+	if !s.remembered {
+		e.note(zre.ID{}, "cannot reach static endpoint", s.ep.String()+": "+in.Why, fx)
+	}
 	e.retry(now, s)
 }
 

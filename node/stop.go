@@ -28,6 +28,7 @@ func (e *Engine) startStopping(now mono.Time, fx *Effects) {
 	for _, p := range slices.Clone(e.peers.sorted) { // a PING may close a peer whose queue is full
 		e.closeAfterFlush(p.newBox, fx)
 		p.newBox = nil
+		e.cancelHandover(p, "stop", fx)
 		if e.cfg.Beacon && !p.profile.sameLib && p.visible() && p.canSend() && p.box.unacked() > 0 {
 			e.ping(now, p, fx)
 			continue

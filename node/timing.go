@@ -46,6 +46,26 @@ const (
 	// dialWidenDelay is how long a first dial keeps its single address: see addDialAddr.
 	dialWidenDelay = 250 * time.Millisecond
 
+	// reverseDelay is how long a peer has to dial back before it is offered a reverse
+	// connection. Further offers follow with exponential backoff, up to reverseBackoffMax.
+	reverseDelay      = 400 * time.Millisecond
+	reverseBackoffMax = 30 * time.Second
+
+	// relayDelay is the head start of direct and reverse connections over a relay.
+	// failoverRelayDelay is that of a peer in session, which has only reconnectTimeout.
+	relayDelay         = 700 * time.Millisecond
+	failoverRelayDelay = 200 * time.Millisecond
+
+	// firstProbeDelay is the time until a peer with a reverse or relayed mailbox is dialed
+	// directly. It doubles with each probe, up to reverseProbeMax or relayedProbeMax.
+	firstProbeDelay = 1 * time.Second
+	reverseProbeMax = 5 * time.Minute
+	relayedProbeMax = 15 * time.Second
+
+	// reintroduceDelay is how long after its exit an introduced peer is dialed again. If it
+	// has left for good, the relay withdraws the introduction meanwhile.
+	reintroduceDelay = 1 * time.Second
+
 	// staticBackoffMax is the longest time between two dials of a static endpoint.
 	staticBackoffMax = 10 * time.Second
 
@@ -105,7 +125,10 @@ const (
 	maxOffered       = 8  // endpoints taken from endpointsHeader
 	maxHintDials     = 64 // dials under way to peers known only by hints
 	manyHints        = 512
-	maxAwaitingHello = 64 // connections remembered beyond twice the open ones
+	maxAwaitingHello = 64      // connections remembered beyond twice the open ones
+	maxListeners     = 32      // ports in verbPorts
+	maxDialRelays    = 3       // relays that one dial tries
+	maxIntroductions = 1 << 16 // of all relays together
 )
 
 // The headers of this library in HELLO. See also limitsHeader.

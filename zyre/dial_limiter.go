@@ -43,6 +43,7 @@ type dialRequest struct {
 func (t *dialLimiter) submit(begin func(*dialRequest)) *dialRequest {
 	k := &dialRequest{start: begin}
 	if t == nil {
+		k.started = true
 		go begin(k)
 		return k
 	}

@@ -94,6 +94,9 @@ func (n *Node) perform() {
 	for i := range fx.Dials {
 		n.startDial(&fx.Dials[i])
 	}
+	for i := range fx.Callbacks {
+		n.startCallback(fx.Callbacks[i])
+	}
 	if len(fx.Sends) > 0 {
 		n.send(fx.Sends)
 	}
@@ -103,6 +106,9 @@ func (n *Node) perform() {
 	}
 	for i := range fx.Closes {
 		n.closeLink(&fx.Closes[i])
+	}
+	for i := range fx.Moves {
+		n.abortMoved(&fx.Moves[i])
 	}
 	for i := range fx.Beacons {
 		n.beacons = append(n.beacons, fx.Beacons[i].Port)
@@ -134,6 +140,7 @@ func (n *Node) deliver() {
 			n.noticeDoctor(&events[i])
 		case Exit:
 			n.counts.peers--
+			n.abortRelayed(&events[i])
 			n.signalRoom() // callers that wait for room at this peer have to give up
 		}
 		if k := events[i].Kind; k != Whisper && k != Shout {

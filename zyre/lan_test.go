@@ -192,8 +192,9 @@ type memInbox struct {
 	shakes sync.WaitGroup
 }
 
-func (in *memInbox) Addr() netip.AddrPort      { return in.at }
-func (in *memInbox) Stats() link.ListenerStats { return link.ListenerStats{} }
+func (in *memInbox) Addr() netip.AddrPort                  { return in.at }
+func (in *memInbox) Stats() link.ListenerStats             { return link.ListenerStats{} }
+func (in *memInbox) Serve(nc net.Conn, _ func(*link.Conn)) { nc.Close() } // link.Open announces no preambles
 func (in *memInbox) Close() error {
 	in.lan.mu.Lock()
 	delete(in.lan.inboxes, in.at)

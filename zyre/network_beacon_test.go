@@ -14,9 +14,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/memnet"
 )
 
-// tunnel is a Network with no more than it must have: no broadcasts, no CloseWrite, and its own
+// tunnelNetwork is a Network with no more than it must have: no broadcasts, no CloseWrite, and its own
 // type of addresses.
-type tunnel struct {
+type tunnelNetwork struct {
 	Network
 	down atomic.Bool
 }
@@ -40,19 +40,21 @@ func (l tunnelListener) Accept() (net.Conn, error) {
 	return tunnelConn{c}, err
 }
 
-func (n *tunnel) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+func (n *tunnelNetwork) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	c, err := n.Network.Dial(ctx, network, address)
 	return tunnelConn{c}, err
 }
 
-func (n *tunnel) Listen(network, address string) (net.Listener, error) {
+func (n *tunnelNetwork) Listen(network, address string) (net.Listener, error) {
 	l, err := n.Network.Listen(network, address)
 	return tunnelListener{l}, err
 }
 
-func (n *tunnel) ListenPacket(_, _ string) (net.PacketConn, error) { return nil, errors.ErrUnsupported }
+func (n *tunnelNetwork) ListenPacket(_, _ string) (net.PacketConn, error) {
+	return nil, errors.ErrUnsupported
+}
 
-func (n *tunnel) Addrs() []netip.Prefix {
+func (n *tunnelNetwork) Addrs() []netip.Prefix {
 	if n.down.Load() {
 		return nil
 	}
@@ -62,8 +64,8 @@ func (n *tunnel) Addrs() []netip.Prefix {
 func TestTunnel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		subnet := memnet.New(1)
-		here := &tunnel{Network: subnet.Add("here").Boot()}
-		there := &tunnel{Network: subnet.Add("there").Boot()}
+		here := &tunnelNetwork{Network: subnet.Add("here").Boot()}
+		there := &tunnelNetwork{Network: subnet.Add("there").Boot()}
 		if _, err := Start(t.Context(), Config{Network: here}); err == nil || !strings.Contains(err.Error(), "BeaconPort") {
 			t.Errorf("with beacons: %v", err)
 		}

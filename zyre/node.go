@@ -32,6 +32,7 @@ type Node struct {
 	cluster     string
 	clock       clock
 	selective   bool // the inbox accepts connections only on the chosen interfaces
+	isRelay     bool
 	limits      Limits
 	codec       zre.Limits
 	transport   transport
@@ -59,6 +60,7 @@ type Node struct {
 	lifecycle
 	engineDriver
 	linkTable
+	pathTable
 	waiters
 	diagnostics
 	readTracker

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/preamble"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -74,20 +74,27 @@ func (n *Node) connected(number node.Link) *peerConn {
 func (n *Node) startDial(d *node.Dial) {
 	w := n.addLink(d.Link)
 	w.peer = d.Peer
-	eps, key := slices.Clone(d.Endpoints), d.Key
+	dial := &mailboxDial{Dial: *d}
+	dial.Endpoints = slices.Clone(d.Endpoints)
+	limiter := n.dialLimiter
+	if d.Reverse {
+		dial.offered = n.offered
+		n.offered = nil
+		limiter = nil // the connection is open already
+	}
 	n.work.Add(1)
-	w.dialReq = n.dialLimiter.submit(func(k *dialRequest) { n.dial(w, k, eps, key) })
-	if n.dialLimiter != nil && n.contacts.dialing(d.Peer, w.dialReq) {
+	w.dialReq = limiter.submit(func(k *dialRequest) { n.dial(w, k, dial) })
+	if limiter != nil && n.contacts.dialing(d.Peer, w.dialReq) {
 		n.dialLimiter.prioritize(w.dialReq)
 	}
 }
 
 // dial waits for a connection and tells the engine the result.
-func (n *Node) dial(w *peerConn, k *dialRequest, eps []zre.Endpoint, key curve.Key) {
+func (n *Node) dial(w *peerConn, k *dialRequest, d *mailboxDial) {
 	defer n.work.Done()
 	defer n.dialLimiter.done(k)
 	cfg := n.linkConfig(link.Dealer)
-	cfg.PeerKey = key
+	cfg.PeerKey = d.Key
 	ctx, cancel := context.WithCancel(n.dials.ctx)
 	n.mu.Lock()
 	n.contacts.dialing(w.peer, nil)
@@ -95,12 +102,17 @@ func (n *Node) dial(w *peerConn, k *dialRequest, eps []zre.Endpoint, key curve.K
 		cancel()
 	}
 	n.mu.Unlock()
-	conn, err := (*link.Conn)(nil), n.auth.refusesKey(key)
+	var conn *link.Conn
+	var relay ID
+	err := n.auth.refusesKey(d.Key)
 	if err == nil {
 		late := time.AfterFunc(dialSlotTime, func() { n.dialLimiter.done(k) })
-		conn, err = n.transport.dial(ctx, eps, cfg)
+		conn, relay, err = n.dialMailbox(ctx, d, cfg)
 		late.Stop()
 		n.dialLimiter.done(k)
+	}
+	if err != nil && d.Reverse {
+		d.offered.Close()
 	}
 	n.mu.Lock()
 	defer n.unlock()
@@ -120,7 +132,7 @@ func (n *Node) dial(w *peerConn, k *dialRequest, eps []zre.Endpoint, key curve.K
 	case err != nil:
 		w.end()
 		delete(n.links, w.link)
-		n.noteFailedDial(w.peer, eps, err)
+		n.noteFailedDial(w.peer, d.Endpoints, err)
 		n.stepLocked(&node.Lost{Link: w.link, Refused: link.Refused(err), Why: err.Error(), Err: err})
 		n.signalChange() // see awaitEntry
 	default:
@@ -129,16 +141,21 @@ func (n *Node) dial(w *peerConn, k *dialRequest, eps []zre.Endpoint, key curve.K
 		peer, _ := zre.ParseIdentity(conn.PeerIdentity()) // zero: libzmq announces none
 		n.stepLocked(&node.Up{
 			Link: w.link, Local: conn.Local(), Remote: conn.Remote(), Peer: peer, RoundTrip: conn.RoundTrip(),
+			Preambles: conn.PeerDiverts(), Relay: relay,
 		})
 	}
 }
 
 // accept handles a peer's connection to the inbox.
-func (n *Node) accept(conn *link.Conn) {
+func (n *Node) accept(conn *link.Conn) { n.acceptOn(conn, node.Direct, ID{}) }
+
+// acceptOn is like accept for a connection on any path. relay is zero unless it is relayed.
+func (n *Node) acceptOn(conn *link.Conn, path node.Path, relay ID) {
 	peer, err := zre.ParseIdentity(conn.PeerIdentity())
+	isOtherPeer := path == node.Relayed && conn.Remote().Addr() != preamble.RelayedAddr(peer)
 	n.mu.Lock()
 	defer n.unlock()
-	if err != nil || !n.phase.active() || !n.serves(conn.Local().Addr()) || n.auth.admit(conn) != nil {
+	if err != nil || isOtherPeer || !n.phase.active() || !n.serves(conn.Local().Addr()) || n.auth.admit(conn) != nil {
 		n.counts.refused++
 		conn.Close()
 		return
@@ -151,7 +168,7 @@ func (n *Node) accept(conn *link.Conn) {
 		conn.EndOpening()
 	}
 	n.startLink(w, conn)
-	n.stepLocked(&node.Accepted{Link: w.link, Peer: peer, Remote: conn.Remote(), Key: conn.PeerKey()})
+	n.stepLocked(&node.Accepted{Link: w.link, Peer: peer, Remote: conn.Remote(), Key: conn.PeerKey(), Path: path, Relay: relay})
 }
 
 // startLink starts the callbacks of a connection. They wait for mu, which the caller
@@ -179,6 +196,7 @@ func (n *Node) linkConfig(socket link.SocketType) link.Config {
 		return cfg
 	}
 	cfg.Accept = []link.SocketType{link.Dealer}
+	cfg.Divert = n.divert
 	cfg.Opening.Ends = zre.IsHello
 	cfg.CheckIdentity = func(id []byte) error {
 		_, err := zre.ParseIdentity(id)

@@ -2,6 +2,7 @@ package zyre
 
 import (
 	"context"
+	"net"
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/beacon"
@@ -22,6 +23,7 @@ type transport interface {
 // listener is the inbox. It accepts connections and performs their handshake.
 type listener interface {
 	Addr() netip.AddrPort
+	Serve(nc net.Conn, accept func(*link.Conn))
 	Stats() link.ListenerStats
 	Close() error
 }

@@ -21,6 +21,7 @@ var pure = map[string][]string{
 	"internal/mono":          nil,
 	"internal/namecache":     nil,
 	"internal/naming":        nil,
+	"internal/preamble":      nil,
 	"internal/preset":        nil,
 	"internal/textfile":      {"read.go"},
 	"node":                   nil,
@@ -41,7 +42,7 @@ func isPure(dir string) bool {
 // are the packages that do I/O, read a clock, lock or log, and maps, whose iterators have
 // no order.
 var pureImports = []string{
-	"bytes", "cmp", "container/heap", "container/list", "context", "crypto/ecdh", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary",
+	"bytes", "cmp", "container/heap", "container/list", "context", "crypto/ecdh", "crypto/hmac", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary",
 	"encoding/hex", "errors", "fmt", "hash", "io", "iter", "math", "math/bits", "math/rand/v2", "net/netip", "slices", "sort",
 	"strconv", "strings", "time", "unicode", "unicode/utf16", "unicode/utf8",
 	"github.com/google/uuid", "github.com/hashicorp/go-msgpack/v2/codec", "golang.org/x/text/encoding/charmap", "golang.org/x/text/unicode/norm",

@@ -48,9 +48,18 @@ func Owner(path string) Network {
 	return nil
 }
 
+// processOf returns the simulated process that n is, or is built on.
+func processOf(n Network) (*Process, bool) {
+	if wrapper, ok := n.(interface{ Underlying() Network }); ok {
+		return processOf(wrapper.Underlying())
+	}
+	p, ok := n.(*Process)
+	return p, ok
+}
+
 // Skew returns how far the wall clock of a network's host is ahead of time.Now.
 func Skew(n Network) time.Duration {
-	if p, ok := n.(*Process); ok {
+	if p, ok := processOf(n); ok {
 		return time.Duration(p.Skew.Load())
 	}
 	return 0
@@ -64,7 +73,7 @@ func Now(n Network) time.Time { return time.Now().Add(Skew(n)) }
 // follow from the seed. Each purpose has its own sequence there, so the order in which
 // goroutines draw seldom matters.
 func Random(n Network, purpose string) (b [16]byte) {
-	p, ok := n.(*Process)
+	p, ok := processOf(n)
 	if !ok {
 		crand.Read(b[:]) // never fails
 		return b

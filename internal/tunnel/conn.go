@@ -1,0 +1,93 @@
+// Package tunnel has the sockets behind reverse connections, relays and the shared inbox port:
+// the exchange of a preamble, connections that a node can abort when their path fails, listeners
+// that also receive connections from the inbox, and the copying that a relay does. Package zyre
+// decides when to use them.
+package tunnel
+
+import (
+	"net"
+	"net/netip"
+	"runtime"
+	"sync"
+)
+
+// Conn wraps a connection to observe its end, or to give it another remote address.
+type Conn struct {
+	net.Conn
+	remote  net.Addr // nil for that of the wrapped connection
+	onClose func()   // may be nil
+	once    sync.Once
+}
+
+// OnClose returns a connection that calls f once, when it is closed or released.
+func OnClose(nc net.Conn, f func()) *Conn { return &Conn{Conn: nc, onClose: f} }
+
+// WithRemote returns a connection whose RemoteAddr is remote.
+func WithRemote(nc net.Conn, remote netip.AddrPort) *Conn {
+	return &Conn{Conn: nc, remote: net.TCPAddrFromAddrPort(remote)}
+}
+
+// RemoteAddr returns the address of the other end.
+func (c *Conn) RemoteAddr() net.Addr {
+	if c.remote != nil {
+		return c.remote
+	}
+	return c.Conn.RemoteAddr()
+}
+
+// Close closes the connection.
+func (c *Conn) Close() error {
+	c.release()
+	return c.Conn.Close()
+}
+
+// CloseWrite half-closes the connection, or closes it if the socket does not support that.
+func (c *Conn) CloseWrite() error { return closeWrite(c) }
+
+func (c *Conn) release() {
+	if c.onClose != nil {
+		c.once.Do(c.onClose)
+	}
+}
+
+// Release calls the function that OnClose was given for nc, and leaves the connection open.
+func Release(nc net.Conn) {
+	if c, ok := nc.(*Conn); ok {
+		c.release()
+	}
+}
+
+// Socket returns the connection inside all wrappers of this package. Reading and writing it
+// directly keeps the fast paths of *net.TCPConn. Only nc may be closed.
+func Socket(nc net.Conn) net.Conn {
+	for {
+		c, ok := nc.(*Conn)
+		if !ok {
+			return nc
+		}
+		nc = c.Conn
+	}
+}
+
+func closeWrite(nc net.Conn) error {
+	if half, ok := Socket(nc).(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return nc.Close()
+}
+
+// abort makes reads and writes of nc fail, so that its owner closes it. On Linux it must not
+// close the descriptor: idle connections wait in epoll, which forgets a closed descriptor without
+// waking anybody.
+func abort(nc net.Conn) {
+	tcp, ok := Socket(nc).(*net.TCPConn)
+	usesEpoll := runtime.GOOS == "linux" || runtime.GOOS == "android"
+	if !ok || !usesEpoll {
+		nc.Close()
+		return
+	}
+	// These fail only if the connection has ended already.
+	_ = tcp.SetLinger(0)
+	_ = tcp.CloseRead()
+	_ = tcp.CloseWrite()
+}

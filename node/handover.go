@@ -1,0 +1,168 @@
+package node
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// A session on a reverse or relayed mailbox keeps probing the direct path. When a better
+// connection is ready, the session resumes on it. Resuming repeats only a few recent messages, so
+// senders are held back until the peer has confirmed the older ones, and nothing is lost.
+
+// handoverState is the search for a more direct mailbox.
+type handoverState struct {
+	next    *mailbox  // the probe, or a reverse connection in place of a relayed one; nil for none
+	ready   bool      // next has finished its handshake, and senders are held back
+	at      mono.Time // when to probe; if ready, when to give up next
+	backoff time.Duration
+}
+
+// restartProbes schedules the first probe for a new mailbox of p.
+func (e *Engine) restartProbes(now mono.Time, p *peer, fx *Effects) {
+	e.cancelHandover(p, "the peer has a new mailbox", fx)
+	p.path.handover.backoff = 0
+	p.scheduleProbe(now)
+}
+
+// scheduleProbe schedules the next probe, with exponential backoff. A reverse connection is as
+// fast as a direct one, so it is probed less often than a relay.
+func (p *peer) scheduleProbe(now mono.Time) {
+	limit := reverseProbeMax
+	if p.path.out.Path == Relayed {
+		limit = relayedProbeMax
+	}
+	h := &p.path.handover
+	h.backoff = min(max(2*h.backoff, firstProbeDelay), limit)
+	h.at = now.Add(h.backoff)
+}
+
+// probeSoon brings the next probe forward, because p has shown up at an address.
+func (e *Engine) probeSoon(now mono.Time, p *peer) {
+	if h := &p.path.handover; p.isIndirect() && h.next == nil {
+		h.at = h.at.Min(now.Add(firstProbeDelay))
+		e.markActive(p, h.at)
+	}
+}
+
+// isIndirect reports whether p has an open mailbox that is reverse or relayed.
+func (p *peer) isIndirect() bool { return p.canSend() && p.box.path != Direct }
+
+// isHandingOver reports whether whispers and shouts to p have to wait for a handover.
+func (p *peer) isHandingOver() bool { return p.path.handover.ready }
+
+// handoverDue returns when tickHandover has something to do, or mono.Never.
+func (p *peer) handoverDue() mono.Time {
+	h := &p.path.handover
+	isDialing := h.next != nil && !h.ready
+	if p.phase != phaseEntered || !p.isIndirect() || isDialing {
+		return mono.Never
+	}
+	return h.at
+}
+
+// tickHandover starts a probe, or gives up a handover for which the peer confirms too slowly.
+func (e *Engine) tickHandover(now mono.Time, p *peer, fx *Effects) {
+	h := &p.path.handover
+	switch {
+	case now < p.handoverDue():
+		e.continueHandover(now, p, fx)
+	case h.ready:
+		e.note(p.id, "the session stays on its path: the peer has not confirmed its messages in time", "", fx)
+		e.cancelHandover(p, "the handover takes too long", fx)
+		p.scheduleProbe(now)
+		e.ping(now, p, fx) // when it is written, the driver wakes the senders that were held back
+	default:
+		p.scheduleProbe(now)
+		isTaken := func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), p.id) }
+		if eps := slices.DeleteFunc(e.endpoints(p), isTaken); len(eps) > 0 {
+			h.next, _ = e.newLink(now, eps, &outbound{peer: p}, fx)
+		}
+	}
+}
+
+// probeUp handles the end of the handshake of p's next mailbox.
+func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
+	h := &p.path.handover
+	if in.Peer != p.id {
+		// Several hosts behind one NAT share an address, and may share a port.
+		e.probeFailed(now, p, &Lost{Why: "another node answers there"}, fx)
+		return
+	}
+	if h.next.path == Direct {
+		p.dial.attempt = Attempt{}
+	}
+	p.link.connected(in.RoundTrip)
+	h.ready = true
+	h.at = now.Add(e.cfg.Expired / 2) // the peer closes a connection without HELLO after Expired
+	e.markActive(p, h.at)
+	e.continueHandover(now, p, fx)
+}
+
+// probeFailed handles the failure or the end of p's next mailbox.
+func (e *Engine) probeFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
+	h := &p.path.handover
+	heldSenders := h.ready
+	if h.next.path == Direct {
+		p.dial.attempt.failed(now, h.next, in)
+	}
+	e.cancelHandover(p, in.Why, fx)
+	h.at = now.Add(h.backoff)
+	e.markActive(p, p.handoverDue())
+	if heldSenders && p.canSend() {
+		e.ping(now, p, fx) // see tickHandover
+	}
+}
+
+// continueHandover moves p's session to its next mailbox once that loses no message, or the
+// present mailbox has broken. Until then it asks p to confirm what it has read.
+func (e *Engine) continueHandover(now mono.Time, p *peer, fx *Effects) {
+	h := &p.path.handover
+	if !h.ready {
+		return
+	}
+	if p.canSend() && len(e.unackedMsgs(p.box)) < p.box.unacked() {
+		if p.live.openPings == 0 {
+			e.ping(now, p, fx)
+		}
+		return
+	}
+	e.dropMailbox(p.newBox, "the peer has a better path", fx)
+	p.newBox = h.next
+	h.next = nil
+	h.ready = false
+	e.replaceMailbox(now, p, netip.AddrPortFrom(p.newBox.local, 0), fx)
+}
+
+// cancelHandover drops p's next mailbox, if there is one.
+func (e *Engine) cancelHandover(p *peer, why string, fx *Effects) {
+	h := &p.path.handover
+	e.dropMailbox(h.next, why, fx)
+	h.next = nil
+	h.ready = false
+}
+
+// tickFailover dials p on all of its paths if its mailbox seems to be dead. A peer with a direct
+// mailbox and no relay is left to migrateTo, which waits for a beacon.
+func (e *Engine) tickFailover(now mono.Time, p *peer, fx *Effects) {
+	if p.phase != phaseEntered || p.live.openPings == 0 || p.newBox != nil || p.recv.paused {
+		return
+	}
+	if !p.isIndirect() && len(e.relaysTo(p)) == 0 {
+		return
+	}
+	grace := e.answerGrace(p)
+	isOverdue := now.Sub(max(p.box.pingSentAt(), p.oldestPingAt())) >= grace && !p.box.pingQueued(now, grace)
+	isSuspect := now.Sub(p.live.lastHeard) >= grace || p.live.mailboxSuspectAt != mono.Never
+	if !isOverdue || !isSuspect || now < p.dial.last.Add(p.dial.backoff) || e.keepsMailbox(now, p, p.box.remote) {
+		return
+	}
+	if e.canDial(p) {
+		e.note(p.id, "the peer does not answer: trying its other paths", "", fx)
+		e.recordDial(now, p)
+		p.newBox = e.dialLink(now, e.endpoints(p), &outbound{peer: p}, fx)
+	}
+}

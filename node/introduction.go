@@ -1,0 +1,184 @@
+package node
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// introduction is a relay's claim that it has a session with a peer, and forwards to it. Like any
+// hint it proves nothing, but it does not expire: it holds until the relay withdraws it or exits.
+type introduction struct {
+	id  zre.ID
+	key curve.Key // zero unless secure
+	eps []zre.Endpoint
+}
+
+// relaySource is the source of the hints that come from introductions.
+const relaySource = "relay"
+
+func isIntroduction(h hint) bool { return h.source == relaySource }
+
+// findIntroduction returns where the introduction of id by p is, or belongs.
+func (p *peer) findIntroduction(id zre.ID) (int, bool) {
+	return slices.BinarySearchFunc(p.path.intros, id, func(in introduction, id zre.ID) int { return in.id.Compare(id) })
+}
+
+// parseIntroduction reads the arguments of verbPeer.
+func (e *Engine) parseIntroduction(text string) (in introduction, ok bool) {
+	words := strings.Fields(text)
+	if len(words) < 2 {
+		return in, false
+	}
+	var err error
+	if in.id, err = zre.ParseID(words[0]); err != nil || in.id.IsZero() || in.id == e.cfg.ID {
+		return in, false
+	}
+	if e.secure() {
+		if in.key, err = curve.ParseKey(words[1]); err != nil || in.key.IsZero() {
+			return in, false
+		}
+	}
+	for _, word := range words[2:] {
+		if ep, err := zre.ParseEndpoint(word); err == nil && len(in.eps) < maxOffered {
+			in.eps = append(in.eps, ep)
+		}
+	}
+	return in, true
+}
+
+// peerIntroduced handles verbPeer.
+func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Effects) {
+	in, ok := e.parseIntroduction(text)
+	if !ok || in.id == relay.id {
+		e.note(relay.id, "malformed introduction ignored", "", fx)
+		return
+	}
+	switch i, isKnown := relay.findIntroduction(in.id); {
+	case isKnown:
+		relay.path.intros[i] = in
+	case len(relay.path.intros) >= e.cfg.Limits.Peers || e.intros >= maxIntroductions:
+		e.note(relay.id, "introduction ignored: too many peers are introduced", "", fx)
+		return
+	default:
+		relay.path.intros = slices.Insert(relay.path.intros, i, in)
+		e.intros++
+	}
+	if i, isKnown := slices.BinarySearchFunc(e.relays, relay.id, comparePeer); !isKnown {
+		e.relays = slices.Insert(e.relays, i, relay)
+	}
+	e.applyIntroduction(now, in, fx)
+}
+
+// applyIntroduction makes an introduction a hint, and dials its peer unless that is connected.
+func (e *Engine) applyIntroduction(now mono.Time, in introduction, fx *Effects) {
+	p := e.peers.get(in.id)
+	if why := e.checkHint(p, &Found{Key: in.key}); why != "" {
+		e.note(in.id, why, relaySource, fx)
+		return
+	}
+	if p == nil && e.roomForHint(now, fx) {
+		p = e.discover(now, in.id, fx)
+	}
+	if p == nil {
+		e.reintroduceAfter(now.Add(manyHintsBackoff))
+		return
+	}
+	eps := slices.DeleteFunc(slices.Clone(in.eps), func(ep zre.Endpoint) bool { return !e.reachable(ep) })
+	p.addrs.hints = append(slices.DeleteFunc(p.addrs.hints, isIntroduction), hint{relaySource, eps, in.key, now})
+	switch {
+	case p.visible():
+		e.probeSoon(now, p)
+	case p.box == nil:
+		e.scheduleDial(now, p)
+	case !p.box.up && !p.box.hasRelays && p.box.path == Direct && e.outs[p.box.link].static == nil:
+		e.redial(now, p, p.box, e.endpoints(p), "a relay has introduced the peer", fx)
+	}
+}
+
+// introductionWithdrawn handles verbGone. The relay's word does not end a session: a peer that
+// depended on it is asked whether it is still there.
+func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, fx *Effects) {
+	id, _ := zre.ParseID(text) // zero after an error, which nobody has introduced
+	i, isKnown := relay.findIntroduction(id)
+	if !isKnown {
+		return
+	}
+	relay.path.intros = slices.Delete(relay.path.intros, i, i+1)
+	e.intros--
+	p := e.peers.get(id)
+	switch {
+	case p == nil || e.isIntroduced(id):
+	case p.visible() && p.path.out.Path != Relayed:
+		p.addrs.hints = slices.DeleteFunc(p.addrs.hints, isIntroduction)
+	default:
+		e.withdrawHint(now, p, relaySource, fx)
+	}
+}
+
+// forgetIntroductions drops what p has introduced. Sessions with those peers continue.
+func (e *Engine) forgetIntroductions(p *peer) {
+	e.intros -= len(p.path.intros)
+	p.path.intros = nil
+	e.relays = slices.DeleteFunc(e.relays, func(relay *peer) bool { return relay == p })
+}
+
+// isIntroduced reports whether any relay has introduced the peer id.
+func (e *Engine) isIntroduced(id zre.ID) bool {
+	return slices.ContainsFunc(e.relays, func(relay *peer) bool {
+		_, found := relay.findIntroduction(id)
+		return found
+	})
+}
+
+// relaysTo returns the relays to try for p, the most promising first.
+func (e *Engine) relaysTo(p *peer) (ids []zre.ID) {
+	var usable []*peer
+	for _, relay := range e.relays {
+		_, hasIntroduced := relay.findIntroduction(p.id)
+		if hasIntroduced && relay.path.out.Preambles && relay.path.out.Path != Relayed {
+			usable = append(usable, relay)
+		}
+	}
+	doubt := func(relay *peer) int {
+		switch {
+		case relay.reconnecting() || relay.live.state != StateReady:
+			return 2
+		case relay.id == p.path.out.Relay:
+			return 1 // it may be the reason for this dial
+		}
+		return 0
+	}
+	slices.SortStableFunc(usable, func(a, b *peer) int { return cmp.Compare(doubt(a), doubt(b)) })
+	for _, relay := range usable[:min(len(usable), maxDialRelays)] {
+		ids = append(ids, relay.id)
+	}
+	return ids
+}
+
+// reintroduceAfter makes tickIntroductions run at t or earlier.
+func (e *Engine) reintroduceAfter(t mono.Time) {
+	e.reintroduceAt = e.reintroduceAt.Min(t)
+	e.wake(t)
+}
+
+// tickIntroductions dials peers again that have exited while a relay still introduces them. No
+// beacon would bring them back.
+func (e *Engine) tickIntroductions(now mono.Time, fx *Effects) {
+	if now < e.reintroduceAt {
+		e.wake(e.reintroduceAt)
+		return
+	}
+	e.reintroduceAt = mono.Never
+	for _, relay := range e.relays {
+		for _, in := range relay.path.intros {
+			if e.peers.get(in.id) == nil {
+				e.applyIntroduction(now, in, fx)
+			}
+		}
+	}
+}

@@ -1,0 +1,107 @@
+package node
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Messages about paths are LEADER messages for pathGroup, which has no members. Their text is a
+// verb and its arguments. They are sent only to peers that accept preambles.
+const (
+	pathGroup   = "X-ZYRE-PATHS"
+	maxPathText = 255
+
+	verbPorts    = "ports"    // PORT…: the listeners that the sender's inbox serves
+	verbCallback = "callback" // NONCE: open a connection to the sender
+	verbPeer     = "peer"     // ID KEY ENDPOINT…: the sender relays to this peer
+	verbGone     = "gone"     // ID: the sender no longer does
+	verbReset    = "reset"    // forget all of the sender's introductions
+)
+
+// sendPathMsg sends a message about paths, if p can receive one.
+func (e *Engine) sendPathMsg(now mono.Time, p *peer, text string, fx *Effects) {
+	if p.canSend() && p.box.preambles {
+		e.sendControl(now, p, &zre.Msg{Kind: zre.KindLeader, Group: pathGroup, Node: text}, fx)
+	}
+}
+
+// pathMsg handles a message about paths. It ignores unknown verbs, so that later releases can add
+// some.
+func (e *Engine) pathMsg(now mono.Time, p *peer, text string, fx *Effects) {
+	verb, args, _ := strings.Cut(text, " ")
+	switch verb {
+	case verbPorts:
+		p.path.ports = parsePorts(args)
+	case verbCallback:
+		e.callbackRequested(p, args, fx)
+	case verbPeer:
+		e.peerIntroduced(now, p, args, fx)
+	case verbGone:
+		e.introductionWithdrawn(now, p, args, fx)
+	case verbReset:
+		e.forgetIntroductions(p)
+	}
+}
+
+// Listening is the ports of the other listeners that this node's inbox serves. It comes whenever
+// they change. Peers are told, so that they can find the node behind an address and port.
+type Listening struct{ Ports []uint16 }
+
+func (*Listening) input() {}
+
+func (i *Listening) String() string { return "listening" + formatPorts(i.Ports) }
+
+func (e *Engine) listening(now mono.Time, in *Listening, fx *Effects) {
+	e.listeners = slices.Clone(in.Ports[:min(len(in.Ports), maxListeners)])
+	for _, p := range slices.Clone(e.peers.sorted) { // a full queue removes its peer
+		e.sendPorts(now, p, fx)
+	}
+}
+
+func (e *Engine) sendPorts(now mono.Time, p *peer, fx *Effects) {
+	e.sendPathMsg(now, p, verbPorts+formatPorts(e.listeners), fx)
+}
+
+func formatPorts(ports []uint16) string {
+	var b strings.Builder
+	for _, port := range ports {
+		fmt.Fprintf(&b, " %d", port)
+	}
+	return b.String()
+}
+
+func parsePorts(text string) (ports []uint16) {
+	for word := range strings.FieldsSeq(text) {
+		if port, err := strconv.ParseUint(word, 10, 16); err == nil && len(ports) < maxListeners {
+			ports = append(ports, uint16(port))
+		}
+	}
+	return ports
+}
+
+// ListenerAt returns the entered peer that has a listener at addr, and serves it through its inbox.
+func (e *Engine) ListenerAt(addr netip.AddrPort) (zre.ID, bool) {
+	for _, p := range e.peers.sorted {
+		if p.visible() && slices.Contains(p.path.ports, addr.Port()) && e.hasAddr(p, addr.Addr()) {
+			return p.id, true
+		}
+	}
+	return zre.ID{}, false
+}
+
+// hasAddr reports whether this node or another one may know p by the address host.
+func (e *Engine) hasAddr(p *peer, host netip.Addr) bool {
+	host = host.WithZone("")
+	is := func(addr netip.Addr) bool { return addr.WithZone("") == host }
+	if is(p.path.out.Remote.Addr()) || is(preamble.RelayedAddr(p.id)) {
+		return true
+	}
+	return slices.ContainsFunc(e.endpoints(p), func(ep zre.Endpoint) bool { return is(addrOf(ep).Addr()) })
+}

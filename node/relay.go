@@ -1,0 +1,104 @@
+package node
+
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// A node with Config.Relay introduces its peers to each other. It reports only its own sessions,
+// and only those that need no other relay, so introductions neither loop nor form chains. The
+// driver does the forwarding.
+
+// noKey takes the place of the key in introductions of a mesh without security.
+const noKey = "-"
+
+// Forwards reports whether this node is a relay for the peer id.
+func (e *Engine) Forwards(id zre.ID) bool {
+	p := e.peers.get(id)
+	return p != nil && e.forwards(p)
+}
+
+func (e *Engine) forwards(p *peer) bool {
+	return e.cfg.Relay && p.visible() && p.path.out.Preambles && p.path.out.Path != Relayed
+}
+
+// queueIntroduction makes reviewIntroductions look at p, whose session or route has changed.
+func (e *Engine) queueIntroduction(p *peer) {
+	if e.cfg.Relay && !slices.Contains(e.toIntroduce, p) {
+		e.toIntroduce = append(e.toIntroduce, p)
+	}
+}
+
+// reviewIntroductions tells peers what has changed. It runs at the end of each call, because what
+// it sends can end the session of a peer.
+func (e *Engine) reviewIntroductions(now mono.Time, fx *Effects) {
+	for len(e.toIntroduce) > 0 && !e.stopping {
+		p := e.toIntroduce[0]
+		e.toIntroduce = slices.Delete(e.toIntroduce, 0, 1)
+		switch {
+		case e.forwards(p):
+			e.introduce(now, p, fx)
+		case p.path.introduced:
+			e.withdraw(now, p, fx)
+		}
+	}
+}
+
+// introduce tells p of all other peers, and them of p.
+func (e *Engine) introduce(now mono.Time, p *peer, fx *Effects) {
+	if p.path.introduced {
+		e.sendPathMsg(now, p, verbReset, fx) // a "gone" may have been lost with its last mailbox
+	}
+	p.path.introduced = true
+	for _, other := range e.audience(p) {
+		e.sendPathMsg(now, p, introductionText(other, p), fx)
+		e.sendPathMsg(now, other, introductionText(p, other), fx)
+	}
+}
+
+// withdraw tells the other peers that this node no longer relays to p.
+func (e *Engine) withdraw(now mono.Time, p *peer, fx *Effects) {
+	p.path.introduced = false
+	if p.visible() {
+		e.sendPathMsg(now, p, verbReset, fx)
+	}
+	for _, other := range e.audience(p) {
+		e.sendPathMsg(now, other, verbGone+" "+p.id.String(), fx)
+	}
+}
+
+// audience returns the introduced peers that may connect with p. A relay without a cluster has
+// peers of all clusters.
+func (e *Engine) audience(p *peer) (others []*peer) {
+	for _, other := range e.peers.sorted {
+		a, b := p.profile.cluster, other.profile.cluster
+		isSameCluster := a == b || a == "" || b == ""
+		if other.id != p.id && other.path.introduced && e.forwards(other) && isSameCluster {
+			others = append(others, other)
+		}
+	}
+	return others
+}
+
+// introductionText returns the message that introduces p to the peer to. It names the address at
+// which this node sees p, and then those that p claims, as far as they fit.
+func introductionText(p, to *peer) string {
+	key := noKey
+	if !p.key.IsZero() {
+		key = p.key.String()
+	}
+	text := verbPeer + " " + p.id.String() + " " + key
+	var named []zre.Endpoint
+	for _, ep := range slices.Concat([]zre.Endpoint{endpointOf(p.path.out.Remote)}, p.addrs.offered) {
+		addr := addrOf(ep).Addr()
+		isOnlyValidHere := addr.Zone() != "" || addr.IsLoopback() && !to.path.out.Remote.Addr().IsLoopback()
+		longer := text + " " + ep.String()
+		if !isOnlyValidHere && !slices.Contains(named, ep) && len(longer) <= maxPathText {
+			named = append(named, ep)
+			text = longer
+		}
+	}
+	return text
+}

@@ -1,0 +1,178 @@
+package node
+
+import (
+	"fmt"
+	"net/netip"
+	"strconv"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// A node that has dialed a peer, and is not dialed back, opens the second connection too. It
+// serves that socket as if it had accepted it, and the peer uses it as its mailbox.
+
+// Callback requests a connection to a peer's inbox that starts with a preamble, and that the
+// driver then serves as if it had accepted it. The driver reports no result.
+type Callback struct {
+	Peer   zre.ID
+	Remote netip.AddrPort
+	// Nonce is that of the peer's request, see CallbackWanted. If it is zero, the connection is
+	// offered as the peer's mailbox, in place of the one numbered Replaces.
+	Nonce    uint64
+	Replaces Link
+}
+
+func (c *Callback) String() string {
+	if c.Nonce != 0 {
+		return fmt.Sprintf("callback %s at %s nonce %d", short(c.Peer), c.Remote, c.Nonce)
+	}
+	return fmt.Sprintf("callback %s at %s replaces %d", short(c.Peer), c.Remote, uint64(c.Replaces))
+}
+
+// Reversed is an authenticated connection that a peer offers as our mailbox. The engine takes it
+// by returning a Dial with Reverse from the same Step; otherwise the driver closes it.
+type Reversed struct {
+	Peer     zre.ID
+	Remote   netip.AddrPort // its source address, with the port of the peer's inbox
+	Replaces Link           // the last mailbox of ours that the peer has seen; 0 for none
+}
+
+// CallbackWanted means that the driver needs one more connection to a peer that it cannot dial.
+// The peer is asked to open one, and to name Nonce.
+type CallbackWanted struct {
+	Peer  zre.ID
+	Nonce uint64
+}
+
+func (*Reversed) input()       {}
+func (*CallbackWanted) input() {}
+
+func (i *Reversed) String() string {
+	return fmt.Sprintf("reversed %s remote %s replaces %d", short(i.Peer), i.Remote, uint64(i.Replaces))
+}
+
+func (i *CallbackWanted) String() string {
+	return fmt.Sprintf("callback-wanted %s nonce %d", short(i.Peer), i.Nonce)
+}
+
+// reverseState paces the reverse connections that this node offers to a peer.
+type reverseState struct {
+	offeredAt mono.Time
+	backoff   time.Duration // 0 after the peer has connected
+}
+
+// mayCallBack reports whether this node may open connections on behalf of p. It does so only
+// toward an address that it has dialed itself, never one that it was given.
+func (e *Engine) mayCallBack(p *peer) bool {
+	return !e.cfg.NoReverse && p.canSend() && p.box.preambles && p.box.path == Direct && p.phase != phaseOtherCluster
+}
+
+// reverseDue returns when to offer p a reverse connection, or mono.Never.
+func (e *Engine) reverseDue(p *peer) mono.Time {
+	if !e.mayCallBack(p) {
+		return mono.Never
+	}
+	r := &p.path.reverse
+	return max(e.reverseNeededAt(p), r.offeredAt.Add(max(dialBackoff, r.backoff)))
+}
+
+// reverseNeededAt returns from when on p has had enough time to connect by itself.
+func (e *Engine) reverseNeededAt(p *peer) mono.Time {
+	delay := p.patience(reverseDelay, dialTrips)
+	wasReverse := p.path.in == Reverse
+	wasLost := p.recv.lostAt != mono.Never
+	switch {
+	case wasLost && wasReverse:
+		return p.recv.lostAt // it cannot dial, and does not wait long
+	case wasLost:
+		return p.recv.lostAt.Add(delay)
+	case p.recv.link == 0, !p.recv.helloed:
+		return p.hello.last.Add(delay)
+	case p.recv.paused:
+		return mono.Never // its silence is our doing
+	case p.path.in == Relayed:
+		return p.hello.last.Add(delay)
+	case p.box.resumePending && p.live.lastHeard <= p.hello.last:
+		return p.hello.last.Add(delay) // what broke our mailbox seems to have broken its own
+	case wasReverse && p.live.openPings > 0:
+		return max(p.live.lastHeard, p.live.lastPingAt, p.box.pingSentAt()).Add(e.answerGrace(p))
+	}
+	return mono.Never
+}
+
+// tickReverse offers p a reverse connection if that is due.
+func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
+	if now < e.reverseDue(p) {
+		return
+	}
+	r := &p.path.reverse
+	r.offeredAt = now
+	r.backoff = min(max(2*r.backoff, p.patience(reverseDelay, dialTrips)), reverseBackoffMax)
+	fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.box.remote, Replaces: p.recv.box})
+}
+
+// reversed takes the connection that a peer offers, unless the present mailbox is as good.
+func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
+	p := e.peers.get(in.Peer)
+	if p == nil || p.phase == phaseOtherCluster {
+		return
+	}
+	const why = "the peer has opened a reverse connection"
+	switch b := p.box; {
+	case p.isReversing():
+		// An earlier offer is still in its handshake.
+	case !p.canSend():
+		e.dropMailbox(b, why, fx)
+		p.box = e.takeReverse(now, p, in, fx)
+		p.dial.at = mono.Never
+		if p.reconnecting() {
+			p.box.sendState = b.sendState
+		}
+	case b.link != in.Replaces || !p.visible():
+		// The offer has crossed our HELLO.
+	case b.path == Relayed:
+		e.cancelHandover(p, why, fx)
+		p.path.handover.next = e.takeReverse(now, p, in, fx)
+	case b.path == Reverse, p.live.mailboxSuspectAt != mono.Never:
+		e.dropMailbox(p.newBox, why, fx)
+		e.recordDial(now, p)
+		p.newBox = e.takeReverse(now, p, in, fx)
+	}
+	e.markActive(p, mono.Never)
+}
+
+// isReversing reports whether a reverse connection of p is in its handshake.
+func (p *peer) isReversing() bool {
+	for _, b := range []*mailbox{p.box, p.newBox, p.path.handover.next} {
+		if b != nil && b.path == Reverse && !b.up && !b.failed {
+			return true
+		}
+	}
+	return false
+}
+
+// takeReverse starts a mailbox on an offered connection.
+func (e *Engine) takeReverse(now mono.Time, p *peer, in *Reversed, fx *Effects) *mailbox {
+	b, dial := e.newLink(now, []zre.Endpoint{endpointOf(in.Remote)}, &outbound{peer: p}, fx)
+	b.path = Reverse
+	b.remote = in.Remote
+	dial.Reverse = true
+	return b
+}
+
+// callbackWanted asks a peer to open a connection to this node.
+func (e *Engine) callbackWanted(now mono.Time, in *CallbackWanted, fx *Effects) {
+	if p := e.peers.get(in.Peer); p != nil {
+		e.sendPathMsg(now, p, verbCallback+" "+strconv.FormatUint(in.Nonce, 10), fx)
+	}
+}
+
+// callbackRequested handles what the peer's callbackWanted has sent.
+func (e *Engine) callbackRequested(p *peer, text string, fx *Effects) {
+	nonce, err := strconv.ParseUint(text, 10, 64)
+	if err == nil && nonce != 0 && e.mayCallBack(p) {
+		fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.box.remote, Nonce: nonce})
+	}
+}

@@ -1,0 +1,80 @@
+package zyre
+
+import (
+	"net"
+
+	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/internal/tunnel"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// divert handles a connection to the inbox that starts with a preamble. Each handler either takes
+// the connection and answers it, or returns why it is refused.
+func (n *Node) divert(nc net.Conn, b []byte) {
+	p, status := n.checkPreamble(nc, b)
+	if status == preamble.OK {
+		status = n.dispatchPreamble(nc, &p)
+	}
+	if status == preamble.OK {
+		return
+	}
+	n.answer(nc, status)
+	if status == preamble.Unwanted {
+		return // offers cross other connections all the time
+	}
+	n.mu.Lock()
+	n.counts.refused++
+	n.mu.Unlock()
+	n.logLimiter.write(&node.Note{Peer: p.From, Text: "connection refused: " + status.Error(), Info: nc.RemoteAddr().String()})
+}
+
+// checkPreamble parses and authenticates a preamble.
+func (n *Node) checkPreamble(nc net.Conn, b []byte) (preamble.Preamble, preamble.Status) {
+	p, err := preamble.Parse(b)
+	if err != nil {
+		return p, preamble.Malformed
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if !n.phase.active() || !n.serves(netif.AddrPort(nc.LocalAddr()).Addr()) || !n.engine.VerifyPreamble(&p) {
+		return p, preamble.Unauthenticated
+	}
+	return p, preamble.OK
+}
+
+func (n *Node) dispatchPreamble(nc net.Conn, p *preamble.Preamble) preamble.Status {
+	switch {
+	case p.Kind == preamble.Listener:
+		return n.passToListener(nc, p.Port, p.From)
+	case isRelayed(nc):
+		return preamble.Unwanted // it would make a chain of relays, or a relayed path look reverse
+	case p.Kind == preamble.Reverse:
+		return n.takeReverse(nc, p)
+	case p.Kind == preamble.Callback:
+		return n.takeCallback(nc, p)
+	case p.Kind == preamble.Relay:
+		return n.forward(nc, p.From, p.Peer)
+	}
+	return n.takeRelayed(nc, p.From, p.Peer)
+}
+
+// takeRelayed serves a connection that relay forwards from peer.
+func (n *Node) takeRelayed(nc net.Conn, relay, peer ID) preamble.Status {
+	if _, hasEntered := n.route(relay); !hasEntered {
+		return preamble.Unauthenticated
+	}
+	if n.answer(nc, preamble.OK) {
+		tunnel.Release(nc) // from here on it counts for the peer, and not for the relay's address
+		n.inbox.Serve(n.asRelayed(nc, relay, peer), func(conn *link.Conn) {
+			n.acceptOn(conn, node.Relayed, relay)
+		})
+	}
+	return preamble.OK
+}
+
+// answer answers a preamble, and reports whether nc is still open.
+func (n *Node) answer(nc net.Conn, status preamble.Status) bool {
+	return tunnel.Answer(nc, status, n.limits.Handshake)
+}

@@ -1,0 +1,154 @@
+package zyre
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/internal/tunnel"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// errRestricted is the error of a connection that would leave the networks of a restricted node.
+var errRestricted = errors.New("the route starts at an address that Config.Listen or Config.Interface excludes")
+
+// mailboxDial is a dial of the engine, and the reverse connection that it uses, if any.
+type mailboxDial struct {
+	node.Dial
+	offered net.Conn
+}
+
+// dialMailbox connects on the paths that d allows. relay is the node that forwards the result, or
+// zero.
+func (n *Node) dialMailbox(ctx context.Context, d *mailboxDial, cfg link.Config) (_ *link.Conn, relay ID, _ error) {
+	if d.Reverse {
+		cfg.Network = n.dialNetwork(d.takeOffered(n.limits.Handshake))
+	} else if d.Guarded || len(d.Relays) > 0 {
+		return n.raceRelays(ctx, d, cfg)
+	}
+	conn, err := n.transport.dial(ctx, d.Endpoints, cfg)
+	return conn, ID{}, err
+}
+
+// takeOffered returns a function that accepts the reverse connection in place of a dial, once.
+func (d *mailboxDial) takeOffered(timeout time.Duration) func(context.Context, string) (net.Conn, error) {
+	var once sync.Once
+	return func(context.Context, string) (nc net.Conn, _ error) {
+		once.Do(func() { nc = d.offered })
+		if nc == nil || !tunnel.Answer(nc, preamble.OK, timeout) {
+			return nil, errors.New("the peer has closed its reverse connection")
+		}
+		return nc, nil
+	}
+}
+
+// raceRelays lets link.Dial race the endpoints and the relays of d. Each relay is a candidate whose
+// host is the peer's relayed address, and whose port is the relay's position in d.Relays.
+func (n *Node) raceRelays(ctx context.Context, d *mailboxDial, cfg link.Config) (_ *link.Conn, relay ID, _ error) {
+	relayed := preamble.RelayedAddr(d.Peer)
+	var byRelay []zre.Endpoint
+	for i := range d.Relays {
+		byRelay = append(byRelay, zre.Endpoint{Host: relayed.String(), Port: uint16(i)})
+	}
+	candidates := slices.Concat(d.Endpoints, byRelay)
+	if d.RelayAfter == 0 {
+		candidates = slices.Concat(byRelay, d.Endpoints)
+	}
+	relaysStart := time.Now().Add(d.RelayAfter)
+	cfg.Network = n.dialNetwork(func(ctx context.Context, address string) (net.Conn, error) {
+		to, _ := netip.ParseAddrPort(address) // invalid for a host name
+		if to.Addr() != relayed || int(to.Port()) >= len(d.Relays) {
+			return n.dialSocket(ctx, address, d.Guarded)
+		}
+		if err := pause(ctx, time.Until(relaysStart)); err != nil {
+			return nil, err
+		}
+		nc, err := n.openRelayed(ctx, d.Relays[to.Port()], d.Peer)
+		if err != nil {
+			return nil, err
+		}
+		return tunnel.WithRemote(nc, to), nil
+	})
+	conn, err := n.transport.dial(ctx, candidates, cfg)
+	if err != nil {
+		return nil, ID{}, separateRelayErrors(err, byRelay)
+	}
+	if to := conn.Remote(); to.Addr() == relayed {
+		relay = d.Relays[to.Port()]
+	}
+	return conn, relay, nil
+}
+
+// separateRelayErrors moves the failures of relays from the causes of a link.DialError to its text.
+// What the causes say about the peer, such as link.Refused, must come from direct dials only.
+func separateRelayErrors(err error, byRelay []zre.Endpoint) error {
+	var all *link.DialError
+	if !errors.As(err, &all) || len(byRelay) == 0 {
+		return err
+	}
+	direct := &link.DialError{}
+	var relays []string
+	for _, c := range all.Causes {
+		if slices.Contains(byRelay, c.Endpoint) {
+			relays = append(relays, c.Err.Error())
+		} else {
+			direct.Causes = append(direct.Causes, c)
+		}
+	}
+	return fmt.Errorf("%w; %s", direct, strings.Join(relays, "; "))
+}
+
+// dialNetwork returns a network for link.Dial whose connections come from dial.
+func (n *Node) dialNetwork(dial func(ctx context.Context, address string) (net.Conn, error)) *tunnel.Network {
+	return &tunnel.Network{Base: n.network, DialFunc: dial}
+}
+
+// dialSocket opens a TCP connection. If guarded, it does so only from a local address at which the
+// inbox accepts connections: a peer could not have reached this node in any other network.
+func (n *Node) dialSocket(ctx context.Context, address string, guarded bool) (net.Conn, error) {
+	guarded = guarded && n.isRestricted()
+	if guarded && n.network == nil {
+		if source, ok := tunnel.SourceFor(address); ok && !n.acceptsAt(source) {
+			return nil, errRestricted
+		}
+	}
+	nc, err := tunnel.DialTCP(ctx, n.network, address, n.limits.Handshake)
+	if err == nil && guarded && !n.acceptsAt(netif.AddrPort(nc.LocalAddr()).Addr()) {
+		nc.Close()
+		return nil, errRestricted
+	}
+	return nc, err
+}
+
+// isRestricted reports whether the inbox accepts connections at only some addresses of this host.
+func (n *Node) isRestricted() bool { return n.selective || !n.inbox.Addr().Addr().IsUnspecified() }
+
+// acceptsAt reports whether a peer can connect to the inbox at local, an address of this host.
+func (n *Node) acceptsAt(local netip.Addr) bool {
+	return listensAt(n.inbox.Addr().Addr(), local) && n.serves(local)
+}
+
+// listensAt reports whether a socket that is bound to an address accepts connections at local.
+func listensAt(bound, local netip.Addr) bool {
+	return bound.IsUnspecified() || bound.WithZone("") == local.WithZone("")
+}
+
+// pause waits for d, or returns the error of ctx.
+func pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}

@@ -1,0 +1,146 @@
+package zyre
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/internal/tunnel"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+const (
+	// A preamble can overtake the HELLO whose token signs it. It is then repeated on a new
+	// connection, with exponential backoff from firstPreambleRetry.
+	firstPreambleRetry = 25 * time.Millisecond
+	preambleTries      = 5
+
+	// A connection that another node has to open takes several steps, each of which may take
+	// Limits.Handshake. A callback needs the request, TCP and a preamble; a relay may need a
+	// callback and a preamble of its own.
+	callbackSteps = 3
+	relaySteps    = callbackSteps + 2
+)
+
+// pathTable has the state of reverse and relayed connections. Guarded by Node.mu, except tunnels.
+type pathTable struct {
+	tunnels   tunnel.Set
+	offered   net.Conn // the reverse connection of the current Step, until a dial takes it
+	callbacks callbacks
+	forwarded quota // relayed connections, by the peer that requested them
+	listeners map[uint16]*portListener
+}
+
+// openInbox returns a connection to the inbox of an entered peer, on the route of its mailbox,
+// after the peer has accepted the preamble p.
+func (n *Node) openInbox(ctx context.Context, peer ID, p preamble.Preamble) (net.Conn, error) {
+	delay := firstPreambleRetry
+	for try := 1; ; try++ {
+		nc, err := n.connectInbox(ctx, peer, p.Kind)
+		if err != nil {
+			return nil, err
+		}
+		if err = n.sendPreamble(ctx, nc, peer, p); err == nil {
+			return nc, nil
+		}
+		if !errors.Is(err, preamble.Unauthenticated) || try == preambleTries {
+			return nil, err
+		}
+		if err := pause(ctx, delay); err != nil {
+			return nil, err
+		}
+		delay *= 2
+	}
+}
+
+// connectInbox returns a connection to a peer's inbox for a preamble of the given kind.
+func (n *Node) connectInbox(ctx context.Context, peer ID, kind preamble.Kind) (net.Conn, error) {
+	route, ok := n.route(peer)
+	switch {
+	case !ok:
+		return nil, ErrUnknownPeer
+	case route.Path == node.Reverse:
+		return n.awaitCallback(ctx, peer, route)
+	case route.Path == node.Relayed && kind == preamble.Listener:
+		return n.openRelayed(ctx, route.Relay, peer)
+	case route.Path == node.Relayed:
+		return nil, errors.New("the peer is reached through a relay, and relays do not form chains")
+	}
+	nc, err := n.dialSocket(ctx, route.Remote.String(), kind == preamble.Relay)
+	if err != nil {
+		return nil, err
+	}
+	return n.tunnels.Add(nc, peer, ID{}), nil
+}
+
+// openRelayed returns a connection to the inbox of peer, which relay forwards.
+func (n *Node) openRelayed(ctx context.Context, relay, peer ID) (net.Conn, error) {
+	nc, err := n.openInbox(ctx, relay, preamble.Preamble{Kind: preamble.Relay, Peer: peer})
+	if err != nil {
+		return nil, fmt.Errorf("relay %.6s: %w", relay, err)
+	}
+	return n.asRelayed(nc, relay, peer), nil
+}
+
+// asRelayed tracks a connection that relay forwards, and makes it appear to come from peer.
+func (n *Node) asRelayed(nc net.Conn, relay, peer ID) net.Conn {
+	return tunnel.WithRemote(n.tunnels.Add(nc, relay, peer), netip.AddrPortFrom(preamble.RelayedAddr(peer), 0))
+}
+
+// isRelayed reports whether nc comes from asRelayed.
+func isRelayed(nc net.Conn) bool {
+	return netif.AddrPort(nc.RemoteAddr()) != netif.AddrPort(tunnel.Socket(nc).RemoteAddr())
+}
+
+// sendPreamble signs p, sends it to peer and waits for the answer. After an error, nc is closed.
+func (n *Node) sendPreamble(ctx context.Context, nc net.Conn, peer ID, p preamble.Preamble) error {
+	n.mu.Lock()
+	isSigned := n.engine.SignPreamble(peer, &p)
+	n.mu.Unlock()
+	if !isSigned {
+		nc.Close()
+		return ErrUnknownPeer
+	}
+	timeout := n.limits.Handshake
+	if p.Kind == preamble.Relay {
+		timeout *= relaySteps
+	}
+	return tunnel.Request(ctx, nc, &p, timeout)
+}
+
+// route returns the route to an entered peer of a running node.
+func (n *Node) route(peer ID) (node.Route, bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	route, ok := n.engine.Route(peer)
+	return route, ok && n.phase.active()
+}
+
+// abortMoved aborts the connections that were on the route that a peer's mailbox has left. Their
+// owners then reconnect on the new route, instead of waiting minutes for TCP to give up.
+func (n *Node) abortMoved(m *node.Move) {
+	from, to := m.From.Remote.Addr(), m.To.Remote.Addr()
+	changedRelay := m.From.Path == node.Relayed && m.To.Path == node.Relayed && m.From.Relay != m.To.Relay
+	n.tunnels.Abort(func(c tunnel.Ends) bool {
+		if c.Beyond == m.Peer && c.Neighbor == m.From.Relay {
+			return changedRelay
+		}
+		leadsToPeer := c.Neighbor == m.Peer || c.Neighbor.IsZero() && c.Remote == from
+		weMoved := m.From.Local != m.To.Local && c.Local == m.From.Local
+		peerMoved := from != to && c.Remote != to
+		return leadsToPeer && (weMoved || peerMoved)
+	})
+}
+
+// abortRelayed aborts the relayed connections that depend on a peer which has fallen silent, or is
+// no longer allowed. After other exits they end by themselves, and may still carry last messages.
+func (n *Node) abortRelayed(exit *Event) {
+	if exit.Reason == ReasonExpired || exit.Reason == ReasonRevoked {
+		n.tunnels.Abort(func(c tunnel.Ends) bool { return c.Neighbor == exit.Peer && !c.Beyond.IsZero() })
+	}
+}

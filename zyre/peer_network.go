@@ -1,0 +1,165 @@
+package zyre
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/netip"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/internal/tunnel"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// PeerNetwork returns a network for other protocols between nodes of the same mesh, such as file
+// transfer. Its connections go through the inbox ports of both nodes and take the path of their
+// session, so they work wherever messages do, and they fail within seconds when either node
+// changes its address. Each protocol still needs its own handshake and permission checks.
+//
+// Dial connects to a listener of peer. If peer is zero, it finds the peer by the address and port.
+// It falls back to plain TCP if the peer runs an older release or another implementation, or has
+// no such listener.
+//
+// Listen("tcp", address) opens an ordinary socket for those peers, and also accepts connections
+// that ask the inbox for its port. The host * stands for the addresses at which the inbox accepts
+// connections. Listen("inbox", address) opens no socket: use it beside one that is already open.
+func (n *Node) PeerNetwork(peer ID) Network {
+	network := n.dialNetwork(func(ctx context.Context, address string) (net.Conn, error) {
+		return n.dialListener(ctx, peer, address)
+	})
+	network.ListenFunc = n.listen
+	return network
+}
+
+// dialListener implements Dial of PeerNetwork.
+func (n *Node) dialListener(ctx context.Context, peer ID, address string) (net.Conn, error) {
+	at, _ := netip.ParseAddrPort(address) // invalid for a host name
+	if peer.IsZero() {
+		n.mu.Lock()
+		peer, _ = n.engine.ListenerAt(at)
+		n.mu.Unlock()
+	}
+	route, _ := n.route(peer)
+	if port, ok := listenerPort(address); ok && route.Preambles {
+		nc, err := n.openInbox(ctx, peer, preamble.Preamble{Kind: preamble.Listener, Port: port})
+		var refusal preamble.Status
+		mayDialItself := errors.As(err, &refusal) && (route.Path == node.Direct || refusal == preamble.NoListener)
+		if !mayDialItself {
+			return nc, err
+		}
+	}
+	if inbox := route.Remote.Addr(); inbox.WithZone("") == at.Addr() && at.IsValid() {
+		address = netip.AddrPortFrom(inbox, at.Port()).String() // endpoints lack the zone of a link-local address
+	}
+	nc, err := n.dialSocket(ctx, address, false)
+	if err != nil {
+		return nil, err
+	}
+	return n.tunnels.Add(nc, ID{}, ID{}), nil
+}
+
+func listenerPort(address string) (uint16, bool) {
+	_, port, _ := net.SplitHostPort(address) // "" after an error
+	at, err := netip.ParseAddrPort("[::]:" + port)
+	return at.Port(), err == nil && at.Port() != 0
+}
+
+// portListener is a listener that the inbox passes connections to.
+type portListener struct {
+	*tunnel.Listener
+	bound netip.Addr // the address that it is restricted to; unspecified for none
+}
+
+// listen implements Listen of PeerNetwork.
+func (n *Node) listen(network, address string) (net.Listener, error) {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	followsInbox := host == "*"
+	if followsInbox {
+		host = ""
+		if inbox := n.inbox.Addr().Addr(); !inbox.IsUnspecified() {
+			host = inbox.String()
+		}
+		address = net.JoinHostPort(host, port)
+	}
+	if network == "inbox" {
+		if host == "" {
+			address = net.JoinHostPort("::", port)
+		}
+		at, err := netip.ParseAddrPort(address)
+		if err != nil {
+			return nil, err
+		}
+		l, err := n.addListener(at)
+		if err != nil {
+			return nil, err
+		}
+		return l, nil
+	}
+	socket, err := tunnel.ListenTCP(n.network, address)
+	if err != nil {
+		return nil, err
+	}
+	l, err := n.addListener(netif.AddrPort(socket.Addr()))
+	if err != nil {
+		return nil, errors.Join(err, socket.Close())
+	}
+	l.AcceptFrom(socket, func(nc net.Conn) net.Conn {
+		if followsInbox && !n.serves(netif.AddrPort(nc.LocalAddr()).Addr()) {
+			return nil
+		}
+		return n.tunnels.Add(nc, ID{}, ID{})
+	})
+	return l, nil
+}
+
+// addListener makes the inbox serve the port of at, and tells peers.
+func (n *Node) addListener(at netip.AddrPort) (*portListener, error) {
+	n.mu.Lock()
+	defer n.unlock()
+	if at.Port() == 0 || n.listeners[at.Port()] != nil {
+		return nil, fmt.Errorf("zyre: cannot serve port %d through the inbox: want a port that is not 0 and not in use", at.Port())
+	}
+	if n.listeners == nil {
+		n.listeners = map[uint16]*portListener{}
+	}
+	l := &portListener{bound: at.Addr()}
+	l.Listener = tunnel.NewListener(at, func() {
+		n.mu.Lock()
+		defer n.unlock()
+		delete(n.listeners, at.Port())
+		n.announceListeners()
+	})
+	n.listeners[at.Port()] = l
+	n.announceListeners()
+	return l, nil
+}
+
+// announceListeners needs mu.
+func (n *Node) announceListeners() {
+	n.stepLocked(&node.Listening{Ports: slices.Sorted(maps.Keys(n.listeners))})
+}
+
+// passToListener gives a connection of the inbox to the listener on port. Only listeners of
+// PeerNetwork are served, so the inbox is not a proxy to other programs on this host.
+func (n *Node) passToListener(nc net.Conn, port uint16, from ID) preamble.Status {
+	n.mu.Lock()
+	l := n.listeners[port]
+	n.mu.Unlock()
+	if l == nil || !listensAt(l.bound, netif.AddrPort(nc.LocalAddr()).Addr()) {
+		return preamble.NoListener
+	}
+	if !isRelayed(nc) {
+		nc = n.tunnels.Add(nc, from, ID{}) // see asRelayed for the others
+	}
+	if n.answer(nc, preamble.OK) {
+		l.Deliver(nc, n.limits.Handshake)
+	}
+	return preamble.OK
+}

@@ -1,0 +1,50 @@
+package zyre
+
+import (
+	"context"
+	"net"
+
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/internal/tunnel"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// forward starts to relay nc, a connection of the peer from, to the peer to. A relay connects only
+// to its own peers, on the routes that it already uses, and never to an address that it is given.
+func (n *Node) forward(nc net.Conn, from, to ID) preamble.Status {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	switch {
+	case !n.isRelay || !n.phase.active():
+		return preamble.NoRelay
+	case !n.engine.Forwards(from) || !n.engine.Forwards(to):
+		return preamble.UnknownPeer
+	case !n.forwarded.take(from, n.limits.Relayed, n.limits.RelayedPerPeer):
+		return preamble.Full
+	}
+	tunnel.Release(nc) // Limits.Relayed counts it, so it takes no room from this node's own sessions
+	n.work.Go(func() {
+		n.runForward(n.dials.ctx, nc, from, to)
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		n.forwarded.release(from)
+	})
+	return preamble.OK
+}
+
+// runForward connects to the peer to, answers the preamble of nc, and copies bytes until either
+// side closes. The two peers run their own handshake, so the relay sees only what an observer of
+// the network would.
+func (n *Node) runForward(ctx context.Context, nc net.Conn, from, to ID) {
+	onward, err := n.openInbox(ctx, to, preamble.Preamble{Kind: preamble.Relayed, Peer: from})
+	if err != nil {
+		n.answer(nc, preamble.Unreachable)
+		n.logLimiter.write(&node.Note{Peer: to, Text: "cannot relay a connection to the peer", Info: err.Error()})
+		return
+	}
+	if !n.answer(nc, preamble.OK) {
+		onward.Close()
+		return
+	}
+	tunnel.Forward(ctx, n.tunnels.Add(nc, from, to), n.tunnels.Add(onward, to, from))
+}

@@ -1,0 +1,138 @@
+package zyre
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// The limits on callbacks that this node is opening, in total and for one peer. A relay requests
+// one for each of its peers at once.
+const (
+	maxCallbacks        = 1024
+	maxCallbacksPerPeer = 256
+)
+
+// callbacks has the connections that this node and its peers are opening for each other.
+type callbacks struct {
+	opening   quota // by this node
+	awaited   map[callbackID]chan net.Conn
+	lastNonce uint64
+}
+
+type callbackID struct {
+	peer  ID
+	nonce uint64
+}
+
+// startCallback opens a connection on behalf of a peer, in the background. The caller must hold mu.
+func (n *Node) startCallback(c node.Callback) {
+	if !n.callbacks.opening.take(c.Peer, maxCallbacks, maxCallbacksPerPeer) {
+		n.deferred.notes = append(n.deferred.notes, node.Note{Peer: c.Peer, Text: "reverse connection not opened: too many are under way"})
+		return
+	}
+	n.work.Go(func() {
+		err := n.callBack(&c)
+		n.mu.Lock()
+		n.callbacks.opening.release(c.Peer)
+		n.mu.Unlock()
+		if err != nil && !errors.Is(err, preamble.Unwanted) && n.dials.ctx.Err() == nil {
+			n.logLimiter.write(&node.Note{Peer: c.Peer, Text: "reverse connection failed", Info: err.Error()})
+		}
+	})
+}
+
+// callBack connects to a peer's inbox, and serves that connection as if the peer had dialed it.
+func (n *Node) callBack(c *node.Callback) error {
+	p := preamble.Preamble{Kind: preamble.Callback, Number: c.Nonce}
+	if c.Nonce == 0 {
+		p = preamble.Preamble{Kind: preamble.Reverse, Port: n.inbox.Addr().Port(), Number: uint64(c.Replaces)}
+	}
+	nc, err := n.dialSocket(n.dials.ctx, c.Remote.String(), true)
+	if err != nil {
+		return err
+	}
+	if err := n.sendPreamble(n.dials.ctx, nc, c.Peer, p); err != nil {
+		return err
+	}
+	n.inbox.Serve(n.tunnels.Add(nc, c.Peer, ID{}), func(conn *link.Conn) { n.acceptOn(conn, node.Reverse, ID{}) })
+	return nil
+}
+
+// takeReverse offers the engine a connection as its mailbox. If the engine takes it, the dial
+// answers the preamble.
+func (n *Node) takeReverse(nc net.Conn, p *preamble.Preamble) preamble.Status {
+	n.mu.Lock()
+	defer n.unlock()
+	if n.contacts[p.From].dial != nil {
+		return preamble.Unwanted // this process is busy, and has not even begun to dial the peer
+	}
+	inbox := netip.AddrPortFrom(netif.AddrPort(nc.RemoteAddr()).Addr(), p.Port)
+	n.offered = nc
+	n.stepLocked(&node.Reversed{Peer: p.From, Remote: inbox, Replaces: node.Link(p.Number)})
+	if n.offered != nil {
+		n.offered = nil
+		return preamble.Unwanted
+	}
+	return preamble.OK
+}
+
+// awaitCallback asks a peer that cannot be dialed to open a connection, and waits for it. The
+// result is as if this node had dialed the peer's inbox.
+func (n *Node) awaitCallback(ctx context.Context, peer ID, route node.Route) (net.Conn, error) {
+	arrived := make(chan net.Conn, 1)
+	n.mu.Lock()
+	n.callbacks.lastNonce++
+	id := callbackID{peer, n.callbacks.lastNonce}
+	if n.callbacks.awaited == nil {
+		n.callbacks.awaited = map[callbackID]chan net.Conn{}
+	}
+	n.callbacks.awaited[id] = arrived
+	n.stepLocked(&node.CallbackWanted{Peer: peer, Nonce: id.nonce})
+	n.unlock()
+
+	var err error
+	timeout := callbackSteps * n.limits.Handshake
+	select {
+	case nc := <-arrived:
+		if !n.answer(nc, preamble.OK) {
+			return nil, fmt.Errorf("the peer at %s has closed its reverse connection", route.Remote.Addr())
+		}
+		return n.tunnels.Add(nc, peer, ID{}), nil
+	case <-time.After(timeout):
+		err = fmt.Errorf("%w: the peer at %s has opened no reverse connection within %s", link.ErrTimeout, route.Remote.Addr(), timeout)
+	case <-n.stopped:
+		err = ErrClosed
+	case <-ctx.Done():
+		err = context.Cause(ctx)
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	delete(n.callbacks.awaited, id)
+	if len(arrived) > 0 {
+		(<-arrived).Close()
+	}
+	return nil, err
+}
+
+// takeCallback passes a connection to the awaitCallback that has requested it.
+func (n *Node) takeCallback(nc net.Conn, p *preamble.Preamble) preamble.Status {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	id := callbackID{p.From, p.Number}
+	arrived := n.callbacks.awaited[id]
+	if arrived == nil {
+		return preamble.Unwanted
+	}
+	delete(n.callbacks.awaited, id)
+	arrived <- nc
+	return preamble.OK
+}

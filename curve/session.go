@@ -1,6 +1,8 @@
 package curve
 
 import (
+	"crypto/hkdf"
+	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 )
@@ -36,6 +38,18 @@ func newSession(key *sharedKey, send, read string, sent, received uint64) *Sessi
 		sent: sent, sendKey: newRecordKey(key, send),
 		read: received, readKey: newRecordKey(key, read),
 	}
+}
+
+// DeriveKey returns a secret key that only the two ends of this connection can compute:
+// HKDF-SHA-256 of the ephemeral session key, with an empty salt and the given info. Keys for
+// different info strings are independent, and none reveals the session key.
+func (s *Session) DeriveKey(info string) [32]byte {
+	key, err := hkdf.Key(sha256.New, s.key[:], nil, info, keySize)
+	if err != nil {
+		panic("invariant: curve: HKDF can derive 32 bytes: " + err.Error())
+	}
+	defer clear(key)
+	return [keySize]byte(key)
 }
 
 // Seal appends the body of the MESSAGE that carries record, which needs at

@@ -63,6 +63,7 @@ const (
 		9ffdf514f234e8d5d1deb3c73459fd89ba2f1141bbd8e0b66ef5b53406390a5e2783d0fdf50ea343
 		000c89136bf79e0b7f2c63`
 	vectorShared  = "541f02ad30774030052f1d5b8c61f93a2b846520da466770e9db2aa885bfbb91"
+	vectorDerived = "8b6407622ec77f4457d6c1dad915d4e31d21341737c1791e457cc4a40ef624a9" // see docs/protocols/records.md
 	vectorToSrv   = "074d455353414745 0000000000000003 946d459dbd9b0803e57120660f41b293216b6caf3955"
 	vectorToCli   = "074d455353414745 0000000000000002 26d72beb9aad214da1d7ae15a6c5cc88c35852f2b535"
 	metaDealerHex = "0b536f636b65742d54797065000000064445414c4552 084964656e74697479 00000011 01000102030405060708090a0b0c0d0e0f"
@@ -137,6 +138,10 @@ func TestHandshakeOfTheVectors(t *testing.T) {
 	same(t, "server metadata", metadata, unhex(t, metaRouterHex))
 	same(t, "shared key of the client", atClient.key[:], unhex(t, vectorShared))
 	same(t, "shared key of the server", atServer.key[:], unhex(t, vectorShared))
+	for _, s := range []*Session{atClient, atServer} {
+		derived := s.DeriveKey("zyre records 1 aes-256-gcm client")
+		same(t, "derived key", derived[:], unhex(t, vectorDerived))
+	}
 	same(t, "MESSAGE to the server", atClient.Seal(nil, []byte("\x00hello")), unhex(t, vectorToSrv))
 	same(t, "MESSAGE to the client", atServer.Seal(nil, []byte("\x01part1")), unhex(t, vectorToCli))
 	got, err := atServer.Open(nil, unhex(t, vectorToSrv))

@@ -42,8 +42,8 @@ func isPure(dir string) bool {
 // are the packages that do I/O, read a clock, lock or log, and maps, whose iterators have
 // no order.
 var pureImports = []string{
-	"bytes", "cmp", "container/heap", "container/list", "context", "crypto/ecdh", "crypto/hmac", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary",
-	"encoding/hex", "errors", "fmt", "hash", "io", "iter", "math", "math/bits", "math/rand/v2", "net/netip", "slices", "sort",
+	"bytes", "cmp", "container/heap", "container/list", "context", "crypto/ecdh", "crypto/hkdf", "crypto/hmac", "crypto/sha256", "crypto/subtle",
+	"encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "hash", "io", "iter", "math", "math/bits", "math/rand/v2", "net/netip", "slices", "sort",
 	"strconv", "strings", "time", "unicode", "unicode/utf16", "unicode/utf8",
 	"github.com/google/uuid", "github.com/hashicorp/go-msgpack/v2/codec", "golang.org/x/text/encoding/charmap", "golang.org/x/text/unicode/norm",
 	"golang.org/x/crypto/argon2", "golang.org/x/crypto/blake2b", "golang.org/x/crypto/nacl/secretbox", "golang.org/x/crypto/poly1305",

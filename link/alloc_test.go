@@ -22,6 +22,49 @@ func TestSendingUnderCurveAllocatesNothing(t *testing.T) {
 	sendingAllocatesNothing(t, client, c, curve.SealedOverhead+1)
 }
 
+func TestSendingRecordsAllocatesNothing(t *testing.T) {
+	client, c := foreignRecords(t, tcp, router)
+	c.Start(newTape())
+	sendingAllocatesNothing(t, client, c, (shortHeader+16)/2) // one header and tag for both frames
+}
+
+// arrivals is a Handler that reports each batch, and keeps nothing.
+type arrivals struct {
+	quiet
+	arrived chan struct{}
+}
+
+func (a arrivals) Receive(*Conn, *Batch) { a.arrived <- struct{}{} }
+
+// TestIdleConnectionHoldsNoRecordBuffers measures connections that have used the largest records.
+func TestIdleConnectionHoldsNoRecordBuffers(t *testing.T) {
+	const conns = 100
+	dialled, accepted := curved(t)
+	content := [][]byte{make([]byte, 100_000)}
+	closed := make(chan struct{}, conns)
+	receiver := arrivals{quiet{closed}, make(chan struct{})}
+	var open []*Conn
+	before := inUse()
+	for range conns / 2 {
+		client, server := tcp(t)
+		d, a := shake(t, client, server, dialled, accepted)
+		d.records.sizer.recent = 1 << 40
+		d.Start(quiet{closed})
+		a.Start(receiver)
+		open = append(open, d, a)
+		d.QueueLarge(whisperHead, content).FlushBlocking()
+		next(t, receiver.arrived, "message")
+	}
+	// The smallest record buffer has 32 KiB. A reader that expects more still has its goroutine.
+	if each := int64(inUse()-before) / conns; each > 12<<10 {
+		t.Errorf("%d bytes for an idle connection", each)
+	}
+	for _, c := range open {
+		c.Close()
+		next(t, closed, "end")
+	}
+}
+
 func sendingAllocatesNothing(t *testing.T, client net.Conn, c *Conn, overhead int) {
 	t.Helper()
 	buf := make([]byte, 64<<10)

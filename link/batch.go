@@ -162,7 +162,7 @@ func (b *Batch) buildFrames() {
 
 // Keep leaves the frames, and the lists of them, to the handler: their memory is not used
 // again. It may be called before or after Message. One frame keeps all frames of its batch
-// in memory, and 128 bytes more, or 48 bytes for each frame with Curve. A frame that came in
+// in memory, and 128 bytes more, or 48 bytes for each frame with standard CURVE. A frame that came in
 // several reads keeps up to twice its size.
 func (b *Batch) Keep() { b.kept = true }
 

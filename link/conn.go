@@ -47,8 +47,10 @@ type Conn struct {
 	raw     syscall.RawConn // of nc, to read and write without blocking; nil if there is none
 	remote  peer
 	limits  frameLimits
-	release func()  // tells the Listener that the connection has ended, or nil; guarded by mu
-	records records // nil if frames travel as they are
+	release func() // tells the Listener that the connection has ended, or nil; guarded by mu
+	// An encrypted connection has one of these two.
+	boxes   boxes        // standard CURVE, which encrypts each frame
+	records *recordLayer // the record layer, which encrypts the stream of frames
 
 	// Owned by the reader, and between two readers by the idle poller.
 	surplus     []byte        // bytes that came with the end of the handshake
@@ -93,7 +95,7 @@ type Conn struct {
 // surplus is what was read beyond it.
 func newConn(nc net.Conn, cfg *Config, s session, surplus []byte) *Conn {
 	c := &Conn{
-		nc: nc, raw: rawConn(nc), remote: s.peer(), records: s.records(), surplus: surplus,
+		nc: nc, raw: rawConn(nc), remote: s.peer(), boxes: s.boxes(), surplus: surplus,
 		opening: cfg.Opening, budget: cfg.Unfinished,
 		limits: cfg.Limits.ofFrames(), pubsub: cfg.Socket.publishes(), wokenAt: -warmWindow, slowAt: -directWriteBackoff,
 	}
@@ -102,6 +104,9 @@ func newConn(nc net.Conn, cfg *Config, s session, surplus []byte) *Conn {
 	}
 	c.pollsIdle = canPollIdle && c.raw != nil
 	c.write = c.writeLoop
+	if secure, ok := s.(*curveSession); ok {
+		c.records = secure.records
+	}
 	return c
 }
 
@@ -114,6 +119,19 @@ func (c *Conn) PeerSocket() SocketType { return c.remote.socket }
 
 // PeerKey returns the public key that the peer has proved to own, zero without Curve.
 func (c *Conn) PeerKey() curve.Key { return c.remote.key }
+
+// Cipher returns the name of the cipher that protects the connection: "aes-256-gcm" or
+// "chacha20-poly1305" with the record layer, and "xsalsa20-poly1305" with standard CURVE. It returns
+// "" if the connection is not encrypted.
+func (c *Conn) Cipher() string {
+	switch {
+	case c.records != nil:
+		return c.records.Cipher().String()
+	case c.boxes != nil:
+		return "xsalsa20-poly1305"
+	}
+	return ""
+}
 
 // Local returns our address, the zero AddrPort if the connection is not TCP.
 func (c *Conn) Local() netip.AddrPort { return netif.AddrPort(c.nc.LocalAddr()) }

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"time"
 
 	"github.com/go-zeromq/zmq4"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/record"
 )
 
 // Curve is the CURVE mechanism: everything after the greeting is encrypted, and
@@ -51,12 +53,19 @@ type Candidate struct {
 func (c *Candidate) Property(name string) ([]byte, bool) { return findProperty(c.metadata, name) }
 
 // curveMechanism is CURVE. RFC 26, and RFC 27 for the refusal of a client.
-type curveMechanism struct{}
+type curveMechanism struct {
+	// offer replaces record.LocalOffer in tests. If it is empty and not nil, this end supports
+	// only standard CURVE.
+	offer record.Offer
+}
 
 func (curveMechanism) name() string { return string(zmq4.CurveSecurity) }
 
-func (curveMechanism) session(cfg *Config, remote netip.AddrPort) session {
-	return &curveSession{cfg: cfg, addr: remote}
+func (m curveMechanism) session(cfg *Config, remote netip.AddrPort) session {
+	if m.offer == nil {
+		m.offer = record.LocalOffer()
+	}
+	return &curveSession{cfg: cfg, addr: remote, offer: m.offer}
 }
 
 type curveSession struct {
@@ -64,12 +73,16 @@ type curveSession struct {
 	cfg    *Config
 	addr   netip.AddrPort
 	remote peer
-	sealed *curve.Session
+	offer  record.Offer
+
+	// After the handshake, one of these two is set.
+	standard boxes
+	records  *recordLayer
 }
 
 func (*curveSession) Type() zmq4.SecurityType { return zmq4.CurveSecurity }
 func (s *curveSession) peer() peer            { return s.remote }
-func (s *curveSession) records() records      { return curveRecords{s.sealed} }
+func (s *curveSession) boxes() boxes          { return s.standard }
 
 // Handshake is the server's on the side that has accepted the connection. The greeting does
 // not tell: libzmq never says in it that it is a server.
@@ -107,7 +120,7 @@ func (s *curveSession) connect(conn *zmq4.Conn) error {
 	if err != nil {
 		return err
 	}
-	initiate, err := c.Initiate(nil, welcome, s.metadata(false))
+	initiate, err := c.Initiate(nil, welcome, s.metadata(false, s.offer))
 	if err != nil {
 		return err
 	}
@@ -122,8 +135,11 @@ func (s *curveSession) connect(conn *zmq4.Conn) error {
 	if err != nil {
 		return err
 	}
-	s.sealed = sealed
-	return s.admit(metadata, false)
+	if err := s.admit(metadata, false); err != nil {
+		return err
+	}
+	choice, _ := findProperty(metadata, record.Property)
+	return s.beginEncryption(sealed, choice, false)
 }
 
 // accept is the server's side. A client that Authorize refuses gets an ERROR instead of
@@ -161,17 +177,53 @@ func (s *curveSession) accept(conn *zmq4.Conn) error {
 		}
 		return err
 	}
-	ready, sealed, err := server.Ready(nil, s.metadata(true))
+	choice := s.chooseCipher(metadata)
+	ready, sealed, err := server.Ready(nil, s.metadata(true, choice))
 	if err != nil {
 		return err
 	}
-	s.sealed = sealed
+	if err := s.beginEncryption(sealed, choice, true); err != nil {
+		return err
+	}
 	return conn.SendCmd(curve.CmdReady, ready)
 }
 
-// metadata returns our properties for the peer, whose key is known.
-func (s *curveSession) metadata(server bool) []byte {
+// chooseCipher returns the server's answer to the offer in the client's metadata: one cipher, or
+// nil for standard CURVE.
+func (s *curveSession) chooseCipher(metadata []byte) []byte {
+	offer, _ := findProperty(metadata, record.Property)
+	if c, ok := s.offer.Choose(offer); ok {
+		return []byte{byte(c)}
+	}
+	return nil
+}
+
+// beginEncryption sets up the record layer with the server's choice, or standard CURVE if that is
+// empty. Offer and choice are sent inside the boxes of the handshake, so nobody on the path can
+// change or remove them.
+func (s *curveSession) beginEncryption(sealed *curve.Session, choice []byte, server bool) error {
+	if len(choice) == 0 {
+		s.standard = curveBoxes{sealed}
+		return nil
+	}
+	cipher := record.Cipher(choice[0])
+	if len(choice) > 1 || !s.offer.Contains(cipher) {
+		return fmt.Errorf("%w: the server chose a cipher that was not offered", ErrMetadata)
+	}
+	s.records = &recordLayer{
+		Session: record.NewSession(cipher, sealed.DeriveKey, server),
+		sizer:   recordSizer{halvedAt: time.Since(epoch)},
+	}
+	return nil
+}
+
+// metadata returns our properties for the peer, whose key is known. ciphers is the client's offer
+// or the server's choice.
+func (s *curveSession) metadata(server bool, ciphers []byte) []byte {
 	b := appendMetadata(nil, s.cfg)
+	if len(ciphers) > 0 {
+		b = appendProperty(b, record.Property, string(ciphers))
+	}
 	if more := s.cfg.Curve.Properties; more != nil {
 		for _, p := range more(s.remote.key, server) {
 			b = appendProperty(b, p.Name, p.Value)

@@ -49,9 +49,10 @@ func shakeHands(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn), d
 	return atClient, next(t, ended, "end of the handshake")
 }
 
-func TestCurveCarriesMessagesOfAnySize(t *testing.T) {
+func TestCurveCarriesMessagesOfAnySize(t *testing.T) { overCiphers(t, carriesMessagesOfAnySize) }
+
+func carriesMessagesOfAnySize(t *testing.T, d, r Config) {
 	overBoth(t, func(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn)) {
-		d, r := curved(t)
 		e := connect(t, transport, d, r)
 		if e.d.PeerKey() != r.Curve.Cert.PublicKey() || e.a.PeerKey() != d.Curve.Cert.PublicKey() {
 			t.Error("the ends do not know each other's keys")
@@ -89,8 +90,9 @@ func TestCurveCarriesMessagesOfAnySize(t *testing.T) {
 }
 
 // A burst is encrypted in several pieces. It arrives complete and in order.
-func TestCurveBurst(t *testing.T) {
-	d, r := curved(t)
+func TestCurveBurst(t *testing.T) { overCiphers(t, carriesABurst) }
+
+func carriesABurst(t *testing.T, d, r Config) {
 	e := connect(t, tcp, d, r)
 	const count = 50_000
 	for i := range count {
@@ -113,8 +115,9 @@ type wiretap struct {
 
 func (w *wiretap) Write(b []byte) (int, error) { w.wrote.Write(b); return w.Conn.Write(b) }
 
-func TestCurveShowsNothingOnTheWire(t *testing.T) {
-	d, r := curved(t)
+func TestCurveShowsNothingOnTheWire(t *testing.T) { overCiphers(t, showsNothingOnTheWire) }
+
+func showsNothingOnTheWire(t *testing.T, d, r Config) {
 	d.Curve.Properties = func(curve.Key, bool) []Property { return []Property{{"X-Name", "a name"}} }
 	client, server := pipe(t)
 	tapped := &wiretap{Conn: client}
@@ -129,13 +132,16 @@ func TestCurveShowsNothingOnTheWire(t *testing.T) {
 	a.Close()
 	tape.end(t)
 	sent := tapped.wrote.Bytes()
-	for _, clear := range []string{string(dealerID), "a head", "some content", "a name", "DEALER"} {
+	for _, clear := range []string{string(dealerID), "a head", "some content", "a name", "DEALER", "RECORDS"} {
 		if bytes.Contains(sent, []byte(clear)) {
 			t.Errorf("%q is on the wire", clear)
 		}
 	}
 	if key := d.Curve.Cert.PublicKey(); bytes.Contains(sent, key[:]) {
 		t.Error("the client's key is on the wire: who connects can be seen")
+	}
+	if c.boxes == nil {
+		return
 	}
 	// The stream ends with two MESSAGE commands. Their frames have neither the MORE nor the
 	// COMMAND flag.

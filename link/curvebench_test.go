@@ -7,6 +7,12 @@ func benchmarkCurve(b *testing.B, size int, share bool) {
 	benchmarkThroughputOf(b, d, r, size, share)
 }
 
+// BenchmarkStandardCurveThroughput64B measures a connection to a peer without the record layer.
+func BenchmarkStandardCurveThroughput64B(b *testing.B) {
+	d, r := offering(b, standardOnly, standardOnly)
+	benchmarkThroughputOf(b, d, r, 64, false)
+}
+
 func BenchmarkCurveThroughput64B(b *testing.B)         { benchmarkCurve(b, 64, false) }
 func BenchmarkCurveThroughput1KiB(b *testing.B)        { benchmarkCurve(b, 1<<10, false) }
 func BenchmarkCurveThroughput64KiB(b *testing.B)       { benchmarkCurve(b, 64<<10, false) }

@@ -7,8 +7,8 @@ import "fmt"
 // it with filled.
 type decoder struct {
 	limits  Limits
-	records records                 // nil: frames travel as they are
-	plain   []byte                  // opened records of one read, with room for the rest
+	boxes   boxes                   // nil: frames are not encrypted one by one
+	plain   []byte                  // opened boxes of one read, with room for the rest
 	ahead   int                     // bytes of that read
 	command func(body []byte) error // takes commands other than subscriptions
 	pubsub  bool                    // subscriptions are delivered as messages
@@ -87,7 +87,7 @@ func (d *decoder) decode(b *Batch, data []byte) (rest []byte, err error) {
 // short header of a message's frame, and are within the limits. Most frames are like that.
 // decode handles the first one that is not.
 func (d *decoder) shortFrames(b *Batch, data []byte) []byte {
-	if d.records != nil || d.opening != nil {
+	if d.boxes != nil || d.opening != nil {
 		return data
 	}
 	spans, start, at := b.spans, b.wholeFrames(), len(b.data)-len(data)
@@ -141,13 +141,13 @@ func (d *decoder) admit(flags byte, size uint64, frames int) error {
 	return nil
 }
 
-// innerSize returns the flags and the size that count for the limits. A record may carry a
+// innerSize returns the flags and the size that count for the limits. A box may carry a
 // command or a part of a message; it counts as the latter until it is opened.
 func (d *decoder) innerSize(flags byte, size uint64) (byte, uint64) {
-	if d.records == nil {
+	if d.boxes == nil {
 		return flags, size
 	}
-	return flags &^ flagCommand, size - min(size, uint64(d.records.overhead())+1)
+	return flags &^ flagCommand, size - min(size, uint64(d.boxes.overhead())+1)
 }
 
 func (d *decoder) release(flags byte, size uint64) {
@@ -159,7 +159,7 @@ func (d *decoder) release(flags byte, size uint64) {
 
 // frame handles a complete frame.
 func (d *decoder) frame(b *Batch, flags byte, body []byte) error {
-	if d.records != nil {
+	if d.boxes != nil {
 		var err error
 		if flags, body, err = d.unseal(body); err != nil {
 			return err
@@ -184,13 +184,13 @@ func (d *decoder) ended(b *Batch, flags byte) {
 	}
 }
 
-// unseal opens a record. All records of one read share an allocation.
+// unseal opens a box. All boxes of one read share an allocation.
 func (d *decoder) unseal(body []byte) (flags byte, plain []byte, err error) {
 	start := len(d.plain)
 	if cap(d.plain)-start < len(body) {
 		d.plain, start = make([]byte, 0, max(len(body), d.ahead)), 0
 	}
-	if d.plain, err = d.records.open(d.plain, body); err != nil {
+	if d.plain, err = d.boxes.open(d.plain, body); err != nil {
 		return 0, nil, fmt.Errorf("%w: %w", ErrProtocol, err)
 	}
 	flags, plain = d.plain[start], d.plain[start+1:len(d.plain):len(d.plain)]
@@ -310,7 +310,7 @@ func (d *decoder) filled(b *Batch, n int) error {
 	}
 	if len(b.ends) > 0 {
 		d.dropDone()
-		if d.records == nil {
+		if d.boxes == nil {
 			b.spans[len(b.spans)-1].n = 1 // nothing else uses its memory
 		}
 	} else if n := len(d.doneFrames); len(b.spans) > n {

@@ -91,7 +91,7 @@ func (c *Conn) beginWriteLocked(head []byte, content [][]byte) bool {
 
 // canWriteDirect reports whether a caller could write several segments itself now.
 func (c *Conn) canWriteDirect() bool {
-	return canVector && c.raw != nil && c.records == nil && !c.writing.Load()
+	return canVector && c.raw != nil && c.boxes == nil && !c.writing.Load()
 }
 
 // becomeWriter makes the caller the writer, after a last addition to the queue. Needs
@@ -147,6 +147,9 @@ func (c *Conn) finishWriteBlocking() {
 
 // writeReady makes one gathering write of what the kernel takes at once.
 func (c *Conn) writeReady() error {
+	if c.records != nil {
+		return c.tryRecords()
+	}
 	n, err := c.w.raw.tryVector(c.vector())
 	if n > 0 {
 		c.advance(n)

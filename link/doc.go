@@ -20,13 +20,15 @@
 // delivered; a SUBSCRIBE or CANCEL command is delivered in its ZMTP 3.0 form,
 // a one-frame message that begins with 01 or 00.
 //
-// With Config.Curve each frame travels encrypted in a MESSAGE, which is a frame
+// With Config.Curve, two ends that both support it encrypt this stream of frames in
+// records (docs/protocols/records.md), and an observer sees only their sizes. With other
+// peers, each frame is encrypted in a MESSAGE of standard CURVE, which is a frame
 // without flags:
 //
 //	07 "MESSAGE"  number (8)  Box[flags (1)  body]
 //
-// The length of a frame can be seen, and nothing else. NULL and CURVE never
-// connect to each other.
+// An observer then sees the length of each frame. Conn.Cipher reports which of the two is
+// used. NULL and CURVE never connect to each other.
 //
 // # Goroutines
 //
@@ -42,5 +44,5 @@
 // Buffers, and the state of reading and writing, come from pools when they are needed,
 // and go back at once: an idle Conn holds none. Sizes in headers are checked against
 // Limits before anything is allocated. A frame makes a Conn allocate at most four times
-// what has arrived of it, or 256 KiB.
+// what has arrived of it, or 256 KiB. An incomplete record takes 65 KiB at most.
 package link

@@ -24,14 +24,14 @@ type mechanism interface {
 type session interface {
 	zmq4.Security
 	peer() peer
-	// records returns nil if frames travel as they are.
-	records() records
+	// boxes returns nil unless each frame is encrypted by itself.
+	boxes() boxes
 }
 
-// records seals what is written after the handshake and opens what is read.
+// boxes encrypts and decrypts single frames after the handshake, as standard CURVE does.
 // Each direction is used by one goroutine at a time, in order. A record is a
 // frame's flags, MORE and COMMAND as in the header of a plain one, and its body.
-type records interface {
+type boxes interface {
 	// overhead is by how much the body that carries a record is longer.
 	overhead() int
 	// seal appends the frame, header included, that carries a record. It does
@@ -58,7 +58,7 @@ type nullSession struct {
 
 func (*nullSession) Type() zmq4.SecurityType { return zmq4.NullSecurity }
 func (s *nullSession) peer() peer            { return s.remote }
-func (s *nullSession) records() records      { return nil }
+func (s *nullSession) boxes() boxes          { return nil }
 
 // Handshake sends our READY without waiting for the peer's.
 func (s *nullSession) Handshake(conn *zmq4.Conn, _ bool) error {
@@ -97,7 +97,7 @@ func receiveCommand(conn *zmq4.Conn, want string) ([]byte, error) {
 }
 
 // plainCommands makes zmq4 pass handshake commands through unchanged. The sessions do the work
-// of their mechanism in Handshake and records.
+// of their mechanism in Handshake and boxes.
 type plainCommands struct{}
 
 func (plainCommands) Encrypt(w io.Writer, b []byte) (int, error) { return w.Write(b) }

@@ -55,7 +55,7 @@ func open(nc net.Conn, server bool, cfg *Config) (*Conn, error) {
 		}
 		return nil, err
 	}
-	return g.open(w.session, cfg.SpeaksFirst && !server && w.records() == nil)
+	return g.open(w.session, cfg.SpeaksFirst && !server && cfg.Curve == nil)
 }
 
 // openOlder performs the handshake of ZMTP 2.0 over a connection that we dialed.
@@ -82,7 +82,7 @@ func (g *handshakeConn) open(s session, withFirst bool) (*Conn, error) {
 	}
 	c := newConn(g.Conn, g.cfg, s, g.surplus())
 	c.traffic.roundTrip = time.Since(g.began)
-	if c.records != nil {
+	if g.cfg.Curve != nil {
 		c.traffic.roundTrip /= 3 // greeting, WELCOME and READY
 	}
 	if len(g.out) > 0 {

@@ -84,7 +84,7 @@ func (r *reader) countRead(n int) {
 
 // noteReceiving tells a ProgressHandler that a message has arrived in part.
 func (r *reader) noteReceiving() {
-	if r.unnoticed < receivingBytes || len(r.partial) == 0 && !r.dec.midMessage() {
+	if r.unnoticed < receivingBytes || !r.midMessage() {
 		return
 	}
 	now := time.Since(epoch)

@@ -30,6 +30,11 @@ type reader struct {
 	unnoticed  int           // bytes since the last call of Receiving, up to receivingBytes
 	noticedAt  time.Duration // time of that call, since epoch
 
+	// With the record layer: see record_reader.go.
+	record    partialRecord
+	plain     *readBuf // decrypted and not yet decoded; nil between two reads
+	plainSize int
+
 	batch   *Batch // being decoded; nil otherwise
 	handoff Relief // the handler, if it is one
 	served  bool   // the handler has received messages since handedOff last asked it
@@ -47,7 +52,7 @@ func newReader(c *Conn) *reader {
 	r := readers.Get().(*reader)
 	r.c = c
 	r.src.nc, r.src.raw = c.nc, c.raw
-	r.dec.limits, r.dec.records, r.dec.pubsub, r.dec.opening = c.limits.limits(), c.records, c.pubsub, c.opening
+	r.dec.limits, r.dec.boxes, r.dec.pubsub, r.dec.opening = c.limits.limits(), c.boxes, c.pubsub, c.opening
 	r.expectMore = !c.pollsIdle || c.noteArrival()
 	if c.raw != nil {
 		r.handoff, _ = c.handler.(Relief)
@@ -70,6 +75,7 @@ func (r *reader) free() {
 		r.c.budget.set(r.c, 0)
 	}
 	r.c.opening = r.dec.opening
+	r.record.releaseLarge()
 	*r = reader{
 		src: rawReader{ready: r.src.ready},
 		dec: decoder{command: r.dec.command},
@@ -130,7 +136,9 @@ func (r *reader) read() error {
 		if err = r.expectTraffic(); err != nil {
 			break
 		}
-		if space := r.dec.space(); space != nil {
+		if r.c.records != nil {
+			err = r.readRecords()
+		} else if space := r.dec.space(); space != nil {
 			r.noteUnfinished() // it may have grown
 			err = r.readBody(space)
 		} else {
@@ -140,7 +148,7 @@ func (r *reader) read() error {
 	switch {
 	case r.onData != nil && r.c.interruptedBy(err):
 		err = errReadInterrupted
-	case err == io.EOF && (len(r.partial) > 0 || r.dec.midMessage()):
+	case err == io.EOF && r.midMessage():
 		err = io.ErrUnexpectedEOF
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		err = fmt.Errorf("%w for %v", ErrSilent, r.ttl)
@@ -151,7 +159,12 @@ func (r *reader) read() error {
 // mayPollIdle reports whether the idle poller can wait for the next read: nothing is likely to
 // come soon, and the reader holds nothing that would be lost.
 func (r *reader) mayPollIdle() bool {
-	return r.shortRead && !r.expectMore && r.ttl == 0 && len(r.partial) == 0 && !r.dec.midMessage()
+	return r.shortRead && !r.expectMore && r.ttl == 0 && !r.midMessage()
+}
+
+// midMessage reports whether a part of a frame, message or record has arrived.
+func (r *reader) midMessage() bool {
+	return len(r.partial) > 0 || r.dec.midMessage() || len(r.record.data) > 0
 }
 
 // readSurplus delivers the messages that came with the end of the handshake.
@@ -162,6 +175,9 @@ func (r *reader) readSurplus() error {
 	r.shortRead = true
 	surplus := r.c.surplus
 	r.c.surplus = nil // the handler may keep it
+	if r.c.records != nil {
+		return r.takeRecords(nil, surplus)
+	}
 	return r.take(getReadBuf(), surplus)
 }
 
@@ -204,33 +220,39 @@ func (r *reader) readBody(space []byte) error {
 	r.noteProgress(n)
 	r.shortRead = n < len(space)+len(after)
 	after = after[:max(0, n-len(space))]
+	if err := r.fillBody(n - len(after)); err != nil || len(after) == 0 {
+		return err
+	}
+	return r.take(getReadBuf(), after)
+}
+
+// fillBody notes that n more bytes of a large frame are in place, and delivers the message if it
+// ends with them.
+func (r *reader) fillBody(n int) error {
 	in := getReadBuf()
 	b := in.begin()
-	if err = r.dec.filled(b, n-len(after)); err != nil {
+	if err := r.dec.filled(b, n); err != nil {
 		putReadBuf(in)
 		return err
 	}
 	r.afterLarge = r.dec.space() == nil
 	b.taken = &r.taken
 	r.deliver(in)
-	if len(after) == 0 {
-		return nil
-	}
-	return r.take(getReadBuf(), after)
+	return nil
 }
 
 // take decodes data, which may lie in in, and delivers its messages. On error, it delivers those
 // that precede the error.
 func (r *reader) take(in *readBuf, data []byte) error {
 	b := in.begin()
-	// Opened records have memory of their own. After a large frame, data is likely just the
+	// Opened boxes have memory of their own. After a large frame, data is likely just the
 	// beginning of the next one, and has no message for the handler.
-	detached := len(data) <= keepCopied || r.c.records != nil
+	detached := len(data) <= keepCopied || r.c.boxes != nil
 	bulk := r.afterLarge
 	r.afterLarge = false
 	if bulk && !messageEnds(data) {
 		detached = false
-	} else if detached && r.c.records == nil {
+	} else if detached && r.c.boxes == nil {
 		data, b.listSpace = in.detach(data)
 	}
 	r.batch = b
@@ -249,7 +271,7 @@ func (r *reader) take(in *readBuf, data []byte) error {
 	} else {
 		r.partial = append(r.partial[:0], rest...)
 	}
-	if r.c.records != nil {
+	if r.c.boxes != nil {
 		in.release()
 		b.data = nil
 	}

@@ -172,3 +172,37 @@ func TestVisitorsComeAndGo(t *testing.T) {
 	a.Close()
 	_ = r.end(t)
 }
+
+// TestDirectReadWithRecords parks and interrupts the reader while a record is incomplete.
+func TestDirectReadWithRecords(t *testing.T) {
+	p, c := foreignRecords(t, tcp, router)
+	r := newRelay()
+	r.wants.Store(true)
+	c.Start(r)
+	write(t, p, p.message("first"))
+	sameMessage(t, r.message(t), "first")
+	next(t, r.vacant, "vacancy")
+	for _, size := range []int{100, 60_000} {
+		body := string(make([]byte, size))
+		wire := append(append(p.message("one"), p.message("two")...), p.message(body)...)
+		write(t, p, wire[:len(wire)-1])
+		for received := 0; received < 2; received = len(r.got) {
+			c.AcquireReader()
+			c.Read(func() {})
+			c.ReleaseReader()
+		}
+		sameMessage(t, r.message(t), "one")
+		sameMessage(t, r.message(t), "two")
+
+		c.AcquireReader()
+		go c.InterruptRead()
+		c.Read(func() { t.Error("a message was delivered from an incomplete record") })
+		c.ReleaseReader()
+
+		write(t, p, wire[len(wire)-1:])
+		c.AcquireReader()
+		c.Read(func() {})
+		c.ReleaseReader()
+		sameMessage(t, r.message(t), body)
+	}
+}

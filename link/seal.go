@@ -4,13 +4,13 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-// curveRecords are the MESSAGEs of CURVE. Their frames have no flag but LONG: MORE is encrypted,
+// curveBoxes are the MESSAGEs of CURVE. Their frames have no flag but LONG: MORE is encrypted,
 // and libzmq drops frames with COMMAND.
-type curveRecords struct{ *curve.Session }
+type curveBoxes struct{ *curve.Session }
 
-func (curveRecords) overhead() int { return curve.SealedOverhead }
+func (curveBoxes) overhead() int { return curve.SealedOverhead }
 
-func (r curveRecords) seal(dst, record []byte) []byte {
+func (r curveBoxes) seal(dst, record []byte) []byte {
 	flags := record[0] & flagMore
 	if record[0]&flagCommand != 0 {
 		flags |= curve.FlagCommand
@@ -20,7 +20,7 @@ func (r curveRecords) seal(dst, record []byte) []byte {
 	return r.Seal(dst, record)
 }
 
-func (r curveRecords) open(dst, body []byte) ([]byte, error) {
+func (r curveBoxes) open(dst, body []byte) ([]byte, error) {
 	start := len(dst)
 	dst, err := r.Open(dst, body)
 	if err != nil {
@@ -39,20 +39,20 @@ func (r curveRecords) open(dst, body []byte) ([]byte, error) {
 // in which frames are sent. It encrypts about sealAhead bytes at a time, so that the network
 // does not wait, and a long queue is not in memory twice.
 func (c *Conn) sealSome() bool {
-	if c.records == nil || c.w.unsealed.done() {
+	if c.boxes == nil || c.w.unsealed.done() {
 		return false
 	}
 	sealed := outbox{segs: c.w.batch[:0]}
 	for size := 0; size < sealAhead && !c.w.unsealed.done(); {
 		record := c.w.unsealed.record()
-		n := c.records.overhead() + len(record)
+		n := c.boxes.overhead() + len(record)
 		n += headerSize(n)
 		size += n
 		if n <= largeChunk {
 			s := sealed.room(n)
-			s.buf = c.records.seal(s.buf, record)
+			s.buf = c.boxes.seal(s.buf, record)
 		} else {
-			buf := c.records.seal(make([]byte, 0, n), record)
+			buf := c.boxes.seal(make([]byte, 0, n), record)
 			sealed.segs = append(sealed.segs, segment{buf: buf, shared: true})
 		}
 		msgs, bytes := c.w.unsealed.ended()

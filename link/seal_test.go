@@ -174,7 +174,7 @@ func FuzzCurveTraffic(f *testing.F) {
 	f.Fuzz(func(t *testing.T, record []byte, cut, at uint16, flip byte) {
 		client, server := *atClient, *atServer
 		writing, reading := &client, &server
-		d := decoder{limits: Limits{Message: 1 << 16}.withDefaults(), records: curveRecords{reading}, command: func([]byte) error { return nil }, pubsub: true}
+		d := decoder{limits: Limits{Message: 1 << 16}.withDefaults(), boxes: curveBoxes{reading}, command: func([]byte) error { return nil }, pubsub: true}
 		body := writing.Seal(nil, record)
 		sent := append(appendHeader(nil, 0, len(body)), body...)
 		sent[int(at)%len(sent)] ^= flip
@@ -236,7 +236,7 @@ type backwardsSession struct {
 }
 
 func (s *backwardsSession) Type() zmq4.SecurityType { return zmq4.NullSecurity }
-func (s *backwardsSession) records() records        { return s }
+func (s *backwardsSession) boxes() boxes            { return s }
 
 func (s *backwardsSession) overhead() int { return 1 }
 
@@ -266,7 +266,7 @@ func secured(cfg Config) Config {
 	return cfg
 }
 
-func TestRecordsCarryMessagesOfAnySize(t *testing.T) {
+func TestBoxesCarryMessagesOfAnySize(t *testing.T) {
 	overBoth(t, func(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn)) {
 		e := connect(t, transport, secured(dealer), secured(router))
 		large := bytes.Repeat([]byte("0123456789"), 70_000)
@@ -289,7 +289,7 @@ func TestRecordsCarryMessagesOfAnySize(t *testing.T) {
 	})
 }
 
-func TestCommandsTravelInRecords(t *testing.T) {
+func TestCommandsAreSentInBoxes(t *testing.T) {
 	e := connect(t, tcp, secured(dealer), secured(router))
 	e.d.queueMu.Lock()
 	e.d.out.write(unhex(t, "040a0450494e470000637478"), 12)
@@ -302,7 +302,7 @@ func TestCommandsTravelInRecords(t *testing.T) {
 	sameMessage(t, e.dTape.message(t), "after PONG")
 }
 
-func TestBadRecordClosesTheConnection(t *testing.T) {
+func TestBadBoxClosesTheConnection(t *testing.T) {
 	client, _, r := foreign(t, secured(router))
 	write(t, client, unhex(t, "0003 070000"))
 	if err := r.end(t); !errors.Is(err, ErrProtocol) {

@@ -142,7 +142,7 @@ func (d *decoder) takeSeries(b *Batch) (left []byte, ok bool) {
 // maybeSeries reports whether data should be tried as a series. A single message is faster with an
 // index, and the limits must allow every message of two short frames.
 func (d *decoder) maybeSeries(data []byte) bool {
-	return len(data) > smallChunk && d.records == nil && d.opening == nil && d.size == 0 && len(d.doneFrames) == 0 &&
+	return len(data) > smallChunk && d.boxes == nil && d.opening == nil && d.size == 0 && len(d.doneFrames) == 0 &&
 		d.limits.Frames >= 2 && d.limits.Message >= 2*maxShort
 }
 
@@ -151,7 +151,7 @@ func (d *decoder) maybeSeries(data []byte) bool {
 // read begins with a message.
 func (d *decoder) rewind(b *Batch, rest []byte) []byte {
 	first := b.wholeFrames()
-	if d.records != nil || first == len(b.spans) || b.spans[first].off&separateBit != 0 {
+	if d.boxes != nil || first == len(b.spans) || b.spans[first].off&separateBit != 0 {
 		return rest
 	}
 	start := int(b.spans[first].off) - shortHeader

@@ -82,7 +82,9 @@ func (r *reader) noteUnfinished() {
 	if budget == nil {
 		return
 	}
-	n := r.dec.kept()
+	// A large record counts like a message of its size. The two are not added, because a Budget
+	// that has room for the largest message must be enough to receive it.
+	n := max(r.dec.kept(), min(int64(r.record.size), r.c.limits.message))
 	if n < smallUnfinished {
 		n = 0
 	}

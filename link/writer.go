@@ -21,9 +21,10 @@ const (
 // writing is set until it is reset.
 type writer struct {
 	raw      rawWriter
-	batch    []segment   // being written; with records, the sealed frames
-	next     int         // batch[:next] is written
-	unsealed frameWalker // with records: taken from the queue and not yet sealed
+	batch    []segment     // being written; with boxes, the sealed frames
+	next     int           // batch[:next] is written
+	unsealed frameWalker   // with boxes: taken from the queue and not yet sealed
+	sealed   sealedRecords // with records: the beginning of batch, encrypted
 	vector   net.Buffers
 	moved    atomic.Int64 // bytes written
 }
@@ -79,7 +80,7 @@ func (c *Conn) beginWriting() (start, direct bool) {
 	if c.writing.Load() || len(c.out.segs) == 0 || c.handler == nil || c.state.Load() > stateDraining {
 		return false, false
 	}
-	many := canVector && c.records == nil && c.out.msgs >= directWriteMsgs
+	many := canVector && c.boxes == nil && c.out.msgs >= directWriteMsgs
 	direct = c.raw != nil && (many || len(c.out.segs) == 1 && time.Since(c.wroteAt) >= directWriteIdle)
 	c.startWriting()
 	if direct {
@@ -92,7 +93,7 @@ func (c *Conn) beginWriting() (start, direct bool) {
 func (c *Conn) takeQueued() {
 	c.takenMsgs.Add(int64(c.out.msgs))
 	c.takenBytes.Add(int64(c.out.bytes))
-	if c.records != nil {
+	if c.boxes != nil {
 		c.w.unsealed.restart(c.out.take(c.w.unsealed.segs))
 		return
 	}
@@ -113,9 +114,12 @@ func (c *Conn) writeDirect() bool {
 	}
 	var n int
 	var err error
-	if len(c.w.batch) > 1 && canVector {
+	switch {
+	case c.records != nil:
+		err = c.tryRecords()
+	case len(c.w.batch) > 1 && canVector:
 		n, err = c.w.raw.tryVector(c.vector())
-	} else {
+	default:
 		n, err = c.w.raw.try(c.w.batch[0].buf)
 	}
 	if err != nil {
@@ -192,7 +196,7 @@ func (c *Conn) writeLoop() {
 func (c *Conn) writeSome() error {
 	left := c.unwritten()
 	s := &left[0]
-	if alone := len(left) == 1 || !left[1].shared; alone && !s.shared {
+	if alone := len(left) == 1 || !left[1].shared; alone && !s.shared && c.records == nil {
 		n, err := c.w.raw.try(s.buf[s.off:])
 		if err != nil {
 			return err
@@ -207,6 +211,13 @@ func (c *Conn) writeSome() error {
 
 // writeVector makes one gathering write and blocks for at most patience.
 func (c *Conn) writeVector(patience time.Duration) error {
+	if c.records != nil {
+		n, err := c.writeRecords(patience)
+		if patience == writeStallTimeout && err == nil {
+			c.adaptKernel(n, len(c.unwritten()) > 0)
+		}
+		return err
+	}
 	v := c.vector()
 	n, err := c.w.raw.wait(&v, patience)
 	if patience == writeStallTimeout && err == nil {
@@ -235,6 +246,9 @@ func (c *Conn) vector() net.Buffers {
 func (c *Conn) advance(n int) {
 	c.w.moved.Add(int64(n))
 	c.traffic.written.Add(int64(n))
+	if c.records != nil {
+		n = c.w.sealed.advance(n)
+	}
 	var msgs, bytes int
 	for n > 0 {
 		s := &c.w.batch[c.w.next]
@@ -267,6 +281,7 @@ func (c *Conn) writeFailed(err error) {
 	}
 	c.w.batch, c.w.next = nil, 0
 	c.w.unsealed.restart(nil)
+	c.w.sealed.free()
 	c.takenMsgs.Store(0)
 	c.takenBytes.Store(0)
 	c.mu.Lock()

@@ -9,6 +9,7 @@ const (
 
 // frameSplitter divides one direction of a ZMTP connection into its greeting and its
 // frames with their headers, so that these can be lost, repeated and swapped.
+// Encrypted records have the headers of frames, so it divides them in the same way.
 type frameSplitter struct {
 	buf     []byte // received part of the next unit
 	greeted bool

@@ -37,7 +37,7 @@ bench-log: ## the log store: 30 s of writing, and searches in ten million record
 	go test -count=1 -timeout 60m -run 'TestStorm$$|TestLarge$$' ./zrelog/store/sqlite -storm 30s -large 10000000
 
 bench-libzmq: ## compare zyre bench all with libzmq's sockets; needs a C compiler and libzmq3-dev
-	interop/bench-libzmq.sh
+	interop/bench-libzmq.sh $(FLAGS)
 
 bench-rsync: ## compare zyre publish with rsync for a large file; installs rsync on Debian
 	interop/bench-rsync.sh

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Builds libzmq/bench.c and runs it with the given arguments. Without arguments, it runs
-# "zyre bench all" to compare both. Needs Debian's libzmq3-dev; root installs it if missing.
+# Builds libzmq/bench.c and runs it with the given arguments. Without arguments, or with flags
+# such as --encrypted, it runs "zyre bench all" to compare both, with and without encryption.
+# Needs Debian's libzmq3-dev; root installs it if missing.
 set -euo pipefail
 cd "$(dirname "$0")"
 
@@ -14,7 +15,7 @@ if ! echo '#include <zmq.h>' | cc -E - >/dev/null 2>&1; then
 fi
 mkdir -p build
 cc -O2 -Wall -Wextra -o build/libzmq-bench libzmq/bench.c -lzmq
-if (($#)); then
+if (($#)) && [[ $1 != -* ]]; then
 	exec build/libzmq-bench "$@"
 fi
-exec go run ../cmd/zyre bench all --against build/libzmq-bench
+exec go run ../cmd/zyre bench all --against build/libzmq-bench --against-curve build/libzmq-bench "$@"

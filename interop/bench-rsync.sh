@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Compares zyre with rsync. They take turns to send a large file to one receiver on loopback.
+# Compares zyre with rsync. They take turns to send a large file to one receiver on loopback,
+# and zyre takes a second turn with encryption.
 # Measures the time from the start of the sending program until the receiver has the file
 # under its name, and the processor time of both ends. zyre flushes a file to the disk before
 # it gets its name, so rsync is told to do the same. In memory, that costs nothing.
@@ -51,8 +52,10 @@ by_zyre() (
 	next DELIVERED
 	end=$EPOCHREALTIME
 	wait
-	report zyre
+	report "${1:-zyre}"
 )
+
+by_encrypted() { ZYRE_ALLOW=any by_zyre encrypted; }
 
 by_rsync() (
 	mkdir "$dir/in"
@@ -69,7 +72,7 @@ by_rsync() (
 )
 
 for ((i = 1; i <= rounds; i++)); do
-	for program in zyre rsync; do
+	for program in zyre encrypted rsync; do
 		"by_$program"
 		cmp "$dir/file" "$dir/in/file"
 		rm -rf "$dir/in" "$dir/log"
@@ -79,4 +82,7 @@ median() { awk -v p="$1" -v n="$2" '$1 == p { print $n }' "$dir/times" | sort -n
 awk -v z="$(median zyre 2)" -v r="$(median rsync 2)" -v zc="$(median zyre 3)" -v rc="$(median rsync 3)" 'BEGIN {
 	printf "zyre_seconds %s\nrsync_seconds %s\nzyre_to_rsync %.2f\n", z, r, z / r
 	printf "zyre_processor %s\nrsync_processor %s\nprocessor_ratio %.2f\n", zc, rc, zc / rc
+}'
+awk -v z="$(median zyre 2)" -v e="$(median encrypted 2)" -v ec="$(median encrypted 3)" 'BEGIN {
+	printf "encrypted_seconds %s\nencrypted_to_plain %.2f\nencrypted_processor %s\n", e, e / z, ec
 }'

@@ -5,6 +5,8 @@
  *   bench rate COUNT SIZE    prints whisper_rate N msg/s, from the first message to the last
  *   bench rtt COUNT SIZE     prints rtt_p50 N us and rtt_p99 N us, after 200 more to warm up
  *
+ * With "curve" as a fourth argument, the connection is encrypted with CURVE.
+ *
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +17,11 @@
 #include <zmq.h>
 
 enum { HEAD = 6, WARM_UP = 200, QUEUE = 65536 };
+
+/* The key pairs of both ends in Z85, empty without CURVE. */
+static struct {
+    char public_key[41], secret_key[41];
+} client, server;
 
 static void check(int ok, const char *what)
 {
@@ -40,6 +47,15 @@ static void *open_socket(void *context, int type)
     check(zmq_setsockopt(s, ZMQ_SNDHWM, &queue, sizeof queue) == 0, "SNDHWM");
     check(zmq_setsockopt(s, ZMQ_RCVHWM, &queue, sizeof queue) == 0, "RCVHWM");
     check(zmq_setsockopt(s, ZMQ_LINGER, &linger, sizeof linger) == 0, "LINGER");
+    if (server.public_key[0] && type == ZMQ_ROUTER) {
+        int yes = 1;
+        check(zmq_setsockopt(s, ZMQ_CURVE_SERVER, &yes, sizeof yes) == 0, "CURVE_SERVER");
+        check(zmq_setsockopt(s, ZMQ_CURVE_SECRETKEY, server.secret_key, 41) == 0, "CURVE_SECRETKEY");
+    } else if (server.public_key[0]) {
+        check(zmq_setsockopt(s, ZMQ_CURVE_SERVERKEY, server.public_key, 41) == 0, "CURVE_SERVERKEY");
+        check(zmq_setsockopt(s, ZMQ_CURVE_PUBLICKEY, client.public_key, 41) == 0, "CURVE_PUBLICKEY");
+        check(zmq_setsockopt(s, ZMQ_CURVE_SECRETKEY, client.secret_key, 41) == 0, "CURVE_SECRETKEY");
+    }
     return s;
 }
 
@@ -123,9 +139,10 @@ static void router(void *s, int rtt, long count, size_t size)
 
 int main(int argc, char **argv)
 {
-    int rtt = argc == 4 && strcmp(argv[1], "rtt") == 0;
-    if (argc != 4 || (!rtt && strcmp(argv[1], "rate") != 0) || atol(argv[2]) < 2 || atol(argv[3]) < 0) {
-        fprintf(stderr, "usage: bench rate|rtt COUNT SIZE\n");
+    int curve = argc == 5 && strcmp(argv[4], "curve") == 0;
+    int rtt = argc >= 4 && strcmp(argv[1], "rtt") == 0;
+    if (argc != 4 + curve || (!rtt && strcmp(argv[1], "rate") != 0) || atol(argv[2]) < 2 || atol(argv[3]) < 0) {
+        fprintf(stderr, "usage: bench rate|rtt COUNT SIZE [curve]\n");
         return 2;
     }
     long count = atol(argv[2]);
@@ -134,6 +151,11 @@ int main(int argc, char **argv)
     size_t length = sizeof endpoint;
     int pipes[2], status = 0;
     pid_t child;
+
+    if (curve) {
+        check(zmq_curve_keypair(client.public_key, client.secret_key) == 0, "zmq_curve_keypair");
+        check(zmq_curve_keypair(server.public_key, server.secret_key) == 0, "zmq_curve_keypair");
+    }
 
     /* Fork before the first context is created: a libzmq context doesn't survive fork. */
     check(pipe(pipes) == 0, "pipe");

@@ -138,11 +138,18 @@ func (s *Station) Do(ctx context.Context, step Step, n int) (r Result, err error
 	return r, err
 }
 
+// EncryptVariable is the environment variable that makes stations encrypt, if it is not empty.
+const EncryptVariable = "ZYRE_TEST_ENCRYPT"
+
 func (s *Station) start(ctx context.Context, role Step) (err error) {
 	if s.dir, err = os.MkdirTemp("", "zyre-workload-"); err != nil {
 		return err
 	}
-	if s.node, err = zyre.Start(ctx, zyre.Config{Name: string(role), Groups: []string{string(role)}}); err != nil {
+	cfg := zyre.Config{Name: string(role), Groups: []string{string(role)}}
+	if os.Getenv(EncryptVariable) != "" {
+		cfg.Security = &zyre.Security{Allow: zyre.AllowAny}
+	}
+	if s.node, err = zyre.Start(ctx, cfg); err != nil {
 		return err
 	}
 	s.closers = append(s.closers, s.node.Close)

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,6 +22,9 @@ type benchAllPlan struct {
 	scale   int    // divides counts and times: for a quick look
 	against string // a program that prints the figures of floor
 	compare string
+
+	againstCurve string // the same as against, with CURVE
+	encrypted    bool   // only the measurements with encryption
 }
 
 func newBenchAll() *cobra.Command {
@@ -32,11 +36,16 @@ func newBenchAll() *cobra.Command {
 		Long: `Measure rate, round trip, fan-out, load, and meshes, in processes of this
 program on loopback. Rates and round trips are measured in turn with those of
 the floor, so that both see the same conditions. The results are the medians of
-several rounds, and the median ratio. It takes about three minutes, and needs a
+several rounds, and the median ratio. It takes about four minutes, and needs a
 computer that is otherwise idle.
+
+Encrypted nodes are measured in turn with unencrypted ones, and with the floor
+over TLS. --encrypted runs only these measurements.
 
 --against measures another program in the same turns: it is run with the
 arguments "rate COUNT SIZE" or "rtt COUNT SIZE" and prints the lines of floor.
+--against-curve does the same for the encrypted measurements, with "curve" as
+a fourth argument.
 
 --compare prints the change since an earlier run, whose --json output is in a
 file. Both runs must be from the same computer.`,
@@ -48,10 +57,8 @@ file. Both runs must be from the same computer.`,
 			if plan.rounds < 1 || plan.scale < 1 {
 				return cli.Usagef("--rounds %d --scale %d: want 1 or more", plan.rounds, plan.scale)
 			}
-			if plan.against != "" {
-				if _, err := exec.LookPath(plan.against); err != nil {
-					return cli.Usagef("--against %s: want a program, by its path or one in PATH: %w", plan.against, err)
-				}
+			if err := cmp.Or(findProgram("against", plan.against), findProgram("against-curve", plan.againstCurve)); err != nil {
+				return err
 			}
 			a := benchAllRun{plan: plan, machine: thisMachine(), progress: cmd.ErrOrStderr()}
 			if plan.compare != "" {
@@ -68,9 +75,22 @@ file. Both runs must be from the same computer.`,
 	fs.IntVar(&plan.rounds, "rounds", 5, "number of `rounds`; the results are their medians")
 	fs.IntVar(&plan.scale, "scale", 1, "divide all counts by this `number`, for a quick look")
 	cli.PathVar(fs, &plan.against, "against", "measure this `program` in the same turns")
+	cli.PathVar(fs, &plan.againstCurve, "against-curve", "measure this `program` in turn with encrypted nodes")
+	fs.BoolVar(&plan.encrypted, "encrypted", false, "run only the measurements with encryption")
 	cli.PathVar(fs, &plan.compare, "compare", "print the change since the run in this `file`")
 	fs.BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
 	return cmd
+}
+
+// findProgram returns a usage error if a flag is set and does not name a program.
+func findProgram(flag, program string) error {
+	if program == "" {
+		return nil
+	}
+	if _, err := exec.LookPath(program); err != nil {
+		return cli.Usagef("--%s %s: want a program, by its path or one in PATH: %w", flag, program, err)
+	}
+	return nil
 }
 
 // benchAllRun is one run of "bench all".
@@ -84,7 +104,7 @@ type benchAllRun struct {
 
 // runAll takes all measurements.
 func (a *benchAllRun) runAll(ctx context.Context) error {
-	n := func(count int) string { return strconv.Itoa(max(count/a.plan.scale, 2)) }
+	n := a.scaled
 	steps := []func() error{
 		func() error { return a.compareWithFloor(ctx, "64", "whisper_rate", "rate", n(10_000_000), "64") },
 		func() error {
@@ -99,12 +119,26 @@ func (a *benchAllRun) runAll(ctx context.Context) error {
 			return a.runAlone(ctx, "_200", "bench", "mesh", "200", n(10), "--detail", "--processes", "8")
 		},
 	}
-	for _, step := range steps {
+	if a.plan.encrypted {
+		steps = nil
+	}
+	for _, step := range append(steps, a.encryptedSteps(ctx)...) {
 		if err := errors.Join(step(), a.out.Flush()); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// scaled returns a count as an argument, divided by --scale.
+func (a *benchAllRun) scaled(count int) string { return strconv.Itoa(max(count/a.plan.scale, 2)) }
+
+// unitOf returns the unit of the measurement "rate" or "rtt".
+func unitOf(what string) string {
+	if what == "rtt" {
+		return "us"
+	}
+	return "msg/s"
 }
 
 // compareWithFloor measures one of our figures, that of the floor and that of
@@ -113,7 +147,7 @@ func (a *benchAllRun) compareWithFloor(ctx context.Context, suffix, name, what, 
 	var ours, floors, others []float64
 	for round := range a.plan.rounds {
 		_, _ = fmt.Fprintf(a.progress, "%s of %s bytes, round %d of %d\n", what, size, round+1, a.plan.rounds)
-		v, err := a.pair(ctx, name, what, count, size, options...)
+		v, err := a.pair(ctx, name, what, count, size, options)
 		ours = append(ours, v)
 		if err == nil {
 			v, err = runSelf(ctx, name, "bench", "floor", what, count, size, "--json")
@@ -127,10 +161,7 @@ func (a *benchAllRun) compareWithFloor(ctx context.Context, suffix, name, what, 
 			return err
 		}
 	}
-	unit, digits := "msg/s", 0
-	if what == "rtt" {
-		unit = "us"
-	}
+	unit, digits := unitOf(what), 0
 	name += "_" + suffix
 	a.figure(name, median(ours), digits, unit)
 	a.figure(name+"_floor", median(floors), digits, unit)
@@ -143,13 +174,13 @@ func (a *benchAllRun) compareWithFloor(ctx context.Context, suffix, name, what, 
 }
 
 // pair measures a figure with two processes, which find each other. The process that
-// answers starts first.
-func (a *benchAllRun) pair(ctx context.Context, name, what, count, size string, options ...string) (float64, error) {
+// answers starts first. The options go to flood, and the flags to both processes.
+func (a *benchAllRun) pair(ctx context.Context, name, what, count, size string, options []string, flags ...string) (float64, error) {
 	port, err := cli.FreePort()
 	if err != nil {
 		return 0, err
 	}
-	mesh := []string{"--interface", "lo", "--port", strconv.Itoa(port), "--json"}
+	mesh := append([]string{"--interface", "lo", "--port", strconv.Itoa(port), "--json"}, flags...)
 	measured, partner := []string{"bench", "sink", count}, append([]string{"bench", "flood", count, size}, options...)
 	if what == "rtt" {
 		measured, partner = []string{"bench", "rtt", count, size}, []string{"bench", "echo"}

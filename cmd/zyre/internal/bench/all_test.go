@@ -54,6 +54,7 @@ func TestBenchAllWantsItsOptions(t *testing.T) {
 		{"want 1 or more", "--rounds", "0"},
 		{"want 1 or more", "--scale", "-1"},
 		{"want a program", "--against", "no-such-program"},
+		{"want a program", "--against-curve", "no-such-program"},
 	} {
 		code, stdout, stderr := clitest.Execute(t, "", append([]string{"bench", "all"}, c[1:]...)...)
 		if code != cli.ExitUsage || stdout != "" || !strings.Contains(stderr, c[0]) {
@@ -109,6 +110,21 @@ func TestBenchBesideMeasuresInTurn(t *testing.T) {
 		wantFigures(t, b.String(), n+` \d+ `+unit, n+`_floor \d+ `+unit, n+`_of_floor \d+\.\d\d times`,
 			n+`_against \d+ `+unit, n+`_of_against \d+\.\d\d times`)
 	}
+}
+
+func TestBenchEncryptedMeasuresInTurn(t *testing.T) {
+	t.Setenv(clitest.AsProgram, "yes")
+	var b, progress strings.Builder
+	a := benchAllRun{plan: benchAllPlan{rounds: 1, scale: 1}, out: cli.NewPrinter(&b, false), progress: &progress}
+	if err := a.compareEncrypted(t.Context(), "64", "whisper_rate", "rate", 300, "64"); err != nil {
+		t.Fatal(err)
+	}
+	if err := a.out.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	n := "whisper_rate_64_encrypted"
+	wantFigures(t, b.String(), n+` \d+ msg/s`, n+`_plain \d+ msg/s`, n+`_of_plain \d+\.\d\d times`,
+		n+`_tls \d+ msg/s`, n+`_of_tls \d+\.\d\d times`)
 }
 
 func TestMedians(t *testing.T) {

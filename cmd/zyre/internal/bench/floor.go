@@ -147,7 +147,7 @@ func floorFrame(b []byte) (flags byte, body, rest []byte, ok bool) {
 }
 
 func newBenchFloor() *cobra.Command {
-	var asJSON bool
+	var asJSON, overTLS bool
 	cmd := &cobra.Command{
 		Use:   "floor rate|rtt COUNT SIZE",
 		Short: "Measure bare loopback TCP with the same frames",
@@ -155,7 +155,7 @@ func newBenchFloor() *cobra.Command {
 of SIZE, between two processes over loopback TCP. One encodes each message into
 batched writes, the other decodes it and checks its header. There is no mesh, no
 queue, no event and no other goroutine. The figures have the same names as those
-of sink and rtt.`,
+of sink and rtt. With --tls, the connection is encrypted by crypto/tls.`,
 		Example: `  zyre bench floor rate 1000000 64
   zyre bench floor rtt 10000 64`,
 		Args: cli.Wants(3, 3, "rate|rtt COUNT SIZE"),
@@ -171,15 +171,16 @@ of sink and rtt.`,
 				return cli.Usagef("COUNT %d: a rate takes 2 messages or more", count)
 			}
 			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
-			return errors.Join(floor(cmd.Context(), out, args[0], count, size), out.Flush())
+			return errors.Join(floor(cmd.Context(), out, args[0], count, size, overTLS), out.Flush())
 		},
 	}
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	cmd.Flags().BoolVar(&overTLS, "tls", false, "encrypt the connection with TLS 1.3")
 	return cmd
 }
 
 // floor runs this program a second time, as the other end of one connection.
-func floor(ctx context.Context, out *cli.Printer, what string, count, size int) error {
+func floor(ctx context.Context, out *cli.Printer, what string, count, size int, overTLS bool) error {
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp4", "127.0.0.1:0")
 	if err != nil {
 		return err
@@ -187,7 +188,8 @@ func floor(ctx context.Context, out *cli.Printer, what string, count, size int) 
 	defer func() { _ = l.Close() }()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	other, err := cli.StartChild(ctx, "bench", "floor-peer", what, l.Addr().String(), strconv.Itoa(count), strconv.Itoa(size))
+	other, err := cli.StartChild(ctx, "bench", "floor-peer", what, l.Addr().String(), strconv.Itoa(count), strconv.Itoa(size),
+		"--tls="+strconv.FormatBool(overTLS))
 	if err != nil {
 		return err
 	}
@@ -201,10 +203,16 @@ func floor(ctx context.Context, out *cli.Printer, what string, count, size int) 
 	}
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	if what == "rate" {
-		err = floorRate(conn, out, count, size)
-	} else {
-		err = floorRTT(conn, out, count, size)
+	stream := conn
+	if overTLS {
+		stream, err = floorTLS(ctx, conn, true)
+	}
+	switch {
+	case err != nil:
+	case what == "rate":
+		err = floorRate(stream, out, count, size)
+	default:
+		err = floorRTT(stream, out, count, size)
 	}
 	if ctx.Err() != nil {
 		return fmt.Errorf("stopped: %w", ctx.Err())
@@ -253,7 +261,8 @@ func floorRTT(conn net.Conn, out *cli.Printer, count, size int) error {
 
 // newFloorPeer is the other process of floor.
 func newFloorPeer() *cobra.Command {
-	return &cobra.Command{
+	var overTLS bool
+	cmd := &cobra.Command{
 		Use:    "floor-peer rate|rtt ADDRESS COUNT SIZE",
 		Short:  "The second process of floor",
 		Hidden: true,
@@ -269,12 +278,20 @@ func newFloorPeer() *cobra.Command {
 				return err
 			}
 			defer func() { _ = conn.Close() }()
-			if args[0] == "rate" {
-				return floorFlood(conn, count, size)
+			stream := conn
+			if overTLS {
+				if stream, err = floorTLS(cmd.Context(), conn, false); err != nil {
+					return err
+				}
 			}
-			return floorEcho(conn, size)
+			if args[0] == "rate" {
+				return floorFlood(stream, count, size)
+			}
+			return floorEcho(stream, size)
 		},
 	}
+	cmd.Flags().BoolVar(&overTLS, "tls", false, "encrypt the connection with TLS 1.3")
+	return cmd
 }
 
 func floorFlood(conn net.Conn, count, size int) error {

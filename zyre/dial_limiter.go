@@ -114,6 +114,7 @@ func (t *dialLimiter) startNext() {
 type contact struct {
 	inbound int          // connections to our inbox
 	dial    *dialRequest // this node's dial, if it waits or has just begun
+	cipher  string       // of the latest connection to our inbox; empty without one
 }
 
 // contacts has a contact for each ID that another node announces, and no empty ones. All
@@ -122,9 +123,10 @@ type contacts map[ID]contact
 
 // connected records a connection from id, and returns this node's dial of id, for which
 // that node waits.
-func (m contacts) connected(id ID) *dialRequest {
+func (m contacts) connected(id ID, cipher string) *dialRequest {
 	it := m[id]
 	it.inbound++
+	it.cipher = cipher
 	m[id] = it
 	return it.dial
 }
@@ -133,6 +135,9 @@ func (m contacts) connected(id ID) *dialRequest {
 func (m contacts) disconnected(id ID) {
 	it := m[id]
 	it.inbound--
+	if it.inbound == 0 {
+		it.cipher = ""
+	}
 	m.set(id, it)
 }
 

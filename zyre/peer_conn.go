@@ -163,7 +163,7 @@ func (n *Node) acceptOn(conn *link.Conn, path node.Path, relay ID) {
 	w := n.addLink(n.nextIn)
 	n.nextIn += 2
 	w.peer = peer
-	n.dialLimiter.prioritize(n.contacts.connected(peer))
+	n.dialLimiter.prioritize(n.contacts.connected(peer, conn.Cipher()))
 	if n.engine.SaidHello(peer) { // a DEALER that connects again does not repeat it
 		conn.EndOpening()
 	}

@@ -25,6 +25,11 @@ type Peer struct {
 	Path string
 	// Relay is the node that forwards if Path is "relay", and otherwise zero.
 	Relay ID
+
+	// Cipher is the cipher of the connection from the peer: "aes-256-gcm" or
+	// "chacha20-poly1305", or "xsalsa20-poly1305" for a peer that supports only standard
+	// CURVE. It is empty without Config.Security, and while the peer is reconnecting.
+	Cipher string
 }
 
 // PeerState says how well a peer answers: Ready, Evasive or Silent. Evasive and
@@ -82,6 +87,16 @@ func (n *Node) peer(i *node.PeerInfo) Peer {
 	return Peer{
 		ID: i.ID, Name: i.Name, Endpoint: i.Endpoint, Headers: i.Headers, Groups: i.Groups,
 		State: i.State, RTT: i.RTT, LastSeen: n.clock.wall(i.LastHeard), Queued: i.QueuedMsgs,
-		Path: i.Path.String(), Relay: i.Relay,
+		Path: i.Path.String(), Relay: i.Relay, Cipher: n.cipherOf(i.ID),
 	}
+}
+
+// cipherOf returns the value of Peer.Cipher. The caller must not hold mu.
+func (n *Node) cipherOf(id ID) string {
+	if n.auth == nil {
+		return ""
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.contacts[id].cipher
 }

@@ -100,6 +100,7 @@ type JSONPeer struct {
 	RTT      int64             `json:"rtt_us"`
 	Path     string            `json:"path"`
 	Relay    string            `json:"relay,omitempty"` // the ID of the node that forwards
+	Cipher   string            `json:"cipher,omitempty"`
 	Proof
 }
 
@@ -107,7 +108,8 @@ type JSONPeer struct {
 func JSONPeerOf(p zyre.Peer, proof Proof) JSONPeer {
 	j := JSONPeer{
 		Type: "PEER", Peer: p.ID.String(), Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint,
-		Groups: p.Groups, State: StateWord(p.State), RTT: p.RTT.Microseconds(), Path: p.Path, Proof: proof,
+		Groups: p.Groups, State: StateWord(p.State), RTT: p.RTT.Microseconds(), Path: p.Path, Cipher: p.Cipher,
+		Proof: proof,
 	}
 	if !p.Relay.IsZero() {
 		j.Relay = p.Relay.String()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/record"
 )
 
 func TestListenPrintsWhatHappens(t *testing.T) {
@@ -265,4 +266,12 @@ func TestInterruptEndsReading(t *testing.T) {
 	if code := c.Interrupt(); code != cli.ExitFailure || !strings.Contains(c.Stderr.String(), "interrupted") {
 		t.Errorf("exit code %d, stderr %q", code, c.Stderr)
 	}
+}
+
+func TestPeersShowsTheCipher(t *testing.T) {
+	port := clitest.Port(t)
+	clitest.StartListen(t, port, "ann", "--allow", "any")
+	want := `"cipher":"` + record.Cipher(record.LocalOffer()[0]).String() + `"`
+	peers := clitest.Start(t, nil, clitest.OnLoopback(port, "peers", "--allow", "any", "--wait", "500ms", "--json")...)
+	peers.Want(want)
 }

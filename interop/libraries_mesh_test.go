@@ -100,12 +100,11 @@ func TestLibrariesWithARelay(t *testing.T) {
 			t.Errorf("a relay sends the headers %v, and another node %v", ofRelay.Headers, ofPlain.Headers)
 		}
 
-		// These two send no beacons, so only the relay knows of them.
+		// These two send no beacons, so they find each other only through the relay.
 		hidden := zyre.Config{BeaconPort: -1, Peers: relay.Endpoints()[:1]}
 		one := startOurs(t, hidden)
 		two := startOurs(t, hidden)
-		relay.await(ctx, zyre.Enter, one.ID())
-		relay.await(ctx, zyre.Enter, two.ID())
+		one.await(ctx, zyre.Enter, two.ID())
 
 		relay.await(ctx, zyre.Join, peer.id, inGroup("CHAT"))
 		peer.await(ctx, "JOIN", sees(relay), of("CHAT"))

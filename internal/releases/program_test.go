@@ -4,6 +4,7 @@ package releases
 
 import (
 	"context"
+	"crypto/rand"
 	"flag"
 	"fmt"
 	"io"
@@ -45,26 +46,43 @@ func TestMain(m *testing.M) {
 
 // lacks lists the tested commands and features that a release doesn't have.
 var lacks = map[string][]string{
-	"b68ff69": {"call", "map", "post", "lease", "roster", "chat history", "farm", "roll-out"},
-	"9dde00a": {"roster", "chat history", "farm", "roll-out"},
+	"b68ff69": {"call", "map", "post", "lease", "roster", "chat history", "farm", "roll-out", "same headers"},
+	"9dde00a": {"roster", "chat history", "farm", "roll-out", "same headers"},
 }
 
-// bothWays runs test twice for each release that has the feature. Of the programs a and b,
-// one is released and the other is current.
-func bothWays(t *testing.T, feature string, test func(m *mesh, a, b string)) {
+// releasesWith returns the paths of the released programs that have a feature.
+func releasesWith(t *testing.T, feature string) (paths []string) {
 	if *programs == "" {
 		t.Skip("needs the released programs: run make releases")
 	}
-	t.Parallel()
 	files, err := os.ReadDir(*programs)
 	if len(files) == 0 {
 		t.Fatalf("no programs in %s: %v", *programs, err)
 	}
 	for _, file := range files {
-		if slices.Contains(lacks[file.Name()], feature) {
-			continue
+		if !slices.Contains(lacks[file.Name()], feature) {
+			paths = append(paths, filepath.Join(*programs, file.Name()))
 		}
-		old := filepath.Join(*programs, file.Name())
+	}
+	return paths
+}
+
+// eachRelease runs test once for each release that has the feature.
+func eachRelease(t *testing.T, feature string, test func(m *mesh, old string)) {
+	t.Parallel()
+	for _, old := range releasesWith(t, feature) {
+		t.Run(filepath.Base(old), func(t *testing.T) {
+			t.Parallel()
+			test(&mesh{T: t, dir: t.TempDir()}, old)
+		})
+	}
+}
+
+// bothWays runs test twice for each release that has the feature. Of the programs a and b,
+// one is released and the other is current.
+func bothWays(t *testing.T, feature string, test func(m *mesh, a, b string)) {
+	t.Parallel()
+	for _, old := range releasesWith(t, feature) {
 		for _, pair := range [][2]string{{old, current}, {current, old}} {
 			t.Run(filepath.Base(pair[0])+","+filepath.Base(pair[1]), func(t *testing.T) {
 				t.Parallel()
@@ -80,6 +98,7 @@ type mesh struct {
 	*testing.T
 	dir    string   // working folder and home of all processes
 	flags  []string // of all further nodes
+	env    []string // additional environment of all further processes
 	secure bool     // nodes that join need a key, for others to dial them
 }
 
@@ -99,6 +118,13 @@ func (m *mesh) expectFile(name, want string) {
 	}
 }
 
+// encrypt makes all further nodes use a shared passphrase.
+func (m *mesh) encrypt() {
+	m.write("secret", []byte(rand.Text()))
+	m.flags = append(m.flags, "--secret-file=secret")
+	m.secure = true
+}
+
 // useBeacons makes all further nodes discover each other by beacons on loopback.
 func (m *mesh) useBeacons() {
 	m.flags = append(m.flags, fmt.Sprint("--port=", testport.Free(m)))
@@ -113,7 +139,7 @@ func (m *mesh) command(program string, args ...string) *exec.Cmd {
 	m.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = m.dir
-	cmd.Env = []string{"ZYRE_INTERFACE=lo", "HOME=" + m.dir, "PATH=" + os.Getenv("PATH")}
+	cmd.Env = append([]string{"ZYRE_INTERFACE=lo", "HOME=" + m.dir, "PATH=" + os.Getenv("PATH")}, m.env...)
 	cmd.WaitDelay = 10 * time.Second
 	return cmd
 }

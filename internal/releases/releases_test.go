@@ -32,9 +32,7 @@ func TestMessagesBetweenReleases(t *testing.T) {
 	t.Run("open", func(t *testing.T) { bothWays(t, "listen", talk) })
 	t.Run("encrypted", func(t *testing.T) {
 		bothWays(t, "listen", func(m *mesh, a, b string) {
-			m.write("secret", []byte(rand.Text()))
-			m.flags = append(m.flags, "--secret-file=secret")
-			m.secure = true
+			m.encrypt()
 			talk(m, a, b)
 		})
 	})
@@ -126,33 +124,35 @@ func TestLeaseBetweenReleases(t *testing.T) {
 	})
 }
 
-func TestFilesBetweenReleases(t *testing.T) {
-	bothWays(t, "publish", func(m *mesh, a, b string) {
-		inboxes := map[string]*proctest.Process{
-			"one": m.join(a, "receive", "one"),
-			"two": m.join(b, "receive", "two"),
-		}
-		for name, size := range map[string]int{"small": 100, "large": 20<<20 + 1} {
-			data := make([]byte, size)
-			rand.Read(data)
-			m.write(name, data)
-			m.start(a, "publish", name, "--stay")
-			for dir, receiver := range inboxes {
-				receiver.Expect(fields{"type": "DELIVERED"})
-				if got, err := os.ReadFile(filepath.Join(m.dir, dir, name)); err != nil || !bytes.Equal(got, data) {
-					m.Errorf("%s/%s differs, and has %d of %d bytes: %v", dir, name, len(got), size, err)
-				}
+func TestFilesBetweenReleases(t *testing.T) { bothWays(t, "publish", sendFiles) }
+
+// sendFiles publishes files with a, to one receiver of each program.
+func sendFiles(m *mesh, a, b string) {
+	inboxes := map[string]*proctest.Process{
+		"one": m.join(a, "receive", "one"),
+		"two": m.join(b, "receive", "two"),
+	}
+	for name, size := range map[string]int{"small": 100, "large": 20<<20 + 1} {
+		data := make([]byte, size)
+		rand.Read(data)
+		m.write(name, data)
+		m.start(a, "publish", name, "--stay")
+		for dir, receiver := range inboxes {
+			receiver.Expect(fields{"type": "DELIVERED"})
+			if got, err := os.ReadFile(filepath.Join(m.dir, dir, name)); err != nil || !bytes.Equal(got, data) {
+				m.Errorf("%s/%s differs, and has %d of %d bytes: %v", dir, name, len(got), size, err)
 			}
 		}
-	})
+	}
 }
 
-func TestLogBetweenReleases(t *testing.T) {
-	bothWays(t, "log", func(m *mesh, a, b string) {
-		collector := m.join(a, "log", "tail", "--history")
-		reporter := m.join(b, "listen", "--name=bob")
-		collector.Expect(fields{"event": "ENTER", "node": reporter.ID, "name": "bob", "peer": collector.ID})
-		guest := m.join(a, "listen", "--group=CHAT")
-		collector.Expect(fields{"event": "JOIN", "node": reporter.ID, "peer": guest.ID, "group": "CHAT"})
-	})
+func TestLogBetweenReleases(t *testing.T) { bothWays(t, "log", collectLog) }
+
+// collectLog runs a collector with a, and a node that reports to it with b.
+func collectLog(m *mesh, a, b string) {
+	collector := m.join(a, "log", "tail", "--history")
+	reporter := m.join(b, "listen", "--name=bob")
+	collector.Expect(fields{"event": "ENTER", "node": reporter.ID, "name": "bob", "peer": collector.ID})
+	guest := m.join(a, "listen", "--group=CHAT")
+	collector.Expect(fields{"event": "JOIN", "node": reporter.ID, "peer": guest.ID, "group": "CHAT"})
 }

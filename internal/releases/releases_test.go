@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/proctest"
+	"github.com/zyremesh/go-zyre/internal/testport"
 )
 
 // wait gives a command enough time to find its peer on a busy machine.
@@ -35,6 +36,20 @@ func TestMessagesBetweenReleases(t *testing.T) {
 			m.encrypt()
 			talk(m, a, b)
 		})
+	})
+}
+
+func TestGossipBetweenReleases(t *testing.T) {
+	bothWays(t, "gossip", func(m *mesh, a, b string) {
+		hub := fmt.Sprint("tcp://127.0.0.1:", testport.Free(m))
+		host := m.keep(a, "listen", "--gossip-bind="+hub)
+		m.flags = append(m.flags, "--gossip-connect="+hub)
+		ann := m.keep(b, "listen", "--name=ann")
+		ann.Expect(fields{"type": "ENTER", "peer": host.ID})
+		for _, sender := range []string{a, b} {
+			m.start(sender, "whisper", "ann", sender, wait).Finish()
+			ann.Expect(fields{"type": "WHISPER", "frames": []string{sender}})
+		}
 	})
 }
 

@@ -67,7 +67,7 @@ ended; with --idempotent, it repeats those that were not ok.`,
 				return err
 			}
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-				return f.call(ctx, m, out, args[0], body)
+				return f.callGuarded(ctx, flags.MTU(), m, out, args[0], body)
 			})
 		},
 	}

@@ -104,7 +104,9 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 		if err := results.Begin(out, treeID); err != nil {
 			return err
 		}
-		return results.End(farm.Run(ctx, m, cfg, cmd.InOrStdin(), results))
+		return results.End(flags.MTU().Guard(ctx, cfg.Peers, func(ctx context.Context) error {
+			return farm.Run(ctx, m, cfg, cmd.InOrStdin(), results)
+		}))
 	})
 }
 

@@ -161,6 +161,8 @@ func (s *settings) run(cmd *cobra.Command) error {
 	s.content.Logger = cfg.Logger
 	c := newChat(cmd, s, core, scr)
 	explained := s.mesh.ExplainSolitude(core.Node(), scr.logs())
+	mtu := s.mesh.WatchMTU(core.Node(), scr.logs())
+	defer mtu.Stop()
 	if err = c.begin(ctx); err == nil {
 		err = errors.Join(c.run(ctx), c.close(ctx))
 		c.takeEvents() // what has arrived at the last moment counts as delivered
@@ -169,5 +171,5 @@ func (s *settings) run(cmd *cobra.Command) error {
 	}
 	explained()
 	scr.close() // Deliver may wait, and Ctrl-C must be able to end that
-	return errors.Join(err, c.out.Flush(), cli.Deliver(cmd, core.Node()))
+	return errors.Join(err, c.out.Flush(), cli.Deliver(cmd, core.Node(), mtu))
 }

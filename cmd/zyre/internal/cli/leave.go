@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -20,8 +21,9 @@ const (
 )
 
 // Deliver closes the node of a command whose result is the messages that it has sent. It waits
-// while bytes move, or until the next signal, and fails if a peer has not confirmed them.
-func Deliver(cmd *cobra.Command, node *zyre.Node) error {
+// while bytes move, or until the next signal, and fails if a peer has not confirmed them. If that
+// takes long, mtu probes the paths to the peers.
+func Deliver(cmd *cobra.Command, node *zyre.Node, mtu *pathmtu.Watch) error {
 	ctx := cmd.Context()
 	if ctx.Err() != nil {
 		ctx = context.Background() // the next signal ends the process
@@ -32,6 +34,7 @@ func Deliver(cmd *cobra.Command, node *zyre.Node) error {
 		select {
 		case <-slow:
 			fmt.Fprintln(cmd.ErrOrStderr(), "zyre: waiting until the messages have arrived; Ctrl-C gives up")
+			mtu.Suspect(node.Peers()...)
 		case err := <-closed:
 			if errors.Is(err, context.Canceled) {
 				return fmt.Errorf("%w: the command was interrupted", zyre.ErrUnconfirmed)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/servicetest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -32,7 +33,9 @@ func TestOnlyDeliverFailsForAVanishedPeer(t *testing.T) {
 		cmd := new(cobra.Command)
 		cmd.SetContext(t.Context())
 		cmd.SetErr(&said)
-		if err := Deliver(cmd, sender); !errors.Is(err, zyre.ErrUnconfirmed) || !strings.Contains(said.String(), "waiting") {
+		mtu := pathmtu.Start(sender, func(hole *pathmtu.Hole) { t.Error(hole) })
+		defer mtu.Stop()
+		if err := Deliver(cmd, sender, mtu); !errors.Is(err, zyre.ErrUnconfirmed) || !strings.Contains(said.String(), "waiting") {
 			t.Errorf("Deliver returns %v, and says %q", err, said.String())
 		}
 	})

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/textfile"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -33,6 +34,7 @@ type MeshFlags struct {
 	// These belong to the node that WithNode has started.
 	logger   *slog.Logger
 	reporter *zrelog.Reporter
+	mtu      *pathmtu.Watch
 
 	// ShowHint shows the lines of ExplainSolitude, for a command that has its own place for them.
 	ShowHint func(lines []string)

@@ -46,6 +46,7 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 		out.Ready(node)
 	}
 	explained := f.ExplainSolitude(node, cmd.ErrOrStderr())
+	defer f.WatchMTU(node, cmd.ErrOrStderr()).Stop()
 	if err = out.Flush(); err == nil {
 		AwaitNewestRoster(ctx, node)
 		err = work(ctx, node, out)
@@ -54,10 +55,13 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 		err = errors.Join(err, flushed)
 	}
 	explained()
-	if f.Delivers {
-		return errors.Join(err, Deliver(cmd, node))
+	if err != nil {
+		f.mtu.Finish(ctx)
 	}
-	return errors.Join(err, Leave(node))
+	if f.Delivers {
+		return errors.Join(err, Deliver(cmd, node, f.mtu))
+	}
+	return errors.Join(err, f.leaveAfter(ctx, node, err))
 }
 
 // Reporter returns the reporter of the node that WithNode has started.

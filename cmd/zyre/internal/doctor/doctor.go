@@ -53,6 +53,7 @@ that has the problem, and with the flags of that node.`,
 					return err
 				}
 				ears.conclude(report)
+				checkMTU(ctx, node, report)
 				if err := show(out, report, cli.PaletteOf(cmd.OutOrStdout())); err != nil {
 					return err
 				}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/reach"
 	"github.com/zyremesh/go-zyre/service"
@@ -39,6 +40,7 @@ type publishJob struct {
 	tracker     *rollout.Tracker // nil with --to
 	awaited     awaited
 	stderr      io.Writer
+	stall       *pathmtu.Stall
 }
 
 // NewPublish returns the command "publish".
@@ -146,7 +148,7 @@ func (p *publishJob) execute(cmd *cobra.Command, flags *cli.MeshFlags, args []st
 			}
 			p.tracker.Start(ctx, c)
 			defer p.tracker.Stop()
-			err := p.run(ctx, node, c, events, show)
+			err := p.guard(ctx, flags.MTU(), node, func(ctx context.Context) error { return p.run(ctx, node, c, events, show) })
 			if !p.keepRunning {
 				err = p.reportUnreached(node, err)
 			}
@@ -210,6 +212,9 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			p.added.look(time.Now(), out)
 			if len(events) > 0 {
 				continue // the result depends on them
+			}
+			if err := p.checkStall(&st, out); err != nil {
+				return err
 			}
 			if err := p.checkAll(&state, &st, out); errors.Is(err, cli.ErrEnough) {
 				return p.ended(out, events, &st)

@@ -87,7 +87,7 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 				return err
 			}
 			d.content = c
-			return d.run(ctx, events)
+			return p.guard(ctx, flags.MTU(), d.node, func(ctx context.Context) error { return d.run(ctx, events) })
 		})
 		return errors.Join(err, cli.CloseInTime(box))
 	})
@@ -121,6 +121,7 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var peer zyre.Peer
+	var blocked error // why the transfer was canceled, if the path is at fault
 	ended := make(chan error, 1)
 	go func() {
 		var err error
@@ -151,6 +152,10 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			}
 			st := d.content.Stats()
 			tick.Reset(checkIntervalOf(st.Clients == 0))
+			if hole := d.stall.Check(&st); hole != nil {
+				blocked = hole
+				cancel()
+			}
 			if st.Behind > 0 {
 				have := min(d.size, int64(st.SentBytes+st.HadBytes))
 				if err := d.out.progress(d.title(), have, d.size, d.json("PROGRESS", &st)); err != nil {
@@ -160,7 +165,7 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 		case err := <-ended:
 			d.out.clear()
 			if err != nil {
-				return err
+				return cmp.Or(blocked, err)
 			}
 			d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name, d.member(&peer), d.left.count()})
 			d.out.Linef("%s: received by %s", cli.Escape(d.title()), d.label(&peer))

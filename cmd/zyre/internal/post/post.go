@@ -155,7 +155,7 @@ func (p *poster) takeOver() error {
 			if err := p.followName(ctx); err != nil {
 				return err
 			}
-			s := &sender{poster: p, node: m.Node()}
+			s := &sender{poster: p, node: m.Node(), mtu: p.flags.MTU()}
 			return s.send(ctx, wait)
 		})
 	})

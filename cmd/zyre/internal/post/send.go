@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/boxfile"
 	"github.com/zyremesh/go-zyre/internal/naming"
@@ -22,6 +23,7 @@ const renameTime = 2 * time.Second
 type sender struct {
 	*poster
 	node *zyre.Node
+	mtu  *pathmtu.Watch
 }
 
 // send posts the letter if it is not in the box yet, and waits for its answer. wait is the time
@@ -55,7 +57,23 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 	if err := s.awaitAnswer(ctx); err != nil {
 		return err
 	}
+	s.checkPath(ctx)
 	return s.tell(unacknowledged)
+}
+
+// checkPath looks for an MTU black hole if a large letter is still unacknowledged. The letter
+// stays in the box, and without a warning the user would not learn that it can never arrive.
+func (s *sender) checkPath(ctx context.Context) {
+	head, err := s.pending()
+	if err != nil || head == nil || head.Size < pathmtu.LargeMessage {
+		return // tell reports the error
+	}
+	peers, _ := s.receivers()
+	if peer, ok := s.node.Peer(s.letter.To); ok {
+		peers = []zyre.Peer{peer}
+	}
+	s.mtu.Suspect(peers...)
+	s.mtu.Finish(ctx)
 }
 
 // awaitAnswer waits until the letter is settled, or until it and those before it stand still.

@@ -1,0 +1,11 @@
+//go:build !linux
+
+package pathmtu
+
+import "net"
+
+// optionsSize returns 0, because only Linux reports the TCP options.
+func optionsSize(net.Conn) int { return 0 }
+
+// backloggedSockets reports false, because only Linux lists the sockets of a process.
+func backloggedSockets() (list []socket, ok bool) { return nil, false }

@@ -1,0 +1,196 @@
+package pathmtu
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// sampleInterval is the time between two looks at the sockets during a transfer.
+	sampleInterval = 2 * time.Second
+	// retryGap is how long a host may have no stuck socket while its receiver reconnects.
+	retryGap = 3 * sampleInterval
+	// A host that has acknowledged nothing is probed after probeAfter. If it cannot be probed, a hole
+	// is inferred after inferAfter, by which time an outage would have silenced its session.
+	probeAfter = 10 * time.Second
+	inferAfter = 28 * time.Second
+	// maxQuickTrip is the round trip up to which a probe outlasts the black hole detection of a
+	// kernel. On a longer path, a transfer may work although the probe was lost.
+	maxQuickTrip = 100 * time.Millisecond
+
+	// LargeMessage is the size, in bytes, from which data and its headers may fill a packet.
+	LargeMessage = 1000
+)
+
+// A socket is a TCP connection of this process with more unacknowledged data than a small packet holds.
+type socket struct {
+	local, remote netip.AddrPort
+	acked         uint64 // bytes that the peer's host has acknowledged
+	// isRetransmitting is true if the last segment has timed out. It is false if the sender merely
+	// waits for a slow or stopped receiver to open its window.
+	isRetransmitting bool
+}
+
+func (c *socket) host() netip.Addr { return plain(c.remote.Addr()) }
+
+// A Stall detects file transfers that a hole has stopped. Files have connections of their own, so
+// the session with the receiver stays healthy. The receiver reconnects after a timeout, and each
+// attempt adds to content.Stats.SentBytes, so only acknowledgments count as progress here.
+type Stall struct {
+	watch     *Watch
+	receivers func() []zyre.Peer
+
+	sampledAt time.Time
+	sample    []socket
+	stuck     map[netip.Addr]*stuckHost
+	shared    uint64    // content.Stats.SharedBytes
+	sharedAt  time.Time // when that last changed
+	busy      stuckHost // without sockets: the time in which some receiver was behind
+}
+
+// stuckHost is a host to which all backlogged connections retransmit in vain.
+type stuckHost struct {
+	since, seenAt, probedAt time.Time
+	local                   netip.Addr
+}
+
+// NewStall returns a detector for one publisher. receivers returns the peers that may receive
+// files. It is used only where the kernel does not report the state of sockets.
+func (w *Watch) NewStall(receivers func() []zyre.Peer) *Stall {
+	return &Stall{watch: w, receivers: receivers, stuck: map[netip.Addr]*stuckHost{}}
+}
+
+// Check returns a hole if holes block every receiver that still lacks files. The Watch reports the
+// other holes that it finds. Call Check at least once a second with the current counters. It does
+// not block, and it is not safe for concurrent use.
+func (s *Stall) Check(stats *content.Stats) *Hole {
+	now := time.Now()
+	if stats.Behind == 0 || now.Sub(s.sampledAt) < sampleInterval {
+		return nil
+	}
+	s.sampledAt = now
+	if stats.SharedBytes != s.shared {
+		s.shared = stats.SharedBytes
+		s.sharedAt = now
+	}
+	var hole *Hole
+	if sockets, ok := s.watch.sockets(); ok {
+		s.track(now, sockets)
+		hole = s.blocksSockets(now, stats.Behind)
+	} else if stats.SentBytes >= LargeMessage {
+		hole = s.blocksReceivers(now, stats.Behind)
+	}
+	if receiversHelpEachOther := now.Sub(s.sharedAt) < probeAfter; receiversHelpEachOther {
+		return nil
+	}
+	return hole
+}
+
+// track updates the stuck hosts with a new sample.
+func (s *Stall) track(now time.Time, sockets []socket) {
+	maps.DeleteFunc(s.stuck, func(_ netip.Addr, h *stuckHost) bool { return now.Sub(h.seenAt) > retryGap })
+	for _, c := range sockets {
+		if !c.isRetransmitting {
+			continue
+		}
+		if s.stuck[c.host()] == nil {
+			s.stuck[c.host()] = &stuckHost{since: now, probedAt: now, local: plain(c.local.Addr())}
+		}
+		s.stuck[c.host()].seenAt = now
+	}
+	for _, c := range sockets {
+		hasAdvanced := func(old socket) bool { return old.local == c.local && old.remote == c.remote && old.acked != c.acked }
+		if slices.ContainsFunc(s.sample, hasAdvanced) {
+			delete(s.stuck, c.host())
+		}
+	}
+	s.sample = sockets
+}
+
+// blocksSockets returns a hole if all backlogged sockets lead into one, and there is such a socket
+// for each receiver that is behind.
+func (s *Stall) blocksSockets(now time.Time, behind int) (hole *Hole) {
+	if len(s.stuck) == 0 {
+		return nil
+	}
+	holes := map[netip.Addr]*Hole{}
+	for _, peer := range s.watch.node.Peers() {
+		host := HostOf(&peer)
+		if _, isDone := holes[host]; !isDone && s.stuck[host] != nil {
+			holes[host] = s.explain(now, &peer, s.stuck[host])
+		}
+	}
+	if len(s.sample) < behind {
+		return nil
+	}
+	for _, c := range s.sample {
+		if hole = holes[c.host()]; hole == nil || !c.isRetransmitting {
+			return nil
+		}
+	}
+	return hole
+}
+
+// explain returns the hole toward a peer on a stuck host, or nil if none is known yet.
+func (s *Stall) explain(now time.Time, peer *zyre.Peer, h *stuckHost) *Hole {
+	w := s.watch
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	p := w.paths[peer.ID]
+	if p == nil || now.Sub(h.since) < probeAfter {
+		return nil
+	}
+	p.peer = *peer
+	// A peer behind a firewall or NAT cannot be probed. If its session has exchanged heartbeats
+	// during the whole stall, small packets pass nevertheless.
+	isAnswering := peer.State == zyre.Ready && p.troubleAt.Before(h.since) && now.Sub(peer.LastSeen) < probeAfter
+	isUnprobeable := h.probedAt.After(h.since) && p.verdict == Unknown && p.measurement == nil
+	switch {
+	case p.hasHole():
+	case now.Sub(h.since) >= inferAfter && isAnswering && isUnprobeable:
+		p.interfaceName, _ = interfaceOf(h.local)
+		w.found(p, p.inferred(false))
+	case now.Sub(h.probedAt) >= probeAfter:
+		h.probedAt = now
+		w.measure(p)
+		return nil
+	default:
+		return nil
+	}
+	return p.hole
+}
+
+// blocksReceivers returns a hole if the paths to all receivers have one. Without the state of
+// sockets, a stall looks like a slow transfer, so it probes during any long transfer.
+func (s *Stall) blocksReceivers(now time.Time, behind int) (hole *Hole) {
+	if now.Sub(s.busy.seenAt) > retryGap {
+		s.busy.since = now
+	}
+	s.busy.seenAt = now
+	if now.Sub(s.busy.since) < probeAfter {
+		return nil
+	}
+	peers := s.receivers()
+	if now.Sub(s.busy.probedAt) >= holeLifetime {
+		s.busy.probedAt = now
+		s.watch.measureAll(peers)
+	}
+	if len(peers) < behind {
+		return nil
+	}
+	s.watch.mu.Lock()
+	defer s.watch.mu.Unlock()
+	for _, peer := range peers {
+		p := s.watch.paths[peer.ID]
+		if p == nil || !p.hasHole() || peer.RTT > maxQuickTrip {
+			return nil
+		}
+		hole = p.hole
+	}
+	return hole
+}

@@ -1,0 +1,80 @@
+package pathmtu
+
+import (
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// A transfer is what the publisher sees at one moment. It begins as one that is stuck in a hole.
+type transfer struct {
+	*pair
+	second int
+	stats  content.Stats
+}
+
+func TestStall(t *testing.T) {
+	other := socket{remote: netip.MustParseAddrPort("192.0.2.1:1")}
+	for _, c := range []struct {
+		name     string
+		mtu      int64
+		change   func(*transfer)
+		fails    bool
+		warnings int
+	}{
+		{"hole", 1400, func(*transfer) {}, true, 1},
+		{"hole toward a peer that cannot be dialed", 1400, func(x *transfer) { x.near.network.noDials.Store(true) }, true, 1},
+		{"hole on a system without socket statistics", 1400, withoutSockets, true, 1},
+		{"no hole on such a system", 0, withoutSockets, false, 0},
+		{"retransmissions with another cause", 0, func(*transfer) {}, false, 0},
+		{"slow receiver", 1400, func(x *transfer) { x.sockets[0].isRetransmitting = false }, false, 0},
+		{"lossy link", 1400, func(x *transfer) { x.sockets[0].acked = uint64(x.second / 5) }, false, 0},
+		{"another receiver is still behind", 1400, func(x *transfer) { x.stats.Behind = 2 }, false, 1},
+		{"another socket is still sending", 1400, func(x *transfer) { x.sockets = append(x.sockets, other) }, false, 1},
+		{"other receivers supply the pieces", 1400, func(x *transfer) { x.stats.SharedBytes = uint64(x.second) }, false, 1},
+		{"outage toward a peer that cannot be dialed", 0, outageWithoutProbes, false, 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			simulatePair(t, 1, zyretest.Link{}, func(t *testing.T, p *pair) {
+				p.near.network.mtu.Store(c.mtu)
+				if hole := runTransfer(p, c.change); (hole != nil) != c.fails {
+					t.Errorf("got %v, want a failure: %t", hole, c.fails)
+				}
+				p.wantWarnings(t, c.warnings)
+			})
+		})
+	}
+}
+
+func withoutSockets(x *transfer) { x.watch.sockets = func() ([]socket, bool) { return nil, false } }
+
+// outageWithoutProbes cuts the network for a while. TCP's backoff prolongs the stall after that.
+func outageWithoutProbes(x *transfer) {
+	x.near.network.noDials.Store(true)
+	switch x.second {
+	case 0:
+		x.lan.Partition(x.near.Host)
+	case 14:
+		x.lan.Heal()
+	}
+}
+
+// runTransfer checks a transfer for 40 s. Its receiver reconnects every 20 s, and is sent the
+// beginning of the file again.
+func runTransfer(p *pair, change func(*transfer)) *Hole {
+	stall := p.watch.NewStall(p.near.node.Peers)
+	for second := range 40 {
+		attempt := second/20 + 1
+		p.sockets = []socket{{remote: netip.AddrPortFrom(HostOf(&p.peer), uint16(attempt)), isRetransmitting: true}}
+		x := transfer{pair: p, second: second, stats: content.Stats{Behind: 1, Sent: uint64(attempt), SentBytes: uint64(attempt) * large}}
+		change(&x)
+		if hole := stall.Check(&x.stats); hole != nil {
+			return hole
+		}
+		pass(time.Second)
+	}
+	return nil
+}

@@ -1,0 +1,319 @@
+package pathmtu
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxMeasurements limits concurrent measurements, and maxSilent the silent peers that are
+	// followed. When more peers fail at once, the cause is usually an outage.
+	maxMeasurements = 16
+	maxSilent       = 4
+	// maxGone is how many peers are remembered after their exit. A session that a hole has ended
+	// is replaced within seconds.
+	maxGone = 64
+	// holeLifetime is how long a hole is assumed to exist without a new measurement.
+	holeLifetime = 2 * time.Minute
+	// silentInterval is the time between measurements of a silent peer. A peer that passes
+	// silentPasses of them is alive and reachable, so its own packets must be stuck. One fewer is
+	// enough if the session then ends.
+	silentInterval = 5 * time.Second
+	silentPasses   = 3
+)
+
+// A Watch looks for a hole when a peer falls silent or a session ends with unconfirmed messages.
+// Its methods are safe for concurrent use.
+type Watch struct {
+	node      *zyre.Node
+	warn      func(*Hole)
+	sockets   func() (list []socket, ok bool)
+	ctx       context.Context
+	cancel    context.CancelFunc
+	unobserve func()
+	work      sync.WaitGroup
+	warning   sync.Mutex // serializes warn
+
+	mu        sync.Mutex
+	paths     map[zyre.ID]*path
+	gone      []zyre.ID // peers that have exited, oldest first
+	measuring int
+	silent    int
+	failures  chan zyre.ID // receives the peers whose sessions fail; nil without Guard
+}
+
+// path is what a Watch knows about the path to one peer. Watch.mu guards it.
+type path struct {
+	peer      zyre.Peer // the latest known; its ID, name and endpoint are set
+	isPresent bool
+	isLibzmq  bool // see Result
+	// interfaceName is the local interface toward the peer; empty until a connection has shown it.
+	interfaceName string
+
+	measurement *measurement // nil unless one is running
+	verdict     Verdict      // of the last one
+	hole        *Hole
+	foundAt     time.Time
+	hasWarned   bool
+
+	isFollowed bool      // followSilence is running
+	passes     int       // measurements that have passed during the current silence
+	troubleAt  time.Time // when the peer last fell silent or exited
+}
+
+type measurement struct {
+	done    chan struct{}
+	verdict Verdict // set before done is closed
+}
+
+// Start watches the peers of node until Stop. It calls warn at most once for each peer, from any
+// goroutine, but one call at a time.
+func Start(node *zyre.Node, warn func(*Hole)) *Watch {
+	w := &Watch{node: node, warn: warn, sockets: backloggedSockets, paths: map[zyre.ID]*path{}}
+	w.ctx, w.cancel = context.WithCancel(context.Background())
+	w.unobserve = node.Observe(zyre.Observer{Event: w.observe, Present: true})
+	return w
+}
+
+// Stop cancels the measurements. After it has returned, warn is not called.
+func (w *Watch) Stop() {
+	w.unobserve()
+	w.mu.Lock()
+	w.cancel()
+	w.mu.Unlock()
+	w.work.Wait()
+}
+
+// Finish waits for the running measurements, or until ctx ends, so that a command that has failed
+// reports the cause before it exits.
+func (w *Watch) Finish(ctx context.Context) {
+	w.mu.Lock()
+	var running []*measurement
+	for _, p := range w.paths {
+		if p.measurement != nil {
+			running = append(running, p.measurement)
+		}
+	}
+	w.mu.Unlock()
+	for _, m := range running {
+		m.wait(ctx)
+	}
+}
+
+// Suspect starts to measure, in the background, the paths to peers that are slow to respond. Where
+// the kernel reports retransmissions, it skips the hosts without any, to spare a slow link.
+func (w *Watch) Suspect(peers ...zyre.Peer) {
+	if sockets, ok := w.sockets(); ok {
+		peers = slices.DeleteFunc(slices.Clone(peers), func(peer zyre.Peer) bool {
+			host := HostOf(&peer)
+			return !slices.ContainsFunc(sockets, func(c socket) bool { return c.isRetransmitting && c.host() == host })
+		})
+	}
+	w.measureAll(peers)
+}
+
+// measureAll starts to measure the paths to peers.
+func (w *Watch) measureAll(peers []zyre.Peer) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for i := range peers {
+		if p := w.paths[peers[i].ID]; p != nil {
+			p.peer = peers[i]
+			w.measure(p)
+		}
+	}
+}
+
+// check measures the path to a peer, unless a hole is known.
+func (w *Watch) check(ctx context.Context, peer *zyre.Peer) (Verdict, *Hole) {
+	w.mu.Lock()
+	p := w.paths[peer.ID]
+	if p == nil {
+		w.mu.Unlock()
+		return Unknown, nil
+	}
+	p.peer = *peer
+	m := w.measure(p)
+	w.mu.Unlock()
+	verdict := m.wait(ctx)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if p.hasHole() {
+		return Drops, p.hole
+	}
+	return verdict, nil
+}
+
+func (p *path) hasHole() bool { return p.hole != nil && time.Since(p.foundAt) < holeLifetime }
+
+// wait returns the verdict. It is Unknown if m is nil or ctx ends first.
+func (m *measurement) wait(ctx context.Context) Verdict {
+	if m == nil {
+		return Unknown
+	}
+	select {
+	case <-m.done:
+		return m.verdict
+	case <-ctx.Done():
+		return Unknown
+	}
+}
+
+// measure returns the running measurement of p, and starts one if necessary. It returns nil if a
+// hole is known or too many are running. The caller must hold mu.
+func (w *Watch) measure(p *path) *measurement {
+	if p.measurement != nil || p.hasHole() || w.measuring >= maxMeasurements || w.ctx.Err() != nil {
+		return p.measurement
+	}
+	m := &measurement{done: make(chan struct{})}
+	p.measurement = m
+	w.measuring++
+	peer := p.peer
+	w.work.Go(func() {
+		defer close(m.done)
+		result := Measure(w.ctx, w.node, &peer)
+		m.verdict = result.Verdict
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		p.measurement = nil
+		w.measuring--
+		p.verdict = result.Verdict
+		p.interfaceName = result.Interface
+		p.isLibzmq = result.isLibzmq
+		if result.Hole != nil {
+			w.found(p, result.Hole)
+		}
+	})
+	return m
+}
+
+// found records a hole and reports it. The caller must hold mu, and possibly the node's mutex, so
+// warn runs on another goroutine.
+func (w *Watch) found(p *path, hole *Hole) {
+	p.hole = hole
+	p.foundAt = time.Now()
+	if p.hasWarned {
+		return
+	}
+	p.hasWarned = true
+	w.work.Go(func() {
+		w.warning.Lock()
+		defer w.warning.Unlock()
+		w.warn(hole)
+	})
+}
+
+// inferred returns a hole for which there is no measurement.
+func (p *path) inferred(inbound bool) *Hole {
+	return &Hole{Peer: p.peer.ID, Name: p.peer.Name, Host: HostOf(&p.peer), Interface: p.interfaceName, Inbound: inbound}
+}
+
+// observe handles an event. It runs under the node's mutex.
+func (w *Watch) observe(ev *zyre.Event) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	p := w.paths[ev.Peer]
+	switch {
+	case ev.Kind == zyre.Enter:
+		if p == nil {
+			p = new(path)
+			w.paths[ev.Peer] = p
+		}
+		p.peer = zyre.Peer{ID: ev.Peer, Name: ev.Name, Endpoint: ev.Endpoint, RTT: p.peer.RTT}
+		p.isPresent = true
+	case p == nil:
+	case ev.Kind == zyre.Silent:
+		p.troubleAt = time.Now()
+		if !p.isFollowed && w.silent < maxSilent {
+			p.isFollowed = true
+			w.silent++
+			id := ev.Peer
+			w.work.Go(func() { w.followSilence(id, p) })
+		}
+	case ev.Kind == zyre.Exit:
+		w.exited(p, ev)
+	}
+}
+
+// exited handles the end of a session. The caller must hold mu.
+func (w *Watch) exited(p *path, ev *zyre.Event) {
+	p.isPresent = false
+	p.troubleAt = time.Now()
+	w.forgetLater(ev.Peer)
+	if slices.Contains([]string{zyre.ReasonGoodbye, zyre.ReasonRefused, zyre.ReasonRevoked, zyre.ReasonProtocol}, ev.Reason) {
+		return
+	}
+	if p.passes >= silentPasses-1 && !p.hasHole() {
+		w.found(p, p.inferred(true))
+	}
+	// A peer expires after a silence, in which its path was measured already. Another attempt would
+	// only delay the error of a command during an outage.
+	if ev.Lost > 0 && ev.Reason != zyre.ReasonExpired {
+		w.measure(p)
+	}
+	if p.hasHole() || p.measurement != nil {
+		select {
+		case w.failures <- ev.Peer:
+		default: // nobody listens, or the next failure will be handled instead
+		}
+	}
+}
+
+// forgetLater adds a peer to gone, and forgets the oldest there. The caller must hold mu.
+func (w *Watch) forgetLater(id zyre.ID) {
+	w.gone = append(w.gone, id)
+	if len(w.gone) <= maxGone {
+		return
+	}
+	oldest := w.gone[0]
+	w.gone = slices.Delete(w.gone, 0, 1)
+	if p := w.paths[oldest]; p != nil && !p.isPresent && !slices.Contains(w.gone, oldest) {
+		delete(w.paths, oldest)
+	}
+}
+
+// followSilence measures the path to a silent peer for as long as the measurements pass. A probe
+// cannot make a peer send large packets, so a hole in that direction is found by exclusion.
+func (w *Watch) followSilence(id zyre.ID, p *path) {
+	defer func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		p.isFollowed = false
+		p.passes = 0
+		w.silent--
+	}()
+	peer, _ := w.node.Peer(id)
+	isStillSilent := func() bool {
+		now, ok := w.node.Peer(id)
+		return ok && now.State == zyre.Silent && now.LastSeen.Sub(peer.LastSeen) < time.Second
+	}
+	for isStillSilent() {
+		verdict, _ := w.check(w.ctx, &peer)
+		if verdict != Passes || !isStillSilent() || !w.countPass(p) {
+			return
+		}
+		select {
+		case <-time.After(silentInterval):
+		case <-w.ctx.Done():
+			return
+		}
+	}
+}
+
+// countPass records that a silent peer has answered a probe, and reports whether to continue.
+func (w *Watch) countPass(p *path) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if p.isLibzmq {
+		return false
+	}
+	p.passes++
+	if p.passes == silentPasses {
+		w.found(p, p.inferred(true))
+	}
+	return p.passes < silentPasses
+}

@@ -289,6 +289,7 @@ func (e *Engine) forgetIn(l *inbound) {
 // tick does what is due and sets the time of the next tick. Every Step runs it if it is due,
 // so traffic cannot delay it.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
+	e.tickIntroductions(now, fx) // first, because the rest performs what it schedules for now
 	e.tickedAt = now
 	e.next = now.Add(e.tickInterval())
 	e.tickBeacons(now, fx)
@@ -296,7 +297,7 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	for _, s := range e.statics {
 		e.tickStatic(now, s, fx)
 	}
-	e.tickIntroductions(now, fx)
+	e.wake(e.reintroduceAt)
 	e.tickPeers(now, fx)
 	e.tickElections(now, fx)
 }

@@ -61,6 +61,8 @@ type fuzzer struct {
 	// secure is whether connections prove keys. keys has them.
 	secure bool
 	keys   map[Link]curve.Key
+	paths  bool // see pathInput
+	dials  map[Link]Dial
 
 	ids  map[Link]zre.ID
 	seqs map[Link]uint16 // the last sequence number that the peer sent
@@ -86,17 +88,18 @@ func newFuzzer(t *testing.T, data []byte, secure bool) *fuzzer {
 	if secure {
 		own, static = curve.Key{0xFF}, fuzzKeys[0]
 	}
+	paths := len(data) > 0 && data[0]%2 == 0
 	e, err := New(Config{
 		ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: uint64(len(data)), Groups: []string{"A"}, Contest: []string{"B"},
 		Static: []Target{{Endpoint: zre.Endpoint{Host: "10.0.0.2", Port: 5000}, Key: static}}, Cluster: "red", Key: own,
-		Relay: len(data)%2 == 0,
+		Relay:  paths,
 		Limits: Limits{Peers: 2, Groups: 3, QueueMsgs: 6, QueueBytes: 600, Message: 400},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return &fuzzer{
-		observer: observe(e), data: data, secure: secure,
+		observer: observe(e), data: data, secure: secure, paths: paths, dials: map[Link]Dial{},
 		ids: map[Link]zre.ID{}, seqs: map[Link]uint16{}, keys: map[Link]curve.Key{},
 	}
 }
@@ -151,6 +154,7 @@ func (f *fuzzer) run() error {
 func (f *fuzzer) after(err error) error {
 	for _, d := range f.fx.Dials {
 		f.outs = append(f.outs, d.Link)
+		f.dials[d.Link] = d
 	}
 	f.fx.Reset()
 	return err
@@ -191,6 +195,9 @@ func (f *fuzzer) content() [][]byte {
 }
 
 func (f *fuzzer) input() Input {
+	if f.paths && f.n(8) == 0 {
+		return f.pathInput()
+	}
 	switch f.n(17) {
 	case 0, 1:
 		port := f.port()
@@ -278,11 +285,14 @@ func (f *fuzzer) upLink() Input {
 	}
 	addr := pick(f, fuzzAddrs)
 	up := &Up{Link: link, Local: netip.AddrPortFrom(addr, 33000), Remote: netip.AddrPortFrom(addr, f.port())}
-	if d := f.e.outs[link]; d != nil && len(d.box.eps) > 0 && f.n(4) > 0 {
+	if d := f.e.outs[link]; d != nil && len(d.box.eps) > 0 && addrOf(d.box.eps[0]).IsValid() && f.n(4) > 0 {
 		up.Remote = addrOf(d.box.eps[0])
 	}
 	if f.n(3) == 0 {
 		up.Peer = pick(f, fuzzIDs)
+	}
+	if f.paths {
+		f.choosePath(up)
 	}
 	return up
 }
@@ -293,6 +303,9 @@ func (f *fuzzer) accept() Input {
 	f.opened(link)
 	f.ids[link] = pick(f, fuzzIDs)
 	in := &Accepted{Link: link, Peer: f.ids[link], Remote: netip.AddrPortFrom(pick(f, fuzzAddrs), 44000)}
+	if f.paths {
+		in.Path = Path(f.n(3))
+	}
 	if f.secure {
 		in.Key = f.key(in.Peer)
 		f.keys[link] = in.Key
@@ -355,6 +368,8 @@ func (f *fuzzer) message(link Link) zre.Msg {
 		}
 	case m.Kind == zre.KindWhisper, m.Kind == zre.KindShout:
 		m.Content = f.content()
+	case f.paths && f.n(3) == 0:
+		f.pathMessage(&m)
 	case f.n(20) == 0:
 		m.Node = "x"
 	case f.n(8) == 0:

@@ -170,7 +170,6 @@ func (e *Engine) reintroduceAfter(t mono.Time) {
 // beacon would bring them back.
 func (e *Engine) tickIntroductions(now mono.Time, fx *Effects) {
 	if now < e.reintroduceAt {
-		e.wake(e.reintroduceAt)
 		return
 	}
 	e.reintroduceAt = mono.Never

@@ -55,7 +55,10 @@ func (o *observer) ended(l Link) { o.links[l].ended = true }
 func (o *observer) saw(fx *Effects) error {
 	for i := range fx.Dials {
 		d := &fx.Dials[i]
-		if !d.Link.Dialled() || d.Link <= o.lastOut || len(d.Endpoints)+len(d.Relays) == 0 {
+		p := o.e.peers.get(d.Peer)
+		mayAwaitReverse := p != nil && p.path.out.Path != Direct
+		leadsNowhere := len(d.Endpoints)+len(d.Relays) == 0 && !mayAwaitReverse
+		if !d.Link.Dialled() || d.Link <= o.lastOut || leadsNowhere {
 			return fmt.Errorf("%s: not a new link of ours to somewhere", d)
 		}
 		if d.Key.IsZero() == o.e.secure() {
@@ -85,6 +88,9 @@ func (o *observer) saw(fx *Effects) error {
 		return nil // a stopped engine is not used again
 	}
 	if err := o.tables(); err != nil {
+		return err
+	}
+	if err := o.checkPaths(); err != nil {
 		return err
 	}
 	return o.snapshot()

@@ -15,7 +15,7 @@ import (
 // connection in use tells, see migrateTo.
 func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, fx *Effects) {
 	switch {
-	case p.isIndirect():
+	case p.box.path != Direct:
 		e.probeSoon(now, p)
 	case !p.box.remote.IsValid(), p.box.remote == addr:
 	case p.box.remote.Port() != addr.Port() && e.secure() && p.canSend():

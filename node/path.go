@@ -111,7 +111,7 @@ func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
 	if !b.preambles {
 		return
 	}
-	e.markActive(p, e.pathDeadline(p))
+	e.markActive(p, max(e.pathDeadline(p), now.Add(dialBackoff)))
 	if len(e.listeners) > 0 {
 		e.sendPorts(now, p, fx)
 	}
@@ -139,9 +139,9 @@ func (e *Engine) endPaths(p *peer, fx *Effects) {
 
 // tickPaths does what is due to connect p, or to connect it better.
 func (e *Engine) tickPaths(now mono.Time, p *peer, fx *Effects) {
-	e.tickReverse(now, p, fx)
 	e.tickFailover(now, p, fx)
 	e.tickHandover(now, p, fx)
+	e.tickReverse(now, p, fx)
 }
 
 // pathDeadline returns when tickPaths has something to do for p.

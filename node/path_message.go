@@ -35,6 +35,9 @@ func (e *Engine) sendPathMsg(now mono.Time, p *peer, text string, fx *Effects) {
 // pathMsg handles a message about paths. It ignores unknown verbs, so that later releases can add
 // some.
 func (e *Engine) pathMsg(now mono.Time, p *peer, text string, fx *Effects) {
+	if !p.path.out.Preambles {
+		return
+	}
 	verb, args, _ := strings.Cut(text, " ")
 	switch verb {
 	case verbPorts:

@@ -17,9 +17,11 @@ import (
 // mailbox before it broke, or leads to an address that p has left. p decides, see
 // acceptResume. On direct paths, another port means another process, which cannot resume.
 func (p *peer) canResume(before *mailbox) bool {
+	if !p.visible() || before.token == 0 || p.recv.token == 0 {
+		return false
+	}
 	portsAreComparable := p.path.out.Path == Direct && p.box.path == Direct
-	isOtherProcess := portsAreComparable && before.port() != p.box.remote.Port()
-	return p.visible() && before.token != 0 && p.recv.token != 0 && !isOtherProcess
+	return !portsAreComparable || before.port() == p.box.remote.Port()
 }
 
 // resumeSession asks p to resume the session over its new mailbox, and repeats the messages

@@ -75,7 +75,9 @@ func NewMeddler(seed uint64) *Meddler {
 func (m *Meddler) Hands() (there, back Wire) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.wire(), m.wire()
+	out, in := m.wire(), m.wire()
+	out.units.pairWith(&in.units)
+	return out, in
 }
 
 // wire returns one direction. Caller holds mu.

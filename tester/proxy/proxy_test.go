@@ -12,6 +12,9 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/internal/record"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -131,6 +134,42 @@ func TestUnitsAreFrames(t *testing.T) {
 		}
 		if !slices.EqualFunc(got, frames, bytes.Equal) {
 			t.Errorf("in steps of %d: %d units, want %d", step, len(got), len(frames))
+		}
+	}
+}
+
+// TestPreamblesAndRecordsAreUnits plays a connection through a relay. Each unit must pass as soon
+// as its last byte has arrived, because the other end waits for it.
+func TestPreamblesAndRecordsAreUnits(t *testing.T) {
+	greeting := bytes.Repeat([]byte{0xFF}, greetingSize)
+	request := new(preamble.Preamble).Append(nil)
+	session := record.NewSession(record.AES256GCM, func(string) [32]byte { return [32]byte{} }, false)
+	const there, back = 0, 1
+	type step struct {
+		way  int
+		unit []byte
+	}
+	toRelay := []step{{there, request}, {back, greeting}, {back, []byte{byte(preamble.OK)}}}
+	for name, steps := range map[string][]step{
+		"accepted": slices.Concat(toRelay, toRelay, []step{
+			{back, greeting}, {there, greeting}, {back, []byte("\x04\x06\x05HELLO")},
+			{there, session.Seal(nil, []byte("short"))}, {there, session.Seal(nil, make([]byte, record.MaxPayload))},
+		}),
+		// This status equals the flags of a command.
+		"refused": slices.Concat(toRelay, []step{{back, greeting}, {there, request}, {back, []byte{byte(preamble.NoListener)}}}),
+	} {
+		m := NewMeddler(1)
+		m.Stop()
+		var wires [2]Wire
+		wires[there], wires[back] = m.Hands()
+		for i, s := range steps {
+			last := len(s.unit) - 1
+			if out, _ := wires[s.way].Pass(s.unit[:last]); len(out) > 0 {
+				t.Fatalf("%s, step %d: %d bytes passed before the unit was complete", name, i, len(out))
+			}
+			if out, _ := wires[s.way].Pass(s.unit[last:]); !bytes.Equal(out, s.unit) {
+				t.Fatalf("%s, step %d: %d of %d bytes passed", name, i, len(out), len(s.unit))
+			}
 		}
 	}
 }

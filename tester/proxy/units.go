@@ -1,20 +1,37 @@
 package proxy
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"sync/atomic"
+
+	"github.com/zyremesh/go-zyre/internal/preamble"
+	"github.com/zyremesh/go-zyre/internal/record"
+)
 
 const (
-	greetingSize = 64       // RFC 23, "Formal Grammar"
-	maxFrame     = 64 << 10 // larger frames are handled in pieces of this size
+	greetingSize = 64 // RFC 23, "Formal Grammar"
+	// maxFrame is the largest frame that is one unit, and covers every record. Larger frames are
+	// passed on in pieces.
+	maxFrame = record.MaxPayload + record.MaxOverhead
 )
 
 // frameSplitter divides one direction of a ZMTP connection into its greeting and its
 // frames with their headers, so that these can be lost, repeated and swapped.
-// Encrypted records have the headers of frames, so it divides them in the same way.
+// Encrypted records have the headers of frames, so it divides them in the same way. A preamble,
+// and the status byte that answers it, are units too.
 type frameSplitter struct {
 	buf     []byte // received part of the next unit
 	greeted bool
 	rest    uint64 // remaining size of a frame that is passed on in pieces
+
+	// An inbox answers a preamble with its greeting and a status byte, which looks like the
+	// beginning of a frame. Only the opposite direction knows that one is due.
+	opposite    *frameSplitter
+	statusesDue atomic.Int32
 }
+
+// pairWith makes u and other the two directions of one connection.
+func (u *frameSplitter) pairWith(other *frameSplitter) { u.opposite, other.opposite = other, u }
 
 // take adds received data.
 func (u *frameSplitter) take(b []byte) { u.buf = append(u.buf, b...) }
@@ -41,11 +58,11 @@ func (u *frameSplitter) size() uint64 {
 		u.rest -= n
 		return n
 	case !u.greeted:
-		if len(u.buf) < greetingSize {
-			return 0
-		}
-		u.greeted = true
-		return greetingSize
+		return u.openingSize()
+	case u.statusesDue.Load() > 0:
+		u.statusesDue.Add(-1)
+		u.greeted = false // the connection starts afresh
+		return 1
 	}
 	head, body := uint64(2), uint64(0)
 	if u.buf[0]&0x02 != 0 { // LONG; RFC 23, "Framing"
@@ -64,4 +81,19 @@ func (u *frameSplitter) size() uint64 {
 	}
 	u.rest = body
 	return head
+}
+
+// openingSize returns the size of the preamble or greeting that comes next, or 0 if it is incomplete.
+func (u *frameSplitter) openingSize() uint64 {
+	switch isPreamble := u.buf[0] == preamble.Mark; {
+	case isPreamble && len(u.buf) >= preamble.Size:
+		if u.opposite != nil {
+			u.opposite.statusesDue.Add(1)
+		}
+		return preamble.Size
+	case !isPreamble && len(u.buf) >= greetingSize:
+		u.greeted = true
+		return greetingSize
+	}
+	return 0
 }

@@ -21,6 +21,7 @@ var layers = []func() layer{
 	newMail,
 	newFiles,
 	newSharedMap,
+	func() layer { return paths{} },
 }
 
 // A condition is what happens to a world. What play does not undo lasts while the layers settle.
@@ -30,10 +31,14 @@ type condition struct {
 	hosts  int           // 5 by default
 	pace   time.Duration // a second by default
 	config func(host int, cfg *zyre.Config)
+
+	topology   topology // by default, every host can dial every other
+	largeFiles bool
 }
 
+func chaos(w *world) { w.lan.Chaos(3*time.Minute, zyretest.AllFaults) }
+
 func TestChaos(t *testing.T) {
-	chaos := func(w *world) { w.lan.Chaos(3*time.Minute, zyretest.AllFaults) }
 	playAll(t, []condition{
 		{name: "beacons", play: chaos},
 		{name: "secure", play: chaos, config: secure},
@@ -60,7 +65,10 @@ func TestLasting(t *testing.T) {
 func playAll(t *testing.T, conditions []condition) {
 	for _, c := range conditions {
 		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
-			w := &world{t: t, lan: lan, seed: seed, began: time.Now(), config: c.config, pace: cmp.Or(c.pace, time.Second)}
+			w := &world{
+				t: t, lan: lan, seed: seed, began: time.Now(),
+				config: c.config, pace: cmp.Or(c.pace, time.Second), topology: c.topology, largeFiles: c.largeFiles,
+			}
 			for _, l := range layers {
 				w.layers = append(w.layers, l())
 			}
@@ -73,9 +81,10 @@ func playAll(t *testing.T, conditions []condition) {
 
 // secure gives each host a key that lasts across restarts.
 func secure(host int, cfg *zyre.Config) {
-	cert := must(curve.New(rand.NewChaCha8([32]byte{byte(host)})))
-	cfg.Security = &zyre.Security{Cert: cert, Allow: zyre.AllowAny}
+	cfg.Security = &zyre.Security{Cert: hostCert(host), Allow: zyre.AllowAny}
 }
+
+func hostCert(host int) *curve.Cert { return must(curve.New(rand.NewChaCha8([32]byte{byte(host)}))) }
 
 func gossip(host int, cfg *zyre.Config) {
 	cfg.BeaconPort = -1

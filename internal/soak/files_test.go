@@ -17,6 +17,9 @@ type files struct {
 	published [2]map[string][]byte // by host and name; nil if retracted
 }
 
+// largeFileSize is above the 4 MiB from which receivers fetch a file in pieces.
+const largeFileSize = 4<<20 + 1000
+
 func newFiles() layer { return &files{published: [2]map[string][]byte{{}, {}}} }
 
 func (l *files) start(m *member) error {
@@ -38,9 +41,15 @@ func (l *files) start(m *member) error {
 		m.locked(func() { exists = l.published[m.host][name] != nil })
 		var data []byte
 		var err error
-		if exists && rng.IntN(4) == 0 {
+		switch {
+		case m.largeFiles && n == 2:
+			name = fmt.Sprintf("h%d-large", m.host)
+			data = make([]byte, largeFileSize)
+			rand.NewChaCha8([32]byte{byte(rng.Uint64())}).Read(data)
+			err = c.PublishReader(bytes.NewReader(data), name)
+		case exists && rng.IntN(4) == 0:
 			err = c.Retract(name)
-		} else {
+		default:
 			data = bytes.Repeat(fmt.Appendln(nil, m.run, n), 1+rng.IntN(5000))
 			err = c.PublishReader(bytes.NewReader(data), name)
 		}

@@ -21,13 +21,15 @@ type meshLog struct {
 	last   map[string]uint64 // by node and run
 }
 
+const collectorName = "collector"
+
 func newMeshLog() layer {
 	return &meshLog{logged: map[*member]int{}, stored: map[string]int{}, last: map[string]uint64{}}
 }
 
 func (l *meshLog) start(m *member) error {
 	if m.host == 0 {
-		cfg := collector.Config{Sink: l, Node: zyre.Config{Name: "collector"}, Logger: m.log}
+		cfg := collector.Config{Sink: l, Node: zyre.Config{Name: collectorName}, Logger: m.log}
 		if m.config != nil {
 			m.config(len(m.members), &cfg.Node)
 		}

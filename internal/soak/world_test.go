@@ -38,7 +38,7 @@ func must[T any](v T, err error) T {
 }
 
 // quick names the conditions that are played also outside of a long run.
-var quick = []string{"secure", "kills", "outage"}
+var quick = []string{"secure", "kills", "outage", "firewallsAndRelay/secure"}
 
 // simulate runs a test once for each seed.
 func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.LAN, seed uint64)) {
@@ -76,6 +76,8 @@ type world struct {
 	config func(host int, cfg *zyre.Config) // nil for the defaults
 	pace   time.Duration                    // the unit of the times between two actions
 
+	largeFiles bool // publishers also send a file that is transferred in pieces
+
 	failures atomic.Int32
 
 	mu      sync.Mutex
@@ -83,6 +85,9 @@ type world struct {
 	quiet   bool          // the workloads have paused
 	calm    bool          // nothing is cut or ended, so nothing may fail
 	gate    chan struct{} // if not nil, programs open their layers when it is closed
+
+	topology        topology
+	topologyChanged bool
 }
 
 // member is one run of the program of a host.
@@ -121,6 +126,7 @@ func (w *world) addHosts(count int) {
 			}
 			return err
 		}))
+		w.topology.apply(i, w.hosts[i])
 	}
 }
 

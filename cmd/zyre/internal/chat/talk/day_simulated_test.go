@@ -14,10 +14,10 @@ import (
 
 var (
 	dayHours = flag.Int("hours", 1, "length of the day of TestADayInTheOffice")
-	daySeeds = flag.Int("seeds", 1, "seeds of TestADayInTheOffice")
+	daySeeds = flag.Int("seeds", 1, "seeds of TestADayInTheOffice and TestChatOverEveryPath")
 )
 
-// An office is ten people, and what they have said.
+// An office is several people, and what they have said.
 type office struct {
 	t        *testing.T
 	lan      *zyretest.LAN
@@ -28,16 +28,20 @@ type office struct {
 	whispers map[*desk][]string // by receiver
 }
 
+func newOffice(t *testing.T, lan *zyretest.LAN, seed uint64) *office {
+	return &office{
+		t: t, lan: lan, rng: rand.New(rand.NewPCG(seed, 1)),
+		backAt: map[*desk]time.Time{}, whispers: map[*desk][]string{},
+	}
+}
+
 func TestADayInTheOffice(t *testing.T) {
 	long.Only(t)
 	for seed := range uint64(*daySeeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
-				o := &office{
-					t: t, lan: lan, rng: rand.New(rand.NewPCG(seed, 1)),
-					backAt: map[*desk]time.Time{}, whispers: map[*desk][]string{},
-				}
+				o := newOffice(t, lan, seed)
 				for i := range 10 {
 					o.desks = append(o.desks, addDesk(t, lan, fmt.Sprint("p", i), func(d *desk) {
 						d.cfg.Interval = 5 * time.Second // most of the work of a simulated day is beacons

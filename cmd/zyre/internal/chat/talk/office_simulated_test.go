@@ -20,6 +20,8 @@ type desk struct {
 	opt Options
 	// stateless leaves Options.Dir empty.
 	stateless bool
+	// firewalled and isolated restrict the network of the host from its first start.
+	firewalled, isolated bool
 
 	mu     sync.Mutex
 	chat   *Chat
@@ -34,6 +36,12 @@ func addDesk(t *testing.T, lan *zyretest.LAN, name string, changes ...func(*desk
 		change(d)
 	}
 	d.Host = lan.Host(name, d.run)
+	if d.firewalled {
+		d.BlockIncoming(true)
+	}
+	if d.isolated {
+		d.Isolate(true)
+	}
 	time.Sleep(2 * time.Second)
 	return d
 }

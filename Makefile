@@ -1,10 +1,10 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wifi page page-test releases interop windows postgres chaos kills demo demo-svg dist ci
+.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wifi bench-paths bench-release page page-test releases interop windows postgres chaos networks kills demo demo-svg dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 test: ## the quick tests; they need no root, network or installs
 	go test ./...
@@ -54,6 +54,13 @@ bench-rest: ## size, memory and wake-ups of nodes at rest, and what their collec
 bench-wifi: ## messages, calls and files on emulated WiFi, or only ROWS (six minutes; root, Linux)
 	go run ./tester/internal/cmd/benchwifi $(ROWS)
 
+bench-paths: ## setup time of reverse connections, and relayed against direct throughput (three minutes; root, Linux)
+	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
+		go run ./tester/internal/cmd/benchpaths -program "$$dir/zyre" $(FLAGS)
+
+bench-release: ## compare direct paths with the last release, or with RELEASE (four minutes; Linux)
+	interop/bench-release.sh $(or $(RELEASE),310ecf1)
+
 page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 	cd zrelog/page/web && npm ci --no-progress --loglevel=error && npm run --silent build
 	cd zrelog/page/web && npm run --silent lint-chat -- --write && npm run --silent build-chat
@@ -75,6 +82,9 @@ postgres: ## test the log store on a new PostgreSQL server
 
 chaos: ## test many nodes, tampered connections and hosts without a network (root, Linux)
 	.ci/run chaos
+
+networks: ## test the program behind firewalls, NAT and VPNs, in network namespaces (root, Linux)
+	.ci/run networks
 
 kills: ## kill zyre publish, track and filemq 200 times each, or KILLS times (root, Linux)
 	.ci/run kills

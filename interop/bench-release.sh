@@ -1,0 +1,101 @@
+#!/usr/bin/env bash
+# Compares this tree with a release on direct paths: throughput, latency, memory and idle wake-ups.
+# The two programs take turns, and each pair starts with the other one. The table has the medians,
+# and by how much this tree is worse. It takes about four minutes, reads /proc, and uses loopback.
+#   interop/bench-release.sh COMMIT
+# PAIRS is the number of turns, 10 by default. OLD and NEW name programs that are already built.
+set -euo pipefail
+pairs=${PAIRS:-10}
+idle=5 # seconds for which wake-ups are counted
+export ZYRE_INTERFACE=lo ZYRE_PORT=$((20000 + $$ % 10000))
+cd "$(dirname "$0")/.."
+
+dir=$(mktemp -d)
+trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$dir"' EXIT
+
+declare -A programs=([old]=${OLD:-$dir/old} [new]=${NEW:-$dir/new})
+if [[ -z ${OLD:-} ]]; then
+	mkdir "$dir/release"
+	git archive "${1:?usage: interop/bench-release.sh COMMIT}" | tar -x -C "$dir/release"
+	go build -C "$dir/release" -o "$dir/old" ./cmd/zyre
+fi
+[[ -n ${NEW:-} ]] || go build -o "$dir/new" ./cmd/zyre
+export HOME=$dir XDG_CONFIG_HOME=$dir # so that no roster of the user applies
+
+# record ROW VALUE keeps a figure of the current side.
+record() { echo "${2:?no figure for $1}" >>"$dir/$1.$side"; }
+
+# figure NAME prints a figure from the output of zyre bench.
+figure() { awk -v name="$1" '$1 == name { print $2 }' "$dir/out"; }
+
+# quietly COMMAND… shows the standard error of a command only if it fails.
+quietly() { "$@" 2>"$dir/errors" || { cat "$dir/errors" >&2 && return 1; }; }
+
+# throughput ROW COUNT SIZE
+throughput() {
+	"$zyre" bench sink "$2" >"$dir/out" &
+	quietly "$zyre" bench flood "$2" "$3" >/dev/null
+	wait $!
+	record "$1" "$(figure whisper_rate)"
+}
+
+latency() {
+	"$zyre" bench echo >/dev/null &
+	quietly "$zyre" bench rtt 10000 64 >"$dir/out"
+	kill $!
+	wait $! || true
+	record latency "$(figure rtt_p50)"
+}
+
+# total FIELD FILE… prints the sum of a field in files of /proc.
+total() { awk -v field="$1:" '$1 == field { sum += $2 } END { printf "%.0f", sum }' "${@:2}"; }
+
+# rest measures an idle mesh of 8 processes. A wake-up is a voluntary context switch of any thread.
+rest() {
+	local i pids=() statuses=() threads before
+	for i in {1..8}; do
+		"$zyre" listen >"$dir/$i.log" &
+		pids+=($!)
+		statuses+=("/proc/$!/status")
+	done
+	sleep 2
+	if (($(cat "$dir"/?.log | grep -c ENTER) < 8 * 7)); then
+		echo "bench-release: the nodes have not connected" >&2
+		exit 1
+	fi
+	threads=${statuses[*]/status/task/*/status} # patterns, which expand at each use
+	before=$(total voluntary_ctxt_switches $threads)
+	sleep $idle
+	record wakeups $(($(total voluntary_ctxt_switches $threads) - before))
+	record memory $(($(total VmRSS "${statuses[@]}") / 8))
+	kill "${pids[@]}"
+	wait "${pids[@]}" || true
+}
+
+for ((pair = 0; pair < pairs; pair++)); do
+	echo "pair $((pair + 1)) of $pairs" >&2
+	((pair % 2)) && order=(new old) || order=(old new)
+	for side in "${order[@]}"; do
+		zyre=${programs[$side]}
+		throughput small 10000000 64
+		throughput large 30000 65536
+		latency
+		rest
+	done
+done
+
+median() { sort -g "$dir/$1" | awk '{ v[NR] = $1 } END { print (v[int((NR + 1) / 2)] + v[int(NR / 2) + 1]) / 2 }' OFMT=%f; }
+
+# row ROW TITLE DIVISOR SIGN prints a line of the table. SIGN is 1 if more is worse, or -1.
+row() {
+	awk -v old="$(median "$1.old")" -v new="$(median "$1.new")" -v title="$2" -v divisor="$3" -v sign="$4" \
+		'BEGIN { printf "| %s | %.1f | %.1f | %+.1f %% |\n", title, old / divisor, new / divisor, sign * (new - old) / old * 100 }'
+}
+
+echo "| median of $pairs | release | this tree | worse by |"
+echo "|---|---|---|---|"
+row small "whispers of 64 bytes, million a second" 1e6 -1
+row large "whispers of 64 KiB, thousand a second" 1e3 -1
+row latency "round-trip latency, µs" 1 1
+row memory "resident memory of an idle node, MiB" 1024 1
+row wakeups "wake-ups of an idle node, a second" $((8 * idle)) 1

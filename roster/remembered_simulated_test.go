@@ -48,10 +48,11 @@ func TestPeersAreNeededOnce(t *testing.T) {
 		if _, connected := runBriefly(lan, "before", withoutBeacons(mesh, "laptop", ""), gw); connected {
 			t.Fatal("the nodes connect without an address")
 		}
-		first := addDevice(lan, "first", withoutBeacons(mesh, "laptop", "", gw, command))
+		first := addDevice(lan, "first", withoutBeacons(mesh, "laptop", "42000", gw, command))
+		first.BlockIncoming(true) // so the gateway cannot dial this fixed port, and must not remember it
 		time.Sleep(3 * time.Second)
-		if !first.sees(command) {
-			t.Fatal("the node has not connected to the random port")
+		if !first.sees(command) || !first.sees(gw) {
+			t.Fatal("the node has not connected to both ports")
 		}
 		first.Kill()
 		wantRemembered(t, mesh.Dir("laptop"), 1)

@@ -83,7 +83,7 @@ func TestDoctorFindsTCPBlockedThere(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			a, b := lan(t)
 			b.filter(rule)
-			bob := b.listen("bob")
+			bob := b.listen("bob", "--no-reverse")
 			r := a.doctor()
 			code := map[string]string{"dropped": "tcp-blocked", "rejected": "tcp-refused", "prohibited": "dial-failed"}[name]
 			for _, f := range problems(t, &r, code) {
@@ -100,11 +100,16 @@ func TestDoctorFindsTCPBlockedHere(t *testing.T) {
 	a, b := lan(t)
 	a.drop("tcp flags & (syn | ack) == syn")
 	bob := b.listen("bob")
-	r := a.doctor()
+	r := a.doctor("--no-reverse")
 	for _, f := range problems(t, &r, "hello-unanswered") {
 		if f.Peer != bob.peerID() {
 			t.Errorf("%+v", f)
 		}
+	}
+	r = a.doctor()
+	problems(t, &r) // a reverse connection bypasses the firewall
+	if len(r.Findings) != 1 || r.Findings[0].Code != "hello-unanswered" || r.Peers[0].Path != "reverse" {
+		t.Errorf("findings %+v, peers %+v", r.Findings, r.Peers)
 	}
 }
 

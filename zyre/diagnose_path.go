@@ -75,6 +75,12 @@ func (p *PeerReport) knownBy() string {
 // obstacleOf returns the most likely obstacle. If neither node can dial the other, it is the one
 // that stops this node's dials: the evidence is better, and one open direction is enough.
 func (r *Report) obstacleOf(p *PeerReport) obstacle {
+	if errors.Is(p.cause, errRestricted) {
+		host, _ := p.address()
+		return obstacle{code: reach.DialFailed,
+			cause: fmt.Sprintf("--listen or --interface keeps this node out of the network that leads to %s", host),
+			fix:   "add that network to --interface (Config.Interface), and give --listen (Config.Listen) only a port."}
+	}
 	if d, ok := r.detourTo(p.addr(), p.facts.source); ok {
 		return d.obstacle()
 	}
@@ -135,7 +141,11 @@ func (r *Report) openHere() string {
 // natThere detects a peer whose connections come from another address than its own.
 func (r *Report) natThere(p *PeerReport) (obstacle, bool) {
 	_, port := p.address()
-	claimed, from := p.claimedAddr(), p.facts.from
+	claimed := firstAddr(p.Offered)
+	from := p.facts.from
+	if p.facts.in == node.Relayed && claimed.IsPrivate() {
+		from = firstAddr(p.Hinted) // a relay names the address that it sees first
+	}
 	isTranslated := claimed.Is4() && from.Is4() && claimed != from && !from.IsLoopback()
 	if isTranslated && len(p.Heard) == 0 {
 		return obstacle{code: reach.PeerNAT, bypass: reverseAdvice,
@@ -179,7 +189,7 @@ func (r *Report) obstacleThere(p *PeerReport) obstacle {
 	if p.dialsUs() {
 		o.bypass = reverseAdvice
 	}
-	o.fix = fmt.Sprintf("open the ports in the firewall of %s. Start that node with --listen %s (Config.Listen), or its port changes at every start.", host, port) +
+	o.fix = fmt.Sprintf("open the ports in the firewall of %s. That node keeps this port after a restart only with --listen %s (Config.Listen).", host, port) +
 		reach.FirewallCommands(port, r.Beacon.Port)
 	switch {
 	case port == unknownPort:

@@ -80,6 +80,13 @@ func networkCases() []pathCase {
 			p.moveTo("tcp://10.2.0.2:5000")
 			p.fail(syscall.ENETUNREACH)
 		}, node.Relayed, node.Relayed, reach.DialFailed, []string{"a route to 10.2.0.2"}, "isolat"},
+		{"NAT behind a relay", func(_ *Report, p *PeerReport) {
+			p.moveTo("tcp://10.0.0.2:5000")
+			p.Offered = []string{"tcp://172.17.0.2:5000"}
+			p.facts.in = node.Relayed
+		}, node.Relayed, node.Relayed, reach.PeerNAT, []string{"172.17.0.2", "--advertise 10.0.0.2"}, "isolat"},
+		{"restricted node", func(_ *Report, p *PeerReport) { p.fail(errRestricted) }, node.Relayed, node.Relayed, reach.DialFailed,
+			[]string{"--interface"}, "firewall"},
 		{"VPN", func(r *Report, p *PeerReport) {
 			addVPN(r, "100.64.0.1/24")
 			p.facts.source = ip("100.64.0.1")

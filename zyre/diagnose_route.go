@@ -175,12 +175,12 @@ func (p *PeerReport) addr() netip.Addr {
 	return addr
 }
 
-// claimedAddr returns the address that the peer's HELLO names first, or the zero address.
-func (p *PeerReport) claimedAddr() netip.Addr {
-	if len(p.Offered) == 0 {
+// firstAddr returns the address of the first endpoint, or the zero address.
+func firstAddr(endpoints []string) netip.Addr {
+	if len(endpoints) == 0 {
 		return netip.Addr{}
 	}
-	ep, _ := zre.ParseEndpoint(p.Offered[0]) // an invalid endpoint has no address
+	ep, _ := zre.ParseEndpoint(endpoints[0]) // an invalid endpoint has no address
 	addr, _ := ep.Addr()
 	return addr
 }

@@ -4,11 +4,12 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/node"
 )
 
 func init() {
-	reach.LongestTrip = func(node any) time.Duration { return node.(*Node).longestTrip() }
-	reach.Meeting = func(node any) bool { return node.(*Node).isMeeting() }
+	reach.LongestTrip = func(n any) time.Duration { return n.(*Node).longestTrip() }
+	reach.Meeting = func(n any) bool { return n.(*Node).isMeeting() }
 }
 
 // longestTrip returns the round trip to the most distant peer.
@@ -22,6 +23,17 @@ func (n *Node) longestTrip() time.Duration {
 
 // isMeeting reports whether n is connecting with a node that has not entered yet.
 func (n *Node) isMeeting() bool {
-	st := n.Stats()
-	return st.Connections > 2*st.Peers // A session has one connection in each direction.
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	spare := len(n.links) - 2*n.counts.peers // A session has one connection in each direction.
+	if spare <= 0 {
+		return false
+	}
+	for _, w := range n.links {
+		// A dial of a peer with a reverse or relayed mailbox only looks for a better path.
+		if route, hasEntered := n.engine.Route(w.peer); hasEntered && route.Path != node.Direct && w.conn == nil {
+			spare--
+		}
+	}
+	return spare > 0
 }

@@ -16,6 +16,10 @@ const (
 	dialTrips = 5
 	// oneRepeat is enough time for a lost SYN or beacon to be sent again.
 	oneRepeat = 1200 * time.Millisecond
+	// detourTime and detourTrips bound the wait for a reverse or relayed connection, which starts
+	// only after the direct dial has had its head start.
+	detourTime  = 2500 * time.Millisecond
+	detourTrips = 15
 	// radioTrip is the round trip from which a network is expected to lose beacons.
 	radioTrip = 2 * time.Millisecond
 	// maxOvertime bounds how long meetings under way prolong a wait.
@@ -56,6 +60,15 @@ func AwaitOthers(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	})
 }
 
+// AwaitIntroduced is like AwaitOthers, but also waits for the peers that a relay introduces a moment
+// after it has entered.
+func AwaitIntroduced(ctx context.Context, node *zyre.Node, wait time.Duration) {
+	AwaitOthers(ctx, node, wait)
+	if Pause(ctx, min(wait, QuietTime)) == nil {
+		AwaitOthers(ctx, node, wait)
+	}
+}
+
 // LongestTrip returns the longest round trip to a peer that is not reached over loopback.
 func LongestTrip(r *zyre.Report) time.Duration {
 	var longest time.Duration
@@ -81,12 +94,27 @@ func prolong(ctx context.Context, node *zyre.Node, wait time.Duration, busy func
 	}
 }
 
+// mayTakeDetour reports whether a peer may still enter over a reverse or relayed connection. A
+// failed direct dial does not rule that out.
+func mayTakeDetour(p *zyre.PeerReport, uptime, limit time.Duration) bool {
+	hasEntered := p.Path != ""
+	if hasEntered || p.State == "REFUSED" {
+		return false
+	}
+	hasOneDirection := p.Reached || p.ReachesUs
+	mayBeIntroduced := len(p.Hinted) > 0 || len(p.Heard) == 0 // a relay may know no address for it
+	isDialing := p.Dialling > 0 && p.Dialling < limit
+	return hasOneDirection && uptime < limit || (hasOneDirection || mayBeIntroduced) && isDialing
+}
+
 // isMeeting reports whether a peer is likely to enter soon.
 func isMeeting(r *zyre.Report, patience time.Duration) bool {
 	dialing := func(d zyre.DialReport) bool { return d.Error == "" && d.Dialling > 0 && d.Dialling < patience }
+	detour := detourTime + detourTrips*LongestTrip(r)
 	for _, p := range r.Peers {
 		halfMet := p.State == "WAITING" && (p.Reached || p.ReachesUs)
-		if halfMet || dialing(p.DialReport) {
+		isProbed := p.Path != "" // it has entered, so a dial only looks for a better path
+		if halfMet || !isProbed && dialing(p.DialReport) || mayTakeDetour(&p, r.Uptime, detour) {
 			return true
 		}
 	}

@@ -95,6 +95,27 @@ func await(ctx context.Context, node *zyre.Node, out *Printer, wait time.Duratio
 	if all && isHere() {
 		AwaitOthers(ctx, node, wait)
 	}
+	if err := awaitQuiet(ctx, waiting, node, out); err != nil {
+		return err
+	}
+	if all && isHere() {
+		// Introductions cause no events, so one may have arrived while the mesh seemed quiet.
+		AwaitOthers(ctx, node, wait)
+	}
+	if node.Stats().Events > 0 {
+		if err := awaitQuiet(ctx, waiting, node, out); err != nil {
+			return err
+		}
+	}
+	if ctx.Err() != nil {
+		return fmt.Errorf("stopped while waiting: %w", ctx.Err())
+	}
+	return nil
+}
+
+// awaitQuiet receives events until none has come for QuietTime, or until waiting has ended and none
+// is left. With --json, it prints them.
+func awaitQuiet(ctx, waiting context.Context, node *zyre.Node, out *Printer) error {
 	buf := make([]zyre.Event, 64)
 	show := func(ev *zyre.Event) error {
 		if out.JSON {
@@ -113,9 +134,6 @@ func await(ctx context.Context, node *zyre.Node, out *Printer, wait time.Duratio
 		if cancel(); err != nil {
 			return err
 		}
-	}
-	if ctx.Err() != nil {
-		return fmt.Errorf("stopped while waiting: %w", ctx.Err())
 	}
 	return nil
 }

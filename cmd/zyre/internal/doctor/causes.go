@@ -67,10 +67,11 @@ func lanOf(r *zyre.Report, endpoint string) netip.Prefix {
 
 // The advice about gaps, for nodes in one subnet and for the others.
 const (
-	isolatedAdvice = "They are in one subnet, so the Wi-Fi access point or switch probably isolates its clients, or both hosts have a firewall. " +
+	isolatedAdvice = "They are in one subnet, so the Wi-Fi access point or switch probably isolates its clients, unless firewalls or NAT hide them. " +
 		"Nodes that do not connect miss each other's messages. Run %s with --relay, or " + reach.IsolationAdvice +
 		" To rule out firewalls, run zyre doctor on both hosts."
-	routedAdvice = "They are probably in different subnets, which beacons do not cross. Nodes that do not connect miss each other's messages. " +
+	routedAdvice = "Beacons do not cross subnets, NAT or strict firewalls, and one of these probably separates them. " +
+		"Nodes that do not connect miss each other's messages. " +
 		"Run %s with --relay: it introduces them, and forwards if they have no direct path. Gossip or --peer also works if they can dial each other."
 )
 

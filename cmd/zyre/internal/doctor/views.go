@@ -66,7 +66,8 @@ func (v views) gaps(r *zyre.Report) map[gap]gapFacts {
 			otherCluster := a.Cluster != "" && b.Cluster != "" && a.Cluster != b.Cluster
 			if !otherCluster && (v.misses(a.ID, b.ID) || v.misses(b.ID, a.ID)) {
 				lan := lanOf(r, a.Endpoint)
-				inLAN := lan.IsValid() && lan == lanOf(r, b.Endpoint)
+				areHeard := len(a.Heard) > 0 && len(b.Heard) > 0 // a node behind NAT only seems to be in the LAN
+				inLAN := areHeard && lan.IsValid() && lan == lanOf(r, b.Endpoint)
 				gaps[gap{a.ID, b.ID}] = gapFacts{name + " and " + cli.NameWithID(b.Name, b.ID), inLAN}
 			}
 		}

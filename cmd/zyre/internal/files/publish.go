@@ -179,7 +179,7 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 	go func() {
 		defer met()
 		_ = cli.AwaitFirst(meetings, node, p.wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports that nobody came
-		cli.AwaitOthers(meetings, node, p.wait)
+		cli.AwaitIntroduced(meetings, node, p.wait)
 	}()
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()

@@ -144,9 +144,11 @@ func (e *echo) Receive(c *Conn, b *Batch) {
 func (e *echo) Wrote(*Conn, int, int) {}
 func (e *echo) Closed(*Conn, error)   { close(e.closed) }
 
-func BenchmarkRoundTrip(b *testing.B) {
+func BenchmarkRoundTrip(b *testing.B) { benchmarkRoundTrip(b, dealer, router) }
+
+func benchmarkRoundTrip(b *testing.B, dialled, accepted Config) {
 	client, server := tcp(b)
-	d, a := shake(b, client, server, dealer, router)
+	d, a := shake(b, client, server, dialled, accepted)
 	caller := &echo{make(chan struct{}), make(chan struct{}, 1)}
 	answerer := &echo{closed: make(chan struct{})}
 	d.Start(caller)

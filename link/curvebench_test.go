@@ -18,6 +18,11 @@ func BenchmarkCurveThroughput1KiB(b *testing.B)        { benchmarkCurve(b, 1<<10
 func BenchmarkCurveThroughput64KiB(b *testing.B)       { benchmarkCurve(b, 64<<10, false) }
 func BenchmarkCurveThroughput64KiBShared(b *testing.B) { benchmarkCurve(b, 64<<10, true) }
 
+func BenchmarkCurveRoundTrip(b *testing.B) {
+	d, r := curved(b)
+	benchmarkRoundTrip(b, d, r)
+}
+
 // BenchmarkCurveOpen measures greeting and handshake of a connection, both ends together.
 func BenchmarkCurveOpen(b *testing.B) {
 	d, r := curved(b)

@@ -153,6 +153,11 @@ func (c *Conn) writeRecords(timeout time.Duration) (total int64, err error) {
 			c.advance(n)
 		}
 		total += int64(n)
+		// Without a descriptor, a timeout cancels a write. Returning renews the timeout, so that
+		// a long batch on a fast link never reaches it.
+		if c.raw == nil && total >= fastWrite {
+			break
+		}
 	}
 	return total, err
 }

@@ -14,8 +14,8 @@
 //
 //   - Make one call at a time. Nothing here is safe for concurrent use.
 //   - now never goes back.
-//   - Perform the effects in the order of their fields: Dials, Sends, Events, Closes, Beacons.
-//     So HELLO follows its dial, and a link is closed after its last message.
+//   - Perform the effects in the order of their fields: Dials, Callbacks, Sends, Events, Closes,
+//     Moves, Beacons. So HELLO follows its dial, and a link is closed after its last message.
 //   - Queue all Sends of one link in the order in which they were returned, over all calls. The
 //     engine assigns sequence numbers and never skips one.
 //   - Never use a link number twice. The engine numbers the links that it dials (odd), and the

@@ -65,6 +65,10 @@
 // other until one disconnects the other. Send from a second goroutine, as
 // examples/echo does.
 //
+// Firewalls. Two nodes connect if either can dial the other, or if both reach a node
+// with Config.Relay. [Peer] reports the path. A session moves to a direct path when one
+// appears, without losing a message.
+//
 // Hostile input. Nothing that arrives from the network can crash or block a node,
 // or make it use more memory than Limits allows. A peer that violates the protocol
 // is disconnected; the other peers are not affected.
@@ -108,6 +112,8 @@
 //   - one that writes shouts to many members, and one that writes to Config.Logger,
 //     while there is something to write;
 //   - one for each peer that is a zyre doctor, at most four;
+//   - one for each reverse connection that is being opened, one for each socket of
+//     [Node.PeerNetwork] that listens, and at a relay two for each forwarded connection;
 //   - one while Close waits for confirmations;
 //   - with gossip, one for each endpoint of GossipBind, one for each hub that is
 //     being dialed, a reader and a writer for each connection, and one while tuples

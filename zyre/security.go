@@ -91,7 +91,7 @@ func (s Security) String() string { return fmt.Sprint(s) }
 type Candidate struct {
 	Key      curve.Key
 	ID       ID             // the ID that it claims; zero for a C node that this node has dialed
-	Addr     netip.AddrPort // address of the peer
+	Addr     netip.AddrPort // address of the peer; for a relayed one, an address in fd00::/8 that is derived from ID
 	Accepted bool           // true if the peer connected to this node, false if this node dialed it
 	Secret   bool           // true if it knows Security.Secret
 	Listed   bool           // true if Security.Allow lists its key, or is AllowAny

@@ -42,10 +42,10 @@ var discovery = []mutant{
 		if quiet >= cfg.Evasive+2*grace {`,
 	}, {
 		"beacons-are-life", "only messages count as a sign of life, not beacons", "Engine.heard",
-		`switch c := latest(addr, key); {
+		`c := latest(addr, key)
 		…
 		case … && now.Sub(heard) >`, `heard = now
-		switch c := latest(addr, key); {
+		c := latest(addr, key)
 		…
 		case … && now.Sub(heard) >`,
 	},
@@ -76,7 +76,7 @@ var interconnection = []mutant{
 		…
 		send(now, members[0], m, fx)`,
 	}, {
-		"link-twice", "a DEALER is connected to at most one peer", "Engine.dialLink",
+		"link-twice", "a DEALER is connected to at most one peer", "Engine.newLink",
 		`next += 2`, ``,
 	}, {
 		"dealer-receives", "nothing is received on a DEALER", "Engine.read",

@@ -7,8 +7,7 @@ var sessions = []mutant{
 		`end(now, p, ReasonReplaced, box, fx)`, ``,
 	}, {
 		"no-handover", "a DEALER that reconnects continues with the next sequence", "Engine.senderOf",
-		`sender = p
-		carry(link)
+		`carry(p, l)
 		return p`, `return nil`,
 	}, {
 		"not-evicted", "another node on a known endpoint ends the old peer", "Engine.evict",
@@ -88,7 +87,7 @@ var promises = []mutant{
 		"enter-too-soon", "a peer is seen only once it can be sent to", "Engine.enter",
 		`|| !helloed || !canSend() || unconfirmed {
 		…
-		enter(now, p, endpoint(remote).String(), fx)`, `|| !helloed {
+		enter(now, p, endpoint(p), fx)`, `|| !helloed {
 		…
 		enter(now, p, "", fx)`,
 	}, {

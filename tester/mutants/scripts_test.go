@@ -164,7 +164,7 @@ var scripts = []scripted{
 		`exit(now, p, ReasonRevoked, fx)`, ``, "secure-revoked",
 	}, {
 		"never-resumes", moves, "peer.canResume",
-		`token != 0 && mine != 0`, `token == 1 && mine != 0`, "session-own-address",
+		`token == 0 || mine == 0`, `token != 1 || mine == 0`, "session-own-address",
 	}, {
 		"dials-where-it-was", moves, "Engine.addDialEndpoint",
 		`eps := append([]zre.Endpoint{ep}, old...)`, `eps := old`, "session-all-addresses",

@@ -34,6 +34,13 @@ func TestPaths(t *testing.T) {
 	}
 }
 
+// TestPathsOnSlowLinks runs all layers on a network that has all three paths. Nothing may fail.
+func TestPathsOnSlowLinks(t *testing.T) {
+	mixed := topology{firewalled: []int{0}, isolated: []int{1, 3}, relays: []int{4}}
+	playPlainAndSecure(t, condition{name: "64kbit", topology: mixed, play: links(zyretest.Link{Rate: 8000})})
+	playPlainAndSecure(t, condition{name: "rtt1s", topology: mixed, play: links(zyretest.Link{Delay: 500 * time.Millisecond})})
+}
+
 // TestPathsChange changes the topology while the layers run.
 func TestPathsChange(t *testing.T) {
 	isolation := topology{isolated: []int{0, 1, 2, 3}, relays: []int{4}}

@@ -89,11 +89,15 @@ func (c *chat) awaitFiles(ctx context.Context) error {
 	}
 	c.note("Waiting until the files have arrived.")
 	var last content.Stats
+	stall := c.mesh.MTU().NewStall(c.node.Peers)
 	for changed := time.Now(); ; {
 		if !c.look(ctx) {
 			return errors.New("stopped before the files had arrived")
 		}
 		st := c.files.stats()
+		if hole := stall.Check(&st); hole != nil {
+			return hole
+		}
 		if st != last || st.Behind > 0 || c.talk.IsSendingFile() {
 			last = st
 			changed = time.Now()

@@ -20,7 +20,7 @@ func (f *MeshFlags) WatchMTU(node *zyre.Node, w io.Writer) *pathmtu.Watch {
 	return f.mtu
 }
 
-// MTU returns the Watch of the node that WithNode has started.
+// MTU returns the Watch that WithNode or WatchMTU has started.
 func (f *MeshFlags) MTU() *pathmtu.Watch { return f.mtu }
 
 // leaveAfter closes the node of a command whose work has ended with err.

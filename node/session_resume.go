@@ -32,6 +32,7 @@ func (e *Engine) resumeSession(now mono.Time, p *peer, before *mailbox, local ne
 	b.sendState, b.up = before.sendState, true
 	b.resumePending, p.live.mailboxSuspectAt = true, mono.Never
 	p.profile.endpoint = e.shownEndpoint(p)
+	lastResumeFailed := p.live.lastHeard < p.hello.last
 	p.phase, p.hello.last, p.due.reconnect = phaseEntered, now, mono.Never
 	again := e.unackedMsgs(b)
 	t := e.sessionInfo(p)
@@ -57,6 +58,11 @@ func (e *Engine) resumeSession(now mono.Time, p *peer, before *mailbox, local ne
 	e.sendAck(now, p, fx)
 	if asked && p.canSend() {
 		e.ping(now, p, fx)
+		if lastResumeFailed {
+			// Otherwise each PING would restart the silence, and a peer with which only
+			// handshakes work would never expire.
+			p.live.quietBeforePing = max(p.live.quietBeforePing, now.Sub(p.live.lastHeard))
+		}
 	}
 }
 

@@ -22,7 +22,7 @@ import (
 //
 // Dial connects to a listener of peer. If peer is zero, it finds the peer by the address and port.
 // It falls back to plain TCP if the peer runs an older release or another implementation, or has
-// no such listener.
+// no such listener. Unless the peer is relayed, the port of its inbox reaches the inbox itself.
 //
 // Listen("tcp", address) opens an ordinary socket for those peers, and also accepts connections
 // that ask the inbox for its port. The host * stands for the addresses at which the inbox accepts
@@ -45,6 +45,9 @@ func (n *Node) dialListener(ctx context.Context, peer ID, address string) (net.C
 	}
 	route, _ := n.route(peer)
 	if port, ok := listenerPort(address); ok && route.Preambles {
+		if isInbox := port == route.Remote.Port() && route.Path != node.Relayed; isInbox {
+			return n.connectInbox(ctx, peer, preamble.Listener) // the inbox itself needs no preamble
+		}
 		nc, err := n.openInbox(ctx, peer, preamble.Preamble{Kind: preamble.Listener, Port: port})
 		var refusal preamble.Status
 		mayDialItself := errors.As(err, &refusal) && (route.Path == node.Direct || refusal == preamble.NoListener)

@@ -4,65 +4,63 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
+	"sync"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// reenterTimeout is how long Guard waits for a peer to start a new session.
-const reenterTimeout = 5 * time.Second
-
 // Guard runs work, which retries with any of the peers that candidates returns. It cancels the
 // context of work when a hole has ended the session with one of them and no other has a usable
 // path, because each further attempt would end in the same way. If work then fails, Guard returns
-// the *Hole. Only one call of Guard may run at a time.
+// the *Hole. Call Guard at most once for a Watch.
 func (w *Watch) Guard(ctx context.Context, candidates func() []zyre.Peer, work func(context.Context) error) error {
-	failures := make(chan zyre.ID, maxMeasurements)
+	failures := make(chan zyre.Peer, maxMeasurements)
 	w.setFailures(failures)
 	defer w.setFailures(nil)
 	ctx, cancel := context.WithCancelCause(ctx)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
+	var watchers sync.WaitGroup
+	watchers.Go(func() {
+		// A peer is no candidate after its session has failed, so that has to be known before.
+		_ = w.node.WaitFor(ctx, func() bool { // ends with ctx
+			w.markCandidates(candidates())
+			return false
+		})
+	})
+	watchers.Go(func() {
 		for ctx.Err() == nil {
 			select {
 			case <-ctx.Done():
-			case id := <-failures:
-				if hole := w.blocksAll(ctx, id, candidates); hole != nil {
+			case failed := <-failures:
+				if hole := w.checkAll(ctx, append(candidates(), failed)); hole != nil {
 					cancel(hole)
 				}
 			}
 		}
-	}()
+	})
 	err := work(ctx)
 	cancel(nil)
-	<-done
+	watchers.Wait()
 	if hole, ok := errors.AsType[*Hole](context.Cause(ctx)); ok && err != nil {
 		return hole
 	}
 	return err
 }
 
-func (w *Watch) setFailures(failures chan zyre.ID) {
+func (w *Watch) setFailures(failures chan zyre.Peer) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.failures = failures
 }
 
-// blocksAll returns a hole if the peer whose session has failed is a candidate again, and the
-// paths to all candidates have holes.
-func (w *Watch) blocksAll(ctx context.Context, failed zyre.ID, candidates func() []zyre.Peer) *Hole {
-	reentering, cancel := context.WithTimeout(ctx, reenterTimeout)
-	defer cancel()
-	var peers []zyre.Peer
-	err := w.node.WaitFor(reentering, func() bool {
-		peers = candidates()
-		return slices.ContainsFunc(peers, func(p zyre.Peer) bool { return p.ID == failed })
-	})
-	if err != nil {
-		return nil
+func (w *Watch) markCandidates(peers []zyre.Peer) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, peer := range peers {
+		if p := w.paths[peer.ID]; p != nil {
+			p.peer = peer
+			p.isCandidate = true
+		}
 	}
-	return w.checkAll(ctx, peers)
 }
 
 // checkAll returns the hole of one of the peers if all of them have one.

@@ -68,6 +68,24 @@ func TestGuardEndsRetriesIntoAHole(t *testing.T) {
 	}
 }
 
+func TestGuardEndsRetriesOverReverseConnections(t *testing.T) {
+	for _, firewalled := range []string{"caller", "instance"} {
+		for _, size := range []struct{ request, answer int }{{large, 1}, {5000, 1}, {1, large}, {1, 5000}} {
+			simulatePair(t, 1, zyretest.Link{}, func(t *testing.T, p *pair) {
+				p.blockIncoming(t, map[string]*member{"caller": p.near, "instance": p.far}[firewalled])
+				serve(t, p.far, size.answer, 0)
+				p.near.network.mtu.Store(1400)
+				p.far.network.mtu.Store(1400)
+				began := time.Now()
+				err := p.call(size.request)
+				if _, ok := errors.AsType[*Hole](err); !ok || time.Since(began) > 40*time.Second {
+					t.Errorf("firewall at the %s, sizes %v: after %v: %v", firewalled, size, time.Since(began), err)
+				}
+			})
+		}
+	}
+}
+
 func TestGuardLetsAHealthyInstanceAnswer(t *testing.T) {
 	simulatePair(t, 1, zyretest.Link{}, func(t *testing.T, p *pair) {
 		serve(t, p.far, large, 0)

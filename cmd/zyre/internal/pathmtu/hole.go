@@ -37,9 +37,12 @@ type Hole struct {
 }
 
 func (h *Hole) Error() string {
-	direction := "to"
-	if h.Inbound {
+	direction := "to or from"
+	switch {
+	case h.Inbound:
 		direction = "from"
+	case h.Passes > 0:
+		direction = "to"
 	}
 	return fmt.Sprintf("large packets %s %s do not arrive, probably because of an MTU black hole", direction, h.peer())
 }
@@ -56,7 +59,7 @@ func (h *Hole) Text() string {
 		return fmt.Sprintf("The messages of %s have stalled, although it answers new connections. The likely cause is an MTU black hole: "+
 			"small packets pass, but large ones from that host do not. Run zyre doctor there to confirm it.", h.peer())
 	}
-	return fmt.Sprintf("The transfer to %s has stalled, although the peer answers. The likely cause is an MTU black hole: "+
+	return fmt.Sprintf("The connection with %s keeps stalling, although the peer is running. The likely cause is an MTU black hole: "+
 		"small packets pass, but large ones do not.", h.peer())
 }
 
@@ -73,8 +76,11 @@ func (h *Hole) adviceOn(goos string) string {
 		family = "ipv6"
 	}
 	sender := "this host"
-	if h.Inbound {
+	switch {
+	case h.Inbound:
 		sender = "the peer's host"
+	case h.Passes == 0:
+		sender = "the sending host"
 	}
 	mtu := cmp.Or(h.Passes, safeMTU)
 	// TCP derives the segment size of both directions from the smaller MTU of the two hosts.

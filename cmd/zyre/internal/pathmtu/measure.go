@@ -55,7 +55,7 @@ func Measure(ctx context.Context, node *zyre.Node, peer *zyre.Peer) Result {
 		return Result{}
 	}
 	address := net.JoinHostPort(endpoint.Host, strconv.Itoa(int(endpoint.Port)))
-	p := newProber(node, address, peer.RTT)
+	p := newProber(node, peer, address)
 	first, err := p.open(ctx)
 	if err != nil {
 		return Result{}

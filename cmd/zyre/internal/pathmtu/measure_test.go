@@ -24,6 +24,21 @@ func TestMeasureEstimatesTheSize(t *testing.T) {
 	}
 }
 
+func TestMeasureOverReverseConnections(t *testing.T) {
+	for mtu, want := range map[int64]Verdict{0: Passes, 1400: Drops} {
+		for _, firewalled := range []string{"near", "far"} {
+			simulatePair(t, 1, zyretest.Link{}, func(t *testing.T, p *pair) {
+				p.blockIncoming(t, map[string]*member{"near": p.near, "far": p.far}[firewalled])
+				p.near.network.mtu.Store(mtu)
+				peer, _ := p.near.node.Peer(p.peer.ID)
+				if got := Measure(t.Context(), p.near.node, &peer); got.Verdict != want {
+					t.Errorf("firewall at %s, MTU %d: got %+v", firewalled, mtu, got)
+				}
+			})
+		}
+	}
+}
+
 func TestMeasureOnHealthyPaths(t *testing.T) {
 	for _, link := range []zyretest.Link{{}, slowLink} {
 		simulatePair(t, 1, link, func(t *testing.T, p *pair) {

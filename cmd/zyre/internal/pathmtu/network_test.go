@@ -22,7 +22,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // slowLink is the worst link that nodes support.
 var slowLink = zyretest.Link{Delay: 500 * time.Millisecond, Rate: 8000}
 
-// narrowNetwork loses the large packets of the connections that its host dials.
+// narrowNetwork loses the large packets that its host sends.
 type narrowNetwork struct {
 	zyre.Network
 	mtu     atomic.Int64 // 0 means no limit
@@ -40,6 +40,27 @@ func (n *narrowNetwork) Dial(ctx context.Context, network, address string) (net.
 		return nil, err
 	}
 	return &narrowConn{stream: conn.(stream), network: n}, nil
+}
+
+func (n *narrowNetwork) Listen(network, address string) (net.Listener, error) {
+	l, err := n.Network.Listen(network, address)
+	if err != nil {
+		return nil, err
+	}
+	return narrowListener{l, n}, nil
+}
+
+type narrowListener struct {
+	net.Listener
+	network *narrowNetwork
+}
+
+func (l narrowListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return &narrowConn{stream: conn.(stream), network: l.network}, nil
 }
 
 type stream interface {
@@ -79,6 +100,17 @@ type member struct {
 	network *narrowNetwork
 	node    *zyre.Node
 	mesh    *service.Mesh
+}
+
+// blockIncoming puts a firewall in front of m, and waits until the session uses reverse connections.
+func (p *pair) blockIncoming(t *testing.T, m *member) {
+	t.Helper()
+	m.BlockIncoming(true)
+	p.lan.Reset(p.near.Host, p.far.Host)
+	pass(time.Minute)
+	if peer, _ := p.near.node.Peer(p.peer.ID); peer.Path != "reverse" {
+		t.Fatalf("the path is %q", peer.Path)
+	}
 }
 
 func startMember(lan *zyretest.LAN, name string) *member {

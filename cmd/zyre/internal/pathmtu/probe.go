@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -27,8 +28,9 @@ const (
 	probeTimeout = link.DefaultHandshake - 750*time.Millisecond
 	// minDialTimeout allows for one lost SYN.
 	minDialTimeout = 1500 * time.Millisecond
-	// dialTrips is how many round trips are added to it. Connecting and the greeting need two.
-	dialTrips = 4
+	// dialTrips is how many round trips are added to it. Connecting and the greeting need two, and
+	// twice as many if the peer has to open the connection.
+	dialTrips = 5
 	// maxRoundTrip limits how long a peer can make a probe wait by answering PINGs late.
 	maxRoundTrip = 2 * time.Second
 
@@ -51,9 +53,11 @@ type prober struct {
 	roundTrip time.Duration
 }
 
-func newProber(node *zyre.Node, address string, roundTrip time.Duration) *prober {
-	p := &prober{dial: new(net.Dialer).DialContext, address: address, mechanism: "NULL", roundTrip: min(roundTrip, maxRoundTrip)}
-	if network := node.Network(); network != nil {
+func newProber(node *zyre.Node, peer *zyre.Peer, address string) *prober {
+	p := &prober{dial: new(net.Dialer).DialContext, address: address, mechanism: "NULL", roundTrip: min(peer.RTT, maxRoundTrip)}
+	if peer.Path == "reverse" {
+		p.dial = node.PeerNetwork(peer.ID).Dial
+	} else if network := node.Network(); network != nil {
 		p.dial = network.Dial
 	}
 	if node.Curve() != nil {
@@ -140,9 +144,9 @@ func payload(mechanism string, size int) []byte {
 // result is too small, so an estimate errs on the safe side.
 func (c *probe) headers() int {
 	if c.remote().Is4() {
-		return ipv4Headers + optionsSize(c.conn)
+		return ipv4Headers + optionsSize(tunnel.Socket(c.conn))
 	}
-	return ipv6Headers + optionsSize(c.conn)
+	return ipv6Headers + optionsSize(tunnel.Socket(c.conn))
 }
 
 func (c *probe) remote() netip.Addr { return plain(netif.AddrPort(c.conn.RemoteAddr()).Addr()) }
@@ -157,7 +161,7 @@ func (c *probe) close() {
 
 // reset closes the connection without leaving the kernel to retransmit a packet that cannot arrive.
 func (c *probe) reset() {
-	if tcp, ok := c.conn.(interface{ SetLinger(int) error }); ok {
+	if tcp, ok := tunnel.Socket(c.conn).(interface{ SetLinger(int) error }); ok {
 		_ = tcp.SetLinger(0) // without it, the peer closes the connection after its timeout
 	}
 	_ = c.conn.Close() // nothing depends on the result

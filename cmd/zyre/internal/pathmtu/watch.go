@@ -17,6 +17,8 @@ const (
 	// maxGone is how many peers are remembered after their exit. A session that a hole has ended
 	// is replaced within seconds.
 	maxGone = 64
+	// reenterTimeout is how long a measurement waits for a new session, if it needs one.
+	reenterTimeout = 3 * time.Second
 	// holeLifetime is how long a hole is assumed to exist without a new measurement.
 	holeLifetime = 2 * time.Minute
 	// silentInterval is the time between measurements of a silent peer. A peer that passes
@@ -24,6 +26,10 @@ const (
 	// enough if the session then ends.
 	silentInterval = 5 * time.Second
 	silentPasses   = 3
+	// A peer that cannot be probed is assumed to be behind a hole when maxFailures sessions have
+	// failed, each within failureInterval of the last. Small packets have passed to start them.
+	maxFailures     = 2
+	failureInterval = 40 * time.Second
 )
 
 // A Watch looks for a hole when a peer falls silent or a session ends with unconfirmed messages.
@@ -43,14 +49,15 @@ type Watch struct {
 	gone      []zyre.ID // peers that have exited, oldest first
 	measuring int
 	silent    int
-	failures  chan zyre.ID // receives the peers whose sessions fail; nil without Guard
+	failures  chan zyre.Peer // receives the candidates whose sessions fail; nil without Guard
 }
 
 // path is what a Watch knows about the path to one peer. Watch.mu guards it.
 type path struct {
-	peer      zyre.Peer // the latest known; its ID, name and endpoint are set
-	isPresent bool
-	isLibzmq  bool // see Result
+	peer        zyre.Peer // the latest known; its ID, name and endpoint are set
+	isPresent   bool
+	isCandidate bool // the work of Guard may use it
+	isLibzmq    bool // see Result
 	// interfaceName is the local interface toward the peer; empty until a connection has shown it.
 	interfaceName string
 
@@ -60,8 +67,10 @@ type path struct {
 	foundAt     time.Time
 	hasWarned   bool
 
-	isFollowed bool      // followSilence is running
-	passes     int       // measurements that have passed during the current silence
+	isFollowed bool // followSilence is running
+	passes     int  // measurements that have passed during the current silence
+	failures   int  // sessions that have failed in quick succession
+	failedAt   time.Time
 	troubleAt  time.Time // when the peer last fell silent or exited
 }
 
@@ -148,6 +157,9 @@ func (w *Watch) check(ctx context.Context, peer *zyre.Peer) (Verdict, *Hole) {
 	return verdict, nil
 }
 
+// isIndirect reports whether probes depend on the session, or are impossible.
+func (p *path) isIndirect() bool { return p.peer.Path == "reverse" || p.peer.Path == "relay" }
+
 func (p *path) hasHole() bool { return p.hole != nil && time.Since(p.foundAt) < holeLifetime }
 
 // wait returns the verdict. It is Unknown if m is nil or ctx ends first.
@@ -173,8 +185,12 @@ func (w *Watch) measure(p *path) *measurement {
 	p.measurement = m
 	w.measuring++
 	peer := p.peer
+	needsSession := peer.Path == "reverse"
 	w.work.Go(func() {
 		defer close(m.done)
+		if needsSession {
+			w.awaitSession(peer.ID)
+		}
 		result := Measure(w.ctx, w.node, &peer)
 		m.verdict = result.Verdict
 		w.mu.Lock()
@@ -189,6 +205,16 @@ func (w *Watch) measure(p *path) *measurement {
 		}
 	})
 	return m
+}
+
+// awaitSession waits for a peer to enter again, because only then can it be asked for connections.
+func (w *Watch) awaitSession(id zyre.ID) {
+	ctx, cancel := context.WithTimeout(w.ctx, reenterTimeout)
+	defer cancel()
+	_ = w.node.WaitFor(ctx, func() bool { // without the peer, the verdict is Unknown
+		_, ok := w.node.Peer(id)
+		return ok
+	})
 }
 
 // found records a hole and reports it. The caller must hold mu, and possibly the node's mutex, so
@@ -210,110 +236,4 @@ func (w *Watch) found(p *path, hole *Hole) {
 // inferred returns a hole for which there is no measurement.
 func (p *path) inferred(inbound bool) *Hole {
 	return &Hole{Peer: p.peer.ID, Name: p.peer.Name, Host: HostOf(&p.peer), Interface: p.interfaceName, Inbound: inbound}
-}
-
-// observe handles an event. It runs under the node's mutex.
-func (w *Watch) observe(ev *zyre.Event) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	p := w.paths[ev.Peer]
-	switch {
-	case ev.Kind == zyre.Enter:
-		if p == nil {
-			p = new(path)
-			w.paths[ev.Peer] = p
-		}
-		p.peer = zyre.Peer{ID: ev.Peer, Name: ev.Name, Endpoint: ev.Endpoint, RTT: p.peer.RTT}
-		p.isPresent = true
-	case p == nil:
-	case ev.Kind == zyre.Silent:
-		p.troubleAt = time.Now()
-		if !p.isFollowed && w.silent < maxSilent {
-			p.isFollowed = true
-			w.silent++
-			id := ev.Peer
-			w.work.Go(func() { w.followSilence(id, p) })
-		}
-	case ev.Kind == zyre.Exit:
-		w.exited(p, ev)
-	}
-}
-
-// exited handles the end of a session. The caller must hold mu.
-func (w *Watch) exited(p *path, ev *zyre.Event) {
-	p.isPresent = false
-	p.troubleAt = time.Now()
-	w.forgetLater(ev.Peer)
-	if slices.Contains([]string{zyre.ReasonGoodbye, zyre.ReasonRefused, zyre.ReasonRevoked, zyre.ReasonProtocol}, ev.Reason) {
-		return
-	}
-	if p.passes >= silentPasses-1 && !p.hasHole() {
-		w.found(p, p.inferred(true))
-	}
-	// A peer expires after a silence, in which its path was measured already. Another attempt would
-	// only delay the error of a command during an outage.
-	if ev.Lost > 0 && ev.Reason != zyre.ReasonExpired {
-		w.measure(p)
-	}
-	if p.hasHole() || p.measurement != nil {
-		select {
-		case w.failures <- ev.Peer:
-		default: // nobody listens, or the next failure will be handled instead
-		}
-	}
-}
-
-// forgetLater adds a peer to gone, and forgets the oldest there. The caller must hold mu.
-func (w *Watch) forgetLater(id zyre.ID) {
-	w.gone = append(w.gone, id)
-	if len(w.gone) <= maxGone {
-		return
-	}
-	oldest := w.gone[0]
-	w.gone = slices.Delete(w.gone, 0, 1)
-	if p := w.paths[oldest]; p != nil && !p.isPresent && !slices.Contains(w.gone, oldest) {
-		delete(w.paths, oldest)
-	}
-}
-
-// followSilence measures the path to a silent peer for as long as the measurements pass. A probe
-// cannot make a peer send large packets, so a hole in that direction is found by exclusion.
-func (w *Watch) followSilence(id zyre.ID, p *path) {
-	defer func() {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		p.isFollowed = false
-		p.passes = 0
-		w.silent--
-	}()
-	peer, _ := w.node.Peer(id)
-	isStillSilent := func() bool {
-		now, ok := w.node.Peer(id)
-		return ok && now.State == zyre.Silent && now.LastSeen.Sub(peer.LastSeen) < time.Second
-	}
-	for isStillSilent() {
-		verdict, _ := w.check(w.ctx, &peer)
-		if verdict != Passes || !isStillSilent() || !w.countPass(p) {
-			return
-		}
-		select {
-		case <-time.After(silentInterval):
-		case <-w.ctx.Done():
-			return
-		}
-	}
-}
-
-// countPass records that a silent peer has answered a probe, and reports whether to continue.
-func (w *Watch) countPass(p *path) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if p.isLibzmq {
-		return false
-	}
-	p.passes++
-	if p.passes == silentPasses {
-		w.found(p, p.inferred(true))
-	}
-	return p.passes < silentPasses
 }

@@ -1,0 +1,123 @@
+package pathmtu
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// observe handles an event. It runs under the node's mutex.
+func (w *Watch) observe(ev *zyre.Event) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	p := w.paths[ev.Peer]
+	switch {
+	case ev.Kind == zyre.Enter:
+		if p == nil {
+			p = new(path)
+			w.paths[ev.Peer] = p
+		}
+		p.peer = zyre.Peer{ID: ev.Peer, Name: ev.Name, Endpoint: ev.Endpoint, RTT: p.peer.RTT, Path: p.peer.Path}
+		p.isPresent = true
+	case p == nil:
+	case ev.Kind == zyre.Silent:
+		p.troubleAt = time.Now()
+		if !p.isFollowed && w.silent < maxSilent {
+			p.isFollowed = true
+			w.silent++
+			id := ev.Peer
+			w.work.Go(func() { w.followSilence(id, p) })
+		}
+	case ev.Kind == zyre.Exit:
+		w.exited(p, ev)
+	}
+}
+
+// exited handles the end of a session. The caller must hold mu.
+func (w *Watch) exited(p *path, ev *zyre.Event) {
+	p.isPresent = false
+	p.troubleAt = time.Now()
+	w.forgetLater(ev.Peer)
+	if slices.Contains([]string{zyre.ReasonGoodbye, zyre.ReasonRefused, zyre.ReasonRevoked, zyre.ReasonProtocol}, ev.Reason) {
+		return
+	}
+	if time.Since(p.failedAt) > failureInterval {
+		p.failures = 0
+	}
+	p.failures++
+	p.failedAt = time.Now()
+	switch {
+	case p.hasHole():
+	case p.passes >= silentPasses-1:
+		w.found(p, p.inferred(true))
+	case p.failures >= maxFailures && p.isIndirect() && p.verdict == Unknown && ev.Reason != zyre.ReasonSequence:
+		w.found(p, p.inferred(false))
+	}
+	// A peer expires after a silence, in which its path was measured already. Another attempt would
+	// only delay the error of a command during an outage.
+	if ev.Lost > 0 && ev.Reason != zyre.ReasonExpired {
+		w.measure(p)
+	}
+	if p.isCandidate && (p.hasHole() || p.measurement != nil) {
+		select {
+		case w.failures <- p.peer:
+		default: // nobody listens, or the next failure will be handled instead
+		}
+	}
+}
+
+// forgetLater adds a peer to gone, and forgets the oldest there. The caller must hold mu.
+func (w *Watch) forgetLater(id zyre.ID) {
+	w.gone = append(w.gone, id)
+	if len(w.gone) <= maxGone {
+		return
+	}
+	oldest := w.gone[0]
+	w.gone = slices.Delete(w.gone, 0, 1)
+	if p := w.paths[oldest]; p != nil && !p.isPresent && !slices.Contains(w.gone, oldest) {
+		delete(w.paths, oldest)
+	}
+}
+
+// followSilence measures the path to a silent peer for as long as the measurements pass. A probe
+// cannot make a peer send large packets, so a hole in that direction is found by exclusion.
+func (w *Watch) followSilence(id zyre.ID, p *path) {
+	defer func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		p.isFollowed = false
+		p.passes = 0
+		w.silent--
+	}()
+	peer, _ := w.node.Peer(id)
+	isStillSilent := func() bool {
+		now, ok := w.node.Peer(id)
+		return ok && now.State == zyre.Silent && now.LastSeen.Sub(peer.LastSeen) < time.Second
+	}
+	for isStillSilent() {
+		verdict, _ := w.check(w.ctx, &peer)
+		if verdict != Passes || !isStillSilent() || !w.countPass(p) {
+			return
+		}
+		select {
+		case <-time.After(silentInterval):
+		case <-w.ctx.Done():
+			return
+		}
+	}
+}
+
+// countPass records that a silent peer has answered a probe, and reports whether to continue.
+func (w *Watch) countPass(p *path) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if p.isLibzmq {
+		return false
+	}
+	p.passes++
+	if p.passes == silentPasses {
+		w.found(p, p.inferred(true))
+	}
+	return p.passes < silentPasses
+}

@@ -25,6 +25,9 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 		e.note(p.id, "peer accepts no data", limit.String(), fx)
 		e.slow.overflowed(now, p.id, &e.cfg)
 		e.exit(now, p, ReasonOverflow, fx)
+	case p.canSend() && p.box.futile.exhausted:
+		e.note(p.id, "the peer can be reached, but messages to it do not arrive: the MTU may be too large", "", fx)
+		e.exit(now, p, ReasonExpired, fx)
 	case now >= p.inboundDeadline():
 		// The peer closed its connection to us and did not return: it has forgotten this
 		// node, or is about to end. Start over.

@@ -64,6 +64,7 @@ type sendState struct {
 	// confirmed to be read.
 	sent, sentAtPing, acked int64
 	copies                  copyList
+	futile                  futileResumes
 	unconfirmedBytes        int64 // written since everything was last confirmed
 }
 
@@ -97,10 +98,14 @@ func (b *mailbox) overLimit(l *Limits) bool {
 // reset forgets what was sent, as the session has ended.
 func (f *sendState) reset() {
 	f.acked, f.sentAtPing, f.copies.refs = f.sent, f.sent, nil
+	f.futile = futileResumes{}
 }
 
 // ack records that the peer has read n whispers and shouts.
 func (f *sendState) ack(n int64) {
+	if min(n, f.sent) > f.acked {
+		f.futile = futileResumes{}
+	}
 	f.acked = max(f.acked, min(n, f.sent))
 	if f.acked == f.sent {
 		f.copies.refs = nil

@@ -30,6 +30,7 @@ func (p *peer) canResume(before *mailbox) bool {
 func (e *Engine) resumeSession(now mono.Time, p *peer, before *mailbox, local netip.AddrPort, fx *Effects) {
 	b := p.box
 	b.sendState, b.up = before.sendState, true
+	b.countResume(now, before, &e.cfg)
 	b.resumePending, p.live.mailboxSuspectAt = true, mono.Never
 	p.profile.endpoint = e.shownEndpoint(p)
 	lastResumeFailed := p.live.lastHeard < p.hello.last

@@ -65,7 +65,7 @@ func (d *deadlines) shift(late time.Duration) {
 // shift does nothing without a mailbox.
 func (b *mailbox) shift(late time.Duration) {
 	if b != nil {
-		shift(late, &b.since, &b.progressAt, &b.queuedAt, &b.askedAt, &b.fullAt, &b.bulkAt, &b.confirmedAt, &b.excusedAt)
+		shift(late, &b.since, &b.progressAt, &b.queuedAt, &b.askedAt, &b.fullAt, &b.bulkAt, &b.confirmedAt, &b.excusedAt, &b.futile.since)
 		if b.window != nil {
 			shift(late, &b.window.probedAt)
 		}

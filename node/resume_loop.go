@@ -1,0 +1,32 @@
+package node
+
+import "github.com/zyremesh/go-zyre/internal/mono"
+
+// A path that drops large packets can deliver every HELLO, and none of the messages that are
+// repeated behind it. Both nodes then seem alive to each other, and would resume forever.
+
+// maxFutileResumes is how many resumes in a row may deliver nothing, if they also take two thirds
+// of Config.Expired. The rest is about the time that passes before the first one.
+const maxFutileResumes = 3
+
+// futileResumes counts the confirmed resumes after which the peer has read no further message.
+type futileResumes struct {
+	count     int
+	since     mono.Time // of the first
+	exhausted bool      // the session has to end
+}
+
+// countResume records that the mailbox b replaces before.
+func (b *mailbox) countResume(now mono.Time, before *mailbox, cfg *Config) {
+	f := &b.futile
+	switch {
+	case b.unacked() == 0:
+		*f = futileResumes{}
+	case before.resumePending: // not even HELLO has arrived, so the peer falls silent
+	case f.count == 0:
+		*f = futileResumes{count: 1, since: now}
+	default:
+		f.count++
+		f.exhausted = f.count > maxFutileResumes && now.Sub(f.since) >= cfg.Expired*2/3
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/preamble"
 	"github.com/zyremesh/go-zyre/internal/tunnel"
 	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // PeerNetwork returns a network for other protocols between nodes of the same mesh, such as file
@@ -22,7 +23,7 @@ import (
 //
 // Dial connects to a listener of peer. If peer is zero, it finds the peer by the address and port.
 // It falls back to plain TCP if the peer runs an older release or another implementation, or has
-// no such listener. Unless the peer is relayed, the port of its inbox reaches the inbox itself.
+// no such listener. The port of Peer.Endpoint reaches the inbox itself.
 //
 // Listen("tcp", address) opens an ordinary socket for those peers, and also accepts connections
 // that ask the inbox for its port. The host * stands for the addresses at which the inbox accepts
@@ -45,7 +46,7 @@ func (n *Node) dialListener(ctx context.Context, peer ID, address string) (net.C
 	}
 	route, _ := n.route(peer)
 	if port, ok := listenerPort(address); ok && route.Preambles {
-		if isInbox := port == route.Remote.Port() && route.Path != node.Relayed; isInbox {
+		if n.isInboxPort(peer, port) {
 			return n.connectInbox(ctx, peer, preamble.Listener) // the inbox itself needs no preamble
 		}
 		nc, err := n.openInbox(ctx, peer, preamble.Preamble{Kind: preamble.Listener, Port: port})
@@ -63,6 +64,13 @@ func (n *Node) dialListener(ctx context.Context, peer ID, address string) (net.C
 		return nil, err
 	}
 	return n.tunnels.Add(nc, ID{}, ID{}), nil
+}
+
+// isInboxPort reports whether port is that of the endpoint of peer.
+func (n *Node) isInboxPort(peer ID, port uint16) bool {
+	p, _ := n.Peer(peer)
+	endpoint, err := zre.ParseEndpoint(p.Endpoint)
+	return err == nil && endpoint.Port == port
 }
 
 func listenerPort(address string) (uint16, bool) {

@@ -45,7 +45,7 @@ func onePerHost(peers []zyre.Peer) (chosen []zyre.Peer) {
 	seen := map[netip.Addr]bool{}
 	for _, peer := range peers {
 		host := pathmtu.HostOf(&peer)
-		if seen[host] || host.IsLoopback() || peer.Path == "relay" || len(chosen) == maxProbedHosts {
+		if seen[host] || host.IsLoopback() || len(chosen) == maxProbedHosts {
 			continue
 		}
 		seen[host] = true

@@ -18,7 +18,7 @@ func TestEachOtherHostIsProbedOnce(t *testing.T) {
 	}) {
 		names = append(names, peer.Name)
 	}
-	if want := []string{"first", "IPv6"}; !slices.Equal(names, want) {
+	if want := []string{"first", "relayed", "IPv6"}; !slices.Equal(names, want) {
 		t.Errorf("got %q, want %q", names, want)
 	}
 }

@@ -34,6 +34,8 @@ type Hole struct {
 	Passes, Dropped int
 	// Inbound is true if the lost packets are those that the peer sends.
 	Inbound bool
+	// Relayed is true if the hole may be on either side of a relay.
+	Relayed bool
 }
 
 func (h *Hole) Error() string {
@@ -55,6 +57,8 @@ func (h *Hole) Text() string {
 	case h.Passes > 0:
 		return fmt.Sprintf("The path to %s is an MTU black hole: small packets (up to about %d bytes) pass, "+
 			"but large ones (%d bytes) are silently dropped. Large messages, calls and files stall.", h.peer(), h.Passes, h.Dropped)
+	case h.Relayed:
+		return fmt.Sprintf("The path through a relay to %s seems to be an MTU black hole: small packets pass, but large ones do not.", h.peer())
 	case h.Inbound:
 		return fmt.Sprintf("The messages of %s have stalled, although it answers new connections. The likely cause is an MTU black hole: "+
 			"small packets pass, but large ones from that host do not. Run zyre doctor there to confirm it.", h.peer())
@@ -70,7 +74,9 @@ func (h *Hole) Advice() string { return h.adviceOn(runtime.GOOS) }
 // the interface name that is most common there.
 func (h *Hole) adviceOn(goos string) string {
 	names := map[string]string{"linux": "eth0", "darwin": "en0", "windows": "Ethernet"}
-	names[goos] = cmp.Or(h.Interface, names[goos])
+	if !h.Relayed {
+		names[goos] = cmp.Or(h.Interface, names[goos])
+	}
 	family := "ipv4"
 	if h.Host.Is6() {
 		family = "ipv6"
@@ -82,9 +88,14 @@ func (h *Hole) adviceOn(goos string) string {
 	case h.Passes == 0:
 		sender = "the sending host"
 	}
+	where := "this host's interface"
+	if h.Relayed {
+		where = "the relay's interfaces" // it is an end of both TCP connections
+		sender = "the host that sends into the hole"
+	}
 	mtu := cmp.Or(h.Passes, safeMTU)
 	// TCP derives the segment size of both directions from the smaller MTU of the two hosts.
-	const form = `Lower the MTU of this host's interface to %[1]d, which fixes both directions. On Linux:
+	const form = `Lower the MTU of %[7]s to %[1]d, which fixes both directions. On Linux:
 sudo ip link set dev %[2]s mtu %[1]d
 
 On macOS:
@@ -95,7 +106,7 @@ netsh interface %[5]s set subinterface "%[4]s" mtu=%[1]d store=persistent
 
 Or, if %[6]s runs Linux, let TCP find the size there:
 sudo sysctl -w net.ipv4.tcp_mtu_probing=1`
-	return fmt.Sprintf(form, mtu, names["linux"], names["darwin"], names["windows"], family, sender)
+	return fmt.Sprintf(form, mtu, names["linux"], names["darwin"], names["windows"], family, sender, where)
 }
 
 // Lines returns the text and the advice as lines for a log, with one line for each command.

@@ -30,6 +30,9 @@ const (
 	// largeProbes is how many full-sized probes must all be lost. TCP retransmits each of them, so
 	// random loss does not explain that.
 	largeProbes = 3
+	// relayedSize is the size of a probe through a relay, which may forward it in several writes.
+	// One of them still fills a packet, but the size that passes remains unknown.
+	relayedSize = 4000
 	// minStepTimeout is added to the timeout of a step of the estimate. It allows for one
 	// retransmission on a LAN.
 	minStepTimeout = 500 * time.Millisecond
@@ -47,11 +50,10 @@ type Result struct {
 }
 
 // Measure tests whether full-sized packets reach peer. A healthy path costs one connection and
-// three round trips, and a hole about 5 s on a LAN. Measure cannot test packets from the peer, or
-// the path through a relay.
+// three round trips, and a hole about 5 s on a LAN. Measure cannot test packets from the peer.
 func Measure(ctx context.Context, node *zyre.Node, peer *zyre.Peer) Result {
 	endpoint, err := zre.ParseEndpoint(peer.Endpoint)
-	if err != nil || peer.Path == "relay" {
+	if err != nil {
 		return Result{}
 	}
 	address := net.JoinHostPort(endpoint.Host, strconv.Itoa(int(endpoint.Port)))
@@ -62,10 +64,18 @@ func Measure(ctx context.Context, node *zyre.Node, peer *zyre.Peer) Result {
 	}
 	name, mtu := interfaceOf(first.local())
 	size := min(max(mtu, commonMTUs[0]), maxPacket)
+	isRelayed := peer.Path == "relay"
+	if isRelayed {
+		size = relayedSize
+	}
 	verdict, passes := p.measure(ctx, first, size)
 	result := Result{Verdict: verdict, Interface: name, isLibzmq: first.greeted < greetingSize}
 	if verdict == Drops {
-		result.Hole = &Hole{Peer: peer.ID, Name: peer.Name, Host: first.remote(), Interface: name, Passes: passes, Dropped: size}
+		result.Hole = &Hole{Peer: peer.ID, Name: peer.Name, Host: HostOf(peer), Interface: name, Relayed: isRelayed}
+		if !isRelayed {
+			result.Hole.Passes = passes
+			result.Hole.Dropped = size
+		}
 	}
 	return result
 }

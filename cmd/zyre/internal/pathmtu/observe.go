@@ -51,7 +51,7 @@ func (w *Watch) exited(p *path, ev *zyre.Event) {
 	case p.hasHole():
 	case p.passes >= silentPasses-1:
 		w.found(p, p.inferred(true))
-	case p.failures >= maxFailures && p.isIndirect() && p.verdict == Unknown && ev.Reason != zyre.ReasonSequence:
+	case p.failures >= maxFailures && isIndirect(&p.peer) && p.verdict == Unknown && ev.Reason != zyre.ReasonSequence:
 		w.found(p, p.inferred(false))
 	}
 	// A peer expires after a silence, in which its path was measured already. Another attempt would

@@ -55,7 +55,7 @@ type prober struct {
 
 func newProber(node *zyre.Node, peer *zyre.Peer, address string) *prober {
 	p := &prober{dial: new(net.Dialer).DialContext, address: address, mechanism: "NULL", roundTrip: min(peer.RTT, maxRoundTrip)}
-	if peer.Path == "reverse" {
+	if isIndirect(peer) {
 		p.dial = node.PeerNetwork(peer.ID).Dial
 	} else if network := node.Network(); network != nil {
 		p.dial = network.Dial
@@ -65,6 +65,9 @@ func newProber(node *zyre.Node, peer *zyre.Peer, address string) *prober {
 	}
 	return p
 }
+
+// isIndirect reports whether connections to peer need the help of the peer or of a relay.
+func isIndirect(peer *zyre.Peer) bool { return peer.Path == "reverse" || peer.Path == "relay" }
 
 // A probe is a connection on which the peer has begun to greet.
 type probe struct {
@@ -149,8 +152,10 @@ func (c *probe) headers() int {
 	return ipv6Headers + optionsSize(tunnel.Socket(c.conn))
 }
 
-func (c *probe) remote() netip.Addr { return plain(netif.AddrPort(c.conn.RemoteAddr()).Addr()) }
-func (c *probe) local() netip.Addr  { return plain(netif.AddrPort(c.conn.LocalAddr()).Addr()) }
+func (c *probe) remote() netip.Addr {
+	return plain(netif.AddrPort(tunnel.Socket(c.conn).RemoteAddr()).Addr())
+}
+func (c *probe) local() netip.Addr { return plain(netif.AddrPort(c.conn.LocalAddr()).Addr()) }
 
 func plain(addr netip.Addr) netip.Addr { return addr.Unmap().WithZone("") }
 

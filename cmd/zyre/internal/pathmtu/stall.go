@@ -60,7 +60,7 @@ type stuckHost struct {
 }
 
 // NewStall returns a detector for one publisher. receivers returns the peers that may receive
-// files. It is used only where the kernel does not report the state of sockets.
+// files. It is used where the state of sockets is unknown.
 func (w *Watch) NewStall(receivers func() []zyre.Peer) *Stall {
 	return &Stall{watch: w, receivers: receivers, stuck: map[netip.Addr]*stuckHost{}}
 }
@@ -79,11 +79,13 @@ func (s *Stall) Check(stats *content.Stats) *Hole {
 		s.sharedAt = now
 	}
 	var hole *Hole
-	if sockets, ok := s.watch.sockets(); ok {
+	sockets, hasSockets := s.watch.sockets()
+	if hasSockets {
 		s.track(now, sockets)
 		hole = s.blocksSockets(now, stats.Behind)
-	} else if stats.SentBytes >= LargeMessage {
-		hole = s.blocksReceivers(now, stats.Behind)
+	}
+	if hole == nil && stats.SentBytes >= LargeMessage {
+		hole = s.blocksReceivers(now, stats.Behind, hasSockets)
 	}
 	if receiversHelpEachOther := now.Sub(s.sharedAt) < probeAfter; receiversHelpEachOther {
 		return nil
@@ -166,8 +168,9 @@ func (s *Stall) explain(now time.Time, peer *zyre.Peer, h *stuckHost) *Hole {
 }
 
 // blocksReceivers returns a hole if the paths to all receivers have one. Without the state of
-// sockets, a stall looks like a slow transfer, so it probes during any long transfer.
-func (s *Stall) blocksReceivers(now time.Time, behind int) (hole *Hole) {
+// sockets, a stall looks like a slow transfer, so it probes during any long transfer. With
+// that state, it does so only for relayed receivers, whose stuck socket may be on the relay.
+func (s *Stall) blocksReceivers(now time.Time, behind int, hasSockets bool) (hole *Hole) {
 	if now.Sub(s.busy.seenAt) > retryGap {
 		s.busy.since = now
 	}
@@ -176,11 +179,15 @@ func (s *Stall) blocksReceivers(now time.Time, behind int) (hole *Hole) {
 		return nil
 	}
 	peers := s.receivers()
+	all := len(peers)
+	if hasSockets {
+		peers = slices.DeleteFunc(peers, func(peer zyre.Peer) bool { return peer.Path != "relay" })
+	}
 	if now.Sub(s.busy.probedAt) >= holeLifetime {
 		s.busy.probedAt = now
 		s.watch.measureAll(peers)
 	}
-	if len(peers) < behind {
+	if len(peers) < max(all, behind) {
 		return nil
 	}
 	s.watch.mu.Lock()

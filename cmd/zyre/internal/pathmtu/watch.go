@@ -114,12 +114,13 @@ func (w *Watch) Finish(ctx context.Context) {
 }
 
 // Suspect starts to measure, in the background, the paths to peers that are slow to respond. Where
-// the kernel reports retransmissions, it skips the hosts without any, to spare a slow link.
+// the kernel reports retransmissions, it skips the hosts without any, to spare a slow link. It
+// cannot know those of a relay.
 func (w *Watch) Suspect(peers ...zyre.Peer) {
 	if sockets, ok := w.sockets(); ok {
 		peers = slices.DeleteFunc(slices.Clone(peers), func(peer zyre.Peer) bool {
 			host := HostOf(&peer)
-			return !slices.ContainsFunc(sockets, func(c socket) bool { return c.isRetransmitting && c.host() == host })
+			return peer.Path != "relay" && !slices.ContainsFunc(sockets, func(c socket) bool { return c.isRetransmitting && c.host() == host })
 		})
 	}
 	w.measureAll(peers)
@@ -157,9 +158,6 @@ func (w *Watch) check(ctx context.Context, peer *zyre.Peer) (Verdict, *Hole) {
 	return verdict, nil
 }
 
-// isIndirect reports whether probes depend on the session, or are impossible.
-func (p *path) isIndirect() bool { return p.peer.Path == "reverse" || p.peer.Path == "relay" }
-
 func (p *path) hasHole() bool { return p.hole != nil && time.Since(p.foundAt) < holeLifetime }
 
 // wait returns the verdict. It is Unknown if m is nil or ctx ends first.
@@ -185,10 +183,9 @@ func (w *Watch) measure(p *path) *measurement {
 	p.measurement = m
 	w.measuring++
 	peer := p.peer
-	needsSession := peer.Path == "reverse"
 	w.work.Go(func() {
 		defer close(m.done)
-		if needsSession {
+		if isIndirect(&peer) {
 			w.awaitSession(peer.ID)
 		}
 		result := Measure(w.ctx, w.node, &peer)
@@ -235,5 +232,8 @@ func (w *Watch) found(p *path, hole *Hole) {
 
 // inferred returns a hole for which there is no measurement.
 func (p *path) inferred(inbound bool) *Hole {
-	return &Hole{Peer: p.peer.ID, Name: p.peer.Name, Host: HostOf(&p.peer), Interface: p.interfaceName, Inbound: inbound}
+	return &Hole{
+		Peer: p.peer.ID, Name: p.peer.Name, Host: HostOf(&p.peer), Interface: p.interfaceName,
+		Inbound: inbound, Relayed: p.peer.Path == "relay",
+	}
 }

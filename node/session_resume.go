@@ -144,7 +144,9 @@ func (e *Engine) continueSession(now mono.Time, p *peer, l *inbound, m *zre.Msg,
 // rejectResume ends a session that cannot be resumed.
 func (e *Engine) rejectResume(now mono.Time, p *peer, t *sessionInfo, reason string, fx *Effects) {
 	box := p.box
-	if p.canSend() && p.box.token == t.peerToken {
+	// A mailbox that p does not know yet can start the next session, unless it has carried messages
+	// of this one: p would see no EXIT between those and the ones after our next ENTER.
+	if p.canSend() && (p.box.token == t.peerToken || p.box.sent > 0) {
 		e.dropMailbox(p.box, "session cannot be resumed", fx)
 		p.box, p.newBox = p.newBox, nil
 	}

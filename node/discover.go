@@ -66,6 +66,7 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 	}
 	p.addBeaconAddr(addr, key, now)
 	e.ports.note(addr.Port(), p.id)
+	e.reviseIntroduction(p, addr)
 	e.adoptGreeted(now, p, greeted, fx)
 	switch {
 	case e.adoptStatic(now, p, fx):

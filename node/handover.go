@@ -166,3 +166,9 @@ func (e *Engine) tickFailover(now mono.Time, p *peer, fx *Effects) {
 		p.newBox = e.dialLink(now, e.endpoints(p), &outbound{peer: p}, fx)
 	}
 }
+
+// hasLeftPath reports whether p has just failed over to a relay that our mailbox does not use. Then
+// the mailbox's path is down and the network is not, so waiting for it only loses more messages.
+func (p *peer) hasLeftPath() bool {
+	return p.live.mailboxSuspectAt != mono.Never && p.path.in == Relayed && p.path.inRelay != p.box.relay
+}

@@ -66,6 +66,7 @@ type pathState struct {
 	ports    []uint16 // of the listeners that the peer's inbox serves
 
 	introduced bool           // this node is a relay, and has introduced the peer to others
+	revised    bool           // see reviseIntroduction
 	intros     []introduction // what the peer has introduced as a relay, sorted by ID
 }
 

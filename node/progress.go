@@ -117,7 +117,7 @@ func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 	case p.recv.token == 0:
 		return now.Sub(b.bulkAt) < e.cfg.Evasive && !e.hasMoved(now, p, to)
 	}
-	return now.Sub(p.oldestPingAt()) < e.cfg.Expired && !e.hasMoved(now, p, to)
+	return now.Sub(p.oldestPingAt()) < e.cfg.Expired && !e.hasMoved(now, p, to) && !p.hasLeftPath()
 }
 
 // hasMoved reports whether p has left the address of its mailbox for the address to. A second

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"net/netip"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -30,6 +31,17 @@ func (e *Engine) queueIntroduction(p *peer) {
 		e.toIntroduce = append(e.toIntroduce, p)
 	}
 }
+
+// reviseIntroduction introduces p again if the beacon from addr shows its first address that others
+// can dial. Later ones change nothing, so forged beacons cannot make a relay flood its peers.
+func (e *Engine) reviseIntroduction(p *peer, addr netip.AddrPort) {
+	if p.path.introduced && !p.path.revised && isLinkLocal(p.path.out.Remote) && !isLinkLocal(addr) {
+		p.path.revised = true
+		e.queueIntroduction(p)
+	}
+}
+
+func isLinkLocal(addr netip.AddrPort) bool { return addr.Addr().Zone() != "" }
 
 // reviewIntroductions tells peers what has changed. It runs at the end of each call, because what
 // it sends can end the session of a peer.
@@ -83,7 +95,8 @@ func (e *Engine) audience(p *peer) (others []*peer) {
 }
 
 // introductionText returns the message that introduces p to the peer to. It names the address at
-// which this node sees p, and then those that p claims, as far as they fit.
+// which this node sees p, and then those that p claims, as far as they fit. A link-local address is
+// useless to others, so those of p's beacons take its place.
 func introductionText(p, to *peer) string {
 	key := noKey
 	if !p.key.IsZero() {
@@ -91,7 +104,11 @@ func introductionText(p, to *peer) string {
 	}
 	text := verbPeer + " " + p.id.String() + " " + key
 	var named []zre.Endpoint
-	for _, ep := range slices.Concat([]zre.Endpoint{endpointOf(p.path.out.Remote)}, p.addrs.offered) {
+	seenAt := []zre.Endpoint{endpointOf(p.path.out.Remote)}
+	if isLinkLocal(p.path.out.Remote) {
+		seenAt = p.beaconEndpoints()
+	}
+	for _, ep := range slices.Concat(seenAt, p.addrs.offered) {
 		addr := addrOf(ep).Addr()
 		isOnlyValidHere := addr.Zone() != "" || addr.IsLoopback() && !to.path.out.Remote.Addr().IsLoopback()
 		longer := text + " " + ep.String()

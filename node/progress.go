@@ -52,7 +52,12 @@ func (p *peer) inboundDeadline() mono.Time {
 	if p.hello.unconfirmed {
 		return p.recv.lostAt.Add(inboundGrace)
 	}
-	return p.recv.lostAt.Add(p.patience(inboundGrace, dialTrips))
+	grace := p.patience(inboundGrace, dialTrips)
+	if p.path.in == Relayed && p.canSend() && p.box.resumePending {
+		// This node has failed over first. The peer follows when its own PING stays unanswered.
+		grace += p.patience(failoverGrace, dialTrips)
+	}
+	return p.recv.lostAt.Add(grace)
 }
 
 // leaveDeadline returns how long to wait for the rest of the stream of a peer that is leaving.

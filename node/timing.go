@@ -56,6 +56,10 @@ const (
 	relayDelay         = 700 * time.Millisecond
 	failoverRelayDelay = 200 * time.Millisecond
 
+	// failoverGrace extends inboundGrace for a relayed peer that has yet to notice that its
+	// relay has failed: it waits silentAfter for an answer, and looks once per tick.
+	failoverGrace = silentAfter + 2*maxTickInterval
+
 	// firstProbeDelay is the time until a peer with a reverse or relayed mailbox is dialed
 	// directly. It doubles with each probe, up to reverseProbeMax or relayedProbeMax.
 	firstProbeDelay = 1 * time.Second

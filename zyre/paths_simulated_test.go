@@ -355,3 +355,28 @@ func TestAFailoverThatLosesMessagesIsPromptAndReported(t *testing.T) {
 		}
 	})
 }
+
+// With traffic in one direction, one node notices the silence of the relay seconds before the other.
+func TestTheSecondNodeHasTimeToFailOver(t *testing.T) {
+	for seed := range uint64(4) { // the IDs decide which node sends PINGs
+		zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
+			ann, bob, first := isolatedPair(lan, zyre.Config{})
+			time.Sleep(2 * time.Second)
+			addStation(lan, "second", zyre.Config{Relay: true})
+			const messages = 40
+			for i := range messages {
+				if i == 5 {
+					first.host.PowerOff()
+				}
+				if err := ann.Whisper(t.Context(), bob.ID(), []byte("hello")); err != nil {
+					t.Fatalf("whisper %d: %v", i, err)
+				}
+				time.Sleep(500 * time.Millisecond)
+			}
+			bob.want(t, zyre.Whisper, messages)
+			if exits := bob.exitsOf(ann); len(exits) > 0 {
+				t.Errorf("the session has ended: %v", exits)
+			}
+		})
+	}
+}

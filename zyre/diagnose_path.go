@@ -207,6 +207,7 @@ func (r *Report) obstacleThere(p *PeerReport) obstacle {
 		o.cause = fmt.Sprintf("TCP to %s, port %s, gets no answer: a firewall on that host drops it", host, port)
 		if isRouted {
 			o.cause += ", or a router or NAT between the subnets does"
+			o.fix = fmt.Sprintf("let the router forward TCP port %s to %s, and ", port, host) + o.fix
 		} else if !p.dialsUs() && !p.isIndirect() {
 			o.bypass += ". If that host has no firewall, run zyre doctor there: a VPN may capture its replies"
 		}

@@ -2,6 +2,7 @@ package closing
 
 import (
 	"context"
+	"net"
 	"net/netip"
 	"testing"
 
@@ -101,7 +102,11 @@ func dial(t *testing.T) (*link.Listener, *link.Conn) {
 
 func openListener(t *testing.T, _ func()) instance {
 	l, _ := dial(t)
-	return instance{value: l}
+	return instance{value: l, args: map[string]func() []any{"Serve": func() []any {
+		served, other := net.Pipe()
+		t.Cleanup(func() { other.Close() })
+		return []any{served, (*link.Conn).Close}
+	}}}
 }
 
 func openConn(t *testing.T, _ func()) instance {

@@ -69,10 +69,11 @@ func lanOf(r *zyre.Report, endpoint string) netip.Prefix {
 const (
 	isolatedAdvice = "They are in one subnet, so the Wi-Fi access point or switch probably isolates its clients, unless firewalls or NAT hide them. " +
 		"Nodes that do not connect miss each other's messages. Run %s with --relay, or " + reach.IsolationAdvice +
-		" To rule out firewalls, run zyre doctor on both hosts."
+		" To rule out firewalls, run zyre doctor on both hosts." + relayLimit
 	routedAdvice = "Beacons do not cross subnets, NAT or strict firewalls, and one of these probably separates them. " +
 		"Nodes that do not connect miss each other's messages. " +
-		"Run %s with --relay: it introduces them, and forwards if they have no direct path. Gossip or --peer also works if they can dial each other."
+		"Run %s with --relay: it introduces them, and forwards if they have no direct path. Gossip or --peer also works if they can dial each other." + relayLimit
+	relayLimit = " A relay does not help older releases or other implementations."
 )
 
 // gapAdvice returns the advice about gaps. relay names a node that sees both sides of each.

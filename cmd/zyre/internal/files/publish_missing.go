@@ -31,7 +31,7 @@ func (p *publishJob) missing(s *publicationState, st *content.Stats) error {
 	if unnamed > 0 {
 		list = "some of " + list
 	}
-	return fmt.Errorf("the receivers have left, and nobody got %s; start it again to resume", list)
+	return fmt.Errorf("the receivers have left or become unreachable, and nobody got %s; start it again to resume", list)
 }
 
 // shortList joins the first maxNamed names, and counts the others.

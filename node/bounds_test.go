@@ -37,7 +37,7 @@ var tableBounds = map[string]int{
 	"recvState.pending": maxPending, "profile.headers": zre.DefaultHeaders, "profile.groups": fewGroups,
 
 	"Engine.listeners": maxListeners, "Engine.relays": fewPeers, "Engine.toIntroduce": fewPeers,
-	"pathState.intros": fewPeers, "pathState.ports": maxListeners, "introduction.eps": maxOffered,
+	"pathExtra.intros": fewPeers, "pathExtra.ports": maxListeners, "introduction.eps": maxOffered,
 }
 
 // Unknown peers send everything that they can, under new names all the time.

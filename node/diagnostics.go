@@ -84,10 +84,10 @@ func (e *Engine) Known() []Known {
 		k := Known{
 			PeerInfo: p.info(), Entered: p.visible(), Refused: p.phase == phaseOtherCluster, Cluster: p.profile.cluster,
 			Helloed: p.recv.helloed, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.last,
-			Attempt: p.dial.attempt.withDial(p.box), Out: p.path.out.Path, In: p.path.in,
+			Attempt: p.dial.attempt.withDial(p.box), Out: p.route().Path, In: p.path.in,
 		}
 		if p.isIndirect() {
-			k.Attempt = p.dial.attempt.withDial(p.path.handover.next)
+			k.Attempt = p.dial.attempt.withDial(p.nextBox())
 		}
 		if l := e.ins[p.recv.link]; l != nil {
 			k.From = l.remote

@@ -109,7 +109,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		return
 	}
 	p := d.peer
-	if d.box == p.path.handover.next {
+	if d.box == p.nextBox() {
 		e.probeUp(now, p, in, fx)
 		return
 	}
@@ -220,7 +220,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 	switch p := d.peer; {
 	case p == nil:
 		e.lostStatic(now, d.static, in, fx)
-	case p.path.handover.next == d.box:
+	case p.nextBox() == d.box:
 		e.probeFailed(now, p, in, fx)
 	case p.newBox == d.box:
 		p.newBox = nil

@@ -54,8 +54,11 @@ func (o *observer) checkPaths() error {
 	e := o.e
 	intros := 0
 	for _, p := range e.peers.sorted {
-		intros += len(p.path.intros)
-		h := &p.path.handover
+		intros += len(p.introductions())
+		var h handoverState
+		if p.path.extra != nil {
+			h = p.path.extra.handover
+		}
 		switch {
 		case h.next != nil && (!p.visible() || e.outs[h.next.link] == nil):
 			return fmt.Errorf("%s has a probe without a session or a link", short(p.id))

@@ -24,25 +24,28 @@ type handoverState struct {
 // restartProbes schedules the first probe for a new mailbox of p.
 func (e *Engine) restartProbes(now mono.Time, p *peer, fx *Effects) {
 	e.cancelHandover(p, "the peer has a new mailbox", fx)
-	p.path.handover.backoff = 0
-	p.scheduleProbe(now)
+	if p.isIndirect() {
+		p.extra().handover.backoff = 0
+		p.scheduleProbe(now)
+	}
 }
 
 // scheduleProbe schedules the next probe, with exponential backoff. A reverse connection is as
 // fast as a direct one, so it is probed less often than a relay.
 func (p *peer) scheduleProbe(now mono.Time) {
 	limit := reverseProbeMax
-	if p.path.out.Path == Relayed {
+	if p.route().Path == Relayed {
 		limit = relayedProbeMax
 	}
-	h := &p.path.handover
+	h := &p.extra().handover
 	h.backoff = min(max(2*h.backoff, firstProbeDelay), limit)
 	h.at = now.Add(h.backoff)
 }
 
 // probeSoon brings the next probe forward, because p has shown up at an address.
 func (e *Engine) probeSoon(now mono.Time, p *peer) {
-	if h := &p.path.handover; p.isIndirect() && h.next == nil {
+	if p.isIndirect() && p.nextBox() == nil {
+		h := &p.extra().handover
 		h.at = h.at.Min(now.Add(firstProbeDelay))
 		e.markActive(p, h.at)
 	}
@@ -52,25 +55,23 @@ func (e *Engine) probeSoon(now mono.Time, p *peer) {
 func (p *peer) isIndirect() bool { return p.canSend() && p.box.path != Direct }
 
 // isHandingOver reports whether whispers and shouts to p have to wait for a handover.
-func (p *peer) isHandingOver() bool { return p.path.handover.ready }
+func (p *peer) isHandingOver() bool { return p.path.extra != nil && p.path.extra.handover.ready }
 
 // handoverDue returns when tickHandover has something to do, or mono.Never.
 func (p *peer) handoverDue() mono.Time {
-	h := &p.path.handover
-	isDialing := h.next != nil && !h.ready
+	isDialing := p.nextBox() != nil && !p.isHandingOver()
 	if p.phase != phaseEntered || !p.isIndirect() || isDialing {
 		return mono.Never
 	}
-	return h.at
+	return p.extra().handover.at
 }
 
 // tickHandover starts a probe, or gives up a handover for which the peer confirms too slowly.
 func (e *Engine) tickHandover(now mono.Time, p *peer, fx *Effects) {
-	h := &p.path.handover
 	switch {
 	case now < p.handoverDue():
 		e.continueHandover(now, p, fx)
-	case h.ready:
+	case p.isHandingOver():
 		e.note(p.id, "the session stays on its path: the peer has not confirmed its messages in time", "", fx)
 		e.cancelHandover(p, "the handover takes too long", fx)
 		p.scheduleProbe(now)
@@ -79,14 +80,14 @@ func (e *Engine) tickHandover(now mono.Time, p *peer, fx *Effects) {
 		p.scheduleProbe(now)
 		isTaken := func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), p.id) }
 		if eps := slices.DeleteFunc(e.endpoints(p), isTaken); len(eps) > 0 {
-			h.next, _ = e.newLink(now, eps, &outbound{peer: p}, fx)
+			p.extra().handover.next, _ = e.newLink(now, eps, &outbound{peer: p}, fx)
 		}
 	}
 }
 
 // probeUp handles the end of the handshake of p's next mailbox.
 func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
-	h := &p.path.handover
+	h := &p.extra().handover
 	if in.Peer != p.id {
 		// Several hosts behind one NAT share an address, and may share a port.
 		e.probeFailed(now, p, &Lost{Why: "another node answers there"}, fx)
@@ -104,7 +105,7 @@ func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 
 // probeFailed handles the failure or the end of p's next mailbox.
 func (e *Engine) probeFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
-	h := &p.path.handover
+	h := &p.extra().handover
 	heldSenders := h.ready
 	if h.next.path == Direct {
 		p.dial.attempt.failed(now, h.next, in)
@@ -120,10 +121,10 @@ func (e *Engine) probeFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
 // continueHandover moves p's session to its next mailbox once that loses no message, or the
 // present mailbox has broken. Until then it asks p to confirm what it has read.
 func (e *Engine) continueHandover(now mono.Time, p *peer, fx *Effects) {
-	h := &p.path.handover
-	if !h.ready {
+	if !p.isHandingOver() {
 		return
 	}
+	h := &p.extra().handover
 	if p.canSend() && len(e.unackedMsgs(p.box)) < p.box.unacked() {
 		if p.live.openPings == 0 {
 			e.ping(now, p, fx)
@@ -139,7 +140,10 @@ func (e *Engine) continueHandover(now mono.Time, p *peer, fx *Effects) {
 
 // cancelHandover drops p's next mailbox, if there is one.
 func (e *Engine) cancelHandover(p *peer, why string, fx *Effects) {
-	h := &p.path.handover
+	if p.nextBox() == nil {
+		return
+	}
+	h := &p.extra().handover
 	e.dropMailbox(h.next, why, fx)
 	h.next = nil
 	h.ready = false
@@ -170,5 +174,5 @@ func (e *Engine) tickFailover(now mono.Time, p *peer, fx *Effects) {
 // hasLeftPath reports whether p has just failed over to a relay that our mailbox does not use. Then
 // the mailbox's path is down and the network is not, so waiting for it only loses more messages.
 func (p *peer) hasLeftPath() bool {
-	return p.live.mailboxSuspectAt != mono.Never && p.path.in == Relayed && p.path.inRelay != p.box.relay
+	return p.live.mailboxSuspectAt != mono.Never && p.path.in == Relayed && p.extra().inRelay != p.box.relay
 }

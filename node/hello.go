@@ -115,7 +115,7 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	said = slices.DeleteFunc(said, func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), l.id) })
 	e.cancelRepeat(p, "the peer has answered", fx)
 	t := parseSessionInfo(m.Hello)
-	p.path.signer.use(t.token)
+	p.useToken(t.token)
 	if t.peerToken != 0 && p.box != nil && p.box.token == t.peerToken {
 		p.box.ack(t.received)
 	}

@@ -14,11 +14,11 @@ type inbound struct {
 	link   Link
 	id     zre.ID
 	remote netip.Addr // invalid if the connection is relayed
+	relay  zre.ID     // zero unless path is Relayed
+	key    curve.Key  // the key that the peer has proved; zero unless secure
+	peer   *peer      // the peer whose session it carries; nil before HELLO
 	path   Path
-	relay  zre.ID    // zero unless path is Relayed
-	key    curve.Key // the key that the peer has proved; zero unless secure
-	peer   *peer     // the peer whose session it carries; nil before HELLO
-	closed bool      // closed or lost, so no longer in Engine.ins
+	closed bool // closed or lost, so no longer in Engine.ins
 
 	resumeDeclined bool // its HELLO asked to resume a session, in vain
 }

@@ -25,7 +25,7 @@ func isIntroduction(h hint) bool { return h.source == relaySource }
 
 // findIntroduction returns where the introduction of id by p is, or belongs.
 func (p *peer) findIntroduction(id zre.ID) (int, bool) {
-	return slices.BinarySearchFunc(p.path.intros, id, func(in introduction, id zre.ID) int { return in.id.Compare(id) })
+	return slices.BinarySearchFunc(p.introductions(), id, func(in introduction, id zre.ID) int { return in.id.Compare(id) })
 }
 
 // parseIntroduction reads the arguments of verbPeer.
@@ -60,12 +60,12 @@ func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Eff
 	}
 	switch i, isKnown := relay.findIntroduction(in.id); {
 	case isKnown:
-		relay.path.intros[i] = in
-	case len(relay.path.intros) >= e.cfg.Limits.Peers || e.intros >= maxIntroductions:
+		relay.extra().intros[i] = in
+	case len(relay.introductions()) >= e.cfg.Limits.Peers || e.intros >= maxIntroductions:
 		e.note(relay.id, "introduction ignored: too many peers are introduced", "", fx)
 		return
 	default:
-		relay.path.intros = slices.Insert(relay.path.intros, i, in)
+		relay.extra().intros = slices.Insert(relay.introductions(), i, in)
 		e.intros++
 	}
 	if i, isKnown := slices.BinarySearchFunc(e.relays, relay.id, comparePeer); !isKnown {
@@ -108,12 +108,12 @@ func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, 
 	if !isKnown {
 		return
 	}
-	relay.path.intros = slices.Delete(relay.path.intros, i, i+1)
+	relay.extra().intros = slices.Delete(relay.introductions(), i, i+1)
 	e.intros--
 	p := e.peers.get(id)
 	switch {
 	case p == nil || e.isIntroduced(id):
-	case p.visible() && p.path.out.Path != Relayed:
+	case p.visible() && p.route().Path != Relayed:
 		p.addrs.hints = slices.DeleteFunc(p.addrs.hints, isIntroduction)
 	default:
 		e.withdrawHint(now, p, relaySource, fx)
@@ -122,8 +122,10 @@ func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, 
 
 // forgetIntroductions drops what p has introduced. Sessions with those peers continue.
 func (e *Engine) forgetIntroductions(p *peer) {
-	e.intros -= len(p.path.intros)
-	p.path.intros = nil
+	if x := p.path.extra; x != nil {
+		e.intros -= len(x.intros)
+		x.intros = nil
+	}
 	e.relays = slices.DeleteFunc(e.relays, func(relay *peer) bool { return relay == p })
 }
 
@@ -140,7 +142,7 @@ func (e *Engine) relaysTo(p *peer) (ids []zre.ID) {
 	var usable []*peer
 	for _, relay := range e.relays {
 		_, hasIntroduced := relay.findIntroduction(p.id)
-		if hasIntroduced && relay.path.out.Preambles && relay.path.out.Path != Relayed {
+		if hasIntroduced && relay.route().Preambles && relay.route().Path != Relayed {
 			usable = append(usable, relay)
 		}
 	}
@@ -148,7 +150,7 @@ func (e *Engine) relaysTo(p *peer) (ids []zre.ID) {
 		switch {
 		case relay.reconnecting() || relay.live.state != StateReady:
 			return 2
-		case relay.id == p.path.out.Relay:
+		case relay.id == p.route().Relay:
 			return 1 // it may be the reason for this dial
 		}
 		return 0
@@ -174,7 +176,7 @@ func (e *Engine) tickIntroductions(now mono.Time, fx *Effects) {
 	}
 	e.reintroduceAt = mono.Never
 	for _, relay := range e.relays {
-		for _, in := range relay.path.intros {
+		for _, in := range relay.introductions() {
 			if e.peers.get(in.id) == nil {
 				e.applyIntroduction(now, in, fx)
 			}

@@ -56,7 +56,7 @@ func (o *observer) saw(fx *Effects) error {
 	for i := range fx.Dials {
 		d := &fx.Dials[i]
 		p := o.e.peers.get(d.Peer)
-		mayAwaitReverse := p != nil && p.path.out.Path != Direct
+		mayAwaitReverse := p != nil && p.route().Path != Direct
 		leadsNowhere := len(d.Endpoints)+len(d.Relays) == 0 && !mayAwaitReverse
 		if !d.Link.Dialled() || d.Link <= o.lastOut || leadsNowhere {
 			return fmt.Errorf("%s: not a new link of ours to somewhere", d)
@@ -232,7 +232,7 @@ func (o *observer) tables() error {
 	}
 	for l, d := range e.outs {
 		seen := o.links[l]
-		owned := d.peer != nil && (d.peer.box == d.box || d.peer.newBox == d.box || d.peer.path.handover.next == d.box) || d.static != nil && d.static.box == d.box
+		owned := d.peer != nil && (d.peer.box == d.box || d.peer.newBox == d.box || d.peer.nextBox() == d.box) || d.static != nil && d.static.box == d.box
 		if seen == nil || seen.ended || !owned {
 			return fmt.Errorf("%s is kept but not in use", l)
 		}

@@ -47,33 +47,17 @@ func (m *Move) String() string {
 	return fmt.Sprintf("move %s from %s to %s", short(m.Peer), m.From.text(), m.To.text())
 }
 
-func (r *Route) text() string {
+func (r Route) text() string {
 	if r.Path == Relayed {
 		return "relay " + short(r.Relay)
 	}
 	return fmt.Sprintf("%s %s>%s", r.Path, r.Local, r.Remote)
 }
 
-// pathState is how a peer is connected, and what is under way to connect it better.
-type pathState struct {
-	out     Route  // of the last mailbox that was open
-	in      Path   // of the last connection that carried the peer's session
-	inRelay zre.ID // forwards that connection; zero unless in is Relayed
-
-	reverse  reverseState
-	handover handoverState
-	signer   signer
-	ports    []uint16 // of the listeners that the peer's inbox serves
-
-	introduced bool           // this node is a relay, and has introduced the peer to others
-	revised    bool           // see reviseIntroduction
-	intros     []introduction // what the peer has introduced as a relay, sorted by ID
-}
-
 // Route returns the route to an entered peer. While the peer reconnects, that is the last one.
 func (e *Engine) Route(id zre.ID) (Route, bool) {
 	if p := e.peers.get(id); p != nil && p.visible() {
-		return p.path.out, true
+		return p.route(), true
 	}
 	return Route{}, false
 }
@@ -100,13 +84,13 @@ func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
 		return // a full queue has ended the session
 	}
 	b := p.box
-	before := p.path.out
-	p.path.out = Route{Path: b.path, Local: b.local, Remote: b.remote, Relay: b.relay, Preambles: b.preambles}
-	if before.Remote.IsValid() && before != p.path.out {
-		fx.Moves = append(fx.Moves, Move{Peer: p.id, From: before, To: p.path.out})
+	before := p.route()
+	p.path.opened = b
+	if before.Remote.IsValid() && before != p.route() {
+		fx.Moves = append(fx.Moves, Move{Peer: p.id, From: before, To: p.route()})
 	}
 	if b.path != before.Path {
-		e.note(p.id, "the path to the peer has changed", p.path.out.text(), fx)
+		e.note(p.id, "the path to the peer has changed", p.route().text(), fx)
 	}
 	e.restartProbes(now, p, fx)
 	if !b.preambles {
@@ -123,8 +107,9 @@ func (e *Engine) inboundOpened(p *peer, l *inbound) {
 	l.peer = p
 	p.setInLink(l.link)
 	p.path.in = l.path
-	p.path.inRelay = l.relay
-	if l.path != Relayed {
+	if l.path == Relayed {
+		p.extra().inRelay = l.relay
+	} else {
 		p.path.reverse.backoff = 0
 	}
 	e.markActive(p, e.reverseDue(p))
@@ -135,7 +120,9 @@ func (e *Engine) endPaths(p *peer, fx *Effects) {
 	e.cancelHandover(p, "the session has ended", fx)
 	e.forgetIntroductions(p)
 	e.queueIntroduction(p)
-	p.path.ports = nil
+	if x := p.path.extra; x != nil {
+		x.ports = nil
+	}
 }
 
 // tickPaths does what is due to connect p, or to connect it better.
@@ -155,7 +142,7 @@ func (e *Engine) addRelays(d *Dial, p *peer) {
 	d.Relays = e.relaysTo(p)
 	switch {
 	case len(d.Relays) == 0:
-	case p.path.out.Path == Relayed, p.path.in == Relayed:
+	case p.route().Path == Relayed, p.path.in == Relayed:
 		// Direct dials have failed before. Probes find out whether that has changed.
 	case p.visible():
 		d.RelayAfter = failoverRelayDelay
@@ -193,8 +180,8 @@ func (e *Engine) shownEndpoint(p *peer) string {
 // shownPath returns the less direct path of the two directions, and its relay. Both nodes then
 // report the same path.
 func (p *peer) shownPath() (Path, zre.ID) {
-	if p.path.in > p.path.out.Path {
-		return p.path.in, p.path.inRelay
+	if p.path.in > p.route().Path {
+		return p.path.in, p.extra().inRelay
 	}
-	return p.path.out.Path, p.path.out.Relay
+	return p.route().Path, p.route().Relay
 }

@@ -35,13 +35,13 @@ func (e *Engine) sendPathMsg(now mono.Time, p *peer, text string, fx *Effects) {
 // pathMsg handles a message about paths. It ignores unknown verbs, so that later releases can add
 // some.
 func (e *Engine) pathMsg(now mono.Time, p *peer, text string, fx *Effects) {
-	if !p.path.out.Preambles {
+	if !p.route().Preambles {
 		return
 	}
 	verb, args, _ := strings.Cut(text, " ")
 	switch verb {
 	case verbPorts:
-		p.path.ports = parsePorts(args)
+		p.extra().ports = parsePorts(args)
 	case verbCallback:
 		e.callbackRequested(p, args, fx)
 	case verbPeer:
@@ -92,7 +92,8 @@ func parsePorts(text string) (ports []uint16) {
 // ListenerAt returns the entered peer that has a listener at addr, and serves it through its inbox.
 func (e *Engine) ListenerAt(addr netip.AddrPort) (zre.ID, bool) {
 	for _, p := range e.peers.sorted {
-		if p.visible() && slices.Contains(p.path.ports, addr.Port()) && e.hasAddr(p, addr.Addr()) {
+		hasPort := p.path.extra != nil && slices.Contains(p.path.extra.ports, addr.Port())
+		if p.visible() && hasPort && e.hasAddr(p, addr.Addr()) {
 			return p.id, true
 		}
 	}
@@ -103,7 +104,7 @@ func (e *Engine) ListenerAt(addr netip.AddrPort) (zre.ID, bool) {
 func (e *Engine) hasAddr(p *peer, host netip.Addr) bool {
 	host = host.WithZone("")
 	is := func(addr netip.Addr) bool { return addr.WithZone("") == host }
-	if is(p.path.out.Remote.Addr()) || is(preamble.RelayedAddr(p.id)) {
+	if is(p.route().Remote.Addr()) || is(preamble.RelayedAddr(p.id)) {
 		return true
 	}
 	return slices.ContainsFunc(e.endpoints(p), func(ep zre.Endpoint) bool { return is(addrOf(ep).Addr()) })

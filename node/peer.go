@@ -177,7 +177,7 @@ func (p *peer) reconnecting() bool { return p.phase == phaseReconnecting }
 
 // reconnectsDirectly reports whether p is reconnecting, and the mailbox that broke was direct.
 // Only then does the result of a dial tell whether p still runs.
-func (p *peer) reconnectsDirectly() bool { return p.reconnecting() && p.path.out.Path == Direct }
+func (p *peer) reconnectsDirectly() bool { return p.reconnecting() && p.route().Path == Direct }
 
 // canSend reports whether our HELLO is sent or queued, so that messages may follow.
 func (p *peer) canSend() bool { return p.box != nil && p.box.up }

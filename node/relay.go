@@ -22,7 +22,7 @@ func (e *Engine) Forwards(id zre.ID) bool {
 }
 
 func (e *Engine) forwards(p *peer) bool {
-	return e.cfg.Relay && p.visible() && p.path.out.Preambles && p.path.out.Path != Relayed
+	return e.cfg.Relay && p.visible() && p.route().Preambles && p.route().Path != Relayed
 }
 
 // queueIntroduction makes reviewIntroductions look at p, whose session or route has changed.
@@ -35,7 +35,7 @@ func (e *Engine) queueIntroduction(p *peer) {
 // reviseIntroduction introduces p again if the beacon from addr shows its first address that others
 // can dial. Later ones change nothing, so forged beacons cannot make a relay flood its peers.
 func (e *Engine) reviseIntroduction(p *peer, addr netip.AddrPort) {
-	if p.path.introduced && !p.path.revised && isLinkLocal(p.path.out.Remote) && !isLinkLocal(addr) {
+	if p.path.introduced && !p.path.revised && isLinkLocal(p.route().Remote) && !isLinkLocal(addr) {
 		p.path.revised = true
 		e.queueIntroduction(p)
 	}
@@ -104,13 +104,13 @@ func introductionText(p, to *peer) string {
 	}
 	text := verbPeer + " " + p.id.String() + " " + key
 	var named []zre.Endpoint
-	seenAt := []zre.Endpoint{endpointOf(p.path.out.Remote)}
-	if isLinkLocal(p.path.out.Remote) {
+	seenAt := []zre.Endpoint{endpointOf(p.route().Remote)}
+	if isLinkLocal(p.route().Remote) {
 		seenAt = p.beaconEndpoints()
 	}
 	for _, ep := range slices.Concat(seenAt, p.addrs.offered) {
 		addr := addrOf(ep).Addr()
-		isOnlyValidHere := addr.Zone() != "" || addr.IsLoopback() && !to.path.out.Remote.Addr().IsLoopback()
+		isOnlyValidHere := addr.Zone() != "" || addr.IsLoopback() && !to.route().Remote.Addr().IsLoopback()
 		longer := text + " " + ep.String()
 		if !isOnlyValidHere && !slices.Contains(named, ep) && len(longer) <= maxPathText {
 			named = append(named, ep)

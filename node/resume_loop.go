@@ -11,9 +11,9 @@ const maxFutileResumes = 3
 
 // futileResumes counts the confirmed resumes after which the peer has read no further message.
 type futileResumes struct {
-	count     int
 	since     mono.Time // of the first
-	exhausted bool      // the session has to end
+	count     int32
+	exhausted bool // the session has to end
 }
 
 // countResume records that the mailbox b replaces before.

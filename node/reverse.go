@@ -134,7 +134,7 @@ func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 		// The offer has crossed our HELLO.
 	case b.path == Relayed:
 		e.cancelHandover(p, why, fx)
-		p.path.handover.next = e.takeReverse(now, p, in, fx)
+		p.extra().handover.next = e.takeReverse(now, p, in, fx)
 	case b.path == Reverse, p.live.mailboxSuspectAt != mono.Never:
 		e.dropMailbox(p.newBox, why, fx)
 		e.recordDial(now, p)
@@ -145,7 +145,7 @@ func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 
 // isReversing reports whether a reverse connection of p is in its handshake.
 func (p *peer) isReversing() bool {
-	for _, b := range []*mailbox{p.box, p.newBox, p.path.handover.next} {
+	for _, b := range []*mailbox{p.box, p.newBox, p.nextBox()} {
 		if b != nil && b.path == Reverse && !b.up && !b.failed {
 			return true
 		}

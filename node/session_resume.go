@@ -20,7 +20,7 @@ func (p *peer) canResume(before *mailbox) bool {
 	if !p.visible() || before.token == 0 || p.recv.token == 0 {
 		return false
 	}
-	portsAreComparable := p.path.out.Path == Direct && p.box.path == Direct
+	portsAreComparable := p.route().Path == Direct && p.box.path == Direct
 	return !portsAreComparable || before.port() == p.box.remote.Port()
 }
 

@@ -5,19 +5,14 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// signer authenticates the preambles of a peer with the session token of its last HELLO. Unlike
-// recvState.token, that includes a HELLO whose request to resume was declined: its sender may have
-// to open a reverse connection before it can learn of that.
-type signer struct {
-	token  uint64
-	window preamble.Window
-}
-
-// use sets the token. Preambles of earlier tokens no longer verify, so their counters are dropped.
-func (s *signer) use(token uint64) {
-	if token != s.token {
-		*s = signer{token: token}
+// useToken sets the token that authenticates p's preambles: that of its last HELLO. Unlike
+// recvState.token, that includes a HELLO whose request to resume was declined, because its sender
+// may have to open a reverse connection before it can learn of that.
+func (p *peer) useToken(token uint64) {
+	if x := p.path.extra; x != nil && token != p.path.token {
+		x.window = preamble.Window{} // preambles of the old token no longer verify
 	}
+	p.path.token = token
 }
 
 // SignPreamble completes a preamble for the peer to: it sets From, Counter and MAC. It reports
@@ -40,6 +35,5 @@ func (e *Engine) VerifyPreamble(m *preamble.Preamble) bool {
 	if p == nil {
 		return false
 	}
-	s := &p.path.signer
-	return s.token != 0 && m.SignedWith(s.token) && s.window.Accept(m.Counter)
+	return p.path.token != 0 && m.SignedWith(p.path.token) && p.extra().window.Accept(m.Counter)
 }

@@ -40,8 +40,11 @@ func (p *peer) shift(late time.Duration) {
 	p.due.shift(late)
 	p.box.shift(late)
 	p.newBox.shift(late)
-	p.path.handover.next.shift(late)
-	shift(late, &p.path.handover.at, &p.path.reverse.offeredAt)
+	shift(late, &p.path.reverse.offeredAt)
+	if x := p.path.extra; x != nil {
+		x.handover.next.shift(late)
+		shift(late, &x.handover.at)
+	}
 	shift(late, &p.dial.last, &p.dial.at, &p.hello.last, &p.recv.lostAt, &p.link.receivingAt, &p.link.ackedAt)
 }
 

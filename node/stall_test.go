@@ -26,6 +26,7 @@ func TestAStallShiftsAllTimes(t *testing.T) {
 	e, _ := crowded(t, 1)
 	p := e.peers.sorted[0]
 	p.addrs.hints = []hint{{source: "swim"}}
+	p.extra()
 	p.box.window = new(window)
 	p.newBox = newMailbox(0, 99, nil)
 	e.statics = []*staticEndpoint{{box: newMailbox(0, 97, nil)}}

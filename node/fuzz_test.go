@@ -306,6 +306,9 @@ func (f *fuzzer) accept() Input {
 	if f.paths {
 		in.Path = Path(f.n(3))
 	}
+	if in.Path == Relayed {
+		in.Relay = fuzzIDs[0]
+	}
 	if f.secure {
 		in.Key = f.key(in.Peer)
 		f.keys[link] = in.Key

@@ -59,7 +59,10 @@ func (o *observer) checkPaths() error {
 		if p.path.extra != nil {
 			h = p.path.extra.handover
 		}
+		path, relay := p.shownPath()
 		switch {
+		case relay.IsZero() == (path == Relayed):
+			return fmt.Errorf("%s has the path %s and the relay %s", short(p.id), path, short(relay))
 		case h.next != nil && (!p.visible() || e.outs[h.next.link] == nil):
 			return fmt.Errorf("%s has a probe without a session or a link", short(p.id))
 		case h.ready && (h.next == nil || !p.isIndirect()):

@@ -180,8 +180,9 @@ func (e *Engine) shownEndpoint(p *peer) string {
 // shownPath returns the less direct path of the two directions, and its relay. Both nodes then
 // report the same path.
 func (p *peer) shownPath() (Path, zre.ID) {
-	if p.path.in > p.route().Path {
-		return p.path.in, p.extra().inRelay
+	out := p.route()
+	if p.path.in == Relayed && out.Path != Relayed {
+		return Relayed, p.extra().inRelay
 	}
-	return p.route().Path, p.route().Relay
+	return max(p.path.in, out.Path), out.Relay
 }

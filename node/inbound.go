@@ -15,7 +15,7 @@ type inbound struct {
 	id     zre.ID
 	remote netip.Addr // invalid if the connection is relayed
 	relay  zre.ID     // zero unless path is Relayed
-	key    curve.Key  // the key that the peer has proved; zero unless secure
+	key    curve.Key  // the authenticated key of the peer; zero unless secure
 	peer   *peer      // the peer whose session it carries; nil before HELLO
 	path   Path
 	closed bool // closed or lost, so no longer in Engine.ins

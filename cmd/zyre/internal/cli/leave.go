@@ -21,8 +21,8 @@ const (
 )
 
 // Deliver closes the node of a command whose result is the messages that it has sent. It waits
-// while bytes move, or until the next signal, and fails if a peer has not confirmed them. If that
-// takes long, mtu probes the paths to the peers.
+// while the transfer makes progress, or until the next signal, and fails if a peer has not confirmed
+// them. If that takes long, mtu probes the paths to the peers.
 func Deliver(cmd *cobra.Command, node *zyre.Node, mtu *pathmtu.Watch) error {
 	ctx := cmd.Context()
 	if ctx.Err() != nil {

@@ -20,7 +20,7 @@ func (w *Watch) Guard(ctx context.Context, candidates func() []zyre.Peer, work f
 	ctx, cancel := context.WithCancelCause(ctx)
 	var watchers sync.WaitGroup
 	watchers.Go(func() {
-		// A peer is no candidate after its session has failed, so that has to be known before.
+		// Mark candidates while they are connected: candidates omits a peer whose session has failed.
 		_ = w.node.WaitFor(ctx, func() bool { // ends with ctx
 			w.markCandidates(candidates())
 			return false

@@ -1,5 +1,5 @@
 # The configuration of golangci-lint (v2) for .ci/run. Rules that it can't express are tests in
-# internal/tidy.
+# internal/suite/tidy.
 version: "2"
 
 run:
@@ -9,7 +9,7 @@ linters:
   default: none
   enable: [depguard, errcheck, forbidigo, funlen, govet, ineffassign, misspell, revive, staticcheck, unused]
   settings:
-    # A package may import only the packages that its rule allows. internal/tidy has further
+    # A package may import only the packages that its rule allows. internal/suite/tidy has further
     # rules for pure packages.
     depguard:
       rules:
@@ -39,12 +39,6 @@ linters:
             - github.com/zyremesh/go-zyre/filemq/engine$
             - github.com/zyremesh/go-zyre/beacon$
             - github.com/zyremesh/go-zyre/link$
-        # The shared parts stand below the packages that use them. Only helpers of tests start nodes.
-        parts:
-          files: ["${base-path}/internal/**", "!${base-path}/internal/*test/*.go", "!$test"]
-          deny:
-            - {pkg: github.com/zyremesh/go-zyre/zyre$, desc: "let package zyre set a function, as in internal/nodelog"}
-            - {pkg: github.com/zyremesh/go-zyre/service$, desc: use service/engine}
         # A program pays only for the layers that it uses. All of them stand on service.
         layers:
           files: ["${base-path}/{service,shared,letters,lease,bridge}/**", "!$test"]
@@ -66,9 +60,9 @@ linters:
             - github.com/zyremesh/go-zyre/service$
             - github.com/zyremesh/go-zyre/letters$
             - github.com/zyremesh/go-zyre/bridge/engine$
-            - github.com/zyremesh/go-zyre/internal/filelock$
-            - github.com/zyremesh/go-zyre/internal/naming$
-            - github.com/zyremesh/go-zyre/internal/savefile$
+            - github.com/zyremesh/go-zyre/internal/disk/filelock$
+            - github.com/zyremesh/go-zyre/internal/names/naming$
+            - github.com/zyremesh/go-zyre/internal/disk/savefile$
         # Each of these modules may be used in one place only, so that other programs don't include it.
         programs:
           files: ["!**/cmd/**", "!$test"]
@@ -118,7 +112,7 @@ linters:
       - {linters: [forbidigo], path-except: _test\.go, text: time\.Sleep}
       - {linters: [forbidigo], path: '(^|/)(cmd|examples|interop|play)/|_test\.go', text: library|invariant}
       # In a simulation, sleeping is exact and takes no time.
-      - {linters: [forbidigo], path: '^(zyretest|internal/(soak|virtual))/|simulated_test\.go', text: time\.Sleep}
+      - {linters: [forbidigo], path: '^(zyretest|internal/(suite/soak|virtual))/|simulated_test\.go', text: time\.Sleep}
       - {linters: [forbidigo], source: 'invariant: '}
       # ZeroMQ's CURVE needs these.
       - {linters: [staticcheck], path: ^curve/, text: 'x/crypto/(poly1305|salsa20/salsa) is deprecated'}

@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 // DefaultSelector returns the selector of the environment: ZYRE_INTERFACE, or

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 // nowhere returns an interface that this host does not have. Its address can't be bound

@@ -5,7 +5,7 @@ import (
 	"net"
 	"net/netip"
 
-	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 // Path is one address of one interface that sends beacons. Compare Paths with ==.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/internal/natsurl"
+	"github.com/zyremesh/go-zyre/internal/text/natsurl"
 )
 
 // connectError explains why a client could not connect. Its text has no part of a password.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/engine"
-	"github.com/zyremesh/go-zyre/internal/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 )
 
 // perform queues the effects of the engine. The caller must hold mu, so that they stay in order.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 )
 
 // errTaken means that a name belongs to another sender, or to the owner of the inbox.

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/content/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 )
 
 // piecesFrom is the size, in bytes, from which files arrive in pieces.

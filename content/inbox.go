@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 )
 
 // inbox is the part of a store that one sender can change, for everybody or for one

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 )
 
 func TestOnlyItsSenderLearnsOfAnOldVersion(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/zyremesh/go-zyre/internal/errtext"
-	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // maxCert bounds a certificate's text in bytes.

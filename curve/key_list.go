@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/zyremesh/go-zyre/internal/errtext"
-	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // maxListed bounds the keys of one list.

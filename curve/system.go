@@ -12,9 +12,9 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/errtext"
-	"github.com/zyremesh/go-zyre/internal/savefile"
-	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // This file has all uses of the operating system: randomness, files, the log, memory and

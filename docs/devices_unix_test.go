@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/testport"
 )
 
 // need skips a test that needs a missing program, unless CI is set.

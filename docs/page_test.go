@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/long"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // repository is the path from this folder to the root of the repository.

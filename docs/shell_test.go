@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/testport"
 )
 
 // userPages lists the pages whose sh blocks run as printed. Blocks on other pages, and blocks
@@ -32,7 +32,7 @@ var (
 	fixedPort = regexp.MustCompile(`(:|--swim |--listen )(\d{4,5})\b`)
 	comment   = regexp.MustCompile(`\s+#.*$`)
 	// builds matches commands that need a clone, and often minutes. They do not run here:
-	// internal/tidy checks their packages, tests, flags and targets.
+	// internal/suite/tidy checks their packages, tests, flags and targets.
 	builds = regexp.MustCompile(`^(go|make)( |$)`)
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
-	"github.com/zyremesh/go-zyre/internal/packing"
+	"github.com/zyremesh/go-zyre/internal/transport/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
 

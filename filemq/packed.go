@@ -6,7 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
-	"github.com/zyremesh/go-zyre/internal/packing"
+	"github.com/zyremesh/go-zyre/internal/transport/packing"
 )
 
 // pack returns the compressed form of loaded bytes, or nil if they are to be sent as they are.

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/heap"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/heap"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

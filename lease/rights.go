@@ -7,8 +7,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/bootclock"
-	"github.com/zyremesh/go-zyre/internal/errtext"
+	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	rules "github.com/zyremesh/go-zyre/lease/engine"
 	"github.com/zyremesh/go-zyre/lease/internal/engine"
 	"github.com/zyremesh/go-zyre/service"

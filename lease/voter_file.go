@@ -8,9 +8,9 @@ import (
 	"os"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/filelock"
-	"github.com/zyremesh/go-zyre/internal/savefile"
-	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	rules "github.com/zyremesh/go-zyre/lease/engine"
 )
 

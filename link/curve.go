@@ -10,7 +10,7 @@ import (
 	"github.com/go-zeromq/zmq4"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/record"
+	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
 // Curve is the CURVE mechanism: everything after the greeting is encrypted, and

@@ -6,8 +6,8 @@ import (
 	"net"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/preamble"
-	"github.com/zyremesh/go-zyre/internal/tunnel"
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
 
 // divertProperty is the property of READY by which a Listener announces Config.Divert. Its value

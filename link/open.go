@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-zeromq/zmq4"
 
-	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 // Open performs the ZMTP handshake over nc, which may be any connection. It returns

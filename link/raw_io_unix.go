@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/tunnel"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
 
 // writeStallTimeout is how long one blocking write lasts before its progress is reported and the

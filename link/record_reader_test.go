@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/record"
+	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
 // recordPeer is the dialing end of a connection with records. The test writes its bytes.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/record"
+	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
 var (

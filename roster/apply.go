@@ -1,7 +1,7 @@
 package roster
 
 import (
-	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
 
 // look applies a newer roster of the folder, and repairs a folder that is behind. It returns the

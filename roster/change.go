@@ -3,7 +3,7 @@ package roster
 import (
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
 
 // Init founds a mesh. dir becomes the folder of its owner, who is also the first member. It must

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
 
 // store has the newest roster that a node knows, and keeps its folder at least that new. One

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/filelock"
-	"github.com/zyremesh/go-zyre/internal/heap"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/testing/heap"
 	"github.com/zyremesh/go-zyre/shared/internal/engine"
 )
 

@@ -7,7 +7,7 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/crcframe"
+	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
 )
 
 // markSize is how many bytes of a write identify it: the length and checksum of its first record.

@@ -7,7 +7,7 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	content "github.com/zyremesh/go-zyre/shared/engine"
 )
 

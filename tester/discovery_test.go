@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
 )
 
 var allTables = flag.Bool("tables", false, "make every row of the tables in testdata, not only those that take no time")

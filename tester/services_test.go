@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/long"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 var serviceSeeds = flag.Uint64("services", long.Pick[uint64](3, 24), "number of worlds that TestServiceWorlds plays")

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/internal/namecache"
+	"github.com/zyremesh/go-zyre/internal/names/namecache"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/heap"
+	"github.com/zyremesh/go-zyre/internal/testing/heap"
 )
 
 // allocationBound returns how much memory decoding n bytes may take. A header of 5 bytes on the

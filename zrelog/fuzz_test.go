@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/heap"
+	"github.com/zyremesh/go-zyre/internal/testing/heap"
 )
 
 // A value of one byte can become an entry of a map, which needs more memory, so their

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/zyremesh/go-zyre/internal/namecache"
+	"github.com/zyremesh/go-zyre/internal/names/namecache"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

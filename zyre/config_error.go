@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/errtext"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // ConfigError says which field of a Config is wrong. Config.Check and Start

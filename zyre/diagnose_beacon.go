@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 )
 
 // checkInterfaces finds what keeps beacons from being sent.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/peerview"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
 	"github.com/zyremesh/go-zyre/node"
 )
 

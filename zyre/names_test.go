@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/fakedns"
+	"github.com/zyremesh/go-zyre/internal/testing/fakedns"
 )
 
 // A host name is resolved with each dial, as it may be missing at first and change later.

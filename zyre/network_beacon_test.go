@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/memnet"
+	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 )
 
 // tunnelNetwork is a Network with no more than it must have: no broadcasts, no CloseWrite, and its own

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/netif"
-	"github.com/zyremesh/go-zyre/internal/preamble"
-	"github.com/zyremesh/go-zyre/internal/tunnel"
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
 
 // signed returns p as the node from would send it to the node to.

@@ -3,7 +3,7 @@ package zyre
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/reach"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/node"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net"
 
-	"github.com/zyremesh/go-zyre/internal/preamble"
-	"github.com/zyremesh/go-zyre/internal/tunnel"
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/node"
 )
 

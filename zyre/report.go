@@ -3,7 +3,7 @@ package zyre
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/mismatch"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
 )
 
 // Report describes why peers do or do not see each other, at one moment.

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/memnet"
+	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 )
 
 // A Program is the main function of a host. It starts its nodes with ctx or a context derived

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/memnet"
+	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
-	"github.com/zyremesh/go-zyre/internal/packing"
+	"github.com/zyremesh/go-zyre/internal/transport/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/long"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestThePublisherSendsAFileOnce(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/agenda"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/agenda"
 )
 
 // world is a network of peers in virtual time. Each peer sends one piece after the other,

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/long"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // tree returns all files of a folder except those of the store, by name.

@@ -13,7 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/crcframe"
+	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
 )
 
 // The store's own folder and its files.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/crcframe"
+	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
 )
 
 // sample returns records of every kind.

@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/zyremesh/go-zyre/internal/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 )
 
 // lockFile keeps other stores, in this process or another, from opening the folder until

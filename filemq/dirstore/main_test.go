@@ -5,7 +5,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/zyremesh/go-zyre/internal/long"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestMain(m *testing.M) {

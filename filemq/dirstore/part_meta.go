@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/crcframe"
+	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
 )
 
 // partMeta records which ranges of an incomplete file have arrived, for a later Store. It

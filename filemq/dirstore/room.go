@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 )
 
 // Room limits what others can deliver to a folder, in bytes. A zero field sets no limit.

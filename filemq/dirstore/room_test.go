@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 )
 
 func TestRoomBoundsDeliveries(t *testing.T) {

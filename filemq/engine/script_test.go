@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
-	"github.com/zyremesh/go-zyre/internal/golden"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
 )
 
 // TestScripts plays testdata/*.txt against a server or a client. A script says

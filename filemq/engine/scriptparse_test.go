@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
-	"github.com/zyremesh/go-zyre/internal/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
 )
 
 func parseLink(l *golden.Line) Link { return Link(l.Numbered()) }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/heap"
+	"github.com/zyremesh/go-zyre/internal/testing/heap"
 )
 
 // FuzzParse checks that a parsed message can be written and parsed again, and that

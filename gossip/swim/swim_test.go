@@ -14,8 +14,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/gossip/swim"
-	"github.com/zyremesh/go-zyre/internal/long"
-	"github.com/zyremesh/go-zyre/internal/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/testing/testport"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/proctest"
-	"github.com/zyremesh/go-zyre/internal/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/testport"
 )
 
 var programs = flag.String("programs", "", "absolute path of a `folder` with zyre, zyre.exe and job.exe")

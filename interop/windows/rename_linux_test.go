@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/testport"
 )
 
 // renameCase changes the case of a file and of a folder in "src", and expects the same in

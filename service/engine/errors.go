@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	refusals "github.com/zyremesh/go-zyre/internal/servicerules/wire"
+	"github.com/zyremesh/go-zyre/internal/servicerules/refusal"
 )
 
 var (
@@ -34,10 +34,10 @@ func (f *Failure) Is(err error) bool {
 	switch err {
 	case ErrInDoubt:
 		return f.Code == CodeTimeout || f.Code == codeNoAnswer
-	case refusals.ErrDenied:
-		return refusals.RefusedVerb(f.Code, f.Text) != ""
+	case refusal.ErrDenied:
+		return refusal.RefusedVerb(f.Code, f.Text) != ""
 	case ErrNoInstance:
-		return refusals.RefusedVerb(f.Code, f.Text) == refusals.Serve
+		return refusal.RefusedVerb(f.Code, f.Text) == refusal.Serve
 	}
 	return f.Code == CodeTimeout && err == context.DeadlineExceeded
 }
@@ -45,7 +45,7 @@ func (f *Failure) Is(err error) bool {
 // isRefusal reports whether err is a refusal by the rules.
 func isRefusal(err error) bool {
 	f, ok := errors.AsType[*Failure](err)
-	return ok && refusals.RefusedVerb(f.Code, f.Text) != ""
+	return ok && refusal.RefusedVerb(f.Code, f.Text) != ""
 }
 
 // Busy is the result of a handler that refuses a call before it has begun.

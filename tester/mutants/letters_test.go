@@ -3,7 +3,7 @@ package mutants
 // letterMutants break the rules of letters.
 var letterMutants = []scripted{
 	{
-		"letter-unwritten", "a letter that Post has confirmed is on disk", "internal/boxfile/Tx.finish",
+		"letter-unwritten", "a letter that Post has confirmed is on disk", "internal/disk/boxfile/Tx.finish",
 		`tx.Commit()`, `tx.Rollback()`, "letters.TestALetterWaits",
 	}, {
 		"letter-repeated", "a letter has its effect once", "letters/internal/engine/Receipt.Repeats",
@@ -16,16 +16,16 @@ var letterMutants = []scripted{
 		`{id: draw(chain)}`, `{}`, "letters.TestABackupIsRestored",
 	}, {
 		"letter-exit-fails", "a letter fails only if it is refused", "letters/internal/engine/Refusal",
-		`return nil`, `return &service.Failure{Code: 410}`, "internal/soak.TestChaos",
+		`return nil`, `return &service.Failure{Code: 410}`, "internal/suite/soak.TestChaos",
 	}, {
 		"letter-join-unheard", "letters are sent when their receiver joins", "letters/internal/engine/Outbox.Joined",
-		`o.tryAtOnce(now, c)`, ``, "internal/soak.TestChaos",
+		`o.tryAtOnce(now, c)`, ``, "internal/suite/soak.TestChaos",
 	}, {
 		"letter-key-kept", "a receiver remembers lanes, not letters", "letters/internal/engine/Engine.Handled",
 		`Lane: last.Lane, Number: number,`, `Lane: last.Lane + string(rune(number)), Number: number,`, "letters.TestEffectAndReceiptAreOne",
 	}, {
-		"letter-unflushed", "a letter survives a loss of power", "internal/boxfile/File.open",
-		`"synchronous(FULL)"`, `"synchronous(OFF)"`, "internal/boxfile.TestCommitsAreFlushed",
+		"letter-unflushed", "a letter survives a loss of power", "internal/disk/boxfile/File.open",
+		`"synchronous(FULL)"`, `"synchronous(OFF)"`, "internal/disk/boxfile.TestCommitsAreFlushed",
 	}, {
 		"letter-forgotten", "settled letters are kept for 30 days", "letters/internal/engine/Engine.Looked",
 		`(keepTime + Promptly)`, `(Promptly)`, "letters.TestSettledLettersStayThirtyDays",

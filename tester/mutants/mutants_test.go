@@ -18,7 +18,7 @@ import (
 
 	_ "github.com/zyremesh/go-zyre/tester" // so that go test runs again when the simulator changes
 
-	"github.com/zyremesh/go-zyre/internal/long"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 var (

@@ -12,7 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/zyremesh/go-zyre/internal/units"
+	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
 // maxValues bounds the keys and values of a plan. The YAML decoder takes seconds for more.

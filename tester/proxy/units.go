@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"sync/atomic"
 
-	"github.com/zyremesh/go-zyre/internal/preamble"
-	"github.com/zyremesh/go-zyre/internal/record"
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
 const (

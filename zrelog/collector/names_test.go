@@ -3,7 +3,7 @@ package collector
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
 // policy lets the page use its own script and style and its own server, and nothing else.

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
 )
 
 // A site or a service whose calls never end takes half of the places, and leaves the rest to others.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
 )
 
 // printf prints a line of output, with the time since its command if any has passed.

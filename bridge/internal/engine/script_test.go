@@ -10,8 +10,8 @@ import (
 	"time"
 
 	shouts "github.com/zyremesh/go-zyre/bridge/engine"
-	"github.com/zyremesh/go-zyre/internal/golden"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
 	services "github.com/zyremesh/go-zyre/service/engine"
 )
 

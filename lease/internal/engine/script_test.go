@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/golden"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
 	rules "github.com/zyremesh/go-zyre/lease/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )

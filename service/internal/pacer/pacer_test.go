@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/golden"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -8,7 +8,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 )
 
 // moved reports whether the path no longer names the open file, because a user has moved

@@ -13,8 +13,8 @@ import (
 
 	_ "modernc.org/sqlite" // registers itself as "sqlite"
 
-	"github.com/zyremesh/go-zyre/internal/savefile"
-	"github.com/zyremesh/go-zyre/internal/sqlitefile"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/zyremesh/go-zyre/internal/long"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // probeArg makes the test binary run probe.

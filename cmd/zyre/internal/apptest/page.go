@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/reportpage"
-	"github.com/zyremesh/go-zyre/internal/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/reportpage"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
 //go:embed page.html

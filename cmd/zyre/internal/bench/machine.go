@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
 // machine tells computers apart whose figures cannot be compared.

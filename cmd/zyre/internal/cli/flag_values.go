@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zyremesh/go-zyre/internal/units"
+	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
 // DurationVar is like fs.DurationVar, but reads all forms of units.Duration.

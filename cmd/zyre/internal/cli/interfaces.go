@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/netif"
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 // missingInterfaces returns the terms of a selector that match no interface of this

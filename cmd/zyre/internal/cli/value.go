@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
 // Value prints bytes of a peer that may be text or not, and may come in pieces. A file or a pipe

@@ -3,7 +3,7 @@ package execute
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 )
 
 // The job of a lease has two watchers: zyre and a guard. Each ends the job in time, even if the

@@ -21,7 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leases"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/post"
-	"github.com/zyremesh/go-zyre/internal/long"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestMain(m *testing.M) {

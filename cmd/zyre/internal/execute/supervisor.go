@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 )
 
 // graceTime is how long a command may take to end after SIGTERM.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/units"
+	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
 // InboxFlags are the limits of what a command receives.

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/textfile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
 // addFolder adds the files in a folder and below it. name is that of the folder at the receivers.

@@ -5,7 +5,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/leasename"
+	"github.com/zyremesh/go-zyre/internal/names/leasename"
 )
 
 // New returns the command "lease".

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/record"
+	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
 func TestListenPrintsWhatHappens(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/natsurl"
+	"github.com/zyremesh/go-zyre/internal/text/natsurl"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/apptest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	testreport "github.com/zyremesh/go-zyre/tester/report"
 )
 

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/internal/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
 // A refusal is an error with its HTTP status.

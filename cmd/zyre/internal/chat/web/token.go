@@ -14,7 +14,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 )
 
 const (

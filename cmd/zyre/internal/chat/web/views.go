@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/internal/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
 // The types of this file are what the page gets, and page/src/api.ts repeats them. Their names and

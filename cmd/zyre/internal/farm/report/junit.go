@@ -11,8 +11,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/scratch"
-	"github.com/zyremesh/go-zyre/internal/safetext"
-	"github.com/zyremesh/go-zyre/internal/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
 // maxInJUnit bounds each stream of a job in the XML. Servers for CI refuse large files.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 )
 
 const (

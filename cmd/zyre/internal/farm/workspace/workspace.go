@@ -24,8 +24,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/diskfree"
-	"github.com/zyremesh/go-zyre/internal/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 )
 
 const (

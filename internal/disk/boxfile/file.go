@@ -1,0 +1,238 @@
+// Package boxfile reads and writes the SQLite file of a box of letters. Package letters and the
+// commands share it. Several programs may use one file at once, but only one sends its letters.
+//
+// Package letters registers the driver "sqlite".
+package boxfile
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// ErrClosed is returned by writes after Close.
+var ErrClosed = errors.New("the file is closed")
+
+// readers is the number of connections that read.
+const readers = 4
+
+// A File is an open box. Its methods may be called from any goroutine.
+type File struct {
+	path  string
+	info  os.FileInfo // what path named at the start
+	write *sql.DB     // one connection
+	read  *sql.DB
+	hot   map[string]*sql.Stmt // prepared statements, by their text
+	ctx   context.Context      // ends with Close
+	end   context.CancelCauseFunc
+	ended chan struct{} // closed when the writer has ended
+	watch func(error)
+
+	role    role
+	wasAway atomic.Bool // the owner has tried to make a spare
+	spare   spare       // guarded by turn
+
+	turn  chan struct{} // has an element while the writing connection is in use
+	slow  *time.Timer   // runs while the writing connection is in use
+	holds atomic.Int32  // number of open Held transactions
+	tally tally         // guarded by turn
+
+	wake   chan struct{}
+	mu     sync.Mutex
+	queue  []*change
+	closed bool
+}
+
+// role says whether this program has the lock of the box.
+type role int
+
+const (
+	guest role = iota
+	owner
+)
+
+// Open opens a file, and creates it if there is none. Unless watch is nil, it is called with the
+// result of each transaction, and with an error if one is slow.
+func Open(ctx context.Context, path string, watch func(error)) (*File, error) {
+	return openAs(ctx, path, watch, guest)
+}
+
+func openAs(ctx context.Context, path string, watch func(error), as role) (*File, error) {
+	f := &File{
+		role:  as,
+		hot:   map[string]*sql.Stmt{},
+		watch: watch,
+		ended: make(chan struct{}),
+		turn:  make(chan struct{}, 1),
+		wake:  make(chan struct{}, 1),
+	}
+	if watch == nil {
+		f.watch = func(error) {}
+	}
+	f.ctx, f.end = context.WithCancelCause(context.Background())
+	if err := f.open(ctx, path); err != nil {
+		f.end(ErrClosed)
+		if sqlitefile.Code(err) == sqlitefile.IOFailure {
+			err = fmt.Errorf("%w: the disk may be full", err)
+		}
+		return nil, fmt.Errorf("%s: %w", path, errors.Join(err, f.closeDatabases()))
+	}
+	if as == owner {
+		noteInode(f.path, inode(f.info))
+	}
+	f.slow = time.AfterFunc(time.Hour, func() { f.watch(errSlow) })
+	f.slow.Stop()
+	go f.run()
+	return f, nil
+}
+
+// find sets the path and the identity of the file, which it creates if there is none.
+func (f *File) find(path string) (err error) {
+	if f.path, err = savefile.Store(path); err != nil {
+		return err
+	}
+	if f.info, err = checkPlace(f.path, f.role); err != nil || f.info != nil {
+		return err
+	}
+	if _, err = savefile.Database(f.path); err != nil {
+		return err
+	}
+	f.info, err = os.Stat(f.path)
+	return err
+}
+
+func (f *File) open(ctx context.Context, path string) (err error) {
+	if err := f.find(path); err != nil {
+		return err
+	}
+	// On macOS, only fullfsync empties the cache of the disk. The writer waits for locks in whileBusy.
+	writer := sqlitefile.Source(f.path, "rw", "busy_timeout(0)", "synchronous(FULL)", "fullfsync(1)")
+	if f.write, err = f.pool(writer + "&_txlock=immediate"); err != nil {
+		return err
+	}
+	f.write.SetMaxOpenConns(1)
+	if f.read, err = f.pool(readSource(f.path)); err != nil {
+		return err
+	}
+	f.read.SetMaxOpenConns(readers)
+	f.read.SetMaxIdleConns(readers)
+	if err := f.whileBusy(ctx, func() error { return f.prepare(ctx) }); err != nil {
+		return err
+	}
+	for _, text := range []string{insertLetter, countNew, markSent, markNext, settleOne, noteWaited, insertReceipt} {
+		if err := f.whileBusy(ctx, func() error { return f.heat(f.write, text) }); err != nil {
+			return err
+		}
+	}
+	for _, text := range []string{selectView, selectHead, selectContent, selectReceipt} {
+		if err := f.heat(f.read, text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f *File) heat(db *sql.DB, text string) (err error) {
+	f.hot[text], err = db.Prepare(text)
+	return err
+}
+
+func readSource(path string) string {
+	return sqlitefile.Source(path, "rw", "busy_timeout(5000)", "query_only(1)", "fullfsync(1)")
+}
+
+// Path returns the absolute path of the file.
+func (f *File) Path() string { return f.path }
+
+// Close fails the writes that have not begun, rolls back a Held transaction, and closes the file.
+// It must be called once.
+func (f *File) Close() error {
+	f.mu.Lock()
+	f.closed = true
+	f.mu.Unlock()
+	f.end(ErrClosed)
+	<-f.ended
+	f.turn <- struct{}{}
+	if err := f.checkTurn(); err != nil {
+		f.watch(err)
+	}
+	err := f.closeDatabases()
+	if f.role == owner && !savefile.Moved(f.path, f.info) {
+		noteInode(f.path, "")
+	}
+	return err
+}
+
+func (f *File) closeDatabases() (err error) {
+	for _, db := range []*sql.DB{f.read, f.write} {
+		if db != nil {
+			err = errors.Join(err, db.Close())
+		}
+	}
+	return err
+}
+
+// Use calls do with a file that is open only for that.
+func Use(ctx context.Context, path string, do func(*File) error) error {
+	f, err := Open(ctx, path, nil)
+	if err != nil {
+		return err
+	}
+	return errors.Join(do(f), f.Close())
+}
+
+// collect reads all rows, each into the places that scan returns for it.
+func collect[T any](rows *sql.Rows, err error, scan func(*T) []any) (all []T, _ error) {
+	if err != nil {
+		return nil, err
+	}
+	for err == nil && rows.Next() {
+		var row T
+		err = rows.Scan(scan(&row)...)
+		all = append(all, row)
+	}
+	return all, errors.Join(err, rows.Err(), rows.Close())
+}
+
+// formatIDs joins IDs with blanks. The zero ID is the empty text.
+func formatIDs(ids ...zre.ID) string {
+	var words []string
+	for _, id := range ids {
+		if !id.IsZero() {
+			words = append(words, id.String())
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+// idColumn scans the text of one ID.
+type idColumn struct{ id *zre.ID }
+
+func (c idColumn) Scan(value any) error {
+	text, _ := value.(string)
+	*c.id, _ = zre.ParseID(text) // The empty text is the zero ID.
+	return nil
+}
+
+// idsColumn scans what formatIDs has written.
+type idsColumn struct{ ids *[]zre.ID }
+
+func (c idsColumn) Scan(value any) error {
+	text, _ := value.(string)
+	for word := range strings.FieldsSeq(text) {
+		if id, err := zre.ParseID(word); err == nil {
+			*c.ids = append(*c.ids, id)
+		}
+	}
+	return nil
+}

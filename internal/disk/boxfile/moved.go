@@ -1,0 +1,192 @@
+package boxfile
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+)
+
+// SQLite finds the log of a database, NAME-wal, by the path. Any other database at that path would
+// use the same log, and destroy the commits in it. So the owner of a box, which is the program that
+// has its lock, writes the inode of its file into the lock file, and the others compare that.
+
+// placeTries is how often CheckPlace looks before it believes that a lock belongs to an owner
+// whose file is away. A program that is starting, or that tests the lock, has it too.
+const placeTries = 10
+
+// CheckPlace returns an error if opening or creating a database at path would harm a box that was
+// moved, removed or replaced.
+func CheckPlace(path string) error {
+	path, err := savefile.Store(path)
+	if err == nil {
+		_, err = checkPlace(path, guest)
+	}
+	return err
+}
+
+// checkPlace is like CheckPlace, and returns the file that it has seen, or nil if there is none.
+func checkPlace(path string, as role) (os.FileInfo, error) {
+	for try := 1; ; try++ {
+		// A new box gets its file first, so these are read before that.
+		owned, _ := os.ReadFile(path + ".lock") // Without an inode, only a missing file is noticed.
+		log, _ := os.Stat(path + "-wal")
+		info, err := os.Stat(path)
+		missing := errors.Is(err, fs.ErrNotExist)
+		if err != nil && !missing {
+			return nil, err
+		}
+		away := missing && log != nil || len(owned) > 0 && (missing || inode(info) != string(owned))
+		inUse := away && as == guest && isLocked(path)
+		switch {
+		case inUse && try < placeTries:
+			time.Sleep(lockPoll)
+		case inUse:
+			return nil, errors.New("another program has this box open, but its file was moved, removed or replaced: " +
+				"move the file back, or stop that program")
+		case missing && log != nil && log.Size() > 0:
+			return nil, fmt.Errorf("the file is missing, but %s-wal has its last letters: "+
+				"move the file back, or remove that log to begin a new box", path)
+		default:
+			return info, nil
+		}
+	}
+}
+
+func isLocked(path string) bool {
+	lock, err := filelock.Beside(path)
+	if err == nil {
+		_ = lock.Close() // Nothing was written.
+	}
+	return errors.Is(err, filelock.ErrInUse)
+}
+
+// noteInode tells other programs which file the owner has open. The empty text means none.
+func noteInode(path, inode string) {
+	_ = os.WriteFile(path+".lock", []byte(inode), 0o600) // A box on a full disk must still open.
+}
+
+// A connector opens connections to a file, but none while that is away.
+type connector struct {
+	file   *File
+	driver driver.Driver
+	source string
+}
+
+func (c connector) Driver() driver.Driver { return c.driver }
+
+func (c connector) Connect(context.Context) (driver.Conn, error) {
+	if savefile.Moved(c.file.path, c.file.info) {
+		return nil, c.file.errMoved()
+	}
+	return c.driver.Open(c.source)
+}
+
+// pool returns a pool of connections to the file.
+func (f *File) pool(source string) (*sql.DB, error) {
+	plain, err := sql.Open("sqlite", source) // connects to nothing yet
+	if err != nil {
+		return nil, err
+	}
+	return sql.OpenDB(connector{f, plain.Driver(), source}), plain.Close()
+}
+
+// CheckPath returns an error while the path does not name the open file.
+func (f *File) CheckPath() error {
+	moved := savefile.Moved(f.path, f.info)
+	if !moved && !f.wasAway.Load() {
+		return nil
+	}
+	select {
+	case f.turn <- struct{}{}:
+		defer func() { <-f.turn }()
+		return f.checkTurn()
+	default:
+	}
+	if moved {
+		return f.errMoved()
+	}
+	return nil
+}
+
+func (f *File) errMoved() error {
+	return fmt.Errorf("%s was moved, removed or replaced: move it back, or open the box again", f.path)
+}
+
+// A spare is a copy of a box whose file is away. Nothing shows whether that file still has a
+// name: a move to another disk copies it without its log, and removes it.
+type spare struct {
+	path string // empty if there is no copy
+	err  error
+}
+
+// completeMoved writes the last commits into a moved file, and empties the log. The owner makes a
+// spare first. It returns an error that says what has happened. The caller must have the turn.
+func (f *File) completeMoved() error {
+	if f.role == owner && !f.wasAway.Load() {
+		f.wasAway.Store(true)
+		f.spare.path, f.spare.err = f.copyAside()
+	}
+	moved := f.errMoved()
+	if f.spare.path != "" {
+		moved = fmt.Errorf("%w; a copy with all its letters is %s", moved, f.spare.path)
+	}
+	var err error
+	// Without a spare, the log stays beside a file at the path, which may be a copy that needs it.
+	if _, missing := os.Stat(f.path); missing != nil || f.spare.path != "" {
+		_, err = f.write.Exec("PRAGMA wal_checkpoint(TRUNCATE)")
+	}
+	return errors.Join(moved, f.spare.err, err)
+}
+
+// copyAside writes all of the box into a new file, and returns its path.
+func (f *File) copyAside() (string, error) {
+	empty, err := os.CreateTemp(filepath.Dir(f.path), filepath.Base(f.path)+".saved-")
+	if err != nil {
+		return "", fmt.Errorf("no copy can be saved: %w", err)
+	}
+	path := empty.Name()
+	if err = empty.Close(); err == nil {
+		_, err = f.write.Exec("VACUUM INTO ?", path)
+	}
+	if err == nil {
+		err = useLog(path)
+	}
+	if err != nil {
+		return "", errors.Join(fmt.Errorf("no copy can be saved: %w", err), os.Remove(path))
+	}
+	return path, nil
+}
+
+// useLog gives a database the journal mode of a box, and flushes it.
+func useLog(path string) error {
+	db, err := sql.Open("sqlite", sqlitefile.Source(path, "rw", "synchronous(FULL)", "fullfsync(1)"))
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec("PRAGMA journal_mode = WAL")
+	return errors.Join(err, db.Close())
+}
+
+// checkTurn is like CheckPath for a caller that has the turn. It removes the spare of a file that
+// is back.
+func (f *File) checkTurn() error {
+	if savefile.Moved(f.path, f.info) {
+		return f.completeMoved()
+	}
+	if f.spare.path != "" {
+		_ = os.Remove(f.spare.path) // The user may have taken it.
+	}
+	f.spare = spare{}
+	f.wasAway.Store(false)
+	return nil
+}

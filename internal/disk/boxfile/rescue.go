@@ -1,0 +1,155 @@
+package boxfile
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+)
+
+// Damaged reports whether an error says that pages of a file can't be read.
+func Damaged(err error) bool { return sqlitefile.Code(err) == sqlitefile.Corrupt }
+
+// readAll reads every table and index, without the content of letters.
+const readAll = "SELECT (SELECT count(size) FROM letters NOT INDEXED)" +
+	" + (SELECT count(key) FROM letters INDEXED BY sqlite_autoindex_letters_1)" +
+	" + (SELECT count(chain) FROM letters INDEXED BY unsettled WHERE " + unsettled + ")" +
+	" + (SELECT count(expires) FROM letters INDEXED BY ending WHERE " + unsettled + ")" +
+	" + (SELECT count(used) FROM lanes) + (SELECT count(value) FROM settings) + (SELECT count(peer) FROM names)" +
+	" + (SELECT count(error) FROM letters_notes) + (SELECT count(rank) FROM names_ranks)"
+
+// OpenWhole is like Open for the program that has the lock of the box. It reads all of the file.
+// It moves a damaged file aside, and copies the intact letters into a new one.
+func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, error) {
+	path, err := savefile.Store(path)
+	if err != nil {
+		return nil, err
+	}
+	noteInode(path, "")
+	f, err := openAs(ctx, path, watch, owner)
+	if err == nil {
+		var n int
+		if err = f.read.QueryRow(readAll).Scan(&n); err == nil {
+			return f, nil
+		}
+		err = errors.Join(err, f.Close())
+	}
+	if !Damaged(err) {
+		return nil, err
+	}
+	if err := rescueFile(ctx, path); err != nil {
+		return nil, fmt.Errorf("%s is damaged, and its intact letters cannot be saved: %w", path, err)
+	}
+	return openAs(ctx, path, watch, owner)
+}
+
+// rescueFile moves a damaged file aside once a new one has what is whole.
+func rescueFile(ctx context.Context, path string) error {
+	fresh := path + ".new"
+	aside := path + ".damaged"
+	for _, end := range []string{"-wal", ""} {
+		if err := os.Remove(fresh + end); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	f, err := Open(ctx, fresh, nil)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(f.rescue(ctx, path), f.Close()); err != nil {
+		return errors.Join(err, os.Remove(fresh))
+	}
+	for _, end := range []string{"", "-wal", "-shm"} {
+		if err := os.Rename(path+end, aside+end); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return os.Rename(fresh, path)
+}
+
+// chunk is how many letters are copied together. If one of them cannot be read, each is
+// copied by itself.
+const chunk = 1000
+
+// rescue copies what can be read of a damaged file.
+func (f *File) rescue(ctx context.Context, path string) error {
+	old, err := sql.Open("sqlite", readSource(path))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = old.Close() }() // it was only read
+	return f.Commit(ctx, func(t *Tx) error {
+		tx := t.tx
+		lost := 0
+		take := func(table, where string, args ...any) bool { return copyRows(tx, old, table, where, args...) == nil }
+		var last int64
+		if err := old.QueryRow("SELECT coalesce(max(seq), 0) FROM sqlite_sequence").Scan(&last); err != nil {
+			lost++
+		}
+		for from := int64(0); from <= last; from += chunk {
+			if take("letters", "seq >= ? AND seq < ?", from, from+chunk) {
+				continue
+			}
+			for seq := from; seq < from+chunk; seq++ {
+				if !take("letters", "seq = ?", seq) {
+					lost++
+				}
+			}
+		}
+		for prefix := range 1 << 12 {
+			if from := fmt.Sprintf("%03x", prefix); !take("lanes", "lane >= ? AND lane < ?", from, from+"g") {
+				lost++
+			}
+		}
+		for _, table := range []string{"settings", "names"} {
+			if !take(table, "true") {
+				lost++
+			}
+		}
+		take("letters_notes", "true") // The side tables may be missing, and are not counted.
+		take("names_ranks", "true")
+		_, err := tx.Exec("INSERT INTO settings VALUES ('lost', ?1) ON CONFLICT DO UPDATE SET value = ?1", lost)
+		return err
+	})
+}
+
+func copyRows(tx *sql.Tx, old *sql.DB, table, where string, args ...any) error {
+	rows, err := old.Query("SELECT * FROM "+table+" WHERE "+where, args...)
+	if err != nil {
+		return err
+	}
+	columns, err := rows.Columns()
+	values := make([]any, len(columns))
+	into := make([]any, len(columns))
+	for i := range values {
+		into[i] = &values[i]
+	}
+	for err == nil && rows.Next() {
+		if err = rows.Scan(into...); err == nil {
+			_, err = tx.Exec("INSERT OR IGNORE INTO "+table+" VALUES (?"+strings.Repeat(", ?", len(columns)-1)+")", values...)
+		}
+	}
+	return errors.Join(err, rows.Err(), rows.Close())
+}
+
+// TakeLost reports once that the file has replaced a damaged one, with the number of rows and
+// ranges that could not be read.
+func (f *File) TakeLost(ctx context.Context) (lost int, rescued bool, err error) {
+	err = f.read.QueryRow("SELECT value FROM settings WHERE name = 'lost'").Scan(&lost)
+	if errors.Is(err, sql.ErrNoRows) {
+		return 0, false, nil
+	}
+	if err != nil {
+		return 0, false, err
+	}
+	return lost, true, f.Commit(ctx, func(t *Tx) error {
+		_, err := t.tx.Exec("DELETE FROM settings WHERE name = 'lost'")
+		return err
+	})
+}

@@ -1,0 +1,141 @@
+// Package fileguard keeps a sender from replacing or deleting a received file that its receiver
+// has changed. Receipts tell what was delivered, and a Guard stops a dirstore.Store at the last
+// moment. The content of a file decides, because an edit can keep its size and its time.
+package fileguard
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+)
+
+var (
+	// ErrChanged means that a file differs from what was delivered.
+	ErrChanged = errors.New("the file was changed here")
+	// ErrStays is the final refusal to delete such a file.
+	ErrStays = errtext.New("the file was changed here, so it stays", ErrChanged, filemq.ErrDeclined)
+)
+
+// A Guard returns an error if a file must stay as it is. next is the SHA-256 of the verified
+// content that would get its name, or zero for a deletion.
+//
+// The store calls a Guard without a lock, so it may read the whole file. If the file changes
+// meanwhile, the store leaves it alone and returns an error.
+type Guard func(next filemq.SHA256) error
+
+type key struct{}
+
+// With returns a context with which Commit and Delete of a store call guard first.
+func With(ctx context.Context, guard Guard) context.Context {
+	return context.WithValue(ctx, key{}, guard)
+}
+
+// From returns the Guard of a context, or nil.
+func From(ctx context.Context) Guard {
+	guard, _ := ctx.Value(key{}).(Guard)
+	return guard
+}
+
+// FirstDigests returns, by name, the oldest SHA-256 in the journal of a folder. A journal does
+// not tell a later delivery from an edit, so only this version counts as delivered. The digest
+// is zero if the times show that the content was written in place. Call FirstDigests before a
+// store opens the folder and adds what it finds. Package dirstore sets the function.
+var FirstDigests func(dir string) map[string]filemq.SHA256
+
+// MarkDeleted makes store, a *dirstore.Store, report the deletion of a name that it has never
+// had. It does nothing for other names. Package dirstore sets the function.
+var MarkDeleted func(store filemq.Store, name string, at time.Time) error
+
+// OpenParts returns the digests of the files that are being written to store, a *dirstore.Store,
+// by name. A digest is zero if it is unknown. Package dirstore sets the function.
+var OpenParts func(store filemq.Store) map[string]filemq.SHA256
+
+// DropPart removes what has arrived of a file in store, a *dirstore.Store, unless it is being
+// written. It reports whether it has. Package dirstore sets the function.
+var DropPart func(store filemq.Store, name string) bool
+
+// A Digester returns the SHA-256 of a regular file in the folder.
+type Digester func(ctx context.Context, name string) (filemq.SHA256, error)
+
+// Missing reports whether the folder has nothing with that name.
+func (s *Receipts) Missing(name string) bool {
+	_, err := s.root.Lstat(filepath.FromSlash(name))
+	return isMissing(err)
+}
+
+func isMissing(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+}
+
+// Check returns the digest of a file, or zero if there is none. The error is ErrChanged if that
+// content was not delivered and is not next either, so that it would be lost.
+func (s *Receipts) Check(ctx context.Context, name string, next filemq.SHA256, digest Digester) (present filemq.SHA256, err error) {
+	info, err := s.root.Lstat(filepath.FromSlash(name))
+	switch {
+	case isMissing(err):
+		return present, nil
+	case err != nil:
+		return present, err
+	case !info.Mode().IsRegular():
+		return present, ErrChanged
+	}
+	present, err = digest(ctx, name)
+	if err != nil {
+		return present, fmt.Errorf("cannot tell whether the file was changed: %w", err)
+	}
+	if present != next && !s.Get(name).Covers(present) {
+		return present, ErrChanged
+	}
+	return present, nil
+}
+
+// ReadDigest is a Digester that reads the file.
+func (s *Receipts) ReadDigest(ctx context.Context, name string) (filemq.SHA256, error) {
+	f, err := s.root.Open(filepath.FromSlash(name))
+	if err != nil {
+		return filemq.SHA256{}, err
+	}
+	defer f.Close() // it was only read
+	defer context.AfterFunc(ctx, func() { _ = f.Close() })()
+	sum := sha256.New()
+	_, err = io.Copy(sum, f)
+	return filemq.SHA256(sum.Sum(nil)), cmp.Or(ctx.Err(), err)
+}
+
+// Commit commits a file that has arrived from a sender, and gives it a receipt. is.Path is its
+// name in the folder. check is a Guard that also returns the digest of the file to replace.
+func (s *Receipts) Commit(ctx context.Context, p filemq.Partial, is filemq.Entry, sender string,
+	check func(next filemq.SHA256) (present filemq.SHA256, err error),
+) (filemq.Entry, error) {
+	var before, after Receipt // both stay without a name if check refuses the file
+	guard := func(next filemq.SHA256) error {
+		present, err := check(next)
+		if err != nil {
+			return err
+		}
+		// Record the file before it gets its name, so that a crash leaves none without a receipt.
+		before = s.Get(is.Path)
+		after = Receipt{Name: is.Path, Sender: sender, SHA256: next.String()}
+		during := after
+		if !present.IsZero() {
+			during.Before = present.String()
+		}
+		return s.Put(during)
+	}
+	got, err := p.Commit(With(ctx, guard), is)
+	if err != nil && got.Path == "" {
+		return filemq.Entry{}, errors.Join(err, s.Put(before))
+	}
+	_ = s.Put(after) // the receipt that the guard has stored covers the file too
+	return got, err
+}

@@ -1,0 +1,138 @@
+package rosterfile
+
+import (
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+)
+
+// Edit is a change of a roster's content.
+type Edit func(*Content) error
+
+// Try returns the roster that Change would store now, and stores nothing.
+func (f Folder) Try(edit Edit) (*Roster, error) {
+	r, err := f.Load()
+	if err != nil {
+		return nil, err
+	}
+	seed, err := f.readKey(signingFile, textfile.OwnerReads)
+	if errors.Is(err, fs.ErrNotExist) && f.PreparedKey() == r.Members[0].Key {
+		return nil, fmt.Errorf("%s is missing, which signs the roster: restore it from a backup", f.path(signingFile))
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("only the owner can change the roster: run this on the computer of %q", r.Members[0].Name)
+	}
+	if err != nil {
+		return nil, err
+	}
+	signing := ed25519.NewKeyFromSeed(seed)
+	if !r.Owner.Equal(signing.Public()) {
+		return nil, fmt.Errorf("%s is not the key of this roster's owner: restore it from a backup", f.path(signingFile))
+	}
+	draft := r.Draft()
+	if err := edit(draft); err != nil {
+		return nil, err
+	}
+	return draft.Sign(signing)
+}
+
+// Change signs and stores the next roster of the owner's folder.
+func (f Folder) Change(edit Edit) (r *Roster, err error) {
+	if !f.IsOwner() {
+		return f.Try(edit) // says what is missing
+	}
+	err = f.locked(ownerPatience, func() error {
+		if r, err = f.Try(edit); err != nil {
+			return err
+		}
+		return savefile.Bytes(f.path(rosterFile), 0o600, r.Text)
+	})
+	return r, err
+}
+
+// Invitee returns the edit that adds an invited device. It replaces an unconfirmed member of that
+// name, because that one may not have got its roster.
+func (f Folder) Invitee(key curve.Key, name string, roles []string) Edit {
+	return func(c *Content) error {
+		unconfirmed, err := f.unconfirmed()
+		if err != nil {
+			return err
+		}
+		if i := c.Find(name); i > 0 && slices.Contains(unconfirmed, c.Members[i].Key) {
+			if err := c.Remove(name); err != nil {
+				return err
+			}
+		}
+		return c.Add(key, name, roles)
+	}
+}
+
+// CheckInvitation returns why Admit would fail now. replaces says that the name is that of an
+// unconfirmed member.
+func (f Folder) CheckInvitation(name string, roles []string) (replaces bool, err error) {
+	r, err := f.Try(func(c *Content) error {
+		replaces = c.Find(name) >= 0
+		return f.Invitee(curve.Key{}, name, roles)(c)
+	})
+	if err != nil {
+		return false, err
+	}
+	// Writing a file again shows a full or read-only disk.
+	return replaces, f.locked(ownerPatience, func() error { return f.writeKey(ownerFile, r.Owner) })
+}
+
+// Admit is Change for Invitee. The key counts as unconfirmed until Confirm.
+func (f Folder) Admit(key curve.Key, name string, roles []string) (*Roster, error) {
+	return f.Change(func(c *Content) error {
+		if err := f.Invitee(key, name, roles)(c); err != nil {
+			return err
+		}
+		return f.setUnconfirmed(key, true)
+	})
+}
+
+// Confirm records that the owner of key has its roster. It writes only if that is news.
+func (f Folder) Confirm(key curve.Key) error {
+	if keys, err := f.unconfirmed(); !slices.Contains(keys, key) {
+		return err
+	}
+	return f.locked(ownerPatience, func() error { return f.setUnconfirmed(key, false) })
+}
+
+func (f Folder) unconfirmed() ([]curve.Key, error) {
+	list, err := curve.LoadKeys(f.path(unconfirmedFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%w; delete that file", err)
+	}
+	keys := make([]curve.Key, len(list))
+	for i := range list {
+		keys[i] = list[i].Key
+	}
+	return keys, nil
+}
+
+// setUnconfirmed adds or removes a key. The caller must hold the lock.
+func (f Folder) setUnconfirmed(key curve.Key, is bool) error {
+	keys, err := f.unconfirmed()
+	if err != nil {
+		return err
+	}
+	keys = slices.DeleteFunc(keys, func(k curve.Key) bool { return k == key })
+	if is {
+		keys = append(keys, key)
+	}
+	if len(keys) == 0 {
+		return f.remove(unconfirmedFile)
+	}
+	var text []byte
+	for _, k := range keys {
+		text = append(text, k.String()+"\n"...)
+	}
+	return savefile.Bytes(f.path(unconfirmedFile), 0o600, text)
+}

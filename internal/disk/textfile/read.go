@@ -1,0 +1,107 @@
+package textfile
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+)
+
+// What is wrong with a file, for errors.Is.
+var (
+	// ErrMode is returned if other users can read or write a file and must not.
+	ErrMode = errors.New("open to other users")
+	// ErrSize is returned for a file that is larger than its kind ever is.
+	ErrSize = errors.New("file too large")
+)
+
+// Access says what other users of the computer must not be able to do with a
+// regular file.
+type Access fs.FileMode
+
+// The kinds of Access.
+const (
+	Anyone      Access = 0     // a plan or a result
+	OwnerWrites Access = 0o022 // a record that this user alone keeps
+	GroupWrites Access = 0o002 // a list that administrators share
+	OwnerReads  Access = 0o077 // a secret
+)
+
+// Bytes reads a file of at most limit bytes. Errors name the file.
+func Bytes(path string, limit int, access Access) ([]byte, error) {
+	// Without O_NONBLOCK, opening a named pipe would wait for a writer.
+	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close() // only read
+	info, err := f.Stat()
+	if err != nil {
+		return nil, err
+	}
+	if err := Check(path, info, access); err != nil {
+		return nil, err
+	}
+	data, err := io.ReadAll(io.LimitReader(f, int64(limit)+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(data) > limit {
+		return nil, errtext.New(fmt.Sprintf("%s has more than %d bytes", path, limit), ErrSize)
+	}
+	return data, nil
+}
+
+// Read reads a text file of at most limit bytes, and decodes it as Decode does.
+func Read(path string, limit int, access Access) (string, error) {
+	data, err := Bytes(path, limit, access)
+	if err != nil {
+		return "", err
+	}
+	defer clear(data)
+	text, err := Decode(data)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", path, err)
+	}
+	return text, nil
+}
+
+// leftovers are the ends of names that editors and systems give to files of their own.
+var leftovers = []string{"~", ".bak", ".old", ".orig", ".rej", ".swp", ".swo", ".tmp", ".part", ".crdownload", ".dpkg-old",
+	".dpkg-dist", ".rpmsave", ".rpmnew", "thumbs.db", "desktop.ini", "ehthumbs.db"}
+
+// IsLeftover reports whether a file of this name in a folder of text files is none of
+// them: it is hidden, the backup of an editor, or a file of the system.
+func IsLeftover(name string) bool {
+	lower := strings.ToLower(name)
+	return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "#") && strings.HasSuffix(name, "#") ||
+		slices.ContainsFunc(leftovers, func(end string) bool { return strings.HasSuffix(lower, end) })
+}
+
+// Check returns an error that matches ErrMode if the mode of a regular file or a
+// folder allows others more than access does. Windows has no such modes.
+func Check(path string, info fs.FileInfo, access Access) error {
+	open := info.Mode().Perm() & fs.FileMode(access)
+	if open == 0 || !info.Mode().IsRegular() && !info.IsDir() || runtime.GOOS == "windows" {
+		return nil
+	}
+	verb, remedy := "write to", "600"
+	switch access {
+	case OwnerReads:
+		verb = "read"
+	case GroupWrites:
+		remedy = "o-w"
+	}
+	text := fmt.Sprintf("%s has mode %#o, and others can %s it: run chmod %s %[1]s", path, info.Mode().Perm(), verb, remedy)
+	if info.Mode().Perm() == fs.ModePerm && info.Mode().IsRegular() {
+		text += ", or mount its disk with umask=077 if that has no modes, as FAT and exFAT"
+	}
+	return errtext.New(text, ErrMode)
+}

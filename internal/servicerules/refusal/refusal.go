@@ -1,0 +1,31 @@
+// Package refusal has the form of a refusal by the rules in the protocol of services. Unlike package
+// servicerules, it is pure.
+package refusal
+
+import "strings"
+
+// Code is that of a FAIL by which the rules refuse a call.
+const Code = 403
+
+// The verbs of services.
+const (
+	Call  = "call"
+	Serve = "serve"
+)
+
+// ErrDenied is access.ErrDenied. Package servicerules sets it.
+var ErrDenied error
+
+// RefusedVerb returns the verb if a FAIL is a refusal by the rules, and otherwise "". A handler
+// may use the same code for reasons of its own, so the text decides.
+func RefusedVerb(code int, text string) string {
+	if code != Code || !strings.HasSuffix(text, `": no rule of the roster allows it`) {
+		return ""
+	}
+	member, rest, _ := strings.Cut(text, " may not ")
+	verb, _, _ := strings.Cut(rest, ` "`)
+	if strings.Contains(member, " ") || verb != Call && verb != Serve {
+		return ""
+	}
+	return verb
+}

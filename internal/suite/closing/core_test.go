@@ -1,0 +1,127 @@
+package closing
+
+import (
+	"context"
+	"net"
+	"net/netip"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/gossip"
+	"github.com/zyremesh/go-zyre/gossip/relay"
+	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/tester/actor"
+	"github.com/zyremesh/go-zyre/tester/history"
+	"github.com/zyremesh/go-zyre/tester/proxy"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyre/metrics"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func openNode(t *testing.T, hook func()) instance {
+	peer := zyretest.Start(t, zyre.Config{Groups: []string{"CHAT"}, Discard: true})
+	node := zyretest.Start(t, zyre.Config{}, peer)
+	text := []byte("hello")
+	provoke := func() {
+		for range node.Events(t.Context()) {
+			hook()
+		}
+	}
+	return instance{value: node, provoke: provoke, args: map[string]func() []any{
+		"Connect":      fixed(peer.Endpoints()[0]),
+		"Handle":       fixed("LAYER", func(*zyre.Event) {}),
+		"Join":         fixed("TEAM"),
+		"Leave":        fixed("TEAM"),
+		"RecvBatch":    func() []any { return []any{make([]zyre.Event, 4)} },
+		"Shout":        fixed("CHAT", text),
+		"ShoutLatest":  fixed("CHAT", "key", text),
+		"TryShout":     fixed("CHAT", text),
+		"WaitFor":      fixed(func() bool { return false }),
+		"WaitGroup":    fixed("CHAT", 2),
+		"WaitPeer":     fixed("nobody"),
+		"Whisper":      fixed(peer.ID(), text),
+		"WhisperBatch": fixed(peer.ID(), [][]byte{text}),
+	}}
+}
+
+func openHub(t *testing.T, hook func()) instance {
+	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, GossipBind: []string{"tcp://127.0.0.1:0"}}
+	hub := must(zyre.ServeGossip(t.Context(), cfg, func(zyre.GossipFind) { hook() }))
+	return instance{value: hub, provoke: func() {
+		node := must(zyre.Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: -1, GossipConnect: hub.Endpoints()}))
+		servicetest.Close(t, node)
+	}}
+}
+
+func openMetrics(t *testing.T, _ func()) instance {
+	return instance{value: metrics.New(zyretest.Start(t, zyre.Config{}), metrics.Options{}), args: map[string]func() []any{
+		"Collect":  func() []any { return []any{make(chan prometheus.Metric, 1000)} },
+		"Describe": func() []any { return []any{make(chan *prometheus.Desc, 1000)} },
+	}}
+}
+
+// deaf is a handler of beacons, gossip and connections that ignores everything.
+type deaf struct{}
+
+func (deaf) Heard(beacon.Packet)                   {}
+func (deaf) Changed([]beacon.Path, []netip.Prefix) {}
+func (deaf) Found(gossip.Find)                     {}
+func (deaf) Connected(netip.Addr)                  {}
+func (deaf) Note(gossip.Note)                      {}
+func (deaf) Receive(*link.Conn, *link.Batch)       {}
+func (deaf) Wrote(*link.Conn, int, int)            {}
+func (deaf) Closed(*link.Conn, error)              {}
+
+func openBeacon(t *testing.T, _ func()) instance {
+	b := must(beacon.Open(beacon.Config{Interface: "lo", Port: testport.Free(t)}, deaf{}))
+	return instance{value: b, args: map[string]func() []any{"Send": fixed([]byte("hello"))}}
+}
+
+func openRelay(t *testing.T, _ func()) instance {
+	r := must(relay.Open(t.Context(), relay.Config{ID: zre.ID{1}, Bind: []string{"127.0.0.1:0"}, Handler: deaf{}}))
+	r.Run()
+	return instance{value: r}
+}
+
+// dial returns a listener, and a connection to it.
+func dial(t *testing.T) (*link.Listener, *link.Conn) {
+	cfg := link.Config{Socket: link.Dealer, Accept: []link.SocketType{link.Dealer}}
+	l := must(link.Listen(t.Context(), "127.0.0.1:0", cfg, func(c *link.Conn) { c.Start(deaf{}) }))
+	t.Cleanup(func() { l.Close() })
+	endpoint := must(zre.ParseEndpoint("tcp://" + l.Addr().String()))
+	c := must(link.Dial(context.Background(), []zre.Endpoint{endpoint}, cfg))
+	t.Cleanup(c.Close)
+	c.Start(deaf{})
+	return l, c
+}
+
+func openListener(t *testing.T, _ func()) instance {
+	l, _ := dial(t)
+	return instance{value: l, args: map[string]func() []any{"Serve": func() []any {
+		served, other := net.Pipe()
+		t.Cleanup(func() { other.Close() })
+		return []any{served, (*link.Conn).Close}
+	}}}
+}
+
+func openConn(t *testing.T, _ func()) instance {
+	_, c := dial(t)
+	return instance{value: c, args: map[string]func() []any{"Queue": fixed([]byte("hello"))}}
+}
+
+func openProxy(*testing.T, func()) instance {
+	return instance{value: must(proxy.Listen(nil))}
+}
+
+func (deaf) Record(*history.Record) {}
+func (deaf) Time(int64)             {}
+func (deaf) End()                   {}
+
+func openHouse(*testing.T, func()) instance {
+	return instance{value: actor.NewHouse(actor.NewRecorder(deaf{}))}
+}

@@ -1,0 +1,138 @@
+package closing
+
+import (
+	"context"
+	"path/filepath"
+	"testing"
+
+	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/lease"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/shared"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// pair returns the services of two nodes that have met.
+func pair(t *testing.T) (own, other *service.Mesh) {
+	nodes := zyretest.Mesh(t, 2)
+	return servicetest.Attach(t, nodes[0]), servicetest.Attach(t, nodes[1])
+}
+
+func echo(_ context.Context, r *service.Request) ([]byte, error) { return r.Body, nil }
+
+// serveHook offers a service whose handler calls hook. provoke calls it, and wants its answer.
+func serveHook(t *testing.T, own, other *service.Mesh, hook func()) (s *service.Service, provoke func()) {
+	s = must(own.Serve("hook", func(context.Context, *service.Request) ([]byte, error) {
+		hook()
+		return nil, nil
+	}))
+	return s, func() { must(other.Call(t.Context(), "hook", nil)) }
+}
+
+func openMesh(t *testing.T, hook func()) instance {
+	own, other := pair(t)
+	must(other.Serve("echo", echo))
+	must(own.Call(t.Context(), "echo", nil))
+	_, provoke := serveHook(t, own, other, hook)
+	return instance{value: own, provoke: provoke, args: map[string]func() []any{
+		"Call":      fixed("echo"),
+		"CallAll":   fixed("echo"),
+		"Stream":    fixed("echo", make([]byte, 100_000)),
+		"Instances": fixed("echo"),
+		"Serve":     fixed("mine", echo),
+		"HandleMap": fixed("@map/m", func(zyre.ID, []byte) {}),
+	}}
+}
+
+func openService(t *testing.T, hook func()) instance {
+	own, other := pair(t)
+	s, provoke := serveHook(t, own, other, hook)
+	return instance{value: s, provoke: provoke}
+}
+
+func openMap(t *testing.T, hook func()) instance {
+	own, other := pair(t)
+	servicetest.Close(t, must(shared.Open(t.Context(), other, "m", shared.Options{})))
+	m := must(shared.Open(t.Context(), own, "m", shared.Options{File: filepath.Join(t.TempDir(), "m.map")}))
+	provoke := func() {
+		m.Set(t.Context(), "key", nil)
+		for range m.Watch(t.Context(), "") {
+			hook()
+		}
+	}
+	return instance{value: m, provoke: provoke, args: map[string]func() []any{
+		"Set":    fixed("key", []byte("value")),
+		"Get":    fixed("key"),
+		"Delete": fixed("key"),
+	}}
+}
+
+func openBox(t *testing.T, hook func()) instance {
+	own, other := pair(t)
+	open := func(m *service.Mesh) *letters.Box {
+		return must(letters.Open(m, filepath.Join(t.TempDir(), "box.db"), letters.Options{}))
+	}
+	box, sender := open(own), open(other)
+	servicetest.Close(t, sender)
+	must(0, box.Receive("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
+		_, err := d.Begin(ctx)
+		hook()
+		return nil, err
+	}))
+	absent := letters.Letter{To: zyre.ID{1}}
+	return instance{
+		value:   box,
+		provoke: func() { must(sender.Post(t.Context(), letters.Letter{To: own.Node().ID()})) },
+		args: map[string]func() []any{
+			"Post":    fixed(absent),
+			"Answer":  fixed(must(box.Post(t.Context(), absent))),
+			"Cancel":  fixed(must(box.Post(t.Context(), absent))),
+			"Receive": fixed("more", func(context.Context, *letters.Delivery) ([]byte, error) { return nil, nil }),
+		},
+	}
+}
+
+// vote returns a lease and its three voters, which have one node each.
+func vote(t *testing.T) (*lease.Lease, *lease.Voter) {
+	nodes := zyretest.Mesh(t, 4)
+	var voter *lease.Voter
+	var ids []zyre.ID
+	for _, node := range nodes[1:] {
+		voter = must(lease.Vote(servicetest.Attach(t, node), "job", filepath.Join(t.TempDir(), "job.lease")))
+		servicetest.Close(t, voter)
+		ids = append(ids, node.ID())
+	}
+	l := must(lease.Open(servicetest.Attach(t, nodes[0]), "job", lease.Options{Voters: ids}))
+	servicetest.Close(t, l)
+	return l, voter
+}
+
+func openLease(t *testing.T, _ func()) instance {
+	l, _ := vote(t)
+	return instance{value: l}
+}
+
+func openTerm(t *testing.T, _ func()) instance {
+	l, _ := vote(t)
+	return instance{value: must(l.Hold(t.Context()))}
+}
+
+func openVoter(t *testing.T, _ func()) instance {
+	l, voter := vote(t)
+	go l.Hold(t.Context())
+	return instance{value: voter}
+}
+
+func openBridge(t *testing.T, _ func()) instance {
+	hub := must(server.NewServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true, NoLog: true}))
+	hub.Start()
+	t.Cleanup(hub.Shutdown)
+	hub.ReadyForConnections(patience)
+	cfg := bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}, Export: []string{"out"}, Import: []string{"in"}}
+	return instance{value: must(bridge.Connect(t.Context(), zyretest.Start(t, zyre.Config{}), cfg))}
+}

@@ -1,0 +1,96 @@
+package closing
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var subjects = []subject{
+	{name: "zyre.Node", open: openNode, outlast: []string{"Handle", "Recv", "RecvBatch"}},
+	{name: "zyre.GossipHub", open: openHub},
+	{name: "metrics.Metrics", open: openMetrics},
+	{name: "service.Mesh", open: openMesh},
+	{name: "service.Service", open: openService},
+	{name: "shared.Map", open: openMap},
+	{name: "letters.Box", open: openBox},
+	{name: "lease.Lease", open: openLease},
+	{name: "lease.Term", open: openTerm},
+	{name: "lease.Voter", open: openVoter},
+	{name: "bridge.Bridge", open: openBridge},
+	{name: "content.Content", open: openContent},
+	{name: "filemq.Server", open: openServer},
+	{name: "filemq.Client", open: openClient},
+	{name: "dirstore.Store", open: openFolder, outlast: []string{"Conflict", "Moved"}},
+	{name: "pieces.Host", open: openPieces, only: []string{"Identify", "Port", "Stats", "Withdraw"}},
+	{name: "zrelog.Reporter", open: openReporter},
+	{name: "collector.Collector", open: openCollector},
+	{name: "sqlite.Store", open: openLogStore},
+	{name: "page.Page", open: openPage},
+	{name: "beacon.Beacon", open: openBeacon},
+	{name: "relay.Relay", open: openRelay, only: []string{"Addrs", "Hubs", "Stats", "Stop", "Tuples"}},
+	{name: "link.Listener", open: openListener},
+	{name: "link.Conn", open: openConn, only: []string{"Flush", "Local", "Moved", "Queue", "Queued", "Remote", "RoundTrip", "Unconfirmed"}},
+	{name: "proxy.Proxy", open: openProxy},
+	{name: "actor.House", open: openHouse},
+}
+
+// exempt gives the reason for each type that is no subject.
+var exempt = map[string]string{
+	"link.Conns":     "Close closes the connections of one key, and the set stays open",
+	"netlab.Lab":     "it needs root",
+	"postgres.Store": "it needs a server",
+	"trace.Writer":   "it belongs to one goroutine, like a bufio.Writer",
+}
+
+func TestEveryTypeIsASubject(t *testing.T) {
+	found := 0
+	err := filepath.WalkDir("../../..", func(path string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if d.IsDir() && slices.Contains([]string{".git", "internal", "node_modules"}, d.Name()) {
+			return filepath.SkipDir
+		}
+		if !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+			return nil
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			return err
+		}
+		for _, name := range closers(file) {
+			found++
+			if exempt[name] == "" && !slices.ContainsFunc(subjects, func(s subject) bool { return s.name == name }) {
+				t.Errorf("%s has a Close method: add it to subjects", name)
+			}
+		}
+		return nil
+	})
+	if err != nil || found != len(subjects)+len(exempt) {
+		t.Errorf("found %d types, want %d: %v", found, len(subjects)+len(exempt), err)
+	}
+}
+
+// closers returns the exported types whose Close method is in a file.
+func closers(file *ast.File) (names []string) {
+	for _, decl := range file.Decls {
+		f, ok := decl.(*ast.FuncDecl)
+		if !ok || f.Recv == nil || f.Name.Name != "Close" {
+			continue
+		}
+		receiver := f.Recv.List[0].Type
+		if pointer, ok := receiver.(*ast.StarExpr); ok {
+			receiver = pointer.X
+		}
+		if name, ok := receiver.(*ast.Ident); ok && name.IsExported() {
+			names = append(names, file.Name.Name+"."+name.Name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,173 @@
+//go:build unix
+
+package releases
+
+import (
+	"bytes"
+	"crypto/rand"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/testport"
+)
+
+// wait gives a command enough time to find its peer on a busy machine.
+const wait = "--wait=1m"
+
+func TestMessagesBetweenReleases(t *testing.T) {
+	talk := func(m *mesh, a, b string) {
+		ann := m.join(a, "listen", "--name=ann", "--group=CHAT")
+		m.start(b, "whisper", "ann", "grüß dich", "--name=bob", "--group=OTHER", wait).Finish()
+		ann.Expect(fields{"type": "ENTER", "name": "bob"})
+		ann.Expect(fields{"type": "JOIN", "group": "OTHER"})
+		ann.Expect(fields{"type": "WHISPER", "frames": []string{"grüß dich"}})
+		ann.Expect(fields{"type": "EXIT", "reason": "goodbye"})
+		m.start(b, "shout", "CHAT", "lunch", wait).Finish()
+		ann.Expect(fields{"type": "SHOUT", "group": "CHAT", "frames": []string{"lunch"}})
+	}
+	t.Run("open", func(t *testing.T) { bothWays(t, "listen", talk) })
+	t.Run("encrypted", func(t *testing.T) {
+		bothWays(t, "listen", func(m *mesh, a, b string) {
+			m.encrypt()
+			talk(m, a, b)
+		})
+	})
+}
+
+func TestGossipBetweenReleases(t *testing.T) {
+	bothWays(t, "gossip", func(m *mesh, a, b string) {
+		hub := fmt.Sprint("tcp://127.0.0.1:", testport.Free(m))
+		host := m.keep(a, "listen", "--gossip-bind="+hub)
+		m.flags = append(m.flags, "--gossip-connect="+hub)
+		ann := m.keep(b, "listen", "--name=ann")
+		ann.Expect(fields{"type": "ENTER", "peer": host.ID})
+		for _, sender := range []string{a, b} {
+			m.start(sender, "whisper", "ann", sender, wait).Finish()
+			ann.Expect(fields{"type": "WHISPER", "frames": []string{sender}})
+		}
+	})
+}
+
+func TestChatsBetweenReleases(t *testing.T) {
+	bothWays(t, "chat", func(m *mesh, a, b string) {
+		ann := m.join(a, "chat", "--name=ann", "--inbox=inbox", wait)
+		bob := m.join(b, "chat", "--name=bob", wait)
+		m.write("plan.txt", []byte("draft"))
+		fmt.Fprint(bob.In, "one\ntwo\n")
+		for _, want := range []string{"one", "two"} {
+			if got := ann.Expect(fields{"type": "SHOUT"}); !got.Has(fields{"name": "bob", "frames": []string{want}}) {
+				m.Errorf("got %v, want only %q", got, want)
+			}
+		}
+		// Whispers are stored and forwarded separately, so one could overtake the messages above.
+		fmt.Fprintln(bob.In, "/w ann psst")
+		if got := ann.Expect(fields{"type": "WHISPER"}); !got.Has(fields{"frames": []string{"psst"}}) {
+			m.Errorf("got %v, want only the whisper", got)
+		}
+		fmt.Fprintln(bob.In, "/file plan.txt")
+		ann.Expect(fields{"type": "DELIVERED"})
+	})
+}
+
+func TestCallsBetweenReleases(t *testing.T) {
+	bothWays(t, "call", func(m *mesh, a, b string) {
+		upper := m.join(a, "serve", "upper", "--", "tr", "a-z", "A-Z")
+		m.start(b, "call", "upper", "hello", wait).Finish(fields{"type": "ANSWER", "text": "HELLO", "peer": upper.ID})
+		m.join(a, "serve", "broken", "--", "false")
+		m.start(b, "call", "broken", wait).Expect(fields{"type": "FAILED", "code": 500})
+		if b == current {
+			each := m.start(b, "call", "upper", "--each", wait)
+			fmt.Fprintln(each.In, "job")
+			each.Expect(fields{"type": "ANSWER", "input": "job", "text": "JOB", "peer": upper.ID})
+		}
+	})
+}
+
+func TestMapsBetweenReleases(t *testing.T) {
+	bothWays(t, "map", func(m *mesh, a, b string) {
+		m.join(a, "map", "keep", "lobby")
+		first := m.join(a, "map", "watch", "lobby")
+		first.Expect(fields{"type": "READY"}) // the map is open
+		m.start(b, "map", "set", "lobby", "color", "blue").Finish()
+		first.Expect(fields{"type": "SET", "key": "color", "value": "blue"})
+		// The writer has left, so a newcomer gets the entry from the other program.
+		second := m.join(b, "map", "watch", "lobby")
+		second.Expect(fields{"key": "color", "value": "blue"})
+		m.start(a, "map", "del", "lobby", "color").Finish()
+		second.Expect(fields{"type": "DELETE", "key": "color"})
+	})
+}
+
+func TestLettersBetweenReleases(t *testing.T) {
+	bothWays(t, "post", func(m *mesh, a, b string) {
+		for _, text := range []string{"one", "two"} {
+			m.start(a, "post", "@print", text, "--box=ann.db", "--wait=1ms").Finish(fields{"state": "waiting"})
+		}
+		bob := m.join(b, "inbox", "--service=print", "--box=bob.db")
+		m.start(a, "post", "@print", "three", "--box=ann.db", wait).Finish(fields{"state": "done"})
+		// The sender upgrades, or stays current, and keeps its box.
+		m.start(current, "post", "@print", "four", "--box=ann.db", wait).Finish(fields{"state": "done"})
+		for _, want := range []string{"one", "two", "three", "four"} {
+			if got := bob.Expect(fields{"type": "LETTER"}); got["text"] != want {
+				m.Errorf("got %v, want %q", got, want)
+			}
+		}
+	})
+}
+
+func TestLeaseBetweenReleases(t *testing.T) {
+	bothWays(t, "lease", func(m *mesh, a, b string) {
+		one := m.join(a, "lease", "vote", "job", "--file=one")
+		two := m.join(b, "lease", "vote", "job", "--file=two")
+		absent := strings.Repeat("3", 32) // so a majority needs both programs
+		hold := []string{"lease", "hold", "job", "--voter", one.ID, "--voter", two.ID, "--voter", absent, "--"}
+		// The first job outlasts a promise, so it needs renewals. The second fails if it starts early.
+		first := m.start(a, slices.Concat(hold, []string{"sh", "-c", "sleep 6 && touch ended"})...)
+		before, _ := first.Expect(fields{"type": "HOLD"})["epoch"].(float64)
+		second := m.start(b, slices.Concat(hold, []string{"test", "-e", "ended"})...)
+		first.Finish()
+		after, _ := second.Expect(fields{"type": "HOLD"})["epoch"].(float64)
+		second.Finish()
+		if before < 1 || after <= before {
+			m.Errorf("epoch %v follows %v", after, before)
+		}
+	})
+}
+
+func TestFilesBetweenReleases(t *testing.T) { bothWays(t, "publish", sendFiles) }
+
+// sendFiles publishes files with a, to one receiver of each program.
+func sendFiles(m *mesh, a, b string) {
+	inboxes := map[string]*proctest.Process{
+		"one": m.join(a, "receive", "one"),
+		"two": m.join(b, "receive", "two"),
+	}
+	for name, size := range map[string]int{"small": 100, "large": 20<<20 + 1} {
+		data := make([]byte, size)
+		rand.Read(data)
+		m.write(name, data)
+		m.start(a, "publish", name, "--stay")
+		for dir, receiver := range inboxes {
+			receiver.Expect(fields{"type": "DELIVERED"})
+			if got, err := os.ReadFile(filepath.Join(m.dir, dir, name)); err != nil || !bytes.Equal(got, data) {
+				m.Errorf("%s/%s differs, and has %d of %d bytes: %v", dir, name, len(got), size, err)
+			}
+		}
+	}
+}
+
+func TestLogBetweenReleases(t *testing.T) { bothWays(t, "log", collectLog) }
+
+// collectLog runs a collector with a, and a node that reports to it with b.
+func collectLog(m *mesh, a, b string) {
+	collector := m.join(a, "log", "tail", "--history")
+	reporter := m.join(b, "listen", "--name=bob")
+	collector.Expect(fields{"event": "ENTER", "node": reporter.ID, "name": "bob", "peer": collector.ID})
+	guest := m.join(a, "listen", "--group=CHAT")
+	collector.Expect(fields{"event": "JOIN", "node": reporter.ID, "peer": guest.ID, "group": "CHAT"})
+}

@@ -1,0 +1,276 @@
+package soak
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+var rosterSeeds = flag.Uint64("roster-seeds", long.Pick[uint64](1, 4), "number of seeds for TestRoster")
+
+// The hosts of a club. The first three vote on its lease. Two more come with an invitation.
+const (
+	ownerHost = iota
+	gatewayHost
+	rogueHost // runs a program that checks nothing
+	sensorHost
+	spareHost // runs such a program in some seeds
+	founders
+)
+
+var founderNames = [founders]string{rostertest.Owner, "gw", "x1", "s1", "s2"}
+
+// club is a world whose members have a roster. world.mu guards its fields.
+type club struct {
+	*world
+	images     *rostertest.Mesh // has the folders with which the founders begin
+	layer      clubLayer
+	invitation *invitation // nil if nobody is invited
+
+	runs     []*device         // of all hosts, also those that have ended
+	editions []edition         // of the rules
+	serials  map[string]uint64 // the highest that a node or a folder has had
+	authors  map[string]author // of entries and files, by their names
+	done     map[deed]struct{} // what has succeeded since the last change
+	isFinal  bool              // the owner makes its last change, or has made it
+	hasEnded bool              // it has made it
+}
+
+// device is one run of the program of a host in a club.
+type device struct {
+	*member
+	club   *club
+	folder rosterfile.Folder
+	name   string
+	key    curve.Key
+	guard  *access.Guard // nil if the program checks nothing
+
+	// world.mu guards the fields below.
+	reigns     []reign // the rosters that the node has had
+	serial     uint64  // of the last one
+	entries    map[string]bool
+	blindUntil time.Time // the map may have got entries unseen until then
+	isWatching bool
+	isGone     bool
+}
+
+// TestRoster changes a roster while all members try everything, and the network fails. No node
+// lets anything happen against the roster that it has at that moment. No node or folder returns
+// to an older roster, and a code admits one key. In the end, all members have the same roster,
+// and all that it allows succeeds.
+func TestRoster(t *testing.T) {
+	for seed := *firstSeed; seed < *firstSeed+*rosterSeeds; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { playClub(t, lan, seed) })
+			if t.Failed() {
+				t.Logf("this package needs the flags -first %d -roster-seeds 1 for that", seed)
+			}
+		})
+	}
+}
+
+func playClub(t *testing.T, lan *zyretest.LAN, seed uint64) {
+	rng := rand.New(rand.NewPCG(seed, 0))
+	c := &club{
+		world:   &world{t: t, lan: lan, seed: seed, began: time.Now(), pace: time.Second},
+		serials: map[string]uint64{},
+		authors: map[string]author{},
+		done:    map[deed]struct{}{},
+	}
+	c.images = rostertest.New(t, c.newRules(rng, nil), "gw gateway", "x1 sensor", "s1 sensor", "s2 sensor")
+	// To save processor time, a seed has calls and one more layer, and few have an invitation.
+	c.layer = clubLayers[seed%uint64(len(clubLayers))]
+	if seed%7 == 3 {
+		c.invitation = newInvitation()
+	}
+	for range founders {
+		c.addHost()
+	}
+	if c.invitation != nil {
+		c.addHost()
+		c.addHost()
+		c.interruptInvitation(rng)
+	}
+	lan.Chaos(20*time.Second, zyretest.AllFaults)
+	c.locked(func() { c.isFinal = true })
+	c.await("the members do not agree", c.disagreement)
+	c.locked(func() { clear(c.done) })
+	c.await("what the rules allow does not succeed", c.undone)
+}
+
+// await gives the club five minutes to mend what problem reports.
+func (c *club) await(what string, problem func() error) {
+	var err error
+	for range 300 {
+		time.Sleep(time.Second)
+		synctest.Wait()
+		c.locked(func() { err = problem() })
+		if err == nil || c.t.Failed() {
+			return
+		}
+	}
+	c.broken("%s: %v", what, err)
+}
+
+func (c *club) addHost() {
+	host := len(c.hosts)
+	c.hosts = append(c.hosts, c.lan.Host(fmt.Sprint("h", host), func(ctx context.Context, dir string) error {
+		age := time.Since(c.began)
+		m := &member{
+			world: c.world, host: host, dir: dir,
+			run: fmt.Sprintf("h%d@%d", host, age.Microseconds()),
+			rng: rand.New(rand.NewPCG(c.seed, uint64(age))),
+		}
+		m.ctx, m.end = context.WithCancel(ctx)
+		d := &device{member: m, club: c, folder: rosterfile.Folder(filepath.Join(dir, "roster")), entries: map[string]bool{}}
+		defer d.close()
+		err := d.open()
+		if err == nil {
+			<-m.ctx.Done()
+		}
+		return err
+	}))
+}
+
+func (d *device) isRogue() bool {
+	return d.host == rogueHost || d.host == spareHost && d.seed%3 == 1 && d.club.invitation == nil
+}
+
+func (d *device) open() error {
+	if err := d.getFolder(); err != nil || !d.folder.IsMember() {
+		return err
+	}
+	stored, err := d.folder.Load()
+	if err != nil {
+		return err
+	}
+	cert, err := curve.Load(filepath.Join(string(d.folder), "key_secret"))
+	if err != nil {
+		return err
+	}
+	d.key = cert.PublicKey()
+	self, isListed := stored.Policy.Member(d.key)
+	if !isListed {
+		return nil // a member that knows of its removal does not start
+	}
+	d.name = self.Name
+	d.note(func() { d.hasSerial(stored.Serial) })
+	if err := d.startNode(); err != nil {
+		return err
+	}
+	if d.mesh, err = service.Attach(d.node, service.Options{Logger: d.log}); err != nil {
+		return err
+	}
+	d.atEnd(d.mesh.Close)
+	d.note(func() { d.club.runs = append(d.club.runs, d) })
+	if d.host == ownerHost {
+		d.govern()
+	}
+	d.persist(d.serveReboot)
+	d.every(1, d.callReboot)
+	d.club.layer.start(d)
+	return nil
+}
+
+// getFolder gives a host its roster at its first start.
+func (d *device) getFolder() error {
+	if d.folder.IsMember() {
+		return nil
+	}
+	if d.host >= founders {
+		d.join()
+		return nil
+	}
+	return os.Rename(d.club.images.Dir(founderNames[d.host]), string(d.folder))
+}
+
+func (d *device) startNode() (err error) {
+	if *verbose {
+		d.log = slog.New(slog.NewTextHandler(d.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})).With("run", d.run)
+	}
+	if d.isRogue() {
+		return d.startRogue()
+	}
+	log := slog.Handler(serialLog{d})
+	if d.log != nil {
+		log = slog.NewMultiHandler(log, d.log.Handler())
+	}
+	cfg := zyre.Config{ID: hostID(d.host), Discard: true, Logger: slog.New(log)}
+	if d.node, err = roster.Start(d.ctx, string(d.folder), cfg); err != nil {
+		return err
+	}
+	d.atEnd(d.node.Close)
+	d.guard = access.Of(d.node)
+	d.followRosters()
+	return nil
+}
+
+func (d *device) close() {
+	d.member.close()
+	d.locked(func() {
+		d.isGone = true
+		d.blindUntil = time.Now()
+	})
+}
+
+// running returns the devices whose programs run, and whose keys are listed.
+func (c *club) running(listed *rosterfile.Roster) (devices []*device) {
+	for _, d := range c.runs {
+		if _, ok := listed.Policy.Member(d.key); ok && d.ctx.Err() == nil {
+			devices = append(devices, d)
+		}
+	}
+	return devices
+}
+
+// newest returns the roster in the owner's folder.
+func (c *club) newest() (*rosterfile.Roster, error) {
+	for _, d := range c.runs {
+		if d.host == ownerHost && d.ctx.Err() == nil {
+			return d.folder.Load()
+		}
+	}
+	return nil, errors.New("the owner does not run")
+}
+
+// disagreement returns an error unless all members run, have the owner's last roster in their nodes
+// and folders, and see exactly each other. It calls nodes, which wait for nothing at that time.
+func (c *club) disagreement() error {
+	newest, err := c.newest()
+	if err != nil {
+		return err
+	}
+	devices := c.running(newest)
+	switch {
+	case !c.hasEnded:
+		return errors.New("the owner has not made its last change")
+	case c.invitation != nil && newest.Find(invitedName) < 0:
+		return errors.New("no device has joined")
+	case len(devices) != len(newest.Members):
+		return fmt.Errorf("%d of %d members run", len(devices), len(newest.Members))
+	}
+	for _, d := range devices {
+		if d.guard != nil {
+			err = errors.Join(err, d.differenceFrom(newest))
+		}
+	}
+	return err
+}

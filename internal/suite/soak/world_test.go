@@ -1,0 +1,243 @@
+package soak
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"go.uber.org/goleak"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+var (
+	firstSeed = flag.Uint64("first", 1, "the first seed")
+	seeds     = flag.Uint64("seeds", 1, "number of seeds for each test")
+	verbose   = flag.Bool("log", false, "print the logs of all nodes")
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// quick names the conditions that are played also outside of a long run.
+var quick = []string{"secure", "kills", "outage", "firewallsAndRelay/secure"}
+
+// simulate runs a test once for each seed.
+func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.LAN, seed uint64)) {
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+		t.Run(fmt.Sprint(name, "/", seed), func(t *testing.T) {
+			if !slices.Contains(quick, name) {
+				long.Only(t)
+			}
+			defer func() {
+				if t.Failed() {
+					t.Logf("this package needs %s=1 and the flag -first %d for that", long.Variable, seed)
+				}
+			}()
+			zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { test(t, lan, seed) })
+		})
+	}
+}
+
+// A layer is a workload with its checks. world.mu guards its fields.
+type layer interface {
+	// start starts the workload of a member, which reports broken promises to world.broken.
+	start(m *member) error
+	// unsettled returns what is not yet as it must be in the end.
+	unsettled(w *world) error
+}
+
+// world is a mesh whose members all run the same layers.
+type world struct {
+	t      *testing.T
+	lan    *zyretest.LAN
+	seed   uint64
+	began  time.Time
+	hosts  []*zyretest.Host
+	layers []layer
+	config func(host int, cfg *zyre.Config) // nil for the defaults
+	pace   time.Duration                    // the unit of the times between two actions
+
+	largeFiles bool // publishers also send a file that is transferred in pieces
+
+	failures atomic.Int32
+
+	mu      sync.Mutex
+	members []*member     // the latest of each host that has started completely
+	quiet   bool          // the workloads have paused
+	calm    bool          // nothing is cut or ended, so nothing may fail
+	gate    chan struct{} // if not nil, programs open their layers when it is closed
+
+	topology        topology
+	topologyChanged bool
+}
+
+// member is one run of the program of a host.
+type member struct {
+	*world
+	ctx     context.Context
+	end     context.CancelFunc
+	host    int
+	run     string // differs from that of all other members
+	dir     string
+	log     *slog.Logger
+	node    *zyre.Node
+	mesh    *service.Mesh
+	rng     *rand.Rand
+	work    sync.WaitGroup
+	closers []func(context.Context) error
+}
+
+func hostID(host int) zyre.ID { return zyre.ID{byte(host), 1} }
+
+func (w *world) addHosts(count int) {
+	w.members = make([]*member, count)
+	for i := range count {
+		w.hosts = append(w.hosts, w.lan.Host(fmt.Sprint("h", i), func(ctx context.Context, dir string) error {
+			age := time.Since(w.began)
+			m := &member{
+				world: w, host: i, dir: dir,
+				run: fmt.Sprintf("h%d@%d", i, age.Microseconds()),
+				rng: rand.New(rand.NewPCG(w.seed, uint64(age))),
+			}
+			m.ctx, m.end = context.WithCancel(ctx)
+			defer m.close()
+			err := m.open()
+			if err == nil {
+				<-m.ctx.Done()
+			}
+			return err
+		}))
+		w.topology.apply(i, w.hosts[i])
+	}
+}
+
+func (m *member) open() (err error) {
+	if *verbose {
+		m.log = slog.New(slog.NewTextHandler(m.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})).With("run", m.run)
+	}
+	cfg := zyre.Config{Name: fmt.Sprint("h", m.host), ID: hostID(m.host), Contest: []string{talkGroup}, Logger: m.log}
+	if m.config != nil {
+		m.config(m.host, &cfg)
+	}
+	if m.node, err = zyre.Start(m.ctx, cfg); err != nil {
+		return err
+	}
+	m.atEnd(m.node.Close)
+	if m.mesh, err = service.Attach(m.node, service.Options{Logger: m.log}); err != nil {
+		return err
+	}
+	m.atEnd(m.mesh.Close)
+	var gate chan struct{}
+	m.note(func() { gate = m.gate })
+	if gate != nil {
+		<-gate
+	}
+	for _, l := range m.layers {
+		if err := l.start(m); err != nil {
+			return err
+		}
+	}
+	m.note(func() { m.members[m.host] = m })
+	return nil
+}
+
+func (m *member) atEnd(closer func(context.Context) error) { m.closers = append(m.closers, closer) }
+
+func (m *member) close() {
+	m.end()
+	m.work.Wait()
+	for _, closer := range slices.Backward(m.closers) {
+		closer(context.Background())
+	}
+}
+
+func (w *world) locked(f func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	f()
+}
+
+// note calls f with the mutex, unless the member has ended: a killed program still runs.
+func (m *member) note(f func()) {
+	m.locked(func() {
+		if m.ctx.Err() == nil {
+			f()
+		}
+	})
+}
+
+// every acts at once, and then about once in the given number of paces. n counts from 1.
+func (m *member) every(paces int, act func(rng *rand.Rand, n int)) {
+	rng := rand.New(rand.NewPCG(m.rng.Uint64(), 0))
+	m.work.Go(func() {
+		for n := 1; m.ctx.Err() == nil; sleep(m.ctx, time.Duration(rng.Int64N(2*int64(paces)*int64(m.pace)))) {
+			active := false
+			m.note(func() { active = !m.quiet })
+			if active {
+				act(rng, n)
+				n++
+			}
+		}
+	})
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+}
+
+func (w *world) broken(format string, args ...any) {
+	w.t.Helper()
+	if w.failures.Add(1) > 3 {
+		return // the others usually follow from the first
+	}
+	w.t.Errorf("at %.3f s: %s", time.Since(w.began).Seconds(), fmt.Sprintf(format, args...))
+}
+
+// settle pauses the workloads, and gives the layers five minutes to finish.
+func (w *world) settle() {
+	w.locked(func() { w.quiet = true })
+	var err error
+	for range 30 {
+		time.Sleep(10 * time.Second)
+		synctest.Wait()
+		w.locked(func() { err = w.unsettled() })
+		if err == nil {
+			return
+		}
+	}
+	w.broken("not settled: %v", err)
+}
+
+func (w *world) unsettled() (err error) {
+	for host, m := range w.members {
+		if m == nil || m.ctx.Err() != nil {
+			return fmt.Errorf("h%d is still opening its layers", host)
+		}
+	}
+	for _, l := range w.layers {
+		err = errors.Join(err, l.unsettled(w))
+	}
+	return err
+}

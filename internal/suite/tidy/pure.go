@@ -1,0 +1,213 @@
+package tidy
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// pure are the folders of packages that must be pure, besides those called engine and
+// wire, each with the files that may reach outside all the same.
+var pure = map[string][]string{
+	"content/swarm":               nil,
+	"curve":                       {"system.go"}, // makes and loads keys in one line
+	"gossip":                      nil,
+	"internal/text/errtext":       nil,
+	"internal/indexheap":          nil,
+	"internal/mono":               nil,
+	"internal/names/namecache":    nil,
+	"internal/names/naming":       nil,
+	"internal/transport/preamble": nil,
+	"internal/preset":             nil,
+	"internal/disk/textfile":      {"read.go"},
+	"node":                        nil,
+	"service/internal/pacer":      nil,
+	"tester":                      nil,
+	"tester/check":                nil,
+	"tester/history":              nil,
+	"zre":                         nil,
+}
+
+// isPure reports whether the package in a folder must be pure.
+func isPure(dir string) bool {
+	_, listed := pure[dir]
+	return listed || path.Base(dir) == "engine" || path.Base(dir) == "wire"
+}
+
+// pureImports is what a pure package may import besides other pure ones. Not among it
+// are the packages that do I/O, read a clock, lock or log, and maps, whose iterators have
+// no order.
+var pureImports = []string{
+	"bytes", "cmp", "container/heap", "container/list", "context", "crypto/ecdh", "crypto/hkdf", "crypto/hmac", "crypto/sha256", "crypto/subtle",
+	"encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "hash", "io", "iter", "math", "math/bits", "math/rand/v2", "net/netip", "slices", "sort",
+	"strconv", "strings", "time", "unicode", "unicode/utf16", "unicode/utf8",
+	"github.com/google/uuid", "github.com/hashicorp/go-msgpack/v2/codec", "golang.org/x/text/encoding/charmap", "golang.org/x/text/unicode/norm",
+	"golang.org/x/crypto/argon2", "golang.org/x/crypto/blake2b", "golang.org/x/crypto/nacl/secretbox", "golang.org/x/crypto/poly1305",
+	"golang.org/x/crypto/salsa20/salsa",
+}
+
+// impureFunctions are those of allowed packages that reach outside all the
+// same. The value says what to use instead.
+var impureFunctions = map[string]map[string]string{
+	"time": each("time is an argument", "Now", "Since", "Until", "After", "AfterFunc", "Tick", "NewTicker", "NewTimer",
+		"Sleep", "LoadLocation"),
+	"github.com/google/uuid": each("randomness is an argument", "New", "NewString", "NewRandom", "NewUUID", "NewDCEGroup",
+		"NewDCEPerson", "NewDCESecurity", "NewV6", "NewV7", "NodeID", "SetNodeInterface"),
+	"context": each("a pure package waits for nothing", "Background", "WithCancel", "WithTimeout", "WithDeadline", "AfterFunc"),
+	"io":      each("a pure package does no I/O", "Pipe"),
+	"fmt":     each("a pure package does no I/O", "Print", "Printf", "Println", "Scan", "Scanf", "Scanln"),
+}
+
+func each(advice string, names ...string) map[string]string {
+	m := map[string]string{}
+	for _, name := range names {
+		m[name] = advice
+	}
+	return m
+}
+
+// pureFolders returns the folders of the pure packages there are, as the go
+// command's patterns.
+func (t *Tree) pureFolders() []string {
+	var folders []string
+	for _, dir := range t.dirs() {
+		if isPure(dir) {
+			folders = append(folders, "./"+dir)
+		}
+	}
+	return folders
+}
+
+// Pure finds what a pure package must not have: imports that are not pure, goroutines,
+// channels, clocks, global randomness, I/O, and loops over maps, whose order changes from
+// run to run. The same inputs then give the same outputs, in the program and in a
+// simulation of it. from resolves imports.
+func Pure(t *Tree, from types.Importer) ([]Finding, error) {
+	var found []Finding
+	for _, dir := range t.dirs() {
+		if !isPure(dir) {
+			continue
+		}
+		pkg, err := t.check(dir, from)
+		if err != nil {
+			return found, err
+		}
+		for _, f := range pkg.files {
+			if slices.Contains(pure[dir], path.Base(f.Path)) {
+				continue
+			}
+			found = append(found, t.impureImports(f)...)
+			unordered := t.linesWith(f, anyOrder)
+			ast.Inspect(f.AST, func(n ast.Node) bool {
+				if _, loop := n.(*ast.RangeStmt); loop && unordered[t.Fset.Position(n.Pos()).Line] {
+					return true
+				}
+				if why := impure(n, pkg.info); why != "" {
+					found = append(found, t.at(n.Pos(), "%s in a pure package", why))
+				}
+				return true
+			})
+		}
+	}
+	return found, nil
+}
+
+// anyOrder is the comment behind a loop over a map whose result does not depend on the
+// order: it counts, removes, or collects what is sorted afterwards.
+const anyOrder = "// in any order"
+
+// linesWith returns the lines of a file that end with a comment.
+func (t *Tree) linesWith(f *GoFile, text string) map[int]bool {
+	lines := map[int]bool{}
+	for _, group := range f.AST.Comments {
+		for _, c := range group.List {
+			if c.Text == text {
+				lines[t.Fset.Position(c.Pos()).Line] = true
+			}
+		}
+	}
+	return lines
+}
+
+func (t *Tree) impureImports(f *GoFile) []Finding {
+	var found []Finding
+	for _, spec := range f.AST.Imports {
+		p, _ := strconv.Unquote(spec.Path.Value)
+		own, isOwn := strings.CutPrefix(p, module+"/")
+		if isOwn && !isPure(own) || !isOwn && !slices.Contains(pureImports, p) {
+			found = append(found, t.at(spec.Pos(), "import of %s in a pure package", p))
+		}
+	}
+	return found
+}
+
+// impure says what is impure about one node of the syntax, "" for nothing.
+func impure(n ast.Node, info *types.Info) string {
+	switch n := n.(type) {
+	case *ast.GoStmt:
+		return "a goroutine"
+	case *ast.ChanType:
+		return "a channel type"
+	case *ast.SelectStmt:
+		return "a select"
+	case *ast.SendStmt:
+		return "a send on a channel"
+	case *ast.UnaryExpr:
+		if n.Op == token.ARROW {
+			return "a receive from a channel"
+		}
+	case *ast.RangeStmt:
+		if isMap(info.TypeOf(n.X)) {
+			return "a loop over a map, which has no order: keep a sorted slice beside it, or say behind it \"// in any order\" if that cannot matter"
+		}
+	case *ast.Ident:
+		return impureUse(info.Uses[n])
+	}
+	return ""
+}
+
+// impureUse says what is impure about naming obj: a function need not be called
+// to be used.
+func impureUse(obj types.Object) string {
+	fn, ok := obj.(*types.Func)
+	if !ok || fn.Pkg() == nil || fn.Signature().Recv() != nil {
+		return ""
+	}
+	p, name := fn.Pkg().Path(), fn.Name()
+	if strings.HasPrefix(p, "math/rand") && !strings.HasPrefix(name, "New") {
+		return "global randomness (" + p + "." + name + "): use a *rand.Rand made from the seed"
+	}
+	if advice := impureFunctions[p][name]; advice != "" {
+		return p + "." + name + " (" + advice + ")"
+	}
+	return ""
+}
+
+// isMap reports whether ranging over t may be ranging over a map. A type
+// parameter is a map if its constraint allows one.
+func isMap(t types.Type) bool {
+	if t == nil {
+		return false
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Map:
+		return true
+	case *types.Interface:
+		for e := range u.EmbeddedTypes() {
+			if isMap(e) {
+				return true
+			}
+		}
+	case *types.Union:
+		for term := range u.Terms() {
+			if isMap(term.Type()) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,127 @@
+package tidy
+
+import (
+	"cmp"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// releasedList is the surface of all releases.
+const releasedList = "internal/suite/tidy/testdata/released.txt"
+
+// variable matches environment variables. Those that are set for a child process end in "=".
+var variable = regexp.MustCompile(`^"((?:ZYRE|ZSYS)_[A-Z0-9_]+=?|NO_COLOR)(?:%[a-z])?"$`)
+
+// Surface lists the environment variables that a tree reads or sets, and the JSON that it
+// writes, one a line:
+//
+//	env ZYRE_INTERFACE
+//	json zyre.SeedReport: answered error error_at seed
+//	json cmd: cert key name
+//
+// An exported type has its name. Other types, and those of commands, have the name of
+// their folder at the root.
+func Surface(t *Tree) []string {
+	lines := map[string]bool{}
+	declared := t.structs()
+	for _, f := range t.Go {
+		folder, _, _ := strings.Cut(f.Dir(), "/")
+		if f.Test || f.AST.Name.Name == "clitest" || slices.Contains([]string{"interop", "examples", "internal"}, folder) {
+			continue
+		}
+		names := map[*ast.StructType]string{}
+		ast.Inspect(f.AST, func(n ast.Node) bool {
+			switch n := n.(type) {
+			case *ast.BasicLit:
+				if m := variable.FindStringSubmatch(n.Value); m != nil {
+					lines["env "+m[1]] = true
+				}
+			case *ast.TypeSpec:
+				if s, ok := n.Type.(*ast.StructType); ok && n.Name.IsExported() && folder != "cmd" {
+					names[s] = f.AST.Name.Name + "." + n.Name.Name
+				}
+			case *ast.StructType:
+				if fields := declared.json(f, n); len(fields) > 0 {
+					lines["json "+cmp.Or(names[n], folder)+": "+strings.Join(fields, " ")] = true
+				}
+			}
+			return true
+		})
+	}
+	return slices.Sorted(maps.Keys(lines))
+}
+
+// Lost finds lines of a released surface that t no longer has. A type may have more
+// fields than it had.
+func Lost(t *Tree, released []string) []Finding {
+	var found []Finding
+	now := Surface(t)
+	for _, line := range released {
+		name, fields, _ := strings.Cut(line, ": ")
+		kept := slices.ContainsFunc(now, func(have string) bool {
+			haveName, haveFields, _ := strings.Cut(have, ": ")
+			return haveName == name && containsAll(strings.Fields(haveFields), strings.Fields(fields))
+		})
+		if !kept {
+			found = append(found, t.whole(releasedList, "released, and gone or no longer in one type: %s", line))
+		}
+	}
+	return found
+}
+
+func containsAll(all, some []string) bool {
+	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
+}
+
+// structs are the struct types of a tree by "package.Name".
+type structs map[string]*ast.StructType
+
+func (t *Tree) structs() structs {
+	all := structs{}
+	for _, f := range t.Go {
+		for _, decl := range f.AST.Decls {
+			if gen, ok := decl.(*ast.GenDecl); ok && gen.Tok == token.TYPE {
+				for _, spec := range gen.Specs {
+					if s, ok := spec.(*ast.TypeSpec).Type.(*ast.StructType); ok {
+						all[f.AST.Name.Name+"."+spec.(*ast.TypeSpec).Name.Name] = s
+					}
+				}
+			}
+		}
+	}
+	return all
+}
+
+// json returns the names that a struct's tags give its fields, sorted; none if it has no
+// such tags. Fields of embedded structs are its own.
+func (all structs) json(f *GoFile, s *ast.StructType) []string {
+	var names []string
+	for _, field := range s.Fields.List {
+		tag := ""
+		if field.Tag != nil {
+			text, _ := strconv.Unquote(field.Tag.Value)
+			tag, _, _ = strings.Cut(reflect.StructTag(text).Get("json"), ",")
+		}
+		switch {
+		case tag != "" && tag != "-":
+			names = append(names, tag)
+		case tag == "" && len(field.Names) == 0:
+			name := strings.TrimPrefix(types.ExprString(field.Type), "*")
+			if !strings.Contains(name, ".") {
+				name = f.AST.Name.Name + "." + name
+			}
+			if inner := all[name]; inner != nil {
+				names = append(names, all.json(f, inner)...)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

@@ -1,0 +1,109 @@
+package tidy
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+// root is the path from this folder to the root of the repository.
+const root = "../../.."
+
+// TestRepository applies every rule to the repository itself.
+func TestRepository(t *testing.T) {
+	tree, err := Load(os.DirFS(root))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(tree.Go) == 0 {
+		t.Fatal("no Go files found: is this the root of the repository?")
+	}
+	for _, rule := range []struct {
+		name string
+		find func(*Tree) []Finding
+	}{
+		{"words", Words}, {"names", Names}, {"leaks", Leaks}, {"links", Links}, {"reference", Reference},
+	} {
+		t.Run(rule.name, func(t *testing.T) { report(t, rule.find(tree)) })
+	}
+	t.Run("clauses", func(t *testing.T) {
+		findings, found := Clauses(tree)
+		if !found {
+			t.Fatalf("one of %s, %s, %s and %s is missing", clausePage, filemqPage, interopPage, securityPage)
+		}
+		report(t, findings)
+	})
+	t.Run("pure", func(t *testing.T) {
+		from, err := tree.importFrom(root, tree.pureFolders()...)
+		needGo(t, err)
+		findings, err := Pure(tree, from)
+		if err != nil {
+			t.Fatal(err)
+		}
+		report(t, findings)
+	})
+}
+
+// TestZyreIsLight checks the dependencies of package zyre on each system.
+func TestZyreIsLight(t *testing.T) {
+	for _, system := range []string{"linux", "windows", "darwin"} {
+		t.Run(system, func(t *testing.T) {
+			listing, err := goList(root, []string{"GOOS=" + system, "CGO_ENABLED=0"},
+				"-deps", "-f", "{{.ImportPath}}\t{{with .Module}}{{.Path}}{{end}}", "./zyre")
+			needGo(t, err)
+			if !strings.Contains(listing, module+"/zyre\t"+module+"\n") {
+				t.Fatalf("the listing does not name package zyre itself:\n%s", listing)
+			}
+			report(t, Weight(listing))
+		})
+	}
+}
+
+func report(t *testing.T, findings []Finding) {
+	t.Helper()
+	for _, f := range findings {
+		t.Error(f)
+	}
+}
+
+// needGo skips the test if there is no go command, as when a compiled test runs on another
+// machine. It fails on any other error.
+func needGo(t *testing.T, err error) {
+	t.Helper()
+	if errors.Is(err, ErrNoGo) {
+		t.Skip(err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// treeOf creates a small repository from paths and contents.
+func treeOf(t *testing.T, files map[string]string) *Tree {
+	t.Helper()
+	m := fstest.MapFS{}
+	for name, body := range files {
+		m[name] = &fstest.MapFile{Data: []byte(body)}
+	}
+	tree, err := Load(m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tree
+}
+
+// finds checks that each finding begins with the corresponding string of want.
+func finds(t *testing.T, got []Finding, want ...string) {
+	t.Helper()
+	var lines []string
+	for _, f := range got {
+		lines = append(lines, f.String())
+	}
+	same := slices.EqualFunc(lines, want, func(line, begin string) bool { return strings.HasPrefix(line, begin) })
+	if !same {
+		t.Errorf("found:\n\t%s\nwant:\n\t%s", strings.Join(lines, "\n\t"), strings.Join(want, "\n\t"))
+	}
+}

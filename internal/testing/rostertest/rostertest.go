@@ -1,0 +1,84 @@
+// Package rostertest makes the folders of a mesh with a roster, for tests.
+package rostertest
+
+import (
+	"errors"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Owner is the name of the first member.
+const Owner = "owner"
+
+// Mesh has one folder for each member.
+type Mesh struct {
+	t    testing.TB
+	root string
+}
+
+// New makes a mesh with these rules. Each of members is a name, and roles after blanks. All
+// folders have the newest roster.
+func New(t testing.TB, rules string, members ...string) *Mesh {
+	t.Helper()
+	m := &Mesh{t, t.TempDir()}
+	m.must(roster.Init(m.Dir(Owner), Owner))
+	for _, member := range members {
+		words := strings.Fields(member)
+		m.must(roster.Add(m.Dir(Owner), m.Dir(words[0]), words[0], words[1:]...))
+	}
+	m.SetRules(rules)
+	return m
+}
+
+// Dir returns the folder of a member.
+func (m *Mesh) Dir(name string) string { return filepath.Join(m.root, name) }
+
+// Config returns the configuration of a member's node.
+func (m *Mesh) Config(name string) zyre.Config {
+	m.t.Helper()
+	security, err := roster.Security(m.Dir(name))
+	m.must(err)
+	return zyre.Config{Security: security}
+}
+
+// Unchecked returns the configuration of a node that has a member's key and name, accepts every
+// key, and knows no rules: an older or changed program.
+func (m *Mesh) Unchecked(name string) zyre.Config {
+	m.t.Helper()
+	return zyre.Config{Name: name, Security: &zyre.Security{Cert: m.Config(name).Security.Cert, Allow: zyre.AllowAny}}
+}
+
+// SetRules changes the rules in all folders. Nodes that run have them within a second.
+func (m *Mesh) SetRules(rules string) {
+	m.t.Helper()
+	m.must(roster.SetRules(m.Dir(Owner), rules))
+	m.Distribute()
+}
+
+// Distribute copies the owner's roster to the folders of its members.
+func (m *Mesh) Distribute() {
+	m.t.Helper()
+	r, err := rosterfile.Folder(m.Dir(Owner)).Load()
+	m.must(err)
+	for _, member := range r.Members {
+		folder := rosterfile.Folder(m.Dir(member.Name))
+		// A node may hold the lock of the folder for long on a busy machine.
+		for err = folder.Save(r); errors.Is(err, filelock.ErrInUse); {
+			err = folder.Save(r)
+		}
+		m.must(err)
+	}
+}
+
+func (m *Mesh) must(err error) {
+	m.t.Helper()
+	if err != nil {
+		m.t.Fatal(err)
+	}
+}

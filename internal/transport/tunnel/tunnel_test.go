@@ -1,0 +1,115 @@
+package tunnel
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"testing"
+	"time"
+
+	"go.uber.org/goleak"
+
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// socketPair returns both ends of a TCP connection on loopback.
+func socketPair(t *testing.T) (dialed, accepted net.Conn) {
+	t.Helper()
+	l, err := ListenTCP(nil, "127.0.0.1:0")
+	must(t, err)
+	defer l.Close()
+	dialed, err = DialTCP(t.Context(), nil, l.Addr().String(), time.Minute)
+	must(t, err)
+	accepted, err = l.Accept()
+	must(t, err)
+	for _, nc := range []net.Conn{dialed, accepted} {
+		must(t, nc.SetDeadline(time.Now().Add(time.Minute)))
+		t.Cleanup(func() { nc.Close() })
+	}
+	return dialed, accepted
+}
+
+// A node that closes half-closes first, and waits for its peer to read everything.
+func TestForwardPassesAHalfClose(t *testing.T) {
+	client, near := socketPair(t)
+	far, server := socketPair(t)
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		Forward(t.Context(), near, OnClose(far, nil))
+	}()
+	request := make([]byte, 3*busyBuffer+idleBuffer+1)
+	rand.Read(request)
+	go func() {
+		client.Write(request)
+		closeWrite(client)
+	}()
+	if got, err := io.ReadAll(server); err != nil || !bytes.Equal(got, request) {
+		t.Fatalf("the server has read %d of %d bytes: %v", len(got), len(request), err)
+	}
+	server.Write([]byte("answer"))
+	server.Close()
+	if got, err := io.ReadAll(client); err != nil || string(got) != "answer" {
+		t.Errorf("the client has read %q: %v", got, err)
+	}
+	<-ended
+}
+
+func TestForwardEndsWithItsContext(t *testing.T) {
+	client, near := socketPair(t)
+	far, server := socketPair(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	Forward(ctx, near, far)
+	for _, nc := range []net.Conn{client, server} {
+		if _, err := nc.Read(make([]byte, 1)); err != io.EOF {
+			t.Errorf("read: %v, want EOF", err)
+		}
+	}
+}
+
+func TestAbortWakesTheOwnerOfASelectedConnection(t *testing.T) {
+	var set Set
+	a, _ := socketPair(t)
+	b, peerOfB := socketPair(t)
+	dead := set.Add(a, zre.ID{1}, zre.ID{})
+	alive := set.Add(b, zre.ID{2}, zre.ID{})
+	set.Abort(func(e Ends) bool { return e.Neighbor == zre.ID{1} && e.Remote.IsLoopback() })
+	if _, err := dead.Read(make([]byte, 1)); err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Errorf("read: %v, want the end", err)
+	}
+	if _, err := dead.Write([]byte{1}); err == nil {
+		t.Error("an aborted connection can be written")
+	}
+	peerOfB.Write([]byte{1})
+	_, err := alive.Read(make([]byte, 1))
+	must(t, err)
+	dead.Close()
+	alive.Close()
+	if len(set.conns) != 0 {
+		t.Errorf("%d closed connections are still tracked", len(set.conns))
+	}
+}
+
+func TestRequestTimesOutAndCloses(t *testing.T) {
+	client, silent := socketPair(t)
+	if err := Request(t.Context(), client, &preamble.Preamble{}, time.Millisecond); !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Errorf("%v, want a timeout", err)
+	}
+	_, err := io.ReadAll(silent)
+	must(t, err)
+}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
@@ -27,7 +27,7 @@ const (
 
 	// peerCredit bounds the answers that are under way from one instance. The bridge calls for
 	// all other sites, so callers that do not read must not use it up.
-	peerCredit = engine.MaxCalls / 4 * engine.Credit
+	peerCredit = calls.MaxCalls / 4 * calls.Credit
 )
 
 // Bridge is a running bridge. Its methods are safe for concurrent use.
@@ -60,7 +60,7 @@ type Bridge struct {
 
 	mu        sync.Mutex // comes after the node's lock
 	moved     sync.Cond  // signaled after each call of the engine
-	engine    *engine.Engine
+	engine    *calls.Engine
 	alarm     *alarm.Alarm
 	limiter   loglimit.Limiter[string]
 	retries   loglimit.Limiter[string] // limits the warnings of this outage
@@ -120,7 +120,7 @@ func (b *Bridge) start(nc *nats.Conn) error {
 	b.mu.Lock()
 	b.client = nc
 	b.alarm = alarm.New(b.tick, &b.tasks)
-	b.engine = engine.New(bootclock.Mono(), engine.Config{
+	b.engine = calls.New(bootclock.Mono(), calls.Config{
 		ID:       b.node.ID(),
 		Site:     b.cfg.Site,
 		Cluster:  b.cfg.Cluster,

@@ -12,8 +12,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	shouts "github.com/zyremesh/go-zyre/bridge/engine"
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -48,7 +48,7 @@ func (b *Bridge) firstClient(ctx context.Context) (*nats.Conn, error) {
 // newClient connects a new NATS client to the server.
 func (b *Bridge) newClient() (*nats.Conn, error) {
 	defaults := []nats.Option{
-		nats.Name("zyre bridge " + b.cfg.Site), nats.CustomInboxPrefix("_INBOX." + shouts.Encode(b.cfg.Site)),
+		nats.Name("zyre bridge " + b.cfg.Site), nats.CustomInboxPrefix("_INBOX." + engine.Encode(b.cfg.Site)),
 		nats.Timeout(connectTime), dialer{b.ctx, b.node.Network(), connectTime}.install,
 		nats.MaxReconnects(-1), nats.ReconnectWait(redialTime), nats.ReconnectBufSize(-1), nats.IgnoreAuthErrorAbort(),
 		nats.PingInterval(aliveTime), nats.MaxPingsOutstanding(math.MaxInt),
@@ -108,7 +108,7 @@ func (b *Bridge) noticeRetry(text string, err error) {
 	_, allowed := b.retries.Allow(text, time.Now())
 	b.mu.Unlock()
 	if allowed {
-		b.notice(engine.Warn, text, "err", err)
+		b.notice(calls.Warn, text, "err", err)
 	}
 }
 
@@ -117,7 +117,7 @@ func (b *Bridge) clientError(err error) {
 		b.noticeRetry("the NATS server refuses this user or password: the bridge keeps trying", err)
 		return
 	}
-	b.notice(engine.Warn, "NATS reports an error", "err", err)
+	b.notice(calls.Warn, "NATS reports an error", "err", err)
 	if errors.Is(err, nats.ErrSlowConsumer) {
 		b.do(func(now mono.Time) { b.engine.Missed(now) })
 	}
@@ -147,11 +147,11 @@ func (b *Bridge) watchClient() {
 			b.endSession(s)
 		}
 		if nc.IsClosed() {
-			b.notice(engine.Warn, "the NATS client has closed its connection: the bridge makes a new one", "err", nc.LastError())
+			b.notice(calls.Warn, "the NATS client has closed its connection: the bridge makes a new one", "err", nc.LastError())
 			nc = b.replaceClient()
 		}
 		if nc != nil && b.beginSession(nc) {
-			b.notice(engine.Info, "the NATS server is back")
+			b.notice(calls.Info, "the NATS server is back")
 		}
 	}
 }
@@ -192,5 +192,5 @@ func (b *Bridge) endSession(s *session) {
 		b.session = nil
 		b.engine.LinkDown(now)
 	})
-	b.notice(engine.Warn, "the NATS server is lost: reconnecting", "err", cmp.Or(s.failed(), nats.ErrDisconnected))
+	b.notice(calls.Warn, "the NATS server is lost: reconnecting", "err", cmp.Or(s.failed(), nats.ErrDisconnected))
 }

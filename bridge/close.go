@@ -9,7 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -173,7 +173,7 @@ func (b *Bridge) free() {
 	if b.unobserve != nil {
 		b.unobserve()
 	}
-	b.toMesh.put(0, func() { _ = b.node.Leave(engine.BusyGroup) }) // It fails only if the node is closed.
+	b.toMesh.put(0, func() { _ = b.node.Leave(calls.BusyGroup) }) // It fails only if the node is closed.
 	b.mu.Lock()
 	b.stopped = true
 	b.alarm.Stop()

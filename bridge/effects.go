@@ -7,12 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 )
 
 // perform queues the effects of the engine. The caller must hold mu, so that they stay in order.
-func (b *Bridge) perform(fx engine.Effects) {
+func (b *Bridge) perform(fx calls.Effects) {
 	b.performAtServer(&fx)
 	b.performInMesh(&fx)
 	for _, served := range fx.Serve {
@@ -51,7 +51,7 @@ func (w *waiter) wait(ctx context.Context) error {
 	}
 }
 
-func (b *Bridge) performAtServer(fx *engine.Effects) {
+func (b *Bridge) performAtServer(fx *calls.Effects) {
 	for _, sub := range fx.Subscribe {
 		b.toServer.put(0, func() { b.subscribe(sub) })
 	}
@@ -76,12 +76,12 @@ func (b *Bridge) performAtServer(fx *engine.Effects) {
 	}
 }
 
-func (b *Bridge) performInMesh(fx *engine.Effects) {
+func (b *Bridge) performInMesh(fx *calls.Effects) {
 	if fx.Leave {
-		b.toMesh.put(0, func() { b.report("leave the bridges", b.node.Leave(engine.BridgeGroup(b.cfg.Site))) })
+		b.toMesh.put(0, func() { b.report("leave the bridges", b.node.Leave(calls.BridgeGroup(b.cfg.Site))) })
 	}
 	if fx.Join {
-		b.toMesh.put(0, func() { b.report("join the bridges", b.node.Join(engine.BridgeGroup(b.cfg.Site))) })
+		b.toMesh.put(0, func() { b.report("join the bridges", b.node.Join(calls.BridgeGroup(b.cfg.Site))) })
 	}
 	for i := range fx.Deliver {
 		s := &fx.Deliver[i]
@@ -96,12 +96,12 @@ func (b *Bridge) performInMesh(fx *engine.Effects) {
 		b.toMesh.put(len(w.Data), func() { _ = b.node.Whisper(b.ctx, w.To, w.Data) }) // It fails only if one of both is gone.
 	}
 	if fx.Busy {
-		b.toMesh.put(0, func() { _, _ = b.node.TryShout(engine.BusyGroup, []byte(engine.BusyMessage)) }) // The next one follows soon.
+		b.toMesh.put(0, func() { _, _ = b.node.TryShout(calls.BusyGroup, []byte(calls.BusyMessage)) }) // The next one follows soon.
 	}
 }
 
 // queueNotice logs a notice, unless it has been repeated too often. The caller must hold mu.
-func (b *Bridge) queueNotice(n engine.Notice) {
+func (b *Bridge) queueNotice(n calls.Notice) {
 	args := append([]any{"site", b.cfg.Site}, n.Args...)
 	if !n.Vital {
 		kind := n.Text
@@ -120,17 +120,17 @@ func (b *Bridge) queueNotice(n engine.Notice) {
 }
 
 // notice logs a line of the driver itself. The caller must not hold mu.
-func (b *Bridge) notice(level engine.Level, text string, args ...any) {
+func (b *Bridge) notice(level calls.Level, text string, args ...any) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.ctx.Err() == nil {
-		b.queueNotice(engine.Notice{Level: level, Text: text, Args: args})
+		b.queueNotice(calls.Notice{Level: level, Text: text, Args: args})
 	}
 }
 
 // report logs an error, if there is one.
 func (b *Bridge) report(what string, err error) {
 	if err != nil {
-		b.notice(engine.Error, "the bridge cannot "+what, "err", err)
+		b.notice(calls.Error, "the bridge cannot "+what, "err", err)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
@@ -16,7 +16,7 @@ import (
 const siteLine = "site"
 
 // inspect asks an instance for the endpoints of its service. A small service tells none.
-func (b *Bridge) inspect(in engine.Inspection) {
+func (b *Bridge) inspect(in calls.Inspection) {
 	var names []string
 	answer, err := b.mesh.Call(b.ctx, in.Service+".$info", nil, service.To(in.Instance), service.NoWait(), service.Patience(time.Second))
 	if d, malformed := (microCodec{}).Decode(answer); err == nil && malformed == nil {
@@ -28,7 +28,7 @@ func (b *Bridge) inspect(in engine.Inspection) {
 }
 
 // begin passes a call of another site to this mesh. The caller must hold mu.
-func (b *Bridge) begin(r *engine.Run) {
+func (b *Bridge) begin(r *calls.Run) {
 	ctx, cancel := context.WithTimeout(b.ctx, r.Timeout)
 	w := &waiter{wake: make(chan struct{}, 1), cancel: cancel}
 	r.Ref = w
@@ -37,14 +37,14 @@ func (b *Bridge) begin(r *engine.Run) {
 		err := b.run(ctx, r, w)
 		if errors.Is(err, access.ErrDenied) {
 			name, _, _ := strings.Cut(r.Name, ".")
-			b.notice(engine.Warn, "the rules of the roster refuse a call of another site", "service", name, "from", r.Site, "err", err)
+			b.notice(calls.Warn, "the rules of the roster refuse a call of another site", "service", name, "from", r.Site, "err", err)
 		}
 		b.do(func(now mono.Time) { b.engine.Finish(now, r, err) })
 	})
 }
 
 // run makes the call, and passes its output to the engine.
-func (b *Bridge) run(ctx context.Context, r *engine.Run, w *waiter) error {
+func (b *Bridge) run(ctx context.Context, r *calls.Run, w *waiter) error {
 	options := []service.CallOption{service.NoWait(), service.Line(siteLine, r.Site)}
 	if r.Key != "" {
 		options = append(options, service.Key(r.Key), service.To(r.To))
@@ -68,7 +68,7 @@ func (b *Bridge) run(ctx context.Context, r *engine.Run, w *waiter) error {
 }
 
 // output passes a piece to the engine, and waits until that has room for the next one.
-func (b *Bridge) output(ctx context.Context, r *engine.Run, w *waiter, piece []byte) error {
+func (b *Bridge) output(ctx context.Context, r *calls.Run, w *waiter, piece []byte) error {
 	full := false
 	b.do(func(now mono.Time) {
 		b.engine.Output(now, r, piece)

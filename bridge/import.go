@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
@@ -15,7 +15,7 @@ import (
 )
 
 // serve makes this node offer exactly the given endpoints of an imported service.
-func (b *Bridge) serve(wanted engine.Served) {
+func (b *Bridge) serve(wanted calls.Served) {
 	offers := b.served[wanted.Service]
 	if offers == nil {
 		offers = map[string]*service.Service{}
@@ -36,7 +36,7 @@ func (b *Bridge) serve(wanted engine.Served) {
 			continue
 		}
 		s, err := b.mesh.Serve(name, b.relay,
-			service.Parallel(engine.MaxCalls/4), service.Waiting(0), service.Metadata(map[string]string{"bridge": b.cfg.Site}))
+			service.Parallel(calls.MaxCalls/4), service.Waiting(0), service.Metadata(map[string]string{"bridge": b.cfg.Site}))
 		if err == nil {
 			offers[name] = s
 		}
@@ -50,10 +50,10 @@ func (b *Bridge) reportOffer(name string, err error) {
 	switch {
 	case isDenied && !b.barred[name]:
 		b.barred[name] = true
-		b.notice(engine.Warn, "an import waits until the rules of the roster let the bridge serve it", "service", name, "err", err)
+		b.notice(calls.Warn, "an import waits until the rules of the roster let the bridge serve it", "service", name, "err", err)
 	case err == nil && b.barred[name]:
 		delete(b.barred, name)
-		b.notice(engine.Info, "the rules of the roster let the bridge serve an import", "service", name)
+		b.notice(calls.Info, "the rules of the roster let the bridge serve an import", "service", name)
 	case !isDenied && !errors.Is(err, zyre.ErrClosed):
 		b.report("import "+name, err)
 	}
@@ -61,9 +61,9 @@ func (b *Bridge) reportOffer(name string, err error) {
 
 // relay passes a call of this mesh to another site.
 func (b *Bridge) relay(ctx context.Context, r *service.Request) ([]byte, error) {
-	request := engine.Request{Name: r.Name, Body: r.Body, Key: r.Key, Timeout: r.Line("timeout"), Crossed: r.Line(siteLine) != ""}
+	request := calls.Request{Name: r.Name, Body: r.Body, Key: r.Key, Timeout: r.Line("timeout"), Crossed: r.Line(siteLine) != ""}
 	w := &waiter{wake: make(chan struct{}, 1)}
-	var c *engine.Call
+	var c *calls.Call
 	b.do(func(now mono.Time) { c = b.engine.Call(now, request, w) })
 	if c == nil {
 		return nil, service.ErrBusy // The bridge is closed.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	shouts "github.com/zyremesh/go-zyre/bridge/engine"
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -29,7 +29,7 @@ type Author struct {
 // Origin tells where a shout comes from. It returns false if it was said in this mesh. The
 // last frame of a shout that came by a bridge is its mark, and not content.
 func Origin(ev zyre.Event) (Author, bool) {
-	s, ok := shouts.ParseMark(ev.Group, ev.Frames)
+	s, ok := engine.ParseMark(ev.Group, ev.Frames)
 	if !ok || ev.Kind != zyre.Shout {
 		return Author{}, false
 	}
@@ -59,7 +59,7 @@ func (b *Bridge) enterMesh() (err error) {
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) && len(b.cfg.Groups) > 0 {
 		return fmt.Errorf("a bridge has to receive the shouts of its node: %w", err)
 	}
-	for _, group := range append([]string{engine.BusyGroup}, b.cfg.Groups...) {
+	for _, group := range append([]string{calls.BusyGroup}, b.cfg.Groups...) {
 		if err := b.node.Join(group); err != nil {
 			return fmt.Errorf("join group %q: %w", group, err)
 		}
@@ -141,17 +141,17 @@ func (b *Bridge) event(now mono.Time, ev *zyre.Event) {
 			b.engine.Whispered(now, ev.Peer, ev.Frames[0])
 		}
 	case zyre.Shout:
-		if ev.Group == engine.BusyGroup {
+		if ev.Group == calls.BusyGroup {
 			b.uplink.heardBusy(now)
 		}
-		b.engine.Heard(now, shouts.Shout{Group: ev.Group, Peer: ev.Peer, Name: ev.Name, Frames: ev.Frames})
+		b.engine.Heard(now, engine.Shout{Group: ev.Group, Peer: ev.Peer, Name: ev.Name, Frames: ev.Frames})
 	}
 }
 
 // measureMesh tells the engine the longest round trip to another bridge.
 func (b *Bridge) measureMesh() {
 	var trip time.Duration
-	for _, p := range b.node.PeersByGroup(engine.BusyGroup) {
+	for _, p := range b.node.PeersByGroup(calls.BusyGroup) {
 		trip = max(trip, p.RTT)
 	}
 	b.do(func(mono.Time) { b.engine.MeshTrip(trip) })

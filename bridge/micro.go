@@ -6,7 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go/micro"
 
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 )
 
 // Keys of the metadata of an exported service.
@@ -19,7 +19,7 @@ const (
 type microCodec struct{ started time.Time }
 
 // Encode returns the answer to a question.
-func (c microCodec) Encode(verb string, d engine.Description) []byte {
+func (c microCodec) Encode(verb string, d calls.Description) []byte {
 	identity := micro.ServiceIdentity{
 		Name:     d.Name,
 		ID:       d.ID,
@@ -28,17 +28,17 @@ func (c microCodec) Encode(verb string, d engine.Description) []byte {
 	}
 	var answer any = micro.Ping{ServiceIdentity: identity, Type: micro.PingResponseType}
 	switch verb {
-	case engine.InfoVerb:
+	case calls.InfoVerb:
 		info := micro.Info{ServiceIdentity: identity, Type: micro.InfoResponseType}
 		for _, p := range d.Endpoints {
-			info.Endpoints = append(info.Endpoints, micro.EndpointInfo{Name: p.Name, Subject: p.Subject, QueueGroup: engine.QueueGroup})
+			info.Endpoints = append(info.Endpoints, micro.EndpointInfo{Name: p.Name, Subject: p.Subject, QueueGroup: calls.QueueGroup})
 		}
 		answer = info
-	case engine.StatsVerb:
+	case calls.StatsVerb:
 		stats := micro.Stats{ServiceIdentity: identity, Type: micro.StatsResponseType, Started: c.started}
 		for _, p := range d.Endpoints {
 			stats.Endpoints = append(stats.Endpoints, &micro.EndpointStats{
-				Name: p.Name, Subject: p.Subject, QueueGroup: engine.QueueGroup,
+				Name: p.Name, Subject: p.Subject, QueueGroup: calls.QueueGroup,
 				NumRequests: p.Requests, NumErrors: p.Errors, LastError: p.LastError,
 				ProcessingTime: p.Time, AverageProcessingTime: p.Time / time.Duration(max(p.Requests, 1)),
 			})
@@ -50,14 +50,14 @@ func (c microCodec) Encode(verb string, d engine.Description) []byte {
 }
 
 // Decode reads an answer to INFO, which has the same form in a mesh.
-func (microCodec) Decode(data []byte) (engine.Description, error) {
+func (microCodec) Decode(data []byte) (calls.Description, error) {
 	var info micro.Info
 	if err := json.Unmarshal(data, &info); err != nil {
-		return engine.Description{}, err
+		return calls.Description{}, err
 	}
-	d := engine.Description{Name: info.Name, ID: info.ID, Site: info.Metadata[siteKey], Direct: info.Metadata[directKey]}
+	d := calls.Description{Name: info.Name, ID: info.ID, Site: info.Metadata[siteKey], Direct: info.Metadata[directKey]}
 	for _, p := range info.Endpoints {
-		d.Endpoints = append(d.Endpoints, engine.Endpoint{Name: p.Name, Subject: p.Subject})
+		d.Endpoints = append(d.Endpoints, calls.Endpoint{Name: p.Name, Subject: p.Subject})
 	}
 	return d, nil
 }

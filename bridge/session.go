@@ -8,7 +8,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
@@ -47,7 +47,7 @@ func (s *session) isAlive() bool {
 
 // publish sends a message that the engine has made for the given limit. It puts PINGs among many
 // messages, whose answers show progress. The loss of the link is no error.
-func (s *session) publish(m *engine.Message, maxPayload int) error {
+func (s *session) publish(m *calls.Message, maxPayload int) error {
 	if s.lost || s.failed() != nil {
 		return nil
 	}
@@ -154,5 +154,5 @@ func (b *Bridge) received(now mono.Time, m *nats.Msg) {
 		b.confirmed = binary.BigEndian.Uint64(m.Data[8:])
 		return
 	}
-	b.engine.Receive(now, &engine.Message{Subject: m.Subject, Reply: m.Reply, Header: m.Header, Data: m.Data})
+	b.engine.Receive(now, &calls.Message{Subject: m.Subject, Reply: m.Reply, Header: m.Header, Data: m.Data})
 }

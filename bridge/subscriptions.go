@@ -7,7 +7,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/bridge/internal/engine"
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -19,7 +19,7 @@ type subscriptions struct {
 }
 
 type subscription struct {
-	engine.Subscription
+	calls.Subscription
 	active *nats.Subscription // nil if the client has none
 }
 
@@ -33,7 +33,7 @@ func (b *Bridge) useClient(nc *nats.Conn) {
 	}
 }
 
-func (b *Bridge) subscribe(wanted engine.Subscription) {
+func (b *Bridge) subscribe(wanted calls.Subscription) {
 	sub := &subscription{Subscription: wanted}
 	b.subscriptions.all = append(b.subscriptions.all, sub)
 	if b.subscriptions.nc != nil {

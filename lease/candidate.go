@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/names/leasename"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/internal/virtual"
-	rules "github.com/zyremesh/go-zyre/lease/engine"
-	"github.com/zyremesh/go-zyre/lease/internal/engine"
+	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/internal/machine"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -32,13 +32,13 @@ type candidate struct {
 	work   sync.WaitGroup // counts requests and rings of the alarm
 
 	mu      sync.Mutex // guards the fields below, and those of Lease and Term that say so
-	engine  *engine.Candidate
+	engine  *machine.Candidate
 	alarm   *alarm.Alarm
 	leases  []*Lease
-	tickets engine.Ticket
-	waits   map[engine.Ticket]*wait
+	tickets machine.Ticket
+	waits   map[machine.Ticket]*wait
 	term    *Term // nil unless a term has begun and is not closed
-	seats   engine.Seats
+	seats   machine.Seats
 	counted *access.Policy // the policy that mayVote is of
 	mayVote int            // how many members may vote
 }
@@ -86,8 +86,8 @@ func newCandidate(key candidateKey, voters []zyre.ID) *candidate {
 		candidateKey: key,
 		voters:       voters,
 		guard:        access.Of(node),
-		engine:       engine.NewCandidate(node.ID(), voters, virtual.Seed(node.Network(), "lease "+key.name)),
-		waits:        map[engine.Ticket]*wait{},
+		engine:       machine.NewCandidate(node.ID(), voters, virtual.Seed(node.Network(), "lease "+key.name)),
+		waits:        map[machine.Ticket]*wait{},
 	}
 	c.ctx, c.end = context.WithCancel(context.Background())
 	c.alarm = alarm.New(c.ring, &c.work)
@@ -103,7 +103,7 @@ func (c *candidate) leave(l *Lease) {
 	if l.left != nil {
 		return
 	}
-	var tickets []engine.Ticket
+	var tickets []machine.Ticket
 	for ticket, w := range c.waits {
 		if w.lease == l {
 			tickets = append(tickets, ticket)
@@ -134,7 +134,7 @@ func (c *candidate) ring() {
 
 // perform performs effects. If frees is not nil, it counts the requests that give the lease
 // back. The caller must hold mu.
-func (c *candidate) perform(fx engine.CandidateEffects, frees *sync.WaitGroup) {
+func (c *candidate) perform(fx machine.CandidateEffects, frees *sync.WaitGroup) {
 	if fx.Lost {
 		c.term.end(ErrLost)
 	}
@@ -156,7 +156,7 @@ func (c *candidate) perform(fx engine.CandidateEffects, frees *sync.WaitGroup) {
 }
 
 // endWait lets a call of Hold return. The caller must hold mu.
-func (c *candidate) endWait(ticket engine.Ticket, t *Term) {
+func (c *candidate) endWait(ticket machine.Ticket, t *Term) {
 	c.waits[ticket].term <- t
 	delete(c.waits, ticket)
 }
@@ -173,12 +173,12 @@ func (c *candidate) release() {
 
 // start sends a request in a goroutine of its own, so that no voter delays another. The caller
 // must hold mu.
-func (c *candidate) start(a engine.Ask, frees *sync.WaitGroup) {
+func (c *candidate) start(a machine.Ask, frees *sync.WaitGroup) {
 	switch a.Verb {
-	case rules.Keep:
+	case engine.Keep:
 		t := c.term
 		c.spawn(&t.keeps, func() { c.ask(t.ctx, a) })
-	case rules.Free:
+	case engine.Free:
 		t := c.term
 		c.spawn(frees, func() {
 			if t != nil && t.epoch == a.Epoch {
@@ -205,11 +205,11 @@ func (c *candidate) spawn(also *sync.WaitGroup, f func()) {
 }
 
 // ask sends a request, and gives its result to the engine.
-func (c *candidate) ask(parent context.Context, a engine.Ask) {
+func (c *candidate) ask(parent context.Context, a machine.Ask) {
 	ctx, cancel := context.WithTimeout(parent, a.Timeout)
 	defer cancel()
 	var body []byte
-	if a.Verb != rules.Show {
+	if a.Verb != engine.Show {
 		body = strconv.AppendUint(nil, a.Epoch, 10)
 	}
 	key := c.guard.Key(a.Voter)
@@ -228,27 +228,27 @@ func (c *candidate) ask(parent context.Context, a engine.Ask) {
 }
 
 // resultOf describes the end of a call for the engine.
-func (c *candidate) resultOf(voter zyre.ID, answer []byte, err error) engine.Result {
+func (c *candidate) resultOf(voter zyre.ID, answer []byte, err error) machine.Result {
 	var failure *service.Failure
 	switch {
 	case err == nil:
-		return engine.Result{Outcome: engine.Replied, Text: string(answer)}
+		return machine.Result{Outcome: machine.Replied, Text: string(answer)}
 	case errors.Is(err, zyre.ErrClosed):
-		return engine.Result{Outcome: engine.Detached}
+		return machine.Result{Outcome: machine.Detached}
 	case errors.Is(err, context.DeadlineExceeded):
-		return engine.Result{Outcome: engine.TimedOut}
+		return machine.Result{Outcome: machine.TimedOut}
 	case errors.As(err, &failure):
-		return engine.Result{Outcome: engine.Failed, Text: failure.Text}
+		return machine.Result{Outcome: machine.Failed, Text: failure.Text}
 	}
 	groups, connected := c.groupsOf(voter)
 	leases := leasename.InGroups(groups)
 	switch {
 	case !connected:
-		return engine.Result{Outcome: engine.Absent}
+		return machine.Result{Outcome: machine.Absent}
 	case !slices.Contains(leases, c.name):
-		return engine.Result{Outcome: engine.NotVoting, Text: strings.Join(leases, ", ")}
+		return machine.Result{Outcome: machine.NotVoting, Text: strings.Join(leases, ", ")}
 	}
-	return engine.Result{Outcome: engine.Failed, Text: err.Error()}
+	return machine.Result{Outcome: machine.Failed, Text: err.Error()}
 }
 
 // groupsOf returns the groups of a peer or of this node.
@@ -273,7 +273,7 @@ func (c *candidate) loggers() []*slog.Logger {
 }
 
 // report logs effects. A logger may block, so the caller must hold no lock.
-func (c *candidate) report(logs []*slog.Logger, fx engine.CandidateEffects) {
+func (c *candidate) report(logs []*slog.Logger, fx machine.CandidateEffects) {
 	for _, log := range logs {
 		switch reason := fx.Waiting; {
 		case reason == nil:
@@ -291,7 +291,7 @@ func (c *candidate) report(logs []*slog.Logger, fx engine.CandidateEffects) {
 }
 
 // describe returns the text of a reason, with the name of the holder if that is a peer.
-func (c *candidate) describe(reason engine.Reason) string {
+func (c *candidate) describe(reason machine.Reason) string {
 	p, connected := c.mesh.Node().Peer(reason.Holder)
 	if !connected {
 		return reason.Text

@@ -3,7 +3,7 @@ package lease
 import (
 	"log/slog"
 
-	rules "github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/engine"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -21,7 +21,7 @@ type faultyFile struct {
 	disk func() error
 }
 
-func (f faultyFile) save(kept rules.Kept) (bool, error) {
+func (f faultyFile) save(kept engine.Kept) (bool, error) {
 	if kept != f.last {
 		if err := f.disk(); err != nil {
 			return false, err

@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
-	rules "github.com/zyremesh/go-zyre/lease/engine"
-	"github.com/zyremesh/go-zyre/lease/internal/engine"
+	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/internal/machine"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -35,27 +35,27 @@ func (c *candidate) applyRules() {
 
 // count returns the result of a request as it counts by the rules. asked is the key that the
 // voter's ID had when the request was sent. The caller must hold mu.
-func (c *candidate) count(voter zyre.ID, asked curve.Key, result engine.Result) engine.Result {
+func (c *candidate) count(voter zyre.ID, asked curve.Key, result machine.Result) machine.Result {
 	policy := c.guard.Policy()
-	hasAnswered := result.Outcome == engine.Replied || result.Outcome == engine.Failed
+	hasAnswered := result.Outcome == machine.Replied || result.Outcome == machine.Failed
 	if !policy.IsRoster() || !hasAnswered {
 		return result
 	}
 	key := c.guard.Key(voter)
 	if key != asked {
-		return engine.Result{Outcome: engine.Absent} // it is not known who has answered
+		return machine.Result{Outcome: machine.Absent} // it is not known who has answered
 	}
 	if err := c.guard.Check(key, access.Vote, c.name); err != nil {
-		return engine.Result{Outcome: engine.Uncounted, Text: err.Error()}
+		return machine.Result{Outcome: machine.Uncounted, Text: err.Error()}
 	}
-	if !policy.HasRules() || result.Outcome != engine.Replied {
+	if !policy.HasRules() || result.Outcome != machine.Replied {
 		return result
 	}
 	limit := c.seatsOfEach(policy)
-	if !c.seats.Take(bootclock.Mono(), engine.Key(key), voter, limit) {
+	if !c.seats.Take(bootclock.Mono(), machine.Key(key), voter, limit) {
 		m, _ := policy.Member(key)
 		text := fmt.Sprintf("%s counts for only %d of them, so run each voter as another member, or let fewer members vote", m, limit)
-		return engine.Result{Outcome: engine.Uncounted, Text: text}
+		return machine.Result{Outcome: machine.Uncounted, Text: text}
 	}
 	return result
 }
@@ -66,7 +66,7 @@ func (c *candidate) seatsOfEach(policy *access.Policy) int {
 		c.counted = policy
 		c.mayVote = policy.CountAllowed(access.Vote, c.name)
 	}
-	return engine.SeatsOfEach(len(c.voters), c.mayVote)
+	return machine.SeatsOfEach(len(c.voters), c.mayVote)
 }
 
 // callerKey returns the key of a caller, or zero without a roster.
@@ -78,13 +78,13 @@ func (v *Voter) callerKey(r *service.Request) curve.Key {
 }
 
 // refusal returns why the rules do not allow a request of key, or "". The caller must hold mu.
-func (v *Voter) refusal(key curve.Key, verb rules.Verb) string {
+func (v *Voter) refusal(key curve.Key, verb engine.Verb) string {
 	err := v.guard.OwnRefusal(access.Vote, v.name)
 	switch {
 	case err != nil:
 		v.warn("the voter gives no promise", "error", err)
-	case verb == rules.Show:
-	case verb == rules.Free && !v.guard.Allows(key, access.Hold, v.name):
+	case verb == engine.Show:
+	case verb == engine.Free && !v.guard.Allows(key, access.Hold, v.name):
 		return "only its holder may give the lease back" // no warning, since that may be the caller
 	default:
 		err = v.guard.Check(key, access.Hold, v.name)

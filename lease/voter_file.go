@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
-	rules "github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/engine"
 )
 
 // maxFileSize is how many bytes of a voter's file are read. Its line has at most 65.
@@ -24,7 +24,7 @@ var errEmpty = errors.New("it is empty")
 type voterFile struct {
 	path string
 	lock *os.File
-	last rules.Kept // what was last read or written
+	last engine.Kept // what was last read or written
 }
 
 // openVoterFile locks and reads a file. It creates a missing one.
@@ -43,7 +43,7 @@ func openVoterFile(path string) (*voterFile, error) {
 	}
 	f.last, err = f.read()
 	if errors.Is(err, fs.ErrNotExist) {
-		err = f.write(rules.Kept{})
+		err = f.write(engine.Kept{})
 	}
 	if err != nil {
 		return nil, errors.Join(err, f.close())
@@ -71,26 +71,26 @@ func (f *voterFile) takeLock() error {
 	return nil
 }
 
-func (f *voterFile) read() (rules.Kept, error) {
+func (f *voterFile) read() (engine.Kept, error) {
 	if _, err := savefile.Store(f.path); err != nil {
-		return rules.Kept{}, err // opening a named pipe would block
+		return engine.Kept{}, err // opening a named pipe would block
 	}
 	file, err := os.Open(f.path)
 	if err != nil {
-		return rules.Kept{}, err
+		return engine.Kept{}, err
 	}
 	defer file.Close() // it was only read
 	data, err := io.ReadAll(io.LimitReader(file, maxFileSize+1))
 	if err != nil {
-		return rules.Kept{}, err
+		return engine.Kept{}, err
 	}
 	text, _ := textfile.Decode(data) // people copy the file between voters; it is "" after an error
-	state, err := rules.ParseState(text + " 0")
+	state, err := engine.ParseState(text + " 0")
 	switch {
 	case len(data) == 0:
-		return rules.Kept{}, f.damaged(errEmpty)
+		return engine.Kept{}, f.damaged(errEmpty)
 	case err != nil, len(data) > maxFileSize, len(strings.Fields(text)) != 3:
-		return rules.Kept{}, f.damaged(errors.New("want a line with two numbers and an ID"))
+		return engine.Kept{}, f.damaged(errors.New("want a line with two numbers and an ID"))
 	}
 	return state.Kept, nil
 }
@@ -100,7 +100,7 @@ func (f *voterFile) damaged(cause error) error {
 		"and copy the file with the greatest first number among the other voters", f.path, cause)
 }
 
-func (f *voterFile) write(kept rules.Kept) error {
+func (f *voterFile) write(kept engine.Kept) error {
 	err := savefile.Bytes(f.path, 0o600, fmt.Appendf(nil, "%d %d %s\n", kept.Highest, kept.Epoch, kept.Holder))
 	if err == nil {
 		f.last = kept
@@ -110,7 +110,7 @@ func (f *voterFile) write(kept rules.Kept) error {
 
 // save makes the file contain kept. It reports whether it has restored a file that a user had
 // moved or changed. It does not overwrite a file of another kind.
-func (f *voterFile) save(kept rules.Kept) (restored bool, err error) {
+func (f *voterFile) save(kept engine.Kept) (restored bool, err error) {
 	if err := f.takeLock(); err != nil {
 		return false, err
 	}

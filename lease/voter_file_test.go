@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
-	rules "github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/lease/engine"
 )
 
 func TestALargeOtherFileIsNotRead(t *testing.T) {
@@ -34,7 +34,7 @@ func TestALargeOtherFileIsNotRead(t *testing.T) {
 }
 
 func TestAFileThatIsChangedWhileItsVoterRuns(t *testing.T) {
-	kept := rules.Kept{Highest: 7, Epoch: 7, Holder: [16]byte{1}}
+	kept := engine.Kept{Highest: 7, Epoch: 7, Holder: [16]byte{1}}
 	write := func(text string) func(string) error {
 		return func(path string) error { return os.WriteFile(path, []byte(text), 0o600) }
 	}
@@ -75,9 +75,9 @@ func TestAVoterDoesNotWriteTheFileOfAnother(t *testing.T) {
 	defer first.close()
 	servicetest.Must(path, os.Remove(path+".lock"))
 	second := servicetest.Must(openVoterFile(path))
-	if _, err := first.save(rules.Kept{Highest: 1}); err == nil || !strings.Contains(err.Error(), "must not run twice") {
+	if _, err := first.save(engine.Kept{Highest: 1}); err == nil || !strings.Contains(err.Error(), "must not run twice") {
 		t.Errorf("save returns %v", err)
 	}
 	servicetest.Must(path, second.close())
-	servicetest.Must(first.save(rules.Kept{Highest: 1}))
+	servicetest.Must(first.save(engine.Kept{Highest: 1}))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -80,7 +80,7 @@ func (b *Box) shutDown() {
 	defer stop()
 	context.AfterFunc(late, func() { _ = closeFile() }) // fails the writes that wait
 	b.work.Wait()
-	var last *engine.Chore
+	var last *box.Chore
 	b.do(func(now mono.Time) { last = b.engine.LastChore(now, b.wall().UnixMilli()) })
 	_, err := b.write(last) // The file logs a failure.
 	b.work.Wait()

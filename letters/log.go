@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
-	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -76,22 +76,22 @@ func (l *logger) warn(kind lineKind, args ...any) bool {
 }
 
 // report is like line for a report of the engine.
-func (l *logger) report(r engine.Report) func() {
+func (l *logger) report(r box.Report) func() {
 	about := func(message string) lineKind { return lineKind{message, r.Peer, r.Service} }
 	switch r.Kind {
-	case engine.NoReceiver:
+	case box.NoReceiver:
 		return l.line(slog.LevelInfo, about("a letter waits until its receiver is connected and takes letters"), "key", r.Key)
-	case engine.Held:
+	case box.Held:
 		return l.line(slog.LevelWarn, about("a letter waits until a peer that may have handled it takes letters again, or exits"), "key", r.Key)
-	case engine.Barred:
+	case box.Barred:
 		return l.line(slog.LevelWarn, about("a letter waits for a receiver that may get it"), "key", r.Key, "reason", r.Text)
-	case engine.TryFailed:
+	case box.TryFailed:
 		return l.line(slog.LevelWarn, about("a letter was not acknowledged, and will be sent again"), "key", r.Key, "error", r.Text)
-	case engine.Refused:
+	case box.Refused:
 		return l.line(slog.LevelWarn, about("a letter was refused"), "key", r.Key, "error", r.Text)
-	case engine.AnswerLost:
+	case box.AnswerLost:
 		return l.line(slog.LevelWarn, about(answerLost), "key", r.Key, "error", r.Text)
-	case engine.NewID:
+	case box.NewID:
 		return l.line(slog.LevelWarn, about("a name has changed to a new ID: letters that wait for the old ID stay with that"),
 			"name", r.Text, "old", r.Former)
 	}
@@ -114,7 +114,7 @@ func (l *logger) expired(all []boxfile.Ended) {
 
 func (l *logger) handlerFailed(r *service.Request, err error) {
 	message := "the handler of a letter has failed"
-	if engine.Refusal(err) != nil {
+	if box.Refusal(err) != nil {
 		message = "the handler has refused a letter"
 	}
 	l.warn(lineKind{message, r.Caller, r.Name}, "key", r.Key, "error", err)

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
-	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -20,7 +20,7 @@ type members struct {
 }
 
 // membersOf returns nil in an open mesh.
-func membersOf(g *access.Guard) engine.Members {
+func membersOf(g *access.Guard) box.Members {
 	if g == nil {
 		return nil
 	}
@@ -98,7 +98,7 @@ func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
 func refused(refusal error) error { return service.Fail(servicerules.Code, refusal.Error()) }
 
 // whyBarred returns why a peer that offers the service of a letter does not get it.
-func (b *Box) whyBarred(r engine.Report) string {
+func (b *Box) whyBarred(r box.Report) string {
 	policy := b.guard.Policy()
 	key := b.guard.Key(r.Peer)
 	if !policy.Allows(key, access.Serve, r.Service) {

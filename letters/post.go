@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
-	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -29,14 +29,14 @@ type Letter struct {
 }
 
 // Unordered is the lane of letters that may arrive in any order, and so arrive sooner.
-const Unordered = engine.Unordered
+const Unordered = box.Unordered
 
 // Errors of letters.
 var (
 	// ErrFull means that as many letters or bytes wait as Options allow.
-	ErrFull = engine.ErrFull
+	ErrFull = box.ErrFull
 	// ErrTooLarge means that the body of a letter has more than 16 MiB.
-	ErrTooLarge = engine.ErrTooLarge
+	ErrTooLarge = box.ErrTooLarge
 	// ErrUnknown means that the box has no letter with a key.
 	ErrUnknown = boxfile.ErrUnknown
 	// ErrExpired means that the life of a letter has ended before its answer came.
@@ -49,7 +49,7 @@ var (
 
 // A posting is a letter on its way into a file.
 type posting struct {
-	draft   engine.Draft
+	draft   box.Draft
 	member  string
 	host    virtual.Network
 	row     boxfile.Letter
@@ -58,7 +58,7 @@ type posting struct {
 
 // newPosting checks a letter. host leads to the wall clock.
 func newPosting(l *Letter, host virtual.Network) (*posting, error) {
-	name := cmp.Or(l.Service, engine.Inbox)
+	name := cmp.Or(l.Service, box.Inbox)
 	if err := boxfile.CheckService(name); err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func newPosting(l *Letter, host virtual.Network) (*posting, error) {
 	}
 	p := &posting{
 		member: l.Member,
-		draft:  engine.Draft{To: to, Service: name, Lane: l.Lane, Size: len(l.Body), Now: virtual.Now(host).Round(0), Expires: l.Expires},
+		draft:  box.Draft{To: to, Service: name, Lane: l.Lane, Size: len(l.Body), Now: virtual.Now(host).Round(0), Expires: l.Expires},
 		host:   host,
 		row:    boxfile.Letter{To: to, Service: name, Body: l.Body},
 	}
@@ -77,7 +77,7 @@ func newPosting(l *Letter, host virtual.Network) (*posting, error) {
 
 // insert adds the letter, or sets refusal. A refusal is no error of the transaction, which other
 // letters share.
-func (p *posting) insert(tx *boxfile.Tx, load boxfile.Load, limits engine.Limits, numbers *engine.Numbers) error {
+func (p *posting) insert(tx *boxfile.Tx, load boxfile.Load, limits box.Limits, numbers *box.Numbers) error {
 	p.refusal = limits.Room(load.Letters, load.Bytes, p.draft.Size)
 	if p.refusal != nil {
 		return nil
@@ -99,8 +99,8 @@ func (p *posting) result(err error) (key string, _ error) {
 	return p.row.Key, nil
 }
 
-func newNumbers(host virtual.Network) *engine.Numbers {
-	return engine.NewNumbers(func(purpose string) [16]byte { return virtual.Random(host, purpose) })
+func newNumbers(host virtual.Network) *box.Numbers {
+	return box.NewNumbers(func(purpose string) [16]byte { return virtual.Random(host, purpose) })
 }
 
 // Post keeps a letter until its receiver has it. When Post returns a key, the letter is on
@@ -150,7 +150,7 @@ func Add(ctx context.Context, path string, l Letter) (key string, err error) {
 	if err != nil {
 		return p.result(err)
 	}
-	limits := engine.Limits(stored).WithDefaults()
+	limits := box.Limits(stored).WithDefaults()
 	return p.result(f.Commit(ctx, func(tx *boxfile.Tx) error {
 		load, err := tx.RoughLoad()
 		if err == nil && limits.Room(load.Letters, load.Bytes, len(l.Body)) != nil {

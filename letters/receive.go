@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/internal/virtual"
-	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -44,12 +44,12 @@ type Delivery struct {
 
 var (
 	errHandlerEnded = errors.New("the handler of this letter has returned")
-	errOwed         = service.Fail(engine.CodeInDoubt, "the letter was handled, but the receiver cannot write the receipt to its box yet")
+	errOwed         = service.Fail(box.CodeInDoubt, "the letter was handled, but the receiver cannot write the receipt to its box yet")
 )
 
 // errNoStorage answers a letter whose handler is not called.
 func errNoStorage(why error) error {
-	return service.Fail(engine.CodeNoStorage, "the receiver cannot use its box: "+why.Error())
+	return service.Fail(box.CodeNoStorage, "the receiver cannot use its box: "+why.Error())
 }
 
 // Begin starts a transaction in the box's database. It is committed with the receipt when
@@ -139,19 +139,19 @@ func (b *Box) takeTurn(ctx context.Context, lane string) (done func(), err error
 		select {
 		case <-busy:
 		case <-ctx.Done():
-			return nil, service.Fail(engine.CodeInDoubt, "a letter of this lane is still being handled")
+			return nil, service.Fail(box.CodeInDoubt, "a letter of this lane is still being handled")
 		}
 	}
 }
 
 // deliver handles a letter unless it was handled before.
 func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byte, error) {
-	lane, number, ok := engine.ParseKey(r.Key)
+	lane, number, ok := box.ParseKey(r.Key)
 	if !ok {
 		return nil, service.Fail(400, "this service takes letters: a call needs a key of 32 hex digits, - and a number")
 	}
 	// A call with a key outlives its caller, so a handler that hangs would block its lane.
-	ctx, cancel := context.WithTimeout(ctx, engine.AnswerTime)
+	ctx, cancel := context.WithTimeout(ctx, box.AnswerTime)
 	defer cancel()
 	defer context.AfterFunc(b.handling, cancel)()
 	scope := servicerules.Scope(b.guard.Policy(), r.CallerKey)
@@ -168,7 +168,7 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 		return nil, err
 	}
 	if answer, repeats := last.Repeats(number); repeats {
-		return engine.Reply(answer)
+		return box.Reply(answer)
 	}
 	d := &Delivery{
 		Body:      r.Body,
@@ -185,11 +185,11 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	answer, held, err := b.handle(ctx, d, h)
 	if err != nil {
 		b.log.handlerFailed(r, err)
-		return nil, engine.HandlerError(err)
+		return nil, box.HandlerError(err)
 	}
-	if len(answer) > engine.MaxAnswer {
-		b.log.warn(lineKind{answerLost, r.Caller, r.Name}, "key", r.Key, "limit", engine.MaxAnswer, "undone", held != nil)
-		answer = engine.LostAnswer(held != nil)
+	if len(answer) > box.MaxAnswer {
+		b.log.warn(lineKind{answerLost, r.Caller, r.Name}, "key", r.Key, "limit", box.MaxAnswer, "undone", held != nil)
+		answer = box.LostAnswer(held != nil)
 		if held != nil {
 			held.Rollback()
 			held = nil
@@ -198,7 +198,7 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	if err := b.acknowledge(held, last, number, answer); err != nil {
 		return nil, err
 	}
-	return engine.Reply(answer)
+	return box.Reply(answer)
 }
 
 // readmit checks a letter again that has waited for its turn. Its error is the answer to the sender.
@@ -214,7 +214,7 @@ func (b *Box) readmit(r *service.Request) error {
 
 // lastReceipt reads the receipt of a lane of one member, so that no other can use up its numbers.
 // A lane may have begun before its sender was listed. The error is the answer to the sender.
-func (b *Box) lastReceipt(lane, scope string, number int64) (engine.Receipt, error) {
+func (b *Box) lastReceipt(lane, scope string, number int64) (box.Receipt, error) {
 	own, err := b.readReceipt(lane + scope)
 	if err != nil || own.Number > 0 || scope == "" {
 		return own, err
@@ -226,12 +226,12 @@ func (b *Box) lastReceipt(lane, scope string, number int64) (engine.Receipt, err
 	return own, err
 }
 
-func (b *Box) readReceipt(lane string) (engine.Receipt, error) {
+func (b *Box) readReceipt(lane string) (box.Receipt, error) {
 	b.mu.Lock()
 	owes := b.engine.Owes(lane)
 	b.mu.Unlock()
 	if owes {
-		return engine.Receipt{}, errOwed
+		return box.Receipt{}, errOwed
 	}
 	var last boxfile.Receipt
 	err := b.file.CheckPath()
@@ -240,9 +240,9 @@ func (b *Box) readReceipt(lane string) (engine.Receipt, error) {
 	}
 	if err != nil {
 		b.log.fileError(err)
-		return engine.Receipt{}, errNoStorage(err)
+		return box.Receipt{}, errNoStorage(err)
 	}
-	return engine.Receipt(last), nil
+	return box.Receipt(last), nil
 }
 
 // admit records that a handler runs. Its error is the answer to the sender.
@@ -282,8 +282,8 @@ func (b *Box) handle(ctx context.Context, d *Delivery, h Handler) (answer []byte
 
 // acknowledge writes the receipt for a letter that has been handled, in the handler's transaction
 // if there is one. Its error is the answer to the sender.
-func (b *Box) acknowledge(held *boxfile.Held, last engine.Receipt, number int64, answer []byte) error {
-	var receipt engine.Receipt
+func (b *Box) acknowledge(held *boxfile.Held, last box.Receipt, number int64, answer []byte) error {
+	var receipt box.Receipt
 	b.do(func(mono.Time) { receipt = b.engine.Handled(b.wall().UnixMilli(), last, number, answer) })
 	put := func(tx *boxfile.Tx) error { return tx.PutReceipt(boxfile.Receipt(receipt)) }
 	if held != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
-	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -27,7 +27,7 @@ func (b *Box) readHeads(chains []string) {
 			case s == nil:
 				b.engine.Head(now, chain, nil, zyre.ID{})
 			default:
-				head := engine.Letter{Seq: s.Seq, Key: s.Key, To: s.To, Member: s.Member, Service: s.Service, Size: s.Size, Doubts: s.Doubts}
+				head := box.Letter{Seq: s.Seq, Key: s.Key, To: s.To, Member: s.Member, Service: s.Service, Size: s.Size, Doubts: s.Doubts}
 				b.engine.Head(now, chain, &head, s.Last)
 			}
 		})
@@ -35,7 +35,7 @@ func (b *Box) readHeads(chains []string) {
 }
 
 // send sends a letter once.
-func (b *Box) send(ctx context.Context, s engine.Send) {
+func (b *Box) send(ctx context.Context, s box.Send) {
 	report := b.try(ctx, s)
 	b.do(func(now mono.Time) {
 		b.stopFlight(s.Seq)
@@ -52,7 +52,7 @@ func (b *Box) stopFlight(seq int64) {
 }
 
 // try records that a letter is sent, and sends it. It returns the input for the engine.
-func (b *Box) try(ctx context.Context, s engine.Send) func(mono.Time) {
+func (b *Box) try(ctx context.Context, s box.Send) func(mono.Time) {
 	gone := func(mono.Time) { b.engine.Gone(s.Seq) }
 	unsent := func(now mono.Time) { b.engine.Unsent(now, s.Seq) }
 	l, err := b.file.Content(s.Seq)
@@ -76,7 +76,7 @@ func (b *Box) try(ctx context.Context, s engine.Send) func(mono.Time) {
 	}
 	toKey := servicerules.ToKey(s.PeerKey).(service.CallOption) // The ID may have passed to another key meanwhile.
 	answer, err := b.mesh.Call(ctx, s.Service, l.Body,
-		service.Key(l.Key), service.To(s.Peer), toKey, service.NoWait(), service.Patience(engine.AnswerTime))
+		service.Key(l.Key), service.To(s.Peer), toKey, service.NoWait(), service.Patience(box.AnswerTime))
 	return func(mono.Time) { b.engine.Answered(s.Seq, answer, err) }
 }
 
@@ -86,16 +86,16 @@ func (b *Box) noteCrowded(seqs []int64) {
 }
 
 // save writes the result of a try.
-func (b *Box) save(r engine.Result) {
+func (b *Box) save(r box.Result) {
 	var ended []boxfile.Ended
 	var marked int64
 	err := b.file.Commit(context.Background(), func(tx *boxfile.Tx) (err error) {
-		if r.Outcome == engine.Postponed {
+		if r.Outcome == box.Postponed {
 			return tx.NoteFailure(r.Seq, r.Reason, r.Doubts)
 		}
 		end := b.ending(b.wall().UnixMilli())
 		end.State = boxfile.Done
-		if r.Outcome == engine.Rejected {
+		if r.Outcome == box.Rejected {
 			end.State = boxfile.Failed
 		}
 		end.Reason = r.Reason
@@ -114,6 +114,6 @@ func (b *Box) save(r engine.Result) {
 	})
 }
 
-func (b *Box) ending(wall engine.Millis) *boxfile.Ending {
-	return &boxfile.Ending{Wall: wall, Promptly: engine.Promptly.Milliseconds()}
+func (b *Box) ending(wall box.Millis) *boxfile.Ending {
+	return &boxfile.Ending{Wall: wall, Promptly: box.Promptly.Milliseconds()}
 }

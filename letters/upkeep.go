@@ -6,7 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 )
 
 // look shows the engine the file and the wall clock.
@@ -22,8 +22,8 @@ func (b *Box) look() {
 	})
 }
 
-func (b *Box) viewNow(v boxfile.View) engine.View {
-	return engine.View{Newest: v.Newest, Added: v.Added, Cancels: v.Cancels, Due: v.Due, Wall: b.wall().UnixMilli()}
+func (b *Box) viewNow(v boxfile.View) box.View {
+	return box.View{Newest: v.Newest, Added: v.Added, Cancels: v.Cancels, Due: v.Due, Wall: b.wall().UnixMilli()}
 }
 
 // written is what the transaction of a chore has done.
@@ -34,9 +34,9 @@ type written struct {
 }
 
 // doChore performs a chore, and reports its result to the engine.
-func (b *Box) doChore(c *engine.Chore) {
+func (b *Box) doChore(c *box.Chore) {
 	w, err := b.write(c)
-	done := engine.Done{Written: err == nil, Newest: w.newest, Expired: len(w.expired)}
+	done := box.Done{Written: err == nil, Newest: w.newest, Expired: len(w.expired)}
 	if c.Scan {
 		done.Chains, err = b.file.Chains(c.After)
 		b.log.fileError(err)
@@ -62,7 +62,7 @@ func (b *Box) ended(l boxfile.Ended) {
 }
 
 // write performs the transaction of a chore, and logs what it has done.
-func (b *Box) write(c *engine.Chore) (written, error) {
+func (b *Box) write(c *box.Chore) (written, error) {
 	var w written
 	if !c.Writes() {
 		return w, nil
@@ -88,7 +88,7 @@ func (b *Box) write(c *engine.Chore) (written, error) {
 }
 
 // store performs the steps of a chore that concern receipts and names.
-func store(tx *boxfile.Tx, c *engine.Chore) error {
+func store(tx *boxfile.Tx, c *box.Chore) error {
 	for _, r := range c.Receipts {
 		if err := tx.PutReceipt(boxfile.Receipt(r)); err != nil {
 			return err
@@ -112,7 +112,7 @@ func store(tx *boxfile.Tx, c *engine.Chore) error {
 }
 
 // age performs the steps of a chore that concern the times of letters.
-func (b *Box) age(tx *boxfile.Tx, c *engine.Chore) (w written, err error) {
+func (b *Box) age(tx *boxfile.Tx, c *box.Chore) (w written, err error) {
 	if c.Jump != 0 {
 		w.newest, err = tx.Shift(c.Wall, c.Jump, c.Known)
 	}
@@ -122,7 +122,7 @@ func (b *Box) age(tx *boxfile.Tx, c *engine.Chore) (w written, err error) {
 		w.redated, err = tx.RedateOverdue(c.Wall, c.Misdated)
 	}
 	if err == nil && c.Expire {
-		w.expired, err = tx.Expire(b.ending(c.Wall), engine.ExpireAtOnce)
+		w.expired, err = tx.Expire(b.ending(c.Wall), box.ExpireAtOnce)
 	}
 	if err == nil && c.Tidy {
 		err = tx.Forget(c.Forget, c.Misdated)

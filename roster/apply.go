@@ -6,7 +6,7 @@ import (
 
 // look applies a newer roster of the folder, and repairs a folder that is behind. It returns the
 // error of the repair.
-func (x *exchange) look() error {
+func (x *exchanger) look() error {
 	policy, err := x.Reload()
 	if err != nil {
 		x.warn("the roster in the folder cannot be used: the node keeps the one that it has", "error", err)
@@ -24,7 +24,7 @@ func (x *exchange) look() error {
 }
 
 // takeTexts checks the rosters that peers have sent, and applies those that are newer.
-func (x *exchange) takeTexts() {
+func (x *exchanger) takeTexts() {
 	x.mu.Lock()
 	texts := x.texts
 	x.texts = nil
@@ -50,7 +50,7 @@ func (x *exchange) takeTexts() {
 
 // apply makes the node obey the newest roster, saves it, and then tells the peers. It returns
 // the error of saving.
-func (x *exchange) apply() error {
+func (x *exchanger) apply() error {
 	r := x.newest
 	x.guard.SetPolicy(r.Policy)
 	err := x.saveOrWarn()
@@ -71,13 +71,13 @@ func (x *exchange) apply() error {
 }
 
 // announce tells the engine and the peers the newest roster. The caller must hold mu.
-func (x *exchange) announce(saveError error) {
+func (x *exchanger) announce(saveError error) {
 	x.current = x.newest
 	x.inMemory = saveError != nil
 	x.perform(x.engine.Changed(x.clock.Now(), versionOf(x.current), len(x.current.Text)))
 }
 
-func (x *exchange) saveOrWarn() error {
+func (x *exchanger) saveOrWarn() error {
 	err := x.save()
 	if err != nil {
 		x.warn("the roster cannot be saved: the node uses it until it stops", "serial", x.newest.Serial, "error", err)
@@ -87,7 +87,7 @@ func (x *exchange) saveOrWarn() error {
 
 // confirmMet records in the owner's folder that the members which have entered have their roster.
 // So a later invitation cannot replace one whose own confirmation was lost.
-func (x *exchange) confirmMet() {
+func (x *exchanger) confirmMet() {
 	x.mu.Lock()
 	met := x.met
 	x.met = nil

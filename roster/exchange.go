@@ -15,13 +15,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/nodelog"
 	"github.com/zyremesh/go-zyre/internal/pulse"
-	"github.com/zyremesh/go-zyre/roster/internal/engine"
+	"github.com/zyremesh/go-zyre/roster/internal/exchange"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// exchange keeps the roster of one node equal to that of its folder and its peers. It drives
+// exchanger keeps the roster of one node equal to that of its folder and its peers. It drives
 // the engine.
-type exchange struct {
+type exchanger struct {
 	store // used by run alone
 
 	// Set by Attach.
@@ -36,7 +36,7 @@ type exchange struct {
 
 	// mu guards the fields below. The node locks it under its own lock.
 	mu       sync.Mutex
-	engine   *engine.Engine
+	engine   *exchange.Engine
 	current  *rosterfile.Roster // what the engine knows as the node's
 	inMemory bool               // current could not be saved
 	met      []curve.Key        // the keys that have entered since run has looked
@@ -52,12 +52,12 @@ type arrival struct {
 	text []byte
 }
 
-func versionOf(r *rosterfile.Roster) engine.Version {
-	return engine.Version{Serial: r.Serial, Hash: r.Hash}
+func versionOf(r *rosterfile.Roster) exchange.Version {
+	return exchange.Version{Serial: r.Serial, Hash: r.Hash}
 }
 
 // Attach implements access.Roster.
-func (x *exchange) Attach(node any, guard *access.Guard) (func(stop <-chan struct{}), error) {
+func (x *exchanger) Attach(node any, guard *access.Guard) (func(stop <-chan struct{}), error) {
 	x.node = node.(*zyre.Node)
 	x.guard = guard
 	x.log = nodelog.Of(node)
@@ -65,13 +65,13 @@ func (x *exchange) Attach(node any, guard *access.Guard) (func(stop <-chan struc
 	x.wake = make(chan struct{}, 1)
 	x.looks = make(chan chan<- error)
 	x.current = x.newest
-	x.engine = engine.New(0, versionOf(x.current), len(x.current.Text))
+	x.engine = exchange.New(0, versionOf(x.current), len(x.current.Text))
 	x.outboxes = map[zyre.ID]*outbox{}
 	x.changed = make(chan struct{})
 	if len(x.current.Members) == 1 {
 		guard.Settle() // no other member can connect
 	}
-	if _, err := x.node.Handle(engine.Prefix, x.receive); err != nil {
+	if _, err := x.node.Handle(exchange.Prefix, x.receive); err != nil {
 		return nil, err
 	}
 	x.node.Observe(zyre.Observer{Event: x.observe})
@@ -86,7 +86,7 @@ func (x *exchange) Attach(node any, guard *access.Guard) (func(stop <-chan struc
 }
 
 // observe handles the events of the node, which waits.
-func (x *exchange) observe(ev *zyre.Event) {
+func (x *exchanger) observe(ev *zyre.Event) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	switch {
@@ -101,21 +101,21 @@ func (x *exchange) observe(ev *zyre.Event) {
 }
 
 // receive handles a message, while the node waits. It ignores what it does not know.
-func (x *exchange) receive(ev *zyre.Event) {
+func (x *exchanger) receive(ev *zyre.Event) {
 	if ev.Kind != zyre.Whisper || len(ev.Frames) < 2 {
 		return
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	switch body := ev.Frames[1]; string(ev.Frames[0]) {
-	case engine.Have:
-		if v, ok := engine.ParseVersion(body); ok {
-			unsaved := len(ev.Frames) > 2 && string(ev.Frames[2]) == engine.Unsaved
+	case exchange.Have:
+		if v, ok := exchange.ParseVersion(body); ok {
+			unsaved := len(ev.Frames) > 2 && string(ev.Frames[2]) == exchange.Unsaved
 			x.perform(x.engine.Have(x.clock.Now(), ev.Peer, v, unsaved))
 		}
-	case engine.Want:
+	case exchange.Want:
 		x.perform(x.engine.Want(ev.Peer))
-	case engine.Text:
+	case exchange.Text:
 		if !x.engine.Accepts(ev.Peer) {
 			return
 		}
@@ -123,12 +123,12 @@ func (x *exchange) receive(ev *zyre.Event) {
 			body = nil // is rejected like any other text that is no roster
 		}
 		x.texts = append(x.texts, arrival{ev.Peer, body})
-		x.perform(engine.Effects{})
+		x.perform(exchange.Effects{})
 	}
 }
 
 // perform performs effects without waiting. The caller must hold mu.
-func (x *exchange) perform(fx engine.Effects) {
+func (x *exchanger) perform(fx exchange.Effects) {
 	for _, id := range fx.Tell {
 		x.outbox(id).tell = true
 	}
@@ -151,7 +151,7 @@ func (x *exchange) perform(fx engine.Effects) {
 
 // run does all that takes time, until stop is closed: it checks signatures, applies and saves
 // rosters, and looks at the folder.
-func (x *exchange) run(stop <-chan struct{}) {
+func (x *exchanger) run(stop <-chan struct{}) {
 	poll := pulse.Of(x.node) // other programs may write the folder
 	deadline := time.NewTimer(0)
 	defer deadline.Stop()
@@ -181,7 +181,7 @@ func (x *exchange) run(stop <-chan struct{}) {
 }
 
 // tick gives the engine its deadline, if that has come.
-func (x *exchange) tick() {
+func (x *exchanger) tick() {
 	x.mu.Lock()
 	isDue := x.clock.Now() >= x.engine.Next()
 	x.mu.Unlock()
@@ -202,25 +202,25 @@ func isMeeting(r zyre.Report) bool {
 	return slices.ContainsFunc(r.Peers, isHalfMet) || slices.ContainsFunc(r.Static, isHalfConnected)
 }
 
-func (x *exchange) memberOf(id zyre.ID) string {
+func (x *exchanger) memberOf(id zyre.ID) string {
 	m, _ := x.guard.Policy().Member(x.guard.Key(id))
 	return m.String()
 }
 
 // warnConflict needs mu.
-func (x *exchange) warnConflict(args ...any) {
+func (x *exchanger) warnConflict(args ...any) {
 	const text = "two rosters have the same serial number, and the changes of one are lost: check zyre roster list and zyre roster rules"
 	x.warnLocked(text, append(args, "serial", x.current.Serial)...)
 }
 
 // warn logs each text at a bounded rate.
-func (x *exchange) warn(text string, args ...any) {
+func (x *exchanger) warn(text string, args ...any) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.warnLocked(text, args...)
 }
 
-func (x *exchange) warnLocked(text string, args ...any) {
+func (x *exchanger) warnLocked(text string, args ...any) {
 	if _, ok := x.warnings.Allow(text, time.Now()); ok {
 		x.log.Warn(text, args...)
 	}

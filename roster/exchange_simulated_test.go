@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
-	"github.com/zyremesh/go-zyre/roster/internal/engine"
+	"github.com/zyremesh/go-zyre/roster/internal/exchange"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -192,9 +192,9 @@ func TestAMemberCannotForgeARoster(t *testing.T) {
 		s1 := addDevice(lan, "s1", mesh.Config("s1"))
 		time.Sleep(time.Second)
 		for i, text := range [][]byte{[]byte(edited), foreign.Text, make([]byte, rosterfile.MaxSize+1)} {
-			claim := engine.Version{Serial: 100 + uint64(i)}
-			must(t, s1.node.Whisper(t.Context(), gw.node.ID(), []byte(engine.Have), claim.Frame()))
-			must(t, s1.node.Whisper(t.Context(), gw.node.ID(), []byte(engine.Text), text))
+			claim := exchange.Version{Serial: 100 + uint64(i)}
+			must(t, s1.node.Whisper(t.Context(), gw.node.ID(), []byte(exchange.Have), claim.Frame()))
+			must(t, s1.node.Whisper(t.Context(), gw.node.ID(), []byte(exchange.Text), text))
 			time.Sleep(time.Second)
 		}
 		gw.wantLog(t, "false roster")

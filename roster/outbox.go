@@ -3,7 +3,7 @@ package roster
 import (
 	"errors"
 
-	"github.com/zyremesh/go-zyre/roster/internal/engine"
+	"github.com/zyremesh/go-zyre/roster/internal/exchange"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -15,7 +15,7 @@ type outbox struct {
 }
 
 // outbox needs mu.
-func (x *exchange) outbox(id zyre.ID) *outbox {
+func (x *exchanger) outbox(id zyre.ID) *outbox {
 	if x.outboxes[id] == nil {
 		x.outboxes[id] = &outbox{}
 	}
@@ -23,7 +23,7 @@ func (x *exchange) outbox(id zyre.ID) *outbox {
 }
 
 // startSenders needs mu.
-func (x *exchange) startSenders() {
+func (x *exchanger) startSenders() {
 	for id, box := range x.outboxes {
 		if !box.sending {
 			box.sending = true
@@ -32,7 +32,7 @@ func (x *exchange) startSenders() {
 	}
 }
 
-func (x *exchange) send(id zyre.ID, box *outbox) {
+func (x *exchanger) send(id zyre.ID, box *outbox) {
 	for {
 		frames := x.takeMessage(id, box)
 		if frames == nil {
@@ -46,23 +46,23 @@ func (x *exchange) send(id zyre.ID, box *outbox) {
 }
 
 // takeMessage returns the next message of an outbox. If there is none, it removes the outbox.
-func (x *exchange) takeMessage(id zyre.ID, box *outbox) [][]byte {
+func (x *exchanger) takeMessage(id zyre.ID, box *outbox) [][]byte {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	switch {
 	case box.tell:
 		box.tell = false
-		frames := [][]byte{[]byte(engine.Have), versionOf(x.current).Frame()}
+		frames := [][]byte{[]byte(exchange.Have), versionOf(x.current).Frame()}
 		if x.inMemory {
-			frames = append(frames, []byte(engine.Unsaved))
+			frames = append(frames, []byte(exchange.Unsaved))
 		}
 		return frames
 	case box.ask:
 		box.ask = false
-		return [][]byte{[]byte(engine.Want), nil}
+		return [][]byte{[]byte(exchange.Want), nil}
 	case box.give:
 		box.give = false
-		return [][]byte{[]byte(engine.Text), x.current.Text}
+		return [][]byte{[]byte(exchange.Text), x.current.Text}
 	}
 	delete(x.outboxes, id)
 	return nil

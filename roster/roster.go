@@ -42,7 +42,7 @@ func Security(dir string) (*zyre.Security, error) {
 		return nil, err
 	}
 	security := &zyre.Security{Cert: cert}
-	access.UseRoster(security, func() access.Roster { return &exchange{store: store{folder: folder}} })
+	access.UseRoster(security, func() access.Roster { return &exchanger{store: store{folder: folder}} })
 	return security, nil
 }
 

@@ -22,7 +22,7 @@ import (
 // If ctx ends first, Sync returns the names too, and an error that names the members that are
 // behind and matches ctx.Err(). It also fails if the folder cannot be written.
 func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
-	x, ok := access.Of(node).Roster().(*exchange)
+	x, ok := access.Of(node).Roster().(*exchanger)
 	if !ok {
 		return nil, errors.New("roster: the node has no roster: start it with roster.Start")
 	}
@@ -52,7 +52,7 @@ func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
 }
 
 // lookNow makes run look at the folder, and returns the error of saving.
-func (x *exchange) lookNow(ctx context.Context) error {
+func (x *exchanger) lookNow(ctx context.Context) error {
 	result := make(chan error, 1)
 	select {
 	case x.looks <- result:
@@ -64,7 +64,7 @@ func (x *exchange) lookNow(ctx context.Context) error {
 	}
 }
 
-func (x *exchange) names(keys []curve.Key) []string {
+func (x *exchanger) names(keys []curve.Key) []string {
 	policy := x.guard.Policy()
 	var names []string
 	for _, key := range keys {

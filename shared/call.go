@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
-	content "github.com/zyremesh/go-zyre/shared/engine"
-	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/member"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -39,14 +39,14 @@ const (
 func (sm *Map) endpoint(name string) string { return naming.MapService + sm.name + "." + name }
 
 // call makes a call of the machine.
-func (sm *Map) call(ctx context.Context, c *engine.Call) {
+func (sm *Map) call(ctx context.Context, c *member.Call) {
 	var err error
 	switch c.Verb {
-	case engine.Sync:
+	case member.Sync:
 		err = sm.fetch(ctx, c)
-	case engine.Probe:
+	case member.Probe:
 		_, err = sm.mesh.Call(ctx, sm.endpoint("$ping"), nil, service.To(c.To), service.NoWait())
-	case engine.Put:
+	case member.Put:
 		_, err = sm.mesh.Call(ctx, sm.endpoint("put"), encodePut(c.Entries), service.To(c.To), service.Patience(putTime))
 	}
 	if errors.Is(err, zyre.ErrClosed) {
@@ -63,21 +63,21 @@ func (sm *Map) call(ctx context.Context, c *engine.Call) {
 	})
 }
 
-func resultOf(err error) engine.Result {
+func resultOf(err error) member.Result {
 	failure, isFailure := errors.AsType[*service.Failure](err)
 	switch {
 	case err == nil:
-		return engine.Done
+		return member.Done
 	case errors.Is(err, context.DeadlineExceeded):
-		return engine.Stalled
+		return member.Stalled
 	case errors.Is(err, service.ErrBusy) || isFailure && failure.Code == 404:
-		return engine.Refused
+		return member.Refused
 	}
-	return engine.Broken
+	return member.Broken
 }
 
 // fetch calls sync.
-func (sm *Map) fetch(ctx context.Context, c *engine.Call) error {
+func (sm *Map) fetch(ctx context.Context, c *member.Call) error {
 	options := []service.CallOption{
 		service.To(c.To),
 		service.NoWait(),
@@ -101,7 +101,7 @@ func (sm *Map) fetch(ctx context.Context, c *engine.Call) error {
 	return nil
 }
 
-func encodePut(entries []*content.Entry) []byte {
+func encodePut(entries []*engine.Entry) []byte {
 	size := 0
 	for _, e := range entries {
 		size += lengthSize + len(e.Message())
@@ -116,10 +116,10 @@ func encodePut(entries []*content.Entry) []byte {
 
 // saveElsewhere has an entry saved by the members that have a file. It succeeds if one of them
 // does, or if there is none.
-func (sm *Map) saveElsewhere(ctx context.Context, keepers []zyre.ID, e *content.Entry) (err error) {
+func (sm *Map) saveElsewhere(ctx context.Context, keepers []zyre.ID, e *engine.Entry) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	request := encodePut([]*content.Entry{e})
+	request := encodePut([]*engine.Entry{e})
 	results := make(chan error, len(keepers))
 	for _, id := range keepers {
 		go func() {

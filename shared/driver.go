@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
-	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/member"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -51,7 +51,7 @@ func (sm *Map) input(f func(now mono.Time)) {
 // perform performs the effects of the machine, except that it only queues shouts and returns
 // the notes. If the caller waits until its entry is written, perform also returns a quick write
 // for the caller to do. The caller must hold mu.
-func (sm *Map) perform(now mono.Time, how saving) (notes []engine.Note, quick *engine.Write) {
+func (sm *Map) perform(now mono.Time, how saving) (notes []member.Note, quick *member.Write) {
 	fx := sm.machine.Effects(now)
 	if len(sm.watchers) > 0 {
 		for w := range sm.watchers {
@@ -101,10 +101,10 @@ func (sm *Map) perform(now mono.Time, how saving) (notes []engine.Note, quick *e
 }
 
 // reach wakes those that wait for a phase, or for an earlier one. The caller must hold mu.
-func (sm *Map) reach(phase engine.Phase) {
+func (sm *Map) reach(phase member.Phase) {
 	for sm.phase < phase {
 		sm.phase++
-		if sm.phase == engine.Closed {
+		if sm.phase == member.Closed {
 			sm.alarm.Stop()
 			sm.done.Go(sm.closeFile)
 		} else {
@@ -113,7 +113,7 @@ func (sm *Map) reach(phase engine.Phase) {
 	}
 }
 
-func (sm *Map) logNotes(notes []engine.Note) {
+func (sm *Map) logNotes(notes []member.Note) {
 	for _, n := range notes {
 		args := []any{"map", sm.name}
 		if !n.Peer.IsZero() {
@@ -157,8 +157,8 @@ func (sm *Map) event(ev *zyre.Event) {
 }
 
 // look tells the machine what the node knows.
-func (sm *Map) look(l *engine.Look) {
-	var v engine.View
+func (sm *Map) look(l *member.Look) {
+	var v member.View
 	if l.Discovery {
 		v.Meeting = reach.Meeting(sm.node)
 		v.DialsHub = slices.ContainsFunc(sm.node.Diagnose().Hubs, func(h zyre.HubReport) bool {
@@ -173,11 +173,11 @@ func (sm *Map) look(l *engine.Look) {
 	sm.input(func(now mono.Time) { sm.machine.Looked(now, v) })
 }
 
-func (sm *Map) view(p zyre.Peer) engine.Peer {
-	return engine.Peer{ID: p.ID, RTT: p.RTT, Silence: virtual.Now(sm.node.Network()).Sub(p.LastSeen), Queued: p.Queued}
+func (sm *Map) view(p zyre.Peer) member.Peer {
+	return member.Peer{ID: p.ID, RTT: p.RTT, Silence: virtual.Now(sm.node.Network()).Sub(p.LastSeen), Queued: p.Queued}
 }
 
-func (sm *Map) writeFile(w *engine.Write) {
+func (sm *Map) writeFile(w *member.Write) {
 	size, err := sm.file.write(w)
 	sm.input(func(now mono.Time) { sm.machine.Written(now, size, err) })
 }
@@ -192,5 +192,5 @@ func (sm *Map) closeFile() {
 	if sm.file != nil {
 		sm.file.close()
 	}
-	close(sm.reached[engine.Closed])
+	close(sm.reached[member.Closed])
 }

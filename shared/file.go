@@ -15,8 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
-	content "github.com/zyremesh/go-zyre/shared/engine"
-	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/member"
 )
 
 // The first line of a file has the version of the format and the name of the map. Frames of
@@ -25,7 +25,7 @@ import (
 const (
 	fileVersion   = 1
 	fileForm      = "zyre map 1 "
-	recordStart   = content.Magic + " "
+	recordStart   = engine.Magic + " "
 	maxFirstLine  = 100
 	maxBuffer     = 64 << 10 // bytes of records whose memory is used again
 	damagedSuffix = ".damaged"
@@ -59,25 +59,25 @@ type file struct {
 }
 
 // openFile locks a file and reads it. It writes nothing, so it works on a full disk.
-func openFile(path, name string) (*file, engine.File, error) {
+func openFile(path, name string) (*file, member.File, error) {
 	path, err := savefile.Store(path)
 	if err != nil {
-		return nil, engine.File{}, err
+		return nil, member.File{}, err
 	}
 	s := &file{path: path, head: []byte(fileForm + name + "\n")}
 	s.lock, err = filelock.Beside(path)
 	if err != nil {
-		return nil, engine.File{}, err
+		return nil, member.File{}, err
 	}
 	f, err := s.open(os.O_CREATE)
 	if err != nil {
-		return nil, engine.File{}, errors.Join(err, s.lock.Close())
+		return nil, member.File{}, errors.Join(err, s.lock.Close())
 	}
 	s.seal.renew(s.info)
 	stored, err := s.read(f)
 	if err != nil {
 		s.close()
-		return nil, engine.File{}, err
+		return nil, member.File{}, err
 	}
 	return s, stored, nil
 }
@@ -97,23 +97,23 @@ func (s *file) open(flag int) (*os.File, error) {
 }
 
 // read returns the records. It reads only the beginning of another kind of file.
-func (s *file) read(f *os.File) (engine.File, error) {
+func (s *file) read(f *os.File) (member.File, error) {
 	first, err := io.ReadAll(io.LimitReader(f, maxFirstLine))
 	switch {
 	case err != nil:
-		return engine.File{}, err
+		return member.File{}, err
 	case len(first) < len(s.head) && bytes.HasPrefix(s.head, first): // It is new, or was cut off at once.
-		return engine.File{}, nil
+		return member.File{}, nil
 	case !bytes.HasPrefix(first, s.head):
-		return engine.File{}, s.foreign(first)
+		return member.File{}, s.foreign(first)
 	}
 	data, err := os.ReadFile(s.path)
 	if err != nil {
-		return engine.File{}, err
+		return member.File{}, err
 	}
 	s.size = int64(len(data))
 	_, _ = s.seal.Write(data)
-	stored := engine.File{Size: s.size}
+	stored := member.File{Size: s.size}
 	for at := len(s.head); at < len(data); {
 		if message, ok := crcframe.Parse(data[at:]); ok && len(message) > 0 { // Zeros look like an empty frame.
 			stored.Messages = append(stored.Messages, message)
@@ -163,7 +163,7 @@ func (s *file) keepDamaged() error {
 }
 
 // write performs a write of the machine, and returns the size of the file.
-func (s *file) write(w *engine.Write) (size int64, err error) {
+func (s *file) write(w *member.Write) (size int64, err error) {
 	if w.Whole {
 		err = s.rewrite(w)
 	} else {
@@ -173,11 +173,11 @@ func (s *file) write(w *engine.Write) (size int64, err error) {
 }
 
 // append adds all records or none.
-func (s *file) append(w *engine.Write) error {
+func (s *file) append(w *member.Write) error {
 	s.appending.Lock()
 	defer s.appending.Unlock()
 	if s.seal.isBroken(s.f) {
-		return engine.ErrOverwritten
+		return member.ErrOverwritten
 	}
 	data := s.buf[:0]
 	if s.size == 0 {
@@ -195,7 +195,7 @@ func (s *file) append(w *engine.Write) error {
 		_ = s.f.Truncate(s.size) // If this fails too, the next write covers the remains.
 	}
 	if !s.seal.hasMark(s.f) {
-		return engine.ErrOverwritten
+		return member.ErrOverwritten
 	}
 	info, unknown := s.f.Stat()
 	if unknown != nil {
@@ -211,7 +211,7 @@ func (s *file) append(w *engine.Write) error {
 }
 
 // rewrite replaces the content. After an error, the old content is still there.
-func (s *file) rewrite(w *engine.Write) error {
+func (s *file) rewrite(w *member.Write) error {
 	info, err := os.Stat(s.path)
 	exists := err == nil
 	isForeign := exists && (savefile.Moved(s.path, s.info) || info.Size() > 0 && s.seal.isBroken(s.f))
@@ -238,7 +238,7 @@ func (s *file) rewrite(w *engine.Write) error {
 	return err
 }
 
-func (s *file) encode(to io.Writer, w *engine.Write) error {
+func (s *file) encode(to io.Writer, w *member.Write) error {
 	buffered := bufio.NewWriter(to) // It keeps the first error for Flush.
 	_, _ = buffered.Write(s.head)
 	for _, message := range w.Kept {

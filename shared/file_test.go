@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/testing/heap"
-	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/member"
 )
 
 func TestFilesOfOtherKinds(t *testing.T) {
@@ -80,7 +80,7 @@ func TestARewrittenFileKeepsLinkAndMode(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.close()
-	if _, err := f.write(&engine.Write{Whole: true}); err != nil {
+	if _, err := f.write(&member.Write{Whole: true}); err != nil {
 		t.Fatal(err)
 	}
 	if to, err := os.Readlink(path); err != nil || to != "real.map" {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
-	content "github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
 var limits = flag.Bool("limits", false, "also reach the limits that take minutes and gigabytes")
@@ -98,8 +98,8 @@ func TestLimitsOfKeyValueAndTTL(t *testing.T) {
 func TestLimitOfDeletedKeys(t *testing.T) {
 	long.Only(t)
 	const now = 1_800_000_000_000
-	m := content.NewMap([16]byte{1}, Limits{})
-	var values []*content.Entry
+	m := engine.NewMap([16]byte{1}, Limits{})
+	var values []*engine.Entry
 	for i := range 110_001 {
 		key := fmt.Sprint("key/", i)
 		if err := errors.Join(m.Set(now, key, nil, 0, false), m.Delete(now, key)); err != nil {

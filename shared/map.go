@@ -14,17 +14,17 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
-	content "github.com/zyremesh/go-zyre/shared/engine"
-	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/member"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // Errors of writes.
 var (
 	// ErrFull means that the map has as many entries or bytes as Limits allow.
-	ErrFull = content.ErrFull
+	ErrFull = engine.ErrFull
 	// ErrTooLarge means that a value has more than Limits.Value bytes.
-	ErrTooLarge = content.ErrTooLarge
+	ErrTooLarge = engine.ErrTooLarge
 	// ErrNotSaved means that a write has happened and goes to the other members, but is not in
 	// the file of this one. The map keeps trying to save it.
 	ErrNotSaved = errors.New("the change is in the shared map, but was not saved")
@@ -38,7 +38,7 @@ var (
 //	Deleted    int   // deleted entries that are remembered; default 100 000
 //	Bound      int   // bound entries of one member; default 10 000
 //	BoundBytes int64 // bytes of these entries; default 16 MiB
-type Limits = content.Limits
+type Limits = engine.Limits
 
 // Options configure a map. The zero value works.
 type Options struct {
@@ -73,7 +73,7 @@ type Map struct {
 	endOpen  context.CancelFunc
 	stop     []func()
 	services []*service.Service
-	reached  [engine.Closed + 1]chan struct{} // each is closed when the machine has come to that phase
+	reached  [member.Closed + 1]chan struct{} // each is closed when the machine has come to that phase
 	file     *file
 	done     sync.WaitGroup
 	closing  atomic.Bool // Close was called
@@ -86,18 +86,18 @@ type Map struct {
 	scanning virtual.Mutex // lets the node wait for one pass over all keys at most; comes before mu
 
 	mu        sync.Mutex // comes after the node's lock
-	machine   *engine.Machine
+	machine   *member.Machine
 	policy    *access.Policy // the policy that the machine has
-	phase     engine.Phase
+	phase     member.Phase
 	alarm     *alarm.Alarm
 	slept     time.Duration // sleep of the computer, which Go's monotonic clock does not count
-	shouts    []*content.Entry
-	spare     []*content.Entry // the memory of earlier shouts
-	paces     bool             // the next write looks at the members' queues
+	shouts    []*engine.Entry
+	spare     []*engine.Entry // the memory of earlier shouts
+	paces     bool            // the next write looks at the members' queues
 	watchers  map[*watcher]bool
-	calls     map[*engine.Call]context.CancelFunc
-	questions map[*engine.Question]chan struct{} // questions that the machine holds back
-	waits     map[*engine.Wait]chan struct{}
+	calls     map[*member.Call]context.CancelFunc
+	questions map[*member.Question]chan struct{} // questions that the machine holds back
+	waits     map[*member.Wait]chan struct{}
 }
 
 // Members returns how many other members the map has now.
@@ -118,7 +118,7 @@ func (sm *Map) Get(key string) (Entry, bool) {
 	return *public(e), true
 }
 
-func public(e *content.Entry) *Entry {
+func public(e *engine.Entry) *Entry {
 	if e == nil {
 		return nil
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/member"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -56,9 +56,9 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 		clock:     alarm.StartClock(),
 		booted:    bootclock.Now(),
 		watchers:  map[*watcher]bool{},
-		calls:     map[*engine.Call]context.CancelFunc{},
-		questions: map[*engine.Question]chan struct{}{},
-		waits:     map[*engine.Wait]chan struct{}{},
+		calls:     map[*member.Call]context.CancelFunc{},
+		questions: map[*member.Question]chan struct{}{},
+		waits:     map[*member.Wait]chan struct{}{},
 	}
 	if sm.log == nil {
 		sm.log = slog.New(slog.DiscardHandler)
@@ -72,7 +72,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 	sm.guard = access.Of(sm.node)
 	sm.hasRoster = sm.guard.Policy().IsRoster()
 	sm.key = sm.guard.Self().Key
-	sm.machine = engine.New(engine.Config{
+	sm.machine = member.New(member.Config{
 		Key:    sm.key,
 		ID:     sm.node.ID(),
 		Limits: opts.Limits,
@@ -126,17 +126,17 @@ func (sm *Map) load(path string) error {
 // awaitContent waits until the phase Opening is over.
 func (sm *Map) awaitContent(ctx context.Context) error {
 	select {
-	case <-sm.reached[engine.Opening+1]:
+	case <-sm.reached[member.Opening+1]:
 	case <-ctx.Done():
 	}
 	sm.mu.Lock()
 	defer sm.mu.Unlock()
 	switch sm.machine.Phase() {
-	case engine.Opening:
+	case member.Opening:
 		return fmt.Errorf("%w: %w", sm.machine.Incomplete(), ctx.Err())
-	case engine.Failed:
+	case member.Failed:
 		return sm.machine.Err()
-	case engine.Open:
+	case member.Open:
 		return nil
 	default:
 		return zyre.ErrClosed
@@ -161,18 +161,18 @@ func (sm *Map) abort() error {
 // for the first one.
 func (sm *Map) Close(ctx context.Context) error {
 	if sm.closing.Swap(true) {
-		return awaitDisk(ctx, sm.reached[engine.Closed])
+		return awaitDisk(ctx, sm.reached[member.Closed])
 	}
 	sm.input(func(mono.Time) { sm.machine.Close() })
 	sm.endOpen()
 	select {
-	case <-sm.reached[engine.Sent]:
+	case <-sm.reached[member.Sent]:
 	case <-ctx.Done():
 	}
 	sm.input(func(mono.Time) { sm.machine.Abandon() })
 	sm.sendShouts()
 	err := sm.leave(ctx)
-	if stuck := awaitDisk(ctx, sm.reached[engine.Closed]); stuck != nil {
+	if stuck := awaitDisk(ctx, sm.reached[member.Closed]); stuck != nil {
 		return errors.Join(err, fmt.Errorf("map %q: the file is still being written: %w", sm.name, stuck))
 	}
 	sm.done.Wait()

@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/member"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,15 +22,15 @@ func (sm *Map) readRules(now mono.Time) {
 		return
 	}
 	sm.policy = policy
-	sm.machine.SetRules(now, func(key curve.Key) engine.Rights { return policy.OnMap(key, sm.name) })
+	sm.machine.SetRules(now, func(key curve.Key) member.Rights { return policy.OnMap(key, sm.name) })
 }
 
 // sender returns a peer with its key. Call it while the peer's message is being delivered.
-func (sm *Map) sender(id zyre.ID) engine.Sender {
-	return engine.Sender{ID: id, Key: sm.guard.Key(id)}
+func (sm *Map) sender(id zyre.ID) member.Sender {
+	return member.Sender{ID: id, Key: sm.guard.Key(id)}
 }
 
-func callerOf(r *service.Request) engine.Sender { return engine.Sender{ID: r.Caller, Key: r.CallerKey} }
+func callerOf(r *service.Request) member.Sender { return member.Sender{ID: r.Caller, Key: r.CallerKey} }
 
 // awaitRoster lets a node that would refuse its own write catch up with the roster of its peers.
 func (sm *Map) awaitRoster(ctx context.Context, key string) {
@@ -40,7 +40,7 @@ func (sm *Map) awaitRoster(ctx context.Context, key string) {
 }
 
 // logRefusals writes to the log of the node, which never blocks.
-func (sm *Map) logRefusals(refusals []engine.Refusal) {
+func (sm *Map) logRefusals(refusals []member.Refusal) {
 	for _, r := range refusals {
 		_ = sm.guard.Check(r.From, access.Write, sm.name+"/"+r.Key) // The machine has refused it.
 	}

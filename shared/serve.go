@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/service/wire"
-	content "github.com/zyremesh/go-zyre/shared/engine"
-	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/member"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -60,14 +60,14 @@ func (sm *Map) serve() error {
 func (sm *Map) isOpen() bool {
 	sm.mu.Lock()
 	defer sm.mu.Unlock()
-	return sm.machine.Phase() == engine.Open
+	return sm.machine.Phase() == member.Open
 }
 
 func (sm *Map) serveContent(ctx context.Context, r *service.Request) ([]byte, error) {
 	if r.Name == sm.endpoint("read") {
 		return nil, sm.serveRead(ctx, r)
 	}
-	q := &engine.Question{
+	q := &member.Question{
 		Caller:     callerOf(r),
 		Digests:    r.Body,
 		TakesPut:   r.Line(putLine) == "1",
@@ -85,7 +85,7 @@ func (sm *Map) serveContent(ctx context.Context, r *service.Request) ([]byte, er
 }
 
 // serveSync answers with all entries that the caller lacks, and perhaps some more.
-func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *engine.Question) error {
+func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *member.Question) error {
 	var first []byte
 	var held bool
 	released := make(chan struct{})
@@ -106,14 +106,14 @@ func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *engine.Ques
 			return ctx.Err()
 		}
 	}
-	var entries []*content.Entry
+	var entries []*engine.Entry
 	var err error
 	var overdue [][]byte
 	sm.scan(func() {
 		entries, err = sm.machine.Answer(q)
 		overdue = sm.machine.Overdue(q)
 	})
-	if errors.Is(err, engine.ErrNeverComplete) {
+	if errors.Is(err, member.ErrNeverComplete) {
 		return err
 	}
 	if err != nil {
@@ -130,7 +130,7 @@ func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *engine.Ques
 	return r.Send(ctx, q.Last)
 }
 
-func (sm *Map) sendEntries(ctx context.Context, r *service.Request, entries []*content.Entry, withTTL bool) error {
+func (sm *Map) sendEntries(ctx context.Context, r *service.Request, entries []*engine.Entry, withTTL bool) error {
 	for batch := range slices.Chunk(entries, batchSize) {
 		sm.mu.Lock()
 		at := sm.machine.Moment(sm.now())
@@ -168,13 +168,13 @@ func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 		pieces := make([][]byte, 0, len(changes)+1)
 		for _, c := range changes {
 			if c.New == nil {
-				pieces = append(pieces, wire.AppendBody(wire.AppendFirst(nil, content.Magic, "DEL", c.Key), nil))
+				pieces = append(pieces, wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "DEL", c.Key), nil))
 			} else {
 				pieces = append(pieces, c.New.Message())
 			}
 		}
 		if ready {
-			pieces = append(pieces, wire.AppendBody(wire.AppendFirst(nil, content.Magic, "READY", sm.name), nil))
+			pieces = append(pieces, wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "READY", sm.name), nil))
 		}
 		if err := r.Send(ctx, pieces...); err != nil || ready && !follows {
 			return err
@@ -196,7 +196,7 @@ func (sm *Map) serveGet(_ context.Context, r *service.Request) ([]byte, error) {
 // serveWrite writes an entry for a peer that is no member. It answers when the entry is on the
 // disk of this member or, if that has no file or cannot save it, of another one.
 func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, error) {
-	var entry *content.Entry
+	var entry *engine.Entry
 	var keepers []zyre.ID
 	var refused error
 	began := false
@@ -217,7 +217,7 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 		return nil, nil
 	}
 	switch {
-	case !began || errors.Is(refused, engine.ErrAskAnother):
+	case !began || errors.Is(refused, member.ErrAskAnother):
 		return nil, service.ErrBusy
 	case errors.Is(refused, access.ErrDenied):
 		return nil, service.Fail(codeDenied, refused.Error())

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
-	content "github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
 // Change is what happened to a key.
@@ -63,7 +63,7 @@ type watcher struct {
 
 	order   list.List // has *content.Change
 	pending map[string]*list.Element
-	batch   []content.Change
+	batch   []engine.Change
 	wake    chan struct{}
 }
 
@@ -91,7 +91,7 @@ func (sm *Map) endWatcher(w *watcher) {
 
 // nextChanges waits for up to limit changes, which are valid until the next call. Once, it
 // reports instead that all existing keys were told.
-func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes []content.Change, ready bool, err error) {
+func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes []engine.Change, ready bool, err error) {
 	for {
 		if err := cmp.Or(ctx.Err(), sm.closed()); err != nil {
 			return nil, false, err
@@ -111,16 +111,16 @@ func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes 
 }
 
 // add adds a change. A key that came and went unseen takes no room.
-func (w *watcher) add(c content.Change) {
+func (w *watcher) add(c engine.Change) {
 	if !strings.HasPrefix(c.Key, w.prefix) || w.exact && c.Key != w.prefix {
 		return
 	}
 	place := w.pending[c.Key]
 	if place == nil {
-		place = w.order.PushBack(&content.Change{Key: c.Key, Old: c.Old})
+		place = w.order.PushBack(&engine.Change{Key: c.Key, Old: c.Old})
 		w.pending[c.Key] = place
 	}
-	p := place.Value.(*content.Change)
+	p := place.Value.(*engine.Change)
 	p.New = c.New
 	p.Overruled = p.Overruled || c.Overruled
 	if p.Old == nil && p.New == nil && !p.Overruled {
@@ -129,17 +129,17 @@ func (w *watcher) add(c content.Change) {
 	alarm.Wake(w.wake)
 }
 
-func (w *watcher) remove(place *list.Element) content.Change {
-	c := w.order.Remove(place).(*content.Change)
+func (w *watcher) remove(place *list.Element) engine.Change {
+	c := w.order.Remove(place).(*engine.Change)
 	delete(w.pending, c.Key)
 	return *c
 }
 
 // next removes the next changes. get returns the present entry of a key.
-func (w *watcher) next(get func(key string) *content.Entry, limit int) (changes []content.Change, ready bool) {
+func (w *watcher) next(get func(key string) *engine.Entry, limit int) (changes []engine.Change, ready bool) {
 	w.batch = w.batch[:0]
 	for len(w.first) > 0 && len(w.batch) < limit {
-		c := content.Change{Key: w.first[0], New: get(w.first[0])}
+		c := engine.Change{Key: w.first[0], New: get(w.first[0])}
 		w.first = w.first[1:]
 		if place := w.pending[c.Key]; place != nil {
 			c.Overruled = w.remove(place).Overruled

@@ -8,8 +8,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
-	content "github.com/zyremesh/go-zyre/shared/engine"
-	"github.com/zyremesh/go-zyre/shared/internal/engine"
+	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/shared/internal/member"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -85,7 +85,7 @@ func (sm *Map) write(ctx context.Context, how saving, do func(now mono.Time) err
 	now := sm.steady(instant)
 	sm.readRules(now)
 	err := zyre.ErrClosed
-	if sm.machine.Phase() == engine.Open {
+	if sm.machine.Phase() == member.Open {
 		sm.machine.Clock(now, instant.UnixMilli()+virtual.Skew(sm.node.Network()).Milliseconds())
 		err = do(now)
 	}
@@ -118,7 +118,7 @@ func (sm *Map) closed() error {
 
 // fileWait is a wait for the file. The zero value waits for nothing.
 type fileWait struct {
-	*engine.Wait
+	*member.Wait
 	over chan struct{}
 }
 
@@ -153,7 +153,7 @@ func (sm *Map) awaitFile(ctx context.Context, w fileWait) error {
 
 // takeShouts returns the entries that wait to be shouted. The caller must hold writing and mu,
 // and may use the result until it unlocks writing.
-func (sm *Map) takeShouts() []*content.Entry {
+func (sm *Map) takeShouts() []*engine.Entry {
 	shouts := sm.shouts
 	sm.shouts = sm.spare[:0]
 	sm.spare = shouts
@@ -162,9 +162,9 @@ func (sm *Map) takeShouts() []*content.Entry {
 
 // shout tells all members. A member whose queue is full misses an entry, and gets it by sync.
 // The caller must hold writing.
-func (sm *Map) shout(entries []*content.Entry) (failed error) {
+func (sm *Map) shout(entries []*engine.Entry) (failed error) {
 	for _, e := range entries {
-		err := sm.node.ShoutLatest(sm.group, engine.Slot(e), e.Message())
+		err := sm.node.ShoutLatest(sm.group, member.Slot(e), e.Message())
 		if err != nil && !errors.Is(err, zyre.ErrSlowPeer) {
 			failed = err
 		}
@@ -188,7 +188,7 @@ func (sm *Map) sendShouts() {
 // pace lets a fast writer wait for members that fall behind.
 func (sm *Map) pace(ctx context.Context) {
 	for ctx.Err() == nil && sm.closed() == nil {
-		var peers []engine.Peer
+		var peers []member.Peer
 		for _, p := range sm.node.PeersByGroup(sm.group) {
 			peers = append(peers, sm.view(p))
 		}

@@ -9,12 +9,12 @@ package engine
 
 import (
 	"github.com/zyremesh/go-zyre/internal/mono"
-	rules "github.com/zyremesh/go-zyre/letters/internal/engine"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // Parallel is how many letters are under way at once to one service of one peer.
-const Parallel = rules.Parallel
+const Parallel = box.Parallel
 
 // Letter is the first of its chain that is not settled.
 type Letter struct {
@@ -30,24 +30,24 @@ type Chain struct {
 	Name   string
 	Letter Letter
 	Peer   zre.ID // the peer that is to get Letter
-	state  *rules.Chain
+	state  *box.Chain
 }
 
 // Outbox is the letters of one sender.
 type Outbox struct {
-	state *rules.Outbox
+	state *box.Outbox
 	now   mono.Time // time of the latest call that had one
 }
 
 // New returns an outbox without letters.
-func New(id zre.ID, seed uint64) *Outbox { return &Outbox{state: rules.NewOutbox(seed, 0)} }
+func New(id zre.ID, seed uint64) *Outbox { return &Outbox{state: box.NewOutbox(seed, 0)} }
 
 // Has reports whether a chain has a letter.
 func (o *Outbox) Has(chain string) bool { return o.state.Has(chain) }
 
 // First sets the first letter of a chain that is not settled.
 func (o *Outbox) First(now mono.Time, chain string, l Letter) {
-	head := rules.Letter{Seq: l.Seq, To: l.To, Service: l.Service, Size: l.Size}
+	head := box.Letter{Seq: l.Seq, To: l.To, Service: l.Service, Size: l.Size}
 	if !l.Last.IsZero() {
 		head.Doubts = []zre.ID{l.Last}
 	}
@@ -100,6 +100,6 @@ func (o *Outbox) Settled(c *Chain) { o.state.Settled(c.state) }
 // for now.
 func (o *Outbox) Again(now mono.Time, c *Chain) {
 	c.Letter.Last = c.Peer
-	c.state.Judge(rules.InDoubt)
+	c.state.Judge(box.InDoubt)
 	o.state.Again(now, c.state)
 }

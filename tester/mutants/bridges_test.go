@@ -7,15 +7,15 @@ var bridgeMutants = []scripted{
 		`e.reportDue = true`, `e.reportDue = false`, "bridge/engine.TestShoutsArriveOnceAfterOverlappingOutages",
 	}, {
 		"bridge-hasty", "a new bridge waits for the one before it", "bridge/engine/Engine.awaitsOthers",
-		`e.awaitsUnmet(now) || e.awaitsHandover(now)`, `e.awaitsUnmet(now)`, "bridge/internal/engine.TestScripts",
+		`e.awaitsUnmet(now) || e.awaitsHandover(now)`, `e.awaitsUnmet(now)`, "bridge/internal/calls.TestScripts",
 	}, {
-		"bridge-short-answer", "an answer with a missing piece fails", "bridge/internal/engine/Call.continues",
-		`offset == c.received`, `offset >= c.received`, "bridge/internal/engine.TestScripts",
+		"bridge-short-answer", "an answer with a missing piece fails", "bridge/internal/calls/Call.continues",
+		`offset == c.received`, `offset >= c.received`, "bridge/internal/calls.TestScripts",
 	}, {
-		"bridge-busy-too-late", "a call that has begun is not BUSY", "bridge/internal/engine/verdict",
-		`refused && !produced`, `refused`, "bridge/internal/engine.TestScripts",
+		"bridge-busy-too-late", "a call that has begun is not BUSY", "bridge/internal/calls/verdict",
+		`refused && !produced`, `refused`, "bridge/internal/calls.TestScripts",
 	}, {
-		"bridge-any-cluster", "clusters keep services apart", "bridge/internal/engine/Engine.newRemote",
-		`e.ofOtherCluster(p.Subject)`, `false`, "bridge/internal/engine.TestScripts",
+		"bridge-any-cluster", "clusters keep services apart", "bridge/internal/calls/Engine.newRemote",
+		`e.ofOtherCluster(p.Subject)`, `false`, "bridge/internal/calls.TestScripts",
 	},
 }

@@ -27,7 +27,7 @@ var leaseMutants = []scripted{
 		"lease-file-lost", "a voter keeps the highest epoch", "lease/engine/NewVoter",
 		`kept: kept, `, ``, "lease/engine.TestOneHolder",
 	}, {
-		"lease-unflushed", "a promise is on disk before it is given", "lease/internal/engine/Voter.Request",
+		"lease-unflushed", "a promise is on disk before it is given", "lease/internal/machine/Voter.Request",
 		`case !promised || v.isSaved():`, `case !promised || true:`, "lease.TestVoterOnAFullDisk",
 	}, {
 		"lease-race-kept", "a lost race is given back", "lease/engine/Candidate.lose",
@@ -39,11 +39,11 @@ var leaseMutants = []scripted{
 		"lease-keep-renews", "a voter that was away supports the holder soon", "lease/engine/Voter.Keep",
 		`if until <= now || kept.Holder == caller && kept.Epoch == epoch {`, `if kept.Holder == caller && kept.Epoch == epoch {`, "lease/engine.TestOneHolder",
 	}, {
-		"lease-driver-counts-late", "a promise counts from the question", "lease/internal/engine/Candidate.Answered",
+		"lease-driver-counts-late", "a promise counts from the question", "lease/internal/machine/Candidate.Answered",
 		`Answered(now, ask.Ask, ask.Made,`, `Answered(now, ask.Ask, max(ask.Made, now),`, "lease.TestLateAnswersDoNotLengthenATerm",
 	}, {
-		"lease-stale-save", "a promise is on disk before it is given", "lease/internal/engine/Voter.Saved",
-		`if !v.isSaved() {`, `if false {`, "lease/internal/engine.TestVoterScripts",
+		"lease-stale-save", "a promise is on disk before it is given", "lease/internal/machine/Voter.Saved",
+		`if !v.isSaved() {`, `if false {`, "lease/internal/machine.TestVoterScripts",
 	}, {
 		"lease-opened-twice", "a node has one term at a time", "lease/join",
 		`if c == nil {`, `if true {`, "lease.TestOneNodeHasOneTermAtATime",

@@ -6,40 +6,40 @@ var letterMutants = []scripted{
 		"letter-unwritten", "a letter that Post has confirmed is on disk", "internal/disk/boxfile/Tx.finish",
 		`tx.Commit()`, `tx.Rollback()`, "letters.TestALetterWaits",
 	}, {
-		"letter-repeated", "a letter has its effect once", "letters/internal/engine/Receipt.Repeats",
+		"letter-repeated", "a letter has its effect once", "letters/internal/box/Receipt.Repeats",
 		`if number == r.Number {`, `if false {`, "letters.TestALostAnswerRepeatsNoEffect",
 	}, {
-		"letter-overtakes", "letters arrive in the order of Post", "letters/internal/engine/Numbers.Next",
+		"letter-overtakes", "letters arrive in the order of Post", "letters/internal/box/Numbers.Next",
 		`if lane == Unordered {`, `if true {`, "letters.TestALetterWaits",
 	}, {
-		"letter-lane-kept", "letters that are posted from an old copy of a box arrive", "letters/internal/engine/Numbers.Next",
+		"letter-lane-kept", "letters that are posted from an old copy of a box arrive", "letters/internal/box/Numbers.Next",
 		`{id: draw(chain)}`, `{}`, "letters.TestABackupIsRestored",
 	}, {
-		"letter-exit-fails", "a letter fails only if it is refused", "letters/internal/engine/Refusal",
+		"letter-exit-fails", "a letter fails only if it is refused", "letters/internal/box/Refusal",
 		`return nil`, `return &service.Failure{Code: 410}`, "internal/suite/soak.TestChaos",
 	}, {
-		"letter-join-unheard", "letters are sent when their receiver joins", "letters/internal/engine/Outbox.Joined",
+		"letter-join-unheard", "letters are sent when their receiver joins", "letters/internal/box/Outbox.Joined",
 		`o.tryAtOnce(now, c)`, ``, "internal/suite/soak.TestChaos",
 	}, {
-		"letter-key-kept", "a receiver remembers lanes, not letters", "letters/internal/engine/Engine.Handled",
+		"letter-key-kept", "a receiver remembers lanes, not letters", "letters/internal/box/Engine.Handled",
 		`Lane: last.Lane, Number: number,`, `Lane: last.Lane + string(rune(number)), Number: number,`, "letters.TestEffectAndReceiptAreOne",
 	}, {
 		"letter-unflushed", "a letter survives a loss of power", "internal/disk/boxfile/File.open",
 		`"synchronous(FULL)"`, `"synchronous(OFF)"`, "internal/disk/boxfile.TestCommitsAreFlushed",
 	}, {
-		"letter-forgotten", "settled letters are kept for 30 days", "letters/internal/engine/Engine.Looked",
+		"letter-forgotten", "settled letters are kept for 30 days", "letters/internal/box/Engine.Looked",
 		`(keepTime + Promptly)`, `(Promptly)`, "letters.TestSettledLettersStayThirtyDays",
 	}, {
-		"letter-jump-ages", "letters keep their life when the clock jumps", "letters/internal/engine/upkeep.checkClock",
+		"letter-jump-ages", "letters keep their life when the clock jumps", "letters/internal/box/upkeep.checkClock",
 		`c.Jump = step`, ``, "letters.TestLettersKeepTheirLifeWhenTheClockJumps",
 	}, {
-		"letter-doubt-ignored", "a letter stays with a node that may have handled it", "letters/internal/engine/Outbox.bound",
+		"letter-doubt-ignored", "a letter stays with a node that may have handled it", "letters/internal/box/Outbox.bound",
 		`range slices.Backward(l.Doubts)`, `range slices.Backward(l.Doubts[:0])`, "letters.TestALetterWaitsUntilTheNodeThatMayHaveItExits",
 	}, {
-		"letter-failure-sticks", "a letter for a service leaves a node that fails", "letters/internal/engine/verdictOf",
+		"letter-failure-sticks", "a letter for a service leaves a node that fails", "letters/internal/box/verdictOf",
 		`return HandlerFailed`, `return InDoubt`, "letters.TestALetterLeavesAnInstanceThatFails",
 	}, {
-		"letter-receipt-dropped", "a receipt is repeated, and not its handler", "letters/internal/engine/Engine.ReceiptFailed",
+		"letter-receipt-dropped", "a receipt is repeated, and not its handler", "letters/internal/box/Engine.ReceiptFailed",
 		`unsaved[r.Lane] = r`, ``, "letters.TestAReceiptIsRepeatedWithoutItsHandler",
 	},
 }

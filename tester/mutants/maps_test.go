@@ -30,13 +30,13 @@ var mapMutants = []scripted{
 		"map-unflushed", "an entry is on disk within a second", "shared/file.flush",
 		`err = f.Sync()`, ``, "shared.TestTheFileIsFlushed",
 	}, {
-		"map-newcomers-believed", "newcomers do not believe each other", "shared/internal/engine/Machine.stateFor",
+		"map-newcomers-believed", "newcomers do not believe each other", "shared/internal/member/Machine.stateFor",
 		`if trusted {`, `if true {`, "shared.TestNewcomersDoNotBelieveEachOther",
 	}, {
-		"map-cut-answer", "a map does not open with a part of an answer", "shared/internal/engine/Machine.syncEnded",
+		"map-cut-answer", "a map does not open with a part of an answer", "shared/internal/member/Machine.syncEnded",
 		`c.hasBegun() && c.state != stateNew`, `false`, "shared.TestOpenFailsIfTheMemberDiesInItsAnswer",
 	}, {
-		"map-cut-untold", "a newcomer completes no member that was cut off", "shared/internal/engine/Machine.stateFor",
+		"map-cut-untold", "a newcomer completes no member that was cut off", "shared/internal/member/Machine.stateFor",
 		`if isPartial() {`, `if false {`, "shared.TestANewcomerCompletesNoMemberThatWasCutOff",
 	}, {
 		"map-ttl-by-clocks", "the clocks of others end no entry early", "shared/engine/Map.Take",
@@ -45,7 +45,7 @@ var mapMutants = []scripted{
 		"map-hidden-returns", "a deleted key stays deleted when a bound entry ends", "shared/engine/Map.delete",
 		`return !e.deleted`, `return !e.deleted && e.Bound`, "shared.TestADeletedKeyStaysDeleted",
 	}, {
-		"map-unsaved-confirmed", "a write that is not in the file says so", "shared/internal/engine/Machine.endWaits",
+		"map-unsaved-confirmed", "a write that is not in the file says so", "shared/internal/member/Machine.endWaits",
 		`w.Err = err`, ``, "shared.TestAFullDiskIsReported",
 	},
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/apptest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
-	testreport "github.com/zyremesh/go-zyre/tester/report"
+	"github.com/zyremesh/go-zyre/tester/report"
 )
 
 // appPrinter prints the report of zyre tester app.
@@ -40,14 +40,14 @@ func (p appPrinter) event(e apptest.Event) {
 func (p appPrinter) report(r *apptest.Report) {
 	repeat := r.Config.CommandLine()
 	p.Object(struct {
-		Type       string             `json:"type"`
-		OK         bool               `json:"ok"`
-		Seed       uint64             `json:"seed"`
-		Took       float64            `json:"took_s"`
-		Checks     []testreport.Check `json:"checks"`
-		Incomplete string             `json:"failed,omitempty"`
-		Warning    string             `json:"warning,omitempty"`
-		Repeat     string             `json:"repeat"`
+		Type       string         `json:"type"`
+		OK         bool           `json:"ok"`
+		Seed       uint64         `json:"seed"`
+		Took       float64        `json:"took_s"`
+		Checks     []report.Check `json:"checks"`
+		Incomplete string         `json:"failed,omitempty"`
+		Warning    string         `json:"warning,omitempty"`
+		Repeat     string         `json:"repeat"`
 	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, r.Incomplete, r.Warning, repeat})
 	p.Linef("")
 	for _, c := range r.Checks {

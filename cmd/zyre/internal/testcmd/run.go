@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/tester/plan"
 	"github.com/zyremesh/go-zyre/tester/remote"
-	testreport "github.com/zyremesh/go-zyre/tester/report"
+	"github.com/zyremesh/go-zyre/tester/report"
 	"github.com/zyremesh/go-zyre/tester/trace"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -118,7 +118,7 @@ func (o *runOptions) run(cmd *cobra.Command, out *cli.Printer, p *plan.Plan, cfg
 }
 
 // write writes the report in the requested formats.
-func (o *runOptions) write(out *cli.Printer, r *testreport.Report) error {
+func (o *runOptions) write(out *cli.Printer, r *report.Report) error {
 	err := error(nil)
 	if out.JSON {
 		err = r.JSON(out.W)

@@ -1,0 +1,315 @@
+package calls
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	roundTime = 2 * time.Second  // between two questions about services and calls
+	patience  = 3                // rounds after which a silent site or a missing service is given up or named
+	maxChecks = 16               // calls of each direction that one round asks about
+	drainTime = 30 * time.Second // standstill after which a closing bridge gives up a call
+
+	// MaxCalls bounds the calls of other sites that run here. One site, and one service, may
+	// have half of them.
+	MaxCalls = 4096
+	// Credit is how many bytes of an answer may be under way.
+	Credit = 256 << 10
+
+	maxEndpoints = 256 // endpoints of one service
+)
+
+// Config is what an engine needs from its driver.
+type Config struct {
+	ID                     zre.ID // this node
+	Site, Cluster          string
+	Groups, Export, Import []string
+	Inbox                  string // a subject that no other client ever has
+	Seed                   uint64 // drawn at random for each run
+	Codec                  Codec
+
+	// MayServe reports whether the rules of the mesh let a peer offer a service. If it is nil, all may.
+	MayServe func(peer zre.ID, service string) bool
+}
+
+// Effects is what the driver has to do. The effects on each side must keep this order.
+type Effects struct {
+	// At the server. Subscriptions outlast the link, and messages are dropped with it.
+	Subscribe   []Subscription
+	Unsubscribe []string // The messages that are under way are still passed to Receive.
+	Publish     []Message
+	Ping        bool // send a PING, and call Confirmed with its answer
+
+	// In the mesh.
+	Leave, Join bool // the group that BridgeGroup names
+	Deliver     []engine.Shout
+	Whisper     []Whisper
+	Busy        bool // shout BusyMessage to BusyGroup
+
+	// With the services of the mesh.
+	Serve   []Served
+	Inspect []Inspection
+	Begin   []*Run
+	Cancel  []*Run
+	Wake    []any // the Ref of each Run and Call that has changed
+
+	Notices []Notice
+}
+
+// Whisper is a message for another bridge of this site.
+type Whisper struct {
+	To   zre.ID
+	Data []byte
+}
+
+// Engine is one bridge. Its methods must not be called at the same time.
+type Engine struct {
+	cfg    Config
+	prefix string // begins the subjects of the cluster
+	site   string // encoded
+	rng    *rand.Rand
+	fx     Effects
+
+	link       bool
+	maxPayload int
+	nextTick   mono.Time
+	lastRound  mono.Time // when the questions of the last round were sent
+	answered   mono.Time // when the last answered PING was sent
+	closing    mono.Time // when closing began; Never while the bridge is open
+	left       bool      // The bridge has left the others, and ignores shouts.
+
+	shouts *engine.Engine
+	losses losses
+
+	mesh    mesh
+	exports []*export
+	imports []*imported
+	count   uint64 // number of calls in both directions
+	runs    runs
+	calls   map[uint64]*Call
+	stops   []Message // for calls that a broken link has ended here
+
+	keySites     keys[string] // where the keys of imported services went
+	keyInstances keys[zre.ID] // where the keys of exported services went
+}
+
+// New returns an engine without a link, which begins to listen now.
+func New(now mono.Time, cfg Config) *Engine {
+	e := &Engine{
+		cfg:      cfg,
+		prefix:   "zyre." + engine.Encode(cfg.Cluster) + ".",
+		site:     engine.Encode(cfg.Site),
+		rng:      rand.New(rand.NewPCG(cfg.Seed, 1)),
+		nextTick: now,
+		closing:  mono.Never,
+		shouts:   engine.New(now, engine.Config{ID: cfg.ID, Site: cfg.Site, Groups: cfg.Groups, Seed: cfg.Seed}),
+		mesh:     newMesh(slices.Concat(cfg.Export, cfg.Import), cfg.MayServe),
+		runs:     newRuns(),
+		calls:    map[uint64]*Call{},
+	}
+	e.shouts.Confirmed(now, now)
+	for _, name := range unique(cfg.Export) {
+		e.addExport(name)
+	}
+	for _, name := range unique(cfg.Import) {
+		e.imports = append(e.imports, &imported{name: name})
+	}
+	if len(e.exports)+len(e.imports) > 0 {
+		e.fx.Subscribe = append(e.fx.Subscribe, Subscription{Subject: cfg.Inbox + ".>"})
+	}
+	return e
+}
+
+func unique(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+
+// Effects returns what is to be done since the last call of Effects.
+func (e *Engine) Effects() Effects {
+	e.takeShoutEffects()
+	fx := e.fx
+	e.fx = Effects{}
+	return fx
+}
+
+// Next returns when Tick is due.
+func (e *Engine) Next() mono.Time {
+	if len(e.runs.lingering) > 0 {
+		return e.nextTick.Min(e.runs.lingering[0].linger)
+	}
+	return e.nextTick
+}
+
+// Tick does what is due.
+func (e *Engine) Tick(now mono.Time) {
+	e.endLingering(now)
+	if now < e.nextTick {
+		return
+	}
+	e.nextTick = now.Add(engine.TickTime)
+	if !e.left {
+		e.shouts.Tick(now)
+	}
+	e.takeShoutEffects()
+	e.sayLosses(now)
+	// A question that still waits in a busy link is not repeated.
+	if now.Sub(e.lastRound) >= roundTime && (e.answered >= e.lastRound || !e.link) {
+		e.round(now)
+	}
+	for _, x := range e.exports {
+		e.updateExport(x)
+	}
+	for _, in := range e.imports {
+		e.updateImport(in)
+	}
+	if now >= e.closing.Add(drainTime) {
+		e.giveUp(now, now.Add(-drainTime))
+	}
+}
+
+// round asks what services there are, and whether the other ends of silent calls still exist.
+func (e *Engine) round(now mono.Time) {
+	e.lastRound = now
+	e.keySites.expire(now)
+	e.keyInstances.expire(now)
+	for _, x := range e.exports {
+		e.exportRound(x)
+	}
+	for _, in := range e.imports {
+		e.importRound(in)
+	}
+	e.checkRuns(now)
+	e.checkCalls(now)
+}
+
+// LinkUp notes a new connection to a server that takes messages of maxPayload bytes.
+func (e *Engine) LinkUp(now mono.Time, maxPayload int) {
+	e.link = true
+	e.Limit(maxPayload)
+	if !e.left {
+		e.shouts.Link(now, true)
+	}
+	e.fx.Publish = append(e.fx.Publish, e.stops...)
+	e.stops = nil
+	for _, r := range e.runs.sorted() {
+		e.pump(now, r)
+	}
+	for _, in := range e.imports {
+		in.indirect = false
+	}
+	e.round(now)
+}
+
+// LinkDown notes that the connection has ended. Any of the latest messages may be lost.
+func (e *Engine) LinkDown(now mono.Time) {
+	e.link = false
+	e.shouts.Link(now, false)
+	for _, r := range e.runs.sorted() {
+		if r.sent > 0 {
+			e.abort(now, r, inDoubt("the link of the other site broke during the answer"))
+		}
+	}
+	for _, c := range e.sortedCalls() {
+		e.lose(now, c, "the link to the other site broke")
+	}
+	for _, in := range e.imports {
+		in.forget()
+	}
+}
+
+// Limit notes how many bytes the server takes in one message.
+func (e *Engine) Limit(maxPayload int) {
+	lowered := maxPayload < e.maxPayload
+	e.maxPayload = maxPayload
+	if lowered {
+		e.shouts.Drop("they are too large for the lowered max_payload of the NATS server", e.tooLarge)
+	}
+}
+
+// Answered notes that the server has answered a PING of the time sent. Unlike Confirmed, it
+// need not wait for the shouts before the answer.
+func (e *Engine) Answered(sent mono.Time) { e.answered = sent }
+
+// Receive handles a message of the server.
+func (e *Engine) Receive(now mono.Time, m *Message) {
+	var err error
+	if rest, ok := strings.CutPrefix(m.Subject, e.prefix); ok {
+		kind, rest, _ := strings.Cut(rest, ".")
+		switch kind {
+		case "call":
+			err = e.request(now, rest, m)
+		case "ctl":
+			err = e.control(now, m)
+		default:
+			err = e.receiveShouts(now, kind, rest, m)
+		}
+	} else if rest, ok := strings.CutPrefix(m.Subject, e.cfg.Inbox+"."); ok {
+		err = e.receiveReply(now, rest, m)
+	} else if rest, ok := strings.CutPrefix(m.Subject, microPrefix); ok {
+		e.describe(rest, m.Reply)
+	}
+	if err != nil {
+		e.notice(Warn, "a message of the NATS server is dropped", "subject", m.Subject, "err", err)
+	}
+}
+
+// Close begins the end of the bridge: new calls are refused, and new shouts of the mesh are
+// left to the other bridges. Calls under way continue while they move.
+func (e *Engine) Close(now mono.Time) {
+	e.closing = e.closing.Min(now)
+	for _, x := range e.exports {
+		e.updateExport(x)
+	}
+	for _, in := range e.imports {
+		e.updateImport(in)
+	}
+}
+
+func (e *Engine) isClosing() bool { return e.closing != mono.Never }
+
+// Leave leaves the other bridges, which take over. The driver calls it after Close, once the
+// server has confirmed the shouts. It returns how many are lost because no other bridge has them.
+func (e *Engine) Leave(now mono.Time) (lost int) {
+	e.left = true
+	e.shouts.Link(now, false)
+	if len(e.mesh.bridges) == 0 {
+		lost = e.shouts.Drop("the only bridge was closed before they could leave this site", func(*engine.Shout) bool { return true })
+	}
+	e.takeShoutEffects()
+	e.losses.due = now
+	e.sayLosses(now)
+	return lost
+}
+
+// Idle reports whether no call is under way.
+func (e *Engine) Idle() bool { return len(e.runs.all)+len(e.calls) == 0 }
+
+// Unanswered returns how many finished answers a closing bridge has given up.
+func (e *Engine) Unanswered() int { return e.runs.unanswered }
+
+// GiveUp ends all calls of a closing bridge, which cannot wait anymore.
+func (e *Engine) GiveUp(now mono.Time) { e.giveUp(now, now) }
+
+// giveUp ends the calls that have not moved since the given time.
+func (e *Engine) giveUp(now, since mono.Time) {
+	for _, r := range e.runs.sorted() {
+		if r.moved > since {
+			continue
+		}
+		if r.finished && r.err == nil {
+			e.runs.unanswered++
+		}
+		e.abort(now, r, inDoubt("the bridge of the other site was closed"))
+		e.removeRun(r)
+	}
+	for _, c := range e.sortedCalls() {
+		if c.moved <= since {
+			e.lose(now, c, "the bridge was closed")
+		}
+	}
+}

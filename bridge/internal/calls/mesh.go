@@ -1,0 +1,75 @@
+package calls
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// mesh knows who offers the services that cross.
+type mesh struct {
+	offers  map[string][]zre.ID // by service; sorted
+	bridges map[zre.ID][]string // with their groups of bridges
+
+	mayServe func(peer zre.ID, service string) bool // see Config
+}
+
+func newMesh(names []string, mayServe func(zre.ID, string) bool) mesh {
+	m := mesh{offers: map[string][]zre.ID{}, bridges: map[zre.ID][]string{}, mayServe: mayServe}
+	for _, name := range names {
+		m.offers[name] = nil
+	}
+	return m
+}
+
+// Offers notes that a peer has joined or left a group. Unlike Member, it must not wait behind
+// shouts.
+func (e *Engine) Offers(peer zre.ID, group string, joined bool) {
+	// Bridges of older releases are only in the group of their site.
+	if group == BusyGroup || strings.HasPrefix(group, naming.BridgeGroup) {
+		e.mesh.noteBridge(peer, group, joined)
+	}
+	name, isService := engine.ServiceOf(group)
+	peers, crosses := e.mesh.offers[name]
+	if !isService || !crosses {
+		return
+	}
+	peers = slices.DeleteFunc(peers, func(id zre.ID) bool { return id == peer })
+	if joined {
+		peers = append(peers, peer)
+		slices.SortFunc(peers, zre.ID.Compare)
+	}
+	e.mesh.offers[name] = peers
+}
+
+func (m *mesh) noteBridge(peer zre.ID, group string, joined bool) {
+	groups := slices.DeleteFunc(m.bridges[peer], func(g string) bool { return g == group })
+	if joined {
+		groups = append(groups, group)
+	}
+	m.bridges[peer] = groups
+	if len(groups) == 0 {
+		delete(m.bridges, peer)
+	}
+}
+
+// Exited notes that a peer has exited. Unlike Gone, it must not wait behind shouts.
+func (e *Engine) Exited(peer zre.ID) {
+	delete(e.mesh.bridges, peer)
+	for name := range e.mesh.offers { // in any order
+		e.Offers(peer, engine.Group(name), false)
+	}
+}
+
+// instances returns the peers that offer a service, may serve it, and are no bridges.
+func (m *mesh) instances(name string) (ids []zre.ID) {
+	for _, id := range m.offers[name] {
+		if len(m.bridges[id]) == 0 && (m.mayServe == nil || m.mayServe(id, name)) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,64 @@
+package calls
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// lossTime is the time between two notices of lost shouts. Losses are summed meanwhile.
+const lossTime = 10 * time.Second
+
+// Level is the importance of a notice. The values are those of log/slog.
+type Level int
+
+// The levels of notices.
+const (
+	Info  Level = 0
+	Warn  Level = 4
+	Error Level = 8
+)
+
+// Notice is a line for the log.
+type Notice struct {
+	Level Level
+	Text  string
+	Args  []any // keys and values
+	Vital bool  // It must not be left out, and the engine bounds its rate.
+}
+
+func (e *Engine) notice(level Level, text string, args ...any) {
+	e.fx.Notices = append(e.fx.Notices, Notice{Level: level, Text: text, Args: args})
+}
+
+// losses counts lost shouts.
+type losses struct {
+	unsaid []engine.Loss
+	total  uint64
+	due    mono.Time // when the next notice may be given
+}
+
+func (ls *losses) add(loss engine.Loss) {
+	for i := range ls.unsaid {
+		if l := &ls.unsaid[i]; l.Site == loss.Site && l.Reason == loss.Reason {
+			l.Count += loss.Count
+			return
+		}
+	}
+	ls.unsaid = append(ls.unsaid, loss)
+}
+
+func (e *Engine) sayLosses(now mono.Time) {
+	ls := &e.losses
+	if len(ls.unsaid) == 0 || now < ls.due {
+		return
+	}
+	for _, l := range ls.unsaid {
+		ls.total += l.Count
+		args := []any{"from", l.Site, "count", l.Count, "total", ls.total, "why", l.Reason}
+		e.fx.Notices = append(e.fx.Notices, Notice{Level: Error, Text: "shouts are lost", Args: args, Vital: true})
+	}
+	ls.unsaid = nil
+	ls.due = now.Add(lossTime)
+}

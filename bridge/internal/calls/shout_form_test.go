@@ -1,0 +1,41 @@
+package calls
+
+import (
+	"fmt"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/bridge/engine"
+)
+
+// Questions and reports about many runs fit into a small max_payload.
+func TestCatchingUpFitsTheServer(t *testing.T) {
+	e := New(0, Config{Site: "here"})
+	e.Limit(1000)
+	ask := engine.Ask{Have: map[string]uint64{}}
+	var report engine.Report
+	for i := range uint64(200) {
+		run := fmt.Sprintf("%016x", i)
+		ask.Have["far."+run] = i + 1
+		report.Runs = append(report.Runs, engine.Span{Site: "here", Group: "a b", Run: run, First: 1, Last: i, Age: time.Second})
+	}
+	m := e.askMessage(&ask)
+	if got, err := parseAsk(&m); err != nil || len(got.Have) < 30 || e.room(&m) < 0 {
+		t.Errorf("the question has %d bytes and %d runs, %v", m.Size(), len(got.Have), err)
+	}
+	var spans []engine.Span
+	for _, m := range e.reportMessages(&report) {
+		got, err := parseReport(&m)
+		if err != nil || e.room(&m) < 0 {
+			t.Fatalf("a report has %d bytes, %v", m.Size(), err)
+		}
+		spans = append(spans, got.Runs...)
+	}
+	if !reflect.DeepEqual(spans, report.Runs) {
+		t.Errorf("the reports have %d of %d runs, or other ones", len(spans), len(report.Runs))
+	}
+}
+
+// shout is for the scripts, whose file imports the engine of services.
+type shout = engine.Shout

@@ -1,0 +1,188 @@
+package calls
+
+import (
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	// BusyGroup has the bridges that understand BusyMessage, also those without a link.
+	BusyGroup = naming.BusyBridges
+	// BusyMessage says that shouts of a bridge are on their way to the server.
+	BusyMessage = engine.Magic + " BUSY\n\n"
+)
+
+// BridgeGroup returns the group of the bridges of a site that have a link.
+func BridgeGroup(site string) string { return naming.BridgeGroup + engine.Encode(site) }
+
+// Acting reports whether this bridge handles the shouts of its site.
+func (e *Engine) Acting() bool { return e.shouts.Acting() }
+
+// Congested reports whether the driver should take no more shouts from the mesh.
+func (e *Engine) Congested(now mono.Time) bool { return e.shouts.Congested(now) }
+
+// Behind notes whether shouts of the server wait that the driver has not passed on yet.
+func (e *Engine) Behind(now mono.Time, behind bool) { e.shouts.Behind(now, behind) }
+
+// Missed notes that the driver has lost shouts of the server.
+func (e *Engine) Missed(now mono.Time) { e.shouts.Missed(now) }
+
+// Confirmed notes that the server has answered a PING of the time sent, and that Receive has had
+// all shouts before the answer.
+func (e *Engine) Confirmed(now, sent mono.Time) { e.shouts.Confirmed(now, sent) }
+
+// Carrying notes that a PING is under way on a link that seems to work. loaded means that data
+// delays the PING, and not only distance.
+func (e *Engine) Carrying(now mono.Time, loaded bool) { e.shouts.Carrying(now, loaded) }
+
+// MeshTrip notes the longest round trip to another bridge of this mesh.
+func (e *Engine) MeshTrip(trip time.Duration) { e.shouts.MeshTrip(trip) }
+
+// Member notes that a peer has joined or left a group, in order with its shouts.
+func (e *Engine) Member(now mono.Time, peer zre.ID, group string, joined bool) {
+	word, isBridge := strings.CutPrefix(group, naming.BridgeGroup)
+	site, valid := engine.Decode(word)
+	if !isBridge || !valid {
+		return
+	}
+	if site != e.cfg.Site && joined {
+		e.notice(Error, "this mesh has bridges of two sites, and none acts: give them the same name", "other", site, "peer", peer)
+	}
+	e.shouts.Member(now, peer, site, joined)
+}
+
+// Gone notes that a peer has exited, in order with its shouts.
+func (e *Engine) Gone(now mono.Time, peer zre.ID) {
+	e.shouts.Member(now, peer, e.cfg.Site, false)
+	e.shouts.Member(now, peer, "", false) // It may have been a bridge of another site.
+}
+
+// Heard handles a shout of the mesh.
+func (e *Engine) Heard(now mono.Time, s engine.Shout) {
+	switch {
+	case s.Group == BusyGroup:
+		e.shouts.Busy(now, s.Peer)
+	case e.left:
+	case !e.isClosing() && !e.tooLarge(&s), isMarked(&s):
+		e.shouts.Heard(now, s)
+	case !e.isClosing():
+		e.notice(Error, "a shout is too large for the NATS server and does not leave this site",
+			"group", s.Group, "peer", s.Peer, "bytes", e.shoutSize(&s), "most", e.maxPayload)
+	}
+}
+
+func isMarked(s *engine.Shout) bool {
+	_, marked := engine.ParseMark(s.Group, s.Frames)
+	return marked
+}
+
+// Whispered handles a whisper of the mesh, in order with the shouts of its sender.
+func (e *Engine) Whispered(now mono.Time, peer zre.ID, data []byte) {
+	h, ok, err := parseHandover(data)
+	if err != nil {
+		e.notice(Warn, "a message of another bridge is dropped", "peer", peer, "err", err)
+	} else if ok {
+		h.Peer = peer
+		e.shouts.HandedOver(now, h)
+	}
+}
+
+// receiveShouts handles a message whose subject has the given kind, and the rest behind it.
+func (e *Engine) receiveShouts(now mono.Time, kind, rest string, m *Message) error {
+	if e.left {
+		return nil
+	}
+	if kind == "ask" {
+		return e.receiveAsk(now, rest, m)
+	}
+	again := kind == "again"
+	if again {
+		_, rest, _ = strings.Cut(rest, ".")
+	}
+	site, group, _ := strings.Cut(rest, ".")
+	s, err := parseShout(site, group, m)
+	if err == nil {
+		e.shouts.Received(now, s, again)
+	}
+	return err
+}
+
+// receiveAsk handles a question or a report, which share their subject.
+func (e *Engine) receiveAsk(now mono.Time, word string, m *Message) error {
+	site, err := decodeName("site", word)
+	if err != nil {
+		return err
+	}
+	switch verb, _, _ := m.head(); verb {
+	case "":
+		ask, err := parseAsk(m)
+		if err != nil {
+			return err
+		}
+		e.shouts.Asked(now, site, ask)
+	case "SENT":
+		report, err := parseReport(m)
+		if err != nil {
+			return err
+		}
+		e.shouts.Reported(now, site, report)
+	}
+	return nil
+}
+
+// takeShoutEffects adds the effects of the engine of shouts to those of this one.
+func (e *Engine) takeShoutEffects() {
+	fx := e.shouts.Effects()
+	if fx.Subscribe {
+		e.subscribeShouts()
+	}
+	if fx.Ask != nil {
+		e.fx.Publish = append(e.fx.Publish, e.askMessage(fx.Ask))
+	}
+	for i := range fx.Publish {
+		s := &fx.Publish[i]
+		e.fx.Publish = append(e.fx.Publish, shoutMessage(e.prefix+"shout."+e.site+"."+engine.Encode(s.Group), s))
+	}
+	for i := range fx.Again {
+		a := &fx.Again[i]
+		e.fx.Publish = append(e.fx.Publish, shoutMessage(e.subject("again", engine.Encode(a.To), e.site, engine.Encode(a.Group)), &a.Shout))
+	}
+	if fx.Report != nil {
+		e.fx.Publish = append(e.fx.Publish, e.reportMessages(fx.Report)...)
+	}
+	e.fx.Ping = e.fx.Ping || fx.Ping
+	e.fx.Leave = e.fx.Leave || fx.Leave
+	e.fx.Join = e.fx.Join && !fx.Leave || fx.Join
+	e.fx.Busy = e.fx.Busy || fx.Busy
+	if e.fx.Deliver == nil {
+		e.fx.Deliver = fx.Deliver
+	} else {
+		e.fx.Deliver = append(e.fx.Deliver, fx.Deliver...)
+	}
+	for _, h := range fx.Handovers {
+		e.fx.Whisper = append(e.fx.Whisper, Whisper{h.Peer, handoverMessage(&h)})
+	}
+	for _, loss := range fx.Losses {
+		e.losses.add(loss)
+	}
+	for _, peer := range fx.Unmet {
+		e.notice(Warn, "this bridge waits up to 15 s to meet another one of its site, which the NATS server has but this mesh has not",
+			"peer", peer)
+	}
+}
+
+func (e *Engine) subscribeShouts() {
+	subjects := []string{e.subject("ask", "*")}
+	for _, group := range unique(e.cfg.Groups) {
+		word := engine.Encode(group)
+		subjects = append(subjects, e.subject("shout", "*", word), e.subject("again", e.site, "*", word))
+	}
+	for _, subject := range subjects {
+		e.fx.Subscribe = append(e.fx.Subscribe, Subscription{Subject: subject, Shouts: true})
+	}
+}

@@ -1,7 +1,0 @@
-// Package engine has the rules of a bridge: the form of its messages, the services that it
-// exports and imports, and the calls in both directions. Package bridge/engine, on which it
-// builds, decides which shouts cross.
-//
-// It does no I/O. The driver passes it what the mesh and the NATS server say, performs its
-// Effects after every input, and calls Tick at the time that Next returns.
-package engine

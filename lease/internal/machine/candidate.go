@@ -1,0 +1,213 @@
+package machine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	// lookEvery bounds how late the end of a term is noticed after the computer has slept,
+	// because timers stand still meanwhile.
+	lookEvery = 100 * time.Millisecond
+	// stopMargin is what clocks that run too fast or too slow need before the promises end.
+	stopMargin = 100 * time.Millisecond
+	// maxStrangers is how many voters that are not on the list are reported and remembered.
+	maxStrangers = 16
+)
+
+// A Ticket identifies one wait for the lease. It is not zero.
+type Ticket uint64
+
+// An Ask is a request that the driver sends to a voter. Its result comes back by Answered.
+type Ask struct {
+	engine.Ask
+	Made mono.Time // a promise counts from then, which is before the voter can give it
+}
+
+// An Outcome says how a request has ended.
+type Outcome uint8
+
+// The outcomes of a request.
+const (
+	Replied   Outcome = iota + 1 // the voter has sent its state
+	Absent                       // the voter is not connected
+	NotVoting                    // the node is connected, but is no voter of this lease
+	TimedOut                     // the voter has not answered in time
+	Failed                       // the voter has reported a failure
+	Detached                     // the services of this node are closed
+	Uncounted                    // the rules of the roster do not let the answer count
+)
+
+// A Result is what has become of an Ask.
+type Result struct {
+	Outcome Outcome
+	// Text is the answer (Replied), the names of the node's leases (NotVoting), the
+	// error (Failed), or the reason (Uncounted).
+	Text string
+}
+
+// CandidateEffects is what the driver has to do after an input.
+type CandidateEffects struct {
+	Asks      []Ask
+	Begin     Ticket   // if not zero, this wait ends with a term
+	Epoch     uint64   // the epoch of that term
+	Lost      bool     // the term has ended; the next one waits for Release
+	Refused   []Ticket // these waits end, because no voter can be asked anymore
+	Waiting   *Reason  // if not nil, the user should learn why the wait lasts
+	Strangers []zre.ID // these nodes vote and are not on the list
+}
+
+type termState uint8
+
+const (
+	noTerm termState = iota
+	running
+	lost // the work may not have stopped yet
+)
+
+// A Candidate wins terms for the waits of one node, one at a time and in their order. Voters
+// know a holder only by the ID of its node, so a node must have one Candidate for each lease.
+type Candidate struct {
+	id        zre.ID
+	voters    []zre.ID
+	rules     *engine.Candidate
+	now       mono.Time // the time of the last input
+	waits     []Ticket
+	term      termState
+	views     []view // one for each of voters
+	teller    teller
+	strangers []zre.ID
+}
+
+// NewCandidate returns the Candidate of the node id.
+func NewCandidate(id zre.ID, voters []zre.ID, seed uint64) *Candidate {
+	return &Candidate{
+		id:     id,
+		voters: voters,
+		rules:  engine.NewCandidate(id, voters, seed),
+		views:  make([]view, len(voters)),
+	}
+}
+
+// Wait begins a wait for the lease.
+func (c *Candidate) Wait(now mono.Time, ticket Ticket) CandidateEffects {
+	if len(c.waits) == 0 {
+		c.teller.restart(now)
+	}
+	c.waits = append(c.waits, ticket)
+	return c.Tick(now)
+}
+
+// GiveUp ends waits that have no term.
+func (c *Candidate) GiveUp(now mono.Time, tickets ...Ticket) CandidateEffects {
+	c.waits = slices.DeleteFunc(c.waits, func(t Ticket) bool { return slices.Contains(tickets, t) })
+	if len(c.waits) == 0 && c.term == noTerm {
+		c.withdraw(now)
+	}
+	return c.Tick(now)
+}
+
+// Release gives the lease back after a term, also after a lost one. The work must have stopped.
+func (c *Candidate) Release(now mono.Time) CandidateEffects {
+	if c.term != noTerm {
+		c.term = noTerm
+		c.withdraw(now)
+		c.teller.restart(now)
+	}
+	return c.Tick(now)
+}
+
+// withdraw frees all promises, and forgets what the voters have said.
+func (c *Candidate) withdraw(now mono.Time) {
+	c.rules.Release(now)
+	clear(c.views)
+}
+
+// Answered handles the result of a request.
+func (c *Candidate) Answered(now mono.Time, ask Ask, result Result) CandidateEffects {
+	var state engine.State
+	if result.Outcome == Replied {
+		var err error
+		state, err = engine.ParseState(result.Text)
+		if err != nil {
+			result = Result{Failed, "its answer cannot be read"}
+		}
+	}
+	c.rules.Answered(now, ask.Ask, ask.Made, state, result.Outcome == Replied)
+	if result.Outcome == Detached {
+		refused := slices.Clone(c.waits)
+		fx := c.GiveUp(now, refused...)
+		fx.Refused = refused
+		return fx
+	}
+	if len(c.waits) > 0 {
+		c.views[slices.Index(c.voters, ask.Voter)].update(ask, result, state)
+	}
+	return c.Tick(now)
+}
+
+// Voting tells the Candidate which peers vote on its lease. One that is not on the list shows
+// that another node has another list.
+func (c *Candidate) Voting(now mono.Time, peers []zre.ID) CandidateEffects {
+	fx := c.Tick(now)
+	for _, id := range peers {
+		known := slices.Contains(c.voters, id) || slices.Contains(c.strangers, id)
+		if !known && len(c.strangers) < maxStrangers {
+			c.strangers = append(c.strangers, id)
+			fx.Strangers = append(fx.Strangers, id)
+		}
+	}
+	return fx
+}
+
+// Tick does what is due. It may be called at any time.
+func (c *Candidate) Tick(now mono.Time) CandidateEffects {
+	var fx CandidateEffects
+	c.now = now
+	if len(c.waits) > 0 {
+		c.rules.Want(now)
+	}
+	c.rules.Tick(now)
+	c.followTerm(&fx)
+	for _, ask := range c.rules.Asks() {
+		fx.Asks = append(fx.Asks, Ask{Ask: ask, Made: now})
+	}
+	if len(c.waits) > 0 {
+		fx.Waiting = c.teller.tell(now, c.Reason())
+	}
+	return fx
+}
+
+// followTerm gives a new term to the oldest wait, and reports the loss of a term.
+func (c *Candidate) followTerm(fx *CandidateEffects) {
+	epoch, holds := c.rules.Epoch()
+	switch {
+	case holds && c.term == noTerm:
+		c.term = running
+		fx.Begin = c.waits[0]
+		fx.Epoch = epoch
+		c.waits = slices.Delete(c.waits, 0, 1)
+	case !holds && c.term == running:
+		c.term = lost
+		fx.Lost = true
+	}
+}
+
+// Next returns when Tick has to be called.
+func (c *Candidate) Next() mono.Time {
+	next := c.rules.Next()
+	if c.term == running {
+		next = next.Min(c.now.Add(lookEvery))
+	}
+	if len(c.waits) > 0 {
+		next = next.Min(c.teller.next(c.Reason()))
+	}
+	return next
+}
+
+// Until returns when everything that belongs to the present term must have stopped.
+func (c *Candidate) Until() mono.Time { return c.rules.Limit().Add(-stopMargin) }

@@ -1,0 +1,191 @@
+package machine
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	// firstTell is how long a wait lasts before its reason is reported. Nodes meet meanwhile.
+	firstTell = 3 * time.Second
+	// maxTellGap bounds the time between two reports, which doubles while the reason changes.
+	maxTellGap = time.Minute
+)
+
+// A Reason says why a wait for the lease lasts.
+type Reason struct {
+	Text    string
+	Holder  zre.ID // if not zero, Text names this node by its ID
+	Trouble bool   // the wait does not end unless something is repaired
+}
+
+// A view is what a candidate knows about one voter.
+type view struct {
+	asked    bool
+	promised bool   // a promise is running
+	holder   zre.ID // the node that has this promise; zero if the voter is new
+	show     fault  // the fault of the last show
+	take     fault  // the fault of the last take, as a voter that cannot save still shows its state
+}
+
+// A fault keeps a voter from granting the lease. The zero value means that there is none.
+type fault struct{ ofOne, ofMany string }
+
+// update records the result of a request.
+func (v *view) update(ask Ask, result Result, state engine.State) {
+	switch ask.Verb {
+	case engine.Show:
+		v.asked = true
+		v.show = faultOf(ask, result)
+		v.promised = state.Left > 0
+		v.holder = state.Holder
+		// A voter that was away may have been repaired.
+		if result.Outcome == Absent || result.Outcome == NotVoting || result.Outcome == Uncounted {
+			v.take = fault{}
+		}
+	case engine.Take:
+		v.take = faultOf(ask, result)
+	}
+}
+
+// fault returns what keeps the voter from granting the lease.
+func (v *view) fault() fault {
+	if v.show != (fault{}) {
+		return v.show
+	}
+	return v.take
+}
+
+// faultOf puts the result of a request into words.
+func faultOf(ask Ask, result Result) fault {
+	const connected, areConnected = "is connected but does not ", "are connected but do not "
+	switch {
+	case result.Outcome == Absent:
+		return fault{"is not connected", "are not connected"}
+	case result.Outcome == NotVoting && result.Text == "":
+		return fault{connected + "vote", areConnected + "vote"}
+	case result.Outcome == NotVoting:
+		return fault{"votes on another name: " + result.Text, "vote on another name: " + result.Text}
+	case result.Outcome == TimedOut && ask.Verb == engine.Take:
+		const what = "save a promise in time, because the disk or the link is slow"
+		return fault{connected + what, areConnected + what}
+	case result.Outcome == TimedOut:
+		what := fmt.Sprintf("answer within %v, and a promise of %v needs a shorter round trip", ask.Timeout, engine.PromiseTime)
+		return fault{connected + what, areConnected + what}
+	case result.Outcome == Failed:
+		return fault{"fails: " + result.Text, "fail: " + result.Text}
+	case result.Outcome == Uncounted:
+		return fault{"is not counted: " + result.Text, "are not counted: " + result.Text}
+	}
+	return fault{}
+}
+
+// Reason returns why the waits have no term.
+func (c *Candidate) Reason() Reason {
+	if c.term != noTerm {
+		return Reason{Text: "another term of this node has not been closed"}
+	}
+	var unasked, able, starting int
+	for _, v := range c.views {
+		switch {
+		case !v.asked:
+			unasked++
+		case v.fault() == fault{}:
+			able++
+		}
+		if v.promised && v.holder.IsZero() {
+			starting++
+		}
+	}
+	majority := len(c.voters)/2 + 1
+	holder, promises := c.mostPromised()
+	switch {
+	case promises >= majority:
+		return Reason{Text: "it is held by " + holder.String(), Holder: holder}
+	case able+unasked < majority:
+		return Reason{Text: fmt.Sprintf("it needs %d of its voters, and %s", majority, c.faults()), Trouble: true}
+	case able < majority:
+		return Reason{Text: "its voters have not answered yet"}
+	case promises > 0:
+		return Reason{Text: "some voters have promised it to " + holder.String(), Holder: holder}
+	case starting > 0:
+		return Reason{Text: fmt.Sprintf("voters promise nothing in their first %v", engine.PromiseTime)}
+	}
+	return Reason{Text: "no majority of its voters has promised it to this node yet"}
+}
+
+// mostPromised returns the other node that has the most running promises, and their number.
+func (c *Candidate) mostPromised() (holder zre.ID, most int) {
+	promises := map[zre.ID]int{}
+	for _, v := range c.views {
+		if !v.promised || v.holder.IsZero() || v.holder == c.id {
+			continue
+		}
+		promises[v.holder]++
+		if promises[v.holder] > most {
+			holder = v.holder
+			most = promises[v.holder]
+		}
+	}
+	return holder, most
+}
+
+// faults describes each fault once, with the voters that have it.
+func (c *Candidate) faults() string {
+	var faults []fault
+	voters := map[fault][]string{}
+	for i, v := range c.views {
+		f := v.fault()
+		voters[f] = append(voters[f], c.voters[i].String())
+		if f != (fault{}) && !slices.Contains(faults, f) {
+			faults = append(faults, f)
+		}
+	}
+	var clauses []string
+	for _, f := range faults {
+		ids := voters[f]
+		words := f.ofMany
+		if len(ids) == 1 {
+			words = f.ofOne
+		}
+		clauses = append(clauses, fmt.Sprintf("%d of %d voters %s (%s)", len(ids), len(c.voters), words, strings.Join(ids, ", ")))
+	}
+	return strings.Join(clauses, "; ")
+}
+
+// A teller decides when the reason of a wait is reported: once for each change, and less
+// and less often.
+type teller struct {
+	told Reason
+	from mono.Time // the earliest time of the next report
+	gap  time.Duration
+}
+
+func (t *teller) restart(now mono.Time) {
+	*t = teller{from: now.Add(firstTell), gap: firstTell}
+}
+
+// next returns when a reason is to be reported.
+func (t *teller) next(reason Reason) mono.Time {
+	if reason == t.told {
+		return mono.Never
+	}
+	return t.from
+}
+
+// tell returns the reason if it is to be reported now, and otherwise nil.
+func (t *teller) tell(now mono.Time, reason Reason) *Reason {
+	if now < t.next(reason) {
+		return nil
+	}
+	t.told = reason
+	t.from = now.Add(t.gap)
+	t.gap = min(2*t.gap, maxTellGap)
+	return &reason
+}

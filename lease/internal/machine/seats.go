@@ -1,0 +1,49 @@
+package machine
+
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/lease/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// A Key is the public key that a node has proved, or zero if keys do not count.
+type Key [32]byte
+
+// Seats keeps one key from answering for too many voters, whose IDs are only claims. The zero
+// value is ready to use.
+type Seats struct {
+	taken []seat
+}
+
+type seat struct {
+	key   Key
+	voter zre.ID
+	until mono.Time // a promise in the last answer may count until then
+}
+
+// SeatsOfEach returns for how many of the voters one key may answer. members is the number of
+// those that may vote. The result is more than one only where members have to run several voters.
+func SeatsOfEach(voters, members int) int {
+	members = max(members, 1)
+	return (voters + members - 1) / members
+}
+
+// Take reports whether an answer that key gives now counts for a voter. It does not while the
+// key's answers for limit other voters may still count.
+func (s *Seats) Take(now mono.Time, key Key, voter zre.ID, limit int) bool {
+	s.taken = slices.DeleteFunc(s.taken, func(old seat) bool { return old.until <= now })
+	others := 0
+	for _, old := range s.taken {
+		if old.key == key && old.voter != voter {
+			others++
+		}
+	}
+	if others >= limit {
+		return false
+	}
+	s.taken = slices.DeleteFunc(s.taken, func(old seat) bool { return old.key == key && old.voter == voter })
+	s.taken = append(s.taken, seat{key, voter, now.Add(engine.PromiseTime)})
+	return true
+}

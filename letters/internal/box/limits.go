@@ -1,0 +1,85 @@
+package box
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Inbox is the service that takes the letters for a node itself.
+const Inbox = "inbox"
+
+const (
+	day     = 24 * time.Hour
+	maxBody = 16 << 20
+	maxLane = 255
+	maxLife = 10 * 365 * day
+)
+
+// Errors of letters that a box does not take.
+var (
+	ErrFull     = errors.New("the box is full")
+	ErrTooLarge = errors.New("the letter is too large: publish the file with package content, and name it in the letter")
+)
+
+// Limits bound the letters that wait in a box.
+type Limits struct {
+	Letters int
+	Bytes   int64
+	Life    time.Duration // life of a letter without a time of its own
+}
+
+// WithDefaults returns the limits with defaults for zero fields.
+func (l Limits) WithDefaults() Limits {
+	return Limits{Letters: cmp.Or(l.Letters, 1_000_000), Bytes: cmp.Or(l.Bytes, 4<<30), Life: cmp.Or(l.Life, 30*day)}
+}
+
+// Room returns ErrFull unless a letter of size bytes fits beside those that wait.
+func (l Limits) Room(letters int, bytes int64, size int) error {
+	if letters >= l.Letters || bytes+int64(size) > l.Bytes {
+		return fmt.Errorf("%w: %d letters with %d bytes wait, and it takes %d letters with %d bytes", ErrFull, letters, bytes, l.Letters, l.Bytes)
+	}
+	return nil
+}
+
+// A Draft is a letter that is about to be posted.
+type Draft struct {
+	To      zre.ID
+	Service string
+	Lane    string
+	Size    int
+	Now     time.Time // the wall clock when the letter was handed in
+	Expires time.Time // zero for the life that Limits has
+}
+
+// Check returns an error if no box takes the letter.
+func (d *Draft) Check() error {
+	life := d.Expires.Sub(d.Now)
+	switch {
+	case d.To.IsZero() && d.Service == Inbox:
+		return errors.New("letter: want the ID of a receiver, or a service other than inbox")
+	case d.Size > maxBody:
+		return fmt.Errorf("%w: %d bytes, and at most %d are accepted", ErrTooLarge, d.Size, maxBody)
+	case len(d.Lane) > maxLane:
+		return fmt.Errorf("letter: the name of the lane has %d bytes, and at most %d are accepted", len(d.Lane), maxLane)
+	case !d.Expires.IsZero() && (life <= 0 || life > maxLife):
+		return fmt.Errorf("letter: expires %v: want a time in the next ten years", d.Expires.Round(0))
+	}
+	return nil
+}
+
+// End returns when the letter expires if it is stored at posted. If the clock has jumped since
+// the letter was handed in, the letter keeps the length of its life.
+func (d *Draft) End(posted Millis, limits Limits) Millis {
+	if d.Expires.IsZero() {
+		return posted + limits.Life.Milliseconds()
+	}
+	passed := posted - d.Now.UnixMilli()
+	if isJump(passed) {
+		return d.Expires.UnixMilli() + passed
+	}
+	return d.Expires.UnixMilli()
+}

@@ -1,0 +1,232 @@
+package box
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	// maxNames bounds the names that a box remembers, because peers choose them.
+	maxNames = 10_000
+	// meetTime is how long after the opening a name stays with a peer that has not been met.
+	meetTime = 500 * time.Millisecond
+)
+
+// A Rank says what a peer has shown that it can do. Many commands run under the name of one
+// person, and the name means the peer with the highest rank.
+type Rank int
+
+// Ranks. The file has their numbers.
+const (
+	Present      Rank = iota // It was connected.
+	Serves                   // It offered a service.
+	HasBox                   // It sent a letter.
+	TakesLetters             // It offered the service inbox.
+)
+
+// A Name is the peer that a name means.
+type Name struct {
+	Name   string
+	Peer   zre.ID // zero if the name is to be forgotten
+	Rank   Rank
+	Former zre.ID // the box that the name meant before, or zero
+	Owner  string // the member to be stored as the owner of Peer, or ""
+}
+
+// names maps names to peers, also while these are away.
+type names struct {
+	known   map[string]*knownName
+	learned int                 // counts the additions to known
+	peers   map[zre.ID]*claim   // the connected peers
+	claims  map[string][]*claim // the same by name, in the order of their arrival
+	open    map[string]bool     // names whose claims have changed
+	unsaved map[string]Name
+}
+
+type knownName struct {
+	Name
+	order int
+}
+
+// A claim is a peer's use of a name.
+type claim struct {
+	Name
+	key    curve.Key
+	warned bool // a report has said that another peer has the name
+}
+
+func newNames(stored []Name) names {
+	n := names{
+		known:   map[string]*knownName{},
+		peers:   map[zre.ID]*claim{},
+		claims:  map[string][]*claim{},
+		open:    map[string]bool{},
+		unsaved: map[string]Name{},
+	}
+	for _, name := range stored {
+		n.learn(name)
+	}
+	return n
+}
+
+func (n *names) learn(name Name) {
+	n.learned++
+	n.known[name.Name] = &knownName{name, n.learned}
+}
+
+func (n *names) entered(id zre.ID, name string, key curve.Key) {
+	c := &claim{Name: Name{Name: name, Peer: id}, key: key}
+	n.peers[id] = c
+	n.claims[name] = append(n.claims[name], c)
+	n.open[name] = true
+}
+
+func (n *names) shows(id zre.ID, rank Rank) {
+	if c := n.peers[id]; c != nil && rank > c.Rank {
+		c.Rank = rank
+		n.open[c.Name.Name] = true
+	}
+}
+
+// exited keeps the claim of a peer until the next look, so that a short meeting counts.
+func (n *names) exited(id zre.ID) {
+	c := n.peers[id]
+	if c == nil {
+		return
+	}
+	delete(n.peers, id)
+	n.open[c.Name.Name] = true
+	if tooMany := len(n.open) > maxNames || len(n.claims[c.Name.Name]) > maxNames; tooMany {
+		n.dropGone(c.Name.Name)
+	}
+}
+
+// of returns the name of a connected peer, or "".
+func (n *names) of(id zre.ID) string {
+	if c := n.peers[id]; c != nil {
+		return c.Name.Name
+	}
+	return ""
+}
+
+func (n *names) isHere(c *claim) bool { return n.peers[c.Peer] == c }
+
+// dropGone forgets the claims to a name of peers that have exited.
+func (n *names) dropGone(name string) {
+	n.claims[name] = slices.DeleteFunc(n.claims[name], func(c *claim) bool { return !n.isHere(c) })
+	if len(n.claims[name]) == 0 {
+		delete(n.claims, name)
+		delete(n.open, name)
+	}
+}
+
+// pendingNames decides what names mean, and returns the changes that are not on disk.
+func (e *Engine) pendingNames(now mono.Time) []Name {
+	n := &e.names
+	var open []string
+	for name := range n.open { // in any order
+		open = append(open, name)
+	}
+	slices.Sort(open)
+	for _, name := range open {
+		if e.decide(now, name) {
+			delete(n.open, name)
+			n.dropGone(name)
+		}
+	}
+	n.trim()
+	e.trimOwners()
+	var changes []Name
+	for _, name := range n.unsaved { // in any order
+		changes = append(changes, name)
+	}
+	slices.SortFunc(changes, func(a, b Name) int { return cmp.Compare(a.Name, b.Name) })
+	return changes
+}
+
+// decide gives a name to the best claim, and reports false if it is too early for that.
+func (e *Engine) decide(now mono.Time, name string) bool {
+	n := &e.names
+	var old Name
+	if k := n.known[name]; k != nil {
+		old = k.Name
+	}
+	claims := slices.DeleteFunc(slices.Clone(n.claims[name]), func(c *claim) bool { return e.identities.isFalse(c.Peer, c.key) })
+	best := n.best(name, old, claims)
+	if best.Peer != old.Peer && !old.Peer.IsZero() {
+		if met := mono.Time(meetTime); now < met {
+			e.upkeep.nextLook = e.upkeep.nextLook.Min(met)
+			return false
+		}
+		if old.Rank >= HasBox {
+			best.Former = old.Peer
+			e.report(Report{Kind: NewID, Text: name, Peer: best.Peer, Former: old.Peer})
+		}
+	}
+	if i := slices.IndexFunc(claims, func(c *claim) bool { return c.Peer == best.Peer }); i >= 0 {
+		best.Owner = e.identities.adopt(best.Peer, claims[i].key)
+	}
+	if best != old {
+		n.learn(best)
+		n.unsaved[name] = best
+	}
+	for _, c := range claims {
+		isRival := c.Rank == TakesLetters && c.Peer != best.Peer && n.isHere(c)
+		if isRival && !c.warned {
+			c.warned = true
+			e.report(Report{Kind: Namesake, Text: name, Peer: c.Peer, Former: best.Peer})
+		}
+	}
+	return true
+}
+
+// best returns what a name should mean that has meant old. A higher rank wins. Among equals,
+// the first peer that is connected wins, and otherwise the last one that was.
+func (n *names) best(name string, old Name, claims []*claim) Name {
+	best := old
+	for _, c := range claims {
+		if c.Peer == old.Peer {
+			best.Rank = max(best.Rank, c.Rank)
+		}
+	}
+	for _, c := range claims {
+		holder := n.peers[best.Peer]
+		holderIsHere := holder != nil && holder.Name.Name == name
+		wins := c.Rank > best.Rank || c.Rank == best.Rank && !holderIsHere
+		if wins && c.Peer != best.Peer {
+			best = c.Name
+		}
+	}
+	return best
+}
+
+// trim forgets names while there are too many: the lowest ranks first, and of these the oldest.
+func (n *names) trim() {
+	if len(n.known) <= maxNames {
+		return
+	}
+	all := make([]*knownName, 0, len(n.known))
+	for _, k := range n.known { // in any order
+		all = append(all, k)
+	}
+	slices.SortFunc(all, func(a, b *knownName) int { return cmp.Or(cmp.Compare(a.Rank, b.Rank), cmp.Compare(a.order, b.order)) })
+	for _, k := range all[:len(all)-maxNames*9/10] {
+		name := k.Name.Name
+		delete(n.known, name)
+		n.unsaved[name] = Name{Name: name}
+		if len(n.unsaved) > 2*maxNames {
+			delete(n.unsaved, name) // The file takes nothing. The next opening trims it.
+		}
+	}
+}
+
+func (n *names) written(changes []Name) {
+	for _, name := range changes {
+		delete(n.unsaved, name.Name)
+	}
+}

@@ -1,0 +1,260 @@
+package box
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// AnswerTime is how long a handler may take. A sender waits as long without progress.
+const AnswerTime = time.Hour
+
+// Send asks the driver to record in the file that a letter goes to Peer, and then to send it.
+type Send struct {
+	Seq     int64
+	Service string
+	Peer    zre.ID
+	PeerKey curve.Key // the key that Peer must have; zero in an open mesh
+	Doubts  []zre.ID  // to be recorded too
+	Wall    Millis    // A letter that has expired by then must not leave.
+}
+
+// A Result is what a try has brought.
+type Result struct {
+	Seq     int64
+	Outcome Outcome
+	Peer    zre.ID
+	Answer  []byte
+	Reason  string   // a code and a text for Rejected, an error for Postponed
+	Doubts  []zre.ID // for Postponed
+}
+
+// Outcome is the kind of a Result.
+type Outcome uint8
+
+// Outcomes.
+const (
+	Delivered Outcome = iota
+	Rejected
+	Postponed
+)
+
+// A flight is a letter from its Send until its result is on disk.
+type flight struct {
+	chain   *Chain
+	stopped bool
+	result  Result
+	unsaved bool // the file has not taken the result
+}
+
+// news is what has happened to a chain since the driver began to read its head.
+type news uint8
+
+const (
+	nothing news = iota
+	grown        // The chain has a new letter, so it is not empty.
+	changed      // The head may have ended.
+)
+
+// Posted reports that the file has a new letter in a chain.
+func (e *Engine) Posted(chain string) {
+	if since, reading := e.reading[chain]; reading {
+		e.reading[chain] = max(since, grown)
+	} else if !e.outbox.Has(chain) {
+		e.Changed(chain)
+	}
+}
+
+// Changed reports that a chain may have another head, because a letter has ended.
+func (e *Engine) Changed(chain string) {
+	if _, reading := e.reading[chain]; reading {
+		e.reading[chain] = changed
+	} else if !e.closed {
+		e.reading[chain] = nothing
+		e.fx.Read = append(e.fx.Read, chain)
+	}
+}
+
+// Head reports the head of a chain, or nil if it has none. last is the peer to which the file
+// says that the letter was sent.
+func (e *Engine) Head(now mono.Time, chain string, head *Letter, last zre.ID) {
+	since := e.reading[chain]
+	delete(e.reading, chain)
+	if stale := since == changed || since == grown && head == nil; stale {
+		e.Changed(chain)
+		return
+	}
+	marked := e.marked[chain]
+	delete(e.marked, chain)
+	if c := e.outbox.chains[chain]; c != nil && c.phase == sending {
+		if head == nil || head.Seq != c.Letter.Seq {
+			e.stop(e.flights[c.Letter.Seq])
+		}
+		return
+	}
+	if head == nil {
+		e.outbox.Empty(chain)
+		return
+	}
+	l := *head
+	if l.Seq == marked {
+		l.Prefer = last
+	} else if !last.IsZero() {
+		l.doubt(last)
+	}
+	e.outbox.First(now, chain, l)
+}
+
+// Unread reports that the head of a chain could not be read. The next look reads all heads.
+func (e *Engine) Unread(chain string) {
+	delete(e.reading, chain)
+	delete(e.marked, chain)
+	e.upkeep.scanAll = true
+}
+
+func (e *Engine) startSends(now mono.Time) {
+	for c := e.outbox.Ready(now); c != nil; c = e.outbox.Ready(now) {
+		l := &c.Letter
+		e.flights[l.Seq] = &flight{chain: c}
+		e.fx.Send = append(e.fx.Send, Send{
+			Seq: l.Seq, Service: l.Service, Peer: c.Peer, PeerKey: e.identities.keys[c.Peer], Doubts: l.Doubts, Wall: e.upkeep.wall(now),
+		})
+	}
+}
+
+func (e *Engine) stop(f *flight) {
+	if !f.stopped {
+		f.stopped = true
+		e.fx.Stop = append(e.fx.Stop, f.chain.Letter.Seq)
+	}
+}
+
+// Gone reports that a letter was not sent because it is settled already.
+func (e *Engine) Gone(seq int64) {
+	c := e.flights[seq].chain
+	delete(e.flights, seq)
+	e.outbox.Settled(c)
+	e.outbox.Empty(c.Name)
+	e.Changed(c.Name)
+}
+
+// Unsent reports that a letter was not sent because of the file, or because it is about to expire.
+func (e *Engine) Unsent(now mono.Time, seq int64) {
+	f := e.flights[seq]
+	f.chain.Judge(NotBegun)
+	e.again(now, f)
+}
+
+func (e *Engine) again(now mono.Time, f *flight) {
+	seq := f.chain.Letter.Seq
+	if f.stopped {
+		e.Gone(seq)
+		return
+	}
+	delete(e.flights, seq)
+	e.outbox.Again(now, f.chain)
+}
+
+// Answered reports how the call of a letter has ended.
+func (e *Engine) Answered(seq int64, answer []byte, err error) {
+	f := e.flights[seq]
+	c := f.chain
+	f.result = Result{Seq: seq, Peer: c.Peer}
+	report := Report{Key: c.Letter.Key, Service: c.Letter.Service, Peer: c.Peer}
+	switch refusal := Refusal(err); {
+	case err == nil:
+		f.result.Answer = answer
+	case refusal != nil:
+		f.result.Outcome = Rejected
+		f.result.Reason = fmt.Sprintf("%d %s", refusal.Code, refusal.Text)
+		report.Kind = Refused
+		if isLostAnswer(refusal) {
+			report.Kind = AnswerLost
+		}
+	case f.stopped && verdictOf(err) == InDoubt:
+		e.Gone(seq)
+		return
+	default:
+		c.Judge(verdictOf(err))
+		f.result.Outcome = Postponed
+		f.result.Reason = describe(err)
+		f.result.Doubts = c.Letter.Doubts
+		report.Kind = TryFailed
+	}
+	e.fx.Save = append(e.fx.Save, f.result)
+	if err != nil {
+		report.Text = describe(err)
+		e.report(report)
+	}
+}
+
+// describe returns the receiver's own words if it has answered, and otherwise the whole error.
+func describe(err error) string {
+	var f *engine.Failure
+	if errors.As(err, &f) {
+		return f.Error()
+	}
+	return err.Error()
+}
+
+// Saved reports whether a result is on disk. To spare a transaction, the driver may have
+// recorded with it that the next letter of the chain goes to the same peer. marked is the number
+// of that letter, or zero.
+func (e *Engine) Saved(now mono.Time, seq int64, ok bool, marked int64) {
+	f := e.flights[seq]
+	switch {
+	case f.result.Outcome == Postponed:
+		e.again(now, f)
+	case !ok:
+		f.unsaved = true // The letter is not sent again, and the next one waits.
+	default:
+		e.marked[f.chain.Name] = marked
+		e.Gone(seq)
+	}
+}
+
+// saveAgain repeats the results that the file has not taken.
+func (e *Engine) saveAgain() {
+	for _, f := range e.sortedFlights() {
+		if f.unsaved {
+			f.unsaved = false
+			e.fx.Save = append(e.fx.Save, f.result)
+		}
+	}
+}
+
+func (e *Engine) sortedFlights() []*flight {
+	all := make([]*flight, 0, len(e.flights))
+	for _, f := range e.flights { // in any order
+		all = append(all, f)
+	}
+	slices.SortFunc(all, func(a, b *flight) int { return cmp.Compare(a.chain.Letter.Seq, b.chain.Letter.Seq) })
+	return all
+}
+
+// reportIdle says why a chain waits. peer is the only one that may get its head, or zero.
+func (e *Engine) reportIdle(c *Chain, peer zre.ID) {
+	kind := NoReceiver
+	if c.Letter.To.IsZero() && !peer.IsZero() && len(e.outbox.receivers(&c.Letter)) > 0 {
+		kind = Held
+	} else if barred := e.outbox.barredPeer(&c.Letter); !barred.IsZero() {
+		kind = Barred
+		peer = barred
+	}
+	e.report(Report{Kind: kind, Key: c.Letter.Key, Service: c.Letter.Service, Peer: peer})
+}
+
+// noteCrowded has the file record once that the head of a chain waits for other large letters.
+func (e *Engine) noteCrowded(c *Chain) {
+	if !c.Letter.crowded {
+		c.Letter.crowded = true
+		e.fx.Crowded = append(e.fx.Crowded, c.Letter.Seq)
+	}
+}

@@ -1,0 +1,364 @@
+package member
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/shared/engine"
+)
+
+const (
+	// silentTime and silentTrips round trips are how long a member may send nothing before
+	// the next one is asked too.
+	silentTime  = 2 * time.Second
+	silentTrips = 4
+	// writerTime is how long the answer of a member without keep may hold up others, even if it moves.
+	writerTime = 10 * time.Second
+	// lookTime is the time between two looks at the node's connections.
+	lookTime = 250 * time.Millisecond
+)
+
+// asking has this member's calls of sync.
+type asking struct {
+	keepers *engine.Schedule // all members, if there are no rules
+	writers *engine.Schedule // the members that may write, but not keep
+	syncs   []*Call          // under way
+	repeats int              // at least the number of members that are to be asked again
+	lookAt  mono.Time
+	looking bool
+
+	recheckAt   mono.Time
+	recheckTime time.Duration
+}
+
+func newAsking(seed uint64) asking {
+	return asking{
+		keepers:     engine.NewSchedule(seed),
+		writers:     engine.NewSchedule(seed + 1),
+		lookAt:      mono.Never,
+		recheckAt:   mono.Never,
+		recheckTime: firstRecheck,
+	}
+}
+
+func (a *asking) scheduleOf(p *member) *engine.Schedule {
+	if p.rights.Keeps() {
+		return a.keepers
+	}
+	return a.writers
+}
+
+func (a *asking) enschedule(now mono.Time, p *member) {
+	if p.gives() {
+		a.scheduleOf(p).Joined(now, p.id)
+	}
+}
+
+// unschedule also has a keeper asked soon, which may have what a dying writer told only some.
+func (a *asking) unschedule(now mono.Time, p *member) {
+	if p.gives() {
+		a.writers.Left(now, p.id)
+		a.keepers.Joined(now, p.id)
+		a.keepers.Left(now, p.id)
+	}
+}
+
+// progress is what a Call has brought.
+type progress struct {
+	began   mono.Time
+	moved   mono.Time // when the call began, or its last piece came
+	state   string    // "" if the member has told none
+	entries int
+	silent  bool
+	tooLong bool // it has lasted for writerTime
+
+	tally        *tally // nil without rules
+	refusedBound bool
+	outdated     bool // the answer follows other rights than the member has here
+
+	probed  bool
+	probeAt mono.Time
+	heardAt mono.Time // when the peer was first seen to be alive after the probe; zero if never
+}
+
+// hasTurn reports whether a call keeps other members from being asked. Several answers at once
+// would carry the same entries.
+func (c *Call) hasTurn() bool { return !c.isStuck() && c.state != stateWaiting }
+
+func (c *Call) isStuck() bool { return c.silent || c.tooLong }
+
+// hasBegun reports whether the member is known to have content for this call.
+func (c *Call) hasBegun() bool { return c.entries > 0 || c.state == stateComplete }
+
+// needsLook reports whether the silence of the member would change something.
+func (c *Call) needsLook() bool { return c.hasTurn() || !c.member.responds && !c.member.listens }
+
+func (m *Machine) mayAsk() bool { return m.started && (m.phase == Opening || m.phase == Open) }
+
+// tickAsking begins the calls of sync that are due.
+func (m *Machine) tickAsking(now mono.Time) {
+	if !m.mayAsk() {
+		return
+	}
+	m.tickRecheck(now)
+	if m.phase == Opening && m.trusted {
+		m.askTheRest(now)
+	}
+	for !slices.ContainsFunc(m.syncs, (*Call).hasTurn) {
+		p := m.nextInTurn(now)
+		if p == nil {
+			break
+		}
+		m.ask(now, p)
+	}
+	m.look(now)
+}
+
+// askTheRest asks all members at once, since they have little more than their bound entries to add.
+func (m *Machine) askTheRest(now mono.Time) {
+	for _, p := range m.order {
+		if !p.asked && p.gives() {
+			p.early = true
+			m.ask(now, p)
+		}
+	}
+}
+
+// nextInTurn returns the member to ask now, or nil.
+func (m *Machine) nextInTurn(now mono.Time) *member {
+	for {
+		schedule := m.keepers
+		if schedule.Next() > now {
+			schedule = m.writers
+		}
+		id, ok := schedule.Ask(now)
+		if !ok {
+			return m.nextAgain()
+		}
+		schedule.Done(now, id, true) // hasTurn keeps the calls apart.
+		switch p := m.members[id]; {
+		case p.early:
+			p.early = false
+		case p.sync != nil || now < p.shunnedUntil:
+		case p.answered && p.serving > 0:
+			schedule.Retry(now, id) // It would send back what it is getting.
+		default:
+			return p
+		}
+	}
+}
+
+func (m *Machine) askAgain(p *member) {
+	p.again = true
+	m.repeats++
+}
+
+func (m *Machine) nextAgain() *member {
+	if m.repeats == 0 {
+		return nil
+	}
+	m.repeats = 0
+	var next *member
+	for _, p := range m.order {
+		if !p.again || !p.gives() {
+			continue
+		}
+		m.repeats++
+		if next == nil && p.sync == nil {
+			next = p
+		}
+	}
+	return next
+}
+
+func (m *Machine) ask(now mono.Time, p *member) {
+	c := &Call{Verb: Sync, To: p.id, Digests: m.request(p), Clock: m.wall(now), member: p}
+	c.began = now
+	c.moved = now
+	if m.rules != nil {
+		c.tally = new(tally)
+	}
+	p.differs = false
+	p.sync = c
+	p.asked = true
+	p.again = false
+	m.syncs = append(m.syncs, c)
+	m.fx.Calls = append(m.fx.Calls, c)
+}
+
+// Piece takes a piece of the answer to a call of sync. Entries count even if the answer breaks off.
+func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
+	if m.phase >= Stopped || len(piece) == 0 {
+		return
+	}
+	c.moved = now
+	c.silent = false
+	c.member.responded()
+	if c.entries == 0 {
+		if s, ok := parseState(piece); ok {
+			m.stateTold(now, c, s)
+			return
+		}
+	}
+	if c.heardWithheld(piece) {
+		return
+	}
+	c.entries++
+	left := byClocks
+	entry, told, hasLine := cutLeft(piece)
+	if hasLine && c.state != "" { // Another member may have passed on the line of an old file.
+		left = duration(told.millis)
+	}
+	if left == 0 && m.content.Get(keyOf(entry)) == nil {
+		return // The key is overdue at the member, and there is no older value to end.
+	}
+	if c.tally != nil && left != 0 {
+		c.tally.add(entry)
+	}
+	m.takeAnswered(now, c, entry, left)
+}
+
+func (m *Machine) stateTold(now mono.Time, c *Call, s state) {
+	p := c.member
+	c.state = s.word
+	p.waits = s.word == stateWaiting
+	p.hasFile = s.hasFile
+	if !p.gone {
+		m.toldClock(now, p, s.clock)
+	}
+	if !p.rights.Keeps() {
+		return // Its word says nothing about the keys of others.
+	}
+	if s.word == stateCut {
+		m.heardOfCut(now, duration(s.waited))
+	}
+	if !m.trusted && s.word == stateComplete {
+		m.expected = s.owners[:min(len(s.owners), maxExpected)]
+	}
+}
+
+func (p *member) responded() {
+	p.responds = true
+	p.listens = false
+}
+
+func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
+	p := c.member
+	p.sync = nil
+	m.syncs = slices.DeleteFunc(m.syncs, func(other *Call) bool { return other == c })
+	switch {
+	case result != Done:
+		p.failed = true
+		p.listens = p.listens || result == Refused && !p.responds
+		if !p.gone {
+			m.scheduleOf(p).Retry(now, p.id)
+		}
+		if p.rights.Keeps() && c.hasBegun() && c.state != stateNew && c.state != stateCut {
+			m.cut = true
+			m.cutAt = now
+		}
+	case c.state == stateWaiting:
+		m.askAgain(p) // The end of the call says that the member has something to tell.
+	case c.outdated:
+		p.failed = true
+		m.recheck(now, p)
+	default:
+		p.responded()
+		p.answered = true
+		m.rememberDifference(c)
+		if c.refusedBound {
+			p.shunnedUntil = now.Add(shunTime)
+		}
+		if p.rights.Keeps() {
+			m.trusted = m.trusted || c.state == stateComplete
+			m.plausible = m.plausible || c.state == "" && c.entries > 0
+		}
+	}
+}
+
+// look asks for a view of the node while the map opens or waits for an answer.
+func (m *Machine) look(now mono.Time) {
+	isWanted := m.phase == Opening || slices.ContainsFunc(m.syncs, (*Call).needsLook)
+	switch {
+	case m.looking || !isWanted:
+		m.lookAt = mono.Never
+	case m.lookAt == mono.Never:
+		m.lookAt = now.Add(lookTime)
+	case m.lookAt <= now:
+		m.lookAt = mono.Never
+		m.looking = true
+		m.fx.Look = &Look{Discovery: m.phase == Opening}
+		for _, c := range m.syncs {
+			m.fx.Look.Peers = append(m.fx.Look.Peers, c.To)
+		}
+	}
+}
+
+// Looked takes the answer to a Look.
+func (m *Machine) Looked(now mono.Time, v View) {
+	m.looking = false
+	if m.phase == Opening {
+		m.searchedUntil(now, v)
+	}
+	for _, peer := range v.Peers {
+		for _, c := range m.syncs {
+			if c.To == peer.ID && m.phase <= Open {
+				m.judge(now, c, peer)
+			}
+		}
+	}
+}
+
+// judge decides whether a member is silent. It then loses its turn, but its answer still counts:
+// it may be sorting a large map, or serving other newcomers.
+func (m *Machine) judge(now mono.Time, c *Call, peer Peer) {
+	p := c.member
+	limit := silentTime + silentTrips*peer.RTT
+	silence := now.Sub(c.moved)
+	if p.responds {
+		silence = min(silence, peer.Silence) // A large entry may be on its way.
+	}
+	c.silent = c.silent || silence > limit
+	c.tooLong = !p.rights.Keeps() && now.Sub(c.began) > writerTime
+	if !c.silent || p.responds || p.listens || p.gone {
+		return
+	}
+	// A peer that is alive and answers no call at all only listens. A frozen one may have entries.
+	switch {
+	case !c.probed:
+		c.probed = true
+		c.probeAt = now
+		m.probe(p)
+	case c.heardAt == 0 && peer.Silence < now.Sub(c.probeAt):
+		c.heardAt = now
+	case c.heardAt != 0 && now.Sub(c.heardAt) > limit:
+		p.listens = true
+		m.cancel(c)
+		m.cancel(p.probe)
+	}
+}
+
+func (m *Machine) probe(p *member) {
+	if p.probe == nil {
+		p.probe = &Call{Verb: Probe, To: p.id, member: p}
+		m.fx.Calls = append(m.fx.Calls, p.probe)
+	}
+}
+
+func (m *Machine) probeEnded(p *member, result Result) {
+	p.probe = nil
+	if result == Done {
+		p.responded()
+	}
+}
+
+func (m *Machine) nextAsking() mono.Time {
+	if !m.mayAsk() {
+		return mono.Never
+	}
+	if slices.ContainsFunc(m.syncs, (*Call).hasTurn) {
+		return m.lookAt.Min(m.recheckAt)
+	}
+	return m.lookAt.Min(m.recheckAt).Min(m.keepers.Next()).Min(m.writers.Next())
+}

@@ -1,0 +1,339 @@
+package member
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/shared/engine"
+)
+
+const (
+	flushTime    = time.Second           // a record may wait before it is on the disk itself
+	retryTime    = 10 * time.Second      // between two rewrites, and two tries to write to a full disk
+	retryShare   = 10                    // a writer causes another try after this many times the duration of the last
+	quickTime    = 10 * time.Millisecond // within which a fast disk takes a write
+	slowTime     = 5 * time.Second       // after which the log says that the disk is slow
+	rewriteAbove = 1 << 20               // bytes of old records that a file may always have
+	maxQueue     = 16 << 20              // bytes of entries that wait; beyond that, the file is rewritten instead
+)
+
+var errStopped = errors.New("the member has left the map")
+
+// ErrOverwritten is the result of a Write that appends, if another program has changed the file.
+var ErrOverwritten = errors.New("another program has changed the file")
+
+// A Write adds entries to the file, or replaces its content.
+type Write struct {
+	Entries []*engine.Entry
+	Whole   bool     // the entries replace the content, and are flushed
+	Kept    [][]byte // messages of the old file that a whole one includes
+	At      Moment
+	// Quick means that the disk was fast at the last write. A writer that waits for this one
+	// may then perform it itself, which takes half the time.
+	Quick bool
+
+	upTo   int64           // disk.queued when the write began
+	queue  []*engine.Entry // what waited then
+	needed bool            // the file lacks more than that
+	began  mono.Time
+}
+
+// A Wait is a writer's wait for the file.
+type Wait struct {
+	Err error // why the entries were not saved
+
+	upTo  int64
+	flush bool
+}
+
+// disk decides what is written to the file when. One write and one flush may be under way.
+type disk struct {
+	queue []*engine.Entry
+	bytes int // size of queue
+	size  int64
+	waits []*Wait
+
+	// These count entries: all that there were, those in the file, and those on the disk itself.
+	queued, written, flushed int64
+
+	write    *Write
+	quick    bool
+	flushing bool
+	flushTo  int64
+	flushAt  mono.Time
+	slowAt   mono.Time
+
+	needsRewrite bool // the file lacks entries that are not in queue
+	wantsRewrite bool
+	rewriteAt    mono.Time // not before, unless it is needed
+	rewriteDue   bool      // no flush begins, so that the rewrite gets its turn
+	rewriteFails bool
+
+	err       error     // why the last write or flush has failed
+	retryAt   mono.Time // when to try again
+	demandAt  mono.Time // from when a waiting writer causes a try
+	finishing bool
+}
+
+// AwaitFile returns a Wait that will be among Effects.Saved when all entries up to now are in the
+// file, or cannot be written. With flush, they must be on the disk itself. It returns nil if
+// there is no file.
+func (m *Machine) AwaitFile(flush bool) *Wait {
+	if m.disk == nil {
+		return nil
+	}
+	m.queueStored()
+	w := &Wait{upTo: m.disk.queued, flush: flush}
+	if m.phase >= Stopped {
+		w.Err = errStopped
+		m.fx.Saved = append(m.fx.Saved, w)
+		return w
+	}
+	m.disk.waits = append(m.disk.waits, w)
+	return w
+}
+
+// GiveUp ends a Wait that its writer has abandoned.
+func (m *Machine) GiveUp(w *Wait) {
+	m.disk.waits = slices.DeleteFunc(m.disk.waits, func(other *Wait) bool { return other == w })
+}
+
+func (d *disk) add(entries []*engine.Entry) {
+	d.queued += int64(len(entries))
+	d.enqueue(entries)
+}
+
+func (d *disk) enqueue(entries []*engine.Entry) {
+	for _, e := range entries {
+		d.bytes += len(e.Message())
+	}
+	d.queue = append(d.queue, entries...)
+	if d.needsRewrite || d.bytes > maxQueue {
+		d.needsRewrite = true
+		d.takeQueue()
+	}
+}
+
+func (d *disk) takeQueue() []*engine.Entry {
+	queue := d.queue
+	d.queue = nil
+	d.bytes = 0
+	return queue
+}
+
+func (d *disk) rewriteSoon(now mono.Time) {
+	d.wantsRewrite = true
+	d.rewriteAt = now
+}
+
+// finish gives everything that is missing one more try.
+func (d *disk) finish(now mono.Time) {
+	d.finishing = true
+	d.retryAt = now
+	d.rewriteAt = now
+	d.flushAt = now
+}
+
+// isIdle reports whether nothing is under way. d may be nil.
+func (d *disk) isIdle() bool { return d == nil || d.write == nil && !d.flushing }
+
+// lack returns why the file lacks entries; nil if it has all. d may be nil.
+func (d *disk) lack() error {
+	if d == nil {
+		return nil
+	}
+	return d.err
+}
+
+// tickDisk begins the write and the flush that are due, and ends waits.
+func (m *Machine) tickDisk(now mono.Time) {
+	d := m.disk
+	m.queueStored()
+	m.endWaits(nil)
+	live := m.content.Bytes() + m.overdue.bytes
+	d.wantsRewrite = d.wantsRewrite || d.size-live >= rewriteAbove+live
+	mayTry := d.err == nil || now >= d.retryAt || len(d.waits) > 0 && now >= d.demandAt
+	d.rewriteDue = mayTry && (d.needsRewrite || d.wantsRewrite && now >= d.rewriteAt)
+	switch {
+	case d.write != nil:
+	case !mayTry:
+		m.endWaits(d.err)
+	case d.rewriteDue && !d.flushing:
+		m.beginWrite(now, &Write{Entries: m.content.Shared(), Whole: true, Kept: m.overdue.records(), needed: d.needsRewrite})
+		d.needsRewrite = false
+		d.wantsRewrite = false
+		d.rewriteAt = now.Add(retryTime)
+	case len(d.queue) > 0:
+		m.beginWrite(now, &Write{Entries: d.queue, Quick: d.quick})
+	}
+	if d.mayFlush() && d.isFlushDue(now) {
+		m.beginFlush(now)
+	}
+	m.noteSlowness(now)
+}
+
+func (m *Machine) beginWrite(now mono.Time, w *Write) {
+	d := m.disk
+	w.At = m.Moment(now)
+	w.upTo = d.queued
+	w.queue = d.takeQueue()
+	w.began = now
+	d.write = w
+	d.slowAt = now.Add(slowTime)
+	m.fx.Write = w
+}
+
+func (d *disk) mayFlush() bool {
+	isRewriting := d.needsRewrite || d.rewriteDue || d.write != nil && d.write.Whole
+	return !d.flushing && !isRewriting
+}
+
+// isFlushDue is also true once in flushTime for a file at rest, since a flush finds out whether
+// the file was moved.
+func (d *disk) isFlushDue(now mono.Time) bool {
+	isAwaited := func(w *Wait) bool { return w.flush && w.upTo <= d.written }
+	return now >= d.flushAt || d.written > d.flushed && (d.finishing || slices.ContainsFunc(d.waits, isAwaited))
+}
+
+func (m *Machine) beginFlush(now mono.Time) {
+	d := m.disk
+	d.flushing = true
+	d.flushTo = d.written
+	d.flushAt = now.Add(flushTime)
+	if d.finishing {
+		d.flushAt = mono.Never
+	}
+	d.slowAt = now.Add(slowTime)
+	m.fx.Flush = true
+}
+
+func (m *Machine) noteSlowness(now mono.Time) {
+	d := m.disk
+	if !d.isIdle() && now < d.slowAt {
+		return
+	}
+	if !d.isIdle() {
+		m.note(Note{Level: Warning, Text: "the disk of a shared map has not answered for " + slowTime.String()})
+	}
+	d.slowAt = mono.Never
+}
+
+// endWaits ends the waits whose entries are saved. If err is not nil, it also ends those whose
+// entries are not in the file.
+func (m *Machine) endWaits(err error) {
+	d := m.disk
+	d.waits = slices.DeleteFunc(d.waits, func(w *Wait) bool {
+		isWritten := w.upTo <= d.written
+		switch {
+		case isWritten && (!w.flush || w.upTo <= d.flushed):
+		case !isWritten && err != nil:
+			w.Err = err
+		default:
+			return false
+		}
+		m.fx.Saved = append(m.fx.Saved, w)
+		return true
+	})
+}
+
+// Written notes the end of a Write, after which the file has size bytes.
+func (m *Machine) Written(now mono.Time, size int64, err error) {
+	d := m.disk
+	w := d.write
+	d.write = nil
+	d.size = size
+	d.quick = now.Sub(w.began) < quickTime
+	if errors.Is(err, ErrOverwritten) {
+		m.lostFile()
+		return
+	}
+	if err != nil {
+		m.writeFailed(now, w, err)
+		return
+	}
+	if w.Whole {
+		d.flushed = w.upTo
+		d.rewriteFails = false
+	} else if d.needsRewrite {
+		return // The file may have been moved meanwhile.
+	}
+	d.written = w.upTo
+	if d.err != nil {
+		d.err = nil
+		m.note(Note{Level: Info, Text: "the file of a shared map is complete again"})
+	}
+}
+
+func (m *Machine) writeFailed(now mono.Time, w *Write, err error) {
+	d := m.disk
+	d.needsRewrite = d.needsRewrite || w.needed
+	d.enqueue(slices.Concat(w.queue, d.takeQueue()))
+	d.wantsRewrite = true // Without its old records, the file may fit on the disk.
+	if w.Whole {
+		d.rewriteAt = now.Add(retryTime)
+	}
+	switch {
+	case !w.Whole || w.needed:
+		m.fail(now, err)
+		d.demandAt = now.Add(retryShare * now.Sub(w.began))
+	case !d.rewriteFails && d.err == nil:
+		d.rewriteFails = true
+		m.note(Note{Level: Warning, Text: "the file of a shared map cannot be rewritten, and keeps growing", Err: err})
+	}
+}
+
+// fail reports that the file lacks entries.
+func (m *Machine) fail(now mono.Time, err error) {
+	d := m.disk
+	if d.err == nil {
+		m.note(Note{Level: Error, Text: "a shared map cannot be kept on disk", Err: err})
+	}
+	d.err = err
+	d.retryAt = now.Add(retryTime)
+	m.endWaits(err)
+}
+
+// Flushed notes the end of a flush. moved means that the path no longer names the file, or
+// that another program has changed it.
+func (m *Machine) Flushed(now mono.Time, moved bool, err error) {
+	d := m.disk
+	d.flushing = false
+	switch {
+	case moved:
+		m.lostFile()
+	case err != nil:
+		d.distrust() // After a failed flush, any record may be lost.
+		m.fail(now, err)
+	default:
+		d.flushed = d.flushTo
+	}
+}
+
+func (m *Machine) lostFile() {
+	m.disk.distrust()
+	m.note(Note{Level: Warning, Text: "the file of a shared map was moved, removed or replaced"})
+}
+
+// distrust lets no entry count as saved until the file is rewritten.
+func (d *disk) distrust() {
+	d.written = 0
+	d.flushed = 0
+	d.needsRewrite = true
+	d.takeQueue()
+}
+
+// next returns the deadline. What waits for the write or the flush under way needs none.
+func (d *disk) next() mono.Time {
+	next := d.slowAt
+	if d.isIdle() && d.err != nil {
+		next = next.Min(d.retryAt)
+	} else if d.isIdle() && d.wantsRewrite {
+		next = next.Min(d.rewriteAt)
+	}
+	if d.mayFlush() {
+		next = next.Min(d.flushAt)
+	}
+	return next
+}

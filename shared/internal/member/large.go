@@ -1,0 +1,151 @@
+package member
+
+import (
+	"math"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/shared/engine"
+)
+
+const (
+	largeValue = 16 << 10        // bytes above which a value travels by put, and so in pieces
+	maxPut     = 1 << 20         // bytes of entries in one call, unless it has only one
+	maxBacklog = 256 << 20       // bytes that wait for one member, which gets further entries by sync
+	greetTime  = 5 * time.Second // large entries wait for a new member to announce put
+
+	// After a put of at least fastSample bytes at fastRate bytes a second, the link counts as
+	// fast for fastTime. A shout then delays little, and costs less than a put.
+	fastSample = 256 << 10
+	fastRate   = 50_000_000
+	fastTime   = time.Second
+)
+
+// route shouts an entry, or queues it for each member.
+func (m *Machine) route(now mono.Time, e *engine.Entry) {
+	if len(e.Value) <= largeValue || !m.prefersPut(now) {
+		m.shoutInstead(e)
+		return
+	}
+	for _, p := range m.order {
+		if p.large.bytes < maxBacklog {
+			p.large.put(e)
+		}
+		if !p.sending {
+			p.sending = true
+			m.senders++
+		}
+	}
+}
+
+// shoutInstead shouts an entry, and removes from the backlogs what that makes needless.
+func (m *Machine) shoutInstead(e *engine.Entry) {
+	if m.senders > 0 {
+		for _, p := range m.order {
+			p.large.remove(Slot(e))
+		}
+	}
+	m.shout(e)
+}
+
+// prefersPut reports whether a link may be slow, and all members may take put. A shout for one
+// member would reach the others too.
+func (m *Machine) prefersPut(now mono.Time) bool {
+	slow := false
+	for _, p := range m.order {
+		if !p.takesPut && !p.mayGreet(now) {
+			return false
+		}
+		slow = slow || now >= p.fastUntil
+	}
+	return slow
+}
+
+// mayGreet reports whether a new member may still announce put.
+func (p *member) mayGreet(now mono.Time) bool { return !p.greeted && now < p.joined.Add(greetTime) }
+
+// tickLarge empties the backlogs, with one put at a time for each member.
+func (m *Machine) tickLarge(now mono.Time) {
+	if m.senders > 0 {
+		for _, p := range m.order {
+			if p.sending && p.put == nil && !p.takesPut && !p.mayGreet(now) {
+				m.shoutBacklog(p)
+			}
+		}
+		for _, p := range m.order {
+			m.sendLarge(now, p)
+		}
+	}
+	if m.phase == Closing && m.senders == 0 {
+		m.enter(Sent)
+	}
+}
+
+func (m *Machine) sendLarge(now mono.Time, p *member) {
+	switch {
+	case !p.sending || p.put != nil:
+	case p.large.bytes == 0:
+		m.dropBacklog(p)
+	case p.takesPut:
+		p.put = &Call{Verb: Put, To: p.id, Entries: p.large.first(maxPut), member: p}
+		p.put.moved = now
+		m.fx.Calls = append(m.fx.Calls, p.put)
+	}
+}
+
+func (m *Machine) putEnded(now mono.Time, c *Call, result Result) {
+	p := c.member
+	p.put = nil
+	switch {
+	case result == Done:
+		p.large.confirm(c.Entries)
+		size := 0
+		for _, e := range c.Entries {
+			size += len(e.Message())
+		}
+		if size >= fastSample && now.Sub(c.moved).Seconds()*fastRate <= float64(size) {
+			p.fastUntil = c.moved.Add(fastTime)
+		}
+	case result != Stalled || m.phase >= Closing:
+		m.shoutBacklog(p)
+	}
+}
+
+// shoutBacklog leaves to the node what put cannot bring to a member.
+func (m *Machine) shoutBacklog(p *member) {
+	for _, e := range p.large.first(math.MaxInt) {
+		if !e.Bound || m.phase < Closing {
+			m.shoutInstead(e)
+		}
+	}
+	m.dropBacklog(p)
+}
+
+func (m *Machine) dropBacklog(p *member) {
+	p.large = backlog{}
+	m.cancel(p.put)
+	if p.sending {
+		p.sending = false
+		m.senders--
+	}
+}
+
+// Abandon shouts the large values that a closing member cannot wait for.
+func (m *Machine) Abandon() {
+	for _, p := range m.order {
+		m.shoutBacklog(p)
+	}
+}
+
+func (m *Machine) nextLarge() mono.Time {
+	next := mono.Never
+	if m.senders == 0 {
+		return next
+	}
+	for _, p := range m.order {
+		if p.sending && !p.takesPut {
+			next = next.Min(p.joined.Add(greetTime))
+		}
+	}
+	return next
+}

@@ -1,0 +1,201 @@
+package member
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// jumpTime is how far the wall clock must move against the steady one to count as set.
+const jumpTime = time.Second
+
+// Config describes a member.
+type Config struct {
+	ID     zre.ID
+	Key    curve.Key // needed with rules
+	Limits engine.Limits
+	Seed   uint64
+	Wall   int64 // milliseconds since 1970 at the time zero
+}
+
+// A Machine is one member of one map. Its methods must not be called at the same time.
+type Machine struct {
+	id      zre.ID
+	content *engine.Map
+	phase   Phase
+	err     error
+	fx      Effects
+
+	key   curve.Key
+	rules Rules // nil without a roster
+	own   Rights
+
+	epoch int64 // the steady clock at the time zero, in milliseconds since 1970
+	skew  int64 // milliseconds by which the wall clock is ahead of the steady one
+
+	members map[zre.ID]*member
+	order   []*member       // the members in the order of joining
+	former  map[zre.ID]bool // peers that have left the group, and have not exited
+	warned  map[zre.ID]bool // peers for which a refused entry has been logged
+
+	opening
+	asking
+	held    []*Question
+	senders int // members with a backlog
+	shouted int
+	disk    *disk // nil without a file
+	overdue overdue
+}
+
+// New returns a member in the phase Opening.
+func New(cfg Config) *Machine {
+	return &Machine{
+		id:      cfg.ID,
+		content: engine.NewMap(cfg.ID, cfg.Limits),
+		key:     cfg.Key,
+		own:     everything{},
+		epoch:   max(cfg.Wall, 0),
+		members: map[zre.ID]*member{},
+		former:  map[zre.ID]bool{},
+		warned:  map[zre.ID]bool{},
+		asking:  newAsking(cfg.Seed),
+	}
+}
+
+// Phase returns the present phase.
+func (m *Machine) Phase() Phase { return m.phase }
+
+// Err returns the error of the phases Failed and Closed.
+func (m *Machine) Err() error { return m.err }
+
+// Get returns the entry of a key; nil if it has no value.
+func (m *Machine) Get(key string) *engine.Entry { return m.content.Get(key) }
+
+// Keys returns the keys that have a value and begin with prefix, sorted.
+func (m *Machine) Keys(prefix string) []string { return m.content.Keys(prefix) }
+
+// steady returns the clock of the content, which never jumps.
+func (m *Machine) steady(now mono.Time) int64 { return m.epoch + now.Sub(0).Milliseconds() }
+
+func (m *Machine) wall(now mono.Time) int64 { return m.steady(now) + m.skew }
+
+// Clock notes what the wall clock says. Call it before a write, and at each deadline. A jump
+// changes the stamps of later writes, but no TTL.
+func (m *Machine) Clock(now mono.Time, wall int64) {
+	wall = max(wall, 0)
+	jump := wall - m.wall(now)
+	if max(jump, -jump) < jumpTime.Milliseconds() || m.phase >= Stopped {
+		return
+	}
+	m.skew += jump
+	m.content.Clock(m.steady(now), m.id, wall)
+	for _, p := range m.order {
+		m.askAgain(p) // The call tells the new clock.
+	}
+	if _, hasTTL := m.content.Next(); hasTTL && m.disk != nil {
+		m.disk.rewriteSoon(now) // The records count their TTL from the old clock.
+	}
+}
+
+// Effects returns what follows from the inputs since the last call, and from the time. The
+// slice Shouts is valid until the next input.
+func (m *Machine) Effects(now mono.Time) Effects {
+	if m.phase < Stopped {
+		// The steady clock is rounded down, so its present millisecond is not over.
+		m.content.Tick(m.steady(now) - 1)
+		m.tickOpening(now)
+		m.tickOverdue(now, atDeadline)
+		m.release()
+		m.tickAsking(now)
+		m.tickLarge(now)
+	}
+	m.fx.Changes = m.content.Changes()
+	if m.disk != nil && m.phase < Closed {
+		m.tickDisk(now)
+	}
+	if m.phase == Stopped && m.disk.isIdle() {
+		m.err = m.disk.lack()
+		m.enter(Closed)
+	}
+	fx := m.fx
+	m.fx = Effects{Shouts: fx.Shouts[:0]}
+	return fx
+}
+
+// Next returns when Effects has to be called without an input.
+func (m *Machine) Next() mono.Time {
+	next := mono.Never
+	if m.disk != nil && m.phase < Closed {
+		next = m.disk.next()
+	}
+	if m.phase >= Stopped {
+		return next
+	}
+	if at, ok := m.content.Next(); ok {
+		next = next.Min(mono.Time(time.Duration(at+1-m.epoch) * time.Millisecond))
+	}
+	if m.phase == Open {
+		next = next.Min(m.overdue.next())
+	}
+	return next.Min(m.nextAsking()).Min(m.nextLarge())
+}
+
+func (m *Machine) enter(phase Phase) {
+	m.phase = phase
+	m.fx.Phase = phase
+}
+
+func (m *Machine) note(n Note) { m.fx.Notes = append(m.fx.Notes, n) }
+
+// Close begins to end the map. The phase Sent follows when the large values under way have arrived.
+func (m *Machine) Close() {
+	if m.phase < Closing {
+		m.enter(Closing)
+	}
+}
+
+// Stop ends all calls, after the node has left the group. The phase Closed follows when the
+// file is as complete as it can be.
+func (m *Machine) Stop(now mono.Time) {
+	if m.phase >= Stopped {
+		return
+	}
+	for _, c := range m.syncs {
+		m.cancel(c)
+	}
+	for _, p := range m.order {
+		m.cancel(p.probe)
+		m.cancel(p.put)
+	}
+	m.order = nil
+	clear(m.members)
+	if m.disk != nil {
+		m.disk.finish(now)
+	}
+	m.enter(Stopped)
+}
+
+// cancel ends a call, which may be nil.
+func (m *Machine) cancel(c *Call) {
+	if c != nil {
+		m.fx.Cancels = append(m.fx.Cancels, c)
+	}
+}
+
+// Ended notes the end of a call.
+func (m *Machine) Ended(now mono.Time, c *Call, result Result) {
+	if m.phase >= Stopped {
+		return
+	}
+	switch c.Verb {
+	case Sync:
+		m.syncEnded(now, c, result)
+	case Probe:
+		m.probeEnded(c.member, result)
+	case Put:
+		m.putEnded(now, c, result)
+	}
+}

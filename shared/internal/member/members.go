@@ -1,0 +1,205 @@
+package member
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// member is another peer in the group of the map.
+type member struct {
+	id     zre.ID
+	key    curve.Key
+	rights Rights
+	joined mono.Time
+	gone   bool // it has left the group
+
+	greeted  bool // it has called sync
+	responds bool // it has called sync or answered a call
+	listens  bool // it only listens to the group, as far as this member can tell
+	takesPut bool // it has announced the endpoint put
+	hasFile  bool // it has announced a file
+	hasClock bool // it has told its clock
+	owns     bool // it has sent a bound entry
+
+	sync     *Call // our call of sync under way
+	probe    *Call
+	asked    bool // there was a call of sync
+	early    bool // that call was made before its turn in the schedule
+	again    bool // it is to be asked again soon
+	waits    bool // the last state that it has told is stateWaiting
+	answered bool // it has sent all its entries
+	failed   bool // a call of sync has failed
+
+	differs      bool      // its last answer followed other rules than this member has
+	difference   *digests  // what has remained after its answers; nil if nothing
+	sentFor      *digests  // the difference at the last answer to it, if it has no roster
+	shunnedUntil mono.Time // until when its turns in the schedule pass
+	sentUntil    mono.Time
+
+	serving int  // its calls of sync under way
+	served  bool // one such call was complete
+
+	queue     queue
+	large     backlog
+	sending   bool // it is counted in Machine.senders
+	put       *Call
+	fastUntil mono.Time // until when its link counts as fast
+}
+
+// Members returns how many other members there are.
+func (m *Machine) Members() int { return len(m.order) }
+
+// Keepers returns the other members that have a file, and may pass on a key.
+func (m *Machine) Keepers(key string) (ids []zre.ID) {
+	for _, p := range m.order {
+		if p.hasFile && p.rights.Writes(key) {
+			ids = append(ids, p.id)
+		}
+	}
+	return ids
+}
+
+// Joined notes that a peer has joined the group.
+func (m *Machine) Joined(now mono.Time, peer Sender) {
+	id := peer.ID
+	if m.phase >= Stopped || m.members[id] != nil {
+		return
+	}
+	p := &member{id: id, key: peer.Key, rights: m.rightsOf(peer.Key), joined: now}
+	m.members[id] = p
+	m.order = append(m.order, p)
+	delete(m.former, id)
+	m.enschedule(now, p)
+}
+
+// Left notes that a peer has left the group, or has exited.
+func (m *Machine) Left(now mono.Time, id zre.ID, exited bool) {
+	if m.phase >= Stopped {
+		return
+	}
+	if p := m.members[id]; p != nil {
+		m.remove(p)
+		m.unschedule(now, p)
+		m.countClocks(now)
+	}
+	if exited {
+		delete(m.former, id)
+	} else {
+		m.former[id] = true
+	}
+	delete(m.warned, id)
+	m.content.Exited(m.steady(now), id)
+}
+
+func (m *Machine) remove(p *member) {
+	p.gone = true
+	delete(m.members, p.id)
+	m.order = slices.DeleteFunc(m.order, func(other *member) bool { return other == p })
+	m.expected = slices.DeleteFunc(m.expected, func(id zre.ID) bool { return id == p.id })
+	m.dropBacklog(p)
+	m.cancel(p.probe)
+	if !m.trusted && !p.listens && p.sync != nil && p.sync.silent {
+		m.note(Note{Level: Warning, Text: "a member of a shared map has gone without sending its entries", Peer: p.id})
+	}
+	// A member that closes still finishes the answers that it has begun.
+	if p.sync != nil && !p.sync.hasBegun() {
+		m.cancel(p.sync)
+	}
+}
+
+// Receive takes an entry that a peer has shouted. It returns an error if the rules forbid that.
+func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
+	if m.phase >= Stopped {
+		return nil
+	}
+	p := m.memberOf(from)
+	var rights Rights
+	if p != nil {
+		rights = p.rights
+	} else {
+		rights = m.rightsOf(from.Key)
+	}
+	if err := m.admit(from.Key, rights, message); err != nil {
+		m.report(from.ID, err)
+		return err
+	}
+	switch {
+	case p != nil && !p.listens:
+		m.report(p.id, m.take(now, p, message, justWritten))
+	case m.former[from.ID] && isBound(message):
+		// The entry has ended with the membership of its writer.
+	default:
+		m.defendOverdue(now, message)
+		m.report(from.ID, m.content.Receive(m.steady(now), from.ID, message))
+	}
+	return nil
+}
+
+// memberOf returns nil for a peer that is no member, also if a member has its ID by now.
+func (m *Machine) memberOf(peer Sender) *member {
+	if p := m.members[peer.ID]; p != nil && p.key == peer.Key {
+		return p
+	}
+	return nil
+}
+
+// ReceivePut is like Receive for an entry of a call of put.
+func (m *Machine) ReceivePut(now mono.Time, from Sender, message []byte) error {
+	if m.memberOf(from) == nil && isBound(message) {
+		return nil
+	}
+	return m.Receive(now, from, message)
+}
+
+// takeAnswered takes an entry of an answer, if the rules allow it.
+func (m *Machine) takeAnswered(now mono.Time, c *Call, message []byte, left time.Duration) {
+	p := c.member
+	var err error
+	if !m.isNeedless(p, message) {
+		err = m.admit(p.key, p.rights, message)
+		if err == nil {
+			err = m.take(now, p, message, left)
+		} else if isBound(message) {
+			c.refusedBound = true
+		}
+	}
+	m.report(p.id, err)
+	if errors.Is(err, engine.ErrFull) {
+		c.tally = nil // There may be room at the next call.
+	}
+}
+
+// take takes an entry of a member, where its TTL lasts for the time left.
+func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Duration) error {
+	if mayBeBound(message) && isBound(message) {
+		if p.gone {
+			return nil
+		}
+		p.owns = true
+	}
+	m.defendOverdue(now, message)
+	return m.content.Take(m.steady(now), p.id, message, left)
+}
+
+// report logs the first refused entry of a peer.
+func (m *Machine) report(from zre.ID, err error) {
+	if err != nil && !m.warned[from] {
+		m.warned[from] = true
+		m.note(Note{Level: Warning, Text: "an entry of a shared map was refused, and is missing here", Peer: from, Err: err})
+	}
+}
+
+// Slot names what a newer entry of the same writer replaces: a key has a shared entry and a
+// bound one. Keys have no spaces.
+func Slot(e *engine.Entry) string {
+	if e.Bound {
+		return e.Key + " bound"
+	}
+	return e.Key
+}

@@ -1,0 +1,133 @@
+package member
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/wire"
+	"github.com/zyremesh/go-zyre/shared/engine"
+)
+
+// A member whose queue is full misses entries until its next sync. A fast writer waits a little,
+// so that this does not happen to members that read.
+const (
+	paceEvery = 1024                   // shouts between looks at the members' queues
+	paceAbove = 16_384                 // messages that wait for one member
+	paceTime  = time.Millisecond       // between two looks while a writer waits
+	stuckTime = 100 * time.Millisecond // time without progress after which no writer waits for a member
+)
+
+// ErrAskAnother is the answer to a write that another member may pass on, and this one may not.
+var ErrAskAnother = errors.New("another member has to take this write")
+
+// Set writes a value. The phase must be Open.
+func (m *Machine) Set(now mono.Time, key string, value []byte, ttl time.Duration, bound bool) error {
+	if err := m.checkOwn(key); err != nil {
+		return err
+	}
+	m.endOverdue(now, key) // The new stamp has to be greater.
+	return m.wrote(now, m.content.Set(m.steady(now), key, value, ttl, bound))
+}
+
+// Delete removes a value. The phase must be Open.
+func (m *Machine) Delete(now mono.Time, key string) error {
+	if err := m.checkOwn(key); err != nil {
+		return err
+	}
+	return m.wrote(now, m.content.Delete(m.steady(now), key))
+}
+
+// checkOwn returns an error if this member may not write a key.
+func (m *Machine) checkOwn(key string) error {
+	if m.own.Writes(key) {
+		return nil
+	}
+	return m.own.Refusal(key)
+}
+
+// checkFor returns an error unless the caller may write a key, and this member may pass it on.
+func (m *Machine) checkFor(caller Sender, key string) error {
+	if rights := m.rightsOf(caller.Key); !rights.Writes(key) {
+		return m.refuse(caller.Key, rights, key)
+	}
+	switch err := m.checkOwn(key); {
+	case err == nil:
+		return nil
+	case slices.ContainsFunc(m.order, func(p *member) bool { return !p.listens && p.rights.Writes(key) }):
+		return ErrAskAnother
+	default:
+		return fmt.Errorf(`the map needs a member with "keep", since none that is there may pass on this write: %w`, err)
+	}
+}
+
+// WriteFor performs a request of the endpoint write, and returns the shared entry that results;
+// nil if the request changes nothing. The phase must be Open.
+func (m *Machine) WriteFor(now mono.Time, caller Sender, request []byte) (written *engine.Entry, err error) {
+	parsed, err := wire.Parse(engine.Magic, request)
+	if err != nil {
+		return nil, err
+	}
+	if err := m.checkFor(caller, parsed.Word(0)); err != nil {
+		return nil, err
+	}
+	m.endOverdue(now, parsed.Word(0))
+	err = m.content.WriteFor(m.steady(now), caller.ID, request)
+	for _, e := range m.content.Shouts() {
+		m.route(now, e)
+		if !e.Bound {
+			written = e
+		}
+	}
+	return written, err
+}
+
+// wrote sends the entries of a write, and returns err.
+func (m *Machine) wrote(now mono.Time, err error) error {
+	for _, e := range m.content.Shouts() {
+		m.route(now, e)
+	}
+	return err
+}
+
+func (m *Machine) shout(e *engine.Entry) {
+	m.fx.Shouts = append(m.fx.Shouts, e)
+	m.shouted++
+	if m.shouted%paceEvery == 0 {
+		m.fx.Measure = true
+	}
+}
+
+// queue is what a writer knows about the messages that wait for a member.
+type queue struct {
+	length int       // at the last look; zero if no writer waits for the member
+	moved  mono.Time // when it last became shorter
+	stuck  bool
+}
+
+// Pace takes the lengths of the members' queues. It returns how long the writer waits before it
+// calls Pace again; zero if it may write.
+func (m *Machine) Pace(now mono.Time, peers []Peer) (wait time.Duration) {
+	for _, peer := range peers {
+		p := m.members[peer.ID]
+		if p != nil && p.queue.holdsWriter(now, peer.Queued) {
+			wait = paceTime
+		}
+	}
+	return wait
+}
+
+func (q *queue) holdsWriter(now mono.Time, length int) bool {
+	if length <= paceAbove {
+		*q = queue{}
+		return false
+	}
+	if q.length == 0 || length < q.length {
+		q.moved = now
+	}
+	q.length = length
+	q.stuck = q.stuck || now.Sub(q.moved) > stuckTime
+	return !q.stuck
+}

@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -63,23 +61,6 @@ func Paths(least, most int, form string) cobra.PositionalArgs {
 		}
 		return Wants(least, most, form)(cmd, args)
 	}
-}
-
-// ExpandHome replaces ~ at the start of a path by the home folder, unless a file or
-// folder has that exact name.
-func ExpandHome(path string) string {
-	rest, ok := strings.CutPrefix(path, "~")
-	if !ok || rest != "" && rest[0] != '/' && rest[0] != filepath.Separator {
-		return path
-	}
-	if _, err := os.Lstat("~"); err == nil {
-		return path
-	}
-	home, err := os.UserHomeDir()
-	if err != nil {
-		return path
-	}
-	return home + rest
 }
 
 // CleanEndpoint returns an endpoint in the form that nodes use: people leave out tcp://,

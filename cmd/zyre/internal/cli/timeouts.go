@@ -2,20 +2,8 @@ package cli
 
 import (
 	"context"
-	"fmt"
-	"net"
 	"time"
 )
-
-// FreePort returns a UDP port that is not in use now.
-func FreePort() (int, error) {
-	c, err := net.ListenPacket("udp4", ":0")
-	if err != nil {
-		return 0, fmt.Errorf("finding a free UDP port: %w", err)
-	}
-	defer func() { _ = c.Close() }()
-	return c.LocalAddr().(*net.UDPAddr).Port, nil
-}
 
 // Pause waits for d, or until ctx ends. Then it returns the error of ctx.
 func Pause(ctx context.Context, d time.Duration) error {
@@ -30,4 +18,12 @@ func Pause(ctx context.Context, d time.Duration) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// ForAtMost returns ctx with a timeout of d, or without one if d is 0.
+func ForAtMost(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	if d <= 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, d)
 }

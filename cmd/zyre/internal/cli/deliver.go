@@ -1,0 +1,40 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// quietLeave is how long Deliver waits before it reports what it is waiting for.
+const quietLeave = 3 * time.Second
+
+// Deliver closes the node of a command whose result is the messages that it has sent. It waits
+// while the transfer makes progress, or until the next signal, and fails if a peer has not confirmed
+// them. If that takes long, mtu probes the paths to the peers.
+func Deliver(cmd *cobra.Command, node *zyre.Node, mtu *pathmtu.Watch) error {
+	ctx := cmd.Context()
+	if ctx.Err() != nil {
+		ctx = context.Background() // the next signal ends the process
+	}
+	closed := make(chan error, 1)
+	go func() { closed <- node.Close(ctx) }()
+	for slow := time.After(quietLeave); ; {
+		select {
+		case <-slow:
+			fmt.Fprintln(cmd.ErrOrStderr(), "zyre: waiting until the messages have arrived; Ctrl-C gives up")
+			mtu.Suspect(node.Peers()...)
+		case err := <-closed:
+			if errors.Is(err, context.Canceled) {
+				return fmt.Errorf("%w: the command was interrupted", zyre.ErrUnconfirmed)
+			}
+			return err
+		}
+	}
+}

@@ -28,16 +28,6 @@ const (
 	meetingPoll = 50 * time.Millisecond
 )
 
-// FinishMeetings prolongs a wait while the node is meeting a peer that it has heard of. It
-// does not wait for a dial that has failed, or that is too slow for a round trip of 1 s.
-func (f *MeshFlags) FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration) {
-	patience := slowDial
-	if !f.secure {
-		patience -= time.Second // the handshake has a round trip less
-	}
-	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isMeeting(r, patience) })
-}
-
 // AwaitFirst waits until isHere returns true, for at most wait and the meetings that are
 // under way then. The error says that the node has closed.
 func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere func() bool) error {

@@ -34,9 +34,9 @@ func (e *ExitError) Error() string { return fmt.Sprintf("exit code %d", e.Code) 
 // SIGINT and SIGTERM let the command leave the mesh first. A second signal ends it at
 // once, unless the command has called SecondSignal.
 func Main(root *cobra.Command) int {
-	ctx := untilSignal()
+	ctx := UntilSignal()
 	code := Run(ctx, root, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
-	endByInterrupt(ctx, code)
+	EndByInterrupt(ctx, code)
 	return code
 }
 

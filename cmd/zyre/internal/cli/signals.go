@@ -25,8 +25,8 @@ type signals struct {
 
 type signalsKey struct{}
 
-// untilSignal returns a context that ends with SIGINT or SIGTERM. The next signal ends the process.
-func untilSignal() context.Context {
+// UntilSignal returns a context that ends with SIGINT or SIGTERM. The next signal ends the process.
+func UntilSignal() context.Context {
 	incoming := make(chan os.Signal, 1)
 	signal.Notify(incoming, os.Interrupt, syscall.SIGTERM)
 	second, endSecond := context.WithCancel(context.Background())
@@ -112,9 +112,9 @@ func CatchUrgentSignals(ctx context.Context) {
 // codeInterrupted is the exit code of a program that SIGINT has ended.
 const codeInterrupted = 130
 
-// endByInterrupt ends the process by SIGINT if that has ended both ctx and the user's program.
+// EndByInterrupt ends the process by SIGINT if that has ended both ctx and the user's program.
 // Only then does a shell leave its loop or script.
-func endByInterrupt(ctx context.Context, code int) {
+func EndByInterrupt(ctx context.Context, code int) {
 	if code != codeInterrupted || ctx.Err() == nil || FirstSignal(ctx) != os.Interrupt {
 		return
 	}

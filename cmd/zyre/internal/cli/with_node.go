@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -52,3 +53,13 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 
 // Reporter returns the reporter of the node that WithNode has started.
 func (f *MeshFlags) Reporter() *zrelog.Reporter { return f.reporter }
+
+// FinishMeetings prolongs a wait while the node is meeting a peer that it has heard of. It
+// does not wait for a dial that has failed, or that is too slow for a round trip of 1 s.
+func (f *MeshFlags) FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration) {
+	patience := slowDial
+	if !f.secure {
+		patience -= time.Second // the handshake has a round trip less
+	}
+	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isMeeting(r, patience) })
+}

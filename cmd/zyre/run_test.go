@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // wrongUsage lists wrong command lines and their errors.
@@ -112,7 +113,7 @@ func TestEveryCommandHasHelp(t *testing.T) {
 		}
 		for _, text := range []string{cmd.Long, cmd.Example} {
 			for line := range strings.Lines(text) {
-				if len(line) > cli.PageWidth+1 {
+				if len(line) > console.PageWidth+1 {
 					t.Errorf("%q: line of %d bytes in its help: %s", cmd.CommandPath(), len(line), line)
 				}
 			}

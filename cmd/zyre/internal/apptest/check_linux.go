@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
@@ -56,7 +56,7 @@ func (l *lab) awaitCheck(ctx context.Context) (*report.Check, error) {
 		count++
 		last = a
 		sometimes.Do(showIfNew)
-		if a.passed || cli.Pause(settling, retryTime) != nil {
+		if a.passed || lifecycle.Pause(settling, retryTime) != nil {
 			break
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
@@ -14,7 +14,7 @@ func (l *lab) causeFaults(ctx context.Context) error {
 	var delay time.Duration // on a busy computer, a late step moves the later ones, and shortens no fault
 	var lastStart time.Time // of a restarted program
 	for _, s := range steps(schedule(&l.Config)) {
-		if err := cli.Pause(ctx, time.Until(l.began.Add(s.at+delay))); err != nil {
+		if err := lifecycle.Pause(ctx, time.Until(l.began.Add(s.at+delay))); err != nil {
 			return err
 		}
 		began := time.Now()
@@ -31,7 +31,7 @@ func (l *lab) causeFaults(ctx context.Context) error {
 			lastStart = time.Now()
 		}
 	}
-	return cli.Pause(ctx, max(time.Until(l.began.Add(l.Duration+delay)), time.Until(lastStart.Add(lastLife))))
+	return lifecycle.Pause(ctx, max(time.Until(l.began.Add(l.Duration+delay)), time.Until(lastStart.Add(lastLife))))
 }
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
@@ -45,7 +45,7 @@ func readLines(r io.Reader, take func(line []byte)) {
 
 // lineText returns a line of readLines as text that is safe to show.
 func lineText(line []byte) string {
-	text := safetext.Lines(string(cli.Truncate(line, maxLine)))
+	text := safetext.Lines(string(console.Truncate(line, maxLine)))
 	if len(line) > maxLine {
 		text += "… (the rest of the line is left out)"
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // benchAllPlan has the flags of "bench all".
@@ -55,7 +56,7 @@ file. Both runs must be from the same computer.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if plan.rounds < 1 || plan.scale < 1 {
-				return cli.Usagef("--rounds %d --scale %d: want 1 or more", plan.rounds, plan.scale)
+				return console.Usagef("--rounds %d --scale %d: want 1 or more", plan.rounds, plan.scale)
 			}
 			if err := cmp.Or(findProgram("against", plan.against), findProgram("against-curve", plan.againstCurve)); err != nil {
 				return err
@@ -66,7 +67,7 @@ file. Both runs must be from the same computer.`,
 					return err
 				}
 			}
-			a.out = cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			a.out = console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			a.out.Object(machineLine{a.machine})
 			return errors.Join(a.runAll(cmd.Context()), a.out.Flush())
 		},
@@ -88,7 +89,7 @@ func findProgram(flag, program string) error {
 		return nil
 	}
 	if _, err := exec.LookPath(program); err != nil {
-		return cli.Usagef("--%s %s: want a program, by its path or one in PATH: %w", flag, program, err)
+		return console.Usagef("--%s %s: want a program, by its path or one in PATH: %w", flag, program, err)
 	}
 	return nil
 }
@@ -98,7 +99,7 @@ type benchAllRun struct {
 	plan     benchAllPlan
 	machine  machine
 	before   map[string]float64 // the figures to compare with; nil if none
-	out      *cli.Printer
+	out      *console.Printer
 	progress io.Writer
 }
 

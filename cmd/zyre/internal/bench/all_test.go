@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -25,7 +26,7 @@ func saved(t *testing.T, lines ...string) string {
 func machineText(t *testing.T, m machine) string {
 	t.Helper()
 	var b strings.Builder
-	p := cli.NewPrinter(&b, true)
+	p := console.NewPrinter(&b, true)
 	p.Object(machineLine{m})
 	if err := p.Flush(); err != nil {
 		t.Fatal(err)
@@ -70,7 +71,7 @@ func TestBenchAllPrintsChanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	a.out = cli.NewPrinter(&b, false)
+	a.out = console.NewPrinter(&b, false)
 	a.figure("rtt_p50_64", 30, 0, "us")
 	a.figure("rtt_p99_64", 50, 0, "us") // the earlier run lacks this figure
 	if err := a.out.Flush(); err != nil {
@@ -98,7 +99,7 @@ func TestBenchBesideMeasuresInTurn(t *testing.T) {
 	}
 	for _, what := range []struct{ name, of string }{{"whisper_rate", "rate"}, {"rtt_p50", "rtt"}} {
 		var b, progress strings.Builder
-		a := benchAllRun{plan: benchAllPlan{rounds: 2, against: other}, out: cli.NewPrinter(&b, false), progress: &progress}
+		a := benchAllRun{plan: benchAllPlan{rounds: 2, against: other}, out: console.NewPrinter(&b, false), progress: &progress}
 		if err := a.compareWithFloor(t.Context(), "64", what.name, what.of, "300", "64"); err != nil {
 			t.Fatal(err)
 		}
@@ -115,7 +116,7 @@ func TestBenchBesideMeasuresInTurn(t *testing.T) {
 func TestBenchEncryptedMeasuresInTurn(t *testing.T) {
 	t.Setenv(clitest.AsProgram, "yes")
 	var b, progress strings.Builder
-	a := benchAllRun{plan: benchAllPlan{rounds: 1, scale: 1}, out: cli.NewPrinter(&b, false), progress: &progress}
+	a := benchAllRun{plan: benchAllPlan{rounds: 1, scale: 1}, out: console.NewPrinter(&b, false), progress: &progress}
 	if err := a.compareEncrypted(t.Context(), "64", "whisper_rate", "rate", 300, "64"); err != nil {
 		t.Fatal(err)
 	}

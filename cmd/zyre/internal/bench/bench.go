@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // Bounds of the benchmarks: larger values give no better figures.
@@ -43,7 +44,7 @@ everything, and the floor with it.`,
   zyre bench mesh 50 10`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Usagef("%s wants one of all, sink, flood, echo, rtt, floor, mesh, fan, load, storm, files", cmd.CommandPath())
+				return console.Usagef("%s wants one of all, sink, flood, echo, rtt, floor, mesh, fan, load, storm, files", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -60,7 +61,7 @@ everything, and the floor with it.`,
 func number(name, s string, least, most int) (int, error) {
 	n, err := strconv.Atoi(s)
 	if err != nil || n < least || n > most {
-		return 0, cli.Usagef("%s %q: want a number from %d to %d", name, s, least, most)
+		return 0, console.Usagef("%s %q: want a number from %d to %d", name, s, least, most)
 	}
 	return n, nil
 }
@@ -85,7 +86,7 @@ func (f figure) number() float64 {
 }
 
 // printFigure prints one result.
-func printFigure(p *cli.Printer, name, value, unit string) {
+func printFigure(p *console.Printer, name, value, unit string) {
 	p.Linef("%s %s %s", name, value, unit)
 	if !p.JSON {
 		return
@@ -98,7 +99,7 @@ func printFigure(p *cli.Printer, name, value, unit string) {
 }
 
 // printRate prints n things in a time, as things a second.
-func printRate(p *cli.Printer, name string, n float64, in time.Duration, unit string) {
+func printRate(p *console.Printer, name string, n float64, in time.Duration, unit string) {
 	perSecond := n / max(in, time.Microsecond).Seconds()
 	printFigure(p, name, fmt.Sprintf("%.0f", perSecond), unit)
 }
@@ -110,12 +111,12 @@ func newLatencies() *hdrhistogram.Histogram {
 }
 
 // printLatencies prints the median and the 99th percentile.
-func printLatencies(p *cli.Printer, h *hdrhistogram.Histogram) {
+func printLatencies(p *console.Printer, h *hdrhistogram.Histogram) {
 	printQuantile(p, "rtt_p50", h, 50)
 	printQuantile(p, "rtt_p99", h, 99)
 }
 
-func printQuantile(p *cli.Printer, name string, h *hdrhistogram.Histogram, at float64) {
+func printQuantile(p *console.Printer, name string, h *hdrhistogram.Histogram, at float64) {
 	us := float64(h.ValueAtQuantile(at)) / float64(time.Microsecond)
 	printFigure(p, name, fmt.Sprintf("%.0f", us), "us")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // fanGroup is the group that fan shouts to.
@@ -34,7 +35,7 @@ second, from the first shout until every member has received the last.`,
 			if err != nil {
 				return err
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			return errors.Join(benchFan(cmd.Context(), out, cmd.ErrOrStderr(), nodes, count, size), out.Flush())
 		},
 	}
@@ -42,7 +43,7 @@ second, from the first shout until every member has received the last.`,
 	return cmd
 }
 
-func benchFan(ctx context.Context, out *cli.Printer, progress io.Writer, nodes, count, size int) error {
+func benchFan(ctx context.Context, out *console.Printer, progress io.Writer, nodes, count, size int) error {
 	all := nodes + 1 // with the sender, which is a member too
 	if err := cli.EnoughFiles(all); err != nil {
 		return err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func newBenchFiles() *cobra.Command {
@@ -42,7 +43,7 @@ have the file. The disk needs room for all copies.`,
 			if err != nil {
 				return err
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			return errors.Join(benchFiles(cmd.Context(), out, cmd.ErrOrStderr(), dir, n, int64(size)), out.Flush(), os.RemoveAll(dir))
 		},
 	}
@@ -54,7 +55,7 @@ have the file. The disk needs room for all copies.`,
 // maxFileSize bounds what a benchmark writes to a disk, for each receiver.
 const maxFileSize = 1 << 30
 
-func benchFiles(ctx context.Context, out *cli.Printer, progress io.Writer, dir string, n int, size int64) (err error) {
+func benchFiles(ctx context.Context, out *console.Printer, progress io.Writer, dir string, n int, size int64) (err error) {
 	if err := cli.EnoughFiles(n + 1); err != nil {
 		return err
 	}
@@ -95,7 +96,7 @@ func benchFiles(ctx context.Context, out *cli.Printer, progress io.Writer, dir s
 		}
 		all = append(all, c)
 	}
-	_, _ = fmt.Fprintf(progress, "%d nodes met; publishing %s\n", n+1, cli.SizeText(size))
+	_, _ = fmt.Fprintf(progress, "%d nodes met; publishing %s\n", n+1, console.SizeText(size))
 	began := time.Now()
 	if err := all[0].Publish(path, "file"); err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -161,16 +162,16 @@ of sink and rtt. With --tls, the connection is encrypted by crypto/tls.`,
 		Args: cli.Wants(3, 3, "rate|rtt COUNT SIZE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if args[0] != "rate" && args[0] != "rtt" {
-				return cli.Usagef("%q: want rate or rtt", args[0])
+				return console.Usagef("%q: want rate or rtt", args[0])
 			}
 			count, size, err := countAndSize(args[1:])
 			if err != nil {
 				return err
 			}
 			if args[0] == "rate" && count < 2 {
-				return cli.Usagef("COUNT %d: a rate takes 2 messages or more", count)
+				return console.Usagef("COUNT %d: a rate takes 2 messages or more", count)
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			return errors.Join(floor(cmd.Context(), out, args[0], count, size, overTLS), out.Flush())
 		},
 	}
@@ -180,7 +181,7 @@ of sink and rtt. With --tls, the connection is encrypted by crypto/tls.`,
 }
 
 // floor runs this program a second time, as the other end of one connection.
-func floor(ctx context.Context, out *cli.Printer, what string, count, size int, overTLS bool) error {
+func floor(ctx context.Context, out *console.Printer, what string, count, size int, overTLS bool) error {
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp4", "127.0.0.1:0")
 	if err != nil {
 		return err
@@ -220,7 +221,7 @@ func floor(ctx context.Context, out *cli.Printer, what string, count, size int, 
 	return err
 }
 
-func floorRate(conn net.Conn, out *cli.Printer, count, size int) error {
+func floorRate(conn net.Conn, out *console.Printer, count, size int) error {
 	r := newFloorReader(conn, size)
 	var began time.Time
 	for got := 0; got < count; {
@@ -237,7 +238,7 @@ func floorRate(conn net.Conn, out *cli.Printer, count, size int) error {
 	return nil
 }
 
-func floorRTT(conn net.Conn, out *cli.Printer, count, size int) error {
+func floorRTT(conn net.Conn, out *console.Printer, count, size int) error {
 	r, w := newFloorReader(conn, size), newFloorWriter(conn, size)
 	latencies := newLatencies()
 	for i := range warmUp + count {

@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -45,9 +47,9 @@ Without shouts, the result is the round trip of rtt.`,
 				return err
 			}
 			if rate < 0 || rate > maxShoutRate {
-				return cli.Usagef("--rate %d: want a number from 0 to %d", rate, maxShoutRate)
+				return console.Usagef("--rate %d: want a number from 0 to %d", rate, maxShoutRate)
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			length := time.Duration(seconds) * time.Second
 			return errors.Join(
 				benchLoad(cmd.Context(), out, cmd.ErrOrStderr(), "load", members, 0, rate, length),
@@ -62,7 +64,7 @@ Without shouts, the result is the round trip of rtt.`,
 
 // benchLoad measures once: healthy members, and troubled ones of which the first
 // does not receive and the second is stopped. The figures begin with name.
-func benchLoad(ctx context.Context, out *cli.Printer, progress io.Writer, name string, healthy, troubled, rate int, length time.Duration) error {
+func benchLoad(ctx context.Context, out *console.Printer, progress io.Writer, name string, healthy, troubled, rate int, length time.Duration) error {
 	port, err := cli.FreePort()
 	if err != nil {
 		return err
@@ -73,7 +75,7 @@ func benchLoad(ctx context.Context, out *cli.Printer, progress io.Writer, name s
 	if err != nil {
 		return err
 	}
-	defer func() { _ = cli.Leave(node) }()
+	defer func() { _ = lifecycle.Leave(node) }()
 	peers, err := startLoadPeers(ctx, port, healthy, troubled)
 	defer peers.end(cancel)
 	if err != nil {
@@ -231,7 +233,7 @@ func newLoadPeers() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				defer func() { _ = cli.Leave(node) }()
+				defer func() { _ = lifecycle.Leave(node) }()
 				if cfg.Name == "healthy" {
 					go answerWhispers(cmd.Context(), node)
 				}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -168,7 +169,7 @@ func (m *localMesh) end() {
 	m.stop()
 	var closing sync.WaitGroup
 	for _, mb := range m.members {
-		closing.Go(func() { _ = cli.Leave(mb.node) }) // the figures are taken already
+		closing.Go(func() { _ = lifecycle.Leave(mb.node) }) // the figures are taken already
 	}
 	closing.Wait()
 	m.readers.Wait()

@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
 // meshPlan has the flags of "bench mesh".
@@ -46,13 +48,13 @@ of the processes; the memory does not include what they use without nodes.`,
 				return err
 			}
 			if plan.processes < 1 || plan.processes > plan.nodes {
-				return cli.Usagef("--processes %d: want a number from 1 to NODES", plan.processes)
+				return console.Usagef("--processes %d: want a number from 1 to NODES", plan.processes)
 			}
 			run := benchMesh
 			if plan.processes > 1 {
 				run = benchMeshParts
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			return errors.Join(run(cmd.Context(), out, cmd.ErrOrStderr(), plan), out.Flush())
 		},
 	}
@@ -64,7 +66,7 @@ of the processes; the memory does not include what they use without nodes.`,
 }
 
 // benchMesh measures a mesh in this process.
-func benchMesh(ctx context.Context, out *cli.Printer, progress io.Writer, plan meshPlan) error {
+func benchMesh(ctx context.Context, out *console.Printer, progress io.Writer, plan meshPlan) error {
 	if err := cli.EnoughFiles(plan.nodes); err != nil {
 		return err
 	}
@@ -103,7 +105,7 @@ type meshCost struct {
 // idle leaves the mesh alone for a while and measures what it costs.
 func (m *localMesh) idle(ctx context.Context, length time.Duration) (c meshCost, err error) {
 	began, before, heard := time.Now(), cli.CPUTime(), m.beacons()
-	if err := cli.Pause(ctx, length); err != nil {
+	if err := lifecycle.Pause(ctx, length); err != nil {
 		return c, err
 	}
 	return meshCost{
@@ -127,11 +129,11 @@ func openFiles() int {
 	return len(files)
 }
 
-func printMeshReady(p *cli.Printer, met, nodes int, took time.Duration) {
+func printMeshReady(p *console.Printer, met, nodes int, took time.Duration) {
 	printFigure(p, "mesh_ready", fmt.Sprintf("%d of %d nodes in %d", met, nodes, took.Milliseconds()), "ms")
 }
 
-func printMeshCost(p *cli.Printer, c meshCost, plan meshPlan) {
+func printMeshCost(p *console.Printer, c meshCost, plan meshPlan) {
 	nodes := int64(plan.nodes)
 	printFigure(p, "mesh_rss", fmt.Sprint(c.Resident/nodes>>10), "KiB/node")
 	printFigure(p, "mesh_idle_cpu", fmt.Sprintf("%.1f", 100*float64(c.Processor)/float64(c.Idle)), "%")

@@ -13,12 +13,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // benchMeshParts is benchMesh in several processes. Each reports when its nodes
 // have met all others, waits for a line, and reports what they cost.
-func benchMeshParts(ctx context.Context, out *cli.Printer, progress io.Writer, plan meshPlan) error {
+func benchMeshParts(ctx context.Context, out *console.Printer, progress io.Writer, plan meshPlan) error {
 	port, err := cli.FreePort()
 	if err != nil {
 		return err

@@ -10,6 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -39,7 +42,7 @@ func newBenchSink() *cobra.Command {
 				return err
 			}
 			flags.ExtraHeaders = map[string]string{benchHeader: "sink"}
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				return sink(ctx, node, out, count)
 			})
 		},
@@ -48,7 +51,7 @@ func newBenchSink() *cobra.Command {
 	return cmd
 }
 
-func sink(ctx context.Context, node *zyre.Node, out *cli.Printer, count int) error {
+func sink(ctx context.Context, node *zyre.Node, out *console.Printer, count int) error {
 	var began time.Time
 	got := 0
 	for ev, err := range node.Borrow(ctx) {
@@ -89,11 +92,11 @@ with each call (WhisperBatch), or with --batch 1 each by itself (Whisper).`,
 				return err
 			}
 			if batch < 1 || batch > maxBatch {
-				return cli.Usagef("--batch %d: want 1 to %d", batch, maxBatch)
+				return console.Usagef("--batch %d: want 1 to %d", batch, maxBatch)
 			}
 			flags.ExtraHeaders = map[string]string{benchHeader: "flood"}
 			progress := cmd.ErrOrStderr()
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *cli.Printer) error {
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
 				return flood(ctx, node, progress, count, size, batch)
 			})
 		},
@@ -116,7 +119,7 @@ func flood(ctx context.Context, node *zyre.Node, progress io.Writer, count, size
 	if err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintf(progress, "found %s; sending %d messages of %d bytes\n", cli.NameWithID(to.Name, to.ID), count, size)
+	_, _ = fmt.Fprintf(progress, "found %s; sending %d messages of %d bytes\n", console.NameWithID(to.Name, to.ID), count, size)
 	sending, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go watchExit(sending, node, to.ID, cancel)
@@ -133,7 +136,7 @@ func flood(ctx context.Context, node *zyre.Node, progress io.Writer, count, size
 		return err
 	}
 	took := time.Since(began)
-	_, _ = fmt.Fprintf(progress, "sent %d messages in %s\n", count, cli.FormatDuration(took))
+	_, _ = fmt.Fprintf(progress, "sent %d messages in %s\n", count, console.FormatDuration(took))
 	return nil
 }
 
@@ -181,7 +184,7 @@ func drained(ctx context.Context, node *zyre.Node, id zyre.ID) error {
 		if !ok || p.Queued == 0 {
 			return nil
 		}
-		if err := cli.Pause(ctx, time.Millisecond); err != nil {
+		if err := lifecycle.Pause(ctx, time.Millisecond); err != nil {
 			return fmt.Errorf("%d messages are still queued: %w", p.Queued, err)
 		}
 	}
@@ -193,7 +196,7 @@ func awaitPartner(ctx context.Context, node *zyre.Node, role string) (zyre.Peer,
 	defer cancel()
 	var found []zyre.Peer
 	err := node.WaitFor(ctx, func() bool {
-		found = cli.FilterPeers(node.Peers(), func(p zyre.Peer) bool { return p.Headers[benchHeader] == role })
+		found = lookup.FilterPeers(node.Peers(), func(p zyre.Peer) bool { return p.Headers[benchHeader] == role })
 		return len(found) > 0
 	})
 	if errors.Is(err, context.DeadlineExceeded) {

@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -26,13 +28,13 @@ func newBenchEcho() *cobra.Command {
 		Args:    cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if end < 0 {
-				return cli.Usagef("--for %v: must not be negative", end)
+				return console.Usagef("--for %v: must not be negative", end)
 			}
 			flags.ExtraHeaders = map[string]string{benchHeader: "echo"}
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-				ctx, cancel := cli.ForAtMost(ctx, end)
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				ctx, cancel := lifecycle.ForAtMost(ctx, end)
 				defer cancel()
-				return cli.Follow(ctx, node, out, func(ev *zyre.Event) error {
+				return console.Follow(ctx, node, out, func(ev *zyre.Event) error {
 					if ev.Kind == zyre.Whisper {
 						// A peer that has left needs no answer.
 						_ = node.Whisper(ctx, ev.Peer, ev.Frames...)
@@ -63,7 +65,7 @@ after the previous answer. Print the median and the 99th percentile.`,
 			}
 			flags.ExtraHeaders = map[string]string{benchHeader: "rtt"}
 			progress := cmd.ErrOrStderr()
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				return roundTrips(ctx, node, out, progress, count, size)
 			})
 		},
@@ -72,12 +74,12 @@ after the previous answer. Print the median and the 99th percentile.`,
 	return cmd
 }
 
-func roundTrips(ctx context.Context, node *zyre.Node, out *cli.Printer, progress io.Writer, count, size int) error {
+func roundTrips(ctx context.Context, node *zyre.Node, out *console.Printer, progress io.Writer, count, size int) error {
 	to, err := awaitPartner(ctx, node, "echo")
 	if err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintf(progress, "found %s; %d round trips of %d bytes\n", cli.NameWithID(to.Name, to.ID), count, size)
+	_, _ = fmt.Fprintf(progress, "found %s; %d round trips of %d bytes\n", console.NameWithID(to.Name, to.ID), count, size)
 	frame := make([]byte, size)
 	latencies := newLatencies()
 	for i := range warmUp + count {

@@ -15,6 +15,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
@@ -49,7 +51,7 @@ lines, and how many lines arrive.`,
 			if err != nil {
 				return err
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			err = benchStorm(cmd.Context(), out, cmd.ErrOrStderr(), lines, time.Duration(seconds)*time.Second)
 			return errors.Join(err, out.Flush())
 		},
@@ -58,7 +60,7 @@ lines, and how many lines arrive.`,
 	return cmd
 }
 
-func benchStorm(ctx context.Context, out *cli.Printer, progress io.Writer, lines int, length time.Duration) error {
+func benchStorm(ctx context.Context, out *console.Printer, progress io.Writer, lines int, length time.Duration) error {
 	port, err := cli.FreePort()
 	if err != nil {
 		return err
@@ -69,7 +71,7 @@ func benchStorm(ctx context.Context, out *cli.Printer, progress io.Writer, lines
 	if err != nil {
 		return err
 	}
-	defer func() { _ = cli.Leave(node) }()
+	defer func() { _ = lifecycle.Leave(node) }()
 	report := zrelog.Attach(node, zrelog.Options{})
 	defer report.Close()
 	peers, err := startLoadPeers(ctx, port, 1, 0)
@@ -182,7 +184,7 @@ func logOn(ctx context.Context, log *slog.Logger, lines int) (n int) {
 
 // stormEnd stops reporting, so that the collector reads what is on its way, and prints
 // what it received.
-func stormEnd(out *cli.Printer, report *zrelog.Reporter, sink *cli.Child) error {
+func stormEnd(out *console.Printer, report *zrelog.Reporter, sink *cli.Child) error {
 	report.Close()
 	_ = sink.In.Close()
 	var got collector.Stats
@@ -216,7 +218,7 @@ func newStormSink() *cobra.Command {
 				return err
 			}
 			_, _ = io.Copy(io.Discard, cmd.InOrStdin())
-			err = cli.CloseInTime(c)
+			err = lifecycle.CloseInTime(c)
 			return errors.Join(err, json.NewEncoder(cmd.OutOrStdout()).Encode(c.Stats()))
 		},
 	}

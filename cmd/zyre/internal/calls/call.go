@@ -11,6 +11,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -66,7 +68,7 @@ ended; with --idempotent, it repeats those that were not ok.`,
 			if err != nil {
 				return err
 			}
-			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 				return f.callGuarded(ctx, flags.MTU(), m, out, args[0], body)
 			})
 		},
@@ -88,19 +90,19 @@ func (f *callFlags) check(name string, json bool) error {
 	offered, _, _ := strings.Cut(name, ".")
 	switch {
 	case f.wait < 0 || f.timeout < 0:
-		return cli.Usagef("--wait and --timeout must not be negative")
+		return console.Usagef("--wait and --timeout must not be negative")
 	case f.all && f.to != "":
-		return cli.Usagef("--all and --to exclude each other")
+		return console.Usagef("--all and --to exclude each other")
 	case f.raw && (f.all || json):
-		return cli.Usagef("--raw prints one answer as it is: leave out --all and --json")
+		return console.Usagef("--raw prints one answer as it is: leave out --all and --json")
 	}
 	if err := service.CheckName(offered); err != nil {
-		return &cli.UsageError{Err: err}
+		return &console.UsageError{Err: err}
 	}
 	return nil
 }
 
-func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *cli.Printer, name string, body []byte) error {
+func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *console.Printer, name string, body []byte) error {
 	opts, err := f.prepare(ctx, m.Node(), out, name, body)
 	if errors.Is(err, access.ErrDenied) {
 		out.Object(answerOf(zyre.ID{}, "", nil, err, 0))
@@ -108,7 +110,7 @@ func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *cli.Printer,
 	if err != nil {
 		return err
 	}
-	ctx, cancel := cli.ForAtMost(ctx, f.timeout)
+	ctx, cancel := lifecycle.ForAtMost(ctx, f.timeout)
 	defer cancel()
 	stop := cli.DropEvents(m.Node())
 	defer stop()
@@ -128,7 +130,7 @@ func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *cli.Printer,
 }
 
 // print writes an answer as it comes.
-func (f *callFlags) print(pieces iter.Seq2[[]byte, error], out *cli.Printer) error {
+func (f *callFlags) print(pieces iter.Seq2[[]byte, error], out *console.Printer) error {
 	value := out.Value(f.raw)
 	for piece, err := range pieces {
 		if err == nil {

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -18,7 +18,7 @@ const suspectAfter = 10 * time.Second
 
 // callGuarded makes the call, and ends it if MTU black holes block all instances. Otherwise it
 // would be repeated forever if it is idempotent, or if its request never leaves completely.
-func (f *callFlags) callGuarded(ctx context.Context, mtu *pathmtu.Watch, m *service.Mesh, out *cli.Printer, name string, body []byte) error {
+func (f *callFlags) callGuarded(ctx context.Context, mtu *pathmtu.Watch, m *service.Mesh, out *console.Printer, name string, body []byte) error {
 	instances := func() []zyre.Peer { return f.workers(m.Node(), name) }
 	if len(body) >= pathmtu.LargeMessage {
 		defer time.AfterFunc(suspectAfter, func() { mtu.Suspect(instances()...) }).Stop()

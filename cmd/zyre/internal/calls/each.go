@@ -15,6 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/report"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -41,32 +43,32 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 	e := &f.each
 	for _, name := range []string{"jobs", "with", "junit", "joblog", "resume"} {
 		if fs.Changed(name) && !e.on {
-			return cli.Usagef("--%s needs --each, which reads the jobs from standard input", name)
+			return console.Usagef("--%s needs --each, which reads the jobs from standard input", name)
 		}
 		if fs.Changed(name) && fs.Lookup(name).Value.String() == "" {
-			return cli.Usagef("--%s is empty: want a path", name)
+			return console.Usagef("--%s is empty: want a path", name)
 		}
 	}
 	switch {
 	case !e.on:
 		return nil
 	case len(args) > 2 || len(args) == 2 && args[1] != "-":
-		return cli.Usagef("--each reads its requests from standard input: leave out %q", args[1])
+		return console.Usagef("--each reads its requests from standard input: leave out %q", args[1])
 	case f.all:
-		return cli.Usagef("--all and --each exclude each other")
+		return console.Usagef("--all and --each exclude each other")
 	case e.jobs < 0:
-		return cli.Usagef("--jobs %d: want 1 or more", e.jobs)
+		return console.Usagef("--jobs %d: want 1 or more", e.jobs)
 	case e.resume && e.joblog == "":
-		return cli.Usagef("--resume needs --joblog, with the file of the earlier run")
+		return console.Usagef("--resume needs --joblog, with the file of the earlier run")
 	case e.junit != "" && e.junit == e.joblog:
-		return cli.Usagef("--junit and --joblog need two files")
+		return console.Usagef("--junit and --joblog need two files")
 	case e.with == "":
 		return nil
 	case strings.Contains(args[0], "."):
-		return cli.Usagef("--with needs the name of a service without an endpoint")
+		return console.Usagef("--with needs the name of a service without an endpoint")
 	}
 	if info, err := os.Stat(e.with); err != nil || !info.IsDir() {
-		return cli.Usagef("--with %q: there is no such folder", e.with)
+		return console.Usagef("--with %q: there is no such folder", e.with)
 	}
 	return nil
 }
@@ -76,7 +78,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	e := &f.each
 	results, err := report.Open(report.Config{
 		Service: name, Raw: f.raw, JUnit: e.junit, Log: e.joblog, Resume: e.resume, Idempotent: f.idempotent,
-		Palette: cli.PaletteOf(cmd.OutOrStdout()), Stderr: cmd.ErrOrStderr(),
+		Palette: console.PaletteOf(cmd.OutOrStdout()), Stderr: cmd.ErrOrStderr(),
 	})
 	if err != nil {
 		return err
@@ -92,7 +94,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 		treeID = cfg.Tree.ID()
 	}
 	flags.Discard = true
-	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 		node := m.Node()
 		cfg.Peers = func() []zyre.Peer { return f.workers(node, name) }
 		cfg.Meet = func(ctx context.Context) error {
@@ -134,7 +136,7 @@ func (e *eachFlags) snapshot(ctx context.Context, results *report.Report) (*tree
 func (f *callFlags) workers(node *zyre.Node, name string) []zyre.Peer {
 	peers, _ := servers(node, name, nil)
 	if f.to != "" {
-		peers, _ = cli.FindNodes(node, peers, f.to) // Without any, the run ends after --wait.
+		peers, _ = lookup.FindNodes(node, peers, f.to) // Without any, the run ends after --wait.
 	}
 	return peers
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -40,7 +40,7 @@ func (f *callFlags) gather(ctx context.Context, m *service.Mesh, name string, bo
 }
 
 // callAll calls all nodes that offer a service at once, and prints their answers as they end.
-func (f *callFlags) callAll(ctx context.Context, m *service.Mesh, out *cli.Printer, name string, body []byte, opts []service.CallOption) error {
+func (f *callFlags) callAll(ctx context.Context, m *service.Mesh, out *console.Printer, name string, body []byte, opts []service.CallOption) error {
 	type result struct {
 		peer zyre.Peer
 		body []byte
@@ -62,12 +62,12 @@ func (f *callFlags) callAll(ctx context.Context, m *service.Mesh, out *cli.Print
 	var failed error
 	for range peers {
 		r := <-results
-		who := cli.NameWithID(r.peer.Name, r.peer.ID)
+		who := console.NameWithID(r.peer.Name, r.peer.ID)
 		if r.err == nil || len(r.body) > 0 {
-			out.Linef("%s: %s", who, cli.Escape(strings.TrimSuffix(string(r.body), "\n")))
+			out.Linef("%s: %s", who, console.Escape(strings.TrimSuffix(string(r.body), "\n")))
 		}
 		if r.err != nil {
-			out.Linef("%s: %s", who, cli.Escape(r.err.Error()))
+			out.Linef("%s: %s", who, console.Escape(r.err.Error()))
 			failed = errors.New("not all nodes have answered")
 		}
 		out.Object(answerOf(r.peer.ID, r.peer.Name, r.body, r.err, time.Since(began)))

@@ -9,9 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -21,12 +22,12 @@ type handler struct {
 	commands *execute.Supervisor
 	args     []string
 	node     *zyre.Node
-	out      *cli.Printer
+	out      *console.Printer
 	stderr   io.Writer
 }
 
 func (h *handler) answer(ctx context.Context, t *farm.Task) error {
-	caller := cli.CallerName(h.node, t.Caller, t.CallerKey)
+	caller := lookup.CallerName(h.node, t.Caller, t.CallerKey)
 	began := time.Now()
 	err := h.run(ctx, t, caller)
 	took := time.Since(began)
@@ -36,9 +37,9 @@ func (h *handler) answer(ctx context.Context, t *farm.Task) error {
 	}
 	result := "done"
 	if err != nil {
-		result = "failed: " + cli.Escape(err.Error())
+		result = "failed: " + console.Escape(err.Error())
 	}
-	h.out.Linef("%s %s from %s: %s, %s", h.out.Clock(), what, cli.NameWithID(caller, t.Caller), result, cli.FormatDuration(took))
+	h.out.Linef("%s %s from %s: %s, %s", h.out.Clock(), what, console.NameWithID(caller, t.Caller), result, console.FormatDuration(took))
 	h.out.Object(served{"CALL", h.service, t.Caller.String(), caller, err == nil, took.Milliseconds(), t.Job})
 	_ = h.out.Flush() // The error is reported when zyre ends. It is no failure of this call.
 	return err
@@ -50,11 +51,11 @@ func (h *handler) run(ctx context.Context, t *farm.Task, caller string) error {
 	if t.Stderr != nil {
 		stderr.W = t.Stderr
 	}
-	env := []string{"ZYRE_SERVICE=" + h.service, "ZYRE_CALLER=" + t.Caller.String(), "ZYRE_CALLER_NAME=" + cli.Escape(caller)}
+	env := []string{"ZYRE_SERVICE=" + h.service, "ZYRE_CALLER=" + t.Caller.String(), "ZYRE_CALLER_NAME=" + console.Escape(caller)}
 	err := h.commands.Run(ctx, &execute.Command{
 		Args:   h.args,
 		Dir:    t.Dir,
-		Env:    slices.Concat(env, cli.PeerVariables(h.node, t.CallerKey), t.Env),
+		Env:    slices.Concat(env, lookup.PeerVariables(h.node, t.CallerKey), t.Env),
 		Stdin:  bytes.NewReader(t.Body),
 		Stdout: t.Stdout,
 		Stderr: stderr,

@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -16,7 +17,7 @@ import (
 
 // prepare checks that this node may make a call, and waits for its receivers. It returns the
 // options of the call.
-func (f *callFlags) prepare(ctx context.Context, node *zyre.Node, out *cli.Printer, name string, body []byte) ([]service.CallOption, error) {
+func (f *callFlags) prepare(ctx context.Context, node *zyre.Node, out *console.Printer, name string, body []byte) ([]service.CallOption, error) {
 	if err := servicerules.CheckOwn(ctx, access.Of(node), access.Call, name, body); err != nil {
 		return nil, err
 	}
@@ -28,11 +29,11 @@ func (f *callFlags) prepare(ctx context.Context, node *zyre.Node, out *cli.Print
 		return opts, f.await(ctx, node, out, name, body)
 	}
 	offered, _, _ := strings.Cut(name, ".")
-	peer, err := cli.AwaitMember(ctx, node, out, naming.ServiceGroup+offered, f.to, f.wait)
+	peer, err := lookup.AwaitMember(ctx, node, out, naming.ServiceGroup+offered, f.to, f.wait)
 	if err != nil {
 		return nil, fmt.Errorf("among the nodes that offer %q: %w", offered, err)
 	}
-	toKey := servicerules.ToKey(cli.KeyOf(node, peer.Headers)).(service.CallOption) // The ID may pass to another key.
+	toKey := servicerules.ToKey(console.KeyOf(node, peer.Headers)).(service.CallOption) // The ID may pass to another key.
 	return append(opts, service.To(peer.ID), toKey), nil
 }
 
@@ -40,17 +41,17 @@ func (f *callFlags) prepare(ctx context.Context, node *zyre.Node, out *cli.Print
 // that may not.
 func servers(node *zyre.Node, name string, body []byte) (_ []zyre.Peer, refusal error) {
 	offered, _, _ := strings.Cut(name, ".")
-	return cli.Servers(node, node.PeersByGroup(naming.ServiceGroup+offered), name, body)
+	return lookup.Servers(node, node.PeersByGroup(naming.ServiceGroup+offered), name, body)
 }
 
 // await waits for a node that may serve a request or, if all are called, until no more come.
-func (f *callFlags) await(ctx context.Context, node *zyre.Node, out *cli.Printer, name string, body []byte) error {
+func (f *callFlags) await(ctx context.Context, node *zyre.Node, out *console.Printer, name string, body []byte) error {
 	offered, _, _ := strings.Cut(name, ".")
 	isServed := func() bool {
 		peers, _ := servers(node, name, body)
 		return len(peers) > 0
 	}
-	err := cli.AwaitFirst(ctx, node, f.wait, isServed)
+	err := lookup.AwaitFirst(ctx, node, f.wait, isServed)
 	peers, refusal := servers(node, name, body)
 	switch {
 	case ctx.Err() != nil:
@@ -60,7 +61,7 @@ func (f *callFlags) await(ctx context.Context, node *zyre.Node, out *cli.Printer
 	case len(peers) == 0:
 		return fmt.Errorf("waited %v: no node offers %q; \"zyre services\" lists what there is", f.wait, offered)
 	case err == nil && f.all:
-		_, _, err = cli.AwaitMembers(ctx, node, out, naming.ServiceGroup+offered, f.wait)
+		_, _, err = lookup.AwaitMembers(ctx, node, out, naming.ServiceGroup+offered, f.wait)
 	}
 	return err
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/workspace"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/text/units"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -65,10 +67,10 @@ have ZYRE_JOB_NUMBER, and in ZYRE_BUILD_CACHE a folder that lasts between runs.`
 
 func (f *serveFlags) checkArgs(cmd *cobra.Command, args []string) error {
 	if at := cmd.ArgsLenAtDash(); at != 1 {
-		return cli.Usagef("want one NAME, --, and the command: zyre serve upper -- tr a-z A-Z")
+		return console.Usagef("want one NAME, --, and the command: zyre serve upper -- tr a-z A-Z")
 	}
 	if err := service.CheckName(args[0]); err != nil {
-		return &cli.UsageError{Err: err}
+		return &console.UsageError{Err: err}
 	}
 	if f.workspace != "" && len(args) > 1 && filepath.IsLocal(args[1]) && filepath.Base(args[1]) != args[1] {
 		return nil // A command such as ./test.sh comes with the caller's tree.
@@ -81,13 +83,13 @@ func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*workspace.
 	size, err := units.Size(f.size)
 	switch {
 	case f.workspace == "" && (cmd.Flags().Changed("workspace") || cmd.Flags().Changed("workspace-size")):
-		return nil, cli.Usagef("want a folder after --workspace")
+		return nil, console.Usagef("want a folder after --workspace")
 	case f.workspace == "":
 		return nil, nil
 	case err != nil || size <= 0:
-		return nil, cli.Usagef("--workspace-size %q: want a size such as 500M or 20G", f.size)
+		return nil, console.Usagef("--workspace-size %q: want a size such as 500M or 20G", f.size)
 	case strings.Contains(name, "."):
-		return nil, cli.Usagef("--workspace needs the name of a service without an endpoint")
+		return nil, console.Usagef("--workspace needs the name of a service without an endpoint")
 	}
 	space, err := workspace.Open(cmd.Context(), f.workspace, size)
 	if err != nil {
@@ -99,7 +101,7 @@ func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*workspace.
 func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	name := args[0]
 	if f.parallel < 1 {
-		return cli.Usagef("--parallel %d: want 1 or more", f.parallel)
+		return console.Usagef("--parallel %d: want 1 or more", f.parallel)
 	}
 	if err := f.drain.Prepare(); err != nil {
 		return err
@@ -111,20 +113,20 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	commands := execute.NewSupervisor()
 	defer commands.Close()
 	f.mesh.Discard = true
-	return f.mesh.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-		if err := cli.CheckOwnService(m.Node(), name); err != nil {
+	return f.mesh.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+		if err := lookup.CheckOwnService(m.Node(), name); err != nil {
 			return err
 		}
 		f.warn(cmd, m.Node(), name, args[1])
 		h := &handler{service: name, commands: commands, args: args[1:], node: m.Node(), out: out, stderr: cmd.ErrOrStderr()}
 		w, err := farm.Serve(m, farm.WorkerConfig{
 			Service: name, Slots: min(f.parallel, maxParallel), Workspace: space, Run: h.answer,
-			Warn: func(err error) { cmd.PrintErrf("zyre: %s\n", cli.Escape(err.Error())) },
+			Warn: func(err error) { cmd.PrintErrf("zyre: %s\n", console.Escape(err.Error())) },
 		})
 		if err != nil {
 			return err
 		}
-		out.Linef("%s offers %s", cli.NameWithID(m.Node().Name(), m.Node().ID()), name)
+		out.Linef("%s offers %s", console.NameWithID(m.Node().Name(), m.Node().ID()), name)
 		if err := out.Flush(); err != nil {
 			return err
 		}

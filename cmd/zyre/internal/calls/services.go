@@ -15,6 +15,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -35,11 +37,11 @@ Nodes that the rules of the roster do not let serve a service are left out.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait < 0 {
-				return cli.Usagef("--wait %v: must not be negative", wait)
+				return console.Usagef("--wait %v: must not be negative", wait)
 			}
 			flags.Discard = true
-			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
-				if err := cli.Pause(ctx, wait); err != nil {
+			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+				if err := lifecycle.Pause(ctx, wait); err != nil {
 					return err
 				}
 				return printServices(out, Collect(ctx, m))
@@ -104,7 +106,7 @@ func Collect(ctx context.Context, m *service.Mesh) []Offered {
 				if a.Peer.IsZero() {
 					continue // No instance is left that may serve.
 				}
-				o := Offered{Type: "SERVICE", Service: name, Peer: a.Peer.String(), Name: a.Name, label: cli.NameWithID(a.Name, a.Peer)}
+				o := Offered{Type: "SERVICE", Service: name, Peer: a.Peer.String(), Name: a.Name, label: console.NameWithID(a.Name, a.Peer)}
 				var s stats
 				if err == nil && json.Unmarshal(a.Body, &s) == nil {
 					o.add(s)
@@ -142,12 +144,12 @@ func (o *Offered) Figures() (calls, failed, average string) {
 	}
 	average = "-"
 	if *o.Calls > 0 {
-		average = cli.FormatDuration(o.Average)
+		average = console.FormatDuration(o.Average)
 	}
 	return fmt.Sprint(*o.Calls), fmt.Sprint(o.Errors), average
 }
 
-func printServices(out *cli.Printer, all []Offered) error {
+func printServices(out *console.Printer, all []Offered) error {
 	if len(all) == 0 {
 		out.Linef("no node offers a service")
 	}
@@ -160,7 +162,7 @@ func printServices(out *cli.Printer, all []Offered) error {
 			continue
 		}
 		calls, failed, average := o.Figures()
-		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", cli.Escape(o.Service), o.label, cli.Cell(cli.Escape(o.Version)), calls, failed, average)
+		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", console.Escape(o.Service), o.label, console.Cell(console.Escape(o.Version)), calls, failed, average)
 	}
 	return table.Flush()
 }

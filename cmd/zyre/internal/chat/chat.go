@@ -13,6 +13,9 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -29,8 +32,8 @@ type chat struct {
 	screen   screen
 	display  display
 	style    *style
-	out      *cli.Printer // for --json
-	page     *web.Server  // nil without --web
+	out      *console.Printer // for --json
+	page     *web.Server      // nil without --web
 	files    *chatFiles
 	crowded  time.Time // when all peers have begun to enter
 	isScript bool      // it reads plain lines, and its exit code tells whether they were sent
@@ -56,7 +59,7 @@ type chat struct {
 func newChat(cmd *cobra.Command, s *settings, core *talk.Chat, scr screen) *chat {
 	c := &chat{
 		settings: s, talk: core, seat: core.Host(), node: core.Node(), screen: scr,
-		style: newStyle(scr.palette(), core.Host()), out: cli.NewPrinter(cmd.OutOrStdout(), s.mesh.JSON),
+		style: newStyle(scr.palette(), core.Host()), out: console.NewPrinter(cmd.OutOrStdout(), s.mesh.JSON),
 		files: newChatFiles(core, s.content), room: core.Rooms()[0], crowded: time.Now(),
 		present: map[zyre.ID]*chatPeer{}, saved: map[string]bool{}, underWay: map[string]bool{},
 		calls: make(chan func()), ended: make(chan struct{}),
@@ -107,7 +110,7 @@ func (c *chat) begin(ctx context.Context) error {
 
 func (c *chat) welcome() {
 	self := c.seat.Self()
-	c.note("You are %s, in %s. /help lists the commands.", c.style.Name(cli.NameWithID(self.Name, self.Node)), cli.GroupList(c.talk.Rooms()))
+	c.note("You are %s, in %s. /help lists the commands.", c.style.Name(console.NameWithID(self.Name, self.Node)), console.GroupList(c.talk.Rooms()))
 	switch {
 	case c.talk.History() == talk.Private:
 		c.note("No history (--no-history): you keep none, and others do not keep your messages.")
@@ -144,7 +147,7 @@ func (c *chat) run(ctx context.Context) error {
 		case in.err != nil && c.page != nil && c.isScript:
 			// A service has no input, and runs until it gets a signal.
 			if !errors.Is(in.err, io.EOF) {
-				c.note("No more lines are read: %s", cli.Escape(in.err.Error()))
+				c.note("No more lines are read: %s", console.Escape(in.err.Error()))
 			}
 		case errors.Is(in.err, io.EOF):
 			return errors.Join(c.finish(ctx), c.inputEnded())
@@ -219,13 +222,13 @@ func (c *chat) awaitListeners(ctx context.Context, room string) error {
 		return ctx.Err()
 	}
 	isHere := func() bool { return len(c.node.PeersByGroup(room)) > 0 }
-	if err := cli.AwaitFirst(ctx, c.node, c.wait, isHere); err != nil || !isHere() {
+	if err := lookup.AwaitFirst(ctx, c.node, c.wait, isHere); err != nil || !isHere() {
 		return errors.Join(err, ctx.Err())
 	}
-	cli.AwaitOthers(ctx, c.node, c.wait)
-	err := cli.Pause(ctx, min(c.wait, cli.QuietTime))
+	lookup.AwaitOthers(ctx, c.node, c.wait)
+	err := lifecycle.Pause(ctx, min(c.wait, lookup.QuietTime))
 	for limit := time.Now().Add(c.wait); err == nil && c.talk.IsFetchingHistory() && time.Now().Before(limit); {
-		err = cli.Pause(ctx, lookInterval)
+		err = lifecycle.Pause(ctx, lookInterval)
 	}
 	return err
 }
@@ -247,7 +250,7 @@ func readLines(ctx context.Context, scr screen, lines chan<- input) {
 
 // close ends all parts of the chat but its node.
 func (c *chat) close(ctx context.Context) (err error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cli.CloseTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lifecycle.CloseTimeout)
 	defer cancel()
 	if c.page != nil {
 		err = c.page.Close(ctx)
@@ -265,4 +268,4 @@ func (c *chat) notSent(format string, args ...any) {
 }
 
 // refuse is like notSent for an error.
-func (c *chat) refuse(err error) { c.notSent("Not sent: %s", cli.Escape(err.Error())) }
+func (c *chat) refuse(err error) { c.notSent("Not sent: %s", console.Escape(err.Error())) }

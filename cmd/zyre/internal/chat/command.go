@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -93,11 +94,11 @@ func (s *settings) check(cmd *cobra.Command) error {
 	hasWebFlags := s.web.CertFile != "" || s.web.KeyFile != "" || len(s.web.Hosts) > 0
 	switch {
 	case s.wait < 0:
-		return cli.Usagef("--wait %v: must not be negative", s.wait)
+		return console.Usagef("--wait %v: must not be negative", s.wait)
 	case cmd.Flags().Changed("web") && s.web.Address == "":
-		return cli.Usagef("--web is empty: want an address, such as :8080")
+		return console.Usagef("--web is empty: want an address, such as :8080")
 	case hasWebFlags && s.web.Address == "":
-		return cli.Usagef("--web-cert, --web-key and --web-host need --web ADDRESS")
+		return console.Usagef("--web-cert, --web-key and --web-host need --web ADDRESS")
 	}
 	s.content.Quiet = -1
 	filecopy.TakeAttachments(&s.content)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // chatHelp fits beside the side column of a window with 80 columns and 24 rows.
@@ -74,7 +74,7 @@ func (c *chat) runLine(ctx context.Context, in input) bool {
 	case "/kick":
 		c.kick(rest)
 	default:
-		c.notSent("%s is not a command; /help lists them. To send it as text, write /%s", cli.Escape(word), cli.Escape(word))
+		c.notSent("%s is not a command; /help lists them. To send it as text, write /%s", console.Escape(word), console.Escape(word))
 	}
 	return true
 }
@@ -115,8 +115,8 @@ func (c *chat) search(words string) {
 	found := c.seat.Search(words, maxFound+1)
 	c.display.found(found[max(0, len(found)-maxFound):])
 	if len(found) > maxFound {
-		c.note("These are the latest %d messages with “%s”. More words find older ones.", maxFound, cli.Escape(words))
+		c.note("These are the latest %d messages with “%s”. More words find older ones.", maxFound, console.Escape(words))
 		return
 	}
-	c.note("Found %s with “%s”.", cli.Count(len(found), "message"), cli.Escape(words))
+	c.note("Found %s with “%s”.", console.Count(len(found), "message"), console.Escape(words))
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // A completer returns a line with as much of its last word as is certain.
@@ -24,7 +24,7 @@ func (c *chat) complete(line string) string {
 	case slices.Contains([]string{"/w", "/whisper", "/msg", "/send", "/kick"}, command):
 		return command + " " + completeName(c.names(), stem)
 	case command == "/join":
-		return command + " " + commonCompletion(append(c.talk.Rooms(), cli.TalkGroups(c.node.PeerGroups())...), stem)
+		return command + " " + commonCompletion(append(c.talk.Rooms(), console.TalkGroups(c.node.PeerGroups())...), stem)
 	case command == "/leave":
 		return command + " " + commonCompletion(c.talk.Rooms(), stem)
 	}
@@ -72,7 +72,7 @@ func quotedName(name string) string {
 func commonCompletion(choices []string, stem string) string {
 	best, found := stem, false
 	for _, c := range choices {
-		if !strings.HasPrefix(c, stem) || cli.Escape(c) != c {
+		if !strings.HasPrefix(c, stem) || console.Escape(c) != c {
 			continue
 		}
 		if !found {

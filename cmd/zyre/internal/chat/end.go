@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 )
 
@@ -102,7 +102,7 @@ func (c *chat) awaitFiles(ctx context.Context) error {
 			last = st
 			changed = time.Now()
 		}
-		quiet := time.Since(changed) - reach.ConnectTime(c.node) - cli.QuietTime
+		quiet := time.Since(changed) - reach.ConnectTime(c.node) - lookup.QuietTime
 		isKept := c.talk.Dir() != "" && c.talk.History() == talk.Shared
 		switch {
 		case quiet >= 0 && c.files.missing() <= int(st.Had):

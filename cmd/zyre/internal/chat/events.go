@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -42,7 +42,7 @@ func (c *chat) handleEvent(ev *talk.Event) {
 	case talk.PeopleChanged:
 		c.style.peopleChanged()
 	case talk.Notice:
-		c.note("%s", cli.Escape(ev.Text))
+		c.note("%s", console.Escape(ev.Text))
 	case talk.Taken:
 		c.seeTaken(ev.Message, ev.Who)
 	case talk.OfNode:

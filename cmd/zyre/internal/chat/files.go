@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // chatFiles are the files that travel by package content: to and from an --inbox, and released chats.
@@ -101,10 +101,10 @@ func (c *chat) seeFile(ev *content.Event) {
 		c.out.Object(files.JSONTransferOf(ev))
 		_ = c.out.Flush() // a closed pipe ends the process by signal
 	}
-	name := cli.Escape(ev.File.Path)
+	name := console.Escape(ev.File.Path)
 	switch ev.Kind {
 	case content.Delivered:
-		c.note("%s sends %s (%s): it is in %s", c.style.who(c.hostOf(ev.Peer, ev.Name)), name, cli.SizeText(ev.File.Size), cli.Escape(ev.Path))
+		c.note("%s sends %s (%s): it is in %s", c.style.who(c.hostOf(ev.Peer, ev.Name)), name, console.SizeText(ev.File.Size), console.Escape(ev.Path))
 	case content.Retracted:
 		c.note("%s has taken back %s", c.style.who(c.hostOf(ev.Peer, ev.Name)), name)
 	case content.Sent:

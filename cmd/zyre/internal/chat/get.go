@@ -9,7 +9,8 @@ import (
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 )
 
 // A download is an attachment that /get is fetching.
@@ -21,13 +22,13 @@ type download struct {
 // get saves an attachment in the background.
 func (c *chat) get(ctx context.Context, which string) {
 	m, ok := c.findAttachment(which)
-	name := cli.Escape(m.File.Name)
+	name := console.Escape(m.File.Name)
 	switch {
 	case !ok && which == "":
 		c.notSent("Nobody has offered you a file.")
 		return
 	case !ok:
-		c.notSent("No file has the number or name “%s”. Its message has the number, and /search finds that.", cli.Escape(which))
+		c.notSent("No file has the number or name “%s”. Its message has the number, and /search finds that.", console.Escape(which))
 		return
 	case slices.ContainsFunc(c.downloads, func(d *download) bool { return d.ID == m.ID }):
 		c.note("%s is on its way.", name)
@@ -53,10 +54,10 @@ func (c *chat) get(ctx context.Context, which string) {
 		if err != nil {
 			c.lost++
 			delete(c.saved, m.ID)
-			c.note("%s is not saved: %s", name, cli.Escape(err.Error()))
+			c.note("%s is not saved: %s", name, console.Escape(err.Error()))
 			return
 		}
-		c.note("Saved %s (100 %% of %s) as %s", name, cli.SizeText(m.File.Size), cli.Escape(path))
+		c.note("Saved %s (100 %% of %s) as %s", name, console.SizeText(m.File.Size), console.Escape(path))
 	})
 }
 
@@ -65,7 +66,7 @@ func (c *chat) showProgress(d *download) {
 	var parts []string
 	for _, d := range c.downloads {
 		percent := 100 * d.have.Load() / max(1, d.File.Size)
-		parts = append(parts, fmt.Sprintf("Getting %d %% of %s: %s", percent, cli.SizeText(d.File.Size), cli.Escape(d.File.Name)))
+		parts = append(parts, fmt.Sprintf("Getting %d %% of %s: %s", percent, console.SizeText(d.File.Size), console.Escape(d.File.Name)))
 	}
 	c.display.progress(strings.Join(parts, "; "))
 	if slices.Contains(c.downloads, d) {
@@ -84,7 +85,7 @@ func (c *chat) findAttachment(which string) (talk.Message, bool) {
 	var offers []talk.Message
 	for _, room := range append(c.talk.Rooms(), whispers) {
 		for _, m := range c.seat.Messages(room, -1) {
-			isMeant := which == "" || m.File.Name == which || cli.SameName(m.File.Name, unquoted(which))
+			isMeant := which == "" || m.File.Name == which || lookup.SameName(m.File.Name, unquoted(which))
 			if m.File != (talk.File{}) && !m.Own && isMeant {
 				offers = append(offers, m)
 			}

@@ -7,7 +7,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/web"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 )
 
 // startPage serves the page for guests, if the user wants one.
@@ -16,7 +17,7 @@ func (c *chat) startPage(ctx context.Context) (err error) {
 		return nil
 	}
 	opt := c.web
-	opt.Notice = func(text string) { c.display.note(cli.Escape(text)) }
+	opt.Notice = func(text string) { c.display.note(console.Escape(text)) }
 	c.page, err = web.Start(ctx, c.talk, opt)
 	return err
 }
@@ -25,7 +26,7 @@ func (c *chat) startPage(ctx context.Context) (err error) {
 func (c *chat) showLink() {
 	urls := c.page.URLs()
 	for _, warning := range c.page.Warnings() {
-		c.note("%s", cli.Escape(warning))
+		c.note("%s", console.Escape(warning))
 	}
 	c.display.link(urls, web.QR(urls[0], c.style.On))
 }
@@ -40,7 +41,7 @@ func (c *chat) link(argument string) {
 		c.note("Write /link to see the link, or /link new to replace it.")
 	default:
 		if err := c.page.RenewLink(); err != nil {
-			c.note("Trouble with the new link: %s", cli.Escape(err.Error()))
+			c.note("Trouble with the new link: %s", console.Escape(err.Error()))
 		} else {
 			c.note("The old link admits nobody any more. Your guests stay: /kick dismisses one.")
 		}
@@ -56,13 +57,13 @@ func (c *chat) kick(name string) {
 		return
 	}
 	guests := slices.DeleteFunc(c.seat.People(), func(p talk.Person) bool {
-		isCalled := strings.EqualFold(p.Name, name) || cli.SameName(p.Name, name)
-		hasID := len(name) >= cli.MinPrefix && strings.HasPrefix(p.Guest, strings.ToLower(name))
+		isCalled := strings.EqualFold(p.Name, name) || lookup.SameName(p.Name, name)
+		hasID := len(name) >= lookup.MinPrefix && strings.HasPrefix(p.Guest, strings.ToLower(name))
 		return p.Node != c.node.ID() || !isCalled && !hasID
 	})
 	if len(guests) != 1 || !c.talk.Dismiss(guests[0].Guest) {
-		c.note("“%s” is not the name or ID of one of your guests. /peers lists them.", cli.Escape(name))
+		c.note("“%s” is not the name or ID of one of your guests. /peers lists them.", console.Escape(name))
 		return
 	}
-	c.note("%s is dismissed. The link still admits them, until /link new replaces it.", cli.Escape(guests[0].Name))
+	c.note("%s is dismissed. The link still admits them, until /link new replaces it.", console.Escape(guests[0].Name))
 }

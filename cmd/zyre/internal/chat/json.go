@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // jsonMessage is a message of a chat, as --json prints it.
 type jsonMessage struct {
-	cli.JSONEvent
+	console.JSONEvent
 	Time  time.Time  `json:"time"`
 	Guest *jsonGuest `json:"guest,omitempty"`
 	File  *jsonFile  `json:"file,omitempty"`
@@ -34,10 +34,10 @@ type jsonPage struct {
 // jsonLines is the display of --json. What is not a message goes to standard error as text.
 type jsonLines struct {
 	*transcript
-	out *cli.Printer
+	out *console.Printer
 }
 
-func newJSONLines(out *cli.Printer, errs io.Writer, st *style) *jsonLines {
+func newJSONLines(out *console.Printer, errs io.Writer, st *style) *jsonLines {
 	t := newTranscript(&plainScreen{out: errs}, st, true)
 	t.bullet = ""
 	return &jsonLines{t, out}
@@ -60,15 +60,15 @@ func (j *jsonLines) said(m talk.Message) {
 func (j *jsonLines) recalled(room string, messages []talk.Message) {
 	for _, m := range messages {
 		if room != whispers && j.isNew(m) {
-			j.print("HISTORY", m, cli.Proof{})
+			j.print("HISTORY", m, console.Proof{})
 		}
 	}
 }
 
 // print prints a message. proof is what its node proves now.
-func (j *jsonLines) print(kind string, m talk.Message, proof cli.Proof) {
+func (j *jsonLines) print(kind string, m talk.Message, proof console.Proof) {
 	line := jsonMessage{
-		JSONEvent: cli.JSONEvent{Type: kind, Peer: m.From.Node.String(), Name: m.From.Name, Group: m.Room, Frames: &[]string{m.Text}},
+		JSONEvent: console.JSONEvent{Type: kind, Peer: m.From.Node.String(), Name: m.From.Name, Group: m.Room, Frames: &[]string{m.Text}},
 		Time:      m.Time,
 	}
 	switch {

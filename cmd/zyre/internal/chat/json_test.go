@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func TestOnlyAnAuthorHasProof(t *testing.T) {
@@ -22,8 +22,8 @@ func TestOnlyAnAuthorHasProof(t *testing.T) {
 		{talk.Message{From: guest}, `[""],"time":"0001-01-01T00:00:00Z","guest":{"id":"1234","host":"ann"}}`},
 	} {
 		var out strings.Builder
-		j := newJSONLines(cli.NewPrinter(&out, true), io.Discard, newStyle(cli.Palette{}, nil))
-		j.print("SHOUT", tt.message, cli.Proof{Key: "k", Member: "ann"})
+		j := newJSONLines(console.NewPrinter(&out, true), io.Discard, newStyle(console.Palette{}, nil))
+		j.print("SHOUT", tt.message, console.Proof{Key: "k", Member: "ann"})
 		j.refresh()
 		if !strings.HasSuffix(out.String(), tt.ends+"\n") {
 			t.Errorf("%s does not end with %s", &out, tt.ends)

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 )
 
@@ -58,16 +58,16 @@ func (c *chat) file(ctx context.Context, path string) {
 		case attachErr != nil && publishErr != nil:
 			c.refuse(publishErr)
 		case errors.Is(attachErr, talk.ErrAlone):
-			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here.", cli.Escape(name), cli.Escape(room))
+			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here.", console.Escape(name), console.Escape(room))
 		case attachErr != nil:
 			c.note("%s goes only to those in %s who have an --inbox, as long as you are here: %s.",
-				cli.Escape(name), cli.Escape(room), cli.Escape(attachErr.Error()))
+				console.Escape(name), console.Escape(room), console.Escape(attachErr.Error()))
 		case publishErr != nil:
-			c.note("Everybody in %s can /get %s, but it goes to no --inbox: %s.", cli.Escape(room), cli.Escape(name), cli.Escape(publishErr.Error()))
+			c.note("Everybody in %s can /get %s, but it goes to no --inbox: %s.", console.Escape(room), console.Escape(name), console.Escape(publishErr.Error()))
 		case !c.isScript:
-			c.note("People in %s can take %s while you are here, or somebody who has taken it.", cli.Escape(room), cli.Escape(name))
+			c.note("People in %s can take %s while you are here, or somebody who has taken it.", console.Escape(room), console.Escape(name))
 		default:
-			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here. The others can /get it.", cli.Escape(name), cli.Escape(room))
+			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here. The others can /get it.", console.Escape(name), console.Escape(room))
 		}
 	})
 }
@@ -114,7 +114,7 @@ func (c *chat) send(ctx context.Context, rest string) {
 			c.refuse(err)
 			return
 		}
-		c.note("%s can take %s while this chat runs.", c.style.who(to[0].Who), cli.Escape(name))
+		c.note("%s can take %s while this chat runs.", c.style.who(to[0].Who), console.Escape(name))
 	})
 }
 
@@ -122,7 +122,7 @@ func (c *chat) send(ctx context.Context, rest string) {
 func (c *chat) copyFile(name string, size int64, job func() error, done func(error)) {
 	c.markRead()
 	if size >= longCopy {
-		c.note("Copying %s, to send %s as it is now.", cli.SizeText(size), cli.Escape(name))
+		c.note("Copying %s, to send %s as it is now.", console.SizeText(size), console.Escape(name))
 	}
 	if size >= longCopy && !c.isScript {
 		c.inBackground(job, done)
@@ -143,7 +143,7 @@ func withFile(path string, use func(io.Reader) error) error {
 // seeTaken tells the user that somebody has fetched a file of theirs.
 func (c *chat) seeTaken(m talk.Message, by talk.Who) {
 	delete(c.files.untaken, m.ID)
-	c.note("%s has taken %s.", c.style.who(by), cli.Escape(m.File.Name))
+	c.note("%s has taken %s.", c.style.who(by), console.Escape(m.File.Name))
 }
 
 // typedPath is a path as people type it, with ~ for their home, and as terminals write it
@@ -153,12 +153,12 @@ func typedPath(path string) string {
 		return path
 	}
 	if n := len(path); n > 1 && path[0] == path[n-1] && strings.IndexByte(`'"`, path[0]) >= 0 {
-		return cli.ExpandHome(path[1 : n-1])
+		return console.ExpandHome(path[1 : n-1])
 	}
 	if filepath.Separator == '/' {
 		path = escaped.ReplaceAllString(path, "$1")
 	}
-	return cli.ExpandHome(path)
+	return console.ExpandHome(path)
 }
 
 var escaped = regexp.MustCompile(`\\(.)`)

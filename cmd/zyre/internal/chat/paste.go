@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // A draft is the text of the input line. Line editors hold one line without tabs, so noncharacters of
@@ -46,7 +46,7 @@ func inputOf(draft string) input {
 
 // pasteRefusal returns the notice for a paste that would make the input line too long.
 func pasteRefusal(size int) string {
-	return fmt.Sprintf("Not pasted: %s is too long for a message, which has up to %d bytes. Send it with /file.", cli.SizeText(int64(size)), talk.MaxText)
+	return fmt.Sprintf("Not pasted: %s is too long for a message, which has up to %d bytes. Send it with /file.", console.SizeText(int64(size)), talk.MaxText)
 }
 
 // What terminals send around a paste, and for Alt+Enter.

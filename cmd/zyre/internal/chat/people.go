@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -17,7 +17,7 @@ func (c *chat) peers() {
 		lines = append(lines, "Nobody else is here.")
 	}
 	for _, p := range people {
-		lines = append(lines, fmt.Sprintf("%s %s, %s", c.style.Name(cli.Escape(p.String())), shortID(p.Address), c.whereabouts(p)))
+		lines = append(lines, fmt.Sprintf("%s %s, %s", c.style.Name(console.Escape(p.String())), shortID(p.Address), c.whereabouts(p)))
 	}
 	c.display.list(lines)
 }
@@ -31,14 +31,14 @@ func (c *chat) whereabouts(p talk.Person) string {
 	}
 	groups := p.Rooms
 	if peer, ok := c.node.Peer(p.Node); ok {
-		groups = cli.TalkGroups(peer.Groups)
+		groups = console.TalkGroups(peer.Groups)
 	}
 	text := "in no group"
 	if len(groups) > 0 {
-		text = "in " + cli.GroupList(groups)
+		text = "in " + console.GroupList(groups)
 	}
 	if p.State != zyre.Ready {
-		text += ", " + cli.StateWord(p.State)
+		text += ", " + console.StateWord(p.State)
 	}
 	return text
 }
@@ -60,7 +60,7 @@ func (c *chat) nick(name string) {
 		return
 	}
 	if err := c.seat.Rename(unquoted(name)); err != nil {
-		c.note("Not renamed: %s", cli.Escape(err.Error()))
+		c.note("Not renamed: %s", console.Escape(err.Error()))
 		return
 	}
 	c.note("You are now called %s.", c.style.who(c.seat.Self()))

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -43,7 +44,7 @@ func (c *chat) seeNode(ev *zyre.Event, who talk.Who) {
 		c.joined(v, ev.Group, c.style.who(who))
 	case ev.Kind == zyre.Leave && slices.Contains(v.groups, ev.Group):
 		v.forget(ev.Group)
-		c.note("%s left %s", c.style.who(who), cli.Escape(ev.Group))
+		c.note("%s left %s", c.style.who(who), console.Escape(ev.Group))
 	case ev.Kind == zyre.Exit:
 		delete(c.present, ev.Peer)
 		// After a laptop has slept, all its peers are replaced at once. The side column shows who is here.
@@ -64,13 +65,13 @@ func (c *chat) entered(ev *zyre.Event, who string) {
 	c.present[ev.Peer] = v
 	p, _ := c.node.Peer(ev.Peer) // it has no groups if it has left again
 	v.groups = slices.DeleteFunc(slices.Clone(p.Groups), func(g string) bool { return !c.hasRoom(g) })
-	v.isBrief = len(v.groups) == 0 && ev.Headers[cli.BriefHeader] != ""
+	v.isBrief = len(v.groups) == 0 && ev.Headers[lookup.BriefHeader] != ""
 	if v.isBrief {
 		return
 	}
 	where := "not in your groups"
 	if len(v.groups) > 0 {
-		where = "in " + cli.GroupList(v.groups)
+		where = "in " + console.GroupList(v.groups)
 	}
 	isCrowd := c.hasWindow() && time.Since(c.crowded) < crowdTime && len(c.present) > maxCrowd
 	switch {
@@ -92,7 +93,7 @@ func (c *chat) joined(v *chatPeer, group, who string) {
 	}
 	if c.hasRoom(group) && !slices.Contains(v.groups, group) {
 		v.groups = append(v.groups, group)
-		c.note("%s joined %s", who, cli.Escape(group))
+		c.note("%s joined %s", who, console.Escape(group))
 	}
 }
 

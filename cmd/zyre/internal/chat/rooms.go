@@ -5,7 +5,8 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 )
 
 func (c *chat) hasRoom(room string) bool { return slices.Contains(c.talk.Rooms(), room) }
@@ -14,7 +15,7 @@ func (c *chat) setRoom(room string) {
 	c.room = room
 	c.toldAlone = false
 	c.display.setRoom(room)
-	c.screen.prompt(c.style.Strong(cli.Escape(room)) + "> ")
+	c.screen.prompt(c.style.Strong(console.Escape(room)) + "> ")
 }
 
 // markRead notes that the user has seen the current room and the whispers.
@@ -27,7 +28,7 @@ func (c *chat) markRead() {
 // ownRoom returns the room of the user that reads like name, or name.
 func (c *chat) ownRoom(name string) string {
 	own := c.talk.Rooms()
-	if i := slices.IndexFunc(own, func(room string) bool { return cli.SameName(room, name) }); i >= 0 && !c.hasRoom(name) {
+	if i := slices.IndexFunc(own, func(room string) bool { return lookup.SameName(room, name) }); i >= 0 && !c.hasRoom(name) {
 		return own[i]
 	}
 	return name
@@ -36,8 +37,8 @@ func (c *chat) ownRoom(name string) string {
 // knownRoom returns the room that the user or a peer is in under that name, or name. A person need not
 // mind the case.
 func (c *chat) knownRoom(name string) string {
-	name = c.ownRoom(cli.FindGroup(c.node, name))
-	known := append(c.talk.Rooms(), cli.TalkGroups(c.node.PeerGroups())...)
+	name = c.ownRoom(lookup.FindGroup(c.node, name))
+	known := append(c.talk.Rooms(), console.TalkGroups(c.node.PeerGroups())...)
 	i := slices.IndexFunc(known, func(room string) bool { return strings.EqualFold(room, name) })
 	if c.isScript || i < 0 || slices.Contains(known, name) {
 		return name
@@ -59,7 +60,7 @@ func (c *chat) join(room string) {
 	}
 	room = c.knownRoom(room)
 	if err := c.talk.Join(room); err != nil {
-		c.notSent("Not joined: %s", cli.Escape(err.Error()))
+		c.notSent("Not joined: %s", console.Escape(err.Error()))
 		if c.isScript {
 			c.setRoom("") // its next lines are not meant for the current room
 		}
@@ -77,7 +78,7 @@ func (c *chat) join(room string) {
 	if len(names) == 0 {
 		names = []string{"nobody yet"}
 	}
-	c.note("You are in %s now, with %s.", cli.Escape(room), strings.Join(names, ", "))
+	c.note("You are in %s now, with %s.", console.Escape(room), strings.Join(names, ", "))
 }
 
 func (c *chat) leave(room string) {
@@ -86,12 +87,12 @@ func (c *chat) leave(room string) {
 	}
 	room = c.ownRoom(room)
 	if !c.hasRoom(room) {
-		c.note("You are not in %s.", cli.Cell(cli.Escape(room)))
+		c.note("You are not in %s.", console.Cell(console.Escape(room)))
 		return
 	}
 	c.markRead()
 	if err := c.talk.Leave(room); err != nil {
-		c.note("Not left: %s", cli.Escape(err.Error()))
+		c.note("Not left: %s", console.Escape(err.Error()))
 		return
 	}
 	for _, v := range c.present {
@@ -100,9 +101,9 @@ func (c *chat) leave(room string) {
 	rest := c.talk.Rooms()
 	if len(rest) == 0 {
 		c.setRoom("")
-		c.note("You left %s. What you type goes to nobody.", cli.Escape(room))
+		c.note("You left %s. What you type goes to nobody.", console.Escape(room))
 		return
 	}
 	c.setRoom(rest[0])
-	c.note("You left %s. What you type goes to %s.", cli.Escape(room), cli.Escape(c.room))
+	c.note("You left %s. What you type goes to %s.", console.Escape(room), console.Escape(c.room))
 }

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // Bounds of the name of a saved file, in bytes. They leave room for a number.
@@ -52,7 +52,7 @@ func safeName(name string) string {
 	if len(extension) > maxExtension {
 		extension = ""
 	}
-	name = string(cli.Truncate([]byte(strings.TrimSuffix(name, extension)), maxStem)) + extension
+	name = string(console.Truncate([]byte(strings.TrimSuffix(name, extension)), maxStem)) + extension
 	name = cmp.Or(strings.TrimRight(name, ". "), "file")
 	if deviceName.MatchString(name) {
 		return "_" + name

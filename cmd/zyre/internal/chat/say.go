@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // sendTimeout bounds how long a typed line may wait for room in the queue of a slow peer.
@@ -37,7 +37,7 @@ func (c *chat) say(ctx context.Context, text string) {
 	}, func(err error) {
 		switch {
 		case errors.Is(err, talk.ErrAlone):
-			c.notSent("Nobody else is in %s, so it was not sent.", cli.Escape(room))
+			c.notSent("Nobody else is in %s, so it was not sent.", console.Escape(room))
 		case err != nil:
 			c.refuse(err)
 		case isRaw:
@@ -52,7 +52,7 @@ func (c *chat) say(ctx context.Context, text string) {
 func (c *chat) tellIfAlone() {
 	isAlone := len(c.node.PeersByGroup(c.room)) == 0 && len(c.company(c.room)) == 0
 	if isAlone && !c.toldAlone && c.talk.History() == talk.Shared {
-		c.note("Nobody else is in %s now. Others get this from the history when they meet your chat.", cli.Escape(c.room))
+		c.note("Nobody else is in %s now. Others get this from the history when they meet your chat.", console.Escape(c.room))
 	}
 	c.toldAlone = isAlone
 }

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // A screen is where a chat reads the user's lines.
@@ -27,7 +27,7 @@ type screen interface {
 	// logs is where any goroutine can write log lines without spoiling the screen.
 	logs() io.Writer
 	// palette returns the colors of the screen.
-	palette() cli.Palette
+	palette() console.Palette
 	// close restores the terminal. It may be called again.
 	close()
 }
@@ -55,7 +55,7 @@ func isKeyboard(in io.Reader) bool {
 // openScreen returns a window if in and out are terminals, or lines with a prompt if
 // lines is set. Otherwise, it returns plain lines.
 func openScreen(in io.Reader, out, errs io.Writer, lines bool) (screen, error) {
-	if !isKeyboard(in) || !cli.IsTerminal(out) {
+	if !isKeyboard(in) || !console.IsTerminal(out) {
 		return &plainScreen{in: bufio.NewReader(in), out: out, errs: errs}, nil
 	}
 	if lines {
@@ -90,8 +90,8 @@ func (s *plainScreen) readLine() input {
 			return input{line: trimEnd(line)}
 		case err != bufio.ErrBufferFull:
 			return input{err: err}
-		case len(line) > cli.MaxLine:
-			return input{err: fmt.Errorf("a line of input is longer than %d bytes", cli.MaxLine)}
+		case len(line) > console.MaxLine:
+			return input{err: fmt.Errorf("a line of input is longer than %d bytes", console.MaxLine)}
 		}
 	}
 }
@@ -112,5 +112,5 @@ func (s *plainScreen) start(*talk.Chat, *style, completer) {}
 func (s *plainScreen) bell()                               {}
 func (s *plainScreen) prompt(string)                       {}
 func (s *plainScreen) logs() io.Writer                     { return s.errs }
-func (s *plainScreen) palette() cli.Palette                { return cli.Palette{} }
+func (s *plainScreen) palette() console.Palette            { return console.Palette{} }
 func (s *plainScreen) close()                              {}

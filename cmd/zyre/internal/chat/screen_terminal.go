@@ -10,7 +10,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // terminalScreen is a terminal that keeps the prompt below the lines that arrive while
@@ -20,7 +20,7 @@ type terminalScreen struct {
 	in       *os.File
 	out      io.Writer
 	errs     io.Writer
-	colors   cli.Palette
+	colors   console.Palette
 	before   *term.State
 	unresize func()
 	closing  sync.Once
@@ -31,7 +31,7 @@ func openTerminal(in, out *os.File, errs io.Writer) (*terminalScreen, error) {
 	if err != nil {
 		return nil, fmt.Errorf("preparing the terminal: %w", err)
 	}
-	s := &terminalScreen{in: in, out: out, errs: errs, colors: cli.PaletteOf(out), before: before}
+	s := &terminalScreen{in: in, out: out, errs: errs, colors: console.PaletteOf(out), before: before}
 	refuse := func(text string) { s.print(s.colors.Faint("* ") + text) }
 	s.t = term.NewTerminal(struct {
 		io.Reader
@@ -69,13 +69,13 @@ func (s *terminalScreen) readLine() input {
 	return inputOf(draft)
 }
 
-func (s *terminalScreen) bell()                { _, _ = io.WriteString(s.out, "\a") }
-func (s *terminalScreen) prompt(text string)   { s.t.SetPrompt(text) }
-func (s *terminalScreen) palette() cli.Palette { return s.colors }
+func (s *terminalScreen) bell()                    { _, _ = io.WriteString(s.out, "\a") }
+func (s *terminalScreen) prompt(text string)       { s.t.SetPrompt(text) }
+func (s *terminalScreen) palette() console.Palette { return s.colors }
 
 // logs writes above the prompt if standard error is this terminal too.
 func (s *terminalScreen) logs() io.Writer {
-	if cli.IsTerminal(s.errs) {
+	if console.IsTerminal(s.errs) {
 		return s.t
 	}
 	return s.errs

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func TestPlainScreenReadsLines(t *testing.T) {
@@ -28,7 +28,7 @@ func TestPlainScreenReadsLines(t *testing.T) {
 }
 
 func TestPlainScreenBoundsALine(t *testing.T) {
-	endless := io.LimitReader(zeroes{}, 8*cli.MaxLine)
+	endless := io.LimitReader(zeroes{}, 8*console.MaxLine)
 	s, err := openScreen(endless, io.Discard, io.Discard, false)
 	if err != nil {
 		t.Fatal(err)
@@ -58,7 +58,7 @@ func TestPlainScreenHasNoColours(t *testing.T) {
 	if got := out.String(); got != "careful\n" {
 		t.Errorf("got %q", got)
 	}
-	if got := (cli.Palette{On: true}).Alarm("careful"); got != "\x1b[33mcareful\x1b[0m" {
+	if got := (console.Palette{On: true}).Alarm("careful"); got != "\x1b[33mcareful\x1b[0m" {
 		t.Errorf("with colours: %q", got)
 	}
 }

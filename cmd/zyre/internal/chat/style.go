@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // Layouts of times.
@@ -23,7 +23,7 @@ const passedOnMark = "»"
 
 // A style turns people and messages into text that is safe for a terminal. Any goroutine may use it.
 type style struct {
-	cli.Palette
+	console.Palette
 	seat *talk.Seat
 
 	mu      sync.Mutex
@@ -33,7 +33,9 @@ type style struct {
 	count   int
 }
 
-func newStyle(colors cli.Palette, seat *talk.Seat) *style { return &style{Palette: colors, seat: seat} }
+func newStyle(colors console.Palette, seat *talk.Seat) *style {
+	return &style{Palette: colors, seat: seat}
+}
 
 func (s *style) peopleChanged() {
 	s.mu.Lock()
@@ -63,9 +65,9 @@ func shortID(a talk.Address) string { return strings.ToUpper(a.ID()[:6]) }
 // label returns a name with its marks, and with its short ID if the name alone could mean somebody else.
 func (s *style) label(w talk.Who) string {
 	if !w.IsProved() && s.hasNamesake(w) {
-		return cli.Escape(w.String()) + " " + shortID(w.Address)
+		return console.Escape(w.String()) + " " + shortID(w.Address)
 	}
-	return cli.Escape(w.String())
+	return console.Escape(w.String())
 }
 
 // who is like label, with color.
@@ -111,7 +113,7 @@ func (s *style) message(m talk.Message, current string) []string {
 		head = s.Strong(s.label(m.From))
 	}
 	if m.Room != whispers && m.Room != current {
-		head += s.Faint(" in " + cli.Escape(m.Room))
+		head += s.Faint(" in " + console.Escape(m.Room))
 	}
 	switch {
 	case m.File != (talk.File{}):
@@ -123,7 +125,7 @@ func (s *style) message(m talk.Message, current string) []string {
 	}
 	lines := strings.Split(strings.TrimRight(m.Text, "\r\n"), "\n")
 	for i, line := range lines {
-		lines[i] = cli.Escape(strings.ReplaceAll(strings.TrimSuffix(line, "\r"), "\t", "    "))
+		lines[i] = console.Escape(strings.ReplaceAll(strings.TrimSuffix(line, "\r"), "\t", "    "))
 	}
 	lines[0] = head + ": " + lines[0]
 	return lines
@@ -131,7 +133,7 @@ func (s *style) message(m talk.Message, current string) []string {
 
 // offer returns what follows the name of a person who offers a file.
 func (s *style) offer(m talk.Message) string {
-	text := fmt.Sprintf(" offers %s (%s)", s.Strong(cli.Escape(m.File.Name)), cli.SizeText(m.File.Size))
+	text := fmt.Sprintf(" offers %s (%s)", s.Strong(console.Escape(m.File.Name)), console.SizeText(m.File.Size))
 	switch {
 	case m.Own && m.Room == whispers:
 		return text + s.Alarm(" to ") + s.who(m.To)
@@ -151,7 +153,7 @@ func (s *style) state(m talk.Message) string {
 	case talk.Held:
 		return s.Alarm("waiting, held by their host")
 	case talk.Failed:
-		return s.Bad("failed: " + cli.Escape(m.Reason))
+		return s.Bad("failed: " + console.Escape(m.Reason))
 	}
 	return s.Faint(string(m.State))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // seen is a command that runs on a pseudo-terminal.
@@ -110,8 +111,8 @@ func TestChatOnADumbTerminal(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.close()
-	if _, plain := s.(*plainScreen); !plain || cli.IsTerminal(tty) || s.palette().On {
-		t.Errorf("%T, escape codes %t", s, cli.IsTerminal(tty))
+	if _, plain := s.(*plainScreen); !plain || console.IsTerminal(tty) || s.palette().On {
+		t.Errorf("%T, escape codes %t", s, console.IsTerminal(tty))
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // A display shows the conversation. Its texts are escaped already, and its messages are not.
@@ -84,7 +84,7 @@ func (t *transcript) said(m talk.Message) {
 	case !t.isPiped:
 		t.screen.print(t.timed(m)...)
 	case m.Plain || !strings.Contains(m.Text, "\n"):
-		m.Text = cli.Escape(m.Text) // scripts get each frame of other programs on one line
+		m.Text = console.Escape(m.Text) // scripts get each frame of other programs on one line
 		fallthrough
 	default:
 		t.screen.print(t.lines("", m)...)
@@ -106,7 +106,7 @@ func (t *transcript) recalled(room string, messages []talk.Message) {
 	}
 	first := max(0, firstUnread-readContext)
 	if first > 0 {
-		t.note(fmt.Sprintf("/search finds %s before these.", cli.Count(first, "message")))
+		t.note(fmt.Sprintf("/search finds %s before these.", console.Count(first, "message")))
 	}
 	var lines []string
 	for i := first; i < len(messages); i++ {
@@ -153,9 +153,9 @@ func (t *transcript) stateOf(m talk.Message) {
 
 func (t *transcript) link(urls, code []string) {
 	t.screen.print(code...)
-	t.note("Guests scan the code, or open " + cli.Escape(urls[0]))
+	t.note("Guests scan the code, or open " + console.Escape(urls[0]))
 	for _, url := range urls[1:] {
-		t.note("or " + cli.Escape(url))
+		t.note("or " + console.Escape(url))
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 const (
@@ -28,7 +28,7 @@ type window struct {
 	*feed
 	in        io.Reader
 	out, errs io.Writer
-	colors    cli.Palette
+	colors    console.Palette
 	lines     chan input
 	model     *windowModel // nil until start
 	program   *tea.Program
@@ -40,7 +40,7 @@ type window struct {
 
 func newWindow(in io.Reader, out, errs io.Writer) *window {
 	return &window{
-		feed: newFeed(), in: in, out: out, errs: errs, colors: cli.PaletteOf(out),
+		feed: newFeed(), in: in, out: out, errs: errs, colors: console.PaletteOf(out),
 		lines: make(chan input, maxQueuedLines), ended: make(chan struct{}),
 	}
 }
@@ -68,10 +68,10 @@ func (w *window) passChanges() {
 	}
 }
 
-func (w *window) palette() cli.Palette { return w.colors }
+func (w *window) palette() console.Palette { return w.colors }
 
 func (w *window) logs() io.Writer {
-	if cli.IsTerminal(w.errs) {
+	if console.IsTerminal(w.errs) {
 		return windowLog{w}
 	}
 	return w.errs
@@ -122,7 +122,7 @@ func (l windowLog) Write(b []byte) (int, error) {
 	default:
 	}
 	for line := range strings.Lines(string(b)) {
-		l.w.note(l.w.colors.Faint(cli.Escape(strings.TrimSuffix(line, "\n"))))
+		l.w.note(l.w.colors.Faint(console.Escape(strings.TrimSuffix(line, "\n"))))
 	}
 	return len(b), nil
 }

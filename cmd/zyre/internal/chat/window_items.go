@@ -8,7 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 type itemKind int
@@ -85,7 +85,7 @@ func (l layout) rows(it item) (rows []string) {
 		if l.linkWidth == 0 {
 			return rows
 		}
-		return append(rows, strings.Split(ansi.Hardwrap(cli.Escape(it.text), l.linkWidth, false), "\n")...)
+		return append(rows, strings.Split(ansi.Hardwrap(console.Escape(it.text), l.linkWidth, false), "\n")...)
 	}
 	return append(rows, l.messageRows(it)...)
 }

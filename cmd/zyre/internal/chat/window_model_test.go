@@ -14,7 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/web"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -41,7 +41,7 @@ func newTestWindow(t *testing.T, width, height int) *testWindow {
 	f.setRoom("CHAT")
 	f.prompt("CHAT> ")
 	c := &chat{talk: core, seat: core.Host(), node: core.Node()}
-	w.windowModel = newWindowModel(core, newStyle(cli.Palette{}, core.Host()), f, c.complete, w.lines)
+	w.windowModel = newWindowModel(core, newStyle(console.Palette{}, core.Host()), f, c.complete, w.lines)
 	w.Update(tea.WindowSizeMsg{Width: width, Height: height})
 	return w
 }

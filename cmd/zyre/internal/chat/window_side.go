@@ -8,7 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -91,7 +91,7 @@ func (s side) title(isBlurred bool) string {
 }
 
 // draw returns the rows of the column. If not all lines fit, the last one says how many are missing.
-func (s side) draw(width, height int, colors cli.Palette) []string {
+func (s side) draw(width, height int, colors console.Palette) []string {
 	const border = " │ "
 	line := func(name, count string, unread int) string {
 		if unread > 0 {
@@ -103,9 +103,9 @@ func (s side) draw(width, height int, colors cli.Palette) []string {
 	for _, r := range s.rooms {
 		count := colors.Faint(fmt.Sprintf(" %d", r.people))
 		if r.name == s.room {
-			lines = append(lines, line("▸ "+colors.Strong(cli.Escape(r.name)), count, 0))
+			lines = append(lines, line("▸ "+colors.Strong(console.Escape(r.name)), count, 0))
 		} else {
-			lines = append(lines, line("  "+cli.Escape(r.name), count, r.unread))
+			lines = append(lines, line("  "+console.Escape(r.name), count, r.unread))
 		}
 	}
 	lines = append(lines, "", colors.Strong(fmt.Sprintf("People %d", len(s.here)+1)))
@@ -131,7 +131,7 @@ func (s side) draw(width, height int, colors cli.Palette) []string {
 }
 
 // marked returns the name of a person who is here, after a mark for their state.
-func (p sidePerson) marked(colors cli.Palette) string {
+func (p sidePerson) marked(colors console.Palette) string {
 	switch {
 	case p.state == zyre.Silent:
 		return colors.Alarm("✕ ") + colors.Faint(p.label)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -17,7 +17,7 @@ func TestSideFits(t *testing.T) {
 		s.here = append(s.here, sidePerson{label: fmt.Sprintf("somebody with the number %d", i), state: zyre.Ready, whispers: 1})
 	}
 	for _, height := range []int{1, 8, 60} {
-		rows := s.draw(sideWidth, height, cli.Palette{})
+		rows := s.draw(sideWidth, height, console.Palette{})
 		if len(rows) != height {
 			t.Errorf("%d rows, want %d", len(rows), height)
 		}
@@ -27,7 +27,7 @@ func TestSideFits(t *testing.T) {
 			}
 		}
 	}
-	drawn := strings.Join(s.draw(sideWidth, 8, cli.Palette{}), "\n")
+	drawn := strings.Join(s.draw(sideWidth, 8, console.Palette{}), "\n")
 	for _, want := range []string{"CHAT 2 •3", "▸ TEA 5\n", "People 41", "ann (you)", "… •1", "… 39 more"} {
 		if !strings.Contains(drawn, want) {
 			t.Errorf("%q is missing:\n%s", want, drawn)

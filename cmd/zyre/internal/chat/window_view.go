@@ -8,7 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // Sizes of the parts of a window.
@@ -102,7 +102,7 @@ func (m *windowModel) drawBody() {
 		}
 	}
 	if m.showsCode() {
-		rows = append(rows, m.style.Strong(cli.Escape(m.invitation().url)))
+		rows = append(rows, m.style.Strong(console.Escape(m.invitation().url)))
 	}
 	m.body = strings.Join(rows, "\n")
 }

@@ -10,6 +10,8 @@ import (
 	"os"
 	"os/exec"
 	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // Child is a process of this same program.
@@ -56,10 +58,10 @@ func (c *Child) Kill() error {
 }
 
 // EachLine calls see for every JSON line that the process prints, until it has ended.
-func (c *Child) EachLine(see func(JSONEvent)) {
+func (c *Child) EachLine(see func(console.JSONEvent)) {
 	lines := bufio.NewScanner(c.Out)
 	for lines.Scan() {
-		var ev JSONEvent
+		var ev console.JSONEvent
 		if json.Unmarshal(lines.Bytes(), &ev) == nil {
 			see(ev)
 		}

@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -111,7 +113,7 @@ func (f *MeshFlags) completion(words Words) cobra.CompletionFunc {
 		node, err := zyre.Start(cmd.Context(), zyre.Config{
 			Cluster: cfg.Cluster, Interface: cfg.Interface, BeaconPort: cfg.BeaconPort, Security: cfg.Security,
 			Peers: cfg.Peers, GossipConnect: cfg.GossipConnect, NoReverse: cfg.NoReverse,
-			Headers: map[string]string{BriefHeader: "complete"}, Discard: true,
+			Headers: map[string]string{lookup.BriefHeader: "complete"}, Discard: true,
 		})
 		if err != nil {
 			return nil, none
@@ -180,7 +182,7 @@ func endpoints(node *zyre.Node) []string {
 
 // GroupNames are the groups of all peers in which people talk.
 func GroupNames(node *zyre.Node) []string {
-	return typableGroups(node, func(g string) (string, bool) { return g, isTalk(g) })
+	return typableGroups(node, func(g string) (string, bool) { return g, console.IsTalk(g) })
 }
 
 // ServiceNames are the services that peers offer.

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
@@ -48,7 +49,7 @@ func PathVar(fs *pflag.FlagSet, to *string, name, usage string) {
 
 type pathValue string
 
-func (p *pathValue) Set(text string) error { *p = pathValue(ExpandHome(text)); return nil }
+func (p *pathValue) Set(text string) error { *p = pathValue(console.ExpandHome(text)); return nil }
 func (p *pathValue) Type() string          { return "string" }
 func (p *pathValue) String() string        { return string(*p) }
 
@@ -57,7 +58,7 @@ func (p *pathValue) String() string        { return string(*p) }
 func Paths(least, most int, form string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		for i := range args {
-			args[i] = ExpandHome(args[i])
+			args[i] = console.ExpandHome(args[i])
 		}
 		return Wants(least, most, form)(cmd, args)
 	}

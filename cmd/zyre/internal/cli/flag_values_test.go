@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func TestFlagsReadWhatPeopleWrite(t *testing.T) {
@@ -37,7 +39,7 @@ func TestFlagsReadWhatPeopleWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, path := range []string{"~/in", "~bob/in", "a~", filepath.Join("x", "~")} {
-		if got := ExpandHome(path); got != path {
+		if got := console.ExpandHome(path); got != path {
 			t.Errorf("%q became %q", path, got)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -26,7 +27,7 @@ func TestOnlyDeliverFailsForAVanishedPeer(t *testing.T) {
 		time.Sleep(5 * time.Second)
 
 		began := time.Now()
-		if err := Leave(daemon); err != nil || time.Since(began) > time.Second {
+		if err := lifecycle.Leave(daemon); err != nil || time.Since(began) > time.Second {
 			t.Errorf("Leave returns %v after %v", err, time.Since(began))
 		}
 		var said strings.Builder

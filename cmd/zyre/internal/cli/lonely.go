@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -139,7 +141,7 @@ func WriteHint(w io.Writer, lines []string) {
 // awaitHint returns the second of two hints in a row, or nil when ctx ends.
 func (c *company) awaitHint(ctx context.Context, hint func() []string) []string {
 	var earlier []string
-	for Pause(ctx, aloneLook) == nil {
+	for lifecycle.Pause(ctx, aloneLook) == nil {
 		lines := hint()
 		if lines != nil && earlier != nil {
 			return lines
@@ -188,5 +190,5 @@ func nodesAt(addresses map[string]bool) string {
 	if len(hosts) > maxHosts {
 		hosts = append(hosts[:maxHosts], "and elsewhere")
 	}
-	return nodes + " at " + Escape(strings.Join(hosts, ", "))
+	return nodes + " at " + console.Escape(strings.Join(hosts, ", "))
 }

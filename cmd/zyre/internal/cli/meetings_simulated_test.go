@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -30,7 +32,7 @@ func TestTheWaitFollowsTheLink(t *testing.T) {
 						return err
 					}
 					began := time.Now()
-					_, members, err := AwaitMembers(ctx, node, NewPrinter(io.Discard, false), "G", 2*time.Second)
+					_, members, err := lookup.AwaitMembers(ctx, node, console.NewPrinter(io.Discard, false), "G", 2*time.Second)
 					if took := time.Since(began); len(members) != tt.members || took > tt.within {
 						t.Errorf("%d members after %v: %v", len(members), took, err)
 					}

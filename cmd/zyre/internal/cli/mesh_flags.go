@@ -14,6 +14,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -24,10 +26,6 @@ const (
 	MaxString = 255
 	MaxPort   = math.MaxUint16
 )
-
-// BriefHeader is set by commands that only send or look, and then leave. Its value is the
-// name of the command. A chat does not announce them.
-const BriefHeader = "X-BRIEF"
 
 // MeshFlags are the flags of every command that joins a mesh.
 type MeshFlags struct {
@@ -139,23 +137,23 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	for _, h := range f.headers {
 		key, value, ok := strings.Cut(h, "=")
 		if !ok || key == "" {
-			return zyre.Config{}, Usagef("--header %q: want key=value", h)
+			return zyre.Config{}, console.Usagef("--header %q: want key=value", h)
 		}
 		cfg.Headers[key] = value
 	}
 	// 0 stands for the default in a Config, and for a mistake on the command line.
 	switch {
 	case f.Port == 0:
-		return zyre.Config{}, Usagef("%s is 0: want 1 to %d, or -1 for no beacons", Source(f.flags, "port"), MaxPort)
+		return zyre.Config{}, console.Usagef("%s is 0: want 1 to %d, or -1 for no beacons", Source(f.flags, "port"), MaxPort)
 	case f.interval == 0 || f.evasive == 0 || f.expired == 0:
-		return zyre.Config{}, Usagef("--interval, --evasive and --expired: want times over 0")
+		return zyre.Config{}, console.Usagef("--interval, --evasive and --expired: want times over 0")
 	}
 	f.leaveTimesToLowPower(&cfg)
 	if err := cfg.Check(); err != nil {
 		return zyre.Config{}, configError(f.flags, err)
 	}
 	if f.Brief {
-		cfg.Headers[BriefHeader] = f.command
+		cfg.Headers[lookup.BriefHeader] = f.command
 	}
 	for key, value := range f.ExtraHeaders {
 		cfg.Headers[key] = value
@@ -234,7 +232,7 @@ func NewLogger(w io.Writer, level string) (*slog.Logger, error) {
 	}
 	var l slog.Level
 	if err := l.UnmarshalText([]byte(level)); err != nil {
-		return nil, Usagef("--log-level %q: want debug, info, warn, error or off", level)
+		return nil, console.Usagef("--log-level %q: want debug, info, warn, error or off", level)
 	}
 	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: l})), nil
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -27,7 +28,7 @@ func TestMessagesAreForUsers(t *testing.T) {
 		{errors.New("zyre: Config.Seed: x"), "Config.Seed: x"},
 		{fmt.Errorf("zyre: call: %w", service.Fail(500, "disk: content: broken")), "call: disk: content: broken (500)"}, // what another node says
 	} {
-		if got := Message(c.err); got != c.want {
+		if got := console.Message(c.err); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -35,7 +36,7 @@ func (f *PathFlags) Apply(cfg *zyre.Config) error {
 	for _, address := range f.advertise {
 		endpoint := advertisedEndpoint(address)
 		if (zyre.Config{Advertise: []string{endpoint}}).Check() != nil {
-			return Usagef("--advertise %q: want a host or host:port that peers can dial, such as 192.0.2.7:41000", address)
+			return console.Usagef("--advertise %q: want a host or host:port that peers can dial, such as 192.0.2.7:41000", address)
 		}
 		cfg.Advertise = append(cfg.Advertise, endpoint)
 	}

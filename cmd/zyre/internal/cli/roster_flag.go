@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -83,9 +84,9 @@ func (f *SecurityFlags) RosterDir() (string, error) {
 	case f.roster != "":
 		return f.roster, nil
 	case f.cmd.Flags().Changed("roster"):
-		return "", Usagef("--roster is empty: want a folder")
+		return "", console.Usagef("--roster is empty: want a folder")
 	case DefaultRoster() == "":
-		return "", Usagef("this user has no folder for configuration: name one with --roster or ZYRE_ROSTER")
+		return "", console.Usagef("this user has no folder for configuration: name one with --roster or ZYRE_ROSTER")
 	}
 	return DefaultRoster(), nil
 }
@@ -104,7 +105,7 @@ func (f *SecurityFlags) chooseRoster() (string, error) {
 	case other == nil || named.Changed && !other.Changed:
 		return f.roster, nil // the command line wins over the environment
 	case named.Changed == other.Changed:
-		return "", Usagef("%s and %s both decide who may join: use one of them", Source(fs, "roster"), Source(fs, other.Name))
+		return "", console.Usagef("%s and %s both decide who may join: use one of them", Source(fs, "roster"), Source(fs, other.Name))
 	}
 	dir := f.roster
 	if dir == "" && !f.makesOwnMesh() && DefaultRoster() != "" && rosterfile.Folder(DefaultRoster()).IsMember() {
@@ -113,9 +114,9 @@ func (f *SecurityFlags) chooseRoster() (string, error) {
 	switch {
 	case dir == "":
 	case named.Changed:
-		f.cmd.PrintErrf("zyre: --roster= turns off the roster in %s\n", Escape(dir))
+		f.cmd.PrintErrf("zyre: --roster= turns off the roster in %s\n", console.Escape(dir))
 	case other != nil:
-		f.cmd.PrintErrf("zyre: %s turns off the roster in %s\n", Source(fs, other.Name), Escape(dir))
+		f.cmd.PrintErrf("zyre: %s turns off the roster in %s\n", Source(fs, other.Name), console.Escape(dir))
 	default:
 		return dir, nil
 	}

@@ -15,6 +15,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
@@ -34,9 +36,9 @@ func (e *ExitError) Error() string { return fmt.Sprintf("exit code %d", e.Code) 
 // SIGINT and SIGTERM let the command leave the mesh first. A second signal ends it at
 // once, unless the command has called SecondSignal.
 func Main(root *cobra.Command) int {
-	ctx := UntilSignal()
+	ctx := lifecycle.UntilSignal()
 	code := Run(ctx, root, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
-	EndByInterrupt(ctx, code)
+	lifecycle.EndByInterrupt(ctx, code)
 	return code
 }
 
@@ -61,8 +63,8 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 		return exit.Code // the command has printed why
 	}
 	err = configError(cmd.Flags(), err)
-	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", safetext.Lines(Message(err))) // it may quote a peer or a plan
-	if usage := (*UsageError)(nil); errors.As(err, &usage) {
+	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", safetext.Lines(console.Message(err))) // it may quote a peer or a plan
+	if usage := (*console.UsageError)(nil); errors.As(err, &usage) {
 		_, _ = fmt.Fprintf(stderr, "See '%s --help'.\n", cmd.CommandPath())
 		return ExitUsage
 	}
@@ -111,7 +113,7 @@ func NoSuchCommand(cmd *cobra.Command, args []string) error {
 		}
 		hint = fmt.Sprintf("; did you mean %s?", strings.Join(s, " or "))
 	}
-	return Usagef("%s has no command %q%s", cmd.CommandPath(), args[0], hint)
+	return console.Usagef("%s has no command %q%s", cmd.CommandPath(), args[0], hint)
 }
 
 // Wants checks the number of arguments; most < 0 means any number. form is the text of
@@ -122,9 +124,9 @@ func Wants(least, most int, form string) cobra.PositionalArgs {
 			return nil
 		}
 		if form == "" {
-			return Usagef("%s takes no arguments, but got %q", cmd.CommandPath(), args)
+			return console.Usagef("%s takes no arguments, but got %q", cmd.CommandPath(), args)
 		}
-		return Usagef("%s wants %s, but got %d of them", cmd.CommandPath(), form, len(args))
+		return console.Usagef("%s wants %s, but got %d of them", cmd.CommandPath(), form, len(args))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -62,24 +63,24 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 	case f.cert == "" && f.allow == "" && f.secret == "" && f.known == "":
 		return nil, nil
 	case f.allow == "" && f.secret == "" && f.known == "":
-		return nil, Usagef("%s needs --allow, --secret-file or --known, which decide who may join", Source(f.flags, "cert"))
+		return nil, console.Usagef("%s needs --allow, --secret-file or --known, which decide who may join", Source(f.flags, "cert"))
 	}
 	if f.cert != "" {
 		if s.Cert, err = curve.Load(f.cert); err != nil {
-			return nil, Usagef("%s: %w", Source(f.flags, "cert"), err)
+			return nil, console.Usagef("%s: %w", Source(f.flags, "cert"), err)
 		}
 		if !s.Cert.HasSecret() {
-			return nil, Usagef("%s %s: want a certificate with its secret key", Source(f.flags, "cert"), f.cert)
+			return nil, console.Usagef("%s %s: want a certificate with its secret key", Source(f.flags, "cert"), f.cert)
 		}
 	}
 	if f.allow != "" && f.allow != zyre.AllowAny {
 		if _, err := curve.LoadKeys(f.allow); err != nil {
-			return nil, Usagef("%s: %w", Source(f.flags, "allow"), err)
+			return nil, console.Usagef("%s: %w", Source(f.flags, "allow"), err)
 		}
 	}
 	if f.secret != "" {
 		if s.Secret, err = readSecret(f.secret); err != nil {
-			return nil, Usagef("%s: %w", Source(f.flags, "secret-file"), err)
+			return nil, console.Usagef("%s: %w", Source(f.flags, "secret-file"), err)
 		}
 	}
 	return s, nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -28,12 +29,12 @@ func (f *swimFlags) add(fs *pflag.FlagSet) {
 func (f *swimFlags) config() (*zyre.SwimConfig, error) {
 	if f.at == "" && len(f.join) == 0 {
 		if f.key != "" {
-			return nil, Usagef("--swim-key-file needs --swim or --swim-join")
+			return nil, console.Usagef("--swim-key-file needs --swim or --swim-join")
 		}
 		return nil, nil
 	}
 	if swimDriver == nil {
-		return nil, Usagef("this program was built without SWIM: use --gossip-connect or --peer, or the full program zyre")
+		return nil, console.Usagef("this program was built without SWIM: use --gossip-connect or --peer, or the full program zyre")
 	}
 	cfg := &zyre.SwimConfig{Driver: swimDriver, Bind: CleanAddress(f.at)}
 	if _, err := strconv.ParseUint(cfg.Bind, 10, 16); err == nil {
@@ -45,7 +46,7 @@ func (f *swimFlags) config() (*zyre.SwimConfig, error) {
 	var err error
 	if f.key != "" {
 		if cfg.Key, err = readSwimKey(f.key); err != nil {
-			return nil, Usagef("--swim-key-file: %w", err)
+			return nil, console.Usagef("--swim-key-file: %w", err)
 		}
 	}
 	return cfg, nil

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -26,7 +27,7 @@ func usePublisherKey(cmd *cobra.Command, s *zyre.Security) {
 	cert, err := publisherKey()
 	if err != nil {
 		cmd.PrintErrf("zyre: this run has a key of its own, so receivers will not let it replace a file of another run, "+
-			"nor a later run replace its files: %s; use --cert, or set XDG_CONFIG_HOME or HOME to a writable folder\n", Escape(err.Error()))
+			"nor a later run replace its files: %s; use --cert, or set XDG_CONFIG_HOME or HOME to a writable folder\n", console.Escape(err.Error()))
 		return
 	}
 	s.Cert = cert

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // variables maps each flag that the environment can set to its variable.
@@ -48,7 +50,7 @@ func readVariables(cmd *cobra.Command, _ []string) error {
 			return
 		}
 		if bad := f.Value.Set(os.Getenv(variable)); bad != nil {
-			err = Usagef("%s %w; it sets --%s", variable, badValue(os.Getenv(variable), bad), f.Name)
+			err = console.Usagef("%s %w; it sets --%s", variable, badValue(os.Getenv(variable), bad), f.Name)
 		}
 	})
 	return err

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -67,7 +68,7 @@ func TestErrorsNameTheVariable(t *testing.T) {
 		t.Run(c[0], func(t *testing.T) {
 			t.Setenv(c[0], c[1])
 			_, err := configOf(t)
-			if usage := (*UsageError)(nil); !errors.As(err, &usage) || !strings.HasPrefix(err.Error(), c[0]) {
+			if usage := (*console.UsageError)(nil); !errors.As(err, &usage) || !strings.HasPrefix(err.Error(), c[0]) {
 				t.Errorf("%.20q: got %v, want a usage error that begins with the variable", c[1], err)
 			}
 		})

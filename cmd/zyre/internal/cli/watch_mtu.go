@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -26,7 +27,7 @@ func (f *MeshFlags) MTU() *pathmtu.Watch { return f.mtu }
 // leaveAfter closes the node of a command whose work has ended with err.
 func (f *MeshFlags) leaveAfter(ctx context.Context, node *zyre.Node, err error) error {
 	if _, isBlocked := errors.AsType[*pathmtu.Hole](err); !isBlocked {
-		return Leave(node)
+		return lifecycle.Leave(node)
 	}
 	// What is still queued cannot arrive, and err has said so.
 	hurried, cancel := context.WithCancel(ctx)

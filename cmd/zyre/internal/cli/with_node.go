@@ -7,13 +7,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // WithNode starts a node, lets work use it, and leaves the mesh. Before it returns, it
 // flushes what work has sent. ctx is that of the command.
-func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, node *zyre.Node, out *Printer) error) error {
+func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, node *zyre.Node, out *console.Printer) error) error {
 	cfg, err := f.Config(cmd.ErrOrStderr())
 	if err != nil {
 		return err
@@ -27,7 +29,7 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	}
 	f.reporter = zrelog.Attach(node, f.Reports())
 	defer f.reporter.Close()
-	out := NewPrinter(cmd.OutOrStdout(), f.JSON)
+	out := console.NewPrinter(cmd.OutOrStdout(), f.JSON)
 	out.TrackKeys(node)
 	if f.JSON {
 		out.Ready(node)
@@ -57,9 +59,5 @@ func (f *MeshFlags) Reporter() *zrelog.Reporter { return f.reporter }
 // FinishMeetings prolongs a wait while the node is meeting a peer that it has heard of. It
 // does not wait for a dial that has failed, or that is too slow for a round trip of 1 s.
 func (f *MeshFlags) FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration) {
-	patience := slowDial
-	if !f.secure {
-		patience -= time.Second // the handshake has a round trip less
-	}
-	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isMeeting(r, patience) })
+	lookup.FinishMeetings(ctx, node, wait, f.secure)
 }

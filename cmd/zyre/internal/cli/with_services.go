@@ -6,19 +6,21 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // WithServices is like WithNode, for a command that offers services or calls them.
-func (f *MeshFlags) WithServices(cmd *cobra.Command, work func(ctx context.Context, m *service.Mesh, out *Printer) error) error {
-	return f.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *Printer) error {
+func (f *MeshFlags) WithServices(cmd *cobra.Command, work func(ctx context.Context, m *service.Mesh, out *console.Printer) error) error {
+	return f.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 		m, err := service.Attach(node, service.Options{Logger: f.logger, Patient: true})
 		if err != nil {
 			return err
 		}
 		err = work(ctx, m, out)
-		return errors.Join(err, CloseInTime(m))
+		return errors.Join(err, lifecycle.CloseInTime(m))
 	})
 }
 

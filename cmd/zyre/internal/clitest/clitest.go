@@ -14,6 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/testport"
 )
@@ -139,7 +140,7 @@ func (r *Command) Exit() int {
 	select {
 	case code := <-r.code:
 		return code
-	case <-time.After(Timeout + cli.CloseTimeout):
+	case <-time.After(Timeout + lifecycle.CloseTimeout):
 		r.t.Fatalf("the command did not end\nstdout:\n%s\nstderr:\n%s", r.Stdout, r.Stderr)
 		return -1
 	}

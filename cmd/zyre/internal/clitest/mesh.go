@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // StartListen starts "listen --json" and waits until it is ready. It returns its ID.
@@ -18,11 +18,11 @@ func StartListen(t *testing.T, port, name string, args ...string) (*Command, str
 }
 
 // Events parses what a command printed with --json.
-func Events(t *testing.T, s string) []cli.JSONEvent {
+func Events(t *testing.T, s string) []console.JSONEvent {
 	t.Helper()
-	var all []cli.JSONEvent
+	var all []console.JSONEvent
 	for line := range strings.Lines(s) {
-		var ev cli.JSONEvent
+		var ev console.JSONEvent
 		if err := json.Unmarshal([]byte(line), &ev); err != nil {
 			t.Fatalf("%q: %v", line, err)
 		}

@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -108,7 +111,7 @@ func (d *demo) startCarol(ctx context.Context) error {
 	}
 	d.carol = c
 	d.watchers.Go(func() {
-		c.EachLine(func(line cli.JSONEvent) {
+		c.EachLine(func(line console.JSONEvent) {
 			o := observation{
 				when: time.Now(), node: carol, kind: line.Type, peer: line.Name,
 				group: line.Group, reason: line.Reason,
@@ -189,7 +192,7 @@ func (d *demo) both(a, b string, kind zyre.EventKind) (time.Time, error) {
 
 // sendWhisper whispers text to the peer of that name.
 func (d *demo) sendWhisper(ctx context.Context, from, to, text string) error {
-	peer, err := cli.FindPeer(d.nodes[from].Peers(), to)
+	peer, err := lookup.FindPeer(d.nodes[from].Peers(), to)
 	if err != nil {
 		return err
 	}
@@ -201,7 +204,7 @@ func (d *demo) end() {
 	var errs []error
 	for _, name := range []string{alice, bob} {
 		if n := d.nodes[name]; n != nil {
-			errs = append(errs, cli.Leave(n))
+			errs = append(errs, lifecycle.Leave(n))
 		}
 	}
 	if d.carol != nil {

@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
 // demoTimeout bounds the whole demo, which takes a third of it at the default pace.
@@ -31,7 +33,7 @@ itself; the exit code is 1 if something did not happen as it should.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if pace < 0 || pace > 3*time.Second {
-				return cli.Usagef("--pace %v: want 0s to 3s", pace)
+				return console.Usagef("--pace %v: want 0s to 3s", pace)
 			}
 			log, err := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
 			if err != nil {
@@ -76,13 +78,13 @@ func (d *demo) play(ctx context.Context) error {
 		if err := scene.act(ctx); err != nil {
 			return fmt.Errorf("demo, step %d (%s): %w", i+1, scene.title, err)
 		}
-		if err := cli.Pause(ctx, d.pace); err != nil {
+		if err := lifecycle.Pause(ctx, d.pace); err != nil {
 			return err
 		}
 	}
 	d.text.title("That was it")
 	d.text.para(fmt.Sprintf("It took %s. Now try it with people: run \"zyre chat\" in two "+
 		"terminals (with \"--interface lo\" to stay on this computer), or on two computers "+
-		"of one network.", cli.FormatDuration(time.Since(began))))
+		"of one network.", console.FormatDuration(time.Since(began))))
 	return d.text.err
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func TestDemoRunsToItsEnd(t *testing.T) {
@@ -27,7 +28,7 @@ func TestDemoRunsToItsEnd(t *testing.T) {
 		}
 	}
 	for line := range strings.Lines(stdout) {
-		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > cli.PageWidth {
+		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > console.PageWidth {
 			t.Errorf("a line of %d columns: %s", n, line)
 		}
 		if strings.Contains(line, "\x1b") {
@@ -57,7 +58,7 @@ func TestWrapped(t *testing.T) {
 		{"aVeryLongWordIndeed and", "aVeryLongWordIndeed|and"},
 		{"a  b\nc", "a b c"},
 	} {
-		if got := strings.Join(cli.Wrap(tt.in, 8), "|"); got != tt.want {
+		if got := strings.Join(console.Wrap(tt.in, 8), "|"); got != tt.want {
 			t.Errorf("%q is wrapped to %q, want %q", tt.in, got, tt.want)
 		}
 	}

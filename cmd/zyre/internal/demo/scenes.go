@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -37,7 +38,7 @@ func (d *demo) meet(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.text.fact("alice and bob met %s after bob's start", cli.FormatDuration(met.Sub(d.started[bob])))
+	d.text.fact("alice and bob met %s after bob's start", console.FormatDuration(met.Sub(d.started[bob])))
 	return d.meetCarol(ctx)
 }
 
@@ -61,7 +62,7 @@ func (d *demo) meetCarol(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		d.text.fact("%s and carol met %s after carol was ready", name, cli.FormatDuration(met.Sub(ready.when)))
+		d.text.fact("%s and carol met %s after carol was ready", name, console.FormatDuration(met.Sub(ready.when)))
 	}
 	return nil
 }
@@ -83,7 +84,7 @@ func (d *demo) group(context.Context) error {
 		if err != nil {
 			return err
 		}
-		d.text.fact("%s saw %s join %s after %s", pair[0], pair[1], teaGroup, cli.FormatDuration(o.when.Sub(asked)))
+		d.text.fact("%s saw %s join %s after %s", pair[0], pair[1], teaGroup, console.FormatDuration(o.when.Sub(asked)))
 	}
 	if err := d.nodes[bob].Join(workGroup); err != nil {
 		return err
@@ -98,7 +99,7 @@ func (d *demo) group(context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.text.fact("alice saw bob leave %s after %s", workGroup, cli.FormatDuration(o.when.Sub(asked)))
+	d.text.fact("alice saw bob leave %s after %s", workGroup, console.FormatDuration(o.when.Sub(asked)))
 	return nil
 }
 
@@ -116,7 +117,7 @@ func (d *demo) whisper(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.text.fact("bob heard alice whisper %q after %s", heard.text, cli.FormatDuration(heard.when.Sub(asked)))
+	d.text.fact("bob heard alice whisper %q after %s", heard.text, console.FormatDuration(heard.when.Sub(asked)))
 	if err := d.sendWhisper(ctx, bob, alice, answer); err != nil {
 		return err
 	}
@@ -126,7 +127,7 @@ func (d *demo) whisper(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.text.fact("alice had his answer, %q, %s after her question", heard.text, cli.FormatDuration(heard.when.Sub(asked)))
+	d.text.fact("alice had his answer, %q, %s after her question", heard.text, console.FormatDuration(heard.when.Sub(asked)))
 	return nil
 }
 
@@ -144,7 +145,7 @@ func (d *demo) shout(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		d.text.fact("%s heard alice shout %q to %s after %s", name, o.text, o.group, cli.FormatDuration(o.when.Sub(asked)))
+		d.text.fact("%s heard alice shout %q to %s after %s", name, o.text, o.group, console.FormatDuration(o.when.Sub(asked)))
 	}
 	return nil
 }
@@ -165,7 +166,7 @@ func (d *demo) crash(context.Context) error {
 		if err != nil {
 			return err
 		}
-		d.text.fact("%s noticed after %s: EXIT, reason %q", name, cli.FormatDuration(o.when.Sub(killed)), o.reason)
+		d.text.fact("%s noticed after %s: EXIT, reason %q", name, console.FormatDuration(o.when.Sub(killed)), o.reason)
 		if o.reason == zyre.ReasonGoodbye {
 			return fmt.Errorf("%s took a crash for a goodbye", name)
 		}
@@ -191,7 +192,7 @@ func (d *demo) comeBack(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.text.fact("carol heard bob whisper %q after %s", o.text, cli.FormatDuration(o.when.Sub(asked)))
+	d.text.fact("carol heard bob whisper %q after %s", o.text, console.FormatDuration(o.when.Sub(asked)))
 	return nil
 }
 
@@ -200,7 +201,7 @@ func (d *demo) goodbye(context.Context) error {
 		"before is delivered first.")
 	d.clearObserved()
 	asked := time.Now()
-	if err := cli.Leave(d.nodes[bob]); err != nil {
+	if err := lifecycle.Leave(d.nodes[bob]); err != nil {
 		return err
 	}
 	for _, name := range []string{alice, carol} {
@@ -208,7 +209,7 @@ func (d *demo) goodbye(context.Context) error {
 		if err != nil {
 			return err
 		}
-		d.text.fact("%s saw bob go after %s: EXIT, reason %q", name, cli.FormatDuration(o.when.Sub(asked)), o.reason)
+		d.text.fact("%s saw bob go after %s: EXIT, reason %q", name, console.FormatDuration(o.when.Sub(asked)), o.reason)
 		if o.reason != zyre.ReasonGoodbye {
 			return fmt.Errorf("%s was given %q for a goodbye", name, o.reason)
 		}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // textWriter tells a story in lines that fit a narrow terminal. The first error
@@ -12,12 +12,12 @@ import (
 type textWriter struct {
 	out    io.Writer
 	width  int
-	colors cli.Palette
+	colors console.Palette
 	err    error
 }
 
 func newTextWriter(out io.Writer) *textWriter {
-	return &textWriter{out: out, width: cli.PageWidthOf(out), colors: cli.PaletteOf(out)}
+	return &textWriter{out: out, width: console.PageWidthOf(out), colors: console.PaletteOf(out)}
 }
 
 func (n *textWriter) write(s string) {
@@ -31,7 +31,7 @@ func (n *textWriter) title(s string) { n.write("\n" + n.colors.Strong(s) + "\n")
 
 // para tells a paragraph.
 func (n *textWriter) para(s string) {
-	for _, line := range cli.Wrap(s, n.width) {
+	for _, line := range console.Wrap(s, n.width) {
 		n.write(line + "\n")
 	}
 }
@@ -39,7 +39,7 @@ func (n *textWriter) para(s string) {
 // fact tells one thing that happened.
 func (n *textWriter) fact(format string, args ...any) {
 	mark := "  " + n.colors.Good("*") + " "
-	for _, line := range cli.Wrap(fmt.Sprintf(format, args...), n.width-4) {
+	for _, line := range console.Wrap(fmt.Sprintf(format, args...), n.width-4) {
 		n.write(mark + line + "\n")
 		mark = "    "
 	}

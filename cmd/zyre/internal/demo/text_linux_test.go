@@ -8,14 +8,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func TestNarratorFitsTheTerminal(t *testing.T) {
 	t.Setenv("NO_COLOR", "1")
 	story := strings.Repeat("a few words ", 50)
-	for columns, want := range map[uint16]int{10: cli.MinPageWidth, 40: 40, 200: cli.PageWidth} {
+	for columns, want := range map[uint16]int{10: console.MinPageWidth, 40: 40, 200: console.PageWidth} {
 		user, tty := clitest.OpenPTY(t)
 		if err := unix.IoctlSetWinsize(int(user.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Row: 20, Col: columns}); err != nil {
 			t.Fatal(err)

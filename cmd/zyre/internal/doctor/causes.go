@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -29,7 +29,7 @@ func (v views) detectOwnNAT(r *zyre.Report) {
 		}
 		f.Code = reach.OwnNAT
 		f.Text = fmt.Sprintf("%s is connected over a reverse connection, because this node is behind NAT: the peer sees it at %s, which is not an address of this host.",
-			cli.NameWithID(r.Peers[at].Name, f.Peer), outside)
+			console.NameWithID(r.Peers[at].Name, f.Peer), outside)
 		f.Advice = reach.Optional + reach.OwnNATAdvice(outside.String(), r.Inbox.FixedPorts)
 	}
 }

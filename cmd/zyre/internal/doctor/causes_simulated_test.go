@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -57,7 +58,7 @@ func (s obstacleScene) play(t *testing.T, lan *zyretest.LAN) {
 			}
 			defer node.Close(ctx)
 			if name == "doctor" {
-				r, err := diagnose(ctx, &cli.MeshFlags{}, node, cli.NewPrinter(io.Discard, false), 4*time.Second, views{})
+				r, err := diagnose(ctx, &cli.MeshFlags{}, node, console.NewPrinter(io.Discard, false), 4*time.Second, views{})
 				reports <- r
 				return err
 			}
@@ -77,8 +78,8 @@ func (s obstacleScene) check(t *testing.T, r *zyre.Report) {
 	}
 	slices.Sort(codes)
 	var text strings.Builder
-	out := cli.NewPrinter(&text, false)
-	if err := writeReport(out, r, cli.Palette{}); err != nil || out.Flush() != nil {
+	out := console.NewPrinter(&text, false)
+	if err := writeReport(out, r, console.Palette{}); err != nil || out.Flush() != nil {
 		t.Fatal(err)
 	}
 	if got := strings.Join(codes, ", "); got != s.codes {

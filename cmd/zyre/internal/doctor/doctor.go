@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -42,11 +44,11 @@ that has the problem, and with the flags of that node.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait < 0 {
-				return cli.Usagef("--wait %v: must not be negative", wait)
+				return console.Usagef("--wait %v: must not be negative", wait)
 			}
 			ears := listenAround(flags.Port, flags.Interface)
 			defer ears.close()
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				told := views{}
 				report, err := diagnose(ctx, &flags, node, out, wait, told)
 				if err != nil {
@@ -54,7 +56,7 @@ that has the problem, and with the flags of that node.`,
 				}
 				ears.conclude(report)
 				checkMTU(ctx, node, report)
-				if err := show(out, report, cli.PaletteOf(cmd.OutOrStdout())); err != nil {
+				if err := show(out, report, console.PaletteOf(cmd.OutOrStdout())); err != nil {
 					return err
 				}
 				if silent := len(metPeers(report)) - len(told); silent > 0 {
@@ -76,12 +78,12 @@ that has the problem, and with the flags of that node.`,
 
 // diagnose lets the node run for a while and returns its report. It collects the views of
 // peers in told.
-func diagnose(ctx context.Context, flags *cli.MeshFlags, node *zyre.Node, out *cli.Printer, wait time.Duration, told views) (*zyre.Report, error) {
+func diagnose(ctx context.Context, flags *cli.MeshFlags, node *zyre.Node, out *console.Printer, wait time.Duration, told views) (*zyre.Report, error) {
 	var report zyre.Report
 	observe := func(d time.Duration) error {
 		round, cancel := context.WithTimeout(ctx, d)
 		defer cancel()
-		err := cli.Follow(round, node, out, told.handleEvent)
+		err := console.Follow(round, node, out, told.handleEvent)
 		flags.FinishMeetings(ctx, node, wait)
 		report = node.Diagnose()
 		return err
@@ -91,7 +93,7 @@ func diagnose(ctx context.Context, flags *cli.MeshFlags, node *zyre.Node, out *c
 	}
 	if len(told) < len(metPeers(&report)) {
 		// The view of a peer that has just entered is still on its way.
-		if err := observe(min(wait, cli.QuietTime+2*cli.LongestTrip(&report))); err != nil {
+		if err := observe(min(wait, lookup.QuietTime+2*lookup.LongestTrip(&report))); err != nil {
 			return nil, err
 		}
 	}
@@ -106,7 +108,7 @@ func diagnose(ctx context.Context, flags *cli.MeshFlags, node *zyre.Node, out *c
 }
 
 // show prints a report.
-func show(out *cli.Printer, r *zyre.Report, colors cli.Palette) error {
+func show(out *console.Printer, r *zyre.Report, colors console.Palette) error {
 	if out.JSON {
 		out.Object(jsonReport{Type: "REPORT", Report: *r})
 		return nil
@@ -120,15 +122,15 @@ type jsonReport struct {
 }
 
 // writeReport prints the findings first, then the facts behind them.
-func writeReport(out *cli.Printer, r *zyre.Report, colors cli.Palette) error {
+func writeReport(out *console.Printer, r *zyre.Report, colors console.Palette) error {
 	met := 0
 	for _, p := range r.Peers {
 		if p.ReachesUs && p.Reached {
 			met++
 		}
 	}
-	out.Linef("Looked for %s as %s: %s, %s heard.", cli.FormatDuration(r.Uptime),
-		cli.NameWithID(r.Name, r.ID)+cli.OfMember(r.Name, r.Member), counted(met, "peer met", "peers met"), counted(int(r.Beacon.Heard), "beacon", "beacons"))
+	out.Linef("Looked for %s as %s: %s, %s heard.", console.FormatDuration(r.Uptime),
+		console.NameWithID(r.Name, r.ID)+console.OfMember(r.Name, r.Member), counted(met, "peer met", "peers met"), counted(int(r.Beacon.Heard), "beacon", "beacons"))
 	if len(r.Findings) == 0 {
 		out.Linef("Nothing is wrong as far as this node can see.")
 	}
@@ -137,12 +139,12 @@ func writeReport(out *cli.Printer, r *zyre.Report, colors cli.Palette) error {
 	for _, table := range []struct {
 		rows [][]string
 		long []int // columns that can be cut
-	}{{interfaceTable(r), nil}, {peers, cli.ColumnsOf(peers[0], "NAME", "MEMBER", "PATH", "HEARD AT")}, {staticTable(r), nil}, {hubTable(r), nil}} {
+	}{{interfaceTable(r), nil}, {peers, console.ColumnsOf(peers[0], "NAME", "MEMBER", "PATH", "HEARD AT")}, {staticTable(r), nil}, {hubTable(r), nil}} {
 		if len(table.rows) == 1 {
 			continue // the heads alone
 		}
 		out.Linef("")
-		if err := cli.WriteTable(out.W, table.rows, table.long...); err != nil {
+		if err := console.WriteTable(out.W, table.rows, table.long...); err != nil {
 			return err
 		}
 	}
@@ -161,7 +163,7 @@ func interfaceTable(r *zyre.Report) [][]string {
 	for _, i := range r.Interfaces {
 		heard := fmt.Sprint(i.Heard)
 		for _, a := range i.Addresses {
-			rows = append(rows, []string{cli.Escape(i.Name), cli.Cell(a.Address), yesNo(a.Used), fmt.Sprint(a.Sent), fmt.Sprint(a.Failed), heard, cli.Escape(a.Why)})
+			rows = append(rows, []string{console.Escape(i.Name), console.Cell(a.Address), yesNo(a.Used), fmt.Sprint(a.Sent), fmt.Sprint(a.Failed), heard, console.Escape(a.Why)})
 			heard = "" // of the interface, said once
 		}
 	}
@@ -175,8 +177,8 @@ func peerTable(r *zyre.Report) [][]string {
 		for i, h := range p.Heard {
 			heard[i] = h.Address
 		}
-		rows = append(rows, []string{cli.ShortID(p.ID), cli.Cell(cli.Escape(p.Name)), p.State, pathText(r, &p), yesNo(p.ReachesUs), yesNo(p.Reached),
-			cli.Cell(strings.Join(heard, " ")), cli.Cell(cli.Escape(p.Cluster)), cli.Cell(cli.Escape(p.Error))})
+		rows = append(rows, []string{console.ShortID(p.ID), console.Cell(console.Escape(p.Name)), p.State, pathText(r, &p), yesNo(p.ReachesUs), yesNo(p.Reached),
+			console.Cell(strings.Join(heard, " ")), console.Cell(console.Escape(p.Cluster)), console.Cell(console.Escape(p.Error))})
 	}
 	// On narrow terminals, columns without news cost the room of others.
 	for last := len(rows[0]) - 1; !slices.ContainsFunc(rows[1:], func(row []string) bool { return row[last] != "-" }) && last > 6; last-- {
@@ -186,9 +188,9 @@ func peerTable(r *zyre.Report) [][]string {
 	}
 	members := make([]string, len(r.Peers))
 	for i, p := range r.Peers {
-		members[i] = cli.Escape(p.Member)
+		members[i] = console.Escape(p.Member)
 	}
-	return cli.WithColumn(rows, 2, "MEMBER", members)
+	return console.WithColumn(rows, 2, "MEMBER", members)
 }
 
 // pathText returns the path of a peer as zyre peers prints it.
@@ -197,7 +199,7 @@ func pathText(r *zyre.Report, p *zyre.PeerReport) string {
 	if i := slices.IndexFunc(r.Peers, func(q zyre.PeerReport) bool { return q.ID == p.Relay }); i >= 0 {
 		relayName = r.Peers[i].Name
 	}
-	return cli.Cell(cli.PathLabel(p.Path, p.Relay, relayName))
+	return console.Cell(console.PathLabel(p.Path, p.Relay, relayName))
 }
 
 func staticTable(r *zyre.Report) [][]string {
@@ -205,9 +207,9 @@ func staticTable(r *zyre.Report) [][]string {
 	for _, s := range r.Static {
 		who := "-"
 		if !s.Peer.IsZero() {
-			who = cli.ShortID(s.Peer)
+			who = console.ShortID(s.Peer)
 		}
-		rows = append(rows, []string{cli.Escape(s.Endpoint), who, cli.Cell(cli.Escape(s.Error))})
+		rows = append(rows, []string{console.Escape(s.Endpoint), who, console.Cell(console.Escape(s.Error))})
 	}
 	return rows
 }
@@ -215,7 +217,7 @@ func staticTable(r *zyre.Report) [][]string {
 func hubTable(r *zyre.Report) [][]string {
 	rows := [][]string{{"GOSSIP HUB", "CONNECTED", "LAST ERROR"}}
 	for _, h := range r.Hubs {
-		rows = append(rows, []string{cli.Escape(h.Endpoint), yesNo(h.Connected), cli.Cell(cli.Escape(h.Error))})
+		rows = append(rows, []string{console.Escape(h.Endpoint), yesNo(h.Connected), console.Cell(console.Escape(h.Error))})
 	}
 	return rows
 }

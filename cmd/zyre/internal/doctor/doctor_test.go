@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -75,7 +76,7 @@ func TestCheckFailsOnAProblem(t *testing.T) {
 
 func TestSeveritiesHaveColors(t *testing.T) {
 	for severity, want := range map[zyre.Severity]string{zyre.Problem: "\x1b[31mPROBLEM\x1b[0m", zyre.Warning: "\x1b[33mWARNING\x1b[0m"} {
-		if got := colored(severity, cli.Palette{On: true}); got != want {
+		if got := colored(severity, console.Palette{On: true}); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -4,17 +4,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // writeFindings prints the findings. Those with the same advice share it, because one firewall
 // causes a finding for every peer.
-func writeFindings(out *cli.Printer, findings []zyre.Finding, colors cli.Palette) {
+func writeFindings(out *console.Printer, findings []zyre.Finding, colors console.Palette) {
 	for _, group := range groupByAdvice(findings) {
 		out.Linef("")
 		for _, f := range group[:min(len(group), maxNamed)] {
-			out.Paragraph("", colored(f.Severity, colors)+": "+cli.Escape(f.Text))
+			out.Paragraph("", colored(f.Severity, colors)+": "+console.Escape(f.Text))
 		}
 		if more := len(group) - maxNamed; more > 0 {
 			out.Linef("... and %d more like these; --json lists all.", more)
@@ -38,21 +38,21 @@ func groupByAdvice(findings []zyre.Finding) (groups [][]zyre.Finding) {
 
 // writeAdvice wraps the prose of each paragraph. It leaves commands on one line, so that they can
 // be copied.
-func writeAdvice(out *cli.Printer, advice string) {
+func writeAdvice(out *console.Printer, advice string) {
 	if advice == "" {
 		return
 	}
 	for paragraph := range strings.SplitSeq(advice, "\n\n") {
 		lines := strings.Split(paragraph, "\n")
-		out.Paragraph("  ", cli.Escape(lines[0]))
+		out.Paragraph("  ", console.Escape(lines[0]))
 		for _, command := range lines[1:] {
-			out.Linef("    %s", cli.Escape(command))
+			out.Linef("    %s", console.Escape(command))
 		}
 	}
 }
 
 // colored returns the word for a severity in its color.
-func colored(s zyre.Severity, colors cli.Palette) string {
+func colored(s zyre.Severity, colors console.Palette) string {
 	word := strings.ToUpper(string(s))
 	switch s {
 	case zyre.Problem:

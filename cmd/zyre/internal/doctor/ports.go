@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -116,7 +117,7 @@ func (e *portListener) otherPort(port int, strays []strayBeacon, severity zyre.S
 	const named = 4
 	var names []string
 	for _, s := range strays[:min(len(strays), named)] {
-		names = append(names, cli.ShortID(s.id)+" at "+s.from.String())
+		names = append(names, console.ShortID(s.id)+" at "+s.from.String())
 	}
 	if more := len(strays) - named; more > 0 {
 		names = append(names, fmt.Sprintf("%d more", more))

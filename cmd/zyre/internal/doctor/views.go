@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -55,10 +55,10 @@ func (v views) gaps(r *zyre.Report) map[gap]gapFacts {
 		explained[p.ID] = true
 	}
 	for i, a := range met {
-		name := cli.NameWithID(a.Name, a.ID)
+		name := console.NameWithID(a.Name, a.ID)
 		for _, p := range v[a.ID] {
 			if p.Ready && !explained[p.ID] {
-				text := fmt.Sprintf("%s sees %s at %s", name, cli.NameWithID(p.Name, p.ID), p.Endpoint)
+				text := fmt.Sprintf("%s sees %s at %s", name, console.NameWithID(p.Name, p.ID), p.Endpoint)
 				gaps[gap{r.ID, p.ID}] = gapFacts{text, lanOf(r, p.Endpoint).IsValid()}
 			}
 		}
@@ -68,7 +68,7 @@ func (v views) gaps(r *zyre.Report) map[gap]gapFacts {
 				lan := lanOf(r, a.Endpoint)
 				areHeard := len(a.Heard) > 0 && len(b.Heard) > 0 // a node behind NAT only seems to be in the LAN
 				inLAN := areHeard && lan.IsValid() && lan == lanOf(r, b.Endpoint)
-				gaps[gap{a.ID, b.ID}] = gapFacts{name + " and " + cli.NameWithID(b.Name, b.ID), inLAN}
+				gaps[gap{a.ID, b.ID}] = gapFacts{name + " and " + console.NameWithID(b.Name, b.ID), inLAN}
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -44,7 +45,7 @@ func (s scene) play(t *testing.T, lan *zyretest.LAN) {
 		}
 		defer node.Close(ctx)
 		told := views{}
-		r, err := diagnose(ctx, &cli.MeshFlags{}, node, cli.NewPrinter(io.Discard, false), 4*time.Second, told)
+		r, err := diagnose(ctx, &cli.MeshFlags{}, node, console.NewPrinter(io.Discard, false), 4*time.Second, told)
 		if err == nil {
 			s.check(t, r, told)
 			checked <- true

@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
 // Drain is the end of a zyre command that runs commands for its peers.
@@ -26,10 +28,10 @@ func (d *Drain) AddFlag(cmd *cobra.Command) {
 // Prepare checks the flag, and keeps the second signal from ending the process.
 func (d *Drain) Prepare() error {
 	if d.limit < 0 {
-		return cli.Usagef("--drain %v: must not be negative", d.limit)
+		return console.Usagef("--drain %v: must not be negative", d.limit)
 	}
-	cli.CatchUrgentSignals(d.cmd.Context())
-	d.again = cli.SecondSignal(d.cmd.Context())
+	lifecycle.CatchUrgentSignals(d.cmd.Context())
+	d.again = lifecycle.SecondSignal(d.cmd.Context())
 	return nil
 }
 
@@ -44,10 +46,10 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 		defer close(closed)
 		err = closeService(closing)
 	}()
-	patience, cancel := cli.ForAtMost(d.again, d.limit)
+	patience, cancel := lifecycle.ForAtMost(d.again, d.limit)
 	defer cancel()
 	select {
-	case <-cli.EchoesOver(d.cmd.Context()):
+	case <-lifecycle.EchoesOver(d.cmd.Context()):
 		if !isClosed(closed) && patience.Err() == nil {
 			d.sayWaiting(s.Running())
 		}
@@ -61,14 +63,14 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 	}
 	stopped := s.Stop()
 	// The peers are told that their commands were stopped, unless that takes too long.
-	closedWithin(closing, closed, graceTime+cli.CloseTimeout)
+	closedWithin(closing, closed, graceTime+lifecycle.CloseTimeout)
 	giveUp()
 	<-closed
 	switch {
 	case stopped > 0 && d.again.Err() == nil:
-		return fmt.Errorf("stopped %s after --drain %v", cli.Count(stopped, "command"), d.limit)
+		return fmt.Errorf("stopped %s after --drain %v", console.Count(stopped, "command"), d.limit)
 	case stopped > 0:
-		return fmt.Errorf("stopped %s because of a signal", cli.Count(stopped, "command"))
+		return fmt.Errorf("stopped %s because of a signal", console.Count(stopped, "command"))
 	case err != nil:
 		return fmt.Errorf("not all answers have left: %w", err)
 	}
@@ -84,5 +86,5 @@ func (d *Drain) sayWaiting(running int) {
 		d.cmd.PrintErrf("zyre: waiting%s for the last answers to leave; another Ctrl-C or SIGTERM gives up\n", limit)
 		return
 	}
-	d.cmd.PrintErrf("zyre: waiting%s for %s to end; another Ctrl-C or SIGTERM stops the work\n", limit, cli.Count(running, "command"))
+	d.cmd.PrintErrf("zyre: waiting%s for %s to end; another Ctrl-C or SIGTERM stops the work\n", limit, console.Count(running, "command"))
 }

@@ -14,7 +14,7 @@ import (
 	"os/exec"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // Command is a command to run. A stream that is an *os.File is given to it as it is. All three
@@ -71,10 +71,10 @@ var (
 // Check returns an error if the arguments after "--" cannot be run.
 func Check(args []string) error {
 	if len(args) == 0 {
-		return cli.Usagef("want a command after --")
+		return console.Usagef("want a command after --")
 	}
 	if _, err := exec.LookPath(args[0]); err != nil {
-		return cli.Usagef("command %q: %w", args[0], errors.Unwrap(err))
+		return console.Usagef("command %q: %w", args[0], errors.Unwrap(err))
 	}
 	return nil
 }

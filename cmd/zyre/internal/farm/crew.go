@@ -10,7 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -55,7 +56,7 @@ type worker struct {
 	noticed bool // the user knows that other callers use it
 }
 
-func (w *worker) label() string { return cli.NameWithID(w.peer.Name, w.peer.ID) }
+func (w *worker) label() string { return console.NameWithID(w.peer.Name, w.peer.ID) }
 
 // options returns the options of a call to this node alone.
 func (w *worker) options() []service.CallOption {
@@ -114,7 +115,7 @@ func (d *dispatcher) look(ctx context.Context) {
 		}
 	}
 	for _, p := range peers {
-		key := cli.KeyOf(d.mesh.Node(), p.Headers) // The ID may pass to another key.
+		key := console.KeyOf(d.mesh.Node(), p.Headers) // The ID may pass to another key.
 		w := &worker{peer: p, toKey: servicerules.ToKey(key).(service.CallOption)}
 		d.workers = append(d.workers, w)
 		d.startJoiner(ctx, w)
@@ -175,7 +176,7 @@ func (d *dispatcher) freeWorker() (best *worker) {
 		if !w.isFree() {
 			continue
 		}
-		if best == nil || cmp.Or(cli.FalseFirst(w.crowded, best.crowded), w.running-best.running) < 0 {
+		if best == nil || cmp.Or(lookup.FalseFirst(w.crowded, best.crowded), w.running-best.running) < 0 {
 			best = w
 		}
 	}

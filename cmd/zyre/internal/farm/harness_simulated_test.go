@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/workspace"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -28,7 +28,7 @@ func perform(ctx context.Context, t *Task) error {
 	case "sleep":
 		fmt.Fprintln(t.Stdout, "begun")
 		d, _ := time.ParseDuration(rest)
-		if cli.Pause(ctx, d) != nil {
+		if lifecycle.Pause(ctx, d) != nil {
 			return context.Cause(ctx)
 		}
 		fmt.Fprintln(t.Stdout, "ended")

@@ -7,7 +7,7 @@ import (
 	"io"
 	"sync/atomic"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 const (
@@ -46,7 +46,7 @@ func readInput(ctx context.Context, r io.Reader) *input {
 	in := &input{jobs: make(chan *Job, aheadUnits), ahead: make(chan struct{}, aheadUnits)}
 	go func() {
 		defer close(in.jobs)
-		err := cli.Lines(r, cli.MaxLine, func(line []byte, isWhole bool) bool { return in.add(ctx, line, isWhole) })
+		err := console.Lines(r, console.MaxLine, func(line []byte, isWhole bool) bool { return in.add(ctx, line, isWhole) })
 		if err != nil {
 			in.err = fmt.Errorf("standard input: %w", err)
 		}
@@ -57,7 +57,7 @@ func readInput(ctx context.Context, r io.Reader) *input {
 
 func (in *input) add(ctx context.Context, line []byte, isWhole bool) bool {
 	if !isWhole {
-		line = append(cli.Truncate(line, shownBytes), "…"...)
+		line = append(console.Truncate(line, shownBytes), "…"...)
 	}
 	job := &Job{Number: int(in.count.Add(1)), Input: string(line), isTooLong: !isWhole}
 	for range job.units() {

@@ -14,9 +14,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -72,7 +73,7 @@ func (j *joiner) join(ctx context.Context) error {
 		case tries == 0:
 			j.tell(news{notice: "waiting for room in the workspace of " + j.worker.label()})
 		}
-		if err := cli.Pause(ctx, turnTime); err != nil {
+		if err := lifecycle.Pause(ctx, turnTime); err != nil {
 			return err
 		}
 	}
@@ -149,7 +150,7 @@ func explain(err error) error {
 
 func (j *joiner) send(ctx context.Context, wanted tree.Wanted, opts []service.CallOption) error {
 	files, bytes := j.cfg.Tree.Count(wanted)
-	j.tell(news{notice: fmt.Sprintf("sending %s (%s) to %s", cli.Count(files, "file"), cli.SizeText(bytes), j.worker.label())})
+	j.tell(news{notice: fmt.Sprintf("sending %s (%s) to %s", console.Count(files, "file"), console.SizeText(bytes), j.worker.label())})
 	j.worker.sent.Store(0)
 	j.worker.isSending.Store(true)
 	defer j.worker.isSending.Store(false)

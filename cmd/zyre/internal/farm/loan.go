@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/workspace"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -129,7 +129,7 @@ func (w *Worker) watch(l *loan, filled <-chan struct{}, stopJobs context.CancelC
 	case <-filled:
 	case <-used.Done():
 	}
-	for pause := checkPause; cli.Pause(used, pause) == nil; {
+	for pause := checkPause; lifecycle.Pause(used, pause) == nil; {
 		began := time.Now()
 		if err := l.checkout.Check(used); err != nil {
 			stopJobs(err)

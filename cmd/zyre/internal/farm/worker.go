@@ -11,9 +11,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/workspace"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -196,7 +196,7 @@ func errTimeout(limit time.Duration) error {
 // the job. A service manager signals the command together with the worker, in any order.
 func (w *Worker) wasStopped(err error) bool {
 	if failed, ok := errors.AsType[*execute.FailedError](err); ok && failed.IsFromOutside() {
-		return cli.Pause(w.closing, cli.SignalGap) != nil
+		return lifecycle.Pause(w.closing, lifecycle.SignalGap) != nil
 	}
 	return errors.Is(err, execute.ErrStopped)
 }

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // asker asks at the terminal whether to receive a file, one question at a time.
@@ -35,8 +35,8 @@ type askedAbout struct {
 // newAsker returns an asker that reads answers from in until done is closed. An *os.File has
 // to be a terminal.
 func newAsker(in io.Reader, out io.Writer, done <-chan struct{}) (*asker, error) {
-	if f, ok := in.(*os.File); ok && !cli.IsTerminal(f) {
-		return nil, cli.Usagef("--ask needs a terminal to ask at; without one, --from and --max-file bound what is received")
+	if f, ok := in.(*os.File); ok && !console.IsTerminal(f) {
+		return nil, console.Usagef("--ask needs a terminal to ask at; without one, --from and --max-file bound what is received")
 	}
 	a := &asker{out: out, turn: make(chan struct{}, 1), lines: make(chan string), answers: map[askedAbout]bool{}}
 	go func() {
@@ -99,13 +99,13 @@ func (a *asker) ask(ctx context.Context, ev content.Event) bool {
 func question(ev *content.Event) string {
 	size := "of unknown size"
 	if ev.File.Size != filemq.Unknown {
-		size = cli.SizeText(ev.File.Size)
+		size = console.SizeText(ev.File.Size)
 	}
 	group := ""
 	if ev.Group != "" {
-		group = " for group " + cli.Escape(ev.Group)
+		group = " for group " + console.Escape(ev.Group)
 	}
-	return fmt.Sprintf("%s sends %s, %s%s. Receive it? [y/N] ", peerOf(ev), cli.Escape(ev.File.Path), size, group)
+	return fmt.Sprintf("%s sends %s, %s%s. Receive it? [y/N] ", peerOf(ev), console.Escape(ev.File.Path), size, group)
 }
 
 // open makes text the open question, and shows it; "" ends it.

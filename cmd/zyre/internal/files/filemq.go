@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -24,7 +25,7 @@ commands work with servers and clients in C (filemq 2.0).`,
   zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Usagef("%s wants server or client", cmd.CommandPath())
+				return console.Usagef("%s wants server or client", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -48,10 +49,10 @@ func (f *filemqKeys) certificate() (*curve.Cert, error) {
 	}
 	cert, err := curve.Load(f.cert)
 	if err != nil {
-		return nil, cli.Usagef("%s: %w", f.source("cert"), err)
+		return nil, console.Usagef("%s: %w", f.source("cert"), err)
 	}
 	if !cert.HasSecret() {
-		return nil, cli.Usagef("%s %s: want a certificate with its secret key", f.source("cert"), f.cert)
+		return nil, console.Usagef("%s %s: want a certificate with its secret key", f.source("cert"), f.cert)
 	}
 	return cert, nil
 }
@@ -71,11 +72,11 @@ func (f *filemqKeys) server() (*link.Curve, *allowList, error) {
 	case err != nil:
 		return nil, nil, err
 	case cert == nil && f.allow != "":
-		return nil, nil, cli.Usagef("%s needs --cert, the certificate of this server", f.source("allow"))
+		return nil, nil, console.Usagef("%s needs --cert, the certificate of this server", f.source("allow"))
 	case cert == nil:
 		return nil, nil, nil
 	case f.allow == "":
-		return nil, nil, cli.Usagef("%s needs --allow, which decides who may connect: a list of keys, or any", f.source("cert"))
+		return nil, nil, console.Usagef("%s needs --allow, which decides who may connect: a list of keys, or any", f.source("cert"))
 	}
 	c := &link.Curve{Cert: cert}
 	if f.allow == zyre.AllowAny {
@@ -83,7 +84,7 @@ func (f *filemqKeys) server() (*link.Curve, *allowList, error) {
 	}
 	list := &allowList{path: f.allow, accepted: map[curve.Key]bool{}}
 	if _, err := list.load(); err != nil {
-		return nil, nil, cli.Usagef("%s: %w", f.source("allow"), err)
+		return nil, nil, console.Usagef("%s: %w", f.source("allow"), err)
 	}
 	c.Authorize = list.authorize
 	return c, list, nil
@@ -94,7 +95,7 @@ func (f *filemqKeys) server() (*link.Curve, *allowList, error) {
 func (f *filemqKeys) client(key string) (*link.Curve, curve.Key, error) {
 	if key == "" {
 		if f.flags.Changed("cert") {
-			return nil, curve.Key{}, cli.Usagef("--cert: to encrypt, the server's public key has to be known: --connect 'tcp://host:port|key'")
+			return nil, curve.Key{}, console.Usagef("--cert: to encrypt, the server's public key has to be known: --connect 'tcp://host:port|key'")
 		}
 		return nil, curve.Key{}, nil
 	}
@@ -104,7 +105,7 @@ func (f *filemqKeys) client(key string) (*link.Curve, curve.Key, error) {
 	}
 	peer, err := curve.ParseKey(key)
 	if err != nil {
-		return nil, curve.Key{}, cli.Usagef("--connect: %w", err)
+		return nil, curve.Key{}, console.Usagef("--connect: %w", err)
 	}
 	if cert == nil {
 		if cert, err = curve.Generate(); err != nil {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -60,18 +62,18 @@ and reconnects when the server returns.`,
 func (f *filemqClient) config(cmd *cobra.Command) (filemq.ClientConfig, error) {
 	var cfg filemq.ClientConfig
 	at, key, _ := strings.Cut(f.connect, "|")
-	if err := cli.CheckValue("--connect", zyre.Config{Peers: []string{at}}); err != nil {
+	if err := console.CheckValue("--connect", zyre.Config{Peers: []string{at}}); err != nil {
 		return cfg, err
 	}
 	switch {
 	case len(f.subscribe) == 0:
-		return cfg, cli.Usagef("want --subscribe PATH and --inbox FOLDER")
+		return cfg, console.Usagef("want --subscribe PATH and --inbox FOLDER")
 	case len(f.subscribe) != len(f.inbox):
-		return cfg, cli.Usagef("--subscribe is given %d times and --inbox %d times: want an --inbox for each path", len(f.subscribe), len(f.inbox))
+		return cfg, console.Usagef("--subscribe is given %d times and --inbox %d times: want an --inbox for each path", len(f.subscribe), len(f.inbox))
 	case f.limit < 0:
-		return cfg, cli.Usagef("--for %v: must not be negative", f.limit)
+		return cfg, console.Usagef("--for %v: must not be negative", f.limit)
 	case f.idle < 0:
-		return cfg, cli.Usagef("--idle %v: must not be negative", f.idle)
+		return cfg, console.Usagef("--idle %v: must not be negative", f.idle)
 	}
 	var err error
 	cfg.Endpoint = at
@@ -101,17 +103,17 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 	} else {
 		feed.end()
 	}
-	return errors.Join(err, cli.CloseInTime(c), open.close())
+	return errors.Join(err, lifecycle.CloseInTime(c), open.close())
 }
 
 func (f *filemqClient) subscribeAll(c *filemq.Client, open *folders) error {
 	for i, path := range f.subscribe {
-		inbox, err := open.inbox(cli.ExpandHome(f.inbox[i]))
+		inbox, err := open.inbox(console.ExpandHome(f.inbox[i]))
 		if err != nil {
 			return fmt.Errorf("--inbox %s: %w", f.inbox[i], err)
 		}
 		if err := c.Subscribe(path, inbox); err != nil {
-			return cli.Usagef("--subscribe %q: %w", path, err)
+			return console.Usagef("--subscribe %q: %w", path, err)
 		}
 	}
 	return nil
@@ -124,7 +126,7 @@ func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
 		feed.end()
 		return err
 	}
-	ctx, cancel := cli.ForAtMost(cmd.Context(), f.limit)
+	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), f.limit)
 	defer cancel()
 	subscribed, why := false, ""
 	err := feed.follow(ctx, f.idle, func(ev *filemq.Event) error {

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // splitPublish reads DIR:/ALIAS, or DIR alone, which is published as /. The slash may be
@@ -31,7 +31,7 @@ func splitPublish(s string) (dir, alias string, err error) {
 			dir, alias = s[:i], "/"+s[i+1:]
 		}
 	}
-	dir = cli.ExpandHome(dir)
+	dir = console.ExpandHome(dir)
 	if dir == "" {
 		return "", "", fmt.Errorf("want DIR or DIR:/ALIAS")
 	}
@@ -48,7 +48,7 @@ type folders struct {
 func (f *folders) published(dir string, cfg dirstore.Config) (*dirstore.Store, error) {
 	cfg.Dir = dir
 	for i, folder := range cfg.Links {
-		cfg.Links[i] = cli.ExpandHome(folder)
+		cfg.Links[i] = console.ExpandHome(folder)
 	}
 	return f.get(cfg)
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -174,7 +175,7 @@ func (w *killWorld) spawn(args ...string) *mortal {
 	w.t.Cleanup(func() { kill(m) })
 	go func() {
 		defer close(m.ended)
-		c.EachLine(func(ev cli.JSONEvent) {
+		c.EachLine(func(ev console.JSONEvent) {
 			if ev.Type == "READY" && ev.Endpoint != nil {
 				m.ready <- *ev.Endpoint
 			}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // jsonFile is a line of "zyre filemq … --json".
@@ -33,7 +33,7 @@ const progressInterval = 250 * time.Millisecond
 // filePrinter prints the events of files. On a terminal, the last line is a progress bar,
 // which disappears when something else is printed.
 type filePrinter struct {
-	*cli.Printer
+	*console.Printer
 	server       bool
 	bar          io.Writer // nil: no terminal
 	shown        bool      // a bar is on the terminal
@@ -46,8 +46,8 @@ type filePrinter struct {
 
 // newFilePrinter makes a printer, with a bar if out is a terminal.
 func newFilePrinter(out io.Writer, asJSON, server bool) *filePrinter {
-	p := &filePrinter{Printer: cli.NewPrinter(out, asJSON), server: server}
-	if cli.IsTerminal(out) && !asJSON {
+	p := &filePrinter{Printer: console.NewPrinter(out, asJSON), server: server}
+	if console.IsTerminal(out) && !asJSON {
 		p.bar = out
 	}
 	return p
@@ -103,20 +103,20 @@ func (p *filePrinter) text(ev *filemq.Event, j *jsonFile) string {
 	if p.server || ev.Path == "" {
 		words = append(words, j.Remote)
 	}
-	words = append(words, cli.Escape(ev.Path))
+	words = append(words, console.Escape(ev.Path))
 	switch {
 	case j.Deleted:
 		words = append(words, "deleted")
 	case j.Size != nil:
-		words = append(words, cli.SizeText(*j.Size))
+		words = append(words, console.SizeText(*j.Size))
 		if ev.Offset > 0 {
-			words = append(words, "of which "+cli.SizeText(ev.Offset)+" were there")
+			words = append(words, "of which "+console.SizeText(ev.Offset)+" were there")
 		}
 	case j.Files != nil:
 		words = append(words, fmt.Sprintf("has %d files", *j.Files))
 	}
 	if ev.Reason != "" {
-		words = append(words, cli.Escape(cli.WithoutPackages(ev.Reason)))
+		words = append(words, console.Escape(console.WithoutPackages(ev.Reason)))
 	}
 	return strings.Join(strings.Fields(strings.Join(words, " ")), " ")
 }
@@ -140,7 +140,7 @@ func (p *filePrinter) progress(ev *filemq.Event) error {
 	if p.bar != nil {
 		p.shown = true
 		rate := float64(ev.Offset-p.from) / max(now.Sub(p.began).Seconds(), 0.001)
-		_, _ = io.WriteString(p.W, "\r"+barText(ev, int64(rate), cli.PageWidthOf(p.bar))+"\x1b[K") // the error sticks to w
+		_, _ = io.WriteString(p.W, "\r"+barText(ev, int64(rate), console.PageWidthOf(p.bar))+"\x1b[K") // the error sticks to w
 	}
 	return p.Flush()
 }
@@ -157,14 +157,14 @@ const barCells = 20
 
 // barText returns the progress of a file as one line of at most width columns.
 func barText(ev *filemq.Event, rate int64, width int) string {
-	state := cli.SizeText(ev.Offset) + " " + cli.SizeText(rate) + "/s"
+	state := console.SizeText(ev.Offset) + " " + console.SizeText(rate) + "/s"
 	if size := ev.Entry.Size; size > 0 {
 		at := min(ev.Offset, size)
 		done := int(at * barCells / size)
 		state = fmt.Sprintf("[%s%s] %d%% of %s %s/s", strings.Repeat("#", done), strings.Repeat(".", barCells-done),
-			at*100/size, cli.SizeText(size), cli.SizeText(rate))
+			at*100/size, console.SizeText(size), console.SizeText(rate))
 	}
-	return cli.FitEnd(cli.Escape(ev.Path), max(width-len(state)-2, 0)) + " " + state
+	return console.FitEnd(console.Escape(ev.Path), max(width-len(state)-2, 0)) + " " + state
 }
 
 // fileFeed passes events from a server or client to the printer.

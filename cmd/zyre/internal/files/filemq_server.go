@@ -11,6 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -65,7 +67,7 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 	}
 	feed := newFileFeed()
 	cfg := filemq.ServerConfig{Notify: feed.notify, Logger: log}
-	if err := cli.CheckValue("--bind", zyre.Config{GossipBind: []string{f.bind}}); err != nil {
+	if err := console.CheckValue("--bind", zyre.Config{GossipBind: []string{f.bind}}); err != nil {
 		return err
 	}
 	cfg.Listen = strings.ReplaceAll(strings.Replace(strings.TrimPrefix(f.bind, "tcp://"), "*:", ":", 1), ":*", ":0")
@@ -75,17 +77,17 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 	}
 	switch {
 	case len(f.publish) == 0:
-		return cli.Usagef("want --publish DIR:ALIAS")
+		return console.Usagef("want --publish DIR:ALIAS")
 	case f.limit < 0:
-		return cli.Usagef("--for %v: must not be negative", f.limit)
+		return console.Usagef("--for %v: must not be negative", f.limit)
 	case f.quiet < 0:
-		return cli.Usagef("--quiet %v: must not be negative", f.quiet)
+		return console.Usagef("--quiet %v: must not be negative", f.quiet)
 	}
 	open := folders{log: log}
 	for _, p := range f.publish {
 		dir, alias, err := splitPublish(p)
 		if err != nil {
-			return errors.Join(cli.Usagef("--publish %q: %w", p, err), open.close())
+			return errors.Join(console.Usagef("--publish %q: %w", p, err), open.close())
 		}
 		store, err := open.published(dir, dirstore.Config{Links: f.links, ReadOnly: f.readOnly, Quiet: max(f.quiet, 1)})
 		if err != nil {
@@ -111,11 +113,11 @@ func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fi
 	out := newFilePrinter(cmd.OutOrStdout(), f.json, true)
 	endpoint := "tcp://" + s.Addr().String()
 	err = out.started(endpoint, "filemq server at "+endpoint)
-	ctx, cancel := cli.ForAtMost(cmd.Context(), f.limit)
+	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), f.limit)
 	defer cancel()
 	if err == nil {
 		err = feed.follow(ctx, 0, out.file)
 	}
-	_ = cli.CloseInTime(s) // clients that were too slow for the rest resume with the next server
+	_ = lifecycle.CloseInTime(s) // clients that were too slow for the rest resume with the next server
 	return err
 }

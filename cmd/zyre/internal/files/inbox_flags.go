@@ -3,8 +3,8 @@ package files
 import (
 	"github.com/spf13/pflag"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
@@ -35,10 +35,10 @@ func (f *InboxFlags) Apply(opt *content.Options) error {
 		}
 		n, err := units.Size(size.text)
 		if err != nil {
-			return cli.Usagef("--%s: %w", size.flag, err)
+			return console.Usagef("--%s: %w", size.flag, err)
 		}
 		if *size.to = n; n == 0 && size.flag != "reserve" {
-			return cli.Usagef("--%s %s: want a size over 0", size.flag, size.text)
+			return console.Usagef("--%s %s: want a size over 0", size.flag, size.text)
 		}
 	}
 	opt.From = f.from

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func TestReceiveIsBounded(t *testing.T) {
@@ -47,14 +48,14 @@ func TestPublishFailsIfNoReceiverStoresAFile(t *testing.T) {
 		return p.checkDone(&s, st, s.since.Add(p.wait))
 	}
 	for _, name := range []string{"a", "b"} {
-		if err := ends(content.Sent, name, 1); !errors.Is(err, cli.ErrEnough) {
+		if err := ends(content.Sent, name, 1); !errors.Is(err, console.ErrEnough) {
 			t.Errorf("after %s was sent: %v", name, err)
 		}
 	}
 	if err := ends(content.Failed, "b", 1); err == nil || !strings.Contains(err.Error(), "no peer could receive b:") {
 		t.Errorf("after b was refused: %v", err)
 	}
-	if err := ends(content.Sent, "b", 2); !errors.Is(err, cli.ErrEnough) {
+	if err := ends(content.Sent, "b", 2); !errors.Is(err, console.ErrEnough) {
 		t.Errorf("after another receiver got b: %v", err)
 	}
 }

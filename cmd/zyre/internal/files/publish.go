@@ -19,6 +19,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -133,7 +135,7 @@ func (p *publishJob) execute(cmd *cobra.Command, flags *cli.MeshFlags, args []st
 		err := p.runTo(cmd, flags)
 		return cmp.Or(err, p.left.failure())
 	}
-	err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) (err error) {
+	err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) (err error) {
 		node := m.Node()
 		p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{Expect: p.expect, Wait: p.wait, Stay: p.keepRunning})
 		if err != nil {
@@ -178,8 +180,8 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 	defer met()
 	go func() {
 		defer met()
-		_ = cli.AwaitFirst(meetings, node, p.wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports that nobody came
-		cli.AwaitIntroduced(meetings, node, p.wait)
+		_ = lookup.AwaitFirst(meetings, node, p.wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports that nobody came
+		lookup.AwaitIntroduced(meetings, node, p.wait)
 	}()
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
@@ -216,7 +218,7 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			if err := p.checkStall(&st, out); err != nil {
 				return err
 			}
-			if err := p.checkAll(&state, &st, out); errors.Is(err, cli.ErrEnough) {
+			if err := p.checkAll(&state, &st, out); errors.Is(err, console.ErrEnough) {
 				return p.ended(out, events, &st)
 			} else if err != nil {
 				out.clear()
@@ -268,7 +270,7 @@ func (s *publicationState) note(ev *content.Event) {
 func (s *publicationState) failed() (names []string) {
 	for name, has := range s.has {
 		if !slices.Contains(slices.Collect(maps.Values(has)), true) {
-			names = append(names, cli.Escape(name))
+			names = append(names, console.Escape(name))
 		}
 	}
 	slices.Sort(names)
@@ -303,8 +305,8 @@ func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.T
 	case failed != nil && quiet >= p.wait:
 		return fmt.Errorf("no peer could receive %s: its zyre receive prints the reason", shortList(failed))
 	case missing != nil, failed != nil: // the receiver may ask again
-	case s.sent(&st) && quiet >= cli.QuietTime:
-		return cli.ErrEnough
+	case s.sent(&st) && quiet >= lookup.QuietTime:
+		return console.ErrEnough
 	case !s.sent(&st) && quiet >= p.wait:
 		return fmt.Errorf("waited %v: %w %s; is there a zyre receive?", p.wait, errNobody, p.audience())
 	}
@@ -315,7 +317,7 @@ func (p *publishJob) audience() string {
 	if p.groups[0] == "" {
 		return "files here"
 	}
-	return "files for " + cli.GroupList(p.groups)
+	return "files for " + console.GroupList(p.groups)
 }
 
 // jsonPublication reports the progress, with PROGRESS, or the end, with DONE.
@@ -342,7 +344,7 @@ func (p *publishJob) json(kind string, st *content.Stats) jsonPublication {
 func (p *publishJob) progress(out *transferPrinter, st *content.Stats) error {
 	size, n := p.size, uint64(len(p.files))
 	if st.Files < p.count() {
-		return out.status(cli.Escape(p.title()) + ": reading " + cli.SizeText(size))
+		return out.status(console.Escape(p.title()) + ": reading " + console.SizeText(size))
 	}
 	if st.Behind == 0 {
 		return nil
@@ -367,9 +369,9 @@ func (p *publishJob) ended(out *transferPrinter, events <-chan content.Event, st
 	out.Object(p.json("DONE", st))
 	shared := ""
 	if st.SharedBytes > uint64(p.size/notableShare) {
-		shared = "; receivers got " + cli.SizeText(int64(st.SharedBytes)) + " from each other"
+		shared = "; receivers got " + console.SizeText(int64(st.SharedBytes)) + " from each other"
 	}
-	out.Linef("%s: sent %s, %s it already%s", cli.Escape(p.title()), times(st.Sent), had(st.Had), shared)
+	out.Linef("%s: sent %s, %s it already%s", console.Escape(p.title()), times(st.Sent), had(st.Had), shared)
 	return out.Flush()
 }
 

@@ -10,9 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 )
 
 const (
@@ -29,7 +30,7 @@ func (p *publishJob) checkExpect(cmd *cobra.Command) (part string, err error) {
 	case err != nil || len(p.expect) == 0:
 		return rollout.AsksCommands, err
 	case p.to != "":
-		return "", cli.Usagef("--to waits for its one peer already: it does not go with --expect, which sends to everybody")
+		return "", console.Usagef("--to waits for its one peer already: it does not go with --expect, which sends to everybody")
 	case !cmd.Flags().Changed("wait"):
 		p.wait = expectWait
 	}
@@ -71,19 +72,19 @@ func (p *publishJob) follow(out *transferPrinter, st *content.Stats, now time.Ti
 func printWaiting(out *transferPrinter, names []string) {
 	out.clear()
 	out.Object(jsonWaiting{"WAITING", names})
-	out.Linef("%s %-9s for %s", out.Clock(), "WAITING", cli.Escape(shortList(names)))
+	out.Linef("%s %-9s for %s", out.Clock(), "WAITING", console.Escape(shortList(names)))
 }
 
 // printReport prints that a receiver has confirmed the files, or that its command has failed.
 func (p *publishJob) printReport(out *transferPrinter, r *rollout.Report) {
-	text := r.Label + " has " + cli.Escape(p.title())
+	text := r.Label + " has " + console.Escape(p.title())
 	switch {
 	case r.Type != rollout.Confirmed:
 		text = r.Label + ": " + r.Why()
 	case r.Command && r.Earlier == r.Files:
 		text += ", and its command has succeeded before: it did not run now"
 	case r.Command && r.Earlier > 0:
-		text += ", and its command has succeeded; it did not run again for " + cli.Count(r.Earlier, "file")
+		text += ", and its command has succeeded; it did not run again for " + console.Count(r.Earlier, "file")
 	case r.Command:
 		text += ", and its command has succeeded"
 	}
@@ -107,12 +108,12 @@ func (p *publishJob) verdict(out *transferPrinter) error {
 	out.clear()
 	out.Object(jsonVerdicts{"RESULTS", len(lines) == 0, all})
 	if len(lines) == 0 {
-		out.Linef("%s: confirmed by %s", cli.Escape(p.title()), cli.Count(len(all), "device"))
+		out.Linef("%s: confirmed by %s", console.Escape(p.title()), console.Count(len(all), "device"))
 		return out.Flush()
 	}
 	slices.Sort(lines)
 	const text = "%s: confirmed by %d of %s\n%s"
-	return errors.Join(out.Flush(), fmt.Errorf(text, cli.Escape(p.title()), len(all)-len(lines), cli.Count(len(all), "device"), strings.Join(lines, "\n")))
+	return errors.Join(out.Flush(), fmt.Errorf(text, console.Escape(p.title()), len(all)-len(lines), console.Count(len(all), "device"), strings.Join(lines, "\n")))
 }
 
 // checkAll is like checkDone, but also waits for expected devices and for commands.
@@ -127,9 +128,9 @@ func (p *publishJob) checkAll(s *publicationState, st *content.Stats, out *trans
 		return err
 	}
 	// The verdict on expected devices takes the place of that on whoever has happened to come.
-	isQuiet := !s.meeting && now.Sub(s.since) >= cli.QuietTime+s.connectTime
+	isQuiet := !s.meeting && now.Sub(s.since) >= lookup.QuietTime+s.connectTime
 	if len(p.expect) > 0 && isQuiet {
-		transfers = cli.ErrEnough
+		transfers = console.ErrEnough
 	}
 	if transfers == nil {
 		return nil

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 )
 
 func TestPublishWaitsForDistantPeers(t *testing.T) {
@@ -15,7 +15,7 @@ func TestPublishWaitsForDistantPeers(t *testing.T) {
 		ends  time.Duration
 	}{
 		"first receiver":  {publicationState{connectTime: connect}, connect + wait},
-		"second receiver": {publicationState{connectTime: connect, last: content.Stats{Sent: 1}}, connect + cli.QuietTime},
+		"second receiver": {publicationState{connectTime: connect, last: content.Stats{Sent: 1}}, connect + lookup.QuietTime},
 	} {
 		p := publishJob{groups: []string{""}, wait: wait}
 		before := p.checkDone(&c.state, c.state.last, c.state.since.Add(c.ends-1))

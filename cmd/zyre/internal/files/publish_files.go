@@ -11,10 +11,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -33,33 +33,33 @@ type publishedFile struct {
 // take checks the arguments, before any peer hears of the files.
 func (p *publishJob) take(args []string) error {
 	if p.wait < 0 {
-		return cli.Usagef("--wait %v: must not be negative", p.wait)
+		return console.Usagef("--wait %v: must not be negative", p.wait)
 	}
 	name := p.as
 	switch {
 	case name != "" && len(args) > 1:
-		return cli.Usagef("--as %q names one file or folder, but got %d of them", name, len(args))
+		return console.Usagef("--as %q names one file or folder, but got %d of them", name, len(args))
 	case len(args) == 2:
-		info, err := os.Stat(cli.ExpandHome(args[1]))
+		info, err := os.Stat(console.ExpandHome(args[1]))
 		switch {
 		case err != nil && !strings.HasSuffix(args[1], "/"):
 			name, args = args[1], args[:1]
 		case err == nil && info.IsDir() && !strings.HasSuffix(args[1], "/"):
-			return cli.Usagef("%q is a folder here: write %[1]s/ to publish it too, or --as %[1]s to name the file so", args[1])
+			return console.Usagef("%q is a folder here: write %[1]s/ to publish it too, or --as %[1]s to name the file so", args[1])
 		}
 	}
 	if strings.HasPrefix(name, "/") {
-		return cli.Usagef("publish as %q: the name is a path in the inboxes of others, and must not begin with a slash", name)
+		return console.Usagef("publish as %q: the name is a path in the inboxes of others, and must not begin with a slash", name)
 	}
 	for _, arg := range args {
-		if err := p.add(cli.ExpandHome(arg), name); err != nil {
+		if err := p.add(console.ExpandHome(arg), name); err != nil {
 			return err
 		}
 	}
 	paths := map[string]string{}
 	for _, f := range p.files {
 		if other, taken := paths[f.name]; taken {
-			return cli.Usagef("%s and %s would both be %q at the receivers: publish one of them with --as", other, f.path, f.name)
+			return console.Usagef("%s and %s would both be %q at the receivers: publish one of them with --as", other, f.path, f.name)
 		}
 		paths[f.name] = f.path
 	}
@@ -82,7 +82,7 @@ func (p *publishJob) add(source, name string) error {
 	}
 	name = path.Clean(name)
 	if engine.CheckName(name) != nil || strings.Contains("/"+name, "/.") {
-		return cli.Usagef("publish as %q: receivers take no folder of that name: give it another one with --as", name)
+		return console.Usagef("publish as %q: receivers take no folder of that name: give it another one with --as", name)
 	}
 	entries, err := os.ReadDir(source)
 	if err != nil {
@@ -110,7 +110,7 @@ func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) 
 		case f.inFolder && isOwnFault:
 			p.left.addError(f.path, err)
 		case errors.Is(err, engine.ErrName):
-			return cli.Usagef("publish as %q: %w", f.name, err)
+			return console.Usagef("publish as %q: %w", f.name, err)
 		default:
 			return err
 		}
@@ -183,7 +183,7 @@ func (p *publishJob) checkPresent(s *publicationState) error {
 		f := p.files[s.checked%len(p.files)]
 		s.checked++
 		if _, err := os.Stat(f.path); errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%s %w", cli.Escape(f.path), errRemoved)
+			return fmt.Errorf("%s %w", console.Escape(f.path), errRemoved)
 		}
 	}
 	return nil

@@ -8,9 +8,9 @@ import (
 	"log/slog"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // A reason says why something in a folder is not published.
@@ -90,7 +90,7 @@ func (l *leftOut) report(w io.Writer, log *slog.Logger) {
 		var text strings.Builder
 		fmt.Fprintf(&text, "%d left out (%s):\n", len(all), reasonTexts[why])
 		for _, o := range all[:min(len(all), maxNamed)] {
-			fmt.Fprintf(&text, "  %s\n", cli.Escape(o.String()))
+			fmt.Fprintf(&text, "  %s\n", console.Escape(o.String()))
 		}
 		if len(all) > maxNamed {
 			fmt.Fprintf(&text, "  and %d more, which --log-level info names\n", len(all)-maxNamed)
@@ -106,7 +106,7 @@ func (o omission) String() string {
 	if o.err == nil {
 		return o.path
 	}
-	return o.path + ": " + cli.WithoutPackages(o.err.Error())
+	return o.path + ": " + console.WithoutPackages(o.err.Error())
 }
 
 // failure returns an error if something was left out that the user expects to be sent.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // missing returns an error if the receivers have left before any of them had some file.
@@ -14,7 +14,7 @@ func (p *publishJob) missing(s *publicationState, st *content.Stats) error {
 	var names []string
 	for _, f := range p.files {
 		if s.has[f.name] == nil {
-			names = append(names, cli.Escape(f.name))
+			names = append(names, console.Escape(f.name))
 		}
 	}
 	// Files that a receiver had are only counted, and so are those whose events are on their way.

@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func TestPublishFailsIfItsReceiversLeaveHalfway(t *testing.T) {
-	done := cli.ErrEnough.Error()
+	done := console.ErrEnough.Error()
 	for name, c := range map[string]struct {
 		files, sent     int
 		had, bytes      uint64

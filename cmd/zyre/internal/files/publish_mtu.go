@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,7 +22,7 @@ func (p *publishJob) guard(ctx context.Context, mtu *pathmtu.Watch, node *zyre.N
 			return peers
 		}
 		return slices.DeleteFunc(peers, func(peer zyre.Peer) bool {
-			_, err := cli.FindNode(node, []zyre.Peer{peer}, p.to)
+			_, err := lookup.FindNode(node, []zyre.Peer{peer}, p.to)
 			return err != nil
 		})
 	}

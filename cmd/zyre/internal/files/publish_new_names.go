@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
@@ -62,7 +62,7 @@ func (n *newNames) look(now time.Time, out *transferPrinter) {
 		_ = out.Flush() // the error sticks to the printer
 		const text = "%s is left out, like all new names: --stay follows the files that were there at its start. " +
 			"Start it again, or serve the whole folder with zyre filemq server.\n"
-		_, _ = fmt.Fprintf(n.to, text, cli.Escape(path)) // there is no other place to report to
+		_, _ = fmt.Fprintf(n.to, text, console.Escape(path)) // there is no other place to report to
 		return
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func TestPublishSaysThatNewNamesAreLeftOut(t *testing.T) {
@@ -30,7 +30,7 @@ func TestNewNamesAreReportedOnce(t *testing.T) {
 	if err := p.take([]string{dir}); err != nil {
 		t.Fatal(err)
 	}
-	out := newTransferPrinter(cli.NewPrinter(io.Discard, false), io.Discard)
+	out := newTransferPrinter(console.NewPrinter(io.Discard, false), io.Discard)
 	now := time.Now()
 	for _, step := range []struct {
 		name  string

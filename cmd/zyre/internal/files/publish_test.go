@@ -11,6 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -262,9 +264,9 @@ func TestPublicationLooks(t *testing.T) {
 		{2 * time.Second, content.Stats{Files: 1, Clients: 1, Behind: 1}, ""},
 		{time.Minute, content.Stats{Files: 1, Clients: 1, Behind: 1}, ""},
 		{0, content.Stats{Files: 1, Clients: 1, Sent: 1}, ""},
-		{cli.QuietTime / 2, content.Stats{Files: 1, Clients: 2, Behind: 1, Sent: 1}, ""},
+		{lookup.QuietTime / 2, content.Stats{Files: 1, Clients: 2, Behind: 1, Sent: 1}, ""},
 		{time.Second, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, ""},
-		{cli.QuietTime, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, cli.ErrEnough.Error()},
+		{lookup.QuietTime, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, console.ErrEnough.Error()},
 		{0, content.Stats{Files: 1}, ""},
 		{2 * time.Second, content.Stats{Files: 1}, ""},
 		{time.Second, content.Stats{Files: 1}, "waited 3s: nobody receives files here; is there a zyre receive?"},

@@ -19,6 +19,8 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -67,7 +69,7 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	if flags.ID, err = letters.NodeID(path); err != nil {
 		return err
 	}
-	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 		boxLog := log
 		if m.Node().ID() != flags.ID {
 			boxLog = slog.New(slog.DiscardHandler) // the box would warn of --id-file, but it gets no letters
@@ -89,7 +91,7 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 			d.content = c
 			return p.guard(ctx, flags.MTU(), d.node, func(ctx context.Context) error { return d.run(ctx, events) })
 		})
-		return errors.Join(err, cli.CloseInTime(box))
+		return errors.Join(err, lifecycle.CloseInTime(box))
 	})
 }
 
@@ -114,7 +116,7 @@ func freeBox() (string, error) {
 
 // run returns when the peer has all files, or refuses one.
 func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
-	d.out.Linef("%s %-9s %s waits for %s", d.out.Clock(), "READY", cli.Escape(d.title()), cli.Escape(d.to))
+	d.out.Linef("%s %-9s %s waits for %s", d.out.Clock(), "READY", console.Escape(d.title()), console.Escape(d.to))
 	if err := d.out.Flush(); err != nil {
 		return err
 	}
@@ -168,7 +170,7 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 				return cmp.Or(blocked, err)
 			}
 			d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name, d.member(&peer), d.left.count()})
-			d.out.Linef("%s: received by %s", cli.Escape(d.title()), d.label(&peer))
+			d.out.Linef("%s: received by %s", console.Escape(d.title()), d.label(&peer))
 			return d.out.Flush()
 		}
 	}
@@ -226,10 +228,10 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 		}
 		var failure *service.Failure
 		if errors.As(refused, &failure) {
-			refused = errors.New(cli.Escape(failure.Text))
+			refused = errors.New(console.Escape(failure.Text))
 		}
 		if refused != nil {
-			err = errors.Join(err, fmt.Errorf("%s does not take %s: %w", d.label(&peer), cli.Escape(d.files[i].name), refused))
+			err = errors.Join(err, fmt.Errorf("%s does not take %s: %w", d.label(&peer), console.Escape(d.files[i].name), refused))
 		}
 	}
 	if err == nil && peer.Headers[rollout.Header] == rollout.Runs {
@@ -259,7 +261,7 @@ func (d *direct) cancelLetters(ctx context.Context) error {
 // waits: without --wait, for as long as it takes.
 func (p *publishJob) checkTo(cmd *cobra.Command, groups []string) error {
 	if p.keepRunning || len(groups) > 0 {
-		return cli.Usagef("--to sends to one peer, and ends when that has the files: it does not go with --stay and --group")
+		return console.Usagef("--to sends to one peer, and ends when that has the files: it does not go with --stay and --group")
 	}
 	p.patience = forever
 	if cmd.Flags().Changed("wait") {

@@ -7,15 +7,17 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // keyOf returns the key that a peer has proved, or zero without security.
-func (d *direct) keyOf(p *zyre.Peer) curve.Key { return cli.KeyOf(d.node, p.Headers) }
+func (d *direct) keyOf(p *zyre.Peer) curve.Key { return console.KeyOf(d.node, p.Headers) }
 
 // isReceiver reports whether the last offers were for the peer with that key.
 func (d *direct) isReceiver(key curve.Key) bool {
@@ -33,7 +35,9 @@ func (d *direct) member(p *zyre.Peer) string {
 }
 
 // label returns a peer as text, by its proved name if it has one.
-func (d *direct) label(p *zyre.Peer) string { return cli.NameWithID(cmp.Or(d.member(p), p.Name), p.ID) }
+func (d *direct) label(p *zyre.Peer) string {
+	return console.NameWithID(cmp.Or(d.member(p), p.Name), p.ID)
+}
 
 // find returns the one of these peers that --to means. A name does not become a mere claim when
 // its key is taken off the list.
@@ -45,7 +49,7 @@ func (d *direct) find(peers []zyre.Peer) (zyre.Peer, error) {
 	case d.proved.Load():
 		return zyre.Peer{}, fmt.Errorf("%q is no longer the name of a listed key", d.to)
 	}
-	return cli.FindNode(d.node, peers, d.to)
+	return lookup.FindNode(d.node, peers, d.to)
 }
 
 // meant reports whether --to can mean one of these peers.
@@ -68,7 +72,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 	defer cancel()
 	warner.Go(func() { d.warnOfNamesake(ctx) })
 	for {
-		err := cli.AwaitFirst(ctx, d.node, d.patience, d.receives)
+		err := lookup.AwaitFirst(ctx, d.node, d.patience, d.receives)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return zyre.Peer{}, err
 		}
@@ -76,7 +80,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 			return zyre.Peer{}, fmt.Errorf("waited %v: %w", d.patience, d.whyNobody())
 		}
 		// A second receiver may have the same name, and the first one may leave meanwhile.
-		if err := cli.Pause(ctx, cli.QuietTime); err != nil {
+		if err := lifecycle.Pause(ctx, lookup.QuietTime); err != nil {
 			return zyre.Peer{}, err
 		}
 		if receivers := d.node.PeersByGroup(rollout.OffersGroup); d.meant(receivers) {
@@ -89,7 +93,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 func (d *direct) whyNobody() error {
 	peers := d.node.Peers()
 	if d.meant(peers) {
-		return fmt.Errorf("%s is here, but does not receive: start zyre receive there", cli.Escape(d.to))
+		return fmt.Errorf("%s is here, but does not receive: start zyre receive there", console.Escape(d.to))
 	}
 	_, err := d.find(peers)
 	return err
@@ -101,7 +105,7 @@ func (d *direct) warnOfNamesake(ctx context.Context) {
 		return
 	}
 	// A receiver meets its peers a moment before it offers its service.
-	if cli.Pause(ctx, answerTime) == nil && !d.receives() {
+	if lifecycle.Pause(ctx, answerTime) == nil && !d.receives() {
 		d.log.Warn("the peer is here, but does not receive yet: start zyre receive there", "peer", d.to)
 	}
 }
@@ -123,7 +127,7 @@ func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) (again
 	reports, err := d.results.Await(here, d.content, peer)
 	if err != nil {
 		d.log.Info("the receiver has not told the result of its command", "peer", name, "error", err)
-		err := cli.Pause(ctx, answerTime)
+		err := lifecycle.Pause(ctx, answerTime)
 		return err == nil, err
 	}
 	for _, r := range reports {

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -28,7 +29,7 @@ func (p *publishJob) isAudience(groups []string) bool {
 // have not entered, and peers that have not opened a file connection.
 func (p *publishJob) unreached(node *zyre.Node) (sentences []string) {
 	report := node.Diagnose()
-	if text := cli.FindUnreachable(&report, p.isAudience).Describe("a receiver"); text != "" {
+	if text := lookup.FindUnreachable(&report, p.isAudience).Describe("a receiver"); text != "" {
 		sentences = append(sentences, text)
 	}
 	var absent []string
@@ -36,12 +37,12 @@ func (p *publishJob) unreached(node *zyre.Node) (sentences []string) {
 		part := peer.Headers[rollout.Header]
 		takesAll := (part == rollout.Stores || part == rollout.Runs) && peer.Headers[selectiveHeader] == ""
 		if takesAll && p.isAudience(peer.Groups) && !p.tracker.HasConnected(&peer) {
-			absent = append(absent, cli.NameWithID(peer.Name, peer.ID))
+			absent = append(absent, console.NameWithID(peer.Name, peer.ID))
 		}
 	}
 	if len(absent) > 0 {
 		sentences = append(sentences, fmt.Sprintf("%s (running zyre receive) did not connect to fetch the files; %s. "+
-			"A receiver of an older release needs all TCP ports of this host to be open", cli.ListNodes(absent), cli.RunDoctor))
+			"A receiver of an older release needs all TCP ports of this host to be open", lookup.ListNodes(absent), lookup.RunDoctor))
 	}
 	return sentences
 }
@@ -55,7 +56,7 @@ func (p *publishJob) reportUnreached(node *zyre.Node, result error) error {
 		sentences = sentences[:last]
 	}
 	for _, text := range sentences {
-		cli.Warn(p.stderr, text)
+		lookup.Warn(p.stderr, text)
 	}
 	return result
 }
@@ -70,6 +71,6 @@ func (p *publishJob) warnWhileStaying(node *zyre.Node, s *publicationState, out 
 	s.warned = true
 	for _, text := range p.unreached(node) {
 		out.clear()
-		cli.Warn(p.stderr, text)
+		lookup.Warn(p.stderr, text)
 	}
 }

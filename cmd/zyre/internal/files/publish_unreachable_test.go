@@ -8,6 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -23,9 +25,9 @@ func TestPublishNamesAReceiverThatDoesNotConnect(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = cli.Leave(stuck) }()
+	defer func() { _ = lifecycle.Leave(stuck) }()
 	path := clitest.WriteFile(t, "plan", "north")
-	want := "stuck " + cli.ShortID(stuck.ID()) + " (running zyre receive) did not connect to fetch the files; run zyre doctor"
+	want := "stuck " + console.ShortID(stuck.ID()) + " (running zyre receive) did not connect to fetch the files; run zyre doctor"
 
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "--wait", "1s")...)
 	if code != cli.ExitFailure || !strings.Contains(stderr, want) || strings.Contains(stderr, "nobody receives") {

@@ -16,6 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/pulse"
 	"github.com/zyremesh/go-zyre/service"
@@ -79,7 +81,7 @@ func NewReceive() *cobra.Command {
 		Args: checkReceiveArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if r.limit < 0 || r.count < 0 {
-				return cli.Usagef("--for and --count must not be negative")
+				return console.Usagef("--for and --count must not be negative")
 			}
 			log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 			if err != nil {
@@ -110,7 +112,7 @@ func NewReceive() *cobra.Command {
 			if err := MakeInbox(r.dir); err != nil {
 				return err
 			}
-			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 				flags.WarnOpen(cmd.ErrOrStderr())
 				if r.command != nil {
 					cli.WarnOpenCommand(cmd, m.Node(), args[1])
@@ -221,7 +223,7 @@ func (r *receiveOptions) rest() time.Duration {
 
 // run prints the events until one of the limits is reached.
 func (r *receiveOptions) run(ctx context.Context, events <-chan content.Event, out *transferPrinter) error {
-	ctx, cancel := cli.ForAtMost(ctx, r.rest())
+	ctx, cancel := lifecycle.ForAtMost(ctx, r.rest())
 	defer cancel()
 	for r.count == 0 || r.seen < r.count {
 		select {

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -33,7 +34,7 @@ func checkReceiveArgs(cmd *cobra.Command, args []string) error {
 func (r *receiveOptions) prepareCommand(cmd *cobra.Command, args []string, asJSON bool) (part string, err error) {
 	if len(args) == 0 {
 		if cmd.Flags().Changed("drain") {
-			return "", cli.Usagef("--drain needs a command after --")
+			return "", console.Usagef("--drain needs a command after --")
 		}
 		return rollout.Stores, nil
 	}
@@ -57,7 +58,7 @@ func (r *receiveOptions) withResults(ctx context.Context, m *service.Mesh, c *co
 	if err != nil {
 		return fmt.Errorf("inbox: %w", err)
 	}
-	out.Linef("%s %-9s %s receives in %s", out.Clock(), "READY", cli.NameWithID(m.Node().Name(), m.Node().ID()), r.dir)
+	out.Linef("%s %-9s %s receives in %s", out.Clock(), "READY", console.NameWithID(m.Node().Name(), m.Node().ID()), r.dir)
 	err = out.Flush()
 	running, stop := context.WithCancel(ctx)
 	outcomes := make(chan rollout.Outcome, 1)
@@ -112,7 +113,7 @@ func (r *receiveOptions) outcome(o rollout.Outcome, out *transferPrinter) error 
 	defer r.asker.show()
 	out.clear()
 	out.Object(jsonOutcome{"COMMAND", o.File.Group, o.File.Name, o.File.SHA256, o.Reason == "", o.Exit, o.Reason})
-	out.Linef("%s %-9s %s: %s", out.Clock(), "COMMAND", cli.Escape(o.File.Name), cli.Escape(cmp.Or(o.Reason, "ok")))
+	out.Linef("%s %-9s %s: %s", out.Clock(), "COMMAND", console.Escape(o.File.Name), console.Escape(cmp.Or(o.Reason, "ok")))
 	return out.Flush()
 }
 
@@ -121,5 +122,5 @@ func (r *receiveOptions) failure() error {
 	if r.count == 0 || r.failures == 0 {
 		return nil
 	}
-	return fmt.Errorf("the command has failed for %s", cli.Count(r.failures, "file"))
+	return fmt.Errorf("the command has failed for %s", console.Count(r.failures, "file"))
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -164,7 +165,7 @@ func TestAFileIsReplacedWhileItsCommandRuns(t *testing.T) {
 func newEarlierReceive() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{Use: "receive", RunE: func(cmd *cobra.Command, args []string) error {
-		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			opt := content.Options{Inbox: args[0], Room: dirstore.Room{File: 10}}
 			return withContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 				end, err := TakeOffers(m, c)

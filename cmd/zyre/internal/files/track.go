@@ -19,6 +19,8 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -75,7 +77,7 @@ talk to nobody else.`,
 // check checks the folders, and creates DST.
 func (t *trackOptions) check() error {
 	if t.limit < 0 {
-		return cli.Usagef("--for %v: must not be negative", t.limit)
+		return console.Usagef("--for %v: must not be negative", t.limit)
 	}
 	info, err := os.Stat(t.src)
 	if err != nil {
@@ -96,7 +98,7 @@ func (t *trackOptions) check() error {
 		return err
 	}
 	if contains(src, dst) || contains(dst, src) {
-		return cli.Usagef("%s and %s must not be inside each other", t.src, t.dst)
+		return console.Usagef("%s and %s must not be inside each other", t.src, t.dst)
 	}
 	return nil
 }
@@ -125,7 +127,7 @@ func (t *trackOptions) run(cmd *cobra.Command) error {
 	if err := t.check(); err != nil {
 		return err
 	}
-	out := cli.NewPrinter(cmd.OutOrStdout(), t.json)
+	out := console.NewPrinter(cmd.OutOrStdout(), t.json)
 	show := newTransferPrinter(out, cmd.OutOrStdout())
 	ctx := cmd.Context()
 	r := receiveOptions{limit: t.limit}
@@ -144,7 +146,7 @@ func (t *trackOptions) run(cmd *cobra.Command) error {
 		if err != nil {
 			log.Warn("a folder was moved or replaced", "error", err)
 		}
-		waiting, cancel := cli.ForAtMost(ctx, r.rest())
+		waiting, cancel := lifecycle.ForAtMost(ctx, r.rest())
 		err = t.await(waiting, log)
 		over := waiting.Err() != nil
 		if cancel(); err != nil || over {

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // failedCopies has the names of the files whose last transfer has failed.
@@ -45,12 +45,12 @@ func (t *trackOptions) missing(ctx context.Context, failed *failedCopies, src, d
 		switch {
 		case errors.Is(readErr, fs.ErrNotExist):
 		case readErr != nil:
-			names = append(names, cli.Escape(name)+"/")
+			names = append(names, console.Escape(name)+"/")
 		case entry.IsDir() && entry.Name() == filepath.Dir(receiptsName):
 			return fs.SkipDir
 		case !entry.Type().IsRegular():
 		case engine.CheckName(name) != nil, hasFailed && !isSame(ctx, name, src, dst), isUnread(path, filepath.Join(t.dst, rel)):
-			names = append(names, cli.Escape(name))
+			names = append(names, console.Escape(name))
 		}
 		return ctx.Err()
 	})

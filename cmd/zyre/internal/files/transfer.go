@@ -11,6 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -47,7 +49,7 @@ func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work
 	cancel()
 	stopDropping()
 	close(t.Ended)
-	closeErr := cli.CloseInTime(c)
+	closeErr := lifecycle.CloseInTime(c)
 	if errors.Is(closeErr, context.DeadlineExceeded) {
 		closeErr = errors.New("stopped while files were on their way; start it again to resume")
 	}
@@ -95,20 +97,20 @@ func JSONTransferOf(ev *content.Event) jsonTransfer {
 }
 
 // peerOf returns the peer of an event as text, by its proved name if it has one.
-func peerOf(ev *content.Event) string { return cli.NameWithID(cmp.Or(ev.Member, ev.Name), ev.Peer) }
+func peerOf(ev *content.Event) string { return console.NameWithID(cmp.Or(ev.Member, ev.Name), ev.Peer) }
 
 // TransferLine returns an event as text.
 func TransferLine(ev *content.Event) string {
-	words := []string{cli.Escape(ev.File.Path)}
+	words := []string{console.Escape(ev.File.Path)}
 	switch {
 	case ev.Kind == content.Sent && ev.File.Deleted:
 		words = append(words, "deleted")
 	case ev.Kind == content.Failed && ev.File.Deleted:
 		words = append(words, "deletion")
 	case ev.Kind == content.Delivered || ev.Kind == content.Sent:
-		words = append(words, cli.SizeText(ev.File.Size))
+		words = append(words, console.SizeText(ev.File.Size))
 		if ev.Offset > 0 {
-			words = append(words, "("+cli.SizeText(ev.File.Size-ev.Offset)+" transferred)")
+			words = append(words, "("+console.SizeText(ev.File.Size-ev.Offset)+" transferred)")
 		}
 	}
 	preposition := "from"
@@ -122,10 +124,10 @@ func TransferLine(ev *content.Event) string {
 		words = append(words, preposition, ev.Remote.String())
 	}
 	if ev.Group != "" {
-		words = append(words, "for group "+cli.Escape(ev.Group))
+		words = append(words, "for group "+console.Escape(ev.Group))
 	}
 	if ev.Reason != "" {
-		words = append(words, "("+cli.Escape(cli.WithoutPackages(ev.Reason))+")")
+		words = append(words, "("+console.Escape(console.WithoutPackages(ev.Reason))+")")
 	}
 	return strings.Join(words, " ")
 }
@@ -133,7 +135,7 @@ func TransferLine(ev *content.Event) string {
 // transferPrinter prints the events of files. On a terminal, the last line is a progress
 // bar, which disappears when something else is printed.
 type transferPrinter struct {
-	*cli.Printer
+	*console.Printer
 	bar          io.Writer // nil: no terminal
 	shown        bool      // the bar is on the terminal
 	lastProgress time.Time // when progress was last printed
@@ -143,9 +145,9 @@ type transferPrinter struct {
 }
 
 // newTransferPrinter returns a printer that uses out, which writes to w.
-func newTransferPrinter(out *cli.Printer, w io.Writer) *transferPrinter {
+func newTransferPrinter(out *console.Printer, w io.Writer) *transferPrinter {
 	p := &transferPrinter{Printer: out}
-	if cli.IsTerminal(w) && !out.JSON {
+	if console.IsTerminal(w) && !out.JSON {
 		p.bar = w
 	}
 	return p
@@ -176,7 +178,7 @@ func (p *transferPrinter) progress(file string, at, size int64, asJSON any) erro
 	if p.bar != nil {
 		rate := float64(at-p.from) / max(now.Sub(p.began).Seconds(), 0.001)
 		is := filemq.Event{Path: file, Offset: at, Entry: filemq.Entry{Size: size}}
-		p.draw(barText(&is, int64(rate), cli.PageWidthOf(p.bar)))
+		p.draw(barText(&is, int64(rate), console.PageWidthOf(p.bar)))
 	}
 	return p.Flush()
 }
@@ -185,7 +187,7 @@ func (p *transferPrinter) progress(file string, at, size int64, asJSON any) erro
 func (p *transferPrinter) status(text string) error {
 	if now := p.Now(); p.bar != nil && now.Sub(p.lastProgress) >= progressInterval {
 		p.lastProgress = now
-		p.draw(cli.Fit(text, cli.PageWidthOf(p.bar)-1))
+		p.draw(console.Fit(text, console.PageWidthOf(p.bar)-1))
 	}
 	return p.Flush()
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -24,7 +25,7 @@ and nodes of CZMQ and Zyre in C work with these.`,
   zyre gossip show tcp://server.example:5670             # what does it know?`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Usagef("%s wants serve or show", cmd.CommandPath())
+				return console.Usagef("%s wants serve or show", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -43,11 +44,11 @@ type jsonFind struct {
 }
 
 // printFind prints a node that a hub has heard of.
-func printFind(p *cli.Printer, f *zyre.GossipFind) {
+func printFind(p *console.Printer, f *zyre.GossipFind) {
 	j := jsonFind{Type: "FOUND", Peer: f.ID.String(), Endpoint: f.Endpoint.String(), Key: f.Key}
 	if f.Gone {
 		j = jsonFind{Type: "GONE", Peer: f.ID.String()}
 	}
 	p.Object(j)
-	p.Linef("%s %-7s %s", p.Clock(), j.Type, strings.TrimSpace(cli.ShortID(f.ID)+" "+j.Endpoint))
+	p.Linef("%s %-7s %s", p.Clock(), j.Type, strings.TrimSpace(console.ShortID(f.ID)+" "+j.Endpoint))
 }

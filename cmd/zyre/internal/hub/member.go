@@ -5,7 +5,8 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -26,14 +27,14 @@ type memberHub struct {
 func serveAsMember(ctx context.Context, cfg zyre.Config, found func(zyre.GossipFind)) (server, error) {
 	cfg.BeaconPort = -1
 	cfg.Discard = true
-	cfg.Headers = map[string]string{cli.BriefHeader: "gossip"}
+	cfg.Headers = map[string]string{lookup.BriefHeader: "gossip"}
 	node, err := zyre.Start(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
 	watcher, err := zyre.ServeGossip(ctx, zyre.Config{GossipConnect: []string{ownHub(node)}, Security: cfg.Security}, found)
 	if err != nil {
-		return nil, errors.Join(err, cli.Leave(node))
+		return nil, errors.Join(err, lifecycle.Leave(node))
 	}
 	return &memberHub{node, watcher}, nil
 }
@@ -57,5 +58,5 @@ func ownHub(node *zyre.Node) string {
 func (h *memberHub) Endpoints() []string { return h.node.GossipEndpoints() }
 
 func (h *memberHub) Close(ctx context.Context) error {
-	return errors.Join(h.watcher.Close(ctx), cli.Leave(h.node))
+	return errors.Join(h.watcher.Close(ctx), lifecycle.Leave(h.node))
 }

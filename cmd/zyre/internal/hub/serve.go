@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -64,22 +66,22 @@ func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
 		return cfg, err
 	}
 	err = cmp.Or(
-		cli.CheckValue("--bind", zyre.Config{GossipBind: f.bind}),
-		cli.CheckValue("--connect", zyre.Config{GossipConnect: f.connect, Security: cfg.Security}),
-		cli.CheckValue("--interface", zyre.Config{Interface: f.iface}))
+		console.CheckValue("--bind", zyre.Config{GossipBind: f.bind}),
+		console.CheckValue("--connect", zyre.Config{GossipConnect: f.connect, Security: cfg.Security}),
+		console.CheckValue("--interface", zyre.Config{Interface: f.iface}))
 	if err != nil {
 		return cfg, err
 	}
 	for _, name := range cli.PathFlagNames {
 		if cmd.Flags().Changed(name) && f.security.UsedRoster() == "" {
-			return cfg, cli.Usagef("--%s needs a node, and a hub without a roster has none: use zyre listen --gossip-bind ENDPOINT --%[1]s", name)
+			return cfg, console.Usagef("--%s needs a node, and a hub without a roster has none: use zyre listen --gossip-bind ENDPOINT --%[1]s", name)
 		}
 	}
 	if err := f.paths.Apply(&cfg); err != nil {
 		return cfg, err
 	}
 	if f.limit < 0 {
-		return cfg, cli.Usagef("--for %v: must not be negative", f.limit)
+		return cfg, console.Usagef("--for %v: must not be negative", f.limit)
 	}
 	cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
 	return cfg, err
@@ -108,18 +110,18 @@ func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
-	out := cli.NewPrinter(cmd.OutOrStdout(), f.json)
+	out := console.NewPrinter(cmd.OutOrStdout(), f.json)
 	for _, at := range hub.Endpoints() {
 		out.Object(jsonFind{Type: "READY", Endpoint: at})
 		out.Linef("%s %-7s gossip hub at %s", out.Clock(), "READY", at)
 	}
-	ctx, cancel := cli.ForAtMost(cmd.Context(), f.limit)
+	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), f.limit)
 	defer cancel()
 	printed := make(chan error, 1)
 	go func() { printed <- printFinds(ctx, out, finds) }()
 	err = waitPrinted(ctx, printed)
 	close(ended)
-	return errors.Join(err, cli.CloseInTime(hub))
+	return errors.Join(err, lifecycle.CloseInTime(hub))
 }
 
 // printTimeout bounds how long the command waits at its end for a reader of standard
@@ -143,7 +145,7 @@ func waitPrinted(ctx context.Context, printed <-chan error) error {
 }
 
 // printFinds prints until ctx ends.
-func printFinds(ctx context.Context, out *cli.Printer, finds <-chan zyre.GossipFind) error {
+func printFinds(ctx context.Context, out *console.Printer, finds <-chan zyre.GossipFind) error {
 	for {
 		if err := out.Flush(); err != nil {
 			return err

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -35,7 +36,7 @@ node may no longer run. The command publishes nothing.`,
 		Args: cli.Wants(1, -1, "ENDPOINT..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if wait <= 0 {
-				return cli.Usagef("--wait %v: want a time over 0", wait)
+				return console.Usagef("--wait %v: want a time over 0", wait)
 			}
 			security, err := secure.Security()
 			if err != nil {
@@ -44,10 +45,10 @@ node may no longer run. The command publishes nothing.`,
 			for i := range args {
 				args[i] = cli.CleanEndpoint(args[i])
 			}
-			if err := cli.CheckValue("ENDPOINT", zyre.Config{GossipConnect: args, Security: security}); err != nil {
+			if err := console.CheckValue("ENDPOINT", zyre.Config{GossipConnect: args, Security: security}); err != nil {
 				return err
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			ctx, cancel := context.WithTimeout(cmd.Context(), wait)
 			defer cancel()
 			return showGossip(ctx, out, args, security)
@@ -69,7 +70,7 @@ type shownTuple struct {
 
 // showGossip asks the hubs one after the other: connected to several at once, it would
 // pass tuples between them.
-func showGossip(ctx context.Context, out *cli.Printer, hubs []string, security *zyre.Security) error {
+func showGossip(ctx context.Context, out *console.Printer, hubs []string, security *zyre.Security) error {
 	var all []shownTuple
 	var failed []string
 	for _, hub := range hubs {
@@ -137,12 +138,12 @@ func tuplesOf(ctx context.Context, hub string, security *zyre.Security) (tuples 
 func writeTuples(w io.Writer, all []shownTuple, several bool) error {
 	rows := [][]string{{"HUB", "KEY", "VALUE"}}
 	for _, s := range all {
-		rows = append(rows, []string{s.Hub, cli.Escape(s.Key), cli.Cell(cli.Escape(s.Value))})
+		rows = append(rows, []string{s.Hub, console.Escape(s.Key), console.Cell(console.Escape(s.Value))})
 	}
 	if !several {
 		for i := range rows {
 			rows[i] = rows[i][1:]
 		}
 	}
-	return cli.WriteTable(w, rows)
+	return console.WriteTable(w, rows)
 }

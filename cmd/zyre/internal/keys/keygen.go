@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 )
 
@@ -41,7 +42,7 @@ It is printed, or written to FILE, which can only be read by you.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if passphrase {
 				if name != "" || asJSON {
-					return cli.Usagef("--passphrase: want neither --name nor --json")
+					return console.Usagef("--passphrase: want neither --name nor --json")
 				}
 				return writePassphrase(cmd.OutOrStdout(), args)
 			}
@@ -51,13 +52,13 @@ It is printed, or written to FILE, which can only be read by you.`,
 			}
 			if name != "" {
 				if c, err = c.WithMetadata("name", name); err != nil {
-					return cli.Usagef("--name: %w", err)
+					return console.Usagef("--name: %w", err)
 				}
 			}
 			if err := c.Save(args[0]); err != nil {
 				return fmt.Errorf("cannot write the certificate: %w", err)
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			out.Object(jsonKey{"KEY", c.String(), name})
 			out.Linef("%s", c)
 			return out.Flush()

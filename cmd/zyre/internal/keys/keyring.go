@@ -11,6 +11,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 )
 
 // NewKeyring returns the command "keyring".
@@ -29,7 +31,7 @@ disconnected.`,
   zyre keyring revoke friends carol`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Usagef("%s wants list, allow or revoke", cmd.CommandPath())
+				return console.Usagef("%s wants list, allow or revoke", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -44,10 +46,10 @@ disconnected.`,
 			if err != nil {
 				return err
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			for _, l := range all {
 				out.Object(jsonKey{"KEY", l.Key.String(), l.Name})
-				out.Linef("%s", cli.Escape(l.String()))
+				out.Linef("%s", console.Escape(l.String()))
 			}
 			return out.Flush()
 		},
@@ -73,7 +75,7 @@ keyring is created as a file. A key that is already on it does not change.`,
 			if len(args) > 2 {
 				who.Name = args[2]
 			}
-			ring := keyringFile(cli.ExpandHome(args[0]))
+			ring := keyringFile(console.ExpandHome(args[0]))
 			added, err := ring.allow(who)
 			if err == nil && !added {
 				_, err = fmt.Fprintln(cmd.ErrOrStderr(), "the key is already on the keyring")
@@ -95,15 +97,15 @@ knows their passphrase.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			who, err := keyOf(args[1])
 			isKey := err == nil
-			revoked, err := keyringFile(cli.ExpandHome(args[0])).revoke(func(l curve.Listed) bool {
-				return isKey && l.Key == who.Key || cli.SameName(l.Name, args[1])
+			revoked, err := keyringFile(console.ExpandHome(args[0])).revoke(func(l curve.Listed) bool {
+				return isKey && l.Key == who.Key || lookup.SameName(l.Name, args[1])
 			})
 			if err == nil && len(revoked) == 0 {
 				err = fmt.Errorf("%s has neither a key nor a name %q", args[0], args[1])
 			}
 			if len(revoked) > 1 {
 				for _, l := range revoked {
-					_, _ = fmt.Fprintln(cmd.ErrOrStderr(), "revoked", cli.Escape(l.String()))
+					_, _ = fmt.Fprintln(cmd.ErrOrStderr(), "revoked", console.Escape(l.String()))
 				}
 			}
 			return err
@@ -117,10 +119,10 @@ func keyOf(text string) (curve.Listed, error) {
 	if err == nil {
 		return curve.Listed{Key: key}, nil
 	}
-	c, failed := curve.Load(cli.ExpandHome(text))
+	c, failed := curve.Load(console.ExpandHome(text))
 	switch {
 	case errors.Is(failed, fs.ErrNotExist):
-		return curve.Listed{}, cli.Usagef("%q is neither a file nor a key: %w", text, err)
+		return curve.Listed{}, console.Usagef("%q is neither a file nor a key: %w", text, err)
 	case failed != nil:
 		return curve.Listed{}, failed
 	}

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
@@ -26,7 +26,7 @@ func (r keyringFile) isFolder() bool {
 // allow adds who, and returns false if the key is already listed.
 func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 	if strings.ContainsFunc(who.Name, func(c rune) bool { return c < ' ' || c == 0x7f }) {
-		return false, cli.Usagef("name %q: want no control characters", who.Name)
+		return false, console.Usagef("name %q: want no control characters", who.Name)
 	}
 	all, err := curve.LoadKeys(string(r))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -49,7 +49,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 		name = hex.EncodeToString(who.Key[:8])
 	}
 	if name != filepath.Base(name) || name[0] == '.' || strings.HasSuffix(name, "_secret") {
-		return false, cli.Usagef("name %q: it becomes the name of a file in %s; want another", name, r)
+		return false, console.Usagef("name %q: it becomes the name of a file in %s; want another", name, r)
 	}
 	c := curve.FromPublic(who.Key)
 	if who.Name != "" {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
 // newGuard returns the command with which "lease hold" of release 0.1.0 starts its job. A standby
@@ -49,7 +50,7 @@ func runGuard(cmd *cobra.Command, args []string) error {
 		}
 		signals <- os.Kill // The holder has died.
 	}()
-	cli.SecondSignal(cmd.Context()) // The holder sends another SIGTERM if it loses the lease.
+	lifecycle.SecondSignal(cmd.Context()) // The holder sends another SIGTERM if it loses the lease.
 	defer context.AfterFunc(cmd.Context(), func() { signals <- syscall.SIGTERM })()
 	jobs := execute.NewSupervisor()
 	defer jobs.Close()

@@ -11,6 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -53,7 +55,7 @@ lets this member hold the lease, which also stops a running COMMAND.`,
 		Example: `  zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.ArgsLenAtDash() != 1 {
-				return cli.Usagef("want one NAME, --, and the command")
+				return console.Usagef("want one NAME, --, and the command")
 			}
 			if err := checkName(args[0]); err != nil {
 				return err
@@ -78,15 +80,15 @@ func (h *holder) options() (opts lease.Options, err error) {
 	for _, v := range h.voters {
 		id, err := zyre.ParseID(v)
 		if err != nil {
-			return opts, cli.Usagef("--voter %q: want an ID of 32 hex digits", v)
+			return opts, console.Usagef("--voter %q: want an ID of 32 hex digits", v)
 		}
 		opts.Voters = append(opts.Voters, id)
 	}
 	if len(opts.Voters) == 0 {
-		return opts, cli.Usagef("want the --voter of each node that votes: three or five IDs")
+		return opts, console.Usagef("want the --voter of each node that votes: three or five IDs")
 	}
 	if h.wait < 0 {
-		return opts, cli.Usagef("--wait %v: must not be negative", h.wait)
+		return opts, console.Usagef("--wait %v: must not be negative", h.wait)
 	}
 	level := "info" // a user also wants to know who holds the lease
 	if h.cmd.Flags().Changed("log-level") {
@@ -101,25 +103,25 @@ func (h *holder) run() error {
 	if err != nil {
 		return err
 	}
-	cli.CatchUrgentSignals(h.cmd.Context())
-	h.again = cli.SecondSignal(h.cmd.Context())
+	lifecycle.CatchUrgentSignals(h.cmd.Context())
+	h.again = lifecycle.SecondSignal(h.cmd.Context())
 	h.jobs = execute.NewSupervisor()
 	defer h.jobs.Close()
 	h.flags.Discard = true
-	return h.flags.WithServices(h.cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+	return h.flags.WithServices(h.cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 		l, err := lease.Open(m, h.name, opts)
 		if err != nil {
 			return err
 		}
 		err = h.runInTerms(ctx, l, out)
-		return errors.Join(err, cli.CloseInTime(l))
+		return errors.Join(err, lifecycle.CloseInTime(l))
 	})
 }
 
 // runInTerms runs the command in each term, until the command ends or ctx does.
-func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *cli.Printer) error {
+func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *console.Printer) error {
 	for {
-		waiting, cancel := cli.ForAtMost(ctx, h.wait)
+		waiting, cancel := lifecycle.ForAtMost(ctx, h.wait)
 		term, err := l.Hold(waiting)
 		cancel()
 		if err != nil {
@@ -127,7 +129,7 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *cli.Printe
 		}
 		h.say(out, "HOLD", term)
 		err = h.runJob(ctx, term)
-		closeErr := cli.CloseInTime(term)
+		closeErr := lifecycle.CloseInTime(term)
 		lost := errors.Is(err, lease.ErrLost) || errors.Is(err, execute.ErrOverdue)
 		failed, hasFailed := errors.AsType[*execute.FailedError](err)
 		switch {
@@ -176,7 +178,7 @@ var sayings = map[string]string{
 }
 
 // say tells what has happened to a term. Without --json, standard output is the command's alone.
-func (h *holder) say(out *cli.Printer, what string, term *lease.Term) {
+func (h *holder) say(out *console.Printer, what string, term *lease.Term) {
 	saying := sayings[what]
 	if what == "LOST" && errors.Is(context.Cause(term.Context()), access.ErrDenied) {
 		saying = "the rules of the roster have changed: this node has lost"

@@ -7,8 +7,8 @@ import (
 	"os"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/lease"
 )
 
@@ -46,13 +46,13 @@ func (h *holder) passSignals(ctx, running context.Context, signals chan<- os.Sig
 	case <-running.Done():
 		return
 	}
-	first := cli.FirstSignal(ctx)
-	if cli.IsUrgent(first) {
+	first := lifecycle.FirstSignal(ctx)
+	if lifecycle.IsUrgent(first) {
 		h.jobs.Stop()
 		return
 	}
 	signals <- first
-	for slow := cli.EchoesOver(ctx); ; {
+	for slow := lifecycle.EchoesOver(ctx); ; {
 		select {
 		case <-slow:
 			slow = nil

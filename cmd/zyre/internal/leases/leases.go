@@ -5,6 +5,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/names/leasename"
 )
 
@@ -28,7 +29,7 @@ third device as a voter.`,
 // checkName returns a usage error if no lease can have a name.
 func checkName(name string) error {
 	if err := leasename.Check(name); err != nil {
-		return &cli.UsageError{Err: err}
+		return &console.UsageError{Err: err}
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -40,7 +42,7 @@ loses the right later warns, and promises nothing until it has it again.`,
 			}
 			flags.Discard = true
 			flags.DefaultIDFile(file + ".id")
-			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 				v, err := lease.Vote(m, name, file)
 				if err != nil {
 					return err
@@ -50,7 +52,7 @@ loses the right later warns, and promises nothing until it has it again.`,
 					return err
 				}
 				err = awaitEnd(ctx, access.Of(m.Node()), name)
-				return errors.Join(err, cli.CloseInTime(v))
+				return errors.Join(err, lifecycle.CloseInTime(v))
 			})
 		},
 	}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -44,9 +44,9 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 		case stats.Collectors == 0 && !mayAppear:
 			return ErrNoCollector
 		case stats.Connected > 0:
-			_ = cli.Pause(context.Background(), pause) // After Ctrl-C, the last lines still leave.
+			_ = lifecycle.Pause(context.Background(), pause) // After Ctrl-C, the last lines still leave.
 		default:
-			if err := cli.Pause(ctx, pause); err != nil {
+			if err := lifecycle.Pause(ctx, pause); err != nil {
 				return fmt.Errorf("waiting for a collector: %w", err)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -61,21 +62,21 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 	level, err := ParseLevel(f.level)
 	switch {
 	case err != nil:
-		return cli.Usagef("--level %w", err)
+		return console.Usagef("--level %w", err)
 	case f.wait < 0:
-		return cli.Usagef("--wait %v: must not be negative", f.wait)
+		return console.Usagef("--wait %v: must not be negative", f.wait)
 	case f.mesh.Reports().Off:
-		return cli.Usagef("--report=false would keep the line from the collectors: leave it out")
+		return console.Usagef("--report=false would keep the line from the collectors: leave it out")
 	}
 	attrs := map[string]any{}
 	for _, attr := range f.attrs {
 		key, value, ok := strings.Cut(attr, "=")
 		if !ok || key == "" {
-			return cli.Usagef("--attr %q: want key=value", attr)
+			return console.Usagef("--attr %q: want key=value", attr)
 		}
 		attrs[key] = value
 	}
-	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *cli.Printer) error {
+	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
 		w := &writer{node: node, reporter: f.mesh.Reporter(), level: level, attrs: attrs, wait: f.wait}
 		w.reporter.SetLevel(zrelog.Debug)
 		if len(args) == 1 && args[0] == "-" {

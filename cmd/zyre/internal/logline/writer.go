@@ -7,7 +7,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -35,7 +35,7 @@ func (w *writer) copy(ctx context.Context, r io.Reader) error {
 	lines := make(chan string)
 	ended := make(chan error, 1)
 	go func() { // It may read until the program ends.
-		ended <- cli.Lines(r, zrelog.MaxText, func(line []byte, _ bool) bool {
+		ended <- console.Lines(r, zrelog.MaxText, func(line []byte, _ bool) bool {
 			select {
 			case lines <- string(line):
 			case <-ctx.Done():

@@ -10,7 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -34,12 +36,12 @@ type follower struct {
 func (f *follower) run(ctx context.Context) error {
 	f.told = map[string]record{}
 	f.onlyFinds = true
-	err := cli.AwaitFirst(ctx, f.mesh.Node(), memberWait, f.hasMember)
+	err := lookup.AwaitFirst(ctx, f.mesh.Node(), memberWait, f.hasMember)
 	f.awaitRoster(ctx)
 	for f.err == nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrClosed) {
 		var pause time.Duration
 		pause, err = f.step(ctx)
-		_ = cli.Pause(ctx, pause) // The loop looks at ctx.
+		_ = lifecycle.Pause(ctx, pause) // The loop looks at ctx.
 	}
 	if ctx.Err() != nil {
 		return nil
@@ -125,7 +127,7 @@ func (f *follower) combine(v *views, from int, rec record, writers []source) boo
 // awaitMember says why the map cannot be read, and waits for a member. Bound entries end with
 // the last one. The others stay, since a member may return with them.
 func (f *follower) awaitMember(ctx context.Context, why error) {
-	fmt.Fprintf(f.notes, "waiting for map %s: %s\n", f.name, cli.Escape(why.Error()))
+	fmt.Fprintf(f.notes, "waiting for map %s: %s\n", f.name, console.Escape(why.Error()))
 	if f.hasMember() {
 		return
 	}

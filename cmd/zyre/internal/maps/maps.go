@@ -13,6 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/service/wire"
@@ -43,7 +45,7 @@ long as one of them is there: let one node keep it.`,
 
 // visiting returns a command that works on a map without becoming a member. Its arguments are
 // the map and a key or, unless exact is true, a prefix.
-func visiting(c *cobra.Command, exact bool, work func(context.Context, *reader, *cli.Printer) error) *cobra.Command {
+func visiting(c *cobra.Command, exact bool, work func(context.Context, *reader, *console.Printer) error) *cobra.Command {
 	flags := &cli.MeshFlags{Discard: true, Brief: true}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		r := &reader{name: args[0], exact: exact, notes: cmd.ErrOrStderr()}
@@ -54,9 +56,9 @@ func visiting(c *cobra.Command, exact bool, work func(context.Context, *reader, 
 			return err
 		}
 		if err := engine.CheckKey(r.prefix); err != nil && exact {
-			return &cli.UsageError{Err: err}
+			return &console.UsageError{Err: err}
 		}
-		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			r.mesh = m
 			return work(ctx, r, out)
 		})
@@ -68,7 +70,7 @@ func visiting(c *cobra.Command, exact bool, work func(context.Context, *reader, 
 
 func checkMap(name string) error {
 	if service.CheckName(naming.MapService+name+".sync") != nil {
-		return cli.Usagef("map %q: want 1 to 64 letters, digits, - and _", name)
+		return console.Usagef("map %q: want 1 to 64 letters, digits, - and _", name)
 	}
 	return nil
 }
@@ -95,12 +97,12 @@ gets control characters as escapes. --raw does neither.`,
 	}
 	c.Args = cobra.MatchAll(c.Args, func(cmd *cobra.Command, _ []string) error {
 		if asJSON, _ := cmd.Flags().GetBool("json"); raw && asJSON {
-			return cli.Usagef("--raw and --json exclude each other")
+			return console.Usagef("--raw and --json exclude each other")
 		}
 		return nil
 	})
 	c.Flags().BoolVar(&raw, "raw", false, "print the bytes of the value, and nothing else")
-	return visiting(c, true, func(ctx context.Context, r *reader, out *cli.Printer) error {
+	return visiting(c, true, func(ctx context.Context, r *reader, out *console.Printer) error {
 		rec, err := lookUp(ctx, r)
 		if err != nil {
 			return err
@@ -130,12 +132,12 @@ files, it is an error if none of them has saved the value.`,
 	}
 	c.Args = cobra.MatchAll(c.Args, func(*cobra.Command, []string) error {
 		if ttl != 0 && (ttl < time.Millisecond || ttl > maxTTL) {
-			return cli.Usagef("--ttl %v: want 1ms to 10 years", ttl)
+			return console.Usagef("--ttl %v: want 1ms to 10 years", ttl)
 		}
 		return nil
 	})
 	cli.DurationVar(c.Flags(), &ttl, "ttl", 0, "end the entry after this `time` (default: never)")
-	return visiting(c, true, func(ctx context.Context, r *reader, _ *cli.Printer) error {
+	return visiting(c, true, func(ctx context.Context, r *reader, _ *console.Printer) error {
 		value, err := cli.Content(c, c.Flags().Args()[2:])
 		if err != nil {
 			return err
@@ -156,7 +158,7 @@ func newDelete() *cobra.Command {
 		Args:    cli.Wants(2, 2, "MAP KEY"),
 		Example: "  zyre map del lobby color",
 	}
-	return visiting(c, true, func(ctx context.Context, r *reader, _ *cli.Printer) error {
+	return visiting(c, true, func(ctx context.Context, r *reader, _ *console.Printer) error {
 		if err := r.checkWrite(ctx); err != nil {
 			return err
 		}
@@ -175,7 +177,7 @@ func newList() *cobra.Command {
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map ls lobby\n  zyre map ls lobby sensor/",
 	}
-	return visiting(c, false, func(ctx context.Context, r *reader, out *cli.Printer) error {
+	return visiting(c, false, func(ctx context.Context, r *reader, out *console.Printer) error {
 		s, err := r.first(ctx)
 		if s.writers != nil {
 			r.noteWriters()
@@ -183,7 +185,7 @@ func newList() *cobra.Command {
 		for _, key := range slices.Sorted(maps.Keys(s.entries)) {
 			rec := s.entries[key]
 			out.Object(rec.entry("ENTRY"))
-			out.Linef("%s = %s", cli.Escape(key), cli.Escape(string(rec.value)))
+			out.Linef("%s = %s", console.Escape(key), console.Escape(string(rec.value)))
 		}
 		return err
 	})
@@ -199,22 +201,22 @@ has it.`,
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map watch lobby",
 	}
-	return visiting(c, false, func(ctx context.Context, r *reader, out *cli.Printer) error {
+	return visiting(c, false, func(ctx context.Context, r *reader, out *console.Printer) error {
 		f := &follower{reader: *r, tell: func(rec record) error { return printChange(out, rec) }}
 		return f.run(ctx)
 	})
 }
 
-func printChange(out *cli.Printer, rec record) error {
+func printChange(out *console.Printer, rec record) error {
 	switch {
 	case rec.ready:
 		out.Object(entry{Type: "READY"})
 	case rec.deleted:
 		out.Object(entry{Type: "DELETE", Key: rec.key})
-		out.Linef("%s %s is gone", out.Clock(), cli.Escape(rec.key))
+		out.Linef("%s %s is gone", out.Clock(), console.Escape(rec.key))
 	default:
 		out.Object(rec.entry("SET"))
-		out.Linef("%s %s = %s", out.Clock(), cli.Escape(rec.key), cli.Escape(string(rec.value)))
+		out.Linef("%s %s = %s", out.Clock(), console.Escape(rec.key), console.Escape(string(rec.value)))
 	}
 	return out.Flush()
 }
@@ -239,7 +241,7 @@ the right "keep": without it, others get only the keys that it may write.`,
 		if err != nil {
 			return err
 		}
-		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			defer warnUnlessKeeper(m.Node(), args[0], cmd.ErrOrStderr())()
 			return keep(ctx, m, args[0], opts, out)
 		})
@@ -250,7 +252,7 @@ the right "keep": without it, others get only the keys that it may write.`,
 	return c
 }
 
-func keep(ctx context.Context, m *service.Mesh, name string, opts shared.Options, out *cli.Printer) error {
+func keep(ctx context.Context, m *service.Mesh, name string, opts shared.Options, out *console.Printer) error {
 	sm, err := shared.Open(ctx, m, name, opts)
 	if err != nil {
 		return err
@@ -264,5 +266,5 @@ func keep(ctx context.Context, m *service.Mesh, name string, opts shared.Options
 	if err == nil {
 		<-ctx.Done()
 	}
-	return errors.Join(err, cli.CloseInTime(sm))
+	return errors.Join(err, lifecycle.CloseInTime(sm))
 }

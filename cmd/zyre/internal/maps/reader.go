@@ -12,7 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -68,7 +70,7 @@ func (r *reader) endpoint(name string) string { return naming.MapService + r.nam
 
 // first waits for a member, and reads the map.
 func (r *reader) first(ctx context.Context) (snapshot, error) {
-	if err := cli.AwaitFirst(ctx, r.mesh.Node(), memberWait, r.hasMember); err != nil {
+	if err := lookup.AwaitFirst(ctx, r.mesh.Node(), memberWait, r.hasMember); err != nil {
 		return snapshot{}, err
 	}
 	r.awaitRoster(ctx)
@@ -103,9 +105,9 @@ func (r *reader) read(ctx context.Context) (snapshot, error) {
 		}
 		if !explained && time.Since(began) > explainTime {
 			explained = true
-			fmt.Fprintf(r.notes, "waiting for map %s: %s\n", r.name, cli.Escape(err.Error()))
+			fmt.Fprintf(r.notes, "waiting for map %s: %s\n", r.name, console.Escape(err.Error()))
 		}
-		if err := cli.Pause(ctx, againTime); err != nil {
+		if err := lifecycle.Pause(ctx, againTime); err != nil {
 			return s, err
 		}
 	}
@@ -123,7 +125,7 @@ func (r reader) write(ctx context.Context, request []byte) error {
 	for tries := 1; err == nil; tries++ {
 		_, err = r.mesh.Call(ctx, r.endpoint("write"), request, service.To(s.from.ID), service.NoWait(), service.Patience(longPatience))
 		if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code != 404 {
-			return errors.New(cli.Escape(failure.Text))
+			return errors.New(console.Escape(failure.Text))
 		}
 		if err == nil || tries == maxTries || errors.Is(err, context.DeadlineExceeded) {
 			return err
@@ -229,10 +231,10 @@ func explain(err error) error {
 // merge reads members of an older release. They do not say whether they are complete, and each
 // tells only its own bound entries, so all of them are asked.
 func (r *reader) merge(ctx context.Context, patience time.Duration) (snapshot, error) {
-	if err := cli.Pause(ctx, othersWait); err != nil {
+	if err := lifecycle.Pause(ctx, othersWait); err != nil {
 		return snapshot{}, err
 	}
-	cli.AwaitOthers(ctx, r.mesh.Node(), memberWait)
+	lookup.AwaitOthers(ctx, r.mesh.Node(), memberWait)
 	s := snapshot{entries: map[string]record{}, merged: true}
 	var stuck error
 	for _, p := range r.members() {

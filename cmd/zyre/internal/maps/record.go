@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
@@ -62,7 +62,7 @@ func (rec record) entry(kind string) entry {
 		j.By = id.String()
 	}
 	if n, err := strconv.ParseUint(when, 16, 64); err == nil {
-		written := cli.JSONTime(time.UnixMilli(engine.Stamp{Time: n}.Millis()))
+		written := console.JSONTime(time.UnixMilli(engine.Stamp{Time: n}.Millis()))
 		j.Time = &written
 	}
 	return j

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -122,7 +122,7 @@ func (r *reader) gather(ctx context.Context, patience time.Duration) (snapshot, 
 	}
 	if !r.hasWaited {
 		r.hasWaited = true
-		if err := cli.AwaitFirst(ctx, r.mesh.Node(), keeperWait, r.hasKeeper); err != nil {
+		if err := lookup.AwaitFirst(ctx, r.mesh.Node(), keeperWait, r.hasKeeper); err != nil {
 			return snapshot{}, err
 		}
 		return r.round(ctx, patience)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/roster"
 )
 
@@ -23,14 +24,14 @@ for --roster, and keep the modes of its files.`,
 		Args:    cli.Wants(1, 1, "a NAME for the new member"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if to == "" {
-				return cli.Usagef("%s needs --out, the folder for the new member", cmd.CommandPath())
+				return console.Usagef("%s needs --out, the folder for the new member", cmd.CommandPath())
 			}
 			roles := splitRoles(roles)
 			return m.run(cmd, func(ctx context.Context, s *session) error {
 				if err := roster.Add(s.dir, to, args[0], roles...); err != nil {
 					return err
 				}
-				s.out.Linef("%s is a member. Its folder is %s", withRoles(args[0], roles), cli.Escape(to))
+				s.out.Linef("%s is a member. Its folder is %s", withRoles(args[0], roles), console.Escape(to))
 				list, err := roster.Read(to)
 				if err != nil {
 					return err
@@ -59,7 +60,7 @@ device that is off trusts the removed member until it meets another one.`,
 				if err := roster.Remove(s.dir, args[0]); err != nil {
 					return err
 				}
-				s.out.Linef("%s is removed.", cli.Escape(args[0]))
+				s.out.Linef("%s is removed.", console.Escape(args[0]))
 				return spreadWithDoubts(ctx, s)
 			})
 		},
@@ -84,9 +85,9 @@ func newRoles() *cobra.Command {
 					return err
 				}
 				if len(roles) == 0 {
-					s.out.Linef("%s has no roles.", cli.Escape(args[0]))
+					s.out.Linef("%s has no roles.", console.Escape(args[0]))
 				} else {
-					s.out.Linef("The roles of %s are: %s.", cli.Escape(args[0]), listNames(roles))
+					s.out.Linef("The roles of %s are: %s.", console.Escape(args[0]), listNames(roles))
 				}
 				return spreadWithDoubts(ctx, s)
 			})

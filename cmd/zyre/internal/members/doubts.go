@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/roster"
 )
 
@@ -24,7 +24,7 @@ func spreadWithDoubts(ctx context.Context, s *session) error {
 	}
 	all := doubts(list)
 	for _, doubt := range all[:min(len(all), maxDoubts)] {
-		s.cmd.PrintErrf("zyre: %s\n", cli.Escape(doubt))
+		s.cmd.PrintErrf("zyre: %s\n", console.Escape(doubt))
 	}
 	if len(all) > maxDoubts {
 		s.cmd.PrintErrf("zyre: and %d more such rules\n", len(all)-maxDoubts)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/roster"
 )
@@ -27,8 +28,8 @@ the owner can change the roster, so keep a backup of the folder.`,
 			if err := roster.Init(dir, args[0]); err != nil {
 				return err
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), flags.JSON)
-			out.Linef("%s owns a new mesh. Keep a backup of %s", cli.Escape(args[0]), cli.Escape(dir))
+			out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
+			out.Linef("%s owns a new mesh. Keep a backup of %s", console.Escape(args[0]), console.Escape(dir))
 			if err := welcome(cmd, out, dir); err != nil {
 				return err
 			}
@@ -42,7 +43,7 @@ the owner can change the roster, so keep a backup of the folder.`,
 }
 
 // welcome tells a new member how its commands find the folder.
-func welcome(cmd *cobra.Command, out *cli.Printer, dir string) error {
+func welcome(cmd *cobra.Command, out *console.Printer, dir string) error {
 	list, err := roster.Read(dir)
 	if err != nil {
 		return err
@@ -90,11 +91,11 @@ are not secure. The owner's roster has the member until zyre roster remove.`,
 			if err := roster.Leave(dir); err != nil {
 				return err
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), flags.JSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 			out.Object(map[string]string{"type": "LEFT"})
 			out.Linef("This computer has left the mesh. Commands that still run stay in it until they end.")
 			if unreadable == nil && !isOwner {
-				out.Linef("To free its name, run on %s: zyre roster remove %s", cli.Escape(list.Members[0].Name), cli.Escape(list.Self))
+				out.Linef("To free its name, run on %s: zyre roster remove %s", console.Escape(list.Members[0].Name), console.Escape(list.Self))
 			}
 			return out.Flush()
 		},

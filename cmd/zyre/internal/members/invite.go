@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zre"
@@ -57,11 +58,11 @@ func invite(cmd *cobra.Command, flags *cli.MeshFlags, name string, roles []strin
 	}
 	ctx, cancel := context.WithCancel(cmd.Context())
 	defer cancel()
-	out := cli.NewPrinter(cmd.OutOrStdout(), flags.JSON)
+	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 	have, err := roster.Invite(ctx, dir, cfg, name, roles, func(in roster.Invitation) {
 		out.Object(jsonInvite{"INVITE", in.Code, name, append([]string{}, in.Peers...)})
 		if in.Replaces {
-			cmd.PrintErrf("zyre: the new device replaces the earlier %s, which has never confirmed its invitation\n", cli.Escape(name))
+			cmd.PrintErrf("zyre: the new device replaces the earlier %s, which has never confirmed its invitation\n", console.Escape(name))
 		}
 		printInvitation(out, in, flags.Port)
 		out.Linef("Waiting for %s, %.0f minutes at most.", withRoles(name, roles), roster.InviteTime.Minutes())
@@ -72,11 +73,11 @@ func invite(cmd *cobra.Command, flags *cli.MeshFlags, name string, roles []strin
 	if err != nil {
 		return errors.Join(out.Flush(), withoutContext(err))
 	}
-	out.Linef("%s has joined.", cli.Escape(name))
+	out.Linef("%s has joined.", console.Escape(name))
 	return printHolders(out, dir, have)
 }
 
-func printInvitation(out *cli.Printer, in roster.Invitation, port int) {
+func printInvitation(out *console.Printer, in roster.Invitation, port int) {
 	const defaultPort = 5670
 	join := "  zyre roster join " + in.Code
 	if port > 0 {
@@ -174,7 +175,7 @@ func join(cmd *cobra.Command, flags *cli.MeshFlags, code string) error {
 	if err != nil {
 		return err
 	}
-	out := cli.NewPrinter(cmd.OutOrStdout(), flags.JSON)
+	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 	out.Linef("This computer has joined as %s.", withRoles(self.Name, self.Roles))
 	if err := welcome(cmd, out, dir); err != nil {
 		return err

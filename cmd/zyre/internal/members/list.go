@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/roster"
 )
 
@@ -40,12 +41,12 @@ func printList(_ context.Context, s *session) error {
 		line.Self = m.Name == list.Self
 		line.Present = here[m.Name]
 		s.out.Object(line)
-		rows = append(rows, []string{cli.Escape(m.Name), cli.Cell(cli.Escape(strings.Join(m.Roles, ","))), stateOf(line)})
+		rows = append(rows, []string{console.Escape(m.Name), console.Cell(console.Escape(strings.Join(m.Roles, ","))), stateOf(line)})
 	}
 	if s.out.JSON {
 		return nil
 	}
-	if err := cli.WriteTable(s.out.W, rows); err != nil {
+	if err := console.WriteTable(s.out.W, rows); err != nil {
 		return err
 	}
 	s.out.Linef("\nRoster %d. %s", list.Serial, describeRules(list))

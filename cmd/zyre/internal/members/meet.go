@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -36,7 +38,7 @@ type meeting struct {
 type session struct {
 	cmd     *cobra.Command
 	node    *zyre.Node
-	out     *cli.Printer
+	out     *console.Printer
 	dir     string
 	wait    time.Duration
 	warning string // the last one that was printed
@@ -55,7 +57,7 @@ func (m *meeting) run(cmd *cobra.Command, work func(ctx context.Context, s *sess
 	if err != nil {
 		return err
 	}
-	return m.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+	return m.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 		s := &session{cmd: cmd, node: node, out: out, dir: dir, wait: m.wait}
 		// A newer roster can have members that this node has refused so far.
 		for serial := uint64(0); ; {
@@ -87,7 +89,7 @@ func (m *meeting) gather(ctx context.Context, node *zyre.Node, list *roster.List
 	if len(list.Members) == 1 {
 		return nil
 	}
-	if err := cli.AwaitFirst(ctx, node, m.wait, func() bool { return others() > 0 }); err != nil {
+	if err := lookup.AwaitFirst(ctx, node, m.wait, func() bool { return others() > 0 }); err != nil {
 		return err
 	}
 	for met := 0; met < others(); {
@@ -95,11 +97,11 @@ func (m *meeting) gather(ctx context.Context, node *zyre.Node, list *roster.List
 		if met == len(list.Members)-1 {
 			return nil
 		}
-		quiet, cancel := context.WithTimeout(ctx, cli.QuietTime)
+		quiet, cancel := context.WithTimeout(ctx, lookup.QuietTime)
 		_ = node.WaitFor(quiet, func() bool { return others() > met }) // ends with the quiet time
 		cancel()
 	}
-	cli.AwaitOthers(ctx, node, m.wait)
+	lookup.AwaitOthers(ctx, node, m.wait)
 	return nil
 }
 
@@ -129,7 +131,7 @@ func (s *session) sync(ctx context.Context, list *roster.List, copies int) ([]st
 	}
 	if warning := strings.TrimSuffix(err.Error(), ": "+ctx.Err().Error()); warning != s.warning {
 		s.warning = warning
-		s.cmd.PrintErrf("zyre: %s\n", cli.Escape(warning))
+		s.cmd.PrintErrf("zyre: %s\n", console.Escape(warning))
 	}
 	return have, nil
 }
@@ -156,7 +158,7 @@ type jsonRoster struct {
 }
 
 // printHolders prints which members have the roster in dir, and which don't.
-func printHolders(out *cli.Printer, dir string, have []string) error {
+func printHolders(out *console.Printer, dir string, have []string) error {
 	list, err := roster.Read(dir)
 	if err != nil {
 		return err
@@ -182,7 +184,7 @@ func printHolders(out *cli.Printer, dir string, have []string) error {
 }
 
 func listNames(names []string) string {
-	text := cli.Escape(strings.Join(names[:min(len(names), maxListed)], ", "))
+	text := console.Escape(strings.Join(names[:min(len(names), maxListed)], ", "))
 	if more := len(names) - maxListed; more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -62,9 +63,9 @@ func splitRoles(args []string) []string {
 // withRoles returns the name of a member, and its roles if it has some.
 func withRoles(name string, roles []string) string {
 	if len(roles) == 0 {
-		return cli.Escape(name)
+		return console.Escape(name)
 	}
-	return cli.Escape(name + " (" + strings.Join(roles, ", ") + ")")
+	return console.Escape(name + " (" + strings.Join(roles, ", ") + ")")
 }
 
 func addRoleFlag(cmd *cobra.Command, roles *[]string) {

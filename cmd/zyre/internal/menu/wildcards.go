@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/wildcard"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // allArguments marks a command that takes any number of paths.
@@ -59,12 +59,12 @@ func expandPaths(args []string, n int) ([]string, error) {
 			expanded = append(expanded, arg)
 			continue
 		}
-		matches, err := wildcard.Expand(cli.ExpandHome(arg))
+		matches, err := wildcard.Expand(console.ExpandHome(arg))
 		if err != nil {
 			return nil, err
 		}
 		if len(matches) > 1 && n != allArguments {
-			return nil, cli.Usagef("%s matches %d names, such as %s and %s: want one", arg, len(matches), matches[0], matches[1])
+			return nil, console.Usagef("%s matches %d names, such as %s and %s: want one", arg, len(matches), matches[0], matches[1])
 		}
 		expanded = append(expanded, matches...)
 	}

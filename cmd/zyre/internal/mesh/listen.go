@@ -11,6 +11,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -43,7 +46,7 @@ ZYRE_PEER_ROLES have what the peer has proved, and are otherwise empty.`,
 				return cli.Wants(0, 0, "")(cmd, args)
 			}
 			if cmd.ArgsLenAtDash() != 0 {
-				return cli.Usagef("--on wants the command after --")
+				return console.Usagef("--on wants the command after --")
 			}
 			return execute.Check(args)
 		},
@@ -55,7 +58,7 @@ ZYRE_PEER_ROLES have what the peer has proved, and are otherwise empty.`,
 			defer r.close()
 			until.react = r.run
 			if until.time < 0 || until.count < 0 {
-				return cli.Usagef("--for and --count must not be negative")
+				return console.Usagef("--for and --count must not be negative")
 			}
 			return flags.WithNode(cmd, until.listen)
 		},
@@ -75,32 +78,32 @@ type listenEnd struct {
 	react func(ctx context.Context, ev *zyre.Event, proof func() []string) error
 }
 
-func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 	if !out.JSON {
 		out.Ready(node)
 	}
 	if err := out.Flush(); err != nil {
 		return err
 	}
-	ctx, cancel := cli.ForAtMost(ctx, until.time)
+	ctx, cancel := lifecycle.ForAtMost(ctx, until.time)
 	defer cancel()
 
 	seen := 0
 	show := func(ev *zyre.Event) error {
 		out.Event(ev)
-		proof := func() []string { return cli.PeerVariables(node, out.KeyOf(ev.Peer)) }
+		proof := func() []string { return lookup.PeerVariables(node, out.KeyOf(ev.Peer)) }
 		if err := errors.Join(out.Flush(), until.react(ctx, ev, proof)); err != nil {
 			return err
 		}
 		if seen++; seen == until.count {
-			return cli.ErrEnough
+			return console.ErrEnough
 		}
 		return nil
 	}
-	err := cli.Follow(ctx, node, out, show)
+	err := console.Follow(ctx, node, out, show)
 	if err != nil || (until.count > 0 && seen >= until.count) {
 		return err
 	}
 	// Print the events until the end, with STOP.
-	return errors.Join(cli.Leave(node), cli.Follow(context.Background(), node, out, show))
+	return errors.Join(lifecycle.Leave(node), console.Follow(context.Background(), node, out, show))
 }

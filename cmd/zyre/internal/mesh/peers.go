@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -33,12 +34,12 @@ PATH is direct, reverse (only one side can dial the other), or relay:NAME.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait < 0 {
-				return cli.Usagef("--wait %v: must not be negative", wait)
+				return console.Usagef("--wait %v: must not be negative", wait)
 			}
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				round, cancel := context.WithTimeout(ctx, wait)
 				defer cancel()
-				err := cli.Follow(round, node, out, func(*zyre.Event) error { return nil })
+				err := console.Follow(round, node, out, func(*zyre.Event) error { return nil })
 				if err != nil {
 					return err
 				}
@@ -46,7 +47,7 @@ PATH is direct, reverse (only one side can dial the other), or relay:NAME.`,
 				peers := node.Peers()
 				if out.JSON {
 					for _, p := range peers {
-						out.Object(cli.JSONPeerOf(p, cli.PeerProof(node, p)))
+						out.Object(console.JSONPeerOf(p, console.PeerProof(node, p)))
 					}
 					return nil
 				}
@@ -72,26 +73,26 @@ func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 	rows := [][]string{{"ID", "NAME", "ENDPOINT", "GROUPS", "HEADERS", "STATE", "RTT", "PATH"}}
 	var members, roles []string
 	for _, p := range peers {
-		proof := cli.PeerProof(node, p)
-		members = append(members, cli.Escape(proof.Member))
-		roles = append(roles, cli.Escape(strings.Join(proof.Roles, ",")))
+		proof := console.PeerProof(node, p)
+		members = append(members, console.Escape(proof.Member))
+		roles = append(roles, console.Escape(strings.Join(proof.Roles, ",")))
 		headers := make([]string, 0, len(p.Headers))
 		for _, k := range slices.Sorted(maps.Keys(p.Headers)) {
 			// A member's name says more than the headers that every member has.
 			isImplied := proof.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader || k == access.FixedPortHeader)
 			if !isImplied {
-				headers = append(headers, cli.Escape(k)+"="+cli.Escape(p.Headers[k]))
+				headers = append(headers, console.Escape(k)+"="+console.Escape(p.Headers[k]))
 			}
 		}
 		rtt := "-"
 		if p.RTT > 0 {
-			rtt = cli.FormatDuration(p.RTT)
+			rtt = console.FormatDuration(p.RTT)
 		}
-		rows = append(rows, []string{cli.ShortID(p.ID), cli.Cell(cli.Escape(p.Name)),
-			cli.Escape(p.Endpoint), cli.Cell(cli.Escape(strings.Join(cli.TalkGroups(p.Groups), " "))),
-			cli.Cell(strings.Join(headers, " ")), cli.StateWord(p.State), rtt, cli.PathText(node, p)})
+		rows = append(rows, []string{console.ShortID(p.ID), console.Cell(console.Escape(p.Name)),
+			console.Escape(p.Endpoint), console.Cell(console.Escape(strings.Join(console.TalkGroups(p.Groups), " "))),
+			console.Cell(strings.Join(headers, " ")), console.StateWord(p.State), rtt, console.PathText(node, p)})
 	}
-	rows = cli.WithColumn(rows, 2, "ROLES", roles)
-	rows = cli.WithColumn(rows, 2, "MEMBER", members)
-	return cli.WriteTable(w, rows, cli.ColumnsOf(rows[0], "NAME", "MEMBER", "ROLES", "GROUPS", "HEADERS", "PATH")...)
+	rows = console.WithColumn(rows, 2, "ROLES", roles)
+	rows = console.WithColumn(rows, 2, "MEMBER", members)
+	return console.WriteTable(w, rows, console.ColumnsOf(rows[0], "NAME", "MEMBER", "ROLES", "GROUPS", "HEADERS", "PATH")...)
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -31,10 +33,10 @@ do not run this command hear the greeting and need not answer.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if end < 0 || every < 10*time.Millisecond {
-				return cli.Usagef("--for must not be negative, --every not under 10ms")
+				return console.Usagef("--for must not be negative, --every not under 10ms")
 			}
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-				ctx, cancel := cli.ForAtMost(ctx, end)
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				ctx, cancel := lifecycle.ForAtMost(ctx, end)
 				defer cancel()
 				p := &pinger{node: node, out: out, greeted: map[zyre.ID]*greetingState{}}
 				return p.run(ctx, every)
@@ -95,7 +97,7 @@ func (q *greetingState) take(number int) (sent time.Time, ok bool) {
 // pinger greets and answers. Only one goroutine may use it.
 type pinger struct {
 	node    *zyre.Node
-	out     *cli.Printer
+	out     *console.Printer
 	greeted map[zyre.ID]*greetingState
 	number  int
 }
@@ -110,7 +112,7 @@ func (p *pinger) run(ctx context.Context, every time.Duration) error {
 	next := time.Now().Add(every)
 	for ctx.Err() == nil {
 		round, cancel := context.WithDeadline(ctx, next)
-		err := cli.Follow(round, p.node, p.out, func(ev *zyre.Event) error { return p.handleEvent(ctx, ev) })
+		err := console.Follow(round, p.node, p.out, func(ev *zyre.Event) error { return p.handleEvent(ctx, ev) })
 		cancel()
 		if err != nil {
 			return err
@@ -172,9 +174,9 @@ func (p *pinger) pong(ev *zyre.Event, rtt time.Duration) {
 		Peer string `json:"peer"`
 		Name string `json:"name"`
 		RTT  int64  `json:"rtt_us"`
-		cli.Proof
+		console.Proof
 	}{"PONG", ev.Peer.String(), ev.Name, rtt.Microseconds(), p.out.ProofOf(ev.Peer)})
-	p.out.Linef("%s %-7s %s answered in %s", p.out.Clock(), "PONG", cli.NameWithID(ev.Name, ev.Peer), cli.FormatDuration(rtt))
+	p.out.Linef("%s %-7s %s answered in %s", p.out.Clock(), "PONG", console.NameWithID(ev.Name, ev.Peer), console.FormatDuration(rtt))
 }
 
 func (p *pinger) greet(ctx context.Context, peer zyre.ID) {
@@ -194,7 +196,7 @@ func (p *pinger) whisper(ctx context.Context, peer zyre.ID, text string) {
 	defer cancel()
 	err := p.node.Whisper(ctx, peer, []byte(text))
 	if errors.Is(err, zyre.ErrSlowPeer) {
-		p.out.Linef("%s %-7s %s accepts no messages at the moment", p.out.Clock(), "SLOW", cli.ShortID(peer))
+		p.out.Linef("%s %-7s %s accepts no messages at the moment", p.out.Clock(), "SLOW", console.ShortID(peer))
 	}
 }
 

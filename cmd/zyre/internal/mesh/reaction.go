@@ -9,8 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -29,12 +30,12 @@ func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
 	for _, word := range on {
 		i := slices.IndexFunc(allKinds, func(k zyre.EventKind) bool { return strings.EqualFold(k.String(), word) })
 		if i < 0 {
-			return nil, cli.Usagef("--on %q: want enter, exit, join, leave, whisper, shout, leader, evasive or silent", word)
+			return nil, console.Usagef("--on %q: want enter, exit, join, leave, whisper, shout, leader, evasive or silent", word)
 		}
 		r.kinds = append(r.kinds, allKinds[i])
 	}
 	if len(on) > 0 {
-		cli.CatchUrgentSignals(cmd.Context())
+		lifecycle.CatchUrgentSignals(cmd.Context())
 	}
 	r.commands = execute.NewSupervisor()
 	return r, nil
@@ -82,15 +83,15 @@ var allKinds = []zyre.EventKind{
 func environment(ev *zyre.Event) []string {
 	text := ""
 	if len(ev.Frames) > 0 {
-		text = string(cli.Truncate(ev.Frames[0], maxVariable))
+		text = string(console.Truncate(ev.Frames[0], maxVariable))
 	}
 	return []string{
 		"ZYRE_TYPE=" + ev.Kind.String(),
 		"ZYRE_PEER=" + ev.Peer.String(),
-		"ZYRE_PEER_NAME=" + cli.Escape(ev.Name),
-		"ZYRE_GROUP=" + cli.Escape(ev.Group),
-		"ZYRE_ENDPOINT=" + cli.Escape(ev.Endpoint),
-		"ZYRE_REASON=" + cli.Escape(ev.Reason),
+		"ZYRE_PEER_NAME=" + console.Escape(ev.Name),
+		"ZYRE_GROUP=" + console.Escape(ev.Group),
+		"ZYRE_ENDPOINT=" + console.Escape(ev.Endpoint),
+		"ZYRE_REASON=" + console.Escape(ev.Reason),
 		"ZYRE_TEXT=" + strings.ReplaceAll(text, "\x00", ""), // A variable cannot hold a zero byte.
 	}
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -27,7 +29,7 @@ func TestKilledAndRestartedIsOneExitAndOneEnter(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer cli.Leave(node)
+	defer lifecycle.Leave(node)
 	file := filepath.Join(t.TempDir(), "node.id")
 	fixed := "" // the port of the first run
 	var last zyre.Event
@@ -43,7 +45,7 @@ func TestKilledAndRestartedIsOneExitAndOneEnter(t *testing.T) {
 		ended := make(chan struct{})
 		go func() {
 			defer close(ended)
-			c.EachLine(func(cli.JSONEvent) {})
+			c.EachLine(func(console.JSONEvent) {})
 		}()
 		want := []zyre.EventKind{zyre.Exit, zyre.Enter}
 		if round == 0 {

@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -36,19 +38,19 @@ and top, are left out. Others, such as serve, accept a whisper and drop it.`,
 				return err
 			}
 			flags.Delivers = true
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-				peers, err := cli.AwaitReaders(ctx, node, out, args[0], wait)
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				peers, err := lookup.AwaitReaders(ctx, node, out, args[0], wait)
 				if err != nil {
 					return err
 				}
 				var failures []error
 				for _, peer := range peers {
-					out.Linef("to %s", cli.NameWithID(peer.Name, peer.ID))
-					if err := cli.WhisperTo(ctx, node, peer, text); err != nil {
+					out.Linef("to %s", console.NameWithID(peer.Name, peer.ID))
+					if err := lookup.WhisperTo(ctx, node, peer, text); err != nil {
 						failures = append(failures, err)
 						continue
 					}
-					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, "", cli.PeerProof(node, peer)})
+					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, "", console.PeerProof(node, peer)})
 				}
 				return errors.Join(failures...)
 			})
@@ -78,7 +80,7 @@ others and warns on standard error.`,
 		Args: cli.Wants(2, -1, "GROUP TEXT..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			group := args[0]
-			if err := cli.CheckValue("GROUP", zyre.Config{Groups: []string{group}}); err != nil {
+			if err := console.CheckValue("GROUP", zyre.Config{Groups: []string{group}}); err != nil {
 				return err
 			}
 			text, err := content(cmd, args[1:], wait)
@@ -86,20 +88,20 @@ others and warns on standard error.`,
 				return err
 			}
 			flags.Delivers = true
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
-				group, members, err := cli.AwaitMembers(ctx, node, out, group, wait)
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				group, members, err := lookup.AwaitMembers(ctx, node, out, group, wait)
 				if err != nil {
 					return err
 				}
-				cli.Warn(cmd.ErrOrStderr(), cli.UnreachableMembers(node, group))
+				lookup.Warn(cmd.ErrOrStderr(), lookup.UnreachableMembers(node, group))
 				for _, m := range members {
-					out.Linef("to %s", cli.NameWithID(m.Name, m.ID))
+					out.Linef("to %s", console.NameWithID(m.Name, m.ID))
 				}
 				if err := node.Shout(ctx, group, text); err != nil {
 					return err
 				}
 				for _, m := range members {
-					out.Object(jsonSent{"SENT", m.ID.String(), m.Name, group, cli.PeerProof(node, m)})
+					out.Object(jsonSent{"SENT", m.ID.String(), m.Name, group, console.PeerProof(node, m)})
 				}
 				return nil
 			})
@@ -117,13 +119,13 @@ type jsonSent struct {
 	Peer  string `json:"peer"`
 	Name  string `json:"name"`
 	Group string `json:"group,omitempty"`
-	cli.Proof
+	console.Proof
 }
 
 // content returns the message that words ask for.
 func content(cmd *cobra.Command, words []string, wait time.Duration) ([]byte, error) {
 	if wait < 0 {
-		return nil, cli.Usagef("--wait %v: must not be negative", wait)
+		return nil, console.Usagef("--wait %v: must not be negative", wait)
 	}
 	return cli.Content(cmd, words)
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/text/units"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -69,21 +71,21 @@ type logCollect struct {
 func (c *logCollect) check() (err error) {
 	if c.keep != "" {
 		if c.age, err = units.Duration(c.keep); err != nil {
-			return cli.Usagef("--keep: %w", err)
+			return console.Usagef("--keep: %w", err)
 		}
 		if c.age < time.Minute {
-			return cli.Usagef("--keep %s: at least 1m", c.keep)
+			return console.Usagef("--keep %s: at least 1m", c.keep)
 		}
 	}
 	if c.maxSize != "" && c.maxSize != "none" {
 		if c.bytes, err = units.Size(c.maxSize); err != nil {
-			return cli.Usagef("--max-size: %w", err)
+			return console.Usagef("--max-size: %w", err)
 		}
 		if c.bytes < 1<<20 {
-			return cli.Usagef("--max-size %s: at least 1M", c.maxSize)
+			return console.Usagef("--max-size %s: at least 1M", c.maxSize)
 		}
 	}
-	if err := cli.CheckValue("--log-listen", zyre.Config{Listen: c.listen}); err != nil {
+	if err := console.CheckValue("--log-listen", zyre.Config{Listen: c.listen}); err != nil {
 		return err
 	}
 	return nil
@@ -148,7 +150,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		defer offers.close()
 	}
 	flags.WarnOpen(cmd.ErrOrStderr())
-	out, pal := cli.NewPrinter(cmd.OutOrStdout(), flags.JSON), cli.PaletteOf(cmd.OutOrStdout())
+	out, pal := console.NewPrinter(cmd.OutOrStdout(), flags.JSON), console.PaletteOf(cmd.OutOrStdout())
 	printCollecting(out, pal, col, web)
 	if err = out.Flush(); err == nil {
 		pruned.run(ctx, cfg.Logger)
@@ -157,19 +159,19 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 }
 
 // closeCollector ends a collector and prints how much it has stored.
-func closeCollector(out *cli.Printer, pal cli.Palette, col *collector.Collector) error {
-	complete := cli.CloseInTime(col) == nil
+func closeCollector(out *console.Printer, pal console.Palette, col *collector.Collector) error {
+	complete := lifecycle.CloseInTime(col) == nil
 	return printCollected(out, pal, col.Stats(), complete)
 }
 
 // printCollected prints the last line. It returns an error unless all that was received is stored.
-func printCollected(out *cli.Printer, pal cli.Palette, st collector.Stats, complete bool) (err error) {
+func printCollected(out *console.Printer, pal console.Palette, st collector.Stats, complete bool) (err error) {
 	missing := fmt.Sprint(st.Lost)
 	if !complete {
 		// This is a bound, because a silent database does not tell which of them it has.
 		unstored := st.Received + st.Gaps - st.Duplicates - st.Stored
 		missing = fmt.Sprint("up to ", st.Lost+unstored)
-		err = fmt.Errorf("up to %d of the last records are not stored: the database has not taken them within %v", unstored, cli.CloseTimeout)
+		err = fmt.Errorf("up to %d of the last records are not stored: the database has not taken them within %v", unstored, lifecycle.CloseTimeout)
 	}
 	out.Object(jsonCollected{"COLLECTED", st.Stored, st.Lost})
 	out.Linef("%s stored %d records, %s more are missing", pal.Faint(out.Clock()), st.Stored, missing)
@@ -177,14 +179,14 @@ func printCollected(out *cli.Printer, pal cli.Palette, st collector.Stats, compl
 }
 
 // printCollecting prints where the collector listens, and the address of its page, if any.
-func printCollecting(out *cli.Printer, pal cli.Palette, col *collector.Collector, web string) {
+func printCollecting(out *console.Printer, pal console.Palette, col *collector.Collector, web string) {
 	if out.JSON {
 		out.Ready(col.Node())
 		if web != "" {
 			out.Object(jsonPage{"PAGE", web})
 		}
 	} else {
-		out.Linef("%s %s collects at %s", pal.Faint(out.Clock()), cli.NameWithID(col.Node().Name(), col.Node().ID()), col.Endpoint())
+		out.Linef("%s %s collects at %s", pal.Faint(out.Clock()), console.NameWithID(col.Node().Name(), col.Node().ID()), col.Endpoint())
 		if web != "" {
 			out.Linef("%s the mesh is shown at %s", pal.Faint(out.Clock()), web)
 		}

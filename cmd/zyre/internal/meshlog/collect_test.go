@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
@@ -154,7 +155,7 @@ func TestCollectorIsKilled(t *testing.T) {
 func TestLastLinesCountWhatIsNotStored(t *testing.T) {
 	var text strings.Builder
 	st := collector.Stats{Received: 20, Duplicates: 7, Gaps: 1, Lost: 2, Stored: 11}
-	err := printCollected(cli.NewPrinter(&text, false), cli.PaletteOf(&text), st, false)
+	err := printCollected(console.NewPrinter(&text, false), console.PaletteOf(&text), st, false)
 	if err == nil || !strings.Contains(err.Error(), "up to 3 of") || !strings.Contains(text.String(), "stored 11 records, up to 5 more") {
 		t.Errorf("got %q and %v", text.String(), err)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/text/units"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -49,21 +49,21 @@ func (f *filterFlags) filter(ctx context.Context, s store.Store) (store.Filter, 
 	now := time.Now()
 	var err error
 	if filter.Since, err = parseWhen(f.since, now); err != nil {
-		return filter, cli.Usagef("--since %q: %w", f.since, err)
+		return filter, console.Usagef("--since %q: %w", f.since, err)
 	}
 	if filter.Until, err = parseWhen(f.until, now); err != nil {
-		return filter, cli.Usagef("--until %q: %w", f.until, err)
+		return filter, console.Usagef("--until %q: %w", f.until, err)
 	}
 	for _, word := range f.events {
 		e, err := zrelog.ParseEvent(strings.TrimSpace(word))
 		if err != nil {
-			return filter, cli.Usagef("--event: %w", err)
+			return filter, console.Usagef("--event: %w", err)
 		}
 		filter.Events = append(filter.Events, e)
 	}
 	if f.level != "" {
 		if filter.Level, err = zrelog.ParseLevel(f.level); err != nil {
-			return filter, cli.Usagef("--level: %w", err)
+			return filter, console.Usagef("--level: %w", err)
 		}
 	}
 	if len(f.nodes)+len(f.peers) == 0 {

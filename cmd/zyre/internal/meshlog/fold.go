@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/story"
@@ -19,8 +19,8 @@ func addFold(cmd *cobra.Command, fold *bool) {
 
 // foldPrinter prints facts as the live page shows them.
 type foldPrinter struct {
-	out  *cli.Printer
-	pal  cli.Palette
+	out  *console.Printer
+	pal  console.Palette
 	days recordPrinter
 	last int64             // the ID of the latest row printed
 	told map[int64]toldRow // the content of the latest rows when they were printed
@@ -32,16 +32,16 @@ type toldRow struct {
 	nodes int
 }
 
-func newFoldPrinter(out *cli.Printer, pal cli.Palette) *foldPrinter {
+func newFoldPrinter(out *console.Printer, pal console.Palette) *foldPrinter {
 	return &foldPrinter{out: out, pal: pal, days: recordPrinter{out: out, pal: pal}, told: map[int64]toldRow{}}
 }
 
 func (p *foldPrinter) row(r *story.Row) {
 	at := time.Unix(0, r.At)
 	p.days.dayOf(at)
-	line := p.pal.Faint(at.Local().Format(time.TimeOnly)) + " " + cli.Escape(r.Who()+r.What())
+	line := p.pal.Faint(at.Local().Format(time.TimeOnly)) + " " + console.Escape(r.Who()+r.What())
 	if detail := r.Detail(); detail != "" {
-		line += "  " + p.pal.Faint(cli.Escape(detail))
+		line += "  " + p.pal.Faint(console.Escape(detail))
 	}
 	p.out.Linef("%s", line)
 }
@@ -91,7 +91,7 @@ func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, firs
 	} else if n > 0 {
 		rows = rows[n:]
 	}
-	p := newFoldPrinter(cli.NewPrinter(w, false), cli.PaletteOf(w))
+	p := newFoldPrinter(console.NewPrinter(w, false), console.PaletteOf(w))
 	for _, r := range rows {
 		p.row(r)
 	}

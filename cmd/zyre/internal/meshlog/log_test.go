@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -112,15 +113,15 @@ func TestPrintedRecords(t *testing.T) {
 	} {
 		r := c.r
 		r.Node[0], r.Name, r.Time = 1, "node", at
-		if got := recordLine(&r, cli.Palette{}); got != "03:04:05.006 "+c.text {
+		if got := recordLine(&r, console.Palette{}); got != "03:04:05.006 "+c.text {
 			t.Errorf("got  %s\nwant %s", got, c.text)
 		}
-		if got := recordLine(&r, cli.Palette{On: true}); !strings.Contains(got, "\x1b[") {
+		if got := recordLine(&r, console.Palette{On: true}); !strings.Contains(got, "\x1b[") {
 			t.Errorf("without colours: %q", got)
 		}
 	}
 	unknown := zrelog.Record{Received: at, Level: zrelog.Info, Event: zrelog.Exit, Text: "bob", Attrs: map[string]any{zrelog.AttrHash: int64(0x1306), zrelog.AttrPeerHash: int64(1)}}
-	if got := recordLine(&unknown, cli.Palette{}); got != "03:04:05.006 INFO    #1306 EXIT    bob peerhash=1" {
+	if got := recordLine(&unknown, console.Palette{}); got != "03:04:05.006 INFO    #1306 EXIT    bob peerhash=1" {
 		t.Errorf("got %s", got)
 	}
 }

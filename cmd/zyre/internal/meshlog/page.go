@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -43,13 +44,13 @@ const minToken = 16
 func (f *pageFlags) check() (addr, token string, err error) {
 	if f.addr == "" {
 		if f.tokenFile != "" {
-			return "", "", cli.Usagef("--http-token-file without --http: there is no page")
+			return "", "", console.Usagef("--http-token-file without --http: there is no page")
 		}
 		return "", "", nil
 	}
 	host, port, err := net.SplitHostPort(cli.CleanAddress(f.addr))
 	if _, badPort := strconv.ParseUint(port, 10, 16); err != nil || badPort != nil {
-		return "", "", cli.Usagef("--http %q: want host:port, like 127.0.0.1:8080, or :8080", f.addr)
+		return "", "", console.Usagef("--http %q: want host:port, like 127.0.0.1:8080, or :8080", f.addr)
 	}
 	if host == "" {
 		host = "127.0.0.1"
@@ -61,20 +62,20 @@ func (f *pageFlags) check() (addr, token string, err error) {
 	}
 	ip, err := netip.ParseAddr(host)
 	if loopback := host == "localhost" || err == nil && ip.IsLoopback(); !loopback && token == "" {
-		return "", "", cli.Usagef("--http %s can be reached by others: give a token that they must know with --http-token-file FILE,\n"+
+		return "", "", console.Usagef("--http %s can be reached by others: give a token that they must know with --http-token-file FILE,\n"+
 			"made for instance by: openssl rand -hex 16 >FILE", f.addr)
 	}
 	return net.JoinHostPort(host, port), token, nil
 }
 
 func readToken(file string) (string, error) {
-	text, err := textfile.Read(file, cli.MaxLine, textfile.Anyone)
+	text, err := textfile.Read(file, console.MaxLine, textfile.Anyone)
 	if err != nil {
-		return "", cli.Usagef("--http-token-file: %w", err)
+		return "", console.Usagef("--http-token-file: %w", err)
 	}
 	token := strings.TrimSpace(text)
 	if len(token) < minToken {
-		return "", cli.Usagef("--http-token-file %s: the token has %d bytes, want %d at least", file, len(token), minToken)
+		return "", console.Usagef("--http-token-file %s: the token has %d bytes, want %d at least", file, len(token), minToken)
 	}
 	return token, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -35,9 +36,9 @@ must match.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case limit < 1:
-				return cli.Usagef("--limit %d: want 1 or more", limit)
+				return console.Usagef("--limit %d: want 1 or more", limit)
 			case form.json && form.csv:
-				return cli.Usagef("--json or --csv, not both")
+				return console.Usagef("--json or --csv, not both")
 			}
 			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
 				f, err := which.filter(ctx, s)
@@ -165,7 +166,7 @@ func (f *recordForm) add(cmd *cobra.Command) {
 }
 
 func (f *recordForm) printer(w io.Writer) *recordPrinter {
-	p := &recordPrinter{out: cli.NewPrinter(w, f.json), pal: cli.PaletteOf(w)}
+	p := &recordPrinter{out: console.NewPrinter(w, f.json), pal: console.PaletteOf(w)}
 	if f.csv {
 		p.table = newRecordTable(p.out.W)
 	}
@@ -174,8 +175,8 @@ func (f *recordForm) printer(w io.Writer) *recordPrinter {
 
 // recordPrinter prints records in one of the forms.
 type recordPrinter struct {
-	out   *cli.Printer
-	pal   cli.Palette
+	out   *console.Printer
+	pal   console.Palette
 	table *recordTable // nil if not CSV
 	day   string       // of the record before
 }

@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // recordLine returns a record as text: the time, the level, the reporter, the message and
 // its attributes.
-func recordLine(r *zrelog.Record, pal cli.Palette) string {
+func recordLine(r *zrelog.Record, pal console.Palette) string {
 	level := fmt.Sprintf("%-7s", r.Level)
 	switch r.Level {
 	case zrelog.Error:
@@ -29,7 +29,7 @@ func recordLine(r *zrelog.Record, pal cli.Palette) string {
 	}
 	line := fmt.Sprintf("%s %s %s %s", pal.Faint(collectedAt(r).Local().Format("15:04:05.000")), level, pal.Name(reporter(r)),
 		pal.Strong(fmt.Sprintf("%-7s", r.Event)))
-	for _, part := range []string{subject(r), cli.Escape(r.Group), attributes(r, pal)} {
+	for _, part := range []string{subject(r), console.Escape(r.Group), attributes(r, pal)} {
 		if part != "" {
 			line += " " + part
 		}
@@ -45,7 +45,7 @@ func reporter(r *zrelog.Record) string {
 	if hash, ok := r.Attrs[zrelog.AttrHash].(int64); ok && r.Node.IsZero() {
 		return fmt.Sprintf("#%04X", hash)
 	}
-	return cli.NameWithID(r.Name, r.Node) + cli.OfMember(r.Name, textOf(r, zrelog.AttrMember))
+	return console.NameWithID(r.Name, r.Node) + console.OfMember(r.Name, textOf(r, zrelog.AttrMember))
 }
 
 // textOf returns an attribute that is text, or "".
@@ -59,22 +59,22 @@ func subject(r *zrelog.Record) string {
 	switch r.Event {
 	case zrelog.Text, zrelog.Gap, zrelog.Send, zrelog.Recv:
 		if r.Peer.IsZero() {
-			return cli.Escape(r.Text)
+			return console.Escape(r.Text)
 		}
-		return cli.Escape(r.Text) + " " + cli.ShortID(r.Peer)
+		return console.Escape(r.Text) + " " + console.ShortID(r.Peer)
 	}
 	switch {
 	case !r.Peer.IsZero():
-		return cli.NameWithID(r.Text, r.Peer) + cli.OfMember(r.Text, textOf(r, zrelog.AttrPeerMember))
+		return console.NameWithID(r.Text, r.Peer) + console.OfMember(r.Text, textOf(r, zrelog.AttrPeerMember))
 	case r.Text == r.Name: // the node's own doings
 		return ""
 	}
-	return cli.Escape(r.Text)
+	return console.Escape(r.Text)
 }
 
 // attributes returns the attributes as name=value, sorted. Those of a group have its name
 // in front.
-func attributes(r *zrelog.Record, pal cli.Palette) string {
+func attributes(r *zrelog.Record, pal console.Palette) string {
 	var list []string
 	var walk func(prefix string, attrs map[string]any)
 	walk = func(prefix string, attrs map[string]any) {
@@ -86,7 +86,7 @@ func attributes(r *zrelog.Record, pal cli.Palette) string {
 			if prefix == "" && (key == zrelog.AttrHash || key == zrelog.AttrMember || key == zrelog.AttrPeerMember) {
 				continue // shown with the node
 			}
-			list = append(list, pal.Faint(cli.Escape(prefix+key)+"=")+value(attrs[key]))
+			list = append(list, pal.Faint(console.Escape(prefix+key)+"=")+value(attrs[key]))
 		}
 	}
 	walk("", r.Attrs)
@@ -97,12 +97,12 @@ func attributes(r *zrelog.Record, pal cli.Palette) string {
 func value(v any) string {
 	text, ok := v.(string)
 	if !ok {
-		return cli.Escape(fmt.Sprint(v))
+		return console.Escape(fmt.Sprint(v))
 	}
 	if text == "" || strings.ContainsAny(text, " \t\n\"=") {
 		return strconv.Quote(text)
 	}
-	return cli.Escape(text)
+	return console.Escape(text)
 }
 
 // jsonRecord is a record as --json prints it.

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -47,10 +48,10 @@ When the command has ended, FILE is complete and no program has it open.`,
 				db = os.Getenv(envLogDB)
 			}
 			if db == "" {
-				return cli.Usagef("which log? want --db FILE (or $%s)", envLogDB)
+				return console.Usagef("which log? want --db FILE (or $%s)", envLogDB)
 			}
 			if args[0] == "" {
-				return cli.Usagef("the name of the file is empty")
+				return console.Usagef("the name of the file is empty")
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), rotatePatience)
 			defer cancel()

@@ -4,15 +4,15 @@ import (
 	"context"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // tailSink prints the records that it gets.
 type tailSink struct {
-	out    *cli.Printer
-	pal    cli.Palette
+	out    *console.Printer
+	pal    console.Palette
 	show   *recordFilter
 	enough func() // ends the command
 	most   int    // records; 0 for no end

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -40,7 +41,7 @@ size of the log, and how many records are known to be missing.`,
 				if err != nil {
 					return err
 				}
-				out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+				out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 				out.Object(jsonStatsOf(&st, nodes))
 				if !asJSON {
 					if err := writeStats(out.W, &st, nodes); err != nil {
@@ -107,7 +108,7 @@ func named[K interface {
 // writeStats prints the counts, and a table of the nodes, those with most records
 // first.
 func writeStats(w io.Writer, st *store.Stats, nodes []store.Node) error {
-	_, _ = fmt.Fprintf(w, "%d records in %s", st.Records, cli.SizeText(st.Bytes))
+	_, _ = fmt.Fprintf(w, "%d records in %s", st.Records, console.SizeText(st.Bytes))
 	if st.Lost > 0 {
 		_, _ = fmt.Fprintf(w, "; %d more are known to be missing", st.Lost)
 	}
@@ -128,7 +129,7 @@ func writeStats(w io.Writer, st *store.Stats, nodes []store.Node) error {
 		_, _ = fmt.Fprintf(t, "-\tno known node\t%d\n", n)
 	}
 	for _, n := range nodes {
-		_, _ = fmt.Fprintf(t, "%s\t%s\t%d\n", cli.ShortID(n.ID), cli.Cell(cli.Escape(n.Name)), st.Nodes[n.ID])
+		_, _ = fmt.Fprintf(t, "%s\t%s\t%d\n", console.ShortID(n.ID), console.Cell(console.Escape(n.Name)), st.Nodes[n.ID])
 	}
 	return t.Flush()
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/postgres"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -56,7 +57,7 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 	}
 	switch {
 	case db != "" && dsn != "":
-		return nil, cli.Usagef("there is one log: --db ($%s) or --dsn ($%s), not both", envLogDB, envLogDSN)
+		return nil, console.Usagef("there is one log: --db ($%s) or --dsn ($%s), not both", envLogDB, envLogDSN)
 	case dsn != "":
 		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write, Logger: h.log})
 	case db != "" && h.create:
@@ -78,7 +79,7 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 		}
 		return s, nil
 	}
-	return nil, cli.Usagef("which log? want --db FILE (or $%s) or --dsn DSN (or $%s)", envLogDB, envLogDSN)
+	return nil, console.Usagef("which log? want --db FILE (or $%s) or --dsn DSN (or $%s)", envLogDB, envLogDSN)
 }
 
 // reading lets work read the log of the flags.
@@ -93,7 +94,7 @@ func (f *storeFlags) reading(cmd *cobra.Command, work func(ctx context.Context, 
 	}
 	err = work(cmd.Context(), s)
 	if errors.Is(err, store.ErrFilter) {
-		err = &cli.UsageError{Err: err}
+		err = &console.UsageError{Err: err}
 	}
 	return errors.Join(err, s.Close())
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -31,7 +33,7 @@ stored. With --history, earlier records that nodes still have are printed too.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if tail.end.time < 0 || tail.end.count < 0 {
-				return cli.Usagef("--for and --count must not be negative")
+				return console.Usagef("--for and --count must not be negative")
 			}
 			return tail.run(cmd, &flags)
 		},
@@ -74,7 +76,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	if err != nil {
 		return err
 	}
-	if err := cli.CheckValue("--log-listen", zyre.Config{Listen: tail.listen}); err != nil {
+	if err := console.CheckValue("--log-listen", zyre.Config{Listen: tail.listen}); err != nil {
 		return err
 	}
 	cfg := collector.Config{Listen: tail.listen}
@@ -84,10 +86,10 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	cfg.Logger = cfg.Node.Logger
 	cfg.Level = show.level
 	cfg.Report = flags.Reports()
-	ctx, cancel := cli.ForAtMost(cmd.Context(), tail.end.time)
+	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), tail.end.time)
 	defer cancel()
-	sink := &tailSink{out: cli.NewPrinter(cmd.OutOrStdout(), flags.JSON), show: show, enough: cancel, most: tail.end.count}
-	sink.pal = cli.PaletteOf(cmd.OutOrStdout())
+	sink := &tailSink{out: console.NewPrinter(cmd.OutOrStdout(), flags.JSON), show: show, enough: cancel, most: tail.end.count}
+	sink.pal = console.PaletteOf(cmd.OutOrStdout())
 	if tail.fold && !flags.JSON {
 		sink.facts, sink.tale = newFoldPrinter(sink.out, sink.pal), story.New()
 	}
@@ -105,7 +107,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	if flags.JSON {
 		sink.out.Ready(c.Node())
 	} else {
-		sink.out.Linef("%s %s collects at %s", sink.pal.Faint(sink.out.Clock()), cli.NameWithID(c.Node().Name(), c.Node().ID()), c.Endpoint())
+		sink.out.Linef("%s %s collects at %s", sink.pal.Faint(sink.out.Clock()), console.NameWithID(c.Node().Name(), c.Node().ID()), c.Endpoint())
 	}
 	err = sink.out.Flush()
 	sink.hold.Unlock()
@@ -117,7 +119,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	default:
 		<-ctx.Done()
 	}
-	closed := cli.CloseInTime(c)
+	closed := lifecycle.CloseInTime(c)
 	return errors.Join(err, sink.failure(), closed)
 }
 
@@ -130,13 +132,13 @@ func (tail *logTail) filter() (*recordFilter, error) {
 	var err error
 	if tail.level != "" {
 		if f.level, err = zrelog.ParseLevel(tail.level); err != nil {
-			return nil, cli.Usagef("--level: %w", err)
+			return nil, console.Usagef("--level: %w", err)
 		}
 	}
 	for _, text := range tail.events {
 		e, err := zrelog.ParseEvent(text)
 		if err != nil {
-			return nil, cli.Usagef("--event: %w", err)
+			return nil, console.Usagef("--event: %w", err)
 		}
 		f.events = append(f.events, e)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/skew"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -42,11 +43,11 @@ problem.`,
 				if err != nil {
 					return err
 				}
-				out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+				out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 				if asJSON {
 					t.writeJSON(out)
 				} else {
-					t.write(out, cli.PaletteOf(cmd.OutOrStdout()))
+					t.write(out, console.PaletteOf(cmd.OutOrStdout()))
 				}
 				return out.Flush()
 			})
@@ -86,7 +87,7 @@ func newTrace(ctx context.Context, s store.Store, which *filterFlags, whom []str
 		}
 	}
 	if t.a.id == t.b.id {
-		return t, cli.Usagef("%q and %q are one node", whom[0], whom[1])
+		return t, console.Usagef("%q and %q are one node", whom[0], whom[1])
 	}
 	var records []zrelog.Record
 	for _, f := range []store.Filter{
@@ -119,7 +120,7 @@ func tracedOf(nodes []store.Node, who string) (tracedNode, error) {
 	if len(ids) > 1 {
 		var all []string
 		for _, id := range ids {
-			all = append(all, cli.ShortID(id))
+			all = append(all, console.ShortID(id))
 		}
 		return tracedNode{}, fmt.Errorf("%q matches %d nodes of the log: use one of the IDs %s", who, len(ids), strings.Join(all, ", "))
 	}
@@ -132,19 +133,19 @@ func tracedOf(nodes []store.Node, who string) (tracedNode, error) {
 	return t, nil
 }
 
-func (t *logTrace) write(out *cli.Printer, pal cli.Palette) {
-	a, b := cli.NameWithID(t.a.name, t.a.id), cli.NameWithID(t.b.name, t.b.id)
+func (t *logTrace) write(out *console.Printer, pal console.Palette) {
+	a, b := console.NameWithID(t.a.name, t.a.id), console.NameWithID(t.b.name, t.b.id)
 	switch e := t.skew; {
 	case e.Pairs == 0:
 		out.Linef("The clocks of %s and %s cannot be compared: nothing that both saw is in the log.", pal.Name(a), pal.Name(b))
 	case e.Ahead.Abs() <= e.Within:
-		out.Linef("The clocks of %s and %s agree within %s, by %s.", pal.Name(a), pal.Name(b), cli.FormatDuration(max(e.Within, e.Ahead.Abs())), t.drawnFrom())
+		out.Linef("The clocks of %s and %s agree within %s, by %s.", pal.Name(a), pal.Name(b), console.FormatDuration(max(e.Within, e.Ahead.Abs())), t.drawnFrom())
 	default:
 		word := "ahead of"
 		if e.Ahead < 0 {
 			word = "behind"
 		}
-		out.Linef("The clock of %s is %s ± %s %s that of %s, by %s.", pal.Name(b), cli.FormatDuration(e.Ahead.Abs()), cli.FormatDuration(e.Within), word, pal.Name(a), t.drawnFrom())
+		out.Linef("The clock of %s is %s ± %s %s that of %s, by %s.", pal.Name(b), console.FormatDuration(e.Ahead.Abs()), console.FormatDuration(e.Within), word, pal.Name(a), t.drawnFrom())
 	}
 	if t.cut {
 		out.Linef("%s", pal.Alarm(fmt.Sprintf("Only the last %d records of each are here: --since and --until choose others.", traceLimit)))
@@ -201,10 +202,10 @@ func eventCell(r *zrelog.Record) string {
 	}
 	s := r.Event.String()
 	if r.Group != "" {
-		s += " " + cli.Escape(r.Group)
+		s += " " + console.Escape(r.Group)
 	}
 	if reason, ok := r.Attrs[zrelog.AttrReason].(string); ok {
-		s += " " + cli.Escape(reason)
+		s += " " + console.Escape(reason)
 	}
 	if lost, ok := r.Attrs[zrelog.AttrLost].(int64); ok && lost > 0 {
 		s += fmt.Sprintf(", %d lost", lost)
@@ -236,7 +237,7 @@ type jsonTraced struct {
 	B    *jsonRecord `json:"b,omitempty"`
 }
 
-func (t *logTrace) writeJSON(out *cli.Printer) {
+func (t *logTrace) writeJSON(out *console.Printer) {
 	head := jsonSkew{Type: "SKEW", A: t.a.id.String(), B: t.b.id.String(), Pairs: t.skew.Pairs, BothWays: t.skew.BothWays, Cut: t.cut}
 	if t.skew.Pairs > 0 {
 		ahead, within := t.skew.Ahead.Microseconds(), t.skew.Within.Microseconds()

@@ -6,8 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -34,12 +36,12 @@ func (p *callParams) offered() string {
 
 func (s *session) call(p callParams) (task, error) {
 	if err := service.CheckName(p.offered()); err != nil {
-		return task{}, errorf(codeParams, "%s", cli.Message(err))
+		return task{}, errorf(codeParams, "%s", console.Message(err))
 	}
 	request, err := p.bytes()
 	awaitOwnServices := s.lanes.lastOf(serveLane)
 	return task{run: func(ctx context.Context) (any, error) {
-		ctx, cancel := cli.ForAtMost(ctx, time.Duration(p.Timeout))
+		ctx, cancel := lifecycle.ForAtMost(ctx, time.Duration(p.Timeout))
 		defer cancel()
 		awaitOwnServices()
 		options, err := s.findServer(ctx, &p, request)
@@ -70,35 +72,35 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 	if p.Wait != nil {
 		wait = time.Duration(*p.Wait)
 	}
-	err := cli.AwaitFirst(ctx, s.node, wait, func() bool {
+	err := lookup.AwaitFirst(ctx, s.node, wait, func() bool {
 		_, err := s.serverOf(p, request)
-		return !errors.Is(err, cli.ErrNoPeer)
+		return !errors.Is(err, lookup.ErrNoPeer)
 	})
 	if err != nil {
 		return nil, err
 	}
 	peer, err := s.serverOf(p, request)
-	if errors.Is(err, cli.ErrNoPeer) && p.To == "" {
+	if errors.Is(err, lookup.ErrNoPeer) && p.To == "" {
 		return nil, errorf(codeNobody, "no node offers %q; \"zyre services\" lists what there is", p.offered())
 	}
 	if err != nil || p.To == "" {
 		return options, err
 	}
-	toKey := servicerules.ToKey(cli.KeyOf(s.node, peer.Headers)).(service.CallOption) // The ID may pass to another key.
+	toKey := servicerules.ToKey(console.KeyOf(s.node, peer.Headers)).(service.CallOption) // The ID may pass to another key.
 	return append(options, service.To(peer.ID), toKey), nil
 }
 
 // serverOf returns the peer that a call names. If it names none, serverOf only checks that a
 // node serves it.
 func (s *session) serverOf(p *callParams, request []byte) (zyre.Peer, error) {
-	peers, refusal := cli.Servers(s.node, s.node.PeersByGroup(naming.ServiceGroup+p.offered()), p.Service, request)
+	peers, refusal := lookup.Servers(s.node, s.node.PeersByGroup(naming.ServiceGroup+p.offered()), p.Service, request)
 	switch {
 	case p.To != "":
-		return cli.FindNode(s.node, peers, p.To)
+		return lookup.FindNode(s.node, peers, p.To)
 	case len(peers) > 0 || s.served.offers(p.offered()):
 		return zyre.Peer{}, nil
 	case refusal != nil:
 		return zyre.Peer{}, refusal
 	}
-	return zyre.Peer{}, cli.ErrNoPeer
+	return zyre.Peer{}, lookup.ErrNoPeer
 }

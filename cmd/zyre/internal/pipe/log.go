@@ -7,8 +7,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logline"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 type logParams struct {
@@ -42,7 +42,7 @@ func (s *session) flushLog(ctx context.Context) {
 	if err := logline.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logline.ErrNoCollector) {
 		note(s.notes, "no collector is here, so the last log lines may be lost")
 	} else if err != nil {
-		note(s.notes, "the last log lines: %s", cli.Message(err))
+		note(s.notes, "the last log lines: %s", console.Message(err))
 	}
 }
 
@@ -53,7 +53,7 @@ func convertAttrs(attrs map[string]any) {
 		case map[string]any:
 			convertAttrs(value)
 		case []any:
-			line := cli.JSONLine(value)
+			line := console.JSONLine(value)
 			attrs[key] = string(line[:len(line)-1])
 		case json.Number:
 			attrs[key] = numberOf(value)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -35,7 +35,7 @@ func (l *losses) watch(node *zyre.Node) (stop func()) {
 		defer l.mu.Unlock()
 		if l.receivers[ev.Peer] && ev.Lost > 0 {
 			l.count += ev.Lost
-			l.last = cli.NameWithID(ev.Name, ev.Peer)
+			l.last = console.NameWithID(ev.Name, ev.Peer)
 		}
 		delete(l.receivers, ev.Peer)
 	}})
@@ -47,5 +47,5 @@ func (l *losses) err() error {
 	if l.count == 0 {
 		return nil
 	}
-	return fmt.Errorf("%s may be lost, because the receiver has exited; the last one was %s", cli.Count(l.count, "message"), l.last)
+	return fmt.Errorf("%s may be lost, because the receiver has exited; the last one was %s", console.Count(l.count, "message"), l.last)
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
@@ -86,7 +86,7 @@ type keyParams struct {
 // onKey is like onMap, and checks the key.
 func (s *session) onKey(p keyParams, work func(context.Context, *openMap) (any, error)) (task, error) {
 	if err := engine.CheckKey(p.Key); err != nil {
-		return task{}, errorf(codeParams, "%s", cli.Message(err))
+		return task{}, errorf(codeParams, "%s", console.Message(err))
 	}
 	return s.onMap(p.Map, work)
 }
@@ -103,7 +103,7 @@ func (s *session) mapGet(p keyParams) (task, error) {
 		e, ok := m.Get(p.Key)
 		switch {
 		case ok:
-			return value{bodyOf(e.Value), e.By.String(), cli.JSONTime(e.Time)}, nil
+			return value{bodyOf(e.Value), e.By.String(), console.JSONTime(e.Time)}, nil
 		case m.Members() == 0:
 			return nil, errorf(codeNobody, "this node has no key %q, and no other node with the map is here", p.Key)
 		}
@@ -212,7 +212,7 @@ func changeOf(name string, c shared.Change) change {
 	case c.New == nil:
 		return change{Type: "DELETE", Map: name, Key: c.Key}
 	}
-	j := change{Type: "SET", Map: name, Key: c.Key, By: c.New.By.String(), Time: new(cli.JSONTime(c.New.Time))}
+	j := change{Type: "SET", Map: name, Key: c.Key, By: c.New.By.String(), Time: new(console.JSONTime(c.New.Time))}
 	if utf8.Valid(c.New.Value) {
 		j.Value = new(string(c.New.Value))
 	} else {

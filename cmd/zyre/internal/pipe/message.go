@@ -8,8 +8,9 @@ import (
 	"fmt"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -124,7 +125,7 @@ func salvage(line []byte) (m message) {
 
 // lineOf encodes a request, or a notification if id is nil.
 func lineOf(id json.RawMessage, method string, params any) []byte {
-	return cli.JSONLine(struct {
+	return console.JSONLine(struct {
 		message
 		Params any `json:"params"`
 	}{message{Version: version, ID: id, Method: method}, params})
@@ -133,9 +134,9 @@ func lineOf(id json.RawMessage, method string, params any) []byte {
 // responseOf encodes a result, or an error.
 func responseOf(id json.RawMessage, result any, err error) []byte {
 	if err != nil {
-		return cli.JSONLine(message{Version: version, ID: id, Error: errorOf(err)})
+		return console.JSONLine(message{Version: version, ID: id, Error: errorOf(err)})
 	}
-	return cli.JSONLine(struct {
+	return console.JSONLine(struct {
 		message
 		Result any `json:"result"`
 	}{message{Version: version, ID: id}, result})
@@ -155,7 +156,7 @@ func errorOf(err error) *rpcError {
 		return &rpcError{Code: failure.Code, Message: failure.Text}
 	case errors.Is(err, access.ErrDenied):
 		code = codeDenied
-	case errors.Is(err, service.ErrNoInstance), errors.Is(err, zyre.ErrUnknownPeer), errors.Is(err, cli.ErrNoPeer):
+	case errors.Is(err, service.ErrNoInstance), errors.Is(err, zyre.ErrUnknownPeer), errors.Is(err, lookup.ErrNoPeer):
 		code = codeNobody
 	case errors.Is(err, service.ErrBusy), errors.Is(err, zyre.ErrSlowPeer):
 		code = codeBusy
@@ -166,5 +167,5 @@ func errorOf(err error) *rpcError {
 	case errors.Is(err, context.Canceled):
 		return errorf(code, "zyre has stopped")
 	}
-	return &rpcError{Code: code, Message: cli.Message(err)}
+	return &rpcError{Code: code, Message: console.Message(err)}
 }

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -29,12 +31,12 @@ func (s *session) await(ctx context.Context, wait *seconds, isHere func() bool) 
 	if limit <= 0 {
 		return nil
 	}
-	if err := cli.AwaitFirst(ctx, s.node, limit, isHere); err != nil || !isHere() {
+	if err := lookup.AwaitFirst(ctx, s.node, limit, isHere); err != nil || !isHere() {
 		return errors.Join(err, ctx.Err())
 	}
 	s.settled.Do(func() {
-		_ = cli.Pause(ctx, cli.QuietTime-time.Since(s.began)) // The error is returned below.
-		cli.AwaitOthers(ctx, s.node, limit)
+		_ = lifecycle.Pause(ctx, lookup.QuietTime-time.Since(s.began)) // The error is returned below.
+		lookup.AwaitOthers(ctx, s.node, limit)
 	})
 	return ctx.Err()
 }
@@ -50,9 +52,9 @@ func (s *session) peers(p peersParams) (task, error) {
 	}
 	return task{lane: "peers", run: func(ctx context.Context) (any, error) {
 		err := s.await(ctx, nil, func() bool { return len(find()) > 0 })
-		peers := []cli.JSONPeer{}
+		peers := []console.JSONPeer{}
 		for _, peer := range find() {
-			peers = append(peers, cli.JSONPeerOf(peer, cli.PeerProof(s.node, peer)))
+			peers = append(peers, console.JSONPeerOf(peer, console.PeerProof(s.node, peer)))
 		}
 		return map[string]any{"peers": peers}, err
 	}}, nil
@@ -82,18 +84,18 @@ type whisperParams struct {
 func (s *session) whisper(p whisperParams) (task, error) {
 	content, err := p.bytes()
 	isHere := func() bool {
-		_, err := cli.FindReaders(s.node, p.Peer)
-		return !errors.Is(err, cli.ErrNoPeer) // There is one, or there are too many.
+		_, err := lookup.FindReaders(s.node, p.Peer)
+		return !errors.Is(err, lookup.ErrNoPeer) // There is one, or there are too many.
 	}
 	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
 		if err := s.await(ctx, p.Wait, isHere); err != nil {
 			return nil, err
 		}
-		peers, err := cli.FindReaders(s.node, p.Peer)
+		peers, err := lookup.FindReaders(s.node, p.Peer)
 		s.hasSent.Store(true)
 		s.losses.sendsTo(peers)
 		for _, peer := range peers {
-			err = errors.Join(err, cli.WhisperTo(ctx, s.node, peer, content))
+			err = errors.Join(err, lookup.WhisperTo(ctx, s.node, peer, content))
 		}
 		return done{}, err
 	}}, err
@@ -107,8 +109,8 @@ type shoutParams struct {
 }
 
 func (s *session) shout(p shoutParams) (task, error) {
-	if err := cli.CheckValue("group", zyre.Config{Groups: []string{p.Group}}); err != nil {
-		return task{}, errorf(codeParams, "%s", cli.Message(err))
+	if err := console.CheckValue("group", zyre.Config{Groups: []string{p.Group}}); err != nil {
+		return task{}, errorf(codeParams, "%s", console.Message(err))
 	}
 	content, err := p.bytes()
 	isHere := func() bool { return len(s.node.PeersByGroup(p.Group)) > 0 }

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 const (
@@ -123,7 +123,7 @@ func (o *output) expectLast() {
 
 // close waits until the program has taken the rest, or does not read. It returns the error of
 // the command, which is why unless responses were lost as well.
-func (o *output) close(ctx context.Context, why error, notes *cli.Printer) error {
+func (o *output) close(ctx context.Context, why error, notes *console.Printer) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	_ = o.await(ctx, &o.moved, lastPatience, func() bool { return o.owed == 0 }) // The rest is examined below.
@@ -237,7 +237,7 @@ type gap struct {
 }
 
 // note writes a line to standard error.
-func note(notes *cli.Printer, format string, args ...any) {
-	notes.Linef("zyre: %s", cli.Escape(fmt.Sprintf(format, args...)))
+func note(notes *console.Printer, format string, args ...any) {
+	notes.Linef("zyre: %s", console.Escape(fmt.Sprintf(format, args...)))
 	_ = notes.Flush() // There is no other place to say it.
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // maxSeconds bounds the times of requests: ten years.
@@ -25,7 +25,7 @@ type body struct {
 // bodyOf chooses text, unless the content has zeros or similar bytes, which would take six times
 // their size.
 func bodyOf(content []byte) body {
-	if cli.IsText(content) {
+	if console.IsText(content) {
 		return body{Text: new(string(content))}
 	}
 	return body{Body64: new(base64.StdEncoding.EncodeToString(content))}

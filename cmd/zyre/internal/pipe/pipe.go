@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -59,9 +60,9 @@ falls far behind, events are dropped, and the event DROPPED has their count.`,
 
 			flags.JSON = false // Its first line would be no message of JSON-RPC.
 			out := newOutput(cmd.OutOrStdout())
-			notes := cli.NewPrinter(cmd.ErrOrStderr(), false)
+			notes := console.NewPrinter(cmd.ErrOrStderr(), false)
 			stopDropping := func() {}
-			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *cli.Printer) error {
+			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {
 				s := newSession(m, flags.Reporter(), out, notes)
 				err := s.run(ctx, cmd.InOrStdin(), events)
 				flags.Delivers = s.hasSent.Load()

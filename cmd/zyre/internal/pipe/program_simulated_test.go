@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -64,8 +65,8 @@ func (p *program) serve(ctx context.Context, stdin io.Reader) error {
 			p.records <- *r
 		}
 	}})
-	notes := cli.NewPrinter(p.notes, false)
-	err = newSession(m, reporter, p.output, notes).run(ctx, stdin, cli.NewPrinter(io.Discard, false))
+	notes := console.NewPrinter(p.notes, false)
+	err = newSession(m, reporter, p.output, notes).run(ctx, stdin, console.NewPrinter(io.Discard, false))
 	stop := cli.DropEvents(p.node)
 	m.Close(context.Background())
 	p.node.Close(context.Background())

@@ -8,7 +8,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -48,8 +49,8 @@ type serveParams struct {
 
 // serve offers a service. Its first call may overtake the response.
 func (s *session) serve(p serveParams) (task, error) {
-	if err := cmp.Or(service.CheckName(p.Service), cli.CheckOwnService(s.node, p.Service)); err != nil {
-		return task{}, errorf(codeParams, "%s", cli.Message(err))
+	if err := cmp.Or(service.CheckName(p.Service), lookup.CheckOwnService(s.node, p.Service)); err != nil {
+		return task{}, errorf(codeParams, "%s", console.Message(err))
 	}
 	if p.Parallel < 0 || p.Parallel > maxParallel {
 		return task{}, errorf(codeParams, "parallel %d: want 1 to %d", p.Parallel, maxParallel)
@@ -73,7 +74,7 @@ type request struct {
 	body
 	Peer string `json:"peer"`
 	Name string `json:"name"`
-	cli.Proof
+	console.Proof
 }
 
 // ask passes a call to the program, and waits for its answer.
@@ -82,7 +83,7 @@ func (s *session) ask(ctx context.Context, r *service.Request) ([]byte, error) {
 	defer forget()
 	line := lineOf(id, "call", request{
 		Service: r.Name, body: bodyOf(r.Body),
-		Peer: r.Caller.String(), Name: cli.CallerName(s.node, r.Caller, r.CallerKey), Proof: cli.ProofOf(s.node, r.CallerKey),
+		Peer: r.Caller.String(), Name: lookup.CallerName(s.node, r.Caller, r.CallerKey), Proof: console.ProofOf(s.node, r.CallerKey),
 	})
 	if s.served.hasEnded() && r.Caller == s.node.ID() {
 		return nil, errEnded // The call would wait for this node, and the node's end for the call.

@@ -13,7 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -84,7 +85,7 @@ type session struct {
 	mesh     *service.Mesh
 	reporter *zrelog.Reporter
 	out      *output
-	notes    *cli.Printer // standard error
+	notes    *console.Printer // standard error
 	began    time.Time
 
 	hasSent   atomic.Bool // a message or a change of a map, which the node must deliver before it ends
@@ -100,7 +101,7 @@ type session struct {
 	lanes         lanes
 }
 
-func newSession(m *service.Mesh, reporter *zrelog.Reporter, out *output, notes *cli.Printer) *session {
+func newSession(m *service.Mesh, reporter *zrelog.Reporter, out *output, notes *console.Printer) *session {
 	reporter.SetLevel(zrelog.Debug) // The program chooses what it logs.
 	return &session{
 		node: m.Node(), mesh: m, reporter: reporter, out: out, notes: notes, began: time.Now(),
@@ -116,17 +117,17 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, out *output, notes *
 
 // run serves the program until its input or ctx ends, or the output fails. events tracks the keys
 // of peers.
-func (s *session) run(ctx context.Context, in io.Reader, events *cli.Printer) error {
+func (s *session) run(ctx context.Context, in io.Reader, events *console.Printer) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	_ = s.out.notify(ctx, lineOf(nil, "event", cli.JSONReady(s.node))) // The queue is empty.
+	_ = s.out.notify(ctx, lineOf(nil, "event", console.JSONReady(s.node))) // The queue is empty.
 	defer s.losses.watch(s.node)()
 	var background sync.WaitGroup
 	background.Go(func() { s.forward(ctx, events) })
 	background.Go(func() {
 		select {
 		case <-s.out.failed:
-			if cli.Pause(ctx, orphanTime) == nil {
+			if lifecycle.Pause(ctx, orphanTime) == nil {
 				stop(errOrphan)
 			}
 		case <-ctx.Done():
@@ -140,7 +141,7 @@ func (s *session) run(ctx context.Context, in io.Reader, events *cli.Printer) er
 	s.tasks.Wait()
 	slow.Stop()
 
-	err = errors.Join(err, cli.CloseInTime(&s.maps))
+	err = errors.Join(err, lifecycle.CloseInTime(&s.maps))
 	if ctx.Err() == nil {
 		s.flushLog(ctx)
 		err = errors.Join(err, s.losses.err())
@@ -155,9 +156,9 @@ func (s *session) run(ctx context.Context, in io.Reader, events *cli.Printer) er
 }
 
 // forward gives the events of the node to the program, until ctx ends.
-func (s *session) forward(ctx context.Context, keys *cli.Printer) {
-	_ = cli.Follow(ctx, s.node, keys, func(ev *zyre.Event) error { // Nothing is printed, so nothing fails.
-		line := lineOf(nil, "event", cli.JSONEventOf(ev, keys.ProofOf(ev.Peer)))
+func (s *session) forward(ctx context.Context, keys *console.Printer) {
+	_ = console.Follow(ctx, s.node, keys, func(ev *zyre.Event) error { // Nothing is printed, so nothing fails.
+		line := lineOf(nil, "event", console.JSONEventOf(ev, keys.ProofOf(ev.Peer)))
 		if s.out.event(ctx, line) {
 			s.reporter.Log(zrelog.Warning, "the program of zyre pipe does not keep up: its events are dropped", nil)
 		}
@@ -174,7 +175,7 @@ func (s *session) read(ctx context.Context, in io.Reader) error {
 	lines := make(chan input)
 	ended := make(chan error, 1)
 	go func() { // It may read until the process ends.
-		ended <- cli.Lines(in, maxLine, func(line []byte, isWhole bool) bool {
+		ended <- console.Lines(in, maxLine, func(line []byte, isWhole bool) bool {
 			select {
 			case lines <- input{slices.Clone(line), isWhole}:
 			case <-ctx.Done():

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/letters"
@@ -58,7 +60,7 @@ func awaitTurn(cmd *cobra.Command, path string) (*os.File, error) {
 		if polls == int(time.Second/pollTime) {
 			cmd.PrintErrf("waiting for a \"zyre post\" that has %s open\n", path)
 		}
-		if cli.Pause(cmd.Context(), pollTime) != nil {
+		if lifecycle.Pause(cmd.Context(), pollTime) != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}
@@ -75,20 +77,20 @@ func boxFile(path string) (string, error) {
 	}
 	dir, err := os.UserConfigDir()
 	if err != nil {
-		return "", cli.Usagef("want --box FILE: %w", err)
+		return "", console.Usagef("want --box FILE: %w", err)
 	}
 	dir = filepath.Join(dir, "zyre")
 	return filepath.Join(dir, "letters.db"), os.MkdirAll(dir, 0o700)
 }
 
 // withBox starts a node with the ID of the box, and opens the box.
-func withBox(cmd *cobra.Command, flags *cli.MeshFlags, path string, work func(context.Context, *letters.Box, *service.Mesh, *cli.Printer) error) error {
+func withBox(cmd *cobra.Command, flags *cli.MeshFlags, path string, work func(context.Context, *letters.Box, *service.Mesh, *console.Printer) error) error {
 	id, err := letters.NodeID(path)
 	if err != nil {
 		return err
 	}
 	flags.ID = id
-	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *cli.Printer) error {
+	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 		logger, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 		if err != nil {
 			return err
@@ -98,6 +100,6 @@ func withBox(cmd *cobra.Command, flags *cli.MeshFlags, path string, work func(co
 			return err
 		}
 		err = work(ctx, b, m, out)
-		return errors.Join(err, cli.CloseInTime(b))
+		return errors.Join(err, lifecycle.CloseInTime(b))
 	})
 }

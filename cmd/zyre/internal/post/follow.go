@@ -7,7 +7,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 )
@@ -17,7 +18,7 @@ const unacknowledged = "the receiver has not acknowledged the letter yet: it wai
 // follow adds the letter to a box that another program has open, and waits for its outcome. It
 // returns the turn if the box becomes free before that. stays says that the program is no post.
 func (p *poster) follow(ctx context.Context, stays bool) (*os.File, error) {
-	p.out = cli.NewPrinter(p.cmd.OutOrStdout(), p.flags.JSON)
+	p.out = console.NewPrinter(p.cmd.OutOrStdout(), p.flags.JSON)
 	if p.key == "" {
 		if err := p.consultFlags(); err != nil {
 			return nil, err
@@ -53,7 +54,7 @@ func (p *poster) follow(ctx context.Context, stays bool) (*os.File, error) {
 			ahead = head.Seq
 			p.moved = time.Now()
 		}
-		if time.Since(p.moved) < p.patience(stays) && cli.Pause(ctx, pollTime) == nil {
+		if time.Since(p.moved) < p.patience(stays) && lifecycle.Pause(ctx, pollTime) == nil {
 			continue
 		}
 		if p.key == "" {
@@ -67,7 +68,7 @@ func (p *poster) follow(ctx context.Context, stays bool) (*os.File, error) {
 func (p *poster) leave() error {
 	obstacle := p.obstacle()
 	if obstacle != "" {
-		p.out.Linef("%s", cli.Escape(obstacle))
+		p.out.Linef("%s", console.Escape(obstacle))
 	}
 	p.out.Object(result{"LETTER", p.key, boxfile.Waiting, obstacle})
 	return p.out.Flush()

@@ -7,6 +7,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -42,7 +44,7 @@ that, and its letter comes again.`,
   zyre inbox --service print --tries 3 -- lp`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.ArgsLenAtDash() > 0 || cmd.ArgsLenAtDash() < 0 && len(args) > 0 {
-				return cli.Usagef("want the command after --")
+				return console.Usagef("want the command after --")
 			}
 			if len(args) == 0 {
 				return nil
@@ -61,10 +63,10 @@ that, and its letter comes again.`,
 
 func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	if err := boxfile.CheckService(in.service); err != nil {
-		return &cli.UsageError{Err: err}
+		return &console.UsageError{Err: err}
 	}
 	if in.tries < 0 {
-		return cli.Usagef("--tries %d: want 1 or more, or 0 for no limit", in.tries)
+		return console.Usagef("--tries %d: want 1 or more, or 0 for no limit", in.tries)
 	}
 	if err := in.drain.Prepare(); err != nil {
 		return err
@@ -80,9 +82,9 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	defer turn.Close()
 	commands := execute.NewSupervisor()
 	defer commands.Close()
-	return withBox(cmd, &in.flags, path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *cli.Printer) error {
+	return withBox(cmd, &in.flags, path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
 		_ = turn.Close() // Posts see from this that the box stays open.
-		if err := cli.CheckOwnService(m.Node(), in.service); err != nil {
+		if err := lookup.CheckOwnService(m.Node(), in.service); err != nil {
 			return err
 		}
 		if len(args) > 0 {
@@ -93,7 +95,7 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 		if err := b.Receive(in.service, r.take); err != nil {
 			return err
 		}
-		out.Linef("%s takes letters for %s", cli.NameWithID(m.Node().Name(), m.Node().ID()), in.service)
+		out.Linef("%s takes letters for %s", console.NameWithID(m.Node().Name(), m.Node().ID()), in.service)
 		if err := out.Flush(); err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -36,7 +37,7 @@ mesh, and work while another program has the box open.`,
 
 // onBox completes a command that works on the file of a box. The file is nil if the default box
 // does not exist.
-func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *cli.Printer, args []string) error) *cobra.Command {
+func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *console.Printer, args []string) error) *cobra.Command {
 	var box string
 	var asJSON bool
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -47,7 +48,7 @@ func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *cli.Printer, args
 		if err := boxfile.CheckPlace(path); err != nil {
 			return fmt.Errorf("%s: %w", path, err)
 		}
-		out := cli.NewPrinter(cmd.OutOrStdout(), asJSON)
+		out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 		_, err = os.Stat(path)
 		if err == nil {
 			err = boxfile.Use(cmd.Context(), path, func(f *boxfile.File) error { return work(f, out, args) })
@@ -77,7 +78,7 @@ expires, how often it was sent, and why it has not arrived.`,
 		Args: cli.Wants(0, 0, ""),
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "also list delivered and canceled letters")
-	return onBox(cmd, func(f *boxfile.File, out *cli.Printer, _ []string) error {
+	return onBox(cmd, func(f *boxfile.File, out *console.Printer, _ []string) error {
 		l := &listing{out: out, names: map[zyre.ID]string{}}
 		if f != nil {
 			if err := l.read(f, all); err != nil {
@@ -93,7 +94,7 @@ expires, how often it was sent, and why it has not arrived.`,
 
 // A listing prints letters.
 type listing struct {
-	out   *cli.Printer
+	out   *console.Printer
 	names map[zyre.ID]string
 	rows  [][]string
 	count int
@@ -162,7 +163,7 @@ func (l *listing) add(s *boxfile.Status) error {
 	if l.out.JSON {
 		l.out.Object(j)
 	} else {
-		l.rows = append(l.rows, []string{s.Key, to, state, j.Posted.Format(time.DateTime), j.Expires.Format(time.DateTime), strconv.Itoa(j.Tries), cli.Escape(j.Reason)})
+		l.rows = append(l.rows, []string{s.Key, to, state, j.Posted.Format(time.DateTime), j.Expires.Format(time.DateTime), strconv.Itoa(j.Tries), console.Escape(j.Reason)})
 	}
 	if l.count%tableRows == 0 {
 		return l.flush()
@@ -173,9 +174,9 @@ func (l *listing) add(s *boxfile.Status) error {
 func receiverText(s *boxfile.Status, name string) string {
 	text := s.To.String()
 	if s.To.IsZero() {
-		text = cli.Escape(name)
+		text = console.Escape(name)
 	} else if name != "" {
-		text = cli.NameWithID(name, s.To)
+		text = console.NameWithID(name, s.To)
 	}
 	if s.Service != "inbox" {
 		text += " @" + s.Service
@@ -187,7 +188,7 @@ func (l *listing) flush() error {
 	if len(l.rows) > 0 {
 		table := append([][]string{{"KEY", "TO", "STATE", "POSTED", "EXPIRES", "TRIES", "WHY"}}, l.rows...)
 		l.rows = nil
-		if err := cli.WriteTable(l.out.W, table); err != nil {
+		if err := console.WriteTable(l.out.W, table); err != nil {
 			return err
 		}
 	}
@@ -203,7 +204,7 @@ are in "zyre letters ls". A letter that was sent before may have been handled.`,
 		Example: `  zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
 		Args:    cli.Wants(1, 1, "KEY"),
 	}
-	return onBox(cmd, func(f *boxfile.File, out *cli.Printer, args []string) error {
+	return onBox(cmd, func(f *boxfile.File, out *console.Printer, args []string) error {
 		key := args[0]
 		if f == nil {
 			return fmt.Errorf("%q: %w", key, boxfile.ErrUnknown)

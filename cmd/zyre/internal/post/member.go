@@ -4,8 +4,9 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -44,22 +45,22 @@ func (p *poster) service() string { return cmp.Or(p.letter.Service, "inbox") }
 // one that may not.
 func (s *sender) receivers() (_ []zyre.Peer, refusal error) {
 	policy := access.Of(s.node).Policy()
-	meant := cli.FilterPeers(s.node.PeersByGroup(naming.ServiceGroup+s.service()), func(p zyre.Peer) bool {
+	meant := lookup.FilterPeers(s.node.PeersByGroup(naming.ServiceGroup+s.service()), func(p zyre.Peer) bool {
 		if s.letter.Member != "" {
-			return policy.HasName(cli.KeyOf(s.node, p.Headers), s.letter.Member)
+			return policy.HasName(console.KeyOf(s.node, p.Headers), s.letter.Member)
 		}
 		return s.letter.To.IsZero() || s.letter.To == p.ID
 	})
-	return cli.Servers(s.node, meant, s.service(), s.letter.Body)
+	return lookup.Servers(s.node, meant, s.service(), s.letter.Body)
 }
 
 // absence says why no receiver is there.
 func (s *sender) absence() string {
 	if _, refusal := s.receivers(); refusal != nil {
-		return cli.Escape(refusal.Error())
+		return console.Escape(refusal.Error())
 	}
-	if _, err := cli.FindNode(s.node, s.node.Peers(), s.letter.Member); s.letter.Member != "" && err == nil {
-		return cli.Escape(s.letter.Member) + " is here, but takes no letters"
+	if _, err := lookup.FindNode(s.node, s.node.Peers(), s.letter.Member); s.letter.Member != "" && err == nil {
+		return console.Escape(s.letter.Member) + " is here, but takes no letters"
 	}
 	return "the receiver is not connected"
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -84,7 +85,7 @@ type poster struct {
 
 	// These change when the post takes over the box.
 	file *boxfile.File
-	out  *cli.Printer
+	out  *console.Printer
 	open *letters.Box // nil while another program has the box open
 }
 
@@ -95,16 +96,16 @@ func (p *poster) parseReceiver(to string) error {
 	id, notID := zyre.ParseID(to)
 	switch {
 	case to == "@inbox":
-		return cli.Usagef("@inbox would be anybody: want the name or ID of the receiver")
+		return console.Usagef("@inbox would be anybody: want the name or ID of the receiver")
 	case isService:
 		p.letter.Service = name
 		if err := boxfile.CheckService(name); err != nil {
-			return &cli.UsageError{Err: err}
+			return &console.UsageError{Err: err}
 		}
 	case notID == nil && !id.IsZero():
 		p.letter.To = id
 	case notID == nil || to == "" || len(to) > maxName:
-		return cli.Usagef("no node can be called %q: want a name of 1 to %d bytes, an ID, or @SERVICE", to, maxName)
+		return console.Usagef("no node can be called %q: want a name of 1 to %d bytes, an ID, or @SERVICE", to, maxName)
 	default:
 		p.name = to
 	}
@@ -145,7 +146,7 @@ func (p *poster) run(ctx context.Context) error {
 func (p *poster) takeOver() error {
 	wait := max(p.wait-time.Since(p.moved).Truncate(leastWait), min(p.wait, leastWait))
 	opened := false
-	err := withBox(p.cmd, p.flags, p.path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *cli.Printer) error {
+	err := withBox(p.cmd, p.flags, p.path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
 		opened = true
 		return boxfile.Use(ctx, p.path, func(f *boxfile.File) error {
 			p.file = f
@@ -193,7 +194,7 @@ func (p *poster) followName(ctx context.Context) error {
 	}
 	former := cmp.Or(p.letter.To, known.Former)
 	if !former.IsZero() {
-		p.cmd.PrintErrf("the ID of %s has changed from %s to %s: earlier letters wait for the old one, see \"zyre letters ls\"\n", cli.Escape(p.name), former, known.Peer)
+		p.cmd.PrintErrf("the ID of %s has changed from %s to %s: earlier letters wait for the old one, see \"zyre letters ls\"\n", console.Escape(p.name), former, known.Peer)
 		_ = p.file.Commit(ctx, func(tx *boxfile.Tx) error { return tx.ForgetFormer(known) }) // At worst, the next post says it again.
 	}
 	if p.key == "" {
@@ -261,5 +262,5 @@ func suffix(answer []byte) string {
 	if len(answer) == 0 {
 		return ""
 	}
-	return ": " + cli.Escape(strings.TrimSpace(string(answer)))
+	return ": " + console.Escape(strings.TrimSpace(string(answer)))
 }

@@ -11,9 +11,10 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -24,7 +25,7 @@ import (
 type reader struct {
 	node     *zyre.Node
 	service  string
-	out      *cli.Printer
+	out      *console.Printer
 	stderr   io.Writer
 	commands *execute.Supervisor
 	args     []string
@@ -51,7 +52,7 @@ func (r *reader) take(ctx context.Context, d *letters.Delivery) ([]byte, error) 
 	if err := servicerules.Admit(access.Of(r.node), d.FromKey, r.service, d.Body); err != nil {
 		return nil, service.Fail(servicerules.Code, err.Error())
 	}
-	from := cli.CallerName(r.node, d.From, d.FromKey)
+	from := lookup.CallerName(r.node, d.From, d.FromKey)
 	var answer []byte
 	if len(r.args) > 0 {
 		var err error
@@ -66,7 +67,7 @@ func (r *reader) take(ctx context.Context, d *letters.Delivery) ([]byte, error) 
 		l.Body64 = d.Body
 	}
 	r.out.Object(l)
-	r.out.Linef("%s %s: %s", time.Now().Format(time.DateTime), cli.NameWithID(from, d.From), cli.Escape(strings.TrimSuffix(string(d.Body), "\n")))
+	r.out.Linef("%s %s: %s", time.Now().Format(time.DateTime), console.NameWithID(from, d.From), console.Escape(strings.TrimSuffix(string(d.Body), "\n")))
 	if err := r.out.Flush(); err != nil && len(r.args) == 0 {
 		return nil, err // Printing is the effect of the letter.
 	}
@@ -92,10 +93,10 @@ func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([
 	}
 	var answer []byte
 	stderr := &execute.LastLine{W: r.stderr}
-	env := []string{"ZYRE_PEER=" + d.From.String(), "ZYRE_PEER_NAME=" + cli.Escape(sender), "ZYRE_KEY=" + d.Key}
+	env := []string{"ZYRE_PEER=" + d.From.String(), "ZYRE_PEER_NAME=" + console.Escape(sender), "ZYRE_KEY=" + d.Key}
 	err := r.commands.Run(ctx, &execute.Command{
 		Args:  r.args,
-		Env:   append(env, cli.PeerVariables(r.node, d.FromKey)...),
+		Env:   append(env, lookup.PeerVariables(r.node, d.FromKey)...),
 		Stdin: bytes.NewReader(d.Body),
 		Stdout: execute.WriterFunc(func(piece []byte) error {
 			if len(answer)+len(piece) > maxOutput {

@@ -6,9 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
@@ -42,9 +44,9 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 			return err
 		}
 	}
-	_ = cli.AwaitFirst(ctx, s.node, wait, func() bool { return s.isThere() || s.hasNamesake() }) // The letter waits in any case.
+	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isThere() || s.hasNamesake() }) // The letter waits in any case.
 	for began := time.Now(); !s.isThere() && s.hasNamesake() && time.Since(began) < renameTime; {
-		if cli.Pause(ctx, pollTime) != nil {
+		if lifecycle.Pause(ctx, pollTime) != nil {
 			break
 		}
 		if err := s.followName(ctx); err != nil {
@@ -97,27 +99,27 @@ func (s *sender) inboxes() []zyre.Peer { return s.node.PeersByGroup(naming.Servi
 // meet addresses the letter to the peer that takes letters under a name that the box does not know.
 func (s *sender) meet(ctx context.Context, wait time.Duration) error {
 	isHere := func() bool {
-		_, err := cli.FindNode(s.node, s.inboxes(), s.name)
+		_, err := lookup.FindNode(s.node, s.inboxes(), s.name)
 		return err == nil
 	}
-	if err := cli.AwaitFirst(ctx, s.node, wait, isHere); err != nil {
+	if err := lookup.AwaitFirst(ctx, s.node, wait, isHere); err != nil {
 		return err
 	}
-	if err := cli.Pause(ctx, min(wait, cli.QuietTime)); err != nil { // A second peer would make the name ambiguous.
-		return fmt.Errorf("stopped while waiting for %s: %w", cli.Escape(s.name), err)
+	if err := lifecycle.Pause(ctx, min(wait, lookup.QuietTime)); err != nil { // A second peer would make the name ambiguous.
+		return fmt.Errorf("stopped while waiting for %s: %w", console.Escape(s.name), err)
 	}
 	s.addressMember(access.Of(s.node).Policy()) // A peer may have brought a newer roster.
 	if s.addressed() {
 		return nil
 	}
-	peer, err := cli.FindPeer(s.inboxes(), s.name)
+	peer, err := lookup.FindPeer(s.inboxes(), s.name)
 	if err == nil {
 		s.letter.To = peer.ID
 		s.name = ""
 		return nil
 	}
-	if other, missing := cli.FindPeer(s.node.Peers(), s.name); missing == nil {
-		return fmt.Errorf("%s is here, but takes no letters: start \"zyre inbox\" there, or write to the ID %s", cli.Escape(other.Name), other.ID)
+	if other, missing := lookup.FindPeer(s.node.Peers(), s.name); missing == nil {
+		return fmt.Errorf("%s is here, but takes no letters: start \"zyre inbox\" there, or write to the ID %s", console.Escape(other.Name), other.ID)
 	}
 	return fmt.Errorf("waited %v for a node that takes letters: %w; use the ID for a receiver that this box has never met", wait, err)
 }

@@ -12,6 +12,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/text/natsurl"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -63,7 +65,7 @@ into the environment variable NATS_URL to keep it out of the list of processes.`
 // noArguments refuses arguments without quoting them, because they may be a URL or a part of a password.
 func noArguments(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return cli.Usagef("%s takes no arguments: put the URL behind --nats, and in quotes", cmd.CommandPath())
+		return console.Usagef("%s takes no arguments: put the URL behind --nats, and in quotes", cmd.CommandPath())
 	}
 	return nil
 }
@@ -90,7 +92,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	}
 	c.flags.Groups = nil // The bridge joins them once it has its server.
 	c.flags.Limits.EventMsgs = maxWaiting
-	return c.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) (err error) {
+	return c.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) (err error) {
 		if c.cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel); err != nil {
 			return err
 		}
@@ -111,20 +113,20 @@ func (c *command) check(cmd *cobra.Command) error {
 	switch {
 	case cfg.Site == "" && c.hub != "" && len(cfg.Groups)+len(cfg.Export)+len(cfg.Import) == 0:
 		if flag := c.login.anyFlag(); flag != "" {
-			return cli.Usagef("--%s is for the bridge of a --site: the hub has its users and certificates in --hub FILE", flag)
+			return console.Usagef("--%s is for the bridge of a --site: the hub has its users and certificates in --hub FILE", flag)
 		}
 		return nil
 	case cfg.Site == "":
-		return cli.Usagef("want --site and the name of this mesh")
+		return console.Usagef("want --site and the name of this mesh")
 	case cfg.URL == "" && c.hub == "":
-		return cli.Usagef("want --nats and the URL of the NATS server, or --hub")
+		return console.Usagef("want --nats and the URL of the NATS server, or --hub")
 	}
 	servers, err := natsurl.Parse(cfg.URL)
 	if err != nil {
-		return cli.Usagef("--nats or NATS_URL: %w", err)
+		return console.Usagef("--nats or NATS_URL: %w", err)
 	}
 	if err := cfg.Check(); err != nil {
-		return &cli.UsageError{Err: err}
+		return &console.UsageError{Err: err}
 	}
 	// The client's own lookup of a name cannot be interrupted.
 	cfg.Options = []nats.Option{nats.SkipHostLookup()}
@@ -139,7 +141,7 @@ const maxWaiting = 2048
 const watchTime = 100 * time.Millisecond
 
 // watch prints whether the bridge acts until ctx ends, and closes it.
-func watch(ctx context.Context, br *bridge.Bridge, out *cli.Printer, site string) error {
+func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site string) error {
 	say(out, site, "STANDBY")
 	acting := false
 	for t := time.NewTicker(watchTime); ctx.Err() == nil; {
@@ -153,14 +155,14 @@ func watch(ctx context.Context, br *bridge.Bridge, out *cli.Printer, site string
 			}
 		}
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), cli.CloseTimeout)
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lifecycle.CloseTimeout)
 	defer cancel()
 	return br.Close(last)
 }
 
-func say(out *cli.Printer, site, state string) {
+func say(out *console.Printer, site, state string) {
 	words := map[string]string{"ACTING": "this bridge passes the shouts of", "STANDBY": "this bridge stands by for"}
-	out.Linef("%s %s %s", out.Clock(), words[state], cli.Escape(site))
+	out.Linef("%s %s %s", out.Clock(), words[state], console.Escape(site))
 	out.Object(struct {
 		Type string `json:"type"`
 		Site string `json:"site"`

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/bridge"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -32,7 +32,7 @@ type jsonWaiting struct {
 }
 
 // connect starts the bridge. It waits for a server that is not up, but not for one that refuses it.
-func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.Node, out *cli.Printer) (*bridge.Bridge, error) {
+func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.Node, out *console.Printer) (*bridge.Bridge, error) {
 	var told time.Time
 	for {
 		cfg := c.cfg
@@ -51,13 +51,13 @@ func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.No
 		if told.IsZero() || time.Since(told) >= remindTime {
 			told = time.Now()
 			reason := strings.TrimPrefix(err.Error(), "bridge: ")
-			cmd.PrintErrf("zyre: waiting for the NATS server: %s\n", cli.Escape(reason))
+			cmd.PrintErrf("zyre: waiting for the NATS server: %s\n", console.Escape(reason))
 			out.Object(jsonWaiting{Type: "WAITING", Site: cfg.Site, Reason: reason})
 			_ = out.Flush() // reported at the end
 		}
 		// Events that nobody receives would pile up, and delay other nodes.
 		pause, cancel := context.WithTimeout(ctx, redialTime)
-		err = cli.Follow(pause, node, out, func(*zyre.Event) error { return nil })
+		err = console.Follow(pause, node, out, func(*zyre.Event) error { return nil })
 		<-pause.Done()
 		cancel()
 		if err != nil {

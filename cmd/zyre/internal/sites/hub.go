@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 const (
@@ -79,12 +80,12 @@ func (h *hub) close() {
 func parseAddress(at string) (*server.Options, error) {
 	const want = "want host:port, such as :4222, or a configuration file that exists"
 	if strings.Contains(at, "@") || strings.Contains(at, "://") {
-		return nil, cli.Usagef("%s; a URL or a user belongs to --nats", want)
+		return nil, console.Usagef("%s; a URL or a user belongs to --nats", want)
 	}
 	host, port, err := net.SplitHostPort(at)
 	n, badPort := strconv.Atoi(port)
 	if err != nil || badPort != nil || n < 0 || n > cli.MaxPort {
-		return nil, cli.Usagef("%s, but got %q", want, at)
+		return nil, console.Usagef("%s, but got %q", want, at)
 	}
 	return &server.Options{Host: host, Port: cmp.Or(n, server.RANDOM_PORT)}, nil
 }
@@ -106,7 +107,7 @@ func (h *hub) warnIfOpen(opts *server.Options) {
 	verifies := opts.TLSConfig != nil && opts.TLSConfig.ClientAuth == tls.RequireAndVerifyClientCert && !opts.AllowNonTLS
 	advice := "see --hub FILE"
 	if h.file != "" {
-		advice = "add authorization { users: [...] } to " + cli.Escape(h.file)
+		advice = "add authorization { users: [...] } to " + console.Escape(h.file)
 	}
 	switch {
 	case hasOperator || verifies:
@@ -117,7 +118,7 @@ func (h *hub) warnIfOpen(opts *server.Options) {
 	}
 	for _, name := range withoutPassword(opts) {
 		h.cmd.PrintErrf("zyre: the user %q has no password: anybody may log in with that name; set one in %s, in quotes or in a variable that is not empty\n",
-			name, cli.Escape(h.file))
+			name, console.Escape(h.file))
 	}
 }
 
@@ -141,7 +142,7 @@ func withoutPassword(opts *server.Options) (names []string) {
 func (h *hub) reloadOnHangup() {
 	for range h.hangups {
 		if err := h.reload(); err != nil {
-			h.cmd.PrintErrf("zyre: the NATS server keeps its configuration: %s\n", cli.Escape(err.Error()))
+			h.cmd.PrintErrf("zyre: the NATS server keeps its configuration: %s\n", console.Escape(err.Error()))
 		}
 	}
 }
@@ -168,7 +169,7 @@ func (h *hub) reload() error {
 	if err := h.server.ReloadOptions(opts); err != nil {
 		return h.reloadError(err)
 	}
-	h.cmd.PrintErrf("zyre: the NATS server has reloaded %s\n", cli.Escape(h.file))
+	h.cmd.PrintErrf("zyre: the NATS server has reloaded %s\n", console.Escape(h.file))
 	h.warnIfOpen(opts)
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // setLogger gives the server the log that its file asks for. Without a file, it logs only trouble.
@@ -100,5 +100,5 @@ func (l *errorLog) Errorf(format string, args ...any) { l.print(format, args) }
 func (l *errorLog) Fatalf(format string, args ...any) { l.print(format, args) }
 
 func (l *errorLog) print(format string, args []any) {
-	l.cmd.PrintErrln("zyre: NATS server: " + cli.Escape(fmt.Sprintf(format, args...)))
+	l.cmd.PrintErrln("zyre: NATS server: " + console.Escape(fmt.Sprintf(format, args...)))
 }

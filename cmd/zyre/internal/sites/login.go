@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
@@ -70,7 +71,7 @@ func (f *loginFile) isFlag() bool { return f.path != "" && !f.inherited }
 
 func (f *loginFile) inherit() {
 	if f.path == "" {
-		f.path = cli.ExpandHome(os.Getenv(f.variable))
+		f.path = console.ExpandHome(os.Getenv(f.variable))
 		f.inherited = true
 	}
 }
@@ -80,9 +81,9 @@ func (f *loginFile) inherit() {
 func (l *login) load(cmd *cobra.Command, urlHasUser bool) error {
 	switch {
 	case l.creds.isFlag() && l.nkey.isFlag():
-		return cli.Usagef("want --creds or --nkey, not both")
+		return console.Usagef("want --creds or --nkey, not both")
 	case l.nkey.isFlag() && urlHasUser:
-		return cli.Usagef("want --nkey or a user in the URL, not both")
+		return console.Usagef("want --nkey or a user in the URL, not both")
 	case !l.creds.isFlag() && !l.nkey.isFlag() && !urlHasUser:
 		l.creds.inherit()
 		if l.creds.path == "" {
@@ -106,10 +107,10 @@ func (l *login) load(cmd *cobra.Command, urlHasUser bool) error {
 		}
 		err := part.check()
 		if err != nil && (part.file.isFlag() || part.other.isFlag()) {
-			return &cli.UsageError{Err: err}
+			return &console.UsageError{Err: err}
 		}
 		if err != nil {
-			cmd.PrintErrf("zyre: ignoring %s\n", cli.Escape(err.Error()))
+			cmd.PrintErrf("zyre: ignoring %s\n", console.Escape(err.Error()))
 			part.file.path = ""
 			part.other.path = ""
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/tester/remote"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -42,10 +43,10 @@ Without a token of 16 bytes or more, the agent and its nodes use loopback only.`
 			if err != nil {
 				return err
 			}
-			if err := cli.CheckValue("--team", zyre.Config{Groups: []string{team}}); err != nil {
+			if err := console.CheckValue("--team", zyre.Config{Groups: []string{team}}); err != nil {
 				return err
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), flags.JSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 			cfg.Name = name
 			err = remote.Serve(cmd.Context(), remote.AgentConfig{
 				Name: name, Team: team, Token: os.Getenv(tokenVariable), Node: cfg, Process: startHouse, Logger: cfg.Logger,
@@ -73,12 +74,12 @@ func agentName(given string) (string, error) {
 	if given == "" {
 		host, err := os.Hostname()
 		if err != nil {
-			return "", cli.Usagef("this computer has no name (%w): give one with --name", err)
+			return "", console.Usagef("this computer has no name (%w): give one with --name", err)
 		}
 		given = host
 	}
 	if !remote.IsName(given) {
-		return "", cli.Usagef("--name %q: want 1 to 64 letters, digits and -_.", given)
+		return "", console.Usagef("--name %q: want 1 to 64 letters, digits and -_.", given)
 	}
 	return given, nil
 }

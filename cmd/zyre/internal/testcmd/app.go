@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/apptest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 )
 
@@ -54,7 +55,7 @@ leaves nothing behind but DIR. docs/tester-app.md has an example.`,
 				o.Seed = 1 + rand.Uint64N(randomSeeds)
 			}
 			if cmd.Flags().Changed("check") && strings.TrimSpace(o.Check) == "" {
-				return cli.Usagef("--check is empty: want a line for the shell")
+				return console.Usagef("--check is empty: want a line for the shell")
 			}
 			if err := o.complete(); err != nil {
 				return err
@@ -82,17 +83,17 @@ leaves nothing behind but DIR. docs/tester-app.md has an example.`,
 func (o *appOptions) complete() (err error) {
 	switch {
 	case o.Hosts < 1 || o.Hosts > apptest.MaxHosts:
-		return cli.Usagef("--hosts %d: want 1 to %d", o.Hosts, apptest.MaxHosts)
+		return console.Usagef("--hosts %d: want 1 to %d", o.Hosts, apptest.MaxHosts)
 	case o.Duration < apptest.MinDuration || o.Duration > apptest.MaxDuration:
-		return cli.Usagef("--duration %v: want 1s to 24h", o.Duration)
+		return console.Usagef("--duration %v: want 1s to 24h", o.Duration)
 	case o.Settle <= 0:
-		return cli.Usagef("--settle %v: want more than 0s", o.Settle)
+		return console.Usagef("--settle %v: want more than 0s", o.Settle)
 	case !strings.EqualFold(o.link, "lan") && !strings.EqualFold(o.link, "wifi"):
-		return cli.Usagef("--link %q: want lan or wifi", o.link)
+		return console.Usagef("--link %q: want lan or wifi", o.link)
 	}
 	o.WiFi = strings.EqualFold(o.link, "wifi")
 	if o.Kinds, err = apptest.ParseKinds(o.faults, o.Hosts); err != nil {
-		return cli.Usagef("--faults: %w", err)
+		return console.Usagef("--faults: %w", err)
 	}
 	err = execute.Check(o.Command)
 	if err != nil && len(o.Command) > 0 && !strings.Contains(o.Command[0], "/") {
@@ -125,7 +126,7 @@ func (o *appOptions) run(cmd *cobra.Command) error {
 	if err := o.prepareFiles(); err != nil {
 		return err
 	}
-	out := appPrinter{cli.NewPrinter(cmd.OutOrStdout(), o.json), cli.PaletteOf(cmd.OutOrStdout())}
+	out := appPrinter{console.NewPrinter(cmd.OutOrStdout(), o.json), console.PaletteOf(cmd.OutOrStdout())}
 	r, err := apptest.Run(cmd.Context(), o.Config, out.event)
 	if r == nil {
 		return stopped(cmd.Context(), err)

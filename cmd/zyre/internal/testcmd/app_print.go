@@ -4,15 +4,15 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/apptest"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
 // appPrinter prints the report of zyre tester app.
 type appPrinter struct {
-	*cli.Printer
-	colors cli.Palette
+	*console.Printer
+	colors console.Palette
 }
 
 // event prints a line of the time line. A bar marks what a program has printed.

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/tester/cluster"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -50,7 +51,7 @@ removes those of a killed run.`,
   zyre tester cluster --scenario cut-in-5s --scenario renumber --hosts 7`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			out := cli.NewPrinter(cmd.OutOrStdout(), o.json)
+			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
 			if list {
 				return printScenarios(out, cluster.Scenarios())
 			}
@@ -78,15 +79,15 @@ removes those of a killed run.`,
 func (o *clusterOptions) chosen() ([]cluster.Scenario, error) {
 	switch {
 	case o.hosts < cluster.MinHosts || o.hosts > cluster.MaxHosts:
-		return nil, cli.Usagef("--hosts %d: want %d to %d", o.hosts, cluster.MinHosts, cluster.MaxHosts)
+		return nil, console.Usagef("--hosts %d: want %d to %d", o.hosts, cluster.MinHosts, cluster.MaxHosts)
 	case o.parallel < 1 || o.parallel > 32:
-		return nil, cli.Usagef("--parallel %d: want 1 to 32", o.parallel)
+		return nil, console.Usagef("--parallel %d: want 1 to 32", o.parallel)
 	case o.quick && len(o.scenarios) > 0:
-		return nil, cli.Usagef("--quick and --scenario exclude each other")
+		return nil, console.Usagef("--quick and --scenario exclude each other")
 	case len(o.scenarios) > 0:
 		found, unknown := cluster.Find(o.scenarios)
 		if len(unknown) > 0 {
-			return nil, cli.Usagef("no scenario is called %s; --list lists them", strings.Join(unknown, ", "))
+			return nil, console.Usagef("no scenario is called %s; --list lists them", strings.Join(unknown, ", "))
 		}
 		return found, nil
 	}
@@ -100,7 +101,7 @@ func (o *clusterOptions) chosen() ([]cluster.Scenario, error) {
 }
 
 // run plays scenarios, several at a time, and prints each when it ends.
-func (o *clusterOptions) run(cmd *cobra.Command, out *cli.Printer, play []cluster.Scenario) error {
+func (o *clusterOptions) run(cmd *cobra.Command, out *console.Printer, play []cluster.Scenario) error {
 	if err := netlab.Able(); err != nil {
 		return fmt.Errorf("zyre tester cluster %w", err)
 	}
@@ -162,7 +163,7 @@ func (o *clusterOptions) traceOf(scenario string) (*trace.Writer, error) {
 }
 
 // printScenarios prints a list of them.
-func printScenarios(p *cli.Printer, all []cluster.Scenario) error {
+func printScenarios(p *console.Printer, all []cluster.Scenario) error {
 	for _, s := range all {
 		p.Object(struct {
 			Type  string  `json:"type"`
@@ -181,13 +182,13 @@ func printScenarios(p *cli.Printer, all []cluster.Scenario) error {
 			}
 			rows = append(rows, []string{s.Name, s.Takes.Round(time.Second).String(), quick, s.About})
 		}
-		_ = cli.WriteTable(p.W, rows) // the error sticks to p
+		_ = console.WriteTable(p.W, rows) // the error sticks to p
 	}
 	return p.Flush()
 }
 
 // printScenario prints the result of a scenario.
-func printScenario(p *cli.Printer, o *cluster.Outcome) {
+func printScenario(p *console.Printer, o *cluster.Outcome) {
 	word, failed := "ok", ""
 	if !o.OK() {
 		word = "FAILED"
@@ -210,14 +211,14 @@ func printScenario(p *cli.Printer, o *cluster.Outcome) {
 	if o.Figures.Starts > 0 { // scenarios on slow links record no history
 		messages = fmt.Sprintf(", %d messages delivered, %d reported lost", o.Figures.Delivered, o.Figures.Lost)
 	}
-	p.Linef("%-7s%-17s %s%s", word, o.Scenario, cli.FormatDuration(o.Took), messages)
+	p.Linef("%-7s%-17s %s%s", word, o.Scenario, console.FormatDuration(o.Took), messages)
 	for _, n := range o.Notes {
 		p.Linef("         %s: %s", n.Name, n.Value)
 	}
 	if failed != "" {
-		p.Linef("         %s", strings.ReplaceAll(cli.Escape(failed), `\n`, "\n         "))
+		p.Linef("         %s", strings.ReplaceAll(console.Escape(failed), `\n`, "\n         "))
 	}
 	for _, line := range o.Violations {
-		p.Linef("         VIOLATION %s", cli.Escape(line))
+		p.Linef("         VIOLATION %s", console.Escape(line))
 	}
 }

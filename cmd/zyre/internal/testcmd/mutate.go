@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/tester/tamper"
 )
 
@@ -41,10 +42,10 @@ messages, so these are only counted. A crash ends this command.
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Nodes < 2 || o.Nodes > tamper.MaxNodes {
-				return cli.Usagef("--nodes %d: want 2 to %d", o.Nodes, tamper.MaxNodes)
+				return console.Usagef("--nodes %d: want 2 to %d", o.Nodes, tamper.MaxNodes)
 			}
 			if o.Duration < time.Second || o.Settle < time.Second {
-				return cli.Usagef("--duration and --settle: want at least 1s")
+				return console.Usagef("--duration and --settle: want at least 1s")
 			}
 			if err := cli.EnoughFiles(2 * o.Nodes); err != nil { // each connection is two
 				return err
@@ -67,7 +68,7 @@ messages, so these are only counted. A crash ends this command.
 }
 
 func (o *mutateOptions) run(cmd *cobra.Command) error {
-	out := cli.NewPrinter(cmd.OutOrStdout(), o.json)
+	out := console.NewPrinter(cmd.OutOrStdout(), o.json)
 	out.Linef("%d nodes, %s, for %v, seed %d", o.Nodes, mechanism(o.Secure), o.Duration, o.Seed)
 	if err := out.Flush(); err != nil {
 		return err
@@ -99,7 +100,7 @@ func mechanism(secure bool) string {
 }
 
 // printMutated prints the outcome.
-func printMutated(p *cli.Printer, o *tamper.Outcome, opts *mutateOptions) {
+func printMutated(p *console.Printer, o *tamper.Outcome, opts *mutateOptions) {
 	p.Object(struct {
 		Type   string `json:"type"`
 		Seed   uint64 `json:"seed"`
@@ -118,7 +119,7 @@ func printMutated(p *cli.Printer, o *tamper.Outcome, opts *mutateOptions) {
 	p.Linef("  %-12s %d sent, %d deliveries; %d that nobody sent, %d twice, missing or out of order",
 		"messages", o.Sent, o.Received, o.False, o.Odd)
 	p.Linef("  %-12s all had heard each other after %s; %d goroutines, %d files, %d KiB of heap more than before; 0 crashes",
-		"at the end", cli.FormatDuration(o.Met), o.More.Goroutines, o.More.Files, o.More.Heap>>10)
+		"at the end", console.FormatDuration(o.Met), o.More.Goroutines, o.More.Files, o.More.Heap>>10)
 	p.Linef("%d violations", o.Count)
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/tester/plan"
 	"github.com/zyremesh/go-zyre/tester/remote"
@@ -51,7 +52,7 @@ docs/testing.md describes plans. Progress goes to standard error.`,
 			if err != nil {
 				return err
 			}
-			if err := cli.CheckValue("--team", zyre.Config{Groups: []string{o.team}}); err != nil {
+			if err := console.CheckValue("--team", zyre.Config{Groups: []string{o.team}}); err != nil {
 				return err
 			}
 			if o.html != "" {
@@ -59,7 +60,7 @@ docs/testing.md describes plans. Progress goes to standard error.`,
 					return fmt.Errorf("--html: %w", err)
 				}
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), o.mesh.JSON)
+			out := console.NewPrinter(cmd.OutOrStdout(), o.mesh.JSON)
 			return withTrace(o.trace, func(w *trace.Writer) error { return o.run(cmd, out, p, cfg, w) })
 		},
 	}
@@ -84,7 +85,7 @@ func readPlan(cmd *cobra.Command, name string) (*plan.Plan, error) {
 	} else {
 		f, err := os.Open(name)
 		if err != nil {
-			return nil, cli.Usagef("PLAN: %w", err)
+			return nil, console.Usagef("PLAN: %w", err)
 		}
 		defer func() { _ = f.Close() }()
 		if text, err = io.ReadAll(io.LimitReader(f, plan.MaxBytes+1)); err != nil {
@@ -96,16 +97,16 @@ func readPlan(cmd *cobra.Command, name string) (*plan.Plan, error) {
 		err = fmt.Errorf("%s: %w", name, err)
 	}
 	if err != nil {
-		return nil, &cli.UsageError{Err: err}
+		return nil, &console.UsageError{Err: err}
 	}
 	return p, nil
 }
 
-func (o *runOptions) run(cmd *cobra.Command, out *cli.Printer, p *plan.Plan, cfg zyre.Config, w *trace.Writer) error {
+func (o *runOptions) run(cmd *cobra.Command, out *console.Printer, p *plan.Plan, cfg zyre.Config, w *trace.Writer) error {
 	r, failed := remote.Run(cmd.Context(), remote.Config{
 		Plan: p, Team: o.team, Token: os.Getenv(tokenVariable), Node: cfg, Wait: o.wait, Trace: w,
 		Progress: func(line string) { _, _ = fmt.Fprintln(cmd.ErrOrStderr(), line) },
-		Violated: func(line string) { _, _ = fmt.Fprintln(cmd.ErrOrStderr(), "VIOLATION "+cli.Escape(line)) },
+		Violated: func(line string) { _, _ = fmt.Fprintln(cmd.ErrOrStderr(), "VIOLATION "+console.Escape(line)) },
 	})
 	err := o.write(out, r)
 	switch failed = stopped(cmd.Context(), failed); {
@@ -118,7 +119,7 @@ func (o *runOptions) run(cmd *cobra.Command, out *cli.Printer, p *plan.Plan, cfg
 }
 
 // write writes the report in the requested formats.
-func (o *runOptions) write(out *cli.Printer, r *report.Report) error {
+func (o *runOptions) write(out *console.Printer, r *report.Report) error {
 	err := error(nil)
 	if out.JSON {
 		err = r.JSON(out.W)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/tester/check"
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -45,12 +46,12 @@ LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`,
 		Args: cli.Paths(1, 1, "FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(o.pair) != 0 && len(o.pair) != 2 {
-				return cli.Usagef("--pair wants two nodes, as in na,nb")
+				return console.Usagef("--pair wants two nodes, as in na,nb")
 			}
 			if o.svg != "" && len(o.pair) == 0 {
-				return cli.Usagef("--svg draws a --pair")
+				return console.Usagef("--svg draws a --pair")
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), o.json)
+			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
 			return errors.Join(o.show(args[0], out), out.Flush())
 		},
 	}
@@ -67,7 +68,7 @@ LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`,
 	return cmd
 }
 
-func (o *showOptions) show(file string, out *cli.Printer) error {
+func (o *showOptions) show(file string, out *console.Printer) error {
 	switch {
 	case o.check:
 		return o.judge(file, out)
@@ -78,7 +79,7 @@ func (o *showOptions) show(file string, out *cli.Printer) error {
 	for _, name := range o.kinds {
 		k, err := history.ParseKind(name)
 		if err != nil {
-			return cli.Usagef("--kind: %v", err)
+			return console.Usagef("--kind: %v", err)
 		}
 		kinds[k] = true
 	}
@@ -92,13 +93,13 @@ func (o *showOptions) show(file string, out *cli.Printer) error {
 			Type string `json:"type"`
 			*history.Record
 		}{r.Kind.String(), r})
-		out.Linef("%s", cli.Escape(r.String()))
+		out.Linef("%s", console.Escape(r.String()))
 		return nil
 	})
 }
 
 // judge prints what the test itself concluded from the records.
-func (o *showOptions) judge(file string, out *cli.Printer) error {
+func (o *showOptions) judge(file string, out *console.Printer) error {
 	suite := check.New(check.Config{Sync: o.sync})
 	var last history.Record
 	if err := trace.Each(file, func(r *history.Record) error {
@@ -116,7 +117,7 @@ func (o *showOptions) judge(file string, out *cli.Printer) error {
 	return violated(suite.Count())
 }
 
-func (o *showOptions) draw(file string, out *cli.Printer) error {
+func (o *showOptions) draw(file string, out *console.Printer) error {
 	names := nodeNames{}
 	if err := trace.Each(file, func(r *history.Record) error { names.note(r); return nil }); err != nil {
 		return err
@@ -137,7 +138,7 @@ func (o *showOptions) draw(file string, out *cli.Printer) error {
 		return savefile.Bytes(o.svg, 0o644, []byte(d.SVG()))
 	}
 	for line := range strings.Lines(d.Text()) {
-		out.Linef("%s", cli.Escape(strings.TrimRight(line, "\n")))
+		out.Linef("%s", console.Escape(strings.TrimRight(line, "\n")))
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/tester"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -53,18 +54,18 @@ script for node/testdata.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.seeds < 1 {
-				return cli.Usagef("--seeds %d: want at least 1", o.seeds)
+				return console.Usagef("--seeds %d: want at least 1", o.seeds)
 			}
 			if o.trace != "" && o.seeds > 1 {
-				return cli.Usagef("--trace is for a single seed")
+				return console.Usagef("--trace is for a single seed")
 			}
 			if !cmd.Flags().Changed("seed") {
 				o.seed = rand.Uint64N(1_000_000_000)
 			}
 			if _, err := tester.Draw(o.seed, o.options()); err != nil {
-				return cli.Usagef("%v", err)
+				return console.Usagef("%v", err)
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), o.json)
+			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
 			err := withTrace(o.trace, func(w *trace.Writer) error { return o.run(cmd, out, w) })
 			return errors.Join(stopped(cmd.Context(), err), out.Flush())
 		},
@@ -108,7 +109,7 @@ type played struct {
 	result *tester.Result
 }
 
-func (o *simOptions) run(cmd *cobra.Command, out *cli.Printer, w *trace.Writer) error {
+func (o *simOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Writer) error {
 	var watch tester.Watch
 	if w != nil {
 		watch.Record = func(r *history.Record) { w.Put(r) }

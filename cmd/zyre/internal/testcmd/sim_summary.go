@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/tester"
 )
 
@@ -92,7 +92,7 @@ func (s *simSummary) figures() {
 	}
 }
 
-func printSimSummary(p *cli.Printer, s *simSummary) {
+func printSimSummary(p *console.Printer, s *simSummary) {
 	s.figures()
 	p.Object(s)
 	r := &s.report
@@ -130,7 +130,7 @@ func howMany(counts []int, name func(int) string) string {
 	return strings.Join(parts, ", ")
 }
 
-func printSimFailure(p *cli.Printer, r *played, replay string) {
+func printSimFailure(p *console.Printer, r *played, replay string) {
 	f := r.result.Failure
 	p.Object(struct {
 		Type   string `json:"type"`
@@ -144,7 +144,7 @@ func printSimFailure(p *cli.Printer, r *played, replay string) {
 }
 
 // printSimShrunk prints a smaller scenario that fails in the same way.
-func printSimShrunk(p *cli.Printer, r *played) {
+func printSimShrunk(p *console.Printer, r *played) {
 	small, f := tester.Shrink(r.sc, shrinkPlays)
 	if f == nil {
 		return

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/tester/swarm"
 	"github.com/zyremesh/go-zyre/tester/tally"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -46,15 +47,15 @@ At the end, all nodes are started, and must meet.
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.nodes < 2 || o.nodes > maxSwarmNodes {
-				return cli.Usagef("--nodes %d: want 2 to %d", o.nodes, maxSwarmNodes)
+				return console.Usagef("--nodes %d: want 2 to %d", o.nodes, maxSwarmNodes)
 			}
 			if o.duration < time.Second || o.settle < time.Second {
-				return cli.Usagef("--duration and --settle: want at least 1s")
+				return console.Usagef("--duration and --settle: want at least 1s")
 			}
 			if !cmd.Flags().Changed("seed") {
 				o.seed = rand.Uint64N(1_000_000)
 			}
-			out := cli.NewPrinter(cmd.OutOrStdout(), o.json)
+			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
 			err := withTrace(o.trace, func(w *trace.Writer) error {
 				return o.run(cmd, out, w)
 			})
@@ -72,7 +73,7 @@ At the end, all nodes are started, and must meet.
 	return cmd
 }
 
-func (o *swarmOptions) run(cmd *cobra.Command, out *cli.Printer, w *trace.Writer) error {
+func (o *swarmOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Writer) error {
 	port, err := cli.FreePort()
 	if err != nil {
 		return err
@@ -99,7 +100,7 @@ func progressLine(w io.Writer, at time.Duration, m tally.Moment) {
 }
 
 // printSwarm prints the outcome of a swarm.
-func printSwarm(p *cli.Printer, o *swarm.Outcome, seed uint64) {
+func printSwarm(p *console.Printer, o *swarm.Outcome, seed uint64) {
 	p.Object(struct {
 		Type       string        `json:"type"`
 		Seed       uint64        `json:"seed"`
@@ -109,6 +110,6 @@ func printSwarm(p *cli.Printer, o *swarm.Outcome, seed uint64) {
 		tally.Figures
 	}{"SWARM", seed, o.Count, o.Processes, o.Met, o.Figures})
 	printFigures(p, &o.Figures)
-	p.Linef("  %-12s %d, and at the end all had met after %s", "processes", o.Processes, cli.FormatDuration(o.Met))
+	p.Linef("  %-12s %d, and at the end all had met after %s", "processes", o.Processes, console.FormatDuration(o.Met))
 	p.Linef("%d violations", o.Count)
 }

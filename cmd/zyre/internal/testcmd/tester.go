@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/tally"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -37,7 +38,7 @@ each broken promise with its time and its nodes. The exit code is then 1.`,
   zyre tester cluster --quick`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Usagef("%s wants one of app, sim, swarm, mutate, cluster, agent, run, show", cmd.CommandPath())
+				return console.Usagef("%s wants one of app, sim, swarm, mutate, cluster, agent, run, show", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -108,7 +109,7 @@ func stopped(ctx context.Context, err error) error {
 }
 
 // printFigures prints what happened in a history.
-func printFigures(p *cli.Printer, f *tally.Figures) {
+func printFigures(p *console.Printer, f *tally.Figures) {
 	p.Linef("  %-12s %d started, %d stopped politely, %d crashed", "nodes", f.Starts, f.Stops, f.Crashes)
 	p.Linef("  %-12s %d ENTER, %d EXIT, %d EVASIVE", "events", f.Enters, f.Exits, f.Evasive)
 	p.Linef("  %-12s %d joined or left", "groups", f.Changes)
@@ -127,12 +128,12 @@ func printFigures(p *cli.Printer, f *tally.Figures) {
 }
 
 // printViolation prints a broken promise.
-func printViolation(p *cli.Printer, line string) {
+func printViolation(p *console.Printer, line string) {
 	p.Object(struct {
 		Type string `json:"type"`
 		Text string `json:"text"`
 	}{"VIOLATION", line})
-	p.Linef("VIOLATION %s", cli.Escape(line))
+	p.Linef("VIOLATION %s", console.Escape(line))
 	_ = p.Flush() // the error sticks
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/netlab"
@@ -104,8 +105,8 @@ func TestViolationsAreAFailure(t *testing.T) {
 		t.Error(err)
 	}
 	var b strings.Builder
-	printViolation(cli.NewPrinter(&b, false), "at 2s, rule gap: \x1b[2J")
-	printViolation(cli.NewPrinter(&b, true), "at 2s")
+	printViolation(console.NewPrinter(&b, false), "at 2s, rule gap: \x1b[2J")
+	printViolation(console.NewPrinter(&b, true), "at 2s")
 	const want = `VIOLATION at 2s, rule gap: \x1b[2J` + "\n" + `{"type":"VIOLATION","text":"at 2s"}` + "\n"
 	if b.String() != want {
 		t.Errorf("%q, want %q", b.String(), want)

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -40,12 +41,12 @@ peer is printed each --every, --count times.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case every < minTopInterval:
-				return cli.Usagef("--every %v: at least %v", every, minTopInterval)
+				return console.Usagef("--every %v: at least %v", every, minTopInterval)
 			case count < 0:
-				return cli.Usagef("--count %d: must not be negative", count)
+				return console.Usagef("--count %d: must not be negative", count)
 			}
 			in, inOK := cmd.InOrStdin().(*os.File)
-			onTerminal := inOK && term.IsTerminal(int(in.Fd())) && cli.IsTerminal(cmd.OutOrStdout()) && !flags.JSON
+			onTerminal := inOK && term.IsTerminal(int(in.Fd())) && console.IsTerminal(cmd.OutOrStdout()) && !flags.JSON
 			if onTerminal && !cmd.Flags().Changed("log-level") {
 				flags.LogLevel = "off" // log lines would spoil the screen
 			}
@@ -65,7 +66,7 @@ func runTop(cmd *cobra.Command, flags *cli.MeshFlags, hasPage bool, every time.D
 		flags.ShowHint = hint.set
 		defer func() { cli.WriteHint(cmd.ErrOrStderr(), hint.get()) }()
 	}
-	return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *cli.Printer) error {
+	return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 		m, err := service.Attach(node, service.Options{})
 		if err != nil {
 			return err
@@ -100,7 +101,7 @@ func watchTop(ctx context.Context, cmd *cobra.Command, t *topMeter, every time.D
 		defer close(done)
 		t.count(ctx)
 	}()
-	_, err := tea.NewProgram(newTopModel(t, every, cli.PaletteOf(cmd.OutOrStdout())), tea.WithContext(ctx),
+	_, err := tea.NewProgram(newTopModel(t, every, console.PaletteOf(cmd.OutOrStdout())), tea.WithContext(ctx),
 		tea.WithInput(cmd.InOrStdin()), tea.WithOutput(cmd.OutOrStdout()), tea.WithoutSignalHandler()).Run()
 	ended := ctx.Err() != nil // by a signal, which is not a failure
 	cancel()
@@ -112,7 +113,7 @@ func watchTop(ctx context.Context, cmd *cobra.Command, t *topMeter, every time.D
 }
 
 // printTop prints count samples, or until ctx ends if count is 0.
-func printTop(ctx context.Context, t *topMeter, out *cli.Printer, every time.Duration, count int) error {
+func printTop(ctx context.Context, t *topMeter, out *console.Printer, every time.Duration, count int) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	done := make(chan struct{})

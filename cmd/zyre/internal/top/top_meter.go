@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/calls"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -122,7 +122,7 @@ type topSnapshot struct {
 // topPeer is one row.
 type topPeer struct {
 	zyre.Peer
-	proof    cli.Proof
+	proof    console.Proof
 	path     string        // with the name of the relay
 	silence  time.Duration // since it was heard
 	messages float64       // a second, to us
@@ -138,14 +138,14 @@ func (t *topMeter) measure(now time.Time) *topSnapshot {
 	seconds := max(now.Sub(t.last.at).Seconds(), 1e-3)
 	per := func(now, before uint64) float64 { return float64(now-min(before, now)) / seconds }
 	l := &topSnapshot{
-		at: now, name: cli.NameWithID(t.node.Name(), t.node.ID()), stats: stats,
+		at: now, name: console.NameWithID(t.node.Name(), t.node.ID()), stats: stats,
 		sent: per(stats.Sent, t.last.stats.Sent), received: per(stats.Received, t.last.stats.Received),
 		beacons: per(stats.Beacons, t.last.stats.Beacons), hint: t.hint.get(),
 	}
 	for _, p := range peers {
 		said, before := t.received[p.ID], t.last.received[p.ID]
 		l.peers = append(l.peers, topPeer{
-			Peer: p, proof: cli.PeerProof(t.node, p), path: cli.PathText(t.node, p), silence: max(0, now.Sub(p.LastSeen)),
+			Peer: p, proof: console.PeerProof(t.node, p), path: console.PathText(t.node, p), silence: max(0, now.Sub(p.LastSeen)),
 			messages: per(said.messages, before.messages), bytes: per(said.bytes, before.bytes),
 			services: t.services[p.ID.String()],
 		})
@@ -188,7 +188,7 @@ func (p *topPeer) has(text string) bool {
 	if in(p.path) || in(p.proof.Member) || slices.ContainsFunc(p.proof.Roles, in) {
 		return true
 	}
-	if in(p.Name) || in(p.ID.String()) || in(p.Endpoint) || in(cli.StateWord(p.State)) || in(topStates[p.State]) || slices.ContainsFunc(p.Groups, in) {
+	if in(p.Name) || in(p.ID.String()) || in(p.Endpoint) || in(console.StateWord(p.State)) || in(topStates[p.State]) || slices.ContainsFunc(p.Groups, in) {
 		return true
 	}
 	for k, v := range p.Headers {
@@ -200,30 +200,30 @@ func (p *topPeer) has(text string) bool {
 }
 
 // print writes a sample as lines.
-func (l *topSnapshot) print(out *cli.Printer) error {
+func (l *topSnapshot) print(out *console.Printer) error {
 	rows := l.arrange(topOrders[0], false, "")
 	if out.JSON {
 		for i := range rows {
 			out.Object(struct {
-				cli.JSONPeer
+				console.JSONPeer
 				Silence  int64   `json:"silence_ms"`
 				Queued   int     `json:"queued"`
 				Messages float64 `json:"messages_per_s"`
 				Bytes    float64 `json:"bytes_per_s"`
 
 				Services []calls.Offered `json:"services,omitempty"`
-			}{cli.JSONPeerOf(rows[i].Peer, rows[i].proof), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
+			}{console.JSONPeerOf(rows[i].Peer, rows[i].proof), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
 		}
 		return nil
 	}
 	out.Linef("%s  %s", out.Clock(), l.summary())
 	table := topTable(rows)
-	if err := cli.WriteTable(out.W, table, cli.ColumnsOf(table[0], "NAME", "MEMBER", "PATH", "GROUPS")...); err != nil {
+	if err := console.WriteTable(out.W, table, console.ColumnsOf(table[0], "NAME", "MEMBER", "PATH", "GROUPS")...); err != nil {
 		return err
 	}
 	for i := range rows {
 		for _, line := range rows[i].serviceLines() {
-			out.Linef("%s  %s", cli.Escape(rows[i].Name), line)
+			out.Linef("%s  %s", console.Escape(rows[i].Name), line)
 		}
 	}
 	out.Linef("")
@@ -243,9 +243,9 @@ func topTable(peers []topPeer) [][]string {
 	members := make([]string, len(peers))
 	for i := range peers {
 		table = append(table, peers[i].cells())
-		members[i] = cli.Escape(peers[i].proof.Member)
+		members[i] = console.Escape(peers[i].proof.Member)
 	}
-	return cli.WithColumn(table, 1, "MEMBER", members)
+	return console.WithColumn(table, 1, "MEMBER", members)
 }
 
 // topStates are the words of the live page.
@@ -255,11 +255,11 @@ var topStates = map[zyre.PeerState]string{zyre.Ready: "connected", zyre.Evasive:
 func (p *topPeer) cells() []string {
 	rtt := "-"
 	if p.RTT > 0 {
-		rtt = cli.FormatDuration(p.RTT)
+		rtt = console.FormatDuration(p.RTT)
 	}
 	return []string{
-		cli.Cell(cli.Escape(p.Name)), cli.ShortID(p.ID), topStates[p.State], rtt, cli.FormatDuration(p.silence.Truncate(time.Millisecond)), topRate(p.messages), topRate(p.bytes),
-		fmt.Sprint(p.Queued), cli.Cell(p.path), cli.Cell(cli.GroupList(cli.TalkGroups(p.Groups))),
+		console.Cell(console.Escape(p.Name)), console.ShortID(p.ID), topStates[p.State], rtt, console.FormatDuration(p.silence.Truncate(time.Millisecond)), topRate(p.messages), topRate(p.bytes),
+		fmt.Sprint(p.Queued), console.Cell(p.path), console.Cell(console.GroupList(console.TalkGroups(p.Groups))),
 	}
 }
 
@@ -269,7 +269,7 @@ func (p *topPeer) serviceLines() []string {
 	for i := range p.services {
 		o := &p.services[i]
 		calls, failed, average := o.Figures()
-		lines = append(lines, fmt.Sprintf("service %s: %s calls, %s failed, %s each", cli.Escape(o.Service), calls, failed, average))
+		lines = append(lines, fmt.Sprintf("service %s: %s calls, %s failed, %s each", console.Escape(o.Service), calls, failed, average))
 	}
 	return lines
 }

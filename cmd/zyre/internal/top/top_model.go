@@ -13,6 +13,7 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -20,7 +21,7 @@ import (
 type topModel struct {
 	meter *topMeter
 	every time.Duration
-	color cli.Palette
+	color console.Palette
 
 	snapshot *topSnapshot
 	rows     []topPeer
@@ -38,7 +39,7 @@ type topModel struct {
 // topTick asks for a new sample.
 type topTick time.Time
 
-func newTopModel(meter *topMeter, every time.Duration, colour cli.Palette) *topModel {
+func newTopModel(meter *topMeter, every time.Duration, colour console.Palette) *topModel {
 	m := &topModel{meter: meter, every: every, color: colour, width: 80, height: 24}
 	styles := table.DefaultStyles()
 	styles.Header = lipgloss.NewStyle().Padding(0, 1)
@@ -157,7 +158,7 @@ func fitColumns(cells [][]string, width int) []table.Column {
 			columns[c] = table.Column{Title: cells[0][c], Width: max(columns[c].Width, lipgloss.Width(text))}
 		}
 	}
-	names := cli.ColumnsOf(cells[0], "NAME", "MEMBER")
+	names := console.ColumnsOf(cells[0], "NAME", "MEMBER")
 	for _, c := range names {
 		columns[c].Width = min(columns[c].Width, most)
 	}
@@ -202,7 +203,7 @@ func (m *topModel) chosen() (zyre.ID, bool) {
 // returns why there are none.
 func (m *topModel) details() []string {
 	if len(m.snapshot.peers) == 0 && m.snapshot.hint != nil {
-		return cli.Wrap(strings.Join(m.snapshot.hint, " "), m.width)
+		return console.Wrap(strings.Join(m.snapshot.hint, " "), m.width)
 	}
 	id, ok := m.chosen()
 	if !m.detail || !ok {
@@ -212,13 +213,13 @@ func (m *topModel) details() []string {
 	p := &m.rows[i]
 	lines := []string{
 		"",
-		m.color.Name(cli.Escape(p.Name)) + " " + p.ID.String() + p.proof.Remark() + " " + cli.Escape(p.Endpoint),
-		"path: " + cli.Cell(p.path),
-		"groups: " + cli.Cell(cli.GroupList(cli.TalkGroups(p.Groups))),
+		m.color.Name(console.Escape(p.Name)) + " " + p.ID.String() + p.proof.Remark() + " " + console.Escape(p.Endpoint),
+		"path: " + console.Cell(p.path),
+		"groups: " + console.Cell(console.GroupList(console.TalkGroups(p.Groups))),
 	}
 	lines = append(lines, p.serviceLines()...)
 	for _, k := range slices.Sorted(maps.Keys(p.Headers)) {
-		lines = append(lines, cli.Escape(k)+": "+cli.Escape(p.Headers[k]))
+		lines = append(lines, console.Escape(k)+": "+console.Escape(p.Headers[k]))
 		if len(lines) >= 10 {
 			break
 		}

@@ -11,6 +11,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -91,7 +93,7 @@ func topKey(r rune) tea.KeyPressMsg { return tea.KeyPressMsg{Code: r, Text: stri
 func newTopPicture(t *testing.T) *topModel {
 	t.Helper()
 	m := &topModel{every: time.Second}
-	fresh := newTopModel(newTopMeter(quietNode(t), time.Now()), time.Second, cli.Palette{})
+	fresh := newTopModel(newTopMeter(quietNode(t), time.Now()), time.Second, console.Palette{})
 	*m = *fresh
 	m.Update(tea.WindowSizeMsg{Width: 90, Height: 14})
 	m.show(&topSnapshot{at: time.Now(), name: "me", peers: topThree})
@@ -105,7 +107,7 @@ func quietNode(t *testing.T) *zyre.Node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = cli.Leave(node) })
+	t.Cleanup(func() { _ = lifecycle.Leave(node) })
 	return node
 }
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // barCells is the width of the bar itself.
@@ -20,7 +20,7 @@ type bar struct {
 }
 
 func newBar(stderr io.Writer) bar {
-	if !cli.IsTerminal(stderr) {
+	if !console.IsTerminal(stderr) {
 		return bar{}
 	}
 	return bar{terminal: stderr}
@@ -33,7 +33,7 @@ func (b *bar) draw(s farm.Status, done, failed int, took time.Duration) {
 		return
 	}
 	b.isShown = true
-	fmt.Fprint(b.terminal, "\r"+cli.Fit(barText(s, done, failed, took), cli.PageWidthOf(b.terminal)-1)+"\x1b[K")
+	fmt.Fprint(b.terminal, "\r"+console.Fit(barText(s, done, failed, took), console.PageWidthOf(b.terminal)-1)+"\x1b[K")
 }
 
 func (b *bar) clear() {
@@ -54,9 +54,9 @@ func barText(s farm.Status, done, failed int, took time.Duration) string {
 	}
 	switch {
 	case s.Workers > 0 || s.Running > 0:
-		text += fmt.Sprintf(", %d running on %s", s.Running, cli.Count(s.Workers, "worker"))
+		text += fmt.Sprintf(", %d running on %s", s.Running, console.Count(s.Workers, "worker"))
 	case s.Sending > 0:
-		text += fmt.Sprintf(", sending files (%s so far)", cli.SizeText(s.Sent))
+		text += fmt.Sprintf(", sending files (%s so far)", console.SizeText(s.Sent))
 	default:
 		text += ", waiting for a worker"
 	}

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
@@ -35,7 +35,7 @@ const (
 )
 
 // maxLogLine bounds a line of a job log. An escape has up to four bytes for one of the input.
-const maxLogLine = 5 * cli.MaxLine
+const maxLogLine = 5 * console.MaxLine
 
 // final lists the verdicts that a resumed run accepts, the best first.
 var final = []farm.Verdict{farm.OK, farm.Failed, farm.InDoubt}
@@ -108,7 +108,7 @@ func openLog(path, service string, resume bool) (*jobLog, error) {
 func (l *jobLog) read(resume bool) error {
 	isFirst := true
 	isOther := false
-	err := cli.Lines(l.file, maxLogLine, func(line []byte, _ bool) bool {
+	err := console.Lines(l.file, maxLogLine, func(line []byte, _ bool) bool {
 		fields := strings.Split(string(line), "\t")
 		for i := range fields {
 			fields[i] = unquoted(fields[i])

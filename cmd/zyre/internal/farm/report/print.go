@@ -7,8 +7,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // maxInJSON bounds each stream of a job in a line of JSON.
@@ -22,13 +22,13 @@ func title(result *farm.Result) string {
 	}
 	input := result.Input
 	if len(input) > maxShown {
-		input = string(cli.Truncate([]byte(input), maxShown)) + "…"
+		input = string(console.Truncate([]byte(input), maxShown)) + "…"
 	}
-	text := verdict + " " + cli.Escape(input)
+	text := verdict + " " + console.Escape(input)
 	if result.Worker.ID.IsZero() {
 		return text
 	}
-	return fmt.Sprintf("%s (on %s, %s)", text, workerOf(result), cli.FormatDuration(result.Took))
+	return fmt.Sprintf("%s (on %s, %s)", text, workerOf(result), console.FormatDuration(result.Took))
 }
 
 // workerOf returns the name of a job's worker, escaped; empty if it had none.
@@ -36,7 +36,7 @@ func workerOf(result *farm.Result) string {
 	if result.Worker.ID.IsZero() {
 		return ""
 	}
-	return cli.NameWithID(result.Worker.Name, result.Worker.ID)
+	return console.NameWithID(result.Worker.Name, result.Worker.ID)
 }
 
 func (r *Report) print(result *farm.Result) error {
@@ -65,7 +65,7 @@ func (r *Report) print(result *farm.Result) error {
 
 func (r *Report) printRaw(result *farm.Result) error {
 	stdout := r.out.Value(true)
-	stderr := cli.NewPrinter(r.cfg.Stderr, false).Value(false)
+	stderr := console.NewPrinter(r.cfg.Stderr, false).Value(false)
 	err := result.Output.Each(func(s farm.Stream, text []byte) error {
 		if s == farm.Stderr {
 			_ = stderr.Add(text) // As for any program, a closed standard error is no failure.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 const (
@@ -28,14 +28,14 @@ type Config struct {
 	Log        string // path; empty for none
 	Resume     bool   // skip the jobs that Log has
 	Idempotent bool   // with Resume, skip only those that were ok
-	Palette    cli.Palette
+	Palette    console.Palette
 	Stderr     io.Writer
 }
 
 // A Report is a farm.Observer.
 type Report struct {
 	cfg   Config
-	out   *cli.Printer
+	out   *console.Printer
 	tree  string // ID of the snapshot; empty without one
 	began time.Time
 	bar   bar
@@ -79,7 +79,7 @@ func (r *Report) Close() (err error) {
 }
 
 // Begin starts the run. tree is the ID of its snapshot, or empty.
-func (r *Report) Begin(out *cli.Printer, tree string) error {
+func (r *Report) Begin(out *console.Printer, tree string) error {
 	r.out = out
 	r.tree = tree
 	r.began = time.Now()
@@ -123,7 +123,7 @@ func (r *Report) count(result *farm.Result) error {
 	r.verdicts[result.Verdict]++
 	r.results++
 	if result.Verdict != farm.OK && len(r.listed) < maxListed {
-		r.listed = append(r.listed, fmt.Sprintf("%s: %s", title(result), cli.Escape(result.Why)))
+		r.listed = append(r.listed, fmt.Sprintf("%s: %s", title(result), console.Escape(result.Why)))
 	}
 	if r.junit == nil {
 		return nil
@@ -134,7 +134,7 @@ func (r *Report) count(result *farm.Result) error {
 // Notice implements farm.Observer.
 func (r *Report) Notice(text string) {
 	r.bar.clear()
-	fmt.Fprintf(r.cfg.Stderr, "zyre: %s\n", cli.Escape(text))
+	fmt.Fprintf(r.cfg.Stderr, "zyre: %s\n", console.Escape(text))
 }
 
 // Progress implements farm.Observer.
@@ -149,7 +149,7 @@ func (r *Report) End(runErr error) error {
 	r.bar.clear()
 	if r.stale > 0 {
 		r.Notice(fmt.Sprintf("%s of the job log came from other files than these; leave out --resume to run all jobs",
-			cli.Count(r.stale, "result")))
+			console.Count(r.stale, "result")))
 	}
 	if len(r.listed) > 0 {
 		fmt.Fprintf(r.cfg.Stderr, "\n%s\n", strings.Join(r.listed, "\n"))
@@ -186,7 +186,7 @@ func (r *Report) summary() string {
 		add(r.verdicts[v], string(v))
 	}
 	add(r.status.Read-r.results, "not run")
-	text := fmt.Sprintf("%s in %s: %s", cli.Count(r.status.Read, "job"), cli.FormatDuration(time.Since(r.began)), strings.Join(parts, ", "))
+	text := fmt.Sprintf("%s in %s: %s", console.Count(r.status.Read, "job"), console.FormatDuration(time.Since(r.began)), strings.Join(parts, ", "))
 	if r.earlier > 0 {
 		text += fmt.Sprintf("; %d from the job log", r.earlier)
 	}

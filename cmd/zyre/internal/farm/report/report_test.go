@@ -13,8 +13,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -42,7 +42,7 @@ func run(t *testing.T, cfg Config, runErr error, inputs ...string) *play {
 	r, err := Open(cfg)
 	must(t, err)
 	defer r.Close()
-	must(t, r.Begin(cli.NewPrinter(&p.stdout, false), "tb7501def"))
+	must(t, r.Begin(console.NewPrinter(&p.stdout, false), "tb7501def"))
 	for i, input := range inputs {
 		job := &farm.Job{Number: i + 1, Input: input}
 		isDone, err := r.IsDone(job)

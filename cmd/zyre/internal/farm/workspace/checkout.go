@@ -11,8 +11,9 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 )
 
@@ -47,7 +48,7 @@ var lastWord = regexp.MustCompile(`[\w-]*$`)
 func (w *Workspace) Acquire(ctx context.Context, origin string, room int64) (*Checkout, error) {
 	if room > w.limit {
 		return nil, fmt.Errorf("the tree needs %s, and its workspace has %s: raise --workspace-size there",
-			cli.SizeText(room), cli.SizeText(w.limit))
+			console.SizeText(room), console.SizeText(w.limit))
 	}
 	label := lastWord.FindString(origin)
 	sum := sha256.Sum256([]byte(origin))
@@ -64,7 +65,7 @@ func (w *Workspace) Acquire(ctx context.Context, origin string, room int64) (*Ch
 		if !errors.Is(err, filelock.ErrInUse) {
 			return c, err
 		}
-		if err := cli.Pause(ctx, lockPause); err != nil {
+		if err := lifecycle.Pause(ctx, lockPause); err != nil {
 			return nil, err
 		}
 	}
@@ -168,7 +169,7 @@ func (c *Checkout) account(size int64) error {
 		return nil
 	}
 	return fmt.Errorf("the run has grown to %s in a workspace of %s: raise --workspace-size there",
-		cli.SizeText(size), cli.SizeText(w.limit))
+		console.SizeText(size), console.SizeText(w.limit))
 }
 
 // Release ends the run. A checkout that has grown too large is removed.

@@ -22,8 +22,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 )
@@ -77,7 +77,7 @@ func (w *Workspace) withLock(ctx context.Context, work func() error) error {
 		if !errors.Is(err, filelock.ErrInUse) {
 			return err
 		}
-		if err := cli.Pause(ctx, lockPause); err != nil {
+		if err := lifecycle.Pause(ctx, lockPause); err != nil {
 			return err
 		}
 	}

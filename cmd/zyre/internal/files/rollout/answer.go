@@ -7,9 +7,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -112,14 +113,14 @@ func (r *Receiver) read(req *service.Request) (*openQuestion, error) {
 		return nil, fmt.Errorf("want up to %d files, and a run of 1 to %d bytes", maxAsked, maxRun)
 	}
 	q := &openQuestion{
-		run: asked.Run, sender: sender{req.Caller, cli.CallerName(r.node, req.Caller, req.CallerKey), req.CallerKey},
+		run: asked.Run, sender: sender{req.Caller, lookup.CallerName(r.node, req.Caller, req.CallerKey), req.CallerKey},
 		index: map[string]int{}, results: make([]result, len(asked.Files)), unsent: map[int]bool{}, changed: make(chan struct{}, 1),
 	}
 	for i, file := range asked.Files {
 		f := filecopy.File(file)
 		q.files = append(q.files, f)
 		if err := r.inbox.Expects(req.Caller, req.CallerKey, f); err != nil {
-			q.set(i, result{State: declined, Reason: cli.WithoutPackages(err.Error())})
+			q.set(i, result{State: declined, Reason: console.WithoutPackages(err.Error())})
 			continue
 		}
 		path := r.inbox.Path(f)
@@ -157,7 +158,7 @@ func (r *Receiver) examine(ctx context.Context, q *openQuestion, i int) {
 	case has:
 		r.runner.requested(f, q)
 	case err != nil:
-		q.set(i, result{State: refused, Reason: WithAdvice(cli.WithoutPackages(err.Error()))})
+		q.set(i, result{State: refused, Reason: WithAdvice(console.WithoutPackages(err.Error()))})
 	case wasRefused && why.sender == q.sender.id:
 		q.set(i, result{State: refused, Reason: why.reason})
 	}

@@ -13,9 +13,11 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 )
 
@@ -92,7 +94,7 @@ func (n *runner) attempt(ctx context.Context, j *job) (_ Outcome, hasEnded bool)
 	}
 	failure, hasExited := errors.AsType[*execute.FailedError](err)
 	// A service manager signals the command together with the receiver, in any order.
-	endsWithUs := hasExited && failure.IsFromOutside() && cli.Pause(ctx, cli.SignalGap) != nil
+	endsWithUs := hasExited && failure.IsFromOutside() && lifecycle.Pause(ctx, lifecycle.SignalGap) != nil
 	if endsWithUs || errors.Is(err, execute.ErrStopped) {
 		return Outcome{}, false
 	}
@@ -150,13 +152,13 @@ func (n *runner) environment(j *job) []string {
 		id = j.sender.id.String()
 	}
 	member, _ := access.Of(n.node).Policy().Member(j.sender.key)
-	return append(cli.PeerVariables(n.node, j.sender.key),
+	return append(lookup.PeerVariables(n.node, j.sender.key),
 		"ZYRE_FILE="+filepath.Join(n.command.Inbox, filepath.FromSlash(n.inbox.Path(j.file))),
 		"ZYRE_FILE_NAME="+j.file.Name,
-		"ZYRE_FILE_GROUP="+cli.Escape(j.file.Group),
+		"ZYRE_FILE_GROUP="+console.Escape(j.file.Group),
 		"ZYRE_FILE_SHA256="+j.file.SHA256,
 		"ZYRE_ATTEMPT="+strconv.Itoa(j.starts),
 		"ZYRE_PEER="+id,
-		"ZYRE_PEER_NAME="+cli.Escape(cmp.Or(j.sender.name, member.Name)),
+		"ZYRE_PEER_NAME="+console.Escape(cmp.Or(j.sender.name, member.Name)),
 	)
 }

@@ -4,9 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -23,7 +24,7 @@ func (d *device) is(p *zyre.Peer, key curve.Key) bool {
 		return slices.Contains(d.keys, key)
 	}
 	id, err := zyre.ParseID(d.name)
-	return err == nil && id == p.ID || cli.SameName(p.Name, d.name)
+	return err == nil && id == p.ID || lookup.SameName(p.Name, d.name)
 }
 
 // SplitExpected returns the words in the values of --expect.
@@ -32,7 +33,7 @@ func SplitExpected(values []string) (words []string, err error) {
 		for word := range strings.SplitSeq(value, ",") {
 			word = strings.TrimSpace(word)
 			if word == "" {
-				return nil, cli.Usagef("--expect %q: a name is empty", value)
+				return nil, console.Usagef("--expect %q: a name is empty", value)
 			}
 			words = append(words, word)
 		}
@@ -53,9 +54,9 @@ func resolve(policy *access.Policy, words []string) (devices []device, err error
 		case !policy.HasNames():
 			add(device{name: word})
 		case len(members) == 0 && policy.IsRoster():
-			return nil, cli.Usagef("--expect %q: no member of the roster has this name or role: see zyre roster list", word)
+			return nil, console.Usagef("--expect %q: no member of the roster has this name or role: see zyre roster list", word)
 		case len(members) == 0:
-			return nil, cli.Usagef("--expect %q: no key in --allow has this name", word)
+			return nil, console.Usagef("--expect %q: no key in --allow has this name", word)
 		case policy.IsRoster():
 			for _, m := range members {
 				add(device{m.Name, []curve.Key{m.Key}})

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -42,7 +42,7 @@ type follower struct {
 
 func (f *follower) name() string { return cmp.Or(f.member, f.peer.Name) }
 
-func (f *follower) label() string { return cli.NameWithID(f.name(), f.id.peer) }
+func (f *follower) label() string { return console.NameWithID(f.name(), f.id.peer) }
 
 // isComplete reports whether the receiver has confirmed all files.
 func (f *follower) isComplete() bool { return len(f.files) > 0 && f.counts[done] == len(f.files) }

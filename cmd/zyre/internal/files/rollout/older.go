@@ -6,10 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/service"
@@ -26,7 +27,7 @@ type clientID struct {
 }
 
 func (t *Tracker) clientOf(p *zyre.Peer) clientID {
-	return clientID{p.ID, cli.KeyOf(t.node, p.Headers)}
+	return clientID{p.ID, console.KeyOf(t.node, p.Headers)}
 }
 
 // client is what the servers of files have seen of a peer.
@@ -85,7 +86,7 @@ func (t *Tracker) Note(ev *content.Event) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if ev.Kind == content.Failed {
-		t.client(id).failures[file] = cli.WithoutPackages(ev.Reason)
+		t.client(id).failures[file] = console.WithoutPackages(ev.Reason)
 		return
 	}
 	c := t.client(id)
@@ -108,7 +109,7 @@ func (t *Tracker) Note(ev *content.Event) {
 // isQuiet reports whether a receiver has had the time to fetch the files and to report failures.
 func (t *Tracker) isQuiet(f *follower, now time.Time) bool {
 	quiet := min(now.Sub(t.moved), now.Sub(f.met))
-	return t.stats.Behind == 0 && quiet >= cli.QuietTime+reach.ConnectTime(t.node)
+	return t.stats.Behind == 0 && quiet >= lookup.QuietTime+reach.ConnectTime(t.node)
 }
 
 // takesOffers reports whether offers can ask the receiver. They cannot name a file of a group.
@@ -128,7 +129,7 @@ func (t *Tracker) offer(ctx context.Context, p *zyre.Peer, files []filecopy.File
 		case err == nil:
 			see(file, result{State: done})
 		case isRefused:
-			see(file, result{State: refused, Reason: cli.WithoutPackages(failure.Text)}.checked())
+			see(file, result{State: refused, Reason: console.WithoutPackages(failure.Text)}.checked())
 		default:
 			return err
 		}
@@ -140,7 +141,7 @@ func (t *Tracker) offer(ctx context.Context, p *zyre.Peer, files []filecopy.File
 // reported as failed. The transfers must be quiet, and the caller must hold mu.
 func (t *Tracker) judgeByTransfers(f *follower) {
 	c := t.clients[f.id]
-	if c == nil || t.stats.Files < len(t.files) || time.Since(c.seen) < cli.QuietTime {
+	if c == nil || t.stats.Files < len(t.files) || time.Since(c.seen) < lookup.QuietTime {
 		return
 	}
 	for _, file := range f.files {

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -44,7 +44,7 @@ func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (repor
 			is, isKnown := results[f]
 			switch {
 			case !isKnown || !is.State.isAnswer():
-				return nil, errors.Join(errors.New("no result for "+cli.Escape(f.Name)), err)
+				return nil, errors.Join(errors.New("no result for "+console.Escape(f.Name)), err)
 			case is.State != done:
 				failures = append(failures, Report{Type: Failed, Command: true, File: f.Name, Exit: is.Exit, Reason: is.Reason})
 			case is.Earlier:

@@ -11,7 +11,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -120,7 +120,7 @@ func (a asker) ask(ctx context.Context, p *zyre.Peer, files []filecopy.File, see
 
 // only returns the options of a call that no other peer and no other key can answer.
 func (a asker) only(p *zyre.Peer) []service.CallOption {
-	toKey := servicerules.ToKey(cli.KeyOf(a.mesh.Node(), p.Headers)).(service.CallOption)
+	toKey := servicerules.ToKey(console.KeyOf(a.mesh.Node(), p.Headers)).(service.CallOption)
 	return []service.CallOption{service.To(p.ID), toKey, service.NoWait()}
 }
 

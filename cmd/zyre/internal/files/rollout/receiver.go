@@ -8,8 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
@@ -81,7 +82,7 @@ func (r *Receiver) Note(ev *content.Event) {
 	delete(r.refusals, path)
 	switch {
 	case ev.Kind == content.Failed && !ev.File.Deleted:
-		r.noteRefusal(path, refusal{ev.Peer, cli.WithoutPackages(ev.Reason)})
+		r.noteRefusal(path, refusal{ev.Peer, console.WithoutPackages(ev.Reason)})
 	case ev.Kind == content.Delivered && r.runner == nil:
 		r.tell(f, result{State: done})
 	case ev.Kind == content.Delivered:
@@ -122,7 +123,7 @@ func (r *Receiver) Close(ctx context.Context) error {
 	}
 	lingering, cancel := context.WithTimeout(ctx, lingerTime+reach.ConnectTime(r.node))
 	defer cancel()
-	for r.expectsQuestion() && cli.Pause(lingering, lingerPoll) == nil {
+	for r.expectsQuestion() && lifecycle.Pause(lingering, lingerPoll) == nil {
 		continue
 	}
 	close(r.closed)

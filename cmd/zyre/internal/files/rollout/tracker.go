@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -145,7 +145,7 @@ func (t *Tracker) meet(p *zyre.Peer, now time.Time) {
 }
 
 func (t *Tracker) isExpected(p *zyre.Peer) bool {
-	key := cli.KeyOf(t.node, p.Headers)
+	key := console.KeyOf(t.node, p.Headers)
 	return slices.ContainsFunc(t.devices, func(d device) bool { return d.is(p, key) })
 }
 

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -67,11 +68,11 @@ func (f *follower) confirmation() Report {
 func (r *Report) Why() string {
 	switch {
 	case r.File == "":
-		return cli.Escape(r.Reason)
+		return console.Escape(r.Reason)
 	case r.More > 0:
-		return fmt.Sprintf("%s (and %d more): %s", cli.Escape(r.File), r.More, cli.Escape(r.Reason))
+		return fmt.Sprintf("%s (and %d more): %s", console.Escape(r.File), r.More, console.Escape(r.Reason))
 	}
-	return cli.Escape(r.File + ": " + r.Reason)
+	return console.Escape(r.File + ": " + r.Reason)
 }
 
 // A subject gets one verdict: it is a receiver, or an expected device that has none.
@@ -110,7 +111,7 @@ func (f *follower) isBetterThan(other *follower) bool {
 	merits := func(f *follower) []bool {
 		return []bool{f.takesFiles(), f.part == Runs, f.isComplete(), f.isHere}
 	}
-	return slices.CompareFunc(merits(f), merits(other), cli.FalseFirst) > 0
+	return slices.CompareFunc(merits(f), merits(other), lookup.FalseFirst) > 0
 }
 
 // Waiting returns the names of the receivers that may still give a result.
@@ -179,8 +180,8 @@ func (t *Tracker) Verdicts() (all []Report) {
 			all = append(all, s.follower.verdict())
 			continue
 		}
-		r := Report{Type: Missing, Device: s.device.name, Label: cli.Escape(s.device.name), Reason: "is not here"}
-		if slices.ContainsFunc(peers, func(p zyre.Peer) bool { return s.device.is(&p, cli.KeyOf(t.node, p.Headers)) }) {
+		r := Report{Type: Missing, Device: s.device.name, Label: console.Escape(s.device.name), Reason: "is not here"}
+		if slices.ContainsFunc(peers, func(p zyre.Peer) bool { return s.device.is(&p, console.KeyOf(t.node, p.Headers)) }) {
 			r.Reason = "is here, but does not receive: start zyre receive there"
 		}
 		all = append(all, r)

@@ -1,8 +1,0 @@
-//go:build !windows
-
-package cli
-
-import "os"
-
-// enableEscapes reports whether a terminal follows escape codes.
-func enableEscapes(*os.File) bool { return true }

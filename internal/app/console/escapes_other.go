@@ -1,0 +1,8 @@
+//go:build !windows
+
+package console
+
+import "os"
+
+// enableEscapes reports whether a terminal follows escape codes.
+func enableEscapes(*os.File) bool { return true }

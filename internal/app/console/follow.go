@@ -1,0 +1,48 @@
+package console
+
+import (
+	"context"
+	"errors"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// ErrEnough ends Follow: the command needs no more events.
+var ErrEnough = errors.New("enough")
+
+// Follow hands every event to see, until ctx ends, the node closes or see
+// returns an error. ErrEnough and a context's end are no errors.
+func Follow(ctx context.Context, node *zyre.Node, out *Printer, see func(*zyre.Event) error) error {
+	buf := make([]zyre.Event, 64)
+	for {
+		if more, err := FollowBatch(ctx, node, out, buf, see); !more || err != nil {
+			return err
+		}
+	}
+}
+
+// FollowBatch is Follow for one batch of events, after which it flushes out. It reports
+// whether there can be more.
+func FollowBatch(ctx context.Context, node *zyre.Node, out *Printer, buf []zyre.Event, see func(*zyre.Event) error) (more bool, err error) {
+	n, err := node.RecvBatch(ctx, buf)
+	if err != nil {
+		if ctx.Err() != nil || errors.Is(err, zyre.ErrClosed) {
+			return false, nil
+		}
+		return false, err
+	}
+	defer clear(buf[:n]) // frees the frames
+	for i := range buf[:n] {
+		out.Track(&buf[i])
+		if err = see(&buf[i]); err != nil {
+			break
+		}
+	}
+	if flushed := out.Flush(); flushed != nil {
+		return false, flushed
+	}
+	if errors.Is(err, ErrEnough) {
+		return false, nil
+	}
+	return err == nil, err
+}

@@ -1,0 +1,130 @@
+package console
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Printer writes results, one a line, as text or as JSON objects. It buffers, so call
+// Flush after each batch. Flush returns the first error. Handlers of services print from
+// their own goroutines, so each line is written as a whole.
+type Printer struct {
+	W    *sharedBuffer
+	JSON bool
+	Now  func() time.Time
+
+	keys *eventKeys // nil without security
+}
+
+// NewPrinter returns a printer of text, or of JSON objects.
+func NewPrinter(w io.Writer, asJSON bool) *Printer {
+	return &Printer{W: &sharedBuffer{w: bufio.NewWriter(w), columns: columnsOf(w), terminal: isAnyTerminal(w)}, JSON: asJSON, Now: time.Now}
+}
+
+// sharedBuffer is a buffer that goroutines may use at the same time.
+type sharedBuffer struct {
+	terminal bool
+	columns  int // of the terminal that it writes to, or 0
+
+	mu sync.Mutex
+	w  *bufio.Writer // guarded by mu
+}
+
+func (b *sharedBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.w.Write(p)
+}
+
+// Flush writes what is buffered and returns the first error of the output.
+func (b *sharedBuffer) Flush() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.w.Flush()
+}
+
+// Flush writes what is buffered and returns the first error of the output.
+func (p *Printer) Flush() error { return p.W.Flush() }
+
+// Linef prints a line of text, and nothing with --json.
+func (p *Printer) Linef(format string, args ...any) {
+	if !p.JSON {
+		_, _ = fmt.Fprintf(p.W, format+"\n", args...) // the error sticks to w
+	}
+}
+
+// Paragraph prints text with indent before each line. Only a terminal gets more than one
+// line.
+func (p *Printer) Paragraph(indent, text string) {
+	lines := []string{text}
+	if p.W.columns > 0 {
+		lines = Wrap(text, max(p.W.columns, MinPageWidth)-len(indent))
+	}
+	for _, line := range lines {
+		p.Linef("%s%s", indent, line)
+	}
+}
+
+// Object prints a line of JSON, and nothing without --json.
+func (p *Printer) Object(v any) {
+	if p.JSON {
+		_, _ = p.W.Write(JSONLine(v)) // the error sticks to w
+	}
+}
+
+// Ready prints the name and ID of this node.
+func (p *Printer) Ready(node *zyre.Node) {
+	ready := JSONReady(node)
+	p.Object(ready)
+	p.Linef("%s %-7s %s %s", p.Clock(), "READY", NameWithID(node.Name(), node.ID()), *ready.Endpoint)
+}
+
+// Event prints one event.
+func (p *Printer) Event(ev *zyre.Event) {
+	p.Track(ev)
+	if p.JSON {
+		p.Object(JSONEventOf(ev, p.ProofOf(ev.Peer)))
+		return
+	}
+	who := NameWithID(ev.Name, ev.Peer)
+	if ev.Kind == zyre.Enter {
+		who += p.ProofOf(ev.Peer).Remark()
+	}
+	p.Linef("%s %-7s %s%s", p.Clock(), ev.Kind, who, detail(ev))
+}
+
+// Clock returns the time of day for the start of a line.
+func (p *Printer) Clock() string { return p.Now().Format("15:04:05.000") }
+
+// detail returns the text of an event after its kind and its peer.
+func detail(ev *zyre.Event) string {
+	var b strings.Builder
+	if ev.Group != "" {
+		b.WriteString(" " + Escape(ev.Group))
+	}
+	switch ev.Kind {
+	case zyre.Enter:
+		b.WriteString(" " + Escape(ev.Endpoint))
+		for _, k := range slices.Sorted(maps.Keys(ev.Headers)) {
+			b.WriteString(" " + Escape(k) + "=" + Escape(ev.Headers[k]))
+		}
+	case zyre.Exit:
+		b.WriteString(" " + ev.Reason)
+		if ev.Lost > 0 {
+			fmt.Fprintf(&b, ", %d of our messages may be lost", ev.Lost)
+		}
+	case zyre.Whisper, zyre.Shout:
+		for _, f := range ev.Frames {
+			b.WriteString(" " + quoted(f))
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,119 @@
+package console
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Escape makes text of a peer safe for one line of a terminal.
+func Escape(s string) string { return safetext.Line(s) }
+
+// ShortID returns the first 6 digits of an ID, which are the name of a node without one.
+func ShortID(id zyre.ID) string { return id.String()[:6] }
+
+// NameWithID returns a node's name followed by its short ID, or the ID alone if that is
+// the name.
+func NameWithID(name string, id zyre.ID) string {
+	short := ShortID(id)
+	if name == "" || name == short {
+		return short
+	}
+	return Escape(name) + " " + short
+}
+
+// quoted returns a frame in quotes, cut if it is long.
+func quoted(frame []byte) string {
+	const most = 400
+	if len(frame) <= most {
+		return strconv.Quote(string(frame))
+	}
+	return fmt.Sprintf("%s… (%d bytes)", strconv.Quote(string(Truncate(frame, most))), len(frame))
+}
+
+// Truncate returns at most the first most bytes of text, without a part of a rune at the
+// end.
+func Truncate(text []byte, most int) []byte {
+	if len(text) <= most {
+		return text
+	}
+	cut := most
+	for cut > most-utf8.UTFMax && !utf8.RuneStart(text[cut]) {
+		cut--
+	}
+	return text[:cut]
+}
+
+// FormatDuration returns a duration for people: 231 µs, 4.2 ms, 12 ms, 5.3 s.
+func FormatDuration(d time.Duration) string {
+	switch {
+	case d < time.Millisecond:
+		return fmt.Sprintf("%d µs", d.Microseconds())
+	case d < 10*time.Millisecond:
+		return fmt.Sprintf("%.1f ms", float64(d)/float64(time.Millisecond))
+	case d < 2*time.Second:
+		return fmt.Sprintf("%d ms", d.Milliseconds())
+	default:
+		return fmt.Sprintf("%.1f s", d.Seconds())
+	}
+}
+
+// Count returns a number with its noun: 1 file, 2 files.
+func Count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// Cell returns s, or a mark for an empty cell.
+func Cell(s string) string {
+	if s == "" {
+		return "-"
+	}
+	return s
+}
+
+// StateWord returns a state for people: ready, evasive or silent.
+func StateWord(s zyre.PeerState) string { return strings.ToLower(s.String()) }
+
+// fileGroups begins the names of the groups in which package content announces files.
+const fileGroups = "X-FILEMQ"
+
+// TalkGroups returns the groups in which people talk.
+func TalkGroups(groups []string) []string {
+	return slices.DeleteFunc(slices.Clone(groups), func(g string) bool { return !IsTalk(g) })
+}
+
+func IsTalk(group string) bool {
+	return !strings.HasPrefix(group, fileGroups) && !strings.HasPrefix(group, naming.ServiceGroup)
+}
+
+// GroupList returns the names of groups, separated by commas.
+func GroupList(groups []string) string {
+	shown := make([]string, len(groups))
+	for i, g := range groups {
+		shown[i] = Escape(g)
+	}
+	return strings.Join(shown, ", ")
+}
+
+// SizeText returns a number of bytes for people.
+func SizeText(n int64) string {
+	units := []string{"bytes", "KiB", "MiB", "GiB", "TiB"}
+	f, unit := float64(n), 0
+	for f >= 1024 && unit < len(units)-1 {
+		f, unit = f/1024, unit+1
+	}
+	if unit == 0 || f >= 100 {
+		return fmt.Sprintf("%.0f %s", f, units[unit])
+	}
+	return fmt.Sprintf("%.1f %s", f, units[unit])
+}

@@ -1,0 +1,46 @@
+package lifecycle
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// leavePoll is how often Leave checks the state of the peers.
+const leavePoll = 250 * time.Millisecond
+
+// Leave closes the node of any other command. Calls, letters and leases have their own
+// confirmations, so a peer that has vanished neither holds up the command nor makes it fail. The
+// node's log names that peer.
+func Leave(node *zyre.Node) error {
+	ctx, giveUp := context.WithCancel(context.Background())
+	defer giveUp()
+	go func() {
+		for Pause(ctx, leavePoll) == nil {
+			peers := node.Peers()
+			vanished := slices.ContainsFunc(peers, func(p zyre.Peer) bool { return p.State != zyre.Ready })
+			sending := slices.ContainsFunc(peers, func(p zyre.Peer) bool { return p.State == zyre.Ready && p.Queued > 0 })
+			if vanished && !sending {
+				giveUp()
+			}
+		}
+	}()
+	err := node.Close(ctx)
+	if errors.Is(err, zyre.ErrUnconfirmed) || errors.Is(err, context.Canceled) {
+		return nil
+	}
+	return err
+}
+
+// CloseTimeout bounds how long a command takes to close its layers.
+const CloseTimeout = 5 * time.Second
+
+// CloseInTime closes a layer within CloseTimeout, also after the command's context has ended.
+func CloseInTime(layer interface{ Close(context.Context) error }) error {
+	ctx, cancel := context.WithTimeout(context.Background(), CloseTimeout)
+	defer cancel()
+	return layer.Close(ctx)
+}

@@ -1,0 +1,125 @@
+package lifecycle
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"slices"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+// SignalGap is the time within which signals count as one, because the terminal and the
+// parent process may both pass on the same Ctrl-C.
+const SignalGap = 200 * time.Millisecond
+
+// signals is the value of signalsKey in the context of Main.
+type signals struct {
+	incoming     chan os.Signal
+	first        os.Signal       // set before that context ends
+	echoesOver   chan struct{}   // closed when the next signal counts as the second
+	second       context.Context // ends with the second signal, if that is wanted
+	secondWanted atomic.Bool
+}
+
+type signalsKey struct{}
+
+// UntilSignal returns a context that ends with SIGINT or SIGTERM. The next signal ends the process.
+func UntilSignal() context.Context {
+	incoming := make(chan os.Signal, 1)
+	signal.Notify(incoming, os.Interrupt, syscall.SIGTERM)
+	second, endSecond := context.WithCancel(context.Background())
+	s := &signals{incoming: incoming, echoesOver: make(chan struct{}), second: second}
+	first, endFirst := context.WithCancel(context.WithValue(context.Background(), signalsKey{}, s))
+	go func() {
+		defer signal.Stop(incoming)
+		s.first = <-incoming
+		if IsUrgent(s.first) {
+			endSecond()
+		}
+		skipEchoes(incoming, endFirst)
+		close(s.echoesOver)
+		if s.secondWanted.Load() {
+			<-incoming
+			skipEchoes(incoming, endSecond)
+		}
+	}()
+	return first
+}
+
+// skipEchoes calls end, and drops the signals of the next SignalGap.
+func skipEchoes(incoming <-chan os.Signal, end func()) {
+	gap := time.After(SignalGap)
+	end()
+	for {
+		select {
+		case <-incoming:
+		case <-gap:
+			return
+		}
+	}
+}
+
+// FirstSignal returns the signal that has ended the context of a command.
+func FirstSignal(ctx context.Context) os.Signal {
+	if s, ok := ctx.Value(signalsKey{}).(*signals); ok && s.first != nil {
+		return s.first
+	}
+	return syscall.SIGTERM
+}
+
+// SecondSignal returns a context that ends with the second signal. It is then the third one that
+// ends the process. ctx is that of the command.
+func SecondSignal(ctx context.Context) context.Context {
+	s, ok := ctx.Value(signalsKey{}).(*signals)
+	if !ok {
+		return context.Background()
+	}
+	s.secondWanted.Store(true)
+	return s.second
+}
+
+// EchoesOver returns a channel that is closed SignalGap after the first signal. Only then may a
+// command ask for a second one, which would otherwise be dropped. ctx is that of the command, and
+// has ended.
+func EchoesOver(ctx context.Context) <-chan struct{} {
+	if s, ok := ctx.Value(signalsKey{}).(*signals); ok {
+		return s.echoesOver
+	}
+	over := make(chan struct{})
+	time.AfterFunc(SignalGap, func() { close(over) })
+	return over
+}
+
+// urgentSignals end a process at once, unless its command has called CatchUrgentSignals.
+var urgentSignals = []os.Signal{syscall.SIGHUP, syscall.SIGQUIT}
+
+// IsUrgent reports whether sig is SIGHUP or SIGQUIT.
+func IsUrgent(sig os.Signal) bool { return slices.Contains(urgentSignals, sig) }
+
+// CatchUrgentSignals makes SIGHUP and SIGQUIT count as the first and second signal together, so
+// that a command can stop its programs when the terminal closes. It respects nohup.
+func CatchUrgentSignals(ctx context.Context) {
+	s, ok := ctx.Value(signalsKey{}).(*signals)
+	for _, sig := range urgentSignals {
+		if ok && !signal.Ignored(sig) {
+			signal.Notify(s.incoming, sig)
+		}
+	}
+}
+
+// codeInterrupted is the exit code of a program that SIGINT has ended.
+const codeInterrupted = 130
+
+// EndByInterrupt ends the process by SIGINT if that has ended both ctx and the user's program.
+// Only then does a shell leave its loop or script.
+func EndByInterrupt(ctx context.Context, code int) {
+	if code != codeInterrupted || ctx.Err() == nil || FirstSignal(ctx) != os.Interrupt {
+		return
+	}
+	signal.Reset(os.Interrupt)
+	if self, err := os.FindProcess(os.Getpid()); err == nil && self.Signal(os.Interrupt) == nil {
+		time.Sleep(SignalGap) // Another thread takes the signal.
+	}
+}

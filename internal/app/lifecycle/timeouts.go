@@ -1,0 +1,29 @@
+package lifecycle
+
+import (
+	"context"
+	"time"
+)
+
+// Pause waits for d, or until ctx ends. Then it returns the error of ctx.
+func Pause(ctx context.Context, d time.Duration) error {
+	if d <= 0 {
+		return ctx.Err()
+	}
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// ForAtMost returns ctx with a timeout of d, or without one if d is 0.
+func ForAtMost(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	if d <= 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, d)
+}

@@ -1,0 +1,85 @@
+package lookup
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// MinPrefix is how many digits of an ID can stand for it.
+const MinPrefix = 4
+
+// ErrNoPeer means that no peer with that name or ID has entered yet.
+var ErrNoPeer = errors.New("no such peer")
+
+// FindPeer returns the peer that who means: an ID in any form, a name, or the first
+// digits of an ID, tried in this order. It refuses a name that several peers have.
+// It knows no members: a command that takes a name from its user calls FindNode or FindNodes.
+func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
+	if id, err := zyre.ParseID(who); err == nil {
+		for _, p := range peers {
+			if p.ID == id {
+				return p, nil
+			}
+		}
+		return zyre.Peer{}, fmt.Errorf("%w: nobody has the ID %s", ErrNoPeer, id)
+	}
+	found := FilterPeers(peers, func(p zyre.Peer) bool { return p.Name == who })
+	if len(found) == 0 {
+		found = FilterPeers(peers, func(p zyre.Peer) bool { return SameName(p.Name, who) })
+	}
+	if len(found) == 0 && len(who) >= MinPrefix {
+		prefix := strings.ToUpper(who)
+		found = FilterPeers(peers, func(p zyre.Peer) bool { return strings.HasPrefix(p.ID.String(), prefix) })
+	}
+	switch len(found) {
+	case 1:
+		return found[0], nil
+	case 0:
+		return zyre.Peer{}, fmt.Errorf("%w: nobody is called %q%s", ErrNoPeer, who, listPeers(peers))
+	}
+	var b strings.Builder
+	for _, p := range found {
+		fmt.Fprintf(&b, "\n  %s  %s  %s", p.ID, console.Escape(p.Name), console.Escape(p.Endpoint))
+	}
+	return zyre.Peer{}, fmt.Errorf("%q matches %d peers: use one of their IDs:%s", who, len(found), b.String())
+}
+
+// SameName reports whether two names read the same. A letter and its accent can be one
+// character or two, which differs between systems. Blanks around a name, and repeated
+// blanks in it, are not visible, so they do not count.
+func SameName(a, b string) bool { return readable(a) == readable(b) && readable(a) != "" }
+
+func readable(name string) string { return norm.NFC.String(strings.Join(strings.Fields(name), " ")) }
+
+// FilterPeers returns the peers that match.
+func FilterPeers(peers []zyre.Peer, match func(zyre.Peer) bool) []zyre.Peer {
+	var found []zyre.Peer
+	for _, p := range peers {
+		if match(p) {
+			found = append(found, p)
+		}
+	}
+	return found
+}
+
+// listPeers lists a few peers for the end of an error.
+func listPeers(peers []zyre.Peer) string {
+	const most = 8
+	if len(peers) == 0 {
+		return "; no peer is here"
+	}
+	names := make([]string, 0, most+1)
+	for _, p := range peers[:min(most, len(peers))] {
+		names = append(names, console.NameWithID(p.Name, p.ID))
+	}
+	if more := len(peers) - most; more > 0 {
+		names = append(names, fmt.Sprintf("%d more", more))
+	}
+	return "; here are: " + strings.Join(names, ", ")
+}

@@ -1,0 +1,130 @@
+package lookup
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// slowDial is how long a secure dial may take at a round trip of 1 s.
+	slowDial = dialTrips * time.Second
+	// dialTrips is the number of round trips of a secure dial, rounded up.
+	dialTrips = 5
+	// oneRepeat is enough time for a lost SYN or beacon to be sent again.
+	oneRepeat = 1200 * time.Millisecond
+	// detourTime and detourTrips bound the wait for a reverse or relayed connection, which starts
+	// only after the direct dial has had its head start.
+	detourTime  = 2500 * time.Millisecond
+	detourTrips = 15
+	// radioTrip is the round trip from which a network is expected to lose beacons.
+	radioTrip = 2 * time.Millisecond
+	// maxOvertime bounds how long meetings under way prolong a wait.
+	maxOvertime = 10 * time.Second
+	// meetingPoll is the time between two looks at the meetings, which cause no events.
+	meetingPoll = 50 * time.Millisecond
+)
+
+// FinishMeetings extends a wait while the node is connecting to a peer that it has discovered. It
+// does not wait for a dial that has failed, or that is too slow for a round trip of 1 s.
+func FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration, isSecure bool) {
+	dialTimeout := slowDial
+	if !isSecure {
+		dialTimeout -= time.Second // the handshake has one round trip less
+	}
+	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isMeeting(r, dialTimeout) })
+}
+
+// AwaitFirst waits until isHere returns true, for at most wait and the meetings that are
+// under way then. The error says that the node has closed.
+func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere func() bool) error {
+	waiting, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	if err := node.WaitFor(waiting, isHere); err == nil || waiting.Err() == nil {
+		return err
+	}
+	prolong(ctx, node, wait, func(r *zyre.Report) bool { return !isHere() && isMeeting(r, slowDial) })
+	return nil
+}
+
+// AwaitOthers waits for peers that lost packets have delayed. On a fast network without
+// meetings under way, it returns at once.
+func AwaitOthers(ctx context.Context, node *zyre.Node, wait time.Duration) {
+	prolong(ctx, node, wait, func(r *zyre.Report) bool {
+		trip := LongestTrip(r)
+		beaconsMayBeLost := trip >= radioTrip && r.Uptime < min(wait, oneRepeat)
+		return beaconsMayBeLost || isMeeting(r, oneRepeat+dialTrips*trip)
+	})
+}
+
+// AwaitIntroduced is like AwaitOthers, but also waits for the peers that a relay introduces a moment
+// after it has entered.
+func AwaitIntroduced(ctx context.Context, node *zyre.Node, wait time.Duration) {
+	AwaitOthers(ctx, node, wait)
+	if lifecycle.Pause(ctx, min(wait, QuietTime)) == nil {
+		AwaitOthers(ctx, node, wait)
+	}
+}
+
+// LongestTrip returns the longest round trip to a peer that is not reached over loopback.
+func LongestTrip(r *zyre.Report) time.Duration {
+	var longest time.Duration
+	for _, p := range r.Peers {
+		endpoint, _ := zre.ParseEndpoint(p.Endpoint) // without an endpoint, there is no address
+		if addr, _ := endpoint.Addr(); !addr.IsLoopback() {
+			longest = max(longest, p.RTT)
+		}
+	}
+	return longest
+}
+
+// prolong waits while busy returns true, for at most three times wait, so that a short wait
+// stays short.
+func prolong(ctx context.Context, node *zyre.Node, wait time.Duration, busy func(*zyre.Report) bool) {
+	ctx, cancel := context.WithTimeout(ctx, 3*min(wait, maxOvertime/3))
+	defer cancel()
+	for {
+		report := node.Diagnose()
+		if !busy(&report) || lifecycle.Pause(ctx, meetingPoll) != nil {
+			return
+		}
+	}
+}
+
+// mayTakeDetour reports whether a peer may still enter over a reverse or relayed connection. A
+// failed direct dial does not rule that out.
+func mayTakeDetour(p *zyre.PeerReport, uptime, limit time.Duration) bool {
+	hasEntered := p.Path != ""
+	if hasEntered || p.State == "REFUSED" {
+		return false
+	}
+	hasOneDirection := p.Reached || p.ReachesUs
+	mayBeIntroduced := len(p.Hinted) > 0 || len(p.Heard) == 0 // a relay may know no address for it
+	isDialing := p.Dialling > 0 && p.Dialling < limit
+	return hasOneDirection && uptime < limit || (hasOneDirection || mayBeIntroduced) && isDialing
+}
+
+// isMeeting reports whether a peer is likely to enter soon.
+func isMeeting(r *zyre.Report, patience time.Duration) bool {
+	dialing := func(d zyre.DialReport) bool { return d.Error == "" && d.Dialling > 0 && d.Dialling < patience }
+	detour := detourTime + detourTrips*LongestTrip(r)
+	for _, p := range r.Peers {
+		halfMet := p.State == "WAITING" && (p.Reached || p.ReachesUs)
+		isProbed := p.Path != "" // it has entered, so a dial only looks for a better path
+		if halfMet || !isProbed && dialing(p.DialReport) || mayTakeDetour(&p, r.Uptime, detour) {
+			return true
+		}
+	}
+	for _, s := range r.Static {
+		if s.Greeted && r.Uptime < 2*patience || dialing(s.DialReport) {
+			return true
+		}
+	}
+	// A hub names its peers one round trip after the dial.
+	awaitsHub := slices.ContainsFunc(r.Hubs, func(h zyre.HubReport) bool { return !h.Own && h.Error == "" })
+	return awaitsHub && len(r.Peers) == 0 && r.Uptime < patience
+}

@@ -1,0 +1,140 @@
+package lookup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// QuietTime is how long no event may come before we assume that all peers have been
+// found, and have found us. The answers to a new node's first beacon take a few
+// milliseconds.
+const QuietTime = 300 * time.Millisecond
+
+// AwaitPeer waits up to wait for the peer that who means to FindNode, and then until the
+// mesh has settled: a second peer of that name would make it ambiguous.
+func AwaitPeer(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) (zyre.Peer, error) {
+	find := func() (zyre.Peer, error) { return FindNode(node, node.Peers(), who) }
+	return awaitFound(ctx, node, out, wait, find, false)
+}
+
+// AwaitMember is like AwaitPeer, but only the members of a group count.
+func AwaitMember(ctx context.Context, node *zyre.Node, out *console.Printer, group, who string, wait time.Duration) (zyre.Peer, error) {
+	find := func() (zyre.Peer, error) { return FindNode(node, node.PeersByGroup(group), who) }
+	return awaitFound(ctx, node, out, wait, find, false)
+}
+
+// AwaitReaders is like AwaitPeer, and returns the peers of FindReaders.
+func AwaitReaders(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) ([]zyre.Peer, error) {
+	find := func() ([]zyre.Peer, error) { return FindReaders(node, who) }
+	return awaitFound(ctx, node, out, wait, find, access.Of(node).Policy().IsProved(who))
+}
+
+// awaitFound is like await, and returns the last result of find.
+func awaitFound[T any](ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, find func() (T, error), all bool) (found T, err error) {
+	isHere := func() bool {
+		_, err := find()
+		return !errors.Is(err, ErrNoPeer) // one, or too many
+	}
+	if err := await(ctx, node, out, wait, isHere, all); err != nil {
+		return found, err
+	}
+	found, err = find()
+	if errors.Is(err, ErrNoPeer) {
+		err = fmt.Errorf("waited %v: %w", wait, err)
+	}
+	return found, err
+}
+
+// FindGroup returns the group of the peers that name means: the one with that exact name,
+// or the first that reads the same. If there is none, it returns name.
+func FindGroup(node *zyre.Node, name string) string {
+	groups := node.PeerGroups()
+	if slices.Contains(groups, name) {
+		return name
+	}
+	if i := slices.IndexFunc(groups, func(g string) bool { return SameName(g, name) }); i >= 0 {
+		return groups[i]
+	}
+	return name
+}
+
+// AwaitMembers waits up to wait for the first member of the group that name means, and
+// then until the mesh has settled. It returns the group as its members write it.
+func AwaitMembers(ctx context.Context, node *zyre.Node, out *console.Printer, name string, wait time.Duration) (group string, members []zyre.Peer, err error) {
+	isHere := func() bool { return len(node.PeersByGroup(FindGroup(node, name))) > 0 }
+	if err := await(ctx, node, out, wait, isHere, true); err != nil {
+		return "", nil, err
+	}
+	group = FindGroup(node, name)
+	members = node.PeersByGroup(group)
+	if len(members) == 0 {
+		if text := UnreachableMembers(node, group); text != "" {
+			return "", nil, fmt.Errorf("waited %v: no member is connected: %s", wait, text)
+		}
+		return "", nil, fmt.Errorf("waited %v: nobody is in group %q%s", wait, group, listPeers(node.Peers()))
+	}
+	return group, members, nil
+}
+
+// await waits until isHere returns true and then until nothing has happened for
+// QuietTime, but no longer than wait and the meetings under way. If all is true, it also
+// waits for delayed peers. It prints the events afterwards. It returns the error of ctx or
+// of the output.
+func await(ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, isHere func() bool, all bool) error {
+	waiting, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	if err := AwaitFirst(ctx, node, wait, isHere); err != nil {
+		return err
+	}
+	if all && isHere() {
+		AwaitOthers(ctx, node, wait)
+	}
+	if err := awaitQuiet(ctx, waiting, node, out); err != nil {
+		return err
+	}
+	if all && isHere() {
+		// Introductions cause no events, so one may have arrived while the mesh seemed quiet.
+		AwaitOthers(ctx, node, wait)
+	}
+	if node.Stats().Events > 0 {
+		if err := awaitQuiet(ctx, waiting, node, out); err != nil {
+			return err
+		}
+	}
+	if ctx.Err() != nil {
+		return fmt.Errorf("stopped while waiting: %w", ctx.Err())
+	}
+	return nil
+}
+
+// awaitQuiet receives events until none has come for QuietTime, or until waiting has ended and none
+// is left. With --json, it prints them.
+func awaitQuiet(ctx, waiting context.Context, node *zyre.Node, out *console.Printer) error {
+	buf := make([]zyre.Event, 64)
+	show := func(ev *zyre.Event) error {
+		if out.JSON {
+			out.Event(ev)
+		}
+		return nil
+	}
+	for more := true; more; {
+		limit := waiting
+		if waiting.Err() != nil && node.Stats().Events > 0 {
+			limit = context.WithoutCancel(ctx) // there are some, so it will not wait
+		}
+		round, cancel := context.WithTimeout(limit, QuietTime)
+		var err error
+		more, err = console.FollowBatch(round, node, out, buf, show)
+		if cancel(); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -60,7 +60,7 @@ have ZYRE_JOB_NUMBER, and in ZYRE_BUILD_CACHE a folder that lasts between runs.`
 	fs.IntVar(&f.parallel, "parallel", 1, "run up to `N` commands at once")
 	cli.PathVar(fs, &f.workspace, "workspace", "keep the files of callers in this `folder`")
 	fs.StringVar(&f.size, "workspace-size", "20G", "`size` of all files in the workspace")
-	f.drain.AddFlag(cmd)
+	cli.DrainVar(cmd.Flags(), &f.drain.Limit)
 	f.mesh.Add(cmd)
 	return cmd
 }
@@ -103,7 +103,7 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	if f.parallel < 1 {
 		return console.Usagef("--parallel %d: want 1 or more", f.parallel)
 	}
-	if err := f.drain.Prepare(); err != nil {
+	if err := f.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
 		return err
 	}
 	space, err := f.openWorkspace(cmd, name)

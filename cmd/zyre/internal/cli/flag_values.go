@@ -100,3 +100,8 @@ func cleanEndpoints(list []string) []string {
 	}
 	return clean
 }
+
+// DrainVar adds --drain, which limits how long running commands delay the shutdown.
+func DrainVar(fs *pflag.FlagSet, to *time.Duration) {
+	DurationVar(fs, to, "drain", 0, "at the end, stop commands that still run after this\n`time` (default: never)")
+}

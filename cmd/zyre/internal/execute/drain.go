@@ -3,35 +3,32 @@ package execute
 import (
 	"context"
 	"fmt"
+	"io"
 	"time"
 
-	"github.com/spf13/cobra"
-
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
-// Drain is the end of a zyre command that runs commands for its peers.
+// Drain shuts down a program that runs commands for its peers: it lets running commands finish.
 type Drain struct {
-	cmd   *cobra.Command
-	limit time.Duration // zero for none
-	again context.Context
+	Limit time.Duration // how long running commands may continue; zero for no limit
+
+	first  context.Context // ends with the first signal
+	second context.Context // ends with the second signal
+	stderr io.Writer
 }
 
-// AddFlag adds --drain to cmd.
-func (d *Drain) AddFlag(cmd *cobra.Command) {
-	d.cmd = cmd
-	cli.DurationVar(cmd.Flags(), &d.limit, "drain", 0, "at the end, stop commands that still run after this\n`time` (default: never)")
-}
-
-// Prepare checks the flag, and keeps the second signal from ending the process.
-func (d *Drain) Prepare() error {
-	if d.limit < 0 {
-		return console.Usagef("--drain %v: must not be negative", d.limit)
+// Prepare validates Limit, and keeps the second signal from terminating the process. ctx is the
+// context of the command. Finish reports to stderr what it is waiting for.
+func (d *Drain) Prepare(ctx context.Context, stderr io.Writer) error {
+	if d.Limit < 0 {
+		return console.Usagef("--drain %v: must not be negative", d.Limit)
 	}
-	lifecycle.CatchUrgentSignals(d.cmd.Context())
-	d.again = lifecycle.SecondSignal(d.cmd.Context())
+	lifecycle.CatchUrgentSignals(ctx)
+	d.first = ctx
+	d.second = lifecycle.SecondSignal(ctx)
+	d.stderr = stderr
 	return nil
 }
 
@@ -46,10 +43,10 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 		defer close(closed)
 		err = closeService(closing)
 	}()
-	patience, cancel := lifecycle.ForAtMost(d.again, d.limit)
+	patience, cancel := lifecycle.ForAtMost(d.second, d.Limit)
 	defer cancel()
 	select {
-	case <-lifecycle.EchoesOver(d.cmd.Context()):
+	case <-lifecycle.EchoesOver(d.first):
 		if !isClosed(closed) && patience.Err() == nil {
 			d.sayWaiting(s.Running())
 		}
@@ -67,8 +64,8 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 	giveUp()
 	<-closed
 	switch {
-	case stopped > 0 && d.again.Err() == nil:
-		return fmt.Errorf("stopped %s after --drain %v", console.Count(stopped, "command"), d.limit)
+	case stopped > 0 && d.second.Err() == nil:
+		return fmt.Errorf("stopped %s after --drain %v", console.Count(stopped, "command"), d.Limit)
 	case stopped > 0:
 		return fmt.Errorf("stopped %s because of a signal", console.Count(stopped, "command"))
 	case err != nil:
@@ -79,12 +76,12 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 
 func (d *Drain) sayWaiting(running int) {
 	limit := ""
-	if d.limit > 0 {
-		limit = fmt.Sprintf(" up to %v", d.limit)
+	if d.Limit > 0 {
+		limit = fmt.Sprintf(" up to %v", d.Limit)
 	}
 	if running == 0 {
-		d.cmd.PrintErrf("zyre: waiting%s for the last answers to leave; another Ctrl-C or SIGTERM gives up\n", limit)
+		fmt.Fprintf(d.stderr, "zyre: waiting%s for the last answers to leave; another Ctrl-C or SIGTERM gives up\n", limit)
 		return
 	}
-	d.cmd.PrintErrf("zyre: waiting%s for %s to end; another Ctrl-C or SIGTERM stops the work\n", limit, console.Count(running, "command"))
+	fmt.Fprintf(d.stderr, "zyre: waiting%s for %s to end; another Ctrl-C or SIGTERM stops the work\n", limit, console.Count(running, "command"))
 }

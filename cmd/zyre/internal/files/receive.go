@@ -126,7 +126,7 @@ func NewReceive() *cobra.Command {
 	cmd.Flags().IntVar(&r.count, "count", 0, "stop after `N` files (default: never)")
 	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
 	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere changed here")
-	r.drain.AddFlag(cmd)
+	cli.DrainVar(cmd.Flags(), &r.drain.Limit)
 	bounds.Add(cmd.Flags())
 	flags.Add(cmd)
 	return cmd

@@ -43,7 +43,7 @@ func (r *receiveOptions) prepareCommand(cmd *cobra.Command, args []string, asJSO
 		r.command.Stdout = r.command.Stderr
 	}
 	r.command.Inbox, err = filepath.Abs(r.dir)
-	return rollout.Runs, cmp.Or(err, r.drain.Prepare())
+	return rollout.Runs, cmp.Or(err, r.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()))
 }
 
 // withResults answers publishers and runs the command while files are received.

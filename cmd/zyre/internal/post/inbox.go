@@ -56,7 +56,7 @@ that, and its letter comes again.`,
 	addBox(cmd, &in.box)
 	cmd.Flags().StringVar(&in.service, "service", "inbox", "receive letters for this `name`")
 	cmd.Flags().IntVar(&in.tries, "tries", 0, "refuse a letter after this `number` of failures of\nCOMMAND (default: never)")
-	in.drain.AddFlag(cmd)
+	cli.DrainVar(cmd.Flags(), &in.drain.Limit)
 	in.flags.Add(cmd)
 	return cmd
 }
@@ -68,7 +68,7 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	if in.tries < 0 {
 		return console.Usagef("--tries %d: want 1 or more, or 0 for no limit", in.tries)
 	}
-	if err := in.drain.Prepare(); err != nil {
+	if err := in.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
 		return err
 	}
 	path, err := boxFile(in.box)

@@ -8,7 +8,7 @@ const here = import.meta.dirname;
 export default mergeConfig(
   livePage,
   defineConfig({
-    root: `${here}/../../../cmd/zyre/internal/chat/web/page`,
+    root: `${here}/../../../internal/app/chat/web/page`,
     publicDir: `${here}/public`,
     resolve: { alias: { "live-page": `${here}/src` } },
     plugins: [

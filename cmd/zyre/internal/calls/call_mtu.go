@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/farm"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/farm"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -12,11 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/zrelog"

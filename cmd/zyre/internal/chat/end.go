@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 )

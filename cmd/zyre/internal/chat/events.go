@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )

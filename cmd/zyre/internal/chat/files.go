@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 

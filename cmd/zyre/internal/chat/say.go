@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 

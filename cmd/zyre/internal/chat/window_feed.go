@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 )
 
 // maxItems bounds the notices of a window, and apart from them its lines of other rooms.

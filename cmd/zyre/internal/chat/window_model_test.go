@@ -12,8 +12,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/talk"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat/web"
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

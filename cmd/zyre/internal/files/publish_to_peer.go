@@ -7,12 +7,12 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

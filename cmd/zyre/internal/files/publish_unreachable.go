@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

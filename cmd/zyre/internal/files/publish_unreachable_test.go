@@ -7,9 +7,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files/rollout"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

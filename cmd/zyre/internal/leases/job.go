@@ -7,7 +7,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/lease"
 )

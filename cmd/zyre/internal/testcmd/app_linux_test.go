@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/apptest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/apptest"
 )
 
 // The folder goes last, so no process is left when it is gone.

@@ -3,7 +3,7 @@ package testcmd
 import (
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/apptest"
+	"github.com/zyremesh/go-zyre/internal/app/apptest"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/tester/report"

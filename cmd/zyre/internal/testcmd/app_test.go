@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/apptest"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/apptest"
 )
 
 // testerApp runs the command, and skips the test if this computer cannot make hosts.

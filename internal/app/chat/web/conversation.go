@@ -1,0 +1,119 @@
+package web
+
+import (
+	"errors"
+	"math"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+)
+
+// Numbers of messages.
+const (
+	maxExcerpt = 400 // on each side of a place
+	maxUnread  = 100 // counted in a room
+	maxFound   = 50
+	// recent is how much of a room is read first, to spare reading all of it.
+	recent = 2 * maxExcerpt
+)
+
+// A conversation names a room, or the whispers between a guest and one person.
+type conversation string
+
+func inRoom(name string) conversation { return conversation("#" + name) }
+
+// with returns the conversation with a person. Another key that uses their ID has another one.
+func with(who talk.Who) conversation {
+	return conversation("@" + who.Node.String() + "/" + who.Guest + "/" + who.Member)
+}
+
+func conversationOf(m talk.Message) conversation {
+	if m.Room != "" {
+		return inRoom(m.Room)
+	}
+	return with(partnerOf(m))
+}
+
+// partnerOf returns the other person of a whisper.
+func partnerOf(m talk.Message) talk.Who {
+	if m.Own {
+		return m.To
+	}
+	return m.From
+}
+
+func (c conversation) room() (name string, ok bool) {
+	name, ok = strings.CutPrefix(string(c), "#")
+	return name, ok && name != ""
+}
+
+func (c conversation) partner(seat *talk.Seat) (talk.Who, error) {
+	for _, p := range seat.People() {
+		if with(p.Who) == c {
+			return p.Who, nil
+		}
+	}
+	return talk.Who{}, errors.New("that person has left the chat")
+}
+
+// An excerpt is a part of a conversation without gaps.
+type excerpt struct {
+	messages           []talk.Message
+	hasOlder, hasNewer bool
+}
+
+// around returns up to before messages that end at a place, and up to after that follow it. Only Order
+// and ID of the place count. Without an ID, it is behind all messages of its Order.
+func (c conversation) around(seat *talk.Seat, place talk.Message, before, after int) excerpt {
+	before = min(max(before, 0), maxExcerpt)
+	after = min(max(after, 0), maxExcerpt)
+	var all []talk.Message
+	if room, ok := c.room(); ok {
+		all = seat.Messages(room, recent)
+		if len(all) >= recent && all[before].Order >= place.Order {
+			all = seat.Messages(room, -1)
+		}
+	} else {
+		all = slices.DeleteFunc(seat.Messages("", -1), func(m talk.Message) bool { return conversationOf(m) != c })
+	}
+	if place.ID == "" {
+		place.Order++
+	}
+	middle := sort.Search(len(all), func(i int) bool { return all[i].Compare(place) > 0 })
+	first := max(0, middle-before)
+	end := min(len(all), middle+after)
+	return excerpt{messages: all[first:end], hasOlder: first > 0, hasNewer: end < len(all)}
+}
+
+// summarize returns the rooms and whispers of a seat that have messages. read has the Order up to which
+// the guest has read each. The history of a room that it lacks counts as read.
+func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map[conversation]summaryView {
+	all := map[conversation]summaryView{}
+	count := func(m talk.Message, readUpTo int64) {
+		c := conversationOf(m)
+		summary := all[c]
+		summary.Last = m.Order
+		if !m.Own && m.Order > readUpTo {
+			summary.Unread++
+		}
+		if m.Room == "" {
+			summary.With = new(viewWho(partnerOf(m)))
+		}
+		all[c] = summary
+	}
+	for _, room := range rooms {
+		readUpTo, ok := read[inRoom(room)]
+		if !ok {
+			readUpTo = math.MaxInt64
+		}
+		for _, m := range seat.Messages(room, maxUnread) {
+			count(m, readUpTo)
+		}
+	}
+	for _, m := range seat.Messages("", -1) {
+		count(m, read[conversationOf(m)])
+	}
+	return all
+}

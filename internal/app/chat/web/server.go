@@ -1,0 +1,161 @@
+package web
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"sync"
+
+	"golang.org/x/time/rate"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+)
+
+// Options are the settings of a Server.
+type Options struct {
+	Address           string   // where it listens: PORT, :PORT or HOST:PORT; port 0 picks a free one
+	CertFile, KeyFile string   // PEM files for HTTPS; both or neither
+	Hosts             []string // further names under which browsers may ask for the page
+	// Notice, unless nil, gets sentences for the host. It is called from any goroutine, also during Start.
+	Notice func(text string)
+}
+
+// A Server serves the page of one chat to its guests.
+type Server struct {
+	chat    *talk.Chat
+	opt     Options
+	http    *http.Server
+	address *net.TCPAddr
+	cert    *x509.Certificate // nil for plain HTTP
+	names   []string          // of this computer, in the form of hostName
+	joins   *rate.Limiter
+	notices *rate.Limiter
+
+	ctx     context.Context // ends with Close
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	mu     sync.Mutex
+	token  string
+	guests map[string]*guest
+}
+
+// Start serves the page of a chat until Close. ctx bounds only the start.
+func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
+	s := &Server{
+		chat: chat, opt: opt, guests: map[string]*guest{},
+		joins: joinRate.limiter(), notices: noticeRate.limiter(),
+	}
+	var err error
+	if s.names, err = ownNames(opt); err != nil {
+		return nil, err
+	}
+	listener, err := s.listen(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s.loadToken()
+	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	s.http = &http.Server{
+		Handler:           s.guard(s.routes()),
+		BaseContext:       func(net.Listener) context.Context { return s.ctx },
+		ConnState:         newConnections().track,
+		ErrorLog:          log.New(io.Discard, "", 0), // strangers could fill the host's window
+		ReadHeaderTimeout: headerTime,
+		ReadTimeout:       stallTime,
+		WriteTimeout:      stallTime,
+		IdleTimeout:       stallTime,
+		MaxHeaderBytes:    maxHeader,
+	}
+	s.running.Go(func() {
+		if err := s.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+			s.notice("The page for guests has stopped: %v.", err)
+		}
+	})
+	return s, nil
+}
+
+// listen opens the socket of the server. It offers only HTTP/1, so that the limit on connections also
+// bounds the requests.
+func (s *Server) listen(ctx context.Context) (net.Listener, error) {
+	address, err := listenAddress(s.opt.Address)
+	if err != nil {
+		return nil, err
+	}
+	var secure *tls.Config
+	switch {
+	case (s.opt.CertFile == "") != (s.opt.KeyFile == ""):
+		return nil, errors.New("HTTPS needs a certificate and its key: give both --web-cert and --web-key")
+	case s.opt.CertFile != "":
+		pair, err := tls.LoadX509KeyPair(s.opt.CertFile, s.opt.KeyFile)
+		if err != nil {
+			return nil, fmt.Errorf("cannot use the certificate %s with the key %s: %w", s.opt.CertFile, s.opt.KeyFile, err)
+		}
+		s.cert = pair.Leaf
+		secure = &tls.Config{Certificates: []tls.Certificate{pair}}
+	}
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("cannot serve the page: %w: give --web another address, or :0 for any free port", err)
+	}
+	s.address = listener.Addr().(*net.TCPAddr)
+	if secure != nil {
+		listener = tls.NewListener(listener, secure)
+	}
+	return listener, nil
+}
+
+func (s *Server) routes() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /", servePage)
+	mux.HandleFunc("GET /api/seat", s.serveSeat)
+	mux.HandleFunc("POST /api/seat", s.serveJoin)
+	mux.HandleFunc("GET /api/socket", s.seated(s.serveSocket))
+	mux.HandleFunc("POST /api/files", s.seated(s.serveUpload))
+	mux.HandleFunc("POST /api/files/{id}", s.seated(s.serveFetch))
+	mux.HandleFunc("GET /api/files/{id}", s.seated(s.serveFile))
+	return mux
+}
+
+// Close disconnects the guests, who keep their seats. It waits for their requests until ctx ends.
+// Call it before the chat is closed.
+func (s *Server) Close(ctx context.Context) error {
+	s.mu.Lock()
+	s.cancel() // under the lock, so that no request begins from now on
+	s.mu.Unlock()
+	err := s.http.Close()
+	ended := make(chan struct{})
+	go func() {
+		s.running.Wait()
+		close(ended)
+	}()
+	select {
+	case <-ended:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// begin counts a request for Close to wait for. It returns false if the server is closed.
+func (s *Server) begin() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.ctx.Err() != nil {
+		return false
+	}
+	s.running.Add(1)
+	return true
+}
+
+func (s *Server) notice(format string, args ...any) {
+	if s.opt.Notice != nil && s.notices.Allow() {
+		s.opt.Notice(fmt.Sprintf(format, args...))
+	}
+}

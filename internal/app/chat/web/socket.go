@@ -1,0 +1,289 @@
+package web
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/coder/websocket"
+	"github.com/coder/websocket/wsjson"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+)
+
+const (
+	// frameBytes is the size at which messages go into a further frame. So a page on a slow link sees
+	// that something moves, and answers.
+	frameBytes = 16 << 10
+	// messageBytes is about the size of a message in a frame, without its text.
+	messageBytes = 300
+	// maxBatch is the number of new messages above which a page is told to read what it shows. So a flood
+	// does not queue up before a slow phone.
+	maxBatch = 50
+	// gatherTime is the least time between two frames with events, which makes a flood arrive in batches.
+	gatherTime = 50 * time.Millisecond
+	// farewellTime is how long a server that closes waits for a page to take its last frame.
+	farewellTime = time.Second
+)
+
+// A request is what a page sends. One without Do is a sign of life, and gets no reply.
+type request struct {
+	ID           int                    `json:"id"`
+	Do           string                 `json:"do"`
+	Conversation conversation           `json:"conversation"`
+	Key          string                 `json:"key"`
+	Text         string                 `json:"text"`
+	Order        int64                  `json:"order"`
+	Message      string                 `json:"message"`
+	Before       int                    `json:"before"`
+	After        int                    `json:"after"`
+	Read         map[conversation]int64 `json:"read"`
+}
+
+// A frame is what a page gets: events, or a part of a reply. An empty one asks for a sign of life.
+type frame struct {
+	Presence  *presenceView `json:"presence,omitempty"`
+	Messages  []messageView `json:"messages,omitempty"` // new or changed, unless they belong to a reply
+	Stale     bool          `json:"stale,omitempty"`    // the page must read its messages again
+	Dismissed bool          `json:"dismissed,omitempty"`
+	Stopped   bool          `json:"stopped,omitempty"` // the server closes
+
+	Reply     int                          `json:"reply,omitempty"` // the ID of the request
+	More      bool                         `json:"more,omitempty"`  // further frames of the reply follow
+	Error     string                       `json:"error,omitempty"`
+	Retry     bool                         `json:"retry,omitempty"`
+	HasOlder  bool                         `json:"hasOlder,omitempty"`
+	HasNewer  bool                         `json:"hasNewer,omitempty"`
+	Summaries map[conversation]summaryView `json:"summaries,omitempty"`
+}
+
+// A socket connects one open page with the seat of its guest.
+type socket struct {
+	server *Server
+	guest  *guest
+	conn   *websocket.Conn
+	events *talk.Watcher
+
+	// writing is held from reading the chat until the result is written, so that a page never gets an
+	// older state after a newer one.
+	writing sync.Mutex
+}
+
+// serveSocket serves a page until it is closed or silent. Meanwhile its guest counts as here.
+func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, g *guest) error {
+	conn, err := websocket.Accept(w, r, nil)
+	if err != nil {
+		return nil // Accept has answered
+	}
+	defer conn.CloseNow() //nolint:errcheck // The page connects again, whatever has happened.
+	if !g.newPages.Allow() {
+		conn.Close(websocket.StatusTryAgainLater, "This page connects too often.")
+		return nil
+	}
+	select {
+	case g.pages <- struct{}{}:
+		defer func() { <-g.pages }()
+	default:
+		conn.Close(websocket.StatusTryAgainLater, "You have this chat open too many times. Close one of its tabs.")
+		return nil
+	}
+	conn.SetReadLimit(maxRequest)
+	events, stop := g.seat.Watch()
+	defer stop()
+
+	c := &socket{server: s, guest: g, conn: conn, events: events}
+	ctx, cancel := context.WithCancel(context.WithoutCancel(s.ctx))
+	defer cancel()
+	forget := context.AfterFunc(s.ctx, func() {
+		defer cancel()
+		c.writeFarewell(ctx)
+	})
+	defer forget()
+	if c.write(ctx, frame{Presence: viewPresence(s.chat, g.seat), Stale: true}) != nil {
+		return nil
+	}
+	var pushing sync.WaitGroup
+	pushing.Go(func() {
+		defer cancel()
+		c.pushEvents(ctx)
+	})
+	c.readRequests(ctx)
+	cancel()
+	pushing.Wait()
+	return nil
+}
+
+// writeFarewell lets a page tell a chat that has stopped from a network that is down.
+func (c *socket) writeFarewell(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, farewellTime)
+	defer cancel()
+	_ = c.write(ctx, frame{Stopped: true}) // otherwise, the page names both causes
+}
+
+// pushEvents writes events and beats until the connection ends.
+func (c *socket) pushEvents(ctx context.Context) {
+	beat := time.NewTicker(beatTime)
+	defer beat.Stop()
+	for {
+		var err error
+		select {
+		case <-c.events.Ready():
+			c.writing.Lock()
+			err = c.writeEvents(ctx)
+			c.writing.Unlock()
+		case <-beat.C:
+			err = c.write(ctx, frame{})
+		case <-ctx.Done():
+			return
+		}
+		if err != nil {
+			return
+		}
+		select {
+		case <-time.After(gatherTime):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// writeEvents writes the events that wait. The caller must hold writing.
+func (c *socket) writeEvents(ctx context.Context) error {
+	events := c.events.Take()
+	if len(events) == 0 {
+		return nil
+	}
+	var f frame
+	var messages []talk.Message
+	hasNewPeople := false
+	for _, ev := range events {
+		switch ev.Kind {
+		case talk.Said, talk.Changed:
+			messages = append(messages, ev.Message)
+		case talk.Merged:
+			f.Stale = true
+		case talk.PeopleChanged:
+			hasNewPeople = true
+		case talk.Behind:
+			f.Stale = true
+			hasNewPeople = true
+		}
+	}
+	if !c.isSeated() {
+		_ = c.write(ctx, frame{Dismissed: true}) // otherwise, the page learns it when it connects again
+		return talk.ErrDismissed
+	}
+	if len(messages) > maxBatch {
+		messages = nil
+		f.Stale = true
+	}
+	if hasNewPeople {
+		f.Presence = viewPresence(c.server.chat, c.guest.seat)
+	}
+	return c.writeWith(ctx, f, messages)
+}
+
+// isSeated asks the chat itself, because a watcher that is behind may have lost the event Dismissed.
+func (c *socket) isSeated() bool {
+	seat, _ := c.server.chat.Guest(c.guest.seat.Self().Guest)
+	return seat == c.guest.seat
+}
+
+// readRequests answers requests in their order, until the connection ends or is silent.
+func (c *socket) readRequests(ctx context.Context) {
+	for {
+		readCtx, cancel := context.WithTimeout(ctx, silenceTime)
+		_, data, err := c.conn.Read(readCtx)
+		cancel()
+		if err != nil {
+			return
+		}
+		var r request
+		if json.Unmarshal(data, &r) != nil {
+			c.conn.Close(websocket.StatusUnsupportedData, sentence(errUnreadable))
+			return
+		}
+		if r.Do != "" && c.answer(ctx, r) != nil {
+			return
+		}
+	}
+}
+
+// answer does what a page asks for. The reply follows the events that the request has caused.
+func (c *socket) answer(ctx context.Context, r request) error {
+	err := c.act(r)
+	c.writing.Lock()
+	defer c.writing.Unlock()
+	if err := c.writeEvents(ctx); err != nil {
+		return err
+	}
+	reply := frame{Reply: r.ID}
+	var messages []talk.Message
+	switch seat := c.guest.seat; {
+	case err != nil:
+		refused := c.server.explain(err)
+		reply.Error = refused.reason
+		reply.Retry = refused.status == http.StatusTooManyRequests
+	case r.Do == "read":
+		part := r.Conversation.around(seat, talk.Message{Order: r.Order, ID: r.Message}, r.Before, r.After)
+		messages = part.messages
+		reply.HasOlder = part.hasOlder
+		reply.HasNewer = part.hasNewer
+	case r.Do == "summarize":
+		reply.Summaries = summarize(seat, c.server.chat.Rooms(), r.Read)
+	case r.Do == "search":
+		messages = seat.Search(r.Text, maxFound)
+	}
+	return c.writeWith(ctx, reply, messages)
+}
+
+// act performs a request that changes something, and only checks one that reads.
+func (c *socket) act(r request) error {
+	g := c.guest
+	switch r.Do {
+	case "say":
+		// A connection that breaks must not leave a message with only some of the peers.
+		return g.once(r.Key, func() error { return g.say(c.server.ctx, r.Conversation, r.Text) })
+	case "rename":
+		return g.rename(r.Text)
+	case "search":
+		if len(r.Text) > maxSearch {
+			return errors.New("search for fewer words")
+		}
+		if !g.searches.Allow() {
+			return notYet("you are searching too fast: try again in a moment")
+		}
+		return nil
+	case "read", "summarize":
+		if !g.queries.Allow() {
+			return notYet("this page asks too often")
+		}
+		return nil
+	}
+	return errUnreadable
+}
+
+// writeWith writes f with messages. Those that do not fit go ahead in frames of their own.
+func (c *socket) writeWith(ctx context.Context, f frame, messages []talk.Message) error {
+	size := 0
+	for _, m := range messages {
+		if size >= frameBytes {
+			if err := c.write(ctx, frame{Reply: f.Reply, More: true, Messages: f.Messages}); err != nil {
+				return err
+			}
+			f.Messages = nil
+			size = 0
+		}
+		f.Messages = append(f.Messages, viewMessage(m))
+		size += messageBytes + len(m.Text)
+	}
+	return c.write(ctx, f)
+}
+
+func (c *socket) write(ctx context.Context, f frame) error {
+	ctx, cancel := context.WithTimeout(ctx, stallTime)
+	defer cancel()
+	return wsjson.Write(ctx, c.conn, f)
+}

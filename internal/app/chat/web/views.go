@@ -1,0 +1,124 @@
+package web
+
+import (
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+)
+
+// The types of this file are what the page gets, and page/src/api.ts repeats them. Their names and
+// texts show control characters and changes of the writing direction as escapes.
+
+type seatView struct {
+	Guest  string `json:"guest"` // the public ID, also before it has a seat
+	Seated bool   `json:"seated"`
+	Host   string `json:"host"`
+}
+
+type whoView struct {
+	Conversation conversation `json:"conversation"`
+	ID           string       `json:"id"`
+	Name         string       `json:"name"`
+	Note         string       `json:"note,omitempty"` // such as "guest of ann"
+	Proved       bool         `json:"proved,omitempty"`
+	Doubtful     bool         `json:"doubtful,omitempty"`
+}
+
+func viewWho(who talk.Who) whoView {
+	v := whoView{Conversation: with(who), ID: who.ID(), Name: safetext.Line(who.Name), Proved: who.IsProved(), Doubtful: who.Doubtful}
+	// The note is taken from the name in the terminal, so that both have the same marks.
+	if _, note, ok := strings.Cut(who.String(), who.Name+" ("); ok && !v.Proved {
+		v.Note = safetext.Line(strings.TrimSuffix(note, ")"))
+	}
+	return v
+}
+
+type personView struct {
+	whoView
+	Here   bool           `json:"here"`
+	IsHost bool           `json:"isHost,omitempty"` // of this page
+	Rooms  []conversation `json:"rooms,omitempty"`
+}
+
+func viewPerson(p talk.Person, chat *talk.Chat) personView {
+	v := personView{whoView: viewWho(p.Who), Here: p.Here, IsHost: p.Address == talk.Address{Node: chat.Node().ID()}}
+	for _, room := range p.Rooms {
+		v.Rooms = append(v.Rooms, inRoom(room))
+	}
+	return v
+}
+
+type roomView struct {
+	Conversation conversation `json:"conversation"`
+	Name         string       `json:"name"`
+}
+
+type presenceView struct {
+	Self    whoView      `json:"self"`
+	Host    string       `json:"host"`
+	Rooms   []roomView   `json:"rooms"`
+	People  []personView `json:"people"`
+	Days    int          `json:"days"` // of history; 0 if the host keeps none
+	MaxText int          `json:"maxText"`
+	MaxFile int          `json:"maxFile"`
+}
+
+func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
+	v := &presenceView{
+		Self: viewWho(seat.Self()), Host: safetext.Line(chat.Host().Self().Name),
+		Rooms: []roomView{}, People: []personView{}, MaxText: talk.MaxText, MaxFile: maxUpload,
+	}
+	if chat.History() == talk.Shared {
+		v.Days = talk.Days
+	}
+	for _, room := range chat.Rooms() {
+		v.Rooms = append(v.Rooms, roomView{Conversation: inRoom(room), Name: safetext.Line(room)})
+	}
+	for _, p := range seat.People() {
+		if p.Command == "" {
+			v.People = append(v.People, viewPerson(p, chat))
+		}
+	}
+	return v
+}
+
+type fileView struct {
+	Name string `json:"name"`
+	Size int64  `json:"size"`
+}
+
+type messageView struct {
+	ID           string       `json:"id"`
+	Conversation conversation `json:"conversation"`
+	Order        int64        `json:"order"`
+	Time         int64        `json:"time"` // Unix milliseconds
+	From         whoView      `json:"from"`
+	To           whoView      `json:"to,omitzero"`
+	Text         string       `json:"text"`
+	File         fileView     `json:"file,omitzero"`
+	Own          bool         `json:"own,omitempty"`
+	PassedOn     bool         `json:"passedOn,omitempty"`
+	State        talk.State   `json:"state,omitempty"`
+	Reason       string       `json:"reason,omitempty"`
+}
+
+func viewMessage(m talk.Message) messageView {
+	v := messageView{
+		ID: m.ID, Conversation: conversationOf(m), Order: m.Order, Time: m.Time.UnixMilli(), From: viewWho(m.From),
+		Text: safetext.Lines(m.Text), Own: m.Own, PassedOn: m.PassedOn, State: m.State, Reason: safetext.Line(m.Reason),
+	}
+	if m.Room == "" {
+		v.To = viewWho(m.To)
+	}
+	if m.File != (talk.File{}) {
+		v.File = fileView{Name: fileName(m.File), Size: m.File.Size}
+	}
+	return v
+}
+
+type summaryView struct {
+	Last   int64    `json:"last"` // the Order of the last message
+	Unread int      `json:"unread"`
+	With   *whoView `json:"with,omitempty"`
+}

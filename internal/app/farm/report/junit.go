@@ -1,0 +1,163 @@
+package report
+
+import (
+	"bufio"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/farm"
+	"github.com/zyremesh/go-zyre/internal/app/farm/scratch"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+)
+
+// maxInJUnit bounds each stream of a job in the XML. Servers for CI refuse large files.
+const maxInJUnit = 512 << 10
+
+// junit writes JUnit XML. The counts stand before the cases, so these wait in a temporary file.
+type junit struct {
+	path, service           string
+	cases                   *scratch.File
+	buffer                  *bufio.Writer
+	tests, failures, errors int
+}
+
+type testCase struct {
+	XMLName  xml.Name  `xml:"testcase"`
+	Name     string    `xml:"name,attr"`
+	Class    string    `xml:"classname,attr"`
+	Seconds  string    `xml:"time,attr"`
+	Property *property `xml:"properties>property"`
+	Failure  *problem  `xml:"failure"`
+	Error    *problem  `xml:"error"`
+	Stdout   *text     `xml:"system-out"`
+	Stderr   *text     `xml:"system-err"`
+}
+
+type property struct {
+	Name  string `xml:"name,attr"`
+	Value string `xml:"value,attr"`
+}
+
+type problem struct {
+	Message string `xml:"message,attr"`
+	Type    string `xml:"type,attr"`
+	Text    string `xml:",cdata"`
+}
+
+type text struct {
+	Text string `xml:",cdata"`
+}
+
+var errUnfinished = errors.New("the run has not ended, or was killed")
+
+// openJUnit replaces the results of an earlier run, which must not pass for those of this one.
+func openJUnit(path, service string) (*junit, error) {
+	if savefile.Replaces(path) {
+		j, err := newJUnit(path, service)
+		if err != nil {
+			return nil, err
+		}
+		if err := errors.Join(j.write(time.Now(), errUnfinished), j.cases.Close()); err != nil {
+			return nil, err
+		}
+	}
+	return newJUnit(path, service)
+}
+
+func newJUnit(path, service string) (*junit, error) {
+	if err := savefile.Check(path); err != nil {
+		return nil, fmt.Errorf("--junit: %w", err)
+	}
+	cases, err := scratch.New()
+	if err != nil {
+		return nil, err
+	}
+	return &junit{path: path, service: service, cases: cases, buffer: bufio.NewWriter(cases)}, nil
+}
+
+func (j *junit) add(result *farm.Result) error {
+	stdout, err := excerpt(result, farm.Stdout)
+	if err != nil {
+		return err
+	}
+	stderr, err := excerpt(result, farm.Stderr)
+	if err != nil {
+		return err
+	}
+	c := testCase{Name: safetext.Line(result.Input), Seconds: seconds(result.Took)}
+	if worker := workerOf(result); worker != "" {
+		c.Property = &property{Name: "worker", Value: worker}
+	}
+	// Many viewers show only the text of a failure, so it has the output.
+	bad := &problem{Message: safetext.Line(result.Why), Type: string(result.Verdict), Text: stdout + stderr}
+	switch result.Verdict {
+	case farm.OK:
+	case farm.Failed:
+		c.Failure = bad
+	default:
+		c.Error = bad
+	}
+	if stdout != "" {
+		c.Stdout = &text{stdout}
+	}
+	if stderr != "" {
+		c.Stderr = &text{stderr}
+	}
+	return j.addCase(&c)
+}
+
+// excerpt returns a stream with escapes for all that XML forbids.
+func excerpt(result *farm.Result, s farm.Stream) (string, error) {
+	b, err := result.Output.Excerpt(s, maxInJUnit)
+	return safetext.Lines(strings.ReplaceAll(string(b), "\r\n", "\n")), err
+}
+
+func seconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }
+
+func (j *junit) addCase(c *testCase) error {
+	c.Class = j.service
+	j.tests++
+	if c.Failure != nil {
+		j.failures++
+	}
+	if c.Error != nil {
+		j.errors++
+	}
+	line, err := xml.Marshal(c)
+	if err == nil {
+		_, err = j.buffer.Write(append(line, '\n'))
+	}
+	return err
+}
+
+// write writes the file. A run that has not finished gets a case of its own, so that no viewer
+// shows it as passed.
+func (j *junit) write(began time.Time, runErr error) error {
+	var err error
+	if runErr != nil {
+		unfinished := &problem{Message: safetext.Line(runErr.Error()), Type: "unfinished"}
+		err = j.addCase(&testCase{Name: "all jobs have run", Seconds: seconds(0), Error: unfinished})
+	}
+	if err := errors.Join(err, j.buffer.Flush()); err != nil {
+		return fmt.Errorf("--junit: %w", err)
+	}
+	counts := fmt.Sprintf(`tests="%d" failures="%d" errors="%d" time="%s"`, j.tests, j.failures, j.errors, seconds(time.Since(began)))
+	head := fmt.Sprintf("%s<testsuites %s>\n<testsuite name=\"%s\" %s timestamp=\"%s\">\n",
+		xml.Header, counts, safetext.XML(j.service), counts, began.UTC().Format("2006-01-02T15:04:05"))
+	err = savefile.Write(j.path, 0o666, func(w io.Writer) error {
+		if _, err := j.cases.Seek(0, io.SeekStart); err != nil {
+			return err
+		}
+		_, err := io.Copy(w, io.MultiReader(strings.NewReader(head), j.cases, strings.NewReader("</testsuite>\n</testsuites>\n")))
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("--junit: %w", err)
+	}
+	return nil
+}

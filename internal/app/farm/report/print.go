@@ -1,0 +1,151 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/farm"
+)
+
+// maxInJSON bounds each stream of a job in a line of JSON.
+const maxInJSON = 16 << 20
+
+// title returns a job's verdict, input and worker, for a terminal.
+func title(result *farm.Result) string {
+	verdict := string(result.Verdict)
+	if result.Verdict != farm.OK {
+		verdict = strings.ToUpper(verdict)
+	}
+	input := result.Input
+	if len(input) > maxShown {
+		input = string(console.Truncate([]byte(input), maxShown)) + "…"
+	}
+	text := verdict + " " + console.Escape(input)
+	if result.Worker.ID.IsZero() {
+		return text
+	}
+	return fmt.Sprintf("%s (on %s, %s)", text, workerOf(result), console.FormatDuration(result.Took))
+}
+
+// workerOf returns the name of a job's worker, escaped; empty if it had none.
+func workerOf(result *farm.Result) string {
+	if result.Worker.ID.IsZero() {
+		return ""
+	}
+	return console.NameWithID(result.Worker.Name, result.Worker.ID)
+}
+
+func (r *Report) print(result *farm.Result) error {
+	switch {
+	case r.out.JSON:
+		return r.printJSON(result)
+	case r.cfg.Raw:
+		return r.printRaw(result)
+	}
+	paint := r.cfg.Palette.Bad
+	if result.Verdict == farm.OK {
+		paint = r.cfg.Palette.Good
+	}
+	r.out.Linef("%s", paint("=== "+title(result)))
+	value := r.out.Value(false)
+	last := byte('\n')
+	err := result.Output.Each(func(_ farm.Stream, text []byte) error {
+		last = text[len(text)-1]
+		return value.Add(text)
+	})
+	if err == nil && last != '\n' {
+		err = value.Add([]byte("\n")) // also after bytes that are no text, for the next title
+	}
+	return cmp.Or(err, value.End())
+}
+
+func (r *Report) printRaw(result *farm.Result) error {
+	stdout := r.out.Value(true)
+	stderr := console.NewPrinter(r.cfg.Stderr, false).Value(false)
+	err := result.Output.Each(func(s farm.Stream, text []byte) error {
+		if s == farm.Stderr {
+			_ = stderr.Add(text) // As for any program, a closed standard error is no failure.
+			return nil
+		}
+		return stdout.Add(text)
+	})
+	_ = stderr.End()
+	return err
+}
+
+// job is a result as --json prints it. It extends the answer of an ordinary call.
+type job struct {
+	Type     string       `json:"type"`
+	Job      int          `json:"job"`
+	Input    string       `json:"input"`
+	Result   farm.Verdict `json:"result"`
+	Peer     string       `json:"peer,omitempty"`
+	Name     string       `json:"name,omitempty"`
+	Text     string       `json:"text"`
+	Body64   []byte       `json:"body64,omitempty"`
+	Stderr   string       `json:"stderr,omitempty"`
+	Error    string       `json:"error,omitempty"`
+	ExitCode *int         `json:"exit,omitempty"`
+	Millis   int64        `json:"ms"`
+}
+
+func (r *Report) printJSON(result *farm.Result) error {
+	stdout, err := result.Output.Excerpt(farm.Stdout, maxInJSON)
+	if err != nil {
+		return err
+	}
+	stderr, err := result.Output.Excerpt(farm.Stderr, maxInJSON)
+	if err != nil {
+		return err
+	}
+	j := job{
+		Type: "FAILED", Job: result.Number, Input: result.Input, Result: result.Verdict, Name: result.Worker.Name,
+		Stderr: string(stderr), Error: result.Why, Millis: result.Took.Milliseconds(),
+	}
+	if result.Verdict == farm.OK {
+		j.Type = "ANSWER"
+	}
+	if !result.Worker.ID.IsZero() {
+		j.Peer = result.Worker.ID.String()
+	}
+	if utf8.Valid(stdout) {
+		j.Text = string(stdout)
+	} else {
+		j.Body64 = stdout
+	}
+	if result.Exit >= 0 {
+		j.ExitCode = &result.Exit
+	}
+	r.out.Object(j)
+	return r.out.Flush()
+}
+
+// summary is the last line of --json.
+type summary struct {
+	Type    string `json:"type"`
+	Jobs    int    `json:"jobs"`
+	OK      int    `json:"ok"`
+	Failed  int    `json:"failed"`
+	InDoubt int    `json:"in_doubt"`
+	Stopped int    `json:"stopped"`
+	NotRun  int    `json:"not_run"`
+	Earlier int    `json:"earlier"`
+	Error   string `json:"error,omitempty"`
+	Millis  int64  `json:"ms"`
+}
+
+func (r *Report) summaryObject(runErr error) summary {
+	s := summary{
+		Type: "SUMMARY", Jobs: r.status.Read, OK: r.verdicts[farm.OK], Failed: r.verdicts[farm.Failed],
+		InDoubt: r.verdicts[farm.InDoubt], Stopped: r.verdicts[farm.Stopped], NotRun: r.status.Read - r.results,
+		Earlier: r.earlier, Millis: time.Since(r.began).Milliseconds(),
+	}
+	if runErr != nil {
+		s.Error = runErr.Error()
+	}
+	return s
+}

@@ -3,25 +3,25 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/bench"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chat"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/demo"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/benchcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/bridgecmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chatcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/democmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/menu"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/meshlog"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/sites"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/testcmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/top"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/testercmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/topcmd"
 )
 
 func newRoot() *cobra.Command {
 	root := menu.New("zyre", menu.Large{
-		Chat:   chat.New(),
-		Top:    top.New(),
-		Log:    meshlog.New(),
-		Bridge: sites.New(),
-		Demo:   demo.New(),
-		Bench:  bench.New(),
-		Tester: testcmd.New(),
+		Chat:   chatcmd.New(),
+		Top:    topcmd.New(),
+		Log:    logcmd.New(),
+		Bridge: bridgecmd.New(),
+		Demo:   democmd.New(),
+		Bench:  benchcmd.New(),
+		Tester: testercmd.New(),
 		Man:    newMan(),
 	})
 	root.Long = `zyre is a node of a Zyre mesh: programs on one network that find each other

@@ -16,16 +16,16 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/calls"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/callcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leases"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/post"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leasecmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/letterscmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/peerscmd"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestMain(m *testing.M) {
-	root := clitest.Root(calls.NewServe, calls.NewCall, post.NewInbox, post.NewPost, leases.New, mesh.NewListen, mesh.NewWhisper)
+	root := clitest.Root(callcmd.NewServe, callcmd.NewCall, letterscmd.NewInbox, letterscmd.NewPost, leasecmd.New, peerscmd.NewListen, peerscmd.NewWhisper)
 	if code, ran := clitest.Program(root); ran {
 		syscall.Exit(code) // Under the race detector, os.Exit takes a second.
 	}

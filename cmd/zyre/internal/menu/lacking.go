@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logline"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logwritecmd"
 )
 
 // lacking returns a hidden command that names the full program, whatever its arguments are.
@@ -39,7 +39,7 @@ func writingLog() *cobra.Command {
 		Args:    cli.NoSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(logline.New())
+	cmd.AddCommand(logwritecmd.New())
 	for _, name := range []string{"tail", "collect", "query", "stats", "trace", "export", "rotate"} {
 		cmd.AddCommand(lacking(name))
 	}

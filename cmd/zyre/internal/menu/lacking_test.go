@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/meshlog"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logcmd"
 )
 
 func runSmall(t *testing.T, line string) (code int, output string) {
@@ -20,7 +20,7 @@ func runSmall(t *testing.T, line string) (code int, output string) {
 
 func TestALackingCommandNamesTheFullProgram(t *testing.T) {
 	commands := []string{"chat", "top", "bridge", "demo", "bench", "tester", "man"}
-	for _, cmd := range meshlog.New().Commands() {
+	for _, cmd := range logcmd.New().Commands() {
 		if cmd.Name() != "write" {
 			commands = append(commands, "log "+cmd.Name())
 		}

@@ -7,18 +7,18 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/calls"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/callcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/doctor"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/files"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/hub"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/keys"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leases"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/maps"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/members"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mesh"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pipe"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/post"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/doctorcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/hubcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/keycmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leasecmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/letterscmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mapcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/peerscmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pipecmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/publishcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/rostercmd"
 )
 
 // Large has the commands that would make the program for devices too large. In the place of a nil
@@ -33,25 +33,25 @@ func New(name string, large Large) *cobra.Command {
 	cli.AddVersionFlag(root)
 	group(root, "talk", "Talk to nodes",
 		cmp.Or(large.Chat, lacking("chat")),
-		suggest(mesh.NewWhisper(), "send", "msg", "tell"),
-		suggest(mesh.NewShout(), "send", "broadcast"),
-		post.NewPost(), post.NewInbox(), post.NewLetters(),
-		calls.NewServe(), calls.NewCall(),
-		suggest(pipe.New(), "rpc", "stdio"))
+		suggest(peerscmd.NewWhisper(), "send", "msg", "tell"),
+		suggest(peerscmd.NewShout(), "send", "broadcast"),
+		letterscmd.NewPost(), letterscmd.NewInbox(), letterscmd.NewLetters(),
+		callcmd.NewServe(), callcmd.NewCall(),
+		suggest(pipecmd.New(), "rpc", "stdio"))
 	group(root, "share", "Share files, state and jobs",
-		suggest(files.NewPublish(), "send", "upload", "share"),
-		suggest(files.NewReceive(), "download"),
-		files.NewTrack(), files.NewFilemq(), maps.New(),
-		suggest(leases.New(), "lock"))
+		suggest(publishcmd.NewPublish(), "send", "upload", "share"),
+		suggest(publishcmd.NewReceive(), "download"),
+		publishcmd.NewTrack(), publishcmd.NewFilemq(), mapcmd.New(),
+		suggest(leasecmd.New(), "lock"))
 	group(root, "look", "Look at the mesh, and find nodes",
-		suggest(mesh.NewPeers(), "members", "nodes", "who"),
+		suggest(peerscmd.NewPeers(), "members", "nodes", "who"),
 		suggest(cmp.Or(large.Top, lacking("top")), "status", "monitor"),
-		mesh.NewListen(), mesh.NewPing(), calls.NewServices(),
-		suggest(doctor.New(), "status", "diagnose"),
-		cmp.Or(large.Log, writingLog()), hub.New(),
+		peerscmd.NewListen(), peerscmd.NewPing(), callcmd.NewServices(),
+		suggest(doctorcmd.New(), "status", "diagnose"),
+		cmp.Or(large.Log, writingLog()), hubcmd.New(),
 		suggest(cmp.Or(large.Bridge, lacking("bridge")), "join", "site", "nats"))
 	group(root, "secure", "Secure a mesh",
-		suggest(members.New(), "invite", "join", "init"), keys.NewKeygen(), keys.NewKeyring())
+		suggest(rostercmd.New(), "invite", "join", "init"), keycmd.NewKeygen(), keycmd.NewKeyring())
 	group(root, "develop", "Develop and test",
 		cmp.Or(large.Demo, lacking("demo")),
 		cmp.Or(large.Bench, lacking("bench")),

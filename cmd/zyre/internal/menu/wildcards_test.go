@@ -10,11 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/meshlog"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/testcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/testercmd"
 )
 
-func newRoot() *cobra.Command { return New("zyre", Large{Log: meshlog.New(), Tester: testcmd.New()}) }
+func newRoot() *cobra.Command { return New("zyre", Large{Log: logcmd.New(), Tester: testercmd.New()}) }
 
 func TestWildcardsAreExpandedInPathsOnly(t *testing.T) {
 	t.Chdir(t.TempDir())

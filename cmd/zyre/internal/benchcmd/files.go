@@ -1,0 +1,135 @@
+package benchcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+func newBenchFiles() *cobra.Command {
+	var asJSON bool
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "files RECEIVERS SIZE",
+		Short: "Publish a file to many and count who uploads what",
+		Long: `Start a node that publishes a file of SIZE bytes and RECEIVERS that receive it,
+in this process and on loopback. Print how many copies of the file the publisher
+uploads, how many the busiest receiver uploads, and how long it takes until all
+have the file. The disk needs room for all copies.`,
+		Example: "  zyre bench files 10 200000000",
+		Args:    cli.Wants(2, 2, "RECEIVERS SIZE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			n, err := number("RECEIVERS", args[0], 1, maxNodes-1)
+			if err != nil {
+				return err
+			}
+			size, err := number("SIZE", args[1], 1, maxFileSize)
+			if err != nil {
+				return err
+			}
+			dir, err := os.MkdirTemp(dir, "zyre-bench-")
+			if err != nil {
+				return err
+			}
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
+			return errors.Join(benchFiles(cmd.Context(), out, cmd.ErrOrStderr(), dir, n, int64(size)), out.Flush(), os.RemoveAll(dir))
+		},
+	}
+	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	cli.PathVar(cmd.Flags(), &dir, "dir", "keep the copies in this `folder` (default: where temporary files are)")
+	return cmd
+}
+
+// maxFileSize bounds what a benchmark writes to a disk, for each receiver.
+const maxFileSize = 1 << 30
+
+func benchFiles(ctx context.Context, out *console.Printer, progress io.Writer, dir string, n int, size int64) (err error) {
+	if err := cli.EnoughFiles(n + 1); err != nil {
+		return err
+	}
+	path := filepath.Join(dir, "file")
+	if err := writeNoise(path, size); err != nil {
+		return err
+	}
+	m, err := startMesh(ctx, n+1, "", false)
+	if err != nil {
+		return err
+	}
+	defer m.end()
+	if _, err := m.awaitAll(ctx, meshTime(n+1)); err != nil {
+		return err
+	}
+	var all []*content.Content
+	defer func() {
+		for _, c := range all {
+			err = errors.Join(err, c.Close(ctx))
+		}
+	}()
+	delivered := make(chan struct{}, n)
+	for i, mb := range m.members {
+		opt := content.Options{Quiet: -1, Notify: func(ev content.Event) {
+			if ev.Kind == content.Delivered {
+				delivered <- struct{}{}
+			}
+		}}
+		if i > 0 {
+			opt.Inbox = filepath.Join(dir, strconv.Itoa(i))
+			if err := os.Mkdir(opt.Inbox, 0o777); err != nil {
+				return err
+			}
+		}
+		c, err := content.Attach(mb.node, opt)
+		if err != nil {
+			return err
+		}
+		all = append(all, c)
+	}
+	_, _ = fmt.Fprintf(progress, "%d nodes met; publishing %s\n", n+1, console.SizeText(size))
+	began := time.Now()
+	if err := all[0].Publish(path, "file"); err != nil {
+		return err
+	}
+	for range n {
+		select {
+		case <-delivered:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	took := time.Since(began)
+	most := uint64(0)
+	for _, c := range all[1:] {
+		most = max(most, c.Stats().PassedBytes)
+	}
+	printFigure(out, "files_upload", copies(all[0].Stats().SentBytes, size), "copies")
+	printFigure(out, "files_upload_others", copies(most, size), "copies")
+	printRate(out, "files_rate", float64(n)*float64(size)/1e6, took, "MB/s")
+	return nil
+}
+
+func copies(bytes uint64, size int64) string {
+	return strconv.FormatFloat(float64(bytes)/float64(size), 'f', 2, 64)
+}
+
+// writeNoise writes a file of random bytes.
+func writeNoise(path string, size int64) error {
+	file, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	noise := rand.NewChaCha8([32]byte{byte(size)})
+	_, err = io.CopyN(file, noise, size)
+	return errors.Join(err, file.Close())
+}

@@ -1,0 +1,145 @@
+package callcmd
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// callFlags are those of the command "call".
+type callFlags struct {
+	all, idempotent, raw bool
+	to                   string
+	wait, timeout        time.Duration
+	each                 eachFlags
+}
+
+// NewCall returns the command "call".
+func NewCall() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true}
+	var f callFlags
+	cmd := &cobra.Command{
+		Use:   "call NAME [TEXT...|-]",
+		Short: "Call a service, and print its answer",
+		Long: `Send a request to one of the nodes that offer a service, and print what it
+answers. The words of TEXT are joined by blanks; "-" alone sends what standard
+input holds. NAME may have an endpoint: reverse.$stats.
+
+The answer is printed as it comes. Text gets a line's end if it has none, and a
+terminal gets control characters as escapes. --raw does neither.
+
+If all nodes are busy, the call waits for one. Once a node has begun, the call
+is not sent to another, unless --idempotent says that it may run twice. Output
+that was printed already is not printed again; if the second node's output
+differs from it, the call fails.
+
+--each makes one call, a job, for each line of standard input, and keeps all
+nodes busy. It prints each job when it has ended, and at the end what failed.
+--with sends a folder to nodes that have a --workspace, without .git and what
+git ignores. --timeout then bounds each job. --resume skips the jobs that have
+ended; with --idempotent, it repeats those that were not ok.`,
+		Example: `  zyre call upper hello
+  zyre call test --timeout 10m - < suite.txt
+  zyre call status --all --json
+  go list ./... | zyre call test --each --with . --idempotent`,
+		Args: cli.Wants(1, -1, "NAME [TEXT...|-]"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.check(args[0], flags.JSON); err != nil {
+				return err
+			}
+			if err := f.checkEach(cmd.Flags(), args); err != nil {
+				return err
+			}
+			if f.each.on {
+				return f.callEach(cmd, &flags, args[0])
+			}
+			body, err := cli.Content(cmd, args[1:])
+			if err != nil {
+				return err
+			}
+			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+				return f.callGuarded(ctx, flags.MTU(), m, out, args[0], body)
+			})
+		},
+	}
+	fs := cmd.Flags()
+	fs.BoolVar(&f.all, "all", false, "call every node that offers the service")
+	fs.StringVar(&f.to, "to", "", "call this `peer` only: a member, a name, an ID, or its first digits")
+	fs.BoolVar(&f.idempotent, "idempotent", false, "call another node if the first one vanishes: the call may run twice")
+	fs.BoolVar(&f.raw, "raw", false, "print the bytes of the answer, and nothing else")
+	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a node that offers the service")
+	cli.DurationVar(fs, &f.timeout, "timeout", 0, "give up after this `time` (default: never)")
+	f.each.add(fs)
+	flags.Add(cmd)
+	flags.CompleteFirst(cmd, cli.ServiceNames)
+	return cmd
+}
+
+func (f *callFlags) check(name string, json bool) error {
+	offered, _, _ := strings.Cut(name, ".")
+	switch {
+	case f.wait < 0 || f.timeout < 0:
+		return console.Usagef("--wait and --timeout must not be negative")
+	case f.all && f.to != "":
+		return console.Usagef("--all and --to exclude each other")
+	case f.raw && (f.all || json):
+		return console.Usagef("--raw prints one answer as it is: leave out --all and --json")
+	}
+	if err := service.CheckName(offered); err != nil {
+		return &console.UsageError{Err: err}
+	}
+	return nil
+}
+
+func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *console.Printer, name string, body []byte) error {
+	opts, err := f.prepare(ctx, m.Node(), out, name, body)
+	if errors.Is(err, access.ErrDenied) {
+		out.Object(answerOf(zyre.ID{}, "", nil, err, 0))
+	}
+	if err != nil {
+		return err
+	}
+	ctx, cancel := lifecycle.ForAtMost(ctx, f.timeout)
+	defer cancel()
+	stop := cli.DropEvents(m.Node())
+	defer stop()
+	if f.all {
+		return f.callAll(ctx, m, out, name, body, opts)
+	}
+	var by zyre.ID
+	opts = append(opts, service.AnsweredBy(&by))
+	if !out.JSON {
+		return f.print(m.Stream(ctx, name, body, opts...), out)
+	}
+	began := time.Now()
+	answer, err := f.gather(ctx, m, name, body, opts)
+	peer, _ := m.Node().Peer(by)
+	out.Object(answerOf(by, peer.Name, answer, err, time.Since(began)))
+	return err
+}
+
+// print writes an answer as it comes.
+func (f *callFlags) print(pieces iter.Seq2[[]byte, error], out *console.Printer) error {
+	value := out.Value(f.raw)
+	for piece, err := range pieces {
+		if err == nil {
+			err = value.Add(piece)
+		}
+		if err != nil {
+			_ = value.End() // The first error is the one to report.
+			return err
+		}
+	}
+	return value.End()
+}

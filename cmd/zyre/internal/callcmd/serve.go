@@ -1,0 +1,150 @@
+// Package callcmd has the commands that offer services and call them: serve, call and
+// services.
+package callcmd
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/farm"
+	"github.com/zyremesh/go-zyre/internal/app/farm/workspace"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// maxParallel bounds --parallel.
+const maxParallel = 1 << 20
+
+// serveFlags are those of the command "serve".
+type serveFlags struct {
+	mesh            cli.MeshFlags
+	parallel        int
+	workspace, size string
+	drain           execute.Drain
+}
+
+// NewServe returns the command "serve".
+func NewServe() *cobra.Command {
+	var f serveFlags
+	cmd := &cobra.Command{
+		Use:   "serve NAME -- COMMAND...",
+		Short: "Offer a service: run a command for each call",
+		Long: `Offer a service to the mesh, and run COMMAND for each call. The command reads
+the request from standard input, and what it prints is the answer. Another exit
+code than 0 is a failure, with the last line of standard error as its text. The
+environment has ZYRE_SERVICE, ZYRE_CALLER (an ID) and ZYRE_CALLER_NAME. What the
+caller has proved is in ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
+
+While --parallel commands run, further calls go to other nodes that offer the
+service. At Ctrl-C or SIGTERM, zyre takes no more calls and waits for the
+running commands. A second signal stops them, with all that they have started.
+
+With --workspace, the jobs of "zyre call --each --with DIR" run in a copy of the
+caller's DIR. So callers can run any code here: see "zyre roster --help". Jobs
+have ZYRE_JOB_NUMBER, and in ZYRE_BUILD_CACHE a folder that lasts between runs.`,
+		Example: `  zyre serve upper -- tr a-z A-Z
+  zyre serve test --workspace ~/jobs -- xargs go test   # on each machine`,
+		Args: f.checkArgs,
+		RunE: f.serve,
+	}
+	fs := cmd.Flags()
+	fs.IntVar(&f.parallel, "parallel", 1, "run up to `N` commands at once")
+	cli.PathVar(fs, &f.workspace, "workspace", "keep the files of callers in this `folder`")
+	fs.StringVar(&f.size, "workspace-size", "20G", "`size` of all files in the workspace")
+	cli.DrainVar(cmd.Flags(), &f.drain.Limit)
+	f.mesh.Add(cmd)
+	return cmd
+}
+
+func (f *serveFlags) checkArgs(cmd *cobra.Command, args []string) error {
+	if at := cmd.ArgsLenAtDash(); at != 1 {
+		return console.Usagef("want one NAME, --, and the command: zyre serve upper -- tr a-z A-Z")
+	}
+	if err := service.CheckName(args[0]); err != nil {
+		return &console.UsageError{Err: err}
+	}
+	if f.workspace != "" && len(args) > 1 && filepath.IsLocal(args[1]) && filepath.Base(args[1]) != args[1] {
+		return nil // A command such as ./test.sh comes with the caller's tree.
+	}
+	return execute.Check(args[1:])
+}
+
+// openWorkspace returns nil without --workspace.
+func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*workspace.Workspace, error) {
+	size, err := units.Size(f.size)
+	switch {
+	case f.workspace == "" && (cmd.Flags().Changed("workspace") || cmd.Flags().Changed("workspace-size")):
+		return nil, console.Usagef("want a folder after --workspace")
+	case f.workspace == "":
+		return nil, nil
+	case err != nil || size <= 0:
+		return nil, console.Usagef("--workspace-size %q: want a size such as 500M or 20G", f.size)
+	case strings.Contains(name, "."):
+		return nil, console.Usagef("--workspace needs the name of a service without an endpoint")
+	}
+	space, err := workspace.Open(cmd.Context(), f.workspace, size)
+	if err != nil {
+		return nil, fmt.Errorf("--workspace: %w", err)
+	}
+	return space, nil
+}
+
+func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
+	name := args[0]
+	if f.parallel < 1 {
+		return console.Usagef("--parallel %d: want 1 or more", f.parallel)
+	}
+	if err := f.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
+		return err
+	}
+	space, err := f.openWorkspace(cmd, name)
+	if err != nil {
+		return err
+	}
+	commands := execute.NewSupervisor()
+	defer commands.Close()
+	f.mesh.Discard = true
+	return f.mesh.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+		if err := lookup.CheckOwnService(m.Node(), name); err != nil {
+			return err
+		}
+		f.warn(cmd, m.Node(), name, args[1])
+		h := &handler{service: name, commands: commands, args: args[1:], node: m.Node(), out: out, stderr: cmd.ErrOrStderr()}
+		w, err := farm.Serve(m, farm.WorkerConfig{
+			Service: name, Slots: min(f.parallel, maxParallel), Workspace: space, Run: h.answer,
+			Warn: func(err error) { cmd.PrintErrf("zyre: %s\n", console.Escape(err.Error())) },
+		})
+		if err != nil {
+			return err
+		}
+		out.Linef("%s offers %s", console.NameWithID(m.Node().Name(), m.Node().ID()), name)
+		if err := out.Flush(); err != nil {
+			return err
+		}
+		<-ctx.Done()
+		return f.drain.Finish(commands, w.Close)
+	})
+}
+
+// warn says what callers can do on this computer.
+func (f *serveFlags) warn(cmd *cobra.Command, node *zyre.Node, name, program string) {
+	switch {
+	case f.workspace == "":
+		cli.WarnOpenCommand(cmd, node, program)
+	case node.Curve() == nil:
+		cmd.PrintErrln("zyre: this mesh is open: with --workspace, anybody on this network can run any code here;\n" +
+			`a roster limits that to your members: see "zyre roster --help"`)
+	default:
+		cmd.PrintErrf("zyre: with --workspace, each peer that may call %q can run any code here;\n"+
+			"the rules of a roster say which do: see \"zyre roster --help\"\n", name)
+	}
+}

@@ -1,0 +1,245 @@
+package chatcmd
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+)
+
+func TestChatOfTwo(t *testing.T) {
+	port := clitest.Port(t)
+	alice := clitest.StartChat(t, port, "alice")
+	bob := clitest.StartChat(t, port, "bob")
+	alice.Want("* bob is here, in CHAT\n")
+	bob.Want("* alice is here, in CHAT\n")
+
+	alice.Type("hello 日本")
+	bob.Want("alice: hello 日本\n")
+	bob.Type("//not a command\r")
+	alice.Want("bob: /not a command\n")
+	bob.Type("/w alice psst  psst")
+	alice.Want("bob whispers: psst  psst\n")
+
+	bob.Type("/join TEA")
+	bob.Want("* You are in TEA now, with nobody yet.\n")
+	bob.Type("anybody?")
+	bob.Want("* Nobody else is in TEA, so it was not sent.\n")
+	bob.Type("/w alice come to TEA")
+	alice.Want("bob whispers: come to TEA\n") // alice has met bob
+	alice.Type("/join TEA")
+	alice.Want("* You are in TEA now, with bob.\n")
+	bob.Want("* alice joined TEA\n")
+	alice.Type("/join CHAT")
+	alice.Want("* You are in CHAT now, with bob.\n")
+	alice.Type("dinner")
+	bob.Want("alice in CHAT: dinner\n") // bob's current group is TEA
+	alice.Type("/leave TEA")
+	bob.Want("* alice left TEA\n")
+	alice.Want("* You left TEA. What you type goes to CHAT.\n")
+
+	bob.Type("/quit")
+	if code := bob.Exit(); code != cli.ExitOK {
+		t.Errorf("/quit: exit code %d", code)
+	}
+	alice.Want("* bob said goodbye\n")
+	if code := alice.Interrupt(); code != cli.ExitOK {
+		t.Errorf("interrupted: exit code %d", code)
+	}
+}
+
+func TestChatCommandsExplainThemselves(t *testing.T) {
+	c := clitest.StartChat(t, clitest.Port(t), "alice")
+	for _, tt := range []struct{ line, says string }{
+		{"/help", "* /w NAME TEXT   whisper; "},
+		{"/file", "* Which file? /file PATH"},
+		{"/file no\x1bne.txt", `* Not sent: `},
+		{"/file .", "* Not sent: "},
+		{"/peers", "* Nobody else is here."},
+		{"/w", "* write /w NAME TEXT"},
+		{"/w bob", "* write /w NAME TEXT"},
+		{`/w "Ann Lee`, "quote after /w is not closed"},
+		{"/w carol hello", `nobody is called "carol"; no peer is here`},
+		{"/join", "* Which group? /join GROUP"},
+		{"/join " + strings.Repeat("g", 256), "* Not joined: "},
+		{"for the boss", "* You are in no group."},
+		{"/join CHAT", "* You are in CHAT now"},
+		{"/get", "* Nobody has offered you a file."},
+		{"/get 7", "* No file has the number or name “7”."},
+		{"/send bob", "* write /send NAME PATH"},
+		{"/search", "* Search for what?"},
+		{"/nick ✓ann", "* Not renamed: "},
+		{"/link", "* This chat has no page for guests."},
+		{"/kick Mia", "is not the name or ID of one of your guests"},
+		{"/leave NOWHERE", "* You are not in NOWHERE."},
+		{"/da\x1bnce", `* /da\x1bnce is not a command; /help lists them.`},
+		{"/leave", "* You left CHAT. What you type goes to nobody."},
+		{"hello", "* You are in no group. /join one, or"},
+		{"/file chat.go", "* You are in no group. /join one.\n"},
+		{"/leave", "* You are not in -."},
+	} {
+		c.Type(tt.line)
+		c.Want(tt.says)
+	}
+	_ = c.Keys.Close()
+	if code := c.Exit(); code != cli.ExitFailure || !strings.Contains(c.Stderr.String(), "lines that were not sent: ") {
+		t.Errorf("end of input: exit code %d, stderr %q", code, c.Stderr)
+	}
+}
+
+// A line that looks like a command is never sent to the group.
+func TestWhispersStayPrivate(t *testing.T) {
+	port := clitest.Port(t)
+	ann, _ := clitest.StartListen(t, port, "ann", "--group", "CHAT")
+	c := clitest.StartChat(t, port, "alice")
+	c.Want("* ann is here, in CHAT\n")
+	for i, form := range []string{"/w ann %", " /w ann %", "\t/w ann %", "\ufeff/w ann %", "\u00a0/w\tann %", "\u200b/W ann %", "／w ann %", "/whisper \"ann\" %"} {
+		secret := "secret" + strconv.Itoa(i)
+		c.Type(strings.Replace(form, "%", secret, 1))
+		ann.Want(`{"type":"WHISPER","peer":"`)
+		ann.Want(`"frames":["` + secret + `"]`)
+	}
+	for _, line := range []string{" / w ann secret", "/wann secret", " /ann secret"} {
+		c.Type(line)
+	}
+	c.Want("* /ann is not a command")
+	c.Type(" //w is said")
+	ann.Want(`"frames":["/w is said"]`)
+	c.Type("  indented")
+	ann.Want(`"frames":["  indented"]`)
+	for _, ev := range clitest.Events(t, ann.Stdout.String()) {
+		if ev.Type == "SHOUT" && strings.Contains((*ev.Frames)[0], "secret") {
+			t.Errorf("%q was sent to the group", *ev.Frames)
+		}
+	}
+}
+
+func TestPipedChatFailsWhenNobodyIsThere(t *testing.T) {
+	code, stdout, stderr := clitest.Execute(t, "x\n", clitest.OnLoopback(clitest.Port(t), "chat", "--wait", "50ms")...)
+	if code != cli.ExitFailure || !strings.Contains(stdout, "Nobody else is in CHAT") || !strings.Contains(stderr, "lines that were not sent: ") {
+		t.Errorf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
+	}
+}
+
+// A command that only sends a message reports it as sent, and a chat does not announce the
+// command's node.
+func TestChatDoesNotAnnounceCommands(t *testing.T) {
+	port := clitest.Port(t)
+	c := clitest.StartChat(t, port, "alice")
+	code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "whisper", "alice", "hello", "--name", "door", "--json")...)
+	if code != cli.ExitOK || !strings.Contains(stdout, `{"type":"SENT","peer":"`) || !strings.Contains(stdout, `"name":"alice"}`) {
+		t.Fatalf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
+	}
+	c.Want("door whispers: hello\n")
+	clitest.StartListen(t, port, "next", "--group", "CHAT")
+	c.Want("* next is here, in CHAT\n")
+	if s := c.Stdout.String(); strings.Contains(s, "door is here") || strings.Contains(s, "door said goodbye") {
+		t.Errorf("announced: %s", s)
+	}
+}
+
+func TestChatTellsNamesakesApart(t *testing.T) {
+	port := clitest.Port(t)
+	_, one := clitest.StartListen(t, port, "Ann Lee", "--group", "CHAT")
+	c := clitest.StartChat(t, port, "alice")
+	c.Want("* Ann Lee is here, in CHAT\n")
+	two, twoID := clitest.StartListen(t, port, "Ann Lee")
+	c.Want("* Ann Lee " + twoID[:6] + " is here, not in your groups\n")
+	c.Type(`/w "Ann Lee" hello`)
+	c.Want(`"Ann Lee" matches 2 peers: use one of their IDs:`)
+	c.Want(one)
+	c.Type("/w " + twoID[:8] + " hello you")
+	two.Want(`"frames":["hello you"]`)
+	c.Type("/peers")
+	c.Want("* Ann Lee " + one[:6] + ", in CHAT\n")
+	c.Want("* Ann Lee " + twoID[:6] + ", in no group\n")
+}
+
+func TestChatShowsForeignTextHarmless(t *testing.T) {
+	port := clitest.Port(t)
+	c := clitest.StartChat(t, port, "alice")
+	code, _, stderr := clitest.Execute(t, "\x1b]0;owned\a\n", clitest.OnLoopback(port, "whisper", "alice", "-", "--name", "ev\x1b[2Jil", "--group", "CH\nAT")...)
+	if code != cli.ExitOK {
+		t.Fatalf("exit code %d, stderr %q", code, stderr)
+	}
+	c.Want(`ev\x1b[2Jil whispers: \x1b]0;owned\a` + "\n")
+	if strings.Contains(c.Stdout.String(), "\x1b") {
+		t.Errorf("an escape reached the output: %q", c.Stdout)
+	}
+}
+
+// A message may be megabytes long, so a chat shows only its beginning.
+func TestChatCutsWhatIsTooLongForAScreen(t *testing.T) {
+	port := clitest.Port(t)
+	c := clitest.StartChat(t, port, "alice")
+	const maxSaid = 4096
+	long := strings.Repeat("é", maxSaid)
+	if code, _, stderr := clitest.Execute(t, long, clitest.OnLoopback(port, "whisper", "alice", "-", "--name", "bob")...); code != cli.ExitOK {
+		t.Fatalf("exit code %d, stderr %q", code, stderr)
+	}
+	c.Want("bob whispers: " + long[:maxSaid] + "… (8192 bytes)\n")
+}
+
+func TestPipedChatWaitsForSomebody(t *testing.T) {
+	port := clitest.Port(t)
+	l, _ := clitest.StartListen(t, port, "ear", "--group", "WORK")
+	code, stdout, stderr := clitest.Execute(t, "one\ntwo", clitest.OnLoopback(port, "chat", "--name", "pipe", "--group", "WORK")...)
+	if code != cli.ExitOK {
+		t.Errorf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
+	}
+	l.Want(`"name":"pipe","group":"WORK","frames":["one"]`)
+	l.Want(`"name":"pipe","group":"WORK","frames":["two"]`)
+}
+
+func TestChatAsJSON(t *testing.T) {
+	port := clitest.Port(t)
+	_, id := clitest.StartListen(t, port, "ear", "--group", "CHAT")
+	code, stdout, stderr := clitest.Execute(t, "hello\n/peers\n", clitest.OnLoopback(port, "chat", "--json", "--name", "pipe")...)
+	if code != cli.ExitOK || !strings.Contains(stderr, "ear "+id[:6]+", in CHAT") {
+		t.Errorf("exit code %d, stderr %q", code, stderr)
+	}
+	all := clitest.Events(t, stdout)
+	if all[0].Type != "READY" || all[1].Type != "ENTER" || all[2].Type != "JOIN" {
+		t.Errorf("stdout\n%s", stdout)
+	}
+}
+
+func TestNameAndRest(t *testing.T) {
+	for in, want := range map[string][2]string{
+		"bob hello":            {"bob", "hello"},
+		"bob  hello  world":    {"bob", "hello  world"},
+		`"Ann Lee" hi "there"`: {"Ann Lee", `hi "there"`},
+		`"Ann"x`:               {"Ann", "x"},
+	} {
+		if name, text, err := nameAndRest("/w", "TEXT", in); err != nil || name != want[0] || text != want[1] {
+			t.Errorf("%q: %q, %q, %v; want %q", in, name, text, err, want)
+		}
+	}
+	for _, in := range []string{"", "bob", `"bob`, `"" hi`, `"bob"`, `"bob"  `} {
+		if name, text, err := nameAndRest("/w", "TEXT", in); err == nil {
+			t.Errorf("%q: %q, %q; want an error", in, name, text)
+		}
+	}
+}
+
+func TestCompletion(t *testing.T) {
+	names := []string{"alice", "alina", "Ann Lee", "Bo", "Bo Kim", "Bo Lin", "bad\x1b", "日本人", "日曜"}
+	for stem, want := range map[string]string{
+		"a": "ali", "alic": "alice ", "alice": "alice ", "x": "x", "": "", "bad": "bad", "日": "日", "日本": "日本人 ",
+		"A": `"Ann Lee" `, `"A`: `"Ann Lee" `, "Ann L": `"Ann Lee" `, `"ali`: `"ali`, `"alic`: "alice ",
+		"B": "Bo", `"B`: `"Bo`, "Bo": "Bo", "Bo K": `"Bo Kim" `,
+	} {
+		if got := completeName(names, stem); got != want {
+			t.Errorf("%q is completed to %q, want %q", stem, got, want)
+		}
+	}
+	// 本 and 末 differ only in their last byte.
+	if got := commonCompletion([]string{"本", "末"}, ""); got != "" {
+		t.Errorf("half a character: %q", got)
+	}
+	if got := quotedName("Ann Lee"); got != `"Ann Lee"` {
+		t.Errorf("a name with a blank is written %s", got)
+	}
+}

@@ -1,0 +1,65 @@
+package democmd
+
+import (
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+func TestDemoRunsToItsEnd(t *testing.T) {
+	t.Setenv(clitest.AsProgram, "yes")
+	code, stdout, stderr := clitest.Execute(t, "", "demo", "--pace", "0s")
+	if code != cli.ExitOK || stderr != "" {
+		t.Fatalf("exit code %d, stderr %q, stdout\n%s", code, stderr, stdout)
+	}
+	for _, s := range []string{
+		"alice and bob met ", "carol runs as process ", "carol saw bob join TEA after ",
+		"alice saw bob leave WORK after ", `bob heard alice whisper "Two lumps or three?" after `,
+		`carol heard alice shout "The kettle is on!" to TEA after `,
+		`bob noticed after `, `EXIT, reason "refused"`, `carol heard bob whisper "Welcome back!" after `,
+		`carol saw bob go after `, `reason "goodbye"`, "That was it",
+	} {
+		if !strings.Contains(stdout, s) {
+			t.Errorf("the demo does not tell %q", s)
+		}
+	}
+	for line := range strings.Lines(stdout) {
+		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > console.PageWidth {
+			t.Errorf("a line of %d columns: %s", n, line)
+		}
+		if strings.Contains(line, "\x1b") {
+			t.Errorf("colors without a terminal: %q", line)
+		}
+	}
+}
+
+func TestDemoWithoutAChildFails(t *testing.T) {
+	t.Setenv(clitest.AsProgram, clitest.Mute)
+	ctx := clitest.Context(t)
+	stdout, stderr := clitest.NewOutput(), clitest.NewOutput()
+	code := clitest.Run(ctx, []string{"demo", "--pace", "0s"}, nil, stdout, stderr)
+	if code != cli.ExitFailure || !strings.Contains(stderr.String(), "ended as soon as it was started") {
+		t.Errorf("exit code %d, stderr %q; want %d and the step that failed", code, stderr, cli.ExitFailure)
+	}
+}
+
+func TestWrapped(t *testing.T) {
+	for _, tt := range []struct {
+		in   string
+		want string
+	}{
+		{"", ""},
+		{"one two three", "one two|three"},
+		{"sieben zwölf", "sieben|zwölf"},
+		{"aVeryLongWordIndeed and", "aVeryLongWordIndeed|and"},
+		{"a  b\nc", "a b c"},
+	} {
+		if got := strings.Join(console.Wrap(tt.in, 8), "|"); got != tt.want {
+			t.Errorf("%q is wrapped to %q, want %q", tt.in, got, tt.want)
+		}
+	}
+}

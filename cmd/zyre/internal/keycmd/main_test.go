@@ -1,0 +1,13 @@
+package keycmd
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/hubcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/peerscmd"
+)
+
+func TestMain(m *testing.M) {
+	clitest.Main(m, clitest.Root(NewKeygen, NewKeyring, hubcmd.New, peerscmd.NewListen, peerscmd.NewPeers), clitest.IgnoreProbe())
+}

@@ -1,0 +1,35 @@
+// Package leasecmd has the commands of leases: lease hold and lease vote.
+package leasecmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/names/leasename"
+)
+
+// New returns the command "lease".
+func New() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "lease",
+		Short: "Let only one node at a time do a job",
+		Long: `A lease has one holder at a time, also while the network is split. Three or five
+nodes vote; a majority of them grants it. Two machines are not enough: add any
+third device as a voter.`,
+		Example: `  zyre lease vote backup                                  # on three devices
+  zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
+		Args: cli.NoSuchCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newHold(), newVote(), newGuard())
+	return cmd
+}
+
+// checkName returns a usage error if no lease can have a name.
+func checkName(name string) error {
+	if err := leasename.Check(name); err != nil {
+		return &console.UsageError{Err: err}
+	}
+	return nil
+}

@@ -1,0 +1,66 @@
+package letterscmd
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// addressMember addresses the letter to a member, if the user has named one. The names and IDs of
+// nodes then do not matter.
+func (p *poster) addressMember(policy *access.Policy) {
+	if p.key != "" || p.letter.Service != "" || !policy.IsProved(p.typed) {
+		return
+	}
+	p.letter.Member = p.typed
+	p.letter.To = zyre.ID{}
+	p.name = ""
+}
+
+// consultFlags applies the roster or keyring to a letter that another program will send.
+func (p *poster) consultFlags() error {
+	policy, own, err := p.flags.Policy()
+	if err != nil {
+		return err
+	}
+	p.addressMember(policy)
+	if !servicerules.Allows(policy, own, access.Call, p.service(), p.letter.Body) {
+		return servicerules.Refusal(policy, own, access.Call, p.service())
+	}
+	if p.letter.Member != "" && !policy.IsCurrent(p.letter.Member) {
+		return fmt.Errorf("%q is not a member anymore: see \"zyre roster list\"", p.letter.Member)
+	}
+	return nil
+}
+
+func (p *poster) service() string { return cmp.Or(p.letter.Service, "inbox") }
+
+// receivers returns the peers that the letter is meant for and that may get it, and the refusal of
+// one that may not.
+func (s *sender) receivers() (_ []zyre.Peer, refusal error) {
+	policy := access.Of(s.node).Policy()
+	meant := lookup.FilterPeers(s.node.PeersByGroup(naming.ServiceGroup+s.service()), func(p zyre.Peer) bool {
+		if s.letter.Member != "" {
+			return policy.HasName(console.KeyOf(s.node, p.Headers), s.letter.Member)
+		}
+		return s.letter.To.IsZero() || s.letter.To == p.ID
+	})
+	return lookup.Servers(s.node, meant, s.service(), s.letter.Body)
+}
+
+// absence says why no receiver is there.
+func (s *sender) absence() string {
+	if _, refusal := s.receivers(); refusal != nil {
+		return console.Escape(refusal.Error())
+	}
+	if _, err := lookup.FindNode(s.node, s.node.Peers(), s.letter.Member); s.letter.Member != "" && err == nil {
+		return console.Escape(s.letter.Member) + " is here, but takes no letters"
+	}
+	return "the receiver is not connected"
+}

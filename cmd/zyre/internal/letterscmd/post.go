@@ -1,0 +1,266 @@
+// Package letterscmd has the commands of letters: post, inbox and letters.
+package letterscmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxName is the length of the longest name of a node, in bytes.
+	maxName = 255
+	// noticeTime is how long a program that has a box open may take to notice a new letter.
+	noticeTime = time.Second
+	// leastWait is how long a post waits at least when it takes over a box, unless --wait is less.
+	leastWait = time.Second
+)
+
+// NewPost returns the command "post".
+func NewPost() *cobra.Command {
+	p := &poster{flags: &cli.MeshFlags{Brief: true, Discard: true}}
+	var box string
+	cmd := &cobra.Command{
+		Use:   "post PEER|@SERVICE TEXT...",
+		Short: "Send a letter, which waits until its receiver is there",
+		Long: `Keep a letter on disk until its receiver has it. PEER is an ID, or the name of a
+node that takes letters and is here, or that this box has met. The name of a
+member of the roster or keyring means a node with that member's key, whatever
+it is called. @SERVICE is any node that takes letters for it. The words of TEXT
+are joined by blanks; "-" alone sends what standard input holds.
+
+If the receiver is not there, the letter waits in the box. It is sent as soon as
+both are there and a program has the box open: "zyre inbox", or the next "zyre
+post". "zyre letters ls" shows what waits. If "zyre inbox" has the box open,
+this command waits for the answer only with --wait.`,
+		Example: `  zyre post ann "dinner at eight"
+  zyre post @print - < page.txt`,
+		Args: cli.Wants(2, -1, "PEER|@SERVICE TEXT..."),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			p.cmd = cmd
+			if err := p.parseReceiver(args[0]); err != nil {
+				return err
+			}
+			if p.letter.Body, err = cli.Content(cmd, args[1:]); err != nil {
+				return err
+			}
+			if p.path, err = boxFile(box); err != nil {
+				return err
+			}
+			return p.run(cmd.Context())
+		},
+	}
+	addBox(cmd, &box)
+	cli.DurationVar(cmd.Flags(), &p.wait, "wait", 3*time.Second, "`time` to wait for the receiver before the letter is left in the box")
+	cli.DurationVar(cmd.Flags(), &p.expires, "expires", 0, "give up after this `time` (default: 30 days)")
+	p.flags.Add(cmd)
+	p.flags.CompleteFirst(cmd, cli.PeerNames)
+	return cmd
+}
+
+// A poster posts one letter, and follows it for a while.
+type poster struct {
+	cmd           *cobra.Command
+	flags         *cli.MeshFlags
+	path          string
+	wait, expires time.Duration
+	letter        letters.Letter
+	typed         string    // the receiver as the user has written it
+	name          string    // of the receiver, if the box decides what that means
+	key           string    // empty until the letter is in the box
+	moved         time.Time // when the letter, or one before it, last made progress
+
+	// These change when the post takes over the box.
+	file *boxfile.File
+	out  *console.Printer
+	open *letters.Box // nil while another program has the box open
+}
+
+// parseReceiver refuses a receiver that no letter can have.
+func (p *poster) parseReceiver(to string) error {
+	p.typed = to
+	name, isService := strings.CutPrefix(to, "@")
+	id, notID := zyre.ParseID(to)
+	switch {
+	case to == "@inbox":
+		return console.Usagef("@inbox would be anybody: want the name or ID of the receiver")
+	case isService:
+		p.letter.Service = name
+		if err := boxfile.CheckService(name); err != nil {
+			return &console.UsageError{Err: err}
+		}
+	case notID == nil && !id.IsZero():
+		p.letter.To = id
+	case notID == nil || to == "" || len(to) > maxName:
+		return console.Usagef("no node can be called %q: want a name of 1 to %d bytes, an ID, or @SERVICE", to, maxName)
+	default:
+		p.name = to
+	}
+	return nil
+}
+
+func (p *poster) addressed() bool {
+	return p.letter.Service != "" || p.letter.Member != "" || !p.letter.To.IsZero()
+}
+
+// run leaves the letter to the program that has the box open. If there is none, or when that
+// closes the box, run opens the box itself.
+func (p *poster) run(ctx context.Context) error {
+	if _, err := letters.NodeID(p.path); err != nil { // creates the file, or repairs it
+		return err
+	}
+	p.moved = time.Now()
+	for {
+		turn, err := takeTurn(p.path)
+		if stays := errors.Is(err, letters.ErrInUse); err != nil {
+			err = boxfile.Use(ctx, p.path, func(f *boxfile.File) (err error) {
+				p.file = f
+				turn, err = p.follow(ctx, stays)
+				return err
+			})
+		}
+		if turn == nil {
+			return err
+		}
+		err = errors.Join(err, p.takeOver(), turn.Close())
+		if !errors.Is(err, letters.ErrInUse) { // Otherwise, another program was quicker.
+			return err
+		}
+	}
+}
+
+// takeOver opens the box, and sends the letter.
+func (p *poster) takeOver() error {
+	wait := max(p.wait-time.Since(p.moved).Truncate(leastWait), min(p.wait, leastWait))
+	opened := false
+	err := withBox(p.cmd, p.flags, p.path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
+		opened = true
+		return boxfile.Use(ctx, p.path, func(f *boxfile.File) error {
+			p.file = f
+			p.out = out
+			p.open = b
+			p.addressMember(access.Of(m.Node()).Policy())
+			if err := p.followName(ctx); err != nil {
+				return err
+			}
+			s := &sender{poster: p, node: m.Node(), mtu: p.flags.MTU()}
+			return s.send(ctx, wait)
+		})
+	})
+	if err != nil && !opened && p.key != "" {
+		return fmt.Errorf("the letter %s waits in the box: %w", p.key, err)
+	}
+	return err
+}
+
+// post puts the letter into the box.
+func (p *poster) post(ctx context.Context) (err error) {
+	if p.expires != 0 {
+		p.letter.Expires = time.Now().Add(p.expires)
+	}
+	if p.open != nil {
+		p.key, err = p.open.Post(ctx, p.letter)
+	} else {
+		p.key, err = letters.Add(ctx, p.path, p.letter)
+	}
+	if errors.Is(err, letters.ErrTooLarge) {
+		return fmt.Errorf("the letter is too large: it has %d bytes, and at most 16 MiB are accepted; share the file with \"zyre publish\", and name it in the letter", len(p.letter.Body))
+	}
+	return err
+}
+
+// followName addresses the letter to the node that the box knows under the receiver's name. If
+// that changes before the letter has been sent, it posts the letter again.
+func (p *poster) followName(ctx context.Context) error {
+	if p.name == "" {
+		return nil
+	}
+	known, err := p.file.Find(p.name)
+	if err != nil || known.Peer.IsZero() || known.Rank < boxfile.HasBox || known.Peer == p.letter.To {
+		return err
+	}
+	former := cmp.Or(p.letter.To, known.Former)
+	if !former.IsZero() {
+		p.cmd.PrintErrf("the ID of %s has changed from %s to %s: earlier letters wait for the old one, see \"zyre letters ls\"\n", console.Escape(p.name), former, known.Peer)
+		_ = p.file.Commit(ctx, func(tx *boxfile.Tx) error { return tx.ForgetFormer(known) }) // At worst, the next post says it again.
+	}
+	if p.key == "" {
+		p.letter.To = known.Peer
+		return nil
+	}
+	withdrawn, err := p.file.Withdraw(ctx, p.key)
+	if err != nil || !withdrawn {
+		p.name = ""
+		return err
+	}
+	p.letter.To = known.Peer
+	return p.post(ctx)
+}
+
+// result is what has become of a letter, as --json prints it.
+type result struct {
+	Type   string `json:"type"`
+	Key    string `json:"key"`
+	State  string `json:"state"`
+	Reason string `json:"reason,omitempty"`
+}
+
+// tell prints what has become of the letter. waiting is the text for a letter that still waits.
+func (p *poster) tell(waiting string) error {
+	state, reason, answer, err := p.file.Outcome(p.key)
+	if err != nil {
+		return err
+	}
+	r := result{"LETTER", p.key, boxfile.Failed, reason}
+	switch state {
+	case boxfile.Done:
+		r.State = boxfile.Done
+		p.out.Linef("delivered%s", suffix(answer))
+	case boxfile.Waiting, boxfile.Sent:
+		r.State = boxfile.Waiting
+		r.Reason = p.obstacle()
+		p.out.Linef("%s%s", waiting, suffix([]byte(r.Reason)))
+	case boxfile.Failed:
+		err = boxfile.Refusal(reason)
+	case boxfile.Expired:
+		err = fmt.Errorf("%w: %s", letters.ErrExpired, reason)
+	default:
+		err = fmt.Errorf("%w: %s", letters.ErrCanceled, reason)
+	}
+	p.out.Object(r)
+	return errors.Join(err, p.out.Flush())
+}
+
+// obstacle returns the failure that holds up the letter, or "".
+func (p *poster) obstacle() string {
+	head, err := p.pending()
+	switch {
+	case err != nil:
+		return err.Error()
+	case head == nil || head.Error == "":
+		return ""
+	case head.Key != p.key:
+		return fmt.Sprintf("the earlier letter %s goes first, and %s", head.Key, head.Why())
+	}
+	return head.Why()
+}
+
+func suffix(answer []byte) string {
+	if len(answer) == 0 {
+		return ""
+	}
+	return ": " + console.Escape(strings.TrimSpace(string(answer)))
+}

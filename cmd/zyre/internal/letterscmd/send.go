@@ -1,0 +1,170 @@
+package letterscmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// renameTime is how long a post waits for its box to decide on a name that a new node has.
+const renameTime = 2 * time.Second
+
+// A sender is a post that has the box open itself.
+type sender struct {
+	*poster
+	node *zyre.Node
+	mtu  *pathmtu.Watch
+}
+
+// send posts the letter if it is not in the box yet, and waits for its answer. wait is the time
+// that the receiver has to appear.
+func (s *sender) send(ctx context.Context, wait time.Duration) error {
+	if err := servicerules.CheckOwn(ctx, access.Of(s.node), access.Call, s.service(), s.letter.Body); err != nil && s.key == "" {
+		return err
+	}
+	if !s.addressed() {
+		if err := s.meet(ctx, wait); err != nil {
+			return err
+		}
+	}
+	if s.key == "" {
+		if err := s.post(ctx); err != nil {
+			return err
+		}
+	}
+	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isThere() || s.hasNamesake() }) // The letter waits in any case.
+	for began := time.Now(); !s.isThere() && s.hasNamesake() && time.Since(began) < renameTime; {
+		if lifecycle.Pause(ctx, pollTime) != nil {
+			break
+		}
+		if err := s.followName(ctx); err != nil {
+			return err
+		}
+	}
+	if !s.isThere() {
+		return s.tell(s.absence() + ": the letter waits in the box")
+	}
+	if err := s.awaitAnswer(ctx); err != nil {
+		return err
+	}
+	s.checkPath(ctx)
+	return s.tell(unacknowledged)
+}
+
+// checkPath looks for an MTU black hole if a large letter is still unacknowledged. The letter
+// stays in the box, and without a warning the user would not learn that it can never arrive.
+func (s *sender) checkPath(ctx context.Context) {
+	head, err := s.pending()
+	if err != nil || head == nil || head.Size < pathmtu.LargeMessage {
+		return // tell reports the error
+	}
+	peers, _ := s.receivers()
+	if peer, ok := s.node.Peer(s.letter.To); ok {
+		peers = []zyre.Peer{peer}
+	}
+	s.mtu.Suspect(peers...)
+	s.mtu.Finish(ctx)
+}
+
+// awaitAnswer waits until the letter is settled, or until it and those before it stand still.
+func (s *sender) awaitAnswer(ctx context.Context) error {
+	for ahead := int64(0); ctx.Err() == nil; {
+		head, err := s.pending()
+		if err != nil || head == nil || head.Seq == ahead {
+			return err
+		}
+		ahead = head.Seq
+		short, cancel := whileSending(ctx, s.node, head.Size, s.wait+reach.ConnectTime(s.node)+s.meetingTime(head))
+		_, _ = s.open.Answer(short, s.key) // The next round reads the outcome.
+		cancel()
+	}
+	return nil
+}
+
+// inboxes returns the peers that take letters.
+func (s *sender) inboxes() []zyre.Peer { return s.node.PeersByGroup(naming.ServiceGroup + "inbox") }
+
+// meet addresses the letter to the peer that takes letters under a name that the box does not know.
+func (s *sender) meet(ctx context.Context, wait time.Duration) error {
+	isHere := func() bool {
+		_, err := lookup.FindNode(s.node, s.inboxes(), s.name)
+		return err == nil
+	}
+	if err := lookup.AwaitFirst(ctx, s.node, wait, isHere); err != nil {
+		return err
+	}
+	if err := lifecycle.Pause(ctx, min(wait, lookup.QuietTime)); err != nil { // A second peer would make the name ambiguous.
+		return fmt.Errorf("stopped while waiting for %s: %w", console.Escape(s.name), err)
+	}
+	s.addressMember(access.Of(s.node).Policy()) // A peer may have brought a newer roster.
+	if s.addressed() {
+		return nil
+	}
+	peer, err := lookup.FindPeer(s.inboxes(), s.name)
+	if err == nil {
+		s.letter.To = peer.ID
+		s.name = ""
+		return nil
+	}
+	if other, missing := lookup.FindPeer(s.node.Peers(), s.name); missing == nil {
+		return fmt.Errorf("%s is here, but takes no letters: start \"zyre inbox\" there, or write to the ID %s", console.Escape(other.Name), other.ID)
+	}
+	return fmt.Errorf("waited %v for a node that takes letters: %w; use the ID for a receiver that this box has never met", wait, err)
+}
+
+func (s *sender) isThere() bool {
+	if peers, refusal := s.receivers(); s.letter.To.IsZero() || refusal != nil {
+		return len(peers) > 0
+	}
+	_, there := s.node.Peer(s.letter.To)
+	return there
+}
+
+// hasNamesake reports whether a peer takes letters under the receiver's name.
+func (s *sender) hasNamesake() bool {
+	return s.name != "" && slices.ContainsFunc(s.inboxes(), func(p zyre.Peer) bool { return p.Name == s.name })
+}
+
+// meetingTime returns how long the box may wait for a node that may have had a letter.
+func (s *sender) meetingTime(head *boxfile.Status) time.Duration {
+	if !head.To.IsZero() {
+		return 0
+	}
+	for _, id := range append(head.Doubts, head.Last) {
+		if _, there := s.node.Peer(id); !there && !id.IsZero() {
+			return boxfile.MeetingTime
+		}
+	}
+	return 0
+}
+
+// whileSending returns a context that ends after wait, not counting the time in which the
+// pieces of a letter of size bytes leave. Repetitions of the letter do not prolong it forever.
+func whileSending(ctx context.Context, node *zyre.Node, size int, wait time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	timer := time.AfterFunc(wait, cancel)
+	left := size + size/8 // Each piece has a head.
+	stop := node.Observe(zyre.Observer{Message: func(m zyre.Message) {
+		if m.Sent && left > 0 {
+			left -= m.Bytes
+			timer.Reset(wait)
+		}
+	}})
+	return ctx, func() {
+		stop()
+		timer.Stop()
+		cancel()
+	}
+}

@@ -1,0 +1,53 @@
+package logcmd
+
+import (
+	"encoding/csv"
+	"io"
+	"strconv"
+
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+// recordColumns are the fields of a JSON record, in order.
+var recordColumns = []string{
+	"time", "received", "level", "event", "node", "name", "peer", "group", "text", "attrs", "run", "seq", "replayed", "cut",
+}
+
+// recordTable writes records as comma-separated values (RFC 4180), with a header. Text of
+// nodes is escaped, so that neither a spreadsheet nor a terminal interprets it.
+type recordTable struct {
+	w    *csv.Writer
+	head bool
+	row  []string
+}
+
+func newRecordTable(w io.Writer) *recordTable { return &recordTable{w: csv.NewWriter(w)} }
+
+func (t *recordTable) record(r *zrelog.Record) {
+	t.begin()
+	attrs := ""
+	if len(r.Attrs) > 0 {
+		attrs = string(store.AppendAttrs(nil, r.Attrs))
+	}
+	t.row = append(t.row[:0], jsonTime(r.Time), jsonTime(r.Received), r.Level.String(), r.Event.String(), jsonID(r.Node), cell(r.Name),
+		jsonID(r.Peer), cell(r.Group), cell(r.Text), cell(attrs), strconv.FormatInt(r.Run, 10), strconv.FormatUint(r.Seq, 10),
+		strconv.FormatBool(r.Replayed), strconv.FormatBool(r.Cut))
+	_ = t.w.Write(t.row) // the error sticks to w
+}
+
+func cell(s string) string { return safetext.Cell(safetext.Lines(s)) }
+
+func (t *recordTable) begin() {
+	if !t.head {
+		t.head = true
+		_ = t.w.Write(recordColumns)
+	}
+}
+
+func (t *recordTable) flush() error {
+	t.begin()
+	t.w.Flush()
+	return t.w.Error()
+}

@@ -1,0 +1,132 @@
+package logcmd
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/story"
+)
+
+func addFold(cmd *cobra.Command, fold *bool) {
+	cmd.Flags().BoolVar(fold, "fold", false, "print one line for each fact: if one of 40 nodes goes\nmissing, the log has 80 records about it")
+}
+
+// foldPrinter prints facts as the live page shows them.
+type foldPrinter struct {
+	out  *console.Printer
+	pal  console.Palette
+	days recordPrinter
+	last int64             // the ID of the latest row printed
+	told map[int64]toldRow // the content of the latest rows when they were printed
+}
+
+// toldRow is the printed content of a row.
+type toldRow struct {
+	kind  story.Kind
+	nodes int
+}
+
+func newFoldPrinter(out *console.Printer, pal console.Palette) *foldPrinter {
+	return &foldPrinter{out: out, pal: pal, days: recordPrinter{out: out, pal: pal}, told: map[int64]toldRow{}}
+}
+
+func (p *foldPrinter) row(r *story.Row) {
+	at := time.Unix(0, r.At)
+	p.days.dayOf(at)
+	line := p.pal.Faint(at.Local().Format(time.TimeOnly)) + " " + console.Escape(r.Who()+r.What())
+	if detail := r.Detail(); detail != "" {
+		line += "  " + p.pal.Faint(console.Escape(detail))
+	}
+	p.out.Linef("%s", line)
+}
+
+// settled prints the rows whose reports are complete, and those that have become worse.
+func (p *foldPrinter) settled(s *story.Story, now time.Time) (printed int) {
+	for _, r := range s.Rows() {
+		if r.ID > p.last && now.UnixNano()-r.Last < int64(foldDelay) {
+			break
+		}
+		before, told := p.told[r.ID]
+		if now := (toldRow{r.Kind, len(r.Nodes)}); r.ID > p.last || told && before != now && r.Kind != story.Visits {
+			p.row(r)
+			p.last, p.told[r.ID] = max(p.last, r.ID), now
+			printed++
+		}
+	}
+	for id := range p.told {
+		if id < p.last-100 {
+			delete(p.told, id)
+		}
+	}
+	return printed
+}
+
+// foldDelay is the time between the latest report of a fact and its line.
+const foldDelay = time.Second
+
+// foldLog prints facts from the records that f selects: the first or the last limit
+// facts.
+func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, first bool, w io.Writer) error {
+	tale, end := story.New(), int64(0)
+	f.Oldest, f.Limit = true, 0
+	for e, err := range store.All(ctx, s, f) {
+		if err != nil {
+			return err
+		}
+		if c, ok := story.ChangeOf(&e.Record); ok {
+			tale.Add(&c)
+			end = max(end, c.At)
+		}
+	}
+	tale.Settle(end + int64(2*time.Second))
+	rows := tale.Rows()
+	if n := len(rows) - limit; n > 0 && first {
+		rows = rows[:limit]
+	} else if n > 0 {
+		rows = rows[n:]
+	}
+	p := newFoldPrinter(console.NewPrinter(w, false), console.PaletteOf(w))
+	for _, r := range rows {
+		p.row(r)
+	}
+	return p.out.Flush()
+}
+
+// fold makes the sink print facts instead of records, until ctx ends.
+func (s *tailSink) fold(ctx context.Context) {
+	tick := time.NewTicker(foldDelay / 4)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case now := <-tick.C:
+			s.hold.Lock()
+			s.tale.Settle(now.UnixNano())
+			s.printed += s.facts.settled(s.tale, now)
+			err := s.out.Flush()
+			if s.err == nil {
+				s.err = err
+			}
+			enough := s.err != nil || s.most > 0 && s.printed >= s.most
+			s.hold.Unlock()
+			if enough {
+				s.enough()
+				return
+			}
+		}
+	}
+}
+
+// learn adds a record to the facts. The caller must hold s.hold.
+func (s *tailSink) learn(r *zrelog.Record) {
+	if c, ok := story.ChangeOf(r); ok {
+		s.tale.Add(&c)
+	}
+}

@@ -1,0 +1,174 @@
+package logcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/netip"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/page"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+// pageFlags are the flags of the live page.
+type pageFlags struct {
+	addr      string
+	tokenFile string
+	hosts     []string
+}
+
+func (f *pageFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.addr, "http", "", "serve the live page and /metrics at this `address`,\nhost:port; without a host: 127.0.0.1")
+	cli.PathVar(cmd.Flags(), &f.tokenFile, "http-token-file", "require the token in this `file` to open the page;\nneeded unless --http is a loopback address")
+	cmd.Flags().StringSliceVar(&f.hosts, "http-host", nil, "additional host `name` under which the page may be\nopened without a token, such as that of a proxy; may be\nrepeated")
+}
+
+// minToken is the shortest token in bytes: 16 random bytes are 32 hex digits.
+const minToken = 16
+
+// check returns the address to listen at, and the token.
+func (f *pageFlags) check() (addr, token string, err error) {
+	if f.addr == "" {
+		if f.tokenFile != "" {
+			return "", "", console.Usagef("--http-token-file without --http: there is no page")
+		}
+		return "", "", nil
+	}
+	host, port, err := net.SplitHostPort(cli.CleanAddress(f.addr))
+	if _, badPort := strconv.ParseUint(port, 10, 16); err != nil || badPort != nil {
+		return "", "", console.Usagef("--http %q: want host:port, like 127.0.0.1:8080, or :8080", f.addr)
+	}
+	if host == "" {
+		host = "127.0.0.1"
+	}
+	if f.tokenFile != "" {
+		if token, err = readToken(f.tokenFile); err != nil {
+			return "", "", err
+		}
+	}
+	ip, err := netip.ParseAddr(host)
+	if loopback := host == "localhost" || err == nil && ip.IsLoopback(); !loopback && token == "" {
+		return "", "", console.Usagef("--http %s can be reached by others: give a token that they must know with --http-token-file FILE,\n"+
+			"made for instance by: openssl rand -hex 16 >FILE", f.addr)
+	}
+	return net.JoinHostPort(host, port), token, nil
+}
+
+func readToken(file string) (string, error) {
+	text, err := textfile.Read(file, console.MaxLine, textfile.Anyone)
+	if err != nil {
+		return "", console.Usagef("--http-token-file: %w", err)
+	}
+	token := strings.TrimSpace(text)
+	if len(token) < minToken {
+		return "", console.Usagef("--http-token-file %s: the token has %d bytes, want %d at least", file, len(token), minToken)
+	}
+	return token, nil
+}
+
+// pageServer is the live page while it is served.
+type pageServer struct {
+	page   *page.Page
+	server *http.Server
+	done   chan struct{}
+	url    string
+}
+
+// pageURL returns the URL of the page, with an address of this computer if the page is
+// served at all of them.
+func pageURL(at net.Addr) string {
+	if tcp, ok := at.(*net.TCPAddr); ok && tcp.IP.IsUnspecified() {
+		return "http://" + net.JoinHostPort(ownAddress(), strconv.Itoa(tcp.Port)) + "/"
+	}
+	return "http://" + at.String() + "/"
+}
+
+// ownAddress returns an address at which other computers reach this one, or that of loopback.
+func ownAddress() string {
+	ifaces, _ := netif.List()
+	for _, ifc := range ifaces {
+		for _, p := range ifc.Addrs {
+			if p.Addr().Is4() && p.Addr().IsGlobalUnicast() {
+				return p.Addr().String()
+			}
+		}
+	}
+	return "127.0.0.1"
+}
+
+// servePage starts to serve; addr comes from check.
+func servePage(ctx context.Context, addr string, opt page.Options) (*pageServer, error) {
+	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", addr)
+	if err != nil {
+		return nil, fmt.Errorf("--http: %w", err)
+	}
+	p := page.New(opt)
+	s := &pageServer{
+		page: p, done: make(chan struct{}), url: pageURL(ln.Addr()),
+		server: &http.Server{
+			Handler: p, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
+			ErrorLog: slog.NewLogLogger(opt.Log.Handler(), slog.LevelDebug),
+		},
+	}
+	go func() {
+		defer close(s.done)
+		if err := s.server.Serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {
+			opt.Log.Error("the page is not served anymore", "err", err)
+		}
+	}()
+	return s, nil
+}
+
+func (s *pageServer) close() {
+	s.page.Close()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	if s.server.Shutdown(ctx) != nil {
+		_ = s.server.Close()
+	}
+	<-s.done
+}
+
+// waitingSince is the time since which records have waited for the store. It is safe for
+// concurrent use.
+type waitingSince struct{ since atomic.Pointer[time.Time] }
+
+// get returns the zero time if no records wait.
+func (w *waitingSince) get() time.Time {
+	if since := w.since.Load(); since != nil {
+		return *since
+	}
+	return time.Time{}
+}
+
+// shownSink is a store that passes new records on to the page.
+type shownSink struct {
+	store.Store
+	page    *page.Page
+	waiting *waitingSince
+}
+
+func (s shownSink) Append(ctx context.Context, records []zrelog.Record) error {
+	now := time.Now()
+	s.waiting.since.CompareAndSwap(nil, &now) // after a failure, the earlier time stays
+	err := s.Store.Append(ctx, records)
+	if err == nil {
+		s.waiting.since.Store(nil)
+		s.page.Stored(records)
+	}
+	return err
+}

@@ -1,0 +1,62 @@
+package logcmd
+
+import (
+	"context"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/story"
+)
+
+// tailSink prints the records that it gets.
+type tailSink struct {
+	out    *console.Printer
+	pal    console.Palette
+	show   *recordFilter
+	enough func() // ends the command
+	most   int    // records; 0 for no end
+
+	facts *foldPrinter // prints facts instead of records; nil without --fold
+	tale  *story.Story // guarded by hold
+
+	hold    sync.Mutex // held while somebody else prints
+	printed int        // records printed; guarded by hold
+	err     error      // of out; guarded by hold
+}
+
+// Append prints records. If printing fails, the command ends. Append still returns nil,
+// so that the records are not sent again.
+func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
+	s.hold.Lock()
+	defer s.hold.Unlock()
+	for i := range records {
+		r := &records[i]
+		if s.err != nil || s.most > 0 && s.printed == s.most || !s.show.shows(r) {
+			continue
+		}
+		if s.facts != nil {
+			s.learn(r)
+			continue
+		}
+		if s.out.JSON {
+			s.out.Object(jsonRecordOf(r))
+		} else {
+			s.out.Linef("%s", recordLine(r, s.pal))
+		}
+		if s.printed++; s.printed == s.most {
+			s.enough()
+		}
+	}
+	if err := s.out.Flush(); err != nil && s.err == nil {
+		s.err = err
+		s.enough()
+	}
+	return nil
+}
+
+func (s *tailSink) failure() error {
+	s.hold.Lock()
+	defer s.hold.Unlock()
+	return s.err
+}

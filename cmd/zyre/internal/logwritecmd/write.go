@@ -1,0 +1,88 @@
+// Package logwritecmd has the command "log write". Unlike the other commands of the log, it needs no
+// database, so the program for devices has it.
+package logwritecmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// writeFlags are those of the command "log write".
+type writeFlags struct {
+	mesh  cli.MeshFlags
+	level string
+	attrs []string
+	wait  time.Duration
+}
+
+// New returns the command "write".
+func New() *cobra.Command {
+	f := writeFlags{mesh: cli.MeshFlags{Brief: true, Discard: true}}
+	cmd := &cobra.Command{
+		Use:   "write TEXT...|-",
+		Short: "Send a line to the collectors",
+		Long: `Send a line to the collectors of the mesh, and leave. The words of TEXT are
+joined by blanks. "-" alone sends each line of standard input as it comes. A
+line is cut at 24 KiB.
+
+While no collector is there, the command waits. After --wait, it exits with 1.`,
+		Example: `  zyre log write "pump started"
+  zyre log write --level error --attr bar=7.2 "pressure too high"
+  journalctl -f -o cat | zyre log write --wait 1d -`,
+		Args: cli.Wants(1, -1, "TEXT...|-"),
+		RunE: f.run,
+	}
+	fs := cmd.Flags()
+	fs.StringVar(&f.level, "level", "info", "`level` of the line: error, warning, info or debug")
+	fs.StringArrayVar(&f.attrs, "attr", nil, "attribute `key=value` of the line; may be repeated")
+	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a collector")
+	f.mesh.Add(cmd)
+	return cmd
+}
+
+// ParseLevel returns the level that a user or a program has named.
+func ParseLevel(name string) (zrelog.Level, error) {
+	level, err := zrelog.ParseLevel(name)
+	if err != nil || level < zrelog.Error || level > zrelog.Debug {
+		return 0, fmt.Errorf("%.40q: want error, warning, info or debug", name)
+	}
+	return level, nil
+}
+
+func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
+	level, err := ParseLevel(f.level)
+	switch {
+	case err != nil:
+		return console.Usagef("--level %w", err)
+	case f.wait < 0:
+		return console.Usagef("--wait %v: must not be negative", f.wait)
+	case f.mesh.Reports().Off:
+		return console.Usagef("--report=false would keep the line from the collectors: leave it out")
+	}
+	attrs := map[string]any{}
+	for _, attr := range f.attrs {
+		key, value, ok := strings.Cut(attr, "=")
+		if !ok || key == "" {
+			return console.Usagef("--attr %q: want key=value", attr)
+		}
+		attrs[key] = value
+	}
+	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
+		w := &writer{node: node, reporter: f.mesh.Reporter(), level: level, attrs: attrs, wait: f.wait}
+		w.reporter.SetLevel(zrelog.Debug)
+		if len(args) == 1 && args[0] == "-" {
+			return w.copy(ctx, cmd.InOrStdin())
+		}
+		w.write(strings.Join(args, " "))
+		return w.flush(ctx)
+	})
+}

@@ -1,0 +1,57 @@
+package logwritecmd_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logcmd"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+func TestMain(m *testing.M) { clitest.Main(m, clitest.Root(logcmd.New)) }
+
+func TestLinesReachTheCollector(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	tail := clitest.Start(t, nil, clitest.OnLoopback(port, "log", "tail")...)
+	tail.Want("collects at") // It shows no line from before its start.
+	write := func(stdin string, args ...string) {
+		t.Helper()
+		args = clitest.OnLoopback(port, append([]string{"log", "write", "--wait", "1m"}, args...)...)
+		if code, _, stderr := clitest.Execute(t, stdin, args...); code != cli.ExitOK {
+			t.Fatalf("exit code %d: %s", code, stderr)
+		}
+	}
+	write("", "--level", "error", "--attr", "bar=7", "too", "high")
+	tail.Want("too high bar=7")
+
+	const count = zrelog.DefaultRecords + 1000 // more than a reporter keeps
+	var lines strings.Builder
+	for i := range count {
+		fmt.Fprintf(&lines, "line-%d.\r\n", i)
+	}
+	write(lines.String()+"not UTF-8: \xff, last", "-")
+	tail.Want(", last")
+	if got := strings.Count(tail.Stdout.String(), "line-"); got != count {
+		t.Errorf("%d of %d lines have arrived", got, count)
+	}
+}
+
+func TestALineThatNobodyGetsIsAFailure(t *testing.T) {
+	t.Parallel()
+	for args, want := range map[string]string{
+		"hello --wait 0s":      "no collector is here",
+		"- --wait 0s":          "no collector is here",
+		"hello --level 9":      "want error, warning, info or debug",
+		"hello --attr x":       "want key=value",
+		"hello --report=false": "leave it out",
+	} {
+		code, _, stderr := clitest.Execute(t, "hello", clitest.OnLoopback(clitest.Port(t), strings.Fields("log write "+args)...)...)
+		if code == cli.ExitOK || !strings.Contains(stderr, want) {
+			t.Errorf("%s: exit code %d, %q", args, code, stderr)
+		}
+	}
+}

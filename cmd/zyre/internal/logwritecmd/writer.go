@@ -1,0 +1,86 @@
+package logwritecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// A writer lets its collectors catch up after this many lines or bytes, so that the reporter
+	// drops none.
+	aheadLines = zrelog.DefaultRecords / 4
+	aheadBytes = zrelog.DefaultBytes / 4
+)
+
+// A writer gives lines to a reporter no faster than its collectors take them.
+type writer struct {
+	node     *zyre.Node
+	reporter *zrelog.Reporter
+	level    zrelog.Level
+	attrs    map[string]any
+	wait     time.Duration // for a collector
+
+	lines, bytes int // written since the collectors last had everything
+}
+
+// copy writes the lines of r, until its end or that of ctx.
+func (w *writer) copy(ctx context.Context, r io.Reader) error {
+	lines := make(chan string)
+	ended := make(chan error, 1)
+	go func() { // It may read until the program ends.
+		ended <- console.Lines(r, zrelog.MaxText, func(line []byte, _ bool) bool {
+			select {
+			case lines <- string(line):
+			case <-ctx.Done():
+			}
+			return ctx.Err() == nil
+		})
+	}()
+	for {
+		select {
+		case <-ctx.Done():
+			return w.flush(ctx)
+		case err := <-ended:
+			if err != nil {
+				return fmt.Errorf("standard input: %w", err)
+			}
+			return w.flush(ctx)
+		case line := <-lines:
+			w.write(line)
+		}
+		if w.lines >= aheadLines || w.bytes >= aheadBytes || w.reporter.Stats().Connected == 0 {
+			if err := w.flush(ctx); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+func (w *writer) write(text string) {
+	w.reporter.Log(w.level, text, w.attrs)
+	w.lines++
+	w.bytes += len(text)
+	for key, value := range w.attrs {
+		w.bytes += len(key) + len(value.(string))
+	}
+}
+
+func (w *writer) flush(ctx context.Context) error {
+	if w.lines == 0 {
+		return nil
+	}
+	w.lines = 0
+	w.bytes = 0
+	err := Flush(ctx, w.node, w.reporter, w.wait)
+	if errors.Is(err, ErrNoCollector) {
+		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or give a longer --wait", w.wait, err)
+	}
+	return err
+}

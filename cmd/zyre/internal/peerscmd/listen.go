@@ -1,0 +1,109 @@
+// Package peerscmd has the commands that take part in a mesh or watch it: listen,
+// whisper, shout, ping and peers.
+package peerscmd
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// NewListen returns the command "listen".
+func NewListen() *cobra.Command {
+	var flags cli.MeshFlags
+	var until listenEnd
+	var on []string
+	cmd := &cobra.Command{
+		Use:   "listen [--on EVENT -- COMMAND...]",
+		Short: "Print every event of the mesh",
+		Long: `Join the mesh and print what happens: who enters and leaves, who joins which
+group, and the messages this node gets. Shouts are seen only for groups that
+--group joins.
+
+With --on, run COMMAND for each event of a kind, one after the other: enter,
+exit, join, leave, whisper, shout, leader, evasive or silent. Its environment
+has ZYRE_TYPE, ZYRE_PEER, ZYRE_PEER_NAME, ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON
+and ZYRE_TEXT, which is up to 64 KiB of a message's first frame, without zero
+bytes. Standard input has that frame byte for byte.
+
+ZYRE_PEER and ZYRE_PEER_NAME are claims. ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and
+ZYRE_PEER_ROLES have what the peer has proved, and are otherwise empty.`,
+		Example: `  zyre listen --group CHAT
+  zyre listen --for 5s --json
+  zyre listen --group ALARM --count 1   # wait for one event
+  zyre listen --group ALARM --on shout -- ./ring-the-bell.sh`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(on) == 0 {
+				return cli.Wants(0, 0, "")(cmd, args)
+			}
+			if cmd.ArgsLenAtDash() != 0 {
+				return console.Usagef("--on wants the command after --")
+			}
+			return execute.Check(args)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			r, err := newReaction(cmd, on, args)
+			if err != nil {
+				return err
+			}
+			defer r.close()
+			until.react = r.run
+			if until.time < 0 || until.count < 0 {
+				return console.Usagef("--for and --count must not be negative")
+			}
+			return flags.WithNode(cmd, until.listen)
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &until.time, "for", 0, "stop after this `time` (default: never)")
+	cmd.Flags().StringArrayVar(&on, "on", nil, "run the command after -- for each `event` of this kind;\nmay be repeated")
+	cmd.Flags().IntVar(&until.count, "count", 0, "stop after `N` events (default: never)")
+	flags.Add(cmd)
+	return cmd
+}
+
+// listenEnd has the limits of "listen", where zero means none, and a function that is
+// called for each event.
+type listenEnd struct {
+	time  time.Duration
+	count int
+	react func(ctx context.Context, ev *zyre.Event, proof func() []string) error
+}
+
+func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+	if !out.JSON {
+		out.Ready(node)
+	}
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	ctx, cancel := lifecycle.ForAtMost(ctx, until.time)
+	defer cancel()
+
+	seen := 0
+	show := func(ev *zyre.Event) error {
+		out.Event(ev)
+		proof := func() []string { return lookup.PeerVariables(node, out.KeyOf(ev.Peer)) }
+		if err := errors.Join(out.Flush(), until.react(ctx, ev, proof)); err != nil {
+			return err
+		}
+		if seen++; seen == until.count {
+			return console.ErrEnough
+		}
+		return nil
+	}
+	err := console.Follow(ctx, node, out, show)
+	if err != nil || (until.count > 0 && seen >= until.count) {
+		return err
+	}
+	// Print the events until the end, with STOP.
+	return errors.Join(lifecycle.Leave(node), console.Follow(context.Background(), node, out, show))
+}

@@ -1,0 +1,98 @@
+package peerscmd
+
+import (
+	"context"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// NewPeers returns the command "peers".
+func NewPeers() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true}
+	var wait time.Duration
+	cmd := &cobra.Command{
+		Use:   "peers",
+		Short: "List the peers of the mesh",
+		Long: `Join the mesh, wait --wait for peers to be heard, and print a table of them.
+RTT is the round trip of the last PING or of the handshake. NAME is a claim.
+MEMBER and ROLES are what the roster or keyring says of the peer's key.
+PATH is direct, reverse (only one side can dial the other), or relay:NAME.`,
+		Example: `  zyre peers
+  zyre peers --wait 500ms --interface lo
+  zyre peers --json | jq -r 'select(.type == "PEER").name'`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if wait < 0 {
+				return console.Usagef("--wait %v: must not be negative", wait)
+			}
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				round, cancel := context.WithTimeout(ctx, wait)
+				defer cancel()
+				err := console.Follow(round, node, out, func(*zyre.Event) error { return nil })
+				if err != nil {
+					return err
+				}
+				flags.FinishMeetings(ctx, node, wait)
+				peers := node.Peers()
+				if out.JSON {
+					for _, p := range peers {
+						out.Object(console.JSONPeerOf(p, console.PeerProof(node, p)))
+					}
+					return nil
+				}
+				if len(peers) == 0 && ctx.Err() != nil {
+					out.Linef("No peer has been heard yet.")
+					return nil
+				}
+				if len(peers) == 0 {
+					out.Linef("No peer was heard within %v.", wait)
+					return nil
+				}
+				return writePeers(out.W, node, peers)
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &wait, "wait", 2*time.Second, "`time` to listen before printing")
+	flags.Add(cmd)
+	return cmd
+}
+
+// writePeers prints the table.
+func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
+	rows := [][]string{{"ID", "NAME", "ENDPOINT", "GROUPS", "HEADERS", "STATE", "RTT", "PATH"}}
+	var members, roles []string
+	for _, p := range peers {
+		proof := console.PeerProof(node, p)
+		members = append(members, console.Escape(proof.Member))
+		roles = append(roles, console.Escape(strings.Join(proof.Roles, ",")))
+		headers := make([]string, 0, len(p.Headers))
+		for _, k := range slices.Sorted(maps.Keys(p.Headers)) {
+			// A member's name says more than the headers that every member has.
+			isImplied := proof.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader || k == access.FixedPortHeader)
+			if !isImplied {
+				headers = append(headers, console.Escape(k)+"="+console.Escape(p.Headers[k]))
+			}
+		}
+		rtt := "-"
+		if p.RTT > 0 {
+			rtt = console.FormatDuration(p.RTT)
+		}
+		rows = append(rows, []string{console.ShortID(p.ID), console.Cell(console.Escape(p.Name)),
+			console.Escape(p.Endpoint), console.Cell(console.Escape(strings.Join(console.TalkGroups(p.Groups), " "))),
+			console.Cell(strings.Join(headers, " ")), console.StateWord(p.State), rtt, console.PathText(node, p)})
+	}
+	rows = console.WithColumn(rows, 2, "ROLES", roles)
+	rows = console.WithColumn(rows, 2, "MEMBER", members)
+	return console.WriteTable(w, rows, console.ColumnsOf(rows[0], "NAME", "MEMBER", "ROLES", "GROUPS", "HEADERS", "PATH")...)
+}

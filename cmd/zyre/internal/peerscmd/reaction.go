@@ -1,0 +1,101 @@
+package peerscmd
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// A reaction runs a command for each event of some kinds.
+type reaction struct {
+	cmd      *cobra.Command
+	commands *execute.Supervisor
+	kinds    []zyre.EventKind
+	args     []string
+	missed   int // events whose command was stopped or not begun
+}
+
+// newReaction returns the reaction to the kinds in on, which must be closed.
+func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
+	r := &reaction{cmd: cmd, args: args}
+	for _, word := range on {
+		i := slices.IndexFunc(allKinds, func(k zyre.EventKind) bool { return strings.EqualFold(k.String(), word) })
+		if i < 0 {
+			return nil, console.Usagef("--on %q: want enter, exit, join, leave, whisper, shout, leader, evasive or silent", word)
+		}
+		r.kinds = append(r.kinds, allKinds[i])
+	}
+	if len(on) > 0 {
+		lifecycle.CatchUrgentSignals(cmd.Context())
+	}
+	r.commands = execute.NewSupervisor()
+	return r, nil
+}
+
+// run runs the command for an event of its kinds. proof returns the variables about the peer's key.
+func (r *reaction) run(ctx context.Context, ev *zyre.Event, proof func() []string) error {
+	if !slices.Contains(r.kinds, ev.Kind) {
+		return nil
+	}
+	var input []byte
+	if len(ev.Frames) > 0 {
+		input = ev.Frames[0]
+	}
+	err := r.commands.Run(ctx, &execute.Command{
+		Args:   r.args,
+		Env:    append(environment(ev), proof()...),
+		Stdin:  bytes.NewReader(input),
+		Stdout: r.cmd.OutOrStdout(),
+		Stderr: r.cmd.ErrOrStderr(),
+	})
+	if failed, ok := errors.AsType[*execute.FailedError](err); ok {
+		r.cmd.PrintErrf("zyre: %s: exit code %d\n", r.args[0], failed.Code)
+		return nil // continue with the next event
+	}
+	if err != nil && ctx.Err() != nil {
+		r.missed++
+		return nil
+	}
+	return err
+}
+
+func (r *reaction) close() {
+	r.commands.Close()
+	if r.missed > 0 {
+		r.cmd.PrintErrf("zyre: %s: events that it has not finished: %d\n", r.args[0], r.missed)
+	}
+}
+
+var allKinds = []zyre.EventKind{
+	zyre.Enter, zyre.Exit, zyre.Join, zyre.Leave, zyre.Whisper, zyre.Shout, zyre.Leader, zyre.Evasive, zyre.Silent,
+}
+
+// environment returns the fields of an event as environment variables.
+func environment(ev *zyre.Event) []string {
+	text := ""
+	if len(ev.Frames) > 0 {
+		text = string(console.Truncate(ev.Frames[0], maxVariable))
+	}
+	return []string{
+		"ZYRE_TYPE=" + ev.Kind.String(),
+		"ZYRE_PEER=" + ev.Peer.String(),
+		"ZYRE_PEER_NAME=" + console.Escape(ev.Name),
+		"ZYRE_GROUP=" + console.Escape(ev.Group),
+		"ZYRE_ENDPOINT=" + console.Escape(ev.Endpoint),
+		"ZYRE_REASON=" + console.Escape(ev.Reason),
+		"ZYRE_TEXT=" + strings.ReplaceAll(text, "\x00", ""), // A variable cannot hold a zero byte.
+	}
+}
+
+// maxVariable bounds the text of a message in the environment: Linux refuses more than
+// 128 KiB in one variable.
+const maxVariable = 64 << 10

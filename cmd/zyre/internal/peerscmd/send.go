@@ -1,0 +1,131 @@
+package peerscmd
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// NewWhisper returns the command "whisper".
+func NewWhisper() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true}
+	var wait time.Duration
+	cmd := &cobra.Command{
+		Use:   "whisper PEER TEXT...",
+		Short: "Send one message to one peer",
+		Long: `Wait for a peer, send it one message of one frame, and leave. PEER is an ID in
+any form, a name, or the first digits of an ID; a name that several peers have
+is refused with their IDs. The words of TEXT are joined by blanks; "-" alone
+sends what standard input holds, byte for byte.
+
+A name in the roster or keyring means all nodes of that member, whatever they
+call themselves, and no others. Commands that only look or send, such as peers
+and top, are left out. Others, such as serve, accept a whisper and drop it.`,
+		Example: `  zyre whisper bob "the door is open"
+  zyre whisper 3F2A1B9C hello --wait 10s
+  date | zyre whisper bob -`,
+		Args: cli.Wants(2, -1, "PEER TEXT..."),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			text, err := content(cmd, args[1:], wait)
+			if err != nil {
+				return err
+			}
+			flags.Delivers = true
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				peers, err := lookup.AwaitReaders(ctx, node, out, args[0], wait)
+				if err != nil {
+					return err
+				}
+				var failures []error
+				for _, peer := range peers {
+					out.Linef("to %s", console.NameWithID(peer.Name, peer.ID))
+					if err := lookup.WhisperTo(ctx, node, peer, text); err != nil {
+						failures = append(failures, err)
+						continue
+					}
+					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, "", console.PeerProof(node, peer)})
+				}
+				return errors.Join(failures...)
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for the peer")
+	flags.Add(cmd)
+	flags.CompleteFirst(cmd, cli.PeerNames)
+	return cmd
+}
+
+// NewShout returns the command "shout".
+func NewShout() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true}
+	var wait time.Duration
+	cmd := &cobra.Command{
+		Use:   "shout GROUP TEXT...",
+		Short: "Send one message to a group",
+		Long: `Wait for members of a group, send them one message of one frame, and leave. The
+command does not join the group. The words of TEXT are joined by blanks; "-"
+alone sends what standard input holds, byte for byte.
+
+If a node that may be a member cannot be reached, the command sends to the
+others and warns on standard error.`,
+		Example: `  zyre shout CHAT "lunch is ready"
+  zyre shout SENSORS - < reading.json`,
+		Args: cli.Wants(2, -1, "GROUP TEXT..."),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			group := args[0]
+			if err := console.CheckValue("GROUP", zyre.Config{Groups: []string{group}}); err != nil {
+				return err
+			}
+			text, err := content(cmd, args[1:], wait)
+			if err != nil {
+				return err
+			}
+			flags.Delivers = true
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				group, members, err := lookup.AwaitMembers(ctx, node, out, group, wait)
+				if err != nil {
+					return err
+				}
+				lookup.Warn(cmd.ErrOrStderr(), lookup.UnreachableMembers(node, group))
+				for _, m := range members {
+					out.Linef("to %s", console.NameWithID(m.Name, m.ID))
+				}
+				if err := node.Shout(ctx, group, text); err != nil {
+					return err
+				}
+				for _, m := range members {
+					out.Object(jsonSent{"SENT", m.ID.String(), m.Name, group, console.PeerProof(node, m)})
+				}
+				return nil
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for the first member")
+	flags.Add(cmd)
+	flags.CompleteFirst(cmd, cli.GroupNames)
+	return cmd
+}
+
+// jsonSent is the line of --json for each peer that a message was sent to.
+type jsonSent struct {
+	Type  string `json:"type"`
+	Peer  string `json:"peer"`
+	Name  string `json:"name"`
+	Group string `json:"group,omitempty"`
+	console.Proof
+}
+
+// content returns the message that words ask for.
+func content(cmd *cobra.Command, words []string, wait time.Duration) ([]byte, error) {
+	if wait < 0 {
+		return nil, console.Usagef("--wait %v: must not be negative", wait)
+	}
+	return cli.Content(cmd, words)
+}

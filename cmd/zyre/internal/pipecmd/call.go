@@ -1,0 +1,106 @@
+package pipecmd
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// maxRunning bounds the calls that the mesh has at one time, and so the memory of their answers.
+const maxRunning = 64
+
+type callParams struct {
+	Service string `json:"service" need:"true"`
+	body
+	To         string   `json:"to"`
+	Idempotent bool     `json:"idempotent"`
+	Wait       *seconds `json:"wait"`
+	Timeout    seconds  `json:"timeout"`
+}
+
+// offered returns the name of the service without an endpoint.
+func (p *callParams) offered() string {
+	name, _, _ := strings.Cut(p.Service, ".")
+	return name
+}
+
+func (s *session) call(p callParams) (task, error) {
+	if err := service.CheckName(p.offered()); err != nil {
+		return task{}, errorf(codeParams, "%s", console.Message(err))
+	}
+	request, err := p.bytes()
+	awaitOwnServices := s.lanes.lastOf(serveLane)
+	return task{run: func(ctx context.Context) (any, error) {
+		ctx, cancel := lifecycle.ForAtMost(ctx, time.Duration(p.Timeout))
+		defer cancel()
+		awaitOwnServices()
+		options, err := s.findServer(ctx, &p, request)
+		if err != nil {
+			return nil, err
+		}
+		select {
+		case s.running <- struct{}{}:
+			defer func() { <-s.running }()
+		case <-ctx.Done():
+			return nil, errorf(codeBusy, "timed out behind %d other calls", maxRunning)
+		}
+		answer, err := s.mesh.Call(ctx, p.Service, request, options...)
+		return bodyOf(answer), err
+	}}, err
+}
+
+// findServer waits for a node that may serve a call, and returns the options of that call.
+func (s *session) findServer(ctx context.Context, p *callParams, request []byte) ([]service.CallOption, error) {
+	if err := servicerules.CheckOwn(ctx, access.Of(s.node), access.Call, p.Service, request); err != nil {
+		return nil, err
+	}
+	var options []service.CallOption
+	if p.Idempotent {
+		options = append(options, service.Idempotent())
+	}
+	wait := defaultWait
+	if p.Wait != nil {
+		wait = time.Duration(*p.Wait)
+	}
+	err := lookup.AwaitFirst(ctx, s.node, wait, func() bool {
+		_, err := s.serverOf(p, request)
+		return !errors.Is(err, lookup.ErrNoPeer)
+	})
+	if err != nil {
+		return nil, err
+	}
+	peer, err := s.serverOf(p, request)
+	if errors.Is(err, lookup.ErrNoPeer) && p.To == "" {
+		return nil, errorf(codeNobody, "no node offers %q; \"zyre services\" lists what there is", p.offered())
+	}
+	if err != nil || p.To == "" {
+		return options, err
+	}
+	toKey := servicerules.ToKey(console.KeyOf(s.node, peer.Headers)).(service.CallOption) // The ID may pass to another key.
+	return append(options, service.To(peer.ID), toKey), nil
+}
+
+// serverOf returns the peer that a call names. If it names none, serverOf only checks that a
+// node serves it.
+func (s *session) serverOf(p *callParams, request []byte) (zyre.Peer, error) {
+	peers, refusal := lookup.Servers(s.node, s.node.PeersByGroup(naming.ServiceGroup+p.offered()), p.Service, request)
+	switch {
+	case p.To != "":
+		return lookup.FindNode(s.node, peers, p.To)
+	case len(peers) > 0 || s.served.offers(p.offered()):
+		return zyre.Peer{}, nil
+	case refusal != nil:
+		return zyre.Peer{}, refusal
+	}
+	return zyre.Peer{}, lookup.ErrNoPeer
+}

@@ -1,0 +1,72 @@
+package pipecmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logwritecmd"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+type logParams struct {
+	Text  string         `json:"text" need:"true"`
+	Level string         `json:"level"`
+	Attrs map[string]any `json:"attrs"`
+}
+
+// log never waits: the reporter keeps the newest lines for collectors that come later.
+func (s *session) log(p logParams) (task, error) {
+	level, err := logwritecmd.ParseLevel(cmp.Or(p.Level, "info"))
+	if err != nil {
+		return task{}, errorf(codeParams, "level %v", err)
+	}
+	if !s.reporter.On() {
+		return task{}, errorf(codeFailed, "--report=false keeps lines from the collectors: leave it out")
+	}
+	convertAttrs(p.Attrs)
+	return task{lane: "log", run: func(context.Context) (any, error) {
+		s.hasLogged.Store(true)
+		s.reporter.Log(level, p.Text, p.Attrs)
+		return map[string]int{"collectors": s.reporter.Stats().Connected}, nil
+	}}, nil
+}
+
+// flushLog sends the lines of the program to the collectors, while the node is still in the mesh.
+func (s *session) flushLog(ctx context.Context) {
+	if !s.hasLogged.Load() {
+		return
+	}
+	if err := logwritecmd.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logwritecmd.ErrNoCollector) {
+		note(s.notes, "no collector is here, so the last log lines may be lost")
+	} else if err != nil {
+		note(s.notes, "the last log lines: %s", console.Message(err))
+	}
+}
+
+// convertAttrs gives values of JSON the types of a record. An array becomes its text.
+func convertAttrs(attrs map[string]any) {
+	for key, value := range attrs {
+		switch value := value.(type) {
+		case map[string]any:
+			convertAttrs(value)
+		case []any:
+			line := console.JSONLine(value)
+			attrs[key] = string(line[:len(line)-1])
+		case json.Number:
+			attrs[key] = numberOf(value)
+		}
+	}
+}
+
+func numberOf(text json.Number) any {
+	if whole, err := text.Int64(); err == nil {
+		return whole
+	}
+	if fraction, err := text.Float64(); err == nil {
+		return fraction
+	}
+	return text.String()
+}

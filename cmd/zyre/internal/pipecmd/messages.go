@@ -1,0 +1,130 @@
+package pipecmd
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// defaultWait is how long a call waits for its service. For as long after the start, other
+	// requests wait for their peers, which may not have been found yet.
+	defaultWait = 3 * time.Second
+	// meshLane keeps joins, leaves and messages in order.
+	meshLane = "mesh"
+)
+
+// await waits until isHere returns true. The first success also waits for the other peers that
+// were there at the start: they may be receivers too.
+func (s *session) await(ctx context.Context, wait *seconds, isHere func() bool) error {
+	limit := defaultWait - time.Since(s.began)
+	if wait != nil {
+		limit = time.Duration(*wait)
+	}
+	if limit <= 0 {
+		return nil
+	}
+	if err := lookup.AwaitFirst(ctx, s.node, limit, isHere); err != nil || !isHere() {
+		return errors.Join(err, ctx.Err())
+	}
+	s.settled.Do(func() {
+		_ = lifecycle.Pause(ctx, lookup.QuietTime-time.Since(s.began)) // The error is returned below.
+		lookup.AwaitOthers(ctx, s.node, limit)
+	})
+	return ctx.Err()
+}
+
+type peersParams struct {
+	Group string `json:"group"`
+}
+
+func (s *session) peers(p peersParams) (task, error) {
+	find := s.node.Peers
+	if p.Group != "" {
+		find = func() []zyre.Peer { return s.node.PeersByGroup(p.Group) }
+	}
+	return task{lane: "peers", run: func(ctx context.Context) (any, error) {
+		err := s.await(ctx, nil, func() bool { return len(find()) > 0 })
+		peers := []console.JSONPeer{}
+		for _, peer := range find() {
+			peers = append(peers, console.JSONPeerOf(peer, console.PeerProof(s.node, peer)))
+		}
+		return map[string]any{"peers": peers}, err
+	}}, nil
+}
+
+type groupParams struct {
+	Group string `json:"group" need:"true"`
+}
+
+func (s *session) join(p groupParams) (task, error) { return onGroup(p.Group, s.node.Join) }
+
+func (s *session) leave(p groupParams) (task, error) { return onGroup(p.Group, s.node.Leave) }
+
+func onGroup(group string, change func(string) error) (task, error) {
+	if strings.HasPrefix(group, naming.ServiceGroup) {
+		return task{}, errorf(codeParams, "groups that begin with %s belong to services and maps: choose another name", naming.ServiceGroup)
+	}
+	return task{lane: meshLane, run: func(context.Context) (any, error) { return done{}, change(group) }}, nil
+}
+
+type whisperParams struct {
+	Peer string `json:"peer" need:"true"`
+	body
+	Wait *seconds `json:"wait"`
+}
+
+func (s *session) whisper(p whisperParams) (task, error) {
+	content, err := p.bytes()
+	isHere := func() bool {
+		_, err := lookup.FindReaders(s.node, p.Peer)
+		return !errors.Is(err, lookup.ErrNoPeer) // There is one, or there are too many.
+	}
+	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
+		if err := s.await(ctx, p.Wait, isHere); err != nil {
+			return nil, err
+		}
+		peers, err := lookup.FindReaders(s.node, p.Peer)
+		s.hasSent.Store(true)
+		s.losses.sendsTo(peers)
+		for _, peer := range peers {
+			err = errors.Join(err, lookup.WhisperTo(ctx, s.node, peer, content))
+		}
+		return done{}, err
+	}}, err
+}
+
+type shoutParams struct {
+	Group string `json:"group" need:"true"`
+	body
+	Latest string   `json:"latest"`
+	Wait   *seconds `json:"wait"`
+}
+
+func (s *session) shout(p shoutParams) (task, error) {
+	if err := console.CheckValue("group", zyre.Config{Groups: []string{p.Group}}); err != nil {
+		return task{}, errorf(codeParams, "%s", console.Message(err))
+	}
+	content, err := p.bytes()
+	isHere := func() bool { return len(s.node.PeersByGroup(p.Group)) > 0 }
+	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
+		if err := s.await(ctx, p.Wait, isHere); err != nil {
+			return nil, err
+		}
+		s.hasSent.Store(true)
+		members := s.node.PeersByGroup(p.Group)
+		s.losses.sendsTo(members)
+		result := map[string]int{"members": len(members)}
+		if p.Latest != "" {
+			return result, s.node.ShoutLatest(p.Group, p.Latest, content)
+		}
+		return result, s.node.Shout(ctx, p.Group, content)
+	}}, err
+}

@@ -1,0 +1,78 @@
+// Package pipecmd has the command "pipe": one node for a program in any language, which talks to it
+// by JSON-RPC on standard input and output. docs/pipe.md describes the messages.
+package pipecmd
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// limits keep few events in the node. It then stops reading for short times only, also if the program
+// is slow.
+var limits = zyre.Limits{EventMsgs: 256, EventBytes: minPace / 2}
+
+// New returns the command "pipe".
+func New() *cobra.Command {
+	flags := cli.MeshFlags{Limits: limits}
+	cmd := &cobra.Command{
+		Use:   "pipe",
+		Short: "Be the node of a program in any language, by JSON-RPC",
+		Long: `Join the mesh for a program that has started this command. The two speak
+JSON-RPC 2.0 on standard input and output, one message a line. The end of input
+says goodbye. A BODY is "text", or "body64" for any bytes in base64.
+
+  METHOD     PARAMS                                RESULT
+  peers      [group]                               peers
+  join       group
+  leave      group
+  whisper    peer, BODY, [wait]
+  shout      group, BODY, [latest, wait]           members
+  call       service, BODY, [to, idempotent,       BODY
+             wait, timeout]
+  serve      service, [parallel]
+  map.get    map, key                              BODY, by, time; or null
+  map.set    map, key, BODY, [ttl, bound]          members
+  map.del    map, key                              members
+  map.watch  map, [prefix]
+  log        text, [level, attrs]                  collectors
+
+Times are in seconds. The program gets the notifications "event" and "change",
+with the fields of "listen --json" and "map watch --json". A call to a served
+name is the request "call": answer it with a BODY or an error. If the program
+falls far behind, events are dropped, and the event DROPPED has their count.`,
+		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"peers"}' | zyre pipe
+  zyre pipe --name pump --group ALARM --low-power`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			// A write to a program that has died must fail, and not end the node without a goodbye.
+			broken := make(chan os.Signal, 1)
+			signal.Notify(broken, syscall.SIGPIPE)
+			defer signal.Stop(broken)
+
+			flags.JSON = false // Its first line would be no message of JSON-RPC.
+			out := newOutput(cmd.OutOrStdout())
+			notes := console.NewPrinter(cmd.ErrOrStderr(), false)
+			stopDropping := func() {}
+			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {
+				s := newSession(m, flags.Reporter(), out, notes)
+				err := s.run(ctx, cmd.InOrStdin(), events)
+				flags.Delivers = s.hasSent.Load()
+				stopDropping = cli.DropEvents(m.Node())
+				return err
+			})
+			stopDropping()
+			return out.close(cmd.Context(), err, notes)
+		},
+	}
+	flags.Add(cmd)
+	return cmd
+}

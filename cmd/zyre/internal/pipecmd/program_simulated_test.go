@@ -1,0 +1,140 @@
+package pipecmd
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// A program is the other end of a session on a simulated host.
+type program struct {
+	t       *testing.T
+	host    *zyretest.Host
+	node    *zyre.Node
+	in      *io.PipeWriter
+	out     *io.PipeReader
+	lines   *bufio.Reader
+	skipped []string // lines that want has passed over
+	output  *output
+	notes   *clitest.Output
+	records chan zrelog.Record
+	ended   chan error
+}
+
+func startProgram(t *testing.T, lan *zyretest.LAN, name string) *program {
+	stdin, in := io.Pipe()
+	out, stdout := io.Pipe()
+	p := &program{
+		t: t, in: in, out: out, lines: bufio.NewReader(out), output: newOutput(stdout),
+		notes: clitest.NewOutput(), records: make(chan zrelog.Record, 16), ended: make(chan error, 1),
+	}
+	started := make(chan struct{})
+	p.host = lan.Host(name, func(ctx context.Context, _ string) (err error) {
+		p.node, err = zyre.Start(ctx, zyre.Config{Name: name, Limits: limits})
+		close(started)
+		if err != nil {
+			return err
+		}
+		p.ended <- p.serve(ctx, stdin)
+		return nil
+	})
+	<-started
+	return p
+}
+
+// serve does what the command does.
+func (p *program) serve(ctx context.Context, stdin io.Reader) error {
+	m, err := service.Attach(p.node, service.Options{})
+	if err != nil {
+		return err
+	}
+	reporter := zrelog.Attach(p.node, zrelog.Options{Tap: func(r *zrelog.Record) {
+		if r.Event == zrelog.Text {
+			p.records <- *r
+		}
+	}})
+	notes := console.NewPrinter(p.notes, false)
+	err = newSession(m, reporter, p.output, notes).run(ctx, stdin, console.NewPrinter(io.Discard, false))
+	stop := cli.DropEvents(p.node)
+	m.Close(context.Background())
+	p.node.Close(context.Background())
+	stop()
+	reporter.Close()
+	return p.output.close(ctx, err, notes)
+}
+
+func (p *program) end() {
+	p.in.Close()
+	p.out.Close()
+}
+
+// write sends a line as it is.
+func (p *program) write(line string) {
+	p.t.Helper()
+	if _, err := io.WriteString(p.in, line+"\n"); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+// send sends a message with these fields.
+func (p *program) send(format string, args ...any) {
+	p.t.Helper()
+	p.write(`{"jsonrpc":"2.0",` + fmt.Sprintf(format, args...) + "}")
+}
+
+// want returns the first line that has all parts, and was not returned before.
+func (p *program) want(parts ...string) string {
+	p.t.Helper()
+	late := time.AfterFunc(time.Minute, func() { p.out.Close() })
+	defer late.Stop()
+	for i := 0; ; i++ {
+		if i == len(p.skipped) {
+			line, err := p.lines.ReadString('\n')
+			if err != nil {
+				p.t.Fatalf("no line with %q among %.200q", parts, p.skipped)
+			}
+			p.skipped = append(p.skipped, line)
+		}
+		line, hasAll := p.skipped[i], true
+		for _, part := range parts {
+			hasAll = hasAll && strings.Contains(line, part)
+		}
+		if hasAll {
+			p.skipped = append(p.skipped[:i], p.skipped[i+1:]...)
+			return line
+		}
+	}
+}
+
+// ask sends a request, and checks its response.
+func (p *program) ask(method, params, want string) {
+	p.t.Helper()
+	p.send(`"id":"ask","method":%q,"params":{%s}`, method, params)
+	if got := p.want(`"id":"ask"`); !strings.Contains(got, want) {
+		p.t.Errorf("%s {%.100s}: got %.200s, want %s", method, params, got, want)
+	}
+}
+
+// simulate runs a test with two programs, which have just started.
+func simulate(t *testing.T, test func(t *testing.T, ann, bob *program)) {
+	t.Parallel()
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := startProgram(t, lan, "ann")
+		defer ann.end()
+		bob := startProgram(t, lan, "bob")
+		defer bob.end()
+		test(t, ann, bob)
+	})
+}

@@ -1,0 +1,46 @@
+package publishcmd
+
+import (
+	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/text/units"
+)
+
+// InboxFlags are the limits of what a command receives.
+type InboxFlags struct {
+	from    []string
+	file    string
+	folder  string
+	reserve string
+}
+
+// Add registers the flags.
+func (f *InboxFlags) Add(fs *pflag.FlagSet) {
+	fs.StringArrayVar(&f.from, "from", nil, "receive from this `peer` only; may be repeated: a member\nor role of the roster, or a name in --allow; otherwise a\nname or an ID, which anybody can claim")
+	fs.StringVar(&f.file, "max-file", "", "refuse files above this `size`, such as 500M")
+	fs.StringVar(&f.folder, "max-inbox", "", "refuse files that would make the inbox larger than this\n`size`, such as 20G")
+	fs.StringVar(&f.reserve, "reserve", "100M", "keep this `size` of the disk free")
+}
+
+// Apply sets the limits in opt.
+func (f *InboxFlags) Apply(opt *content.Options) error {
+	for _, size := range []struct {
+		flag, text string
+		to         *int64
+	}{{"max-file", f.file, &opt.Room.File}, {"max-inbox", f.folder, &opt.Room.Folder}, {"reserve", f.reserve, &opt.Room.Reserve}} {
+		if size.text == "" {
+			continue
+		}
+		n, err := units.Size(size.text)
+		if err != nil {
+			return console.Usagef("--%s: %w", size.flag, err)
+		}
+		if *size.to = n; n == 0 && size.flag != "reserve" {
+			return console.Usagef("--%s %s: want a size over 0", size.flag, size.text)
+		}
+	}
+	opt.From = f.from
+	return nil
+}

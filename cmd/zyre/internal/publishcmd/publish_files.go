@@ -1,0 +1,219 @@
+package publishcmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// maxPublished bounds the files of one publish command.
+const maxPublished = 100_000
+
+// publishedFile is a file and its name for receivers.
+type publishedFile struct {
+	path string
+	name string
+	size int64 // when the command started
+	// inFolder means that no argument names the file itself. It is left out if it fails.
+	inFolder bool
+}
+
+// take checks the arguments, before any peer hears of the files.
+func (p *publishJob) take(args []string) error {
+	if p.wait < 0 {
+		return console.Usagef("--wait %v: must not be negative", p.wait)
+	}
+	name := p.as
+	switch {
+	case name != "" && len(args) > 1:
+		return console.Usagef("--as %q names one file or folder, but got %d of them", name, len(args))
+	case len(args) == 2:
+		info, err := os.Stat(console.ExpandHome(args[1]))
+		switch {
+		case err != nil && !strings.HasSuffix(args[1], "/"):
+			name, args = args[1], args[:1]
+		case err == nil && info.IsDir() && !strings.HasSuffix(args[1], "/"):
+			return console.Usagef("%q is a folder here: write %[1]s/ to publish it too, or --as %[1]s to name the file so", args[1])
+		}
+	}
+	if strings.HasPrefix(name, "/") {
+		return console.Usagef("publish as %q: the name is a path in the inboxes of others, and must not begin with a slash", name)
+	}
+	for _, arg := range args {
+		if err := p.add(console.ExpandHome(arg), name); err != nil {
+			return err
+		}
+	}
+	paths := map[string]string{}
+	for _, f := range p.files {
+		if other, taken := paths[f.name]; taken {
+			return console.Usagef("%s and %s would both be %q at the receivers: publish one of them with --as", other, f.path, f.name)
+		}
+		paths[f.name] = f.path
+	}
+	return nil
+}
+
+// add adds a file, or the files in a folder, under name or its own name.
+func (p *publishJob) add(source, name string) error {
+	if name == "" {
+		whole, err := filepath.Abs(source) // "." has a name too
+		if err != nil {
+			return err
+		}
+		name = filepath.Base(whole)
+	}
+	if info, err := os.Stat(source); source == "" || err != nil || !info.IsDir() {
+		size, err := Publishable(source)
+		p.files = append(p.files, publishedFile{path: source, name: name, size: size})
+		return err
+	}
+	name = path.Clean(name)
+	if engine.CheckName(name) != nil || strings.Contains("/"+name, "/.") {
+		return console.Usagef("publish as %q: receivers take no folder of that name: give it another one with --as", name)
+	}
+	entries, err := os.ReadDir(source)
+	if err != nil {
+		return err
+	}
+	before := len(p.files)
+	err = p.addFolder(source, name, entries)
+	if err == nil && len(p.files) == before {
+		err = fmt.Errorf("%s has no files to publish", source)
+	}
+	return err
+}
+
+// publish gives the files to c, and reports to w what is left out. log may be nil.
+func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
+	defer p.left.report(w, log)
+	var kept []publishedFile
+	for _, f := range p.files {
+		err := p.publishFile(c, f)
+		isOwnFault := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError)) || errors.Is(err, access.ErrDenied)
+		switch {
+		case err == nil:
+			kept = append(kept, f)
+			p.size += f.size
+		case f.inFolder && isOwnFault:
+			p.left.addError(f.path, err)
+		case errors.Is(err, engine.ErrName):
+			return console.Usagef("publish as %q: %w", f.name, err)
+		default:
+			return err
+		}
+	}
+	p.files = kept
+	if len(kept) == 0 {
+		return errors.Join(errors.New("no file is left to publish"), p.left.refusal())
+	}
+	return nil
+}
+
+// publishFile publishes a file to all groups.
+func (p *publishJob) publishFile(c *content.Content, f publishedFile) error {
+	for _, group := range p.groups {
+		if err := c.PublishTo(group, f.path, f.name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// explain adds to the error of a run that the rules have come to forbid one of its files.
+func (p *publishJob) explain(node *zyre.Node, err error) error {
+	if err == nil || errors.Is(err, access.ErrDenied) {
+		return err
+	}
+	for _, f := range p.files {
+		if refusal := access.Of(node).OwnRefusal(access.Publish, f.name); refusal != nil {
+			return errors.Join(err, refusal)
+		}
+	}
+	return err
+}
+
+// refusalOfAll returns a refusal if the rules have come to forbid all files.
+func (p *publishJob) refusalOfAll(node *zyre.Node) (refusal error) {
+	for _, f := range p.files {
+		refusal = access.Of(node).OwnRefusal(access.Publish, f.name)
+		if refusal == nil {
+			break
+		}
+	}
+	return refusal
+}
+
+// checkRules is like refusalOfAll. With --stay, it only corrects a roster that was out of date at
+// the start: later rules may change again.
+func (p *publishJob) checkRules(node *zyre.Node, s *publicationState) error {
+	guard := access.Of(node)
+	if guard == nil || p.keepRunning && s.settled {
+		return nil
+	}
+	select {
+	case <-guard.Settled():
+		s.settled = true
+		return p.refusalOfAll(node)
+	default:
+		return nil
+	}
+}
+
+// filesPerCheck is how many files one call of checkPresent looks at.
+const filesPerCheck = 20
+
+var errRemoved = errors.New("has been removed while it was published")
+
+// checkPresent returns errRemoved if a file has been removed. It looks at the files in turn.
+func (p *publishJob) checkPresent(s *publicationState) error {
+	for range min(len(p.files), filesPerCheck) {
+		f := p.files[s.checked%len(p.files)]
+		s.checked++
+		if _, err := os.Stat(f.path); errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("%s %w", console.Escape(f.path), errRemoved)
+		}
+	}
+	return nil
+}
+
+// count returns how many files are published: each file counts once for each group.
+func (p *publishJob) count() int { return len(p.files) * len(p.groups) }
+
+// title names the file, or says how many there are.
+func (p *publishJob) title() string {
+	if len(p.files) == 1 {
+		return p.files[0].name
+	}
+	return fmt.Sprintf("%d files", len(p.files))
+}
+
+// Publishable returns the size of a file, or an error if it cannot be published.
+func Publishable(file string) (size int64, err error) {
+	info, err := os.Stat(file)
+	switch {
+	case file == "":
+		return 0, errors.New("the name of the file is empty")
+	case errors.Is(err, fs.ErrNotExist):
+		return 0, fmt.Errorf("%s: there is no such file", file)
+	case err != nil:
+		return 0, err
+	case info.IsDir():
+		return 0, fmt.Errorf("%s is a folder: want a file", file)
+	case !info.Mode().IsRegular():
+		return 0, fmt.Errorf("%s is not a regular file", file)
+	}
+	return info.Size(), nil
+}

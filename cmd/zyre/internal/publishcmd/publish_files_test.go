@@ -1,0 +1,70 @@
+package publishcmd
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+)
+
+// pictures returns a folder with pictures, and with other files that programs have left there.
+func pictures(t *testing.T) (dir string) {
+	t.Helper()
+	dir = filepath.Join(t.TempDir(), "pictures")
+	for _, name := range []string{"a.jpg", "b.jpg", "2026/c.jpg", ".hidden/d.jpg", "a.jpg~", "Thumbs.db"} {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(name), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func TestPublishNames(t *testing.T) {
+	dir := pictures(t)
+	t.Chdir(dir)
+	for _, c := range []struct {
+		args []string
+		as   string
+		want []string
+	}{
+		{[]string{"a.jpg", "b.jpg"}, "", []string{"a.jpg", "b.jpg"}},
+		{[]string{"a.jpg", "best.jpg"}, "", []string{"best.jpg"}},
+		{[]string{"a.jpg"}, "best.jpg", []string{"best.jpg"}},
+		{[]string{"a.jpg", "b.jpg", "2026"}, "", []string{"a.jpg", "b.jpg", "2026/c.jpg"}},
+		{[]string{"a.jpg", "2026/"}, "", []string{"a.jpg", "2026/c.jpg"}},
+		{[]string{"."}, "", []string{"pictures/2026/c.jpg", "pictures/a.jpg", "pictures/b.jpg"}},
+		{[]string{dir}, "mine/all", []string{"mine/all/2026/c.jpg", "mine/all/a.jpg", "mine/all/b.jpg"}},
+	} {
+		p := publishJob{as: c.as}
+		err := p.take(c.args)
+		var names []string
+		for _, f := range p.files {
+			names = append(names, f.name)
+		}
+		if err != nil || !slices.Equal(names, c.want) {
+			t.Errorf("%q as %q: %q, %v; want %q", c.args, c.as, names, err, c.want)
+		}
+	}
+}
+
+func TestPublishSeveralFiles(t *testing.T) {
+	t.Parallel()
+	port, in := clitest.Port(t), t.TempDir()
+	receiver(t, port, in, "bob")
+	dir := pictures(t)
+	code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", filepath.Join(dir, "a.jpg"), filepath.Join(dir, "b.jpg"), filepath.Join(dir, "2026"))...)
+	if code != cli.ExitOK || !strings.HasSuffix(stdout, "3 files: sent 3 times, nobody had it already\n") {
+		t.Fatalf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
+	}
+	for _, name := range []string{"a.jpg", "b.jpg", "2026/c.jpg"} {
+		becomes(t, filepath.Join(in, name), name)
+	}
+}

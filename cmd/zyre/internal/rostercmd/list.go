@@ -1,0 +1,68 @@
+package rostercmd
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/roster"
+)
+
+func newList() *cobra.Command {
+	var m meeting
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "Print the members, and who is away",
+		Long: `Print the members with their roles. A member is here if one of its commands or
+programs runs and can be reached, and away otherwise. Like every command, this
+one exchanges the newest roster with those that are here.`,
+		Example: `  zyre roster list
+  zyre roster list --json | jq -r 'select(.present == false).name'`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error { return m.run(cmd, printList) },
+	}
+	m.add(cmd)
+	return cmd
+}
+
+func printList(_ context.Context, s *session) error {
+	list, err := roster.Read(s.dir)
+	if err != nil {
+		return err
+	}
+	here := present(s.node)
+	rows := [][]string{{"MEMBER", "ROLES", "STATE"}}
+	for i, m := range list.Members {
+		line := memberJSON(m)
+		line.Owner = i == 0
+		line.Self = m.Name == list.Self
+		line.Present = here[m.Name]
+		s.out.Object(line)
+		rows = append(rows, []string{console.Escape(m.Name), console.Cell(console.Escape(strings.Join(m.Roles, ","))), stateOf(line)})
+	}
+	if s.out.JSON {
+		return nil
+	}
+	if err := console.WriteTable(s.out.W, rows); err != nil {
+		return err
+	}
+	s.out.Linef("\nRoster %d. %s", list.Serial, describeRules(list))
+	return nil
+}
+
+func stateOf(m jsonMember) string {
+	state := "away"
+	switch {
+	case m.Self:
+		state = "this computer"
+	case m.Present:
+		state = "here"
+	}
+	if m.Owner {
+		state += ", owner"
+	}
+	return state
+}

@@ -1,0 +1,73 @@
+// Package rostercmd has the commands of "zyre roster".
+package rostercmd
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// New returns the command "roster".
+func New() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "roster",
+		Short: "Found a secure mesh, invite devices, and say who may do what",
+		Long: `A roster is the signed list of a mesh's members and rules. One computer founds
+the mesh and owns the roster; the members pass its changes on to each other.
+After init or join, every command on that computer is secure without a flag.`,
+		Example: `  zyre roster init office               # on your computer
+  zyre roster invite gw --role gateway  # there too: prints a code, and waits
+  zyre roster join CODE                 # on the new device
+  zyre roster list
+  zyre roster rules rules.txt
+  zyre roster remove gw`,
+		Args: cli.NoSuchCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newInit(), newInvite(), newJoin(), newAdd(), newList(), newRemove(), newRoles(), newRules(), newLeave())
+	return cmd
+}
+
+// jsonMember is a member as --json prints it.
+type jsonMember struct {
+	Type    string   `json:"type"`
+	Name    string   `json:"name"`
+	Key     string   `json:"key"`
+	Roles   []string `json:"roles"`
+	Owner   bool     `json:"owner"`
+	Self    bool     `json:"self"`
+	Present bool     `json:"present"`
+}
+
+func memberJSON(m zyre.Identity) jsonMember {
+	return jsonMember{Type: "MEMBER", Name: m.Name, Key: m.Key.String(), Roles: append([]string{}, m.Roles...)}
+}
+
+// splitRoles lets one argument have several roles, with commas between them.
+func splitRoles(args []string) []string {
+	var roles []string
+	for _, arg := range args {
+		for role := range strings.SplitSeq(arg, ",") {
+			if role = strings.TrimSpace(role); role != "" {
+				roles = append(roles, role)
+			}
+		}
+	}
+	return roles
+}
+
+// withRoles returns the name of a member, and its roles if it has some.
+func withRoles(name string, roles []string) string {
+	if len(roles) == 0 {
+		return console.Escape(name)
+	}
+	return console.Escape(name + " (" + strings.Join(roles, ", ") + ")")
+}
+
+func addRoleFlag(cmd *cobra.Command, roles *[]string) {
+	cmd.Flags().StringArrayVar(roles, "role", nil, "give the member this `role`; may be repeated")
+}

@@ -1,0 +1,65 @@
+package testercmd
+
+import (
+	"fmt"
+
+	"github.com/zyremesh/go-zyre/internal/app/apptest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/tester/report"
+)
+
+// appPrinter prints the report of zyre tester app.
+type appPrinter struct {
+	*console.Printer
+	colors console.Palette
+}
+
+// event prints a line of the time line. A bar marks what a program has printed.
+func (p appPrinter) event(e apptest.Event) {
+	label := fmt.Sprintf("%-7s", e.Label())
+	line := label + "   " + e.Text
+	switch e.Type {
+	case apptest.Output:
+		line = p.colors.Name(label) + " | " + e.Text
+	case apptest.Fault:
+		line = p.colors.Alarm(line)
+	case apptest.Healed:
+		line = p.colors.Good(line)
+	case apptest.Failed:
+		line = p.colors.Bad(line)
+	case apptest.Note:
+		line = p.colors.Faint(line)
+	}
+	p.Object(e)
+	p.Linef("%7.2fs %s", e.At.Seconds(), line)
+	_ = p.Flush() // the error sticks
+}
+
+// report prints the verdict, and the command that repeats the test.
+func (p appPrinter) report(r *apptest.Report) {
+	repeat := r.Config.CommandLine()
+	p.Object(struct {
+		Type       string         `json:"type"`
+		OK         bool           `json:"ok"`
+		Seed       uint64         `json:"seed"`
+		Took       float64        `json:"took_s"`
+		Checks     []report.Check `json:"checks"`
+		Incomplete string         `json:"failed,omitempty"`
+		Warning    string         `json:"warning,omitempty"`
+		Repeat     string         `json:"repeat"`
+	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, r.Incomplete, r.Warning, repeat})
+	p.Linef("")
+	for _, c := range r.Checks {
+		word := p.colors.Good("ok    ")
+		if !c.OK {
+			word = p.colors.Bad("FAILED")
+		}
+		p.Linef("%s %-8s  %s", word, c.Name, c.Got)
+	}
+	if r.Warning != "" {
+		p.Linef("%s %s", p.colors.Alarm("note  "), r.Warning)
+	}
+	p.Linef("\n%s after %.1f s, with seed %d. To repeat it:", p.colors.Strong(r.Verdict()), r.Took.Seconds(), r.Config.Seed)
+	p.Linef("  %s", safetext.Lines(repeat))
+}

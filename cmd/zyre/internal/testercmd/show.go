@@ -1,0 +1,173 @@
+package testercmd
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/tester/check"
+	"github.com/zyremesh/go-zyre/tester/history"
+	"github.com/zyremesh/go-zyre/tester/sequence"
+	"github.com/zyremesh/go-zyre/tester/trace"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// showOptions are the flags of zyre tester show.
+type showOptions struct {
+	node, peer string
+	kinds      []string
+	pair       []string
+	svg        string
+	check      bool
+	sync       bool
+	json       bool
+}
+
+func newTesterShow() *cobra.Command {
+	var o showOptions
+	cmd := &cobra.Command{
+		Use:   "show FILE",
+		Short: "Print and check the trace of a test",
+		Long: `Print the records of a trace, all or those of some nodes and kinds; draw what
+happened between two nodes; or check the trace against the promises again.
+
+A node is a name, or the first digits of an ID. Kinds are those printed: up,
+crashed, closed, joined, left, whispered, shouted, refused, ENTER, EXIT, JOIN,
+LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`,
+		Example: `  zyre tester show 42.trace --node na --kind ENTER,EXIT,fault
+  zyre tester show 42.trace --pair na,nb
+  zyre tester show 42.trace --pair na,nb --svg pair.svg
+  zyre tester show 42.trace --check --simulated`,
+		Args: cli.Paths(1, 1, "FILE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(o.pair) != 0 && len(o.pair) != 2 {
+				return console.Usagef("--pair wants two nodes, as in na,nb")
+			}
+			if o.svg != "" && len(o.pair) == 0 {
+				return console.Usagef("--svg draws a --pair")
+			}
+			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
+			return errors.Join(o.show(args[0], out), out.Flush())
+		},
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringVar(&o.node, "node", "", "only what this `node` did or saw")
+	fs.StringVar(&o.peer, "peer", "", "only what is about this `node`")
+	fs.StringSliceVar(&o.kinds, "kind", nil, "only these `kinds`")
+	fs.StringSliceVar(&o.pair, "pair", nil, "draw what happened between these two `nodes`")
+	cli.PathVar(fs, &o.svg, "svg", "draw it as a picture, into this `file`")
+	fs.BoolVar(&o.check, "check", false, "check the trace against the promises")
+	fs.BoolVar(&o.sync, "simulated", false, "with --check: the trace is from zyre tester sim, which has more rules")
+	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	return cmd
+}
+
+func (o *showOptions) show(file string, out *console.Printer) error {
+	switch {
+	case o.check:
+		return o.judge(file, out)
+	case len(o.pair) == 2:
+		return o.draw(file, out)
+	}
+	kinds := map[history.Kind]bool{}
+	for _, name := range o.kinds {
+		k, err := history.ParseKind(name)
+		if err != nil {
+			return console.Usagef("--kind: %v", err)
+		}
+		kinds[k] = true
+	}
+	names := nodeNames{}
+	return trace.Each(file, func(r *history.Record) error {
+		names.note(r)
+		if len(kinds) > 0 && !kinds[r.Kind] || o.node != "" && !names.is(r.Node, o.node) || o.peer != "" && !names.is(r.Peer, o.peer) {
+			return nil
+		}
+		out.Object(struct {
+			Type string `json:"type"`
+			*history.Record
+		}{r.Kind.String(), r})
+		out.Linef("%s", console.Escape(r.String()))
+		return nil
+	})
+}
+
+// judge prints what the test itself concluded from the records.
+func (o *showOptions) judge(file string, out *console.Printer) error {
+	suite := check.New(check.Config{Sync: o.sync})
+	var last history.Record
+	if err := trace.Each(file, func(r *history.Record) error {
+		suite.Take(r)
+		last = *r
+		return nil
+	}); err != nil {
+		return err
+	}
+	suite.End(last.At)
+	for _, v := range suite.Found() {
+		printViolation(out, v.Error())
+	}
+	out.Linef("%d violations", suite.Count())
+	return violated(suite.Count())
+}
+
+func (o *showOptions) draw(file string, out *console.Printer) error {
+	names := nodeNames{}
+	if err := trace.Each(file, func(r *history.Record) error { names.note(r); return nil }); err != nil {
+		return err
+	}
+	var ids [2]zre.ID
+	for i, who := range o.pair {
+		id, err := names.find(who)
+		if err != nil {
+			return err
+		}
+		ids[i] = id
+	}
+	d := sequence.New(ids[0], ids[1])
+	if err := trace.Each(file, func(r *history.Record) error { d.Take(r); return nil }); err != nil {
+		return err
+	}
+	if o.svg != "" {
+		return savefile.Bytes(o.svg, 0o644, []byte(d.SVG()))
+	}
+	for line := range strings.Lines(d.Text()) {
+		out.Linef("%s", console.Escape(strings.TrimRight(line, "\n")))
+	}
+	return nil
+}
+
+// nodeNames are the IDs to which a trace has given names.
+type nodeNames map[zre.ID]string
+
+func (n nodeNames) note(r *history.Record) {
+	if r.Kind == history.Up {
+		n[r.Node] = r.Name
+	}
+}
+
+// is reports whether who means id.
+func (n nodeNames) is(id zre.ID, who string) bool {
+	return !id.IsZero() && (n[id] == who || strings.HasPrefix(id.String(), strings.ToUpper(who)))
+}
+
+// find returns the node that who means: of several with the same name, the one with the
+// lowest ID.
+func (n nodeNames) find(who string) (zre.ID, error) {
+	var found zre.ID
+	for id := range n {
+		if n.is(id, who) && (found.IsZero() || id.Compare(found) < 0) {
+			found = id
+		}
+	}
+	if found.IsZero() {
+		return found, fmt.Errorf("no node of the trace is called %q, and no ID begins so", who)
+	}
+	return found, nil
+}

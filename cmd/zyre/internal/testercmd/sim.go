@@ -1,0 +1,171 @@
+package testercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"runtime"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/tester"
+	"github.com/zyremesh/go-zyre/tester/history"
+	"github.com/zyremesh/go-zyre/tester/trace"
+)
+
+// shrinkPlays bounds the runs for making a failure smaller.
+const shrinkPlays = 2000
+
+// simOptions are the flags of zyre tester sim.
+type simOptions struct {
+	nodes    int
+	duration time.Duration
+	seed     uint64
+	seeds    int
+	profile  string
+	trace    string
+	shrink   bool
+	json     bool
+}
+
+func newTesterSim() *cobra.Command {
+	var o simOptions
+	cmd := &cobra.Command{
+		Use:   "sim",
+		Short: "Test a mesh in a simulated network",
+		Long: `Run real protocol engines in a simulated network, in virtual time, on one
+goroutine. The seed draws everything: how the nodes are configured, what the
+network is like, which other implementations take part, and what goes wrong.
+During faults, no message may be lost, repeated or out of order unless an EXIT
+reports it. After the faults, all nodes must meet again.
+
+The same seed gives the same run, to the byte: the hash covers all inputs and
+outputs of the engines. A failure prints the command that replays it. --shrink
+makes a failure as small as possible, and prints what one of its nodes did as a
+script for node/testdata.`,
+		Example: `  zyre tester sim --seed 42
+  zyre tester sim --seeds 1000 --profile hostile
+  zyre tester sim --nodes 100 --duration 10m --profile wifi --seed 1
+  zyre tester sim --seed 42 --trace 42.trace && zyre tester show 42.trace`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if o.seeds < 1 {
+				return console.Usagef("--seeds %d: want at least 1", o.seeds)
+			}
+			if o.trace != "" && o.seeds > 1 {
+				return console.Usagef("--trace is for a single seed")
+			}
+			if !cmd.Flags().Changed("seed") {
+				o.seed = rand.Uint64N(1_000_000_000)
+			}
+			if _, err := tester.Draw(o.seed, o.options()); err != nil {
+				return console.Usagef("%v", err)
+			}
+			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
+			err := withTrace(o.trace, func(w *trace.Writer) error { return o.run(cmd, out, w) })
+			return errors.Join(stopped(cmd.Context(), err), out.Flush())
+		},
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.IntVar(&o.nodes, "nodes", 0, "`number` of nodes, 2 to 250 (default: random, 5 to 12)")
+	cli.DurationVar(fs, &o.duration, "duration", 0, "virtual `time` with faults (default: random, 8 s to 20 s)")
+	fs.Uint64Var(&o.seed, "seed", 0, "`seed` of all random choices (default: a random one)")
+	fs.IntVar(&o.seeds, "seeds", 1, "`number` of seeds to play, from --seed on")
+	fs.StringVar(&o.profile, "profile", "", "`kind` of network: lan, wifi, phone or hostile (default: random)")
+	cli.PathVar(fs, &o.trace, "trace", "write a trace to this `file`, for zyre tester show")
+	fs.BoolVar(&o.shrink, "shrink", false, "make a failure smaller, and print it as a script")
+	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	return cmd
+}
+
+func (o *simOptions) options() tester.Options {
+	return tester.Options{Profile: o.profile, Nodes: o.nodes, Span: o.duration}
+}
+
+// replay returns the command that repeats the run of a seed.
+func (o *simOptions) replay(seed uint64) string {
+	s := fmt.Sprintf("zyre tester sim --seed %d", seed)
+	if o.nodes != 0 {
+		s += fmt.Sprintf(" --nodes %d", o.nodes)
+	}
+	if o.duration != 0 {
+		s += fmt.Sprintf(" --duration %s", o.duration)
+	}
+	if o.profile != "" {
+		s += " --profile " + o.profile
+	}
+	return s
+}
+
+// played is the run of one seed.
+type played struct {
+	seed   uint64
+	sc     *tester.Scenario
+	result *tester.Result
+}
+
+func (o *simOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Writer) error {
+	var watch tester.Watch
+	if w != nil {
+		watch.Record = func(r *history.Record) { w.Put(r) }
+	}
+	sum := newSimSummary(o)
+	began := time.Now()
+	err := o.play(cmd.Context(), watch, func(p *played) error {
+		sum.add(p)
+		if p.result.Failure != nil {
+			printSimFailure(out, p, o.replay(p.seed))
+			if o.shrink {
+				printSimShrunk(out, p)
+			}
+		}
+		if done := sum.Seeds; o.seeds > 1 && done%100 == 0 {
+			_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "%4.0f s: %d of %d seeds, %d failed\n", time.Since(began).Seconds(), done, o.seeds, sum.Failed)
+		}
+		return out.Flush()
+	})
+	if err != nil {
+		return err
+	}
+	printSimSummary(out, sum)
+	return violated(sum.Failed)
+}
+
+// play plays all seeds, one for each processor at a time, and calls each with the results
+// in the order of the seeds.
+func (o *simOptions) play(ctx context.Context, watch tester.Watch, each func(*played) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	results := make(chan chan *played, runtime.GOMAXPROCS(0)-1)
+	go func() {
+		defer close(results)
+		for i := range o.seeds {
+			one := make(chan *played, 1)
+			select {
+			case results <- one:
+			case <-ctx.Done():
+				return
+			}
+			go func() {
+				p := &played{seed: o.seed + uint64(i)}
+				p.sc, _ = tester.Draw(p.seed, o.options()) // RunE has checked the options
+				p.result = tester.Play(p.sc, watch)
+				one <- p
+			}()
+		}
+	}()
+	for one := range results {
+		if err := each(<-one); err != nil {
+			return err
+		}
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+	}
+	return ctx.Err()
+}

@@ -5,13 +5,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/servicerules/refusal"
+	"github.com/zyremesh/go-zyre/internal/access/denial"
 )
 
 // Code is that of a FAIL by which the rules refuse a call.
-const Code = refusal.Code
+const Code = denial.Code
 
-func init() { refusal.ErrDenied = access.ErrDenied }
+func init() { denial.ErrDenied = access.ErrDenied }
 
 // Refusal returns the error which says that the owner of key may not do verb with name.
 func Refusal(p *access.Policy, key curve.Key, verb access.Verb, name string) error {

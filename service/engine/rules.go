@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access/denial"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicerules/refusal"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -40,17 +40,17 @@ func (e *Engine) refusal(key curve.Key, verb string, name string, body []byte) *
 		return nil
 	}
 	if err := e.cfg.Rules.Check(key, verb, name, body); err != nil {
-		return &Failure{refusal.Code, err.Error()}
+		return &Failure{denial.Code, err.Error()}
 	}
 	return nil
 }
 
 // admission returns why this node must not run a request of that caller, or nil.
 func (e *Engine) admission(caller curve.Key, name string, body []byte) *Failure {
-	if f := e.refusal(caller, refusal.Call, name, body); f != nil || e.cfg.Rules == nil || e.offers[name] == nil {
+	if f := e.refusal(caller, denial.Call, name, body); f != nil || e.cfg.Rules == nil || e.offers[name] == nil {
 		return f
 	}
-	return e.refusal(e.key, refusal.Serve, name, body)
+	return e.refusal(e.key, denial.Serve, name, body)
 }
 
 // Admit returns nil if the handler of a run may start now. Otherwise the driver passes the
@@ -96,7 +96,7 @@ func (e *Engine) readmit(r *Run) {
 // distrust leaves the instance of a call if that may not serve it anymore, and reports whether
 // it did. The call then continues as after the exit of the instance.
 func (e *Engine) distrust(c *Call) bool {
-	f := e.refusal(c.at.key, refusal.Serve, c.req.Name, c.req.Body)
+	f := e.refusal(c.at.key, denial.Serve, c.req.Name, c.req.Body)
 	if f == nil {
 		return false
 	}
@@ -115,7 +115,7 @@ func (e *Engine) usable(c *Call, s *service) []*instance {
 	}
 	e.scratch = e.scratch[:0]
 	for _, in := range s.instances {
-		if c.accepts(in) && e.cfg.Rules.Allows(in.key, refusal.Serve, c.req.Name, c.req.Body) {
+		if c.accepts(in) && e.cfg.Rules.Allows(in.key, denial.Serve, c.req.Name, c.req.Body) {
 			e.scratch = append(e.scratch, in)
 		}
 	}
@@ -133,7 +133,7 @@ func (e *Engine) bar(now mono.Time, c *Call) bool {
 	wasBarred := c.barred != nil
 	c.barred = nil
 	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && len(c.busy) == 0 {
-		c.barred = e.refusal(c.service.instances[i].key, refusal.Serve, c.req.Name, c.req.Body)
+		c.barred = e.refusal(c.service.instances[i].key, denial.Serve, c.req.Name, c.req.Body)
 	}
 	switch {
 	case c.barred == nil:

@@ -1,6 +1,6 @@
-// Package refusal has the form of a refusal by the rules in the protocol of services. Unlike package
+// Package denial has the form of a refusal by the rules in the protocol of services. Unlike package
 // servicerules, it is pure.
-package refusal
+package denial
 
 import "strings"
 

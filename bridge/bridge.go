@@ -10,9 +10,9 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -130,7 +130,7 @@ func (b *Bridge) start(nc *nats.Conn) error {
 		Inbox:    nc.NewInbox(),
 		Seed:     virtual.Seed(b.node.Network(), "bridge"),
 		Codec:    microCodec{started: virtual.Now(b.node.Network()).UTC()},
-		MayServe: mayServe(access.Of(b.node)),
+		MayServe: mayServe(hooks.Guard(b.node)),
 	})
 	b.mu.Unlock()
 	go b.toLog.run() // Close does not wait for it without a bound, because a log handler may call Close.

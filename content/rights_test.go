@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zre"
@@ -35,7 +35,7 @@ func (m *mesh) member(cfg zyre.Config, opt content.Options) *station {
 
 // setRules changes the rules, and waits until a station applies them.
 func (s *station) setRules(r *rostertest.Mesh, rules string) {
-	guard := access.Of(s.node)
+	guard := hooks.Guard(s.node)
 	old := guard.Policy()
 	changed := make(chan struct{})
 	note := sync.OnceFunc(func() { close(changed) })

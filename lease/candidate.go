@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/leasename"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -85,7 +86,7 @@ func newCandidate(key candidateKey, voters []zyre.ID) *candidate {
 	c := &candidate{
 		candidateKey: key,
 		voters:       voters,
-		guard:        access.Of(node),
+		guard:        hooks.Guard(node),
 		engine:       machine.NewCandidate(node.ID(), voters, virtual.Seed(node.Network(), "lease "+key.name)),
 		waits:        map[machine.Ticket]*wait{},
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -104,7 +105,7 @@ func (b *Box) Receive(name string, h Handler) error {
 		return fmt.Errorf("letters for %s: want a handler", name)
 	}
 	deliver := func(ctx context.Context, r *service.Request) ([]byte, error) { return b.deliver(ctx, r, h) }
-	s, err := b.mesh.Serve(name, deliver, servicerules.KeysPerMember.(service.ServeOption))
+	s, err := b.mesh.Serve(name, deliver, keysPerMember)
 	if err != nil {
 		return err
 	}
@@ -299,3 +300,6 @@ func (b *Box) acknowledge(held *boxfile.Held, last box.Receipt, number int64, an
 	}
 	return nil
 }
+
+// keysPerMember is a service.ServeOption that keeps the idempotency keys of members apart.
+func keysPerMember(s *service.Service) { hooks.Of(s).KeysPerMember = true }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -74,7 +73,7 @@ func (b *Box) try(ctx context.Context, s box.Send) func(mono.Time) {
 	if !waits {
 		return gone
 	}
-	toKey := servicerules.ToKey(s.PeerKey).(service.CallOption) // The ID may have passed to another key meanwhile.
+	toKey := service.ToKey(s.PeerKey) // The ID may have passed to another key meanwhile.
 	answer, err := b.mesh.Call(ctx, s.Service, l.Body,
 		service.Key(l.Key), service.To(s.Peer), toKey, service.NoWait(), service.Patience(box.AnswerTime))
 	return func(mono.Time) { b.engine.Answered(s.Seq, answer, err) }

@@ -11,10 +11,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/nodelog"
-	"github.com/zyremesh/go-zyre/internal/pulse"
 	"github.com/zyremesh/go-zyre/roster/internal/exchange"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -56,11 +55,11 @@ func versionOf(r *rosterfile.Roster) exchange.Version {
 	return exchange.Version{Serial: r.Serial, Hash: r.Hash}
 }
 
-// Attach implements access.Roster.
-func (x *exchanger) Attach(node any, guard *access.Guard) (func(stop <-chan struct{}), error) {
-	x.node = node.(*zyre.Node)
+// Attach implements hooks.Roster.
+func (x *exchanger) Attach(node *zyre.Node, guard *access.Guard) (func(stop <-chan struct{}), error) {
+	x.node = node
 	x.guard = guard
-	x.log = nodelog.Of(node)
+	x.log = node.Logger()
 	x.clock = alarm.StartClock()
 	x.wake = make(chan struct{}, 1)
 	x.looks = make(chan chan<- error)
@@ -152,7 +151,7 @@ func (x *exchanger) perform(fx exchange.Effects) {
 // run does all that takes time, until stop is closed: it checks signatures, applies and saves
 // rosters, and looks at the folder.
 func (x *exchanger) run(stop <-chan struct{}) {
-	poll := pulse.Of(x.node) // other programs may write the folder
+	poll := hooks.Of(x.node).NewPulse() // other programs may write the folder
 	deadline := time.NewTimer(0)
 	defer deadline.Stop()
 	for {

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -71,13 +72,13 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 	}
 	withdraw := sync.OnceFunc(func() { closeNode(codeNode, mesh) })
 	defer withdraw()
-	in.codeGuard = access.Of(codeNode)
+	in.codeGuard = hooks.Guard(codeNode)
 	if in.node, err = startOwner(ctx, ownerDir, cfg); err != nil {
 		return nil, err
 	}
 	defer closeNode(in.node, nil)
 	// A device that was killed before it confirmed does so by joining the mesh.
-	in.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) { in.confirmed(access.Of(in.node).Key(ev.Peer)) }})
+	in.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) { in.confirmed(hooks.Guard(in.node).Key(ev.Peer)) }})
 	if _, err := mesh.Serve(joinService, in.handle, service.Parallel(1)); err != nil {
 		return nil, err
 	}
@@ -132,7 +133,7 @@ func (in *inviter) handle(ctx context.Context, r *service.Request) ([]byte, erro
 // admit adds key to the newest roster of the members that are there.
 func (in *inviter) admit(ctx context.Context, key curve.Key) error {
 	select {
-	case <-access.Of(in.node).Settled():
+	case <-hooks.Guard(in.node).Settled():
 	case <-ctx.Done():
 		return ctx.Err()
 	}

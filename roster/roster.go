@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -42,7 +43,7 @@ func Security(dir string) (*zyre.Security, error) {
 		return nil, err
 	}
 	security := &zyre.Security{Cert: cert}
-	access.UseRoster(security, func() access.Roster { return &exchanger{store: store{folder: folder}} })
+	hooks.Of(security).OpenRoster = func() hooks.Roster[*zyre.Node] { return &exchanger{store: store{folder: folder}} }
 	return security, nil
 }
 

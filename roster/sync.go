@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,7 +22,7 @@ import (
 // If ctx ends first, Sync returns the names too, and an error that names the members that are
 // behind and matches ctx.Err(). It also fails if the folder cannot be written.
 func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
-	x, ok := access.Of(node).Roster().(*exchanger)
+	x, ok := hooks.Guard(node).Roster().(*exchanger)
 	if !ok {
 		return nil, errors.New("roster: the node has no roster: start it with roster.Start")
 	}

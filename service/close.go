@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/engine"
@@ -181,7 +181,7 @@ func (m *Mesh) shutDown() {
 //
 // Recent callers of this library confirm that they have heard. All others get some round trips.
 func (m *Mesh) linger() {
-	trips := minLinger + lingerTrips*reach.LongestTrip(m.node)
+	trips := minLinger + lingerTrips*peerwait.LongestTrip(m.node)
 	m.mu.Lock()
 	left := m.left
 	m.mu.Unlock()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
 	"github.com/zyremesh/go-zyre/service/wire"
@@ -37,6 +38,11 @@ func Idempotent() CallOption { return func(o *callOptions) { o.req.Idempotent = 
 
 // To has the call sent to one instance only.
 func To(id zyre.ID) CallOption { return func(o *callOptions) { o.req.To = id } }
+
+// ToKey sends the call only to an instance that has authenticated with key. Combine it with To when
+// the identity of the receiver matters: a node ID can pass to another key after its peer has left.
+// The zero key, which every peer of an unencrypted mesh has, accepts any instance.
+func ToKey(key curve.Key) CallOption { return func(o *callOptions) { o.req.ToKey = key } }
 
 // AnsweredBy sets id to the instance that had the call when it ended; zero if none had.
 func AnsweredBy(id *zyre.ID) CallOption { return func(o *callOptions) { o.by = id } }

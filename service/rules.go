@@ -6,15 +6,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
-
-func init() {
-	servicerules.ToKey = func(key curve.Key) any { return CallOption(func(o *callOptions) { o.req.ToKey = key }) }
-	servicerules.KeysPerMember = ServeOption(func(s *Service) { s.keysPerMember = true })
-}
 
 // rulesOf returns the rules for the engine, which are nil in an open mesh.
 func rulesOf(g *access.Guard) engine.Rules {
@@ -102,3 +98,5 @@ func (m *Mesh) permitted(all []Instance, name string, body []byte) (_ []Instance
 	})
 	return kept, refusal
 }
+
+type serviceHooks = hooks.Slot[hooks.Service]

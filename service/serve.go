@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -75,13 +76,13 @@ func Metadata(md map[string]string) ServeOption { return func(s *Service) { s.me
 
 // Service is one endpoint that this node offers.
 type Service struct {
+	serviceHooks
 	mesh              *Mesh
 	name, version     string
 	metadata          map[string]string
 	handler           Handler
 	parallel, waiting int
 	also              []string
-	keysPerMember     bool
 	offer             *engine.Offer
 	group             *group
 	figures           figures
@@ -154,7 +155,7 @@ func (m *Mesh) offer(g *group, s *Service) bool {
 		return false
 	}
 	s.offer.Ref = s
-	s.offer.KeysPerMember = s.keysPerMember
+	s.offer.KeysPerMember = hooks.Of(s).KeysPerMember
 	for _, endpoint := range s.also {
 		m.engine.Also(s.offer, g.name+"."+endpoint)
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/shared/internal/member"
@@ -160,7 +160,7 @@ func (sm *Map) event(ev *zyre.Event) {
 func (sm *Map) look(l *member.Look) {
 	var v member.View
 	if l.Discovery {
-		v.Meeting = reach.Meeting(sm.node)
+		v.Meeting = peerwait.IsConnecting(sm.node)
 		v.DialsHub = slices.ContainsFunc(sm.node.Diagnose().Hubs, func(h zyre.HubReport) bool {
 			return !h.Own && !h.Connected && h.Error == ""
 		})

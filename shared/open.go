@@ -7,9 +7,9 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -69,7 +69,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 	sm.ctx, sm.end = context.WithCancel(context.Background())
 	sm.open, sm.endOpen = context.WithCancel(sm.ctx)
 	sm.alarm = alarm.New(sm.ring, &sm.done)
-	sm.guard = access.Of(sm.node)
+	sm.guard = hooks.Guard(sm.node)
 	sm.hasRoster = sm.guard.Policy().IsRoster()
 	sm.key = sm.guard.Self().Key
 	sm.machine = member.New(member.Config{

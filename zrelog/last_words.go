@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 )
 
 const (
@@ -28,7 +28,7 @@ func (r *Reporter) awaitDelivery() {
 		if searching {
 			searchedAt = time.Now()
 		}
-		if time.Since(searchedAt) >= connectTime+reach.ConnectTime(r.node) {
+		if time.Since(searchedAt) >= connectTime+peerwait.ConnectTime(r.node) {
 			return
 		}
 		<-tick.C
@@ -38,7 +38,7 @@ func (r *Reporter) awaitDelivery() {
 // searching reports whether the node is so new that it may be about to find a collector.
 func (r *Reporter) searching() bool {
 	age := time.Since(r.attached)
-	return age < discoveryTime || age < reach.MeetingTime && reach.Meeting(r.node)
+	return age < discoveryTime || age < peerwait.StartupTime && peerwait.IsConnecting(r.node)
 }
 
 // lineWaits reports whether a line of the application was sent to no collector yet and

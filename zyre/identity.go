@@ -12,11 +12,6 @@ import (
 
 const noteFalseName = "a peer claims the name of another key, and is shown with its own"
 
-func init() {
-	access.Of = func(node any) *access.Guard { return node.(*Node).auth.guardOrNil() }
-	access.UseRoster = func(security any, open func() access.Roster) { security.(*Security).roster = open }
-}
-
 // Identity is what a peer has proved. Its ID and its Peer.Name are only claims.
 type Identity struct {
 	Key   curve.Key

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -94,7 +95,7 @@ func (n *Node) attachList() (run func(stop <-chan struct{}), err error) {
 		return nil, nil
 	}
 	n.auth.guard.OnChange(n.applyPolicy)
-	if roster := n.auth.guard.Roster(); roster != nil {
+	if roster, ok := n.auth.list.(hooks.Roster[*Node]); ok {
 		if run, err = roster.Attach(n, n.auth.guard); err != nil {
 			return nil, err
 		}

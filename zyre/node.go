@@ -3,10 +3,12 @@ package zyre
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net/netip"
 	"sync"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -27,6 +29,7 @@ func (n *Node) Serves(local netip.Addr) bool { return n.serves(local) }
 // are safe for concurrent use. What they return belongs to the caller.
 type Node struct {
 	// Set by Start, before any other goroutine has the node.
+	nodeHooks
 	id          ID
 	name        string
 	cluster     string
@@ -68,6 +71,13 @@ type Node struct {
 	flusher
 	sendScratch
 }
+
+type nodeHooks = hooks.Slot[hooks.Node]
+
+// Logger returns the logger of the node, which layers use by default. It writes to Config.Logger
+// with the attributes node and id, and never blocks: if the handler cannot keep up, records are
+// dropped and counted. Without Config.Logger, it discards everything.
+func (n *Node) Logger() *slog.Logger { return n.logLimiter.log }
 
 // ID returns the ID of the node.
 func (n *Node) ID() ID { return n.id }

@@ -4,23 +4,18 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/pulse"
 )
 
 // pulseInterval is the longest time between two pulses, unless the engine sleeps for longer.
 const pulseInterval = time.Second
 
-func init() {
-	pulse.Of = func(node any) <-chan struct{} { return node.(*Node).newPulse() }
-}
-
-// pulses has the channels of package pulse. Guarded by Node.mu.
+// pulses contains the channels that newPulse has returned. Guarded by Node.mu.
 type pulses struct {
 	ticks []chan struct{}
 	last  mono.Time
 }
 
-// newPulse implements pulse.Of.
+// newPulse implements hooks.Node.NewPulse.
 func (n *Node) newPulse() <-chan struct{} {
 	tick := make(chan struct{}, 1)
 	n.mu.Lock()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -70,8 +71,10 @@ type Security struct {
 	// by several goroutines at once, and may call the node.
 	Authorize func(Candidate) error
 
-	roster func() access.Roster // set by package roster
+	securityHooks // set by package roster
 }
+
+type securityHooks = hooks.Slot[hooks.Security[*Node]]
 
 // Format prints the public key, Allow and Known, and never a secret, for every
 // verb.
@@ -104,9 +107,9 @@ func (s *settings) secure(cfg *Config) (err error) {
 	switch {
 	case sec == nil:
 		return nil
-	case sec.Secret == "" && sec.Allow == "" && sec.Known == "" && sec.Authorize == nil && sec.roster == nil:
+	case sec.Secret == "" && sec.Allow == "" && sec.Known == "" && sec.Authorize == nil && hooks.Of(sec).OpenRoster == nil:
 		return configError("Security", sec, "Secret, Allow, Known or Authorize, which decide who may join")
-	case sec.roster != nil && (sec.Secret != "" || sec.Allow != ""):
+	case hooks.Of(sec).OpenRoster != nil && (sec.Secret != "" || sec.Allow != ""):
 		return configError("Security", sec, "no Secret and no Allow beside a roster, which alone admits members")
 	case sec.Cert != nil && !sec.Cert.HasSecret():
 		return configError("Security.Cert", sec.Cert, "a certificate with its secret key, from curve.Generate or curve.Load")
@@ -143,8 +146,8 @@ func (s *settings) openList(g *authorizer, cfg *Config) (err error) {
 	var policy *access.Policy
 	var roster access.Roster
 	switch sec := cfg.Security; {
-	case sec.roster != nil:
-		roster = sec.roster()
+	case hooks.Of(sec).OpenRoster != nil:
+		roster = hooks.Of(sec).OpenRoster()
 		g.list = roster
 		if policy, err = roster.Reload(); err != nil {
 			return err

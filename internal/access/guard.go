@@ -18,10 +18,6 @@ const maxDeparted = 4096
 // refusalBurst is how many refusals of one member and verb are logged at once.
 const refusalBurst = 3
 
-// Of returns the guard of a *zyre.Node, or nil if the node has no security. Package zyre sets
-// the function.
-var Of func(node any) *Guard
-
 // Guard applies the current policy of one node. Its methods are safe for concurrent use, and
 // never call the node. So they work in the functions of Node.Handle and of an Observer, except
 // for CheckOwn and OnChange. The methods that layers use accept a nil Guard.

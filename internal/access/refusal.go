@@ -2,15 +2,15 @@ package access
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access/denial"
 )
 
 // ErrDenied is matched by every Refusal.
-var ErrDenied = errors.New("the rules of the roster do not allow it")
+var ErrDenied = denial.ErrDenied
 
 // maxShown bounds the object in a line of the log, in bytes.
 const maxShown = 200

@@ -14,17 +14,9 @@ type Source interface {
 // Roster is a Source that also exchanges its content with peers.
 type Roster interface {
 	Source
-	// Attach connects the roster to a *zyre.Node that has no peers yet. The node then calls
-	// run on a goroutine, which takes the place of its calls of Reload. run must return
-	// once stop is closed.
-	Attach(node any, g *Guard) (run func(stop <-chan struct{}), err error)
 	// AddressBook returns the addresses that the nodes of this member share.
 	AddressBook() AddressBook
 }
-
-// UseRoster makes a *zyre.Security take its members from a roster. Each node that starts with
-// it calls open once. Package zyre sets the function.
-var UseRoster func(security any, open func() Roster)
 
 // Roster returns the roster of the node, or nil.
 func (g *Guard) Roster() Roster {

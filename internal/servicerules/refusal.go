@@ -11,8 +11,6 @@ import (
 // Code is that of a FAIL by which the rules refuse a call.
 const Code = denial.Code
 
-func init() { denial.ErrDenied = access.ErrDenied }
-
 // Refusal returns the error which says that the owner of key may not do verb with name.
 func Refusal(p *access.Policy, key curve.Key, verb access.Verb, name string) error {
 	member, _ := p.Member(key)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -105,7 +106,7 @@ func setAttr(r *zrelog.Record, name, value string) {
 
 // correctOwn is correct for a record of the Collector's own node, whose attributes are shared.
 func (c *Collector) correctOwn(r *zrelog.Record) {
-	guard := access.Of(c.node)
+	guard := hooks.Guard(c.node)
 	r.Attrs = maps.Clone(r.Attrs)
 	names := provedNames{guard: guard, key: guard.Self().Key}
 	names.correct(r)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -55,7 +55,7 @@ func (c *Collector) accept(conn *link.Conn) {
 		conn.Close()
 		return
 	}
-	in := &reporterConn{c: c, conn: conn, names: provedNames{guard: access.Of(n), key: conn.PeerKey()}}
+	in := &reporterConn{c: c, conn: conn, names: provedNames{guard: hooks.Guard(n), key: conn.PeerKey()}}
 	c.conns[in] = true
 	c.work.Add(1)
 	for _, prefix := range c.prefixes() {
@@ -185,7 +185,7 @@ func (in *reporterConn) checkPeer(id zre.ID) error {
 	ctx, cancel := context.WithTimeout(in.c.ctx, entryTimeout)
 	defer cancel()
 	// The guard also knows peers that have left, as a short command may have by now.
-	isProved := func() bool { return access.Of(n).Key(id) == in.conn.PeerKey() }
+	isProved := func() bool { return hooks.Guard(n).Key(id) == in.conn.PeerKey() }
 	_ = n.WaitFor(ctx, func() bool { // After an error, the node is not proved.
 		_, isHere := n.Peer(id)
 		return isHere || isProved()

@@ -2,7 +2,10 @@
 // servicerules, it is pure.
 package denial
 
-import "strings"
+import (
+	"errors"
+	"strings"
+)
 
 // Code is that of a FAIL by which the rules refuse a call.
 const Code = 403
@@ -13,8 +16,8 @@ const (
 	Serve = "serve"
 )
 
-// ErrDenied is access.ErrDenied. Package servicerules sets it.
-var ErrDenied error
+// ErrDenied is matched by every refusal, whether it was made locally or by a peer.
+var ErrDenied = errors.New("the rules of the roster do not allow it")
 
 // RefusedVerb returns the verb if a FAIL is a refusal by the rules, and otherwise "". A handler
 // may use the same code for reasons of its own, so the text decides.

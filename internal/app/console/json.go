@@ -6,7 +6,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -52,7 +52,7 @@ func JSONReady(node *zyre.Node) JSONEvent {
 	if all := node.Endpoints(); len(all) > 0 {
 		endpoint = all[0]
 	}
-	self := ProofOf(node, access.Of(node).Self().Key)
+	self := ProofOf(node, hooks.Guard(node).Self().Key)
 	return JSONEvent{Type: "READY", Peer: node.ID().String(), Name: node.Name(), Endpoint: &endpoint, Proof: self}
 }
 

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -22,7 +22,7 @@ func ProofOf(node *zyre.Node, key curve.Key) Proof {
 	if key.IsZero() {
 		return Proof{}
 	}
-	member, _ := access.Of(node).Policy().Member(key)
+	member, _ := hooks.Guard(node).Policy().Member(key)
 	return Proof{Key: key.String(), Member: member.Name, Roles: member.Roles}
 }
 
@@ -60,7 +60,7 @@ type eventKeys struct {
 
 // TrackKeys makes p follow the keys of node's peers through the events that it gets.
 func (p *Printer) TrackKeys(node *zyre.Node) {
-	if guard := access.Of(node); guard != nil {
+	if guard := hooks.Guard(node); guard != nil {
 		p.keys = &eventKeys{node: node, keys: map[zyre.ID]curve.Key{node.ID(): guard.Self().Key}}
 	}
 }
@@ -106,7 +106,7 @@ func (p *Printer) ProofOf(peer zyre.ID) Proof {
 // KeyOf returns the key that a peer with these headers has proved to node. Without security,
 // the header is only a claim, and the key is zero.
 func KeyOf(node *zyre.Node, headers map[string]string) curve.Key {
-	if access.Of(node) == nil {
+	if hooks.Guard(node) == nil {
 		return curve.Key{}
 	}
 	key, _ := curve.ParseKey(headers[zre.KeyHeader]) // The node admits no peer without it.

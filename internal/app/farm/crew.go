@@ -12,7 +12,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -116,7 +115,7 @@ func (d *dispatcher) look(ctx context.Context) {
 	}
 	for _, p := range peers {
 		key := console.KeyOf(d.mesh.Node(), p.Headers) // The ID may pass to another key.
-		w := &worker{peer: p, toKey: servicerules.ToKey(key).(service.CallOption)}
+		w := &worker{peer: p, toKey: service.ToKey(key)}
 		d.workers = append(d.workers, w)
 		d.startJoiner(ctx, w)
 	}

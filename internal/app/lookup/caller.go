@@ -4,6 +4,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -14,13 +15,13 @@ func CallerName(node *zyre.Node, id zyre.ID, key curve.Key) string {
 	if peer, isHere := node.Peer(id); isHere && console.KeyOf(node, peer.Headers) == key {
 		return peer.Name
 	}
-	member, _ := access.Of(node).Policy().Member(key)
+	member, _ := hooks.Guard(node).Policy().Member(key)
 	return member.Name
 }
 
 // CheckOwnService refuses a name under which the rules of a roster would not guard a user's service.
 func CheckOwnService(node *zyre.Node, name string) error {
-	if access.Of(node).Policy().IsRoster() && servicerules.IsReserved(name) {
+	if hooks.Guard(node).Policy().IsRoster() && servicerules.IsReserved(name) {
 		return console.Usagef("zyre uses the service %q itself, so the rules of the roster would not guard it: choose another name", name)
 	}
 	return nil
@@ -29,7 +30,7 @@ func CheckOwnService(node *zyre.Node, name string) error {
 // Servers returns the peers that offer a service and may serve a request, and the refusal of one
 // that may not.
 func Servers(node *zyre.Node, peers []zyre.Peer, name string, body []byte) (_ []zyre.Peer, refusal error) {
-	policy := access.Of(node).Policy()
+	policy := hooks.Guard(node).Policy()
 	servers := FilterPeers(peers, func(p zyre.Peer) bool {
 		key := console.KeyOf(node, p.Headers)
 		allowed := servicerules.Allows(policy, key, access.Serve, name, body)

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -16,7 +16,7 @@ import (
 // keyring. Such a name means all nodes of that member, whatever they call themselves. It never
 // means another key, also if it looks like an ID.
 func FindNodes(node *zyre.Node, peers []zyre.Peer, who string) ([]zyre.Peer, error) {
-	policy := access.Of(node).Policy()
+	policy := hooks.Guard(node).Policy()
 	if !policy.IsProved(who) {
 		peer, err := FindPeer(peers, who)
 		if err != nil {
@@ -61,7 +61,7 @@ func FalseFirst(a, b bool) int {
 // leaves out the commands that show no messages.
 func FindReaders(node *zyre.Node, who string) ([]zyre.Peer, error) {
 	found, err := FindNodes(node, node.Peers(), who)
-	if err != nil || !access.Of(node).Policy().IsProved(who) {
+	if err != nil || !hooks.Guard(node).Policy().IsProved(who) {
 		return found, err
 	}
 	readers := FilterPeers(found, func(p zyre.Peer) bool {
@@ -79,7 +79,7 @@ var errOtherKey = errors.New("it has left, and another key has its ID")
 
 // WhisperTo sends text to a peer that was found earlier, unless its ID has passed to another key.
 func WhisperTo(ctx context.Context, node *zyre.Node, peer zyre.Peer, text []byte) error {
-	if access.Of(node).Key(peer.ID) != console.KeyOf(node, peer.Headers) {
+	if hooks.Guard(node).Key(peer.ID) != console.KeyOf(node, peer.Headers) {
 		return fmt.Errorf("%s: %w", console.NameWithID(peer.Name, peer.ID), errOtherKey)
 	}
 	return node.Whisper(ctx, peer.ID, text)

@@ -4,15 +4,15 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // PeerVariables returns the environment that tells a command what the peer with key has
 // proved. Each variable is empty where nothing is proved, so that none is inherited.
 func PeerVariables(node *zyre.Node, key curve.Key) []string {
-	member, _ := access.Of(node).Policy().Member(key)
+	member, _ := hooks.Guard(node).Policy().Member(key)
 	text := ""
 	if !key.IsZero() {
 		text = key.String()

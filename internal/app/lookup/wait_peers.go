@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -33,7 +33,7 @@ func AwaitMember(ctx context.Context, node *zyre.Node, out *console.Printer, gro
 // AwaitReaders is like AwaitPeer, and returns the peers of FindReaders.
 func AwaitReaders(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) ([]zyre.Peer, error) {
 	find := func() ([]zyre.Peer, error) { return FindReaders(node, who) }
-	return awaitFound(ctx, node, out, wait, find, access.Of(node).Policy().IsProved(who))
+	return awaitFound(ctx, node, out, wait, find, hooks.Guard(node).Policy().IsProved(who))
 }
 
 // awaitFound is like await, and returns the last result of find.

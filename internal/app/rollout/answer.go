@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -24,7 +24,7 @@ type sender struct {
 }
 
 func (r *Receiver) senderOf(id zyre.ID, name string) sender {
-	return sender{id, name, access.Of(r.node).Key(id)}
+	return sender{id, name, hooks.Guard(r.node).Key(id)}
 }
 
 // openQuestion is a question that is being answered. Receiver.mu guards it.

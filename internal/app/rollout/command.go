@@ -13,12 +13,12 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // maxStarts is how often a command starts for one file without ending by itself. It keeps a
@@ -151,7 +151,7 @@ func (n *runner) environment(j *job) []string {
 	if !j.sender.id.IsZero() {
 		id = j.sender.id.String()
 	}
-	member, _ := access.Of(n.node).Policy().Member(j.sender.key)
+	member, _ := hooks.Guard(n.node).Policy().Member(j.sender.key)
 	return append(lookup.PeerVariables(n.node, j.sender.key),
 		"ZYRE_FILE="+filepath.Join(n.command.Inbox, filepath.FromSlash(n.inbox.Path(j.file))),
 		"ZYRE_FILE_NAME="+j.file.Name,

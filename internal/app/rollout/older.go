@@ -8,11 +8,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -81,7 +81,7 @@ func (t *Tracker) Watch(opt *content.Options) {
 
 // Note records the end of a transfer.
 func (t *Tracker) Note(ev *content.Event) {
-	id := clientID{ev.Peer, access.Of(t.node).Key(ev.Peer)}
+	id := clientID{ev.Peer, hooks.Guard(t.node).Key(ev.Peer)}
 	file := filecopy.File{Group: ev.Group, Name: ev.File.Path}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -109,7 +109,7 @@ func (t *Tracker) Note(ev *content.Event) {
 // isQuiet reports whether a receiver has had the time to fetch the files and to report failures.
 func (t *Tracker) isQuiet(f *follower, now time.Time) bool {
 	quiet := min(now.Sub(t.moved), now.Sub(f.met))
-	return t.stats.Behind == 0 && quiet >= lookup.QuietTime+reach.ConnectTime(t.node)
+	return t.stats.Behind == 0 && quiet >= lookup.QuietTime+peerwait.ConnectTime(t.node)
 }
 
 // takesOffers reports whether offers can ask the receiver. They cannot name a file of a group.

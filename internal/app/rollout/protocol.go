@@ -120,7 +120,7 @@ func (a asker) ask(ctx context.Context, p *zyre.Peer, files []filecopy.File, see
 
 // only returns the options of a call that no other peer and no other key can answer.
 func (a asker) only(p *zyre.Peer) []service.CallOption {
-	toKey := servicerules.ToKey(console.KeyOf(a.mesh.Node(), p.Headers)).(service.CallOption)
+	toKey := service.ToKey(console.KeyOf(a.mesh.Node(), p.Headers))
 	return []service.CallOption{service.To(p.ID), toKey, service.NoWait()}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
@@ -121,13 +121,13 @@ func (r *Receiver) Close(ctx context.Context) error {
 	if r.runner != nil {
 		<-r.runner.ended
 	}
-	lingering, cancel := context.WithTimeout(ctx, lingerTime+reach.ConnectTime(r.node))
+	lingering, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
 	defer cancel()
 	for r.expectsQuestion() && lifecycle.Pause(lingering, lingerPoll) == nil {
 		continue
 	}
 	close(r.closed)
-	last, cancel := context.WithTimeout(ctx, lingerTime+reach.ConnectTime(r.node))
+	last, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
 	defer cancel()
 	_ = r.service.Close(last) // a publisher without an answer reports that
 	if r.runner != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -55,7 +56,7 @@ type Tracker struct {
 func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, error) {
 	t := &Tracker{asker: newAsker(m), Plan: plan, node: m.Node(), clients: map[clientID]*client{}}
 	err := t.resolve()
-	if guard := access.Of(t.node); err != nil && guard.Policy().IsRoster() {
+	if guard := hooks.Guard(t.node); err != nil && guard.Policy().IsRoster() {
 		select { // a peer may have a newer roster
 		case <-guard.Settled():
 		case <-ctx.Done():
@@ -67,7 +68,7 @@ func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, erro
 
 // resolve applies the current roster or keyring. After an error, the devices stay as they were.
 func (t *Tracker) resolve() error {
-	t.policy = access.Of(t.node).Policy()
+	t.policy = hooks.Guard(t.node).Policy()
 	devices, err := resolve(t.policy, t.Expect)
 	if err == nil {
 		t.devices = devices
@@ -101,7 +102,7 @@ func (t *Tracker) Stop() {
 // Look brings the tracker up to date, and returns what has happened since the last call. The caller
 // must have passed all waiting events to Note.
 func (t *Tracker) Look(now time.Time, st *content.Stats) []Report {
-	if access.Of(t.node).Policy() != t.policy && len(t.Expect) > 0 {
+	if hooks.Guard(t.node).Policy() != t.policy && len(t.Expect) > 0 {
 		_ = t.resolve() // a device that is removed from the list is reported as missing
 	}
 	if *st != t.stats || st.Behind > 0 {

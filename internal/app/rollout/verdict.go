@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -116,7 +116,7 @@ func (f *follower) isBetterThan(other *follower) bool {
 
 // Waiting returns the names of the receivers that may still give a result.
 func (t *Tracker) Waiting(now time.Time) (names []string) {
-	connectTime := reach.ConnectTime(t.node)
+	connectTime := peerwait.ConnectTime(t.node)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	isWorthWaiting := false
@@ -155,7 +155,7 @@ func (t *Tracker) hasHope(f *follower, now time.Time) bool {
 
 // IsReady reports whether the tracker knows the files, and the members that have a role.
 func (t *Tracker) IsReady() bool {
-	if guard := access.Of(t.node); guard != nil && len(t.Expect) > 0 {
+	if guard := hooks.Guard(t.node); guard != nil && len(t.Expect) > 0 {
 		select {
 		case <-guard.Settled():
 		default:

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -218,7 +219,7 @@ func (d *device) startNode() (err error) {
 		return err
 	}
 	d.atEnd(d.node.Close)
-	d.guard = access.Of(d.node)
+	d.guard = hooks.Guard(d.node)
 	d.followRosters()
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/farm/report"
 	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -98,7 +99,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 		node := m.Node()
 		cfg.Peers = func() []zyre.Peer { return f.workers(node, name) }
 		cfg.Meet = func(ctx context.Context) error {
-			if err := servicerules.CheckOwn(ctx, access.Of(node), access.Call, name, nil); err != nil {
+			if err := servicerules.CheckOwn(ctx, hooks.Guard(node), access.Call, name, nil); err != nil {
 				return err
 			}
 			return f.await(ctx, node, out, name, nil)

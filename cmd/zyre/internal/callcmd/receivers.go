@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -18,7 +19,7 @@ import (
 // prepare checks that this node may make a call, and waits for its receivers. It returns the
 // options of the call.
 func (f *callFlags) prepare(ctx context.Context, node *zyre.Node, out *console.Printer, name string, body []byte) ([]service.CallOption, error) {
-	if err := servicerules.CheckOwn(ctx, access.Of(node), access.Call, name, body); err != nil {
+	if err := servicerules.CheckOwn(ctx, hooks.Guard(node), access.Call, name, body); err != nil {
 		return nil, err
 	}
 	var opts []service.CallOption
@@ -33,7 +34,7 @@ func (f *callFlags) prepare(ctx context.Context, node *zyre.Node, out *console.P
 	if err != nil {
 		return nil, fmt.Errorf("among the nodes that offer %q: %w", offered, err)
 	}
-	toKey := servicerules.ToKey(console.KeyOf(node, peer.Headers)).(service.CallOption) // The ID may pass to another key.
+	toKey := service.ToKey(console.KeyOf(node, peer.Headers)) // The ID may pass to another key.
 	return append(opts, service.To(peer.ID), toKey), nil
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/farm"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -89,7 +89,7 @@ const (
 // Collect asks every node about each service that it offers and may serve. It leaves out
 // those that only bridges or chats call.
 func Collect(ctx context.Context, m *service.Mesh) []Offered {
-	ctx, cancel := context.WithTimeout(ctx, tellTime+tellTrips*reach.LongestTrip(m.Node()))
+	ctx, cancel := context.WithTimeout(ctx, tellTime+tellTrips*peerwait.LongestTrip(m.Node()))
 	defer cancel()
 	var all []Offered
 	var mu sync.Mutex

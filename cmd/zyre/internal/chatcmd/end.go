@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 )
 
 const (
@@ -102,7 +102,7 @@ func (c *chat) awaitFiles(ctx context.Context) error {
 			last = st
 			changed = time.Now()
 		}
-		quiet := time.Since(changed) - reach.ConnectTime(c.node) - lookup.QuietTime
+		quiet := time.Since(changed) - peerwait.ConnectTime(c.node) - lookup.QuietTime
 		isKept := c.talk.Dir() != "" && c.talk.History() == talk.Shared
 		switch {
 		case quiet >= 0 && c.files.missing() <= int(st.Had):

@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -43,7 +43,7 @@ type company struct {
 func (c *company) observe(ev *zyre.Event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch guard := access.Of(c.node); {
+	switch guard := hooks.Guard(c.node); {
 	case ev.Kind == zyre.Enter && guard.Policy().IsRoster() && guard.Key(ev.Peer) == guard.Self().Key:
 		c.siblings[ev.Peer] = true
 	case ev.Kind == zyre.Enter:
@@ -104,7 +104,7 @@ func (f *MeshFlags) ExplainSolitude(node *zyre.Node, w io.Writer) (stop func()) 
 			counted := time.Since(since) - farewellTime
 			report.Troubles = slices.DeleteFunc(report.Troubles, func(t zyre.Trouble) bool { return report.Time.Sub(t.Last) > counted })
 		}
-		return solitudeHint(report.Troubles, news, mismatch.SetupOf(access.Of(node), f.security.secret != ""))
+		return solitudeHint(report.Troubles, news, mismatch.SetupOf(hooks.Guard(node), f.security.secret != ""))
 	}
 	show := f.ShowHint
 	if show == nil {

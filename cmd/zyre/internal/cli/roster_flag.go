@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -161,7 +161,7 @@ func (f *SecurityFlags) rosterSecurity(dir string) (*zyre.Security, error) {
 // AwaitNewestRoster gives a node that has just started the time to get the roster of the members
 // that are there. So the first command of a device that was off obeys their rules.
 func AwaitNewestRoster(ctx context.Context, node *zyre.Node) {
-	guard := access.Of(node)
+	guard := hooks.Guard(node)
 	if guard == nil {
 		return
 	}

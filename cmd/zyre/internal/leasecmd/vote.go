@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -51,7 +52,7 @@ loses the right later warns, and promises nothing until it has it again.`,
 				if err := out.Flush(); err != nil {
 					return err
 				}
-				err = awaitEnd(ctx, access.Of(m.Node()), name)
+				err = awaitEnd(ctx, hooks.Guard(m.Node()), name)
 				return errors.Join(err, lifecycle.CloseInTime(v))
 			})
 		},

@@ -7,6 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -44,7 +45,7 @@ func (p *poster) service() string { return cmp.Or(p.letter.Service, "inbox") }
 // receivers returns the peers that the letter is meant for and that may get it, and the refusal of
 // one that may not.
 func (s *sender) receivers() (_ []zyre.Peer, refusal error) {
-	policy := access.Of(s.node).Policy()
+	policy := hooks.Guard(s.node).Policy()
 	meant := lookup.FilterPeers(s.node.PeersByGroup(naming.ServiceGroup+s.service()), func(p zyre.Peer) bool {
 		if s.letter.Member != "" {
 			return policy.HasName(console.KeyOf(s.node, p.Headers), s.letter.Member)

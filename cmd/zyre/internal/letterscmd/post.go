@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -152,7 +152,7 @@ func (p *poster) takeOver() error {
 			p.file = f
 			p.out = out
 			p.open = b
-			p.addressMember(access.Of(m.Node()).Policy())
+			p.addressMember(hooks.Guard(m.Node()).Policy())
 			if err := p.followName(ctx); err != nil {
 				return err
 			}

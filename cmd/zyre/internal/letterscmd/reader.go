@@ -11,10 +11,10 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -49,7 +49,7 @@ func (r *reader) take(ctx context.Context, d *letters.Delivery) ([]byte, error) 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	// The rules may have changed while the letter waited for the lock.
-	if err := servicerules.Admit(access.Of(r.node), d.FromKey, r.service, d.Body); err != nil {
+	if err := servicerules.Admit(hooks.Guard(r.node), d.FromKey, r.service, d.Body); err != nil {
 		return nil, service.Fail(servicerules.Code, err.Error())
 	}
 	from := lookup.CallerName(r.node, d.From, d.FromKey)
@@ -84,7 +84,7 @@ var (
 
 // run gives a letter to the command, and returns its output.
 func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([]byte, error) {
-	counted := d.Key + servicerules.Scope(access.Of(r.node).Policy(), d.FromKey)
+	counted := d.Key + servicerules.Scope(hooks.Guard(r.node).Policy(), d.FromKey)
 	if refusal := r.failures.refusal(counted); refusal != nil {
 		return nil, refusal // The sender has missed it.
 	}

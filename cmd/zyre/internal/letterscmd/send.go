@@ -10,9 +10,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -31,7 +32,7 @@ type sender struct {
 // send posts the letter if it is not in the box yet, and waits for its answer. wait is the time
 // that the receiver has to appear.
 func (s *sender) send(ctx context.Context, wait time.Duration) error {
-	if err := servicerules.CheckOwn(ctx, access.Of(s.node), access.Call, s.service(), s.letter.Body); err != nil && s.key == "" {
+	if err := servicerules.CheckOwn(ctx, hooks.Guard(s.node), access.Call, s.service(), s.letter.Body); err != nil && s.key == "" {
 		return err
 	}
 	if !s.addressed() {
@@ -86,7 +87,7 @@ func (s *sender) awaitAnswer(ctx context.Context) error {
 			return err
 		}
 		ahead = head.Seq
-		short, cancel := whileSending(ctx, s.node, head.Size, s.wait+reach.ConnectTime(s.node)+s.meetingTime(head))
+		short, cancel := whileSending(ctx, s.node, head.Size, s.wait+peerwait.ConnectTime(s.node)+s.meetingTime(head))
 		_, _ = s.open.Answer(short, s.key) // The next round reads the outcome.
 		cancel()
 	}
@@ -108,7 +109,7 @@ func (s *sender) meet(ctx context.Context, wait time.Duration) error {
 	if err := lifecycle.Pause(ctx, min(wait, lookup.QuietTime)); err != nil { // A second peer would make the name ambiguous.
 		return fmt.Errorf("stopped while waiting for %s: %w", console.Escape(s.name), err)
 	}
-	s.addressMember(access.Of(s.node).Policy()) // A peer may have brought a newer roster.
+	s.addressMember(hooks.Guard(s.node).Policy()) // A peer may have brought a newer roster.
 	if s.addressed() {
 		return nil
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/callcmd"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -91,7 +91,7 @@ func (o *offers) ask(ctx context.Context) page.Shared {
 
 // look reads the changes, and asks all members whether they have the last one.
 func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) page.SharedMap {
-	ctx, cancel := context.WithTimeout(ctx, askTime+reach.ConnectTime(m.Node()))
+	ctx, cancel := context.WithTimeout(ctx, askTime+peerwait.ConnectTime(m.Node()))
 	defer cancel()
 	now := time.Now().UnixMilli()
 	var members []zyre.ID

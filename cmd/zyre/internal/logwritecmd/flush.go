@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -35,11 +35,11 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 			moved = time.Now()
 		}
 		still := time.Since(moved)
-		mayAppear := still <= wait || still < wait+reach.MeetingTime && reach.Meeting(node)
+		mayAppear := still <= wait || still < wait+peerwait.StartupTime && peerwait.IsConnecting(node)
 		switch {
 		case stats.Connected > 0 && stats.Behind == 0:
 			return nil
-		case stats.Collectors > 0 && still > max(wait, patience+reach.ConnectTime(node)):
+		case stats.Collectors > 0 && still > max(wait, patience+peerwait.ConnectTime(node)):
 			return fmt.Errorf("a collector has taken nothing for %v: check it, and its port in the firewall", still.Round(time.Second))
 		case stats.Collectors == 0 && !mayAppear:
 			return ErrNoCollector

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -29,7 +30,7 @@ type source struct {
 
 func (p source) keeps() bool { return p.rights.Keeps() }
 
-func (r *reader) guard() *access.Guard { return access.Of(r.mesh.Node()) }
+func (r *reader) guard() *access.Guard { return hooks.Guard(r.mesh.Node()) }
 
 func (r *reader) group() string { return naming.MapGroup + r.name }
 
@@ -156,7 +157,7 @@ func (r *reader) noteWriters() {
 
 // warnUnlessKeeper says whenever the node comes to lack the right to keep a map, until stop is called.
 func warnUnlessKeeper(node *zyre.Node, name string, notes io.Writer) (stop func()) {
-	g := access.Of(node)
+	g := hooks.Guard(node)
 	if !g.Policy().IsRoster() {
 		return func() {}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -61,7 +62,7 @@ func (s *session) call(p callParams) (task, error) {
 
 // findServer waits for a node that may serve a call, and returns the options of that call.
 func (s *session) findServer(ctx context.Context, p *callParams, request []byte) ([]service.CallOption, error) {
-	if err := servicerules.CheckOwn(ctx, access.Of(s.node), access.Call, p.Service, request); err != nil {
+	if err := servicerules.CheckOwn(ctx, hooks.Guard(s.node), access.Call, p.Service, request); err != nil {
 		return nil, err
 	}
 	var options []service.CallOption
@@ -86,7 +87,7 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 	if err != nil || p.To == "" {
 		return options, err
 	}
-	toKey := servicerules.ToKey(console.KeyOf(s.node, peer.Headers)).(service.CallOption) // The ID may pass to another key.
+	toKey := service.ToKey(console.KeyOf(s.node, peer.Headers)) // The ID may pass to another key.
 	return append(options, service.To(peer.ID), toKey), nil
 }
 

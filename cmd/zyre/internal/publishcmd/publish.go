@@ -20,8 +20,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -249,7 +249,7 @@ type publicationState struct {
 
 // notePeers gives new and distant peers the time to subscribe.
 func (s *publicationState) notePeers(node *zyre.Node) {
-	s.connectTime = reach.ConnectTime(node)
+	s.connectTime = peerwait.ConnectTime(node)
 	if peers := node.Stats().Peers; peers > s.mostPeers {
 		s.mostPeers, s.since = peers, time.Now()
 	}

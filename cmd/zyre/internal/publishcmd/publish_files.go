@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -138,7 +139,7 @@ func (p *publishJob) explain(node *zyre.Node, err error) error {
 		return err
 	}
 	for _, f := range p.files {
-		if refusal := access.Of(node).OwnRefusal(access.Publish, f.name); refusal != nil {
+		if refusal := hooks.Guard(node).OwnRefusal(access.Publish, f.name); refusal != nil {
 			return errors.Join(err, refusal)
 		}
 	}
@@ -148,7 +149,7 @@ func (p *publishJob) explain(node *zyre.Node, err error) error {
 // refusalOfAll returns a refusal if the rules have come to forbid all files.
 func (p *publishJob) refusalOfAll(node *zyre.Node) (refusal error) {
 	for _, f := range p.files {
-		refusal = access.Of(node).OwnRefusal(access.Publish, f.name)
+		refusal = hooks.Guard(node).OwnRefusal(access.Publish, f.name)
 		if refusal == nil {
 			break
 		}
@@ -159,7 +160,7 @@ func (p *publishJob) refusalOfAll(node *zyre.Node) (refusal error) {
 // checkRules is like refusalOfAll. With --stay, it only corrects a roster that was out of date at
 // the start: later rules may change again.
 func (p *publishJob) checkRules(node *zyre.Node, s *publicationState) error {
-	guard := access.Of(node)
+	guard := hooks.Guard(node)
 	if guard == nil || p.keepRunning && s.settled {
 		return nil
 	}

@@ -17,11 +17,11 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -82,7 +82,7 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		d := &direct{publishJob: p, node: m.Node(), box: box, out: newTransferPrinter(out, cmd.OutOrStdout()), log: log}
 		d.lines = make(chan func())
 		d.results = rollout.NewOne(m)
-		d.proved.Store(access.Of(d.node).Policy().IsProved(p.to))
+		d.proved.Store(hooks.Guard(d.node).Policy().IsProved(p.to))
 		filecopy.ServeOnly(&opt, d.isReceiver)
 		err = withContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 			if err := p.publish(c, cmd.ErrOrStderr(), log); err != nil {

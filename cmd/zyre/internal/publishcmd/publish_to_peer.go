@@ -8,11 +8,11 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -26,11 +26,11 @@ func (d *direct) isReceiver(key curve.Key) bool {
 }
 
 // hasItsID reports whether no other key has taken the ID of a peer.
-func (d *direct) hasItsID(p *zyre.Peer) bool { return access.Of(d.node).Key(p.ID) == d.keyOf(p) }
+func (d *direct) hasItsID(p *zyre.Peer) bool { return hooks.Guard(d.node).Key(p.ID) == d.keyOf(p) }
 
 // member returns the proved name of a peer, or "".
 func (d *direct) member(p *zyre.Peer) string {
-	m, _ := access.Of(d.node).Policy().Member(d.keyOf(p))
+	m, _ := hooks.Guard(d.node).Policy().Member(d.keyOf(p))
 	return m.Name
 }
 
@@ -42,7 +42,7 @@ func (d *direct) label(p *zyre.Peer) string {
 // find returns the one of these peers that --to means. A name does not become a mere claim when
 // its key is taken off the list.
 func (d *direct) find(peers []zyre.Peer) (zyre.Peer, error) {
-	policy := access.Of(d.node).Policy()
+	policy := hooks.Guard(d.node).Policy()
 	switch {
 	case policy.IsProved(d.to):
 		d.proved.Store(true)

@@ -19,7 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
-	"github.com/zyremesh/go-zyre/internal/pulse"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -134,7 +134,7 @@ func NewReceive() *cobra.Command {
 
 // receive receives until a limit is reached, in whichever folder has the name of the inbox.
 func (r *receiveOptions) receive(ctx context.Context, m *service.Mesh, opt content.Options, out *transferPrinter) error {
-	tick := pulse.Of(m.Node())
+	tick := hooks.Of(m.Node()).NewPulse()
 	for {
 		opened, err := os.Stat(r.dir)
 		if err != nil {

@@ -1,0 +1,33 @@
+package hooks
+
+import "github.com/zyremesh/go-zyre/internal/access"
+
+// Node contains the hooks of a zyre.Node.
+type Node struct {
+	// Guard checks the identities and permissions of peers. It is nil without security.
+	Guard *access.Guard
+	// NewPulse returns a channel that ticks when the node wakes up anyway: about once a second, or
+	// every two seconds with LowPower. A separate ticker would wake several threads of an idle
+	// process each time. Ticks that are not received are dropped, and there are none after the node
+	// has closed. The node keeps the channel for its lifetime.
+	NewPulse func() <-chan struct{}
+	// IsConnecting reports whether the node is connecting to a peer that has not entered yet.
+	IsConnecting func() bool
+}
+
+// Guard returns the guard of a zyre.Node, or nil if the node has no security.
+func Guard(node Holder[Node]) *access.Guard { return Of(node).Guard }
+
+// Security contains the hooks of a zyre.Security. N is *zyre.Node, which this package cannot import.
+type Security[N any] struct {
+	// OpenRoster makes the node take its members from a roster. Each node calls it once, in Start.
+	OpenRoster func() Roster[N]
+}
+
+// Roster is a roster that synchronizes itself with the peers of a node.
+type Roster[N any] interface {
+	access.Roster
+	// Attach connects the roster to a node that has no peers yet. The node then calls run on a
+	// goroutine, instead of polling Reload. run must return once stop is closed.
+	Attach(node N, g *access.Guard) (run func(stop <-chan struct{}), err error)
+}

@@ -1,0 +1,22 @@
+package zyre
+
+import (
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// isConnecting reports whether n is connecting with a node that has not entered yet.
+func (n *Node) isConnecting() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	spare := len(n.links) - 2*n.counts.peers // A session has one connection in each direction.
+	if spare <= 0 {
+		return false
+	}
+	for _, w := range n.links {
+		// A dial of a peer with a reverse or relayed mailbox only looks for a better path.
+		if route, hasEntered := n.engine.Route(w.peer); hasEntered && route.Path != node.Direct && w.conn == nil {
+			spare--
+		}
+	}
+	return spare > 0
+}

@@ -66,16 +66,19 @@ linters:
         # Each of these modules may be used in one place only, so that other programs don't include it.
         programs:
           files: ["!**/cmd/**", "!$test"]
+          deny: [{pkg: github.com/spf13, desc: only commands parse flags}]
+        applications:
+          files: ["!**/cmd/**", "!**/internal/app/**", "!$test"]
           deny:
-            - {pkg: github.com/spf13, desc: only commands parse flags}
-            - {pkg: charm.land, desc: only commands draw on terminals}
+            - {pkg: charm.land, desc: only applications draw on terminals}
+            - {pkg: github.com/zyremesh/go-zyre/internal/app/, desc: libraries do not depend on applications}
         databases:
-          files: ["!**/cmd/**", "!**/zrelog/store/**", "!**/letters/*.go", "!$test"]
+          files: ["!**/cmd/**", "!**/internal/app/**", "!**/zrelog/store/**", "!**/letters/*.go", "!$test"]
           deny:
             - {pkg: modernc.org/sqlite, desc: not every program keeps a database}
             - {pkg: github.com/jackc/pgx, desc: not every program keeps a database}
         bridges:
-          files: ["!**/cmd/**", "!**/bridge/*.go", "!$test"]
+          files: ["!**/cmd/**", "!**/internal/app/**", "!**/bridge/*.go", "!$test"]
           deny: [{pkg: github.com/nats-io, desc: use package bridge}]
         metrics:
           files: ["!**/zyre/metrics/*.go", "!**/zrelog/page/*.go", "!$test"]

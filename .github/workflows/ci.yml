@@ -49,6 +49,6 @@ jobs:
       - run: go run ./cmd/zyre demo
       - run: >-
           go test ./zre ./node ./gossip ./gossip/relay ./filemq ./filemq/{engine,memstore,wire}
-          ./{service,shared,letters,lease}/engine ./{shared,letters,lease}/internal/engine
+          ./{service,shared,letters,lease}/engine ./{shared,letters,lease}/internal/...
           ./cmd/zyre/internal/wildcard
       - run: go test -run Rotat ./cmd/zyre/internal/logcmd

@@ -13,19 +13,25 @@ import (
 // pure are the folders of packages that must be pure, besides those called engine and
 // wire, each with the files that may reach outside all the same.
 var pure = map[string][]string{
+	"bridge/internal/calls":       nil,
 	"content/swarm":               nil,
 	"curve":                       {"system.go"}, // makes and loads keys in one line
 	"gossip":                      nil,
-	"internal/text/errtext":       nil,
+	"internal/access/denial":      nil,
+	"internal/disk/textfile":      {"read.go"},
 	"internal/indexheap":          nil,
 	"internal/mono":               nil,
 	"internal/names/namecache":    nil,
 	"internal/names/naming":       nil,
-	"internal/transport/preamble": nil,
 	"internal/preset":             nil,
-	"internal/disk/textfile":      {"read.go"},
+	"internal/text/errtext":       nil,
+	"internal/transport/preamble": nil,
+	"lease/internal/machine":      nil,
+	"letters/internal/box":        nil,
 	"node":                        nil,
+	"roster/internal/exchange":    nil,
 	"service/internal/pacer":      nil,
+	"shared/internal/member":      nil,
 	"tester":                      nil,
 	"tester/check":                nil,
 	"tester/history":              nil,

@@ -33,6 +33,9 @@ func Surface(t *Tree) []string {
 	declared := t.structs()
 	for _, f := range t.Go {
 		folder, _, _ := strings.Cut(f.Dir(), "/")
+		if strings.HasPrefix(f.Dir(), "internal/app/") {
+			folder = "cmd" // applications write the output of their commands
+		}
 		if f.Test || f.AST.Name.Name == "clitest" || slices.Contains([]string{"interop", "examples", "internal"}, folder) {
 			continue
 		}

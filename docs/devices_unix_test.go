@@ -65,7 +65,7 @@ func TestGuideOfDevices(t *testing.T) {
 	need(t, "python3")
 	dir := t.TempDir()
 	var script strings.Builder
-	for _, b := range blocksOf(t, "docs/devices.md") {
+	for _, b := range blocksOf(t, "docs/guide/devices.md") {
 		switch b.language {
 		case "sh":
 			script.WriteString(b.text)

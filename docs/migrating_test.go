@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-const cPage = "docs/migrating.md"
+const cPage = "docs/guide/migrating.md"
 
 // cFunctions lists the functions of zyre.h and zyre_event.h, including drafts.
 var cFunctions = map[string]string{

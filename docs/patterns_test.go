@@ -27,7 +27,7 @@ func TestPatternsHaveExamples(t *testing.T) {
 	}
 	example := regexp.MustCompile("^\\| .* \\| .* \\| `(Test\\w+)` \\|$")
 	all := len(missing)
-	for line := range strings.Lines(readPage(t, "docs/patterns.md")) {
+	for line := range strings.Lines(readPage(t, "docs/reference/patterns.md")) {
 		if !strings.HasPrefix(line, "| ") || strings.HasPrefix(line, "| pattern ") {
 			continue
 		}

@@ -84,7 +84,7 @@ func TestReadmeProgramRuns(t *testing.T) {
 
 // TestSecurityProgramRuns runs the program that decides which nodes may join.
 func TestSecurityProgramRuns(t *testing.T) {
-	cmd := program(t, "docs/security.md")
+	cmd := program(t, "docs/guide/security.md")
 	zyre(t, cmd.Dir, "keygen", "alice")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)

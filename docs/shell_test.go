@@ -17,9 +17,9 @@ import (
 // userPages lists the pages whose sh blocks run as printed. Blocks on other pages, and blocks
 // of language shell, need root, other machines or minutes, so the tests check only their flags.
 var userPages = []string{
-	"README.md", "docs/getting-started.md", "docs/discovery.md", "docs/security.md", "docs/files.md", "docs/logging.md", "docs/cli.md",
-	"docs/services.md", "docs/shared.md", "docs/letters.md", "docs/roster.md", "docs/farm.md", "docs/pipe.md",
-	"docs/rollouts.md", "docs/filemq.md",
+	"README.md", "docs/guide/getting-started.md", "docs/guide/discovery.md", "docs/guide/security.md", "docs/guide/files.md", "docs/guide/logging.md", "docs/reference/cli.md",
+	"docs/guide/services.md", "docs/guide/shared.md", "docs/guide/letters.md", "docs/guide/roster.md", "docs/guide/farm.md", "docs/reference/pipe.md",
+	"docs/guide/rollouts.md", "docs/guide/filemq.md",
 }
 
 var (

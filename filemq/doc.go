@@ -1,6 +1,6 @@
 // Package filemq publishes and receives files by FILEMQ (RFC 35), as the C implementation
 // does. A server sends its clients every file below the paths that they subscribe to, and
-// every change. docs/filemq.md has the guarantees, and docs/protocols/filemq.md the
+// every change. docs/guide/filemq.md has the guarantees, and docs/protocols/filemq.md the
 // protocol.
 //
 // A server publishes a Source, and a client delivers to a Store. Both have files by name,

@@ -16,5 +16,5 @@
 // rosters have. Until then it refuses a newcomer, and trusts a removed member.
 //
 // A roster has at most 10 000 members and 2 MiB. The guide is
-// https://github.com/zyremesh/go-zyre/blob/main/docs/roster.md.
+// https://github.com/zyremesh/go-zyre/blob/main/docs/guide/roster.md.
 package roster

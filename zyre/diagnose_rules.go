@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// The codes of findings; docs/discovery.md says what each means. Package reach has those about paths.
+// The codes of findings; docs/guide/discovery.md says what each means. Package reach has those about paths.
 const (
 	findNoInterface   = "no-interface"
 	findNoList        = "interfaces-unknown"

@@ -41,7 +41,7 @@ type Report struct {
 // Finding is a conclusion, and what to do about it.
 type Finding struct {
 	Severity Severity `json:"severity"`
-	// Code identifies the kind of finding for programs: docs/discovery.md lists
+	// Code identifies the kind of finding for programs: docs/guide/discovery.md lists
 	// them.
 	Code      string `json:"code"`
 	Peer      ID     `json:"peer,omitzero"`

@@ -16,5 +16,5 @@
 //
 //	nodes := zyretest.Mesh(t, 3)
 //
-// The guide is https://github.com/zyremesh/go-zyre/blob/main/docs/test-your-application.md.
+// The guide is https://github.com/zyremesh/go-zyre/blob/main/docs/guide/test-your-application.md.
 package zyretest

@@ -8,7 +8,7 @@
 //
 //	prometheus.WrapRegistererWith(prometheus.Labels{"node": name}, registry)
 //
-// docs/logging.md explains the figures, and has a dashboard for them.
+// docs/guide/logging.md explains the figures, and has a dashboard for them.
 package metrics
 
 import (

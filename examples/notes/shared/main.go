@@ -1,6 +1,6 @@
 // Command shared posts 40 notes, and writes those of all hosts to notes.txt. It keeps them in
 // a shared map, so it passes "zyre tester app" with all faults, unlike command shouted. See
-// docs/tester-app.md.
+// docs/guide/tester-app.md.
 package main
 
 import (

@@ -1,6 +1,6 @@
 // Command shouted posts 40 notes, and writes those of all hosts to notes.txt. It has a flaw
 // that "zyre tester app" finds: a shout reaches only the peers of that moment, so a split of
-// the network loses notes. Command shared does it right. See docs/tester-app.md.
+// the network loses notes. Command shared does it right. See docs/guide/tester-app.md.
 package main
 
 import (

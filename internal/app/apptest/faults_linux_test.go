@@ -59,7 +59,7 @@ func TestEachFaultIsFelt(t *testing.T) {
 	}
 }
 
-// TestTheExamples runs the programs of docs/tester-app.md, with the seed of that page.
+// TestTheExamples runs the programs of docs/guide/tester-app.md, with the seed of that page.
 func TestTheExamples(t *testing.T) {
 	needFlag(t)
 	t.Parallel()

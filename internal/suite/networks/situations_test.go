@@ -11,7 +11,7 @@ import (
 // port is the inbox port of a node that others name with --peer.
 const port = "41000"
 
-// A situation is a network with the configuration that docs/discovery.md prescribes for it.
+// A situation is a network with the configuration that docs/guide/discovery.md prescribes for it.
 type situation struct {
 	name  string
 	build func(l *lab) (a, b *host)

@@ -85,12 +85,12 @@ func (o *office) found() {
 }
 
 func rulesOfGuide(t *testing.T) string {
-	guide, err := os.ReadFile("../../../docs/roster.md")
+	guide, err := os.ReadFile("../../../docs/guide/roster.md")
 	check(t, err)
 	_, rest, _ := strings.Cut(string(guide), "cat > rules.txt <<'END'\n")
 	rules, _, isFound := strings.Cut(rest, "END\n")
 	if !isFound {
-		t.Fatal("docs/roster.md has no recipe that writes rules.txt")
+		t.Fatal("docs/guide/roster.md has no recipe that writes rules.txt")
 	}
 	return rules
 }

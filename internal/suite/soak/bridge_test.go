@@ -220,7 +220,7 @@ func wrongClocks(w *sites) {
 }
 
 // Shouts cross once and in order, and services can be called. Some faults may lose or repeat
-// shouts, as docs/sites.md says: then this holds for the shouts after them.
+// shouts, as docs/guide/sites.md says: then this holds for the shouts after them.
 func TestBridges(t *testing.T) {
 	for _, c := range []struct {
 		name  string

@@ -2,5 +2,5 @@
 // of package zyretest, and check the promises of their guides.
 //
 // Each layer has one file with its workload and its checks. conditions_test.go has what the
-// network and the clocks do meanwhile. docs/testing.md has the commands.
+// network and the clocks do meanwhile. docs/reference/testing.md has the commands.
 package soak

@@ -16,7 +16,7 @@ const (
 	// filemqPage does so for RFC 35.
 	filemqPage = "docs/protocols/filemq.md"
 	// interopPage maps what others do to what we do and the test that shows it.
-	interopPage = "docs/interop.md"
+	interopPage = "docs/reference/interop.md"
 	// securityPage names the tests that hold each defense.
 	securityPage = "SECURITY.md"
 )

@@ -59,10 +59,10 @@ func TestSiteClustersAreApart(t *testing.T) {
 	}
 }
 
-// TestUsersHaveTheirSite runs a hub with the configuration file in docs/sites.md.
+// TestUsersHaveTheirSite runs a hub with the configuration file in docs/guide/sites.md.
 func TestUsersHaveTheirSite(t *testing.T) {
 	long.Only(t)
-	page, err := os.ReadFile("../../../../docs/sites.md")
+	page, err := os.ReadFile("../../../../docs/guide/sites.md")
 	if err != nil {
 		t.Fatal(err)
 	}

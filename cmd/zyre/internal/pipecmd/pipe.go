@@ -1,5 +1,5 @@
 // Package pipecmd has the command "pipe": one node for a program in any language, which talks to it
-// by JSON-RPC on standard input and output. docs/pipe.md describes the messages.
+// by JSON-RPC on standard input and output. docs/reference/pipe.md describes the messages.
 package pipecmd
 
 import (

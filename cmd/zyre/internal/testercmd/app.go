@@ -45,7 +45,7 @@ one more host, while the programs still run. Both find the programs and scripts
 of your current folder; other files need their full path.
 
 It needs Linux with iproute2 and nftables, and root or user namespaces. It
-leaves nothing behind but DIR. docs/tester-app.md has an example.`,
+leaves nothing behind but DIR. docs/guide/tester-app.md has an example.`,
 		Example: `  zyre tester app -- ./myapp
   zyre tester app --check 'cmp host-1/state host-2/state' -- python3 app.py
   zyre tester app --faults split,kill --seed 7 --html run.html -- ./myapp`,

@@ -39,7 +39,7 @@ the faults of the plan. All events are checked against the promises of a mesh,
 and the result is one report. If an agent is lost, the run continues, and the
 report says what is not known.
 
-docs/testing.md describes plans. Progress goes to standard error.`,
+docs/reference/testing.md describes plans. Progress goes to standard error.`,
 		Example: `  ZYRE_TESTER_TOKEN=$(cat lab.token) zyre tester run plan.yaml --html run.html
   zyre tester run - --interface lo --team mine --json <plan.yaml`,
 		Args: cli.Paths(1, 1, "PLAN"),

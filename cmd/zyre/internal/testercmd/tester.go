@@ -27,7 +27,7 @@ network, kills them, and checks the result. Programs in Go can also be tested in
 virtual time, with package zyretest.
 
 Spread your tests: "zyre call --each" runs them on all machines that serve them.
-docs/farm.md shows how.
+docs/guide/farm.md shows how.
 
 The other commands test this library. They put nodes under stress, and print
 each broken promise with its time and its nodes. The exit code is then 1.`,

@@ -1,4 +1,4 @@
-// Command benchwifi prints the table of docs/performance.md about WiFi. Its arguments choose
+// Command benchwifi prints the table of docs/reference/performance.md about WiFi. Its arguments choose
 // rows; the default is all. Each row is the scenario wifi-ROW of package cluster.
 // With ZYRE_TEST_ENCRYPT=1 in the environment, the nodes encrypt.
 package main

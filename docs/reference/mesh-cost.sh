@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures the memory and processor time of an idle node in meshes of several sizes, and plots them:
-#   docs/mesh-cost.sh ZYRE > docs/mesh-cost.svg     ZYRE is the program
+#   docs/reference/mesh-cost.sh ZYRE > docs/reference/mesh-cost.svg     ZYRE is the program
 # Prints the figures to standard error, one row for each mesh. Takes three minutes.
 set -euo pipefail
 zyre=${1:?which program}

@@ -45,6 +45,8 @@ type lifecycle struct {
 // to a peer that has exited before, or that says goodbye at the same moment, are
 // counted only by its Exit.
 //
+// Close does not close the node's layers; [Node.Shutdown] does.
+//
 // After Close, no goroutine, socket or timer of the node is left. Recv still
 // returns the remaining events, of which Stop is the last. Peers and similar
 // methods return the state at the end.

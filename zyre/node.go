@@ -53,6 +53,8 @@ type Node struct {
 	gossip      *gossipState // nil without gossip
 	layers      atomic.Pointer[layerList]
 
+	teardown teardown // synchronizes itself
+
 	// beaconMu is held while beacons are sent, in the order of flusher.beacons.
 	// It is locked before mu.
 	beaconMu sync.Mutex

@@ -13,6 +13,8 @@ type Node struct {
 	NewPulse func() <-chan struct{}
 	// IsConnecting reports whether the node is connecting to a peer that has not entered yet.
 	IsConnecting func() bool
+	// Layers contains what Node.Shutdown closes.
+	Layers *Layers
 }
 
 // Guard returns the guard of a zyre.Node, or nil if the node has no security.

@@ -149,13 +149,13 @@ func within(t *testing.T, d time.Duration) context.Context {
 
 func must[T any](v T, err error) T { return servicetest.Must(v, err) }
 
-// methods returns the names of all methods but Close.
+// methods returns the names of all methods but Close and Shutdown.
 func (tr *trial) methods() (names []string) {
 	if tr.only != nil {
 		return tr.only
 	}
 	for m := range reflect.TypeOf(tr.value).Methods() {
-		if m.Name != "Close" {
+		if m.Name != "Close" && m.Name != "Shutdown" {
 			names = append(names, m.Name)
 		}
 	}

@@ -1,0 +1,65 @@
+package hooks
+
+import (
+	"context"
+	"slices"
+	"sync"
+)
+
+// Layer is something that Node.Shutdown closes before it closes the node.
+type Layer struct {
+	// Name identifies the layer in errors, such as `shared map "config"`.
+	Name string
+	// Close closes the layer.
+	Close func(context.Context) error
+	// InCallback reports whether Close would wait for the calling goroutine, because that runs a
+	// handler of the layer. Shutdown must not block such a caller. It may be nil.
+	InCallback func() bool
+}
+
+// Layers is the stack of a node's open layers. The zero value is empty and safe for concurrent use.
+//
+// Layers of this module use it instead of Node.OnShutdown for two reasons: it supports InCallback,
+// and a layer knows its *Layer before it is added, so Remove cannot race with the constructor.
+type Layers struct {
+	mu    sync.Mutex
+	stack []*Layer
+}
+
+// LayersOf returns the layers of a zyre.Node.
+func LayersOf(node Holder[Node]) *Layers { return Of(node).Layers }
+
+// Add pushes l. Call it last in a constructor, because l.Close may run immediately.
+func (s *Layers) Add(l *Layer) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stack = append(s.stack, l)
+}
+
+// Remove removes l if it is present. Call it when the layer has finished closing, so that Shutdown
+// waits for a layer that is still closing in the background.
+func (s *Layers) Remove(l *Layer) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if i := slices.Index(s.stack, l); i >= 0 {
+		s.stack = slices.Delete(s.stack, i, i+1)
+	}
+}
+
+// Top returns the layer that was added last, or nil.
+func (s *Layers) Top() *Layer {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.stack) == 0 {
+		return nil
+	}
+	return s.stack[len(s.stack)-1]
+}
+
+// InCallback reports whether the calling goroutine runs a handler of any layer.
+func (s *Layers) InCallback() bool {
+	s.mu.Lock()
+	layers := slices.Clone(s.stack) // InCallback takes a layer's lock, under which it may call Remove
+	s.mu.Unlock()
+	return slices.ContainsFunc(layers, func(l *Layer) bool { return l.InCallback != nil && l.InCallback() })
+}

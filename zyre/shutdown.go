@@ -1,0 +1,186 @@
+package zyre
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+const (
+	// cancelGrace is how long the layers may take, together, after the context of Shutdown is
+	// canceled. It covers the release of a lease, which waits up to 1.8 s for its voters.
+	cancelGrace = 2 * time.Second
+	// abandonTimeout is how long Shutdown waits for a layer whose context has ended. Layers use that
+	// time to notify peers and close files.
+	abandonTimeout = time.Second
+	// nextAbandonTimeout replaces abandonTimeout once a layer has been abandoned, so that several
+	// layers that hang on the same cause do not add a second each.
+	nextAbandonTimeout = 250 * time.Millisecond
+)
+
+// OnShutdown registers f, which [Node.Shutdown] calls once before it closes the node. Functions run
+// one at a time, in reverse order of registration. name identifies f in errors. f should return
+// soon after its context ends.
+//
+// The layers of this module register themselves. Use OnShutdown for your own resources that depend
+// on the node or its layers:
+//
+//	node.OnShutdown("HTTP server", server.Shutdown)
+//
+// remove unregisters f. It may be called more than once, and does not wait for a running f.
+// f is never called if it is registered after Shutdown has begun to close the node itself.
+// A nil f is ignored.
+func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove func()) {
+	if f == nil {
+		return func() {}
+	}
+	layers := hooks.LayersOf(n)
+	l := &hooks.Layer{Name: name, Close: f}
+	layers.Add(l)
+	return func() { layers.Remove(l) }
+}
+
+// Shutdown closes every open layer of the node (services, shared maps, letter boxes, leases and so
+// on, and the functions passed to [Node.OnShutdown]), newest first, and then the node as
+// [Node.Close] does. It continues after a layer fails or panics. The result joins all errors, each
+// with the name of its layer.
+//
+// When the deadline of ctx passes, the remaining layers abort their work. If ctx is canceled, before
+// or during the call, the layers still get two seconds and the node one more, so you can pass the
+// context of signal.NotifyContext. A layer that does not return within a second after its time is
+// up is left running, and reported in the error.
+//
+// Shutdown may be called repeatedly, concurrently, and after Close. Every call waits for the end
+// and returns the same result, and the context of any call can cut the shutdown short. The
+// exception is a call from a handler of one of this module's layers, or from a function passed to
+// OnShutdown, which would wait for itself: it returns nil immediately, and the shutdown continues
+// in the background.
+func (n *Node) Shutdown(ctx context.Context) error {
+	s := &n.teardown
+	inCallback := s.closers.Inside() || hooks.LayersOf(n).InCallback()
+	first := false
+	s.once.Do(func() {
+		first = true
+		s.start(ctx, n)
+	})
+	if inCallback {
+		go s.enforce(ctx, first)
+		return nil
+	}
+	s.enforce(ctx, first)
+	<-s.done
+	return s.err
+}
+
+// teardown is the state of Node.Shutdown.
+type teardown struct {
+	once    sync.Once
+	closers goroutine.Callbacks // the goroutines that close layers
+
+	// Set by start.
+	abortLayers context.CancelCauseFunc
+	hurryNode   context.CancelFunc
+	done        chan struct{}
+	err         error // set before done is closed
+}
+
+// start closes the layers and the node in the background.
+func (s *teardown) start(ctx context.Context, n *Node) {
+	var layerCtx, nodeCtx context.Context
+	layerCtx, s.abortLayers = context.WithCancelCause(context.WithoutCancel(ctx))
+	nodeCtx, s.hurryNode = context.WithCancel(ctx)
+	s.done = make(chan struct{})
+	go func() {
+		defer close(s.done)
+		defer s.hurryNode()
+		defer s.abortLayers(nil)
+		if deadline, ok := ctx.Deadline(); ok {
+			var cancel context.CancelFunc
+			layerCtx, cancel = context.WithDeadline(layerCtx, deadline)
+			defer cancel()
+		}
+		s.err = s.closeLayers(layerCtx, n)
+		if err := n.Close(nodeCtx); err != nil {
+			s.err = errors.Join(s.err, fmt.Errorf("zyre: closing the node: %w", err))
+		}
+	}()
+}
+
+// enforce applies the context of one call of Shutdown. It returns when the shutdown is complete or
+// has been aborted. first is true for the context that start received.
+func (s *teardown) enforce(ctx context.Context, first bool) {
+	select {
+	case <-s.done:
+		return
+	case <-ctx.Done():
+	}
+	canceled := errors.Is(ctx.Err(), context.Canceled)
+	if first && !canceled {
+		return // The layers have the same deadline, and should see DeadlineExceeded.
+	}
+	s.hurryNode()
+	if canceled {
+		select {
+		case <-s.done:
+		case <-time.After(cancelGrace):
+		}
+	}
+	s.abortLayers(ctx.Err())
+}
+
+// closeLayers closes all layers, including those that are registered meanwhile.
+func (s *teardown) closeLayers(ctx context.Context, n *Node) error {
+	layers := hooks.LayersOf(n)
+	timeout := abandonTimeout
+	var errs []error
+	for l := layers.Top(); l != nil; l = layers.Top() {
+		result := make(chan error, 1)
+		go s.closeLayer(ctx, l, n, result)
+		returned, err := awaitLayer(ctx, result, timeout)
+		if !returned {
+			timeout = nextAbandonTimeout
+		}
+		layers.Remove(l)
+		if err != nil {
+			// Shutdown is often deferred or called by a handler, and then nobody sees its result.
+			n.Logger().Warn("layer did not close cleanly", "layer", l.Name, "error", fmt.Sprint(err))
+			errs = append(errs, fmt.Errorf("zyre: closing %s: %w", l.Name, err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// closeLayer sends exactly one result, even if l panics or exits the goroutine.
+func (s *teardown) closeLayer(ctx context.Context, l *hooks.Layer, n *Node, result chan<- error) {
+	defer s.closers.Enter()()
+	err := errors.New("it called runtime.Goexit")
+	defer func() {
+		if p := recover(); p != nil {
+			n.Logger().Error("layer panicked while closing", "layer", l.Name, "panic", p, "stack", string(debug.Stack()))
+			err = fmt.Errorf("panic: %v", p)
+		}
+		result <- err
+	}()
+	err = l.Close(ctx)
+}
+
+// awaitLayer waits for the result of a layer, but for no longer than timeout once ctx has ended.
+func awaitLayer(ctx context.Context, result <-chan error, timeout time.Duration) (returned bool, err error) {
+	select {
+	case err := <-result:
+		return true, err
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-result:
+		return true, err
+	case <-time.After(timeout):
+		return false, fmt.Errorf("still running %v after its context ended: %w", timeout, context.Cause(ctx))
+	}
+}

@@ -69,7 +69,8 @@ ended; with --idempotent, it repeats those that were not ok.`,
 				return err
 			}
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-				return f.callGuarded(ctx, flags.MTU(), m, out, args[0], body)
+				req := f.request(m, args[0], body)
+				return req.GuardMTU(ctx, flags.MTU(), func(ctx context.Context) error { return f.call(ctx, req, out) })
 			})
 		},
 	}
@@ -102,8 +103,13 @@ func (f *callFlags) check(name string, json bool) error {
 	return nil
 }
 
-func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *console.Printer, name string, body []byte) error {
-	opts, err := f.prepare(ctx, m.Node(), out, name, body)
+func (f *callFlags) request(m *service.Mesh, name string, body []byte) *Request {
+	return &Request{Mesh: m, Service: name, Body: body, To: f.to, All: f.all, Idempotent: f.idempotent, Wait: f.wait}
+}
+
+func (f *callFlags) call(ctx context.Context, req *Request, out *console.Printer) error {
+	m := req.Mesh
+	opts, err := req.Prepare(ctx, out)
 	if errors.Is(err, access.ErrDenied) {
 		out.Object(answerOf(zyre.ID{}, "", nil, err, 0))
 	}
@@ -115,15 +121,15 @@ func (f *callFlags) call(ctx context.Context, m *service.Mesh, out *console.Prin
 	stop := cli.DropEvents(m.Node())
 	defer stop()
 	if f.all {
-		return f.callAll(ctx, m, out, name, body, opts)
+		return callAll(ctx, req, out, opts)
 	}
 	var by zyre.ID
 	opts = append(opts, service.AnsweredBy(&by))
 	if !out.JSON {
-		return f.print(m.Stream(ctx, name, body, opts...), out)
+		return f.print(m.Stream(ctx, req.Service, req.Body, opts...), out)
 	}
 	began := time.Now()
-	answer, err := f.gather(ctx, m, name, body, opts)
+	answer, err := req.Gather(ctx, opts)
 	peer, _ := m.Node().Peer(by)
 	out.Object(answerOf(by, peer.Name, answer, err, time.Since(began)))
 	return err

@@ -11,16 +11,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/farm"
 	"github.com/zyremesh/go-zyre/internal/app/farm/report"
 	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/app/lookup"
-	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // eachFlags are those of "call --each".
@@ -96,13 +91,13 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	}
 	flags.Discard = true
 	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-		node := m.Node()
-		cfg.Peers = func() []zyre.Peer { return f.workers(node, name) }
+		req := f.request(m, name, nil)
+		cfg.Peers = req.Candidates
 		cfg.Meet = func(ctx context.Context) error {
-			if err := servicerules.CheckOwn(ctx, hooks.Guard(node), access.Call, name, nil); err != nil {
+			if err := req.CheckAllowed(ctx); err != nil {
 				return err
 			}
-			return f.await(ctx, node, out, name, nil)
+			return req.AwaitInstances(ctx, out)
 		}
 		if err := results.Begin(out, treeID); err != nil {
 			return err
@@ -131,13 +126,4 @@ func (e *eachFlags) snapshot(ctx context.Context, results *report.Report) (*tree
 		results.Notice(fmt.Sprintf("the same holds for %d more", more))
 	}
 	return s, nil
-}
-
-// workers returns the nodes that may get jobs.
-func (f *callFlags) workers(node *zyre.Node, name string) []zyre.Peer {
-	peers, _ := servers(node, name, nil)
-	if f.to != "" {
-		peers, _ = lookup.FindNodes(node, peers, f.to) // Without any, the run ends after --wait.
-	}
-	return peers
 }

@@ -3,15 +3,9 @@ package callcmd
 import (
 	"cmp"
 	"context"
-	"errors"
+	"iter"
 	"slices"
-	"strings"
-	"time"
-	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -21,13 +15,14 @@ const maxGathered = 16 << 20
 
 var errTooLarge = service.Fail(413, "the answer has more than 16 MiB: leave out --json and --all to print it as it comes")
 
-// gather returns a whole answer. After a failure, it returns the output that came before.
-func (f *callFlags) gather(ctx context.Context, m *service.Mesh, name string, body []byte, opts []service.CallOption) ([]byte, error) {
-	if f.idempotent && !f.all {
-		return m.Call(ctx, name, body, opts...) // Unlike a stream, it accepts a second try that prints something else.
+// Gather makes the call and returns the complete answer. If the call fails, it also returns the
+// output that was received until then.
+func (r *Request) Gather(ctx context.Context, opts []service.CallOption) ([]byte, error) {
+	if r.Idempotent && !r.All {
+		return r.Mesh.Call(ctx, r.Service, r.Body, opts...) // Unlike a stream, it accepts a second try that prints something else.
 	}
 	var gathered []byte
-	for piece, err := range m.Stream(ctx, name, body, opts...) {
+	for piece, err := range r.Mesh.Stream(ctx, r.Service, r.Body, opts...) {
 		if err != nil {
 			return gathered, err
 		}
@@ -39,73 +34,32 @@ func (f *callFlags) gather(ctx context.Context, m *service.Mesh, name string, bo
 	return gathered, nil
 }
 
-// callAll calls all nodes that offer a service at once, and prints their answers as they end.
-func (f *callFlags) callAll(ctx context.Context, m *service.Mesh, out *console.Printer, name string, body []byte, opts []service.CallOption) error {
-	type result struct {
-		peer zyre.Peer
-		body []byte
-		err  error
-	}
-	began := time.Now()
-	peers, refusal := servers(m.Node(), name, body)
+// An Answer is the outcome of the call to one instance.
+type Answer struct {
+	Peer zyre.Peer
+	Body []byte
+	Err  error
+}
+
+// GatherAll calls all instances concurrently. The sequence yields their answers in order of arrival.
+func (r *Request) GatherAll(ctx context.Context, opts []service.CallOption) (iter.Seq[Answer], error) {
+	peers, refusal := r.instances(r.Body)
 	if len(peers) == 0 {
-		return cmp.Or(refusal, service.ErrNoInstance)
+		return nil, cmp.Or(refusal, service.ErrNoInstance)
 	}
-	results := make(chan result, len(peers))
+	answers := make(chan Answer, len(peers))
 	for _, peer := range peers {
 		go func() {
-			r := result{peer: peer}
-			r.body, r.err = f.gather(ctx, m, name, body, append(slices.Clone(opts), service.To(peer.ID), service.NoWait()))
-			results <- r
+			a := Answer{Peer: peer}
+			a.Body, a.Err = r.Gather(ctx, append(slices.Clone(opts), service.To(peer.ID), service.NoWait()))
+			answers <- a
 		}()
 	}
-	var failed error
-	for range peers {
-		r := <-results
-		who := console.NameWithID(r.peer.Name, r.peer.ID)
-		if r.err == nil || len(r.body) > 0 {
-			out.Linef("%s: %s", who, console.Escape(strings.TrimSuffix(string(r.body), "\n")))
+	return func(yield func(Answer) bool) {
+		for range peers {
+			if !yield(<-answers) {
+				return
+			}
 		}
-		if r.err != nil {
-			out.Linef("%s: %s", who, console.Escape(r.err.Error()))
-			failed = errors.New("not all nodes have answered")
-		}
-		out.Object(answerOf(r.peer.ID, r.peer.Name, r.body, r.err, time.Since(began)))
-		if err := out.Flush(); err != nil {
-			return err
-		}
-	}
-	return failed
-}
-
-// answer is an answer as --json prints it.
-type answer struct {
-	Type   string `json:"type"`
-	Peer   string `json:"peer,omitempty"`
-	Name   string `json:"name,omitempty"`
-	Text   string `json:"text"`
-	Body64 []byte `json:"body64,omitempty"`
-	Error  string `json:"error,omitempty"`
-	Code   int    `json:"code,omitempty"`
-	Millis int64  `json:"ms"`
-}
-
-func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Duration) answer {
-	a := answer{Type: "ANSWER", Name: name, Millis: took.Milliseconds()}
-	if peer != (zyre.ID{}) {
-		a.Peer = peer.String()
-	}
-	if a.Text = string(body); !utf8.Valid(body) {
-		a.Text, a.Body64 = "", body
-	}
-	if err != nil {
-		a.Type, a.Error = "FAILED", err.Error()
-		var failure *service.Failure
-		if errors.As(err, &failure) {
-			a.Code = failure.Code
-		} else if errors.Is(err, access.ErrDenied) {
-			a.Code = servicerules.Code
-		}
-	}
-	return a
+	}, nil
 }

@@ -4,7 +4,6 @@ package logwritecmd
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"time"
 
@@ -47,15 +46,6 @@ While no collector is there, the command waits. After --wait, it exits with 1.`,
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a collector")
 	f.mesh.Add(cmd)
 	return cmd
-}
-
-// ParseLevel returns the level that a user or a program has named.
-func ParseLevel(name string) (zrelog.Level, error) {
-	level, err := zrelog.ParseLevel(name)
-	if err != nil || level < zrelog.Error || level > zrelog.Debug {
-		return 0, fmt.Errorf("%.40q: want error, warning, info or debug", name)
-	}
-	return level, nil
 }
 
 func (f *writeFlags) run(cmd *cobra.Command, args []string) error {

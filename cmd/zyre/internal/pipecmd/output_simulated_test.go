@@ -25,11 +25,11 @@ func TestAProgramThatDoesNotRead(t *testing.T) {
 		bob.send(`"method":"serve","params":{"service":"s"}`)
 		flood(t, ann, count)
 		time.Sleep(time.Minute)
-		bob.output.mu.Lock()
-		if n := len(bob.output.queue); n > maxQueued+65<<10 {
+		bob.conn.out.mu.Lock()
+		if n := len(bob.conn.out.queue); n > maxQueued+65<<10 {
 			t.Errorf("%d bytes wait", n)
 		}
-		bob.output.mu.Unlock()
+		bob.conn.out.mu.Unlock()
 		ann.ask("peers", ``, `"state":"ready"`)
 		ann.ask("call", `"service":"s","timeout":1`, `"code":-32002`)
 		bob.send(`"method":"whisper","params":{"peer":"ann","text":"alive"}`)

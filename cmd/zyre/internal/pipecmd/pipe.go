@@ -13,16 +13,11 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// limits keep few events in the node. It then stops reading for short times only, also if the program
-// is slow.
-var limits = zyre.Limits{EventMsgs: 256, EventBytes: minPace / 2}
 
 // New returns the command "pipe".
 func New() *cobra.Command {
-	flags := cli.MeshFlags{Limits: limits}
+	flags := cli.MeshFlags{Limits: NodeLimits()}
 	cmd := &cobra.Command{
 		Use:   "pipe",
 		Short: "Be the node of a program in any language, by JSON-RPC",
@@ -59,18 +54,16 @@ falls far behind, events are dropped, and the event DROPPED has their count.`,
 			defer signal.Stop(broken)
 
 			flags.JSON = false // Its first line would be no message of JSON-RPC.
-			out := newOutput(cmd.OutOrStdout())
-			notes := console.NewPrinter(cmd.ErrOrStderr(), false)
+			conn := NewConn(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
 			stopDropping := func() {}
 			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {
-				s := newSession(m, flags.Reporter(), out, notes)
-				err := s.run(ctx, cmd.InOrStdin(), events)
-				flags.Delivers = s.hasSent.Load()
+				hasSent, err := conn.Serve(ctx, m, flags.Reporter(), events)
+				flags.Delivers = hasSent
 				stopDropping = cli.DropEvents(m.Node())
 				return err
 			})
 			stopDropping()
-			return out.close(cmd.Context(), err, notes)
+			return conn.Close(cmd.Context(), err)
 		},
 	}
 	flags.Add(cmd)

@@ -6,11 +6,10 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -27,27 +26,29 @@ type program struct {
 	out     *io.PipeReader
 	lines   *bufio.Reader
 	skipped []string // lines that want has passed over
-	output  *output
-	notes   *clitest.Output
+	conn    *Conn
+	notes   *lockedBuffer
 	records chan zrelog.Record
 	ended   chan error
+	hasSent bool // set before ended receives
 }
 
 func startProgram(t *testing.T, lan *zyretest.LAN, name string) *program {
 	stdin, in := io.Pipe()
 	out, stdout := io.Pipe()
 	p := &program{
-		t: t, in: in, out: out, lines: bufio.NewReader(out), output: newOutput(stdout),
-		notes: clitest.NewOutput(), records: make(chan zrelog.Record, 16), ended: make(chan error, 1),
+		t: t, in: in, out: out, lines: bufio.NewReader(out),
+		notes: &lockedBuffer{}, records: make(chan zrelog.Record, 16), ended: make(chan error, 1),
 	}
+	p.conn = NewConn(stdin, stdout, p.notes)
 	started := make(chan struct{})
 	p.host = lan.Host(name, func(ctx context.Context, _ string) (err error) {
-		p.node, err = zyre.Start(ctx, zyre.Config{Name: name, Limits: limits})
+		p.node, err = zyre.Start(ctx, zyre.Config{Name: name, Limits: NodeLimits()})
 		close(started)
 		if err != nil {
 			return err
 		}
-		p.ended <- p.serve(ctx, stdin)
+		p.ended <- p.serve(ctx)
 		return nil
 	})
 	<-started
@@ -55,7 +56,7 @@ func startProgram(t *testing.T, lan *zyretest.LAN, name string) *program {
 }
 
 // serve does what the command does.
-func (p *program) serve(ctx context.Context, stdin io.Reader) error {
+func (p *program) serve(ctx context.Context) error {
 	m, err := service.Attach(p.node, service.Options{})
 	if err != nil {
 		return err
@@ -65,14 +66,20 @@ func (p *program) serve(ctx context.Context, stdin io.Reader) error {
 			p.records <- *r
 		}
 	}})
-	notes := console.NewPrinter(p.notes, false)
-	err = newSession(m, reporter, p.output, notes).run(ctx, stdin, console.NewPrinter(io.Discard, false))
-	stop := cli.DropEvents(p.node)
+	p.hasSent, err = p.conn.Serve(ctx, m, reporter, console.NewPrinter(io.Discard, false))
+	var discarding sync.WaitGroup
+	discarding.Go(func() { // Unread events would keep the node from closing.
+		for {
+			if _, err := p.node.Recv(context.Background()); err != nil {
+				return
+			}
+		}
+	})
 	m.Close(context.Background())
 	p.node.Close(context.Background())
-	stop()
+	discarding.Wait()
 	reporter.Close()
-	return p.output.close(ctx, err, notes)
+	return p.conn.Close(ctx, err)
 }
 
 func (p *program) end() {
@@ -137,4 +144,22 @@ func simulate(t *testing.T, test func(t *testing.T, ann, bob *program)) {
 		defer bob.end()
 		test(t, ann, bob)
 	})
+}
+
+// A lockedBuffer collects text that is written and read concurrently.
+type lockedBuffer struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (b *lockedBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.Write(p)
+}
+
+func (b *lockedBuffer) String() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.String()
 }

@@ -1,0 +1,16 @@
+package logwritecmd
+
+import (
+	"fmt"
+
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+// ParseLevel returns the level that a user or a program has named.
+func ParseLevel(name string) (zrelog.Level, error) {
+	level, err := zrelog.ParseLevel(name)
+	if err != nil || level < zrelog.Error || level > zrelog.Debug {
+		return 0, fmt.Errorf("%.40q: want error, warning, info or debug", name)
+	}
+	return level, nil
+}

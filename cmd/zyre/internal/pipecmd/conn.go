@@ -1,0 +1,46 @@
+package pipecmd
+
+import (
+	"context"
+	"io"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// NodeLimits returns the limits for the node that a Conn serves. The event queue is small, so that
+// even a slow client drains it quickly and the node never stops reading from its peers for long.
+func NodeLimits() zyre.Limits { return zyre.Limits{EventMsgs: 256, EventBytes: minPace / 2} }
+
+// A Conn is the connection to one client program. It outlives the node: the caller runs Serve,
+// closes the node, and then calls Close, so a slow client does not delay the node's goodbye.
+type Conn struct {
+	in     io.Reader
+	out    *output
+	stderr *console.Printer
+}
+
+// NewConn returns a connection that reads requests from in and writes responses and notifications
+// to out. Warnings that no response can carry go to stderr.
+func NewConn(in io.Reader, out, stderr io.Writer) *Conn {
+	return &Conn{in: in, out: newOutput(out), stderr: console.NewPrinter(stderr, false)}
+}
+
+// Serve handles requests until the input ends, ctx is canceled, or the output fails. It consumes
+// the node's events, and uses keys only to track the authenticated keys of peers.
+//
+// hasSent reports whether the client sent a message or wrote to a map. If so, the caller should
+// wait for delivery when it closes the node.
+func (c *Conn) Serve(ctx context.Context, m *service.Mesh, reporter *zrelog.Reporter, keys *console.Printer) (hasSent bool, _ error) {
+	s := newSession(m, reporter, c.out, c.stderr)
+	err := s.run(ctx, c.in, keys)
+	return s.hasSent.Load(), err
+}
+
+// Close flushes the remaining output for as long as the client keeps reading. It returns serveErr,
+// joined with another error if a write failed or responses were left unread.
+func (c *Conn) Close(ctx context.Context, serveErr error) error {
+	return c.out.close(ctx, serveErr, c.stderr)
+}

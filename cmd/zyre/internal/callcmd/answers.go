@@ -9,13 +9,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/invoke"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // callAll calls all instances of a service concurrently, and prints their answers as they arrive.
-func callAll(ctx context.Context, req *Request, out *console.Printer, opts []service.CallOption) error {
+func callAll(ctx context.Context, req *invoke.Request, out *console.Printer, opts []service.CallOption) error {
 	began := time.Now()
 	answers, err := req.GatherAll(ctx, opts)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/invoke"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -103,11 +104,11 @@ func (f *callFlags) check(name string, json bool) error {
 	return nil
 }
 
-func (f *callFlags) request(m *service.Mesh, name string, body []byte) *Request {
-	return &Request{Mesh: m, Service: name, Body: body, To: f.to, All: f.all, Idempotent: f.idempotent, Wait: f.wait}
+func (f *callFlags) request(m *service.Mesh, name string, body []byte) *invoke.Request {
+	return &invoke.Request{Mesh: m, Service: name, Body: body, To: f.to, All: f.all, Idempotent: f.idempotent, Wait: f.wait}
 }
 
-func (f *callFlags) call(ctx context.Context, req *Request, out *console.Printer) error {
+func (f *callFlags) call(ctx context.Context, req *invoke.Request, out *console.Printer) error {
 	m := req.Mesh
 	opts, err := req.Prepare(ctx, out)
 	if errors.Is(err, access.ErrDenied) {

@@ -12,7 +12,7 @@ import (
 
 // handler runs a command for each call, and prints a line when it has ended.
 type handler struct {
-	command *Command
+	command *farm.Command
 	out     *console.Printer
 }
 

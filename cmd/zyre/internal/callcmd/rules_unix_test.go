@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/catalog"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/service"
@@ -71,7 +72,7 @@ func TestPoserIsNeitherListedNorCalled(t *testing.T) {
 		servicetest.Must(poser.Serve(name, func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 	}
 	zyretest.Wait(t, func() bool { return len(own.Node().PeersByGroup("@time-s1")) == 1 }, "the offers")
-	if all := Collect(t.Context(), own); len(all) != 1 || all[0].Service != "time-s1" {
+	if all := catalog.Collect(t.Context(), own); len(all) != 1 || all[0].Service != "time-s1" {
 		t.Errorf("the list has %v", all)
 	}
 	err := new(callFlags).await(t.Context(), own.Node(), nil, "time", nil)

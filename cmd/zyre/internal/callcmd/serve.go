@@ -118,7 +118,7 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 			return err
 		}
 		f.warn(cmd, m.Node(), name, args[1])
-		command := &Command{Service: name, Args: args[1:], Supervisor: commands, Node: m.Node(), Stderr: cmd.ErrOrStderr()}
+		command := &farm.Command{Service: name, Args: args[1:], Supervisor: commands, Node: m.Node(), Stderr: cmd.ErrOrStderr()}
 		h := &handler{command: command, out: out}
 		w, err := farm.Serve(m, farm.WorkerConfig{
 			Service: name, Slots: min(f.parallel, maxParallel), Workspace: space, Run: h.answer,

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/catalog"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
@@ -36,7 +37,7 @@ Nodes that the rules of the roster do not let serve a service are left out.`,
 				if err := lifecycle.Pause(ctx, wait); err != nil {
 					return err
 				}
-				return printServices(out, Collect(ctx, m))
+				return printServices(out, catalog.Collect(ctx, m))
 			})
 		},
 	}
@@ -45,7 +46,7 @@ Nodes that the rules of the roster do not let serve a service are left out.`,
 	return cmd
 }
 
-func printServices(out *console.Printer, all []Offered) error {
+func printServices(out *console.Printer, all []catalog.Offered) error {
 	if len(all) == 0 {
 		out.Linef("no node offers a service")
 	}

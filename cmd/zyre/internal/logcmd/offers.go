@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/callcmd"
+	"github.com/zyremesh/go-zyre/internal/app/catalog"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -67,7 +67,7 @@ func (o *offers) ask(ctx context.Context) page.Shared {
 	if m == nil {
 		return out
 	}
-	for _, s := range callcmd.Collect(ctx, m) {
+	for _, s := range catalog.Collect(ctx, m) {
 		if s.Calls != nil && !strings.HasPrefix(s.Service, naming.MapService) {
 			out.Services = append(out.Services, page.Offer{
 				Service: s.Service, Node: s.Peer, Calls: *s.Calls, Errors: s.Errors, Average: s.Average.Seconds() * 1000,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/logline"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -49,7 +50,7 @@ While no collector is there, the command waits. After --wait, it exits with 1.`,
 }
 
 func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
-	level, err := ParseLevel(f.level)
+	level, err := logline.ParseLevel(f.level)
 	switch {
 	case err != nil:
 		return console.Usagef("--level %w", err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/logline"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -78,8 +79,8 @@ func (w *writer) flush(ctx context.Context) error {
 	}
 	w.lines = 0
 	w.bytes = 0
-	err := Flush(ctx, w.node, w.reporter, w.wait)
-	if errors.Is(err, ErrNoCollector) {
+	err := logline.Flush(ctx, w.node, w.reporter, w.wait)
+	if errors.Is(err, logline.ErrNoCollector) {
 		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or give a longer --wait", w.wait, err)
 	}
 	return err

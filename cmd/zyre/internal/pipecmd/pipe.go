@@ -12,12 +12,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/pipe"
 	"github.com/zyremesh/go-zyre/service"
 )
 
 // New returns the command "pipe".
 func New() *cobra.Command {
-	flags := cli.MeshFlags{Limits: NodeLimits()}
+	flags := cli.MeshFlags{Limits: pipe.NodeLimits()}
 	cmd := &cobra.Command{
 		Use:   "pipe",
 		Short: "Be the node of a program in any language, by JSON-RPC",
@@ -54,7 +55,7 @@ falls far behind, events are dropped, and the event DROPPED has their count.`,
 			defer signal.Stop(broken)
 
 			flags.JSON = false // Its first line would be no message of JSON-RPC.
-			conn := NewConn(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
+			conn := pipe.NewConn(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
 			stopDropping := func() {}
 			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {
 				hasSent, err := conn.Serve(ctx, m, flags.Reporter(), events)

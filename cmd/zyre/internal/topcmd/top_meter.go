@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/callcmd"
+	"github.com/zyremesh/go-zyre/internal/app/catalog"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -24,7 +24,7 @@ type topMeter struct {
 
 	mu       sync.Mutex
 	received map[zyre.ID]topTraffic       // since they entered
-	services map[string][]callcmd.Offered // by the ID of the node
+	services map[string][]catalog.Offered // by the ID of the node
 	last     topSample
 }
 
@@ -34,8 +34,8 @@ const askEvery = 2 * time.Second
 // askServices asks nodes about their services until ctx ends.
 func (t *topMeter) askServices(ctx context.Context, m *service.Mesh) {
 	for tick := time.NewTicker(askEvery); ; {
-		services := map[string][]callcmd.Offered{}
-		for _, o := range callcmd.Collect(ctx, m) {
+		services := map[string][]catalog.Offered{}
+		for _, o := range catalog.Collect(ctx, m) {
 			services[o.Peer] = append(services[o.Peer], o)
 		}
 		t.mu.Lock()
@@ -127,7 +127,7 @@ type topPeer struct {
 	silence  time.Duration // since it was heard
 	messages float64       // a second, to us
 	bytes    float64
-	services []callcmd.Offered
+	services []catalog.Offered
 }
 
 // measure returns the figures for the time since the last sample.
@@ -211,7 +211,7 @@ func (l *topSnapshot) print(out *console.Printer) error {
 				Messages float64 `json:"messages_per_s"`
 				Bytes    float64 `json:"bytes_per_s"`
 
-				Services []callcmd.Offered `json:"services,omitempty"`
+				Services []catalog.Offered `json:"services,omitempty"`
 			}{console.JSONPeerOf(rows[i].Peer, rows[i].proof), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
 		}
 		return nil

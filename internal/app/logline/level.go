@@ -1,4 +1,4 @@
-package logwritecmd
+package logline
 
 import (
 	"fmt"

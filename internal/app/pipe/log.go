@@ -1,4 +1,4 @@
-package pipecmd
+package pipe
 
 import (
 	"cmp"
@@ -7,8 +7,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logwritecmd"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/logline"
 )
 
 type logParams struct {
@@ -19,7 +19,7 @@ type logParams struct {
 
 // log never waits: the reporter keeps the newest lines for collectors that come later.
 func (s *session) log(p logParams) (task, error) {
-	level, err := logwritecmd.ParseLevel(cmp.Or(p.Level, "info"))
+	level, err := logline.ParseLevel(cmp.Or(p.Level, "info"))
 	if err != nil {
 		return task{}, errorf(codeParams, "level %v", err)
 	}
@@ -39,7 +39,7 @@ func (s *session) flushLog(ctx context.Context) {
 	if !s.hasLogged.Load() {
 		return
 	}
-	if err := logwritecmd.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logwritecmd.ErrNoCollector) {
+	if err := logline.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logline.ErrNoCollector) {
 		note(s.notes, "no collector is here, so the last log lines may be lost")
 	} else if err != nil {
 		note(s.notes, "the last log lines: %s", console.Message(err))

@@ -1,4 +1,4 @@
-package pipecmd
+package pipe
 
 import (
 	"bufio"

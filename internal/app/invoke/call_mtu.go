@@ -1,4 +1,4 @@
-package callcmd
+package invoke
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package callcmd
+package farm
 
 import (
 	"bytes"
@@ -10,7 +10,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
-	"github.com/zyremesh/go-zyre/internal/app/farm"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -29,7 +28,7 @@ type Command struct {
 
 // Run runs the command for a task, and streams its output to the caller. If the command exits with
 // a nonzero code, the error contains the last line of its standard error.
-func (c *Command) Run(ctx context.Context, t *farm.Task, callerName string) error {
+func (c *Command) Run(ctx context.Context, t *Task, callerName string) error {
 	stderr := &execute.LastLine{W: c.Stderr}
 	if t.Stderr != nil {
 		stderr.W = t.Stderr

@@ -75,7 +75,7 @@ func TestPoserIsNeitherListedNorCalled(t *testing.T) {
 	if all := catalog.Collect(t.Context(), own); len(all) != 1 || all[0].Service != "time-s1" {
 		t.Errorf("the list has %v", all)
 	}
-	err := new(callFlags).await(t.Context(), own.Node(), nil, "time", nil)
+	err := new(callFlags).request(own, "time", nil).AwaitInstances(t.Context(), nil)
 	if err == nil || !strings.Contains(err.Error(), `s1 may not serve "time"`) {
 		t.Errorf("got %v, want the refusal", err)
 	}

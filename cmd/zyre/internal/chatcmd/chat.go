@@ -8,9 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/spf13/cobra"
-
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
@@ -19,27 +16,24 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// whispers is the room in which package talk has the whispers.
-const whispers = ""
-
-// A chat connects the user's screen with package talk. One goroutine calls its methods, and passes
-// whatever may block to a job.
-type chat struct {
-	*settings
-	talk     *talk.Chat
-	seat     *talk.Seat
-	node     *zyre.Node
-	screen   screen
-	display  display
-	style    *style
-	out      *console.Printer // for --json
-	page     *web.Server      // nil without --web
-	files    *chatFiles
-	crowded  time.Time // when all peers have begun to enter
-	isScript bool      // it reads plain lines, and its exit code tells whether they were sent
+// A Session connects the user's screen to a talk.Chat. All its methods run on one goroutine, the event
+// loop, which hands anything that may block to a background job.
+type Session struct {
+	opt     Options
+	talk    *talk.Chat
+	seat    *talk.Seat
+	node    *zyre.Node
+	screen  Screen
+	display Display
+	style   *Style
+	out     *console.Printer // for --json
+	server  *web.Server      // nil without --web
+	files   *transfers
+	crowded time.Time // when all peers have begun to enter
+	isPiped bool      // it reads plain lines, and its exit code tells whether they were sent
 
 	room      string // what plain lines go to; "" for none
-	present   map[zyre.ID]*chatPeer
+	present   map[zyre.ID]*announcedPeer
 	downloads []*download
 	saved     map[string]bool // by message ID: /get has taken its file
 	underWay  map[string]bool // by message ID: the unsettled whispers of this run
@@ -56,37 +50,48 @@ type chat struct {
 	busy    bool // the next line has to wait for a job
 }
 
-func newChat(cmd *cobra.Command, s *settings, core *talk.Chat, scr screen) *chat {
-	c := &chat{
-		settings: s, talk: core, seat: core.Host(), node: core.Node(), screen: scr,
-		style: newStyle(scr.palette(), core.Host()), out: console.NewPrinter(cmd.OutOrStdout(), s.mesh.JSON),
-		files: newChatFiles(core, s.content), room: core.Rooms()[0], crowded: time.Now(),
-		present: map[zyre.ID]*chatPeer{}, saved: map[string]bool{}, underWay: map[string]bool{},
-		calls: make(chan func()), ended: make(chan struct{}),
+// NewSession returns a session that shows core on screen. Call Run to start it.
+func NewSession(core *talk.Chat, screen Screen, opt Options) *Session {
+	c := &Session{
+		opt:      opt,
+		talk:     core,
+		seat:     core.Host(),
+		node:     core.Node(),
+		screen:   screen,
+		style:    NewStyle(screen.Palette(), core.Host()),
+		out:      console.NewPrinter(opt.Stdout, opt.JSON),
+		files:    newTransfers(core, opt),
+		isPiped:  IsPiped(screen),
+		room:     core.Rooms()[0],
+		crowded:  time.Now(),
+		present:  map[zyre.ID]*announcedPeer{},
+		saved:    map[string]bool{},
+		underWay: map[string]bool{},
+		calls:    make(chan func()),
+		ended:    make(chan struct{}),
 	}
-	_, c.isScript = scr.(*plainScreen)
 	c.out.TrackKeys(c.node)
-	switch scr := scr.(type) {
-	case *window:
-		scr.seat = c.seat
-		c.display = scr
-	case lineScreen:
-		c.display = newTranscript(scr, c.style, c.isScript)
-	}
-	if s.mesh.JSON {
-		c.display = newJSONLines(c.out, cmd.ErrOrStderr(), c.style)
-	}
+	c.display = NewDisplay(screen, c.style, c.out, opt.Stderr)
 	return c
 }
 
-func (c *chat) hasWindow() bool {
-	_, ok := c.screen.(*window)
-	return ok
+// Run runs the session until the user quits, the input ends or ctx is canceled. It closes the talk.Chat;
+// the caller closes the node and the screen.
+func (c *Session) Run(ctx context.Context) error {
+	if err := c.begin(ctx); err != nil {
+		return errors.Join(err, c.close(ctx))
+	}
+	err := errors.Join(c.loop(ctx), c.close(ctx))
+	c.takeEvents() // senders were told that the last messages were delivered, so show them
+	return err
 }
 
+// Flush writes buffered JSON output, and returns the error of any write that has failed.
+func (c *Session) Flush() error { return c.out.Flush() }
+
 // begin starts what can fail, and then shows the chat.
-func (c *chat) begin(ctx context.Context) error {
-	if c.content.Inbox != "" {
+func (c *Session) begin(ctx context.Context) error {
+	if c.opt.Content.Inbox != "" {
 		if err := c.files.attach(); err != nil {
 			return err
 		}
@@ -100,15 +105,15 @@ func (c *chat) begin(ctx context.Context) error {
 	}
 	c.setRoom(c.room)
 	c.welcome()
-	if c.page != nil {
+	if c.server != nil {
 		c.showLink()
 	}
 	c.takeEvents()
-	c.screen.start(c.talk, c.style, c.complete)
+	c.screen.Start(c.talk, c.style, c.complete)
 	return nil
 }
 
-func (c *chat) welcome() {
+func (c *Session) welcome() {
 	self := c.seat.Self()
 	c.note("You are %s, in %s. /help lists the commands.", c.style.Name(console.NameWithID(self.Name, self.Node)), console.GroupList(c.talk.Rooms()))
 	switch {
@@ -116,22 +121,22 @@ func (c *chat) welcome() {
 		c.note("No history (--no-history): you keep none, and others do not keep your messages.")
 	case c.talk.History() == talk.Shared:
 		c.note("Rooms have history, also for latecomers: %d days, %d messages a person.", talk.Days, talk.PerPerson)
-	case c.page != nil:
+	case c.server != nil:
 		c.note("This chat stores nothing: --state FOLDER gives it history.")
 	}
-	if c.mesh.IsOpen() {
-		c.note("%s", cli.OpenMesh)
+	if c.opt.Warning != "" {
+		c.note("%s", c.opt.Warning)
 	}
 }
 
-// run runs the chat until the user or ctx ends it.
-func (c *chat) run(ctx context.Context) error {
+// loop runs the chat until the user or ctx ends it.
+func (c *Session) loop(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer c.running.Wait()
 	defer close(c.ended)
 	defer cancel()
 
-	lines := make(chan input)
+	lines := make(chan Input)
 	room := c.room
 	c.running.Go(func() {
 		if c.awaitListeners(ctx, room) == nil {
@@ -144,15 +149,15 @@ func (c *chat) run(ctx context.Context) error {
 		in, ok := c.step(ctx, lines)
 		switch {
 		case !ok:
-		case in.err != nil && c.page != nil && c.isScript:
+		case in.Err != nil && c.server != nil && c.isPiped:
 			// A service has no input, and runs until it gets a signal.
-			if !errors.Is(in.err, io.EOF) {
-				c.note("No more lines are read: %s", console.Escape(in.err.Error()))
+			if !errors.Is(in.Err, io.EOF) {
+				c.note("No more lines are read: %s", console.Escape(in.Err.Error()))
 			}
-		case errors.Is(in.err, io.EOF):
+		case errors.Is(in.Err, io.EOF):
 			return errors.Join(c.finish(ctx), c.inputEnded())
-		case in.err != nil:
-			return in.err
+		case in.Err != nil:
+			return in.Err
 		case !c.runLine(ctx, in):
 			return c.finish(ctx)
 		}
@@ -162,7 +167,7 @@ func (c *chat) run(ctx context.Context) error {
 }
 
 // step waits for one thing to happen, and handles it unless it is a line of the user.
-func (c *chat) step(ctx context.Context, lines <-chan input) (in input, ok bool) {
+func (c *Session) step(ctx context.Context, lines <-chan Input) (in Input, ok bool) {
 	if c.busy {
 		lines = nil
 	}
@@ -170,7 +175,7 @@ func (c *chat) step(ctx context.Context, lines <-chan input) (in input, ok bool)
 	case <-ctx.Done():
 	case <-c.talk.Events().Ready():
 		c.takeEvents()
-	case ev := <-c.files.events.Events:
+	case ev := <-c.files.events:
 		c.takeEvents() // so that the offer of a file comes before its arrival
 		c.seeFile(&ev)
 	case call := <-c.calls:
@@ -179,11 +184,11 @@ func (c *chat) step(ctx context.Context, lines <-chan input) (in input, ok bool)
 	case in = <-lines:
 		return in, true
 	}
-	return input{}, false
+	return Input{}, false
 }
 
 // post lets the goroutine of the chat call f, unless the chat ends.
-func (c *chat) post(f func()) {
+func (c *Session) post(f func()) {
 	select {
 	case c.calls <- f:
 	case <-c.ended:
@@ -191,10 +196,10 @@ func (c *chat) post(f func()) {
 }
 
 // after lets the goroutine of the chat call f after d.
-func (c *chat) after(d time.Duration, f func()) { time.AfterFunc(d, func() { c.post(f) }) }
+func (c *Session) after(d time.Duration, f func()) { time.AfterFunc(d, func() { c.post(f) }) }
 
 // inBackground runs a job on another goroutine, and then passes its error to done on that of the chat.
-func (c *chat) inBackground(job func() error, done func(error)) {
+func (c *Session) inBackground(job func() error, done func(error)) {
 	c.jobs++
 	c.running.Go(func() {
 		err := job()
@@ -206,7 +211,7 @@ func (c *chat) inBackground(job func() error, done func(error)) {
 }
 
 // inTurn is like inBackground, but the user's next line waits for the job.
-func (c *chat) inTurn(job func() error, done func(error)) {
+func (c *Session) inTurn(job func() error, done func(error)) {
 	c.busy = true
 	c.inBackground(job, func(err error) {
 		c.busy = false
@@ -216,56 +221,56 @@ func (c *chat) inTurn(job func() error, done func(error)) {
 
 // awaitListeners waits for the newest roster. A script also waits for the first member of a room, and
 // then for others that may come and for their history. People see for themselves who is there.
-func (c *chat) awaitListeners(ctx context.Context, room string) error {
-	cli.AwaitNewestRoster(ctx, c.node)
-	if !c.isScript {
+func (c *Session) awaitListeners(ctx context.Context, room string) error {
+	c.opt.AwaitRoster(ctx, c.node)
+	if !c.isPiped {
 		return ctx.Err()
 	}
 	isHere := func() bool { return len(c.node.PeersByGroup(room)) > 0 }
-	if err := lookup.AwaitFirst(ctx, c.node, c.wait, isHere); err != nil || !isHere() {
+	if err := lookup.AwaitFirst(ctx, c.node, c.opt.Wait, isHere); err != nil || !isHere() {
 		return errors.Join(err, ctx.Err())
 	}
-	lookup.AwaitOthers(ctx, c.node, c.wait)
-	err := lifecycle.Pause(ctx, min(c.wait, lookup.QuietTime))
-	for limit := time.Now().Add(c.wait); err == nil && c.talk.IsFetchingHistory() && time.Now().Before(limit); {
+	lookup.AwaitOthers(ctx, c.node, c.opt.Wait)
+	err := lifecycle.Pause(ctx, min(c.opt.Wait, lookup.QuietTime))
+	for limit := time.Now().Add(c.opt.Wait); err == nil && c.talk.IsFetchingHistory() && time.Now().Before(limit); {
 		err = lifecycle.Pause(ctx, lookInterval)
 	}
 	return err
 }
 
 // readLines passes the user's lines to the chat, and then the error that ended them.
-func readLines(ctx context.Context, scr screen, lines chan<- input) {
+func readLines(ctx context.Context, scr Screen, lines chan<- Input) {
 	for {
-		in := scr.readLine()
+		in := scr.ReadLine()
 		select {
 		case lines <- in:
 		case <-ctx.Done():
 			return
 		}
-		if in.err != nil {
+		if in.Err != nil {
 			return
 		}
 	}
 }
 
 // close ends all parts of the chat but its node.
-func (c *chat) close(ctx context.Context) (err error) {
+func (c *Session) close(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lifecycle.CloseTimeout)
 	defer cancel()
-	if c.page != nil {
-		err = c.page.Close(ctx)
+	if c.server != nil {
+		err = c.server.Close(ctx)
 	}
 	return errors.Join(err, c.files.close(ctx), c.talk.Close(ctx))
 }
 
 // note shows a notice of the program. The caller escapes the arguments.
-func (c *chat) note(format string, args ...any) { c.display.note(fmt.Sprintf(format, args...)) }
+func (c *Session) note(format string, args ...any) { c.display.Note(fmt.Sprintf(format, args...)) }
 
 // notSent tells the user that a line was not sent, and counts it.
-func (c *chat) notSent(format string, args ...any) {
+func (c *Session) notSent(format string, args ...any) {
 	c.unsent++
 	c.note(format, args...)
 }
 
 // refuse is like notSent for an error.
-func (c *chat) refuse(err error) { c.notSent("Not sent: %s", console.Escape(err.Error())) }
+func (c *Session) refuse(err error) { c.notSent("Not sent: %s", console.Escape(err.Error())) }

@@ -107,7 +107,7 @@ func (s *settings) check(cmd *cobra.Command) error {
 
 // talkOptions decides what the chat remembers. A script remembers nothing unless it asks for that.
 func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt talk.Options, err error) {
-	isPerson := isKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
+	isPerson := IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
 	opt.Dir = s.state
 	if isPerson && !cmd.Flags().Changed("state") {
 		opt.Dir = cli.DefaultChatState()
@@ -137,15 +137,15 @@ func loginName() string {
 	return name[strings.LastIndexByte(name, '\\')+1:]
 }
 
-// run starts the parts of a chat, lets it run, and closes them.
+// run starts the node and the session, and closes them when the session ends.
 func (s *settings) run(cmd *cobra.Command) error {
 	ctx := cmd.Context()
-	scr, err := openScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), s.lines || s.mesh.JSON)
+	scr, err := OpenScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), s.lines || s.mesh.JSON)
 	if err != nil {
 		return err
 	}
-	defer scr.close()
-	cfg, err := s.mesh.Config(scr.logs())
+	defer scr.Close()
+	cfg, err := s.mesh.Config(scr.Logs())
 	if err != nil {
 		return err
 	}
@@ -160,17 +160,35 @@ func (s *settings) run(cmd *cobra.Command) error {
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
 	defer report.Close()
 	s.content.Logger = cfg.Logger
-	c := newChat(cmd, s, core, scr)
-	explained := s.mesh.ExplainSolitude(core.Node(), scr.logs())
-	mtu := s.mesh.WatchMTU(core.Node(), scr.logs())
+	explained := s.mesh.ExplainSolitude(core.Node(), scr.Logs())
+	mtu := s.mesh.WatchMTU(core.Node(), scr.Logs())
 	defer mtu.Stop()
-	if err = c.begin(ctx); err == nil {
-		err = errors.Join(c.run(ctx), c.close(ctx))
-		c.takeEvents() // what has arrived at the last moment counts as delivered
-	} else {
-		err = errors.Join(err, c.close(ctx))
-	}
+	session := NewSession(core, scr, s.sessionOptions(cmd))
+	err = session.Run(ctx)
 	explained()
-	scr.close() // Deliver may wait, and Ctrl-C must be able to end that
-	return errors.Join(err, c.out.Flush(), cli.Deliver(cmd, core.Node(), mtu))
+	scr.Close() // Deliver may wait, and Ctrl-C must be able to end that
+	return errors.Join(err, session.Flush(), cli.Deliver(cmd, core.Node(), mtu))
+}
+
+func (s *settings) sessionOptions(cmd *cobra.Command) Options {
+	opt := Options{
+		Stdout:      cmd.OutOrStdout(),
+		Stderr:      cmd.ErrOrStderr(),
+		JSON:        s.mesh.JSON,
+		Wait:        s.wait,
+		Web:         s.web,
+		Content:     s.content,
+		MTU:         s.mesh.MTU(),
+		AwaitRoster: cli.AwaitNewestRoster,
+		Publishing: Publishing{
+			Check:      publishcmd.Publishable,
+			TakeOffers: publishcmd.TakeOffers,
+			Describe:   publishcmd.TransferLine,
+			PrintJSON:  func(out *console.Printer, ev *content.Event) { out.Object(publishcmd.JSONTransferOf(ev)) },
+		},
+	}
+	if s.mesh.IsOpen() {
+		opt.Warning = cli.OpenMesh
+	}
+	return opt
 }

@@ -28,21 +28,21 @@ const chatHelp = `/w NAME TEXT   whisper; it waits for a person who is
 Tab completes, Alt+Enter breaks the line, PgUp scrolls.`
 
 // runLine executes a line of the user. It returns false when the user wants to leave.
-func (c *chat) runLine(ctx context.Context, in input) bool {
-	visible := strings.TrimLeftFunc(in.line, isInvisible)
+func (c *Session) runLine(ctx context.Context, in Input) bool {
+	visible := strings.TrimLeftFunc(in.Line, IsInvisible)
 	if visible == "" {
 		return true
 	}
 	command, isCommand := cutSlash(visible)
-	if !isCommand || in.isText {
-		c.say(ctx, in.line)
+	if !isCommand || in.IsText {
+		c.say(ctx, in.Line)
 		return true
 	}
 	if said, ok := cutSlash(command); ok {
 		c.say(ctx, "/"+said)
 		return true
 	}
-	if !c.isScript {
+	if !c.isPiped {
 		c.markRead()
 	}
 	word, rest := cutWord("/" + command)
@@ -50,7 +50,7 @@ func (c *chat) runLine(ctx context.Context, in input) bool {
 	case "/quit", "/q", "/exit":
 		return false
 	case "/help", "/h", "/?":
-		c.display.list(strings.Split(chatHelp, "\n"))
+		c.display.List(strings.Split(chatHelp, "\n"))
 	case "/w", "/whisper", "/msg":
 		c.whisper(ctx, rest)
 	case "/join", "/j":
@@ -90,11 +90,6 @@ func cutWord(s string) (word, rest string) {
 // unquoted returns a name without the quotes that /w needs around it.
 func unquoted(name string) string { return strings.Trim(name, `"`) }
 
-// isInvisible reports whether r shows nothing, such as a blank, a byte-order mark or a
-// zero-width space. With one in front of it, a command such as /w must not go to the
-// whole group.
-func isInvisible(r rune) bool { return r == ' ' || !unicode.IsPrint(r) }
-
 // cutSlash removes a slash, or the wide slash of East Asian keyboards, from the start of
 // s, and reports whether there was one.
 func cutSlash(s string) (rest string, ok bool) {
@@ -107,13 +102,13 @@ func cutSlash(s string) (rest string, ok bool) {
 // maxFound bounds the results of /search.
 const maxFound = 50
 
-func (c *chat) search(words string) {
+func (c *Session) search(words string) {
 	if words == "" {
 		c.note("Search for what? /search WORDS")
 		return
 	}
 	found := c.seat.Search(words, maxFound+1)
-	c.display.found(found[max(0, len(found)-maxFound):])
+	c.display.Found(found[max(0, len(found)-maxFound):])
 	if len(found) > maxFound {
 		c.note("These are the latest %d messages with “%s”. More words find older ones.", maxFound, console.Escape(words))
 		return

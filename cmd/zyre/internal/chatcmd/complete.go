@@ -8,15 +8,15 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// A completer returns a line with as much of its last word as is certain.
-type completer func(line string) string
+// A Completer returns a line with as much of its last word as is certain.
+type Completer func(line string) string
 
 // commands are what Tab completes after a slash.
 var commands = []string{"/w ", "/join ", "/leave ", "/peers", "/nick ", "/search ", "/file ", "/send ", "/get ", "/link", "/kick ", "/help", "/quit"}
 
 // complete finishes a command, its name or room, or a name after @. The goroutine of the screen calls
 // it, so it uses only what is safe for concurrent use.
-func (c *chat) complete(line string) string {
+func (c *Session) complete(line string) string {
 	command, stem, hasArgument := strings.Cut(line, " ")
 	switch {
 	case !hasArgument && strings.HasPrefix(line, "/"):
@@ -34,7 +34,7 @@ func (c *chat) complete(line string) string {
 	return line
 }
 
-func (c *chat) names() (names []string) {
+func (c *Session) names() (names []string) {
 	for _, p := range c.seat.People() {
 		names = append(names, p.Name)
 	}

@@ -21,9 +21,9 @@ const (
 
 // finish ends the chat at the user's wish. A person leaves at once, and a script waits for what it has
 // begun.
-func (c *chat) finish(ctx context.Context) error {
+func (c *Session) finish(ctx context.Context) error {
 	defer c.markRead()
-	if !c.isScript {
+	if !c.isPiped {
 		if c.jobs > 0 {
 			c.note("Files that are not complete, because you leave: %d.", c.jobs)
 		}
@@ -51,7 +51,7 @@ func (c *chat) finish(ctx context.Context) error {
 }
 
 // look handles what happens next, or waits for lookInterval. It returns false if ctx has ended.
-func (c *chat) look(ctx context.Context) bool {
+func (c *Session) look(ctx context.Context) bool {
 	brief, cancel := context.WithTimeout(ctx, lookInterval)
 	defer cancel()
 	c.step(brief, nil)
@@ -59,7 +59,7 @@ func (c *chat) look(ctx context.Context) bool {
 }
 
 // awaitLastWhispers gives whispers to people who are here a moment to arrive.
-func (c *chat) awaitLastWhispers(ctx context.Context) {
+func (c *Session) awaitLastWhispers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), farewellTime)
 	defer cancel()
 	waiting := c.talk.AwaitWhispers(ctx)
@@ -74,8 +74,8 @@ func (c *chat) awaitLastWhispers(ctx context.Context) {
 }
 
 // inputEnded returns an error if a line of a script was not sent. A person has seen it on the screen.
-func (c *chat) inputEnded() error {
-	if c.isScript && c.unsent > 0 {
+func (c *Session) inputEnded() error {
+	if c.isPiped && c.unsent > 0 {
 		return fmt.Errorf("lines that were not sent: %d", c.unsent)
 	}
 	return nil
@@ -83,13 +83,13 @@ func (c *chat) inputEnded() error {
 
 // awaitFiles keeps the chat of a script until its files have arrived. Receivers get --wait to ask for
 // them.
-func (c *chat) awaitFiles(ctx context.Context) error {
+func (c *Session) awaitFiles(ctx context.Context) error {
 	if c.files.stats().Files == 0 && len(c.files.untaken) == 0 && len(c.files.inboxOnly) == 0 {
 		return nil
 	}
 	c.note("Waiting until the files have arrived.")
 	var last content.Stats
-	stall := c.mesh.MTU().NewStall(c.node.Peers)
+	stall := c.opt.MTU.NewStall(c.node.Peers)
 	for changed := time.Now(); ; {
 		if !c.look(ctx) {
 			return errors.New("stopped before the files had arrived")
@@ -107,10 +107,10 @@ func (c *chat) awaitFiles(ctx context.Context) error {
 		switch {
 		case quiet >= 0 && c.files.missing() <= int(st.Had):
 			return nil
-		case quiet >= c.wait && isKept:
+		case quiet >= c.opt.Wait && isKept:
 			c.note("A file has reached nobody yet. People can /get it whenever this chat runs.")
 			return nil
-		case quiet >= c.wait:
+		case quiet >= c.opt.Wait:
 			return errors.New("a file has reached nobody: the receivers need to /get it within --wait, or zyre chat --inbox FOLDER and room in it")
 		}
 	}

@@ -20,7 +20,7 @@ type download struct {
 }
 
 // get saves an attachment in the background.
-func (c *chat) get(ctx context.Context, which string) {
+func (c *Session) get(ctx context.Context, which string) {
 	m, ok := c.findAttachment(which)
 	name := console.Escape(m.File.Name)
 	switch {
@@ -46,7 +46,7 @@ func (c *chat) get(ctx context.Context, which string) {
 		}
 		defer file.Close() // it is only read
 		defer context.AfterFunc(ctx, func() { _ = file.Close() })()
-		path, err = saveNew(downloadFolder(c.content.Inbox), safeName(m.File.Name), file)
+		path, err = saveNew(downloadFolder(c.opt.Content.Inbox), safeName(m.File.Name), file)
 		return err
 	}, func(err error) {
 		c.downloads = slices.DeleteFunc(c.downloads, func(other *download) bool { return other == d })
@@ -62,13 +62,13 @@ func (c *chat) get(ctx context.Context, which string) {
 }
 
 // showProgress shows how far the downloads are, and repeats that as long as d is among them.
-func (c *chat) showProgress(d *download) {
+func (c *Session) showProgress(d *download) {
 	var parts []string
 	for _, d := range c.downloads {
 		percent := 100 * d.have.Load() / max(1, d.File.Size)
 		parts = append(parts, fmt.Sprintf("Getting %d %% of %s: %s", percent, console.SizeText(d.File.Size), console.Escape(d.File.Name)))
 	}
-	c.display.progress(strings.Join(parts, "; "))
+	c.display.Progress(strings.Join(parts, "; "))
 	if slices.Contains(c.downloads, d) {
 		c.after(lookInterval, func() { c.showProgress(d) })
 	}
@@ -76,14 +76,14 @@ func (c *chat) showProgress(d *download) {
 
 // findAttachment returns the message that the argument of /get means. Of several files with one name,
 // that is the latest that the user has not taken yet.
-func (c *chat) findAttachment(which string) (talk.Message, bool) {
+func (c *Session) findAttachment(which string) (talk.Message, bool) {
 	if n, err := strconv.Atoi(which); err == nil {
-		if m, ok := c.style.numbered(n); ok {
+		if m, ok := c.style.Numbered(n); ok {
 			return m, true
 		}
 	}
 	var offers []talk.Message
-	for _, room := range append(c.talk.Rooms(), whispers) {
+	for _, room := range append(c.talk.Rooms(), talk.Whispers) {
 		for _, m := range c.seat.Messages(room, -1) {
 			isMeant := which == "" || m.File.Name == which || lookup.SameName(m.File.Name, unquoted(which))
 			if m.File != (talk.File{}) && !m.Own && isMeant {

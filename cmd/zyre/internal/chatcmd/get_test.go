@@ -15,7 +15,9 @@ func TestTwoFilesOfOneNameBothStay(t *testing.T) {
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home)
 	downloads := filepath.Join(home, "Downloads")
-	must(t, os.Mkdir(downloads, 0o700))
+	if err := os.Mkdir(downloads, 0o700); err != nil {
+		t.Fatal(err)
+	}
 	port := clitest.Port(t)
 	bob := clitest.StartChat(t, port, "bob")
 	carol := clitest.StartChat(t, port, "carol")

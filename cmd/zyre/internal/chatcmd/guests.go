@@ -12,35 +12,35 @@ import (
 )
 
 // startPage serves the page for guests, if the user wants one.
-func (c *chat) startPage(ctx context.Context) (err error) {
-	if c.web.Address == "" {
+func (c *Session) startPage(ctx context.Context) (err error) {
+	if c.opt.Web.Address == "" {
 		return nil
 	}
-	opt := c.web
-	opt.Notice = func(text string) { c.display.note(console.Escape(text)) }
-	c.page, err = web.Start(ctx, c.talk, opt)
+	opt := c.opt.Web
+	opt.Notice = func(text string) { c.display.Note(console.Escape(text)) }
+	c.server, err = web.Start(ctx, c.talk, opt)
 	return err
 }
 
 // showLink shows what guests need, and what their host should know.
-func (c *chat) showLink() {
-	urls := c.page.URLs()
-	for _, warning := range c.page.Warnings() {
+func (c *Session) showLink() {
+	urls := c.server.URLs()
+	for _, warning := range c.server.Warnings() {
 		c.note("%s", console.Escape(warning))
 	}
-	c.display.link(urls, web.QR(urls[0], c.style.On))
+	c.display.Link(urls, web.QR(urls[0], c.style.On))
 }
 
-func (c *chat) link(argument string) {
+func (c *Session) link(argument string) {
 	switch {
-	case c.page == nil:
+	case c.server == nil:
 		c.note("This chat has no page for guests. Start it with --web :8080.")
 	case argument == "":
 		c.showLink()
 	case !strings.EqualFold(argument, "new"):
 		c.note("Write /link to see the link, or /link new to replace it.")
 	default:
-		if err := c.page.RenewLink(); err != nil {
+		if err := c.server.RenewLink(); err != nil {
 			c.note("Trouble with the new link: %s", console.Escape(err.Error()))
 		} else {
 			c.note("The old link admits nobody any more. Your guests stay: /kick dismisses one.")
@@ -50,7 +50,7 @@ func (c *chat) link(argument string) {
 }
 
 // kick dismisses a guest of this chat. A namesake elsewhere is never meant.
-func (c *chat) kick(name string) {
+func (c *Session) kick(name string) {
 	name = unquoted(name)
 	if name == "" {
 		c.note("Which guest? /kick GUEST")

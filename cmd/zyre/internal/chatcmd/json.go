@@ -37,29 +37,29 @@ type jsonLines struct {
 	out *console.Printer
 }
 
-func newJSONLines(out *console.Printer, errs io.Writer, st *style) *jsonLines {
+func newJSONLines(out *console.Printer, errs io.Writer, st *Style) *jsonLines {
 	t := newTranscript(&plainScreen{out: errs}, st, true)
 	t.bullet = ""
 	return &jsonLines{t, out}
 }
 
-func (j *jsonLines) refresh() { _ = j.out.Flush() } // the last Flush returns the error
+func (j *jsonLines) Refresh() { _ = j.out.Flush() } // the last Flush returns the error
 
-func (j *jsonLines) said(m talk.Message) {
+func (j *jsonLines) Said(m talk.Message) {
 	j.isNew(m)
 	switch {
 	case m.Own:
 	case m.Plain: // it was printed as an event of the node
-	case m.Room == whispers:
+	case m.Room == talk.Whispers:
 		j.print("WHISPER", m, j.out.ProofOf(m.From.Node))
 	default:
 		j.print("SHOUT", m, j.out.ProofOf(m.From.Node))
 	}
 }
 
-func (j *jsonLines) recalled(room string, messages []talk.Message) {
+func (j *jsonLines) Recalled(room string, messages []talk.Message) {
 	for _, m := range messages {
-		if room != whispers && j.isNew(m) {
+		if room != talk.Whispers && j.isNew(m) {
 			j.print("HISTORY", m, console.Proof{})
 		}
 	}
@@ -81,14 +81,14 @@ func (j *jsonLines) print(kind string, m talk.Message, proof console.Proof) {
 	default:
 		line.Member = m.From.Member
 	}
-	if n := j.style.number(m); n > 0 {
+	if n := j.style.Number(m); n > 0 {
 		line.File = &jsonFile{m.File, n}
 	}
 	j.out.Object(line)
 }
 
-func (j *jsonLines) link(urls, code []string) {
+func (j *jsonLines) Link(urls, code []string) {
 	j.out.Object(jsonPage{Type: "PAGE", URL: urls[0]})
-	j.refresh()
-	j.transcript.link(urls, code)
+	j.Refresh()
+	j.transcript.Link(urls, code)
 }

@@ -22,9 +22,9 @@ func TestOnlyAnAuthorHasProof(t *testing.T) {
 		{talk.Message{From: guest}, `[""],"time":"0001-01-01T00:00:00Z","guest":{"id":"1234","host":"ann"}}`},
 	} {
 		var out strings.Builder
-		j := newJSONLines(console.NewPrinter(&out, true), io.Discard, newStyle(console.Palette{}, nil))
+		j := newJSONLines(console.NewPrinter(&out, true), io.Discard, NewStyle(console.Palette{}, nil))
 		j.print("SHOUT", tt.message, console.Proof{Key: "k", Member: "ann"})
-		j.refresh()
+		j.Refresh()
 		if !strings.HasSuffix(out.String(), tt.ends+"\n") {
 			t.Errorf("%s does not end with %s", &out, tt.ends)
 		}

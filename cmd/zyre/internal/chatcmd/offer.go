@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/publishcmd"
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
@@ -21,7 +20,7 @@ const longCopy = 20_000_000
 
 // file offers a copy of a file to the current room. Chats take it with /get, and inboxes by package
 // content.
-func (c *chat) file(ctx context.Context, path string) {
+func (c *Session) file(ctx context.Context, path string) {
 	switch {
 	case path == "":
 		c.note("Which file? /file PATH")
@@ -33,7 +32,7 @@ func (c *chat) file(ctx context.Context, path string) {
 	path = typedPath(path)
 	name := filepath.Base(path)
 	room := c.room
-	size, err := publishcmd.Publishable(path)
+	size, err := c.opt.Publishing.Check(path)
 	if err == nil {
 		err = c.files.attach()
 	}
@@ -64,7 +63,7 @@ func (c *chat) file(ctx context.Context, path string) {
 				console.Escape(name), console.Escape(room), console.Escape(attachErr.Error()))
 		case publishErr != nil:
 			c.note("Everybody in %s can /get %s, but it goes to no --inbox: %s.", console.Escape(room), console.Escape(name), console.Escape(publishErr.Error()))
-		case !c.isScript:
+		case !c.isPiped:
 			c.note("People in %s can take %s while you are here, or somebody who has taken it.", console.Escape(room), console.Escape(name))
 		default:
 			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here. The others can /get it.", console.Escape(name), console.Escape(room))
@@ -92,14 +91,14 @@ func nameInInbox(room []talk.Message, name string) string {
 }
 
 // send offers a copy of a file to one person.
-func (c *chat) send(ctx context.Context, rest string) {
+func (c *Session) send(ctx context.Context, rest string) {
 	to, path, ok := c.receivers("/send", "PATH", rest)
 	if !ok {
 		return
 	}
 	path = typedPath(path)
 	name := filepath.Base(path)
-	size, err := publishcmd.Publishable(path)
+	size, err := c.opt.Publishing.Check(path)
 	if err != nil {
 		c.refuse(err)
 		return
@@ -114,17 +113,17 @@ func (c *chat) send(ctx context.Context, rest string) {
 			c.refuse(err)
 			return
 		}
-		c.note("%s can take %s while this chat runs.", c.style.who(to[0].Who), console.Escape(name))
+		c.note("%s can take %s while this chat runs.", c.style.Who(to[0].Who), console.Escape(name))
 	})
 }
 
 // copyFile runs a job that offers a file.
-func (c *chat) copyFile(name string, size int64, job func() error, done func(error)) {
+func (c *Session) copyFile(name string, size int64, job func() error, done func(error)) {
 	c.markRead()
 	if size >= longCopy {
 		c.note("Copying %s, to send %s as it is now.", console.SizeText(size), console.Escape(name))
 	}
-	if size >= longCopy && !c.isScript {
+	if size >= longCopy && !c.isPiped {
 		c.inBackground(job, done)
 	} else {
 		c.inTurn(job, done)
@@ -141,9 +140,9 @@ func withFile(path string, use func(io.Reader) error) error {
 }
 
 // seeTaken tells the user that somebody has fetched a file of theirs.
-func (c *chat) seeTaken(m talk.Message, by talk.Who) {
+func (c *Session) seeTaken(m talk.Message, by talk.Who) {
 	delete(c.files.untaken, m.ID)
-	c.note("%s has taken %s.", c.style.who(by), console.Escape(m.File.Name))
+	c.note("%s has taken %s.", c.style.Who(by), console.Escape(m.File.Name))
 }
 
 // typedPath is a path as people type it, with ~ for their home, and as terminals write it

@@ -28,7 +28,7 @@ var (
 // draftOf returns pasted text for the input line. Several lines are no command.
 func draftOf(pasted string) string {
 	pasted = strings.Trim(pasted, "\r\n")
-	visible := strings.TrimLeftFunc(pasted, isInvisible)
+	visible := strings.TrimLeftFunc(pasted, IsInvisible)
 	if rest, ok := strings.CutPrefix(visible, "/"); ok && strings.ContainsAny(rest, "\r\n") {
 		pasted = strings.TrimSuffix(pasted, visible) + draftSlash + rest
 	}
@@ -36,11 +36,11 @@ func draftOf(pasted string) string {
 }
 
 // inputOf returns what the user means by a draft.
-func inputOf(draft string) input {
+func inputOf(draft string) Input {
 	before, _, hasSlash := strings.Cut(draft, draftSlash)
-	return input{
-		line:   strings.TrimRight(fromDraft.Replace(draft), "\n"),
-		isText: hasSlash && strings.TrimLeftFunc(before, isInvisible) == "",
+	return Input{
+		Line:   strings.TrimRight(fromDraft.Replace(draft), "\n"),
+		IsText: hasSlash && strings.TrimLeftFunc(before, IsInvisible) == "",
 	}
 }
 

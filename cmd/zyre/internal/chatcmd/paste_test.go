@@ -10,12 +10,12 @@ import (
 func TestPastedLinesAreNoCommand(t *testing.T) {
 	for _, tt := range []struct {
 		typed, pasted string
-		want          input
+		want          Input
 	}{
-		{"", "/quit\n", input{line: "/quit"}},
-		{"", "/quit\r\nnow", input{line: "/quit\nnow", isText: true}},
-		{"", "  // a\r\tb\r", input{line: "  // a\n\tb", isText: true}},
-		{"/w bob ", "/etc\n/usr", input{line: "/w bob /etc\n/usr"}},
+		{"", "/quit\n", Input{Line: "/quit"}},
+		{"", "/quit\r\nnow", Input{Line: "/quit\nnow", IsText: true}},
+		{"", "  // a\r\tb\r", Input{Line: "  // a\n\tb", IsText: true}},
+		{"/w bob ", "/etc\n/usr", Input{Line: "/w bob /etc\n/usr"}},
 	} {
 		if got := inputOf(tt.typed + draftOf(tt.pasted)); got != tt.want {
 			t.Errorf("%q after %q is %+v, want %+v", tt.pasted, tt.typed, got, tt.want)

@@ -10,24 +10,24 @@ import (
 )
 
 // peers lists who is here, and who is away.
-func (c *chat) peers() {
+func (c *Session) peers() {
 	people := c.seat.People()
 	var lines []string
 	if !slices.ContainsFunc(people, func(p talk.Person) bool { return p.Here }) {
 		lines = append(lines, "Nobody else is here.")
 	}
 	for _, p := range people {
-		lines = append(lines, fmt.Sprintf("%s %s, %s", c.style.Name(console.Escape(p.String())), shortID(p.Address), c.whereabouts(p)))
+		lines = append(lines, fmt.Sprintf("%s %s, %s", c.style.Name(console.Escape(p.String())), ShortID(p.Address), c.whereabouts(p)))
 	}
-	c.display.list(lines)
+	c.display.List(lines)
 }
 
-func (c *chat) whereabouts(p talk.Person) string {
+func (c *Session) whereabouts(p talk.Person) string {
 	switch {
 	case !p.Here && p.Seen.IsZero():
 		return "away"
 	case !p.Here:
-		return "away since " + p.Seen.Local().Format(dateAndTime)
+		return "away since " + p.Seen.Local().Format(DateAndTime)
 	}
 	groups := p.Rooms
 	if peer, ok := c.node.Peer(p.Node); ok {
@@ -44,7 +44,7 @@ func (c *chat) whereabouts(p talk.Person) string {
 }
 
 // hostOf returns the person who runs a node. name is that of the node, in case it has left.
-func (c *chat) hostOf(node zyre.ID, name string) talk.Who {
+func (c *Session) hostOf(node zyre.ID, name string) talk.Who {
 	address := talk.Address{Node: node}
 	for _, p := range c.seat.People() {
 		if p.Address == address {
@@ -54,14 +54,14 @@ func (c *chat) hostOf(node zyre.ID, name string) talk.Who {
 	return talk.Who{Address: address, Name: name, Doubtful: true}
 }
 
-func (c *chat) nick(name string) {
+func (c *Session) nick(name string) {
 	if name == "" {
-		c.note("You are %s. /nick NAME changes that.", c.style.who(c.seat.Self()))
+		c.note("You are %s. /nick NAME changes that.", c.style.Who(c.seat.Self()))
 		return
 	}
 	if err := c.seat.Rename(unquoted(name)); err != nil {
 		c.note("Not renamed: %s", console.Escape(err.Error()))
 		return
 	}
-	c.note("You are now called %s.", c.style.who(c.seat.Self()))
+	c.note("You are now called %s.", c.style.Who(c.seat.Self()))
 }

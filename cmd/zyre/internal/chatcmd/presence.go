@@ -17,8 +17,8 @@ const (
 	maxCrowd  = 3
 )
 
-// chatPeer is what the user was told about a peer.
-type chatPeer struct {
+// announcedPeer is what the user was told about a peer.
+type announcedPeer struct {
 	groups    []string // of ours
 	sends     bool     // files
 	isChat    bool     // /get takes its files
@@ -26,42 +26,42 @@ type chatPeer struct {
 	isBrief   bool     // it is a command that only sends or looks, which the chat does not announce
 }
 
-func (v *chatPeer) forget(group string) {
+func (v *announcedPeer) forget(group string) {
 	v.groups = slices.DeleteFunc(v.groups, func(g string) bool { return g == group })
 }
 
 // seeNode tells the user who comes and goes.
-func (c *chat) seeNode(ev *zyre.Event, who talk.Who) {
+func (c *Session) seeNode(ev *zyre.Event, who talk.Who) {
 	if c.out.JSON {
 		c.out.Event(ev)
 	}
 	v := c.present[ev.Peer]
 	switch {
 	case ev.Kind == zyre.Enter:
-		c.entered(ev, c.style.who(who))
+		c.entered(ev, c.style.Who(who))
 	case v == nil:
 	case ev.Kind == zyre.Join:
-		c.joined(v, ev.Group, c.style.who(who))
+		c.joined(v, ev.Group, c.style.Who(who))
 	case ev.Kind == zyre.Leave && slices.Contains(v.groups, ev.Group):
 		v.forget(ev.Group)
-		c.note("%s left %s", c.style.who(who), console.Escape(ev.Group))
+		c.note("%s left %s", c.style.Who(who), console.Escape(ev.Group))
 	case ev.Kind == zyre.Exit:
 		delete(c.present, ev.Peer)
 		// After a laptop has slept, all its peers are replaced at once. The side column shows who is here.
-		if ev.Reason == zyre.ReasonReplaced && c.hasWindow() {
+		if ev.Reason == zyre.ReasonReplaced && IsWindow(c.screen) {
 			c.crowded = time.Now()
 		} else if !v.isBrief {
-			c.note("%s %s", c.style.who(who), v.farewell(ev))
+			c.note("%s %s", c.style.Who(who), v.farewell(ev))
 		}
-	case ev.Kind == zyre.Evasive && !c.hasWindow(): // its side column shows that
-		c.note("%s is quiet; asking", c.style.who(who))
+	case ev.Kind == zyre.Evasive && !IsWindow(c.screen): // its side column shows that
+		c.note("%s is quiet; asking", c.style.Who(who))
 	case ev.Kind == zyre.Silent:
-		c.note("%s does not answer", c.style.who(who))
+		c.note("%s does not answer", c.style.Who(who))
 	}
 }
 
-func (c *chat) entered(ev *zyre.Event, who string) {
-	v := &chatPeer{isChat: ev.Headers[talk.Header] != "", catchesUp: c.talk.CatchesUp(ev.Headers)}
+func (c *Session) entered(ev *zyre.Event, who string) {
+	v := &announcedPeer{isChat: ev.Headers[talk.Header] != "", catchesUp: c.talk.CatchesUp(ev.Headers)}
 	c.present[ev.Peer] = v
 	p, _ := c.node.Peer(ev.Peer) // it has no groups if it has left again
 	v.groups = slices.DeleteFunc(slices.Clone(p.Groups), func(g string) bool { return !c.hasRoom(g) })
@@ -73,7 +73,7 @@ func (c *chat) entered(ev *zyre.Event, who string) {
 	if len(v.groups) > 0 {
 		where = "in " + console.GroupList(v.groups)
 	}
-	isCrowd := c.hasWindow() && time.Since(c.crowded) < crowdTime && len(c.present) > maxCrowd
+	isCrowd := IsWindow(c.screen) && time.Since(c.crowded) < crowdTime && len(c.present) > maxCrowd
 	switch {
 	case !isCrowd:
 		c.note("%s is here, %s", who, where)
@@ -87,7 +87,7 @@ func (c *chat) entered(ev *zyre.Event, who string) {
 }
 
 // joined tells the user about a group that entered has not mentioned.
-func (c *chat) joined(v *chatPeer, group, who string) {
+func (c *Session) joined(v *announcedPeer, group, who string) {
 	if !v.isChat {
 		c.offered(who, v, []string{group})
 	}
@@ -110,7 +110,7 @@ var exitTexts = map[string]string{
 	zyre.ReasonRevoked:  "may no longer join",
 }
 
-func (v *chatPeer) farewell(exit *zyre.Event) string {
+func (v *announcedPeer) farewell(exit *zyre.Event) string {
 	text, ok := exitTexts[exit.Reason]
 	if !ok {
 		text = "is gone: " + exit.Reason

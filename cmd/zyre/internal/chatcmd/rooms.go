@@ -9,24 +9,24 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 )
 
-func (c *chat) hasRoom(room string) bool { return slices.Contains(c.talk.Rooms(), room) }
+func (c *Session) hasRoom(room string) bool { return slices.Contains(c.talk.Rooms(), room) }
 
-func (c *chat) setRoom(room string) {
+func (c *Session) setRoom(room string) {
 	c.room = room
 	c.toldAlone = false
-	c.display.setRoom(room)
-	c.screen.prompt(c.style.Strong(console.Escape(room)) + "> ")
+	c.display.SetRoom(room)
+	c.screen.Prompt(c.style.Strong(console.Escape(room)) + "> ")
 }
 
 // markRead notes that the user has seen the current room and the whispers.
-func (c *chat) markRead() {
+func (c *Session) markRead() {
 	c.talk.MarkRead(c.room)
-	c.talk.MarkRead(whispers)
-	c.display.refresh()
+	c.talk.MarkRead(talk.Whispers)
+	c.display.Refresh()
 }
 
 // ownRoom returns the room of the user that reads like name, or name.
-func (c *chat) ownRoom(name string) string {
+func (c *Session) ownRoom(name string) string {
 	own := c.talk.Rooms()
 	if i := slices.IndexFunc(own, func(room string) bool { return lookup.SameName(room, name) }); i >= 0 && !c.hasRoom(name) {
 		return own[i]
@@ -36,24 +36,22 @@ func (c *chat) ownRoom(name string) string {
 
 // knownRoom returns the room that the user or a peer is in under that name, or name. A person need not
 // mind the case.
-func (c *chat) knownRoom(name string) string {
+func (c *Session) knownRoom(name string) string {
 	name = c.ownRoom(lookup.FindGroup(c.node, name))
 	known := append(c.talk.Rooms(), console.TalkGroups(c.node.PeerGroups())...)
 	i := slices.IndexFunc(known, func(room string) bool { return strings.EqualFold(room, name) })
-	if c.isScript || i < 0 || slices.Contains(known, name) {
+	if c.isPiped || i < 0 || slices.Contains(known, name) {
 		return name
 	}
 	return known[i]
 }
 
 // company returns the other people who are in a room now.
-func (c *chat) company(room string) []talk.Person {
-	return slices.DeleteFunc(c.seat.People(), func(p talk.Person) bool { return !isIn(p, room) })
+func (c *Session) company(room string) []talk.Person {
+	return slices.DeleteFunc(c.seat.People(), func(p talk.Person) bool { return !p.IsIn(room) })
 }
 
-func isIn(p talk.Person, room string) bool { return p.Here && slices.Contains(p.Rooms, room) }
-
-func (c *chat) join(room string) {
+func (c *Session) join(room string) {
 	if room == "" {
 		c.note("Which group? /join GROUP")
 		return
@@ -61,7 +59,7 @@ func (c *chat) join(room string) {
 	room = c.knownRoom(room)
 	if err := c.talk.Join(room); err != nil {
 		c.notSent("Not joined: %s", console.Escape(err.Error()))
-		if c.isScript {
+		if c.isPiped {
 			c.setRoom("") // its next lines are not meant for the current room
 		}
 		return
@@ -70,7 +68,7 @@ func (c *chat) join(room string) {
 	c.setRoom(room)
 	var names []string
 	for _, p := range c.company(room) {
-		names = append(names, c.style.who(p.Who))
+		names = append(names, c.style.Who(p.Who))
 		if v := c.present[p.Node]; v != nil && !slices.Contains(v.groups, room) {
 			v.groups = append(v.groups, room)
 		}
@@ -81,7 +79,7 @@ func (c *chat) join(room string) {
 	c.note("You are in %s now, with %s.", console.Escape(room), strings.Join(names, ", "))
 }
 
-func (c *chat) leave(room string) {
+func (c *Session) leave(room string) {
 	if room == "" {
 		room = c.room
 	}

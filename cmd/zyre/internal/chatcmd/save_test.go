@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
-
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
 func TestSafeName(t *testing.T) {
@@ -31,8 +29,11 @@ func TestSaveNewKeepsWhatIsThere(t *testing.T) {
 		_, err := saveNew(dir, "plan.txt", strings.NewReader(text))
 		must(t, err)
 	}
-	clitest.WantFile(t, filepath.Join(dir, "plan.txt"), "first")
-	clitest.WantFile(t, filepath.Join(dir, "plan (3).txt"), "second")
+	for name, want := range map[string]string{"plan.txt": "first", "plan (3).txt": "second"} {
+		if got, err := os.ReadFile(filepath.Join(dir, name)); err != nil || string(got) != want {
+			t.Errorf("%s contains %q, %v; want %q", name, got, err, want)
+		}
+	}
 
 	broken := errors.New("broken")
 	if _, err := saveNew(dir, "half", io.MultiReader(strings.NewReader("a"), iotest.ErrReader(broken))); !errors.Is(err, broken) {

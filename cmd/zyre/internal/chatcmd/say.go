@@ -16,18 +16,18 @@ const sendTimeout = 3 * time.Second
 
 // say says text in the current room. Piped lines wait as long as a slow peer stays, because a script is
 // easily faster than a link.
-func (c *chat) say(ctx context.Context, text string) {
+func (c *Session) say(ctx context.Context, text string) {
 	room := c.room
 	if room == "" {
 		c.notSent("You are in no group. /join one, or whisper with /w.")
 		return
 	}
-	if !c.isScript { // that would cost a script more than sending does
+	if !c.isPiped { // that would cost a script more than sending does
 		c.markRead()
 	}
 	isRaw := false
 	c.inTurn(func() (err error) {
-		if c.isScript {
+		if c.isPiped {
 			isRaw, err = c.talk.SayRaw(ctx, room, text)
 			return err
 		}
@@ -49,7 +49,7 @@ func (c *chat) say(ctx context.Context, text string) {
 }
 
 // tellIfAlone says once what becomes of a message that nobody reads now.
-func (c *chat) tellIfAlone() {
+func (c *Session) tellIfAlone() {
 	isAlone := len(c.node.PeersByGroup(c.room)) == 0 && len(c.company(c.room)) == 0
 	if isAlone && !c.toldAlone && c.talk.History() == talk.Shared {
 		c.note("Nobody else is in %s now. Others get this from the history when they meet your chat.", console.Escape(c.room))
@@ -57,14 +57,14 @@ func (c *chat) tellIfAlone() {
 	c.toldAlone = isAlone
 }
 
-func (c *chat) whisper(ctx context.Context, rest string) {
+func (c *Session) whisper(ctx context.Context, rest string) {
 	to, text, ok := c.receivers("/w", "TEXT", rest)
 	if !ok {
 		return
 	}
 	c.markRead()
 	whisperTo := func(p talk.Person) error {
-		if c.isScript {
+		if c.isPiped {
 			_, err := c.talk.WhisperRaw(ctx, p.Who, text)
 			return err
 		}
@@ -86,7 +86,7 @@ func (c *chat) whisper(ctx context.Context, rest string) {
 
 // receivers returns the people whom the first argument of a command names, and the second argument.
 // Otherwise, it tells the user what is wrong. what is the name of the second argument.
-func (c *chat) receivers(command, what, arguments string) (to []talk.Person, rest string, ok bool) {
+func (c *Session) receivers(command, what, arguments string) (to []talk.Person, rest string, ok bool) {
 	name, rest, err := nameAndRest(command, what, arguments)
 	if err != nil {
 		c.notSent("%v", err)

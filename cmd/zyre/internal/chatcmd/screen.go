@@ -14,54 +14,66 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// A screen is where a chat reads the user's lines.
-type screen interface {
-	// start is called once, when the chat is ready to be shown.
-	start(core *talk.Chat, st *style, complete completer)
-	// readLine waits for a line of the user. Its error is io.EOF when there are no more.
-	readLine() input
-	// prompt sets the prompt of the next line.
-	prompt(text string)
-	// bell rings the bell of a terminal.
-	bell()
-	// logs is where any goroutine can write log lines without spoiling the screen.
-	logs() io.Writer
-	// palette returns the colors of the screen.
-	palette() console.Palette
-	// close restores the terminal. It may be called again.
-	close()
+// A Screen is where a chat reads the user's lines.
+type Screen interface {
+	// Start is called once, when the chat is ready to be shown.
+	Start(core *talk.Chat, st *Style, complete Completer)
+	// ReadLine waits for a line of the user. Its error is io.EOF when there are no more.
+	ReadLine() Input
+	// Prompt sets the prompt of the next line.
+	Prompt(text string)
+	// Bell rings the bell of a terminal.
+	Bell()
+	// Logs is where any goroutine can write log lines without spoiling the screen.
+	Logs() io.Writer
+	// Palette returns the colors of the screen.
+	Palette() console.Palette
+	// Close restores the terminal. It may be called again.
+	Close()
 }
 
 // A lineScreen is a screen on which a line stays as it was printed.
 type lineScreen interface {
-	screen
+	Screen
 	// print shows lines. Any goroutine may call it, also while readLine waits.
 	print(lines ...string)
 }
 
-// input is a line of the user, or the error that ended the input.
-type input struct {
-	line   string
-	isText bool // it is no command, even if it begins with a slash
-	err    error
+// Input is a line of the user, or the error that ended the input.
+type Input struct {
+	Line   string
+	IsText bool // it is no command, even if it begins with a slash
+	Err    error
 }
 
-// isKeyboard reports whether a person types the input.
-func isKeyboard(in io.Reader) bool {
+// IsKeyboard reports whether a person types the input.
+func IsKeyboard(in io.Reader) bool {
 	f, ok := in.(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// openScreen returns a window if in and out are terminals, or lines with a prompt if
-// lines is set. Otherwise, it returns plain lines.
-func openScreen(in io.Reader, out, errs io.Writer, lines bool) (screen, error) {
-	if !isKeyboard(in) || !console.IsTerminal(out) {
+// OpenScreen returns a full-screen window if in and out are terminals, or a prompt if lines is also set.
+// Otherwise, it returns a screen that reads and writes plain lines.
+func OpenScreen(in io.Reader, out, errs io.Writer, lines bool) (Screen, error) {
+	if !IsKeyboard(in) || !console.IsTerminal(out) {
 		return &plainScreen{in: bufio.NewReader(in), out: out, errs: errs}, nil
 	}
 	if lines {
 		return openTerminal(in.(*os.File), out.(*os.File), errs)
 	}
 	return newWindow(in, out, errs), nil
+}
+
+// IsPiped reports whether a screen reads and writes plain lines, as for a script.
+func IsPiped(s Screen) bool {
+	_, ok := s.(*plainScreen)
+	return ok
+}
+
+// IsWindow reports whether a screen is the full-screen window.
+func IsWindow(s Screen) bool {
+	_, ok := s.(*window)
+	return ok
 }
 
 // plainScreen reads and writes lines, for pipes and files.
@@ -78,20 +90,20 @@ func (s *plainScreen) print(lines ...string) {
 	_, _ = fmt.Fprintln(s.out, strings.Join(lines, "\n")) // a closed pipe ends the process by signal
 }
 
-func (s *plainScreen) readLine() input {
+func (s *plainScreen) ReadLine() Input {
 	var line []byte
 	for {
 		part, err := s.in.ReadSlice('\n')
 		line = append(line, part...)
 		switch {
 		case err == nil:
-			return input{line: trimEnd(line)}
+			return Input{Line: trimEnd(line)}
 		case err == io.EOF && len(line) > 0:
-			return input{line: trimEnd(line)}
+			return Input{Line: trimEnd(line)}
 		case err != bufio.ErrBufferFull:
-			return input{err: err}
+			return Input{Err: err}
 		case len(line) > console.MaxLine:
-			return input{err: fmt.Errorf("a line of input is longer than %d bytes", console.MaxLine)}
+			return Input{Err: fmt.Errorf("a line of input is longer than %d bytes", console.MaxLine)}
 		}
 	}
 }
@@ -108,9 +120,9 @@ func trimEnd(line []byte) string {
 	return string(line[:n])
 }
 
-func (s *plainScreen) start(*talk.Chat, *style, completer) {}
-func (s *plainScreen) bell()                               {}
-func (s *plainScreen) prompt(string)                       {}
-func (s *plainScreen) logs() io.Writer                     { return s.errs }
-func (s *plainScreen) palette() console.Palette            { return console.Palette{} }
-func (s *plainScreen) close()                              {}
+func (s *plainScreen) Start(*talk.Chat, *Style, Completer) {}
+func (s *plainScreen) Bell()                               {}
+func (s *plainScreen) Prompt(string)                       {}
+func (s *plainScreen) Logs() io.Writer                     { return s.errs }
+func (s *plainScreen) Palette() console.Palette            { return console.Palette{} }
+func (s *plainScreen) Close()                              {}

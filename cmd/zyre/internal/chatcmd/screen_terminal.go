@@ -48,7 +48,7 @@ func openTerminal(in, out *os.File, errs io.Writer) (*terminalScreen, error) {
 	return s, nil
 }
 
-func (s *terminalScreen) start(_ *talk.Chat, _ *style, complete completer) {
+func (s *terminalScreen) Start(_ *talk.Chat, _ *Style, complete Completer) {
 	s.t.AutoCompleteCallback = func(line string, pos int, key rune) (string, int, bool) {
 		if key != '\t' || pos != len(line) {
 			return "", 0, false
@@ -60,28 +60,28 @@ func (s *terminalScreen) start(_ *talk.Chat, _ *style, complete completer) {
 
 func (s *terminalScreen) print(lines ...string) { _, _ = fmt.Fprintln(s.t, strings.Join(lines, "\n")) }
 
-// readLine ends with io.EOF on Ctrl-C, and on Ctrl-D in an empty line.
-func (s *terminalScreen) readLine() input {
+// ReadLine ends with io.EOF on Ctrl-C, and on Ctrl-D in an empty line.
+func (s *terminalScreen) ReadLine() Input {
 	draft, err := s.t.ReadLine()
 	if err != nil {
-		return input{err: err}
+		return Input{Err: err}
 	}
 	return inputOf(draft)
 }
 
-func (s *terminalScreen) bell()                    { _, _ = io.WriteString(s.out, "\a") }
-func (s *terminalScreen) prompt(text string)       { s.t.SetPrompt(text) }
-func (s *terminalScreen) palette() console.Palette { return s.colors }
+func (s *terminalScreen) Bell()                    { _, _ = io.WriteString(s.out, "\a") }
+func (s *terminalScreen) Prompt(text string)       { s.t.SetPrompt(text) }
+func (s *terminalScreen) Palette() console.Palette { return s.colors }
 
-// logs writes above the prompt if standard error is this terminal too.
-func (s *terminalScreen) logs() io.Writer {
+// Logs writes above the prompt if standard error is this terminal too.
+func (s *terminalScreen) Logs() io.Writer {
 	if console.IsTerminal(s.errs) {
 		return s.t
 	}
 	return s.errs
 }
 
-func (s *terminalScreen) close() {
+func (s *terminalScreen) Close() {
 	s.closing.Do(func() {
 		s.unresize()
 		s.t.SetBracketedPasteMode(false)

@@ -12,30 +12,30 @@ import (
 
 func TestPlainScreenReadsLines(t *testing.T) {
 	long := strings.Repeat("x", 10_000)
-	s, err := openScreen(strings.NewReader("one\r\n\n"+long+"\nlast"), io.Discard, io.Discard, false)
+	s, err := OpenScreen(strings.NewReader("one\r\n\n"+long+"\nlast"), io.Discard, io.Discard, false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.close()
+	defer s.Close()
 	for _, want := range []string{"one", "", long, "last"} {
-		if got := s.readLine(); got != (input{line: want}) {
-			t.Fatalf("got %.20q, %v; want %.20q", got.line, got.err, want)
+		if got := s.ReadLine(); got != (Input{Line: want}) {
+			t.Fatalf("got %.20q, %v; want %.20q", got.Line, got.Err, want)
 		}
 	}
-	if err := s.readLine().err; !errors.Is(err, io.EOF) {
+	if err := s.ReadLine().Err; !errors.Is(err, io.EOF) {
 		t.Errorf("after the last line: %v, want io.EOF", err)
 	}
 }
 
 func TestPlainScreenBoundsALine(t *testing.T) {
 	endless := io.LimitReader(zeroes{}, 8*console.MaxLine)
-	s, err := openScreen(endless, io.Discard, io.Discard, false)
+	s, err := OpenScreen(endless, io.Discard, io.Discard, false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.close()
-	if in := s.readLine(); in.err == nil {
-		t.Errorf("a line of %d bytes was read", len(in.line))
+	defer s.Close()
+	if in := s.ReadLine(); in.Err == nil {
+		t.Errorf("a line of %d bytes was read", len(in.Line))
 	}
 }
 
@@ -48,13 +48,13 @@ func (zeroes) Read(b []byte) (int, error) {
 
 func TestPlainScreenHasNoColours(t *testing.T) {
 	var out bytes.Buffer
-	s, err := openScreen(strings.NewReader(""), &out, io.Discard, false)
+	s, err := OpenScreen(strings.NewReader(""), &out, io.Discard, false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.close()
-	s.prompt("> ")
-	s.(lineScreen).print(s.palette().Alarm("careful"))
+	defer s.Close()
+	s.Prompt("> ")
+	s.(lineScreen).print(s.Palette().Alarm("careful"))
 	if got := out.String(); got != "careful\n" {
 		t.Errorf("got %q", got)
 	}

@@ -13,16 +13,16 @@ import (
 // Layouts of times.
 const (
 	timeOfDay   = "15:04"
-	dateAndTime = "2006-01-02 15:04"
+	DateAndTime = "2006-01-02 15:04"
 	shortDate   = "2 Jan 15:04"
 	longDate    = "Monday, 2 January 2006"
 )
 
-// passedOnMark stands before history that has not come from its author.
-const passedOnMark = "»"
+// PassedOnMark stands before history that has not come from its author.
+const PassedOnMark = "»"
 
-// A style turns people and messages into text that is safe for a terminal. Any goroutine may use it.
-type style struct {
+// A Style turns people and messages into text that is safe for a terminal. Any goroutine may use it.
+type Style struct {
 	console.Palette
 	seat *talk.Seat
 
@@ -33,18 +33,18 @@ type style struct {
 	count   int
 }
 
-func newStyle(colors console.Palette, seat *talk.Seat) *style {
-	return &style{Palette: colors, seat: seat}
+func NewStyle(colors console.Palette, seat *talk.Seat) *Style {
+	return &Style{Palette: colors, seat: seat}
 }
 
-func (s *style) peopleChanged() {
+func (s *Style) PeopleChanged() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.here = nil
 }
 
 // hasNamesake reports whether another person who is here has the same name and marks.
-func (s *style) hasNamesake(w talk.Who) bool {
+func (s *Style) hasNamesake(w talk.Who) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.here == nil {
@@ -60,26 +60,26 @@ func (s *style) hasNamesake(w talk.Who) bool {
 	return len(all) > 1 || len(all) == 1 && all[0] != w.Address
 }
 
-func shortID(a talk.Address) string { return strings.ToUpper(a.ID()[:6]) }
+func ShortID(a talk.Address) string { return strings.ToUpper(a.ID()[:6]) }
 
 // label returns a name with its marks, and with its short ID if the name alone could mean somebody else.
-func (s *style) label(w talk.Who) string {
+func (s *Style) label(w talk.Who) string {
 	if !w.IsProved() && s.hasNamesake(w) {
-		return console.Escape(w.String()) + " " + shortID(w.Address)
+		return console.Escape(w.String()) + " " + ShortID(w.Address)
 	}
 	return console.Escape(w.String())
 }
 
-// who is like label, with color.
-func (s *style) who(w talk.Who) string {
+// Who is like label, with color.
+func (s *Style) Who(w talk.Who) string {
 	if w.IsProved() {
 		return s.Good(s.label(w))
 	}
 	return s.Name(s.label(w))
 }
 
-// number returns the number by which /get knows the attachment of a message, or 0 if it has none.
-func (s *style) number(m talk.Message) int {
+// Number returns the number by which /get knows the attachment of a message, or 0 if it has none.
+func (s *Style) Number(m talk.Message) int {
 	if m.File == (talk.File{}) {
 		return 0
 	}
@@ -94,8 +94,8 @@ func (s *style) number(m talk.Message) int {
 	return s.count
 }
 
-// numbered returns the message whose attachment has a number.
-func (s *style) numbered(n int) (talk.Message, bool) {
+// Numbered returns the message whose attachment has a number.
+func (s *Style) Numbered(n int) (talk.Message, bool) {
 	s.mu.Lock()
 	id, _ := s.ids.get(n)
 	s.mu.Unlock()
@@ -104,23 +104,23 @@ func (s *style) numbered(n int) (talk.Message, bool) {
 
 // message returns the lines of a message, without its time. It names the room unless that is current.
 // The caller indents all lines but the first, so that none can pass for another message.
-func (s *style) message(m talk.Message, current string) []string {
-	head := s.who(m.From)
+func (s *Style) message(m talk.Message, current string) []string {
+	head := s.Who(m.From)
 	switch {
 	case m.PassedOn:
-		head = s.Faint(passedOnMark + " " + s.label(m.From))
+		head = s.Faint(PassedOnMark + " " + s.label(m.From))
 	case m.Own:
 		head = s.Strong(s.label(m.From))
 	}
-	if m.Room != whispers && m.Room != current {
+	if m.Room != talk.Whispers && m.Room != current {
 		head += s.Faint(" in " + console.Escape(m.Room))
 	}
 	switch {
 	case m.File != (talk.File{}):
 		return []string{head + s.offer(m)}
-	case m.Room == whispers && m.Own:
-		head += s.Alarm(" to ") + s.who(m.To)
-	case m.Room == whispers:
+	case m.Room == talk.Whispers && m.Own:
+		head += s.Alarm(" to ") + s.Who(m.To)
+	case m.Room == talk.Whispers:
 		head += s.Alarm(" whispers")
 	}
 	lines := strings.Split(strings.TrimRight(m.Text, "\r\n"), "\n")
@@ -132,21 +132,21 @@ func (s *style) message(m talk.Message, current string) []string {
 }
 
 // offer returns what follows the name of a person who offers a file.
-func (s *style) offer(m talk.Message) string {
+func (s *Style) offer(m talk.Message) string {
 	text := fmt.Sprintf(" offers %s (%s)", s.Strong(console.Escape(m.File.Name)), console.SizeText(m.File.Size))
 	switch {
-	case m.Own && m.Room == whispers:
-		return text + s.Alarm(" to ") + s.who(m.To)
+	case m.Own && m.Room == talk.Whispers:
+		return text + s.Alarm(" to ") + s.Who(m.To)
 	case m.Own:
 		return text
-	case m.Room == whispers:
+	case m.Room == talk.Whispers:
 		text += s.Alarm(" only to you")
 	}
-	return fmt.Sprintf("%s: /get %d", text, s.number(m))
+	return fmt.Sprintf("%s: /get %d", text, s.Number(m))
 }
 
 // state returns what has become of a whisper of the user, or "".
-func (s *style) state(m talk.Message) string {
+func (s *Style) state(m talk.Message) string {
 	switch m.State {
 	case talk.Waiting:
 		return s.Alarm("waiting")
@@ -159,16 +159,16 @@ func (s *style) state(m talk.Message) string {
 }
 
 // stamp returns the time of a message. It is highlighted if the message mentions the user.
-func (s *style) stamp(m talk.Message, layout string) string {
-	if !m.Own && mentions(m.Text, s.seat.Self().Name) {
+func (s *Style) stamp(m talk.Message, layout string) string {
+	if !m.Own && Mentions(m.Text, s.seat.Self().Name) {
 		return s.Strong(s.Alarm(m.Time.Format(layout)))
 	}
 	return s.Faint(m.Time.Format(layout))
 }
 
-func (s *style) dayLine(day time.Time) string {
+func (s *Style) dayLine(day time.Time) string {
 	return s.Faint("── " + day.Format(longDate) + " ──")
 }
-func (s *style) unreadLine() string { return s.Alarm("── new, unread ──") }
+func (s *Style) unreadLine() string { return s.Alarm("── new, unread ──") }
 
 func isSameDay(a, b time.Time) bool { return a.Year() == b.Year() && a.YearDay() == b.YearDay() }

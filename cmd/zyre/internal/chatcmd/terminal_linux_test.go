@@ -83,8 +83,8 @@ func TestChatOnATerminal(t *testing.T) {
 	bob.Want("alice: half a line\n")
 	keys(t, user, "/w b\tpsst\r")
 	bob.Want("alice whispers: psst\n")
-	keys(t, user, pasteStart+"/one\rtwo"+pasteEnd+"\r")
-	bob.Want("alice: /one\n" + indent + "two\n")
+	keys(t, user, pasted("/one\rtwo")+"\r")
+	bob.Want("alice: /one\n        two\n")
 	if strings.Contains(alice.shown.String(), "\a") {
 		t.Error("the bell rang without a mention")
 	}
@@ -102,19 +102,8 @@ func keys(t *testing.T, user io.Writer, s string) {
 	}
 }
 
-// On a terminal that prints escape codes as text, a chat writes none.
-func TestChatOnADumbTerminal(t *testing.T) {
-	_, tty := clitest.OpenPTY(t)
-	t.Setenv("TERM", "dumb")
-	s, err := openScreen(tty, tty, io.Discard, true)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.close()
-	if _, plain := s.(*plainScreen); !plain || console.IsTerminal(tty) || s.palette().On {
-		t.Errorf("%T, escape codes %t", s, console.IsTerminal(tty))
-	}
-}
+// pasted returns what a terminal sends when the user pastes text.
+func pasted(text string) string { return "\x1b[200~" + text + "\x1b[201~" }
 
 func TestAPersonHasALastingIdentity(t *testing.T) {
 	t.Setenv("NO_COLOR", "1")
@@ -136,4 +125,18 @@ func TestAPersonHasALastingIdentity(t *testing.T) {
 	again.want("You are Ann Lee " + id[:6])
 	again.want("Ann Lee: note to self")
 	again.interrupt()
+}
+
+// On a terminal that prints escape codes as text, a chat writes none.
+func TestChatOnADumbTerminal(t *testing.T) {
+	_, tty := clitest.OpenPTY(t)
+	t.Setenv("TERM", "dumb")
+	s, err := OpenScreen(tty, tty, io.Discard, true)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if !IsPiped(s) || console.IsTerminal(tty) || s.Palette().On {
+		t.Errorf("%T, escape codes %t", s, console.IsTerminal(tty))
+	}
 }

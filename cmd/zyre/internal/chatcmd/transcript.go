@@ -10,30 +10,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// A display shows the conversation. Its texts are escaped already, and its messages are not.
-type display interface {
-	// note shows a notice of the program. Any goroutine may call it.
-	note(text string)
-	// list shows the answer to a command.
-	list(lines []string)
-	// said shows a message that has just arrived.
-	said(m talk.Message)
-	// recalled shows history, oldest first.
-	recalled(room string, messages []talk.Message)
-	// found shows the results of a search.
-	found(messages []talk.Message)
-	// stateOf shows what has become of a whisper of the user.
-	stateOf(m talk.Message)
-	// link shows the addresses of the page for guests, and the QR code of the first.
-	link(urls, code []string)
-	// progress shows how far the transfers are, or "" when they have ended.
-	progress(text string)
-	// setRoom sets the current room.
-	setRoom(room string)
-	// refresh is called after a series of changes.
-	refresh()
-}
-
 const (
 	// indent stands before the further lines of a message.
 	indent = "        "
@@ -46,7 +22,7 @@ const (
 // A transcript is a display that can only add lines.
 type transcript struct {
 	screen  lineScreen
-	style   *style
+	style   *Style
 	isPiped bool   // the lines are for a script, and live ones have no time
 	bullet  string // stands before each notice
 
@@ -56,15 +32,15 @@ type transcript struct {
 	lastProgress time.Time
 }
 
-func newTranscript(scr lineScreen, st *style, isPiped bool) *transcript {
+func newTranscript(scr lineScreen, st *Style, isPiped bool) *transcript {
 	return &transcript{screen: scr, style: st, isPiped: isPiped, bullet: st.Faint("* ")}
 }
 
-func (t *transcript) note(text string)    { t.list([]string{text}) }
-func (t *transcript) setRoom(room string) { t.room = room }
-func (t *transcript) refresh()            {}
+func (t *transcript) Note(text string)    { t.List([]string{text}) }
+func (t *transcript) SetRoom(room string) { t.room = room }
+func (t *transcript) Refresh()            {}
 
-func (t *transcript) list(lines []string) {
+func (t *transcript) List(lines []string) {
 	for _, line := range lines {
 		t.screen.print(t.bullet + line)
 	}
@@ -77,7 +53,7 @@ func (t *transcript) isNew(m talk.Message) bool {
 	return !wasShown
 }
 
-func (t *transcript) said(m talk.Message) {
+func (t *transcript) Said(m talk.Message) {
 	t.isNew(m)
 	switch {
 	case m.Own: // the typed line stays
@@ -91,13 +67,13 @@ func (t *transcript) said(m talk.Message) {
 	}
 }
 
-func (t *transcript) recalled(room string, messages []talk.Message) {
-	if t.isPiped && room == whispers {
+func (t *transcript) Recalled(room string, messages []talk.Message) {
+	if t.isPiped && room == talk.Whispers {
 		return
 	}
 	messages = slices.DeleteFunc(slices.Clone(messages), func(m talk.Message) bool { return !t.isNew(m) })
 	if t.isPiped {
-		t.found(messages)
+		t.Found(messages)
 		return
 	}
 	firstUnread := slices.IndexFunc(messages, func(m talk.Message) bool { return m.Unread })
@@ -106,7 +82,7 @@ func (t *transcript) recalled(room string, messages []talk.Message) {
 	}
 	first := max(0, firstUnread-readContext)
 	if first > 0 {
-		t.note(fmt.Sprintf("/search finds %s before these.", console.Count(first, "message")))
+		t.Note(fmt.Sprintf("/search finds %s before these.", console.Count(first, "message")))
 	}
 	var lines []string
 	for i := first; i < len(messages); i++ {
@@ -120,9 +96,9 @@ func (t *transcript) recalled(room string, messages []talk.Message) {
 	}
 }
 
-func (t *transcript) found(messages []talk.Message) {
+func (t *transcript) Found(messages []talk.Message) {
 	for _, m := range messages {
-		t.screen.print(t.lines(t.style.Faint(m.Time.Format(dateAndTime))+" ", m)...)
+		t.screen.print(t.lines(t.style.Faint(m.Time.Format(DateAndTime))+" ", m)...)
 	}
 }
 
@@ -147,21 +123,21 @@ func (t *transcript) lines(stamp string, m talk.Message) []string {
 	return lines
 }
 
-func (t *transcript) stateOf(m talk.Message) {
-	t.note(fmt.Sprintf("Your whisper of %s to %s: %s", m.Time.Format(time.TimeOnly), t.style.who(m.To), t.style.state(m)))
+func (t *transcript) StateOf(m talk.Message) {
+	t.Note(fmt.Sprintf("Your whisper of %s to %s: %s", m.Time.Format(time.TimeOnly), t.style.Who(m.To), t.style.state(m)))
 }
 
-func (t *transcript) link(urls, code []string) {
+func (t *transcript) Link(urls, code []string) {
 	t.screen.print(code...)
-	t.note("Guests scan the code, or open " + console.Escape(urls[0]))
+	t.Note("Guests scan the code, or open " + console.Escape(urls[0]))
 	for _, url := range urls[1:] {
-		t.note("or " + console.Escape(url))
+		t.Note("or " + console.Escape(url))
 	}
 }
 
-func (t *transcript) progress(text string) {
+func (t *transcript) Progress(text string) {
 	if text != "" && time.Since(t.lastProgress) >= progressGap {
 		t.lastProgress = time.Now()
-		t.note(text)
+		t.Note(text)
 	}
 }

@@ -29,7 +29,7 @@ type window struct {
 	in        io.Reader
 	out, errs io.Writer
 	colors    console.Palette
-	lines     chan input
+	lines     chan Input
 	model     *windowModel // nil until start
 	program   *tea.Program
 	running   sync.WaitGroup
@@ -41,11 +41,11 @@ type window struct {
 func newWindow(in io.Reader, out, errs io.Writer) *window {
 	return &window{
 		feed: newFeed(), in: in, out: out, errs: errs, colors: console.PaletteOf(out),
-		lines: make(chan input, maxQueuedLines), ended: make(chan struct{}),
+		lines: make(chan Input, maxQueuedLines), ended: make(chan struct{}),
 	}
 }
 
-func (w *window) start(core *talk.Chat, st *style, complete completer) {
+func (w *window) Start(core *talk.Chat, st *Style, complete Completer) {
 	w.model = newWindowModel(core, st, w.feed, complete, w.lines)
 	w.program = tea.NewProgram(w.model, tea.WithInput(w.in), tea.WithOutput(w.out), tea.WithoutSignalHandler(), tea.WithFPS(framesPerSecond))
 	w.running.Go(func() {
@@ -68,17 +68,17 @@ func (w *window) passChanges() {
 	}
 }
 
-func (w *window) palette() console.Palette { return w.colors }
+func (w *window) Palette() console.Palette { return w.colors }
 
-func (w *window) logs() io.Writer {
+func (w *window) Logs() io.Writer {
 	if console.IsTerminal(w.errs) {
 		return windowLog{w}
 	}
 	return w.errs
 }
 
-// readLine ends with io.EOF on Ctrl-C, and on Ctrl-D in an empty line.
-func (w *window) readLine() input {
+// ReadLine ends with io.EOF on Ctrl-C, and on Ctrl-D in an empty line.
+func (w *window) ReadLine() Input {
 	select {
 	case in := <-w.lines:
 		return in
@@ -88,13 +88,13 @@ func (w *window) readLine() input {
 	case len(w.lines) > 0:
 		return <-w.lines
 	case w.err != nil && !errors.Is(w.err, tea.ErrInterrupted):
-		return input{err: w.err}
+		return Input{Err: w.err}
 	}
-	return input{err: io.EOF}
+	return Input{Err: io.EOF}
 }
 
-// close restores the terminal, and leaves the end of the conversation on it.
-func (w *window) close() {
+// Close restores the terminal, and leaves the end of the conversation on it.
+func (w *window) Close() {
 	w.closing.Do(func() {
 		var rows []string
 		if w.program != nil {
@@ -122,7 +122,7 @@ func (l windowLog) Write(b []byte) (int, error) {
 	default:
 	}
 	for line := range strings.Lines(string(b)) {
-		l.w.note(l.w.colors.Faint(console.Escape(strings.TrimSuffix(line, "\n"))))
+		l.w.Note(l.w.colors.Faint(console.Escape(strings.TrimSuffix(line, "\n"))))
 	}
 	return len(b), nil
 }

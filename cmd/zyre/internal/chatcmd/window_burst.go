@@ -62,7 +62,7 @@ func (m *windowModel) checkBurst() tea.Cmd {
 func (m *windowModel) endBurst() {
 	if m.burst.size > 0 && !m.input.paste(m.burst.text.String()) {
 		m.conversation.toEnd()
-		m.feed.note(pasteRefusal(len(m.input.take()) + m.burst.size))
+		m.feed.Note(pasteRefusal(len(m.input.take()) + m.burst.size))
 	}
 	m.burst = burst{}
 }

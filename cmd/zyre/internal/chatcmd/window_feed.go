@@ -53,10 +53,10 @@ func (f *feed) change(edit func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	edit()
-	f.refresh()
+	f.Refresh()
 }
 
-func (f *feed) refresh() {
+func (f *feed) Refresh() {
 	select {
 	case f.changed <- struct{}{}:
 	default:
@@ -71,17 +71,17 @@ func (f *feed) add(list *[]item, it item) {
 	*list = append((*list)[max(0, len(*list)+1-maxItems):], it)
 }
 
-func (f *feed) setRoom(room string)  { f.change(func() { f.room = room }) }
-func (f *feed) prompt(text string)   { f.change(func() { f.promptText = text }) }
-func (f *feed) progress(text string) { f.change(func() { f.status = text }) }
-func (f *feed) bell()                { f.change(func() { f.bells++ }) }
-func (f *feed) stateOf(talk.Message) { f.refresh() }
+func (f *feed) SetRoom(room string)  { f.change(func() { f.room = room }) }
+func (f *feed) Prompt(text string)   { f.change(func() { f.promptText = text }) }
+func (f *feed) Progress(text string) { f.change(func() { f.status = text }) }
+func (f *feed) Bell()                { f.change(func() { f.bells++ }) }
+func (f *feed) StateOf(talk.Message) { f.Refresh() }
 
-func (f *feed) note(text string) {
+func (f *feed) Note(text string) {
 	f.change(func() { f.add(&f.notices, item{kind: noticeItem, text: text}) })
 }
 
-func (f *feed) list(lines []string) {
+func (f *feed) List(lines []string) {
 	f.change(func() {
 		for _, line := range lines {
 			f.add(&f.notices, item{kind: listItem, text: line})
@@ -89,7 +89,7 @@ func (f *feed) list(lines []string) {
 	})
 }
 
-func (f *feed) found(messages []talk.Message) {
+func (f *feed) Found(messages []talk.Message) {
 	f.change(func() {
 		for i := range messages {
 			f.add(&f.notices, item{kind: foundItem, message: &messages[i]})
@@ -97,7 +97,7 @@ func (f *feed) found(messages []talk.Message) {
 	})
 }
 
-func (f *feed) link(urls, code []string) {
+func (f *feed) Link(urls, code []string) {
 	f.change(func() {
 		if len(code) > 0 {
 			f.invitation = &invitation{urls[0], code}
@@ -109,23 +109,23 @@ func (f *feed) link(urls, code []string) {
 	})
 }
 
-func (f *feed) said(m talk.Message) {
+func (f *feed) Said(m talk.Message) {
 	_, isKept := f.seat.Message(m.ID)
 	f.change(func() {
 		f.messages++
 		f.arrivals.put(m.ID, time.Now())
-		if !isKept || m.Room != whispers && m.Room != f.room {
+		if !isKept || m.Room != talk.Whispers && m.Room != f.room {
 			f.add(&f.elsewhere, item{kind: messageItem, message: &m, isUnkept: !isKept})
 		}
 	})
 }
 
-// recalled lets unread whispers appear now, where the user sees them, and no message in the future.
-func (f *feed) recalled(room string, messages []talk.Message) {
+// Recalled lets unread whispers appear now, where the user sees them, and no message in the future.
+func (f *feed) Recalled(room string, messages []talk.Message) {
 	f.change(func() {
 		now := time.Now()
 		for _, m := range messages {
-			if m.Time.After(now) || room == whispers && m.Unread {
+			if m.Time.After(now) || room == talk.Whispers && m.Unread {
 				f.arrivals.put(m.ID, now)
 			}
 		}

@@ -63,7 +63,7 @@ func weave(room, others []item, isComplete bool) []item {
 
 // A layout breaks items into rows.
 type layout struct {
-	style     *style
+	style     *Style
 	room      string
 	width     int // of the conversation
 	linkWidth int // a link may cover the side column, so that it can be copied; 0 hides links

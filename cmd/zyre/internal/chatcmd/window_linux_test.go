@@ -22,8 +22,8 @@ func TestChatInAWindow(t *testing.T) {
 	keys(t, user, "/w b\tpsst\r")
 	bob.Want("alice whispers: psst\n")
 	want("alice to bob: psst")
-	keys(t, user, pasteStart+"/etc/motd\r\tsecond\r"+pasteEnd+"\x1b\rthird\r")
-	bob.Want("alice in CHAT: /etc/motd\n" + indent + "    second\n" + indent + "third\n")
+	keys(t, user, pasted("/etc/motd\r\tsecond\r")+"\x1b\rthird\r")
+	bob.Want("alice in CHAT: /etc/motd\n            second\n        third\n")
 
 	alice.interrupt()
 	bob.Want("alice said goodbye")

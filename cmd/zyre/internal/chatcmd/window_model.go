@@ -22,10 +22,10 @@ type (
 // A windowModel is the content of a window. Only the goroutine of the program uses it.
 type windowModel struct {
 	talk     *talk.Chat
-	style    *style
+	style    *Style
 	feed     *feed
-	complete completer
-	lines    chan<- input
+	complete Completer
+	lines    chan<- Input
 
 	width, height int
 	news          news
@@ -43,7 +43,7 @@ type windowModel struct {
 	firstVisible  int    // the index of the first item in body
 }
 
-func newWindowModel(core *talk.Chat, st *style, f *feed, complete completer, lines chan<- input) *windowModel {
+func newWindowModel(core *talk.Chat, st *Style, f *feed, complete Completer, lines chan<- Input) *windowModel {
 	m := &windowModel{talk: core, style: st, feed: f, complete: complete, lines: lines, width: 80, height: 24, input: newInputLine()}
 	m.conversation = conversation{layout: layout{style: st}, talk: core, feed: f, started: time.Now()}
 	return m
@@ -74,7 +74,7 @@ func (m *windowModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.endBurst()
 		if !m.input.paste(msg.Content) {
 			m.conversation.toEnd()
-			m.feed.note(pasteRefusal(len(msg.Content)))
+			m.feed.Note(pasteRefusal(len(msg.Content)))
 		}
 	case tea.KeyPressMsg:
 		if gathered, cmd := m.gather(msg); gathered {
@@ -122,8 +122,8 @@ func (m *windowModel) isReadingAnswers() bool {
 func (m *windowModel) blur() {
 	if !m.isBlurred && !m.conversation.isScrolled {
 		m.talk.MarkRead(m.news.room)
-		m.talk.MarkRead(whispers)
-		m.feed.refresh()
+		m.talk.MarkRead(talk.Whispers)
+		m.feed.Refresh()
 	}
 	m.isBlurred = true
 }
@@ -197,7 +197,7 @@ func (m *windowModel) enter() {
 	select {
 	case m.lines <- inputOf(draft):
 	default:
-		m.feed.note("Not sent: too many of your lines are waiting. The up arrow brings it back.")
+		m.feed.Note("Not sent: too many of your lines are waiting. The up arrow brings it back.")
 	}
 }
 

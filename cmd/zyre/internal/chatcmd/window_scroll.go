@@ -68,7 +68,7 @@ func (c *conversation) load(n news) {
 	c.isComplete = len(messages) < c.depth
 	room := c.feed.itemsOf(messages)
 	markFirstUnread(room, c.unread)
-	recent := slices.DeleteFunc(seat.Messages(whispers, c.depth), func(m talk.Message) bool { return !isRecent(m, c.started) })
+	recent := slices.DeleteFunc(seat.Messages(talk.Whispers, c.depth), func(m talk.Message) bool { return !IsRecent(m, c.started) })
 	others := append(c.feed.itemsOf(recent), n.notices...)
 	for _, it := range n.elsewhere {
 		if it.message.Room != c.room || it.isUnkept {

@@ -34,10 +34,10 @@ type sidePerson struct {
 	whispers int  // unread ones
 }
 
-func sideOf(core *talk.Chat, st *style, room string) side {
-	s := side{self: st.label(core.Host().Self()), room: room, whispers: core.Unread(whispers)}
+func sideOf(core *talk.Chat, st *Style, room string) side {
+	s := side{self: st.label(core.Host().Self()), room: room, whispers: core.Unread(talk.Whispers)}
 	unread := map[talk.Address]int{}
-	for _, m := range core.Host().Messages(whispers, firstDepth) {
+	for _, m := range core.Host().Messages(talk.Whispers, firstDepth) {
 		if m.Unread {
 			unread[m.From.Address]++
 		}
@@ -46,14 +46,14 @@ func sideOf(core *talk.Chat, st *style, room string) side {
 	for _, name := range slices.Sorted(slices.Values(core.Rooms())) {
 		r := sideRoom{name: name, unread: core.Unread(name), people: 1}
 		for _, p := range people {
-			if isIn(p, name) {
+			if p.IsIn(name) {
 				r.people++
 			}
 		}
 		s.rooms = append(s.rooms, r)
 	}
 	for _, p := range people {
-		shown := sidePerson{label: st.label(p.Who), state: p.State, in: isIn(p, room), whispers: unread[p.Address]}
+		shown := sidePerson{label: st.label(p.Who), state: p.State, in: p.IsIn(room), whispers: unread[p.Address]}
 		switch {
 		case !p.Here:
 			s.away = append(s.away, shown)

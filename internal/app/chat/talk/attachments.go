@@ -109,7 +109,7 @@ func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) 
 // fetchFile asks the chats that may have an attachment, one after the other.
 func (c *Chat) fetchFile(ctx context.Context, m Message, path string, progress func(int64)) error {
 	sources := []zyre.ID{m.From.Node}
-	if m.Room != whispers {
+	if m.Room != Whispers {
 		for _, p := range c.node.PeersByGroup(m.Room) {
 			sources = append(sources, p.ID)
 		}

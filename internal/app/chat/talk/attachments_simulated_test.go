@@ -62,7 +62,7 @@ func TestAnAttachmentIsResumedAndChecked(t *testing.T) {
 		to, _ := ann.seat().Find("bob")
 		ann.must(ann.seat().AttachFor(t.Context(), to[0].Who, "photo", strings.NewReader(content)))
 		time.Sleep(time.Second)
-		m := bob.seat().Messages(whispers, 1)[0]
+		m := bob.seat().Messages(Whispers, 1)[0]
 		if _, err := fetch(t.Context(), guest, m, nil); err == nil {
 			t.Error("a guest gets the file of the host")
 		}

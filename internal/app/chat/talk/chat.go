@@ -167,7 +167,7 @@ func (c *Chat) begin() (err error) {
 	c.mu.Lock()
 	c.provesNames = c.provesNames || c.host.who().Member != ""
 	c.tidy()
-	for _, name := range append([]string{whispers}, c.joined...) {
+	for _, name := range append([]string{Whispers}, c.joined...) {
 		c.emitRecalled(name, c.room(name).entries)
 	}
 	c.resumeWhispers()

@@ -108,7 +108,7 @@ func (o *office) check() {
 	for _, d := range o.desks {
 		d.want(FirstRoom, first...)
 		var got []string
-		for _, m := range d.seat().Messages(whispers, -1) {
+		for _, m := range d.seat().Messages(Whispers, -1) {
 			if !m.Own {
 				got = append(got, m.Text)
 			} else if m.State != Delivered {

@@ -153,7 +153,7 @@ func (s *Seat) emit(ev Event) {
 // emitMessage gives an entry to the seats that may see it.
 func (c *Chat) emitMessage(kind Kind, e *entry) {
 	tell := func(s *Seat) {
-		isNews := kind == Said || e.Room != whispers || s.wrote(e) // only its writer sees the state of a whisper
+		isNews := kind == Said || e.Room != Whispers || s.wrote(e) // only its writer sees the state of a whisper
 		if len(s.watchers) > 0 && s.sees(e) && isNews {
 			s.emit(Event{Kind: kind, Room: e.Room, Message: s.view(e)})
 		}

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// whispers is the name under which a chat keeps its whispers among its rooms.
-const whispers = ""
+// Whispers is the room name under which a chat stores its whispers.
+const Whispers = ""
 
 // clockTolerance is how far the time that an author claims may differ from the time here, and still
 // be shown. So chats with good clocks show the same times.
@@ -25,8 +25,8 @@ func (c *Chat) room(name string) *room {
 func (c *Chat) newEntry(r record, age time.Duration) *entry {
 	now := c.now()
 	e := &entry{ID: r.id(), record: r, At: now.Add(-age).UnixMilli(), Place: r.Order, Unread: true}
-	if r.Room == whispers {
-		e.Place = c.room(whispers).nextOrder(now)
+	if r.Room == Whispers {
+		e.Place = c.room(Whispers).nextOrder(now)
 	}
 	return e
 }
@@ -58,7 +58,7 @@ func (c *Chat) keep(e *entry) bool {
 }
 
 func roomTitle(name string) string {
-	if name == whispers {
+	if name == Whispers {
 		return "whispers"
 	}
 	return name
@@ -83,7 +83,7 @@ func (c *Chat) forget(e *entry) {
 func (c *Chat) expire() (changed bool) {
 	now := c.now()
 	for name, r := range c.rooms {
-		isLeft := name != whispers && !slices.Contains(c.joined, name)
+		isLeft := name != Whispers && !slices.Contains(c.joined, name)
 		for _, e := range slices.Clone(r.entries) {
 			isOld := now.UnixMilli()-e.At > retention.Milliseconds()
 			if e.State != Waiting && (r.hasExpired(e, now) || isLeft && isOld) {
@@ -100,7 +100,7 @@ func (c *Chat) expire() (changed bool) {
 
 // sees reports whether the seat may see an entry. The caller must hold mu.
 func (s *Seat) sees(e *entry) bool {
-	if e.Room != whispers {
+	if e.Room != Whispers {
 		return slices.Contains(s.chat.joined, e.Room)
 	}
 	return s.wrote(e) || e.Incoming && e.To.Guest == s.guest
@@ -113,7 +113,7 @@ func (e *entry) shownTime() time.Time {
 	claimed := time.UnixMilli(e.Time)
 	own := time.UnixMilli(e.At)
 	late := own.Sub(claimed)
-	mayHaveWaited := e.Room == whispers && late > 0 && late < retention
+	mayHaveWaited := e.Room == Whispers && late > 0 && late < retention
 	if late.Abs() < clockTolerance || mayHaveWaited {
 		return claimed
 	}
@@ -129,7 +129,7 @@ func (s *Seat) view(e *entry) Message {
 		Own: s.wrote(e), PassedOn: !e.Direct, Plain: e.Plain || e.Heard > 0,
 	}
 	m.Unread = e.Unread && s.guest == "" && !m.Own
-	if e.Room == whispers {
+	if e.Room == Whispers {
 		m.To = s.chat.marked(e.Receiver)
 	}
 	if m.Own {

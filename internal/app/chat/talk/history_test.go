@@ -65,7 +65,7 @@ func TestStateOfVersion1Opens(t *testing.T) {
 	if room[2].File.Name != "plan.txt" || !room[1].Plain || room[3].From.String() != "Mia (guest of Ann Lee)" || c.Unread(FirstRoom) != 1 {
 		t.Errorf("the room has %+v", room)
 	}
-	wantTexts(t, c.Host(), whispers, "arrived", "waits")
+	wantTexts(t, c.Host(), Whispers, "arrived", "waits")
 	wantStates(t, c.Host(), "", Waiting)
 	if people := c.Host().People(); len(people) != 2 || people[0].Name != "bob" || people[1].Name != "Mia" {
 		t.Errorf("it knows %+v", people)

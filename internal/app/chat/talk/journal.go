@@ -89,7 +89,7 @@ func (c *Chat) readHistory(st *state) error {
 func (c *Chat) replay(l line) bool {
 	id := l.Drop
 	if e := l.Entry; e != nil {
-		if e.check() != nil || e.id() != e.ID || e.Place < 0 || e.Place > maxOrder || e.Room != whispers && e.Place != e.Order {
+		if e.check() != nil || e.id() != e.ID || e.Place < 0 || e.Place > maxOrder || e.Room != Whispers && e.Place != e.Order {
 			return false
 		}
 		id = e.ID

@@ -114,7 +114,7 @@ func (c *Chat) post(ctx context.Context, e *entry, isLasting bool) error {
 
 // resumeWhispers follows the whispers that an earlier run has left waiting. The caller must hold mu.
 func (c *Chat) resumeWhispers() {
-	for _, e := range c.room(whispers).entries {
+	for _, e := range c.room(Whispers).entries {
 		if e.State == Waiting {
 			c.follow(e, min(retention, retention-c.now().Sub(time.UnixMilli(e.At))))
 		}

@@ -182,7 +182,7 @@ func (c *Chat) takeUntold() map[zyre.ID][]packet {
 		}
 		p.told = true
 	}
-	for _, e := range c.room(whispers).entries {
+	for _, e := range c.room(Whispers).entries {
 		if sender := e.From.Node; e.OwesReceipt && c.peers[sender] != nil {
 			untold[sender] = append(untold[sender], packet{Receipt: &receipt{e.ID, e.State}})
 			e.OwesReceipt = false

@@ -30,7 +30,10 @@ type Person struct {
 	lasting  bool
 }
 
-// People returns everybody but the seat's own person: first those who are here, then by name.
+// IsIn reports whether the person is online and in a room.
+func (p Person) IsIn(room string) bool { return p.Here && slices.Contains(p.Rooms, room) }
+
+// People returns everybody except the seat's own person: those who are online first, then by name.
 func (s *Seat) People() []Person {
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()

@@ -81,7 +81,7 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 		r.Fleeting = !p.inCluster || !utf8.ValidString(r.Text)
 		if ev.Kind == zyre.Whisper {
 			r.To = c.host.address()
-			r.Order = c.room(whispers).nextOrder(c.now())
+			r.Order = c.room(Whispers).nextOrder(c.now())
 			_, _ = c.acceptWhisper(r, p.member, true) // it fails only for a guest
 			continue
 		}

@@ -72,7 +72,7 @@ func TestDamagedState(t *testing.T) {
 		if ann.current().box == nil {
 			t.Error("there is no new box")
 		}
-		bob.want(whispers, "still here")
+		bob.want(Whispers, "still here")
 	})
 }
 
@@ -125,7 +125,7 @@ func TestTheChatOutlivesItsDisk(t *testing.T) {
 		ann.Kill()
 		ann.restart()
 		ann.want(FirstRoom, "one", "two")
-		ann.want(whispers, "psst")
+		ann.want(Whispers, "psst")
 	})
 }
 
@@ -136,7 +136,7 @@ func TestAWhisperOutlivesItsBox(t *testing.T) {
 		ann.must(ann.current().box.Close(t.Context()))
 		ann.whisper("bob", "psst")
 		ann.wantNotice("A whisper cannot be stored")
-		bob.want(whispers, "psst")
+		bob.want(Whispers, "psst")
 	})
 }
 

@@ -22,7 +22,7 @@ func TestALatecomerGetsTheHistory(t *testing.T) {
 		ann.Stop()
 		carol := addDesk(t, lan, "carol")
 		got := carol.want(FirstRoom, "one", "two", "three")
-		carol.want(whispers)
+		carol.want(Whispers)
 		if !got[0].PassedOn || got[2].PassedOn || !got[0].Time.Equal(bob.seat().Messages(FirstRoom, -1)[0].Time) {
 			t.Errorf("carol has %+v", got)
 		}
@@ -161,12 +161,12 @@ func TestNothingLeavesASecureMesh(t *testing.T) {
 		}
 		for _, d := range []*desk{ann, bob} {
 			d.want(FirstRoom)
-			d.want(whispers)
+			d.want(Whispers)
 			secure(d)
 			d.restart()
 		}
 		bob.want(FirstRoom, "secret")
-		bob.want(whispers, "more secret")
+		bob.want(Whispers, "more secret")
 		if again, _ := ann.current().Node().Identity(ann.current().Node().ID()); again.Key != key.Key {
 			t.Error("the key has changed")
 		}

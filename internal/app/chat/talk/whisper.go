@@ -81,7 +81,7 @@ func (s *Seat) whisper(ctx context.Context, to Who, r record) error {
 
 // addWhisper shows a whisper, and reports whether it is kept. The caller must hold mu.
 func (c *Chat) addWhisper(e *entry) bool {
-	kept := c.room(whispers).byID[e.ID] != nil || c.keep(e)
+	kept := c.room(Whispers).byID[e.ID] != nil || c.keep(e)
 	c.emitMessage(Said, e)
 	return kept
 }
@@ -110,7 +110,7 @@ func (c *Chat) deliverHere(e *entry) error {
 // acceptWhisper delivers a whisper of a peer, unless it has arrived before. The caller must hold mu.
 func (c *Chat) acceptWhisper(r record, member string, plain bool) (State, error) {
 	e := c.newEntry(r, 0)
-	if known := c.room(whispers).byID[e.ID]; known != nil && known.State == Failed {
+	if known := c.room(Whispers).byID[e.ID]; known != nil && known.State == Failed {
 		return Failed, errGuestLeft
 	} else if known != nil {
 		return known.State, nil
@@ -157,7 +157,7 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 
 // release ends the holding of a guest's whispers, with Delivered or Failed. The caller must hold mu.
 func (c *Chat) release(guest *Seat, state State) {
-	for _, e := range c.room(whispers).entries {
+	for _, e := range c.room(Whispers).entries {
 		if e.Incoming && e.To.Guest == guest.guest && e.State == Held {
 			e.OwesReceipt = !e.Outgoing
 			c.endHolding(e, state)
@@ -175,7 +175,7 @@ func (c *Chat) endHolding(e *entry, state State) {
 
 // receiveReceipt settles a whisper to a guest of p. The caller must hold mu.
 func (c *Chat) receiveReceipt(p *peer, r *receipt) {
-	if e := c.room(whispers).byID[r.ID]; e != nil && e.Outgoing && e.To.Node == p.id {
+	if e := c.room(Whispers).byID[r.ID]; e != nil && e.Outgoing && e.To.Node == p.id {
 		c.endHolding(e, r.State)
 	}
 }

@@ -14,7 +14,7 @@ import (
 func wantStates(t *testing.T, s *Seat, want ...State) {
 	t.Helper()
 	var got []State
-	for _, m := range s.Messages(whispers, -1) {
+	for _, m := range s.Messages(Whispers, -1) {
 		got = append(got, m.State)
 	}
 	if !slices.Equal(got, want) {
@@ -36,15 +36,15 @@ func TestAWhisperWaitsAcrossRestarts(t *testing.T) {
 			t.Errorf("%d wait", waiting)
 		}
 		bob.restart()
-		bob.want(whispers, "one", "two")
+		bob.want(Whispers, "one", "two")
 		wantStates(t, ann.seat(), Delivered, Delivered)
 		bob.restart()
-		if bob.current().Unread(whispers) != 2 {
+		if bob.current().Unread(Whispers) != 2 {
 			t.Error("the whispers count as read")
 		}
-		bob.current().MarkRead(whispers)
+		bob.current().MarkRead(Whispers)
 		bob.restart()
-		if bob.current().Unread(whispers) != 0 {
+		if bob.current().Unread(Whispers) != 0 {
 			t.Error("the whispers count as unread")
 		}
 	})
@@ -59,7 +59,7 @@ func TestWhispersOfAChatThatStoresNothing(t *testing.T) {
 			ann.whisper("bob", text)
 		}
 		bob.restart()
-		bob.want(whispers, "one", "two", "three")
+		bob.want(Whispers, "one", "two", "three")
 
 		lan.Partition(ann.Host)
 		bob.whisper("ann", "arrives")
@@ -99,10 +99,10 @@ func TestGuestsSeeOnlyTheirOwnWhispers(t *testing.T) {
 		whisperFrom(t, mia, "Tom", "for Tom")
 		whisperFrom(t, tom, "bob", "from Tom")
 
-		private := ann.want(whispers, "for the host", "from Mia")[0]
-		wantTexts(t, mia, whispers, "for Mia", "from Mia", "for Tom")
-		wantTexts(t, tom, whispers, "for Tom", "from Tom")
-		if from := bob.want(whispers, "for the host", "for Mia", "from Tom")[2].From; from.String() != "Tom (guest of ann)" {
+		private := ann.want(Whispers, "for the host", "from Mia")[0]
+		wantTexts(t, mia, Whispers, "for Mia", "from Mia", "for Tom")
+		wantTexts(t, tom, Whispers, "for Tom", "from Tom")
+		if from := bob.want(Whispers, "for the host", "for Mia", "from Tom")[2].From; from.String() != "Tom (guest of ann)" {
 			t.Errorf("it is from %s", from)
 		}
 		if _, ok := tom.Message(private.ID); ok || len(tom.Search("host", 9)) > 0 || len(ann.seat().Search("HOST ann", 9)) > 0 {
@@ -131,7 +131,7 @@ func TestAHostHoldsWhispersForASleepingPhone(t *testing.T) {
 		mia, _ := ann.current().Guest(id)
 		_, stop := mia.Watch()
 		stop()
-		wantTexts(t, mia, whispers, "wake up")
+		wantTexts(t, mia, Whispers, "wake up")
 		bob.restart()
 		bob.whisper("mia", "too late")
 		wantStates(t, bob.seat(), Delivered, Held)
@@ -181,7 +181,7 @@ func TestOnlyTheAuthorProvesAName(t *testing.T) {
 		bob := add("bob")
 		ann.say("hello")
 		bob.whisper("ann", "no rule is needed")
-		ann.want(whispers, "no rule is needed")
+		ann.want(Whispers, "no rule is needed")
 		if err := ann.seat().Rename("queen"); err == nil {
 			t.Error("a member has changed a proved name")
 		}

@@ -7,11 +7,11 @@ func TestMentions(t *testing.T) {
 		"ann": true, "hi @Ann!": true, "annual plan, ann?": true, "annさん": true,
 		"": false, "annual": false, "Joann": false, "ann2": false, "éann": false,
 	} {
-		if mentions(text, "ANN") != want {
+		if Mentions(text, "ANN") != want {
 			t.Errorf("%q: want %t", text, want)
 		}
 	}
-	if mentions("a b", "") {
+	if Mentions("a b", "") {
 		t.Error("an empty name is mentioned")
 	}
 }

@@ -1,4 +1,4 @@
-// Package chatcmd has the command chat: the terminal's side of package talk.
+// Package chatcmd provides the flags and help of zyre chat. The application is in internal/app/chat.
 package chatcmd
 
 import (
@@ -15,7 +15,9 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/publishcmd"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/chat"
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/filecopy"
@@ -107,7 +109,7 @@ func (s *settings) check(cmd *cobra.Command) error {
 
 // talkOptions decides what the chat remembers. A script remembers nothing unless it asks for that.
 func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt talk.Options, err error) {
-	isPerson := IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
+	isPerson := ui.IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
 	opt.Dir = s.state
 	if isPerson && !cmd.Flags().Changed("state") {
 		opt.Dir = cli.DefaultChatState()
@@ -140,7 +142,7 @@ func loginName() string {
 // run starts the node and the session, and closes them when the session ends.
 func (s *settings) run(cmd *cobra.Command) error {
 	ctx := cmd.Context()
-	scr, err := OpenScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), s.lines || s.mesh.JSON)
+	scr, err := ui.OpenScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), s.lines || s.mesh.JSON)
 	if err != nil {
 		return err
 	}
@@ -163,15 +165,15 @@ func (s *settings) run(cmd *cobra.Command) error {
 	explained := s.mesh.ExplainSolitude(core.Node(), scr.Logs())
 	mtu := s.mesh.WatchMTU(core.Node(), scr.Logs())
 	defer mtu.Stop()
-	session := NewSession(core, scr, s.sessionOptions(cmd))
+	session := chat.NewSession(core, scr, s.sessionOptions(cmd))
 	err = session.Run(ctx)
 	explained()
 	scr.Close() // Deliver may wait, and Ctrl-C must be able to end that
 	return errors.Join(err, session.Flush(), cli.Deliver(cmd, core.Node(), mtu))
 }
 
-func (s *settings) sessionOptions(cmd *cobra.Command) Options {
-	opt := Options{
+func (s *settings) sessionOptions(cmd *cobra.Command) chat.Options {
+	opt := chat.Options{
 		Stdout:      cmd.OutOrStdout(),
 		Stderr:      cmd.ErrOrStderr(),
 		JSON:        s.mesh.JSON,
@@ -180,7 +182,7 @@ func (s *settings) sessionOptions(cmd *cobra.Command) Options {
 		Content:     s.content,
 		MTU:         s.mesh.MTU(),
 		AwaitRoster: cli.AwaitNewestRoster,
-		Publishing: Publishing{
+		Publishing: chat.Publishing{
 			Check:      publishcmd.Publishable,
 			TakeOffers: publishcmd.TakeOffers,
 			Describe:   publishcmd.TransferLine,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
@@ -131,12 +132,12 @@ func TestAPersonHasALastingIdentity(t *testing.T) {
 func TestChatOnADumbTerminal(t *testing.T) {
 	_, tty := clitest.OpenPTY(t)
 	t.Setenv("TERM", "dumb")
-	s, err := OpenScreen(tty, tty, io.Discard, true)
+	s, err := ui.OpenScreen(tty, tty, io.Discard, true)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if !IsPiped(s) || console.IsTerminal(tty) || s.Palette().On {
+	if !ui.IsPiped(s) || console.IsTerminal(tty) || s.Palette().On {
 		t.Errorf("%T, escape codes %t", s, console.IsTerminal(tty))
 	}
 }

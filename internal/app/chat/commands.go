@@ -1,0 +1,118 @@
+package chat
+
+import (
+	"context"
+	"strings"
+	"unicode"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+// chatHelp fits beside the side column of a window with 80 columns and 24 rows.
+const chatHelp = `/w NAME TEXT   whisper; it waits for a person who is
+               away; "Ann Lee" in quotes, or an ID
+/join ROOM     join a room, or make it the current one
+/leave [ROOM]  leave a room, by default the current one
+/peers         list who is here, and who is away
+/nick NAME     change your name
+/search WORDS  search your rooms and whispers
+/file PATH     offer a file to the room
+/send WHO PATH offer a file to one person
+/get [N|NAME]  save a file, by default the latest
+/link [new]    show or renew the link for guests
+/kick GUEST    dismiss a guest of yours
+/quit          leave; Ctrl-C does the same
+//TEXT         send TEXT with a slash before it
+✓ann, ~ann     a proved name, and one only claimed
+»              history passed on, not from its author
+Tab completes, Alt+Enter breaks the line, PgUp scrolls.`
+
+// runLine executes a line of the user. It returns false when the user wants to leave.
+func (c *Session) runLine(ctx context.Context, in ui.Input) bool {
+	visible := strings.TrimLeftFunc(in.Line, ui.IsInvisible)
+	if visible == "" {
+		return true
+	}
+	command, isCommand := cutSlash(visible)
+	if !isCommand || in.IsText {
+		c.say(ctx, in.Line)
+		return true
+	}
+	if said, ok := cutSlash(command); ok {
+		c.say(ctx, "/"+said)
+		return true
+	}
+	if !c.isPiped {
+		c.markRead()
+	}
+	word, rest := cutWord("/" + command)
+	switch strings.ToLower(word) {
+	case "/quit", "/q", "/exit":
+		return false
+	case "/help", "/h", "/?":
+		c.display.List(strings.Split(chatHelp, "\n"))
+	case "/w", "/whisper", "/msg":
+		c.whisper(ctx, rest)
+	case "/join", "/j":
+		c.join(rest)
+	case "/leave":
+		c.leave(rest)
+	case "/peers", "/who":
+		c.peers()
+	case "/nick":
+		c.nick(rest)
+	case "/search":
+		c.search(rest)
+	case "/file":
+		c.file(ctx, rest)
+	case "/send":
+		c.send(ctx, rest)
+	case "/get":
+		c.get(ctx, rest)
+	case "/link":
+		c.link(rest)
+	case "/kick":
+		c.kick(rest)
+	default:
+		c.notSent("%s is not a command; /help lists them. To send it as text, write /%s", console.Escape(word), console.Escape(word))
+	}
+	return true
+}
+
+// cutWord takes the first word off s.
+func cutWord(s string) (word, rest string) {
+	if i := strings.IndexFunc(s, unicode.IsSpace); i >= 0 {
+		return s[:i], strings.TrimSpace(s[i:])
+	}
+	return s, ""
+}
+
+// unquoted returns a name without the quotes that /w needs around it.
+func unquoted(name string) string { return strings.Trim(name, `"`) }
+
+// cutSlash removes a slash, or the wide slash of East Asian keyboards, from the start of
+// s, and reports whether there was one.
+func cutSlash(s string) (rest string, ok bool) {
+	if rest, ok = strings.CutPrefix(s, "/"); !ok {
+		rest, ok = strings.CutPrefix(s, "／")
+	}
+	return rest, ok
+}
+
+// maxFound bounds the results of /search.
+const maxFound = 50
+
+func (c *Session) search(words string) {
+	if words == "" {
+		c.note("Search for what? /search WORDS")
+		return
+	}
+	found := c.seat.Search(words, maxFound+1)
+	c.display.Found(found[max(0, len(found)-maxFound):])
+	if len(found) > maxFound {
+		c.note("These are the latest %d messages with “%s”. More words find older ones.", maxFound, console.Escape(words))
+		return
+	}
+	c.note("Found %s with “%s”.", console.Count(len(found), "message"), console.Escape(words))
+}

@@ -1,0 +1,93 @@
+package chat
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+// commands are what Tab completes after a slash.
+var commands = []string{"/w ", "/join ", "/leave ", "/peers", "/nick ", "/search ", "/file ", "/send ", "/get ", "/link", "/kick ", "/help", "/quit"}
+
+// complete finishes a command, its name or room, or a name after @. The goroutine of the screen calls
+// it, so it uses only what is safe for concurrent use.
+func (c *Session) complete(line string) string {
+	command, stem, hasArgument := strings.Cut(line, " ")
+	switch {
+	case !hasArgument && strings.HasPrefix(line, "/"):
+		return commonCompletion(commands, line)
+	case slices.Contains([]string{"/w", "/whisper", "/msg", "/send", "/kick"}, command):
+		return command + " " + completeName(c.names(), stem)
+	case command == "/join":
+		return command + " " + commonCompletion(append(c.talk.Rooms(), console.TalkGroups(c.node.PeerGroups())...), stem)
+	case command == "/leave":
+		return command + " " + commonCompletion(c.talk.Rooms(), stem)
+	}
+	if at := strings.LastIndexByte(line, '@'); at >= 0 {
+		return line[:at+1] + commonCompletion(c.names(), line[at+1:])
+	}
+	return line
+}
+
+func (c *Session) names() (names []string) {
+	for _, p := range c.seat.People() {
+		names = append(names, p.Name)
+	}
+	return names
+}
+
+// completeName finishes a name as /w reads it, with the quotes that it needs,
+// whether the user has typed the first of them or not.
+func completeName(names []string, stem string) string {
+	typed, quoted := strings.CutPrefix(stem, `"`)
+	name := commonCompletion(names, typed)
+	longer := func(other string) bool { return other != name && strings.HasPrefix(other, name) }
+	switch {
+	case slices.Contains(names, name) && !slices.ContainsFunc(names, longer):
+		return quotedName(name) + " "
+	case name == typed:
+		return stem // no name starts with it, or they differ from here on
+	case quoted || quotedName(name) != name:
+		return `"` + name
+	}
+	return name
+}
+
+// quotedName returns a name in the form that /w reads.
+func quotedName(name string) string {
+	if strings.ContainsAny(name, ` "`) {
+		return `"` + name + `"`
+	}
+	return name
+}
+
+// commonCompletion is the longest text that starts with stem and that all
+// choices starting with stem start with; stem itself if there is none. Choices
+// that would spoil the line are left out.
+func commonCompletion(choices []string, stem string) string {
+	best, found := stem, false
+	for _, c := range choices {
+		if !strings.HasPrefix(c, stem) || console.Escape(c) != c {
+			continue
+		}
+		if !found {
+			best, found = c, true
+			continue
+		}
+		best = commonPrefix(best, c)
+	}
+	return best
+}
+
+func commonPrefix(a, b string) string {
+	n := 0
+	for n < len(a) && n < len(b) && a[n] == b[n] {
+		n++
+	}
+	for n > 0 && n < len(a) && !utf8.RuneStart(a[n]) {
+		n--
+	}
+	return a[:n]
+}

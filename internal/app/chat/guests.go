@@ -1,0 +1,69 @@
+package chat
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/web"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+)
+
+// startPage serves the page for guests, if the user wants one.
+func (c *Session) startPage(ctx context.Context) (err error) {
+	if c.opt.Web.Address == "" {
+		return nil
+	}
+	opt := c.opt.Web
+	opt.Notice = func(text string) { c.display.Note(console.Escape(text)) }
+	c.server, err = web.Start(ctx, c.talk, opt)
+	return err
+}
+
+// showLink shows what guests need, and what their host should know.
+func (c *Session) showLink() {
+	urls := c.server.URLs()
+	for _, warning := range c.server.Warnings() {
+		c.note("%s", console.Escape(warning))
+	}
+	c.display.Link(urls, web.QR(urls[0], c.style.On))
+}
+
+func (c *Session) link(argument string) {
+	switch {
+	case c.server == nil:
+		c.note("This chat has no page for guests. Start it with --web :8080.")
+	case argument == "":
+		c.showLink()
+	case !strings.EqualFold(argument, "new"):
+		c.note("Write /link to see the link, or /link new to replace it.")
+	default:
+		if err := c.server.RenewLink(); err != nil {
+			c.note("Trouble with the new link: %s", console.Escape(err.Error()))
+		} else {
+			c.note("The old link admits nobody any more. Your guests stay: /kick dismisses one.")
+		}
+		c.showLink()
+	}
+}
+
+// kick dismisses a guest of this chat. A namesake elsewhere is never meant.
+func (c *Session) kick(name string) {
+	name = unquoted(name)
+	if name == "" {
+		c.note("Which guest? /kick GUEST")
+		return
+	}
+	guests := slices.DeleteFunc(c.seat.People(), func(p talk.Person) bool {
+		isCalled := strings.EqualFold(p.Name, name) || lookup.SameName(p.Name, name)
+		hasID := len(name) >= lookup.MinPrefix && strings.HasPrefix(p.Guest, strings.ToLower(name))
+		return p.Node != c.node.ID() || !isCalled && !hasID
+	})
+	if len(guests) != 1 || !c.talk.Dismiss(guests[0].Guest) {
+		c.note("“%s” is not the name or ID of one of your guests. /peers lists them.", console.Escape(name))
+		return
+	}
+	c.note("%s is dismissed. The link still admits them, until /link new replaces it.", console.Escape(guests[0].Name))
+}

@@ -1,0 +1,68 @@
+package chat
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// peers lists who is here, and who is away.
+func (c *Session) peers() {
+	people := c.seat.People()
+	var lines []string
+	if !slices.ContainsFunc(people, func(p talk.Person) bool { return p.Here }) {
+		lines = append(lines, "Nobody else is here.")
+	}
+	for _, p := range people {
+		lines = append(lines, fmt.Sprintf("%s %s, %s", c.style.Name(console.Escape(p.String())), ui.ShortID(p.Address), c.whereabouts(p)))
+	}
+	c.display.List(lines)
+}
+
+func (c *Session) whereabouts(p talk.Person) string {
+	switch {
+	case !p.Here && p.Seen.IsZero():
+		return "away"
+	case !p.Here:
+		return "away since " + p.Seen.Local().Format(ui.DateAndTime)
+	}
+	groups := p.Rooms
+	if peer, ok := c.node.Peer(p.Node); ok {
+		groups = console.TalkGroups(peer.Groups)
+	}
+	text := "in no group"
+	if len(groups) > 0 {
+		text = "in " + console.GroupList(groups)
+	}
+	if p.State != zyre.Ready {
+		text += ", " + console.StateWord(p.State)
+	}
+	return text
+}
+
+// hostOf returns the person who runs a node. name is that of the node, in case it has left.
+func (c *Session) hostOf(node zyre.ID, name string) talk.Who {
+	address := talk.Address{Node: node}
+	for _, p := range c.seat.People() {
+		if p.Address == address {
+			return p.Who
+		}
+	}
+	return talk.Who{Address: address, Name: name, Doubtful: true}
+}
+
+func (c *Session) nick(name string) {
+	if name == "" {
+		c.note("You are %s. /nick NAME changes that.", c.style.Who(c.seat.Self()))
+		return
+	}
+	if err := c.seat.Rename(unquoted(name)); err != nil {
+		c.note("Not renamed: %s", console.Escape(err.Error()))
+		return
+	}
+	c.note("You are now called %s.", c.style.Who(c.seat.Self()))
+}

@@ -1,0 +1,124 @@
+package chat
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// For crowdTime after its start or a sleep, a window announces only maxCrowd peers, so that the history stays in view.
+const (
+	crowdTime = 3 * time.Second
+	maxCrowd  = 3
+)
+
+// announcedPeer is what the user was told about a peer.
+type announcedPeer struct {
+	groups    []string // of ours
+	sends     bool     // files
+	isChat    bool     // /get takes its files
+	catchesUp bool     // it misses nothing while it is away
+	isBrief   bool     // it is a command that only sends or looks, which the chat does not announce
+}
+
+func (v *announcedPeer) forget(group string) {
+	v.groups = slices.DeleteFunc(v.groups, func(g string) bool { return g == group })
+}
+
+// seeNode tells the user who comes and goes.
+func (c *Session) seeNode(ev *zyre.Event, who talk.Who) {
+	if c.out.JSON {
+		c.out.Event(ev)
+	}
+	v := c.present[ev.Peer]
+	switch {
+	case ev.Kind == zyre.Enter:
+		c.entered(ev, c.style.Who(who))
+	case v == nil:
+	case ev.Kind == zyre.Join:
+		c.joined(v, ev.Group, c.style.Who(who))
+	case ev.Kind == zyre.Leave && slices.Contains(v.groups, ev.Group):
+		v.forget(ev.Group)
+		c.note("%s left %s", c.style.Who(who), console.Escape(ev.Group))
+	case ev.Kind == zyre.Exit:
+		delete(c.present, ev.Peer)
+		// After a laptop has slept, all its peers are replaced at once. The side column shows who is here.
+		if ev.Reason == zyre.ReasonReplaced && ui.IsWindow(c.screen) {
+			c.crowded = time.Now()
+		} else if !v.isBrief {
+			c.note("%s %s", c.style.Who(who), v.farewell(ev))
+		}
+	case ev.Kind == zyre.Evasive && !ui.IsWindow(c.screen): // its side column shows that
+		c.note("%s is quiet; asking", c.style.Who(who))
+	case ev.Kind == zyre.Silent:
+		c.note("%s does not answer", c.style.Who(who))
+	}
+}
+
+func (c *Session) entered(ev *zyre.Event, who string) {
+	v := &announcedPeer{isChat: ev.Headers[talk.Header] != "", catchesUp: c.talk.CatchesUp(ev.Headers)}
+	c.present[ev.Peer] = v
+	p, _ := c.node.Peer(ev.Peer) // it has no groups if it has left again
+	v.groups = slices.DeleteFunc(slices.Clone(p.Groups), func(g string) bool { return !c.hasRoom(g) })
+	v.isBrief = len(v.groups) == 0 && ev.Headers[lookup.BriefHeader] != ""
+	if v.isBrief {
+		return
+	}
+	where := "not in your groups"
+	if len(v.groups) > 0 {
+		where = "in " + console.GroupList(v.groups)
+	}
+	isCrowd := ui.IsWindow(c.screen) && time.Since(c.crowded) < crowdTime && len(c.present) > maxCrowd
+	switch {
+	case !isCrowd:
+		c.note("%s is here, %s", who, where)
+	case len(c.present) == maxCrowd+1:
+		c.note("More people are here: /peers lists them.")
+	}
+	// Without history, /get does not know the files that a chat has offered before.
+	if !v.isChat || c.talk.History() != talk.Shared {
+		c.offered(who, v, p.Groups)
+	}
+}
+
+// joined tells the user about a group that entered has not mentioned.
+func (c *Session) joined(v *announcedPeer, group, who string) {
+	if !v.isChat {
+		c.offered(who, v, []string{group})
+	}
+	if c.hasRoom(group) && !slices.Contains(v.groups, group) {
+		v.groups = append(v.groups, group)
+		c.note("%s joined %s", who, console.Escape(group))
+	}
+}
+
+// exitTexts says in plain words why a peer has left.
+var exitTexts = map[string]string{
+	zyre.ReasonGoodbye:  "said goodbye",
+	zyre.ReasonExpired:  "has not been heard of for too long",
+	zyre.ReasonRefused:  "is gone: its program has ended",
+	zyre.ReasonSequence: "is gone: messages from it were lost",
+	zyre.ReasonOverflow: "is gone: it accepted no more messages",
+	zyre.ReasonReplaced: "has restarted, or connects again",
+	zyre.ReasonProtocol: "is gone: it broke the protocol",
+	zyre.ReasonClosed:   "is gone: the connection broke",
+	zyre.ReasonRevoked:  "may no longer join",
+}
+
+func (v *announcedPeer) farewell(exit *zyre.Event) string {
+	text, ok := exitTexts[exit.Reason]
+	if !ok {
+		text = "is gone: " + exit.Reason
+	}
+	// A user who says goodbye has read the screen.
+	if exit.Lost > 0 && exit.Reason != zyre.ReasonGoodbye && !v.catchesUp {
+		text += fmt.Sprintf("; %d of your messages may be lost", exit.Lost)
+	}
+	return text
+}

@@ -1,0 +1,107 @@
+package chat
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+)
+
+func (c *Session) hasRoom(room string) bool { return slices.Contains(c.talk.Rooms(), room) }
+
+func (c *Session) setRoom(room string) {
+	c.room = room
+	c.toldAlone = false
+	c.display.SetRoom(room)
+	c.screen.Prompt(c.style.Strong(console.Escape(room)) + "> ")
+}
+
+// markRead notes that the user has seen the current room and the whispers.
+func (c *Session) markRead() {
+	c.talk.MarkRead(c.room)
+	c.talk.MarkRead(talk.Whispers)
+	c.display.Refresh()
+}
+
+// ownRoom returns the room of the user that reads like name, or name.
+func (c *Session) ownRoom(name string) string {
+	own := c.talk.Rooms()
+	if i := slices.IndexFunc(own, func(room string) bool { return lookup.SameName(room, name) }); i >= 0 && !c.hasRoom(name) {
+		return own[i]
+	}
+	return name
+}
+
+// knownRoom returns the room that the user or a peer is in under that name, or name. A person need not
+// mind the case.
+func (c *Session) knownRoom(name string) string {
+	name = c.ownRoom(lookup.FindGroup(c.node, name))
+	known := append(c.talk.Rooms(), console.TalkGroups(c.node.PeerGroups())...)
+	i := slices.IndexFunc(known, func(room string) bool { return strings.EqualFold(room, name) })
+	if c.isPiped || i < 0 || slices.Contains(known, name) {
+		return name
+	}
+	return known[i]
+}
+
+// company returns the other people who are in a room now.
+func (c *Session) company(room string) []talk.Person {
+	return slices.DeleteFunc(c.seat.People(), func(p talk.Person) bool { return !p.IsIn(room) })
+}
+
+func (c *Session) join(room string) {
+	if room == "" {
+		c.note("Which group? /join GROUP")
+		return
+	}
+	room = c.knownRoom(room)
+	if err := c.talk.Join(room); err != nil {
+		c.notSent("Not joined: %s", console.Escape(err.Error()))
+		if c.isPiped {
+			c.setRoom("") // its next lines are not meant for the current room
+		}
+		return
+	}
+	c.markRead()
+	c.setRoom(room)
+	var names []string
+	for _, p := range c.company(room) {
+		names = append(names, c.style.Who(p.Who))
+		if v := c.present[p.Node]; v != nil && !slices.Contains(v.groups, room) {
+			v.groups = append(v.groups, room)
+		}
+	}
+	if len(names) == 0 {
+		names = []string{"nobody yet"}
+	}
+	c.note("You are in %s now, with %s.", console.Escape(room), strings.Join(names, ", "))
+}
+
+func (c *Session) leave(room string) {
+	if room == "" {
+		room = c.room
+	}
+	room = c.ownRoom(room)
+	if !c.hasRoom(room) {
+		c.note("You are not in %s.", console.Cell(console.Escape(room)))
+		return
+	}
+	c.markRead()
+	if err := c.talk.Leave(room); err != nil {
+		c.note("Not left: %s", console.Escape(err.Error()))
+		return
+	}
+	for _, v := range c.present {
+		v.forget(room)
+	}
+	rest := c.talk.Rooms()
+	if len(rest) == 0 {
+		c.setRoom("")
+		c.note("You left %s. What you type goes to nobody.", console.Escape(room))
+		return
+	}
+	c.setRoom(rest[0])
+	c.note("You left %s. What you type goes to %s.", console.Escape(room), console.Escape(c.room))
+}

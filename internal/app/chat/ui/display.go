@@ -1,0 +1,44 @@
+package ui
+
+import (
+	"io"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+// A Display shows the conversation. The caller escapes texts; the display escapes messages.
+type Display interface {
+	// Note shows a notice of the program. Any goroutine may call it.
+	Note(text string)
+	// List shows the answer to a command.
+	List(lines []string)
+	// Said shows a message that has just arrived.
+	Said(m talk.Message)
+	// Recalled shows history, oldest first.
+	Recalled(room string, messages []talk.Message)
+	// Found shows the results of a search.
+	Found(messages []talk.Message)
+	// StateOf shows what has become of a whisper of the user.
+	StateOf(m talk.Message)
+	// Link shows the addresses of the page for guests, and the QR code of the first.
+	Link(urls, code []string)
+	// Progress shows how far the transfers are, or "" when they have ended.
+	Progress(text string)
+	// SetRoom sets the current room.
+	SetRoom(room string)
+	// Refresh is called after a series of changes.
+	Refresh()
+}
+
+// NewDisplay returns the display for a screen. If out prints JSON, messages go there and notices to errs.
+func NewDisplay(screen Screen, st *Style, out *console.Printer, errs io.Writer) Display {
+	if out.JSON {
+		return newJSONLines(out, errs, st)
+	}
+	if w, ok := screen.(*window); ok {
+		w.seat = st.seat
+		return w
+	}
+	return newTranscript(screen.(lineScreen), st, IsPiped(screen))
+}

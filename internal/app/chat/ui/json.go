@@ -1,0 +1,94 @@
+package ui
+
+import (
+	"io"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+// jsonMessage is a message of a chat, as --json prints it.
+type jsonMessage struct {
+	console.JSONEvent
+	Time  time.Time  `json:"time"`
+	Guest *jsonGuest `json:"guest,omitempty"`
+	File  *jsonFile  `json:"file,omitempty"`
+}
+
+type jsonGuest struct {
+	ID   string `json:"id"`
+	Host string `json:"host"`
+}
+
+type jsonFile struct {
+	talk.File
+	Number int `json:"number"` // for /get
+}
+
+type jsonPage struct {
+	Type string `json:"type"`
+	URL  string `json:"url"`
+}
+
+// jsonLines is the display of --json. What is not a message goes to standard error as text.
+type jsonLines struct {
+	*transcript
+	out *console.Printer
+}
+
+func newJSONLines(out *console.Printer, errs io.Writer, st *Style) *jsonLines {
+	t := newTranscript(&plainScreen{out: errs}, st, true)
+	t.bullet = ""
+	return &jsonLines{t, out}
+}
+
+func (j *jsonLines) Refresh() { _ = j.out.Flush() } // the last Flush returns the error
+
+func (j *jsonLines) Said(m talk.Message) {
+	j.isNew(m)
+	switch {
+	case m.Own:
+	case m.Plain: // it was printed as an event of the node
+	case m.Room == talk.Whispers:
+		j.print("WHISPER", m, j.out.ProofOf(m.From.Node))
+	default:
+		j.print("SHOUT", m, j.out.ProofOf(m.From.Node))
+	}
+}
+
+func (j *jsonLines) Recalled(room string, messages []talk.Message) {
+	for _, m := range messages {
+		if room != talk.Whispers && j.isNew(m) {
+			j.print("HISTORY", m, console.Proof{})
+		}
+	}
+}
+
+// print prints a message. proof is what its node proves now.
+func (j *jsonLines) print(kind string, m talk.Message, proof console.Proof) {
+	line := jsonMessage{
+		JSONEvent: console.JSONEvent{Type: kind, Peer: m.From.Node.String(), Name: m.From.Name, Group: m.Room, Frames: &[]string{m.Text}},
+		Time:      m.Time,
+	}
+	switch {
+	case m.From.Guest != "":
+		// A script must not give a guest the rights of the host, so there is no proof.
+		line.Guest = &jsonGuest{ID: m.From.Guest, Host: m.From.Host}
+	case m.PassedOn:
+	case proof.Member == m.From.Member:
+		line.Proof = proof
+	default:
+		line.Member = m.From.Member
+	}
+	if n := j.style.Number(m); n > 0 {
+		line.File = &jsonFile{m.File, n}
+	}
+	j.out.Object(line)
+}
+
+func (j *jsonLines) Link(urls, code []string) {
+	j.out.Object(jsonPage{Type: "PAGE", URL: urls[0]})
+	j.Refresh()
+	j.transcript.Link(urls, code)
+}

@@ -1,0 +1,174 @@
+package ui
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+// Layouts of times.
+const (
+	timeOfDay   = "15:04"
+	DateAndTime = "2006-01-02 15:04"
+	shortDate   = "2 Jan 15:04"
+	longDate    = "Monday, 2 January 2006"
+)
+
+// PassedOnMark stands before history that has not come from its author.
+const PassedOnMark = "»"
+
+// A Style turns people and messages into text that is safe for a terminal. Any goroutine may use it.
+type Style struct {
+	console.Palette
+	seat *talk.Seat
+
+	mu      sync.Mutex
+	here    map[string][]talk.Address // by name with marks; nil if it has to be read again
+	numbers latest[string, int]       // of attachments, by message ID
+	ids     latest[int, string]       // the reverse
+	count   int
+}
+
+func NewStyle(colors console.Palette, seat *talk.Seat) *Style {
+	return &Style{Palette: colors, seat: seat}
+}
+
+func (s *Style) PeopleChanged() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.here = nil
+}
+
+// hasNamesake reports whether another person who is here has the same name and marks.
+func (s *Style) hasNamesake(w talk.Who) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.here == nil {
+		self := s.seat.Self()
+		s.here = map[string][]talk.Address{self.String(): {self.Address}}
+		for _, p := range s.seat.People() {
+			if p.Here {
+				s.here[p.String()] = append(s.here[p.String()], p.Address)
+			}
+		}
+	}
+	all := s.here[w.String()]
+	return len(all) > 1 || len(all) == 1 && all[0] != w.Address
+}
+
+func ShortID(a talk.Address) string { return strings.ToUpper(a.ID()[:6]) }
+
+// label returns a name with its marks, and with its short ID if the name alone could mean somebody else.
+func (s *Style) label(w talk.Who) string {
+	if !w.IsProved() && s.hasNamesake(w) {
+		return console.Escape(w.String()) + " " + ShortID(w.Address)
+	}
+	return console.Escape(w.String())
+}
+
+// Who is like label, with color.
+func (s *Style) Who(w talk.Who) string {
+	if w.IsProved() {
+		return s.Good(s.label(w))
+	}
+	return s.Name(s.label(w))
+}
+
+// Number returns the number by which /get knows the attachment of a message, or 0 if it has none.
+func (s *Style) Number(m talk.Message) int {
+	if m.File == (talk.File{}) {
+		return 0
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if n, ok := s.numbers.get(m.ID); ok {
+		return n
+	}
+	s.count++
+	s.numbers.put(m.ID, s.count)
+	s.ids.put(s.count, m.ID)
+	return s.count
+}
+
+// Numbered returns the message whose attachment has a number.
+func (s *Style) Numbered(n int) (talk.Message, bool) {
+	s.mu.Lock()
+	id, _ := s.ids.get(n)
+	s.mu.Unlock()
+	return s.seat.Message(id)
+}
+
+// message returns the lines of a message, without its time. It names the room unless that is current.
+// The caller indents all lines but the first, so that none can pass for another message.
+func (s *Style) message(m talk.Message, current string) []string {
+	head := s.Who(m.From)
+	switch {
+	case m.PassedOn:
+		head = s.Faint(PassedOnMark + " " + s.label(m.From))
+	case m.Own:
+		head = s.Strong(s.label(m.From))
+	}
+	if m.Room != talk.Whispers && m.Room != current {
+		head += s.Faint(" in " + console.Escape(m.Room))
+	}
+	switch {
+	case m.File != (talk.File{}):
+		return []string{head + s.offer(m)}
+	case m.Room == talk.Whispers && m.Own:
+		head += s.Alarm(" to ") + s.Who(m.To)
+	case m.Room == talk.Whispers:
+		head += s.Alarm(" whispers")
+	}
+	lines := strings.Split(strings.TrimRight(m.Text, "\r\n"), "\n")
+	for i, line := range lines {
+		lines[i] = console.Escape(strings.ReplaceAll(strings.TrimSuffix(line, "\r"), "\t", "    "))
+	}
+	lines[0] = head + ": " + lines[0]
+	return lines
+}
+
+// offer returns what follows the name of a person who offers a file.
+func (s *Style) offer(m talk.Message) string {
+	text := fmt.Sprintf(" offers %s (%s)", s.Strong(console.Escape(m.File.Name)), console.SizeText(m.File.Size))
+	switch {
+	case m.Own && m.Room == talk.Whispers:
+		return text + s.Alarm(" to ") + s.Who(m.To)
+	case m.Own:
+		return text
+	case m.Room == talk.Whispers:
+		text += s.Alarm(" only to you")
+	}
+	return fmt.Sprintf("%s: /get %d", text, s.Number(m))
+}
+
+// state returns what has become of a whisper of the user, or "".
+func (s *Style) state(m talk.Message) string {
+	switch m.State {
+	case talk.Waiting:
+		return s.Alarm("waiting")
+	case talk.Held:
+		return s.Alarm("waiting, held by their host")
+	case talk.Failed:
+		return s.Bad("failed: " + console.Escape(m.Reason))
+	}
+	return s.Faint(string(m.State))
+}
+
+// stamp returns the time of a message. It is highlighted if the message mentions the user.
+func (s *Style) stamp(m talk.Message, layout string) string {
+	if !m.Own && Mentions(m.Text, s.seat.Self().Name) {
+		return s.Strong(s.Alarm(m.Time.Format(layout)))
+	}
+	return s.Faint(m.Time.Format(layout))
+}
+
+func (s *Style) dayLine(day time.Time) string {
+	return s.Faint("── " + day.Format(longDate) + " ──")
+}
+func (s *Style) unreadLine() string { return s.Alarm("── new, unread ──") }
+
+func isSameDay(a, b time.Time) bool { return a.Year() == b.Year() && a.YearDay() == b.YearDay() }

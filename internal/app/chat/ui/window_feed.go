@@ -1,0 +1,149 @@
+package ui
+
+import (
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+)
+
+// maxItems bounds the notices of a window, and apart from them its lines of other rooms.
+const maxItems = 2000
+
+// A feed holds what a window shows beside the messages of package talk. The chat writes it without ever
+// waiting for the terminal, and the window reads it. Any goroutine may use it.
+type feed struct {
+	seat    *talk.Seat // set before the first message
+	changed chan struct{}
+
+	mu sync.Mutex
+	news
+	count    int                       // of all items so far
+	arrivals latest[string, time.Time] // by message ID: when it appeared, if that is not its time
+}
+
+// news is the content of a feed at one moment.
+type news struct {
+	room       string
+	promptText string
+	status     string // of transfers
+	notices    []item
+	elsewhere  []item // messages that were not in the current room or among the whispers
+	invitation *invitation
+	bells      int // how often the bell was rung
+	messages   int // how many have been said
+}
+
+// An invitation is the link for guests with its QR code.
+type invitation struct {
+	url  string
+	code []string
+}
+
+func newFeed() *feed { return &feed{changed: make(chan struct{}, 1)} }
+
+func (f *feed) read() news {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.news
+}
+
+func (f *feed) change(edit func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	edit()
+	f.Refresh()
+}
+
+func (f *feed) Refresh() {
+	select {
+	case f.changed <- struct{}{}:
+	default:
+	}
+}
+
+// add appends an item to a list. It never changes an item that read has returned. The caller must hold mu.
+func (f *feed) add(list *[]item, it item) {
+	f.count++
+	it.key = strconv.Itoa(f.count)
+	it.at = time.Now()
+	*list = append((*list)[max(0, len(*list)+1-maxItems):], it)
+}
+
+func (f *feed) SetRoom(room string)  { f.change(func() { f.room = room }) }
+func (f *feed) Prompt(text string)   { f.change(func() { f.promptText = text }) }
+func (f *feed) Progress(text string) { f.change(func() { f.status = text }) }
+func (f *feed) Bell()                { f.change(func() { f.bells++ }) }
+func (f *feed) StateOf(talk.Message) { f.Refresh() }
+
+func (f *feed) Note(text string) {
+	f.change(func() { f.add(&f.notices, item{kind: noticeItem, text: text}) })
+}
+
+func (f *feed) List(lines []string) {
+	f.change(func() {
+		for _, line := range lines {
+			f.add(&f.notices, item{kind: listItem, text: line})
+		}
+	})
+}
+
+func (f *feed) Found(messages []talk.Message) {
+	f.change(func() {
+		for i := range messages {
+			f.add(&f.notices, item{kind: foundItem, message: &messages[i]})
+		}
+	})
+}
+
+func (f *feed) Link(urls, code []string) {
+	f.change(func() {
+		if len(code) > 0 {
+			f.invitation = &invitation{urls[0], code}
+		}
+		f.add(&f.notices, item{kind: linkItem, text: "The link for guests:"})
+		for _, url := range urls {
+			f.add(&f.notices, item{kind: linkItem, text: url})
+		}
+	})
+}
+
+func (f *feed) Said(m talk.Message) {
+	_, isKept := f.seat.Message(m.ID)
+	f.change(func() {
+		f.messages++
+		f.arrivals.put(m.ID, time.Now())
+		if !isKept || m.Room != talk.Whispers && m.Room != f.room {
+			f.add(&f.elsewhere, item{kind: messageItem, message: &m, isUnkept: !isKept})
+		}
+	})
+}
+
+// Recalled lets unread whispers appear now, where the user sees them, and no message in the future.
+func (f *feed) Recalled(room string, messages []talk.Message) {
+	f.change(func() {
+		now := time.Now()
+		for _, m := range messages {
+			if m.Time.After(now) || room == talk.Whispers && m.Unread {
+				f.arrivals.put(m.ID, now)
+			}
+		}
+	})
+}
+
+// itemsOf returns an item for each message, at the time when it appeared.
+func (f *feed) itemsOf(messages []talk.Message) []item {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	items := make([]item, len(messages))
+	for i := range messages {
+		m := &messages[i]
+		at, ok := f.arrivals.get(m.ID)
+		if !ok {
+			at = m.Time
+		}
+		items[i] = item{kind: messageItem, key: m.ID, at: at, message: m}
+	}
+	return items
+}

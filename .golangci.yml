@@ -7,7 +7,7 @@ run:
 
 linters:
   default: none
-  enable: [depguard, errcheck, forbidigo, funlen, govet, ineffassign, misspell, revive, staticcheck, unused]
+  enable: [depguard, errcheck, forbidigo, funlen, gochecknoinits, govet, ineffassign, misspell, revive, staticcheck, unused]
   settings:
     # A package may import only the packages that its rule allows. internal/suite/tidy has further
     # rules for pure packages.
@@ -117,6 +117,11 @@ linters:
       # In a simulation, sleeping is exact and takes no time.
       - {linters: [forbidigo], path: '^(zyretest|internal/(suite/soak|virtual))/|simulated_test\.go', text: time\.Sleep}
       - {linters: [forbidigo], source: 'invariant: '}
+      # These programs execute themselves as a helper process, which must take over before main or TestMain.
+      - linters: [gochecknoinits]
+        path: '^(internal/app/(execute/guard_(unix|windows)|apptest/sandbox_linux)|beacon/netlink_linux_test)\.go$'
+      # http.DefaultTransport must be wrapped before any goroutine can use it.
+      - {linters: [gochecknoinits], path: '^zyretest/real_sockets\.go$'}
       # ZeroMQ's CURVE needs these.
       - {linters: [staticcheck], path: ^curve/, text: 'x/crypto/(poly1305|salsa20/salsa) is deprecated'}
 

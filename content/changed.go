@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // errTaken means that a name belongs to another sender, or to the owner of the inbox.
@@ -25,7 +26,7 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 	}
 	present, err = b.senders.Check(ctx, name, next, digest)
 	if errors.Is(err, fileguard.ErrChanged) {
-		if b.rights.c.opt.overwrite && !present.IsZero() { // a link or a folder has no digest
+		if b.rights.c.opt.Overwrite && !present.IsZero() { // a link or a folder has no digest
 			return present, nil
 		}
 		err = fmt.Errorf("%w, so it stays: rename or remove it to receive this version", err)
@@ -65,7 +66,7 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 // followRename renames a file of the sender, or its folder, if the sender has changed only the
 // case of that name and the file system ignores case.
 func (b *inbox) followRename(want filemq.Entry) error {
-	return fileguard.FollowRename(b.Store, want, func(r fileguard.Rename) error {
+	return hooks.Of(b.Store).FollowRename(want, func(r hooks.Rename) error {
 		if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
 			return fmt.Errorf("this file system takes it for %q: %w", r.Cause, errTaken)
 		}

@@ -68,6 +68,26 @@ func TestANewVersionWaitsForAChangedFile(t *testing.T) {
 	}
 }
 
+func TestOverwriteReplacesAndDeletesModifiedFiles(t *testing.T) {
+	m := &mesh{t: t}
+	alice := m.attach(m.node("alice"), content.Options{})
+	bob := m.attach(m.node("bob"), content.Options{Overwrite: true})
+	alice.send(bob, "plan", "first", content.Delivered)
+	bob.edit("plan", "mine!")
+	alice.send(bob, "plan", "second", content.Delivered)
+	bob.has("plan", "second")
+
+	bob.edit("plan", "mine!!")
+	alice.must(alice.Retract("plan"))
+	bob.until(content.Retracted, "plan")
+	bob.lacks("plan")
+
+	// A file that the sender never delivered is still protected.
+	bob.must(os.WriteFile(bob.path("notes"), []byte("local"), 0o666))
+	alice.send(bob, "notes", "remote", content.Failed)
+	bob.has("notes", "local")
+}
+
 func TestAFileIsChangedWhileItsNextVersionArrives(t *testing.T) {
 	for name, size := range map[string]int{"small": 1_000_000, "large": 20_000_000} {
 		t.Run(name, func(t *testing.T) {

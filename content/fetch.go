@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // piecesFrom is the size, in bytes, from which files arrive in pieces.
@@ -89,14 +90,14 @@ func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 // has reports whether a file of the same sender already has the announced content. It then
 // counts as delivered, and what has arrived of another version is dropped.
 func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
-	if next, isWritten := fileguard.OpenParts(b.Store)[name]; isWritten && next != want.SHA256 {
+	if next, isWritten := hooks.Of(b.Store).OpenParts()[name]; isWritten && next != want.SHA256 {
 		return false
 	}
 	present, err := b.check(ctx, name, want.SHA256, b.quickDigest(want.SHA256))
 	if err != nil || present.IsZero() || present != want.SHA256 || b.Moved() != nil || b.rights.check(name) != nil {
 		return false
 	}
-	fileguard.DropPart(b.Store, name)
+	hooks.Of(b.Store).DropPart(name)
 	return b.senders.Put(fileguard.Receipt{Name: name, Sender: b.sender, SHA256: present.String()}) == nil
 }
 

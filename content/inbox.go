@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // inbox is the part of a store that one sender can change, for everybody or for one
@@ -71,7 +72,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
 			e = filemq.Entry{SHA256: r.Digest()}
 		}
-		if b.rights.c.opt.overwrite && !b.isAsDelivered(ctx, b.folder+path) {
+		if b.rights.c.opt.Overwrite && !b.isAsDelivered(ctx, b.folder+path) {
 			e = filemq.Entry{}
 		}
 		e.Path = path
@@ -160,7 +161,7 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err := b.rights.check(name); err != nil {
 		return err
 	}
-	if mayOvertake && fileguard.DropPart(b.Store, name) && b.senders.Missing(name) && !b.owns(name) {
+	if mayOvertake && hooks.Of(b.Store).DropPart(name) && b.senders.Missing(name) && !b.owns(name) {
 		return nil // the first version had not arrived yet
 	}
 	if !b.owns(name) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
 )
 
 const (
@@ -23,7 +24,7 @@ const (
 // left, as other peers may have the rest.
 type incomingFiles struct {
 	host  *pieces.Host
-	store filemq.Store // the inbox; set when that is opened
+	store *dirstore.Store // the inbox; set when that is opened
 	ctx   context.Context
 	stop  context.CancelFunc
 	work  sync.WaitGroup

@@ -6,10 +6,9 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -25,6 +24,11 @@ type Options struct {
 	Inbox string
 	// Room limits the files in Inbox.
 	Room dirstore.Room
+	// Overwrite lets a sender replace or delete its files even if they were modified in Inbox. No
+	// backup is kept, and publishing the same version again restores a modified file. Files from
+	// other senders, links and directories are still protected. If false, a modified file is kept,
+	// and the update or deletion is reported as a Failed event.
+	Overwrite bool
 	// Outbox is a folder whose files are published to everybody while they are in it.
 	// Files in its folder @G are published to the group G. If empty, only Publish and
 	// similar methods publish files.
@@ -65,12 +69,10 @@ type Options struct {
 	// events if Notify is nil. If nil, nothing is logged.
 	Logger *slog.Logger
 
-	attachments bool                 // see filecopy.TakeAttachments
-	overwrite   bool                 // see filecopy.Overwrite
-	admits      func(curve.Key) bool // see filecopy.ServeOnly; may be nil
-
-	subscribed func(filecopy.Subscription) // see filecopy.OnSubscription; may be nil
+	optionHooks
 }
+
+type optionHooks = hooks.Slot[hooks.ContentOptions]
 
 // Kind says what happened.
 type Kind int

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // outbox is the folder with the files that a node publishes. It is opened for the first
@@ -59,7 +59,7 @@ func (o *outbox) openTemp(cfg dirstore.Config) error {
 		return nil
 	}
 	cfg.Logger.Info("no temporary folder: copies of files are kept in memory", "error", err)
-	cfg.Dir = filecopy.NoFolder
+	hooks.Of(&cfg).InMemory = true
 	o.store, err = dirstore.Open(cfg)
 	return err
 }

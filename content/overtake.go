@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // A file in pieces continues when its publisher has left, so it could replace a version that was
@@ -28,7 +28,7 @@ func (c *incomingFiles) isContested(name string, digest filemq.SHA256) bool {
 // is not known yet matches no content.
 func (c *incomingFiles) versions() map[string]filemq.SHA256 {
 	inPieces := c.all()
-	all := fileguard.OpenParts(c.store)
+	all := hooks.Of(c.store).OpenParts()
 	for _, a := range inPieces {
 		all[a.name] = a.wanted().SHA256
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -144,9 +144,9 @@ func TestARollbackOutlastsAPublisherWithoutPower(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		first := noise(1, 200_000)
 		slow := abortedRollOut(t, lan, first, noise(2, 900_000), (*zyretest.Host).PowerOff)
-		v1 := filecopy.Receipt{}
-		for _, v1 = range filecopy.InboxOf(slow.files).Receipts() {
-			if filecopy.InboxOf(slow.files).CheckLatest(v1.File) == nil {
+		v1 := hooks.Receipt{}
+		for _, v1 = range hooks.Of(slow.files).Inbox.Receipts() {
+			if hooks.Of(slow.files).Inbox.CheckLatest(v1.File) == nil {
 				t.Error("the first version counts as the latest while the second one arrives")
 			}
 		}
@@ -154,7 +154,7 @@ func TestARollbackOutlastsAPublisherWithoutPower(t *testing.T) {
 		update(t, &next.simulatedHost, first)
 		time.Sleep(2 * time.Minute)
 		awaitVersion(t, first, &slow.simulatedHost)
-		if err := filecopy.InboxOf(slow.files).CheckLatest(v1.File); err != nil {
+		if err := hooks.Of(slow.files).Inbox.CheckLatest(v1.File); err != nil {
 			t.Error(err)
 		}
 	})

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
@@ -116,7 +116,7 @@ func (c *Content) RetractFrom(group, name string) error {
 		return err
 	}
 	// The file may be that of another member.
-	if err := fileguard.MarkDeleted(out, full, now); err != nil {
+	if err := hooks.Of(out).MarkDeleted(full, now); err != nil {
 		return err
 	}
 	return c.serveFor(group)

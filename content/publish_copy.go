@@ -8,16 +8,9 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 )
 
-func init() {
-	filecopy.Publish = func(ctx context.Context, c any, group, path, name string) error {
-		return c.(*Content).publishCopy(ctx, group, path, name)
-	}
-}
-
-// publishCopy implements filecopy.Publish.
+// publishCopy implements hooks.Content.PublishCopy.
 func (c *Content) publishCopy(ctx context.Context, group, path, name string) error {
 	before, err := os.Stat(path)
 	if err != nil {

@@ -12,28 +12,22 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func init() {
-	filecopy.InboxOf = func(c any) filecopy.Inbox { return inboxView{c.(*Content)} }
-	filecopy.Published = func(ctx context.Context, c any) iter.Seq[[]filecopy.File] { return c.(*Content).published(ctx) }
-	filecopy.OnSubscription = func(opt any, f func(filecopy.Subscription)) { opt.(*Options).subscribed = f }
-}
-
-// published implements filecopy.Published.
-func (c *Content) published(ctx context.Context) iter.Seq[[]filecopy.File] {
-	return func(yield func([]filecopy.File) bool) {
+// published implements hooks.Content.Published.
+func (c *Content) published(ctx context.Context) iter.Seq[[]hooks.File] {
+	return func(yield func([]hooks.File) bool) {
 		out, err := c.openOutbox()
 		for err == nil && out.Settle(ctx) == nil {
 			var st filemq.State
 			st, err = out.Snapshot(ctx)
-			var files []filecopy.File
+			var files []hooks.File
 			for _, e := range st.Entries {
 				if !e.Deleted {
 					group, name := splitPath(e.Path)
-					files = append(files, filecopy.File{Group: group, Name: name, SHA256: e.SHA256.String()})
+					files = append(files, hooks.File{Group: group, Name: name, SHA256: e.SHA256.String()})
 				}
 			}
 			if err != nil || !yield(files) {
@@ -44,24 +38,26 @@ func (c *Content) published(ctx context.Context) iter.Seq[[]filecopy.File] {
 	}
 }
 
-// notifySubscription passes an event of a server on to filecopy.OnSubscription.
+// notifySubscription passes an event of a server on to hooks.ContentOptions.OnSubscription.
 func (c *Content) notifySubscription(ev *filemq.Event) {
-	if c.opt.subscribed == nil || ev.Kind != filemq.Subscribed && ev.Kind != filemq.Disconnected {
+	notify := hooks.Of(&c.opt).OnSubscription
+	changesSubscription := ev.Kind == filemq.Subscribed || ev.Kind == filemq.Disconnected
+	if notify == nil || !changesSubscription {
 		return
 	}
-	s := filecopy.Subscription{Key: ev.Key, Ended: ev.Kind == filemq.Disconnected}
+	s := hooks.Subscription{Key: ev.Key, Ended: ev.Kind == filemq.Disconnected}
 	s.Peer, _ = zyre.ParseID(ev.Client) // zero if the client does not run this library
 	group, name := splitPath(ev.Path)
 	s.Group = group
 	if name == "" || s.Ended { // a subscription to one file says nothing of the others
-		c.opt.subscribed(s)
+		notify(s)
 	}
 }
 
-// inboxView implements filecopy.Inbox.
+// inboxView implements hooks.Inbox.
 type inboxView struct{ c *Content }
 
-func (v inboxView) Path(f filecopy.File) string {
+func (v inboxView) Path(f hooks.File) string {
 	name, err := storeName(f.Group, f.Name)
 	if err != nil {
 		return ""
@@ -69,9 +65,9 @@ func (v inboxView) Path(f filecopy.File) string {
 	return name
 }
 
-func (v inboxView) Receipts() (all []filecopy.Receipt) {
+func (v inboxView) Receipts() (all []hooks.Receipt) {
 	for _, stored := range v.c.senders.All() {
-		r := filecopy.Receipt{File: filecopy.File{SHA256: stored.SHA256}}
+		r := hooks.Receipt{File: hooks.File{SHA256: stored.SHA256}}
 		r.Group, r.Name = splitPath(stored.Name)
 		kind, sender, _ := strings.Cut(stored.Sender, " ")
 		if kind == "key" {
@@ -84,7 +80,7 @@ func (v inboxView) Receipts() (all []filecopy.Receipt) {
 	return all
 }
 
-func (v inboxView) Expects(from zyre.ID, key curve.Key, f filecopy.File) error {
+func (v inboxView) Expects(from zyre.ID, key curve.Key, f hooks.File) error {
 	p, there := v.c.node.Peer(from)
 	name := v.Path(f)
 	switch {
@@ -100,7 +96,7 @@ func (v inboxView) Expects(from zyre.ID, key curve.Key, f filecopy.File) error {
 	return v.c.rightsOf(&p).refusal(name)
 }
 
-func (v inboxView) Has(ctx context.Context, from zyre.ID, f filecopy.File) (bool, error) {
+func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, error) {
 	p, there := v.c.node.Peer(from)
 	if !there {
 		return false, zyre.ErrUnknownPeer
@@ -113,12 +109,12 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f filecopy.File) (bool
 	}
 	has := err == nil && !present.IsZero() && present == want
 	if has {
-		fileguard.DropPart(in.Store, v.Path(f))
+		hooks.Of(in.Store).DropPart(v.Path(f))
 	}
 	return has, err
 }
 
-func (v inboxView) CheckLatest(f filecopy.File) error {
+func (v inboxView) CheckLatest(f hooks.File) error {
 	name := v.Path(f)
 	want := fileguard.Receipt{SHA256: f.SHA256}.Digest()
 	if v.c.incoming.isContested(name, want) {

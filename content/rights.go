@@ -9,18 +9,12 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-func init() {
-	filecopy.TakeAttachments = func(opt any) { opt.(*Options).attachments = true }
-	filecopy.Overwrite = func(opt any) { opt.(*Options).overwrite = true }
-	filecopy.ServeOnly = func(opt any, admits func(curve.Key) bool) { opt.(*Options).admits = admits }
-}
 
 // errNotFrom refuses a file whose sender has lost the name or role that Options.From has.
 var errNotFrom = errtext.New("files of this peer are no longer received", filemq.ErrDeclined)
@@ -84,7 +78,7 @@ func (r *rights) refusal(name string) error {
 
 // isAttachment reports whether this node is a chat, and the name is one that chats send.
 func (r *rights) isAttachment(name string) bool {
-	return r.c.opt.attachments && isGroupName(name) && strings.Count(name, "/") == 1
+	return hooks.Of(&r.c.opt).AcceptAttachments && isGroupName(name) && strings.Count(name, "/") == 1
 }
 
 // isOutdated reports whether a file was refused by a policy that has been replaced.
@@ -123,12 +117,13 @@ func (c *Content) checkOwn(name string) error {
 // serverCurve returns the security of the servers of files and pieces.
 func (c *Content) serverCurve() *link.Curve {
 	ofNode := c.node.Curve()
-	if ofNode == nil || c.opt.admits == nil {
+	admits := hooks.Of(&c.opt).ServeOnly
+	if ofNode == nil || admits == nil {
 		return ofNode
 	}
 	narrow := *ofNode
 	narrow.Authorize = func(who link.Candidate) error {
-		if !c.opt.admits(who.Key) {
+		if !admits(who.Key) {
 			return errors.New("the files are for another peer")
 		}
 		return ofNode.Authorize(who)

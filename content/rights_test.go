@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -176,12 +175,12 @@ func TestAnOfferObeysTheRules(t *testing.T) {
 func TestOnlyChatsTakeAttachmentsWithoutARule(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
 	var ofChat content.Options
-	filecopy.TakeAttachments(&ofChat)
+	hooks.Of(&ofChat).AcceptAttachments = true
 	chat := m.member(r.Config("gw"), ofChat)
 	other := m.member(r.Config("gw2"), content.Options{})
 	chat.must(errors.Join(chat.node.Join("G"), other.node.Join("G")))
 	s1 := m.member(r.Config("s1"), content.Options{})
-	s1.must(filecopy.Publish(t.Context(), s1.Content, "G", file(t, "cat"), "photo"))
+	s1.must(hooks.Of(s1.Content).PublishCopy(t.Context(), "G", file(t, "cat"), "photo"))
 	chat.until(content.Delivered, "photo")
 	other.wantRefusal("photo", "s1 may not publish")
 
@@ -218,12 +217,12 @@ func TestFilesAreServedOnlyToTheirReceiver(t *testing.T) {
 	refused := make(chan struct{})
 	noteRefusal := sync.OnceFunc(func() { close(refused) })
 	opt := content.Options{}
-	filecopy.ServeOnly(&opt, func(key curve.Key) bool {
+	hooks.Of(&opt).ServeOnly = func(key curve.Key) bool {
 		if key != wanted {
 			noteRefusal()
 		}
 		return key == wanted
-	})
+	}
 	owner := m.member(r.Config(rostertest.Owner), opt)
 	s1 := m.member(r.Config("s1"), content.Options{})
 	gw := m.member(r.Config("gw"), content.Options{})

@@ -78,6 +78,8 @@ type Config struct {
 	// Logger receives files that can't be published, with the reason. If nil, nothing is
 	// logged.
 	Logger *slog.Logger
+
+	configHooks
 }
 
 // ReadingFrom is the size, in bytes, from which Config.Reading is told of files.

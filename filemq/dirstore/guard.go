@@ -1,30 +1,31 @@
 package dirstore
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"io/fs"
-	"os"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-func init() {
-	fileguard.FirstDigests = firstDigests
-	fileguard.FollowRename = func(store filemq.Store, want filemq.Entry, before func(fileguard.Rename) error) error {
-		return store.(*Store).followRename(want, before)
-	}
-	fileguard.MarkDeleted = func(store filemq.Store, name string, at time.Time) error {
-		return store.(*Store).markDeleted(name, at)
-	}
-	fileguard.OpenParts = func(store filemq.Store) map[string]filemq.SHA256 { return store.(*Store).openParts() }
-	fileguard.DropPart = func(store filemq.Store, name string) bool { return store.(*Store).dropIdlePart(name) }
+type (
+	storeHooks  = hooks.Slot[hooks.Store[filemq.Entry, filemq.SHA256]]
+	configHooks = hooks.Slot[hooks.StoreConfig[filemq.SHA256]]
+)
+
+// setHooks fills the hooks of a new store.
+func (s *Store) setHooks() {
+	h := hooks.Of(s)
+	h.FollowRename = s.followRename
+	h.MarkDeleted = s.markDeleted
+	h.OpenParts = s.openParts
+	h.DropPart = s.dropIdlePart
 }
 
-// openParts implements fileguard.OpenParts.
+// openParts implements hooks.Store.OpenParts.
 func (s *Store) openParts() map[string]filemq.SHA256 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -37,7 +38,7 @@ func (s *Store) openParts() map[string]filemq.SHA256 {
 	return open
 }
 
-// dropIdlePart implements fileguard.DropPart.
+// dropIdlePart implements hooks.Store.DropPart.
 func (s *Store) dropIdlePart(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -48,7 +49,7 @@ func (s *Store) dropIdlePart(name string) bool {
 	return true
 }
 
-// markDeleted implements fileguard.MarkDeleted.
+// markDeleted implements hooks.Store.MarkDeleted.
 func (s *Store) markDeleted(name string, at time.Time) error {
 	if err := s.rules.check(name); err != nil {
 		return err
@@ -82,28 +83,14 @@ func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (
 	return recheck, guard(next)
 }
 
-// firstDigests implements fileguard.FirstDigests. Open reports a journal that can't be read.
-func firstDigests(dir string) map[string]filemq.SHA256 {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return nil
+// noteFirstDigest adds a record of the journal to hooks.StoreConfig.FirstDigests, which may be nil.
+func noteFirstDigest(first map[string]filemq.SHA256, r *record) {
+	_, known := first[r.entry.Path]
+	switch {
+	case first == nil, known, r.entry.Deleted:
+	case r.at.stamp.mtime == r.at.stamp.ctime: // a delivered file has the mtime of its sender
+		first[r.entry.Path] = filemq.SHA256{}
+	default:
+		first[r.entry.Path] = r.entry.SHA256
 	}
-	defer root.Close() // it was only read
-	file, _, err := folder{root}.open(journalName)
-	if err != nil {
-		return nil
-	}
-	defer file.Close() // it was only read
-	first := map[string]filemq.SHA256{}
-	new(journal).replay(bufio.NewReader(file), func(r *record) {
-		_, known := first[r.entry.Path]
-		switch {
-		case known, r.entry.Deleted:
-		case r.at.stamp.mtime == r.at.stamp.ctime: // a delivered file has the mtime of its sender
-			first[r.entry.Path] = filemq.SHA256{}
-		default:
-			first[r.entry.Path] = r.entry.SHA256
-		}
-	})
-	return first
 }

@@ -8,13 +8,15 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 )
+
+// maxMemoryBytes limits the total size of the files in a store without a directory.
+const maxMemoryBytes = 256 << 20
 
 // inMemory is the state of a file that was delivered to a store without a folder.
 var inMemory = fileState{stamp: stamp{size: filemq.Unknown}}
 
-func newMemory() *memstore.Store { return memstore.New(memstore.Options{Bytes: filecopy.MemoryBytes}) }
+func newMemory() *memstore.Store { return memstore.New(memstore.Options{Bytes: maxMemoryBytes}) }
 
 // createInMemory is Create for a store without a folder.
 func (s *Store) createInMemory(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
@@ -34,7 +36,7 @@ func explainFull(err error) error {
 		return err
 	}
 	return fmt.Errorf("%w: without a temporary folder, copies may take %d MiB of memory: set TMPDIR to a writable folder",
-		filemq.ErrFull, filecopy.MemoryBytes>>20)
+		filemq.ErrFull, maxMemoryBytes>>20)
 }
 
 // A memoryPartial is a file that arrives in a store without a folder.

@@ -6,16 +6,18 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 func TestAStoreWithoutAFolderBoundsItsMemory(t *testing.T) {
-	s := open(t, Config{Dir: filecopy.NoFolder})
+	var cfg Config
+	hooks.Of(&cfg).InMemory = true
+	s := open(t, cfg)
 	p, err := s.Create(t.Context(), filemq.Entry{Path: "large", Size: filemq.Unknown})
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = p.WriteAt([]byte("x"), filecopy.MemoryBytes)
+	_, err = p.WriteAt([]byte("x"), maxMemoryBytes)
 	if !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "TMPDIR") {
 		t.Errorf("beyond the limit: %v", err)
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // linkMany links more files than one check covers in turn, and returns their number.
@@ -30,7 +30,7 @@ func TestManyLinkedFilesAreFollowed(t *testing.T) {
 	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		data := cfg.Dir
-		cfg.Dir = filecopy.NoFolder
+		hooks.Of(&cfg).InMemory = true
 		s := open(t, cfg)
 		n := linkMany(t, s, filepath.Join(data, "live"))
 		write(t, data, "live/7", "second")

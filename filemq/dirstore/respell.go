@@ -9,15 +9,15 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// followRename implements fileguard.FollowRename. before may be nil.
+// followRename implements hooks.Store.FollowRename. before may be nil.
 //
 // Two names that differ in case may also be two files of a sender, of which one must not replace
 // the other. So it counts as a rename only if the old name has the same content, or was deleted.
 // Otherwise, the conflict stays.
-func (s *Store) followRename(want filemq.Entry, before func(fileguard.Rename) error) error {
+func (s *Store) followRename(want filemq.Entry, before func(hooks.Rename) error) error {
 	if s.rules.check(want.Path) != nil || s.cfg.ReadOnly {
 		return nil // Create reports that
 	}
@@ -57,8 +57,8 @@ func (s *Store) wasRenamed(old string, want *filemq.Entry) bool {
 
 // respell gives a file or a folder a name that differs only in case, and updates the index. The
 // caller must hold names.
-func (s *Store) respell(cause, from, to string, before func(fileguard.Rename) error) error {
-	rename := fileguard.Rename{Cause: cause, Files: map[string]string{}}
+func (s *Store) respell(cause, from, to string, before func(hooks.Rename) error) error {
+	rename := hooks.Rename{Cause: cause, Files: map[string]string{}}
 	if s.index.has(from) {
 		rename.Files[from] = to
 	}

@@ -15,11 +15,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // Store is a folder as a filemq.Store. Its methods are safe for concurrent use.
 type Store struct {
+	storeHooks
+
 	cfg         Config
 	rules       nameRules
 	log         *slog.Logger
@@ -88,6 +90,7 @@ func Open(cfg Config) (*Store, error) {
 		ready: make(chan struct{}), closed: ctx.Done(), stop: stop, done: make(chan struct{}), parts: map[string]*part{}, caseExact: map[string]bool{},
 		direct: map[string]string{}, toCheck: map[string]bool{}, wake: make(chan struct{}, 1), idle: make(chan struct{}),
 	}
+	s.setHooks()
 	if files.root == nil {
 		s.log = cfg.Logger
 		s.memory = newMemory()
@@ -106,7 +109,7 @@ func Open(cfg Config) (*Store, error) {
 
 // openFolder opens cfg.Dir, and makes that path absolute.
 func openFolder(cfg *Config) (files folder, err error) {
-	if cfg.Dir == filecopy.NoFolder {
+	if hooks.Of(cfg).InMemory {
 		cfg.Dir = ""
 		return files, nil
 	}
@@ -139,6 +142,7 @@ func (s *Store) load() error {
 		return err
 	}
 	s.index.journal, err = openJournal(s.files, s.log, func(r *record) {
+		noteFirstDigest(hooks.Of(&s.cfg).FirstDigests, r)
 		if s.rules.check(r.entry.Path) == nil { // otherwise, a Store with AllNames wrote it
 			s.index.set(r)
 		}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // longCopy is the size, in bytes, from which a person can chat while a file is copied.
@@ -48,7 +48,7 @@ func (c *Session) file(ctx context.Context, path string) {
 			inboxName = nameInInbox(c.seat.Messages(room, -1), name)
 		}
 		c.post(func() { c.files.offered(name, inboxName) })
-		return filecopy.Publish(ctx, c.files.content, room, path, inboxName)
+		return hooks.Of(c.files.content).PublishCopy(ctx, room, path, inboxName)
 	}, func(publishErr error) {
 		if attachErr != nil && publishErr == nil {
 			c.files.inboxOnly[name] = true

@@ -10,7 +10,6 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -31,7 +30,7 @@ func (r *Receiver) senderOf(id zyre.ID, name string) sender {
 type openQuestion struct {
 	run     string
 	sender  sender
-	files   []filecopy.File
+	files   []hooks.File
 	index   map[string]int // of the files that the sender may ask about, by path in the inbox
 	results []result
 	unsent  map[int]bool
@@ -49,7 +48,7 @@ func (q *openQuestion) set(i int, r result) {
 }
 
 // tell gives a result to the questions about a file. The caller must hold mu.
-func (r *Receiver) tell(f filecopy.File, is result) {
+func (r *Receiver) tell(f hooks.File, is result) {
 	path := r.inbox.Path(f)
 	for q := range r.open {
 		if i, isAsked := q.index[path]; isAsked && q.files[i] == f {
@@ -60,7 +59,7 @@ func (r *Receiver) tell(f filecopy.File, is result) {
 }
 
 // unlessOutdated returns a result, but no success for a version that another one is replacing.
-func (r *Receiver) unlessOutdated(f filecopy.File, is result) result {
+func (r *Receiver) unlessOutdated(f hooks.File, is result) result {
 	if is.State != done {
 		return is
 	}
@@ -117,7 +116,7 @@ func (r *Receiver) read(req *service.Request) (*openQuestion, error) {
 		index: map[string]int{}, results: make([]result, len(asked.Files)), unsent: map[int]bool{}, changed: make(chan struct{}, 1),
 	}
 	for i, file := range asked.Files {
-		f := filecopy.File(file)
+		f := hooks.File(file)
 		q.files = append(q.files, f)
 		if err := r.inbox.Expects(req.Caller, req.CallerKey, f); err != nil {
 			q.set(i, result{State: declined, Reason: console.WithoutPackages(err.Error())})

@@ -17,7 +17,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -36,7 +35,7 @@ type Command struct {
 
 // Outcome is the end of a command.
 type Outcome struct {
-	File   filecopy.File
+	File   hooks.File
 	Exit   int    // the exit code, if the command has ended by itself
 	Reason string // empty after a success
 }
@@ -118,7 +117,7 @@ func (n *runner) settle(j *job, starts int, at stage, is result) {
 }
 
 // openVerified opens a file of the inbox if it still has the content that was delivered.
-func (n *runner) openVerified(f filecopy.File) (*os.File, error) {
+func (n *runner) openVerified(f hooks.File) (*os.File, error) {
 	errChanged := errors.New("the file was changed before its command ran")
 	name := filepath.FromSlash(n.inbox.Path(f))
 	info, err := n.journal.Root().Lstat(name)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -31,9 +31,9 @@ type follower struct {
 	isInvolved bool
 	isAsked    bool // a question is on its way, or the receiver reads its files for the answer
 
-	version int             // of Tracker.files
-	files   []filecopy.File // those for its groups
-	results map[filecopy.File]result
+	version int          // of Tracker.files
+	files   []hooks.File // those for its groups
+	results map[hooks.File]result
 	counts  map[state]int // of the results
 
 	cancel context.CancelFunc // ends its questions; nil if there are none
@@ -97,10 +97,10 @@ func (t *Tracker) update(f *follower, p *zyre.Peer, now time.Time) {
 }
 
 // want sets the files that the receiver should get, and keeps the results of unchanged ones.
-func (f *follower) want(published []filecopy.File) {
+func (f *follower) want(published []hooks.File) {
 	old := f.results
 	f.files = nil
-	f.results = map[filecopy.File]result{}
+	f.results = map[hooks.File]result{}
 	f.counts = map[state]int{}
 	for _, file := range published {
 		if file.Group != "" && !slices.Contains(f.peer.Groups, file.Group) {
@@ -114,7 +114,7 @@ func (f *follower) want(published []filecopy.File) {
 }
 
 // set records a result. The caller must hold mu.
-func (t *Tracker) set(f *follower, file filecopy.File, is result) {
+func (t *Tracker) set(f *follower, file hooks.File, is result) {
 	old, isWanted := f.results[file]
 	is.Index = 0
 	if is.State == absent {
@@ -140,7 +140,7 @@ func (t *Tracker) set(f *follower, file filecopy.File, is result) {
 func (t *Tracker) follow(ctx context.Context, f *follower, p *zyre.Peer) {
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		t.mu.Lock()
-		open := slices.DeleteFunc(slices.Clone(f.files), func(file filecopy.File) bool { return f.results[file].State.isFinal() })
+		open := slices.DeleteFunc(slices.Clone(f.files), func(file hooks.File) bool { return f.results[file].State.isFinal() })
 		t.mu.Unlock()
 		if len(open) == 0 {
 			return
@@ -160,7 +160,7 @@ func (t *Tracker) follow(ctx context.Context, f *follower, p *zyre.Peer) {
 }
 
 // askOnce asks one question, and records its results.
-func (t *Tracker) askOnce(ctx context.Context, f *follower, p *zyre.Peer, files []filecopy.File) error {
+func (t *Tracker) askOnce(ctx context.Context, f *follower, p *zyre.Peer, files []hooks.File) error {
 	locked := func(change func()) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
@@ -168,7 +168,7 @@ func (t *Tracker) askOnce(ctx context.Context, f *follower, p *zyre.Peer, files 
 			change()
 		}
 	}
-	see := func(file filecopy.File, is result) {
+	see := func(file hooks.File, is result) {
 		locked(func() {
 			f.isAsked = false
 			f.spoke = time.Now()

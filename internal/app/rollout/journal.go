@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // JournalName is the file in an inbox that has the results of its command. The number is the
@@ -60,7 +60,7 @@ func (journalFormat) Parse(line []byte) (fileguard.Receipt, error) {
 
 // openJournal opens the journal of an inbox. A new one holds back the files that are there
 // already, so that a first command does not install all that the inbox has ever got.
-func openJournal(dir string, in filecopy.Inbox) (journal, error) {
+func openJournal(dir string, in hooks.Inbox) (journal, error) {
 	receipts, err := fileguard.Open(dir, JournalName, journalFormat{}, nil)
 	if err != nil {
 		return journal{}, err

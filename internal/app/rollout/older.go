@@ -11,7 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -33,9 +32,9 @@ func (t *Tracker) clientOf(p *zyre.Peer) clientID {
 // client is what the servers of files have seen of a peer.
 type client struct {
 	seen     time.Time
-	peer     *zyre.Peer               // as it was when it subscribed; nil if it had not entered
-	groups   map[string]bool          // that its open connection has subscribed to
-	failures map[filecopy.File]string // reasons, by group and name
+	peer     *zyre.Peer            // as it was when it subscribed; nil if it had not entered
+	groups   map[string]bool       // that its open connection has subscribed to
+	failures map[hooks.File]string // reasons, by group and name
 }
 
 func (c *client) hasSubscribed() bool { return c != nil && len(c.groups) > 0 }
@@ -43,7 +42,7 @@ func (c *client) hasSubscribed() bool { return c != nil && len(c.groups) > 0 }
 // client returns the record of a peer. The caller must hold mu.
 func (t *Tracker) client(id clientID) *client {
 	if t.clients[id] == nil {
-		t.clients[id] = &client{groups: map[string]bool{}, failures: map[filecopy.File]string{}}
+		t.clients[id] = &client{groups: map[string]bool{}, failures: map[hooks.File]string{}}
 	}
 	t.clients[id].seen = time.Now()
 	return t.clients[id]
@@ -59,7 +58,7 @@ func (t *Tracker) HasConnected(p *zyre.Peer) bool {
 
 // Watch makes a Content with these options report its subscribers to t.
 func (t *Tracker) Watch(opt *content.Options) {
-	filecopy.OnSubscription(opt, func(s filecopy.Subscription) {
+	hooks.Of(opt).OnSubscription = func(s hooks.Subscription) {
 		p, isHere := t.node.Peer(s.Peer)
 		t.mu.Lock()
 		defer t.mu.Unlock()
@@ -76,13 +75,13 @@ func (t *Tracker) Watch(opt *content.Options) {
 				clear(c.groups)
 			}
 		}
-	})
+	}
 }
 
 // Note records the end of a transfer.
 func (t *Tracker) Note(ev *content.Event) {
 	id := clientID{ev.Peer, hooks.Guard(t.node).Key(ev.Peer)}
-	file := filecopy.File{Group: ev.Group, Name: ev.File.Path}
+	file := hooks.File{Group: ev.Group, Name: ev.File.Path}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if ev.Kind == content.Failed {
@@ -118,7 +117,7 @@ func (f *follower) takesOffers() bool {
 }
 
 // offer offers files to a receiver, which answers when it has stored them.
-func (t *Tracker) offer(ctx context.Context, p *zyre.Peer, files []filecopy.File, see func(filecopy.File, result)) error {
+func (t *Tracker) offer(ctx context.Context, p *zyre.Peer, files []hooks.File, see func(hooks.File, result)) error {
 	for _, file := range files {
 		text, err := t.content.Offer(ctx, file.Name)
 		if err == nil {
@@ -145,7 +144,7 @@ func (t *Tracker) judgeByTransfers(f *follower) {
 		return
 	}
 	for _, file := range f.files {
-		reason, hasFailed := c.failures[filecopy.File{Group: file.Group, Name: file.Name}]
+		reason, hasFailed := c.failures[hooks.File{Group: file.Group, Name: file.Name}]
 		switch {
 		case hasFailed:
 			t.set(f, file, result{State: refused, Reason: reason})

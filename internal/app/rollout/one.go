@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -21,8 +21,8 @@ func NewOne(m *service.Mesh) One { return One{newAsker(m)} }
 // Await waits until the command of a peer has ended for all files of c, and returns the failures.
 // Without any, it returns one confirmation. The error means that the peer has not told all results.
 func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (reports []Report, err error) {
-	var all []filecopy.File
-	for all = range filecopy.Published(ctx, c) {
+	var all []hooks.File
+	for all = range hooks.Of(c).Published(ctx) {
 		break
 	}
 	if len(all) == 0 {
@@ -31,9 +31,9 @@ func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (repor
 	confirmation := Report{Type: Confirmed, Command: true, Files: len(all)}
 	var failures []Report
 	for files := range slices.Chunk(all, maxAsked) {
-		results := map[filecopy.File]result{}
+		results := map[hooks.File]result{}
 		asking, cancel := context.WithCancel(ctx)
-		err := o.ask(asking, p, files, func(f filecopy.File, is result) {
+		err := o.ask(asking, p, files, func(f hooks.File, is result) {
 			results[f] = is
 			if is.State == absent {
 				cancel() // only another offer brings the file

@@ -12,7 +12,7 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -88,7 +88,7 @@ func newAsker(m *service.Mesh) asker { return asker{mesh: m, run: rand.Text()} }
 
 // ask asks a peer about at most maxAsked files, and passes each result to see. It returns when no
 // file is absent or waiting anymore, or when the receiver ends.
-func (a asker) ask(ctx context.Context, p *zyre.Peer, files []filecopy.File, see func(filecopy.File, result)) error {
+func (a asker) ask(ctx context.Context, p *zyre.Peer, files []hooks.File, see func(hooks.File, result)) error {
 	q := question{Run: a.run}
 	for _, f := range files {
 		q.Files = append(q.Files, askedFile(f))

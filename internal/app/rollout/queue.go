@@ -1,12 +1,10 @@
 package rollout
 
-import (
-	"github.com/zyremesh/go-zyre/internal/filecopy"
-)
+import "github.com/zyremesh/go-zyre/internal/hooks"
 
 // job is the command for the newest version of a file. Receiver.mu guards it.
 type job struct {
-	file   filecopy.File
+	file   hooks.File
 	sender sender
 	result result
 	starts int    // of commands that have not ended by themselves
@@ -18,7 +16,7 @@ type job struct {
 // answers reports whether the job has the answer to a question about f. The end of its command is
 // no answer to a later run of a publisher. That gets another attempt after a failure, and after a
 // success, the file may have been changed. j may be nil.
-func (j *job) answers(f filecopy.File, q *openQuestion) bool {
+func (j *job) answers(f hooks.File, q *openQuestion) bool {
 	if j == nil || j.file != f {
 		return false
 	}
@@ -29,7 +27,7 @@ func (j *job) answers(f filecopy.File, q *openQuestion) bool {
 }
 
 // hasSucceeded reports whether the command has succeeded for f. j may be nil.
-func (j *job) hasSucceeded(f filecopy.File) bool {
+func (j *job) hasSucceeded(f hooks.File) bool {
 	return j != nil && j.file == f && j.result.State == done
 }
 
@@ -101,7 +99,7 @@ func (n *runner) claim(path string, q *openQuestion) {
 }
 
 // delivered queues a file that has arrived, unless its command has succeeded or is under way.
-func (n *runner) delivered(f filecopy.File, from sender) {
+func (n *runner) delivered(f hooks.File, from sender) {
 	j := n.jobs[n.inbox.Path(f)]
 	if j == nil || j.file != f {
 		n.replace(&job{file: f, sender: from})
@@ -120,7 +118,7 @@ func (n *runner) delivered(f filecopy.File, from sender) {
 }
 
 // requested queues a file that the inbox has, for a publisher that asks about it.
-func (n *runner) requested(f filecopy.File, q *openQuestion) {
+func (n *runner) requested(f hooks.File, q *openQuestion) {
 	old := n.jobs[n.inbox.Path(f)]
 	n.replace(&job{file: f, sender: q.sender, run: q.run, isEarly: old == nil || old.file != f})
 }

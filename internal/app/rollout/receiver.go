@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -34,7 +34,7 @@ const (
 // Receiver answers the questions of publishers about one inbox, and runs its command.
 type Receiver struct {
 	node    *zyre.Node
-	inbox   filecopy.Inbox
+	inbox   hooks.Inbox
 	log     *slog.Logger
 	service *service.Service
 	runner  *runner       // nil without a command
@@ -56,7 +56,7 @@ type refusal struct {
 // events of c to Note, and calls Close before that of c.
 func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slog.Logger) (*Receiver, error) {
 	r := &Receiver{
-		node: m.Node(), inbox: filecopy.InboxOf(c), log: log, closed: make(chan struct{}),
+		node: m.Node(), inbox: hooks.Of(c).Inbox, log: log, closed: make(chan struct{}),
 		open: map[*openQuestion]bool{}, refusals: map[string]refusal{}, served: map[zyre.ID]bool{},
 	}
 	var err error
@@ -75,7 +75,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 
 // Note records an event of the inbox.
 func (r *Receiver) Note(ev *content.Event) {
-	f := filecopy.File{Group: ev.Group, Name: ev.File.Path, SHA256: ev.File.SHA256.String()}
+	f := hooks.File{Group: ev.Group, Name: ev.File.Path, SHA256: ev.File.SHA256.String()}
 	path := r.inbox.Path(f)
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -39,12 +39,12 @@ func TestTheFirstDigitsOfAnIDAreNoName(t *testing.T) {
 
 func TestOnlyARestartedReceiverReplacesOneThatHasGone(t *testing.T) {
 	start := time.Now()
-	file := filecopy.File{Name: "fw"}
+	file := hooks.File{Name: "fw"}
 	lamp := func(met time.Duration, is state) *follower {
 		f := &follower{part: Runs, isHere: true, met: start.Add(met), peer: zyre.Peer{Name: "lamp", State: zyre.Ready}}
 		f.spoke = f.met.Add(time.Second)
-		f.results = map[filecopy.File]result{file: {State: is}}
-		f.want([]filecopy.File{file})
+		f.results = map[hooks.File]result{file: {State: is}}
+		f.want([]hooks.File{file})
 		return f
 	}
 	for name, tc := range map[string]struct {

@@ -9,7 +9,6 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -44,10 +43,10 @@ type Tracker struct {
 	moved   time.Time     // when a transfer last moved
 
 	mu        sync.Mutex
-	files     []filecopy.File // guarded by mu; nil until they have been read
-	version   int             // guarded by mu; counts the changes of files
-	followers []*follower     // guarded by mu
-	news      []Report        // guarded by mu; Look takes them
+	files     []hooks.File // guarded by mu; nil until they have been read
+	version   int          // guarded by mu; counts the changes of files
+	followers []*follower  // guarded by mu
+	news      []Report     // guarded by mu; Look takes them
 	// clients has what the servers of files have seen of present peers. It is guarded by mu.
 	clients map[clientID]*client
 }
@@ -82,7 +81,7 @@ func (t *Tracker) Start(ctx context.Context, c *content.Content) {
 	t.began = time.Now()
 	t.ctx, t.stop = context.WithCancel(ctx)
 	t.work.Go(func() {
-		for files := range filecopy.Published(t.ctx, c) {
+		for files := range hooks.Of(c).Published(t.ctx) {
 			t.mu.Lock()
 			if !slices.Equal(files, t.files) {
 				t.files = files

@@ -9,7 +9,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -45,7 +44,7 @@ type Report struct {
 	Files int    `json:"-"` // how many a confirmation is about
 }
 
-func (f *follower) report(kind string, file filecopy.File, is result) Report {
+func (f *follower) report(kind string, file hooks.File, is result) Report {
 	return Report{
 		Type: kind, Device: f.name(), Peer: f.id.peer.String(), Command: f.part == Runs, Label: f.label(),
 		Group: file.Group, File: file.Name, Exit: is.Exit, Reason: is.Reason,
@@ -54,7 +53,7 @@ func (f *follower) report(kind string, file filecopy.File, is result) Report {
 
 // confirmation returns the report on a receiver that has all files.
 func (f *follower) confirmation() Report {
-	r := f.report(Confirmed, filecopy.File{}, result{})
+	r := f.report(Confirmed, hooks.File{}, result{})
 	r.Files = len(f.files)
 	for _, is := range f.results {
 		if is.Earlier {
@@ -199,10 +198,10 @@ func (f *follower) verdict() Report {
 		if f.version == 0 {
 			reason = "the files had not been read yet"
 		}
-		return f.report(Missing, filecopy.File{}, result{Reason: reason})
+		return f.report(Missing, hooks.File{}, result{Reason: reason})
 	}
 	order := []state{failed, refused, declined, waiting, absent, done}
-	file := slices.MinFunc(f.files, func(a, b filecopy.File) int {
+	file := slices.MinFunc(f.files, func(a, b hooks.File) int {
 		return slices.Index(order, f.results[a].State) - slices.Index(order, f.results[b].State)
 	})
 	is := f.results[file]

@@ -13,7 +13,6 @@ import (
 	"io/fs"
 	"path/filepath"
 	"syscall"
-	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -45,24 +44,6 @@ func From(ctx context.Context) Guard {
 	guard, _ := ctx.Value(key{}).(Guard)
 	return guard
 }
-
-// FirstDigests returns, by name, the oldest SHA-256 in the journal of a folder. A journal does
-// not tell a later delivery from an edit, so only this version counts as delivered. The digest
-// is zero if the times show that the content was written in place. Call FirstDigests before a
-// store opens the folder and adds what it finds. Package dirstore sets the function.
-var FirstDigests func(dir string) map[string]filemq.SHA256
-
-// MarkDeleted makes store, a *dirstore.Store, report the deletion of a name that it has never
-// had. It does nothing for other names. Package dirstore sets the function.
-var MarkDeleted func(store filemq.Store, name string, at time.Time) error
-
-// OpenParts returns the digests of the files that are being written to store, a *dirstore.Store,
-// by name. A digest is zero if it is unknown. Package dirstore sets the function.
-var OpenParts func(store filemq.Store) map[string]filemq.SHA256
-
-// DropPart removes what has arrived of a file in store, a *dirstore.Store, unless it is being
-// written. It reports whether it has. Package dirstore sets the function.
-var DropPart func(store filemq.Store, name string) bool
 
 // A Digester returns the SHA-256 of a regular file in the folder.
 type Digester func(ctx context.Context, name string) (filemq.SHA256, error)

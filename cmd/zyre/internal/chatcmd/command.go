@@ -20,7 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -103,7 +103,7 @@ func (s *settings) check(cmd *cobra.Command) error {
 		return console.Usagef("--web-cert, --web-key and --web-host need --web ADDRESS")
 	}
 	s.content.Quiet = -1
-	filecopy.TakeAttachments(&s.content)
+	hooks.Of(&s.content).AcceptAttachments = true
 	return s.bounds.Apply(&s.content)
 }
 

@@ -20,7 +20,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -83,7 +82,7 @@ func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		d.lines = make(chan func())
 		d.results = rollout.NewOne(m)
 		d.proved.Store(hooks.Guard(d.node).Policy().IsProved(p.to))
-		filecopy.ServeOnly(&opt, d.isReceiver)
+		hooks.Of(&opt).ServeOnly = d.isReceiver
 		err = withContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 			if err := p.publish(c, cmd.ErrOrStderr(), log); err != nil {
 				return err

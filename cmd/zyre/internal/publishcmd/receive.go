@@ -18,7 +18,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
-	"github.com/zyremesh/go-zyre/internal/filecopy"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -96,12 +95,9 @@ func NewReceive() *cobra.Command {
 			if len(bounds.from) > 0 {
 				flags.ExtraHeaders[selectiveHeader] = "1"
 			}
-			opt := content.Options{Inbox: r.dir, Logger: log}
+			opt := content.Options{Inbox: r.dir, Overwrite: overwrite, Logger: log}
 			if err := bounds.Apply(&opt); err != nil {
 				return err
-			}
-			if overwrite {
-				filecopy.Overwrite(&opt)
 			}
 			if ask {
 				if r.asker, err = newAsker(cmd.InOrStdin(), cmd.ErrOrStderr(), cmd.Context().Done()); err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 const (
@@ -54,12 +55,13 @@ type trackedCopy struct {
 }
 
 func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
-	var first map[string]filemq.SHA256 // what the first releases have copied, without receipts
-	if _, err := os.Stat(filepath.Join(dir, receiptsName)); errors.Is(err, fs.ErrNotExist) {
-		first = fileguard.FirstDigests(dir)
-	}
 	// The files are read at once, so that the client knows them when it subscribes.
-	store, err := dirstore.Open(dirstore.Config{Dir: dir, AllNames: true, Quiet: -time.Nanosecond, Logger: log})
+	cfg := dirstore.Config{Dir: dir, AllNames: true, Quiet: -time.Nanosecond, Logger: log}
+	first := map[string]filemq.SHA256{} // what the first releases copied, without receipts
+	if _, err := os.Stat(filepath.Join(dir, receiptsName)); errors.Is(err, fs.ErrNotExist) {
+		hooks.Of(&cfg).FirstDigests = first
+	}
+	store, err := dirstore.Open(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -152,7 +154,7 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 
 // Create implements filemq.Store.
 func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
-	if err := fileguard.FollowRename(c.Store, want, c.receipts.Follow); err != nil {
+	if err := hooks.Of(c.Store).FollowRename(want, c.receipts.Follow); err != nil {
 		return nil, err
 	}
 	p, err := c.Store.Create(ctx, want)

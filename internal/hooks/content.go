@@ -1,0 +1,72 @@
+package hooks
+
+import (
+	"context"
+	"iter"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Content contains the hooks of a content.Content.
+type Content struct {
+	// PublishCopy is like PublishTo, but publishes a copy of the file, so that later changes, renames
+	// and deletions have no effect on peers. ctx cancels the copying. The error matches
+	// filemq.ErrChanged if the file changes while it is copied, unless it only grows, as a log does.
+	PublishCopy func(ctx context.Context, group, path, name string) error
+	// Published yields all published files once they have been hashed, and again after each change.
+	// The sequence ends when ctx is done or the Content is closed.
+	Published func(ctx context.Context) iter.Seq[[]File]
+	// Inbox describes the received files. It is nil without Options.Inbox.
+	Inbox Inbox
+}
+
+// ContentOptions contains the hooks of a content.Options. They are copied with the options, so set
+// them before calling content.Attach.
+type ContentOptions struct {
+	// AcceptAttachments makes the inbox accept files in the top directory of a group, where the chat
+	// sends attachments, even if no rule of the roster allows the sender to publish them.
+	AcceptAttachments bool
+	// ServeOnly restricts the keys that may download files from a secure node. If it is nil, every
+	// peer that the node admits may download them.
+	ServeOnly func(curve.Key) bool
+	// OnSubscription is called when a peer subscribes to files or disconnects. It may be nil.
+	OnSubscription func(Subscription)
+}
+
+// File identifies one version of a published file.
+type File struct {
+	Group  string // empty if the file is for all peers
+	Name   string
+	SHA256 string // in hex
+}
+
+// Receipt records a file that was delivered to an inbox. It may have been modified or removed since.
+type Receipt struct {
+	File
+	Key  curve.Key // of the sender; zero without security
+	Peer string    // name of the sender; only set without security
+}
+
+// Inbox reports what a node has received. Its methods are safe for concurrent use.
+type Inbox interface {
+	// Path returns the slash-separated path of a file in the inbox, or "" if its group is invalid.
+	Path(f File) string
+	// Receipts returns the delivered files, sorted by path.
+	Receipts() []Receipt
+	// Expects returns nil if the node would accept f from a peer, and the reason otherwise.
+	Expects(from zre.ID, key curve.Key, f File) error
+	// Has reads the file and reports whether f was delivered and is unmodified. It returns an error
+	// if the peer is not allowed to store that content under that name.
+	Has(ctx context.Context, from zre.ID, f File) (bool, error)
+	// CheckLatest returns an error if another version has replaced f or is being received.
+	CheckLatest(f File) error
+}
+
+// Subscription is a change in the set of files that a peer requests from a publisher.
+type Subscription struct {
+	Peer  zre.ID
+	Key   curve.Key
+	Group string // empty for the files that are for all peers
+	Ended bool   // the connection has closed, which ends all its subscriptions
+}

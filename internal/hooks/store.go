@@ -1,0 +1,39 @@
+package hooks
+
+import "time"
+
+// Store contains the hooks of a dirstore.Store. Entry and Digest are filemq.Entry and
+// filemq.SHA256: importing them would add FILEMQ to every program that uses package zyre.
+type Store[Entry, Digest any] struct {
+	// FollowRename makes room for a file whose name changed only in case, on a file system that
+	// ignores case. It calls before first, and stops if that fails. Create performs the same rename,
+	// but cannot be vetoed.
+	FollowRename func(want Entry, before func(Rename) error) error
+	// MarkDeleted records the deletion of a name that the store has never contained. It does
+	// nothing for other names.
+	MarkDeleted func(name string, at time.Time) error
+	// OpenParts returns the digests of the files that are being written, by name. A digest is zero
+	// if it is unknown.
+	OpenParts func() map[string]Digest
+	// DropPart removes an incomplete file unless it is being written, and reports whether it did.
+	DropPart func(name string) bool
+}
+
+// StoreConfig contains the hooks of a dirstore.Config. Digest is filemq.SHA256.
+type StoreConfig[Digest any] struct {
+	// InMemory opens a store without a directory, and ignores Config.Dir. Such a store publishes
+	// linked files, and keeps delivered files in a limited amount of memory.
+	InMemory bool
+	// FirstDigests, if it is not nil, is filled by Open with the oldest digest of each name in the
+	// journal. The journal cannot distinguish a later delivery from a local edit, so only that
+	// version counts as delivered. A digest is zero if the timestamps show an edit in place.
+	FirstDigests map[string]Digest
+}
+
+// Rename describes a rename that changes only the case of a name.
+type Rename struct {
+	// Cause is the old name of the incoming file.
+	Cause string
+	// Files maps old names to new ones. It has several entries if a directory is renamed.
+	Files map[string]string
+}

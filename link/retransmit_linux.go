@@ -1,6 +1,7 @@
 package link
 
 import (
+	"math"
 	"net"
 	"syscall"
 	"time"
@@ -81,5 +82,18 @@ func (c *Conn) Stranded(yes bool) {
 			// Send what waits now, instead of after the interval.
 			_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1)
 		}
+	})
+}
+
+// AllowStall keeps a dialed connection open while the peer's TCP window is closed, however long that
+// takes. Linux otherwise aborts it after 15 minutes. The caller must detect a dead peer itself.
+// AllowStall has no effect on other systems.
+func (c *Conn) AllowStall() {
+	raw := rawConn(c.nc)
+	if raw == nil {
+		return
+	}
+	_ = raw.Control(func(fd uintptr) { // fails only if it was closed
+		_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpUserTimeout, math.MaxInt32) // 24 days
 	})
 }

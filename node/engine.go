@@ -210,6 +210,8 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 		e.malformed(now, in, fx)
 	case *Paused:
 		e.paused(now, in, fx)
+	case *Consumed:
+		e.consumed(now, in, fx)
 	case *Addrs:
 		e.addrsChanged(now, in, fx)
 	case *Found:

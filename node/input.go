@@ -113,6 +113,10 @@ type Paused struct {
 	On   bool
 }
 
+// Consumed means that the application has received events while a link is paused. The engine
+// reports that to the peer, which then keeps waiting instead of closing the connection.
+type Consumed struct{ Link Link }
+
 // Addrs is this host's addresses on the chosen interfaces. It comes once at the start, and
 // whenever they change.
 type Addrs struct{ Own []netip.Prefix }
@@ -147,6 +151,7 @@ func (*Lost) input()      {}
 func (*Wrote) input()     {}
 func (*Drained) input()   {}
 func (*Paused) input()    {}
+func (*Consumed) input()  {}
 func (*Addrs) input()     {}
 func (*Found) input()     {}
 func (*Tick) input()      {}
@@ -218,6 +223,8 @@ func (i *Wrote) String() string {
 }
 
 func (i *Drained) String() string { return "drained " + i.Link.String() }
+
+func (i *Consumed) String() string { return "consumed " + i.Link.String() }
 
 func (i *Paused) String() string {
 	if i.On {

@@ -19,8 +19,8 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 		e.exit(now, p, ReasonClosed, fx)
 	case p.canSend() && now >= p.box.overflowAt(&e.cfg):
 		limit := e.cfg.SlowPeer
-		if now >= p.box.fullAt.Add(limit) {
-			limit = e.slow.patience(now, p.id, &e.cfg)
+		if now >= p.box.fullAt.Add(p.box.fullTimeout) {
+			limit = p.box.fullTimeout
 		}
 		e.note(p.id, "peer accepts no data", limit.String(), fx)
 		e.slow.overflowed(now, p.id, &e.cfg)
@@ -56,8 +56,7 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	if p.recv.paused {
 		p.live.lastHeard = now // this node does not read the peer's messages
 		if now >= p.live.keepAliveAt {
-			p.live.keepAliveAt = now.Add(keepAliveInterval)
-			e.ping(now, p, fx)
+			e.keepPausedAlive(now, p, fx)
 		}
 	}
 	p.resetBackoff(now)

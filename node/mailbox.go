@@ -37,12 +37,14 @@ type mailbox struct {
 	// accepted that PING.
 	queuedBeforePing int
 	askedAt          mono.Time
-	// A shout of fullNeed bytes has waited for room since fullAt.
-	fullAt   mono.Time
-	fullNeed int
+	// A shout of fullNeed bytes has waited for room, and no message has left the queue, since fullAt.
+	fullAt      mono.Time
+	fullNeed    int
+	fullTimeout time.Duration // SlowPeer, or less: see slowPeers
 
 	bulkAt      mono.Time // when the network last accepted bulkBytes, or a part of a message
 	confirmedAt mono.Time // when the peer last reported that bytes arrive
+	readingAt   mono.Time // when the peer last reported that its application receives events
 	excusedAt   mono.Time // see excuseOutage
 	window      *window   // nil before the first ShoutLatest
 
@@ -71,7 +73,7 @@ type sendState struct {
 func newMailbox(now mono.Time, link Link, eps []zre.Endpoint) *mailbox {
 	return &mailbox{
 		link: link, eps: eps, since: now, fullAt: mono.Never,
-		askedAt: longAgo, bulkAt: longAgo, confirmedAt: longAgo, excusedAt: longAgo,
+		askedAt: longAgo, bulkAt: longAgo, confirmedAt: longAgo, readingAt: longAgo, excusedAt: longAgo,
 	}
 }
 
@@ -137,6 +139,8 @@ func (b *mailbox) wrote(msgs, bytes int, now mono.Time, l *Limits) {
 	}
 	if b.room(b.fullNeed, l) {
 		b.fullAt = mono.Never
+	} else if msgs > 0 && b.fullAt != mono.Never {
+		b.fullAt = now // a large shout may need more room than one write frees
 	}
 }
 
@@ -155,14 +159,18 @@ func (b *mailbox) pingQueued(now mono.Time, grace time.Duration) bool {
 	return b.queuedBeforePing > 0 && now.Sub(b.progressAt) < grace
 }
 
-// overflowAt returns when to close the mailbox if the network accepts nothing until then.
-// An outage, or the peer's word that bytes arrive, extends SlowPeer up to Expired. Neither helps
-// a peer that holds up a shout.
+// overflowAt returns when to close the mailbox unless it makes progress. A report from a slow
+// application restarts SlowPeer. An acknowledgment that bytes arrive extends it up to Expired, and
+// so does an outage, unless the peer blocks a shout.
 func (b *mailbox) overflowAt(cfg *Config) mono.Time {
-	at := b.fullAt.Add(cfg.SlowPeer)
+	at := mono.Never
+	limit := b.progressAt.Add(cfg.Expired)
+	if b.fullAt != mono.Never {
+		at = max(b.fullAt.Add(b.fullTimeout), b.confirmedAt.Add(b.fullTimeout).Min(limit))
+	}
 	if b.msgs > 0 {
-		extended := max(b.confirmedAt, b.excusedAt).Add(cfg.SlowPeer).Min(b.progressAt.Add(cfg.Expired))
+		extended := max(b.confirmedAt, b.excusedAt).Add(cfg.SlowPeer).Min(limit)
 		at = at.Min(max(b.progressAt.Add(cfg.SlowPeer), extended))
 	}
-	return at
+	return max(at, b.readingAt.Add(cfg.SlowPeer))
 }

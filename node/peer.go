@@ -163,7 +163,7 @@ func newPeer(id zre.ID) *peer {
 		hello: helloState{backoff: helloTimeout, last: longAgo},
 		recv:  recvState{lostAt: mono.Never},
 		live:  liveness{lastBeacon: longAgo, keepAliveAt: mono.Never, mailboxSuspectAt: mono.Never},
-		link:  linkState{receivingAt: longAgo, ackedAt: longAgo},
+		link:  linkState{receivingAt: longAgo, ackedAt: longAgo, reportedAt: longAgo},
 		path:  pathState{reverse: reverseState{offeredAt: longAgo}},
 		due:   deadlines{leave: mono.Never, reconnect: mono.Never, goneCheck: mono.Never, check: longAgo},
 	}

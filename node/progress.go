@@ -26,6 +26,7 @@ type linkState struct {
 	lag         time.Duration
 	receivingAt mono.Time // when a part of a message last arrived
 	ackedAt     mono.Time // when this node last reported that
+	reportedAt  mono.Time // when this node last sent readingMsg
 }
 
 // measured records a round trip.
@@ -75,6 +76,11 @@ func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
 	p := l.peer
 	p.link.receivingAt = now
 	e.recordAlive(now, p)
+	e.acknowledgeProgress(now, p, fx)
+}
+
+// acknowledgeProgress tells p, at a limited rate, that its messages are being received.
+func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
 	switch {
 	case !p.visible() || !p.canSend() || p.box.msgs > 0:
 	case p.recv.box == 0:
@@ -115,6 +121,8 @@ func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 	switch {
 	case now.Sub(movedAt) < leftAddrGrace*e.answerGrace(p):
 		return true
+	case now.Sub(b.readingAt) < e.cfg.SlowPeer:
+		return true // the connection works, and the PING waits for a slow application
 	case e.canResendAll(b):
 		return false
 	case now.Sub(movedAt) < e.cfg.Evasive:

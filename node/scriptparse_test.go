@@ -87,6 +87,8 @@ func (s *script) parseInput(l *golden.Line) Input {
 		return &Wrote{Link: parseLink(l), Msgs: l.After("msgs").Number(), Bytes: l.After("bytes").Number()}
 	case "paused", "resumed":
 		return &Paused{Link: parseLink(l), On: word == "paused"}
+	case "consumed":
+		return &Consumed{Link: parseLink(l)}
 	case "addrs":
 		a := &Addrs{}
 		for l.More() {

@@ -165,9 +165,9 @@ func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effec
 	}
 }
 
-// awaitRoom reports whether a member has no room for size bytes. That member has SlowPeer to
-// make room, or less if it was slow before: see slowPeers. Then it is closed, so that it holds
-// up the others no longer.
+// awaitRoom reports whether a member has no room for size bytes. That member is closed after
+// SlowPeer without progress, or earlier if it has overflowed before (see slowPeers), so that it no
+// longer blocks the others.
 func (e *Engine) awaitRoom(now mono.Time, members []*peer, size int) (full bool) {
 	for _, p := range members {
 		if !p.takesMessages() {
@@ -175,8 +175,9 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, size int) (full bool)
 		} else if b := p.box; !b.room(size, &e.cfg.Limits) {
 			full = true
 			if b.fullAt == mono.Never {
-				// As if it had been full for as long as it is given less time than others.
-				b.fullAt, b.fullNeed = now.Add(e.slow.patience(now, p.id, &e.cfg)-e.cfg.SlowPeer), size
+				b.fullAt = now
+				b.fullNeed = size
+				b.fullTimeout = e.slow.patience(now, p.id, &e.cfg)
 				e.markActive(p, b.overflowAt(&e.cfg))
 			}
 		}
@@ -266,5 +267,7 @@ func (e *Engine) wrote(now mono.Time, in *Wrote, fx *Effects) {
 		if d.peer != nil && d.peer.held != nil {
 			e.releaseHeld(now, d.peer, fx)
 		}
+	} else if l := e.ins[in.Link]; l != nil && in.Msgs > 0 {
+		l.reportQueued = false
 	}
 }

@@ -45,7 +45,7 @@ func (p *peer) shift(late time.Duration) {
 		x.handover.next.shift(late)
 		shift(late, &x.handover.at)
 	}
-	shift(late, &p.dial.last, &p.dial.at, &p.hello.last, &p.recv.lostAt, &p.link.receivingAt, &p.link.ackedAt)
+	shift(late, &p.dial.last, &p.dial.at, &p.hello.last, &p.recv.lostAt, &p.link.receivingAt, &p.link.ackedAt, &p.link.reportedAt)
 }
 
 func (a *addresses) shift(late time.Duration) {
@@ -68,7 +68,7 @@ func (d *deadlines) shift(late time.Duration) {
 // shift does nothing without a mailbox.
 func (b *mailbox) shift(late time.Duration) {
 	if b != nil {
-		shift(late, &b.since, &b.progressAt, &b.queuedAt, &b.askedAt, &b.fullAt, &b.bulkAt, &b.confirmedAt, &b.excusedAt, &b.futile.since)
+		shift(late, &b.since, &b.progressAt, &b.queuedAt, &b.askedAt, &b.fullAt, &b.bulkAt, &b.confirmedAt, &b.readingAt, &b.excusedAt, &b.futile.since)
 		if b.window != nil {
 			shift(late, &b.window.probedAt)
 		}

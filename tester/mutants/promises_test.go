@@ -111,9 +111,8 @@ var promises = []mutant{
 		`if paused {
 		heard = now`, `if paused {`,
 	}, {
-		"paused-says-nothing", "a peer that is not read hears a PING now and then", "Engine.tickSilence",
-		`next = now.Add(interval)
-		ping(now, p, fx)`, `next = now.Add(interval)`,
+		"paused-says-nothing", "a peer that is not read hears a PING now and then", "Engine.keepPausedAlive",
+		`ping(now, p, fx)`, ``,
 	}, {
 		"answers-nobody", "no input can crash a node", "Engine.message",
 		`pings++

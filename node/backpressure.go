@@ -1,0 +1,64 @@
+package node
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// A sender cannot tell a slow application from a stopped one by watching TCP: the window reopens in
+// steps of hundreds of kilobytes, which may be minutes apart. The receiver therefore reports that
+// its application makes progress. The report is sent on the connection that is paused, whose
+// reverse direction is otherwise unused. On the receiver's own mailbox it could wait behind a
+// backlog, if both applications are slow.
+
+// readingReportInterval is the minimum time between two reports on one connection.
+const readingReportInterval = 200 * time.Millisecond
+
+// readingMsg is the report. It has no sequence number, and older releases ignore it.
+var readingMsg = zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: "reading"}
+
+// consumed tells the peer behind a paused link that the application is still receiving events.
+func (e *Engine) consumed(now mono.Time, in *Consumed, fx *Effects) {
+	l := e.ins[in.Link]
+	if l == nil || l.peer == nil || l.peer.recv.link != l.link || !l.peer.visible() {
+		return
+	}
+	p := l.peer
+	isDue := now.Sub(p.link.reportedAt) >= readingReportInterval
+	if p.recv.box != 0 && isDue && !l.reportQueued {
+		p.link.reportedAt = now
+		l.reportQueued = true
+		fx.Sends = append(fx.Sends, Send{Link: l.link, Msg: &readingMsg})
+	}
+	e.acknowledgeProgress(now, p, fx) // for peers that do not understand the report
+}
+
+// readMailbox handles messages that arrive on a mailbox. Everything but a report is ignored.
+func (e *Engine) readMailbox(now mono.Time, in *Read) {
+	d := e.outs[in.Link]
+	if d == nil || d.peer == nil || d.peer.box != d.box || !d.peer.visible() {
+		return
+	}
+	for i := range in.Msgs {
+		if m := &in.Msgs[i]; m.Kind == readingMsg.Kind && m.Group == readingMsg.Group && m.Node == readingMsg.Node {
+			d.box.readingAt = now
+			d.box.confirmedAt = now
+			e.recordAlive(now, d.peer)
+		}
+	}
+}
+
+// keepPausedAlive sends a sign of life to a peer whose link is paused. While the application makes
+// progress, the pause has no time limit, so the answers to PINGs would eventually overflow the
+// peer's queue. An acknowledgment needs no answer.
+func (e *Engine) keepPausedAlive(now mono.Time, p *peer, fx *Effects) {
+	p.live.keepAliveAt = now.Add(keepAliveInterval)
+	switch {
+	case now.Sub(p.link.reportedAt) >= e.cfg.Expired:
+		e.ping(now, p, fx)
+	case p.box.msgs == 0:
+		e.sendAck(now, p, fx)
+	}
+}

@@ -55,11 +55,13 @@ type eventQueue struct {
 	discard           bool // see Config.Discard
 	discarded         atomic.Uint64
 
-	// full is true from the moment when a limit is reached until the queue is half empty.
-	full    atomic.Bool
-	waiting atomic.Int32  // receivers that wait for an event
-	ready   chan struct{} // holds one token: a receiver should look again
-	done    chan struct{} // closed by close
+	// full is true from the moment when a limit is reached until the queue is half empty, or
+	// until reopen finds it below the limits.
+	full     atomic.Bool
+	progress progressMeter
+	waiting  atomic.Int32  // receivers that wait for an event
+	ready    chan struct{} // holds one token: a receiver should look again
+	done     chan struct{} // closed by close
 
 	mu          sync.Mutex
 	head, tail  *chunk
@@ -192,29 +194,6 @@ func (q *eventQueue) close() {
 	}
 }
 
-// waitRoom blocks while the queue is full, until either channel is closed.
-func (q *eventQueue) waitRoom(a, b <-chan struct{}) {
-	for q.full.Load() {
-		q.mu.Lock()
-		if !q.full.Load() {
-			q.mu.Unlock()
-			return
-		}
-		if q.room == nil {
-			q.room = make(chan struct{})
-		}
-		room := q.room
-		q.mu.Unlock()
-		select {
-		case <-room:
-		case <-a:
-			return
-		case <-b:
-			return
-		}
-	}
-}
-
 var (
 	errEmptyBuffer = errors.New("zyre: RecvBatch needs a buffer of at least one event")
 	errDiscard     = errors.New("zyre: nothing to receive: this node was started with Config.Discard")
@@ -230,6 +209,7 @@ func (q *eventQueue) recv(ctx context.Context, buf []Event) (int, error) {
 			return 0, err
 		}
 		if n := q.fill(buf); n > 0 {
+			q.progress.tick()
 			return n, nil
 		}
 		if err := q.await(ctx); err != nil {
@@ -355,11 +335,7 @@ func (q *eventQueue) finishRun(c *chunk) {
 func (q *eventQueue) subtract(events, msgs, bytes int) {
 	q.events, q.msgs, q.bytes = q.events-events, q.msgs-msgs, q.bytes-bytes
 	if q.full.Load() && q.msgs <= q.maxMsgs/2 && q.bytes <= q.maxBytes/2 {
-		q.full.Store(false)
-		if q.room != nil {
-			close(q.room)
-			q.room = nil
-		}
+		q.resumeReaders()
 	}
 }
 

@@ -94,9 +94,9 @@ func TestQueueWaitRoom(t *testing.T) {
 		q.put(whispers(0, 2, 1))
 		ended := make(chan string, 3)
 		link, stop := make(chan struct{}), make(chan struct{})
-		go func() { q.waitRoom(link, nil); ended <- "link" }()
-		go func() { q.waitRoom(nil, nil); ended <- "room" }()
-		go func() { q.waitRoom(nil, stop); ended <- "stop" }()
+		go func() { q.waitRoom(link, nil, nil); ended <- "link" }()
+		go func() { q.waitRoom(nil, nil, nil); ended <- "room" }()
+		go func() { q.waitRoom(nil, stop, nil); ended <- "stop" }()
 		for _, c := range []struct {
 			name string
 			do   func()

@@ -172,6 +172,7 @@ func (b *borrowLoop) eachShort(c *chunk, yield func(*Event, error) bool) bool {
 		*ev = Event{} // not one composite literal, which would be built elsewhere and copied
 		ev.Kind, ev.Peer, ev.Name, ev.Frames = Whisper, r.peer, r.name, b.frame[:]
 		b.q.out(c, 1, len(body))
+		b.q.progress.tick()
 		if !yield(ev, nil) {
 			return false
 		}

@@ -34,6 +34,7 @@ type peerConn struct {
 	readDirect bool         // a receiver reads
 	onData     func()       // dataArrived; nil until the first Vacant
 	layers     *layerList   // the layers when the current batch arrived
+	throttle   throttle
 }
 
 // linkTable has the connections of the node, and the addresses that they use. Guarded by
@@ -49,7 +50,7 @@ type linkTable struct {
 
 // addLink adds a link to the table. The caller must hold mu.
 func (n *Node) addLink(number node.Link) *peerConn {
-	w := &peerConn{n: n, link: number}
+	w := &peerConn{n: n, link: number, throttle: throttle{progress: n.events.progress.sample()}}
 	n.links[number] = w
 	return w
 }

@@ -2,8 +2,6 @@ package zyre
 
 import (
 	"errors"
-	"fmt"
-	"log/slog"
 	"sync"
 	"time"
 
@@ -24,9 +22,12 @@ var messages = sync.Pool{New: func() any { return new([]zre.Msg) }}
 
 // Receive handles the messages of one read. It calls the engine once for all of them,
 // unless a stream of whispers and shouts is mixed with other messages.
-func (w *peerConn) Receive(_ *link.Conn, b *link.Batch) {
+func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 	if w.dec == nil {
 		w.dec = &zre.Decoder{Limits: w.n.codec}
+		if w.link.Dialled() {
+			conn.AllowStall() // only a peer that applies backpressure writes to a mailbox
+		}
 	}
 	w.layers = w.n.layers.Load()
 	end := b.Len()
@@ -68,7 +69,7 @@ func (w *peerConn) nextRun(b *link.Batch, i int) (c *chunk, at int) {
 // the engine has to see the messages, it does nothing and returns false.
 func (w *peerConn) readRun(b *link.Batch, c *chunk, from int) bool {
 	n, r := w.n, &c.run
-	w.awaitRoom()
+	w.awaitRoom(c.msgs, c.bytes)
 	n.mu.Lock()
 	defer n.unlock()
 	ok := false
@@ -107,7 +108,7 @@ func (w *peerConn) readMessages(b *link.Batch, from, end int) bool {
 	if batch.data < len(msgs) && w.n.events.full.Load() {
 		w.read(msgs[:batch.data], batch.foreign, nil)
 		msgs, batch.foreign = msgs[batch.data:], 0
-		w.awaitRoom()
+		w.awaitRoom(batch.queued, batch.bytes)
 	}
 	crowded := w.read(msgs, batch.foreign, batch.malformed)
 	clear(batch.msgs)
@@ -124,6 +125,8 @@ type decoded struct {
 	msgs      []zre.Msg
 	content   bool  // there is a whisper or shout
 	data      int   // index of the first one that no layer takes; len(msgs) if none
+	queued    int   // number of those that no layer takes
+	bytes     int   // size of their content
 	foreign   int   // skipped messages that are not ZRE version 2
 	malformed error // why decoding ended before the end of the batch
 }
@@ -145,9 +148,14 @@ func (w *peerConn) decode(b *link.Batch, from, end int, msgs []zre.Msg) decoded 
 		}
 		if m.Kind == zre.KindWhisper || m.Kind == zre.KindShout {
 			d.content = true
-			if d.data < 0 && w.layers.of(m.Content) == nil {
+			if w.layers.of(m.Content) != nil {
+				continue
+			}
+			if d.data < 0 {
 				d.data = len(msgs) - 1
 			}
+			d.queued++
+			d.bytes += contentSize(m.Content)
 		}
 	}
 	if d.msgs = msgs; d.data < 0 {
@@ -218,33 +226,4 @@ func (w *peerConn) awaitEntry() {
 			return
 		}
 	}
-}
-
-// unreadTime is how long the queue of the application is full before the log says so.
-const unreadTime = time.Second
-
-// noteUnread logs why the node reads nothing from its peers.
-func (n *Node) noteUnread() {
-	events, _ := n.events.size()
-	n.logLimiter.writeAt(slog.LevelWarn, &node.Note{
-		Text: "the node has stopped reading from peers, because the application does not receive its events",
-		Info: fmt.Sprintf("%d events wait: call Recv more often, or set Config.Discard if the program needs none", events),
-	})
-}
-
-// awaitRoom stops reading from a peer while the queue of the application is full. The
-// engine does not consider the peer silent meanwhile.
-func (w *peerConn) awaitRoom() {
-	n := w.n
-	if !n.events.full.Load() || w.readDirect {
-		return // a receiver reads, so it can't wait for itself
-	}
-	n.mu.Lock()
-	n.stepLocked(&node.Paused{Link: w.link, On: true})
-	ended := w.ended()
-	n.unlock()
-	warning := time.AfterFunc(unreadTime, n.noteUnread)
-	n.events.waitRoom(ended, n.stopped)
-	warning.Stop()
-	n.step(&node.Paused{Link: w.link})
 }

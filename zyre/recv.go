@@ -90,6 +90,7 @@ func (b *borrowLoop) each(c *chunk, yield func(*Event, error) bool) bool {
 		} else {
 			b.q.out(c, 1, b.next(c, i))
 		}
+		b.q.progress.tick()
 		if !yield(ev, nil) {
 			return false
 		}

@@ -112,7 +112,8 @@ var promises = []mutant{
 		heard = now`, `if paused {`,
 	}, {
 		"paused-says-nothing", "a peer that is not read hears a PING now and then", "Engine.keepPausedAlive",
-		`ping(now, p, fx)`, ``,
+		`ping(now, p, fx)
+		case`, `case`,
 	}, {
 		"answers-nobody", "no input can crash a node", "Engine.message",
 		`pings++

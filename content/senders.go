@@ -1,7 +1,6 @@
 package content
 
 import (
-	"encoding/json"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
@@ -10,25 +9,6 @@ import (
 // sendersName is the file in the inbox with its receipts. No peer can send a file of that name,
 // because it begins with a dot.
 const sendersName = ".senders"
-
-// senderLine is a line of that file. Released programs read its first two fields.
-type senderLine struct {
-	Name   string `json:"name"`
-	Sender string `json:"sender,omitempty"` // a key or the name of a node
-	SHA256 string `json:"sha256,omitempty"`
-	Before string `json:"before,omitempty"`
-}
-
-// sendersFormat is the fileguard.Format of that file.
-type sendersFormat struct{}
-
-func (sendersFormat) Line(r fileguard.Receipt) any { return senderLine(r) }
-
-func (sendersFormat) Parse(text []byte) (fileguard.Receipt, error) {
-	var line senderLine
-	err := json.Unmarshal(text, &line)
-	return fileguard.Receipt(line), err
-}
 
 // senders knows which sender has delivered each file of an inbox, and who may change it.
 type senders struct {

@@ -1,12 +1,15 @@
 package rollout
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"fmt"
-	"strconv"
+	"io/fs"
+	"path/filepath"
+	"syscall"
 
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -35,37 +38,35 @@ type entry struct {
 	Starts int    `json:"starts,omitempty"` // of commands that have not ended by themselves
 }
 
-// journal keeps entries in a file of receipts, which survives crashes and stays small.
-type journal struct{ *fileguard.Receipts }
+// Key implements jsonlog.Record.
+func (e entry) Key() string { return e.Path }
 
-func (e entry) receipt() fileguard.Receipt {
-	return fileguard.Receipt{Name: e.Path, Sender: string(e.Stage), SHA256: e.SHA256, Before: strconv.Itoa(e.Starts)}
+// IsTombstone implements jsonlog.Record.
+func (e entry) IsTombstone() bool { return e.Stage == "" }
+
+// journal stores the entries of an inbox.
+type journal struct{ *jsonlog.Log[entry] }
+
+// withDigest gives the begunMark line a digest of zeros on compaction, as every release has done.
+func withDigest(e entry) entry {
+	e.SHA256 = cmp.Or(e.SHA256, filemq.SHA256{}.String())
+	return e
 }
 
-func entryOf(r fileguard.Receipt) entry {
-	starts, _ := strconv.Atoi(r.Before) // it is empty for an unknown file
-	return entry{Path: r.Name, Stage: stage(r.Sender), SHA256: r.SHA256, Starts: starts}
-}
-
-// journalFormat is the fileguard.Format of a journal.
-type journalFormat struct{}
-
-func (journalFormat) Line(r fileguard.Receipt) any { return entryOf(r) }
-
-func (journalFormat) Parse(line []byte) (fileguard.Receipt, error) {
-	var e entry
-	err := json.Unmarshal(line, &e)
-	return e.receipt(), err
+// Missing reports whether the inbox has nothing at that path.
+func (j journal) Missing(path string) bool {
+	_, err := j.Root().Lstat(filepath.FromSlash(path))
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
 
 // openJournal opens the journal of an inbox. A new one holds back the files that are there
 // already, so that a first command does not install all that the inbox has ever got.
 func openJournal(dir string, in hooks.Inbox) (journal, error) {
-	receipts, err := fileguard.Open(dir, JournalName, journalFormat{}, nil)
+	log, err := jsonlog.Open(dir, JournalName, withDigest)
 	if err != nil {
 		return journal{}, err
 	}
-	j := journal{receipts}
+	j := journal{log}
 	if j.get(begunMark).Stage != "" {
 		return j, nil
 	}
@@ -81,11 +82,14 @@ func openJournal(dir string, in hooks.Inbox) (journal, error) {
 	return j, nil
 }
 
-func (j journal) get(path string) entry { return entryOf(j.Get(path)) }
+func (j journal) get(path string) entry {
+	e, _ := j.Get(path)
+	return e
+}
 
 func (j journal) put(e entry) error {
-	if err := j.Put(e.receipt()); err != nil {
-		return fmt.Errorf("%s: %w", JournalName, errors.Unwrap(err))
+	if err := j.Put(e); err != nil {
+		return fmt.Errorf("%s: %w", JournalName, err)
 	}
 	return nil
 }

@@ -76,8 +76,8 @@ func newRunner(r *Receiver, command *Command) (*runner, error) {
 		}
 	}
 	for _, stored := range j.All() {
-		if n.jobs[stored.Name] == nil && stored.Name != begunMark {
-			n.forget(stored.Name)
+		if n.jobs[stored.Path] == nil && stored.Path != begunMark {
+			n.forget(stored.Path)
 		}
 	}
 	return n, nil

@@ -206,7 +206,7 @@ func TestExpectCountsEarlierReceivers(t *testing.T) {
 func TestTheResultsOfVersion1StillOpen(t *testing.T) {
 	t.Parallel()
 	in := t.TempDir()
-	if err := os.CopyFS(in, os.DirFS("rollout/testdata/inbox-1")); err != nil {
+	if err := os.CopyFS(in, os.DirFS("../../../../internal/app/rollout/testdata/inbox-1")); err != nil {
 		t.Fatal(err)
 	}
 	port := clitest.Port(t)

@@ -2,7 +2,6 @@ package publishcmd
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,34 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-const (
-	// receiptsName is the file in DST with the digests of what was copied.
-	receiptsName = ".filemq/receipts"
-	// trackSender is the sender of all these receipts.
-	trackSender = "track"
-)
-
-// copyLine is a line of that file. A name without a digest is free.
-type copyLine struct {
-	Name   string `json:"name"`
-	SHA256 string `json:"sha256,omitempty"`
-	Before string `json:"before,omitempty"`
-}
-
-// copiesFormat is the fileguard.Format of that file.
-type copiesFormat struct{}
-
-func (copiesFormat) Line(r fileguard.Receipt) any { return copyLine{r.Name, r.SHA256, r.Before} }
-
-func (copiesFormat) Parse(text []byte) (fileguard.Receipt, error) {
-	var line copyLine
-	err := json.Unmarshal(text, &line)
-	r := fileguard.Receipt{Name: line.Name, SHA256: line.SHA256, Before: line.Before}
-	if r.SHA256 != "" {
-		r.Sender = trackSender
-	}
-	return r, err
-}
+// receiptsName is the file in DST with the digests of what was copied. Its receipts have no sender.
+const receiptsName = ".filemq/receipts"
 
 // A trackedCopy is the folder DST of "track". A copy that a user has changed is never lost: it
 // stays if SRC deletes the file, and gets another name if SRC replaces it.
@@ -65,7 +38,7 @@ func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
 	if err != nil {
 		return nil, err
 	}
-	receipts, err := fileguard.Open(dir, filepath.FromSlash(receiptsName), copiesFormat{}, nil)
+	receipts, err := fileguard.Open(dir, filepath.FromSlash(receiptsName), nil)
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
@@ -82,7 +55,7 @@ func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
 func (c *trackedCopy) Close() error { return errors.Join(c.Store.Close(), c.receipts.Close()) }
 
 func (c *trackedCopy) record(name string, digest filemq.SHA256) error {
-	return c.receipts.Put(fileguard.Receipt{Name: name, Sender: trackSender, SHA256: digest.String()})
+	return c.receipts.Put(fileguard.Receipt{Name: name, SHA256: digest.String()})
 }
 
 // adopt gives receipts to the files that are the same in src, since they will not be copied.
@@ -130,7 +103,7 @@ func (c *trackedCopy) isOrphan(name, dir string) bool {
 
 // check is like that of the receipts, but protects only files that were copied.
 func (c *trackedCopy) check(ctx context.Context, name string, next filemq.SHA256) (filemq.SHA256, error) {
-	if c.receipts.Get(name).Sender == "" {
+	if c.receipts.Get(name).IsTombstone() {
 		return filemq.SHA256{}, nil
 	}
 	return c.receipts.Check(ctx, name, next, c.receipts.ReadDigest)
@@ -195,7 +168,7 @@ type trackedPartial struct {
 
 // Commit implements filemq.Partial.
 func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
-	return p.to.receipts.Commit(ctx, p.Partial, is, trackSender, func(next filemq.SHA256) (filemq.SHA256, error) {
+	return p.to.receipts.Commit(ctx, p.Partial, is, "", func(next filemq.SHA256) (filemq.SHA256, error) {
 		present, err := p.to.check(ctx, is.Path, next)
 		if errors.Is(err, fileguard.ErrChanged) {
 			return filemq.SHA256{}, p.to.setAside(is.Path)

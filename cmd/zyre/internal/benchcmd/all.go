@@ -1,7 +1,6 @@
 package benchcmd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,108 +10,51 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// benchAllPlan has the flags of "bench all".
-type benchAllPlan struct {
-	rounds  int
-	scale   int    // divides counts and times: for a quick look
-	against string // a program that prints the figures of floor
-	compare string
+// SuitePlan configures a Suite.
+type SuitePlan struct {
+	Rounds  int
+	Scale   int    // divides counts and times: for a quick look
+	Against string // a program that prints the figures of floor
+	Compare string
 
-	againstCurve string // the same as against, with CURVE
-	encrypted    bool   // only the measurements with encryption
+	AgainstCurve string // the same as against, with CURVE
+	Encrypted    bool   // only the measurements with encryption
 }
 
-func newBenchAll() *cobra.Command {
-	var asJSON bool
-	var plan benchAllPlan
-	cmd := &cobra.Command{
-		Use:   "all",
-		Short: "Measure everything beside the floor",
-		Long: `Measure rate, round trip, fan-out, load, and meshes, in processes of this
-program on loopback. Rates and round trips are measured in turn with those of
-the floor, so that both see the same conditions. The results are the medians of
-several rounds, and the median ratio. It takes about four minutes, and needs a
-computer that is otherwise idle.
-
-Encrypted nodes are measured in turn with unencrypted ones, and with the floor
-over TLS. --encrypted runs only these measurements.
-
---against measures another program in the same turns: it is run with the
-arguments "rate COUNT SIZE" or "rtt COUNT SIZE" and prints the lines of floor.
---against-curve does the same for the encrypted measurements, with "curve" as
-a fourth argument.
-
---compare prints the change since an earlier run, whose --json output is in a
-file. Both runs must be from the same computer.`,
-		Example: `  zyre bench all
-  zyre bench all --json > before.json
-  zyre bench all --compare before.json`,
-		Args: cli.Wants(0, 0, ""),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if plan.rounds < 1 || plan.scale < 1 {
-				return console.Usagef("--rounds %d --scale %d: want 1 or more", plan.rounds, plan.scale)
-			}
-			if err := cmp.Or(findProgram("against", plan.against), findProgram("against-curve", plan.againstCurve)); err != nil {
-				return err
-			}
-			a := benchAllRun{plan: plan, machine: thisMachine(), progress: cmd.ErrOrStderr()}
-			if plan.compare != "" {
-				if err := a.readBaseline(plan.compare); err != nil {
-					return err
-				}
-			}
-			a.out = console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			a.out.Object(machineLine{a.machine})
-			return errors.Join(a.runAll(cmd.Context()), a.out.Flush())
-		},
+// NewSuite returns a suite that prints its results to out. It returns an error if plan.Compare is
+// not the result of a run on this machine.
+func NewSuite(plan SuitePlan, out *console.Printer, progress io.Writer) (*Suite, error) {
+	a := &Suite{plan: plan, machine: thisMachine(), out: out, progress: progress}
+	if plan.Compare == "" {
+		return a, nil
 	}
-	fs := cmd.Flags()
-	fs.IntVar(&plan.rounds, "rounds", 5, "number of `rounds`; the results are their medians")
-	fs.IntVar(&plan.scale, "scale", 1, "divide all counts by this `number`, for a quick look")
-	cli.PathVar(fs, &plan.against, "against", "measure this `program` in the same turns")
-	cli.PathVar(fs, &plan.againstCurve, "against-curve", "measure this `program` in turn with encrypted nodes")
-	fs.BoolVar(&plan.encrypted, "encrypted", false, "run only the measurements with encryption")
-	cli.PathVar(fs, &plan.compare, "compare", "print the change since the run in this `file`")
-	fs.BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
-	return cmd
+	return a, a.readBaseline(plan.Compare)
 }
 
-// findProgram returns a usage error if a flag is set and does not name a program.
-func findProgram(flag, program string) error {
-	if program == "" {
-		return nil
-	}
-	if _, err := exec.LookPath(program); err != nil {
-		return console.Usagef("--%s %s: want a program, by its path or one in PATH: %w", flag, program, err)
-	}
-	return nil
-}
-
-// benchAllRun is one run of "bench all".
-type benchAllRun struct {
-	plan     benchAllPlan
+// Suite runs every benchmark in child processes, and prints the medians of their results.
+type Suite struct {
+	plan     SuitePlan
 	machine  machine
 	before   map[string]float64 // the figures to compare with; nil if none
 	out      *console.Printer
 	progress io.Writer
 }
 
-// runAll takes all measurements.
-func (a *benchAllRun) runAll(ctx context.Context) error {
+// Run prints a description of this machine, and then runs all benchmarks.
+func (a *Suite) Run(ctx context.Context) error {
+	a.out.Object(machineLine{a.machine})
 	n := a.scaled
 	steps := []func() error{
-		func() error { return a.compareWithFloor(ctx, "64", "whisper_rate", "rate", n(10_000_000), "64") },
+		func() error { return a.CompareWithFloor(ctx, "64", "whisper_rate", "rate", n(10_000_000), "64") },
 		func() error {
-			return a.compareWithFloor(ctx, "64_single", "whisper_rate", "rate", n(10_000_000), "64", "--batch", "1")
+			return a.CompareWithFloor(ctx, "64_single", "whisper_rate", "rate", n(10_000_000), "64", "--batch", "1")
 		},
-		func() error { return a.compareWithFloor(ctx, "64K", "whisper_rate", "rate", n(40_000), "65536") },
-		func() error { return a.compareWithFloor(ctx, "64", "rtt_p50", "rtt", n(20_000), "64") },
+		func() error { return a.CompareWithFloor(ctx, "64K", "whisper_rate", "rate", n(40_000), "65536") },
+		func() error { return a.CompareWithFloor(ctx, "64", "rtt_p50", "rtt", n(20_000), "64") },
 		func() error { return a.runAlone(ctx, "_50", "bench", "fan", "50", n(50_000), "64") },
 		func() error { return a.runAlone(ctx, "", "bench", "load", "10", n(5)) },
 		func() error { return a.runAlone(ctx, "_50", "bench", "mesh", "50", n(10), "--detail") },
@@ -120,7 +62,7 @@ func (a *benchAllRun) runAll(ctx context.Context) error {
 			return a.runAlone(ctx, "_200", "bench", "mesh", "200", n(10), "--detail", "--processes", "8")
 		},
 	}
-	if a.plan.encrypted {
+	if a.plan.Encrypted {
 		steps = nil
 	}
 	for _, step := range append(steps, a.encryptedSteps(ctx)...) {
@@ -132,7 +74,7 @@ func (a *benchAllRun) runAll(ctx context.Context) error {
 }
 
 // scaled returns a count as an argument, divided by --scale.
-func (a *benchAllRun) scaled(count int) string { return strconv.Itoa(max(count/a.plan.scale, 2)) }
+func (a *Suite) scaled(count int) string { return strconv.Itoa(max(count/a.plan.Scale, 2)) }
 
 // unitOf returns the unit of the measurement "rate" or "rtt".
 func unitOf(what string) string {
@@ -142,20 +84,20 @@ func unitOf(what string) string {
 	return "msg/s"
 }
 
-// compareWithFloor measures one of our figures, that of the floor and that of
-// plan.against in turn. The options go to our flood.
-func (a *benchAllRun) compareWithFloor(ctx context.Context, suffix, name, what, count, size string, options ...string) error {
+// CompareWithFloor alternates between measuring nodes, bare TCP and SuitePlan.Against, and prints
+// the result name with a suffix. what is "rate" or "rtt". The options are passed to "bench flood".
+func (a *Suite) CompareWithFloor(ctx context.Context, suffix, name, what, count, size string, options ...string) error {
 	var ours, floors, others []float64
-	for round := range a.plan.rounds {
-		_, _ = fmt.Fprintf(a.progress, "%s of %s bytes, round %d of %d\n", what, size, round+1, a.plan.rounds)
+	for round := range a.plan.Rounds {
+		_, _ = fmt.Fprintf(a.progress, "%s of %s bytes, round %d of %d\n", what, size, round+1, a.plan.Rounds)
 		v, err := a.pair(ctx, name, what, count, size, options)
 		ours = append(ours, v)
 		if err == nil {
 			v, err = runSelf(ctx, name, "bench", "floor", what, count, size, "--json")
 			floors = append(floors, v)
 		}
-		if err == nil && a.plan.against != "" {
-			v, err = runOther(ctx, a.plan.against, name, what, count, size)
+		if err == nil && a.plan.Against != "" {
+			v, err = runOther(ctx, a.plan.Against, name, what, count, size)
 			others = append(others, v)
 		}
 		if err != nil {
@@ -176,7 +118,7 @@ func (a *benchAllRun) compareWithFloor(ctx context.Context, suffix, name, what, 
 
 // pair measures a figure with two processes, which find each other. The process that
 // answers starts first. The options go to flood, and the flags to both processes.
-func (a *benchAllRun) pair(ctx context.Context, name, what, count, size string, options []string, flags ...string) (float64, error) {
+func (a *Suite) pair(ctx context.Context, name, what, count, size string, options []string, flags ...string) (float64, error) {
 	port, err := cli.FreePort()
 	if err != nil {
 		return 0, err
@@ -234,7 +176,7 @@ func runOther(ctx context.Context, program, name string, args ...string) (float6
 
 // runAlone runs a benchmark that has no floor and passes on its figures, with suffix at
 // the end of their names.
-func (a *benchAllRun) runAlone(ctx context.Context, suffix string, args ...string) error {
+func (a *Suite) runAlone(ctx context.Context, suffix string, args ...string) error {
 	_, _ = fmt.Fprintln(a.progress, strings.Join(args, " "))
 	c, err := cli.StartChild(ctx, append(args, "--json")...)
 	if err != nil {
@@ -258,7 +200,7 @@ func (a *benchAllRun) runAlone(ctx context.Context, suffix string, args ...strin
 }
 
 // figure prints a figure and, if there is something to compare with, its change.
-func (a *benchAllRun) figure(name string, value float64, digits int, unit string) {
+func (a *Suite) figure(name string, value float64, digits int, unit string) {
 	printFigure(a.out, name, strconv.FormatFloat(value, 'f', digits, 64), unit)
 	if was, ok := a.before[name]; ok && was != 0 {
 		printFigure(a.out, name+"_change", strconv.FormatFloat(100*(value-was)/was, 'f', 1, 64), "%")
@@ -271,8 +213,8 @@ func median(values []float64) float64 {
 	return sorted[(len(sorted)-1)/2]
 }
 
-// ratios returns the median of the ratios of each round: the load of the computer is the
-// same within a round.
+// ratios returns the median of the ratios of each round. The load of the machine is similar within
+// a round.
 func ratios(a, b []float64) float64 {
 	r := make([]float64, len(a))
 	for i := range a {

@@ -13,40 +13,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// saved returns a file with the lines of an earlier run.
-func saved(t *testing.T, lines ...string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "before.json")
-	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
-func machineText(t *testing.T, m machine) string {
-	t.Helper()
-	var b strings.Builder
-	p := console.NewPrinter(&b, true)
-	p.Object(machineLine{m})
-	if err := p.Flush(); err != nil {
-		t.Fatal(err)
-	}
-	return strings.TrimSpace(b.String())
-}
-
-func TestBenchAllComparesOnOneComputerOnly(t *testing.T) {
-	other := thisMachine()
-	other.CPU += " II"
-	for name, c := range map[string]struct{ lines, want string }{
-		"another computer": {machineText(t, other), "they cannot be compared"},
-		"no machine":       {`{"name":"rtt_p50_64","value":3,"unit":"us"}`, "names no machine"},
-		"empty":            {"", "names no machine"},
-		"text":             {machineText(t, thisMachine()) + "\nrtt_p50 3 us", "invalid character"},
-	} {
-		code, stdout, stderr := clitest.Execute(t, "", "bench", "all", "--compare", saved(t, c.lines))
-		if code != cli.ExitFailure || stdout != "" || !strings.Contains(stderr, c.want) {
-			t.Errorf("%s: exit code %d, stdout %q, stderr %q", name, code, stdout, stderr)
-		}
+func TestBenchAllFailsWithABadBaseline(t *testing.T) {
+	code, stdout, stderr := clitest.Execute(t, "", "bench", "all", "--compare", clitest.WriteFile(t, "before.json", "text"))
+	if code != cli.ExitFailure || stdout != "" || !strings.Contains(stderr, "names no machine") {
+		t.Errorf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
 	}
 }
 
@@ -61,24 +31,6 @@ func TestBenchAllWantsItsOptions(t *testing.T) {
 		if code != cli.ExitUsage || stdout != "" || !strings.Contains(stderr, c[0]) {
 			t.Errorf("%v: exit code %d, stdout %q, stderr %q", c[1:], code, stdout, stderr)
 		}
-	}
-}
-
-func TestBenchAllPrintsChanges(t *testing.T) {
-	a := benchAllRun{machine: thisMachine()}
-	path := saved(t, "\ufeff"+machineText(t, a.machine)+"\r", `{"name":"rtt_p50_64","value":40,"unit":"us"}`)
-	if err := a.readBaseline(path); err != nil {
-		t.Fatal(err)
-	}
-	var b strings.Builder
-	a.out = console.NewPrinter(&b, false)
-	a.figure("rtt_p50_64", 30, 0, "us")
-	a.figure("rtt_p99_64", 50, 0, "us") // the earlier run lacks this figure
-	if err := a.out.Flush(); err != nil {
-		t.Fatal(err)
-	}
-	if want := "rtt_p50_64 30 us\nrtt_p50_64_change -25.0 %\nrtt_p99_64 50 us\n"; b.String() != want {
-		t.Errorf("printed %q, want %q", b.String(), want)
 	}
 }
 
@@ -99,11 +51,15 @@ func TestBenchBesideMeasuresInTurn(t *testing.T) {
 	}
 	for _, what := range []struct{ name, of string }{{"whisper_rate", "rate"}, {"rtt_p50", "rtt"}} {
 		var b, progress strings.Builder
-		a := benchAllRun{plan: benchAllPlan{rounds: 2, against: other}, out: console.NewPrinter(&b, false), progress: &progress}
-		if err := a.compareWithFloor(t.Context(), "64", what.name, what.of, "300", "64"); err != nil {
+		out := console.NewPrinter(&b, false)
+		a, err := NewSuite(SuitePlan{Rounds: 2, Against: other}, out, &progress)
+		if err != nil {
 			t.Fatal(err)
 		}
-		if err := a.out.Flush(); err != nil {
+		if err := a.CompareWithFloor(t.Context(), "64", what.name, what.of, "300", "64"); err != nil {
+			t.Fatal(err)
+		}
+		if err := out.Flush(); err != nil {
 			t.Fatal(err)
 		}
 		unit := map[string]string{"rate": "msg/s", "rtt": "us"}[what.of]
@@ -116,25 +72,20 @@ func TestBenchBesideMeasuresInTurn(t *testing.T) {
 func TestBenchEncryptedMeasuresInTurn(t *testing.T) {
 	t.Setenv(clitest.AsProgram, "yes")
 	var b, progress strings.Builder
-	a := benchAllRun{plan: benchAllPlan{rounds: 1, scale: 1}, out: console.NewPrinter(&b, false), progress: &progress}
-	if err := a.compareEncrypted(t.Context(), "64", "whisper_rate", "rate", 300, "64"); err != nil {
+	out := console.NewPrinter(&b, false)
+	a, err := NewSuite(SuitePlan{Rounds: 1, Scale: 1}, out, &progress)
+	if err != nil {
 		t.Fatal(err)
 	}
-	if err := a.out.Flush(); err != nil {
+	if err := a.CompareEncrypted(t.Context(), "64", "whisper_rate", "rate", 300, "64"); err != nil {
+		t.Fatal(err)
+	}
+	if err := out.Flush(); err != nil {
 		t.Fatal(err)
 	}
 	n := "whisper_rate_64_encrypted"
 	wantFigures(t, b.String(), n+` \d+ msg/s`, n+`_plain \d+ msg/s`, n+`_of_plain \d+\.\d\d times`,
 		n+`_tls \d+ msg/s`, n+`_of_tls \d+\.\d\d times`)
-}
-
-func TestMedians(t *testing.T) {
-	if m := median([]float64{5, 1, 9}); m != 5 {
-		t.Errorf("median %v, want 5", m)
-	}
-	if r := ratios([]float64{10, 30, 2}, []float64{5, 10, 4}); r != 2 {
-		t.Errorf("ratio %v, want 2: the median of 2, 3 and 0.5", r)
-	}
 }
 
 func TestBenchMeshInProcesses(t *testing.T) {

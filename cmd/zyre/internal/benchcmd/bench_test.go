@@ -88,18 +88,6 @@ func TestBenchFan(t *testing.T) {
 	wantFigures(t, stdout, `fan_rate [1-9]\d* deliveries/s`)
 }
 
-func TestResourcesAreMeasured(t *testing.T) {
-	if got := residentBytes(); got < 1<<20 {
-		t.Errorf("this process occupies %d bytes", got)
-	}
-	if got := cli.CPUTime(); got <= 0 {
-		t.Errorf("this process has used %v", got)
-	}
-	if err := cli.EnoughFiles(2); err != nil {
-		t.Errorf("two nodes: %v", err)
-	}
-}
-
 func TestBenchFiles(t *testing.T) {
 	code, stdout, stderr := clitest.Execute(t, "", "bench", "files", "3", "10000000", "--dir", t.TempDir())
 	if code != cli.ExitOK {

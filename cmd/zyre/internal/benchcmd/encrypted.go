@@ -16,9 +16,9 @@ type contender struct {
 	results []float64
 }
 
-// compareEncrypted measures a figure of encrypted nodes in turn with unencrypted nodes, with the
-// floor over TLS, and with plan.againstCurve. The options go to flood.
-func (a *benchAllRun) compareEncrypted(ctx context.Context, suffix, name, what string, count int, size string, options ...string) error {
+// CompareEncrypted is like CompareWithFloor, but compares encrypted nodes with unencrypted nodes,
+// with bare TLS and with SuitePlan.AgainstCurve.
+func (a *Suite) CompareEncrypted(ctx context.Context, suffix, name, what string, count int, size string, options ...string) error {
 	n := a.scaled(count)
 	contenders := []*contender{
 		{measure: func() (float64, error) { return a.pair(ctx, name, what, n, size, options, "--allow", "any") }},
@@ -27,13 +27,13 @@ func (a *benchAllRun) compareEncrypted(ctx context.Context, suffix, name, what s
 			return runSelf(ctx, name, "bench", "floor", what, n, size, "--tls", "--json")
 		}},
 	}
-	if program := a.plan.againstCurve; program != "" {
+	if program := a.plan.AgainstCurve; program != "" {
 		contenders = append(contenders, &contender{name: "against", measure: func() (float64, error) {
 			return runOther(ctx, program, name, what, a.scaled(count/curveSlowdown), size, "curve")
 		}})
 	}
-	for round := range a.plan.rounds {
-		_, _ = fmt.Fprintf(a.progress, "encrypted %s of %s bytes, round %d of %d\n", what, size, round+1, a.plan.rounds)
+	for round := range a.plan.Rounds {
+		_, _ = fmt.Fprintf(a.progress, "encrypted %s of %s bytes, round %d of %d\n", what, size, round+1, a.plan.Rounds)
 		for _, c := range contenders {
 			v, err := c.measure()
 			if err != nil {
@@ -53,13 +53,13 @@ func (a *benchAllRun) compareEncrypted(ctx context.Context, suffix, name, what s
 }
 
 // encryptedSteps returns the measurements with encryption.
-func (a *benchAllRun) encryptedSteps(ctx context.Context) []func() error {
+func (a *Suite) encryptedSteps(ctx context.Context) []func() error {
 	return []func() error{
-		func() error { return a.compareEncrypted(ctx, "64", "whisper_rate", "rate", 10_000_000, "64") },
+		func() error { return a.CompareEncrypted(ctx, "64", "whisper_rate", "rate", 10_000_000, "64") },
 		func() error {
-			return a.compareEncrypted(ctx, "64_single", "whisper_rate", "rate", 10_000_000, "64", "--batch", "1")
+			return a.CompareEncrypted(ctx, "64_single", "whisper_rate", "rate", 10_000_000, "64", "--batch", "1")
 		},
-		func() error { return a.compareEncrypted(ctx, "64K", "whisper_rate", "rate", 40_000, "65536") },
-		func() error { return a.compareEncrypted(ctx, "64", "rtt_p50", "rtt", 20_000, "64") },
+		func() error { return a.CompareEncrypted(ctx, "64K", "whisper_rate", "rate", 40_000, "65536") },
+		func() error { return a.CompareEncrypted(ctx, "64", "rtt_p50", "rtt", 20_000, "64") },
 	}
 }

@@ -11,51 +11,14 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-func newBenchFiles() *cobra.Command {
-	var asJSON bool
-	var dir string
-	cmd := &cobra.Command{
-		Use:   "files RECEIVERS SIZE",
-		Short: "Publish a file to many and count who uploads what",
-		Long: `Start a node that publishes a file of SIZE bytes and RECEIVERS that receive it,
-in this process and on loopback. Print how many copies of the file the publisher
-uploads, how many the busiest receiver uploads, and how long it takes until all
-have the file. The disk needs room for all copies.`,
-		Example: "  zyre bench files 10 200000000",
-		Args:    cli.Wants(2, 2, "RECEIVERS SIZE"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			n, err := number("RECEIVERS", args[0], 1, maxNodes-1)
-			if err != nil {
-				return err
-			}
-			size, err := number("SIZE", args[1], 1, maxFileSize)
-			if err != nil {
-				return err
-			}
-			dir, err := os.MkdirTemp(dir, "zyre-bench-")
-			if err != nil {
-				return err
-			}
-			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			return errors.Join(benchFiles(cmd.Context(), out, cmd.ErrOrStderr(), dir, n, int64(size)), out.Flush(), os.RemoveAll(dir))
-		},
-	}
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
-	cli.PathVar(cmd.Flags(), &dir, "dir", "keep the copies in this `folder` (default: where temporary files are)")
-	return cmd
-}
-
-// maxFileSize bounds what a benchmark writes to a disk, for each receiver.
-const maxFileSize = 1 << 30
-
-func benchFiles(ctx context.Context, out *console.Printer, progress io.Writer, dir string, n int, size int64) (err error) {
+// Files publishes a file of size bytes to n receivers in this process, and prints the throughput
+// and the number of copies that each node uploaded. It stores all copies in dir.
+func Files(ctx context.Context, out *console.Printer, progress io.Writer, dir string, n int, size int64) (err error) {
 	if err := cli.EnoughFiles(n + 1); err != nil {
 		return err
 	}

@@ -2,14 +2,12 @@ package benchcmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strconv"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
-	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
@@ -20,51 +18,10 @@ import (
 // loadGroup is the group that load shouts to.
 const loadGroup = "LOAD"
 
-func newBenchLoad() *cobra.Command {
-	var asJSON bool
-	var rate int
-	cmd := &cobra.Command{
-		Use:   "load MEMBERS SECONDS",
-		Short: "Measure whispers while shouts saturate, with slow and dead peers",
-		Long: `Start a node here, and MEMBERS members of a group in other processes, which
-answer whispers. Shout 64 bytes to the group as fast as possible, whisper to one
-member after the other meanwhile, and print how long the answers take. Then
-repeat that with two more members that get the shouts: the application of one
-receives nothing, and the process of the other is stopped. --rate makes both
-measurements with the same number of shouts a second.
-
-Without shouts, the result is the round trip of rtt.`,
-		Example: `  zyre bench load 10 5
-  zyre bench load 10 5 --rate 5000`,
-		Args: cli.Wants(2, 2, "MEMBERS SECONDS"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			members, err := number("MEMBERS", args[0], 3, maxNodes)
-			if err != nil {
-				return err
-			}
-			seconds, err := number("SECONDS", args[1], 1, maxSeconds)
-			if err != nil {
-				return err
-			}
-			if rate < 0 || rate > maxShoutRate {
-				return console.Usagef("--rate %d: want a number from 0 to %d", rate, maxShoutRate)
-			}
-			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			length := time.Duration(seconds) * time.Second
-			return errors.Join(
-				benchLoad(cmd.Context(), out, cmd.ErrOrStderr(), "load", members, 0, rate, length),
-				benchLoad(cmd.Context(), out, cmd.ErrOrStderr(), "beset", members-2, 2, rate, length),
-				out.Flush())
-		},
-	}
-	cmd.Flags().IntVar(&rate, "rate", 0, "number of shouts `per second` (0: as fast as possible)")
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
-	return cmd
-}
-
-// benchLoad measures once: healthy members, and troubled ones of which the first
-// does not receive and the second is stopped. The figures begin with name.
-func benchLoad(ctx context.Context, out *console.Printer, progress io.Writer, name string, healthy, troubled, rate int, length time.Duration) error {
+// Load measures whisper latency while a group is saturated with shouts. The first troubled member
+// does not receive, and the process of the second is suspended. A rate of 0 shouts as fast as
+// possible. The names of the results start with name.
+func Load(ctx context.Context, out *console.Printer, progress io.Writer, name string, healthy, troubled, rate int, length time.Duration) error {
 	port, err := cli.FreePort()
 	if err != nil {
 		return err
@@ -107,9 +64,6 @@ func benchLoad(ctx context.Context, out *console.Printer, progress io.Writer, na
 	printRate(out, name+"_shouts", float64(shouted), length, "shouts/s")
 	return out.Flush()
 }
-
-// maxShoutRate is the most that --rate may ask for.
-const maxShoutRate = 1_000_000
 
 // shoutOn shouts until ctx ends, and returns how many messages it sent: rate a second, or
 // without a rate as many as it can.
@@ -210,38 +164,22 @@ func (p loadPeers) end(stop func()) {
 	}
 }
 
-// newLoadPeers returns the command of a process with members. It ends when its standard
-// input does.
-func newLoadPeers() *cobra.Command {
-	return &cobra.Command{
-		Use:    "load-peers healthy|deaf NODES PORT",
-		Short:  "One of the processes of load",
-		Hidden: true,
-		Args:   cli.Wants(3, 3, "healthy|deaf NODES PORT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			nodes, err := number("NODES", args[1], 1, maxNodes)
-			if err != nil {
-				return err
-			}
-			port, err := number("PORT", args[2], 1, cli.MaxPort)
-			if err != nil {
-				return err
-			}
-			cfg := zyre.Config{Name: args[0], Interface: "lo", BeaconPort: port, Groups: []string{loadGroup}}
-			for range nodes {
-				node, err := zyre.Start(cmd.Context(), cfg)
-				if err != nil {
-					return err
-				}
-				defer func() { _ = lifecycle.Leave(node) }()
-				if cfg.Name == "healthy" {
-					go answerWhispers(cmd.Context(), node)
-				}
-			}
-			_, err = io.Copy(io.Discard, cmd.InOrStdin())
+// LoadPeers is a child process of Load. It runs nodes until in is closed. They answer whispers if
+// kind is "healthy", and do not receive otherwise.
+func LoadPeers(ctx context.Context, in io.Reader, kind string, nodes, port int) error {
+	cfg := zyre.Config{Name: kind, Interface: "lo", BeaconPort: port, Groups: []string{loadGroup}}
+	for range nodes {
+		node, err := zyre.Start(ctx, cfg)
+		if err != nil {
 			return err
-		},
+		}
+		defer func() { _ = lifecycle.Leave(node) }()
+		if cfg.Name == "healthy" {
+			go answerWhispers(ctx, node)
+		}
 	}
+	_, err := io.Copy(io.Discard, in)
+	return err
 }
 
 // answerWhispers sends every whisper back, and ignores shouts.

@@ -117,7 +117,7 @@ func (m *localMesh) changed() {
 	}
 }
 
-// awaitAll waits until all have met, and returns how many have.
+// awaitAll waits until all nodes are connected to each other, and returns how many are.
 func (m *localMesh) awaitAll(ctx context.Context, atMost time.Duration) (int, error) {
 	late := time.NewTimer(atMost)
 	defer late.Stop()
@@ -136,8 +136,8 @@ func (m *localMesh) awaitAll(ctx context.Context, atMost time.Duration) (int, er
 	}
 }
 
-// expectShouts sets how many shouts each member is to receive, from now on. On a busy
-// computer, some may have met twice.
+// expectShouts sets how many shouts each member must receive from now on. It forgets earlier
+// disconnections, which can occur at startup on a busy machine.
 func (m *localMesh) expectShouts(n int) {
 	m.goal.Store(int64(n))
 	m.reason.Store(nil)

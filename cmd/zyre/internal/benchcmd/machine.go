@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// machine tells computers apart whose figures cannot be compared.
+// machine identifies a host. Results from different hosts cannot be compared.
 type machine struct {
 	Host  string `json:"host"`
 	OS    string `json:"os"`
@@ -30,7 +30,7 @@ func thisMachine() machine {
 	return machine{Host: host, OS: runtime.GOOS, Arch: runtime.GOARCH, CPU: cpuModel(), Cores: runtime.NumCPU()}
 }
 
-// cpuModel returns the name that Linux has for the processor.
+// cpuModel returns the model name of the CPU on Linux, and "" elsewhere.
 func cpuModel() string {
 	info, _ := os.ReadFile("/proc/cpuinfo")
 	for line := range strings.Lines(string(info)) {
@@ -48,9 +48,8 @@ func (m machine) String() string {
 // maxBaseline bounds the figures of an earlier run in bytes.
 const maxBaseline = 1 << 20
 
-// readBaseline reads the figures of an earlier run of "bench all --json" on this
-// computer.
-func (a *benchAllRun) readBaseline(path string) error {
+// readBaseline reads the results of an earlier "bench all --json" on this machine.
+func (a *Suite) readBaseline(path string) error {
 	text, err := textfile.Read(path, maxBaseline, textfile.Anyone) // PowerShell writes UTF-16
 	if err != nil {
 		return fmt.Errorf("--compare: %w", err)

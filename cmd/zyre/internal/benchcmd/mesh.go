@@ -9,81 +9,36 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
-// meshPlan has the flags of "bench mesh".
-type meshPlan struct {
-	nodes, seconds, processes int
-	secure, detail            bool
+// MeshPlan configures Mesh and MeshInProcesses.
+type MeshPlan struct {
+	Nodes, Seconds, Processes int
+	Secure, Detail            bool
 }
 
-func newBenchMesh() *cobra.Command {
-	var asJSON bool
-	var plan meshPlan
-	cmd := &cobra.Command{
-		Use:   "mesh NODES SECONDS",
-		Short: "Start many nodes here; measure start, memory and idle cost",
-		Long: `Start NODES nodes in this process, on loopback and a port of their own. Print
-how long it takes until all have met. Then leave them idle for SECONDS, and
-print the memory and the processor time that they use. With --secure, each node
-has a key pair, and all connections are encrypted.
-
-With --processes, the nodes are divided among several processes, because the
-limit on open files holds for each process. The time to meet includes the start
-of the processes; the memory does not include what they use without nodes.`,
-		Example: `  zyre bench mesh 50 10
-  zyre bench mesh 50 10 --secure
-  zyre bench mesh 200 10 --processes 8`,
-		Args: cli.Wants(2, 2, "NODES SECONDS"),
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if plan.nodes, err = number("NODES", args[0], 2, maxNodes); err != nil {
-				return err
-			}
-			if plan.seconds, err = number("SECONDS", args[1], 1, maxSeconds); err != nil {
-				return err
-			}
-			if plan.processes < 1 || plan.processes > plan.nodes {
-				return console.Usagef("--processes %d: want a number from 1 to NODES", plan.processes)
-			}
-			run := benchMesh
-			if plan.processes > 1 {
-				run = benchMeshParts
-			}
-			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			return errors.Join(run(cmd.Context(), out, cmd.ErrOrStderr(), plan), out.Flush())
-		},
-	}
-	cmd.Flags().BoolVar(&plan.secure, "secure", false, "encrypt")
-	cmd.Flags().IntVar(&plan.processes, "processes", 1, "divide the nodes among this number of `processes`")
-	cmd.Flags().BoolVar(&plan.detail, "detail", false, "print goroutines, files and beacons too")
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
-	return cmd
-}
-
-// benchMesh measures a mesh in this process.
-func benchMesh(ctx context.Context, out *console.Printer, progress io.Writer, plan meshPlan) error {
-	if err := cli.EnoughFiles(plan.nodes); err != nil {
+// Mesh starts a mesh in this process, and prints its time to connect and its idle cost.
+func Mesh(ctx context.Context, out *console.Printer, progress io.Writer, plan MeshPlan) error {
+	if err := cli.EnoughFiles(plan.Nodes); err != nil {
 		return err
 	}
 	before := residentBytes()
 	began := time.Now()
-	m, err := startMesh(ctx, plan.nodes, "", plan.secure)
+	m, err := startMesh(ctx, plan.Nodes, "", plan.Secure)
 	if err != nil {
 		return err
 	}
 	defer m.end()
-	met, err := m.awaitAll(ctx, meshTime(plan.nodes))
-	printMeshReady(out, met, plan.nodes, time.Since(began))
+	met, err := m.awaitAll(ctx, meshTime(plan.Nodes))
+	printMeshReady(out, met, plan.Nodes, time.Since(began))
 	if err := errors.Join(err, out.Flush()); err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintf(progress, "idle for %d s\n", plan.seconds)
-	cost, err := m.idle(ctx, time.Duration(plan.seconds)*time.Second)
+	_, _ = fmt.Fprintf(progress, "idle for %d s\n", plan.Seconds)
+	cost, err := m.idle(ctx, time.Duration(plan.Seconds)*time.Second)
 	if err != nil {
 		return err
 	}
@@ -133,11 +88,11 @@ func printMeshReady(p *console.Printer, met, nodes int, took time.Duration) {
 	printFigure(p, "mesh_ready", fmt.Sprintf("%d of %d nodes in %d", met, nodes, took.Milliseconds()), "ms")
 }
 
-func printMeshCost(p *console.Printer, c meshCost, plan meshPlan) {
-	nodes := int64(plan.nodes)
+func printMeshCost(p *console.Printer, c meshCost, plan MeshPlan) {
+	nodes := int64(plan.Nodes)
 	printFigure(p, "mesh_rss", fmt.Sprint(c.Resident/nodes>>10), "KiB/node")
 	printFigure(p, "mesh_idle_cpu", fmt.Sprintf("%.1f", 100*float64(c.Processor)/float64(c.Idle)), "%")
-	if !plan.detail {
+	if !plan.Detail {
 		return
 	}
 	printFigure(p, "mesh_goroutines", fmt.Sprintf("%.1f", float64(c.Goroutines)/float64(nodes)), "/node")
@@ -145,7 +100,7 @@ func printMeshCost(p *console.Printer, c meshCost, plan meshPlan) {
 	printFigure(p, "mesh_beacons", fmt.Sprintf("%.1f", float64(c.Beacons)/c.Idle.Seconds()/float64(nodes)), "heard/s/node")
 }
 
-// meshTime bounds how long a mesh may take to form.
+// meshTime returns how long a mesh may take to connect.
 func meshTime(nodes int) time.Duration {
 	return 30*time.Second + time.Duration(nodes)*200*time.Millisecond
 }

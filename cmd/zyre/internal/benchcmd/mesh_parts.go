@@ -10,30 +10,27 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// benchMeshParts is benchMesh in several processes. Each reports when its nodes
-// have met all others, waits for a line, and reports what they cost.
-func benchMeshParts(ctx context.Context, out *console.Printer, progress io.Writer, plan meshPlan) error {
+// MeshInProcesses is like Mesh, but divides the nodes among child processes that run MeshPart.
+func MeshInProcesses(ctx context.Context, out *console.Printer, progress io.Writer, plan MeshPlan) error {
 	port, err := cli.FreePort()
 	if err != nil {
 		return err
 	}
-	idle := time.Duration(plan.seconds) * time.Second
-	ctx, cancel := context.WithTimeout(ctx, 2*meshTime(plan.nodes)+idle)
+	idle := time.Duration(plan.Seconds) * time.Second
+	ctx, cancel := context.WithTimeout(ctx, 2*meshTime(plan.Nodes)+idle)
 	defer cancel()
 	began := time.Now()
-	parts := make([]*json.Decoder, plan.processes)
-	children := make([]*cli.Child, plan.processes)
+	parts := make([]*json.Decoder, plan.Processes)
+	children := make([]*cli.Child, plan.Processes)
 	for i := range parts {
-		share := (plan.nodes + i) / plan.processes // the shares are plan.nodes together
-		c, err := cli.StartChild(ctx, "bench", "mesh-part", strconv.Itoa(share), strconv.Itoa(plan.nodes), strconv.Itoa(port),
-			fmt.Sprintf("--secure=%t", plan.secure))
+		share := (plan.Nodes + i) / plan.Processes // the shares are plan.nodes together
+		c, err := cli.StartChild(ctx, "bench", "mesh-part", strconv.Itoa(share), strconv.Itoa(plan.Nodes), strconv.Itoa(port),
+			fmt.Sprintf("--secure=%t", plan.Secure))
 		if err != nil {
 			return err
 		}
@@ -45,18 +42,18 @@ func benchMeshParts(ctx context.Context, out *console.Printer, progress io.Write
 	for i, part := range parts {
 		var r partReady
 		if err := part.Decode(&r); err != nil {
-			return fmt.Errorf("process %d of %d: %w", i+1, plan.processes, err)
+			return fmt.Errorf("process %d of %d: %w", i+1, plan.Processes, err)
 		}
 		met += r.Met
 		if r.At.After(last) {
 			last = r.At
 		}
 	}
-	printMeshReady(out, met, plan.nodes, last.Sub(began))
-	if err := out.Flush(); err != nil || met < plan.nodes {
-		return errors.Join(err, fmt.Errorf("only %d of %d nodes have met all others", met, plan.nodes))
+	printMeshReady(out, met, plan.Nodes, last.Sub(began))
+	if err := out.Flush(); err != nil || met < plan.Nodes {
+		return errors.Join(err, fmt.Errorf("only %d of %d nodes have met all others", met, plan.Nodes))
 	}
-	_, _ = fmt.Fprintf(progress, "idle for %v in %d processes\n", idle, plan.processes)
+	_, _ = fmt.Fprintf(progress, "idle for %v in %d processes\n", idle, plan.Processes)
 	sum, err := partCosts(children, parts, idle)
 	printMeshCost(out, sum, plan)
 	return err
@@ -90,35 +87,10 @@ type partReady struct {
 	At  time.Time
 }
 
-// newMeshPart returns the command of one process of "bench mesh --processes". It ends
-// when its standard input does.
-func newMeshPart() *cobra.Command {
-	var secure bool
-	cmd := &cobra.Command{
-		Use:    "mesh-part NODES ALL PORT",
-		Short:  "One of the processes of mesh",
-		Hidden: true,
-		Args:   cli.Wants(3, 3, "NODES ALL PORT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var numbers [3]int
-			for i, name := range []string{"NODES", "ALL", "PORT"} {
-				var err error
-				if numbers[i], err = number(name, args[i], 1, cli.MaxPort); err != nil {
-					return err
-				}
-			}
-			cfg := zyre.Config{BeaconPort: numbers[2]}
-			if secure {
-				cfg.Security = &zyre.Security{Allow: zyre.AllowAny}
-			}
-			return meshPart(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), numbers[0], numbers[1], cfg)
-		},
-	}
-	cmd.Flags().BoolVar(&secure, "secure", false, "encrypt")
-	return cmd
-}
-
-func meshPart(ctx context.Context, in io.Reader, out io.Writer, nodes, all int, cfg zyre.Config) error {
+// MeshPart is a child process of MeshInProcesses that runs some of all nodes. It reports to out
+// when they have connected, and then measures their idle cost for each duration that it reads from
+// in.
+func MeshPart(ctx context.Context, in io.Reader, out io.Writer, nodes, all int, cfg zyre.Config) error {
 	before := residentBytes()
 	m, err := startPart(ctx, nodes, all, cfg, "")
 	if err != nil {

@@ -7,51 +7,20 @@ import (
 	"io"
 	"time"
 
-	"github.com/spf13/cobra"
-
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// partnerTimeout bounds how long flood and rtt wait for their partner.
+// partnerTimeout limits how long a benchmark waits for its other process.
 const partnerTimeout = 10 * time.Second
 
-// How many messages flood sends with a call.
-const (
-	defaultBatch = 1000
-	maxBatch     = 1 << 16
-)
-
-// drainTimeout bounds how long flood waits for the sink to take what is queued.
+// drainTimeout limits how long Flood waits for the sink to receive the queued messages.
 const drainTimeout = 30 * time.Second
 
-func newBenchSink() *cobra.Command {
-	var flags cli.MeshFlags
-	cmd := &cobra.Command{
-		Use:     "sink COUNT",
-		Short:   "Receive whispers and print their rate",
-		Long:    "Wait for COUNT whispers, those of flood; print the rate from first to last.",
-		Example: "  zyre bench sink 1000000 --interface lo",
-		Args:    cli.Wants(1, 1, "COUNT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			count, err := number("COUNT", args[0], 2, maxCount)
-			if err != nil {
-				return err
-			}
-			flags.ExtraHeaders = map[string]string{benchHeader: "sink"}
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				return sink(ctx, node, out, count)
-			})
-		},
-	}
-	flags.Add(cmd)
-	return cmd
-}
-
-func sink(ctx context.Context, node *zyre.Node, out *console.Printer, count int) error {
+// Sink receives count whispers and prints their throughput.
+func Sink(ctx context.Context, node *zyre.Node, out *console.Printer, count int) error {
 	var began time.Time
 	got := 0
 	for ev, err := range node.Borrow(ctx) {
@@ -76,45 +45,8 @@ func sink(ctx context.Context, node *zyre.Node, out *console.Printer, count int)
 	return nil
 }
 
-func newBenchFlood() *cobra.Command {
-	var flags cli.MeshFlags
-	var batch int
-	cmd := &cobra.Command{
-		Use:   "flood COUNT SIZE",
-		Short: "Send whispers to the sink as fast as it accepts them",
-		Long: `Find the sink, within 10 s, and whisper COUNT messages of SIZE bytes to it, many
-with each call (WhisperBatch), or with --batch 1 each by itself (Whisper).`,
-		Example: "  zyre bench flood 1000000 64 --interface lo",
-		Args:    cli.Wants(2, 2, "COUNT SIZE"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			count, size, err := countAndSize(args)
-			if err != nil {
-				return err
-			}
-			if batch < 1 || batch > maxBatch {
-				return console.Usagef("--batch %d: want 1 to %d", batch, maxBatch)
-			}
-			flags.ExtraHeaders = map[string]string{benchHeader: "flood"}
-			progress := cmd.ErrOrStderr()
-			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
-				return flood(ctx, node, progress, count, size, batch)
-			})
-		},
-	}
-	flags.Add(cmd)
-	cmd.Flags().IntVar(&batch, "batch", defaultBatch, "number of `messages` for each call")
-	return cmd
-}
-
-func countAndSize(args []string) (count, size int, err error) {
-	if count, err = number("COUNT", args[0], 1, maxCount); err != nil {
-		return 0, 0, err
-	}
-	size, err = number("SIZE", args[1], 0, maxSize)
-	return count, size, err
-}
-
-func flood(ctx context.Context, node *zyre.Node, progress io.Writer, count, size, batch int) error {
+// Flood finds a Sink and sends it count whispers of size bytes, batch in each call.
+func Flood(ctx context.Context, node *zyre.Node, progress io.Writer, count, size, batch int) error {
 	to, err := awaitPartner(ctx, node, "sink")
 	if err != nil {
 		return err
@@ -196,7 +128,7 @@ func awaitPartner(ctx context.Context, node *zyre.Node, role string) (zyre.Peer,
 	defer cancel()
 	var found []zyre.Peer
 	err := node.WaitFor(ctx, func() bool {
-		found = lookup.FilterPeers(node.Peers(), func(p zyre.Peer) bool { return p.Headers[benchHeader] == role })
+		found = lookup.FilterPeers(node.Peers(), func(p zyre.Peer) bool { return p.Headers[RoleHeader] == role })
 		return len(found) > 0
 	})
 	if errors.Is(err, context.DeadlineExceeded) {

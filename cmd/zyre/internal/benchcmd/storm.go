@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
-	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
@@ -30,37 +29,8 @@ const stormSlice = 500 * time.Millisecond
 // stormTick is the time between two bursts of log lines.
 const stormTick = time.Millisecond
 
-func newBenchStorm() *cobra.Command {
-	var asJSON bool
-	cmd := &cobra.Command{
-		Use:   "storm LINES SECONDS",
-		Short: "Measure whispers while a node logs LINES lines a second",
-		Long: `Start a node here that reports its log, and in processes of their own a
-collector and a peer that answers whispers. For SECONDS, whisper to the peer,
-each time after the previous answer, and log LINES lines a second through slog
-every other half second. Print how long the answers take with and without log
-lines, and how many lines arrive.`,
-		Example: "  zyre bench storm 100000 20",
-		Args:    cli.Wants(2, 2, "LINES SECONDS"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			lines, err := number("LINES", args[0], 1, maxCount)
-			if err != nil {
-				return err
-			}
-			seconds, err := number("SECONDS", args[1], 1, maxSeconds)
-			if err != nil {
-				return err
-			}
-			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			err = benchStorm(cmd.Context(), out, cmd.ErrOrStderr(), lines, time.Duration(seconds)*time.Second)
-			return errors.Join(err, out.Flush())
-		},
-	}
-	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
-	return cmd
-}
-
-func benchStorm(ctx context.Context, out *console.Printer, progress io.Writer, lines int, length time.Duration) error {
+// Storm measures whisper latency with and without a given number of log lines per second.
+func Storm(ctx context.Context, out *console.Printer, progress io.Writer, lines int, length time.Duration) error {
 	port, err := cli.FreePort()
 	if err != nil {
 		return err
@@ -198,30 +168,18 @@ func stormEnd(out *console.Printer, report *zrelog.Reporter, sink *cli.Child) er
 	return nil
 }
 
-// newStormSink returns the command of the collector's process. It ends when its standard
-// input does, and prints its Stats.
-func newStormSink() *cobra.Command {
-	return &cobra.Command{
-		Use:    "storm-sink PORT",
-		Short:  "The collector of storm",
-		Hidden: true,
-		Args:   cli.Wants(1, 1, "PORT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			port, err := number("PORT", args[0], 1, cli.MaxPort)
-			if err != nil {
-				return err
-			}
-			c, err := collector.Start(cmd.Context(), collector.Config{
-				Node: zyre.Config{Interface: "lo", BeaconPort: port}, Sink: new(countingSink), Report: zrelog.Options{Off: true},
-			})
-			if err != nil {
-				return err
-			}
-			_, _ = io.Copy(io.Discard, cmd.InOrStdin())
-			err = lifecycle.CloseInTime(c)
-			return errors.Join(err, json.NewEncoder(cmd.OutOrStdout()).Encode(c.Stats()))
-		},
+// StormSink is the collector process of Storm. It runs until in is closed, and then writes its
+// statistics to out.
+func StormSink(ctx context.Context, in io.Reader, out io.Writer, port int) error {
+	c, err := collector.Start(ctx, collector.Config{
+		Node: zyre.Config{Interface: "lo", BeaconPort: port}, Sink: new(countingSink), Report: zrelog.Options{Off: true},
+	})
+	if err != nil {
+		return err
 	}
+	_, _ = io.Copy(io.Discard, in)
+	err = lifecycle.CloseInTime(c)
+	return errors.Join(err, json.NewEncoder(out).Encode(c.Stats()))
 }
 
 // countingSink counts records and drops them.

@@ -77,16 +77,16 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	if c.hub != "" {
-		h, err := startHub(cmd, c.hub)
+		h, err := Start(cmd.ErrOrStderr(), c.hub)
 		if err != nil {
 			return err
 		}
-		defer h.close()
+		defer h.Close()
 		if c.cfg.Site == "" {
 			<-cmd.Context().Done()
 			return nil
 		}
-		c.cfg.Options = append(c.cfg.Options, nats.InProcessServer(h.server))
+		c.cfg.Options = append(c.cfg.Options, h.InProcess())
 	} else {
 		defer surviveHangups(cmd)()
 	}

@@ -24,13 +24,14 @@ var (
 	values = regexp.MustCompile(`(?s)[,:]? ?(?:\bbut got\b|\bgot\b|\bold=|map\[|&?\{|\[|wrong type: ).*`)
 )
 
-// withoutValues removes what an error of the server quotes of its configuration.
+// withoutValues removes quoted configuration values, which may be passwords, from an error of the
+// server.
 func withoutValues(text string) string {
 	return strings.TrimSpace(quoted.ReplaceAllString(values.ReplaceAllString(text, ""), "$1..."))
 }
 
-// explain says where a configuration file is wrong, and how.
-func (t *hubText) explain(path string, faults []error) error {
+// explain returns an error with the location and cause of each problem in a configuration file.
+func (t *configText) explain(path string, faults []error) error {
 	var lines []string
 	for _, fault := range faults {
 		place, line, reason := locate(path, fault.Error())
@@ -52,7 +53,7 @@ func (t *hubText) explain(path string, faults []error) error {
 }
 
 // beginsWith reports whether the line at a place begins with a word, which is then no password.
-func (t *hubText) beginsWith(place, word string) bool {
+func (t *configText) beginsWith(place, word string) bool {
 	i := slices.Index(t.places, place)
 	return i >= 0 && strings.HasPrefix(strings.TrimSpace(t.lines[i]), word)
 }

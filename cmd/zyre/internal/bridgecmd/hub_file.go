@@ -14,23 +14,23 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// maxIncludes is how deep files may include each other.
+// maxIncludes limits the nesting depth of included files.
 const maxIncludes = 16
 
 // includeOrText matches an include, or a string or comment, in which that word means nothing.
 var includeOrText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'|(?:^|\s)(?:#|//).*|` +
 	`(?:^|[{,;])\s*((?i:include)\s+("[^"]*"|'[^']*'|[^\s,;}:={]+)\s*[,;]?)`)
 
-// hubText is a configuration file as UTF-8, with the files that it includes in their places.
-type hubText struct {
+// configText is a configuration file in UTF-8, with its includes expanded.
+type configText struct {
 	lines   []string
 	places  []string // of each line, as file:line
 	altered bool     // true if the server cannot read the files itself
 }
 
-// readHubFile reads the configuration file of a NATS server. Its error quotes no value of the file.
-func readHubFile(path string) (*server.Options, error) {
-	var t hubText
+// readConfig reads the configuration file of a NATS server. Its error quotes no value of the file.
+func readConfig(path string) (*server.Options, error) {
+	var t configText
 	if err := t.add(path, 0); err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func readHubFile(path string) (*server.Options, error) {
 }
 
 // add appends a file and those that it includes.
-func (t *hubText) add(path string, depth int) error {
+func (t *configText) add(path string, depth int) error {
 	if depth > maxIncludes {
 		return fmt.Errorf("%s: files include each other without end", path)
 	}
@@ -67,7 +67,9 @@ func (t *hubText) add(path string, depth int) error {
 	}
 	unix := []byte("\n")
 	same := bytes.Equal(bytes.ReplaceAll(data, []byte("\r\n"), unix), bytes.ReplaceAll([]byte(text), []byte("\r\n"), unix))
-	t.altered = t.altered || !same || !isRegular(path)
+	info, err := os.Stat(path)
+	canBeReread := err == nil && info.Mode().IsRegular()
+	t.altered = t.altered || !same || !canBeReread
 	if inner := strings.TrimSpace(text); depth > 0 && strings.HasPrefix(inner, "{") && strings.HasSuffix(inner, "}") {
 		text = strings.Replace(text[:strings.LastIndexByte(text, '}')], "{", "", 1) // It is written as JSON.
 	}
@@ -79,7 +81,7 @@ func (t *hubText) add(path string, depth int) error {
 	return nil
 }
 
-func (t *hubText) addLine(line, path string, number, depth int) error {
+func (t *configText) addLine(line, path string, number, depth int) error {
 	for {
 		head, included, rest := cutInclude(line)
 		t.lines = append(t.lines, head)

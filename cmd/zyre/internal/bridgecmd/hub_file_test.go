@@ -1,11 +1,24 @@
 package bridgecmd
 
 import (
+	"encoding/binary"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"unicode/utf16"
 )
+
+// editors imitates the ways in which programs save a text file.
+var editors = map[string]func(string) string{
+	"as it is": func(text string) string { return text },
+	"Notepad":  func(text string) string { return "\ufeff" + strings.ReplaceAll(strings.TrimSpace(text), "\n", "\r\n") },
+	"pasted":   func(text string) string { return "  " + strings.ReplaceAll(text, "\n", " \n  ") },
+	"PowerShell": func(text string) string {
+		encoded, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\ufeff"+text)))
+		return string(encoded)
+	},
+}
 
 // writeFiles writes hub.conf and users.conf into a new folder, and returns the path of the first.
 func writeFiles(t *testing.T, hub, users string) string {
@@ -26,9 +39,9 @@ func TestHubFilesAsPeopleSaveThem(t *testing.T) {
 		{"authorization { include \"users.conf\" }, port: 5\n", users},
 		{"port: 5; include './users.conf'; # the users\n", "{\nauthorization {" + users + "}\n}\n"},
 	} {
-		for hubName, saveHub := range savings {
-			for usersName, saveUsers := range savings {
-				opts, err := readHubFile(writeFiles(t, saveHub(c.hub), saveUsers(c.users)))
+		for hubName, saveHub := range editors {
+			for usersName, saveUsers := range editors {
+				opts, err := readConfig(writeFiles(t, saveHub(c.hub), saveUsers(c.users)))
 				if err != nil || opts.Port != 5 || len(opts.Users) != 1 || opts.Users[0].Password != "ü; include x" {
 					t.Errorf("%q, %s and %s: %v", c.hub, hubName, usersName, err)
 				}
@@ -53,7 +66,7 @@ func TestFaultsHaveAPlaceAndNoPassword(t *testing.T) {
 		`cluster { routes: ["nats://a:secret%ß@hub"] }`,
 	} {
 		for _, save := range []string{"as it is", "Notepad"} {
-			_, err := readHubFile(writeFiles(t, "port: 5\n\ninclude users.conf\n", savings[save]("# users\n"+fault+"\n")))
+			_, err := readConfig(writeFiles(t, "port: 5\n\ninclude users.conf\n", editors[save]("# users\n"+fault+"\n")))
 			if err == nil || !strings.Contains(err.Error(), "users.conf:2: ") {
 				t.Errorf("%s, %s: got %v", fault, save, err)
 				continue
@@ -67,13 +80,13 @@ func TestFaultsHaveAPlaceAndNoPassword(t *testing.T) {
 }
 
 func TestFilesThatIncludeEachOther(t *testing.T) {
-	if _, err := readHubFile(writeFiles(t, "include users.conf\n", "include hub.conf\n")); err == nil || !strings.Contains(err.Error(), "without end") {
+	if _, err := readConfig(writeFiles(t, "include users.conf\n", "include hub.conf\n")); err == nil || !strings.Contains(err.Error(), "without end") {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestMisspelledFieldIsNamed(t *testing.T) {
-	if _, err := readHubFile(writeFiles(t, "port: 5\nlisten_at: x\n", "")); err == nil || !strings.Contains(err.Error(), `hub.conf:2: unknown field "listen_at"`) {
+	if _, err := readConfig(writeFiles(t, "port: 5\nlisten_at: x\n", "")); err == nil || !strings.Contains(err.Error(), `hub.conf:2: unknown field "listen_at"`) {
 		t.Errorf("got %v", err)
 	}
 }

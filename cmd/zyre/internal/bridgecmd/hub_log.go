@@ -10,15 +10,15 @@ import (
 
 	"github.com/nats-io/nats-server/v2/logger"
 	"github.com/nats-io/nats-server/v2/server"
-	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// setLogger gives the server the log that its file asks for. Without a file, it logs only trouble.
-func (h *hub) setLogger(opts *server.Options) error {
-	var log server.Logger = &errorLog{cmd: h.cmd}
+// setLogger configures logging as the file specifies. Without a file, only warnings and errors are
+// logged.
+func (h *Hub) setLogger(opts *server.Options) error {
+	var log server.Logger = &errorLog{stderr: h.stderr}
 	if h.file != "" {
 		var err error
 		if log, err = openLog(opts); err != nil {
@@ -68,7 +68,8 @@ func (l filteredLog) Tracef(format string, args ...any) {
 	l.Logger.Tracef("%s", loginLine.ReplaceAllString(fmt.Sprintf(format, args...), "[CONNECT]"))
 }
 
-// Errorf logs an error, except that the computer has only its loopback address to advertise.
+// Errorf logs an error, except the harmless one that the host can only advertise its loopback
+// address.
 func (l filteredLog) Errorf(format string, args ...any) {
 	if !strings.HasSuffix(format, "can not be resolved properly") {
 		l.Logger.Errorf(format, args...)
@@ -84,7 +85,7 @@ func (l filteredLog) Close() error {
 }
 
 // errorLog prints the server's errors.
-type errorLog struct{ cmd *cobra.Command }
+type errorLog struct{ stderr io.Writer }
 
 func (l *errorLog) Noticef(string, ...any) {}
 func (l *errorLog) Debugf(string, ...any)  {}
@@ -100,5 +101,5 @@ func (l *errorLog) Errorf(format string, args ...any) { l.print(format, args) }
 func (l *errorLog) Fatalf(format string, args ...any) { l.print(format, args) }
 
 func (l *errorLog) print(format string, args []any) {
-	l.cmd.PrintErrln("zyre: NATS server: " + console.Escape(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(l.stderr, "zyre: NATS server: "+console.Escape(fmt.Sprintf(format, args...)))
 }

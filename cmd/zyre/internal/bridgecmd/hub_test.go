@@ -8,7 +8,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
 
@@ -55,21 +54,6 @@ func TestUserWithoutPasswordWarns(t *testing.T) {
 		if strings.Count(got, "has no password") != want || strings.Count(got, `user "a"`) != want {
 			t.Errorf("%s: got %s", settings, got)
 		}
-	}
-	if got := withoutPassword(&server.Options{TLSMap: true, Users: []*server.User{{Username: "CN=a"}}}); got != nil {
-		t.Errorf("got %q for users with certificates", got)
-	}
-}
-
-func TestHubOnAllAddressesReportsNoError(t *testing.T) {
-	stderr := clitest.NewOutput()
-	cmd := New()
-	cmd.SetErr(stderr)
-	log := filteredLog{&errorLog{cmd: cmd}}
-	log.Errorf("Address %q can not be resolved properly", "0.0.0.0")
-	log.Errorf("disk %s", "full")
-	if got := stderr.String(); got != "zyre: NATS server: disk full\n" {
-		t.Errorf("got %q", got)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// Child is a process of this same program.
+// Child is a child process that runs the same executable.
 type Child struct {
 	cmd    *exec.Cmd
 	In     io.WriteCloser
@@ -23,8 +23,8 @@ type Child struct {
 	Wait   func() error // waits for the end; safe to call twice
 }
 
-// StartChild runs this program with args. The environment sets no flags. The process is
-// killed when ctx ends.
+// StartChild runs this executable with args, and without the FlagVariables. The process is killed
+// when ctx is done.
 func StartChild(ctx context.Context, args ...string) (*Child, error) {
 	self, err := os.Executable()
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// CPUTime returns the processor time that this process has used, in user and kernel mode.
+// CPUTime returns the CPU time that this process has used, in user and kernel mode.
 func CPUTime() time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// CPUTime returns the processor time that this process has used, in user and kernel mode.
+// CPUTime returns the CPU time that this process has used, in user and kernel mode.
 func CPUTime() time.Duration {
 	self, err := syscall.GetCurrentProcess()
 	if err != nil {

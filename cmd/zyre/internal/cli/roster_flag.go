@@ -198,8 +198,8 @@ func HideMeshFlags(cmd *cobra.Command) {
 // OverridingVariable returns a variable of the environment that turns off the default roster, or "".
 func OverridingVariable() string {
 	for _, flag := range otherSecurity {
-		if os.Getenv(variables[flag]) != "" {
-			return variables[flag]
+		if os.Getenv(FlagVariables[flag]) != "" {
+			return FlagVariables[flag]
 		}
 	}
 	return ""

@@ -1,30 +1,13 @@
 package cli
 
 import (
-	"maps"
 	"os"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
-
-// variables maps each flag that the environment can set to its variable.
-var variables = map[string]string{
-	"name":        "ZYRE_NAME",
-	"port":        "ZYRE_PORT",
-	"cluster":     "ZYRE_CLUSTER",
-	"low-power":   "ZYRE_LOW_POWER",
-	"relay":       "ZYRE_RELAY",
-	"no-reverse":  "ZYRE_NO_REVERSE",
-	"roster":      "ZYRE_ROSTER",
-	"cert":        "ZYRE_CERT",
-	"allow":       "ZYRE_ALLOW",
-	"secret-file": "ZYRE_SECRET_FILE",
-}
 
 // annotation marks the flags that readVariables sets. Other flags can have the same name.
 const annotation = "variable"
@@ -34,8 +17,8 @@ const annotation = "variable"
 func BindVariables(cmd *cobra.Command, flags ...string) {
 	for _, name := range flags {
 		f := cmd.Flags().Lookup(name)
-		f.Annotations = map[string][]string{annotation: {variables[name]}}
-		f.Usage += " ($" + variables[name] + ")"
+		f.Annotations = map[string][]string{annotation: {FlagVariables[name]}}
+		f.Usage += " ($" + FlagVariables[name] + ")"
 	}
 	cmd.PreRunE = readVariables
 }
@@ -76,15 +59,7 @@ func Source(fs *pflag.FlagSet, name string) string {
 
 // UnsetVariables removes the variables that set flags from the environment.
 func UnsetVariables() {
-	for _, v := range variables {
+	for _, v := range FlagVariables {
 		_ = os.Unsetenv(v) // fails for impossible names only
 	}
-}
-
-// withoutVariables returns env without the variables that set flags.
-func withoutVariables(env []string) []string {
-	return slices.DeleteFunc(env, func(s string) bool {
-		name, _, _ := strings.Cut(s, "=")
-		return slices.Contains(slices.Collect(maps.Values(variables)), name)
-	})
 }

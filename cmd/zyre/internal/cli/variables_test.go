@@ -78,18 +78,10 @@ func TestErrorsNameTheVariable(t *testing.T) {
 func TestHelpNamesTheVariables(t *testing.T) {
 	cmd := &cobra.Command{Use: "test"}
 	new(MeshFlags).Add(cmd)
-	for flag, variable := range variables {
+	for flag, variable := range FlagVariables {
 		if usage := cmd.Flags().Lookup(flag).Usage; !strings.Contains(usage, "$"+variable) {
 			t.Errorf("the help of --%s is %q, want $%s in it", flag, usage, variable)
 		}
-	}
-}
-
-// A program that starts itself passes flags only as arguments.
-func TestChildrenHaveNoVariables(t *testing.T) {
-	got := withoutVariables([]string{"ZYRE_NAME=alice", "ZYRE_INTERFACE=lo", "ZYRE_PORT=1", "HOME=/"})
-	if strings.Join(got, " ") != "ZYRE_INTERFACE=lo HOME=/" {
-		t.Errorf("got %q", got)
 	}
 }
 

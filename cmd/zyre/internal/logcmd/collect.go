@@ -117,17 +117,17 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 		c.bytes = max(c.bytes, st.Bytes)
 	}
-	markStart(ctx, s, time.Now(), cfg.Logger)
-	pruned := newPrunedStore(s, c.bytes, c.age)
+	MarkStart(ctx, s, time.Now(), cfg.Logger)
+	pruned := NewPrunedStore(s, c.bytes, c.age)
 	cfg.Sink = pruned
 	web := ""
-	var offers offers
+	var offers Offers
 	var shown *page.Page
 	if addr != "" {
 		var waiting waitingSince
 		p, err := servePage(ctx, addr, page.Options{
 			Store: s, Name: cmp.Or(flags.Name, "zyre"), Version: cli.Version(), Token: token, Hosts: c.page.hosts, Log: cfg.Logger,
-			Shared: offers.ask, Waiting: waiting.get,
+			Shared: offers.Ask, Waiting: waiting.get,
 		})
 		if err != nil {
 			return err
@@ -136,7 +136,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		shown = p.page
 		cfg.Sink, web = shownSink{pruned, shown, &waiting}, p.url
 	}
-	defer watchPauses(ctx, s, shown, cfg.Logger)()
+	defer WatchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)
 	if err != nil {
 		return err
@@ -144,16 +144,16 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	defer flags.ExplainSolitude(col.Node(), cmd.ErrOrStderr())()
 	if web != "" {
 		shown.SetCollector(col.Node().ID())
-		if err := offers.attach(col.Node()); err != nil {
+		if err := offers.Attach(col.Node()); err != nil {
 			return err
 		}
-		defer offers.close()
+		defer offers.Close()
 	}
 	flags.WarnOpen(cmd.ErrOrStderr())
 	out, pal := console.NewPrinter(cmd.OutOrStdout(), flags.JSON), console.PaletteOf(cmd.OutOrStdout())
 	printCollecting(out, pal, col, web)
 	if err = out.Flush(); err == nil {
-		pruned.run(ctx, cfg.Logger)
+		pruned.Run(ctx, cfg.Logger)
 	}
 	return errors.Join(err, closeCollector(out, pal, col))
 }

@@ -11,13 +11,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/pause"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
 // holdingLog returns the store of a collector that has stored a line a minute ago, and holds a STATUS.
-func holdingLog(t *testing.T) (*storeFlags, *sharedHolder) {
+func holdingLog(t *testing.T) (path string, _ *sharedHolder) {
 	t.Helper()
-	flags := &storeFlags{db: filepath.Join(t.TempDir(), "log.db")}
-	s, err := flags.open(t.Context(), openMode{create: true, write: true})
+	path = filepath.Join(t.TempDir(), "log.db")
+	s, err := Create(t.Context(), path, sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,15 +28,15 @@ func holdingLog(t *testing.T) (*storeFlags, *sharedHolder) {
 	if err := errors.Join(s.Append(t.Context(), line), s.Append(t.Context(), reportOf(zrelog.Status, 2))); err != nil {
 		t.Fatal(err)
 	}
-	return flags, s.(*sharedHolder)
+	return path, s.(*sharedHolder)
 }
 
 func TestAReaderGetsHeldRecords(t *testing.T) {
-	flags, collector := holdingLog(t)
+	path, collector := holdingLog(t)
 	if page, err := collector.Store.Query(t.Context(), store.Filter{}); err != nil || len(page.Entries) != 1 {
 		t.Fatalf("the file has %d records, %v; want only the line", len(page.Entries), err)
 	}
-	reader, err := flags.open(t.Context(), openMode{})
+	reader, err := Open(t.Context(), path, sqlite.Options{ReadOnly: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,17 +48,17 @@ func TestAReaderGetsHeldRecords(t *testing.T) {
 
 func TestAPauseBeginsWithTheLastHeldRecord(t *testing.T) {
 	began := time.Now()
-	flags, killed := holdingLog(t)
+	path, killed := holdingLog(t)
 	if _, err := os.Stat(killed.stamp); err != nil {
 		t.Skip(err)
 	}
 	_ = killed.readers.Close() // as a kill does
-	next, err := flags.open(t.Context(), openMode{create: true, write: true})
+	next, err := Create(t.Context(), path, sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer next.Close()
-	markStart(t.Context(), next, time.Now().Add(time.Hour), slog.New(slog.DiscardHandler))
+	MarkStart(t.Context(), next, time.Now().Add(time.Hour), slog.New(slog.DiscardHandler))
 	page, err := next.Query(t.Context(), store.Filter{Limit: 1})
 	if err != nil {
 		t.Fatal(err)

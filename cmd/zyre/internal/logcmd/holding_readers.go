@@ -22,9 +22,9 @@ import (
 // disk. A reader connects to an abstract socket, which the collector closes when it has stored
 // everything. And the time of a file in memory tells the next collector when this one was killed.
 const (
-	memoryFolder = "/dev/shm"
-	// releasePatience is how long a reader waits for the collector, which may be frozen.
-	releasePatience = 2 * time.Second
+	sharedMemoryDir = "/dev/shm"
+	// flushTimeout is how long a reader waits for the collector, which may be frozen.
+	flushTimeout = 2 * time.Second
 	// acceptRetry is the pause after a connection could not be accepted.
 	acceptRetry = time.Second
 )
@@ -60,7 +60,7 @@ func holdStatus(s store.Store, db string, log *slog.Logger) store.Store {
 		log.Info("status records are stored one by one", "err", err)
 		return s
 	}
-	h := &sharedHolder{readers: readers, stamp: filepath.Join(memoryFolder, name)}
+	h := &sharedHolder{readers: readers, stamp: filepath.Join(sharedMemoryDir, name)}
 	if info, err := os.Lstat(h.stamp); err == nil {
 		h.killed = info.ModTime()
 	}
@@ -112,19 +112,20 @@ func collectedUntil(s store.Store, stored int64) int64 {
 	return min(max(stored, h.killed.UnixNano()), stored+int64(2*holdTime))
 }
 
-// askForHeld waits until the collector of a log, if one runs, has stored what it holds.
-func askForHeld(ctx context.Context, db string) {
+// requestFlush waits until the collector of a log, if one is running, has stored its batched
+// records.
+func requestFlush(ctx context.Context, db string) {
 	name := holderName(db)
 	if name == "" {
 		return
 	}
-	dialer := net.Dialer{Timeout: releasePatience}
+	dialer := net.Dialer{Timeout: flushTimeout}
 	collector, err := dialer.DialContext(ctx, "unix", "@"+name)
 	if err != nil {
 		return
 	}
 	defer func() { _ = collector.Close() }()
-	if collector.SetDeadline(time.Now().Add(releasePatience)) == nil {
+	if collector.SetDeadline(time.Now().Add(flushTimeout)) == nil {
 		_, _ = collector.Read(make([]byte, 1)) // the end of the connection is the answer
 	}
 }

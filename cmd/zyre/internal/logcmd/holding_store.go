@@ -15,16 +15,16 @@ import (
 )
 
 const (
-	// holdTime is how long a STATUS record may wait for others.
+	// holdTime is the longest time for which a STATUS record stays in memory.
 	holdTime = 5 * time.Minute
-	// maxHeld bounds the records that wait, in encoded bytes.
+	// maxHeld limits the encoded size of the records in memory, in bytes.
 	maxHeld = 1 << 20
 )
 
-// holdingStore spares the disk of a collector. A mesh at rest reports nothing but the STATUS of
-// its nodes, and a transaction writes about 50 KB even for one record. So these records wait in
-// memory until another record comes, somebody reads them, or holdTime has passed. If the
-// collector is killed, nodes send them again.
+// holdingStore reduces disk writes by batching STATUS records. An idle mesh reports nothing else,
+// and a transaction writes about 50 KB even for one record. The records stay in memory until
+// another kind of record arrives, a reader queries them, or holdTime has passed. If the collector
+// is killed, nodes send them again.
 type holdingStore struct {
 	store.Store
 	path string
@@ -65,8 +65,8 @@ func (h *holdingStore) Append(ctx context.Context, records []zrelog.Record) erro
 	return nil
 }
 
-// mayHold reports whether records can wait, and returns their size. They cannot after an error,
-// which the collector has to learn of, nor if the file was moved, which a write completes.
+// mayHold reports whether records can be batched, and returns their size. They cannot after an
+// error, which must reach the collector, or if the file was moved, which only a write detects.
 func (h *holdingStore) mayHold(records []zrelog.Record) (bytes int, ok bool) {
 	for i := range records {
 		r := &records[i]

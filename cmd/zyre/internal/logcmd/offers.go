@@ -19,9 +19,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// offers asks nodes for their services and shared maps, for the live page. ask must not
-// be called concurrently.
-type offers struct {
+// Offers queries nodes for their services and shared maps, for the live page. The zero value
+// reports nothing until Attach is called.
+type Offers struct {
 	mesh atomic.Pointer[service.Mesh] // nil before attach
 	maps map[string]*watchedMap
 }
@@ -35,17 +35,18 @@ type watchedMap struct {
 }
 
 const (
-	// askTime is how long all members of a map may take to answer, beside the round trips.
-	askTime = 2 * time.Second
+	// queryTimeout is how long the members of a map may take to answer, in addition to the round trips.
+	queryTimeout = 2 * time.Second
 	// mapKeys and mapBytes bound how much of a map is read to count it.
 	mapKeys, mapBytes = 100_000, 32 << 20
 	// maxMaps is how many maps are read. Peers choose their names.
 	maxMaps = 64
-	// underWay is how long a change may take to reach all members.
-	underWay = 2 * time.Second
+	// propagationDelay is how long a change may take to reach all members.
+	propagationDelay = 2 * time.Second
 )
 
-func (o *offers) attach(node *zyre.Node) error {
+// Attach starts using node for the queries.
+func (o *Offers) Attach(node *zyre.Node) error {
 	m, err := service.Attach(node, service.Options{})
 	if err == nil {
 		o.maps = map[string]*watchedMap{}
@@ -54,14 +55,15 @@ func (o *offers) attach(node *zyre.Node) error {
 	return err
 }
 
-func (o *offers) close() {
+// Close cancels pending queries. It must only be called after Attach has succeeded.
+func (o *Offers) Close() {
 	ended, cancel := context.WithCancel(context.Background())
 	cancel() // the page needs no more answers
 	_ = o.mesh.Load().Close(ended)
 }
 
-// ask returns the current services and shared maps of the nodes.
-func (o *offers) ask(ctx context.Context) page.Shared {
+// Ask returns the current services and shared maps. It must not be called concurrently.
+func (o *Offers) Ask(ctx context.Context) page.Shared {
 	out := page.Shared{Services: []page.Offer{}, Maps: []page.SharedMap{}}
 	m := o.mesh.Load()
 	if m == nil {
@@ -91,7 +93,7 @@ func (o *offers) ask(ctx context.Context) page.Shared {
 
 // look reads the changes, and asks all members whether they have the last one.
 func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) page.SharedMap {
-	ctx, cancel := context.WithTimeout(ctx, askTime+peerwait.ConnectTime(m.Node()))
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout+peerwait.ConnectTime(m.Node()))
 	defer cancel()
 	now := time.Now().UnixMilli()
 	var members []zyre.ID
@@ -132,7 +134,7 @@ func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) pag
 		return out
 	}
 	out.Changed, out.By = changed.Stamp.Millis(), changed.Stamp.Writer.String()
-	if last == nil || out.More || now-last.Stamp.Millis() < underWay.Milliseconds() {
+	if last == nil || out.More || now-last.Stamp.Millis() < propagationDelay.Milliseconds() {
 		return out
 	}
 	for a, err := range m.CallAll(ctx, naming.MapService+name+".get", []byte(last.Key)) {

@@ -31,14 +31,14 @@ func playOffers(t *testing.T, lan *zyretest.LAN) {
 		<-ctx.Done()
 		return node.Close(ctx)
 	})
-	var o offers
-	if got := o.ask(t.Context()); len(got.Services)+len(got.Maps) > 0 {
+	var o Offers
+	if got := o.Ask(t.Context()); len(got.Services)+len(got.Maps) > 0 {
 		t.Errorf("before there is a node: %+v", got)
 	}
-	if err := o.attach(<-started); err != nil {
+	if err := o.Attach(<-started); err != nil {
 		t.Fatal(err)
 	}
-	defer o.close()
+	defer o.Close()
 	owner := servicetest.AddHost(lan, "owner").Mesh
 	other := servicetest.AddHost(lan, "other").Mesh
 	if _, err := owner.Serve("echo", func(_ context.Context, r *service.Request) ([]byte, error) { return r.Body, nil }); err != nil {
@@ -63,7 +63,7 @@ func playOffers(t *testing.T, lan *zyretest.LAN) {
 	}
 	var got page.Shared
 	zyretest.Wait(t, func() bool {
-		got = o.ask(t.Context())
+		got = o.Ask(t.Context())
 		return len(got.Services) == 1 && len(got.Maps) == 1 && len(got.Maps[0].Behind) == 1
 	}, "%+v", &got)
 	if s := got.Services[0]; s.Service != "echo" || s.Node != owner.Node().ID().String() || s.Calls != 1 || s.Errors != 0 {
@@ -80,14 +80,14 @@ func TestWatchedMapsAreBounded(t *testing.T) {
 		groups = append(groups, "@"+naming.MapService+strconv.Itoa(i))
 	}
 	node := zyretest.Start(t, zyre.Config{}, zyretest.Start(t, zyre.Config{Groups: groups}))
-	var o offers
-	if err := o.attach(node); err != nil {
+	var o Offers
+	if err := o.Attach(node); err != nil {
 		t.Fatal(err)
 	}
-	defer o.close()
+	defer o.Close()
 	ended, cancel := context.WithCancel(t.Context())
 	cancel() // the peer answers no calls
-	if o.ask(ended); len(o.maps) != maxMaps {
+	if o.Ask(ended); len(o.maps) != maxMaps {
 		t.Errorf("%d maps are kept", len(o.maps))
 	}
 }

@@ -12,16 +12,16 @@ import (
 )
 
 const (
-	// awakeEvery is the time between two looks at the clock.
-	awakeEvery = time.Second
-	// shortestPause is the least time between two looks that counts as a pause. For a
-	// shorter time, reports wait in their connections.
+	// clockCheckInterval is how often WatchPauses reads the clock.
+	clockCheckInterval = time.Second
+	// shortestPause is the shortest gap that is recorded. During shorter ones, reports are buffered in
+	// their connections.
 	shortestPause = 20 * time.Second
 )
 
-// markStart stores a record about the time between the end of the log and now. It stores
-// nothing in an empty log.
-func markStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logger) {
+// MarkStart records the gap between the end of the log and now. It does nothing if the log is
+// empty.
+func MarkStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logger) {
 	newest, err := s.Query(ctx, store.Filter{})
 	if err != nil {
 		log.Warn("the start of the collector was not stored", "err", err)
@@ -40,14 +40,14 @@ func markStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logg
 	}
 }
 
-// watchPauses stores a record whenever the process was frozen or its computer slept. The
-// function that it returns ends this. shown may be nil.
-func watchPauses(ctx context.Context, s store.Store, shown *page.Page, log *slog.Logger) (stop func()) {
+// WatchPauses records a pause whenever the process was frozen or the machine was suspended, until
+// stop is called. shown may be nil.
+func WatchPauses(ctx context.Context, s store.Store, shown *page.Page, log *slog.Logger) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		tick := time.NewTicker(awakeEvery)
+		tick := time.NewTicker(clockCheckInterval)
 		defer tick.Stop()
 		for {
 			before := time.Now()
@@ -67,8 +67,8 @@ func watchPauses(ctx context.Context, s store.Store, shown *page.Page, log *slog
 	}
 }
 
-// markSleep stores a record if two looks at the clock are far apart. It compares wall
-// clocks, because the monotonic clock stands still while a computer sleeps.
+// markSleep records a pause if two clock readings are far apart. It compares wall clocks, because
+// the monotonic clock stops while a machine is suspended.
 func markSleep(ctx context.Context, s store.Store, shown *page.Page, before, now time.Time) error {
 	p := pause.Pause{From: before.UnixNano(), To: now.UnixNano()}
 	if p.To-p.From < int64(shortestPause) {

@@ -22,13 +22,13 @@ func TestPausesAreStored(t *testing.T) {
 	woken := start.Add(time.Minute)
 	again := start.Add(time.Hour)
 	log := slog.New(slog.NewTextHandler(t.Output(), nil))
-	markStart(t.Context(), s, start, log) // an empty log has no pause
+	MarkStart(t.Context(), s, start, log) // an empty log has no pause
 	for _, now := range []time.Time{start.Add(time.Second), woken} {
 		if err := markSleep(t.Context(), s, nil, start, now); err != nil {
 			t.Fatal(err)
 		}
 	}
-	markStart(t.Context(), s, again, log)
+	MarkStart(t.Context(), s, again, log)
 	stored, err := s.Query(t.Context(), store.Filter{Oldest: true})
 	if err != nil {
 		t.Fatal(err)

@@ -9,12 +9,11 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// pruneEvery is the longest time between two removals of old records.
-const pruneEvery = time.Minute
+// pruneInterval is the longest time between two removals of old records.
+const pruneInterval = time.Minute
 
-// prunedStore keeps a store within a size and an age. Only one goroutine at a time may
-// call Append.
-type prunedStore struct {
+// PrunedStore keeps a store within a size and an age limit. Append must not be called concurrently.
+type PrunedStore struct {
 	store.Store
 	bytes int64         // 0: no limit
 	age   time.Duration // 0: no limit
@@ -25,13 +24,15 @@ type prunedStore struct {
 	frame   []byte
 }
 
-func newPrunedStore(s store.Store, bytes int64, age time.Duration) *prunedStore {
-	return &prunedStore{Store: s, bytes: bytes, age: age, grown: make(chan struct{}, 1)}
+// NewPrunedStore returns a store with these limits, where 0 means no limit. Call Run to enforce
+// them.
+func NewPrunedStore(s store.Store, bytes int64, age time.Duration) *PrunedStore {
+	return &PrunedStore{Store: s, bytes: bytes, age: age, grown: make(chan struct{}, 1)}
 }
 
-// Append wakes run after each tenth of the size limit: a talkative node can report many
-// times the limit within pruneEvery.
-func (s *prunedStore) Append(ctx context.Context, records []zrelog.Record) error {
+// Append stores records. It wakes Run after each tenth of the size limit, because a busy node can
+// report many times the limit within pruneInterval.
+func (s *PrunedStore) Append(ctx context.Context, records []zrelog.Record) error {
 	if err := s.Store.Append(ctx, records); err != nil || s.bytes == 0 {
 		return err
 	}
@@ -49,14 +50,14 @@ func (s *prunedStore) Append(ctx context.Context, records []zrelog.Record) error
 	return nil
 }
 
-// run removes old records until ctx ends. It logs a failure and tries again, because the
-// collector must continue to store records.
-func (s *prunedStore) run(ctx context.Context, log *slog.Logger) {
+// Run removes old records until ctx is done. It logs failures and retries, because the collector
+// must keep storing records.
+func (s *PrunedStore) Run(ctx context.Context, log *slog.Logger) {
 	if s.age == 0 && s.bytes == 0 {
 		<-ctx.Done()
 		return
 	}
-	every := time.NewTicker(pruneEvery)
+	every := time.NewTicker(pruneInterval)
 	defer every.Stop()
 	for {
 		n, err := s.Prune(ctx, store.Retention{Bytes: s.bytes, Keep: s.age, Now: time.Now()})

@@ -29,8 +29,8 @@ func (c *pruneCounter) Prune(context.Context, store.Retention) (int64, error) {
 func TestALogIsPrunedAsItGrows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var counter pruneCounter
-		s := newPrunedStore(&counter, 1_000_000, 0)
-		go s.run(t.Context(), slog.New(slog.DiscardHandler))
+		s := NewPrunedStore(&counter, 1_000_000, 0)
+		go s.Run(t.Context(), slog.New(slog.DiscardHandler))
 		for range 35 {
 			if err := s.Append(t.Context(), []zrelog.Record{{Text: strings.Repeat("x", 10_000)}}); err != nil {
 				t.Fatal(err)
@@ -40,7 +40,7 @@ func TestALogIsPrunedAsItGrows(t *testing.T) {
 		if n := counter.calls.Load(); n != 4 {
 			t.Errorf("pruned %d times, want once at the start and after each of three tenths", n)
 		}
-		<-time.After(pruneEvery + time.Second)
+		<-time.After(pruneInterval + time.Second)
 		if n := counter.calls.Load(); n != 5 {
 			t.Errorf("pruned %d times, want once more after a quiet minute", n)
 		}

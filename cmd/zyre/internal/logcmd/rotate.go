@@ -1,35 +1,13 @@
 package logcmd
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"io/fs"
 	"os"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
-	"github.com/zyremesh/go-zyre/zrelog/store"
-	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
-
-// Windows cannot rename an open file. So "log rotate" creates a request beside the log. The
-// collector closes the log while that file exists, and then opens or creates the log again.
-const (
-	// requestSuffix ends the name of the request.
-	requestSuffix = "-rotate"
-	// rotatePatience is how long "log rotate" waits for other programs to close the log.
-	rotatePatience = 20 * time.Second
-	// rotateRetry is the time between two looks at the files during a rotation.
-	rotateRetry = 100 * time.Millisecond
-)
-
-var errLogOpen = errors.New("another program has the log open")
 
 func newLogRotate() *cobra.Command {
 	var db string
@@ -53,89 +31,9 @@ When the command has ended, FILE is complete and no program has it open.`,
 			if args[0] == "" {
 				return console.Usagef("the name of the file is empty")
 			}
-			ctx, cancel := context.WithTimeout(cmd.Context(), rotatePatience)
-			defer cancel()
-			return rotate(ctx, db, args[0])
+			return Rotate(cmd.Context(), db, args[0])
 		},
 	}
 	cli.PathVar(cmd.Flags(), &db, "db", "the log is in this SQLite `file` (default: $"+envLogDB+")")
 	return cmd
-}
-
-// rotate renames a log as soon as no program has it open. It gives up when ctx ends.
-func rotate(ctx context.Context, db, to string) (err error) {
-	if _, err := os.Stat(db); errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s: %w", db, store.ErrMissing)
-	}
-	db, err = savefile.Store(db) // a link stays, and leads to the new log
-	if err != nil {
-		return err
-	}
-	if err := checkNewName(db, to); err != nil {
-		return err
-	}
-	askForHeld(ctx, db)
-	request := db + requestSuffix
-	if err := os.WriteFile(request, nil, 0o600); err != nil {
-		return err
-	}
-	defer func() {
-		if failed := os.Remove(request); !errors.Is(failed, fs.ErrNotExist) {
-			err = errors.Join(err, failed)
-		}
-	}()
-	retry := time.NewTicker(rotateRetry)
-	defer retry.Stop()
-	for {
-		err := moveClosedLog(context.WithoutCancel(ctx), db, to)
-		inUse := errors.Is(err, errLogOpen) || errors.Is(err, store.ErrBusy) || isSharingViolation(err)
-		if !inUse {
-			return err
-		}
-		select {
-		case <-retry.C:
-		case <-ctx.Done():
-			return fmt.Errorf("%s was not moved: %w: end the programs that read it, and try again", db, errLogOpen)
-		}
-	}
-}
-
-// checkNewName returns an error if a log would replace a file under that name, or be replaced.
-func checkNewName(db, to string) error {
-	if _, err := os.Lstat(to); err == nil {
-		return fmt.Errorf("%s exists: choose a new name for the log", to)
-	}
-	if wal, err := os.Stat(to + "-wal"); err == nil && wal.Size() > 0 {
-		return fmt.Errorf("%s-wal has records of another log: choose another name", to)
-	}
-	whole, err := savefile.Store(to)
-	if err != nil {
-		return err
-	}
-	for _, suffix := range []string{requestSuffix, "-wal", "-shm", "-journal"} {
-		if strings.EqualFold(whole, db+suffix) {
-			return fmt.Errorf("%s is the name of a temporary file of the log: choose another name", to)
-		}
-	}
-	return nil
-}
-
-// moveClosedLog renames a log, unless another program has it open.
-func moveClosedLog(ctx context.Context, db, to string) error {
-	// The last program that closes a log moves the latest records from the -wal file into it,
-	// and removes that file. This also completes the log of a collector that was killed.
-	s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: true})
-	if err != nil {
-		return err
-	}
-	if err := s.Close(); err != nil {
-		return err
-	}
-	if _, err := os.Stat(db + "-wal"); err == nil {
-		return errLogOpen
-	}
-	if err := checkNewName(db, to); err != nil { // a file may have appeared during the wait
-		return err
-	}
-	return os.Rename(db, to)
 }

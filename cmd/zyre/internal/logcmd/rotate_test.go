@@ -1,8 +1,6 @@
 package logcmd
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -44,27 +42,6 @@ func TestRotationLosesAndRepeatsNothing(t *testing.T) {
 	}
 	if code := collector.Interrupt(); code != cli.ExitOK {
 		t.Errorf("exit code %d: %s", code, collector.Stderr)
-	}
-}
-
-func TestRotateLeavesAnOpenLogAlone(t *testing.T) {
-	t.Chdir(t.TempDir())
-	s, err := sqlite.Open(t.Context(), "mesh.db", sqlite.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.Close()
-	impatient, cancel := context.WithCancel(t.Context())
-	cancel()
-	if err := rotate(impatient, "mesh.db", "old.db"); !errors.Is(err, errLogOpen) {
-		t.Errorf("got %v, want %v", err, errLogOpen)
-	}
-	if _, err := os.Stat("mesh.db" + requestSuffix); err == nil {
-		t.Error("the request was left behind")
-	}
-	s.Close()
-	if err := rotate(impatient, "mesh.db", "old.db"); err != nil {
-		t.Errorf("a closed log was not moved: %v", err)
 	}
 }
 

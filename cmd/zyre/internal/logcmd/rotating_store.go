@@ -14,10 +14,10 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
-// requestCheck is the time between two looks for a request of "log rotate".
-const requestCheck = 500 * time.Millisecond
+// requestPollInterval is how often the collector checks for a request from Rotate.
+const requestPollInterval = 500 * time.Millisecond
 
-// rotatingStore is a log in a file that it closes while "log rotate" asks for that. Calls wait
+// rotatingStore is a SQLite log that closes its file while Rotate requests it. Calls block
 // meanwhile.
 type rotatingStore struct {
 	path    string
@@ -60,7 +60,7 @@ func (s *rotatingStore) requested() time.Time {
 
 // watch answers each request once, because a killed "log rotate" leaves its request behind.
 func (s *rotatingStore) watch(ctx context.Context) {
-	check := time.NewTicker(requestCheck)
+	check := time.NewTicker(requestPollInterval)
 	defer check.Stop()
 	var answered time.Time
 	closed := false
@@ -104,7 +104,7 @@ func (s *rotatingStore) reopen(ctx context.Context, requested bool) error {
 
 // awaitRotation waits until the request is gone, but no longer than "log rotate" would.
 func (s *rotatingStore) awaitRotation(ctx context.Context) {
-	patience := time.NewTimer(rotatePatience)
+	patience := time.NewTimer(rotateTimeout)
 	defer patience.Stop()
 	retry := time.NewTicker(rotateRetry)
 	defer retry.Stop()

@@ -61,23 +61,9 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 	case dsn != "":
 		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write, Logger: h.log})
 	case db != "" && h.create:
-		s, err := openRotating(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
-		if err != nil || h.sync {
-			return s, err
-		}
-		return holdStatus(s, db, h.log), nil
+		return Create(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
 	case db != "":
-		askForHeld(ctx, db)
-		s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: !h.create, ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
-		if !h.write && errors.Is(err, store.ErrReadOnly) {
-			// The file is of an earlier version, or a crash has left it in a state that
-			// only a writer can repair.
-			s, err = sqlite.Open(ctx, db, sqlite.Options{Existing: true})
-		}
-		if err != nil {
-			return nil, err
-		}
-		return s, nil
+		return Open(ctx, db, sqlite.Options{ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
 	}
 	return nil, console.Usagef("which log? want --db FILE (or $%s) or --dsn DSN (or $%s)", envLogDB, envLogDSN)
 }

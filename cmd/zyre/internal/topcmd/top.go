@@ -6,13 +6,11 @@ import (
 	"os"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -59,85 +57,18 @@ peer is printed each --every, --count times.`,
 	return cmd
 }
 
-// runTop joins the mesh, and shows the live page or prints tables.
-func runTop(cmd *cobra.Command, flags *cli.MeshFlags, hasPage bool, every time.Duration, count int) error {
-	var hint keptHint
-	if hasPage { // The page shows the hint, and standard error gets it afterwards.
-		flags.ShowHint = hint.set
-		defer func() { cli.WriteHint(cmd.ErrOrStderr(), hint.get()) }()
+// runTop joins the mesh, and shows the live screen or prints tables.
+func runTop(cmd *cobra.Command, flags *cli.MeshFlags, hasScreen bool, every time.Duration, count int) error {
+	opt := Options{Every: every, Count: count}
+	if hasScreen { // The screen shows the hint, and standard error gets it afterwards.
+		opt.Screen = &Screen{In: cmd.InOrStdin(), Out: cmd.OutOrStdout()}
+		flags.ShowHint = opt.Screen.Hint.Set
+		defer func() { cli.WriteHint(cmd.ErrOrStderr(), opt.Screen.Hint.Get()) }()
 	}
 	return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-		m, err := service.Attach(node, service.Options{})
-		if err != nil {
-			return err
-		}
-		defer func() { _ = m.Close(context.WithoutCancel(ctx)) }() // it offers nothing
-		t := newTopMeter(node, time.Now())
-		t.hint = &hint
-		asking := make(chan struct{})
-		defer func() { <-asking }()
-		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		go func() {
-			defer close(asking)
-			t.askServices(ctx, m)
-		}()
-		if hasPage {
-			return watchTop(ctx, cmd, t, every)
-		}
-		return printTop(ctx, t, out, every, count)
+		return Run(ctx, node, out, opt)
 	})
 }
 
 // minTopInterval is the shortest time between two samples.
 const minTopInterval = 100 * time.Millisecond
-
-// watchTop shows the live page until the user or ctx ends it.
-func watchTop(ctx context.Context, cmd *cobra.Command, t *topMeter, every time.Duration) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		t.count(ctx)
-	}()
-	_, err := tea.NewProgram(newTopModel(t, every, console.PaletteOf(cmd.OutOrStdout())), tea.WithContext(ctx),
-		tea.WithInput(cmd.InOrStdin()), tea.WithOutput(cmd.OutOrStdout()), tea.WithoutSignalHandler()).Run()
-	ended := ctx.Err() != nil // by a signal, which is not a failure
-	cancel()
-	<-done
-	if ended {
-		return nil
-	}
-	return err
-}
-
-// printTop prints count samples, or until ctx ends if count is 0.
-func printTop(ctx context.Context, t *topMeter, out *console.Printer, every time.Duration, count int) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		t.count(ctx)
-	}()
-	defer func() { <-done }()
-	defer cancel()
-	tick := time.NewTicker(every)
-	defer tick.Stop()
-	for n := 0; count == 0 || n < count; n++ {
-		select {
-		case <-ctx.Done():
-			return nil
-		case now := <-tick.C:
-			look := t.measure(now)
-			if err := look.print(out); err != nil {
-				return err
-			}
-			if err := out.Flush(); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}

@@ -17,23 +17,23 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// topMeter takes the measurements of top. Its methods are safe for concurrent use.
-type topMeter struct {
+// meter samples the peers and traffic of a node. Its methods are safe for concurrent use.
+type meter struct {
 	node *zyre.Node
-	hint *keptHint // may be nil
+	hint *Hint // may be nil
 
 	mu       sync.Mutex
-	received map[zyre.ID]topTraffic       // since they entered
+	received map[zyre.ID]traffic          // since they entered
 	services map[string][]catalog.Offered // by the ID of the node
-	last     topSample
+	last     sample
 }
 
-// askEvery is how often nodes are asked about their services.
-const askEvery = 2 * time.Second
+// serviceQueryInterval is how often peers are queried for their services.
+const serviceQueryInterval = 2 * time.Second
 
-// askServices asks nodes about their services until ctx ends.
-func (t *topMeter) askServices(ctx context.Context, m *service.Mesh) {
-	for tick := time.NewTicker(askEvery); ; {
+// askServices queries peers for their services until ctx is done.
+func (t *meter) askServices(ctx context.Context, m *service.Mesh) {
+	for tick := time.NewTicker(serviceQueryInterval); ; {
 		services := map[string][]catalog.Offered{}
 		for _, o := range catalog.Collect(ctx, m) {
 			services[o.Peer] = append(services[o.Peer], o)
@@ -50,26 +50,28 @@ func (t *topMeter) askServices(ctx context.Context, m *service.Mesh) {
 	}
 }
 
-// topTraffic counts what a peer has sent to us.
-type topTraffic struct{ messages, bytes uint64 }
+// traffic counts the messages received from a peer.
+type traffic struct{ messages, bytes uint64 }
 
-// topSample has the counts of the last sample.
-type topSample struct {
+// sample contains the counters at the time of the last sample.
+type sample struct {
 	at       time.Time
-	received map[zyre.ID]topTraffic
+	received map[zyre.ID]traffic
 	stats    zyre.Stats
 }
 
-func newTopMeter(node *zyre.Node, now time.Time) *topMeter {
-	return &topMeter{node: node, received: map[zyre.ID]topTraffic{}, last: topSample{at: now, stats: node.Stats()}}
+func newMeter(node *zyre.Node, now time.Time) *meter {
+	return &meter{node: node, received: map[zyre.ID]traffic{}, last: sample{at: now, stats: node.Stats()}}
 }
 
-// keptHint has the lines that say why the node is alone. A nil keptHint has none.
-type keptHint struct{ lines atomic.Pointer[[]string] }
+// Hint stores the lines that explain why the node has no peers. It is safe for concurrent use.
+type Hint struct{ lines atomic.Pointer[[]string] }
 
-func (h *keptHint) set(lines []string) { h.lines.Store(&lines) }
+// Set replaces the lines.
+func (h *Hint) Set(lines []string) { h.lines.Store(&lines) }
 
-func (h *keptHint) get() []string {
+// Get returns the lines. A nil Hint has none.
+func (h *Hint) Get() []string {
 	if h == nil || h.lines.Load() == nil {
 		return nil
 	}
@@ -77,7 +79,7 @@ func (h *keptHint) get() []string {
 }
 
 // count receives the node's events until ctx ends.
-func (t *topMeter) count(ctx context.Context) {
+func (t *meter) count(ctx context.Context) {
 	buf := make([]zyre.Event, 256)
 	for {
 		n, err := t.node.RecvBatch(ctx, buf)
@@ -93,7 +95,7 @@ func (t *topMeter) count(ctx context.Context) {
 	}
 }
 
-func (t *topMeter) record(ev *zyre.Event) {
+func (t *meter) record(ev *zyre.Event) {
 	switch ev.Kind {
 	case zyre.Whisper, zyre.Shout:
 		s := t.received[ev.Peer]
@@ -107,20 +109,20 @@ func (t *topMeter) record(ev *zyre.Event) {
 	}
 }
 
-// topSnapshot is the mesh at one moment.
-type topSnapshot struct {
+// snapshot is the state of the mesh at one moment.
+type snapshot struct {
 	at       time.Time
 	name     string
 	stats    zyre.Stats
 	sent     float64 // messages a second
 	received float64
 	beacons  float64
-	peers    []topPeer
+	peers    []peerRow
 	hint     []string
 }
 
-// topPeer is one row.
-type topPeer struct {
+// peerRow is one row.
+type peerRow struct {
 	zyre.Peer
 	proof    console.Proof
 	path     string        // with the name of the relay
@@ -130,50 +132,50 @@ type topPeer struct {
 	services []catalog.Offered
 }
 
-// measure returns the figures for the time since the last sample.
-func (t *topMeter) measure(now time.Time) *topSnapshot {
+// measure returns a snapshot with the rates since the last sample.
+func (t *meter) measure(now time.Time) *snapshot {
 	peers, stats := t.node.Peers(), t.node.Stats()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	seconds := max(now.Sub(t.last.at).Seconds(), 1e-3)
 	per := func(now, before uint64) float64 { return float64(now-min(before, now)) / seconds }
-	l := &topSnapshot{
+	l := &snapshot{
 		at: now, name: console.NameWithID(t.node.Name(), t.node.ID()), stats: stats,
 		sent: per(stats.Sent, t.last.stats.Sent), received: per(stats.Received, t.last.stats.Received),
-		beacons: per(stats.Beacons, t.last.stats.Beacons), hint: t.hint.get(),
+		beacons: per(stats.Beacons, t.last.stats.Beacons), hint: t.hint.Get(),
 	}
 	for _, p := range peers {
 		said, before := t.received[p.ID], t.last.received[p.ID]
-		l.peers = append(l.peers, topPeer{
+		l.peers = append(l.peers, peerRow{
 			Peer: p, proof: console.PeerProof(t.node, p), path: console.PathText(t.node, p), silence: max(0, now.Sub(p.LastSeen)),
 			messages: per(said.messages, before.messages), bytes: per(said.bytes, before.bytes),
 			services: t.services[p.ID.String()],
 		})
 	}
-	t.last = topSample{now, maps.Clone(t.received), stats}
+	t.last = sample{now, maps.Clone(t.received), stats}
 	return l
 }
 
-// topOrder is a sort order. Each column starts with the values that people look for.
-type topOrder struct {
+// sortOrder is a sort order. Each one puts the values that need attention first.
+type sortOrder struct {
 	name    string
-	compare func(a, b *topPeer) int
+	compare func(a, b *peerRow) int
 }
 
-var topOrders = []topOrder{
-	{"name", func(a, b *topPeer) int { return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) }},
-	{"state", func(a, b *topPeer) int { return cmp.Compare(b.State, a.State) }},
-	{"round trip", func(a, b *topPeer) int { return cmp.Compare(b.RTT, a.RTT) }},
-	{"silence", func(a, b *topPeer) int { return cmp.Compare(b.silence, a.silence) }},
-	{"messages", func(a, b *topPeer) int { return cmp.Compare(b.messages, a.messages) }},
-	{"bytes", func(a, b *topPeer) int { return cmp.Compare(b.bytes, a.bytes) }},
-	{"queue", func(a, b *topPeer) int { return cmp.Compare(b.Queued, a.Queued) }},
+var sortOrders = []sortOrder{
+	{"name", func(a, b *peerRow) int { return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) }},
+	{"state", func(a, b *peerRow) int { return cmp.Compare(b.State, a.State) }},
+	{"round trip", func(a, b *peerRow) int { return cmp.Compare(b.RTT, a.RTT) }},
+	{"silence", func(a, b *peerRow) int { return cmp.Compare(b.silence, a.silence) }},
+	{"messages", func(a, b *peerRow) int { return cmp.Compare(b.messages, a.messages) }},
+	{"bytes", func(a, b *peerRow) int { return cmp.Compare(b.bytes, a.bytes) }},
+	{"queue", func(a, b *peerRow) int { return cmp.Compare(b.Queued, a.Queued) }},
 }
 
 // arrange returns the sorted rows that contain filter.
-func (l *topSnapshot) arrange(order topOrder, reverse bool, filter string) []topPeer {
-	rows := slices.DeleteFunc(slices.Clone(l.peers), func(p topPeer) bool { return !p.has(strings.ToLower(filter)) })
-	slices.SortStableFunc(rows, func(a, b topPeer) int {
+func (l *snapshot) arrange(order sortOrder, reverse bool, filter string) []peerRow {
+	rows := slices.DeleteFunc(slices.Clone(l.peers), func(p peerRow) bool { return !p.has(strings.ToLower(filter)) })
+	slices.SortStableFunc(rows, func(a, b peerRow) int {
 		c := order.compare(&a, &b)
 		if reverse {
 			c = -c
@@ -183,12 +185,12 @@ func (l *topSnapshot) arrange(order topOrder, reverse bool, filter string) []top
 	return rows
 }
 
-func (p *topPeer) has(text string) bool {
+func (p *peerRow) has(text string) bool {
 	in := func(s string) bool { return strings.Contains(strings.ToLower(s), text) }
 	if in(p.path) || in(p.proof.Member) || slices.ContainsFunc(p.proof.Roles, in) {
 		return true
 	}
-	if in(p.Name) || in(p.ID.String()) || in(p.Endpoint) || in(console.StateWord(p.State)) || in(topStates[p.State]) || slices.ContainsFunc(p.Groups, in) {
+	if in(p.Name) || in(p.ID.String()) || in(p.Endpoint) || in(console.StateWord(p.State)) || in(stateLabels[p.State]) || slices.ContainsFunc(p.Groups, in) {
 		return true
 	}
 	for k, v := range p.Headers {
@@ -200,8 +202,8 @@ func (p *topPeer) has(text string) bool {
 }
 
 // print writes a sample as lines.
-func (l *topSnapshot) print(out *console.Printer) error {
-	rows := l.arrange(topOrders[0], false, "")
+func (l *snapshot) print(out *console.Printer) error {
+	rows := l.arrange(sortOrders[0], false, "")
 	if out.JSON {
 		for i := range rows {
 			out.Object(struct {
@@ -217,7 +219,7 @@ func (l *topSnapshot) print(out *console.Printer) error {
 		return nil
 	}
 	out.Linef("%s  %s", out.Clock(), l.summary())
-	table := topTable(rows)
+	table := tableOf(rows)
 	if err := console.WriteTable(out.W, table, console.ColumnsOf(table[0], "NAME", "MEMBER", "PATH", "GROUPS")...); err != nil {
 		return err
 	}
@@ -230,16 +232,16 @@ func (l *topSnapshot) print(out *console.Printer) error {
 	return nil
 }
 
-func (l *topSnapshot) summary() string {
+func (l *snapshot) summary() string {
 	return fmt.Sprintf("%d peers, %d connections, %.0f msg/s out, %.0f msg/s in, %.1f beacons/s, %d events wait",
 		l.stats.Peers, l.stats.Connections, l.sent, l.received, l.beacons, l.stats.Events)
 }
 
-var topHeads = []string{"NAME", "ID", "STATE", "RTT", "SILENCE", "MSG/S", "BYTES/S", "QUEUE", "PATH", "GROUPS"}
+var headings = []string{"NAME", "ID", "STATE", "RTT", "SILENCE", "MSG/S", "BYTES/S", "QUEUE", "PATH", "GROUPS"}
 
-// topTable returns the heads, and a row for each peer.
-func topTable(peers []topPeer) [][]string {
-	table := [][]string{topHeads}
+// tableOf returns the headings, followed by a row for each peer.
+func tableOf(peers []peerRow) [][]string {
+	table := [][]string{headings}
 	members := make([]string, len(peers))
 	for i := range peers {
 		table = append(table, peers[i].cells())
@@ -248,23 +250,23 @@ func topTable(peers []topPeer) [][]string {
 	return console.WithColumn(table, 1, "MEMBER", members)
 }
 
-// topStates are the words of the live page.
-var topStates = map[zyre.PeerState]string{zyre.Ready: "connected", zyre.Evasive: "quiet", zyre.Silent: "not answering"}
+// stateLabels contains the text that is displayed for each state.
+var stateLabels = map[zyre.PeerState]string{zyre.Ready: "connected", zyre.Evasive: "quiet", zyre.Silent: "not answering"}
 
-// cells returns the cells of a row, under topHeads.
-func (p *topPeer) cells() []string {
+// cells returns the cells of a row, under headings.
+func (p *peerRow) cells() []string {
 	rtt := "-"
 	if p.RTT > 0 {
 		rtt = console.FormatDuration(p.RTT)
 	}
 	return []string{
-		console.Cell(console.Escape(p.Name)), console.ShortID(p.ID), topStates[p.State], rtt, console.FormatDuration(p.silence.Truncate(time.Millisecond)), topRate(p.messages), topRate(p.bytes),
+		console.Cell(console.Escape(p.Name)), console.ShortID(p.ID), stateLabels[p.State], rtt, console.FormatDuration(p.silence.Truncate(time.Millisecond)), formatRate(p.messages), formatRate(p.bytes),
 		fmt.Sprint(p.Queued), console.Cell(p.path), console.Cell(console.GroupList(console.TalkGroups(p.Groups))),
 	}
 }
 
 // serviceLines returns the lines about the services of a peer.
-func (p *topPeer) serviceLines() []string {
+func (p *peerRow) serviceLines() []string {
 	var lines []string
 	for i := range p.services {
 		o := &p.services[i]
@@ -274,8 +276,8 @@ func (p *topPeer) serviceLines() []string {
 	return lines
 }
 
-// topRate returns a number of at most six characters.
-func topRate(v float64) string {
+// formatRate formats a number in at most six characters.
+func formatRate(v float64) string {
 	switch {
 	case v == 0:
 		return "0"

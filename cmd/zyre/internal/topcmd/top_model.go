@@ -12,35 +12,37 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"charm.land/lipgloss/v2"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// topModel is the live page on a terminal.
-type topModel struct {
-	meter *topMeter
+// model is the interactive screen.
+type model struct {
+	meter *meter
 	every time.Duration
 	color console.Palette
 
-	snapshot *topSnapshot
-	rows     []topPeer
+	snapshot *snapshot
+	rows     []peerRow
 	table    table.Model
 	filter   textinput.Model
 	typing   bool // in filter
 	detail   bool // of the chosen peer
 	paused   bool
-	order    int // in topOrders
+	order    int // in sortOrders
 	reverse  bool
 	width    int
 	height   int
 }
 
-// topTick asks for a new sample.
-type topTick time.Time
+// maxFilter limits the length of the filter. No name or group is longer.
+const maxFilter = 255
 
-func newTopModel(meter *topMeter, every time.Duration, colour console.Palette) *topModel {
-	m := &topModel{meter: meter, every: every, color: colour, width: 80, height: 24}
+// tickMsg triggers a new sample.
+type tickMsg time.Time
+
+func newModel(meter *meter, every time.Duration, colour console.Palette) *model {
+	m := &model{meter: meter, every: every, color: colour, width: 80, height: 24}
 	styles := table.DefaultStyles()
 	styles.Header = lipgloss.NewStyle().Padding(0, 1)
 	styles.Selected = lipgloss.NewStyle().Reverse(true)
@@ -50,20 +52,20 @@ func newTopModel(meter *topMeter, every time.Duration, colour console.Palette) *
 	m.table = table.New(table.WithFocused(true), table.WithStyles(styles))
 	m.filter = textinput.New()
 	m.filter.Prompt = "filter: "
-	m.filter.CharLimit = cli.MaxString
+	m.filter.CharLimit = maxFilter
 	m.show(meter.measure(time.Now()))
 	return m
 }
 
-func (m *topModel) Init() tea.Cmd { return m.wait() }
+func (m *model) Init() tea.Cmd { return m.wait() }
 
-func (m *topModel) wait() tea.Cmd {
-	return tea.Tick(m.every, func(t time.Time) tea.Msg { return topTick(t) })
+func (m *model) wait() tea.Cmd {
+	return tea.Tick(m.every, func(t time.Time) tea.Msg { return tickMsg(t) })
 }
 
-func (m *topModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
-	case topTick:
+	case tickMsg:
 		if !m.paused {
 			m.show(m.meter.measure(time.Time(msg)))
 		}
@@ -77,13 +79,13 @@ func (m *topModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return m, nil
 }
 
-func (m *topModel) show(l *topSnapshot) {
+func (m *model) show(l *snapshot) {
 	m.snapshot = l
 	m.layout()
 }
 
 // key handles a key.
-func (m *topModel) key(msg tea.KeyPressMsg) (cmd tea.Cmd) {
+func (m *model) key(msg tea.KeyPressMsg) (cmd tea.Cmd) {
 	k := msg.String()
 	if k == "ctrl+c" {
 		return tea.Quit
@@ -114,7 +116,7 @@ func (m *topModel) key(msg tea.KeyPressMsg) (cmd tea.Cmd) {
 	case "space", "p":
 		m.paused = !m.paused
 	case "s":
-		m.order = (m.order + 1) % len(topOrders)
+		m.order = (m.order + 1) % len(sortOrders)
 	case "r":
 		m.reverse = !m.reverse
 	case "/":
@@ -127,11 +129,11 @@ func (m *topModel) key(msg tea.KeyPressMsg) (cmd tea.Cmd) {
 	return cmd
 }
 
-// layout arranges the rows and columns; the chosen peer stays chosen.
-func (m *topModel) layout() {
+// layout arranges the rows and columns, and keeps the same peer selected.
+func (m *model) layout() {
 	chosen, had := m.chosen()
-	m.rows = m.snapshot.arrange(topOrders[m.order], m.reverse, m.filter.Value())
-	cells := topTable(m.rows)
+	m.rows = m.snapshot.arrange(sortOrders[m.order], m.reverse, m.filter.Value())
+	cells := tableOf(m.rows)
 	columns := fitColumns(cells, m.width)
 	rows := make([]table.Row, len(m.rows))
 	for i := range rows {
@@ -142,14 +144,14 @@ func (m *topModel) layout() {
 	m.table.SetRows(rows)
 	m.table.SetWidth(m.width)
 	m.table.SetCursor(0)
-	if i := slices.IndexFunc(m.rows, func(p topPeer) bool { return p.ID == chosen }); had && i >= 0 {
+	if i := slices.IndexFunc(m.rows, func(p peerRow) bool { return p.ID == chosen }); had && i >= 0 {
 		m.table.SetCursor(i)
 	}
 	m.table.SetHeight(max(2, m.height-3-len(m.details())))
 }
 
-// fitColumns returns the columns of a table, whose first row has the heads, for a screen of that
-// width. Names give way to groups, which get the rest.
+// fitColumns sizes the columns of a table, whose first row contains the headings, for a screen of
+// the given width. Names are shortened to leave room for the groups, which get the remaining space.
 func fitColumns(cells [][]string, width int) []table.Column {
 	const most, least, padding = 24, 8, 2
 	columns := make([]table.Column, len(cells[0]))
@@ -192,16 +194,16 @@ func fitColumns(cells [][]string, width int) []table.Column {
 	return columns
 }
 
-func (m *topModel) chosen() (zyre.ID, bool) {
+func (m *model) chosen() (zyre.ID, bool) {
 	if i := m.table.Cursor(); i >= 0 && i < len(m.rows) {
 		return m.rows[i].ID, true
 	}
 	return zyre.ID{}, false
 }
 
-// details returns the lines about the chosen peer, if the user wants them. Without peers, it
-// returns why there are none.
-func (m *topModel) details() []string {
+// details returns the details of the selected peer if they are switched on. Without peers, it
+// returns the hint.
+func (m *model) details() []string {
 	if len(m.snapshot.peers) == 0 && m.snapshot.hint != nil {
 		return console.Wrap(strings.Join(m.snapshot.hint, " "), m.width)
 	}
@@ -209,7 +211,7 @@ func (m *topModel) details() []string {
 	if !m.detail || !ok {
 		return nil
 	}
-	i := slices.IndexFunc(m.rows, func(p topPeer) bool { return p.ID == id })
+	i := slices.IndexFunc(m.rows, func(p peerRow) bool { return p.ID == id })
 	p := &m.rows[i]
 	lines := []string{
 		"",
@@ -227,12 +229,12 @@ func (m *topModel) details() []string {
 	return lines
 }
 
-func (m *topModel) View() tea.View {
+func (m *model) View() tea.View {
 	title := m.color.Strong("zyre top") + "  " + m.snapshot.name + "  " + m.snapshot.at.Format("15:04:05")
 	if m.paused {
 		title += "  " + m.color.Alarm("stopped")
 	}
-	by := topOrders[m.order].name
+	by := sortOrders[m.order].name
 	if m.reverse {
 		by += ", reversed"
 	}

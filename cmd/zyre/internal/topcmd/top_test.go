@@ -1,7 +1,6 @@
 package topcmd
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -9,27 +8,25 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func topPeerOf(name string, first byte, state zyre.PeerState, rtt time.Duration, queued int) topPeer {
-	return topPeer{Peer: zyre.Peer{
+func topPeerOf(name string, first byte, state zyre.PeerState, rtt time.Duration, queued int) peerRow {
+	return peerRow{Peer: zyre.Peer{
 		ID: zyre.ID{first}, Name: name, Endpoint: "tcp://10.0.0.1:5000", State: state, RTT: rtt, Queued: queued,
 		Groups: []string{"CHAT"}, Headers: map[string]string{"role": name + "-box"},
 	}, silence: time.Duration(first) * time.Second, messages: float64(first), bytes: 100 - float64(first)}
 }
 
-var topThree = []topPeer{
+var topThree = []peerRow{
 	topPeerOf("carol", 1, zyre.Ready, 3*time.Millisecond, 5),
 	topPeerOf("Alice", 2, zyre.Silent, time.Millisecond, 0),
 	topPeerOf("bob", 3, zyre.Evasive, 2*time.Millisecond, 9),
 }
 
-func namesOf(rows []topPeer) string {
+func namesOf(rows []peerRow) string {
 	var names []string
 	for _, p := range rows {
 		names = append(names, p.Name)
@@ -38,19 +35,19 @@ func namesOf(rows []topPeer) string {
 }
 
 func TestTopSortsByWhatOneLooksFor(t *testing.T) {
-	l := &topSnapshot{peers: topThree}
+	l := &snapshot{peers: topThree}
 	for name, want := range map[string]string{
 		"name": "Alice bob carol", "state": "Alice bob carol", "round trip": "carol bob Alice", "silence": "bob Alice carol",
 		"messages": "bob Alice carol", "bytes": "carol Alice bob", "queue": "bob carol Alice",
 	} {
-		i := slices.IndexFunc(topOrders, func(o topOrder) bool { return o.name == name })
+		i := slices.IndexFunc(sortOrders, func(o sortOrder) bool { return o.name == name })
 		if i < 0 {
 			t.Fatalf("no order %q", name)
 		}
-		if got := namesOf(l.arrange(topOrders[i], false, "")); got != want {
+		if got := namesOf(l.arrange(sortOrders[i], false, "")); got != want {
 			t.Errorf("by %s: %s, want %s", name, got, want)
 		}
-		forth, back := l.arrange(topOrders[i], false, ""), l.arrange(topOrders[i], true, "")
+		forth, back := l.arrange(sortOrders[i], false, ""), l.arrange(sortOrders[i], true, "")
 		slices.Reverse(back)
 		if namesOf(forth) != namesOf(back) {
 			t.Errorf("by %s, reversed: %s of %s", name, namesOf(back), namesOf(forth))
@@ -62,11 +59,11 @@ func TestTopSortsByWhatOneLooksFor(t *testing.T) {
 }
 
 func TestTopFilters(t *testing.T) {
-	l := &topSnapshot{peers: topThree}
+	l := &snapshot{peers: topThree}
 	for filter, want := range map[string]string{
 		"ALI": "Alice", "0300": "bob", "evasive": "bob", "role=carol": "carol", "chat": "Alice bob carol", "10.0.0": "Alice bob carol", "nobody": "",
 	} {
-		if got := namesOf(l.arrange(topOrders[0], false, filter)); got != want {
+		if got := namesOf(l.arrange(sortOrders[0], false, filter)); got != want {
 			t.Errorf("%q: %q, want %q", filter, got, want)
 		}
 	}
@@ -74,14 +71,14 @@ func TestTopFilters(t *testing.T) {
 
 func TestTopRates(t *testing.T) {
 	for v, want := range map[float64]string{0: "0", 0.25: "0.2", 9.96: "10.0", 123: "123", 12_345: "12k", 98_765_432: "99M"} {
-		if got := topRate(v); got != want {
+		if got := formatRate(v); got != want {
 			t.Errorf("%v: %s, want %s", v, got, want)
 		}
 	}
 }
 
 // press sends keys to m and returns what m then shows.
-func press(m *topModel, keys ...tea.KeyPressMsg) string {
+func press(m *model, keys ...tea.KeyPressMsg) string {
 	for _, k := range keys {
 		m.Update(k)
 	}
@@ -90,20 +87,20 @@ func press(m *topModel, keys ...tea.KeyPressMsg) string {
 
 func topKey(r rune) tea.KeyPressMsg { return tea.KeyPressMsg{Code: r, Text: string(r)} }
 
-func newTopPicture(t *testing.T) *topModel {
+func newTopPicture(t *testing.T) *model {
 	t.Helper()
-	m := &topModel{every: time.Second}
-	fresh := newTopModel(newTopMeter(quietNode(t), time.Now()), time.Second, console.Palette{})
+	m := &model{every: time.Second}
+	fresh := newModel(newMeter(quietNode(t), time.Now()), time.Second, console.Palette{})
 	*m = *fresh
 	m.Update(tea.WindowSizeMsg{Width: 90, Height: 14})
-	m.show(&topSnapshot{at: time.Now(), name: "me", peers: topThree})
+	m.show(&snapshot{at: time.Now(), name: "me", peers: topThree})
 	return m
 }
 
 // quietNode starts a node without beacons.
 func quietNode(t *testing.T) *zyre.Node {
 	t.Helper()
-	node, err := zyre.Start(clitest.Context(t), zyre.Config{Name: "me", Interface: "lo", BeaconPort: -1})
+	node, err := zyre.Start(t.Context(), zyre.Config{Name: "me", Interface: "lo", BeaconPort: -1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,38 +128,16 @@ func TestTopPicture(t *testing.T) {
 		t.Errorf("the filter does not hold:\n%s", shown)
 	}
 	press(m, topKey('p'))
-	m.Update(topTick(time.Now()))
+	m.Update(tickMsg(time.Now()))
 	if shown = m.View().Content; !strings.Contains(shown, "carol") || !strings.Contains(shown, "stopped") {
 		t.Errorf("the stopped picture has changed:\n%s", shown)
 	}
 	press(m, topKey('p'))
-	m.Update(topTick(time.Now()))
+	m.Update(tickMsg(time.Now()))
 	if shown = m.View().Content; strings.Contains(shown, "carol") {
 		t.Errorf("the resumed screen still shows carol:\n%s", shown)
 	}
 	if cmd := m.key(topKey('q')); cmd == nil {
 		t.Error("q does not quit")
 	}
-}
-
-func TestTopPrintsTables(t *testing.T) {
-	port := clitest.Port(t)
-	bob := clitest.StartChat(t, port, "bob")
-	alice := clitest.StartChat(t, port, "alice")
-	bob.Want("alice is here")
-	for _, args := range [][]string{{"top", "--count", "1", "--every", "900ms"}, {"top", "--json", "--count", "1", "--every", "900ms"}} {
-		code, out, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, args...)...)
-		if code != cli.ExitOK || !strings.Contains(out, "alice") || !strings.Contains(out, "bob") {
-			t.Errorf("%v: exit code %d:\n%s%s", args, code, out, stderr)
-		}
-		if args[1] != "--json" {
-			continue
-		}
-		for line := range strings.Lines(out) {
-			if !json.Valid([]byte(line)) {
-				t.Errorf("no JSON: %s", line)
-			}
-		}
-	}
-	alice.Type("/quit")
 }

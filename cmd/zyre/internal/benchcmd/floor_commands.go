@@ -1,0 +1,63 @@
+package benchcmd
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+func newBenchFloor() *cobra.Command {
+	var asJSON, overTLS bool
+	cmd := &cobra.Command{
+		Use:   "floor rate|rtt COUNT SIZE",
+		Short: "Measure bare loopback TCP with the same frames",
+		Long: `Move messages of the same two frames, the 6-byte header of a WHISPER and a body
+of SIZE, between two processes over loopback TCP. One encodes each message into
+batched writes, the other decodes it and checks its header. There is no mesh, no
+queue, no event and no other goroutine. The figures have the same names as those
+of sink and rtt. With --tls, the connection is encrypted by crypto/tls.`,
+		Example: `  zyre bench floor rate 1000000 64
+  zyre bench floor rtt 10000 64`,
+		Args: cli.Wants(3, 3, "rate|rtt COUNT SIZE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if args[0] != "rate" && args[0] != "rtt" {
+				return console.Usagef("%q: want rate or rtt", args[0])
+			}
+			count, size, err := countAndSize(args[1:])
+			if err != nil {
+				return err
+			}
+			if args[0] == "rate" && count < 2 {
+				return console.Usagef("COUNT %d: a rate takes 2 messages or more", count)
+			}
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
+			return errors.Join(Floor(cmd.Context(), out, args[0], count, size, overTLS), out.Flush())
+		},
+	}
+	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	cmd.Flags().BoolVar(&overTLS, "tls", false, "encrypt the connection with TLS 1.3")
+	return cmd
+}
+
+// newFloorPeer is the other process of floor.
+func newFloorPeer() *cobra.Command {
+	var overTLS bool
+	cmd := &cobra.Command{
+		Use:    "floor-peer rate|rtt ADDRESS COUNT SIZE",
+		Short:  "The second process of floor",
+		Hidden: true,
+		Args:   cli.Wants(4, 4, "rate|rtt ADDRESS COUNT SIZE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			count, size, err := countAndSize(args[2:])
+			if err != nil {
+				return err
+			}
+			return FloorPeer(cmd.Context(), args[0], args[1], count, size, overTLS)
+		},
+	}
+	cmd.Flags().BoolVar(&overTLS, "tls", false, "encrypt the connection with TLS 1.3")
+	return cmd
+}

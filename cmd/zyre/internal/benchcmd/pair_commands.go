@@ -1,0 +1,131 @@
+package benchcmd
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// How many messages flood sends with a call.
+const (
+	defaultBatch = 1000
+	maxBatch     = 1 << 16
+)
+
+func newBenchSink() *cobra.Command {
+	var flags cli.MeshFlags
+	cmd := &cobra.Command{
+		Use:     "sink COUNT",
+		Short:   "Receive whispers and print their rate",
+		Long:    "Wait for COUNT whispers, those of flood; print the rate from first to last.",
+		Example: "  zyre bench sink 1000000 --interface lo",
+		Args:    cli.Wants(1, 1, "COUNT"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			count, err := number("COUNT", args[0], 2, maxCount)
+			if err != nil {
+				return err
+			}
+			flags.ExtraHeaders = map[string]string{RoleHeader: "sink"}
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				return Sink(ctx, node, out, count)
+			})
+		},
+	}
+	flags.Add(cmd)
+	return cmd
+}
+
+func newBenchFlood() *cobra.Command {
+	var flags cli.MeshFlags
+	var batch int
+	cmd := &cobra.Command{
+		Use:   "flood COUNT SIZE",
+		Short: "Send whispers to the sink as fast as it accepts them",
+		Long: `Find the sink, within 10 s, and whisper COUNT messages of SIZE bytes to it, many
+with each call (WhisperBatch), or with --batch 1 each by itself (Whisper).`,
+		Example: "  zyre bench flood 1000000 64 --interface lo",
+		Args:    cli.Wants(2, 2, "COUNT SIZE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			count, size, err := countAndSize(args)
+			if err != nil {
+				return err
+			}
+			if batch < 1 || batch > maxBatch {
+				return console.Usagef("--batch %d: want 1 to %d", batch, maxBatch)
+			}
+			flags.ExtraHeaders = map[string]string{RoleHeader: "flood"}
+			progress := cmd.ErrOrStderr()
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
+				return Flood(ctx, node, progress, count, size, batch)
+			})
+		},
+	}
+	flags.Add(cmd)
+	cmd.Flags().IntVar(&batch, "batch", defaultBatch, "number of `messages` for each call")
+	return cmd
+}
+
+func countAndSize(args []string) (count, size int, err error) {
+	if count, err = number("COUNT", args[0], 1, maxCount); err != nil {
+		return 0, 0, err
+	}
+	size, err = number("SIZE", args[1], 0, maxSize)
+	return count, size, err
+}
+
+func newBenchEcho() *cobra.Command {
+	var flags cli.MeshFlags
+	var end time.Duration
+	cmd := &cobra.Command{
+		Use:     "echo",
+		Short:   "Answer every whisper with its content",
+		Long:    "Send every whisper back to its sender, for rtt, until interrupted.",
+		Example: "  zyre bench echo --interface lo",
+		Args:    cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if end < 0 {
+				return console.Usagef("--for %v: must not be negative", end)
+			}
+			flags.ExtraHeaders = map[string]string{RoleHeader: "echo"}
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				ctx, cancel := lifecycle.ForAtMost(ctx, end)
+				defer cancel()
+				return Echo(ctx, node, out)
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &end, "for", 0, "stop after this `time` (default: never)")
+	flags.Add(cmd)
+	return cmd
+}
+
+func newBenchRTT() *cobra.Command {
+	var flags cli.MeshFlags
+	cmd := &cobra.Command{
+		Use:   "rtt COUNT SIZE",
+		Short: "Measure round trips to echo",
+		Long: `Find echo, within 10 s, and whisper COUNT messages of SIZE bytes to it, each
+after the previous answer. Print the median and the 99th percentile.`,
+		Example: "  zyre bench rtt 10000 64 --interface lo",
+		Args:    cli.Wants(2, 2, "COUNT SIZE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			count, size, err := countAndSize(args)
+			if err != nil {
+				return err
+			}
+			flags.ExtraHeaders = map[string]string{RoleHeader: "rtt"}
+			progress := cmd.ErrOrStderr()
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				return RoundTrips(ctx, node, out, progress, count, size)
+			})
+		},
+	}
+	flags.Add(cmd)
+	return cmd
+}

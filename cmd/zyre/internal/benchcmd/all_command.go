@@ -8,12 +8,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/bench"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 func newBenchAll() *cobra.Command {
 	var asJSON bool
-	var plan SuitePlan
+	var plan bench.SuitePlan
 	cmd := &cobra.Command{
 		Use:   "all",
 		Short: "Measure everything beside the floor",
@@ -45,7 +46,7 @@ file. Both runs must be from the same computer.`,
 				return err
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			suite, err := NewSuite(plan, out, cmd.ErrOrStderr())
+			suite, err := bench.NewSuite(plan, out, cmd.ErrOrStderr())
 			if err != nil {
 				return err
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/bench"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
@@ -52,7 +53,7 @@ func TestBenchBesideMeasuresInTurn(t *testing.T) {
 	for _, what := range []struct{ name, of string }{{"whisper_rate", "rate"}, {"rtt_p50", "rtt"}} {
 		var b, progress strings.Builder
 		out := console.NewPrinter(&b, false)
-		a, err := NewSuite(SuitePlan{Rounds: 2, Against: other}, out, &progress)
+		a, err := bench.NewSuite(bench.SuitePlan{Rounds: 2, Against: other}, out, &progress)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -73,7 +74,7 @@ func TestBenchEncryptedMeasuresInTurn(t *testing.T) {
 	t.Setenv(clitest.AsProgram, "yes")
 	var b, progress strings.Builder
 	out := console.NewPrinter(&b, false)
-	a, err := NewSuite(SuitePlan{Rounds: 1, Scale: 1}, out, &progress)
+	a, err := bench.NewSuite(bench.SuitePlan{Rounds: 1, Scale: 1}, out, &progress)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/bench"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
@@ -34,7 +35,7 @@ of sink and rtt. With --tls, the connection is encrypted by crypto/tls.`,
 				return console.Usagef("COUNT %d: a rate takes 2 messages or more", count)
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			return errors.Join(Floor(cmd.Context(), out, args[0], count, size, overTLS), out.Flush())
+			return errors.Join(bench.Floor(cmd.Context(), out, args[0], count, size, overTLS), out.Flush())
 		},
 	}
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
@@ -55,7 +56,7 @@ func newFloorPeer() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return FloorPeer(cmd.Context(), args[0], args[1], count, size, overTLS)
+			return bench.FloorPeer(cmd.Context(), args[0], args[1], count, size, overTLS)
 		},
 	}
 	cmd.Flags().BoolVar(&overTLS, "tls", false, "encrypt the connection with TLS 1.3")

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/bench"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
@@ -42,8 +43,8 @@ Without shouts, the result is the round trip of rtt.`,
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			length := time.Duration(seconds) * time.Second
 			return errors.Join(
-				Load(cmd.Context(), out, cmd.ErrOrStderr(), "load", members, 0, rate, length),
-				Load(cmd.Context(), out, cmd.ErrOrStderr(), "beset", members-2, 2, rate, length),
+				bench.Load(cmd.Context(), out, cmd.ErrOrStderr(), "load", members, 0, rate, length),
+				bench.Load(cmd.Context(), out, cmd.ErrOrStderr(), "beset", members-2, 2, rate, length),
 				out.Flush())
 		},
 	}
@@ -72,7 +73,7 @@ func newLoadPeers() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return LoadPeers(cmd.Context(), cmd.InOrStdin(), args[0], nodes, port)
+			return bench.LoadPeers(cmd.Context(), cmd.InOrStdin(), args[0], nodes, port)
 		},
 	}
 }
@@ -99,7 +100,7 @@ lines, and how many lines arrive.`,
 				return err
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			err = Storm(cmd.Context(), out, cmd.ErrOrStderr(), lines, time.Duration(seconds)*time.Second)
+			err = bench.Storm(cmd.Context(), out, cmd.ErrOrStderr(), lines, time.Duration(seconds)*time.Second)
 			return errors.Join(err, out.Flush())
 		},
 	}
@@ -120,7 +121,7 @@ func newStormSink() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return StormSink(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), port)
+			return bench.StormSink(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), port)
 		},
 	}
 }

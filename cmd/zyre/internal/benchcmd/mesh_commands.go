@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/bench"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -31,7 +32,7 @@ second, from the first shout until every member has received the last.`,
 				return err
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			return errors.Join(Fan(cmd.Context(), out, cmd.ErrOrStderr(), nodes, count, size), out.Flush())
+			return errors.Join(bench.Fan(cmd.Context(), out, cmd.ErrOrStderr(), nodes, count, size), out.Flush())
 		},
 	}
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
@@ -64,7 +65,7 @@ have the file. The disk needs room for all copies.`,
 				return err
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			return errors.Join(Files(cmd.Context(), out, cmd.ErrOrStderr(), dir, n, int64(size)), out.Flush(), os.RemoveAll(dir))
+			return errors.Join(bench.Files(cmd.Context(), out, cmd.ErrOrStderr(), dir, n, int64(size)), out.Flush(), os.RemoveAll(dir))
 		},
 	}
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
@@ -77,7 +78,7 @@ const maxFileSize = 1 << 30
 
 func newBenchMesh() *cobra.Command {
 	var asJSON bool
-	var plan MeshPlan
+	var plan bench.MeshPlan
 	cmd := &cobra.Command{
 		Use:   "mesh NODES SECONDS",
 		Short: "Start many nodes here; measure start, memory and idle cost",
@@ -103,9 +104,9 @@ of the processes; the memory does not include what they use without nodes.`,
 			if plan.Processes < 1 || plan.Processes > plan.Nodes {
 				return console.Usagef("--processes %d: want a number from 1 to NODES", plan.Processes)
 			}
-			run := Mesh
+			run := bench.Mesh
 			if plan.Processes > 1 {
-				run = MeshInProcesses
+				run = bench.MeshInProcesses
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			return errors.Join(run(cmd.Context(), out, cmd.ErrOrStderr(), plan), out.Flush())
@@ -139,7 +140,7 @@ func newMeshPart() *cobra.Command {
 			if secure {
 				cfg.Security = &zyre.Security{Allow: zyre.AllowAny}
 			}
-			return MeshPart(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), numbers[0], numbers[1], cfg)
+			return bench.MeshPart(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), numbers[0], numbers[1], cfg)
 		},
 	}
 	cmd.Flags().BoolVar(&secure, "secure", false, "encrypt")

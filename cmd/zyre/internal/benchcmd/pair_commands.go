@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/bench"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -31,9 +32,9 @@ func newBenchSink() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			flags.ExtraHeaders = map[string]string{RoleHeader: "sink"}
+			flags.ExtraHeaders = map[string]string{bench.RoleHeader: "sink"}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				return Sink(ctx, node, out, count)
+				return bench.Sink(ctx, node, out, count)
 			})
 		},
 	}
@@ -59,10 +60,10 @@ with each call (WhisperBatch), or with --batch 1 each by itself (Whisper).`,
 			if batch < 1 || batch > maxBatch {
 				return console.Usagef("--batch %d: want 1 to %d", batch, maxBatch)
 			}
-			flags.ExtraHeaders = map[string]string{RoleHeader: "flood"}
+			flags.ExtraHeaders = map[string]string{bench.RoleHeader: "flood"}
 			progress := cmd.ErrOrStderr()
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
-				return Flood(ctx, node, progress, count, size, batch)
+				return bench.Flood(ctx, node, progress, count, size, batch)
 			})
 		},
 	}
@@ -92,11 +93,11 @@ func newBenchEcho() *cobra.Command {
 			if end < 0 {
 				return console.Usagef("--for %v: must not be negative", end)
 			}
-			flags.ExtraHeaders = map[string]string{RoleHeader: "echo"}
+			flags.ExtraHeaders = map[string]string{bench.RoleHeader: "echo"}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				ctx, cancel := lifecycle.ForAtMost(ctx, end)
 				defer cancel()
-				return Echo(ctx, node, out)
+				return bench.Echo(ctx, node, out)
 			})
 		},
 	}
@@ -119,10 +120,10 @@ after the previous answer. Print the median and the 99th percentile.`,
 			if err != nil {
 				return err
 			}
-			flags.ExtraHeaders = map[string]string{RoleHeader: "rtt"}
+			flags.ExtraHeaders = map[string]string{bench.RoleHeader: "rtt"}
 			progress := cmd.ErrOrStderr()
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				return RoundTrips(ctx, node, out, progress, count, size)
+				return bench.RoundTrips(ctx, node, out, progress, count, size)
 			})
 		},
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/natshub"
 	"github.com/zyremesh/go-zyre/internal/text/natsurl"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -77,7 +78,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	if c.hub != "" {
-		h, err := Start(cmd.ErrOrStderr(), c.hub)
+		h, err := natshub.Start(cmd.ErrOrStderr(), c.hub)
 		if err != nil {
 			return err
 		}

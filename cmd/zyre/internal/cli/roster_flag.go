@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/process"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/roster"
@@ -198,8 +199,8 @@ func HideMeshFlags(cmd *cobra.Command) {
 // OverridingVariable returns a variable of the environment that turns off the default roster, or "".
 func OverridingVariable() string {
 	for _, flag := range otherSecurity {
-		if os.Getenv(FlagVariables[flag]) != "" {
-			return FlagVariables[flag]
+		if os.Getenv(process.FlagVariables[flag]) != "" {
+			return process.FlagVariables[flag]
 		}
 	}
 	return ""

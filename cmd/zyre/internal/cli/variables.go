@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/process"
 )
 
 // annotation marks the flags that readVariables sets. Other flags can have the same name.
@@ -17,8 +18,8 @@ const annotation = "variable"
 func BindVariables(cmd *cobra.Command, flags ...string) {
 	for _, name := range flags {
 		f := cmd.Flags().Lookup(name)
-		f.Annotations = map[string][]string{annotation: {FlagVariables[name]}}
-		f.Usage += " ($" + FlagVariables[name] + ")"
+		f.Annotations = map[string][]string{annotation: {process.FlagVariables[name]}}
+		f.Usage += " ($" + process.FlagVariables[name] + ")"
 	}
 	cmd.PreRunE = readVariables
 }
@@ -59,7 +60,7 @@ func Source(fs *pflag.FlagSet, name string) string {
 
 // UnsetVariables removes the variables that set flags from the environment.
 func UnsetVariables() {
-	for _, v := range FlagVariables {
+	for _, v := range process.FlagVariables {
 		_ = os.Unsetenv(v) // fails for impossible names only
 	}
 }

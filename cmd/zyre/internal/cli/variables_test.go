@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/process"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -78,7 +79,7 @@ func TestErrorsNameTheVariable(t *testing.T) {
 func TestHelpNamesTheVariables(t *testing.T) {
 	cmd := &cobra.Command{Use: "test"}
 	new(MeshFlags).Add(cmd)
-	for flag, variable := range FlagVariables {
+	for flag, variable := range process.FlagVariables {
 		if usage := cmd.Flags().Lookup(flag).Usage; !strings.Contains(usage, "$"+variable) {
 			t.Errorf("the help of --%s is %q, want $%s in it", flag, usage, variable)
 		}

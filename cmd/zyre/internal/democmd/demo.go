@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/demo"
 )
 
 // New returns the command "demo".
@@ -33,7 +34,7 @@ itself; the exit code is 1 if something did not happen as it should.`,
 			if err != nil {
 				return err
 			}
-			return Run(cmd.Context(), cmd.OutOrStdout(), pace, log)
+			return demo.Run(cmd.Context(), cmd.OutOrStdout(), pace, log)
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &pace, "pace", 700*time.Millisecond, "`time` between the steps, for the reader")

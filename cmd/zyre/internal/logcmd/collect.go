@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/collect"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/text/units"
@@ -117,11 +118,11 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 		c.bytes = max(c.bytes, st.Bytes)
 	}
-	MarkStart(ctx, s, time.Now(), cfg.Logger)
-	pruned := NewPrunedStore(s, c.bytes, c.age)
+	collect.MarkStart(ctx, s, time.Now(), cfg.Logger)
+	pruned := collect.NewPrunedStore(s, c.bytes, c.age)
 	cfg.Sink = pruned
 	web := ""
-	var offers Offers
+	var offers collect.Offers
 	var shown *page.Page
 	if addr != "" {
 		var waiting waitingSince
@@ -136,7 +137,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		shown = p.page
 		cfg.Sink, web = shownSink{pruned, shown, &waiting}, p.url
 	}
-	defer WatchPauses(ctx, s, shown, cfg.Logger)()
+	defer collect.WatchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)
 	if err != nil {
 		return err

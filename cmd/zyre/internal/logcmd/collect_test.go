@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/process"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
@@ -112,7 +113,7 @@ func TestCollectorIsKilled(t *testing.T) {
 		}
 	}
 	for round := range 3 {
-		c, err := cli.StartChild(clitest.Context(t), clitest.OnLoopback(port, "log", "collect", "--db", db, "--json")...)
+		c, err := process.StartChild(clitest.Context(t), clitest.OnLoopback(port, "log", "collect", "--db", db, "--json")...)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/collect"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
@@ -31,7 +32,7 @@ When the command has ended, FILE is complete and no program has it open.`,
 			if args[0] == "" {
 				return console.Usagef("the name of the file is empty")
 			}
-			return Rotate(cmd.Context(), db, args[0])
+			return collect.Rotate(cmd.Context(), db, args[0])
 		},
 	}
 	cli.PathVar(cmd.Flags(), &db, "db", "the log is in this SQLite `file` (default: $"+envLogDB+")")

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/collect"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/postgres"
@@ -61,9 +62,9 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 	case dsn != "":
 		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write, Logger: h.log})
 	case db != "" && h.create:
-		return Create(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
+		return collect.Create(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
 	case db != "":
-		return Open(ctx, db, sqlite.Options{ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
+		return collect.Open(ctx, db, sqlite.Options{ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
 	}
 	return nil, console.Usagef("which log? want --db FILE (or $%s) or --dsn DSN (or $%s)", envLogDB, envLogDSN)
 }

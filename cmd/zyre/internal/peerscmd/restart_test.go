@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/process"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -21,7 +21,7 @@ func TestKilledAndRestartedIsOneExitAndOneEnter(t *testing.T) {
 	long.Only(t)
 	t.Setenv(clitest.AsProgram, "yes")
 	ctx := clitest.Context(t)
-	port, err := cli.FreePort()
+	port, err := process.FreePort()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +38,7 @@ func TestKilledAndRestartedIsOneExitAndOneEnter(t *testing.T) {
 		if round%2 == 0 && round > 0 {
 			args = append(args, "--listen", fixed)
 		}
-		c, err := cli.StartChild(ctx, args...)
+		c, err := process.StartChild(ctx, args...)
 		if err != nil {
 			t.Fatal(err)
 		}

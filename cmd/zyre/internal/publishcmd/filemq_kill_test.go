@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/process"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -159,7 +159,7 @@ func (w *killWorld) start() {
 
 // mortal is a process of this program for the test to kill.
 type mortal struct {
-	*cli.Child
+	*process.Child
 	ready chan string // gets the endpoint of its line READY
 	ended chan struct{}
 }
@@ -167,7 +167,7 @@ type mortal struct {
 // spawn starts a process, which is killed at the end of the test at the latest.
 func (w *killWorld) spawn(args ...string) *mortal {
 	w.t.Helper()
-	c, err := cli.StartChild(context.Background(), args...)
+	c, err := process.StartChild(context.Background(), args...)
 	if err != nil {
 		w.t.Fatal(err)
 	}

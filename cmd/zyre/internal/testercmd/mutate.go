@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/process"
 	"github.com/zyremesh/go-zyre/tester/tamper"
 )
 
@@ -47,7 +48,7 @@ messages, so these are only counted. A crash ends this command.
 			if o.Duration < time.Second || o.Settle < time.Second {
 				return console.Usagef("--duration and --settle: want at least 1s")
 			}
-			if err := cli.EnoughFiles(2 * o.Nodes); err != nil { // each connection is two
+			if err := process.EnoughFiles(2 * o.Nodes); err != nil { // each connection is two
 				return err
 			}
 			if !cmd.Flags().Changed("seed") {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/process"
 	"github.com/zyremesh/go-zyre/tester/swarm"
 	"github.com/zyremesh/go-zyre/tester/tally"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -74,7 +75,7 @@ At the end, all nodes are started, and must meet.
 }
 
 func (o *swarmOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Writer) error {
-	port, err := cli.FreePort()
+	port, err := process.FreePort()
 	if err != nil {
 		return err
 	}
@@ -84,7 +85,7 @@ func (o *swarmOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Wr
 	}
 	result, err := swarm.Run(cmd.Context(), swarm.Config{
 		Nodes: o.nodes, Duration: o.duration, Settle: o.settle, Seed: o.seed, Port: port,
-		Process: startHouse, Files: cli.FileLimit(), Trace: w, Violated: func(line string) { printViolation(out, line) },
+		Process: startHouse, Files: process.FileLimit(), Trace: w, Violated: func(line string) { printViolation(out, line) },
 		Progress: func(at time.Duration, m tally.Moment) { progressLine(cmd.ErrOrStderr(), at, m) },
 	})
 	printSwarm(out, &result, o.seed)

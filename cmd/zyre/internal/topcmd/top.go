@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/top"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -59,14 +60,14 @@ peer is printed each --every, --count times.`,
 
 // runTop joins the mesh, and shows the live screen or prints tables.
 func runTop(cmd *cobra.Command, flags *cli.MeshFlags, hasScreen bool, every time.Duration, count int) error {
-	opt := Options{Every: every, Count: count}
+	opt := top.Options{Every: every, Count: count}
 	if hasScreen { // The screen shows the hint, and standard error gets it afterwards.
-		opt.Screen = &Screen{In: cmd.InOrStdin(), Out: cmd.OutOrStdout()}
+		opt.Screen = &top.Screen{In: cmd.InOrStdin(), Out: cmd.OutOrStdout()}
 		flags.ShowHint = opt.Screen.Hint.Set
 		defer func() { cli.WriteHint(cmd.ErrOrStderr(), opt.Screen.Hint.Get()) }()
 	}
 	return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-		return Run(ctx, node, out, opt)
+		return top.Run(ctx, node, out, opt)
 	})
 }
 

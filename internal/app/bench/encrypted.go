@@ -1,0 +1,65 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+)
+
+// curveSlowdown divides the number of messages for the program of --against-curve, so that its
+// turn does not take most of the time.
+const curveSlowdown = 8
+
+// contender is one of the programs that take turns in a round.
+type contender struct {
+	name    string
+	measure func() (float64, error)
+	results []float64
+}
+
+// CompareEncrypted is like CompareWithFloor, but compares encrypted nodes with unencrypted nodes,
+// with bare TLS and with SuitePlan.AgainstCurve.
+func (a *Suite) CompareEncrypted(ctx context.Context, suffix, name, what string, count int, size string, options ...string) error {
+	n := a.scaled(count)
+	contenders := []*contender{
+		{measure: func() (float64, error) { return a.pair(ctx, name, what, n, size, options, "--allow", "any") }},
+		{name: "plain", measure: func() (float64, error) { return a.pair(ctx, name, what, n, size, options) }},
+		{name: "tls", measure: func() (float64, error) {
+			return runSelf(ctx, name, "bench", "floor", what, n, size, "--tls", "--json")
+		}},
+	}
+	if program := a.plan.AgainstCurve; program != "" {
+		contenders = append(contenders, &contender{name: "against", measure: func() (float64, error) {
+			return runOther(ctx, program, name, what, a.scaled(count/curveSlowdown), size, "curve")
+		}})
+	}
+	for round := range a.plan.Rounds {
+		_, _ = fmt.Fprintf(a.progress, "encrypted %s of %s bytes, round %d of %d\n", what, size, round+1, a.plan.Rounds)
+		for _, c := range contenders {
+			v, err := c.measure()
+			if err != nil {
+				return err
+			}
+			c.results = append(c.results, v)
+		}
+	}
+	name += "_" + suffix + "_encrypted"
+	ours := contenders[0].results
+	a.figure(name, median(ours), 0, unitOf(what))
+	for _, c := range contenders[1:] {
+		a.figure(name+"_"+c.name, median(c.results), 0, unitOf(what))
+		a.figure(name+"_of_"+c.name, ratios(ours, c.results), 2, "times")
+	}
+	return nil
+}
+
+// encryptedSteps returns the measurements with encryption.
+func (a *Suite) encryptedSteps(ctx context.Context) []func() error {
+	return []func() error{
+		func() error { return a.CompareEncrypted(ctx, "64", "whisper_rate", "rate", 10_000_000, "64") },
+		func() error {
+			return a.CompareEncrypted(ctx, "64_single", "whisper_rate", "rate", 10_000_000, "64", "--batch", "1")
+		},
+		func() error { return a.CompareEncrypted(ctx, "64K", "whisper_rate", "rate", 40_000, "65536") },
+		func() error { return a.CompareEncrypted(ctx, "64", "rtt_p50", "rtt", 20_000, "64") },
+	}
+}

@@ -1,0 +1,176 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/process"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// localMesh is many nodes in this process, on loopback and a port of their own.
+type localMesh struct {
+	members  []*member
+	stop     context.CancelFunc
+	readers  sync.WaitGroup
+	goal     atomic.Int64           // shouts that each member is to receive; 0 for none
+	met      atomic.Int64           // members that have met all others
+	received atomic.Int64           // members that have received goal shouts
+	change   chan struct{}          // holds one token when met or served has changed
+	lost     atomic.Int64           // EXIT events
+	reason   atomic.Pointer[string] // of the first
+}
+
+// member is a node and what its reader has counted.
+type member struct {
+	node   *zyre.Node
+	peers  int          // used by the reader alone
+	shouts int64        // used by the reader alone
+	last   atomic.Int64 // when the last expected shout came, Unix nanoseconds
+}
+
+// startMesh starts n nodes, members of group unless that is empty, each with a key
+// of its own if secure.
+func startMesh(ctx context.Context, n int, group string, secure bool) (*localMesh, error) {
+	port, err := process.FreePort()
+	if err != nil {
+		return nil, err
+	}
+	cfg := zyre.Config{BeaconPort: port}
+	if secure {
+		cfg.Security = &zyre.Security{Allow: zyre.AllowAny}
+	}
+	return startPart(ctx, n, n, cfg, group)
+}
+
+// startPart starts n nodes of a mesh of all nodes; other processes start the rest. cfg
+// has the fields that they share.
+func startPart(ctx context.Context, n, all int, cfg zyre.Config, group string) (*localMesh, error) {
+	m := &localMesh{change: make(chan struct{}, 1)}
+	reading, quit := context.WithCancel(ctx)
+	m.stop = quit
+	cfg.Interface = "lo"
+	if group != "" {
+		cfg.Groups = []string{group}
+	}
+	for i := range n {
+		cfg.Name = fmt.Sprintf("node-%d", i)
+		node, err := zyre.Start(ctx, cfg)
+		if err != nil {
+			m.end()
+			return nil, fmt.Errorf("starting node %d of %d: %w", i+1, n, err)
+		}
+		mb := &member{node: node}
+		m.members = append(m.members, mb)
+		m.readers.Go(func() { m.read(reading, mb, all-1) })
+	}
+	return m, nil
+}
+
+// read counts a member's events until ctx ends.
+func (m *localMesh) read(ctx context.Context, mb *member, others int) {
+	buf := make([]zyre.Event, 64)
+	for {
+		n, err := mb.node.RecvBatch(ctx, buf)
+		if err != nil {
+			return
+		}
+		for i := range buf[:n] {
+			m.count(mb, &buf[i], others)
+		}
+		clear(buf[:n])
+	}
+}
+
+func (m *localMesh) count(mb *member, ev *zyre.Event, others int) {
+	switch ev.Kind {
+	case zyre.Enter:
+		if mb.peers++; mb.peers == others {
+			m.met.Add(1)
+			m.changed()
+		}
+	case zyre.Exit:
+		reason := ev.Reason
+		m.reason.CompareAndSwap(nil, &reason)
+		m.lost.Add(1)
+		if mb.peers--; mb.peers == others-1 {
+			m.met.Add(-1)
+		}
+		m.changed()
+	case zyre.Shout:
+		if mb.shouts++; mb.shouts == m.goal.Load() {
+			mb.last.Store(time.Now().UnixNano())
+			m.received.Add(1)
+			m.changed()
+		}
+	}
+}
+
+func (m *localMesh) changed() {
+	select {
+	case m.change <- struct{}{}:
+	default:
+	}
+}
+
+// awaitAll waits until all nodes are connected to each other, and returns how many are.
+func (m *localMesh) awaitAll(ctx context.Context, atMost time.Duration) (int, error) {
+	late := time.NewTimer(atMost)
+	defer late.Stop()
+	for {
+		if met := int(m.met.Load()); met == len(m.members) {
+			return met, nil
+		}
+		select {
+		case <-m.change:
+		case <-late.C:
+			met := int(m.met.Load())
+			return met, fmt.Errorf("only %d of %d nodes have met all others within %v", met, len(m.members), atMost)
+		case <-ctx.Done():
+			return int(m.met.Load()), ctx.Err()
+		}
+	}
+}
+
+// expectShouts sets how many shouts each member must receive from now on. It forgets earlier
+// disconnections, which can occur at startup on a busy machine.
+func (m *localMesh) expectShouts(n int) {
+	m.goal.Store(int64(n))
+	m.reason.Store(nil)
+	m.lost.Store(0)
+}
+
+// awaitShouts waits until n members have received theirs, and returns when the last one
+// did.
+func (m *localMesh) awaitShouts(ctx context.Context, n int) (time.Time, error) {
+	for int(m.received.Load()) < n {
+		select {
+		case <-m.change:
+		case <-ctx.Done():
+			return time.Time{}, ctx.Err()
+		}
+		if lost := m.lost.Load(); lost > 0 && m.reason.Load() != nil {
+			return time.Time{}, fmt.Errorf("%d peers were lost on the way (%s)", lost, *m.reason.Load())
+		}
+	}
+	var last int64
+	for _, mb := range m.members {
+		last = max(last, mb.last.Load())
+	}
+	return time.Unix(0, last), nil
+}
+
+// end closes all nodes and waits for their readers.
+func (m *localMesh) end() {
+	m.stop()
+	var closing sync.WaitGroup
+	for _, mb := range m.members {
+		closing.Go(func() { _ = lifecycle.Leave(mb.node) }) // the figures are taken already
+	}
+	closing.Wait()
+	m.readers.Wait()
+}

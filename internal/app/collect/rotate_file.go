@@ -1,0 +1,109 @@
+package collect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
+)
+
+// Windows cannot rename an open file. So "log rotate" creates a request beside the log. The
+// collector closes the log while that file exists, and then opens or creates the log again.
+const (
+	// requestSuffix ends the name of the request.
+	requestSuffix = "-rotate"
+	// rotateTimeout is how long Rotate waits for other programs to close the log.
+	rotateTimeout = 20 * time.Second
+	// rotateRetry is how often the files are checked during a rotation.
+	rotateRetry = 100 * time.Millisecond
+)
+
+var errLogOpen = errors.New("another program has the log open")
+
+// Rotate renames the log db to a new name as soon as no program has it open. A running collector is
+// asked to close it. Rotate gives up after rotateTimeout, or when ctx is done.
+func Rotate(ctx context.Context, db, to string) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, rotateTimeout)
+	defer cancel()
+	if _, err := os.Stat(db); errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s: %w", db, store.ErrMissing)
+	}
+	db, err = savefile.Store(db) // a link stays, and leads to the new log
+	if err != nil {
+		return err
+	}
+	if err := checkNewName(db, to); err != nil {
+		return err
+	}
+	requestFlush(ctx, db)
+	request := db + requestSuffix
+	if err := os.WriteFile(request, nil, 0o600); err != nil {
+		return err
+	}
+	defer func() {
+		if failed := os.Remove(request); !errors.Is(failed, fs.ErrNotExist) {
+			err = errors.Join(err, failed)
+		}
+	}()
+	retry := time.NewTicker(rotateRetry)
+	defer retry.Stop()
+	for {
+		err := moveClosedLog(context.WithoutCancel(ctx), db, to)
+		inUse := errors.Is(err, errLogOpen) || errors.Is(err, store.ErrBusy) || isSharingViolation(err)
+		if !inUse {
+			return err
+		}
+		select {
+		case <-retry.C:
+		case <-ctx.Done():
+			return fmt.Errorf("%s was not moved: %w: end the programs that read it, and try again", db, errLogOpen)
+		}
+	}
+}
+
+// checkNewName returns an error if a log would replace a file under that name, or be replaced.
+func checkNewName(db, to string) error {
+	if _, err := os.Lstat(to); err == nil {
+		return fmt.Errorf("%s exists: choose a new name for the log", to)
+	}
+	if wal, err := os.Stat(to + "-wal"); err == nil && wal.Size() > 0 {
+		return fmt.Errorf("%s-wal has records of another log: choose another name", to)
+	}
+	whole, err := savefile.Store(to)
+	if err != nil {
+		return err
+	}
+	for _, suffix := range []string{requestSuffix, "-wal", "-shm", "-journal"} {
+		if strings.EqualFold(whole, db+suffix) {
+			return fmt.Errorf("%s is the name of a temporary file of the log: choose another name", to)
+		}
+	}
+	return nil
+}
+
+// moveClosedLog renames a log, unless another program has it open.
+func moveClosedLog(ctx context.Context, db, to string) error {
+	// The last program that closes a log moves the latest records from the -wal file into it,
+	// and removes that file. This also completes the log of a collector that was killed.
+	s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: true})
+	if err != nil {
+		return err
+	}
+	if err := s.Close(); err != nil {
+		return err
+	}
+	if _, err := os.Stat(db + "-wal"); err == nil {
+		return errLogOpen
+	}
+	if err := checkNewName(db, to); err != nil { // a file may have appeared during the wait
+		return err
+	}
+	return os.Rename(db, to)
+}

@@ -1,0 +1,218 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/process"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// stepTimeout bounds how long the demo waits for one step.
+const stepTimeout = 5 * time.Second
+
+// processEnded is the kind of an observation that a process has ended.
+const processEnded = "ENDED"
+
+// observation is an event that one of the nodes reported, and when.
+type observation struct {
+	when     time.Time
+	node     string // who reported it
+	kind     string
+	peer     string // name
+	group    string
+	text     string // of the first frame
+	reason   string
+	endpoint string
+}
+
+func (o *observation) at(node, kind, peer string) bool {
+	return o.node == node && o.kind == kind && (peer == "" || o.peer == peer)
+}
+
+// demo is the mesh and its observed events. One goroutine calls its methods; the nodes'
+// watchers write to seen.
+type demo struct {
+	text    *textWriter
+	pace    time.Duration
+	log     *slog.Logger
+	port    int
+	nodes   map[string]*zyre.Node
+	started map[string]time.Time
+	carol   *process.Child
+
+	observed chan observation
+	stop     context.CancelFunc // ends the watchers
+	watching context.Context
+	watchers sync.WaitGroup
+	history  []observation // what was taken from seen since the last mark
+}
+
+// newDemoCast prepares a mesh on a free port, where it meets no other nodes.
+func newDemoCast(ctx context.Context, out io.Writer, pace time.Duration) (*demo, error) {
+	port, err := process.FreePort()
+	if err != nil {
+		return nil, err
+	}
+	d := &demo{
+		text: newTextWriter(out), pace: pace, port: port,
+		nodes: map[string]*zyre.Node{}, started: map[string]time.Time{},
+		observed: make(chan observation, 256),
+	}
+	d.watching, d.stop = context.WithCancel(ctx)
+	return d, nil
+}
+
+// start starts a node in this process and watches its events.
+func (d *demo) start(ctx context.Context, name string) error {
+	d.started[name] = time.Now()
+	node, err := zyre.Start(ctx, zyre.Config{
+		Name: name, Interface: "lo", BeaconPort: d.port, Logger: d.log,
+		Headers: map[string]string{"X-DEMO": "yes"},
+	})
+	if err != nil {
+		return fmt.Errorf("starting %s: %w", name, err)
+	}
+	d.nodes[name] = node
+	d.watchers.Go(func() {
+		for ev, err := range node.Events(d.watching) {
+			if err != nil {
+				return
+			}
+			o := observation{
+				when: time.Now(), node: name, kind: ev.Kind.String(), peer: ev.Name,
+				group: ev.Group, reason: ev.Reason, endpoint: ev.Endpoint,
+			}
+			if len(ev.Frames) > 0 {
+				o.text = string(ev.Frames[0])
+			}
+			d.record(o)
+		}
+	})
+	return nil
+}
+
+// startCarol starts a process of this program that listens on the mesh, and
+// watches what it prints.
+func (d *demo) startCarol(ctx context.Context) error {
+	c, err := process.StartChild(ctx, "listen", "--json", "--name", carol, "--interface", "lo", "--roster=",
+		"--port", strconv.Itoa(d.port), "--group", teaGroup, "--for", demoTimeout.String())
+	if err != nil {
+		return fmt.Errorf("starting carol: %w", err)
+	}
+	d.carol = c
+	d.watchers.Go(func() {
+		c.EachLine(func(line console.JSONEvent) {
+			o := observation{
+				when: time.Now(), node: carol, kind: line.Type, peer: line.Name,
+				group: line.Group, reason: line.Reason,
+			}
+			if line.Endpoint != nil {
+				o.endpoint = *line.Endpoint
+			}
+			if line.Frames != nil && len(*line.Frames) > 0 {
+				o.text = (*line.Frames)[0]
+			}
+			d.record(o)
+		})
+		d.record(observation{when: time.Now(), node: carol, kind: processEnded})
+	})
+	return nil
+}
+
+func (d *demo) record(o observation) {
+	select {
+	case d.observed <- o:
+	case <-d.watching.Done():
+	}
+}
+
+// clearObserved drops what was observed, so that await waits for new events.
+func (d *demo) clearObserved() {
+	d.history = nil
+	for {
+		select {
+		case <-d.observed:
+		default:
+			return
+		}
+	}
+}
+
+// await returns the first observation since the last clearObserved that matches.
+func (d *demo) await(what string, match func(observation) bool) (observation, error) {
+	for _, o := range d.history {
+		if match(o) {
+			return o, nil
+		}
+	}
+	late := time.NewTimer(stepTimeout)
+	defer late.Stop()
+	for {
+		select {
+		case o := <-d.observed:
+			d.history = append(d.history, o)
+			if match(o) {
+				return o, nil
+			}
+		case <-late.C:
+			return observation{}, fmt.Errorf("waited %v for %s, which did not happen", stepTimeout, what)
+		case <-d.watching.Done():
+			return observation{}, fmt.Errorf("stopped while waiting for %s: %w", what, d.watching.Err())
+		}
+	}
+}
+
+// both waits until a and b have each reported kind of the other, and returns
+// when the later did.
+func (d *demo) both(a, b string, kind zyre.EventKind) (time.Time, error) {
+	var last time.Time
+	for _, pair := range [][2]string{{a, b}, {b, a}} {
+		o, err := d.await(fmt.Sprintf("%s to report %s of %s", pair[0], kind, pair[1]), func(o observation) bool {
+			return o.at(pair[0], kind.String(), pair[1])
+		})
+		if err != nil {
+			return last, err
+		}
+		if o.when.After(last) {
+			last = o.when
+		}
+	}
+	return last, nil
+}
+
+// sendWhisper whispers text to the peer of that name.
+func (d *demo) sendWhisper(ctx context.Context, from, to, text string) error {
+	peer, err := lookup.FindPeer(d.nodes[from].Peers(), to)
+	if err != nil {
+		return err
+	}
+	return d.nodes[from].Whisper(ctx, peer.ID, []byte(text))
+}
+
+// end closes what is open and waits for the watchers.
+func (d *demo) end() {
+	var errs []error
+	for _, name := range []string{alice, bob} {
+		if n := d.nodes[name]; n != nil {
+			errs = append(errs, lifecycle.Leave(n))
+		}
+	}
+	if d.carol != nil {
+		errs = append(errs, d.carol.Kill())
+	}
+	d.stop()
+	d.watchers.Wait()
+	if err := errors.Join(errs...); err != nil && d.log != nil {
+		d.log.Warn("ending the demo", "err", err)
+	}
+}

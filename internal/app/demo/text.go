@@ -1,0 +1,46 @@
+package demo
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+// textWriter tells a story in lines that fit a narrow terminal. The first error
+// of the output sticks to it.
+type textWriter struct {
+	out    io.Writer
+	width  int
+	colors console.Palette
+	err    error
+}
+
+func newTextWriter(out io.Writer) *textWriter {
+	return &textWriter{out: out, width: console.PageWidthOf(out), colors: console.PaletteOf(out)}
+}
+
+func (n *textWriter) write(s string) {
+	if n.err == nil {
+		_, n.err = io.WriteString(n.out, s)
+	}
+}
+
+// title starts a chapter.
+func (n *textWriter) title(s string) { n.write("\n" + n.colors.Strong(s) + "\n") }
+
+// para tells a paragraph.
+func (n *textWriter) para(s string) {
+	for _, line := range console.Wrap(s, n.width) {
+		n.write(line + "\n")
+	}
+}
+
+// fact tells one thing that happened.
+func (n *textWriter) fact(format string, args ...any) {
+	mark := "  " + n.colors.Good("*") + " "
+	for _, line := range console.Wrap(fmt.Sprintf(format, args...), n.width-4) {
+		n.write(mark + line + "\n")
+		mark = "    "
+	}
+}

@@ -1,4 +1,4 @@
-// Package benchcmd has the command bench and its measurements.
+// Package benchcmd defines the command "bench". The workloads are in package bench.
 package benchcmd
 
 import (

@@ -1,4 +1,4 @@
-// Package democmd has the command demo.
+// Package democmd defines the command "demo".
 package democmd
 
 import (

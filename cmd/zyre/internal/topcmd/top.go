@@ -1,4 +1,4 @@
-// Package topcmd has the command "top", which watches the peers of a mesh.
+// Package topcmd defines the command "top", which watches the peers of a mesh.
 package topcmd
 
 import (

@@ -1,0 +1,4 @@
+// Package bench implements the workloads of "zyre bench". Each one prints its results as lines of
+// the form "name value unit". Workloads that need several processes start the running executable
+// with a "bench" subcommand.
+package bench

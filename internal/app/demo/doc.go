@@ -1,0 +1,2 @@
+// Package demo implements "zyre demo": it runs a small mesh on loopback, and narrates what happens.
+package demo

@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/wildcard"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
@@ -59,7 +58,7 @@ func expandPaths(args []string, n int) ([]string, error) {
 			expanded = append(expanded, arg)
 			continue
 		}
-		matches, err := wildcard.Expand(console.ExpandHome(arg))
+		matches, err := glob(console.ExpandHome(arg))
 		if err != nil {
 			return nil, err
 		}

@@ -1,6 +1,6 @@
 //go:build !windows
 
-package wildcard
+package menu
 
 import "io/fs"
 

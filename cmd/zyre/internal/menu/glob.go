@@ -1,5 +1,4 @@
-// Package wildcard expands * and ? in paths, which the shells of Windows leave to programs.
-package wildcard
+package menu
 
 import (
 	"errors"
@@ -11,26 +10,26 @@ import (
 	"strings"
 )
 
-// ErrNoMatch is returned for a pattern that matches nothing.
-var ErrNoMatch = errors.New("no file matches")
+// errNoMatch is returned for a pattern that matches nothing.
+var errNoMatch = errors.New("no file matches")
 
-// Expand returns the paths that a pattern matches, sorted within each folder. A path that has
+// glob returns the paths that a pattern matches, sorted within each folder. A path that has
 // no wildcard, or that exists, stands for itself.
 //
 // As is usual on Windows, case is ignored, brackets have no meaning, and a final ".*" also
 // matches names without a dot. Wildcards do not match hidden files, unless the pattern of the
 // name begins with a dot.
-func Expand(pattern string) ([]string, error) {
+func glob(pattern string) ([]string, error) {
 	if !hasWildcard(pattern) || exists(pattern) {
 		return []string{pattern}, nil
 	}
 	volume := filepath.VolumeName(pattern)
-	paths, err := expand(volume, pattern[len(volume):])
+	paths, err := expandBelow(volume, pattern[len(volume):])
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", pattern, err)
 	case len(paths) == 0:
-		return nil, fmt.Errorf("%w %s", ErrNoMatch, pattern)
+		return nil, fmt.Errorf("%w %s", errNoMatch, pattern)
 	}
 	return paths, nil
 }
@@ -48,8 +47,8 @@ func exists(path string) bool {
 // separators are the characters that end the name of a folder.
 const separators = "/" + string(filepath.Separator)
 
-// expand returns the existing paths that consist of prefix and a match of pattern.
-func expand(prefix, pattern string) ([]string, error) {
+// expandBelow returns the existing paths that consist of prefix and a match of pattern.
+func expandBelow(prefix, pattern string) ([]string, error) {
 	wild := strings.IndexAny(pattern, "*?")
 	if wild < 0 {
 		if !exists(prefix + pattern) {
@@ -70,10 +69,10 @@ func expand(prefix, pattern string) ([]string, error) {
 	rest := pattern[end:]
 	var paths []string
 	for _, name := range names {
-		if rest != "" && !isFolder(dir+name) {
+		if rest != "" && !isDirectory(dir+name) {
 			continue
 		}
-		found, err := expand(dir+name, rest)
+		found, err := expandBelow(dir+name, rest)
 		if err != nil {
 			return nil, err
 		}
@@ -82,7 +81,7 @@ func expand(prefix, pattern string) ([]string, error) {
 	return paths, nil
 }
 
-func isFolder(path string) bool {
+func isDirectory(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
 }
@@ -96,7 +95,7 @@ func matchingNames(dir, pattern string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	matcher, err := compile(pattern)
+	matcher, err := compilePattern(pattern)
 	if err != nil {
 		return nil, err
 	}
@@ -114,8 +113,8 @@ func matchingNames(dir, pattern string) ([]string, error) {
 	return names, nil
 }
 
-// compile translates the pattern of a name to a regular expression.
-func compile(pattern string) (*regexp.Regexp, error) {
+// compilePattern translates the pattern of a name to a regular expression.
+func compilePattern(pattern string) (*regexp.Regexp, error) {
 	extension := ""
 	if stem, ok := strings.CutSuffix(pattern, ".*"); ok && stem != "" {
 		pattern = stem

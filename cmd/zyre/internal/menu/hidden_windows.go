@@ -1,4 +1,4 @@
-package wildcard
+package menu
 
 import (
 	"io/fs"

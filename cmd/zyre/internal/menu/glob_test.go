@@ -1,4 +1,4 @@
-package wildcard
+package menu
 
 import (
 	"errors"
@@ -24,7 +24,7 @@ func enterFolderWith(t *testing.T, files ...string) {
 	}
 }
 
-func TestExpand(t *testing.T) {
+func TestGlob(t *testing.T) {
 	enterFolderWith(t, "a.jpg", "B.JPG", "[1].png", "1.png", "é.txt", "notes", ".env", "x/c.jpg", "y/c.jpg", "y/d.txt", ".git/c.jpg")
 	for pattern, want := range map[string]string{
 		"*.jpg":     "B.JPG a.jpg",
@@ -47,17 +47,17 @@ func TestExpand(t *testing.T) {
 		"missing/*": "",
 		"*/missing": "",
 	} {
-		got, err := Expand(pattern)
+		got, err := glob(pattern)
 		if !slices.Equal(got, strings.Fields(want)) {
 			t.Errorf("%s: got %q (%v), want %s", pattern, got, err, want)
 		}
-		if errors.Is(err, ErrNoMatch) != (want == "") {
+		if errors.Is(err, errNoMatch) != (want == "") {
 			t.Errorf("%s: got the error %v", pattern, err)
 		}
 	}
 }
 
-func TestExpandOfAnAbsolutePath(t *testing.T) {
+func TestGlobOfAnAbsolutePath(t *testing.T) {
 	enterFolderWith(t, "a.jpg")
 	dir, err := os.Getwd()
 	if err != nil {
@@ -68,19 +68,19 @@ func TestExpandOfAnAbsolutePath(t *testing.T) {
 		dirs = append(dirs, `\\?\`+dir)
 	}
 	for _, dir := range dirs {
-		got, err := Expand(filepath.Join(dir, "*.jpg"))
+		got, err := glob(filepath.Join(dir, "*.jpg"))
 		if want := filepath.Join(dir, "a.jpg"); !slices.Equal(got, []string{want}) {
 			t.Errorf("got %q (%v), want %s", got, err, want)
 		}
 	}
 }
 
-func TestAnExistingNameIsNoPattern(t *testing.T) {
+func TestGlobKeepsAnExistingName(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows cannot create such a file")
 	}
 	enterFolderWith(t, "what?", "whats")
-	if got, err := Expand("what?"); !slices.Equal(got, []string{"what?"}) {
+	if got, err := glob("what?"); !slices.Equal(got, []string{"what?"}) {
 		t.Errorf("got %q (%v)", got, err)
 	}
 }

@@ -1,5 +1,6 @@
 // Package goroutine identifies goroutines. A Close method that waits for handlers uses it to
-// notice that one of them is its caller, which it would await forever.
+// notice that one of them is its caller, which it would await forever. Mutex does the
+// same for callbacks that run under a lock.
 package goroutine
 
 import (

@@ -57,6 +57,9 @@ type lifecycle struct {
 // can be passed. The node has ended in either case. Close may be called several times, also
 // concurrently: every call waits for the end, and only the first returns ErrUnconfirmed.
 func (n *Node) Close(ctx context.Context) error {
+	if n.mu.Reentered() {
+		return ErrInCallback
+	}
 	first := !n.called.Swap(true)
 	n.stop(false)
 	if n.flushed(ctx) {
@@ -189,6 +192,7 @@ func (n *Node) shutdown() {
 	if w := n.swimmer(); w != nil {
 		w.swim.Wait()
 	}
+	n.mu.StopWatchdog()
 	n.asyncLog.close(context.Background())
 	close(n.done)
 }

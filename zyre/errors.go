@@ -29,4 +29,7 @@ var (
 	// ErrSlowPeer means that the queue of a peer was full until the context
 	// ended. The same error also matches the error of the context.
 	ErrSlowPeer = node.ErrSlowPeer
+	// ErrInCallback means that a Handle function or an Observer called the node,
+	// which would deadlock. Any method that returns an error may return it.
+	ErrInCallback = errors.New("zyre: a Handle function or Observer must not call the node: call it from another goroutine")
 )

@@ -5,61 +5,71 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/link"
 )
 
 // layer is a function that receives the messages with one prefix.
 type layer struct {
-	prefix string
-	take   func(*Event)
+	prefix  string
+	take    func(*Event)
+	stopped atomic.Bool // set by stop, which cannot change the list if a callback calls it
 }
 
 // layerList has the layers of a node. It is never changed, so that it can be read without
 // a lock.
 type layerList []*layer
 
-// Handle gives whispers and shouts whose first frame begins with prefix to f from now on,
-// instead of to Recv. So protocols above ZRE can share a node: each takes its own messages,
-// and the application receives what is left.
+// Handle passes whispers and shouts whose first frame starts with prefix to f instead of Recv. This
+// lets protocols on top of ZRE share a node: each handles its own messages, and the application
+// receives the rest.
 //
-// f is called like the functions of an Observer, in one order with its events, while the
-// node waits: it must return at once, and must not call the node. It may keep the event.
-// Its messages do not count against Limits.EventMsgs and EventBytes, so f has to bound
-// what it keeps.
+// f follows the rules of an [Observer], and is called in order with its events: it must return
+// quickly, and must not call the node. To reply, pass the event to another goroutine. f may keep the
+// event. Its messages do not count against Limits.EventMsgs and EventBytes, so f must limit what it
+// keeps.
 //
-// After stop returns, f is not called again. stop may be called more than once, and not
-// by f. The error says that prefix is empty, or that it and the prefix of another layer
-// begin with each other.
+// After stop returns, f is not called again. stop may be called more than once, and from f. Handle
+// returns an error if prefix is empty, or if it overlaps with a prefix that is already handled.
 func (n *Node) Handle(prefix string, f func(ev *Event)) (stop func(), err error) {
+	if n.mu.Reentered() {
+		return nil, ErrInCallback
+	}
 	if prefix == "" {
 		return nil, errors.New("zyre: Handle needs a prefix of at least one byte")
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	var all layerList
-	if old := n.layers.Load(); old != nil {
-		all = slices.Clone(*old)
-	}
+	all := n.activeLayers()
 	for _, l := range all {
 		if strings.HasPrefix(l.prefix, prefix) || strings.HasPrefix(prefix, l.prefix) {
 			return nil, fmt.Errorf("zyre: cannot handle messages that begin with %q: another layer handles %q", prefix, l.prefix)
 		}
 	}
-	mine := &layer{prefix, f}
+	mine := &layer{prefix: prefix, take: f}
 	all = append(all, mine)
 	n.layers.Store(&all)
 	return func() { n.removeLayer(mine) }, nil
 }
 
+// activeLayers returns a new list of the layers that were not stopped.
+func (n *Node) activeLayers() layerList {
+	all := n.layers.Load()
+	if all == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(*all), func(l *layer) bool { return l.stopped.Load() })
+}
+
 func (n *Node) removeLayer(l *layer) {
+	l.stopped.Store(true)
+	if n.mu.InCallback() {
+		return // the next change of the list removes it
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	old := n.layers.Load()
-	if old == nil {
-		return
-	}
-	left := slices.DeleteFunc(slices.Clone(*old), func(other *layer) bool { return other == l })
+	left := n.activeLayers()
 	if len(left) == 0 {
 		n.layers.Store(nil)
 		return
@@ -78,7 +88,7 @@ func (all *layerList) of(content [][]byte) *layer {
 // ofFrame returns the layer that takes a message with this first frame, or nil.
 func (all *layerList) ofFrame(first []byte) *layer {
 	for _, l := range *all {
-		if n := len(l.prefix); len(first) >= n && string(first[:n]) == l.prefix {
+		if n := len(l.prefix); len(first) >= n && string(first[:n]) == l.prefix && !l.stopped.Load() {
 			return l
 		}
 	}

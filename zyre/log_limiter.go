@@ -16,15 +16,19 @@ const noteBurst = 3
 
 // logLimiter logs the notes of the engine, each text at a limited rate.
 type logLimiter struct {
-	log *slog.Logger
+	log          *slog.Logger
+	isConfigured bool // the application has set Config.Logger
 
 	mu   sync.Mutex
 	rate loglimit.Limiter[string] // by text; guarded by mu
 }
 
 func newLogLimiter(log *slog.Logger, id ID, name string) *logLimiter {
-	log = cmp.Or(log, slog.New(slog.DiscardHandler))
-	return &logLimiter{log: log.With("node", name, "id", id.String()), rate: loglimit.Limiter[string]{Burst: noteBurst}}
+	return &logLimiter{
+		log:          cmp.Or(log, slog.New(slog.DiscardHandler)).With("node", name, "id", id.String()),
+		isConfigured: log != nil,
+		rate:         loglimit.Limiter[string]{Burst: noteBurst},
+	}
 }
 
 // write logs a note unless its text is too frequent: at level WARN if a person has to

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -60,8 +61,8 @@ type Node struct {
 	beaconMu sync.Mutex
 
 	// mu guards the fields below. It is locked for a call of the engine and the effects
-	// of that call, and never while anything blocks.
-	mu sync.Mutex
+	// of that call, and never while anything blocks. Callbacks run under it: see callback.go.
+	mu goroutine.Mutex
 	lifecycle
 	engineDriver
 	linkTable
@@ -174,6 +175,9 @@ func (n *Node) Leader(group string) (ID, bool) {
 
 // do gives the engine a command that never has to wait for room.
 func (n *Node) do(c node.Command) error {
+	if n.mu.Reentered() {
+		return ErrInCallback
+	}
 	n.mu.Lock()
 	defer n.unlock()
 	return n.request(c)

@@ -2,14 +2,25 @@ package zyre
 
 import (
 	"slices"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// Observer watches what a node does, for logs and metrics. It does not take
-// events away from the application. The node calls the functions one at a time,
-// in the order of what happened, and waits for them: they must return at once,
-// and must not call the node. Each of them may be nil.
+// Observer monitors a node, for logs and metrics. The application still receives
+// all events. Any of the functions may be nil.
+//
+// The node calls the functions one at a time and in order, while it is locked. They
+// must return quickly, and must not call the node, except to stop an Observer or a
+// Handle function. Pass other work to another goroutine. The node logs these
+// mistakes as errors, to Config.Logger or else to slog.Default:
+//
+//   - Calling the node. Methods that send, wait, join, leave, connect or close return
+//     ErrInCallback. Other methods, such as Peers, abort the function with a panic
+//     that the node recovers. The node keeps running.
+//   - Panicking. The node recovers and keeps running.
+//   - Blocking for more than a second or two. The node is frozen, and even Close
+//     waits, until the function returns.
 type Observer struct {
 	// Event is called for every event but Whisper and Shout, as soon as the
 	// application can receive it. The last one is Stop. ev is only valid during
@@ -37,51 +48,72 @@ type Message struct {
 	Bytes  int       // bytes of content
 }
 
+// observer is a registered Observer.
+type observer struct {
+	Observer
+	stopped atomic.Bool // set by stop, which cannot change the list if a callback calls it
+}
+
 // observerList has the observers of the node. Guarded by Node.mu.
 type observerList struct {
-	observers        []*Observer
+	observers        []*observer
 	observesMessages bool // any observer has a Message function
 }
 
-// Observe calls the functions of o for what the node does from now on. The
-// returned function ends that: after it returns, no function of o is called
-// again. It may be called more than once, but not by o.
+// Observe registers o until stop is called. After stop returns, no function of o is
+// called again. stop may be called more than once, and from a function of o.
 func (n *Node) Observe(o Observer) (stop func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	added := &observer{Observer: o}
 	if o.Present {
-		n.notifyPresent(&o)
+		n.notifyPresent(added)
 	}
-	n.observe(append(slices.Clone(n.observers), &o))
+	n.observers = append(n.observers, added)
+	n.pruneObservers()
 	return func() {
+		added.stopped.Store(true)
+		if n.mu.InCallback() {
+			return // the next change of the list removes it
+		}
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		n.observe(slices.DeleteFunc(slices.Clone(n.observers), func(other *Observer) bool { return other == &o }))
+		n.pruneObservers()
 	}
 }
 
-// notifyPresent passes the present groups and peers to o. The caller must hold mu.
-func (n *Node) notifyPresent(o *Observer) {
-	if o.Group != nil {
-		for _, group := range n.engine.Groups() {
-			o.Group(Join, group)
-		}
+// notifyPresent passes the current groups and peers to o. The caller must hold mu.
+func (n *Node) notifyPresent(o *observer) {
+	for _, group := range n.engine.Groups() {
+		n.callGroup(o, Join, group)
 	}
 	if o.Event == nil {
 		return
 	}
 	for _, p := range n.engine.Peers() {
-		o.Event(&Event{Kind: Enter, Peer: p.ID, Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint})
+		n.callEvent(o, &Event{Kind: Enter, Peer: p.ID, Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint})
 		for _, group := range p.Groups {
-			o.Event(&Event{Kind: Join, Peer: p.ID, Name: p.Name, Group: group})
+			n.callEvent(o, &Event{Kind: Join, Peer: p.ID, Name: p.Name, Group: group})
 		}
 	}
 }
 
-// observe replaces the observers. The caller must hold mu.
-func (n *Node) observe(all []*Observer) {
-	n.observers = all
-	n.observesMessages = slices.ContainsFunc(all, func(o *Observer) bool { return o.Message != nil })
+func (n *Node) callEvent(o *observer, ev *Event) {
+	if o.Event != nil && !o.stopped.Load() {
+		n.mu.Call(func() { o.Event(ev) })
+	}
+}
+
+func (n *Node) callGroup(o *observer, kind EventKind, group string) {
+	if o.Group != nil && !o.stopped.Load() {
+		n.mu.Call(func() { o.Group(kind, group) })
+	}
+}
+
+// pruneObservers removes the observers that were stopped. The caller must hold mu.
+func (n *Node) pruneObservers() {
+	n.observers = slices.DeleteFunc(n.observers, func(o *observer) bool { return o.stopped.Load() })
+	n.observesMessages = slices.ContainsFunc(n.observers, func(o *observer) bool { return o.Message != nil })
 }
 
 // dispatch passes events to observers and messages to layers, in one order. It returns
@@ -94,7 +126,7 @@ func (n *Node) dispatch(events []Event) []Event {
 		n.notifyEvent(ev)
 		if l := layers.of(ev.Frames); l != nil {
 			taken := *ev
-			l.take(&taken)
+			n.mu.Call(func() { l.take(&taken) })
 			continue
 		}
 		if left < i {
@@ -114,17 +146,15 @@ func (n *Node) notifyEvent(ev *Event) {
 		return
 	}
 	for _, o := range n.observers {
-		if o.Event != nil {
-			o.Event(ev)
-		}
+		n.callEvent(o, ev)
 	}
 }
 
 // notifyMessage passes a message to the observers. The caller must hold mu.
 func (n *Node) notifyMessage(m Message) {
 	for _, o := range n.observers {
-		if o.Message != nil {
-			o.Message(m)
+		if o.Message != nil && !o.stopped.Load() {
+			n.mu.Call(func() { o.Message(m) })
 		}
 	}
 }
@@ -143,6 +173,9 @@ func (n *Node) notifyRun(c *chunk, sizes func(i int) (frames, bytes int)) {
 // changeGroup makes the engine join or leave a group, and tells the observers if that
 // changed anything.
 func (n *Node) changeGroup(c node.Command, kind EventKind, group string) error {
+	if n.mu.Reentered() {
+		return ErrInCallback
+	}
 	n.mu.Lock()
 	defer n.unlock()
 	var before []string
@@ -152,9 +185,7 @@ func (n *Node) changeGroup(c node.Command, kind EventKind, group string) error {
 	err := n.request(c)
 	if len(n.observers) > 0 && len(n.engine.Groups()) != len(before) {
 		for _, o := range n.observers {
-			if o.Group != nil {
-				o.Group(kind, group)
-			}
+			n.callGroup(o, kind, group)
 		}
 	}
 	return err

@@ -189,7 +189,7 @@ func (n *Node) serves(local netip.Addr) bool { return !n.selective || n.beacon.S
 func (n *Node) linkConfig(socket link.SocketType) link.Config {
 	cfg := link.Config{
 		Socket: socket, Identity: zre.AppendIdentity(nil, n.id), Limits: n.limits.link(),
-		Curve: n.curve, Guard: &n.mu, Opening: &link.Opening{Message: n.limits.hello()}, Unfinished: n.unfinished,
+		Curve: n.curve, Guard: &n.mu.Mutex, Opening: &link.Opening{Message: n.limits.hello()}, Unfinished: n.unfinished,
 	}
 	if socket == link.Dealer {
 		cfg.Accept = []link.SocketType{link.Router}

@@ -38,6 +38,9 @@ type sendScratch struct {
 // also matches ErrSlowPeer if ctx ended while the queue was full. After an
 // error the message is not sent, and later messages are not affected.
 func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
+	if n.mu.Reentered() {
+		return ErrInCallback
+	}
 	if ctx.Err() == nil && n.append(peer, frames) {
 		return nil
 	}
@@ -107,6 +110,9 @@ func (n *Node) append(peer ID, frames [][]byte) bool {
 // The error matches ErrInvalidGroup, ErrTooLarge, ErrClosed, or ctx.Err(). It
 // also matches ErrSlowPeer if ctx ended while a queue was full.
 func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error {
+	if n.mu.Reentered() {
+		return ErrInCallback
+	}
 	waited, err := n.retryWhileFull(ctx, ID{}, func() error {
 		n.shout = node.ShoutTo{Group: group, Content: n.content(frames)}
 		err := n.request(&n.shout)
@@ -130,6 +136,9 @@ func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error 
 // The frames may be reused once the call returns. The error matches ErrInvalidGroup,
 // ErrTooLarge or ErrClosed; the message was then sent to no member.
 func (n *Node) TryShout(group string, frames ...[]byte) (missed []ID, err error) {
+	if n.mu.Reentered() {
+		return nil, ErrInCallback
+	}
 	n.mu.Lock()
 	defer n.unlock()
 	n.shout = node.ShoutTo{Group: group, Content: n.content(frames), Partial: true}
@@ -154,6 +163,9 @@ func (n *Node) TryShout(group string, frames ...[]byte) (missed []ID, err error)
 // sent. ErrSlowPeer means that a member misses this message, because the keys that
 // wait for it exceed Limits.QueueMsgs or QueueBytes. The other members get it.
 func (n *Node) ShoutLatest(group, key string, frames ...[]byte) error {
+	if n.mu.Reentered() {
+		return ErrInCallback
+	}
 	n.mu.Lock()
 	defer n.unlock()
 	defer n.release()

@@ -62,6 +62,9 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // OnShutdown, which would wait for itself: it returns nil immediately, and the shutdown continues
 // in the background.
 func (n *Node) Shutdown(ctx context.Context) error {
+	if n.mu.Reentered() {
+		return ErrInCallback
+	}
 	s := &n.teardown
 	inCallback := s.closers.Inside() || hooks.LayersOf(n).InCallback()
 	first := false

@@ -62,6 +62,9 @@ func (n *Node) WaitGroup(ctx context.Context, group string, count int) ([]Peer, 
 // WaitFor calls what on the caller's goroutine, and what may call the methods
 // of the node. The error is ErrClosed or ctx.Err().
 func (n *Node) WaitFor(ctx context.Context, what func() bool) error {
+	if n.mu.Reentered() {
+		return ErrInCallback
+	}
 	for {
 		if err := ctx.Err(); err != nil {
 			return err

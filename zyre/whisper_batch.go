@@ -13,6 +13,9 @@ import (
 // It returns the number of messages that were queued. If that is not all of
 // them, the error is that of Whisper for the next message.
 func (n *Node) WhisperBatch(ctx context.Context, peer ID, messages ...[][]byte) (int, error) {
+	if n.mu.Reentered() {
+		return 0, ErrInCallback
+	}
 	sent := 0
 	for {
 		if err := ctx.Err(); err != nil {

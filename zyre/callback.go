@@ -1,0 +1,46 @@
+package zyre
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/goroutine"
+)
+
+// Handle functions and observers run under Node.mu, and must be called through Node.mu.Call. If one
+// of them calls a method that locks, Lock abandons the callback instead of deadlocking. Methods
+// with an error result check Node.mu.Reentered first, and return ErrInCallback.
+
+// faultTexts contains the log message for each mistake of a callback.
+var faultTexts = [...]string{
+	goroutine.Reentered: "a Handle function or Observer called the node, and the call was refused: " +
+		"pass the event to another goroutine, and call the node from there",
+	goroutine.Panicked: "a Handle function or Observer panicked",
+	goroutine.Blocked: "a Handle function or Observer is blocked, and the node is frozen until it returns: " +
+		"pass the event to another goroutine, and do slow work there",
+}
+
+// logFault logs a mistake of a callback, at a limited rate and without blocking.
+func (l *logLimiter) logFault(fault goroutine.Fault, detail string) {
+	text := faultTexts[fault]
+	l.mu.Lock()
+	suppressed, ok := l.rate.Allow(text, time.Now())
+	l.mu.Unlock()
+	if !ok {
+		return
+	}
+	var attrs []slog.Attr
+	if detail != "" {
+		attrs = append(attrs, slog.String("stack", detail))
+	}
+	if suppressed > 0 {
+		attrs = append(attrs, slog.Int("suppressed", suppressed))
+	}
+	if l.isConfigured {
+		l.log.LogAttrs(context.Background(), slog.LevelError, text, attrs...)
+		return
+	}
+	// A bug in the program must not go unnoticed because it has no logger. The default one may block.
+	go slog.LogAttrs(context.Background(), slog.LevelError, "zyre: "+text, attrs...)
+}

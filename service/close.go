@@ -270,14 +270,6 @@ func (m *Mesh) change() {
 	}
 }
 
-// detach ends the connection with the node.
-func (m *Mesh) detach() {
-	for _, stop := range m.stop {
-		stop()
-	}
-	m.halt()
-}
-
 // end cancels all handlers and calls.
 func (m *Mesh) end() {
 	m.mu.Lock()
@@ -295,6 +287,7 @@ func (m *Mesh) end() {
 
 // halt ends all goroutines and the alarm. It does not call the node.
 func (m *Mesh) halt() {
+	attached.CompareAndDelete(m.node, m)
 	m.end()
 	m.endSending()
 	m.mu.Lock()

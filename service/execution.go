@@ -3,11 +3,8 @@ package service
 import (
 	"context"
 	"errors"
-	"fmt"
-	"runtime/debug"
-	"time"
 
-	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
@@ -27,7 +24,11 @@ type execution struct {
 func newExecution(m *Mesh, r *engine.Run) *execution {
 	x := &execution{mesh: m, service: r.Offer.Ref.(*Service), engineRun: r}
 	// A child of m.ctx would cost two locks and a map entry, so Mesh.end cancels this one.
-	x.ctx, x.cancel = context.WithCancel(context.Background())
+	if deadline := r.Deadline(); deadline != mono.Never {
+		x.ctx, x.cancel = context.WithTimeout(context.Background(), deadline.Sub(m.clock.Now()))
+	} else {
+		x.ctx, x.cancel = context.WithCancel(context.Background())
+	}
 	if m.ctx.Err() != nil {
 		x.cancel()
 	}
@@ -43,33 +44,9 @@ func (x *execution) run() ([]byte, *Failure) {
 	}
 	x.mesh.mu.Unlock()
 	defer x.mesh.mu.Lock()
-	began := time.Now()
+	defer x.cancel()
 	x.request = Request{Name: r.Name, Key: r.Key, Caller: r.Caller, CallerKey: r.CallerKey, Body: r.Body, exec: x}
-	body, err := x.call(&x.request)
-	failure := failureOf(err)
-	if failure != engine.Busy {
-		x.service.figures.add(time.Since(began), err)
-	}
-	x.cancel()
-	return body, failure
-}
-
-// failureOf returns what the caller is told about the error of a handler.
-func failureOf(err error) *Failure {
-	if err == nil {
-		return nil
-	}
-	_, nested := errors.AsType[*callError](err)
-	if errors.Is(err, ErrBusy) && !nested {
-		return engine.Busy
-	}
-	failure, ok := errors.AsType[*Failure](err)
-	// A refusal by the rules would tell the caller that this handler has not run.
-	passesRefusal := nested && errors.Is(err, access.ErrDenied)
-	if !ok || passesRefusal || failure.Code < 400 || failure.Code > 599 {
-		return &Failure{Code: engine.CodeFailed, Text: err.Error()}
-	}
-	return failure
+	return x.call()
 }
 
 // finish sends the answer, or leaves that to other goroutines. The caller must hold mu,
@@ -100,17 +77,6 @@ func (x *execution) finish(body []byte, failure *Failure) {
 			m.mu.Lock()
 		}
 	}
-}
-
-// call makes a panic of the handler a failure of this call only.
-func (x *execution) call(r *Request) (body []byte, err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			x.mesh.log.Error("a service handler panicked", "service", r.Name, "panic", p, "stack", string(debug.Stack()))
-			err = fmt.Errorf("the handler panicked: %v", p)
-		}
-	}()
-	return x.service.handler(x.ctx, r)
 }
 
 // maxBatch is how many pieces are sent together.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -43,7 +44,7 @@ func (m *Mesh) Instances(name string) []Instance {
 		m.mu.Unlock()
 		if ok {
 			in.Version = known.Version
-			in.Metadata = known.Metadata
+			in.Metadata = maps.Clone(known.Metadata)
 			continue
 		}
 		wait.Go(func() {
@@ -57,7 +58,7 @@ func (m *Mesh) Instances(name string) []Instance {
 			}
 			m.mu.Lock()
 			if _, there := m.engine.Instances(name)[in.Peer]; there {
-				m.details[key] = *in
+				m.details[key] = Instance{Version: in.Version, Metadata: maps.Clone(in.Metadata)}
 			}
 			m.mu.Unlock()
 		})
@@ -127,14 +128,14 @@ type figures struct {
 	processing       time.Duration
 }
 
-func (f *figures) add(took time.Duration, err error) {
+func (f *figures) add(took time.Duration, failed bool, text string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.requests++
 	f.processing += took
-	if err != nil {
+	if failed {
 		f.errors++
-		f.last = err.Error()
+		f.last = text
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -66,13 +68,19 @@ func Waiting(n int) ServeOption {
 
 // Also offers the handler under other endpoints of the same service too. All of them
 // share its limits and its queue; Request.Name says which one was called.
-func Also(endpoints ...string) ServeOption { return func(s *Service) { s.also = endpoints } }
+func Also(endpoints ...string) ServeOption {
+	endpoints = slices.Clone(endpoints)
+	return func(s *Service) { s.also = endpoints }
+}
 
 // Version is told to peers that ask for it.
 func Version(v string) ServeOption { return func(s *Service) { s.version = v } }
 
 // Metadata is told to peers that ask for it.
-func Metadata(md map[string]string) ServeOption { return func(s *Service) { s.metadata = md } }
+func Metadata(md map[string]string) ServeOption {
+	md = maps.Clone(md)
+	return func(s *Service) { s.metadata = md }
+}
 
 // Service is one endpoint that this node offers.
 type Service struct {
@@ -110,6 +118,9 @@ func CheckName(name string) error {
 func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, error) {
 	if err := CheckName(name); err != nil {
 		return nil, err
+	}
+	if h == nil {
+		return nil, fmt.Errorf("service %q: the handler is nil", name)
 	}
 	service, _, _ := engine.Split(name)
 	s := &Service{mesh: m, name: name, version: "0.0.0", handler: h}

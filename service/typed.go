@@ -9,6 +9,9 @@ import (
 // Func makes a handler of a function on values that travel as JSON. A request that is no
 // JSON of type In fails with code 400.
 func Func[In, Out any](f func(context.Context, In) (Out, error)) Handler {
+	if f == nil {
+		return nil // Serve reports it.
+	}
 	return func(ctx context.Context, r *Request) ([]byte, error) {
 		var in In
 		if err := json.Unmarshal(r.Body, &in); err != nil {

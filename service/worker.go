@@ -53,7 +53,7 @@ func (m *Mesh) work() {
 	defer func() {
 		delete(m.callbacks, id)
 		if x := self.running; x != nil { // The handler has called runtime.Goexit.
-			x.finish(nil, &Failure{Code: engine.CodeFailed, Text: "the handler has ended its goroutine"})
+			x.finish(nil, &Failure{Code: engine.CodeFailed, Text: errGoexit.Error()})
 		}
 	}()
 	for more := true; more; more = m.rest() {
@@ -100,4 +100,12 @@ func (m *Mesh) enterCallback(id goroutine.ID) (leave func()) {
 	}
 	m.callbacks[id] = new(callback)
 	return func() { delete(m.callbacks, id) }
+}
+
+// inCallback reports whether the calling goroutine runs a handler or the loop of a Stream.
+func (m *Mesh) inCallback() bool {
+	caller := goroutine.Current()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.callbacks[caller] != nil
 }

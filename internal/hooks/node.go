@@ -1,6 +1,10 @@
 package hooks
 
-import "github.com/zyremesh/go-zyre/internal/access"
+import (
+	"context"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+)
 
 // Node contains the hooks of a zyre.Node.
 type Node struct {
@@ -15,6 +19,8 @@ type Node struct {
 	IsConnecting func() bool
 	// Layers contains what Node.Shutdown closes.
 	Layers *Layers
+	// Ended is canceled when the node has stopped, before Close returns.
+	Ended context.Context
 }
 
 // Guard returns the guard of a zyre.Node, or nil if the node has no security.

@@ -51,6 +51,11 @@ type Call struct {
 	timer   timer
 	ends    mono.Time // end of req.Timeout, counted from the first Pull
 
+	lacking    []zre.ID  // instances that lacked the endpoint since the last pause
+	probing    bool      // the answer under way is that of probeEndpoint
+	sentAt     mono.Time // when the last CALL was sent
+	searchEnds mono.Time // when it fails if all instances lack the endpoint; 0 until one does
+
 	window int64 // credit that is under way at most
 	share  int64 // the part of the window that counts against Limits.PeerCredit
 	left   int64 // credit that the instance has left
@@ -91,9 +96,8 @@ func (e *Engine) Call(req Request) (*Call, error) {
 	case len(req.Lines) > wire.MaxHead/2:
 		return nil, fmt.Errorf("the lines of a request have %d bytes: want at most %d", len(req.Lines), wire.MaxHead/2)
 	}
-	e.calls++
-	c := &Call{req: req, name: name, number: e.calls, backoff: firstBackoff}
-	c.id = string(strconv.AppendUint(append(make([]byte, 0, maxID), e.idPrefix...), c.number, 10))
+	c := &Call{req: req, name: name, id: e.newID(), backoff: firstBackoff}
+	c.number = e.calls
 	c.timer.owner = c
 	if req.Stream && req.Idempotent {
 		c.output = newOutput()
@@ -101,10 +105,17 @@ func (e *Engine) Call(req Request) (*Call, error) {
 	return c, nil
 }
 
+// newID returns an ID that no call has used.
+func (e *Engine) newID() string {
+	e.calls++
+	return string(strconv.AppendUint(append(make([]byte, 0, maxID), e.idPrefix...), e.calls, 10))
+}
+
 // wait begins to wait for an instance.
 func (e *Engine) wait(c *Call) {
 	c.phase = callWaiting
 	c.lost = false
+	c.probing = false
 	c.at = nil
 	c.peer = nil
 	c.answer = nil
@@ -147,9 +158,15 @@ func (e *Engine) Unsent(m Message) {
 
 // refused has a call look for another instance.
 func (e *Engine) refused(c *Call) {
+	c.busy = append(c.busy, c.peer.id)
+	c.searchEnds = 0 // A busy instance may have the endpoint.
+	e.retry(c)
+}
+
+// retry takes back an attempt that has not run.
+func (e *Engine) retry(c *Call) {
 	e.release(c)
 	e.homes.refused(c)
-	c.busy = append(c.busy, c.peer.id)
 	e.wait(c)
 	e.fx.Wake = append(e.fx.Wake, c)
 }
@@ -174,14 +191,16 @@ func (c *Call) Piece() ([]byte, bool) {
 	return p.body, true
 }
 
-// Waits returns why no instance has the call: ErrBusy, or an error that matches ErrNoInstance.
-// It returns nil if one has it, or if it has ended.
+// Waits returns why no instance has the call: ErrBusy, a Failure with CodeNoEndpoint, or an error
+// that matches ErrNoInstance. It returns nil if one has it, or if it has ended.
 func (c *Call) Waits() error {
 	switch {
 	case c.phase != callWaiting:
 		return nil
 	case c.barred != nil:
 		return c.barred
+	case len(c.busy) == 0 && len(c.lacking) > 0:
+		return noEndpoint()
 	case len(c.busy) > 0 || c.backoff > firstBackoff:
 		return ErrBusy
 	}
@@ -206,6 +225,7 @@ func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error)
 // expired ends a pause after which busy instances are asked again.
 func (c *Call) expired(e *Engine, _ mono.Time) {
 	c.busy = c.busy[:0]
+	c.lacking = c.lacking[:0]
 	e.fx.Wake = append(e.fx.Wake, c)
 }
 
@@ -234,7 +254,7 @@ func (e *Engine) end(c *Call, err error) {
 	if c.phase == callEnded {
 		return
 	}
-	if c.doubt && (err == ErrBusy || err == ErrNoInstance || isRefusal(err)) {
+	if c.doubt && deniesRun(err) {
 		err = fmt.Errorf("%w; it was not repeated: %v", ErrInDoubt, err)
 	}
 	if c.phase == callSent {
@@ -245,6 +265,11 @@ func (e *Engine) end(c *Call, err error) {
 	c.phase = callEnded
 	c.err = err
 	e.fx.Wake = append(e.fx.Wake, c)
+}
+
+// deniesRun reports whether err tells the caller that its call has not run.
+func deniesRun(err error) bool {
+	return err == ErrBusy || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
 }
 
 // instanceExited notes that no answer will come. Whether the call may have run is known

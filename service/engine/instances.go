@@ -23,6 +23,8 @@ type instance struct {
 	key   curve.Key
 	calls int  // calls of this node that are under way there
 	late  bool // a call ran out of time here, and nothing was heard since
+
+	missing map[string]mono.Time // endpoints that it lacked, and until when to avoid it for them
 }
 
 // Joined reports that a peer offers a service.
@@ -97,7 +99,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 		e.end(c, f)
 		return Message{}, false
 	}
-	in := e.pick(c)
+	in := e.pick(now, c)
 	if in == nil {
 		if c.element == nil {
 			c.service = e.service(c.name)
@@ -107,6 +109,8 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 			return Message{}, false
 		}
 		switch {
+		case len(c.busy) == 0 && len(c.lacking) > 0:
+			e.awaitEndpoint(now, c)
 		case len(c.busy) == 0 && (c.req.NoWait || e.stopped):
 			e.end(c, ErrNoInstance)
 		case len(c.busy) > 0 && c.req.NoWait:
@@ -124,6 +128,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	c.at = in
 	c.peer = e.peer(in.id)
 	c.sentTo = in.id
+	c.sentAt = now
 	in.calls++
 	c.peer.calls[c.id] = c
 	e.homes.sent(c, e.cfg.Limits.Keys)
@@ -140,18 +145,38 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	return Message{in.id, wire.AppendBody(append(b, c.req.Lines...), c.req.Body), c}, true
 }
 
-// pick draws two instances and returns the one with fewer of our calls. One that was
-// late is taken only if all were.
-func (e *Engine) pick(c *Call) *instance {
+// rank orders the instances for a call. Lower ranks are tried first.
+type rank uint8
+
+const (
+	rankGood    rank = iota
+	rankLate         // a call timed out there
+	rankLacking      // it recently lacked the endpoint
+	ranks
+)
+
+func (in *instance) rank(now mono.Time, name string) rank {
+	switch {
+	case in.lacks(now, name):
+		return rankLacking
+	case in.late:
+		return rankLate
+	}
+	return rankGood
+}
+
+// pick draws two instances of the best rank, and returns the one with fewer of our calls.
+func (e *Engine) pick(now mono.Time, c *Call) *instance {
 	s := e.services[c.name]
 	if s == nil {
 		return nil
 	}
 	usable := e.usable(c, s)
 	to := e.homes.receiver(c, usable)
-	for _, late := range [...]bool{false, true} {
+	for wanted := range ranks {
 		fits := func(in *instance) bool {
-			return in.late == late && (to.IsZero() || to == in.id) && !slices.Contains(c.busy, in.id)
+			addressed := to.IsZero() || to == in.id
+			return addressed && in.rank(now, c.req.Name) == wanted && !c.hasTried(in)
 		}
 		n := 0
 		for _, in := range usable {

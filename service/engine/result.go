@@ -20,6 +20,9 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 		return
 	}
 	c.at.late = false
+	if e.missedEndpoint(now, c, verb, m) {
+		return
+	}
 	switch verb {
 	case "BUSY":
 		if c.pace.parts {

@@ -132,7 +132,7 @@ func (c *Call) accepts(in *instance) bool {
 func (e *Engine) bar(now mono.Time, c *Call) bool {
 	wasBarred := c.barred != nil
 	c.barred = nil
-	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && len(c.busy) == 0 {
+	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && len(c.busy)+len(c.lacking) == 0 {
 		c.barred = e.refusal(c.service.instances[i].key, denial.Serve, c.req.Name, c.req.Body)
 	}
 	switch {
@@ -151,6 +151,6 @@ func (e *Engine) bar(now mono.Time, c *Call) bool {
 func (e *Engine) hasAlternative(c *Call) bool {
 	s := e.services[c.name]
 	return s != nil && !c.pace.parts && slices.ContainsFunc(e.usable(c, s), func(in *instance) bool {
-		return c.accepts(in) && in.id != c.peer.id && !slices.Contains(c.busy, in.id)
+		return c.accepts(in) && in.id != c.peer.id && !c.hasTried(in)
 	})
 }

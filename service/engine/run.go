@@ -3,6 +3,7 @@ package engine
 import (
 	"crypto/sha256"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -50,6 +51,15 @@ func (r *Run) Line(name string) string {
 	return v
 }
 
+// Deadline returns when the caller of a run that has just begun stops waiting, or mono.Never. A run
+// with a key has no fixed deadline, because a repeated call can extend it.
+func (r *Run) Deadline() mono.Time {
+	if r.Key != "" || len(r.answers) == 0 {
+		return mono.Never
+	}
+	return r.answers[0].deadline
+}
+
 // called takes a CALL.
 func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	id := string(m.ID())
@@ -73,7 +83,7 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	}
 	switch {
 	case o == nil && e.offersAny(service):
-		e.fail(from, id, &Failure{CodeNoEndpoint, "no such endpoint"})
+		e.reply(from, "FAIL", noEndpointText, id, strconv.Itoa(CodeNoEndpoint), notRunWord)
 		return
 	case o == nil || o.draining || !o.hasPlaceFor(from):
 		e.reply(from, "BUSY", "", id)

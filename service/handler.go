@@ -1,0 +1,82 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/service/engine"
+)
+
+var errGoexit = errors.New("the handler called runtime.Goexit")
+
+// requestKey is the context key of a handler's *Request.
+type requestKey struct{}
+
+// RequestOf returns the request of the handler that received ctx, or nil for any other context. It
+// lets the function passed to [Func] identify its caller.
+func RequestOf(ctx context.Context) *Request {
+	r, _ := ctx.Value(requestKey{}).(*Request)
+	return r
+}
+
+// call runs the handler, and turns any mistake in it into a failure of this call only. The methods
+// of the returned error are application code too, so they run under the same recover.
+func (x *execution) call() (body []byte, failure *Failure) {
+	r := &x.request
+	name := r.Name
+	began := time.Now()
+	var text string // the error for $stats
+	returned := false
+	defer func() {
+		if !returned {
+			text = x.mesh.reportCrash(name, recover())
+			failure = &Failure{Code: engine.CodeFailed, Text: text}
+		}
+		if failure != engine.Busy {
+			x.service.figures.add(time.Since(began), failure != nil, text)
+		}
+	}()
+	body, err := x.service.handler(context.WithValue(x.ctx, requestKey{}, r), r)
+	if err != nil {
+		err = errtext.ExplainNil(err)
+		text = err.Error()
+		failure = x.failureOf(err, text)
+	}
+	returned = true
+	return body, failure
+}
+
+// reportCrash logs a panic with value p, or a runtime.Goexit if p is nil, and describes it.
+func (m *Mesh) reportCrash(name string, p any) string {
+	stack := string(debug.Stack())
+	if p == nil {
+		m.log.Error("a service handler called runtime.Goexit", "service", name, "stack", stack)
+		return errGoexit.Error()
+	}
+	m.log.Error("a service handler panicked", "service", name, "panic", p, "stack", stack)
+	return fmt.Sprintf("the handler panicked: %v", p)
+}
+
+// failureOf returns what the caller is told about the error of a handler.
+func (x *execution) failureOf(err error, text string) *Failure {
+	_, nested := errors.AsType[*callError](err)
+	if errors.Is(err, ErrBusy) && !nested {
+		return engine.Busy
+	}
+	// The handler can notice the deadline before the engine does. The caller gets 408 either way.
+	if deadline, ok := x.ctx.Deadline(); ok && !time.Now().Before(deadline) {
+		return &Failure{Code: engine.CodeTimeout, Text: text}
+	}
+	failure, ok := errors.AsType[*Failure](err)
+	// A refusal by the rules would tell the caller that this handler has not run.
+	passesRefusal := nested && errors.Is(err, access.ErrDenied)
+	if !ok || passesRefusal || failure.Code < 400 || failure.Code > 599 {
+		return &Failure{Code: engine.CodeFailed, Text: text}
+	}
+	return failure
+}

@@ -33,7 +33,14 @@ var serviceMutants = []scripted{
 		"service-output-unchecked", "a repeated answer begins like the first", "service/engine/Engine.take",
 		`if !same {`, `if !same && false {`, "service/engine.TestScripts",
 	}, {
-		"service-nested-busy", "a handler that has run is not run again", "service/failureOf",
+		"service-nested-busy", "a handler that has run is not run again", "service/execution.failureOf",
 		`if errors.Is(err, ErrBusy) && !nested {`, `if errors.Is(err, ErrBusy) || nested {`, "service.TestANestedErrorIsAFailure",
+	}, {
+		"service-404-trusted", "a call moves on after a 404 only if no handler has run", "service/engine/Engine.missedEndpoint",
+		`e.probeEndpoint(c)`, `e.skipInstance(now, c)`, "service.TestNested404IsNotRetried",
+	}, {
+		"service-piece-misplaced", "a piece at the wrong offset discards its message", "service/internal/pacer/Pacer.gather",
+		`if m == nil || offset != int64(len(m.data)) || total != m.total || end > total {`,
+		`if m == nil || offset < 0 || total != m.total || end > total {`, "service/internal/pacer.TestScripts",
 	},
 }

@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -54,6 +55,7 @@ type Bridge struct {
 	served        map[string]map[string]*service.Service // by service and full name; belongs to the goroutine of toOffers
 	barred        map[string]bool                        // the full names whose refusal by the rules was logged; belongs to the same
 
+	layer     *hooks.Layer
 	unobserve func()
 	closeOnce sync.Once
 	closed    chan struct{} // is closed when all is freed
@@ -83,7 +85,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 	b := &Bridge{
 		cfg:        cfg,
 		node:       node,
-		log:        cfg.Logger,
+		log:        cmp.Or(cfg.Logger, node.Logger()),
 		uplink:     newUplink(),
 		changed:    make(chan struct{}, 1),
 		fromServer: make(chan *nats.Msg, maxPending),
@@ -96,9 +98,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 		closed:     make(chan struct{}),
 		limiter:    loglimit.Limiter[string]{Burst: logBurst},
 	}
-	if b.log == nil {
-		b.log = slog.New(slog.DiscardHandler)
-	}
+	b.layer = &hooks.Layer{Name: fmt.Sprintf("bridge of site %q", cfg.Site), Close: b.Close}
 	b.moved.L = &b.mu
 	b.ctx, b.end = context.WithCancel(context.Background())
 	nc, err := b.firstClient(ctx)
@@ -112,6 +112,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 		_ = b.Close(ended) // Nothing is under way, and err says more.
 		return nil, fmt.Errorf("bridge: %w", err)
 	}
+	hooks.LayersOf(node).Add(b.layer)
 	return b, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -23,7 +24,7 @@ const freeTime = 500 * time.Millisecond
 // still for 30 s is given up. The node stays open.
 //
 // The error matches zyre.ErrUnconfirmed if shouts or finished answers could not be sent. Further
-// calls of Close wait for the first one, and return nil.
+// calls of Close wait for the first one, and return nil. [zyre.Node.Shutdown] calls Close.
 func (b *Bridge) Close(ctx context.Context) error {
 	select {
 	case <-b.closed:
@@ -36,6 +37,7 @@ func (b *Bridge) Close(ctx context.Context) error {
 		first = true
 		go func() {
 			defer close(b.closed)
+			defer hooks.LayersOf(b.node).Remove(b.layer)
 			err := b.finish(ctx)
 			b.free()
 			result <- err

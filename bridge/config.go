@@ -25,7 +25,7 @@ type Config struct {
 	Import  []string      // services of other sites that this mesh may call
 	Cluster string        // separates the shouts and services of groups of sites that share a server
 	Options []nats.Option // for the connection, such as nats.UserCredentials and nats.RootCAs
-	Logger  *slog.Logger  // if nil, nothing is logged
+	Logger  *slog.Logger  // default: the node's logger
 }
 
 // Check returns an error if the configuration is invalid.

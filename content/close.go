@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -16,6 +17,7 @@ func (c *Content) Close(ctx context.Context) error {
 	c.mu.Lock()
 	first := !c.closed
 	c.closed = true
+	endedWithNode := c.endedWithNode
 	c.mu.Unlock()
 	c.stop()
 	inCallback := c.callbacks.Inside()
@@ -28,6 +30,8 @@ func (c *Content) Close(ctx context.Context) error {
 		}()
 	case first:
 		return c.shutDown(ctx)
+	case endedWithNode && !inCallback:
+		<-c.ended // That waits for no peer, and the program must not exit before temporary files are removed.
 	case !inCallback:
 		select {
 		case <-c.ended:
@@ -37,25 +41,44 @@ func (c *Content) Close(ctx context.Context) error {
 	return nil
 }
 
-// watchCallbacks returns the options with functions that Close recognizes as its callers.
+// closeWithNode runs when c.ctx ends. Unless Close has caused that, the node has stopped, and the
+// servers must not outlive it.
+func (c *Content) closeWithNode() {
+	c.mu.Lock()
+	first := !c.closed
+	c.closed = true
+	c.endedWithNode = first
+	c.mu.Unlock()
+	if !first {
+		return
+	}
+	if err := c.shutDown(c.ctx); err != nil && !errors.Is(err, context.Canceled) {
+		c.log.Warn("files were not closed cleanly", "error", err)
+	}
+}
+
+// watchCallbacks returns the options with functions that Close recognizes as its callers, and whose
+// panics are logged. After a panic, Accept and Ask return false.
 func (c *Content) watchCallbacks(opt Options) Options {
-	watched := opt
-	if opt.Notify != nil {
-		watched.Notify = func(ev Event) {
-			defer c.callbacks.Enter()()
-			opt.Notify(ev)
+	run := func(name string, f func()) {
+		if err := c.callbacks.Run(f); err != nil {
+			c.log.Error("content callback failed", "callback", name, "error", err)
 		}
 	}
+	watched := opt
+	if opt.Notify != nil {
+		watched.Notify = func(ev Event) { run("Notify", func() { opt.Notify(ev) }) }
+	}
 	if opt.Accept != nil {
-		watched.Accept = func(p zyre.Peer) bool {
-			defer c.callbacks.Enter()()
-			return opt.Accept(p)
+		watched.Accept = func(p zyre.Peer) (ok bool) {
+			run("Accept", func() { ok = opt.Accept(p) })
+			return ok
 		}
 	}
 	if opt.Ask != nil {
-		watched.Ask = func(ctx context.Context, ev Event) bool {
-			defer c.callbacks.Enter()()
-			return opt.Ask(ctx, ev)
+		watched.Ask = func(ctx context.Context, ev Event) (ok bool) {
+			run("Ask", func() { ok = opt.Ask(ctx, ev) })
+			return ok
 		}
 	}
 	return watched
@@ -64,6 +87,7 @@ func (c *Content) watchCallbacks(opt Options) Options {
 // shutDown ends all parts of a Content that is closed.
 func (c *Content) shutDown(ctx context.Context) error {
 	defer close(c.ended)
+	defer hooks.LayersOf(c.node).Remove(c.layer)
 	<-c.done
 	c.mu.Lock()
 	joined := c.joined

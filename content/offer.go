@@ -66,6 +66,9 @@ var ErrNotTaken = errors.New("content: the file is not taken")
 // error matches ErrNotTaken if there is no point in another attempt, and also
 // roster.ErrDenied if the peer may not publish the name.
 func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
+	if c.ctx.Err() != nil {
+		return ErrClosed
+	}
 	var o offer
 	want := filemq.Entry{}
 	err := json.Unmarshal(text, &o)

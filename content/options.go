@@ -66,7 +66,7 @@ type Options struct {
 	// call Close. It may be nil.
 	Notify func(Event)
 	// Logger receives the files that can't be published, with the reason, and the Failed
-	// events if Notify is nil. If nil, nothing is logged.
+	// events if Notify is nil. The default is the node's logger.
 	Logger *slog.Logger
 
 	optionHooks

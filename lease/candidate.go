@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,6 +31,7 @@ type candidate struct {
 	guard  *access.Guard   // nil without security
 	ctx    context.Context // ends with the last Lease
 	end    context.CancelFunc
+	unlink func() bool    // cancels the call of meshEnded
 	work   sync.WaitGroup // counts requests and rings of the alarm
 
 	mu      sync.Mutex // guards the fields below, and those of Lease and Term that say so
@@ -92,7 +94,22 @@ func newCandidate(key candidateKey, voters []zyre.ID) *candidate {
 	}
 	c.ctx, c.end = context.WithCancel(context.Background())
 	c.alarm = alarm.New(c.ring, &c.work)
+	c.unlink = context.AfterFunc(hooks.Of(key.mesh).Ended, c.meshEnded)
 	return c
+}
+
+// meshEnded ends the term and the waits, because no voter can be reached anymore.
+func (c *candidate) meshEnded() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.term != nil {
+		c.term.end(errDetached)
+	}
+	tickets := slices.Collect(maps.Keys(c.waits))
+	for _, ticket := range tickets {
+		c.endWait(ticket, nil)
+	}
+	c.perform(c.engine.GiveUp(bootclock.Mono(), tickets...), nil)
 }
 
 // leave ends the waits and the term of a Lease, and the candidate with its last Lease.
@@ -120,6 +137,7 @@ func (c *candidate) leave(l *Lease) {
 	l.left = &l.frees
 	if len(c.leases) == 0 {
 		delete(candidates.of, c.candidateKey)
+		c.unlink()
 		c.alarm.Stop()
 		c.end()
 		l.left = &c.work
@@ -266,7 +284,7 @@ func (c *candidate) groupsOf(id zyre.ID) (groups []string, connected bool) {
 func (c *candidate) loggers() []*slog.Logger {
 	var logs []*slog.Logger
 	for _, l := range c.leases {
-		if l.log != nil && !slices.Contains(logs, l.log) {
+		if !slices.Contains(logs, l.log) {
 			logs = append(logs, l.log)
 		}
 	}

@@ -163,3 +163,21 @@ func TestSecondCloseLeavesTheNextVoterAlone(t *testing.T) {
 		}
 	})
 }
+
+func TestTermEndsWithItsMesh(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		_, opts := addVoters(t, lan, "ann")
+		bob := servicetest.AddHost(lan, "bob")
+		l := openJob(t, bob, opts)
+		term := servicetest.Must(l.Hold(within(t, time.Minute)))
+		time.AfterFunc(5*time.Second, func() { _ = bob.Mesh.Close(t.Context()) })
+		began := time.Now()
+		_, err := l.Hold(within(t, time.Minute)) // waits behind the term
+		if took := time.Since(began); !errors.Is(err, zyre.ErrClosed) || took > 5100*time.Millisecond {
+			t.Errorf("Hold returned %v after %v", err, took)
+		}
+		if cause := context.Cause(term.Context()); !errors.Is(cause, lease.ErrLost) || !errors.Is(cause, zyre.ErrClosed) {
+			t.Errorf("the term ended with %v", cause)
+		}
+	})
+}

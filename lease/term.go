@@ -8,11 +8,16 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // ErrLost is the cause of the end of a term that a majority of the voters did not renew. If
-// the rules of a roster end a term, the cause matches ErrLost and roster.ErrDenied.
+// the rules of a roster end a term, the cause matches ErrLost and roster.ErrDenied. If the Mesh or its
+// node is closed during a term, it matches ErrLost and zyre.ErrClosed.
 var ErrLost = errors.New("the lease was lost: no majority of its voters has answered in time")
+
+var errDetached = errtext.New("the lease was lost: its Mesh or node was closed", ErrLost, zyre.ErrClosed)
 
 // Term is the time in which this node holds the lease.
 type Term struct {

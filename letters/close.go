@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
@@ -30,6 +31,7 @@ var errInTransaction = errors.New("the handler has called Delivery.Begin, so the
 // Close stops sending and receiving. It waits for running handlers until ctx ends, and then
 // cancels them. Other goroutines can't use the box meanwhile, but the handlers can. Close may be
 // called again. If a handler calls it, it returns at once, and the box closes after the handler.
+// [zyre.Node.Shutdown] calls Close.
 func (b *Box) Close(ctx context.Context) error {
 	b.mu.Lock()
 	first := !b.closing
@@ -67,14 +69,11 @@ func (b *Box) Close(ctx context.Context) error {
 // shutDown frees everything.
 func (b *Box) shutDown() {
 	defer close(b.closed)
+	defer hooks.LayersOf(b.mesh.Node()).Remove(b.layer)
 	defer b.abort()
 	handlersErr := b.closeServices()
 	b.unhook()
-	b.do(func(mono.Time) {
-		b.end(zyre.ErrClosed) // With this cause, receivers finish the letters under way.
-		b.engine.Close()
-		b.alarm.Stop()
-	})
+	b.do(b.stopSending)
 	closeFile := sync.OnceValue(b.file.Close)
 	late, stop := b.afterAbort()
 	defer stop()
@@ -89,6 +88,23 @@ func (b *Box) shutDown() {
 		receiptsErr = fmt.Errorf("%d letters were handled without a receipt, and may come again: %w", len(last.Receipts), err)
 	}
 	b.closeErr = errors.Join(handlersErr, receiptsErr, closeFile(), b.lock.Close())
+}
+
+// stopSending ends the letters under way and the calls of Answer. The caller must hold mu.
+func (b *Box) stopSending(mono.Time) {
+	b.end(zyre.ErrClosed) // With this cause, receivers finish the letters under way.
+	b.engine.Close()
+	b.alarm.Stop()
+}
+
+// meshEnded stops sending. The file stays open until Close, so that running handlers can still
+// write their receipts.
+func (b *Box) meshEnded() {
+	b.do(func(now mono.Time) {
+		if b.ctx.Err() == nil {
+			b.stopSending(now)
+		}
+	})
 }
 
 // afterAbort returns a context that ends lastChance after the handlers are canceled, but not
@@ -160,6 +176,9 @@ const (
 
 // usable returns an error if a method of the box must not begin.
 func (b *Box) usable(ctx context.Context, need purpose) error {
+	if hooks.Of(b.mesh).Ended.Err() != nil {
+		return zyre.ErrClosed
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	mayDeadlock := need == forWriting && b.file.InHold()

@@ -276,9 +276,9 @@ func (b *Box) handle(ctx context.Context, d *Delivery, h Handler) (answer []byte
 			held.Rollback()
 		}
 	}()
-	err = errors.New("the handler has ended its goroutine") // unless it returns
+	err = errors.New("the handler called runtime.Goexit") // unless it returns
 	answer, err = h(context.WithValue(ctx, deliveryKey{}, d), d)
-	return answer, nil, err
+	return answer, nil, goroutine.ExplainNil(err)
 }
 
 // acknowledge writes the receipt for a letter that has been handled, in the handler's transaction

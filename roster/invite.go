@@ -70,13 +70,13 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 	if err != nil {
 		return nil, err
 	}
-	withdraw := sync.OnceFunc(func() { closeNode(codeNode, mesh) })
+	withdraw := sync.OnceFunc(func() { closeNode(codeNode) })
 	defer withdraw()
 	in.codeGuard = hooks.Guard(codeNode)
 	if in.node, err = startOwner(ctx, ownerDir, cfg); err != nil {
 		return nil, err
 	}
-	defer closeNode(in.node, nil)
+	defer closeNode(in.node)
 	// A device that was killed before it confirmed does so by joining the mesh.
 	in.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) { in.confirmed(hooks.Guard(in.node).Key(ev.Peer)) }})
 	if _, err := mesh.Serve(joinService, in.handle, service.Parallel(1)); err != nil {

@@ -41,7 +41,7 @@ func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity
 	if err != nil {
 		return zyre.Identity{}, err
 	}
-	defer closeNode(node, mesh)
+	defer closeNode(node)
 	for _, endpoint := range cfg.Peers {
 		if err := node.Connect(endpoint); err != nil {
 			return zyre.Identity{}, err
@@ -104,18 +104,15 @@ func startWithCode(ctx context.Context, cfg zyre.Config, security *zyre.Security
 	}
 	mesh, err := service.Attach(node, service.Options{})
 	if err != nil {
-		closeNode(node, nil)
+		closeNode(node)
 		return nil, nil, err
 	}
 	return node, mesh, nil
 }
 
-// closeNode ends a node whose results are known, so errors don't matter. mesh may be nil.
-func closeNode(node *zyre.Node, mesh *service.Mesh) {
+// closeNode ends a node whose results are known, and its layers, so errors are only logged.
+func closeNode(node *zyre.Node) {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
 	defer cancel()
-	if mesh != nil {
-		_ = mesh.Close(ctx)
-	}
-	_ = node.Close(ctx)
+	_ = node.Shutdown(ctx)
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
@@ -43,7 +43,7 @@ func (x *execution) call() (body []byte, failure *Failure) {
 	}()
 	body, err := x.service.handler(context.WithValue(x.ctx, requestKey{}, r), r)
 	if err != nil {
-		err = errtext.ExplainNil(err)
+		err = goroutine.ExplainNil(err)
 		text = err.Error()
 		failure = x.failureOf(err, text)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -47,7 +48,7 @@ type Options struct {
 	// bound to members are not kept.
 	File string
 	// Logger receives trouble with the file, refused entries, and what a slow Open waits for.
-	// It must not call the map or the node. If nil, nothing is logged.
+	// It must not call the map or the node. The default is the node's logger.
 	Logger *slog.Logger
 }
 
@@ -67,7 +68,7 @@ type Map struct {
 	log      *slog.Logger
 	clock    alarm.Clock
 	booted   time.Duration   // the boot clock at the epoch of clock
-	ctx      context.Context // ends with the map or its node
+	ctx      context.Context // ends with the map, its Mesh or its node
 	end      context.CancelFunc
 	open     context.Context // also ends when Close begins
 	endOpen  context.CancelFunc
@@ -77,6 +78,7 @@ type Map struct {
 	file     *file
 	done     sync.WaitGroup
 	closing  atomic.Bool // Close was called
+	layer    *hooks.Layer
 
 	guard     *access.Guard
 	hasRoster bool

@@ -1,10 +1,10 @@
 package shared
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
@@ -43,6 +43,7 @@ func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("map %q: %w", name, err), sm.abort())
 	}
+	hooks.LayersOf(sm.node).Add(sm.layer)
 	return sm, nil
 }
 
@@ -52,7 +53,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 		node:      m.Node(),
 		name:      name,
 		group:     naming.MapGroup + name,
-		log:       opts.Logger,
+		log:       cmp.Or(opts.Logger, m.Node().Logger()),
 		clock:     alarm.StartClock(),
 		booted:    bootclock.Now(),
 		watchers:  map[*watcher]bool{},
@@ -60,13 +61,11 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 		questions: map[*member.Question]chan struct{}{},
 		waits:     map[*member.Wait]chan struct{}{},
 	}
-	if sm.log == nil {
-		sm.log = slog.New(slog.DiscardHandler)
-	}
+	sm.layer = &hooks.Layer{Name: fmt.Sprintf("shared map %q", name), Close: sm.Close}
 	for phase := range sm.reached {
 		sm.reached[phase] = make(chan struct{})
 	}
-	sm.ctx, sm.end = context.WithCancel(context.Background())
+	sm.ctx, sm.end = context.WithCancel(hooks.Of(m).Ended)
 	sm.open, sm.endOpen = context.WithCancel(sm.ctx)
 	sm.alarm = alarm.New(sm.ring, &sm.done)
 	sm.guard = hooks.Guard(sm.node)
@@ -101,6 +100,8 @@ func (sm *Map) join(path string) error {
 		return err
 	}
 	sm.input(sm.machine.Start)
+	unlink := context.AfterFunc(hooks.Of(sm.mesh).Ended, sm.halt)
+	sm.stop = append(sm.stop, func() { unlink() })
 	return nil
 }
 
@@ -157,12 +158,13 @@ func (sm *Map) abort() error {
 // waits for large values under way. If they stand still or ctx ends, it leaves them to the
 // node, whose Close reports what did not arrive. The error also says if the file lacks entries.
 //
-// Writes and watches end with zyre.ErrClosed when Close begins. Another call of Close only waits
-// for the first one.
+// Writes and watches fail with zyre.ErrClosed once Close begins, or the Mesh or its node is closed.
+// Another call of Close only waits for the first one. [zyre.Node.Shutdown] calls Close.
 func (sm *Map) Close(ctx context.Context) error {
 	if sm.closing.Swap(true) {
 		return awaitDisk(ctx, sm.reached[member.Closed])
 	}
+	defer hooks.LayersOf(sm.node).Remove(sm.layer)
 	sm.input(func(mono.Time) { sm.machine.Close() })
 	sm.endOpen()
 	select {

@@ -31,7 +31,14 @@ func (r *Reporter) awaitDelivery() {
 		if time.Since(searchedAt) >= connectTime+peerwait.ConnectTime(r.node) {
 			return
 		}
-		<-tick.C
+		select {
+		case <-tick.C:
+		case <-r.flushing.Done():
+			if r.lineWaits(false) { // Without a known collector, nothing is lost.
+				r.cutShort.Store(true)
+			}
+			return
+		}
 	}
 }
 

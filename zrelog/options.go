@@ -37,7 +37,7 @@ type Options struct {
 	// neither the Reporter nor the node. The record is only valid during the call, and
 	// its Attrs must not be changed. Tap may be nil.
 	Tap func(r *Record)
-	// Logger receives problems with collectors. If nil, nothing is logged.
+	// Logger receives problems with collectors. The default is the node's logger.
 	Logger *slog.Logger
 }
 
@@ -55,7 +55,6 @@ func (o Options) withDefaults() Options {
 	preset.Set(&o.Bytes, DefaultBytes)
 	preset.Set(&o.Collectors, DefaultCollectors)
 	o.Status = cmp.Or(o.Status, DefaultStatus)
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return o
 }
 

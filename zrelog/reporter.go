@@ -2,10 +2,13 @@ package zrelog
 
 import (
 	"cmp"
+	"context"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -32,6 +35,11 @@ type Reporter struct {
 	opt      Options
 	level    atomic.Uint32 // a Level
 	work     sync.WaitGroup
+	layer    *hooks.Layer
+	// flushing ends when Node.Shutdown has no more time for the last records.
+	flushing context.Context
+	endFlush context.CancelFunc
+	cutShort atomic.Bool // records were dropped for that reason
 
 	// switchMu is locked while the observers change. It comes before the node's lock,
 	// which comes before mu.
@@ -62,12 +70,16 @@ type Reporter struct {
 // n is closed.
 func Attach(n *zyre.Node, o Options) *Reporter {
 	o = o.withDefaults()
+	o.Logger = cmp.Or(o.Logger, n.Logger())
 	r := &Reporter{node: n, network: n.Network(), id: n.ID(), name: n.Name(), opt: o, wantsMessages: o.Messages}
 	r.run = r.now()
 	r.attached = time.Now()
 	r.level.Store(uint32(o.Level))
 	r.ring = newRing(o.Records, o.Bytes)
+	r.flushing, r.endFlush = context.WithCancel(context.Background())
 	r.Switch(!o.Off)
+	r.layer = &hooks.Layer{Name: "log reporter", Close: r.closeWithin}
+	hooks.LayersOf(n).Add(r.layer)
 	return r
 }
 
@@ -135,7 +147,8 @@ func (r *Reporter) Stats() Stats {
 // Close ends the Reporter. Collectors get the records that were reported before, as long
 // as they accept data, for up to two minutes. So that the last lines of a program arrive, Close
 // also waits some seconds for a collector that is still being found or connected. When it
-// returns, all goroutines have ended. The node stays open.
+// returns, all goroutines have ended. The node stays open. [zyre.Node.Shutdown] calls Close, and
+// limits the wait by its context.
 func (r *Reporter) Close() {
 	r.awaitDelivery()
 	r.switchMu.Lock()
@@ -143,6 +156,17 @@ func (r *Reporter) Close() {
 	r.closed = true
 	r.switchMu.Unlock()
 	r.work.Wait()
+	hooks.LayersOf(r.node).Remove(r.layer)
+}
+
+// closeWithin is like Close, but drops the remaining records when ctx ends.
+func (r *Reporter) closeWithin(ctx context.Context) error {
+	defer context.AfterFunc(ctx, r.endFlush)()
+	r.Close()
+	if r.cutShort.Load() {
+		return fmt.Errorf("the last records may not have reached a collector: %w", ctx.Err())
+	}
+	return nil
 }
 
 // report adds a record if its level is important enough. It shortens what exceeds the

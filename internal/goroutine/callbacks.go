@@ -1,6 +1,11 @@
 package goroutine
 
-import "sync"
+import (
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"sync"
+)
 
 // Callbacks is the set of goroutines that run callbacks of one value. The zero value is empty,
 // and safe for concurrent use.
@@ -21,4 +26,24 @@ func (c *Callbacks) Enter() (leave func()) {
 func (c *Callbacks) Inside() bool {
 	_, inside := c.inside.Load(Current())
 	return inside
+}
+
+// Run calls f as a callback, and waits for it. f runs on its own goroutine, so that neither a panic
+// nor runtime.Goexit harms the caller. Both are returned as an error, a panic with its stack.
+func (c *Callbacks) Run(f func()) error {
+	result := make(chan error, 1)
+	go func() {
+		err := errors.New("the callback called runtime.Goexit")
+		leave := c.Enter()
+		defer func() {
+			if p := recover(); p != nil {
+				err = fmt.Errorf("the callback panicked: %v\n%s", p, debug.Stack())
+			}
+			leave()
+			result <- err
+		}()
+		f()
+		err = nil
+	}()
+	return <-result
 }

@@ -1,6 +1,10 @@
 package goroutine
 
-import "testing"
+import (
+	"runtime"
+	"strings"
+	"testing"
+)
 
 func TestCallbacks(t *testing.T) {
 	var c Callbacks
@@ -14,5 +18,18 @@ func TestCallbacks(t *testing.T) {
 	leave()
 	if c.Inside() {
 		t.Error("the goroutine is inside after it has left")
+	}
+}
+
+func TestRun(t *testing.T) {
+	var c Callbacks
+	inside := false
+	if err := c.Run(func() { inside = c.Inside() }); err != nil || !inside {
+		t.Errorf("inside is %v, and the error %v", inside, err)
+	}
+	for want, f := range map[string]func(){"panicked: oh\ngoroutine": func() { panic("oh") }, "runtime.Goexit": runtime.Goexit} {
+		if err := c.Run(f); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
 	}
 }

@@ -4,6 +4,6 @@ package mutants
 var rosterMutants = []scripted{
 	{
 		"roster-exit-awaited", "another member is asked as soon as the awaited one exits", "roster/internal/exchange/Engine.Exited",
-		`e.nextAsk = now`, ``, "roster/internal/exchange.TestScripts",
+		`if p := e.find(id); p != nil && p.awaited {`, `if p := e.find(id); p != nil && p.awaited && false {`, "roster/internal/exchange.TestScripts",
 	},
 }

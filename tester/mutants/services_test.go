@@ -37,7 +37,9 @@ var serviceMutants = []scripted{
 		`if errors.Is(err, ErrBusy) && !nested {`, `if errors.Is(err, ErrBusy) || nested {`, "service.TestANestedErrorIsAFailure",
 	}, {
 		"service-404-trusted", "a call moves on after a 404 only if no handler has run", "service/engine/Engine.missedEndpoint",
-		`e.probeEndpoint(c)`, `e.skipInstance(now, c)`, "service.TestNested404IsNotRetried",
+		`case c.probing || m.Word(2) == notRunWord:
+		e.skipInstance(now, c)`, `case true:
+		e.skipInstance(now, c)`, "service.TestNested404IsNotRetried",
 	}, {
 		"service-piece-misplaced", "a piece at the wrong offset discards its message", "service/internal/pacer/Pacer.gather",
 		`if m == nil || offset != int64(len(m.data)) || total != m.total || end > total {`,

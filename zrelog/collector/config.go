@@ -58,7 +58,7 @@ type Config struct {
 	// Batch is the maximum number of records for one call of Append. If zero, it is
 	// DefaultBatch.
 	Batch int
-	// Logger receives problems with reporters and with Sink. If nil, nothing is logged.
+	// Logger receives problems with reporters and with Sink. The default is Node.Logger.
 	Logger *slog.Logger
 }
 
@@ -78,7 +78,7 @@ func (c Config) withDefaults() (Config, error) {
 	preset.Set(&c.Records, DefaultRecords)
 	preset.Set(&c.Bytes, DefaultBytes)
 	preset.Set(&c.Batch, DefaultBatch)
-	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
+	c.Logger = cmp.Or(c.Logger, c.Node.Logger, slog.New(slog.DiscardHandler))
 	if c.Advertise != "" {
 		if _, err := zre.ParseEndpoint(c.Advertise); err != nil {
 			return c, fmt.Errorf("collector: Config.Advertise is %q: want tcp://host:port: %w", c.Advertise, err)

@@ -19,7 +19,7 @@ func (c *Collector) now() int64 { return virtual.Now(c.cfg.Node.Network).UnixNan
 
 // feedSink passes records to the Sink until the queue is closed and empty.
 func (c *Collector) feedSink() {
-	leave := c.sinking.Enter()
+	leave := c.sinking.Enter() // Config.Logger may close the Collector too.
 	defer leave()
 	var list []zrelog.Record
 	for {
@@ -45,7 +45,10 @@ func (c *Collector) feedSink() {
 func (c *Collector) storeBatch(batch []zrelog.Record) bool {
 	retry := firstRetry
 	for {
-		err := c.cfg.Sink.Append(c.ctx, batch)
+		var err error
+		if crash := c.sinking.Run(func() { err = c.cfg.Sink.Append(c.ctx, batch) }); crash != nil {
+			err = crash
+		}
 		if err == nil {
 			c.counts.stored.Add(uint64(len(batch)))
 			return true

@@ -13,12 +13,14 @@ package metrics
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -41,9 +43,10 @@ type Options struct {
 // Metrics collects the figures of a node. It implements prometheus.Collector. All methods
 // are safe for concurrent use.
 type Metrics struct {
-	node *zyre.Node
-	opts Options
-	stop func()
+	node  *zyre.Node
+	opts  Options
+	stop  func()
+	layer *hooks.Layer
 
 	events  *prometheus.CounterVec // by kind
 	exits   *prometheus.CounterVec // by reason
@@ -72,6 +75,11 @@ func New(node *zyre.Node, o Options) *Metrics {
 		seen.Message = m.message
 	}
 	m.stop = node.Observe(seen)
+	m.layer = &hooks.Layer{Name: "metrics", Close: func(context.Context) error {
+		m.Close()
+		return nil
+	}}
+	hooks.LayersOf(node).Add(m.layer)
 	return m
 }
 
@@ -80,7 +88,11 @@ func counters(name, help string, labels ...string) *prometheus.CounterVec {
 }
 
 // Close stops counting. The figures can still be collected. Closing again does nothing.
-func (m *Metrics) Close() { m.ending.Do(m.stop) }
+// [zyre.Node.Shutdown] calls Close.
+func (m *Metrics) Close() {
+	m.ending.Do(m.stop)
+	hooks.LayersOf(m.node).Remove(m.layer)
+}
 
 // event counts an event. The node waits for it.
 func (m *Metrics) event(ev *zyre.Event) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestMain(m *testing.M) {
@@ -30,6 +31,7 @@ type subject struct {
 	only []string
 	// outlast names the methods that may succeed after Close.
 	outlast []string
+	isLayer bool // its instances have a node
 }
 
 // An instance is an open value of a subject.
@@ -39,6 +41,9 @@ type instance struct {
 	args map[string]func() []any
 	// provoke makes the value call a handler; nil if it has none, or if they must not use it.
 	provoke func()
+	// node is set for a layer, which the node's Shutdown closes under the name layer.
+	node  *zyre.Node
+	layer string
 }
 
 // A trial is an instance in one scenario.
@@ -82,11 +87,35 @@ var scenarios = map[string]func(*trial){
 	},
 	"after": func(tr *trial) {
 		tr.close(context.Background())
+		if tr.node != nil && tr.isRegistered() {
+			tr.Error("it is still registered for Shutdown after Close")
+		}
 		tr.checkClosed()
 	},
 	"ended context": func(tr *trial) {
 		tr.close(within(tr.T, 0))
 		tr.checkClosed()
+	},
+	"by Shutdown": func(tr *trial) {
+		tr.shutDown(within(tr.T, patience/4))
+	},
+	"by Shutdown from a handler": func(tr *trial) {
+		if tr.provoke != nil {
+			done := make(chan error)
+			tr.hook.Store(new(func() { done <- tr.node.Shutdown(context.Background()) }))
+			var provoking sync.WaitGroup
+			provoking.Go(tr.provoke)
+			if err := <-done; err != nil {
+				tr.Error(err)
+			}
+			provoking.Wait()
+		}
+		tr.shutDown(context.Background())
+	},
+	"after its node": func(tr *trial) {
+		tr.node.Close(context.Background())
+		tr.checkErrClosed()
+		tr.shutDown(context.Background())
 	},
 	"from a handler": func(tr *trial) {
 		if tr.provoke == nil {
@@ -108,6 +137,8 @@ var scenarios = map[string]func(*trial){
 	},
 }
 
+var needsLayer = map[string]bool{"by Shutdown": true, "by Shutdown from a handler": true, "after its node": true}
+
 const (
 	brief     = 20 * time.Millisecond
 	patience  = 2 * time.Minute // for one scenario, on a busy machine
@@ -121,6 +152,9 @@ func TestEndingIsSafe(t *testing.T) {
 				if s.name == "lease.Term" {
 					long.Only(t) // new voters wait before they vote
 				}
+				if needsLayer[name] && !s.isLayer {
+					t.Skip("it is not a layer of a node")
+				}
 				t.Parallel()
 				// A deadlock can't be ended, and only the stacks explain it.
 				defer time.AfterFunc(patience, func() { panic(t.Name() + " hangs\n" + stacks()) }).Stop()
@@ -130,6 +164,9 @@ func TestEndingIsSafe(t *testing.T) {
 						(*hook)()
 					}
 				})
+				if s.isLayer && !tr.isRegistered() {
+					t.Errorf("it is not registered for Shutdown as %s", tr.layer)
+				}
 				play(tr)
 			})
 		}

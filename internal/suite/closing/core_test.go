@@ -59,7 +59,8 @@ func openHub(t *testing.T, hook func()) instance {
 }
 
 func openMetrics(t *testing.T, _ func()) instance {
-	return instance{value: metrics.New(zyretest.Start(t, zyre.Config{}), metrics.Options{}), args: map[string]func() []any{
+	node := zyretest.Start(t, zyre.Config{})
+	return instance{value: metrics.New(node, metrics.Options{}), node: node, layer: "metrics", args: map[string]func() []any{
 		"Collect":  func() []any { return []any{make(chan prometheus.Metric, 1000)} },
 		"Describe": func() []any { return []any{make(chan *prometheus.Desc, 1000)} },
 	}}

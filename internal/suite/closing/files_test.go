@@ -27,7 +27,8 @@ func openContent(t *testing.T, hook func()) instance {
 	other := must(content.Attach(nodes[1], content.Options{}))
 	servicetest.Close(t, other)
 	c := must(content.Attach(nodes[0], content.Options{Inbox: t.TempDir(), Notify: func(content.Event) { hook() }}))
-	return instance{value: c, provoke: func() { must(0, other.Publish(path, "new.txt")) }, args: map[string]func() []any{
+	provoke := func() { must(0, other.Publish(path, "new.txt")) }
+	return instance{value: c, node: nodes[0], layer: "content", provoke: provoke, args: map[string]func() []any{
 		"Publish":       fixed(path, "a"),
 		"PublishTo":     fixed("TEAM", path, "b"),
 		"PublishReader": func() []any { return []any{strings.NewReader("text"), "d"} },

@@ -39,7 +39,7 @@ func openMesh(t *testing.T, hook func()) instance {
 	must(other.Serve("echo", echo))
 	must(own.Call(t.Context(), "echo", nil))
 	_, provoke := serveHook(t, own, other, hook)
-	return instance{value: own, provoke: provoke, args: map[string]func() []any{
+	return instance{value: own, node: own.Node(), layer: "services", provoke: provoke, args: map[string]func() []any{
 		"Call":      fixed("echo"),
 		"CallAll":   fixed("echo"),
 		"Stream":    fixed("echo", make([]byte, 100_000)),
@@ -65,7 +65,7 @@ func openMap(t *testing.T, hook func()) instance {
 			hook()
 		}
 	}
-	return instance{value: m, provoke: provoke, args: map[string]func() []any{
+	return instance{value: m, node: own.Node(), layer: `shared map "m"`, provoke: provoke, args: map[string]func() []any{
 		"Set":    fixed("key", []byte("value")),
 		"Get":    fixed("key"),
 		"Delete": fixed("key"),
@@ -87,6 +87,8 @@ func openBox(t *testing.T, hook func()) instance {
 	absent := letters.Letter{To: zyre.ID{1}}
 	return instance{
 		value:   box,
+		node:    own.Node(),
+		layer:   `letter box "`,
 		provoke: func() { must(sender.Post(t.Context(), letters.Letter{To: own.Node().ID()})) },
 		args: map[string]func() []any{
 			"Post":    fixed(absent),
@@ -97,8 +99,8 @@ func openBox(t *testing.T, hook func()) instance {
 	}
 }
 
-// vote returns a lease and its three voters, which have one node each.
-func vote(t *testing.T) (*lease.Lease, *lease.Voter) {
+// vote returns a lease on the first node, and the last of its three voters, which is on the last.
+func vote(t *testing.T) (*lease.Lease, *lease.Voter, []*zyre.Node) {
 	nodes := zyretest.Mesh(t, 4)
 	var voter *lease.Voter
 	var ids []zyre.ID
@@ -109,23 +111,23 @@ func vote(t *testing.T) (*lease.Lease, *lease.Voter) {
 	}
 	l := must(lease.Open(servicetest.Attach(t, nodes[0]), "job", lease.Options{Voters: ids}))
 	servicetest.Close(t, l)
-	return l, voter
+	return l, voter, nodes
 }
 
 func openLease(t *testing.T, _ func()) instance {
-	l, _ := vote(t)
-	return instance{value: l}
+	l, _, nodes := vote(t)
+	return instance{value: l, node: nodes[0], layer: `lease "job"`}
 }
 
 func openTerm(t *testing.T, _ func()) instance {
-	l, _ := vote(t)
+	l, _, _ := vote(t)
 	return instance{value: must(l.Hold(t.Context()))}
 }
 
 func openVoter(t *testing.T, _ func()) instance {
-	l, voter := vote(t)
+	l, voter, nodes := vote(t)
 	go l.Hold(t.Context())
-	return instance{value: voter}
+	return instance{value: voter, node: nodes[3], layer: `voter of lease "job"`}
 }
 
 func openBridge(t *testing.T, _ func()) instance {
@@ -134,5 +136,6 @@ func openBridge(t *testing.T, _ func()) instance {
 	t.Cleanup(hub.Shutdown)
 	hub.ReadyForConnections(patience)
 	cfg := bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}, Export: []string{"out"}, Import: []string{"in"}}
-	return instance{value: must(bridge.Connect(t.Context(), zyretest.Start(t, zyre.Config{}), cfg))}
+	node := zyretest.Start(t, zyre.Config{})
+	return instance{value: must(bridge.Connect(t.Context(), node, cfg)), node: node, layer: `bridge of site "a"`}
 }

@@ -17,8 +17,9 @@ import (
 )
 
 func openReporter(t *testing.T, _ func()) instance {
-	r := zrelog.Attach(zyretest.Start(t, zyre.Config{}), zrelog.Options{})
-	return instance{value: r, args: map[string]func() []any{
+	node := zyretest.Start(t, zyre.Config{})
+	r := zrelog.Attach(node, zrelog.Options{})
+	return instance{value: r, node: node, layer: "log reporter", args: map[string]func() []any{
 		"Log":    fixed(zrelog.Info, "text"),
 		"Switch": fixed(true),
 	}}
@@ -36,7 +37,7 @@ func openCollector(t *testing.T, hook func()) instance {
 	c := must(collector.Start(t.Context(), collector.Config{
 		Node: zyre.Config{Interface: "lo", BeaconPort: -1}, Sink: sink(hook),
 	}))
-	return instance{value: c, provoke: func() { c.Reporter().Log(zrelog.Info, "text", nil) }}
+	return instance{value: c, node: c.Node(), layer: "log collector", provoke: func() { c.Reporter().Log(zrelog.Info, "text", nil) }}
 }
 
 func newLogStore(t *testing.T) *sqlite.Store {

@@ -62,8 +62,7 @@ bench-release: ## compare direct paths with the last release, or with RELEASE (f
 	interop/bench-release.sh $(or $(RELEASE),310ecf1)
 
 page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
-	cd zrelog/page/web && npm ci --no-progress --loglevel=error && npm run --silent build
-	cd zrelog/page/web && npm run --silent lint-chat -- --write && npm run --silent build-chat
+	cd web && npm ci --no-progress --loglevel=error && npm run --silent lint -- --write && npm run --silent build
 
 page-test: ## test both pages in Chromium (Debian packages, npm)
 	interop/page/run.sh

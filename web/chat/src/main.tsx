@@ -1,4 +1,4 @@
-import "live-page/tokens.css";
+import "../../shared/tokens.css";
 import "./base.css";
 import "./frame.css";
 import "./messages.css";

@@ -3,6 +3,6 @@
 //
 // At /metrics, Prometheus gets the metrics of the whole mesh.
 //
-// The page only sends requests to this server: see api.go. The front end is in folder
-// web. Vite builds it into dist, which is embedded.
+// The page only sends requests to this server: see api.go. The source of the page is in
+// web/log at the root of the repository. Run make page to build it into dist, which is embedded.
 package page

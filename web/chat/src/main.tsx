@@ -1,8 +1,7 @@
-import "../../shared/tokens.css";
+import { mount } from "../../shared/mount";
 import "./base.css";
 import "./frame.css";
 import "./messages.css";
-import { render } from "preact";
 import { App } from "./app";
 
 /** fitKeyboard keeps the page above the keyboard of an iPhone, which covers a page and does not resize it. */
@@ -16,11 +15,7 @@ function fitKeyboard(page: HTMLElement, viewport: VisualViewport) {
   viewport.addEventListener("scroll", fit);
 }
 
-const page = document.getElementById("page");
-if (page) {
-  page.replaceChildren();
-  render(<App />, page);
-  if (visualViewport) {
-    fitKeyboard(page, visualViewport);
-  }
+const page = mount(<App />);
+if (visualViewport) {
+  fitKeyboard(page, visualViewport);
 }

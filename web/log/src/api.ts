@@ -134,7 +134,8 @@ export interface Shared {
 
 export async function get<T>(path: string, query: Record<string, string | number | null>): Promise<T> {
   const q = new URLSearchParams();
-  for (const [name, value] of Object.entries(query)) if (value) q.set(name, String(typeof value === "number" ? Math.round(value) : value));
+  for (const [name, value] of Object.entries(query))
+    if (value) q.set(name, String(typeof value === "number" ? Math.round(value) : value));
   const res = await fetch(`api/v1/${path}?${q}`, { credentials: "same-origin" });
   if (!res.ok) throw new Error((await res.text()).trim() || res.statusText);
   return (await res.json()) as T;

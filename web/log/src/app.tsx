@@ -7,7 +7,7 @@ import type { Answer } from "./head";
 import { Head } from "./head";
 import { useAsked, useLive, useTick } from "./hooks";
 import { Info } from "./info";
-import { Nodes, hostsOf, tallies } from "./nodes";
+import { hostsOf, Nodes, tallies } from "./nodes";
 import type { Page } from "./page";
 import { byName, labels, offering, stored } from "./page";
 import { Player } from "./player";
@@ -15,11 +15,25 @@ import { Offers } from "./shared";
 import { OverTime } from "./time";
 import { clock } from "./words";
 
-const tabs = [["nodes", "Nodes", "Nodes"], ["contact", "Who sees whom", "Contact"], ["time", "Over time", "Time"], ["shared", "Shared", "Shared"], ["events", "What happened", "Events"]] as const;
+const tabs = [
+  ["nodes", "Nodes", "Nodes"],
+  ["contact", "Who sees whom", "Contact"],
+  ["time", "Over time", "Time"],
+  ["shared", "Shared", "Shared"],
+  ["events", "What happened", "Events"],
+] as const;
 type View = (typeof tabs)[number][0];
 
 const empty: Mesh = {
-  at: 0, live: true, name: "", nodes: [], parts: 0, row: 0, lines: 0, lost: 0, observed: 0,
+  at: 0,
+  live: true,
+  name: "",
+  nodes: [],
+  parts: 0,
+  row: 0,
+  lines: 0,
+  lost: 0,
+  observed: 0,
   verdict: { state: "unknown", sign: "off", title: "Connecting", detail: "The page asks the collector.", nodes: [] },
 };
 
@@ -44,11 +58,17 @@ export function App() {
   const now = past ? mesh.at : live;
   const gone = (id: string, since: number) => forgotten.includes(`${id} ${since}`);
   const nodes = useMemo(
-    () => mesh.nodes.filter((n) => !gone(n.id, n.since) && !(n.is === "left" && now - n.since > leftFor)).map(offering).sort(byName),
+    () =>
+      mesh.nodes
+        .filter((n) => !gone(n.id, n.since) && !(n.is === "left" && now - n.since > leftFor))
+        .map(offering)
+        .sort(byName),
     [mesh, forgotten, Math.floor(now / 10_000)],
   );
   const step = Math.max(5000, span / 500);
-  const health = useAsked<Health>(`${span} ${mesh.verdict.state} ${Math.floor(live / step)} ${current?.row}`, () => get("health", { from: live - span, to: live }));
+  const health = useAsked<Health>(`${span} ${mesh.verdict.state} ${Math.floor(live / step)} ${current?.row}`, () =>
+    get("health", { from: live - span, to: live }),
+  );
 
   const tile = (id: string) => document.querySelector<HTMLElement>(`.tile[data-id="${id}"]`);
   const choose = (id: string) => {
@@ -57,7 +77,19 @@ export function App() {
     if (next) tile(next)?.scrollIntoView({ block: "nearest" });
     else tile(chosen)?.focus({ preventScroll: true });
   };
-  const page: Page = { mesh, nodes, now, live, past, span, find, chosen, choose, search: setFind, label: labels(nodes) };
+  const page: Page = {
+    mesh,
+    nodes,
+    now,
+    live,
+    past,
+    span,
+    find,
+    chosen,
+    choose,
+    search: setFind,
+    label: labels(nodes),
+  };
   const problem = () => {
     const last = health?.mesh.findLast((s) => s.is === "missing" && s.from < (at ?? live) - 2000);
     if (last) setAt(Math.max(live - span, Math.min((last.to || live) - 1000, last.from + 2000)));
@@ -89,7 +121,8 @@ export function App() {
   const offers = nodes.some((n) => n.offers.length > 0);
   const shown = (view === "events" && wide) || (view === "shared" && !offers) ? "nodes" : view;
   const forget = () => {
-    const next = [...forgotten, `${node!.id} ${node!.since}`].slice(-200);
+    if (!node) return;
+    const next = [...forgotten, `${node.id} ${node.since}`].slice(-200);
     setForgotten(next);
     stored("forgotten", next);
     setChosen("");
@@ -103,7 +136,12 @@ export function App() {
             <Tabs all={tabs.filter(([v]) => v !== "shared" || offers)} shown={shown} set={setView} />
             {shown === "nodes" && nodes.length > 0 && <p class="tally">{tallies(page)}</p>}
             {shown === "nodes" && nodes.length > 12 && mesh.parts < 2 && (
-              <select class="arrange" aria-label="Arrange nodes" value={arrange || (nodes.length > 60 && hostsOf(nodes) ? "host" : "name")} onChange={(e) => setArrange(e.currentTarget.value)}>
+              <select
+                class="arrange"
+                aria-label="Arrange nodes"
+                value={arrange || (nodes.length > 60 && hostsOf(nodes) ? "host" : "name")}
+                onChange={(e) => setArrange(e.currentTarget.value)}
+              >
                 <option value="name">By name</option>
                 {hostsOf(nodes) && <option value="host">By computer</option>}
                 <option value="group">By group</option>
@@ -129,16 +167,29 @@ export function App() {
 function judge(p: Page, lost: number, some: boolean, chosen: string, view: View, setView: (v: View) => void): Answer {
   const v: Answer = { ...p.mesh.verdict };
   if (lost && !p.past) {
-    return { state: "unknown", sign: "off", title: "No contact with the collector", detail: `Since ${clock(lost)}. ${p.mesh.at ? "Below is what it said last. " : ""}Trying again every second.`, nodes: [] };
+    return {
+      state: "unknown",
+      sign: "off",
+      title: "No contact with the collector",
+      detail: `Since ${clock(lost)}. ${p.mesh.at ? "Below is what it said last. " : ""}Trying again every second.`,
+      nodes: [],
+    };
   }
   const left = v.nodes.filter((id) => p.nodes.some((n) => n.id === id));
   if (some && v.state === "missing" && v.sign === "one" && !left.length) {
-    return { state: "connected", sign: "ok", title: "All is well", detail: `${p.nodes.length} nodes. Those that are not expected back are left out.`, nodes: [] };
+    return {
+      state: "connected",
+      sign: "ok",
+      title: "All is well",
+      detail: `${p.nodes.length} nodes. Those that are not expected back are left out.`,
+      nodes: [],
+    };
   }
-  if ((v.sign === "split" || v.state === "quiet") && view !== "contact") v.act = ["Who sees whom", () => setView("contact")];
+  if ((v.sign === "split" || v.state === "quiet") && view !== "contact")
+    v.act = ["Who sees whom", () => setView("contact")];
   else if (v.state === "missing" && left.length && !left.includes(chosen)) {
-    const n = p.nodes.find((x) => x.id === left[0])!;
-    v.act = [`Show ${p.label(n)}`, () => p.choose(n.id)];
+    const n = p.nodes.find((x) => x.id === left[0]);
+    if (n) v.act = [`Show ${p.label(n)}`, () => p.choose(n.id)];
   }
   return v;
 }
@@ -147,7 +198,9 @@ function Tabs({ all: offered, shown, set }: { all: (typeof tabs)[number][]; show
   const move = (e: KeyboardEvent) => {
     const step = { ArrowLeft: -1, ArrowRight: 1 }[e.key];
     if (!step) return;
-    const all = [...(e.currentTarget as HTMLElement).querySelectorAll<HTMLElement>("button")].filter((b) => b.offsetParent);
+    const all = [...(e.currentTarget as HTMLElement).querySelectorAll<HTMLElement>("button")].filter(
+      (b) => b.offsetParent,
+    );
     const next = all[(all.indexOf(e.target as HTMLElement) + step + all.length) % all.length];
     next?.click();
     next?.focus();
@@ -155,7 +208,17 @@ function Tabs({ all: offered, shown, set }: { all: (typeof tabs)[number][]; show
   return (
     <div class="tabs" role="tablist" aria-label="Views" onKeyDown={move}>
       {offered.map(([view, label, short]) => (
-        <button key={view} id={`tab-${view}`} class={`tab-${view}`} role="tab" aria-selected={shown === view} aria-label={label} tabIndex={shown === view ? 0 : -1} onClick={() => set(view)}>
+        <button
+          type="button"
+          key={view}
+          id={`tab-${view}`}
+          class={`tab-${view}`}
+          role="tab"
+          aria-selected={shown === view}
+          aria-label={label}
+          tabIndex={shown === view ? 0 : -1}
+          onClick={() => set(view)}
+        >
           {window.innerWidth < 560 ? short : label}
         </button>
       ))}

@@ -8,7 +8,10 @@ import { clock, count, plural } from "./words";
 
 // useViews asks who sees whom at the time that is shown.
 export const useViews = (p: Page, wanted = true) =>
-  useAsked<Views>(wanted ? `${p.past ? p.now : `live ${p.mesh.row} ${p.mesh.lines} ${p.nodes.map((n) => n.sees).join()}`}` : null, () => get("views", { at: p.past ? p.now : null }));
+  useAsked<Views>(
+    wanted ? `${p.past ? p.now : `live ${p.mesh.row} ${p.mesh.lines} ${p.nodes.map((n) => n.sees).join()}`}` : null,
+    () => get("views", { at: p.past ? p.now : null }),
+  );
 
 // sight returns what one node sees of another, as a letter of Views.
 export function sight(v: Views | undefined): (from: string, to: string) => string {
@@ -16,7 +19,12 @@ export function sight(v: Views | undefined): (from: string, to: string) => strin
   return (from, to) => v?.views[at.get(from) ?? -1]?.[at.get(to) ?? -1] ?? "-";
 }
 
-const says: Record<string, string> = { 1: "sees", 0: "does not see", w: "gets no answer from", "-": "has not said whether it sees" };
+const says: Record<string, string> = {
+  1: "sees",
+  0: "does not see",
+  w: "gets no answer from",
+  "-": "has not said whether it sees",
+};
 const colors: Record<string, string> = { 1: "--seen", 0: "--blind", w: "--wait", "-": "--unknown" };
 
 export function Contact({ page: p }: { page: Page }) {
@@ -44,7 +52,7 @@ export function Contact({ page: p }: { page: Page }) {
     c.style.width = `${side + margin}px`;
     c.style.height = `${side}px`;
     const probe = document.createElement("i");
-    c.parentElement!.append(probe);
+    c.parentElement?.append(probe);
     const color = (name: string) => {
       probe.style.color = `var(${name})`;
       return getComputedStyle(probe).color;
@@ -56,7 +64,7 @@ export function Contact({ page: p }: { page: Page }) {
     g.font = `12px ${getComputedStyle(document.body).fontFamily}`;
     g.textBaseline = "middle";
     g.textAlign = "right";
-    const gap = cell > 9 ? 1.500 : cell > 5 ? 1 : 0.500;
+    const gap = cell > 9 ? 1.5 : cell > 5 ? 1 : 0.5;
     order.forEach((from, y) => {
       if (margin) {
         g.fillStyle = ink;
@@ -64,7 +72,7 @@ export function Contact({ page: p }: { page: Page }) {
       }
       order.forEach((to, x) => {
         if (from === to) return;
-        g.fillStyle = fills[sees(from.id, to.id)]!;
+        g.fillStyle = fills[sees(from.id, to.id)] ?? "transparent";
         g.fillRect(margin + x * cell, y * cell, cell - gap, cell - gap);
       });
     });
@@ -81,9 +89,22 @@ export function Contact({ page: p }: { page: Page }) {
   return (
     <div class="pane" ref={ref}>
       <div class={`contact ${narrow ? "narrow" : ""}`}>
-        <canvas ref={canvas} role="img" aria-label="Who sees whom, as squares. The text beside it says the same." onPointerMove={point} />
+        <canvas
+          ref={canvas}
+          role="img"
+          aria-label="Who sees whom, as squares. The text beside it says the same."
+          onPointerMove={point}
+        />
         <div>
-          <h3>{notes.length ? "What stands out" : !pairs ? "Nobody to see yet" : seen === pairs ? "Everybody sees everybody" : "Not every view is known"}</h3>
+          <h3>
+            {notes.length
+              ? "What stands out"
+              : !pairs
+                ? "Nobody to see yet"
+                : seen === pairs
+                  ? "Everybody sees everybody"
+                  : "Not every view is known"}
+          </h3>
           {notes.length ? (
             <ul>
               {notes.map(([what, more]) => (
@@ -97,7 +118,8 @@ export function Contact({ page: p }: { page: Page }) {
           ) : (
             pairs > 0 && (
               <p class="soft">
-                {there.length} nodes, {count(pairs)} views, {seen === pairs ? "no exception" : `${count(pairs - seen)} of them not reported`}.
+                {there.length} nodes, {count(pairs)} views,{" "}
+                {seen === pairs ? "no exception" : `${count(pairs - seen)} of them not reported`}.
               </p>
             )
           )}
@@ -105,7 +127,12 @@ export function Contact({ page: p }: { page: Page }) {
             {read}
           </p>
           <p class="key">
-            {[["--seen", "sees"], ["--wait", "gets no answer"], ["--blind", "does not see"], ["--unknown", "not known"]].map(([color, text]) => (
+            {[
+              ["--seen", "sees"],
+              ["--wait", "gets no answer"],
+              ["--blind", "does not see"],
+              ["--unknown", "not known"],
+            ].map(([color, text]) => (
               <span key={text}>
                 <i style={{ background: `var(${color})` }} />
                 {text}
@@ -126,13 +153,30 @@ function exceptions(p: Page, sees: (from: string, to: string) => string): [strin
   const out: [string, string][] = [];
   const parts = Array.from({ length: p.mesh.parts }, (_, i) => p.nodes.filter((n) => n.part === i));
   for (const part of parts.slice(1)) {
-    out.push([`${parts.length > 2 ? "The others" : plural(parts[0]!.length, "node")} and ${plural(part.length, "node")} ${p.past ? "did" : "do"} not see each other`, `${some(part, p)}.`]);
+    out.push([
+      `${parts.length > 2 ? "The others" : plural(parts[0]?.length ?? 0, "node")} and ${plural(part.length, "node")} ${p.past ? "did" : "do"} not see each other`,
+      `${some(part, p)}.`,
+    ]);
   }
-  for (const n of p.nodes.filter(bad)) out.push([`Nobody ${p.past ? "heard" : "hears"} ${p.label(n)}`, `Last heard about ${clock(n.heard ?? n.since)}. What it sees is not known.`]);
+  for (const n of p.nodes.filter(bad))
+    out.push([
+      `Nobody ${p.past ? "heard" : "hears"} ${p.label(n)}`,
+      `Last heard about ${clock(n.heard ?? n.since)}. What it sees is not known.`,
+    ]);
   if (p.mesh.parts > 1) return out;
   for (const to of p.nodes.filter((n) => n.is === "connected")) {
-    const blind = p.nodes.filter((from) => from !== to && (sees(from.id, to.id) === "0" || sees(from.id, to.id) === "w"));
-    if (blind.length) out.push([`${some(blind, p)} ${blind.length === 1 ? "does" : "do"} not see ${p.label(to)}`, blind.every((from) => sees(to.id, from.id) === "1") ? "The other way works." : blind.some((from) => sees(to.id, from.id) === "-") ? "The other way is not known." : "Nor the other way round."]);
+    const blind = p.nodes.filter(
+      (from) => from !== to && (sees(from.id, to.id) === "0" || sees(from.id, to.id) === "w"),
+    );
+    if (blind.length)
+      out.push([
+        `${some(blind, p)} ${blind.length === 1 ? "does" : "do"} not see ${p.label(to)}`,
+        blind.every((from) => sees(to.id, from.id) === "1")
+          ? "The other way works."
+          : blind.some((from) => sees(to.id, from.id) === "-")
+            ? "The other way is not known."
+            : "Nor the other way round.",
+      ]);
   }
   return out.slice(0, 30);
 }

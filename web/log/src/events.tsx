@@ -7,25 +7,44 @@ import type { Page } from "./page";
 import { Sign } from "./signs";
 import { bytes, clock, count, day, glue, when } from "./words";
 
-export const only = [["", "All"], ["problems", "Problems"], ["log", "Log"]] as const;
+export const only = [
+  ["", "All"],
+  ["problems", "Problems"],
+  ["log", "Log"],
+] as const;
 
-export function Events({ page: p, kind, setKind, since }: { page: Page; kind: string; setKind(k: string): void; since: number }) {
+export function Events({
+  page: p,
+  kind,
+  setKind,
+  since,
+}: {
+  page: Page;
+  kind: string;
+  setKind(k: string): void;
+  since: number;
+}) {
   const step = 60_000; // the beginning moves once a minute
   const from = Math.floor(Math.min(since, p.live - 86_400_000) / step) * step;
   const to = p.past ? p.now : p.live + step;
-  const list = useAsked<{ happenings: Happening[]; more: boolean }>(`${kind} ${p.find} ${from} ${p.past ? to : `${p.mesh.row} ${p.mesh.lines}`}`, () =>
-    get("happenings", { from, to, only: kind, text: p.find }),
+  const list = useAsked<{ happenings: Happening[]; more: boolean }>(
+    `${kind} ${p.find} ${from} ${p.past ? to : `${p.mesh.row} ${p.mesh.lines}`}`,
+    () => get("happenings", { from, to, only: kind, text: p.find }),
   );
-  const about = useAsked<About>(`${Math.floor(p.live / 300_000)} ${p.mesh.self} ${p.mesh.observed < 300_000 ? p.mesh.row : ""}`, () => get("about", {}));
+  const about = useAsked<About>(
+    `${Math.floor(p.live / 300_000)} ${p.mesh.self} ${p.mesh.observed < 300_000 ? p.mesh.row : ""}`,
+    () => get("about", {}),
+  );
   const hot = new Set(p.mesh.verdict.state === "missing" ? p.mesh.verdict.nodes : []);
   const rows = list?.happenings ?? [];
   return (
     <aside class="side" aria-label="What happened">
       <div class="bar">
         <h2>What happened</h2>
+        {/* biome-ignore lint/a11y/useSemanticElements: these are toolbar buttons, not the fields of a form */}
         <div class="only" role="group" aria-label="Show">
           {only.map(([value, label]) => (
-            <button key={label} aria-pressed={kind === value} onClick={() => setKind(value)}>
+            <button type="button" key={label} aria-pressed={kind === value} onClick={() => setKind(value)}>
               {label}
             </button>
           ))}
@@ -33,12 +52,28 @@ export function Events({ page: p, kind, setKind, since }: { page: Page; kind: st
       </div>
       <div class="pane feed">
         {rows.map((r) => (
-          <Row key={r.id} row={r} page={p} hot={!!r.problem && !r.log && (r.kind === "split" ? p.mesh.parts > 1 && r === rows.find((x) => x.kind === "split") : r.nodes.some((id) => hot.has(id)) && r.at > p.now - 86_400_000 && r === rows.find((x) => x.problem && !x.log && x.nodes.some((id) => r.nodes.includes(id))))} />
+          <Row
+            key={r.id}
+            row={r}
+            page={p}
+            hot={
+              !!r.problem &&
+              !r.log &&
+              (r.kind === "split"
+                ? p.mesh.parts > 1 && r === rows.find((x) => x.kind === "split")
+                : r.nodes.some((id) => hot.has(id)) &&
+                  r.at > p.now - 86_400_000 &&
+                  r === rows.find((x) => x.problem && !x.log && x.nodes.some((id) => r.nodes.includes(id))))
+            }
+          />
         ))}
-        {list && !rows.length && <p class="end">{p.find || kind ? "Nothing fits. Try another word, or All." : "Nothing yet."}</p>}
+        {list && !rows.length && (
+          <p class="end">{p.find || kind ? "Nothing fits. Try another word, or All." : "Nothing yet."}</p>
+        )}
         {about && about.entries > 0 && (
           <p class="end">
-            Kept since {day(about.first)}, {clock(about.first, false)}: {count(about.entries)} log lines, {bytes(about.bytes)}.{about.dropped > 0 && ` ${count(about.dropped)} came too fast to be stored.`}
+            Kept since {day(about.first)}, {clock(about.first, false)}: {count(about.entries)} log lines,{" "}
+            {bytes(about.bytes)}.{about.dropped > 0 && ` ${count(about.dropped)} came too fast to be stored.`}
           </p>
         )}
         <div class="foot">
@@ -62,25 +97,57 @@ function Row({ row: r, page: p, hot }: { row: Happening; page: Page; hot: boolea
           {r.detail && <small>{glue(r.detail)}</small>}
         </span>
       </summary>
-      {open && <Lines query={{ event: r.events.join(","), since: r.at - 15_000, until: r.last + 5000, [r.log ? "node" : "peer"]: r.nodes.length === 1 && r.kind !== "gap" ? r.nodes[0]! : "" }} page={p} all={r.lines} />}
+      {open && (
+        <Lines
+          query={{
+            event: r.events.join(","),
+            since: r.at - 15_000,
+            until: r.last + 5000,
+            [r.log ? "node" : "peer"]: r.nodes.length === 1 && r.kind !== "gap" ? (r.nodes[0] ?? "") : "",
+          }}
+          page={p}
+          all={r.lines}
+        />
+      )}
     </details>
   );
 }
 
 // Lines are lines of the log, the first five until all are wanted.
-export function Lines({ query, page: p, all, status = 0 }: { query: Record<string, string | number>; page: Page; all?: number; status?: number }) {
+export function Lines({
+  query,
+  page: p,
+  all,
+  status = 0,
+}: {
+  query: Record<string, string | number>;
+  page: Page;
+  all?: number;
+  status?: number;
+}) {
   const [limit, setLimit] = useState(5);
-  const list = useAsked<{ entries: Entry[]; more: boolean }>(`${JSON.stringify(query)} ${limit}`, () => get("entries", { ...query, limit, status }));
+  const list = useAsked<{ entries: Entry[]; more: boolean }>(`${JSON.stringify(query)} ${limit}`, () =>
+    get("entries", { ...query, limit, status }),
+  );
   const names = new Map(p.nodes.map((n) => [n.id, p.label(n)]));
   return (
     <div class="lines">
       {list?.entries.map((e) => (
         <p key={e.key}>
-          {clock(e.time)}.{String(Math.floor(e.time) % 1000).padStart(3, "0")} {e.name} <b>{e.event === "TEXT" ? e.level : e.event}</b> {e.peer ? names.get(e.peer) ?? e.text ?? e.peer.slice(0, 6) : e.text} {e.group} {String(e.attrs?.["reason"] ?? "")}
+          {clock(e.time)}.{String(Math.floor(e.time) % 1000).padStart(3, "0")} {e.name}{" "}
+          <b>{e.event === "TEXT" ? e.level : e.event}</b>{" "}
+          {e.peer ? (names.get(e.peer) ?? e.text ?? e.peer.slice(0, 6)) : e.text} {e.group}{" "}
+          {String(e.attrs?.reason ?? "")}
         </p>
       ))}
-      {list && !list.entries.length && <p>No log line was found. It may have been removed, or be filed under a node's wrong clock.</p>}
-      {list?.more && limit === 5 && <button onClick={() => setLimit(500)}>Show {all && all > 5 ? `all ${count(all)}` : "more"} log lines</button>}
+      {list && !list.entries.length && (
+        <p>No log line was found. It may have been removed, or be filed under a node's wrong clock.</p>
+      )}
+      {list?.more && limit === 5 && (
+        <button type="button" onClick={() => setLimit(500)}>
+          Show {all && all > 5 ? `all ${count(all)}` : "more"} log lines
+        </button>
+      )}
     </div>
   );
 }

@@ -7,14 +7,18 @@ import { clock, fill, lasting, when } from "./words";
 
 const themes: [string, string, string][] = [
   ["", "As the system", "M8 1.500a6.500 6.500 0 0 0 0 13zM8 1.500a6.500 6.500 0 0 1 0 13"],
-  ["light", "Light", "M8 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6M8 1v1.500M8 13.500V15M1 8h1.500M13.500 8H15M3 3l1 1M12 12l1 1M13 3l-1 1M4 12l-1 1"],
+  [
+    "light",
+    "Light",
+    "M8 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6M8 1v1.500M8 13.500V15M1 8h1.500M13.500 8H15M3 3l1 1M12 12l1 1M13 3l-1 1M4 12l-1 1",
+  ],
   ["dark", "Dark", "M13.500 9.800A6 6 0 0 1 6.200 2.500a6 6 0 1 0 7.300 7.300z"],
 ];
 
 export function Themes({ name }: { name: string }) {
   const [theme, set] = useState(stored<string>("theme") ?? "");
   useEffect(() => {
-    document.documentElement.dataset["theme"] = theme;
+    document.documentElement.dataset.theme = theme;
     stored("theme", theme);
   }, [theme]);
   return (
@@ -46,7 +50,13 @@ export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answe
       <div class="answer">
         <p class="mesh">
           <b>{p.mesh.name}</b>{" "}
-          <span class="num">{p.past ? `${when(p.now, p.live)}, ${lasting(p.live - p.now)} ago` : lost ? `not live, as of ${clock(lost)}` : `live, ${clock(p.live)}`}</span>
+          <span class="num">
+            {p.past
+              ? `${when(p.now, p.live)}, ${lasting(p.live - p.now)} ago`
+              : lost
+                ? `not live, as of ${clock(lost)}`
+                : `live, ${clock(p.live)}`}
+          </span>
         </p>
         <h1>{v.title}</h1>
         <p>{fill(v.detail, p.now, p.past)}</p>
@@ -55,7 +65,7 @@ export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answe
         {v.title}
       </p>
       {v.act && (
-        <button class={`btn act ${p.past ? "" : "solid"}`} onClick={v.act[1]}>
+        <button type="button" class={`btn act ${p.past ? "" : "solid"}`} onClick={v.act[1]}>
           {v.act[0]}
         </button>
       )}
@@ -64,8 +74,12 @@ export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answe
           {[
             ["Nodes", p.nodes.filter((n) => n.is !== "unknown").length, ""],
             ["Groups", groups, ""],
-            ["Round trip", rtts.length ? rtts[rtts.length >> 1]!.toFixed(1) : "–", "ms"],
-            ["Lost messages", p.mesh.observed ? p.mesh.lost : "–", p.mesh.observed ? `in ${lasting(p.mesh.observed, true)}` : ""],
+            ["Round trip", rtts[rtts.length >> 1]?.toFixed(1) ?? "–", "ms"],
+            [
+              "Lost messages",
+              p.mesh.observed ? p.mesh.lost : "–",
+              p.mesh.observed ? `in ${lasting(p.mesh.observed, true)}` : "",
+            ],
           ].map(([name, value, unit]) => (
             <div key={name}>
               <dt>{name}</dt>
@@ -78,9 +92,14 @@ export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answe
       )}
       <div class="find">
         <input
-          id="find" type="search" value={p.find} placeholder={window.innerWidth < 720 && v.act ? "Find" : "Find a node or word"} aria-label="Find a node, a group or a word of the log"
+          id="find"
+          type="search"
+          value={p.find}
+          placeholder={window.innerWidth < 720 && v.act ? "Find" : "Find a node or word"}
+          aria-label="Find a node, a group or a word of the log"
           onInput={(e) => p.search(e.currentTarget.value)}
         />
+        {/* biome-ignore lint/a11y/noAriaHiddenOnFocusable: kbd cannot take the focus */}
         <kbd aria-hidden="true">/</kbd>
       </div>
       <Themes name="theme" />

@@ -9,7 +9,9 @@ export function useAsked<T>(key: string | null, ask: () => Promise<T>): T | unde
   const state = useRef({ busy: false, next: null as null | (() => Promise<T>), key: "", gone: false });
   useEffect(() => {
     state.current.gone = false;
-    return () => void (state.current.gone = true);
+    return () => {
+      state.current.gone = true;
+    };
   }, []);
   useEffect(() => {
     const s = state.current;
@@ -97,7 +99,7 @@ export function useTick(): void {
 // useSize is the room in an element.
 export function useSize(): [preact.RefObject<HTMLDivElement | null>, number, number] {
   const ref = useRef<HTMLDivElement>(null);
-  const [size, set] = useState([0, 0]);
+  const [size, set] = useState<[number, number]>([0, 0]);
   useEffect(() => {
     const e = ref.current;
     if (!e) return;
@@ -105,7 +107,7 @@ export function useSize(): [preact.RefObject<HTMLDivElement | null>, number, num
     watch.observe(e);
     return () => watch.disconnect();
   }, []);
-  return [ref, size[0]!, size[1]!];
+  return [ref, ...size];
 }
 
 export const rem = () => parseFloat(getComputedStyle(document.documentElement).fontSize);

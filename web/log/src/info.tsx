@@ -38,9 +38,18 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
   const by = others.filter((m) => sees(m.id, n.id) !== "-");
   const of = others.filter((m) => sees(n.id, m.id) !== "-");
   const wrong = bad(n);
-  const chips = (names: string[]) => (names.length ? names.map((g) => <button key={g} class="chip" onClick={() => p.search(g)}>{g}</button>) : "none");
+  const chips = (names: string[]) =>
+    names.length
+      ? names.map((g) => (
+          <button type="button" key={g} class="chip" onClick={() => p.search(g)}>
+            {g}
+          </button>
+        ))
+      : "none";
   const facts: [string, preact.ComponentChildren][] = [
-    ...(n.collector ? ([["Role", `${role(n, p)}. A collector stores what nodes report, and is a node itself.`]] as [string, string][]) : []),
+    ...(n.collector
+      ? ([["Role", `${role(n, p)}. A collector stores what nodes report, and is a node itself.`]] as [string, string][])
+      : []),
     ...(n.member ? ([["Member", `${n.member}, proved by its key`]] as [string, string][]) : []),
     ["Address", n.address ?? "not known"],
     ["Groups", chips(n.groups)],
@@ -56,7 +65,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
         <h2 tabIndex={-1} ref={title}>
           {p.label(n)}
         </h2>
-        <button class="close" aria-label="Close" title="Close (Esc)" onClick={() => p.choose("")}>
+        <button type="button" class="close" aria-label="Close" title="Close (Esc)" onClick={() => p.choose("")}>
           <svg viewBox="0 0 14 14" aria-hidden="true">
             <path d="m2 2 10 10M12 2 2 12" />
           </svg>
@@ -68,9 +77,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
         {of.length > 0 ? (
           <Dots title="Sees" list={of} page={p} ok={(m) => sees(n.id, m.id) === "1"} />
         ) : (
-          <h3>
-            Sees: not known {wrong && <small>since about {clock(n.heard ?? n.since)}</small>}
-          </h3>
+          <h3>Sees: not known {wrong && <small>since about {clock(n.heard ?? n.since)}</small>}</h3>
         )}
         {wrong && !p.past && (
           <p class="tip">
@@ -89,14 +96,24 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
           ))}
         </dl>
         <div class="acts">
-          <button class="btn" aria-pressed={log === "node"} onClick={() => setLog(log === "node" ? "" : "node")}>
+          <button
+            type="button"
+            class="btn"
+            aria-pressed={log === "node"}
+            onClick={() => setLog(log === "node" ? "" : "node")}
+          >
             Its log
           </button>
-          <button class="btn" aria-pressed={log === "peer"} onClick={() => setLog(log === "peer" ? "" : "peer")}>
+          <button
+            type="button"
+            class="btn"
+            aria-pressed={log === "peer"}
+            onClick={() => setLog(log === "peer" ? "" : "peer")}
+          >
             What others say of it
           </button>
           {n.is === "missing" && !p.past && (
-            <button class="btn" onClick={forget}>
+            <button type="button" class="btn" onClick={forget}>
               Not expected back
             </button>
           )}
@@ -109,7 +126,11 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
 
 function Dots({ title, list, page: p, ok }: { title: string; list: MeshNode[]; page: Page; ok(m: MeshNode): boolean }) {
   const good = list.filter(ok).length;
-  const text = !list.length ? `${title}: not known` : good === list.length ? `${title} all ${good}` : `${title} ${good} of ${list.length}`;
+  const text = !list.length
+    ? `${title}: not known`
+    : good === list.length
+      ? `${title} all ${good}`
+      : `${title} ${good} of ${list.length}`;
   return (
     <>
       <h3>{text}</h3>

@@ -1,7 +1,9 @@
-import "../../shared/tokens.css";
+import { mount } from "../../shared/mount";
 import "./style.css";
+import "./player.css";
+import "./sizes.css";
+import "./tiles.css";
 import "./views.css";
-import { render } from "preact";
 import { App } from "./app";
 
-render(<App />, document.getElementById("page")!);
+mount(<App />);

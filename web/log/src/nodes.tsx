@@ -4,12 +4,19 @@ import { rem, useSize } from "./hooks";
 import type { Page } from "./page";
 import { bad, fits, owner, role } from "./page";
 import { Sign } from "./signs";
-import { Strip, interrupted, story } from "./strip";
+import { interrupted, Strip, story } from "./strip";
 import { clock, lasting, upper } from "./words";
 
 type Size = "row" | "large" | "normal" | "small" | "cell";
 
-const words: Record<string, string> = { connected: "connected", quiet: "quiet", silent: "not answering", missing: "missing", left: "left", unknown: "not known" };
+const words: Record<string, string> = {
+  connected: "connected",
+  quiet: "quiet",
+  silent: "not answering",
+  missing: "missing",
+  left: "left",
+  unknown: "not known",
+};
 
 // trouble says what is wrong with a node; short fits a tile.
 export function trouble(n: MeshNode, now: number, short = false): string {
@@ -29,7 +36,9 @@ export function trouble(n: MeshNode, now: number, short = false): string {
 
 // The first tile is the tab stop of all, unless one is chosen; arrows move between them.
 let first = true;
-export const restart = () => void (first = true);
+export const restart = () => {
+  first = true;
+};
 
 function Tile({ node: n, page: p, size, label }: { node: MeshNode; page: Page; size: Size; label?: string }) {
   const wrong = upper(trouble(n, p.now, true));
@@ -37,11 +46,29 @@ function Tile({ node: n, page: p, size, label }: { node: MeshNode; page: Page; s
   first = false;
   const says = `${p.label(n)}, ${owner(n) ? `${owner(n)}, ` : ""}${n.collector ? `${role(n, p).toLowerCase()}, ` : ""}${words[n.is]}${wrong ? `, ${trouble(n, p.now)}` : ""}`;
   const all = n.seenBy >= n.of;
-  const note = wrong || (size === "normal" ? owner(n) || role(n, p) || n.groups[0] : [owner(n), role(n, p), size === "large" && !all && p.mesh.parts < 2 ? `Seen by ${n.seenBy} of ${n.of}` : "", n.host, n.groups.join(", ")].filter(Boolean).join(" · "));
+  const note =
+    wrong ||
+    (size === "normal"
+      ? owner(n) || role(n, p) || n.groups[0]
+      : [
+          owner(n),
+          role(n, p),
+          size === "large" && !all && p.mesh.parts < 2 ? `Seen by ${n.seenBy} of ${n.of}` : "",
+          n.host,
+          n.groups.join(", "),
+        ]
+          .filter(Boolean)
+          .join(" · "));
   return (
     <button
-      class={`tile ${size} ${n.is} ${fits(n, p.find) ? "" : "pale"}`} data-id={n.id} aria-pressed={p.chosen === n.id} aria-label={says} title={says}
-      tabIndex={stop ? 0 : -1} onClick={() => p.choose(n.id)}
+      type="button"
+      class={`tile ${size} ${n.is} ${fits(n, p.find) ? "" : "pale"}`}
+      data-id={n.id}
+      aria-pressed={p.chosen === n.id}
+      aria-label={says}
+      title={says}
+      tabIndex={stop ? 0 : -1}
+      onClick={() => p.choose(n.id)}
     >
       <span class="who">
         <span class="name">
@@ -85,18 +112,19 @@ export function hostsOf(nodes: MeshNode[]): Host[] | null {
   for (const n of nodes) by.set(n.host ?? "", [...(by.get(n.host ?? "") ?? []), n]);
   if (by.size * 3 > nodes.length || by.has("") || by.size < 2) return null;
   return [...by].map(([address, list]) => {
-    let cut = list[0]!.name.length;
-    for (const n of list) while (!n.name.startsWith(list[0]!.name.slice(0, cut))) cut--;
-    while (cut > 0 && !/[-._ /]/.test(list[0]!.name[cut - 1]!)) cut--;
-    return { name: cut > 1 ? list[0]!.name.slice(0, cut - 1) : address, address, nodes: list, cut: cut > 1 ? cut : 0 };
+    const sample = list[0]?.name ?? "";
+    let cut = sample.length;
+    for (const n of list) while (!n.name.startsWith(sample.slice(0, cut))) cut--;
+    while (cut > 0 && !/[-._ /]/.test(sample.charAt(cut - 1))) cut--;
+    return { name: cut > 1 ? sample.slice(0, cut - 1) : address, address, nodes: list, cut: cut > 1 ? cut : 0 };
   });
 }
 
 function Hosts({ hosts, page: p, width, height }: { hosts: Host[]; page: Page; width: number; height: number }) {
   const r = rem();
-  const room = window.innerWidth < 720 ? width : width - 9.600 * r;
+  const room = window.innerWidth < 720 ? width : width - 9.6 * r;
   const longest = Math.max(...hosts.flatMap((h) => h.nodes.map((n) => n.title.length - h.cut)));
-  const cell = Math.max(2.700, longest * 0.62 + 0.900) * r;
+  const cell = Math.max(2.7, longest * 0.62 + 0.9) * r;
   const most = Math.max(1, Math.floor((room + 5) / (cell + 5)));
   const largest = Math.max(...hosts.map((h) => h.nodes.length));
   const columns = Math.ceil(largest / Math.ceil(largest / most)); // rows of the same length
@@ -110,9 +138,18 @@ function Hosts({ hosts, page: p, width, height }: { hosts: Host[]; page: Page; w
             {h.name}
             {h.name !== h.address && <small class="num">{h.address}</small>}
           </h3>
-          <div class="cells" style={{ gridTemplateColumns: `repeat(${columns}, minmax(0, 1fr))`, gridAutoRows: `${high}px` }}>
+          <div
+            class="cells"
+            style={{ gridTemplateColumns: `repeat(${columns}, minmax(0, 1fr))`, gridAutoRows: `${high}px` }}
+          >
             {h.nodes.map((n) => (
-              <Tile key={n.id} node={n} page={p} size="cell" label={n.title === n.name ? n.name.slice(h.cut) || n.name : n.title} />
+              <Tile
+                key={n.id}
+                node={n}
+                page={p}
+                size="cell"
+                label={n.title === n.name ? n.name.slice(h.cut) || n.name : n.title}
+              />
             ))}
           </div>
         </section>
@@ -124,18 +161,28 @@ function Hosts({ hosts, page: p, width, height }: { hosts: Host[]; page: Page; w
 // fitting is the largest size at which so many tiles fit, or the smallest to be read.
 function fitting(count: number, width: number, height: number): [Size, number] {
   const r = rem();
-  const rows = (wide: number, gap: number) => Math.ceil(count / Math.max(1, Math.floor((width + gap) / (wide * r + gap))));
-  const high = Math.min(5, Math.max(3.500, (height / rows(10.600, 8) - 8) / r));
-  if (width < 640) return [count <= 8 ? "large" : count <= 60 ? "normal" : "small", 3.500];
+  const rows = (wide: number, gap: number) =>
+    Math.ceil(count / Math.max(1, Math.floor((width + gap) / (wide * r + gap))));
+  const high = Math.min(5, Math.max(3.5, (height / rows(10.6, 8) - 8) / r));
+  if (width < 640) return [count <= 8 ? "large" : count <= 60 ? "normal" : "small", 3.5];
   if (count <= 8) return ["row", high];
-  if (rows(21, 12) * (5.600 * r + 12) <= height) return ["large", high];
-  return [rows(10.600, 8) * (3.500 * r + 8) <= height || count <= 60 ? "normal" : "small", high];
+  if (rows(21, 12) * (5.6 * r + 12) <= height) return ["large", high];
+  return [rows(10.6, 8) * (3.5 * r + 8) <= height || count <= 60 ? "normal" : "small", high];
 }
 
 export function Wall({ nodes, page: p, size, high }: { nodes: MeshNode[]; page: Page; size: Size; high: number }) {
-  const longest = Math.min(18, Math.max(...nodes.map((n) => p.label(n).length)) * 0.600 + 2.600);
+  const longest = Math.min(18, Math.max(...nodes.map((n) => p.label(n).length)) * 0.6 + 2.6);
   return (
-    <div class={`wall ${size}`} style={size === "small" ? { gridTemplateColumns: `repeat(auto-fill, minmax(min(${longest}rem, 100%), 1fr))` } : size === "normal" ? { gridAutoRows: `${high}rem` } : {}}>
+    <div
+      class={`wall ${size}`}
+      style={
+        size === "small"
+          ? { gridTemplateColumns: `repeat(auto-fill, minmax(min(${longest}rem, 100%), 1fr))` }
+          : size === "normal"
+            ? { gridAutoRows: `${high}rem` }
+            : {}
+      }
+    >
       {nodes.map((n) => (
         <Tile key={n.id} node={n} page={p} size={size} />
       ))}
@@ -159,45 +206,70 @@ export function Nodes({ page: p, arrange }: { page: Page; arrange: string }) {
   else if (!p.nodes.length) inside = p.past ? null : <Start />;
   else if (p.mesh.parts > 1) inside = <Split page={p} width={width} height={h} put={put} />;
   else if (arrange === "group") {
-    const groups = [...new Set(p.nodes.flatMap((n) => n.groups))].map((g) => [g, p.nodes.filter((n) => n.groups.includes(g))] as const);
+    const groups = [...new Set(p.nodes.flatMap((n) => n.groups))].map(
+      (g) => [g, p.nodes.filter((n) => n.groups.includes(g))] as const,
+    );
     const none = p.nodes.filter((n) => !n.groups.length);
-    inside = [...groups.sort((a, b) => a[1].length - b[1].length), ...(none.length ? [["in no group", none] as const] : [])].map(([g, list]) => (
+    inside = [
+      ...groups.sort((a, b) => a[1].length - b[1].length),
+      ...(none.length ? [["in no group", none] as const] : []),
+    ].map(([g, list]) => (
       <section class="group" key={g}>
         <h3>
           {g} <small>{list.length}</small>
         </h3>
-        <Wall nodes={list} page={p} size={p.nodes.length > 60 ? "small" : "normal"} high={3.500} />
+        <Wall nodes={list} page={p} size={p.nodes.length > 60 ? "small" : "normal"} high={3.5} />
       </section>
     ));
   } else inside = put(p.nodes, width, h - 30);
   return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: handles the arrow keys for the buttons inside
     <div class="pane" ref={ref} onKeyDown={walk}>
       {inside}
     </div>
   );
 }
 
-function Split({ page: p, width, height, put }: { page: Page; width: number; height: number; put: (n: MeshNode[], w: number, h: number, most?: Size) => ComponentChildren }) {
+function Split({
+  page: p,
+  width,
+  height,
+  put,
+}: {
+  page: Page;
+  width: number;
+  height: number;
+  put: (n: MeshNode[], w: number, h: number, most?: Size) => ComponentChildren;
+}) {
   const sides: MeshNode[][] = Array.from({ length: p.mesh.parts }, () => []);
   const others: MeshNode[] = [];
   for (const n of p.nodes) (sides[n.part] ?? others).push(n);
   const beside = width > 820 && sides.length === 2;
   const seen = others.filter((n) => n.is === "connected" || n.is === "quiet");
-  const rest: [string, MeshNode[]][] = [[`${seen.length === 1 ? "Sees" : "See"} ${sides.length === 2 ? "both" : "all"} sides`, seen], ["Others", others.filter((n) => !seen.includes(n))]];
+  const rest: [string, MeshNode[]][] = [
+    [`${seen.length === 1 ? "Sees" : "See"} ${sides.length === 2 ? "both" : "all"} sides`, seen],
+    ["Others", others.filter((n) => !seen.includes(n))],
+  ];
   const below = rest.filter(([, list]) => list.length > 0);
-  const share = (i: number) => Math.min(0.640, Math.max(0.360, sides[i]!.length / p.nodes.length));
+  const share = (i: number) => Math.min(0.64, Math.max(0.36, (sides[i]?.length ?? 0) / p.nodes.length));
   return (
     <>
-      <div class={`split ${beside ? "beside" : ""}`} style={beside ? { gridTemplateColumns: `${share(0)}fr auto ${share(1)}fr` } : {}}>
+      <div
+        class={`split ${beside ? "beside" : ""}`}
+        style={beside ? { gridTemplateColumns: `${share(0)}fr auto ${share(1)}fr` } : {}}
+      >
         {sides.map((side, i) => (
           <>
             {i > 0 && <div class="crack" aria-hidden="true" />}
             <section key={i}>
               <h3>
                 {side.length === 1 ? "1 node alone" : `${side.length} nodes that see each other`}
-                <small>{side.some((n) => n.id === p.mesh.self) ? "With the collector" : "They still report to this page"}</small>
+                <small>
+                  {side.some((n) => n.id === p.mesh.self) ? "With the collector" : "They still report to this page"}
+                </small>
               </h3>
-              {side.length > 0 && put(side, beside ? (width - 56) * share(i) : width, height - 70 - 90 * below.length, "large")}
+              {side.length > 0 &&
+                put(side, beside ? (width - 56) * share(i) : width, height - 70 - 90 * below.length, "large")}
             </section>
           </>
         ))}
@@ -247,7 +319,9 @@ export function walk(e: KeyboardEvent) {
       return Math.abs(r.top - from.top) * 10 + Math.abs(r.left - from.left);
     };
     next = tiles
-      .filter((t) => (down ? t.getBoundingClientRect().top > from.top + 4 : t.getBoundingClientRect().top < from.top - 4))
+      .filter((t) =>
+        down ? t.getBoundingClientRect().top > from.top + 4 : t.getBoundingClientRect().top < from.top - 4,
+      )
       .sort((a, b) => far(a) - far(b))[0];
   }
   if (!next) return;

@@ -21,23 +21,30 @@ export const bad = (n: MeshNode) => n.is === "silent" || n.is === "missing";
 export const owner = (n: MeshNode) => (n.member && n.member !== n.name ? `Member ${n.member}` : "");
 
 // role says what a collector is there for.
-export const role = (n: MeshNode, p: Page) => (!n.collector ? "" : n.id === p.mesh.self ? "Serves this page" : "A log collector");
+export const role = (n: MeshNode, p: Page) =>
+  !n.collector ? "" : n.id === p.mesh.self ? "Serves this page" : "A log collector";
 
 // plain is text in lower case, with accents and widths stored in one way.
 const plain = (s: string) => s.normalize("NFKC").toLowerCase();
 
-export const fits = (n: MeshNode, text: string) => [n.title, n.member ?? "", n.address ?? "", ...n.groups, ...n.offers].some((s) => plain(s).includes(plain(text).trim()));
+export const fits = (n: MeshNode, text: string) =>
+  [n.title, n.member ?? "", n.address ?? "", ...n.groups, ...n.offers].some((s) =>
+    plain(s).includes(plain(text).trim()),
+  );
 
 // offering parts the services of a node from its groups: who offers one is in the group @NAME.
 export const offering = (n: MeshNode): MeshNode => ({
-  ...n, groups: n.groups.filter((g) => !g.startsWith("@")), offers: n.groups.filter((g) => g.startsWith("@")).map((g) => g.slice(1)),
+  ...n,
+  groups: n.groups.filter((g) => !g.startsWith("@")),
+  offers: n.groups.filter((g) => g.startsWith("@")).map((g) => g.slice(1)),
 });
 
 // labels gives nodes of one name the first digits of their IDs.
 export function labels(nodes: MeshNode[]): (n: MeshNode) => string {
   const names = new Map<string, number>();
   for (const n of nodes) names.set(n.title, (names.get(n.title) ?? 0) + 1);
-  return (n) => (!n.name ? n.id.slice(0, 6) : names.get(n.title)! > 1 ? `${n.title} ${n.id.slice(0, 4)}` : n.title);
+  return (n) =>
+    !n.name ? n.id.slice(0, 6) : (names.get(n.title) ?? 0) > 1 ? `${n.title} ${n.id.slice(0, 4)}` : n.title;
 }
 
 const natural = new Intl.Collator("en", { numeric: true });

@@ -2,10 +2,30 @@ import type { Health } from "./api";
 import type { Page } from "./page";
 import { clock, day, fill, when } from "./words";
 
-export const spans: [number, string][] = [[900, "15 min"], [3600, "1 hour"], [21_600, "6 hours"], [86_400, "24 hours"], [604_800, "7 days"]];
+export const spans: [number, string][] = [
+  [900, "15 min"],
+  [3600, "1 hour"],
+  [21_600, "6 hours"],
+  [86_400, "24 hours"],
+  [604_800, "7 days"],
+];
 
 // Player shows when all was not well, and moves the page there.
-export function Player({ page: p, health, lost, show, back, setSpan }: { page: Page; health?: Health; lost: number; show(at: number | null): void; back(): void; setSpan(ms: number): void }) {
+export function Player({
+  page: p,
+  health,
+  lost,
+  show,
+  back,
+  setSpan,
+}: {
+  page: Page;
+  health?: Health;
+  lost: number;
+  show(at: number | null): void;
+  back(): void;
+  setSpan(ms: number): void;
+}) {
   const from = p.live - p.span;
   const x = (t: number) => Math.min(100, Math.max(0, ((t - from) / p.span) * 100));
   const width = window.innerWidth;
@@ -13,26 +33,64 @@ export function Player({ page: p, health, lost, show, back, setSpan }: { page: P
   const step = 1000 * (steps.find((s) => p.span / 1000 / s <= (width < 720 ? 4 : 7)) ?? 172_800);
   const shift = new Date(p.live).getTimezoneOffset() * 60_000;
   const hours: number[] = [];
-  for (let t = Math.ceil((from - shift) / step) * step + shift; t < p.live - p.span * (width < 720 ? 0.220 : 0.060); t += step) if (t > from + p.span * 0.030) hours.push(t);
+  for (
+    let t = Math.ceil((from - shift) / step) * step + shift;
+    t < p.live - p.span * (width < 720 ? 0.22 : 0.06);
+    t += step
+  )
+    if (t > from + p.span * 0.03) hours.push(t);
   const most = Math.max(1, ...(health?.marks ?? []));
   const state = p.mesh.verdict.state;
   return (
-    <footer class={`player ${p.past ? "past" : ""} ${state === "missing" ? "bad" : ""} ${lost ? "lost" : ""}`} aria-label="Time">
-      <button class={p.past ? "btn live" : "live on"} aria-pressed={!p.past} title="Show the present (l)" onClick={() => show(null)}>
+    // biome-ignore lint/a11y/useAriaPropsSupportedByRole: a top-level footer is a landmark, which may have a label
+    <footer
+      class={`player ${p.past ? "past" : ""} ${state === "missing" ? "bad" : ""} ${lost ? "lost" : ""}`}
+      aria-label="Time"
+    >
+      <button
+        type="button"
+        class={p.past ? "btn live" : "live on"}
+        aria-pressed={!p.past}
+        title="Show the present (l)"
+        onClick={() => show(null)}
+      >
         {p.past ? "Back to now" : lost ? "Not live" : "Live"}
       </button>
-      <button class="btn last" disabled={!health?.mesh.some((s) => s.is === "missing")} title="Go to the last problem before this time (p)" onClick={back}>
+      <button
+        type="button"
+        class="btn last"
+        disabled={!health?.mesh.some((s) => s.is === "missing")}
+        title="Go to the last problem before this time (p)"
+        onClick={back}
+      >
         Last problem
       </button>
       <div class="track">
         <div>
           <svg class="marks" viewBox="0 0 240 13" preserveAspectRatio="none" aria-hidden="true">
-            {health?.marks.map((n, i) => n > 0 && <rect key={i} x={i} width="0.700" height={2 + 11 * (Math.log(1 + n) / Math.log(1 + most))} y={11 - 11 * (Math.log(1 + n) / Math.log(1 + most))} />)}
+            {health?.marks.map(
+              (n, i) =>
+                n > 0 && (
+                  <rect
+                    key={i}
+                    x={i}
+                    width="0.700"
+                    height={2 + 11 * (Math.log(1 + n) / Math.log(1 + most))}
+                    y={11 - 11 * (Math.log(1 + n) / Math.log(1 + most))}
+                  />
+                ),
+            )}
           </svg>
           <svg class="ribbon" viewBox="0 0 100 12" preserveAspectRatio="none" aria-hidden="true">
             <rect class="unknown" width="100" height="12" />
             {health?.mesh.map((s) => (
-              <rect key={s.from} class={s.is} x={x(s.from)} width={Math.max(s.is === "missing" ? 0.300 : 0, x(s.to || p.live) - x(s.from))} height="12" />
+              <rect
+                key={s.from}
+                class={s.is}
+                x={x(s.from)}
+                width={Math.max(s.is === "missing" ? 0.3 : 0, x(s.to || p.live) - x(s.from))}
+                height="12"
+              />
             ))}
           </svg>
           {p.past && <i class="fog" style={{ left: `${x(p.now)}%` }} />}
@@ -44,12 +102,24 @@ export function Player({ page: p, health, lost, show, back, setSpan }: { page: P
           <span class="hour now">now</span>
         </div>
         <input
-          type="range" aria-label="Time shown" min={-p.span / 1000} max={0} step={1} value={(p.now - p.live) / 1000}
+          type="range"
+          aria-label="Time shown"
+          min={-p.span / 1000}
+          max={0}
+          step={1}
+          value={(p.now - p.live) / 1000}
           aria-valuetext={p.past ? `${when(p.now, p.live)}, ${fill(p.mesh.verdict.title, p.now, true)}` : "now"}
-          onInput={(e) => show(Number(e.currentTarget.value) >= -1 ? null : p.live + Number(e.currentTarget.value) * 1000)}
+          onInput={(e) =>
+            show(Number(e.currentTarget.value) >= -1 ? null : p.live + Number(e.currentTarget.value) * 1000)
+          }
         />
       </div>
-      <select class="span" aria-label="How far back" value={p.span / 1000} onChange={(e) => setSpan(Number(e.currentTarget.value) * 1000)}>
+      <select
+        class="span"
+        aria-label="How far back"
+        value={p.span / 1000}
+        onChange={(e) => setSpan(Number(e.currentTarget.value) * 1000)}
+      >
         {spans.map(([s, label]) => (
           <option key={s} value={s}>
             {label}

@@ -1,7 +1,7 @@
-import type { MeshNode, SharedMap, Shared } from "./api";
+import type { MeshNode, Shared, SharedMap } from "./api";
 import { get } from "./api";
 import { useAsked } from "./hooks";
-import { Wall, restart, walk } from "./nodes";
+import { restart, Wall, walk } from "./nodes";
 import type { Page } from "./page";
 import { count, glue, plural, when } from "./words";
 
@@ -18,35 +18,48 @@ export function Offers({ page: p }: { page: Page }) {
   restart();
   const names = [...new Set(p.nodes.flatMap((n) => n.offers))].sort();
   return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: handles the arrow keys for the buttons inside
     <div class="pane" onKeyDown={walk}>
       {kinds.map(([prefix, title, says]) => {
         const own = names.filter((n) => (n.includes("/") ? prefix && n.startsWith(prefix) : !prefix));
-        return own.length > 0 && (
-          <section class="group" key={title}>
-            <h3>
-              {title} <small>{says}</small>
-            </h3>
-            <div class="hosts">
-              {own.map((name) => {
-                const nodes = p.nodes.filter((n) => n.offers.includes(name));
-                const map = prefix === "map/" ? told?.maps.find((m) => prefix + m.name === name) : undefined;
-                const note = map ? changed(map, nodes, p) : prefix ? "" : figures(name, nodes, told);
-                return (
-                  <section key={name} aria-label={name}>
-                    <h3>
-                      {name.slice(prefix.length)}
-                      <small>{map ? `${count(map.keys)}${map.more ? " keys or more" : map.keys === 1 ? " key" : " keys"}` : plural(nodes.length, "node")}</small>
-                    </h3>
-                    <div>
-                      {nodes.length > most && nodes.length === p.nodes.length ? <p>Every node</p> : <Wall nodes={nodes.slice(0, most)} page={p} size="small" high={0} />}
-                      {nodes.length > most && nodes.length < p.nodes.length && <p class="note">{`and ${nodes.length - most} more`}</p>}
-                      {note && <p class={`note ${map?.behind ? "quiet" : ""}`}>{glue(note)}</p>}
-                    </div>
-                  </section>
-                );
-              })}
-            </div>
-          </section>
+        return (
+          own.length > 0 && (
+            <section class="group" key={title}>
+              <h3>
+                {title} <small>{says}</small>
+              </h3>
+              <div class="hosts">
+                {own.map((name) => {
+                  const nodes = p.nodes.filter((n) => n.offers.includes(name));
+                  const map = prefix === "map/" ? told?.maps.find((m) => prefix + m.name === name) : undefined;
+                  const note = map ? changed(map, nodes, p) : prefix ? "" : figures(name, nodes, told);
+                  return (
+                    <section key={name} aria-label={name}>
+                      <h3>
+                        {name.slice(prefix.length)}
+                        <small>
+                          {map
+                            ? `${count(map.keys)}${map.more ? " keys or more" : map.keys === 1 ? " key" : " keys"}`
+                            : plural(nodes.length, "node")}
+                        </small>
+                      </h3>
+                      <div>
+                        {nodes.length > most && nodes.length === p.nodes.length ? (
+                          <p>Every node</p>
+                        ) : (
+                          <Wall nodes={nodes.slice(0, most)} page={p} size="small" high={0} />
+                        )}
+                        {nodes.length > most && nodes.length < p.nodes.length && (
+                          <p class="note">{`and ${nodes.length - most} more`}</p>
+                        )}
+                        {note && <p class={`note ${map?.behind ? "quiet" : ""}`}>{glue(note)}</p>}
+                      </div>
+                    </section>
+                  );
+                })}
+              </div>
+            </section>
+          )
         );
       })}
     </div>
@@ -70,5 +83,7 @@ function changed(m: SharedMap, nodes: MeshNode[], p: Page): string {
   const by = p.nodes.find((n) => n.id === m.by);
   const last = m.changed ? `Last change ${when(m.changed, p.live)}${by ? `, by ${p.label(by)}` : ""}.` : "Empty.";
   const behind = nodes.filter((n) => m.behind?.includes(n.id));
-  return behind.length ? `${last} ${behind.slice(0, 4).map(p.label).join(", ")}${behind.length > 4 ? ` and ${behind.length - 4} more` : ""} ${behind.length === 1 ? "has" : "have"} missed it.` : last;
+  return behind.length
+    ? `${last} ${behind.slice(0, 4).map(p.label).join(", ")}${behind.length > 4 ? ` and ${behind.length - 4} more` : ""} ${behind.length === 1 ? "has" : "have"} missed it.`
+    : last;
 }

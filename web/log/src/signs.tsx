@@ -9,21 +9,37 @@ const shapes: Record<string, string> = {
 };
 
 const shapeOf: Record<string, string> = {
-  connected: "disc", quiet: "diamond", silent: "triangle", missing: "triangle", came: "disc", back: "disc", joined: "disc", split: "triangle",
-  group: "plus", leads: "plus", restarted: "plus", line: "lines", warning: "diamond", gap: "diamond",
+  connected: "disc",
+  quiet: "diamond",
+  silent: "triangle",
+  missing: "triangle",
+  came: "disc",
+  back: "disc",
+  joined: "disc",
+  split: "triangle",
+  group: "plus",
+  leads: "plus",
+  restarted: "plus",
+  line: "lines",
+  warning: "diamond",
+  gap: "diamond",
 };
 
 // Sign shows a state, or a kind of happening, by its shape and colour.
 export function Sign({ of }: { of: State | string }) {
+  const shape = shapeOf[of];
   return (
     <svg class={`sign ${of}`} viewBox="0 0 10 10" aria-hidden="true">
-      {shapeOf[of] ? <path d={shapes[shapeOf[of]!]} /> : <circle class="ring" cx="5" cy="5" r="3.600" />}
+      {shape ? <path d={shapes[shape]} /> : <circle class="ring" cx="5" cy="5" r="3.600" />}
     </svg>
   );
 }
 
 const seals: Record<string, string> = {
-  ok: "m14 23 6 6 11-13", one: "M22 13v11M22 30.500v.5", off: "M13 22h.5M22 22h.5M31 22h.5", split: "M18 12v20M26 12v20M8.500 22H14M30 22h5.500",
+  ok: "m14 23 6 6 11-13",
+  one: "M22 13v11M22 30.500v.5",
+  off: "M13 22h.5M22 22h.5M31 22h.5",
+  split: "M18 12v20M26 12v20M8.500 22H14M30 22h5.500",
 };
 
 export const Seal = ({ of }: { of: string }) => (

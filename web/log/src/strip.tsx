@@ -17,15 +17,23 @@ export function Strip({ node, page: p }: { node: MeshNode; page: Page }) {
       <rect class="connected" x={known} width={x(p.now) - known} height="8" />
       {parts.map((s) => {
         const width = Math.max(s.is === "unknown" ? 0 : thinnest, x(s.to || p.now) - x(s.from));
-        return <rect key={`${s.from} ${s.is}`} class={s.is} x={Math.min(x(s.from), 1000 - width)} width={width} height="8" />;
+        return (
+          <rect key={`${s.from} ${s.is}`} class={s.is} x={Math.min(x(s.from), 1000 - width)} width={width} height="8" />
+        );
       })}
     </svg>
   );
 }
 
-export const interrupted = (n: MeshNode, p: Page) => n.past.some((s) => s.is !== "quiet" && s.is !== "unknown" && (s.to || p.live) > p.live - p.span && s.from <= p.now);
+export const interrupted = (n: MeshNode, p: Page) =>
+  n.past.some((s) => s.is !== "quiet" && s.is !== "unknown" && (s.to || p.live) > p.live - p.span && s.from <= p.now);
 
-const spans: Record<number, string> = { 900: "Last 15 min", 3600: "Last hour", 21_600: "Last 6 hours", 86_400: "Last 24 hours" };
+const spans: Record<number, string> = {
+  900: "Last 15 min",
+  3600: "Last hour",
+  21600: "Last 6 hours",
+  86400: "Last 24 hours",
+};
 export const spanName = (p: Page) => spans[p.span / 1000] ?? "Last 7 days";
 
 // story says what the strip shows. It names the whole span only if the node is known that long.
@@ -40,7 +48,12 @@ export function story(n: MeshNode, p: Page): string {
   const more = list.length - 2;
   const trouble = list.slice(-2).join(", ") + (more > 0 ? ` and ${more} more` : "");
   const whole = n.known <= p.live - p.span && !p.past;
-  const period = whole ? spanName(p) : p.past ? `${when(from, p.live)} to ${when(p.now, p.live)}` : `Since ${when(from, p.live)}`;
-  if (unknown > 0) return `${period}: ${trouble && `${trouble}, `}not known for ${lasting(unknown)}${trouble || unknown >= p.now - from ? "" : ", otherwise connected"}`;
+  const period = whole
+    ? spanName(p)
+    : p.past
+      ? `${when(from, p.live)} to ${when(p.now, p.live)}`
+      : `Since ${when(from, p.live)}`;
+  if (unknown > 0)
+    return `${period}: ${trouble && `${trouble}, `}not known for ${lasting(unknown)}${trouble || unknown >= p.now - from ? "" : ", otherwise connected"}`;
   return `${period}: ${trouble || (whole ? "connected all the time" : `connected for ${lasting(p.now - from)}`)}`;
 }

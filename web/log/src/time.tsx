@@ -2,7 +2,7 @@ import type { Figures } from "./api";
 import { get } from "./api";
 import { useAsked } from "./hooks";
 import type { Page } from "./page";
-import { Strip, interrupted } from "./strip";
+import { interrupted, Strip } from "./strip";
 import { clock, count, lasting, when } from "./words";
 
 export function OverTime({ page: p, show }: { page: Page; show(at: number): void }) {
@@ -21,6 +21,8 @@ export function OverTime({ page: p, show }: { page: Page; show(at: number): void
   };
   return (
     <div class="pane">
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: a shortcut for the mouse; the player's slider does the same */}
+      {/* biome-ignore lint/a11y/useKeyWithClickEvents: see above */}
       <div class="times" onClick={pick}>
         {p.past && (
           <div class="cursor">
@@ -38,7 +40,9 @@ export function OverTime({ page: p, show }: { page: Page; show(at: number): void
         </div>
         {lanes.map((n) => (
           <div class="lane" key={n.id}>
-            <button onClick={() => p.choose(n.id)}>{p.label(n)}</button>
+            <button type="button" onClick={() => p.choose(n.id)}>
+              {p.label(n)}
+            </button>
             <Strip node={n} page={p} />
           </div>
         ))}
@@ -62,25 +66,66 @@ const last = (v: (number | null)[]) => v.slice(-4).findLast((x) => x !== null) ?
 const most = (v: (number | null)[]) => Math.max(0, ...v.map((x) => x ?? 0));
 
 function Charts({ f, lost, span }: { f: Figures; lost: number; span: number }) {
+  const rtt = last(f.rtt);
+  const messages = last(f.messages);
   const slowest = most(f.rttMax);
   const whole = f.observed >= span - 2 * f.step; // the last step is not over yet
   return (
     <>
-      <Chart title="Round trip" now={last(f.rtt) === null ? "–" : `${last(f.rtt)!.toFixed(1)}\u00a0ms`} notes={["typical", slowest ? `slowest ${slowest.toFixed(1)}\u00a0ms` : "not known"]}>
+      <Chart
+        title="Round trip"
+        now={rtt === null ? "–" : `${rtt.toFixed(1)}\u00a0ms`}
+        notes={["typical", slowest ? `slowest ${slowest.toFixed(1)}\u00a0ms` : "not known"]}
+      >
         <Curve values={f.rttMax} top={slowest} class="second" />
         <Curve values={f.rtt} top={slowest} />
       </Chart>
-      <Chart title="Messages" now={last(f.messages) === null ? "–" : count(Math.round(last(f.messages)!))} notes={["a second", f.messages.every((x) => x === null) ? "not known" : `most ${count(Math.round(most(f.messages)))}`]}>
+      <Chart
+        title="Messages"
+        now={messages === null ? "–" : count(Math.round(messages))}
+        notes={[
+          "a second",
+          f.messages.every((x) => x === null) ? "not known" : `most ${count(Math.round(most(f.messages)))}`,
+        ]}
+      >
         <Curve values={f.messages} top={most(f.messages)} />
       </Chart>
-      <Chart title="Lost messages" now={f.observed ? count(lost) : "–"} notes={[whole ? "in this time" : f.observed ? `in ${lasting(f.observed, true)} observed` : "not known", lost ? `most ${count(most(f.lost))}` : ""]}>
-        {f.lost.map((n, i) => n > 0 && <rect key={i} x={(i / f.lost.length) * 1000} width={Math.max(4, 1000 / f.lost.length)} y={62 - (n / most(f.lost)) * 56} height={(n / most(f.lost)) * 56} />)}
+      <Chart
+        title="Lost messages"
+        now={f.observed ? count(lost) : "–"}
+        notes={[
+          whole ? "in this time" : f.observed ? `in ${lasting(f.observed, true)} observed` : "not known",
+          lost ? `most ${count(most(f.lost))}` : "",
+        ]}
+      >
+        {f.lost.map(
+          (n, i) =>
+            n > 0 && (
+              <rect
+                key={i}
+                x={(i / f.lost.length) * 1000}
+                width={Math.max(4, 1000 / f.lost.length)}
+                y={62 - (n / most(f.lost)) * 56}
+                height={(n / most(f.lost)) * 56}
+              />
+            ),
+        )}
       </Chart>
     </>
   );
 }
 
-function Chart({ title, now, notes, children }: { title: string; now: string; notes: string[]; children: preact.ComponentChildren }) {
+function Chart({
+  title,
+  now,
+  notes,
+  children,
+}: {
+  title: string;
+  now: string;
+  notes: string[];
+  children: preact.ComponentChildren;
+}) {
   return (
     <section class="chart">
       <h3>
@@ -90,7 +135,12 @@ function Chart({ title, now, notes, children }: { title: string; now: string; no
           <small key={n}>{n}</small>
         ))}
       </h3>
-      <svg viewBox="0 0 1000 66" preserveAspectRatio="none" role="img" aria-label={`${title}: ${now} ${notes.join(", ")}`}>
+      <svg
+        viewBox="0 0 1000 66"
+        preserveAspectRatio="none"
+        role="img"
+        aria-label={`${title}: ${now} ${notes.join(", ")}`}
+      >
         <path class="grid" d="M0 6H1000M0 62H1000" />
         {children}
       </svg>

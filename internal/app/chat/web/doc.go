@@ -13,5 +13,5 @@
 //
 // They are no public interface: page and server come from one program.
 //
-// The folder page has the source of the page, and dist has its build. Run make page after a change.
+// The source of the page is in web/chat at the root of the repository. Run make page to build it into dist.
 package web

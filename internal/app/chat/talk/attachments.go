@@ -20,7 +20,7 @@ const filePiece = 64 << 10
 // ErrNotHere means that no chat that is here has an attachment.
 var ErrNotHere = errors.New("nobody who is here has the file")
 
-var errOtherFile = errors.New("what has arrived is not the file that was announced")
+var errWrongContent = errors.New("what has arrived is not the file that was announced")
 
 // A fileRequest asks for an attachment. Only those who have its message know the digest.
 type fileRequest struct {
@@ -57,7 +57,7 @@ func (s *Seat) attach(ctx context.Context, name string, content io.Reader, send 
 		return err
 	}
 	defer s.chat.pruneFiles()
-	file.Name = validWord(name)
+	file.Name = validName(name)
 	return send(file)
 }
 
@@ -85,7 +85,7 @@ func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) 
 	if !ok || m.File == (File{}) {
 		return nil, errors.New("there is no such attachment")
 	}
-	dir, err := c.files.folder()
+	dir, err := c.files.ensureDir()
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) 
 			return nil, err
 		}
 	} else if s.guest != "" {
-		c.taken(m.File.SHA256, s.Self())
+		c.reportFetched(m.File.SHA256, s.Self())
 	}
 	return os.Open(path)
 }
@@ -130,7 +130,7 @@ func (c *Chat) fetchFile(ctx context.Context, m Message, path string, progress f
 			return err
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case errors.Is(err, errOtherFile):
+		case errors.Is(err, errWrongContent):
 			failure = err
 		case !errors.As(err, &refusal) || errors.Is(err, service.ErrInDoubt):
 			failure = errors.New("the transfer has broken off: try again to resume it")
@@ -156,7 +156,7 @@ func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path strin
 		progress(min(have, want.Size))
 	}
 	request := encode(fileRequest{SHA256: want.SHA256, Offset: have})
-	for piece, err := range c.mesh.Stream(ctx, c.service+".file", request, service.To(from), service.Patience(patience)) {
+	for piece, err := range c.mesh.Stream(ctx, c.serviceName+".file", request, service.To(from), service.Patience(idleTimeout)) {
 		if err != nil {
 			return err
 		}
@@ -176,7 +176,7 @@ func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path strin
 	}
 	if !hasContent(path, want) {
 		os.Remove(path)
-		return errOtherFile
+		return errWrongContent
 	}
 	return nil
 }
@@ -203,7 +203,7 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 	for offset := request.Offset; ; offset += filePiece {
 		n, err := file.ReadAt(piece, offset)
 		if err == io.EOF {
-			c.takenByPeer(request.SHA256, call.Caller)
+			c.reportFetchedByPeer(request.SHA256, call.Caller)
 			return piece[:n], nil
 		}
 		if err == nil {
@@ -215,24 +215,24 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 	}
 }
 
-func (c *Chat) takenByPeer(sum string, id zyre.ID) {
+func (c *Chat) reportFetchedByPeer(sum string, id zyre.ID) {
 	c.mu.Lock()
 	var who Who
 	if p := c.peers[id]; p != nil {
-		who = c.marked(p.who())
+		who = c.forDisplay(p.who())
 	}
 	c.mu.Unlock()
-	c.taken(sum, who)
+	c.reportFetched(sum, who)
 }
 
-// taken tells the host, once for each person, that somebody has fetched a file of theirs.
-func (c *Chat) taken(sum string, by Who) {
+// reportFetched tells the host, once for each person, that somebody has fetched a file of theirs.
+func (c *Chat) reportFetched(sum string, by Who) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, r := range c.rooms {
 		for _, e := range r.entries {
-			if e.File.SHA256 == sum && c.host.wrote(e) && !slices.Contains(e.takers, by.Address) && len(e.takers) < maxKnown {
-				e.takers = append(e.takers, by.Address)
+			if e.File.SHA256 == sum && c.host.wrote(e) && !slices.Contains(e.fetchedBy, by.Address) && len(e.fetchedBy) < maxContacts {
+				e.fetchedBy = append(e.fetchedBy, by.Address)
 				c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by})
 			}
 		}

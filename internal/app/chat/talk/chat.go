@@ -59,7 +59,7 @@ type Chat struct {
 	signer  ed25519.PrivateKey // nil without a lasting identity
 	history History
 	cluster string
-	service string // the name of the service of this cluster's chats
+	serviceName string // the name of the service of this cluster's chats
 	now     func() time.Time
 	host    *Seat
 	events  *Watcher
@@ -70,21 +70,21 @@ type Chat struct {
 	closing sync.Once
 	serving atomic.Int32 // files that peers are fetching
 
-	unsaved, drafted, wanted, untold signal
+	saveDue, draftDue, syncDue, presenceDue signal
 
 	mu          sync.Mutex
 	joined      []string
 	rooms       map[string]*room // also those that were left, and the whispers
 	peers       map[zyre.ID]*peer
-	known       map[zyre.ID]*acquaintance
+	contacts       map[zyre.ID]*contact
 	guests      map[string]*Seat
 	drafts      []draft
-	wants       []want
-	comparing   bool // a want has been taken, and may not be done
+	syncQueue       []syncTask
+	syncing   bool // a want has been taken, and may not be done
 	outbox      outbox
-	seen        []digest // of the last whispers, if there is no history file
+	recentWhispers        []digest // of the last whispers, if there is no history file
 	noticed     map[string]bool
-	provesNames bool // a key of this mesh has a name
+	hasAuthenticatedNames bool // a key of this mesh has a name
 }
 
 // Start starts a node with cfg, and a chat on it. cfg.Groups are the rooms: without any, those of the last
@@ -109,7 +109,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 		return nil, errors.Join(err, c.state.close())
 	}
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	c.host.name = validWord(c.node.Name())
+	c.host.name = validName(c.node.Name())
 	if err := c.begin(); err != nil {
 		return nil, errors.Join(err, c.Close(ctx), c.node.Close(ctx))
 	}
@@ -119,9 +119,9 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 func newChat(cluster string, opt Options) *Chat {
 	c := &Chat{
 		history: opt.History, cluster: cluster, now: opt.Now, events: newWatcher(false),
-		service: naming.ChatService + hashOf([]string{cluster}).String()[:16],
-		unsaved: newSignal(), drafted: newSignal(), wanted: newSignal(), untold: newSignal(),
-		rooms: map[string]*room{}, peers: map[zyre.ID]*peer{}, known: map[zyre.ID]*acquaintance{},
+		serviceName: naming.ChatService + hashOf([]string{cluster}).String()[:16],
+		saveDue: newSignal(), draftDue: newSignal(), syncDue: newSignal(), presenceDue: newSignal(),
+		rooms: map[string]*room{}, peers: map[zyre.ID]*peer{}, contacts: map[zyre.ID]*contact{},
 		guests: map[string]*Seat{}, noticed: map[string]bool{}, outbox: newOutbox(),
 	}
 	if c.now == nil {
@@ -144,10 +144,10 @@ func unique(names []string) (once []string) {
 func (c *Chat) headers(own map[string]string) map[string]string {
 	words := []string{version}
 	if c.state != nil {
-		words = append(words, wordLasting)
+		words = append(words, flagPersistent)
 	}
 	if c.hasHistory() {
-		words = append(words, wordHistory)
+		words = append(words, flagHistory)
 	}
 	all := map[string]string{}
 	maps.Copy(all, own)
@@ -165,8 +165,8 @@ func (c *Chat) begin() (err error) {
 	}
 	c.openBox()
 	c.mu.Lock()
-	c.provesNames = c.provesNames || c.host.who().Member != ""
-	c.tidy()
+	c.hasAuthenticatedNames = c.hasAuthenticatedNames || c.host.who().Member != ""
+	c.cleanUp()
 	for _, name := range append([]string{Whispers}, c.joined...) {
 		c.emitRecalled(name, c.room(name).entries)
 	}
@@ -177,13 +177,13 @@ func (c *Chat) begin() (err error) {
 		"": c.serveWhisper, ".days": service.Func(c.serveDays), ".fetch": c.serveFetch, ".file": c.serveFile,
 	}
 	serve := func(ctx context.Context, r *service.Request) ([]byte, error) {
-		return handlers[strings.TrimPrefix(r.Name, c.service)](ctx, r)
+		return handlers[strings.TrimPrefix(r.Name, c.serviceName)](ctx, r)
 	}
 	// Peers call as soon as they see the service, so all its endpoints must appear together.
-	if _, err := c.mesh.Serve(c.service, serve, service.Also("days", "fetch", "file"), service.Parallel(maxServed)); err != nil {
+	if _, err := c.mesh.Serve(c.serviceName, serve, service.Also("days", "fetch", "file"), service.Parallel(maxServed)); err != nil {
 		return err
 	}
-	for _, run := range []func(){c.readEvents, c.tellPresence, c.fetchHistory, c.writeDownDrafts, c.keepState} {
+	for _, run := range []func(){c.eventLoop, c.presenceLoop, c.syncLoop, c.draftLoop, c.saveLoop} {
 		c.running.Go(run)
 	}
 	return nil
@@ -197,7 +197,7 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		c.cancel() // under the lock, so that no goroutine starts from now on
 		c.mu.Unlock()
 		c.running.Wait()
-		c.writeDown(ctx, time.Now().Add(maxScribeRank*scribeDelay))
+		c.commitDrafts(ctx, time.Now().Add(maxRecorderRank*recorderDelay))
 		if c.box != nil {
 			err = c.box.Close(ctx)
 		}
@@ -279,7 +279,7 @@ func (c *Chat) Join(room string) error {
 	if isNew {
 		c.emitRecalled(room, c.room(room).entries)
 		for _, p := range c.peers {
-			c.wantHistory(p, room)
+			c.queueSync(p, room)
 		}
 	}
 	return nil

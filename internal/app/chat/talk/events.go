@@ -110,8 +110,8 @@ func (w *Watcher) add(ev Event) {
 	w.ready.raise()
 }
 
-// awaitRoom waits while too many events wait. It returns false if ctx ends.
-func (w *Watcher) awaitRoom(ctx context.Context) bool {
+// awaitCapacity waits while too many events wait. It returns false if ctx ends.
+func (w *Watcher) awaitCapacity(ctx context.Context) bool {
 	for ctx.Err() == nil {
 		w.mu.Lock()
 		hasRoom := len(w.events) < maxQueued

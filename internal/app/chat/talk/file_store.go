@@ -18,12 +18,12 @@ import (
 )
 
 const (
-	// storeBytes bounds the attachments that a chat holds.
-	storeBytes = 8 << 30
+	// maxStoreBytes bounds the attachments that a chat holds.
+	maxStoreBytes = 8 << 30
 	// partSuffix ends the name of a file that is not whole.
 	partSuffix = ".part"
-	// graceTime is how long a file stays that no message has: its message may be on its way.
-	graceTime = time.Hour
+	// orphanGrace is how long a file stays that no message has: its message may be on its way.
+	orphanGrace = time.Hour
 )
 
 // A fileStore holds attachments under their digests.
@@ -44,8 +44,8 @@ func newFileStore(stateDir string) *fileStore {
 	return s
 }
 
-// folder returns the folder of the store, which it makes if necessary.
-func (s *fileStore) folder() (dir string, err error) {
+// ensureDir returns the folder of the store, which it makes if necessary.
+func (s *fileStore) ensureDir() (dir string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
@@ -70,7 +70,7 @@ func (s *fileStore) path(name string) string {
 
 // add copies content into the store, and returns its size and digest.
 func (s *fileStore) add(ctx context.Context, content io.Reader) (File, error) {
-	dir, err := s.folder()
+	dir, err := s.ensureDir()
 	if err != nil {
 		return File{}, err
 	}
@@ -161,7 +161,7 @@ func (s *fileStore) prune(isOwn map[string]bool) {
 		if err != nil {
 			continue
 		}
-		if _, isUsed := isOwn[strings.TrimSuffix(info.Name(), partSuffix)]; !isUsed && time.Since(info.ModTime()) > graceTime {
+		if _, isUsed := isOwn[strings.TrimSuffix(info.Name(), partSuffix)]; !isUsed && time.Since(info.ModTime()) > orphanGrace {
 			os.Remove(filepath.Join(dir, info.Name()))
 			continue
 		}
@@ -172,7 +172,7 @@ func (s *fileStore) prune(isOwn map[string]bool) {
 		return cmp.Or(trueFirst(!isOwn[a.Name()], !isOwn[b.Name()]), a.ModTime().Compare(b.ModTime()))
 	})
 	for _, info := range files {
-		if total <= storeBytes {
+		if total <= maxStoreBytes {
 			break
 		}
 		os.Remove(filepath.Join(dir, info.Name()))

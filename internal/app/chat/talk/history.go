@@ -24,16 +24,16 @@ func (c *Chat) room(name string) *room {
 // newEntry returns the entry for a record that is of a certain age. The caller must hold mu.
 func (c *Chat) newEntry(r record, age time.Duration) *entry {
 	now := c.now()
-	e := &entry{ID: r.id(), record: r, At: now.Add(-age).UnixMilli(), Place: r.Order, Unread: true}
+	e := &entry{ID: r.id(), record: r, LocalTime: now.Add(-age).UnixMilli(), SortKey: r.Order, Unread: true}
 	if r.Room == Whispers {
-		e.Place = c.room(Whispers).nextOrder(now)
+		e.SortKey = c.room(Whispers).nextOrder(now)
 	}
 	return e
 }
 
-// keep adds an entry that its room does not have, and reports whether the limits let it stay. The
+// addEntry adds an entry that its room does not have, and reports whether the limits let it stay. The
 // caller must hold mu.
-func (c *Chat) keep(e *entry) bool {
+func (c *Chat) addEntry(e *entry) bool {
 	r := c.room(e.Room)
 	r.put(e)
 	wasOverfull := r.isOverfull()
@@ -46,8 +46,8 @@ func (c *Chat) keep(e *entry) bool {
 	switch {
 	case wasOverfull:
 		c.noticeOnce("full "+e.Room, "The history of %s is full. New messages replace older ones of their author, or are not kept.", roomTitle(e.Room))
-	case len(dropped) > 0 && e.Direct:
-		c.noticeOnce("flood "+e.Room+e.share(), "%s has written more than the history of %s keeps of one person. Their oldest messages go.",
+	case len(dropped) > 0 && e.FromAuthor:
+		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has written more than the history of %s keeps of one person. Their oldest messages go.",
 			e.Name, roomTitle(e.Room))
 	}
 	if r.byID[e.ID] == nil {
@@ -68,14 +68,14 @@ func roomTitle(name string) string {
 func (c *Chat) store(e *entry) {
 	if e.isShared() && c.room(e.Room).byID[e.ID] == e {
 		saved := *e
-		c.journalLine(line{Entry: &saved})
+		c.appendJournal(journalRecord{Entry: &saved})
 	}
 }
 
 // forget notes in the history file that an entry was dropped. The caller must hold mu.
 func (c *Chat) forget(e *entry) {
 	if e.isShared() {
-		c.journalLine(line{Room: e.Room, Drop: e.ID})
+		c.appendJournal(journalRecord{Room: e.Room, Drop: e.ID})
 	}
 }
 
@@ -85,7 +85,7 @@ func (c *Chat) expire() (changed bool) {
 	for name, r := range c.rooms {
 		isLeft := name != Whispers && !slices.Contains(c.joined, name)
 		for _, e := range slices.Clone(r.entries) {
-			isOld := now.UnixMilli()-e.At > retention.Milliseconds()
+			isOld := now.UnixMilli()-e.LocalTime > retention.Milliseconds()
 			if e.State != Waiting && (r.hasExpired(e, now) || isLeft && isOld) {
 				r.drop(e)
 				changed = true
@@ -111,7 +111,7 @@ func (s *Seat) wrote(e *entry) bool { return e.Outgoing && e.From.Guest == s.gue
 // shownTime returns the author's time if it is plausible, and otherwise that of this chat.
 func (e *entry) shownTime() time.Time {
 	claimed := time.UnixMilli(e.Time)
-	own := time.UnixMilli(e.At)
+	own := time.UnixMilli(e.LocalTime)
 	late := own.Sub(claimed)
 	mayHaveWaited := e.Room == Whispers && late > 0 && late < retention
 	if late.Abs() < clockTolerance || mayHaveWaited {
@@ -123,14 +123,14 @@ func (e *entry) shownTime() time.Time {
 // view returns an entry as the seat sees it. The caller must hold mu.
 func (s *Seat) view(e *entry) Message {
 	m := Message{
-		ID: e.shownID().String(), Room: e.Room, Order: e.Place, Time: e.shownTime(),
-		From: s.chat.marked(Who{Address: e.From, Name: e.Name, Host: e.Host, Member: e.Member}),
+		ID: e.shownID().String(), Room: e.Room, Order: e.SortKey, Time: e.shownTime(),
+		From: s.chat.forDisplay(Who{Address: e.From, Name: e.Name, Host: e.Host, Member: e.Member}),
 		Text: e.Text, File: e.File,
-		Own: s.wrote(e), PassedOn: !e.Direct, Plain: e.Plain || e.Heard > 0,
+		Own: s.wrote(e), PassedOn: !e.FromAuthor, Plain: e.Plain || e.Occurrence > 0,
 	}
 	m.Unread = e.Unread && s.guest == "" && !m.Own
 	if e.Room == Whispers {
-		m.To = s.chat.marked(e.Receiver)
+		m.To = s.chat.forDisplay(e.Receiver)
 	}
 	if m.Own {
 		m.State = e.State
@@ -147,7 +147,7 @@ func (s *Seat) newest(entries []*entry, n int, matches func(*entry) bool) []Mess
 		if len(found) == n {
 			break
 		}
-		if s.sees(e) && s.chat.room(e.Room).heard.isShown(e) && (matches == nil || matches(e)) {
+		if s.sees(e) && s.chat.room(e.Room).plain.isShown(e) && (matches == nil || matches(e)) {
 			found = append(found, s.view(e))
 		}
 	}
@@ -179,7 +179,7 @@ func (s *Seat) Before(room string, order int64, n int) []Message {
 
 // firstFrom returns the index of the first entry at or after a place.
 func (r *room) firstFrom(place int64) int {
-	i, _ := slices.BinarySearchFunc(r.entries, &entry{Place: place}, (*entry).compare)
+	i, _ := slices.BinarySearchFunc(r.entries, &entry{SortKey: place}, (*entry).compare)
 	return i
 }
 
@@ -219,7 +219,7 @@ func (s *Seat) Search(words string, n int) []Message {
 
 // isUnread reports whether an entry counts as unread for the host. The caller must hold mu.
 func (c *Chat) isUnread(e *entry) bool {
-	return e.Unread && c.host.sees(e) && !c.host.wrote(e) && c.room(e.Room).heard.isShown(e)
+	return e.Unread && c.host.sees(e) && !c.host.wrote(e) && c.room(e.Room).plain.isShown(e)
 }
 
 // Unread returns how many messages of a room the host has not read. The room "" has the whispers.
@@ -239,7 +239,7 @@ func (c *Chat) MarkRead(room string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.room(room).markRead() {
-		c.journalLine(line{Room: room, Read: true})
+		c.appendJournal(journalRecord{Room: room, Read: true})
 	}
 }
 

@@ -20,14 +20,14 @@ const (
 	saveGap = 100 * time.Millisecond
 	// saveRetry is the time after which a write that has failed is tried again.
 	saveRetry = 10 * time.Second
-	// tidyInterval is how often old messages, people and attachments go.
-	tidyInterval = time.Hour
+	// cleanupInterval is how often old messages, people and attachments go.
+	cleanupInterval = time.Hour
 	// spareLines is how many more lines than twice its entries the history file may have.
 	spareLines = 1000
 )
 
-// A line is one change in the history file. The first line has only Version.
-type line struct {
+// A journalRecord is one change in the history file. The first line has only Version.
+type journalRecord struct {
 	Version int    `json:"version,omitempty"`
 	Entry   *entry `json:"entry,omitempty"` // is new, or replaces the one with its ID
 	Room    string `json:"room,omitempty"`  // of the next two
@@ -35,19 +35,19 @@ type line struct {
 	Read    bool   `json:"read,omitempty"` // the host has read all that came before
 }
 
-// journalLine appends a line to the history file soon. The caller must hold mu.
-func (c *Chat) journalLine(l line) {
+// appendJournal appends a line to the history file soon. The caller must hold mu.
+func (c *Chat) appendJournal(l journalRecord) {
 	if c.historyDir() == "" {
 		return
 	}
 	if !c.state.rewrite {
 		c.state.pending = append(c.state.pending, l)
 	}
-	c.unsaved.raise()
+	c.saveDue.raise()
 }
 
-// withoutMark returns text without the byte-order mark that some editors write.
-func withoutMark(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\ufeff")) }
+// trimBOM returns text without the byte-order mark that some editors write.
+func trimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\ufeff")) }
 
 // readHistory reads the history file. It skips damaged lines, and keeps a copy of a file that has any.
 func (c *Chat) readHistory(st *state) error {
@@ -60,8 +60,8 @@ func (c *Chat) readHistory(st *state) error {
 		return err
 	}
 	damaged := 0
-	for text := range bytes.Lines(withoutMark(text)) {
-		var l line
+	for text := range bytes.Lines(trimBOM(text)) {
+		var l journalRecord
 		err := json.Unmarshal(text, &l)
 		isWhole := text[len(text)-1] == '\n' // a crash can cut off the last line
 		switch {
@@ -86,10 +86,10 @@ func (c *Chat) readHistory(st *state) error {
 }
 
 // replay applies a line of the history file, and reports whether it is valid.
-func (c *Chat) replay(l line) bool {
+func (c *Chat) replay(l journalRecord) bool {
 	id := l.Drop
 	if e := l.Entry; e != nil {
-		if e.check() != nil || e.id() != e.ID || e.Place < 0 || e.Place > maxOrder || e.Room != Whispers && e.Place != e.Order {
+		if e.check() != nil || e.id() != e.ID || e.SortKey < 0 || e.SortKey > maxOrder || e.Room != Whispers && e.SortKey != e.Order {
 			return false
 		}
 		id = e.ID
@@ -105,12 +105,12 @@ func (c *Chat) replay(l line) bool {
 	if l.Read {
 		r.markRead()
 	}
-	return l != line{}
+	return l != journalRecord{}
 }
 
-// keepState saves changes and removes what is old, until the chat closes.
-func (c *Chat) keepState() {
-	tidy := time.NewTicker(tidyInterval)
+// saveLoop saves changes and removes what is old, until the chat closes.
+func (c *Chat) saveLoop() {
+	tidy := time.NewTicker(cleanupInterval)
 	defer tidy.Stop()
 	c.pruneFiles()
 	for {
@@ -119,25 +119,25 @@ func (c *Chat) keepState() {
 			return
 		case <-tidy.C:
 			c.mu.Lock()
-			c.tidy()
+			c.cleanUp()
 			c.mu.Unlock()
 			c.pruneFiles()
-		case <-c.unsaved:
+		case <-c.saveDue:
 			if c.save() != nil {
 				c.pause(saveRetry)
-				c.unsaved.raise()
+				c.saveDue.raise()
 			}
 			c.pause(saveGap)
 		}
 	}
 }
 
-// tidy removes old messages and people. The caller must hold mu.
-func (c *Chat) tidy() {
+// cleanUp removes old messages and people. The caller must hold mu.
+func (c *Chat) cleanUp() {
 	c.forgetAbsent()
 	if c.expire() && c.historyDir() != "" {
 		c.state.rewrite = true // so that the texts leave the disk
-		c.unsaved.raise()
+		c.saveDue.raise()
 	}
 }
 
@@ -178,7 +178,7 @@ func (c *Chat) save() error {
 }
 
 // takeChanges returns what save has to write. whole means that the lines replace the history file.
-func (c *Chat) takeChanges() (profileText []byte, lines []line, whole bool) {
+func (c *Chat) takeChanges() (profileText []byte, lines []journalRecord, whole bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	st := c.state
@@ -196,11 +196,11 @@ func (c *Chat) takeChanges() (profileText []byte, lines []line, whole bool) {
 	if !st.rewrite && st.lines <= 2*entries+spareLines {
 		return profileText, lines, false
 	}
-	lines = []line{{Version: stateVersion}}
+	lines = []journalRecord{{Version: stateVersion}}
 	for _, r := range c.rooms {
 		for _, e := range r.entries {
 			if saved := *e; e.isShared() {
-				lines = append(lines, line{Entry: &saved})
+				lines = append(lines, journalRecord{Entry: &saved})
 			}
 		}
 	}
@@ -210,7 +210,7 @@ func (c *Chat) takeChanges() (profileText []byte, lines []line, whole bool) {
 }
 
 // writeHistory appends lines to the history file, or replaces it.
-func writeHistory(path string, lines []line, whole bool) error {
+func writeHistory(path string, lines []journalRecord, whole bool) error {
 	write := func(w io.Writer) error {
 		buffered := bufio.NewWriter(w)
 		for _, l := range lines {

@@ -54,7 +54,7 @@ func (w Who) String() string {
 		return name + " (guest of ~" + w.Host + ")"
 	case w.Guest != "":
 		return name + " (guest of " + w.Host + ")"
-	case w.IsProved():
+	case w.IsAuthenticated():
 		return "✓" + w.Member
 	case w.Member != "":
 		return name + " (✓" + w.Member + ")"
@@ -62,18 +62,18 @@ func (w Who) String() string {
 	return name
 }
 
-// IsProved reports whether the key of the person's node proves Name.
-func (w Who) IsProved() bool {
+// IsAuthenticated reports whether the key of the person's node proves Name.
+func (w Who) IsAuthenticated() bool {
 	return w.Guest == "" && w.Member != "" && fold(w.Name) == fold(w.Member)
 }
 
-// marked returns w as it is shown. The caller must hold mu.
-func (c *Chat) marked(w Who) Who {
+// forDisplay returns w as it is shown. The caller must hold mu.
+func (c *Chat) forDisplay(w Who) Who {
 	isOtherMember := w.Guest == "" && w.Member != "" && w.Node != c.node.ID()
-	if isOtherMember && !w.IsProved() && c.isReserved(w.Name) {
+	if isOtherMember && !w.IsAuthenticated() && c.isReserved(w.Name) {
 		w.Name = w.Member // as the node does with a peer that claims the name of another key
 	}
-	w.Doubtful = !w.IsProved() && (c.provesNames || !isModest(w.Name))
+	w.Doubtful = !w.IsAuthenticated() && (c.hasAuthenticatedNames || !isModest(w.Name))
 	return w
 }
 

@@ -35,8 +35,8 @@ func TestMarksOfNames(t *testing.T) {
 		{Who{Address: guest, Name: "Mia", Host: "✓ann"}, "Mia (guest of ~✓ann)", "~Mia (guest of ~✓ann)"},
 		{Who{Address: guest, Name: "ann", Host: "bob", Member: "ann"}, "ann (guest of ✓ann)", "~ann (guest of ✓ann)"},
 	} {
-		open := (&Chat{node: node}).marked(tt.who).String()
-		proved := (&Chat{node: node, provesNames: true}).marked(tt.who).String()
+		open := (&Chat{node: node}).forDisplay(tt.who).String()
+		proved := (&Chat{node: node, hasAuthenticatedNames: true}).forDisplay(tt.who).String()
 		if open != tt.open || proved != tt.proved {
 			t.Errorf("%+v is %q and %q", tt.who, open, proved)
 		}

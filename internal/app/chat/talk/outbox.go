@@ -17,10 +17,10 @@ import (
 const (
 	// maxWaiting bounds the whispers of one seat that wait.
 	maxWaiting = 1000
-	// briefLife is how long a whisper waits for a chat that has a new ID in its next run.
-	briefLife = time.Hour
-	// retryTime is the pause after a call that has failed.
-	retryTime = time.Second
+	// transientLifetime is how long a whisper waits for a chat that has a new ID in its next run.
+	transientLifetime = time.Hour
+	// retryDelay is the pause after a call that has failed.
+	retryDelay = time.Second
 )
 
 var errGone = errors.New("the receiver has left for good")
@@ -37,8 +37,8 @@ func newOutbox() outbox {
 	return outbox{waiting: map[*entry]context.CancelCauseFunc{}, lastCall: map[zyre.ID]chan struct{}{}, settled: make(chan struct{})}
 }
 
-// giveUp ends the whispers for a node.
-func (o *outbox) giveUp(id zyre.ID) {
+// cancelFor ends the whispers for a node.
+func (o *outbox) cancelFor(id zyre.ID) {
 	for e, cancel := range o.waiting {
 		if e.To.Node == id {
 			cancel(errGone)
@@ -65,7 +65,7 @@ func (c *Chat) openBox() {
 	path := filepath.Join(c.state.dir, boxFile)
 	options := letters.Options{Logger: slog.New(slog.DiscardHandler)}
 	box, err := letters.Open(c.mesh, path, options)
-	isDamaged := err != nil && c.state.hasRoom() && os.Rename(path, path+".damaged") == nil
+	isDamaged := err != nil && c.state.hasFreeSpace() && os.Rename(path, path+".damaged") == nil
 	if isDamaged {
 		os.Remove(path + "-wal")
 		box, err = letters.Open(c.mesh, path, options)
@@ -81,21 +81,21 @@ func (c *Chat) openBox() {
 	c.box = box
 }
 
-// post sends a whisper to another chat.
-func (c *Chat) post(ctx context.Context, e *entry, isLasting bool) error {
+// postWhisper sends a whisper to another chat.
+func (c *Chat) postWhisper(ctx context.Context, e *entry, isLasting bool) error {
 	c.mu.Lock()
 	waiting := c.outbox.count(func(other *entry) bool { return other.From == e.From })
 	c.mu.Unlock()
 	if waiting >= maxWaiting {
 		return fmt.Errorf("%d of your whispers wait: send more when they have arrived", waiting)
 	}
-	life := briefLife
+	life := transientLifetime
 	if isLasting {
 		life = retention
 	}
 	var postErr error
 	if c.box != nil {
-		letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.service, Body: encode(e.record)}
+		letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.serviceName, Body: encode(e.record)}
 		if !isLasting {
 			letter.Expires = c.now().Add(life)
 		}
@@ -108,7 +108,7 @@ func (c *Chat) post(ctx context.Context, e *entry, isLasting bool) error {
 		c.noticeOnce("box", "A whisper cannot be stored: %v. It is sent all the same, but may be lost if you quit while it waits.", postErr)
 	}
 	c.addWhisper(e)
-	c.follow(e, life)
+	c.trackWhisper(e, life)
 	return nil
 }
 
@@ -116,13 +116,13 @@ func (c *Chat) post(ctx context.Context, e *entry, isLasting bool) error {
 func (c *Chat) resumeWhispers() {
 	for _, e := range c.room(Whispers).entries {
 		if e.State == Waiting {
-			c.follow(e, min(retention, retention-c.now().Sub(time.UnixMilli(e.At))))
+			c.trackWhisper(e, min(retention, retention-c.now().Sub(time.UnixMilli(e.LocalTime))))
 		}
 	}
 }
 
-// follow waits in the background until a whisper is settled. The caller must hold mu.
-func (c *Chat) follow(e *entry, life time.Duration) {
+// trackWhisper waits in the background until a whisper is settled. The caller must hold mu.
+func (c *Chat) trackWhisper(e *entry, life time.Duration) {
 	if c.ctx.Err() != nil {
 		return
 	}
@@ -143,12 +143,12 @@ func (c *Chat) follow(e *entry, life time.Duration) {
 		if c.outbox.lastCall[e.To.Node] == done {
 			delete(c.outbox.lastCall, e.To.Node)
 		}
-		c.finish(e, State(answer), err)
+		c.finishWhisper(e, State(answer), err)
 	})
 }
 
-// finish records the end of the wait for a whisper. The caller must hold mu.
-func (c *Chat) finish(e *entry, answer State, err error) {
+// finishWhisper records the end of the wait for a whisper. The caller must hold mu.
+func (c *Chat) finishWhisper(e *entry, answer State, err error) {
 	switch {
 	case err != nil && c.ctx.Err() != nil:
 		return // it waits for the next run
@@ -200,12 +200,12 @@ func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan st
 	}
 	for ctx.Err() == nil && c.node.WaitFor(ctx, isHere) == nil {
 		// One call goes to one session. So the key that isHere has checked is that of the receiver.
-		answer, err := c.mesh.Call(ctx, c.service, encode(e.record), service.To(e.To.Node), service.NoWait(), service.Patience(patience))
+		answer, err := c.mesh.Call(ctx, c.serviceName, encode(e.record), service.To(e.To.Node), service.NoWait(), service.Patience(idleTimeout))
 		var refusal *service.Failure
 		if err == nil || errors.As(err, &refusal) && !errors.Is(err, service.ErrInDoubt) {
 			return answer, err
 		}
-		c.pause(retryTime)
+		c.pause(retryDelay)
 	}
 	if ctx.Err() == nil {
 		return nil, zyre.ErrClosed
@@ -230,7 +230,7 @@ func (c *Chat) AwaitWhispers(ctx context.Context) int {
 		}
 		select {
 		case <-settled:
-		case <-time.After(retryTime): // the receiver may have left
+		case <-time.After(retryDelay): // the receiver may have left
 		case <-ctx.Done():
 		}
 	}

@@ -17,8 +17,8 @@ const (
 	Header = "X-CHAT"
 
 	version     = "1"
-	wordLasting = "lasting" // the node has the same ID in its next run
-	wordHistory = "history" // the chat keeps history, and passes it on
+	flagPersistent = "lasting" // the node has the same ID in its next run
+	flagHistory = "history" // the chat keeps history, and passes it on
 
 	clusterHeader = "X-ZYRE-CLUSTER"
 	// commandHeader has the name of a command of zyre that only sends or looks, and then leaves.
@@ -26,8 +26,8 @@ const (
 
 	// maxPacket bounds a packet or a line of history, in bytes. JSON takes up to six for one of text.
 	maxPacket = 128 << 10
-	// sendTime bounds the wait for the queue of a peer, for what no user waits for.
-	sendTime = 3 * time.Second
+	// sendTimeout bounds the wait for the queue of a peer, for what no user waits for.
+	sendTimeout = 3 * time.Second
 )
 
 // A packet is what one chat whispers to another. It has one of its fields.
@@ -57,10 +57,10 @@ func encode(v any) []byte {
 // isChat reports whether a node with these headers is a chat of the same cluster. The others exchange
 // only plain text with this one.
 func (c *Chat) isChat(headers map[string]string) bool {
-	return headers[clusterHeader] == c.cluster && hasWord(headers, version)
+	return headers[clusterHeader] == c.cluster && hasFlag(headers, version)
 }
 
-func hasWord(headers map[string]string, word string) bool {
+func hasFlag(headers map[string]string, word string) bool {
 	return slices.Contains(strings.Fields(headers[Header]), word)
 }
 
@@ -72,9 +72,9 @@ func (c *Chat) send(ctx context.Context, to zyre.ID, frames [][]byte) error {
 	return nil
 }
 
-// readEvents handles the events of the node, until the chat closes.
-func (c *Chat) readEvents() {
-	for c.events.awaitRoom(c.ctx) {
+// eventLoop handles the events of the node, until the chat closes.
+func (c *Chat) eventLoop() {
+	for c.events.awaitCapacity(c.ctx) {
 		ev, err := c.node.Recv(c.ctx)
 		if err != nil {
 			return
@@ -99,16 +99,16 @@ func (c *Chat) handle(ev *zyre.Event) {
 		c.receivePacket(p, ev.Frames[1])
 		return
 	}
-	c.emitToHost(Event{Kind: OfNode, Node: ev, Who: c.marked(p.who())})
+	c.emitToHost(Event{Kind: OfNode, Node: ev, Who: c.forDisplay(p.who())})
 	switch ev.Kind {
 	case zyre.Whisper, zyre.Shout:
 		c.receivePlain(p, ev)
 		return
 	case zyre.Join:
 		p.rooms[ev.Group] = true
-		p.told = p.told && !slices.Contains(c.joined, ev.Group)
-		c.untold.raise()
-		c.wantHistory(p, ev.Group)
+		p.hasPresence = p.hasPresence && !slices.Contains(c.joined, ev.Group)
+		c.presenceDue.raise()
+		c.queueSync(p, ev.Group)
 	case zyre.Leave:
 		delete(p.rooms, ev.Group)
 	case zyre.Exit:

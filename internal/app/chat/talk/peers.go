@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	// maxKnown bounds the people who are remembered while they are away.
-	maxKnown = 1000
-	// wrongClock is the difference between two clocks from which the user is told.
-	wrongClock = 10 * time.Minute
+	// maxContacts bounds the people who are remembered while they are away.
+	maxContacts = 1000
+	// clockWarningSkew is the difference between two clocks from which the user is told.
+	clockWarningSkew = 10 * time.Minute
 	// presenceGap is the least time between two packets with this chat's presence.
 	presenceGap = 100 * time.Millisecond
 )
@@ -47,11 +47,11 @@ type peer struct {
 	command string // see commandHeader
 	rooms   map[string]bool
 	guests  []guestInfo
-	since   int64 // when it has entered, as entry.At
+	enteredAt   int64 // when it has entered, as entry.At
 
-	inCluster, isChat, isLasting, hasHistory bool
+	inCluster, isChat, isPersistent, hasHistory bool
 
-	told    bool                        // it has this chat's presence
+	hasPresence    bool                        // it has this chat's presence
 	fetched map[string]map[int64]digest // by room and day: what it had when this chat fetched all of it
 }
 
@@ -59,8 +59,8 @@ func (p *peer) who() Who {
 	return Who{Address: Address{Node: p.id}, Name: cmp.Or(p.nick, p.name), Member: p.member}
 }
 
-// An acquaintance is a chat with a lasting ID that this one has met, so that whispers can wait for it.
-type acquaintance struct {
+// An contact is a chat with a lasting ID that this one has met, so that whispers can wait for it.
+type contact struct {
 	Who
 	Key    curve.Key   `json:"key,omitzero"`
 	Guests []guestInfo `json:"guests,omitempty"`
@@ -70,21 +70,21 @@ type acquaintance struct {
 // entered records a peer. The caller must hold mu.
 func (c *Chat) entered(ev *zyre.Event) *peer {
 	p := &peer{
-		id: ev.Peer, name: validWord(ev.Name), command: ev.Headers[commandHeader], since: c.now().UnixMilli(),
+		id: ev.Peer, name: validName(ev.Name), command: ev.Headers[commandHeader], enteredAt: c.now().UnixMilli(),
 		rooms: map[string]bool{}, fetched: map[string]map[int64]digest{},
 		inCluster: ev.Headers[clusterHeader] == c.cluster, isChat: c.isChat(ev.Headers),
 	}
-	p.isLasting = p.isChat && hasWord(ev.Headers, wordLasting)
-	p.hasHistory = p.isChat && hasWord(ev.Headers, wordHistory)
+	p.isPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
+	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
 	// The ID may have passed to another key while the event waited.
 	if proved, ok := c.node.Identity(p.id); ok && proved.Key.String() == ev.Headers[zre.KeyHeader] {
 		p.key = proved.Key
 		p.member = proved.Name
 	}
-	c.provesNames = c.provesNames || p.member != ""
+	c.hasAuthenticatedNames = c.hasAuthenticatedNames || p.member != ""
 	c.peers[p.id] = p
 	c.remember(p)
-	c.untold.raise()
+	c.presenceDue.raise()
 	return p
 }
 
@@ -92,21 +92,21 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 func (c *Chat) exited(p *peer, reason string) {
 	c.remember(p)
 	delete(c.peers, p.id)
-	if !p.isLasting && (reason == zyre.ReasonGoodbye || reason == zyre.ReasonRefused) {
-		c.outbox.giveUp(p.id)
+	if !p.isPersistent && (reason == zyre.ReasonGoodbye || reason == zyre.ReasonRefused) {
+		c.outbox.cancelFor(p.id)
 	}
 }
 
 // remember notes that a peer was here. The caller must hold mu.
 func (c *Chat) remember(p *peer) {
-	if !p.isLasting {
+	if !p.isPersistent {
 		return
 	}
-	c.known[p.id] = &acquaintance{Who: p.who(), Key: p.key, Guests: p.guests, Seen: c.now()}
-	if len(c.known) > maxKnown {
-		all := slices.Collect(maps.Values(c.known))
-		oldest := slices.MinFunc(all, func(a, b *acquaintance) int { return a.Seen.Compare(b.Seen) })
-		delete(c.known, oldest.Node)
+	c.contacts[p.id] = &contact{Who: p.who(), Key: p.key, Guests: p.guests, Seen: c.now()}
+	if len(c.contacts) > maxContacts {
+		all := slices.Collect(maps.Values(c.contacts))
+		oldest := slices.MinFunc(all, func(a, b *contact) int { return a.Seen.Compare(b.Seen) })
+		delete(c.contacts, oldest.Node)
 	}
 	c.profileChanged()
 }
@@ -127,7 +127,7 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 			p.guests = append(p.guests, guestInfo{ID: guest.ID, Name: name, Here: guest.Here})
 		}
 	}
-	if theirs := time.UnixMilli(in.Time); theirs.Sub(c.now()).Abs() > wrongClock {
+	if theirs := time.UnixMilli(in.Time); theirs.Sub(c.now()).Abs() > clockWarningSkew {
 		const layout = "2006-01-02 15:04"
 		c.noticeOnce("clock "+p.id.String(), "The clock of %s says %s, and yours %s. Times are shown by yours.",
 			p.who().Name, theirs.Format(layout), c.now().Format(layout))
@@ -142,18 +142,18 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 // presenceChanged tells seats and peers that a name or a guest has changed. The caller must hold mu.
 func (c *Chat) presenceChanged() {
 	for _, p := range c.peers {
-		p.told = false
+		p.hasPresence = false
 	}
-	c.untold.raise()
+	c.presenceDue.raise()
 	c.profileChanged()
 	c.emit(Event{Kind: PeopleChanged})
 }
 
-// tellPresence sends presences and receipts, until the chat closes.
-func (c *Chat) tellPresence() {
-	for c.untold.wait(c.ctx) {
-		for id, packets := range c.takeUntold() {
-			ctx, cancel := context.WithTimeout(c.ctx, sendTime)
+// presenceLoop sends presences and receipts, until the chat closes.
+func (c *Chat) presenceLoop() {
+	for c.presenceDue.wait(c.ctx) {
+		for id, packets := range c.takeDuePackets() {
+			ctx, cancel := context.WithTimeout(c.ctx, sendTimeout)
 			for _, p := range packets {
 				_ = c.send(ctx, id, p.frames()) // a peer that takes nothing exits, and is told when it is back
 			}
@@ -163,7 +163,7 @@ func (c *Chat) tellPresence() {
 	}
 }
 
-func (c *Chat) takeUntold() map[zyre.ID][]packet {
+func (c *Chat) takeDuePackets() map[zyre.ID][]packet {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	own := &presence{Name: c.host.name, Time: c.now().UnixMilli(), Rooms: map[string]int64{}}
@@ -177,10 +177,10 @@ func (c *Chat) takeUntold() map[zyre.ID][]packet {
 	}
 	untold := map[zyre.ID][]packet{}
 	for id, p := range c.peers {
-		if p.isChat && !p.told {
+		if p.isChat && !p.hasPresence {
 			untold[id] = append(untold[id], packet{Presence: own})
 		}
-		p.told = true
+		p.hasPresence = true
 	}
 	for _, e := range c.room(Whispers).entries {
 		if sender := e.From.Node; e.OwesReceipt && c.peers[sender] != nil {

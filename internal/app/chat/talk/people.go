@@ -27,7 +27,7 @@ type Person struct {
 
 	key      curve.Key
 	nodeName string
-	lasting  bool
+	isPersistent  bool
 }
 
 // IsIn reports whether the person is online and in a room.
@@ -47,7 +47,7 @@ func (s *Seat) people() []Person {
 	host := Person{Who: c.host.who(), Here: true, State: zyre.Ready, Rooms: slices.Clone(c.joined), key: own.Key}
 	var guests []guestInfo
 	for _, g := range c.guests {
-		guests = append(guests, guestInfo{ID: g.guest, Name: g.name, Here: len(g.watchers) > 0, Seen: g.seen})
+		guests = append(guests, guestInfo{ID: g.guest, Name: g.name, Here: len(g.watchers) > 0, Seen: g.lastSeen})
 	}
 	all := withGuests(nil, host, guests)
 	here := map[zyre.ID]bool{}
@@ -57,14 +57,14 @@ func (s *Seat) people() []Person {
 			all = withGuests(all, c.personAt(known, p), known.guests)
 		}
 	}
-	for id, a := range c.known {
+	for id, a := range c.contacts {
 		if !here[id] {
-			all = withGuests(all, Person{Who: a.Who, Seen: a.Seen, key: a.Key, lasting: true}, a.Guests)
+			all = withGuests(all, Person{Who: a.Who, Seen: a.Seen, key: a.Key, isPersistent: true}, a.Guests)
 		}
 	}
 	all = slices.DeleteFunc(all, func(p Person) bool { return p.Address == s.address() })
 	for i := range all {
-		all[i].Who = c.marked(all[i].Who)
+		all[i].Who = c.forDisplay(all[i].Who)
 	}
 	slices.SortFunc(all, func(a, b Person) int {
 		return cmp.Or(trueFirst(a.Here, b.Here), cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)), cmp.Compare(a.ID(), b.ID()))
@@ -77,7 +77,7 @@ func (c *Chat) personAt(p *peer, now zyre.Peer) Person {
 	return Person{
 		Who: p.who(), Here: true, State: now.State, Plain: !p.isChat, Command: p.command,
 		Rooms: slices.DeleteFunc(now.Groups, func(g string) bool { return !slices.Contains(c.joined, g) }),
-		key:   p.key, nodeName: p.name, lasting: p.isLasting,
+		key:   p.key, nodeName: p.name, isPersistent: p.isPersistent,
 	}
 }
 

@@ -18,10 +18,10 @@ const (
 	// guestPrefixBytes is more than the words before the text of a guest can have.
 	guestPrefixBytes = 200
 
-	// scribeDelay is how long a chat waits for each chat with a lower ID to write down plain text.
-	scribeDelay = time.Second
-	// maxScribeRank bounds that wait, in multiples of scribeDelay.
-	maxScribeRank = 4
+	// recorderDelay is how long a chat waits for each chat with a lower ID to write down plain text.
+	recorderDelay = time.Second
+	// maxRecorderRank bounds that wait, in multiples of scribeDelay.
+	maxRecorderRank = 4
 )
 
 // hasRecord reports whether a chat that shouts this plain text also sends a record of it.
@@ -41,7 +41,7 @@ func plainText(r *record) []byte {
 
 // shownText returns the part of a frame that the chat shows.
 func shownText(frame []byte) string {
-	text := strings.TrimRight(cutText(string(frame[:min(len(frame), maxPlain+1)]), maxPlain), "\r\n")
+	text := strings.TrimRight(truncate(string(frame[:min(len(frame), maxPlain+1)]), maxPlain), "\r\n")
 	if len(frame) > maxPlain {
 		text += fmt.Sprintf("… (%d bytes)", len(frame))
 	}
@@ -78,7 +78,7 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 	}
 	for _, frame := range textsOf(ev) {
 		r := record{From: Address{Node: p.id}, Name: p.who().Name, Time: c.now().UnixMilli(), Text: shownText(frame)}
-		r.Fleeting = !p.inCluster || !utf8.ValidString(r.Text)
+		r.Ephemeral = !p.inCluster || !utf8.ValidString(r.Text)
 		if ev.Kind == zyre.Whisper {
 			r.To = c.host.address()
 			r.Order = c.room(Whispers).nextOrder(c.now())
@@ -87,57 +87,57 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 		}
 		r.Room = ev.Group
 		r.Order = c.room(r.Room).nextOrder(c.now())
-		r.Fleeting = r.Fleeting || p.isChat || !c.hasHistory()
-		c.hear(p, r)
+		r.Ephemeral = r.Ephemeral || p.isChat || !c.hasHistory()
+		c.addPlain(p, r)
 	}
 }
 
-// hear adds the plain text of a shout to its room. The caller must hold mu.
-func (c *Chat) hear(p *peer, r record) {
-	if !r.Fleeting {
-		heard := c.room(r.Room).heard
+// addPlain adds the plain text of a shout to its room. The caller must hold mu.
+func (c *Chat) addPlain(p *peer, r record) {
+	if !r.Ephemeral {
+		heard := c.room(r.Room).plain
 		if e := heard.arrived(r.textID(), c.now()); e != nil {
 			c.confirm(e, p.member)
 			return
 		}
-		r.Heard = 1
+		r.Occurrence = 1
 		if latest := heard.latest[r.textID()]; latest != nil {
-			r.Heard = min(latest.Heard+1, maxOrder)
+			r.Occurrence = min(latest.Occurrence+1, maxOrder)
 		}
 	}
 	e := c.newEntry(r, 0)
-	e.Direct = true
+	e.FromAuthor = true
 	e.Member = p.member
 	e.Plain = true
-	e.provisional = !r.Fleeting
-	if c.room(r.Room).byID[e.ID] == nil && c.keep(e) && e.provisional {
-		c.drafts = append(c.drafts, draft{e, time.Now().Add(time.Duration(c.scribeRank(r.Room)) * scribeDelay)})
-		c.drafted.raise()
+	e.provisional = !r.Ephemeral
+	if c.room(r.Room).byID[e.ID] == nil && c.addEntry(e) && e.provisional {
+		c.drafts = append(c.drafts, draft{e, time.Now().Add(time.Duration(c.recorderRank(r.Room)) * recorderDelay)})
+		c.draftDue.raise()
 	}
 	c.emitMessage(Said, e)
 }
 
-// scribeRank returns this chat's place, from 1, among those that keep the history of a room. The caller
+// recorderRank returns this chat's place, from 1, among those that keep the history of a room. The caller
 // must hold mu.
-func (c *Chat) scribeRank(room string) int {
+func (c *Chat) recorderRank(room string) int {
 	rank := 1
 	for _, p := range c.peers {
 		if p.hasHistory && p.rooms[room] && p.id.Compare(c.node.ID()) < 0 {
 			rank++
 		}
 	}
-	return min(rank, maxScribeRank)
+	return min(rank, maxRecorderRank)
 }
 
-// adoptTwin lets a new record of plain text take over what this chat knows about the same shout. It
+// adoptDuplicate lets a new record of plain text take over what this chat knows about the same shout. It
 // reports whether seats have seen that shout. The caller must hold mu.
-func (c *Chat) adoptTwin(e *entry) bool {
+func (c *Chat) adoptDuplicate(e *entry) bool {
 	r := c.room(e.Room)
 	twin := r.shown(e.shownID())
-	if e.Heard == 0 || twin == nil {
+	if e.Occurrence == 0 || twin == nil {
 		return false
 	}
-	e.Direct = twin.Direct
+	e.FromAuthor = twin.FromAuthor
 	e.Member = twin.Member
 	e.Unread = twin.Unread
 	if twin.provisional {
@@ -146,20 +146,20 @@ func (c *Chat) adoptTwin(e *entry) bool {
 	return true
 }
 
-// writeDownDrafts runs until the chat closes.
-func (c *Chat) writeDownDrafts() {
-	for c.drafted.wait(c.ctx) {
-		for c.pause(scribeDelay / 4) {
-			if c.writeDown(c.ctx, time.Now()) == 0 {
+// draftLoop runs until the chat closes.
+func (c *Chat) draftLoop() {
+	for c.draftDue.wait(c.ctx) {
+		for c.pause(recorderDelay / 4) {
+			if c.commitDrafts(c.ctx, time.Now()) == 0 {
 				break
 			}
 		}
 	}
 }
 
-// writeDown makes the drafts that are due at a time part of the history, and tells the other chats.
+// commitDrafts makes the drafts that are due at a time part of the history, and tells the other chats.
 // It returns how many drafts are left.
-func (c *Chat) writeDown(ctx context.Context, at time.Time) int {
+func (c *Chat) commitDrafts(ctx context.Context, at time.Time) int {
 	var written []record
 	c.mu.Lock()
 	c.drafts = slices.DeleteFunc(c.drafts, func(d draft) bool {
@@ -174,7 +174,7 @@ func (c *Chat) writeDown(ctx context.Context, at time.Time) int {
 	})
 	left := len(c.drafts)
 	c.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, sendTime)
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	for _, r := range written {
 		_ = c.pushRecord(ctx, &r) // a chat that misses it fetches it later

@@ -16,7 +16,7 @@ const (
 	MaxText = 16_000  // bytes
 	MaxFile = 4 << 30 // bytes
 
-	maxWord  = 255       // bytes of the name of a room, a node or a file
+	maxNameBytes  = 255       // bytes of the name of a room, a node or a file
 	maxOrder = 1<<53 - 2 // exact in JavaScript; as a time, in the year 2255
 	// guestDigits is the length of a guest's ID.
 	guestDigits = 32
@@ -51,11 +51,11 @@ type record struct {
 	Time  int64   `json:"time"`  // Unix milliseconds, by the author's clock
 	Text  string  `json:"text,omitempty"`
 	File  File    `json:"file,omitzero"`
-	// Heard is not zero if a chat has written down the plain text of another program. It counts how
+	// Occurrence is not zero if a chat has written down the plain text of another program. It counts how
 	// often that program has said this text in this room.
-	Heard int64 `json:"heard,omitempty"`
-	// Fleeting means that no chat stores the record or passes it on.
-	Fleeting bool `json:"fleeting,omitempty"`
+	Occurrence int64 `json:"heard,omitempty"`
+	// Ephemeral means that no chat stores the record or passes it on.
+	Ephemeral bool `json:"fleeting,omitempty"`
 	// Signer is the key of a chat with a lasting identity. It proves no name. It only keeps others
 	// from using up that chat's share of a room.
 	Signer    []byte `json:"signer,omitempty"`
@@ -79,13 +79,13 @@ func hashOf(texts []string, numbers ...int64) digest {
 // id returns the digest of everything but the signature.
 func (r *record) id() digest {
 	var fleeting int64
-	if r.Fleeting {
+	if r.Ephemeral {
 		fleeting = 1
 	}
 	return hashOf([]string{
 		r.Room, string(r.To.Node[:]), r.To.Guest, string(r.From.Node[:]), r.From.Guest,
 		r.Name, r.Host, r.Text, r.File.Name, r.File.SHA256, string(r.Signer),
-	}, r.File.Size, r.Order, r.Time, r.Heard, fleeting)
+	}, r.File.Size, r.Order, r.Time, r.Occurrence, fleeting)
 }
 
 // sign signs the record, unless key is nil.
@@ -104,10 +104,10 @@ func (r *record) size() int {
 	return fixed + len(r.Room) + len(r.Name) + len(r.Host) + len(r.Text) + len(r.File.Name)
 }
 
-// share names whose part of a room the record uses up.
-func (r *record) share() string {
+// quotaKey names whose part of a room the record uses up.
+func (r *record) quotaKey() string {
 	kind := "kept "
-	if r.Fleeting {
+	if r.Ephemeral {
 		kind = "fleeting "
 	}
 	switch {
@@ -125,17 +125,17 @@ func (r *record) check() error {
 	switch {
 	case len(r.Text) > MaxText+guestPrefixBytes: // see SayRaw
 		return fmt.Errorf("the text has more than %d bytes", MaxText)
-	case max(len(r.Room), len(r.Name), len(r.Host), len(r.File.Name)) > maxWord:
-		return fmt.Errorf("a name has more than %d bytes", maxWord)
+	case max(len(r.Room), len(r.Name), len(r.Host), len(r.File.Name)) > maxNameBytes:
+		return fmt.Errorf("a name has more than %d bytes", maxNameBytes)
 	case r.From.Node.IsZero() || !isGuestID(r.From.Guest) || !isGuestID(r.To.Guest):
 		return errors.New("an address is invalid")
 	case (r.Room == "") == (r.To == Address{}):
 		return errors.New("a message has either a room or a receiver")
-	case r.Order < 0 || r.Order > maxOrder || r.Heard < 0 || r.Heard > maxOrder:
+	case r.Order < 0 || r.Order > maxOrder || r.Occurrence < 0 || r.Occurrence > maxOrder:
 		return errors.New("a number is out of range")
 	case r.File != File{} && (r.File.Size < 0 || r.File.Size > MaxFile || !isHex(r.File.SHA256, sumDigits)):
 		return errors.New("the attachment is invalid")
-	case r.Heard > 0 && (r.File != File{} || r.From.Guest != "" || r.Room == "" || isSigned):
+	case r.Occurrence > 0 && (r.File != File{} || r.From.Guest != "" || r.Room == "" || isSigned):
 		return errors.New("plain text has more than text")
 	case !isSigned && len(r.Signer)+len(r.Signature) > 0:
 		return errors.New("the signature is invalid")
@@ -150,11 +150,11 @@ func isHex(s string, digits int) bool {
 	return len(s) == digits && strings.Trim(s, "0123456789abcdef") == ""
 }
 
-// validWord returns up to maxWord bytes of s that survive JSON unchanged.
-func validWord(s string) string { return cutText(strings.ToValidUTF8(s, "\uFFFD"), maxWord) }
+// validName returns up to maxWord bytes of s that survive JSON unchanged.
+func validName(s string) string { return truncate(strings.ToValidUTF8(s, "\uFFFD"), maxNameBytes) }
 
-// cutText returns at most most bytes of s, without a part of a character at the end.
-func cutText(s string, most int) string {
+// truncate returns at most most bytes of s, without a part of a character at the end.
+func truncate(s string, most int) string {
 	if len(s) <= most {
 		return s
 	}

@@ -14,18 +14,18 @@ const (
 	PerPerson = 10_000 // messages of one person
 
 	retention   = Days * 24 * time.Hour
-	personBytes = 16 << 20
-	roomCount   = 50_000
-	roomBytes   = 64 << 20
+	maxPersonBytes = 16 << 20
+	maxRoomMessages   = 50_000
+	maxRoomBytes   = 64 << 20
 )
 
 // An entry is a record, and what this chat knows about it. It is a line of the history file.
 type entry struct {
 	ID     digest `json:"id"`
 	record `json:"record"`
-	At     int64  `json:"at"`               // Unix milliseconds when it was said, by this chat's clock
-	Place  int64  `json:"place"`            // sorts it: Order in a room, the arrival for a whisper
-	Direct bool   `json:"direct,omitempty"` // it has come from its author
+	LocalTime     int64  `json:"at"`               // Unix milliseconds when it was said, by this chat's clock
+	SortKey  int64  `json:"place"`            // sorts it: Order in a room, the arrival for a whisper
+	FromAuthor bool   `json:"direct,omitempty"` // it has come from its author
 	Member string `json:"member,omitempty"` // the name that its author has proved then
 	Unread bool   `json:"unread,omitempty"`
 	Plain  bool   `json:"plain,omitempty"`
@@ -42,29 +42,29 @@ type entry struct {
 
 	unannounced bool      // it was fetched, and the host has not been given it yet
 	provisional bool      // this chat has heard the plain text, and no chat has written it down yet
-	takers      []Address // who has fetched the host's attachment in this run
+	fetchedBy      []Address // who has fetched the host's attachment in this run
 }
 
 func (e *entry) compare(other *entry) int {
-	return cmp.Or(cmp.Compare(e.Place, other.Place), bytes.Compare(e.ID[:], other.ID[:]))
+	return cmp.Or(cmp.Compare(e.SortKey, other.SortKey), bytes.Compare(e.ID[:], other.ID[:]))
 }
 
 // isShared reports whether the entry is part of the history that chats store and exchange.
-func (e *entry) isShared() bool { return !e.Fleeting && !e.provisional }
+func (e *entry) isShared() bool { return !e.Ephemeral && !e.provisional }
 
-// A run is a sorted list of entries.
-type run struct {
+// A sortedEntries is a sorted list of entries.
+type sortedEntries struct {
 	entries []*entry
 	bytes   int
 }
 
-func (r *run) insert(e *entry) {
+func (r *sortedEntries) insert(e *entry) {
 	i, _ := slices.BinarySearchFunc(r.entries, e, (*entry).compare)
 	r.entries = slices.Insert(r.entries, i, e)
 	r.bytes += e.size()
 }
 
-func (r *run) remove(e *entry) {
+func (r *sortedEntries) remove(e *entry) {
 	i, _ := slices.BinarySearchFunc(r.entries, e, (*entry).compare)
 	if i == 0 {
 		r.entries[0] = nil
@@ -75,59 +75,59 @@ func (r *run) remove(e *entry) {
 	r.bytes -= e.size()
 }
 
-// A share is the part of a room that one author uses.
-type share struct {
-	run
+// A quota is the part of a room that one author uses.
+type quota struct {
+	sortedEntries
 	unverified map[*entry]bool // their signatures have not been checked
 }
 
 // A room holds the messages of one room, or all whispers.
 type room struct {
-	run
+	sortedEntries
 	byID   map[digest]*entry
-	shares map[string]*share
-	heard  heardTexts
-	told   reading // the time of the room, as another chat has told it
+	quotas map[string]*quota
+	plain  plainIndex
+	peerTime   timeSample // the time of the room, as another chat has told it
 }
 
 func newRoom() *room {
-	return &room{byID: map[digest]*entry{}, shares: map[string]*share{}, heard: newHeardTexts()}
+	return &room{byID: map[digest]*entry{}, quotas: map[string]*quota{}, plain: newPlainIndex()}
 }
 
 // put adds an entry that the room does not have, whatever the limits are.
 func (r *room) put(e *entry) {
 	r.insert(e)
 	r.byID[e.ID] = e
-	key := e.share()
-	if r.shares[key] == nil {
-		r.shares[key] = &share{unverified: map[*entry]bool{}}
+	key := e.quotaKey()
+	if r.quotas[key] == nil {
+		r.quotas[key] = &quota{unverified: map[*entry]bool{}}
 	}
-	r.shares[key].insert(e)
+	r.quotas[key].insert(e)
 	if len(e.Signer) > 0 && !e.Outgoing {
-		r.shares[key].unverified[e] = true
+		r.quotas[key].unverified[e] = true
 	}
-	r.heard.add(e)
+	r.plain.add(e)
 }
 
 func (r *room) drop(e *entry) {
 	r.remove(e)
 	delete(r.byID, e.ID)
-	key := e.share()
-	r.shares[key].remove(e)
-	delete(r.shares[key].unverified, e)
-	if len(r.shares[key].entries) == 0 {
-		delete(r.shares, key)
+	key := e.quotaKey()
+	r.quotas[key].remove(e)
+	delete(r.quotas[key].unverified, e)
+	if len(r.quotas[key].entries) == 0 {
+		delete(r.quotas, key)
 	}
-	r.heard.remove(e)
+	r.plain.remove(e)
 }
 
-func (r *room) isOverfull() bool { return len(r.entries) > roomCount || r.bytes > roomBytes }
+func (r *room) isOverfull() bool { return len(r.entries) > maxRoomMessages || r.bytes > maxRoomBytes }
 
 // trim restores the limits after put(e), and returns what it has dropped. That is only ever the oldest
 // of e's share, and may be e itself.
 func (r *room) trim(e *entry) (dropped []*entry) {
-	share := r.shares[e.share()]
-	isOver := func() bool { return len(share.entries) > PerPerson || share.bytes > personBytes || r.isOverfull() }
+	share := r.quotas[e.quotaKey()]
+	isOver := func() bool { return len(share.entries) > PerPerson || share.bytes > maxPersonBytes || r.isOverfull() }
 	if !isOver() {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // largeCount is the number of the longest messages that one person's share holds, and a few more.
-const largeCount = personBytes/MaxText + 10
+const largeCount = maxPersonBytes/MaxText + 10
 
 func keyOf(name string) ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(fmt.Appendf(nil, "%32s", name))
@@ -22,7 +22,7 @@ func keyOf(name string) ed25519.PrivateKey {
 func longEntry(name string, key ed25519.PrivateKey, order int) *entry {
 	r := record{Room: FirstRoom, From: Address{Node: zyre.ID{1}}, Name: name, Order: int64(order), Text: longText}
 	r.sign(key)
-	return &entry{ID: r.id(), record: r, Place: r.Order}
+	return &entry{ID: r.id(), record: r, SortKey: r.Order}
 }
 
 var longText = strings.Repeat("x", MaxText)
@@ -55,7 +55,7 @@ func TestAFloodEndsOnlyItsOwnMessages(t *testing.T) {
 			}
 			count := largeCount
 			if name == "under many names" {
-				count = roomBytes/MaxText + 10
+				count = maxRoomBytes/MaxText + 10
 			}
 			for i := range count {
 				r.add(flood(i + 1))
@@ -72,7 +72,7 @@ func TestAShareKeepsTheNewestInAnyOrderOfArrival(t *testing.T) {
 	down := newRoom()
 	short := func(order int) *entry {
 		r := record{Room: FirstRoom, Name: "bot", Order: int64(order)}
-		return &entry{ID: r.id(), record: r, Place: r.Order}
+		return &entry{ID: r.id(), record: r, SortKey: r.Order}
 	}
 	const count = PerPerson + 5
 	for i := range count {
@@ -88,10 +88,10 @@ func TestAFalseOrderEndsNoMessage(t *testing.T) {
 	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	r := newRoom()
 	e := longEntry("ann", nil, 1)
-	e.At = now.UnixMilli()
+	e.LocalTime = now.UnixMilli()
 	r.add(e)
 	far := longEntry("bob", nil, 0)
-	far.Place = maxOrder
+	far.SortKey = maxOrder
 	r.add(far)
 	if r.hasExpired(e, now.Add(retention)) || !r.hasExpired(e, now.Add(retention+time.Second)) || r.nextOrder(now) != maxOrder {
 		t.Error("the order has changed the life of a message, or is out of range")
@@ -122,13 +122,13 @@ func TestEveryFieldIsPartOfTheID(t *testing.T) {
 func FuzzHistory(f *testing.F) {
 	e := longEntry("ann", keyOf("ann"), 1)
 	e.Text = "hello\n"
-	f.Add(append(encode(aged{e.record, 5}), '\n'))
+	f.Add(append(encode(agedRecord{e.record, 5}), '\n'))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		records, _ := decodeHistory(text, FirstRoom)
 		for _, r := range records {
 			c := newChat("", Options{})
-			var l line
-			if err := json.Unmarshal(encode(line{Entry: c.newEntry(r.record, 0)}), &l); err != nil || !c.replay(l) {
+			var l journalRecord
+			if err := json.Unmarshal(encode(journalRecord{Entry: c.newEntry(r.record, 0)}), &l); err != nil || !c.replay(l) {
 				t.Fatalf("%+v cannot be read again: %v", r, err)
 			}
 			if days := c.room(FirstRoom).days(); len(days) != 1 {

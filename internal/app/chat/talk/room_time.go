@@ -14,20 +14,20 @@ const (
 	maxCatchUp = time.Second
 )
 
-// A reading is the time of a room at one moment.
-type reading struct {
+// A timeSample is the time of a room at one moment.
+type timeSample struct {
 	order int64 // as record.Order
-	at    int64 // as entry.At
+	localTime    int64 // as entry.At
 }
 
-// runOn returns the time of the room at a later moment.
-func (r reading) runOn(now time.Time) int64 {
-	elapsed := min(max(0, now.UnixMilli()-r.at), maxPause.Milliseconds())
+// advance returns the time of the room at a later moment.
+func (r timeSample) advance(now time.Time) int64 {
+	elapsed := min(max(0, now.UnixMilli()-r.localTime), maxPause.Milliseconds())
 	return r.order + max(1, elapsed*1000)
 }
 
 // hasTime reports whether the time of the room has begun.
-func (r *room) hasTime() bool { return len(r.entries) > 0 || r.told != reading{} }
+func (r *room) hasTime() bool { return len(r.entries) > 0 || r.peerTime != timeSample{} }
 
 // nextOrder returns the order of a message that is said now.
 func (r *room) nextOrder(now time.Time) int64 {
@@ -36,11 +36,11 @@ func (r *room) nextOrder(now time.Time) int64 {
 		return clock
 	}
 	var order int64
-	if r.told != (reading{}) {
-		order = r.told.runOn(now)
+	if r.peerTime != (timeSample{}) {
+		order = r.peerTime.advance(now)
 	}
 	if n := len(r.entries); n > 0 {
-		order = max(order, reading{r.entries[n-1].Place, r.entries[n-1].At}.runOn(now))
+		order = max(order, timeSample{r.entries[n-1].SortKey, r.entries[n-1].LocalTime}.advance(now))
 	}
 	// The time of a room loses the delay of each message.
 	if clock > order && clock-order < maxCatchUp.Microseconds() {
@@ -52,7 +52,7 @@ func (r *room) nextOrder(now time.Time) int64 {
 // learnTime takes the time of the room from another chat, for messages that are said without the history.
 func (r *room) learnTime(order int64, now time.Time) {
 	if order > 0 && order <= maxOrder && (!r.hasTime() || order > r.nextOrder(now)) {
-		r.told = reading{order, now.UnixMilli()}
+		r.peerTime = timeSample{order, now.UnixMilli()}
 	}
 }
 
@@ -62,6 +62,6 @@ func (r *room) hasExpired(e *entry, now time.Time) bool {
 	if len(r.entries) == 0 {
 		return false
 	}
-	behind := r.entries[len(r.entries)-1].Place - e.Place
-	return behind > retention.Microseconds() && now.UnixMilli()-e.At > retention.Milliseconds()
+	behind := r.entries[len(r.entries)-1].SortKey - e.SortKey
+	return behind > retention.Microseconds() && now.UnixMilli()-e.LocalTime > retention.Milliseconds()
 }

@@ -62,7 +62,7 @@ func (s *Seat) say(ctx context.Context, r record) error {
 	}
 	c.mu.Lock()
 	if c.room(e.Room).byID[e.ID] == nil {
-		c.keep(e)
+		c.addEntry(e)
 	}
 	c.emitMessage(Said, e)
 	c.mu.Unlock()
@@ -81,7 +81,7 @@ func (s *Seat) compose(r record) (*entry, error) {
 		if err := c.checkAudience(r.Room); err != nil {
 			return nil, err
 		}
-		r.Fleeting = c.history == Private
+		r.Ephemeral = c.history == Private
 	}
 	self := s.who()
 	r.From = self.Address
@@ -91,7 +91,7 @@ func (s *Seat) compose(r record) (*entry, error) {
 	r.Order = c.room(r.Room).nextOrder(c.now())
 	r.sign(c.signer)
 	e := c.newEntry(r, 0)
-	e.Direct = true
+	e.FromAuthor = true
 	e.Member = self.Member
 	e.Outgoing = true
 	return e, nil
@@ -125,8 +125,8 @@ func (c *Chat) pushRecord(ctx context.Context, r *record) error {
 
 // receiveRecord handles a record that a chat has just made. The caller must hold mu.
 func (c *Chat) receiveRecord(p *peer, r record) {
-	isOwn := r.From.Node == p.id && r.Heard == 0
-	isReport := r.Heard > 0 && c.hasHistory()
+	isOwn := r.From.Node == p.id && r.Occurrence == 0
+	isReport := r.Occurrence > 0 && c.hasHistory()
 	if r.check() != nil || !slices.Contains(c.joined, r.Room) || !isOwn && !isReport {
 		return
 	}
@@ -144,7 +144,7 @@ func (c *Chat) receiveRecord(p *peer, r record) {
 // merge adds a record that p has sent to its room, and reports whether seats have not seen it. The
 // entry of a record that the limits refuse is in no room. The caller must hold mu.
 func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool) {
-	isDirect := r.From.Node == p.id && r.Heard == 0
+	isDirect := r.From.Node == p.id && r.Occurrence == 0
 	e = c.newEntry(r, age)
 	if known := c.room(r.Room).byID[e.ID]; known != nil {
 		if known.provisional {
@@ -157,25 +157,25 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 		return known, false
 	}
 	if isDirect {
-		e.Direct = true
+		e.FromAuthor = true
 		e.Member = p.member
 	}
-	wasSeen := c.adoptTwin(e)
-	c.keep(e)
+	wasSeen := c.adoptDuplicate(e)
+	c.addEntry(e)
 	if wasSeen {
 		c.emit(Event{Kind: Merged, Room: r.Room})
-	} else if author := c.peers[r.From.Node]; r.Heard > 0 && author != nil && author.since <= e.At {
-		c.room(r.Room).heard.expect(e)
+	} else if author := c.peers[r.From.Node]; r.Occurrence > 0 && author != nil && author.enteredAt <= e.LocalTime {
+		c.room(r.Room).plain.expect(e)
 	}
 	return e, !wasSeen
 }
 
 // confirm notes that the author of an entry that was passed on has sent it too. The caller must hold mu.
 func (c *Chat) confirm(e *entry, member string) {
-	if e.Direct {
+	if e.FromAuthor {
 		return
 	}
-	e.Direct = true
+	e.FromAuthor = true
 	e.Member = member
 	c.store(e)
 	c.emitMessage(Changed, e)

@@ -10,8 +10,8 @@ import (
 const (
 	// MaxGuests bounds the guests of a chat.
 	MaxGuests = 50
-	// seatTime is how long a guest who is away keeps their seat while all are taken.
-	seatTime = 24 * time.Hour
+	// seatIdleTimeout is how long a guest who is away keeps their seat while all are taken.
+	seatIdleTimeout = 24 * time.Hour
 )
 
 // ErrDismissed means that a guest has lost their seat.
@@ -24,7 +24,7 @@ type Seat struct {
 
 	// Guarded by the chat's mu.
 	name     string
-	seen     time.Time // when a guest was here last
+	lastSeen     time.Time // when a guest was here last
 	watchers []*Watcher
 }
 
@@ -44,7 +44,7 @@ func (s *Seat) who() Who {
 func (s *Seat) Self() Who {
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
-	return s.chat.marked(s.who())
+	return s.chat.forDisplay(s.who())
 }
 
 // checkSeated returns an error if the seat can send nothing. The caller must hold mu.
@@ -99,7 +99,7 @@ func (c *Chat) Admit(id, name string) (*Seat, error) {
 	}
 	var idlest *Seat
 	for _, s := range c.guests {
-		if len(s.watchers) == 0 && c.now().Sub(s.seen) > seatTime && (idlest == nil || s.seen.Before(idlest.seen)) {
+		if len(s.watchers) == 0 && c.now().Sub(s.lastSeen) > seatIdleTimeout && (idlest == nil || s.lastSeen.Before(idlest.lastSeen)) {
 			idlest = s
 		}
 	}
@@ -107,7 +107,7 @@ func (c *Chat) Admit(id, name string) (*Seat, error) {
 	if isFull && idlest == nil {
 		return nil, fmt.Errorf("this chat has %d guests and takes no more: ask the host to dismiss one", MaxGuests)
 	}
-	s := &Seat{chat: c, guest: id, seen: c.now()}
+	s := &Seat{chat: c, guest: id, lastSeen: c.now()}
 	if err := s.rename(name); err != nil {
 		return nil, err
 	}
@@ -142,7 +142,7 @@ func (c *Chat) Dismiss(id string) bool {
 func (c *Chat) dismiss(s *Seat) {
 	delete(c.guests, s.guest)
 	s.emit(Event{Kind: Dismissed})
-	c.release(s, Failed)
+	c.releaseHeld(s, Failed)
 	c.presenceChanged()
 }
 
@@ -157,13 +157,13 @@ func (s *Seat) Watch() (w *Watcher, stop func()) {
 	if c.guests[s.guest] != s {
 		w.add(Event{Kind: Dismissed})
 	}
-	c.release(s, Delivered)
+	c.releaseHeld(s, Delivered)
 	c.presenceChanged()
 	return w, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		s.watchers = slices.DeleteFunc(s.watchers, func(other *Watcher) bool { return other == w })
-		s.seen = c.now()
+		s.lastSeen = c.now()
 		c.presenceChanged()
 	}
 }

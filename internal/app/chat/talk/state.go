@@ -47,7 +47,7 @@ type state struct {
 	saving sync.Mutex // held while files are written, and taken before the chat's mu
 
 	// Guarded by the chat's mu.
-	pending      []line // not in the history file yet
+	pending      []journalRecord // not in the history file yet
 	lines        int    // in the history file
 	rewrite      bool   // the history file has to be replaced
 	profileDirty bool
@@ -59,9 +59,9 @@ type profile struct {
 	Version int             `json:"version"`
 	Name    string          `json:"name,omitempty"`
 	Rooms   []string        `json:"rooms"`
-	Known   []*acquaintance `json:"known,omitempty"`
+	Contacts   []*contact `json:"known,omitempty"`
 	Guests  []guestInfo     `json:"guests,omitempty"`
-	Seen    []digest        `json:"seen,omitempty"`
+	RecentWhispers    []digest        `json:"seen,omitempty"`
 }
 
 // openState reads the folder of the mesh into the chat and cfg. If it cannot, it tells the user, and the chat
@@ -155,7 +155,7 @@ func (c *Chat) readProfile(path string) (profile, error) {
 		return profile{}, err
 	}
 	var p profile
-	err = json.Unmarshal(withoutMark(text), &p)
+	err = json.Unmarshal(trimBOM(text), &p)
 	if p.Version > stateVersion {
 		return profile{}, fmt.Errorf("%s: %w", path, errNewer)
 	}
@@ -167,41 +167,41 @@ func (c *Chat) readProfile(path string) (profile, error) {
 }
 
 func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
-	cfg.Name = cmp.Or(cfg.Name, validWord(p.Name))
+	cfg.Name = cmp.Or(cfg.Name, validName(p.Name))
 	if len(c.joined) == 0 {
-		c.joined = slices.DeleteFunc(p.Rooms, func(room string) bool { return room == "" || len(room) > maxWord })
+		c.joined = slices.DeleteFunc(p.Rooms, func(room string) bool { return room == "" || len(room) > maxNameBytes })
 	}
-	for _, a := range p.Known {
+	for _, a := range p.Contacts {
 		if a != nil {
-			c.known[a.Node] = a
-			c.provesNames = c.provesNames || a.Member != ""
+			c.contacts[a.Node] = a
+			c.hasAuthenticatedNames = c.hasAuthenticatedNames || a.Member != ""
 		}
 	}
 	for _, g := range p.Guests {
 		if isHex(g.ID, guestDigits) {
-			c.guests[g.ID] = &Seat{chat: c, guest: g.ID, name: validWord(g.Name), seen: g.Seen}
+			c.guests[g.ID] = &Seat{chat: c, guest: g.ID, name: validName(g.Name), lastSeen: g.Seen}
 		}
 	}
-	c.seen = p.Seen
+	c.recentWhispers = p.RecentWhispers
 }
 
 // currentProfile returns the text of the profile. The caller must hold mu.
 func (c *Chat) currentProfile() []byte {
-	p := profile{Version: stateVersion, Rooms: c.joined, Seen: c.seen}
-	if self := c.host.who(); !self.IsProved() { // the roster may give this key another name
+	p := profile{Version: stateVersion, Rooms: c.joined, RecentWhispers: c.recentWhispers}
+	if self := c.host.who(); !self.IsAuthenticated() { // the roster may give this key another name
 		p.Name = self.Name
 	}
-	for id, a := range c.known {
+	for id, a := range c.contacts {
 		if c.peers[id] != nil {
 			a.Seen = c.now()
 		}
-		p.Known = append(p.Known, a)
+		p.Contacts = append(p.Contacts, a)
 	}
 	for _, s := range c.guests {
 		if len(s.watchers) > 0 {
-			s.seen = c.now()
+			s.lastSeen = c.now()
 		}
-		p.Guests = append(p.Guests, guestInfo{ID: s.guest, Name: s.name, Seen: s.seen})
+		p.Guests = append(p.Guests, guestInfo{ID: s.guest, Name: s.name, Seen: s.lastSeen})
 	}
 	return append(encode(p), '\n')
 }
@@ -210,28 +210,28 @@ func (c *Chat) currentProfile() []byte {
 func (c *Chat) profileChanged() {
 	if c.state != nil {
 		c.state.profileDirty = true
-		c.unsaved.raise()
+		c.saveDue.raise()
 	}
 }
 
 // forgetAbsent forgets people who have been away for longer than a whisper waits. The caller must hold mu.
 func (c *Chat) forgetAbsent() {
 	isGone := func(seen time.Time) bool { return c.now().Sub(seen) > retention }
-	for id, a := range c.known {
+	for id, a := range c.contacts {
 		if c.peers[id] == nil && isGone(a.Seen) {
-			delete(c.known, id)
+			delete(c.contacts, id)
 			c.profileChanged()
 		}
 	}
 	for _, s := range c.guests {
-		if len(s.watchers) == 0 && isGone(s.seen) {
+		if len(s.watchers) == 0 && isGone(s.lastSeen) {
 			c.dismiss(s)
 		}
 	}
 }
 
-// hasRoom reports whether the folder takes more bytes than a new box of letters needs.
-func (st *state) hasRoom() bool {
+// hasFreeSpace reports whether the folder takes more bytes than a new box of letters needs.
+func (st *state) hasFreeSpace() bool {
 	path := filepath.Join(st.dir, "probe")
 	defer os.Remove(path)
 	return savefile.Bytes(path, 0o600, make([]byte, 1<<20)) == nil

@@ -19,18 +19,18 @@ const (
 	// gossipInterval is how often a chat compares each room with one other chat, in turns. That brings
 	// what was said where this chat could not hear it, although it has met nobody new.
 	gossipInterval = 30 * time.Second
-	// patience ends a call of which nothing moves.
-	patience = 10 * time.Second
-	// turnTime is how long one peer may send history while others wait for their turn.
-	turnTime = 30 * time.Second
+	// idleTimeout ends a call of which nothing moves.
+	idleTimeout = 10 * time.Second
+	// syncTurn is how long one peer may send history while others wait for their turn.
+	syncTurn = 30 * time.Second
 
 	dayLength  = 24 * 60 * 60 * 1_000_000 // in units of record.Order
-	shortID    = 8                        // bytes of an ID in fetchRequest.Have
+	shortIDBytes    = 8                        // bytes of an ID in fetchRequest.Have
 	pieceBytes = 32 << 10
 )
 
-// A want is a peer with which a room has to be compared.
-type want struct {
+// A syncTask is a peer with which a room has to be compared.
+type syncTask struct {
 	peer *peer
 	room string
 }
@@ -42,29 +42,29 @@ type fetchRequest struct {
 	Have []byte `json:"have"`
 }
 
-// An aged record is a line of the answer to a fetchRequest. An age needs no common clock.
-type aged struct {
+// An agedRecord record is a line of the answer to a fetchRequest. An age needs no common clock.
+type agedRecord struct {
 	record
 	Age int64 `json:"age"` // milliseconds
 }
 
-// wantHistory schedules a comparison, if both chats have the room. The caller must hold mu.
-func (c *Chat) wantHistory(p *peer, room string) {
-	w := want{p, room}
-	if c.canCompare(w) && !slices.Contains(c.wants, w) {
-		c.wants = append(c.wants, w)
-		c.wanted.raise()
+// queueSync schedules a comparison, if both chats have the room. The caller must hold mu.
+func (c *Chat) queueSync(p *peer, room string) {
+	w := syncTask{p, room}
+	if c.canSync(w) && !slices.Contains(c.syncQueue, w) {
+		c.syncQueue = append(c.syncQueue, w)
+		c.syncDue.raise()
 	}
 }
 
-// canCompare reports whether both chats keep the room of w. The caller must hold mu.
-func (c *Chat) canCompare(w want) bool {
+// canSync reports whether both chats keep the room of w. The caller must hold mu.
+func (c *Chat) canSync(w syncTask) bool {
 	return c.hasHistory() && w.peer.hasHistory && c.peers[w.peer.id] == w.peer && w.peer.rooms[w.room] && slices.Contains(c.joined, w.room)
 }
 
-// fetchHistory compares rooms until the chat closes. It asks one peer at a time, so that only the first
+// syncLoop compares rooms until the chat closes. It asks one peer at a time, so that only the first
 // sends what all have.
-func (c *Chat) fetchHistory() {
+func (c *Chat) syncLoop() {
 	gossip := time.NewTicker(gossipInterval)
 	defer gossip.Stop()
 	for turn := 0; ; {
@@ -73,61 +73,61 @@ func (c *Chat) fetchHistory() {
 			return
 		case <-gossip.C:
 			turn++
-			c.wantOneEach(turn)
-		case <-c.wanted:
-			if w, ok := c.nextWant(); ok {
-				c.compareRoom(w)
-				c.wanted.raise()
+			c.queueGossip(turn)
+		case <-c.syncDue:
+			if w, ok := c.nextSync(); ok {
+				c.syncRoom(w)
+				c.syncDue.raise()
 			}
 		}
 	}
 }
 
-// wantOneEach schedules one comparison for each room.
-func (c *Chat) wantOneEach(turn int) {
+// queueGossip schedules one comparison for each room.
+func (c *Chat) queueGossip(turn int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	ids := slices.SortedFunc(maps.Keys(c.peers), zyre.ID.Compare)
 	for _, room := range c.joined {
-		able := slices.DeleteFunc(slices.Clone(ids), func(id zyre.ID) bool { return !c.canCompare(want{c.peers[id], room}) })
+		able := slices.DeleteFunc(slices.Clone(ids), func(id zyre.ID) bool { return !c.canSync(syncTask{c.peers[id], room}) })
 		if len(able) > 0 {
-			c.wantHistory(c.peers[able[(turn+int(c.node.ID()[0]))%len(able)]], room)
+			c.queueSync(c.peers[able[(turn+int(c.node.ID()[0]))%len(able)]], room)
 		}
 	}
 }
 
 // CatchesUp reports whether a peer with these headers gets from this chat what it has missed.
 func (c *Chat) CatchesUp(headers map[string]string) bool {
-	return c.hasHistory() && c.isChat(headers) && hasWord(headers, wordHistory)
+	return c.hasHistory() && c.isChat(headers) && hasFlag(headers, flagHistory)
 }
 
 // IsFetchingHistory reports whether the chat has yet to compare a room with a chat that is here.
 func (c *Chat) IsFetchingHistory() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.comparing || len(c.wants) > 0
+	return c.syncing || len(c.syncQueue) > 0
 }
 
-func (c *Chat) nextWant() (w want, ok bool) {
+func (c *Chat) nextSync() (w syncTask, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.wants = slices.DeleteFunc(c.wants, func(w want) bool { return !c.canCompare(w) })
-	c.comparing = len(c.wants) > 0
-	if !c.comparing {
-		return want{}, false
+	c.syncQueue = slices.DeleteFunc(c.syncQueue, func(w syncTask) bool { return !c.canSync(w) })
+	c.syncing = len(c.syncQueue) > 0
+	if !c.syncing {
+		return syncTask{}, false
 	}
-	w = c.wants[0]
-	c.wants = c.wants[1:]
+	w = c.syncQueue[0]
+	c.syncQueue = c.syncQueue[1:]
 	return w, true
 }
 
-// compareRoom fetches what a peer has of a room and this chat has not, the newest first. After an error,
+// syncRoom fetches what a peer has of a room and this chat has not, the newest first. After an error,
 // a later turn of gossip tries again.
-func (c *Chat) compareRoom(w want) {
-	ctx, cancel := context.WithTimeout(c.ctx, turnTime)
+func (c *Chat) syncRoom(w syncTask) {
+	ctx, cancel := context.WithTimeout(c.ctx, syncTurn)
 	defer cancel()
-	theirs, err := service.Do[map[int64]digest](ctx, c.mesh, c.service+".days", w.room, service.To(w.peer.id), service.Patience(patience))
-	if err != nil || len(theirs) > roomCount {
+	theirs, err := service.Do[map[int64]digest](ctx, c.mesh, c.serviceName+".days", w.room, service.To(w.peer.id), service.Patience(idleTimeout))
+	if err != nil || len(theirs) > maxRoomMessages {
 		return
 	}
 	var gained []*entry
@@ -147,12 +147,12 @@ func (c *Chat) compareRoom(w want) {
 	}
 	c.emitRecalled(w.room, gained)
 	if ctx.Err() != nil && len(gained) > 0 {
-		c.wantHistory(w.peer, w.room)
+		c.queueSync(w.peer, w.room)
 	}
 }
 
 // differingDays returns the days of which a peer may have news, the last one first.
-func (c *Chat) differingDays(w want, theirs map[int64]digest) (days []int64) {
+func (c *Chat) differingDays(w syncTask, theirs map[int64]digest) (days []int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	ours := c.room(w.room).days()
@@ -174,7 +174,7 @@ func (c *Chat) differingDays(w want, theirs map[int64]digest) (days []int64) {
 func (r *room) days() map[int64]digest {
 	sums := map[int64]digest{}
 	for i := 0; i < len(r.entries); {
-		day := r.entries[i].Place / dayLength
+		day := r.entries[i].SortKey / dayLength
 		if entries := r.ofDay(day); len(entries) > 0 {
 			hash := sha256.New()
 			for _, e := range entries {
@@ -194,15 +194,15 @@ func (r *room) ofDay(day int64) []*entry {
 }
 
 // fetchDay fetches one day, and appends the entries that are new to gained.
-func (c *Chat) fetchDay(ctx context.Context, w want, day int64, gained *[]*entry) error {
+func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *[]*entry) error {
 	request := fetchRequest{Room: w.room, Day: day}
 	c.mu.Lock()
 	for _, e := range c.room(w.room).ofDay(day) {
-		request.Have = append(request.Have, e.ID[:shortID]...)
+		request.Have = append(request.Have, e.ID[:shortIDBytes]...)
 	}
 	c.mu.Unlock()
 	var text []byte
-	for piece, err := range c.mesh.Stream(ctx, c.service+".fetch", encode(request), service.To(w.peer.id), service.Patience(patience)) {
+	for piece, err := range c.mesh.Stream(ctx, c.serviceName+".fetch", encode(request), service.To(w.peer.id), service.Patience(idleTimeout)) {
 		if err != nil {
 			return err
 		}
@@ -210,7 +210,7 @@ func (c *Chat) fetchDay(ctx context.Context, w want, day int64, gained *[]*entry
 		end := bytes.LastIndexByte(text, '\n') + 1
 		records, err := decodeHistory(text[:end], w.room)
 		text = text[end:]
-		if err != nil || len(text) > maxPacket || len(*gained) > roomCount {
+		if err != nil || len(text) > maxPacket || len(*gained) > maxRoomMessages {
 			return errors.Join(err, errors.New("the peer sends what is no history"))
 		}
 		*gained = append(*gained, c.mergeAll(w, records)...)
@@ -218,13 +218,13 @@ func (c *Chat) fetchDay(ctx context.Context, w want, day int64, gained *[]*entry
 	return nil
 }
 
-func decodeHistory(text []byte, room string) (records []aged, _ error) {
+func decodeHistory(text []byte, room string) (records []agedRecord, _ error) {
 	for line := range bytes.Lines(text) {
-		var r aged
+		var r agedRecord
 		if err := json.Unmarshal(line, &r); err != nil {
 			return nil, err
 		}
-		if r.check() == nil && r.Room == room && !r.Fleeting {
+		if r.check() == nil && r.Room == room && !r.Ephemeral {
 			records = append(records, r)
 		}
 	}
@@ -232,14 +232,14 @@ func decodeHistory(text []byte, room string) (records []aged, _ error) {
 }
 
 // mergeAll adds fetched records to their room, and returns those that are new.
-func (c *Chat) mergeAll(w want, records []aged) (gained []*entry) {
+func (c *Chat) mergeAll(w syncTask, records []agedRecord) (gained []*entry) {
 	const maxAge = 100 * 365 * dayLength / 1000 // keeps the duration from overflowing
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	room := c.room(w.room)
 	for _, r := range records {
 		age := min(max(0, r.Age), maxAge)
-		if room.hasExpired(&entry{Place: r.Order, At: c.now().UnixMilli() - age}, c.now()) {
+		if room.hasExpired(&entry{SortKey: r.Order, LocalTime: c.now().UnixMilli() - age}, c.now()) {
 			continue
 		}
 		if e, isNew := c.merge(w.peer, r.record, time.Duration(age)*time.Millisecond); isNew {
@@ -273,11 +273,11 @@ func (c *Chat) serveDays(_ context.Context, name string) (map[int64]digest, erro
 
 func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, error) {
 	var request fetchRequest
-	if json.Unmarshal(call.Body, &request) != nil || len(request.Have) > shortID*roomCount || request.Day < 0 || request.Day > maxOrder/dayLength {
+	if json.Unmarshal(call.Body, &request) != nil || len(request.Have) > shortIDBytes*maxRoomMessages || request.Day < 0 || request.Day > maxOrder/dayLength {
 		return nil, service.Fail(400, "that is no request for history")
 	}
 	have := map[string]bool{}
-	for id := range slices.Chunk(request.Have, shortID) {
+	for id := range slices.Chunk(request.Have, shortIDBytes) {
 		have[string(id)] = true
 	}
 	var entries []*entry
@@ -289,10 +289,10 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 	c.mu.Unlock()
 	var piece []byte
 	for _, e := range slices.Backward(entries) { // the fields that are read here never change
-		if have[string(e.ID[:shortID])] {
+		if have[string(e.ID[:shortIDBytes])] {
 			continue
 		}
-		piece = append(piece, encode(aged{e.record, c.now().UnixMilli() - e.At})...)
+		piece = append(piece, encode(agedRecord{e.record, c.now().UnixMilli() - e.LocalTime})...)
 		piece = append(piece, '\n')
 		if len(piece) >= pieceBytes {
 			if err := call.Send(ctx, piece); err != nil {

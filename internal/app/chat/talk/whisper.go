@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// maxSeen is how many whispers a chat without a history file recognizes after a restart.
-const maxSeen = 1000
+// maxRecentWhispers is how many whispers a chat without a history file recognizes after a restart.
+const maxRecentWhispers = 1000
 
 var errGuestLeft = errors.New("the guest has left")
 
@@ -67,7 +67,7 @@ func (s *Seat) whisper(ctx context.Context, to Who, r record) error {
 		defer c.mu.Unlock()
 		return c.deliverHere(e)
 	case !p.Plain:
-		return c.post(ctx, e, p.lasting)
+		return c.postWhisper(ctx, e, p.isPersistent)
 	}
 	if err := c.node.Whisper(ctx, p.Node, plainText(&e.record)); err != nil {
 		return err
@@ -81,7 +81,7 @@ func (s *Seat) whisper(ctx context.Context, to Who, r record) error {
 
 // addWhisper shows a whisper, and reports whether it is kept. The caller must hold mu.
 func (c *Chat) addWhisper(e *entry) bool {
-	kept := c.room(Whispers).byID[e.ID] != nil || c.keep(e)
+	kept := c.room(Whispers).byID[e.ID] != nil || c.addEntry(e)
 	c.emitMessage(Said, e)
 	return kept
 }
@@ -115,17 +115,17 @@ func (c *Chat) acceptWhisper(r record, member string, plain bool) (State, error)
 	} else if known != nil {
 		return known.State, nil
 	}
-	if slices.Contains(c.seen, e.ID) {
+	if slices.Contains(c.recentWhispers, e.ID) {
 		return Delivered, nil
 	}
-	e.Direct = true
+	e.FromAuthor = true
 	e.Member = member
 	e.Plain = plain
 	if err := c.deliverHere(e); err != nil {
 		return Failed, err
 	}
 	if !plain && c.historyDir() == "" {
-		c.seen = append(c.seen[max(0, len(c.seen)+1-maxSeen):], e.ID)
+		c.recentWhispers = append(c.recentWhispers[max(0, len(c.recentWhispers)+1-maxRecentWhispers):], e.ID)
 		c.profileChanged()
 	}
 	return e.State, nil
@@ -142,7 +142,7 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 	if proved, ok := c.node.Identity(call.Caller); ok && proved.Key == call.CallerKey {
 		member = proved.Name
 	}
-	if !c.events.awaitRoom(ctx) || c.ctx.Err() != nil {
+	if !c.events.awaitCapacity(ctx) || c.ctx.Err() != nil {
 		return nil, service.ErrBusy
 	}
 	c.mu.Lock()
@@ -155,8 +155,8 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 	return []byte(state), nil
 }
 
-// release ends the holding of a guest's whispers, with Delivered or Failed. The caller must hold mu.
-func (c *Chat) release(guest *Seat, state State) {
+// releaseHeld ends the holding of a guest's whispers, with Delivered or Failed. The caller must hold mu.
+func (c *Chat) releaseHeld(guest *Seat, state State) {
 	for _, e := range c.room(Whispers).entries {
 		if e.Incoming && e.To.Guest == guest.guest && e.State == Held {
 			e.OwesReceipt = !e.Outgoing
@@ -186,7 +186,7 @@ func (c *Chat) settle(e *entry, state State, reason string) {
 		return // a receipt has overtaken the answer
 	}
 	e.State = state
-	e.Reason = cutText(reason, maxWord)
+	e.Reason = truncate(reason, maxNameBytes)
 	c.store(e)
 	c.emitMessage(Changed, e)
 }

@@ -69,7 +69,7 @@ func TestWhispersOfAChatThatStoresNothing(t *testing.T) {
 		lan.Cut(bob.Host, ann.Host)
 		bob.whisper("ann", "too late")
 		ann.Stop()
-		time.Sleep(briefLife + time.Minute)
+		time.Sleep(transientLifetime + time.Minute)
 		wantStates(t, bob.seat(), "", "", "", Delivered, Failed)
 		if _, err := bob.seat().Find("ann"); err == nil {
 			t.Error("a whisper would wait for an ID that never returns")
@@ -158,7 +158,7 @@ func TestGuestsAreBounded(t *testing.T) {
 		if _, err := ann.current().Admit(id, "one more"); err == nil {
 			t.Error("one more is admitted")
 		}
-		ann.setSkew(2 * seatTime)
+		ann.setSkew(2 * seatIdleTimeout)
 		for name, isFree := range map[string]bool{"ANN": false, "guest 3": false, "x (guest of y)": false} {
 			if _, err := ann.current().Admit(id, name); (err == nil) != isFree {
 				t.Errorf("%s: %v", name, err)

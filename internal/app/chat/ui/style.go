@@ -64,7 +64,7 @@ func ShortID(a talk.Address) string { return strings.ToUpper(a.ID()[:6]) }
 
 // label returns a name with its marks, and with its short ID if the name alone could mean somebody else.
 func (s *Style) label(w talk.Who) string {
-	if !w.IsProved() && s.hasNamesake(w) {
+	if !w.IsAuthenticated() && s.hasNamesake(w) {
 		return console.Escape(w.String()) + " " + ShortID(w.Address)
 	}
 	return console.Escape(w.String())
@@ -72,7 +72,7 @@ func (s *Style) label(w talk.Who) string {
 
 // Who is like label, with color.
 func (s *Style) Who(w talk.Who) string {
-	if w.IsProved() {
+	if w.IsAuthenticated() {
 		return s.Good(s.label(w))
 	}
 	return s.Name(s.label(w))

@@ -26,7 +26,7 @@ type whoView struct {
 }
 
 func viewWho(who talk.Who) whoView {
-	v := whoView{Conversation: with(who), ID: who.ID(), Name: safetext.Line(who.Name), Proved: who.IsProved(), Doubtful: who.Doubtful}
+	v := whoView{Conversation: with(who), ID: who.ID(), Name: safetext.Line(who.Name), Proved: who.IsAuthenticated(), Doubtful: who.Doubtful}
 	// The note is taken from the name in the terminal, so that both have the same marks.
 	if _, note, ok := strings.Cut(who.String(), who.Name+" ("); ok && !v.Proved {
 		v.Note = safetext.Line(strings.TrimSuffix(note, ")"))

@@ -14,21 +14,22 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// filePiece is the size of the pieces in which an attachment travels, in bytes.
+// filePiece is the size of the chunks in which an attachment is sent, in bytes.
 const filePiece = 64 << 10
 
-// ErrNotHere means that no chat that is here has an attachment.
-var ErrNotHere = errors.New("nobody who is here has the file")
+// ErrNotHere means that no online chat has the attachment.
+var ErrNotHere = errors.New("nobody who is online has the file")
 
-var errWrongContent = errors.New("what has arrived is not the file that was announced")
+var errWrongContent = errors.New("the received file does not match the announced checksum")
 
-// A fileRequest asks for an attachment. Only those who have its message know the digest.
+// A fileRequest requests an attachment from an offset. The digest acts as a capability: only those who
+// received the message know it.
 type fileRequest struct {
 	SHA256 string `json:"sha256"`
 	Offset int64  `json:"offset"`
 }
 
-// Attach copies content, and offers it to a room under a name.
+// Attach copies content into the file store, and offers it to a room under a name.
 func (s *Seat) Attach(ctx context.Context, room, name string, content io.Reader) error {
 	s.chat.mu.Lock()
 	err := s.chat.checkAudience(room)
@@ -39,14 +40,15 @@ func (s *Seat) Attach(ctx context.Context, room, name string, content io.Reader)
 	return s.attach(ctx, name, content, func(file File) error { return s.say(ctx, record{Room: room, File: file}) })
 }
 
-// AttachFor is like Attach for one person, as in Whisper. They can fetch the file while this chat runs.
+// AttachFor is like Attach, but whispers the offer to one person. They can fetch the file while this chat
+// is running.
 func (s *Seat) AttachFor(ctx context.Context, to Who, name string, content io.Reader) error {
 	p, err := s.receiver(to)
 	if err != nil {
 		return err
 	}
 	if p.Plain {
-		return fmt.Errorf("%s runs a program that takes no attachments: try zyre publish --to", p.Name)
+		return fmt.Errorf("%s runs a program that does not support attachments: try zyre publish --to", p.Name)
 	}
 	return s.attach(ctx, name, content, func(file File) error { return s.whisper(ctx, to, record{File: file}) })
 }
@@ -61,7 +63,7 @@ func (s *Seat) attach(ctx context.Context, name string, content io.Reader, send 
 	return send(file)
 }
 
-// pruneFiles keeps the attachments within their bounds.
+// pruneFiles deletes unreferenced attachments, and enforces the size limit of the store.
 func (c *Chat) pruneFiles() {
 	isOwn := map[string]bool{}
 	c.mu.Lock()
@@ -76,9 +78,9 @@ func (c *Chat) pruneFiles() {
 	c.files.prune(isOwn)
 }
 
-// Fetch returns the attachment of the message with an ID, for the caller to read and close. It gets the
-// file from its sender or from another chat in the room, and resumes what an earlier call has left.
-// Meanwhile it calls progress, unless that is nil, with the bytes that it has.
+// Fetch opens the attachment of the message with an ID. The caller must close it. If the file is not
+// stored locally, Fetch downloads it from its sender or from another chat in the room, resuming any
+// partial download. It calls progress, unless that is nil, with the number of bytes received so far.
 func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) (*os.File, error) {
 	c := s.chat
 	m, ok := s.Message(id)
@@ -106,7 +108,7 @@ func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) 
 	return os.Open(path)
 }
 
-// fetchFile asks the chats that may have an attachment, one after the other.
+// fetchFile tries each chat that may have an attachment, starting with its sender.
 func (c *Chat) fetchFile(ctx context.Context, m Message, path string, progress func(int64)) error {
 	sources := []zyre.ID{m.From.Node}
 	if m.Room != Whispers {
@@ -116,12 +118,13 @@ func (c *Chat) fetchFile(ctx context.Context, m Message, path string, progress f
 	}
 	failure := fmt.Errorf("%w: try again when %s is back", ErrNotHere, m.From.Name)
 	for i, id := range sources {
-		if p, ok := c.node.Peer(id); !ok || !c.isChat(p.Headers) || slices.Index(sources, id) < i {
+		p, isOnline := c.node.Peer(id)
+		wasTried := slices.Index(sources, id) < i
+		if !isOnline || !c.isChat(p.Headers) || wasTried {
 			continue
 		}
 		err := c.download(ctx, id, m.File, path+partSuffix, progress)
 		var diskErr *os.PathError
-		var refusal *service.Failure
 		switch {
 		case err == nil:
 			return os.Rename(path+partSuffix, path)
@@ -132,8 +135,8 @@ func (c *Chat) fetchFile(ctx context.Context, m Message, path string, progress f
 			return ctx.Err()
 		case errors.Is(err, errWrongContent):
 			failure = err
-		case !errors.As(err, &refusal) || errors.Is(err, service.ErrInDoubt):
-			failure = errors.New("the transfer has broken off: try again to resume it")
+		case !isRefusal(err):
+			failure = errors.New("the transfer was interrupted: try again to resume it")
 		case id == m.From.Node:
 			failure = fmt.Errorf("%w: ask %s to send it again", ErrNotHere, m.From.Name)
 		}
@@ -141,7 +144,7 @@ func (c *Chat) fetchFile(ctx context.Context, m Message, path string, progress f
 	return failure
 }
 
-// download completes the file at path from one peer.
+// download appends the missing part of a file from one peer to path, and verifies the result.
 func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path string, progress func(int64)) error {
 	part, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {
@@ -165,7 +168,7 @@ func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path strin
 		}
 		have += int64(len(piece))
 		if have > want.Size {
-			break
+			break // the peer could otherwise fill the disk; the check below fails
 		}
 		if progress != nil {
 			progress(have)
@@ -181,13 +184,19 @@ func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path strin
 	return nil
 }
 
+// isRefusal reports whether a peer has answered a call with a definite error, so that a retry is useless.
+func isRefusal(err error) bool {
+	var failure *service.Failure
+	return errors.As(err, &failure) && !errors.Is(err, service.ErrInDoubt)
+}
+
 // IsSendingFile reports whether another chat is fetching an attachment from this one.
 func (c *Chat) IsSendingFile() bool { return c.serving.Load() > 0 }
 
 func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, error) {
 	var request fileRequest
 	if json.Unmarshal(call.Body, &request) != nil || !isHex(request.SHA256, sumDigits) || request.Offset < 0 {
-		return nil, service.Fail(400, "that is no request for a file")
+		return nil, service.Fail(400, "malformed file request")
 	}
 	file, err := os.Open(c.files.path(request.SHA256))
 	if err != nil {
@@ -225,16 +234,21 @@ func (c *Chat) reportFetchedByPeer(sum string, id zyre.ID) {
 	c.reportFetched(sum, who)
 }
 
-// reportFetched tells the host, once for each person, that somebody has fetched a file of theirs.
+// reportFetched tells the host, once per person, that somebody has fetched one of the host's files.
 func (c *Chat) reportFetched(sum string, by Who) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, r := range c.rooms {
 		for _, e := range r.entries {
-			if e.File.SHA256 == sum && c.host.wrote(e) && !slices.Contains(e.fetchedBy, by.Address) && len(e.fetchedBy) < maxContacts {
-				e.fetchedBy = append(e.fetchedBy, by.Address)
-				c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by})
+			isHostsOffer := e.File.SHA256 == sum && c.host.wrote(e)
+			if !isHostsOffer || slices.Contains(e.fetchedBy, by.Address) || len(e.fetchedBy) >= maxFetchReports {
+				continue
 			}
+			e.fetchedBy = append(e.fetchedBy, by.Address)
+			c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by})
 		}
 	}
 }
+
+// maxFetchReports limits the Taken events for one attachment.
+const maxFetchReports = 1000

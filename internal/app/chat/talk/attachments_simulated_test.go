@@ -82,7 +82,7 @@ func TestAnAttachmentIsResumedAndChecked(t *testing.T) {
 		for _, d := range []*desk{ann, bob} {
 			d.must(os.WriteFile(d.current().files.path(m.File.SHA256), []byte("something else"), 0o600))
 		}
-		if _, err := fetch(t.Context(), bob.seat(), m, nil); err == nil || !strings.Contains(err.Error(), "not the file") {
+		if _, err := fetch(t.Context(), bob.seat(), m, nil); !errors.Is(err, errWrongContent) {
 			t.Errorf("got %v", err)
 		}
 	})

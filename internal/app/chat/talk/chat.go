@@ -19,30 +19,30 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// History says what a chat does about the history of its rooms.
+// History selects how a chat handles the history of its rooms.
 type History int
 
-// The ways to deal with history.
+// The history modes.
 const (
-	Shared  History = iota // it fetches history, keeps it and passes it on
-	Live                   // it shows only what is said while it runs; others keep its messages
-	Private                // like Live, and others do not keep its messages
+	Shared  History = iota // fetch, store and relay history
+	Live                   // show only live messages; other chats still store this chat's messages
+	Private                // like Live, and ask other chats not to store this chat's messages
 )
 
 const (
-	// FirstRoom is where a chat starts if it knows no other room.
+	// FirstRoom is the room that a chat joins by default.
 	FirstRoom = "CHAT"
-	// maxRooms bounds Join.
+	// maxRooms limits the rooms that Join accepts.
 	maxRooms = 64
 )
 
-// Options are the settings of a chat beside those of its node.
+// Options are the settings of a chat in addition to those of its node.
 type Options struct {
-	// Dir is the folder for identity, history and waiting whispers. If it is empty, in use or cannot be
-	// written, the chat has a new ID and stores nothing.
+	// Dir is the state directory for the identity, history and waiting whispers. If it is empty, in use or not
+	// writable, the chat gets a new ID and stores nothing.
 	Dir string
-	// Mesh tells secure meshes apart: each has its own part of Dir, and so has each cluster. It is
-	// empty for a mesh without security.
+	// Mesh identifies a secure mesh, and is empty for an open one. Each mesh and cluster gets its own
+	// subdirectory of Dir, so that history never leaks from one to another.
 	Mesh        string
 	History     History
 	DefaultName string           // if neither the node's Config nor Dir has a name
@@ -51,44 +51,48 @@ type Options struct {
 
 // A Chat is one node's part in the conversation.
 type Chat struct {
-	node    *zyre.Node
-	mesh    *service.Mesh
-	box     *letters.Box // nil if whispers cannot wait on disk
-	state   *state       // nil if nothing is stored
-	files   *fileStore
-	signer  ed25519.PrivateKey // nil without a lasting identity
-	history History
-	cluster string
-	serviceName string // the name of the service of this cluster's chats
-	now     func() time.Time
-	host    *Seat
-	events  *Watcher
+	node        *zyre.Node
+	mesh        *service.Mesh
+	box         *letters.Box // nil if whispers cannot wait on disk
+	state       *state       // nil if nothing is stored
+	files       *fileStore
+	signer      ed25519.PrivateKey // nil without a persistent identity
+	history     History
+	cluster     string
+	serviceName string // differs between clusters
+	now         func() time.Time
+	host        *Seat
+	events      *Watcher // the host's
 
-	ctx     context.Context // ends with Close
+	ctx     context.Context // canceled by Close
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 	closing sync.Once
-	serving atomic.Int32 // files that peers are fetching
+	serving atomic.Int32 // number of attachments that peers are downloading
 
+	// Each signal wakes the loop of the same name.
 	saveDue, draftDue, syncDue, presenceDue signal
 
-	mu          sync.Mutex
-	joined      []string
-	rooms       map[string]*room // also those that were left, and the whispers
-	peers       map[zyre.ID]*peer
-	contacts       map[zyre.ID]*contact
-	guests      map[string]*Seat
-	drafts      []draft
-	syncQueue       []syncTask
-	syncing   bool // a want has been taken, and may not be done
-	outbox      outbox
-	recentWhispers        []digest // of the last whispers, if there is no history file
-	noticed     map[string]bool
-	hasAuthenticatedNames bool // a key of this mesh has a name
+	mu        sync.Mutex
+	joined    []string         // most recently joined first
+	rooms     map[string]*room // includes rooms that were left, and Whispers
+	peers     map[zyre.ID]*peer
+	contacts  map[zyre.ID]*contact
+	guests    map[string]*Seat
+	drafts    []draft
+	syncQueue []syncTask
+	syncing   bool // a task has left syncQueue, and may still be running
+	outbox    outbox
+	noticed   map[string]bool // topics of noticeOnce
+	// recentWhispers detects repeated deliveries across restarts when there is no history file.
+	recentWhispers []digest
+	// hasAuthenticatedNames is set once any key in this mesh is known to have a name. From then on,
+	// all other names are marked as doubtful.
+	hasAuthenticatedNames bool
 }
 
-// Start starts a node with cfg, and a chat on it. cfg.Groups are the rooms: without any, those of the last
-// run, or FirstRoom. Trouble with opt.Dir is no error, but a Notice.
+// Start starts a node with cfg, and a chat on that node. The chat joins cfg.Groups or, if that is empty,
+// the rooms of its last run or FirstRoom. A problem with opt.Dir is reported as a Notice, not as an error.
 func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c := newChat(cfg.Cluster, opt)
 	c.joined = slices.Clone(cfg.Groups)
@@ -118,11 +122,21 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 
 func newChat(cluster string, opt Options) *Chat {
 	c := &Chat{
-		history: opt.History, cluster: cluster, now: opt.Now, events: newWatcher(false),
+		history:     opt.History,
+		cluster:     cluster,
 		serviceName: naming.ChatService + hashOf([]string{cluster}).String()[:16],
-		saveDue: newSignal(), draftDue: newSignal(), syncDue: newSignal(), presenceDue: newSignal(),
-		rooms: map[string]*room{}, peers: map[zyre.ID]*peer{}, contacts: map[zyre.ID]*contact{},
-		guests: map[string]*Seat{}, noticed: map[string]bool{}, outbox: newOutbox(),
+		now:         opt.Now,
+		events:      newWatcher(false),
+		saveDue:     newSignal(),
+		draftDue:    newSignal(),
+		syncDue:     newSignal(),
+		presenceDue: newSignal(),
+		rooms:       map[string]*room{},
+		peers:       map[zyre.ID]*peer{},
+		contacts:    map[zyre.ID]*contact{},
+		guests:      map[string]*Seat{},
+		outbox:      newOutbox(),
+		noticed:     map[string]bool{},
 	}
 	if c.now == nil {
 		c.now = time.Now
@@ -140,7 +154,7 @@ func unique(names []string) (once []string) {
 	return once
 }
 
-// headers returns the user's headers with that of the chat.
+// headers returns a copy of the user's headers with Header added.
 func (c *Chat) headers(own map[string]string) map[string]string {
 	words := []string{version}
 	if c.state != nil {
@@ -155,7 +169,7 @@ func (c *Chat) headers(own map[string]string) map[string]string {
 	return all
 }
 
-// maxServed bounds the calls of peers that a chat handles at once.
+// maxServed limits the calls from peers that a chat handles concurrently.
 const maxServed = 256
 
 // begin offers the services of the chat, and starts its goroutines.
@@ -189,12 +203,12 @@ func (c *Chat) begin() (err error) {
 	return nil
 }
 
-// Close saves the state and ends the chat. Events can still be taken. The caller closes the node
-// afterwards, which waits for what it has sent.
+// Close saves the state and stops the chat. Remaining events can still be taken. The caller must close the
+// node afterwards, which waits for sent messages to be delivered.
 func (c *Chat) Close(ctx context.Context) (err error) {
 	c.closing.Do(func() {
 		c.mu.Lock()
-		c.cancel() // under the lock, so that no goroutine starts from now on
+		c.cancel() // under the lock, so that trackWhisper starts no goroutine after Wait
 		c.mu.Unlock()
 		c.running.Wait()
 		c.commitDrafts(ctx, time.Now().Add(maxRecorderRank*recorderDelay))
@@ -205,10 +219,10 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 			err = errors.Join(err, c.mesh.Close(ctx))
 		}
 		c.mu.Lock()
-		c.profileChanged() // for the time at which people were seen
+		c.profileChanged() // records when the people who are online were last seen
 		c.mu.Unlock()
 		if saveErr := c.save(); saveErr != nil {
-			err = errors.Join(err, fmt.Errorf("the latest messages are not saved: %w", saveErr))
+			err = errors.Join(err, fmt.Errorf("saving the latest messages: %w", saveErr))
 		}
 		err = errors.Join(err, c.files.close(), c.state.close())
 	})
@@ -225,21 +239,21 @@ func (c *Chat) pause(d time.Duration) bool {
 	}
 }
 
-// Node returns the node of the chat. Only the chat receives its events.
+// Node returns the chat's node. The caller must not receive its events.
 func (c *Chat) Node() *zyre.Node { return c.node }
 
-// Mesh returns the services of the node, for other layers.
+// Mesh returns the node's service layer, so that other layers can share it.
 func (c *Chat) Mesh() *service.Mesh { return c.mesh }
 
 // Host returns the seat of the person who has started the chat.
 func (c *Chat) Host() *Seat { return c.host }
 
-// History returns what the chat does about history.
+// History returns the chat's history mode.
 func (c *Chat) History() History { return c.history }
 
 func (c *Chat) hasHistory() bool { return c.history == Shared }
 
-// Dir returns the part of Options.Dir for this mesh, or "" if the chat stores nothing.
+// Dir returns this mesh's subdirectory of Options.Dir, or "" if the chat stores nothing.
 func (c *Chat) Dir() string {
 	if c.state == nil {
 		return ""
@@ -255,7 +269,7 @@ func (c *Chat) historyDir() string {
 	return c.Dir()
 }
 
-// Rooms returns the rooms of the chat. The first is the one that Join has named last.
+// Rooms returns the rooms of the chat, most recently joined first.
 func (c *Chat) Rooms() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -268,7 +282,7 @@ func (c *Chat) Join(room string) error {
 	defer c.mu.Unlock()
 	isNew := !slices.Contains(c.joined, room)
 	if isNew && len(c.joined) >= maxRooms {
-		return fmt.Errorf("a chat has up to %d rooms: leave one first", maxRooms)
+		return fmt.Errorf("a chat can be in at most %d rooms: leave one first", maxRooms)
 	}
 	if err := c.node.Join(room); err != nil {
 		return err
@@ -285,7 +299,7 @@ func (c *Chat) Join(room string) error {
 	return nil
 }
 
-// Leave leaves a room. Its history stays until it is old.
+// Leave leaves a room. Its history is kept until it expires.
 func (c *Chat) Leave(room string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

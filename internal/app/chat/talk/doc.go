@@ -1,11 +1,31 @@
-// Package talk is a chat without a screen: people, rooms with history, whispers that wait, and
-// attachments. It reaches the mesh only through the public packages of the library.
+// Package talk implements the chat protocol and its storage: people, rooms with replicated history,
+// store-and-forward whispers, and attachments. It has no user interface, and uses the mesh only through
+// the library's public packages.
 //
-// A Chat has one node. Each person who uses it has a Seat: the host in the terminal, and guests in
+// A Chat owns one node. Each person who uses it has a Seat: the host at the terminal, and any guests in
 // their browsers. A seat sees the rooms of the chat and its own whispers.
 //
-// All methods may be called from any goroutine. Names and texts are those of strangers: escape them
-// for the place where they are shown.
+// # Messages
 //
-// The protocol and the files are described in docs/protocols/chat.md.
+// A message takes three forms. A record is what the author wrote; it is immutable, identified by its
+// digest, and sent to peers. An entry adds what this chat knows locally, such as whether it was read, and
+// is stored in the history file. A Message is one seat's view of an entry.
+//
+// A room message is sent twice: as a plain ZRE shout for other programs, and as a record to each chat
+// (say.go). Chats that were offline catch up by comparing a digest for each day (sync.go). Shouts from
+// other programs have no record, so one of the chats creates it (plain.go). Whispers are service calls,
+// carried by package letters when the chat has a state directory (whisper.go, outbox.go).
+//
+// # Trust
+//
+// Everything in a record is a claim. A chat accepts a live record or a whisper only from the node that it
+// names as its sender, and takes authenticated names only from the node's key. History that a third chat
+// has relayed is marked PassedOn. Callers must escape names and texts before they show them.
+//
+// # Concurrency
+//
+// All exported methods are safe for concurrent use. One mutex, Chat.mu, guards the conversation. It is
+// not held while files are written or peers are called.
+//
+// The wire and file formats are described in docs/protocols/chat.md.
 package talk

@@ -14,8 +14,8 @@ type Kind int
 
 // The kinds of events, and the fields that they set.
 const (
-	Said          Kind = iota // Message has just been said, by this seat too. A whisper may have waited.
-	Changed                   // Message has another State, or has proved its author.
+	Said          Kind = iota // Message is new, and may be this seat's own. A whisper may have been delayed.
+	Changed                   // Message has a new State, or its author has confirmed it.
 	Merged                    // Room has gained earlier messages, or their order has changed: read it again.
 	PeopleChanged             // The result of Rooms, People or Self has changed.
 
@@ -24,8 +24,8 @@ const (
 	Dismissed // The guest has lost their seat.
 
 	// Only the host gets these.
-	Recalled // Messages of Room, oldest first, are from before: stored here, or fetched from others.
-	Notice   // Text tells the user something, in whole sentences. It may contain text of peers.
+	Recalled // Messages of Room, oldest first, are history that was loaded or fetched.
+	Notice   // Text is one or more sentences for the user. It may contain text from peers.
 	Taken    // The person in Who has fetched the attachment of the host's Message.
 	OfNode   // Node is an event of the node about Who. If it has plain text, Said follows.
 )
@@ -41,11 +41,11 @@ type Event struct {
 	Node     *zyre.Event
 }
 
-// maxQueued is the number of waiting events at which the host holds up the chat, and at which a guest
-// is Behind.
+// maxQueued is the capacity of a Watcher. When it is reached, the host's watcher applies backpressure, and
+// a guest's watcher drops its events and reports Behind.
 const maxQueued = 1024
 
-// A signal wakes one goroutine. Signals that nobody has taken count as one.
+// A signal wakes one goroutine. Signals that are raised before it wakes are coalesced.
 type signal chan struct{}
 
 func newSignal() signal { return make(signal, 1) }
@@ -67,7 +67,7 @@ func (s signal) wait(ctx context.Context) bool {
 	}
 }
 
-// A Watcher holds the events of a seat until they are taken.
+// A Watcher queues the events of a seat until they are taken.
 type Watcher struct {
 	ready signal
 	lossy bool
@@ -84,7 +84,7 @@ func newWatcher(lossy bool) *Watcher {
 // Ready returns a channel that has a value when Take may have events.
 func (w *Watcher) Ready() <-chan struct{} { return w.ready }
 
-// Take returns the events that wait, and never blocks.
+// Take removes and returns the queued events. It never blocks.
 func (w *Watcher) Take() []Event {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -98,10 +98,8 @@ func (w *Watcher) Take() []Event {
 func (w *Watcher) add(ev Event) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if n := len(w.events); n > 0 && (ev.Kind == Merged || ev.Kind == PeopleChanged) {
-		if last := w.events[n-1]; last.Kind == ev.Kind && last.Room == ev.Room {
-			return
-		}
+	if w.repeatsLast(ev) {
+		return
 	}
 	if w.lossy && len(w.events) >= maxQueued {
 		w.events = []Event{{Kind: Behind}}
@@ -110,14 +108,24 @@ func (w *Watcher) add(ev Event) {
 	w.ready.raise()
 }
 
-// awaitCapacity waits while too many events wait. It returns false if ctx ends.
+// repeatsLast reports whether ev only asks for a reload that the last queued event already asks for.
+func (w *Watcher) repeatsLast(ev Event) bool {
+	asksForReload := ev.Kind == Merged || ev.Kind == PeopleChanged
+	if !asksForReload || len(w.events) == 0 {
+		return false
+	}
+	last := w.events[len(w.events)-1]
+	return last.Kind == ev.Kind && last.Room == ev.Room
+}
+
+// awaitCapacity waits until the queue is not full. It returns false if ctx ends first.
 func (w *Watcher) awaitCapacity(ctx context.Context) bool {
 	for ctx.Err() == nil {
 		w.mu.Lock()
-		hasRoom := len(w.events) < maxQueued
+		hasCapacity := len(w.events) < maxQueued
 		taken := w.taken
 		w.mu.Unlock()
-		if hasRoom {
+		if hasCapacity {
 			return true
 		}
 		select {
@@ -128,15 +136,15 @@ func (w *Watcher) awaitCapacity(ctx context.Context) bool {
 	return false
 }
 
-// Events returns the events of the host, from the start of the chat. None is dropped: while they are not
-// taken, the chat stops receiving. Sending never waits for that.
+// Events returns the host's events since the chat started. None is dropped: while the queue is full, the
+// chat stops receiving from the mesh. Sending is not affected.
 func (c *Chat) Events() *Watcher { return c.events }
 
 // The following methods must be called with mu held.
 
 func (c *Chat) emitToHost(ev Event) { c.events.add(ev) }
 
-// emit gives an event to all seats.
+// emit sends an event to all seats.
 func (c *Chat) emit(ev Event) {
 	c.emitToHost(ev)
 	for _, guest := range c.guests {
@@ -150,10 +158,11 @@ func (s *Seat) emit(ev Event) {
 	}
 }
 
-// emitMessage gives an entry to the seats that may see it.
+// emitMessage sends an event about an entry to the seats that may see it.
 func (c *Chat) emitMessage(kind Kind, e *entry) {
 	tell := func(s *Seat) {
-		isNews := kind == Said || e.Room != Whispers || s.wrote(e) // only its writer sees the state of a whisper
+		// Only the author of a whisper sees its state change.
+		isNews := kind == Said || e.Room != Whispers || s.wrote(e)
 		if len(s.watchers) > 0 && s.sees(e) && isNews {
 			s.emit(Event{Kind: kind, Room: e.Room, Message: s.view(e)})
 		}
@@ -164,7 +173,7 @@ func (c *Chat) emitMessage(kind Kind, e *entry) {
 	}
 }
 
-// emitRecalled gives the host those of the entries that a room still has.
+// emitRecalled sends entries to the host as history, except for any that the room has dropped.
 func (c *Chat) emitRecalled(room string, entries []*entry) {
 	r := c.room(room)
 	var kept []*entry
@@ -183,10 +192,10 @@ func (c *Chat) notice(format string, args ...any) {
 	c.emitToHost(Event{Kind: Notice, Text: fmt.Sprintf(format, args...)})
 }
 
-// maxTopics bounds the notices of noticeOnce in one run.
+// maxTopics limits the notices that noticeOnce emits in one run, because peers influence the topics.
 const maxTopics = 256
 
-// noticeOnce is like notice, unless there was one with that topic.
+// noticeOnce is like notice, but emits at most one notice per topic.
 func (c *Chat) noticeOnce(topic, format string, args ...any) {
 	if !c.noticed[topic] && len(c.noticed) < maxTopics {
 		c.noticed[topic] = true

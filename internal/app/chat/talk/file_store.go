@@ -18,24 +18,25 @@ import (
 )
 
 const (
-	// maxStoreBytes bounds the attachments that a chat holds.
+	// maxStoreBytes limits the total size of the stored attachments.
 	maxStoreBytes = 8 << 30
-	// partSuffix ends the name of a file that is not whole.
+	// partSuffix marks a file that is incomplete.
 	partSuffix = ".part"
-	// orphanGrace is how long a file stays that no message has: its message may be on its way.
+	// orphanGrace is how long a file is kept if no message refers to it. An attachment is stored before its
+	// message is created.
 	orphanGrace = time.Hour
 )
 
-// A fileStore holds attachments under their digests.
+// A fileStore stores attachments in files that are named after their digests.
 type fileStore struct {
 	mu        sync.Mutex
-	dir       string // empty until a temporary folder is needed
+	dir       string // empty until a temporary directory is needed
 	temporary bool
 	closed    bool
 	busy      map[string]chan struct{} // by digest: closed when its fetch has ended
 }
 
-// newFileStore returns a store in the folder of a mesh, or a temporary one if that is empty.
+// newFileStore returns a store in a state directory, or a temporary store if stateDir is empty.
 func newFileStore(stateDir string) *fileStore {
 	s := &fileStore{temporary: stateDir == "", busy: map[string]chan struct{}{}}
 	if !s.temporary {
@@ -44,7 +45,7 @@ func newFileStore(stateDir string) *fileStore {
 	return s
 }
 
-// ensureDir returns the folder of the store, which it makes if necessary.
+// ensureDir returns the store's directory, and creates it if necessary.
 func (s *fileStore) ensureDir() (dir string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,7 +59,7 @@ func (s *fileStore) ensureDir() (dir string, err error) {
 	return s.dir, os.MkdirAll(s.dir, 0o700)
 }
 
-// path returns where a file would be, or "" if the store has no folder yet.
+// path returns the path for a file, or "" if the store has no directory yet.
 func (s *fileStore) path(name string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,11 +89,12 @@ func (s *fileStore) add(ctx context.Context, content io.Reader) (File, error) {
 		return File{}, err
 	}
 	if size > MaxFile {
-		return File{}, fmt.Errorf("an attachment has up to %d GiB: send a larger file with zyre publish", MaxFile>>30)
+		return File{}, fmt.Errorf("attachments are limited to %d GiB: send larger files with zyre publish", MaxFile>>30)
 	}
 	file := File{Size: size, SHA256: hex.EncodeToString(hash.Sum(nil))}
 	path := filepath.Join(dir, file.SHA256)
-	if err := os.Rename(part.Name(), path); err != nil && !hasContent(path, file) { // Windows replaces no open file
+	// Windows cannot replace an open file, which is harmless if that file has the same content.
+	if err := os.Rename(part.Name(), path); err != nil && !hasContent(path, file) {
 		return File{}, err
 	}
 	return file, nil
@@ -111,7 +113,7 @@ func (r contextReader) Read(b []byte) (int, error) {
 	return r.Reader.Read(b)
 }
 
-// hasContent reports whether the file at path is that attachment.
+// hasContent reports whether the file at path has the size and digest of an attachment.
 func hasContent(path string, want File) bool {
 	file, err := os.Open(path)
 	if err != nil {
@@ -123,7 +125,7 @@ func hasContent(path string, want File) bool {
 	return err == nil && size == want.Size && hex.EncodeToString(hash.Sum(nil)) == want.SHA256
 }
 
-// claim waits until no other goroutine fetches a file.
+// claim locks a digest, so that only one goroutine at a time downloads that file.
 func (s *fileStore) claim(ctx context.Context, sum string) (release func(), err error) {
 	for {
 		s.mu.Lock()
@@ -149,11 +151,12 @@ func (s *fileStore) claim(ctx context.Context, sum string) (release func(), err 
 	}, nil
 }
 
-// prune removes the files that no message has, and then the oldest until the others fit. isOwn has the
-// digests of all messages, and is true for those of the host, which go last.
+// prune deletes unreferenced files, and then the oldest files until the rest fit the size limit. isOwn
+// contains the digest of every referenced file. It is true for the host's own files, which are deleted
+// last because no other copy may exist.
 func (s *fileStore) prune(isOwn map[string]bool) {
 	dir := s.path("")
-	entries, _ := os.ReadDir(dir) // there may be no folder yet
+	entries, _ := os.ReadDir(dir) // the directory may not exist yet
 	var files []fs.FileInfo
 	var total int64
 	for _, entry := range entries {
@@ -161,7 +164,8 @@ func (s *fileStore) prune(isOwn map[string]bool) {
 		if err != nil {
 			continue
 		}
-		if _, isUsed := isOwn[strings.TrimSuffix(info.Name(), partSuffix)]; !isUsed && time.Since(info.ModTime()) > orphanGrace {
+		_, isReferenced := isOwn[strings.TrimSuffix(info.Name(), partSuffix)]
+		if !isReferenced && time.Since(info.ModTime()) > orphanGrace {
 			os.Remove(filepath.Join(dir, info.Name()))
 			continue
 		}

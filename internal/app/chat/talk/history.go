@@ -9,11 +9,11 @@ import (
 // Whispers is the room name under which a chat stores its whispers.
 const Whispers = ""
 
-// clockTolerance is how far the time that an author claims may differ from the time here, and still
-// be shown. So chats with good clocks show the same times.
+// clockTolerance is how far an author's timestamp may differ from the local clock and still be shown. As a
+// result, chats with accurate clocks show identical times.
 const clockTolerance = 2 * time.Minute
 
-// room returns the messages of a room. The caller must hold mu.
+// room returns a room, and creates it if necessary. The caller must hold mu.
 func (c *Chat) room(name string) *room {
 	if c.rooms[name] == nil {
 		c.rooms[name] = newRoom()
@@ -21,7 +21,7 @@ func (c *Chat) room(name string) *room {
 	return c.rooms[name]
 }
 
-// newEntry returns the entry for a record that is of a certain age. The caller must hold mu.
+// newEntry returns an unread entry for a record that was written age ago. The caller must hold mu.
 func (c *Chat) newEntry(r record, age time.Duration) *entry {
 	now := c.now()
 	e := &entry{ID: r.id(), record: r, LocalTime: now.Add(-age).UnixMilli(), SortKey: r.Order, Unread: true}
@@ -31,7 +31,7 @@ func (c *Chat) newEntry(r record, age time.Duration) *entry {
 	return e
 }
 
-// addEntry adds an entry that its room does not have, and reports whether the limits let it stay. The
+// addEntry adds a new entry to its room, enforces the limits, and reports whether the entry was kept. The
 // caller must hold mu.
 func (c *Chat) addEntry(e *entry) bool {
 	r := c.room(e.Room)
@@ -47,7 +47,7 @@ func (c *Chat) addEntry(e *entry) bool {
 	case wasOverfull:
 		c.noticeOnce("full "+e.Room, "The history of %s is full. New messages replace older ones of their author, or are not kept.", roomTitle(e.Room))
 	case len(dropped) > 0 && e.FromAuthor:
-		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has written more than the history of %s keeps of one person. Their oldest messages go.",
+		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has exceeded the per-person history limit of %s. Their oldest messages are deleted.",
 			e.Name, roomTitle(e.Room))
 	}
 	if r.byID[e.ID] == nil {
@@ -64,7 +64,7 @@ func roomTitle(name string) string {
 	return name
 }
 
-// store writes a new or changed entry to the history file soon. The caller must hold mu.
+// store schedules a new or changed entry to be written to the history file. The caller must hold mu.
 func (c *Chat) store(e *entry) {
 	if e.isShared() && c.room(e.Room).byID[e.ID] == e {
 		saved := *e
@@ -72,21 +72,23 @@ func (c *Chat) store(e *entry) {
 	}
 }
 
-// forget notes in the history file that an entry was dropped. The caller must hold mu.
+// forget records in the history file that an entry was dropped. The caller must hold mu.
 func (c *Chat) forget(e *entry) {
 	if e.isShared() {
 		c.appendJournal(journalRecord{Room: e.Room, Drop: e.ID})
 	}
 }
 
-// expire drops old messages, and reports whether there were any. The caller must hold mu.
+// expire drops expired messages, and reports whether there were any. The caller must hold mu.
 func (c *Chat) expire() (changed bool) {
 	now := c.now()
 	for name, r := range c.rooms {
 		isLeft := name != Whispers && !slices.Contains(c.joined, name)
 		for _, e := range slices.Clone(r.entries) {
-			isOld := now.UnixMilli()-e.LocalTime > retention.Milliseconds()
-			if e.State != Waiting && (r.hasExpired(e, now) || isLeft && isOld) {
+			// The time of a room that was left stands still, so only the local clock counts there.
+			isAbandoned := isLeft && now.UnixMilli()-e.LocalTime > retention.Milliseconds()
+			isExpired := isAbandoned || r.hasExpired(e, now)
+			if isExpired && e.State != Waiting {
 				r.drop(e)
 				changed = true
 			}
@@ -103,12 +105,13 @@ func (s *Seat) sees(e *entry) bool {
 	if e.Room != Whispers {
 		return slices.Contains(s.chat.joined, e.Room)
 	}
-	return s.wrote(e) || e.Incoming && e.To.Guest == s.guest
+	isReceiver := e.Incoming && e.To.Guest == s.guest
+	return isReceiver || s.wrote(e)
 }
 
 func (s *Seat) wrote(e *entry) bool { return e.Outgoing && e.From.Guest == s.guest }
 
-// shownTime returns the author's time if it is plausible, and otherwise that of this chat.
+// shownTime returns the author's timestamp if it is plausible, and otherwise the local one.
 func (e *entry) shownTime() time.Time {
 	claimed := time.UnixMilli(e.Time)
 	own := time.UnixMilli(e.LocalTime)
@@ -139,15 +142,18 @@ func (s *Seat) view(e *entry) Message {
 	return m
 }
 
-// newest returns, oldest first, up to n of the last entries that the seat sees and that match. The
-// caller must hold mu.
+// newest returns the last n entries that the seat sees and that match, oldest first. A negative n means
+// all, and a nil matches accepts everything. The caller must hold mu.
 func (s *Seat) newest(entries []*entry, n int, matches func(*entry) bool) []Message {
 	var found []Message
 	for _, e := range slices.Backward(entries) {
 		if len(found) == n {
 			break
 		}
-		if s.sees(e) && s.chat.room(e.Room).plain.isShown(e) && (matches == nil || matches(e)) {
+		if !s.sees(e) || !s.chat.room(e.Room).plain.isShown(e) {
+			continue
+		}
+		if matches == nil || matches(e) {
 			found = append(found, s.view(e))
 		}
 	}
@@ -155,12 +161,12 @@ func (s *Seat) newest(entries []*entry, n int, matches func(*entry) bool) []Mess
 	return found
 }
 
-// Messages returns the last n messages of a room, oldest first, or all if n is negative. The room ""
-// has the seat's whispers.
+// Messages returns the last n messages of a room or of Whispers, oldest first, or all of them if n is
+// negative.
 func (s *Seat) Messages(room string, n int) []Message { return s.Before(room, maxOrder+1, n) }
 
-// Before is like Messages for those whose Order is less than order. Messages of one Order are never
-// separated, so it may return more than n.
+// Before is like Messages, but returns only messages whose Order is less than order. It may return more
+// than n, because it never splits messages with equal Order across pages.
 func (s *Seat) Before(room string, order int64, n int) []Message {
 	c := s.chat
 	c.mu.Lock()
@@ -177,9 +183,9 @@ func (s *Seat) Before(room string, order int64, n int) []Message {
 	return s.newest(r.entries[r.firstFrom(found[0].Order):end], -1, nil)
 }
 
-// firstFrom returns the index of the first entry at or after a place.
-func (r *room) firstFrom(place int64) int {
-	i, _ := slices.BinarySearchFunc(r.entries, &entry{SortKey: place}, (*entry).compare)
+// firstFrom returns the index of the first entry whose SortKey is at least key.
+func (r *room) firstFrom(key int64) int {
+	i, _ := slices.BinarySearchFunc(r.entries, &entry{SortKey: key}, (*entry).compare)
 	return i
 }
 
@@ -199,8 +205,8 @@ func (s *Seat) Message(id string) (Message, bool) {
 	return Message{}, false
 }
 
-// Search returns, oldest first, the last n messages in the seat's rooms and whispers that have all the
-// words in their text, author or file name. Case does not matter.
+// Search returns the last n messages in the seat's rooms and whispers that contain all the words in their
+// text, author or file name, oldest first. It ignores case.
 func (s *Seat) Search(words string, n int) []Message {
 	wanted := strings.Fields(fold(words))
 	matches := func(e *entry) bool {
@@ -222,7 +228,7 @@ func (c *Chat) isUnread(e *entry) bool {
 	return e.Unread && c.host.sees(e) && !c.host.wrote(e) && c.room(e.Room).plain.isShown(e)
 }
 
-// Unread returns how many messages of a room the host has not read. The room "" has the whispers.
+// Unread returns the number of messages in a room or in Whispers that the host has not read.
 func (c *Chat) Unread(room string) (count int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -234,7 +240,7 @@ func (c *Chat) Unread(room string) (count int) {
 	return count
 }
 
-// MarkRead notes that the host has read all messages of a room. The room "" has the whispers.
+// MarkRead records that the host has read all messages in a room or in Whispers.
 func (c *Chat) MarkRead(room string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -3,6 +3,7 @@ package talk
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,26 +17,28 @@ import (
 )
 
 const (
-	// saveGap is the least time between two writes in the background, so that a flood costs few of them.
+	// saveGap is the minimum interval between background writes, which batches them during a flood.
 	saveGap = 100 * time.Millisecond
-	// saveRetry is the time after which a write that has failed is tried again.
+	// saveRetry is the delay before a failed write is retried.
 	saveRetry = 10 * time.Second
-	// cleanupInterval is how often old messages, people and attachments go.
+	// cleanupInterval is how often expired messages, contacts and attachments are deleted.
 	cleanupInterval = time.Hour
-	// spareLines is how many more lines than twice its entries the history file may have.
+	// spareLines delays compaction: the history file is rewritten when it has more than two lines per entry
+	// plus this many.
 	spareLines = 1000
 )
 
-// A journalRecord is one change in the history file. The first line has only Version.
+// A journalRecord is one line of the history file, which is an append-only log of changes. The first line
+// contains only Version.
 type journalRecord struct {
 	Version int    `json:"version,omitempty"`
-	Entry   *entry `json:"entry,omitempty"` // is new, or replaces the one with its ID
-	Room    string `json:"room,omitempty"`  // of the next two
+	Entry   *entry `json:"entry,omitempty"` // adds an entry, or replaces the one with its ID
+	Room    string `json:"room,omitempty"`  // the room that Drop or Read applies to
 	Drop    digest `json:"drop,omitzero"`
-	Read    bool   `json:"read,omitempty"` // the host has read all that came before
+	Read    bool   `json:"read,omitempty"` // the host has read all earlier entries
 }
 
-// appendJournal appends a line to the history file soon. The caller must hold mu.
+// appendJournal schedules a line to be appended to the history file. The caller must hold mu.
 func (c *Chat) appendJournal(l journalRecord) {
 	if c.historyDir() == "" {
 		return
@@ -46,10 +49,11 @@ func (c *Chat) appendJournal(l journalRecord) {
 	c.saveDue.raise()
 }
 
-// trimBOM returns text without the byte-order mark that some editors write.
+// trimBOM removes the byte-order mark that some editors write.
 func trimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\ufeff")) }
 
-// readHistory reads the history file. It skips damaged lines, and keeps a copy of a file that has any.
+// readHistory loads the history file. It skips damaged lines, and keeps a copy of a file that contains
+// any.
 func (c *Chat) readHistory(st *state) error {
 	path := filepath.Join(st.dir, historyFile)
 	text, err := os.ReadFile(path)
@@ -80,7 +84,7 @@ func (c *Chat) readHistory(st *state) error {
 		if err := savefile.Bytes(path+".damaged", 0o600, text); err != nil {
 			kept = "No copy could be made: " + err.Error() + "."
 		}
-		c.notice("Damaged lines in %s: %d. Messages of rooms come back from the other chats. %s", path, damaged, kept)
+		c.notice("Damaged lines in %s: %d. Room messages will be fetched again from other chats. %s", path, damaged, kept)
 	}
 	return nil
 }
@@ -89,7 +93,7 @@ func (c *Chat) readHistory(st *state) error {
 func (c *Chat) replay(l journalRecord) bool {
 	id := l.Drop
 	if e := l.Entry; e != nil {
-		if e.check() != nil || e.id() != e.ID || e.SortKey < 0 || e.SortKey > maxOrder || e.Room != Whispers && e.SortKey != e.Order {
+		if !e.isConsistent() {
 			return false
 		}
 		id = e.ID
@@ -108,7 +112,18 @@ func (c *Chat) replay(l journalRecord) bool {
 	return l != journalRecord{}
 }
 
-// saveLoop saves changes and removes what is old, until the chat closes.
+// isConsistent reports whether an entry from the history file is valid and agrees with its record.
+func (e *entry) isConsistent() bool {
+	if e.check() != nil || e.id() != e.ID {
+		return false
+	}
+	if e.Room == Whispers {
+		return isOrder(e.SortKey)
+	}
+	return e.SortKey == e.Order
+}
+
+// saveLoop saves changes and deletes expired data until the chat closes.
 func (c *Chat) saveLoop() {
 	tidy := time.NewTicker(cleanupInterval)
 	defer tidy.Stop()
@@ -132,16 +147,17 @@ func (c *Chat) saveLoop() {
 	}
 }
 
-// cleanUp removes old messages and people. The caller must hold mu.
+// cleanUp removes expired messages, contacts and guests. The caller must hold mu.
 func (c *Chat) cleanUp() {
 	c.forgetAbsent()
 	if c.expire() && c.historyDir() != "" {
-		c.state.rewrite = true // so that the texts leave the disk
+		c.state.rewrite = true // appending would leave the expired texts on disk
 		c.saveDue.raise()
 	}
 }
 
-// save writes all changes to the disk. It tells the user when that begins to fail, and when it works again.
+// save writes all pending changes to disk. It notifies the user when saving starts to fail, and when it
+// recovers.
 func (c *Chat) save() error {
 	st := c.state
 	if st == nil {
@@ -160,13 +176,10 @@ func (c *Chat) save() error {
 	defer c.mu.Unlock()
 	st.profileDirty = st.profileDirty || profileErr != nil
 	if historyErr != nil {
-		st.rewrite = true // the file may end within a line
+		st.rewrite = true // the file may end with a partial line
 		st.pending = nil
 	}
-	err := historyErr
-	if err == nil {
-		err = profileErr
-	}
+	err := cmp.Or(historyErr, profileErr)
 	switch {
 	case err != nil && !st.failing:
 		c.notice("Nothing can be saved: %v. The chat continues in memory, and saves again when it can.", err)
@@ -177,7 +190,7 @@ func (c *Chat) save() error {
 	return err
 }
 
-// takeChanges returns what save has to write. whole means that the lines replace the history file.
+// takeChanges returns the data that save must write. If whole is true, the lines replace the history file.
 func (c *Chat) takeChanges() (profileText []byte, lines []journalRecord, whole bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -5,26 +5,26 @@ import (
 	"time"
 )
 
-// A Message is what a seat sees of something that was said.
+// A Message is a seat's view of something that was said.
 type Message struct {
 	ID   string // the same in all chats
-	Room string // empty for a whisper
-	// Order and then ID sort the messages of a room, alike in all chats. They sort whispers as they
-	// have arrived here.
+	Room string // Whispers for a whisper
+	// Order, with ID as a tie-breaker, sorts the messages of a room identically in all chats. Whispers
+	// are sorted by local arrival.
 	Order int64
-	Time  time.Time // by the clock of this computer
+	Time  time.Time // the author's timestamp if it is plausible, otherwise the local one
 	From  Who
-	To    Who // of a whisper
+	To    Who // only set for a whisper
 	Text  string
 	File  File // zero without an attachment
 
-	Own      bool // this seat has written it
+	Own      bool // this seat wrote it
 	Unread   bool // the host has not read it; always false for guests
-	PassedOn bool // it has come from another chat than its author's, so nothing in From is proved
-	Plain    bool // it is the plain text of a program that is not this chat
+	PassedOn bool // a third chat relayed it, so nothing in From is authenticated
+	Plain    bool // it is plain text from a program other than the chat
 
-	State  State  // of a whisper that this seat has written
-	Reason string // why it has failed
+	State  State  // only set for a whisper that this seat wrote
+	Reason string // why the whisper failed
 }
 
 // Compare sorts the messages of one room, or whispers.
@@ -34,19 +34,19 @@ func (m Message) Compare(other Message) int {
 
 // A File describes an attachment.
 type File struct {
-	Name   string `json:"name"` // as its sender claims: not fit for a path
+	Name   string `json:"name"` // chosen by the sender: not safe to use in a path
 	Size   int64  `json:"size"`
 	SHA256 string `json:"sha256"`
 }
 
-// State says what has become of a whisper.
+// State is the delivery state of a whisper.
 type State string
 
 // The states of a whisper.
 const (
-	Waiting   State = "waiting"   // for its receiver
-	Held      State = "held"      // the receiver is a guest who is away, and their host has it
+	Waiting   State = "waiting"   // not delivered yet
+	Held      State = "held"      // the receiver is an offline guest, and their host stores it
 	Delivered State = "delivered" // the receiver has it
-	Sent      State = "sent"      // to a program that confirms nothing
+	Sent      State = "sent"      // sent to a program that does not acknowledge whispers
 	Failed    State = "failed"
 )

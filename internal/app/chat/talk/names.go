@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// MaxName bounds a name that a person picks, in characters.
+// MaxName limits the length of a name that a person chooses, in characters.
 const MaxName = 32
 
 // An Address identifies a person.
@@ -21,7 +21,7 @@ type Address struct {
 	Guest string  `json:"guest,omitempty"` // empty for the host of the node
 }
 
-// ID returns the digits by which people tell namesakes apart.
+// ID returns the hex ID that distinguishes people with the same name.
 func (a Address) ID() string {
 	if a.Guest != "" {
 		return a.Guest
@@ -32,25 +32,26 @@ func (a Address) ID() string {
 // A Who names a person.
 type Who struct {
 	Address
-	Name string `json:"name"`           // a claim
-	Host string `json:"host,omitempty"` // of a guest: the name that their host claims
-	// Member is the name that the node has proved by its key. For a guest, it is that of the host.
+	Name string `json:"name"`           // claimed, not authenticated
+	Host string `json:"host,omitempty"` // for a guest, the claimed name of their host
+	// Member is the authenticated name of the node's key. For a guest, that is the host's key.
 	Member string `json:"member,omitempty"`
-	// Doubtful means that the name could be taken for a proved one, and is not.
+	// Doubtful means that Name is not authenticated, but could be mistaken for a name that is.
 	Doubtful bool `json:"-"`
 }
 
-// String returns the name with its marks: ✓ before a proved name and ~ before a doubtful one, as in
-// "✓ann", "~laptop (✓ann)" and "~Mia (guest of ✓ann)".
+// String returns the name with ✓ before authenticated parts and ~ before doubtful ones, as in "✓ann",
+// "~laptop (✓ann)" and "~Mia (guest of ✓ann)".
 func (w Who) String() string {
 	name := w.Name
 	if w.Doubtful {
 		name = "~" + name
 	}
+	isHostDoubtful := w.Doubtful || hasCheckMark(w.Host)
 	switch {
 	case w.Guest != "" && w.Member != "":
 		return name + " (guest of ✓" + w.Member + ")"
-	case w.Guest != "" && (w.Doubtful || !isModest(w.Host)):
+	case w.Guest != "" && isHostDoubtful:
 		return name + " (guest of ~" + w.Host + ")"
 	case w.Guest != "":
 		return name + " (guest of " + w.Host + ")"
@@ -62,28 +63,31 @@ func (w Who) String() string {
 	return name
 }
 
-// IsAuthenticated reports whether the key of the person's node proves Name.
+// IsAuthenticated reports whether Name is the name of the node's key.
 func (w Who) IsAuthenticated() bool {
 	return w.Guest == "" && w.Member != "" && fold(w.Name) == fold(w.Member)
 }
 
-// forDisplay returns w as it is shown. The caller must hold mu.
+// forDisplay sets Doubtful, and replaces a name that a member has taken from another member. The caller
+// must hold mu.
 func (c *Chat) forDisplay(w Who) Who {
 	isOtherMember := w.Guest == "" && w.Member != "" && w.Node != c.node.ID()
 	if isOtherMember && !w.IsAuthenticated() && c.isReserved(w.Name) {
 		w.Name = w.Member // as the node does with a peer that claims the name of another key
 	}
-	w.Doubtful = !w.IsAuthenticated() && (c.hasAuthenticatedNames || !isModest(w.Name))
+	couldMislead := c.hasAuthenticatedNames || hasCheckMark(w.Name)
+	w.Doubtful = couldMislead && !w.IsAuthenticated()
 	return w
 }
 
-// isModest reports whether a name has nothing that looks like a check mark.
-func isModest(name string) bool { return !strings.ContainsAny(name, "✓✔✅☑√🗸🗹") }
+// hasCheckMark reports whether a name contains a character that could pass for the mark of authentication.
+func hasCheckMark(name string) bool { return strings.ContainsAny(name, "✓✔✅☑√🗸🗹") }
 
-// fold returns the form in which people compare texts.
+// fold normalizes text for comparisons that ignore case, outer spaces and Unicode compatibility forms.
 func fold(s string) string { return strings.ToLower(norm.NFKC.String(strings.TrimSpace(s))) }
 
-// cleanName returns a name that a person has typed, without extra blanks.
+// cleanName validates a name that a person has chosen, and returns it with normalized spaces. It rejects
+// the punctuation that Who.String uses, so that a name cannot imitate a mark.
 func cleanName(name string) (string, error) {
 	name = norm.NFC.String(strings.Join(strings.Fields(name), " "))
 	isUnfit := func(r rune) bool {
@@ -96,8 +100,8 @@ func cleanName(name string) (string, error) {
 	switch {
 	case utf8.RuneCountInString(name) > MaxName:
 		return "", fmt.Errorf("the name is too long: use up to %d characters", MaxName)
-	case !utf8.ValidString(name) || strings.ContainsFunc(name, isUnfit) || !isModest(name):
-		return "", errors.New(`a name cannot have check marks, invisible characters, or any of ( ) [ ] " ~ and the colon`)
+	case !utf8.ValidString(name) || strings.ContainsFunc(name, isUnfit) || hasCheckMark(name):
+		return "", errors.New(`a name cannot contain check marks, invisible characters, or any of ( ) [ ] " ~ and the colon`)
 	case !strings.ContainsFunc(name, isLetter):
 		return "", errors.New("a name needs a letter or a digit")
 	}

@@ -15,21 +15,21 @@ import (
 )
 
 const (
-	// maxWaiting bounds the whispers of one seat that wait.
+	// maxWaiting limits the undelivered whispers of one seat.
 	maxWaiting = 1000
-	// transientLifetime is how long a whisper waits for a chat that has a new ID in its next run.
+	// transientLifetime is how long a whisper waits for a chat without a persistent ID.
 	transientLifetime = time.Hour
-	// retryDelay is the pause after a call that has failed.
+	// retryDelay is the delay before a failed call is retried.
 	retryDelay = time.Second
 )
 
-var errGone = errors.New("the receiver has left for good")
+var errGone = errors.New("the receiver has left permanently")
 
-// An outbox has the whispers that wait. A letter carries each of them. Without a box, or if its disk is
-// full, a call is repeated for as long as the chat runs.
+// An outbox tracks undelivered whispers. Normally each one is carried by a letter, which survives
+// restarts. If there is no letter box or its disk is full, a plain call is retried while the chat runs.
 type outbox struct {
 	waiting  map[*entry]context.CancelCauseFunc
-	lastCall map[zyre.ID]chan struct{} // closed when the last whisper without a letter is settled
+	lastCall map[zyre.ID]chan struct{} // closed when the latest whisper to that node is settled; keeps calls in order
 	settled  chan struct{}             // closed and replaced whenever a whisper is settled
 }
 
@@ -37,7 +37,7 @@ func newOutbox() outbox {
 	return outbox{waiting: map[*entry]context.CancelCauseFunc{}, lastCall: map[zyre.ID]chan struct{}{}, settled: make(chan struct{})}
 }
 
-// cancelFor ends the whispers for a node.
+// cancelFor fails all whispers to a node.
 func (o *outbox) cancelFor(id zyre.ID) {
 	for e, cancel := range o.waiting {
 		if e.To.Node == id {
@@ -56,8 +56,8 @@ func (o *outbox) count(matches func(*entry) bool) (n int) {
 	return n
 }
 
-// openBox lets whispers wait on disk, if it can. It replaces a damaged box, whose whispers are sent again
-// from the history.
+// openBox opens the letter box, if the chat has a state directory. It replaces a damaged box; the whispers
+// in it are then sent again from the history.
 func (c *Chat) openBox() {
 	if c.state == nil {
 		return
@@ -65,6 +65,7 @@ func (c *Chat) openBox() {
 	path := filepath.Join(c.state.dir, boxFile)
 	options := letters.Options{Logger: slog.New(slog.DiscardHandler)}
 	box, err := letters.Open(c.mesh, path, options)
+	// A full disk also makes Open fail, and must not cost an intact box.
 	isDamaged := err != nil && c.state.hasFreeSpace() && os.Rename(path, path+".damaged") == nil
 	if isDamaged {
 		os.Remove(path + "-wal")
@@ -76,27 +77,28 @@ func (c *Chat) openBox() {
 		c.notice("%s could not be read, and is kept as %s.damaged.", path, boxFile)
 	}
 	if err != nil {
-		c.notice("Whispers that wait cannot be stored: %v.", err)
+		c.notice("Undelivered whispers cannot be stored: %v.", err)
 	}
 	c.box = box
 }
 
-// postWhisper sends a whisper to another chat.
-func (c *Chat) postWhisper(ctx context.Context, e *entry, isLasting bool) error {
+// postWhisper queues a whisper to another chat. isPersistent means that the receiver keeps its ID across
+// restarts.
+func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) error {
 	c.mu.Lock()
 	waiting := c.outbox.count(func(other *entry) bool { return other.From == e.From })
 	c.mu.Unlock()
 	if waiting >= maxWaiting {
-		return fmt.Errorf("%d of your whispers wait: send more when they have arrived", waiting)
+		return fmt.Errorf("%d of your whispers are undelivered: wait until some have arrived", waiting)
 	}
 	life := transientLifetime
-	if isLasting {
+	if isPersistent {
 		life = retention
 	}
 	var postErr error
 	if c.box != nil {
 		letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.serviceName, Body: encode(e.record)}
-		if !isLasting {
+		if !isPersistent {
 			letter.Expires = c.now().Add(life)
 		}
 		e.Letter, postErr = c.box.Post(ctx, letter)
@@ -105,14 +107,14 @@ func (c *Chat) postWhisper(ctx context.Context, e *entry, isLasting bool) error 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if postErr != nil {
-		c.noticeOnce("box", "A whisper cannot be stored: %v. It is sent all the same, but may be lost if you quit while it waits.", postErr)
+		c.noticeOnce("box", "A whisper cannot be stored: %v. It is sent anyway, but may be lost if you quit while it waits.", postErr)
 	}
 	c.addWhisper(e)
 	c.trackWhisper(e, life)
 	return nil
 }
 
-// resumeWhispers follows the whispers that an earlier run has left waiting. The caller must hold mu.
+// resumeWhispers tracks the whispers that an earlier run left undelivered. The caller must hold mu.
 func (c *Chat) resumeWhispers() {
 	for _, e := range c.room(Whispers).entries {
 		if e.State == Waiting {
@@ -121,7 +123,7 @@ func (c *Chat) resumeWhispers() {
 	}
 }
 
-// trackWhisper waits in the background until a whisper is settled. The caller must hold mu.
+// trackWhisper waits in the background until a whisper is delivered or fails. The caller must hold mu.
 func (c *Chat) trackWhisper(e *entry, life time.Duration) {
 	if c.ctx.Err() != nil {
 		return
@@ -147,11 +149,11 @@ func (c *Chat) trackWhisper(e *entry, life time.Duration) {
 	})
 }
 
-// finishWhisper records the end of the wait for a whisper. The caller must hold mu.
+// finishWhisper records the outcome of a whisper. The caller must hold mu.
 func (c *Chat) finishWhisper(e *entry, answer State, err error) {
 	switch {
 	case err != nil && c.ctx.Err() != nil:
-		return // it waits for the next run
+		return // the chat is closing; the next run resumes the whisper
 	case err != nil:
 		c.settle(e, Failed, err.Error())
 	case answer == Held:
@@ -164,7 +166,8 @@ func (c *Chat) finishWhisper(e *entry, answer State, err error) {
 	c.outbox.settled = make(chan struct{})
 }
 
-// awaitLetter returns the answer to a letter. The error is letters.ErrUnknown if no letter is under way.
+// awaitLetter returns the answer to a letter. It returns letters.ErrUnknown if the box is not delivering
+// that letter, so that the caller falls back to a call.
 func (c *Chat) awaitLetter(ctx context.Context, key string) ([]byte, error) {
 	if c.box == nil || key == "" {
 		return nil, letters.ErrUnknown
@@ -183,9 +186,10 @@ func (c *Chat) awaitLetter(ctx context.Context, key string) ([]byte, error) {
 	return nil, letters.ErrUnknown // the box has failed; the receiver recognizes a repeated whisper
 }
 
-// callUntilAnswered sends a whisper without a letter, once the one before it is settled.
+// callUntilAnswered delivers a whisper without a letter. It first waits for before, so that whispers
+// arrive in order.
 func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan struct{}, life time.Duration) ([]byte, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, life, errors.New("the receiver has not come back"))
+	ctx, cancel := context.WithTimeoutCause(ctx, life, errors.New("the receiver did not reconnect in time"))
 	defer cancel()
 	if before != nil {
 		select {
@@ -195,14 +199,14 @@ func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan st
 	}
 	isHere := func() bool {
 		p, ok := c.node.Peer(e.To.Node)
-		proved, _ := c.node.Identity(e.To.Node)
-		return ok && c.isChat(p.Headers) && (e.Receiver.Member == "" || proved.Name == e.Receiver.Member)
+		identity, _ := c.node.Identity(e.To.Node)
+		hasRightKey := e.Receiver.Member == "" || identity.Name == e.Receiver.Member
+		return ok && c.isChat(p.Headers) && hasRightKey
 	}
 	for ctx.Err() == nil && c.node.WaitFor(ctx, isHere) == nil {
-		// One call goes to one session. So the key that isHere has checked is that of the receiver.
+		// NoWait keeps the call from waiting for a later session, whose key isHere has not checked.
 		answer, err := c.mesh.Call(ctx, c.serviceName, encode(e.record), service.To(e.To.Node), service.NoWait(), service.Patience(idleTimeout))
-		var refusal *service.Failure
-		if err == nil || errors.As(err, &refusal) && !errors.Is(err, service.ErrInDoubt) {
+		if err == nil || isRefusal(err) {
 			return answer, err
 		}
 		c.pause(retryDelay)
@@ -213,8 +217,8 @@ func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan st
 	return nil, context.Cause(ctx)
 }
 
-// AwaitWhispers waits until the host's whispers to people who are here are settled, or until ctx ends.
-// It returns how many still wait.
+// AwaitWhispers waits until the host's whispers to online people are settled, or until ctx ends. It
+// returns the number of the host's whispers that are still undelivered.
 func (c *Chat) AwaitWhispers(ctx context.Context) int {
 	for {
 		c.mu.Lock()

@@ -12,32 +12,33 @@ import (
 )
 
 const (
-	// Header is the header of a chat's node, and the first frame of what chats whisper to each other.
-	// Its value is a list of words.
+	// Header is the ZRE header that marks a node as a chat; its value is a list of flags. It is also the first
+	// frame of every packet.
 	Header = "X-CHAT"
 
-	version     = "1"
-	flagPersistent = "lasting" // the node has the same ID in its next run
-	flagHistory = "history" // the chat keeps history, and passes it on
+	version        = "1"
+	flagPersistent = "lasting" // the node keeps its ID across restarts
+	flagHistory    = "history" // the chat stores and relays history
 
 	clusterHeader = "X-ZYRE-CLUSTER"
-	// commandHeader has the name of a command of zyre that only sends or looks, and then leaves.
+	// commandHeader names a short-lived zyre command, such as ping, that is not a person.
 	commandHeader = "X-BRIEF"
 
-	// maxPacket bounds a packet or a line of history, in bytes. JSON takes up to six for one of text.
+	// maxPacket limits a packet or a line of history, in bytes. JSON escapes can make a text six times as
+	// long.
 	maxPacket = 128 << 10
-	// sendTimeout bounds the wait for the queue of a peer, for what no user waits for.
+	// sendTimeout limits how long background sends wait for space in a peer's queue.
 	sendTimeout = 3 * time.Second
 )
 
-// A packet is what one chat whispers to another. It has one of its fields.
+// A packet is a ZRE whisper between two chats. Exactly one field is set.
 type packet struct {
 	Record   *record   `json:"record,omitempty"`
 	Presence *presence `json:"presence,omitempty"`
 	Receipt  *receipt  `json:"receipt,omitempty"`
 }
 
-// A receipt tells what has become of a whisper that a host has held.
+// A receipt reports the final state of a whisper that was held for a guest.
 type receipt struct {
 	ID    digest `json:"id"`
 	State State  `json:"state"`
@@ -54,8 +55,8 @@ func encode(v any) []byte {
 	return text
 }
 
-// isChat reports whether a node with these headers is a chat of the same cluster. The others exchange
-// only plain text with this one.
+// isChat reports whether a node with these headers is a chat in the same cluster. All other nodes exchange
+// only plain text with this chat.
 func (c *Chat) isChat(headers map[string]string) bool {
 	return headers[clusterHeader] == c.cluster && hasFlag(headers, version)
 }
@@ -64,7 +65,7 @@ func hasFlag(headers map[string]string, word string) bool {
 	return slices.Contains(strings.Fields(headers[Header]), word)
 }
 
-// send whispers to a peer. That the peer has left is no error.
+// send whispers frames to a peer. It is not an error if the peer has left.
 func (c *Chat) send(ctx context.Context, to zyre.ID, frames [][]byte) error {
 	if err := c.node.Whisper(ctx, to, frames...); !errors.Is(err, zyre.ErrUnknownPeer) {
 		return err
@@ -72,7 +73,7 @@ func (c *Chat) send(ctx context.Context, to zyre.ID, frames [][]byte) error {
 	return nil
 }
 
-// eventLoop handles the events of the node, until the chat closes.
+// eventLoop handles the node's events until the chat closes.
 func (c *Chat) eventLoop() {
 	for c.events.awaitCapacity(c.ctx) {
 		ev, err := c.node.Recv(c.ctx)
@@ -81,6 +82,15 @@ func (c *Chat) eventLoop() {
 		}
 		c.handle(&ev)
 	}
+}
+
+// isPlainCopy reports whether a chat's event is the shout that accompanies a record, for other programs.
+func isPlainCopy(ev *zyre.Event) bool {
+	return ev.Kind == zyre.Shout && len(ev.Frames) == 1 && hasRecord(ev.Frames[0])
+}
+
+func isPacket(ev *zyre.Event) bool {
+	return ev.Kind == zyre.Whisper && len(ev.Frames) == 2 && string(ev.Frames[0]) == Header
 }
 
 func (c *Chat) handle(ev *zyre.Event) {
@@ -93,9 +103,9 @@ func (c *Chat) handle(ev *zyre.Event) {
 	case p == nil:
 		c.emitToHost(Event{Kind: OfNode, Node: ev})
 		return
-	case ev.Kind == zyre.Shout && p.isChat && len(ev.Frames) == 1 && hasRecord(ev.Frames[0]):
-		return
-	case ev.Kind == zyre.Whisper && p.isChat && len(ev.Frames) == 2 && string(ev.Frames[0]) == Header:
+	case p.isChat && isPlainCopy(ev):
+		return // the record follows in a packet
+	case p.isChat && isPacket(ev):
 		c.receivePacket(p, ev.Frames[1])
 		return
 	}
@@ -106,7 +116,9 @@ func (c *Chat) handle(ev *zyre.Event) {
 		return
 	case zyre.Join:
 		p.rooms[ev.Group] = true
-		p.hasPresence = p.hasPresence && !slices.Contains(c.joined, ev.Group)
+		if slices.Contains(c.joined, ev.Group) {
+			p.hasPresence = false // the peer needs the time of the room
+		}
 		c.presenceDue.raise()
 		c.queueSync(p, ev.Group)
 	case zyre.Leave:
@@ -117,7 +129,8 @@ func (c *Chat) handle(ev *zyre.Event) {
 	c.emit(Event{Kind: PeopleChanged})
 }
 
-// receivePacket ignores what it cannot read, which a later version may send. The caller must hold mu.
+// receivePacket handles a packet from a chat. It ignores packets that it cannot parse, because a later
+// version may send new kinds. The caller must hold mu.
 func (c *Chat) receivePacket(p *peer, text []byte) {
 	var in packet
 	if len(text) > maxPacket || json.Unmarshal(text, &in) != nil {

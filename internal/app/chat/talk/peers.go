@@ -13,21 +13,21 @@ import (
 )
 
 const (
-	// maxContacts bounds the people who are remembered while they are away.
+	// maxContacts limits the contacts. When it is exceeded, the least recently seen is forgotten.
 	maxContacts = 1000
-	// clockWarningSkew is the difference between two clocks from which the user is told.
+	// clockWarningSkew is the difference between two clocks above which the user is warned.
 	clockWarningSkew = 10 * time.Minute
-	// presenceGap is the least time between two packets with this chat's presence.
+	// presenceGap is the minimum interval between presence updates.
 	presenceGap = 100 * time.Millisecond
 )
 
-// A presence tells other chats who is at a chat. It is sent when they meet, when the other joins a room,
-// and after each change.
+// A presence lists the people at a chat. It is sent when a peer connects, when the peer joins a shared
+// room, and after every change.
 type presence struct {
 	Name   string           `json:"name"`
 	Time   int64            `json:"time"` // Unix milliseconds
 	Guests []guestInfo      `json:"guests,omitempty"`
-	Rooms  map[string]int64 `json:"rooms,omitempty"` // their times
+	Rooms  map[string]int64 `json:"rooms,omitempty"` // the current time of each room
 }
 
 type guestInfo struct {
@@ -37,29 +37,29 @@ type guestInfo struct {
 	Seen time.Time `json:"seen,omitzero"` // only in the profile of the guest's host
 }
 
-// A peer is a node that is here.
+// A peer is a connected node.
 type peer struct {
-	id      zyre.ID
-	key     curve.Key
-	name    string // of the node
-	nick    string // of its presence
-	member  string
-	command string // see commandHeader
-	rooms   map[string]bool
-	guests  []guestInfo
-	enteredAt   int64 // when it has entered, as entry.At
+	id        zyre.ID
+	key       curve.Key
+	name      string // the node's name
+	nick      string // the name in its presence, if that is acceptable
+	member    string // the authenticated name of its key
+	command   string // see commandHeader
+	rooms     map[string]bool
+	guests    []guestInfo
+	enteredAt int64 // Unix milliseconds, by the local clock
 
 	inCluster, isChat, isPersistent, hasHistory bool
 
-	hasPresence    bool                        // it has this chat's presence
-	fetched map[string]map[int64]digest // by room and day: what it had when this chat fetched all of it
+	hasPresence bool                        // it has been sent this chat's current presence
+	fetched     map[string]map[int64]digest // by room and day: its digest at the last complete fetch
 }
 
 func (p *peer) who() Who {
 	return Who{Address: Address{Node: p.id}, Name: cmp.Or(p.nick, p.name), Member: p.member}
 }
 
-// An contact is a chat with a lasting ID that this one has met, so that whispers can wait for it.
+// A contact is a chat with a persistent ID that has been online before, so that whispers can wait for it.
 type contact struct {
 	Who
 	Key    curve.Key   `json:"key,omitzero"`
@@ -76,10 +76,10 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	}
 	p.isPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
 	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
-	// The ID may have passed to another key while the event waited.
-	if proved, ok := c.node.Identity(p.id); ok && proved.Key.String() == ev.Headers[zre.KeyHeader] {
-		p.key = proved.Key
-		p.member = proved.Name
+	// Another key may have taken over the ID while the event was queued.
+	if identity, ok := c.node.Identity(p.id); ok && identity.Key.String() == ev.Headers[zre.KeyHeader] {
+		p.key = identity.Key
+		p.member = identity.Name
 	}
 	c.hasAuthenticatedNames = c.hasAuthenticatedNames || p.member != ""
 	c.peers[p.id] = p
@@ -92,12 +92,14 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 func (c *Chat) exited(p *peer, reason string) {
 	c.remember(p)
 	delete(c.peers, p.id)
-	if !p.isPersistent && (reason == zyre.ReasonGoodbye || reason == zyre.ReasonRefused) {
+	// After a timeout the process may still be running, and can reconnect with the same ID.
+	hasTerminated := reason == zyre.ReasonGoodbye || reason == zyre.ReasonRefused
+	if hasTerminated && !p.isPersistent {
 		c.outbox.cancelFor(p.id)
 	}
 }
 
-// remember notes that a peer was here. The caller must hold mu.
+// remember updates the contact for a peer with a persistent ID. The caller must hold mu.
 func (c *Chat) remember(p *peer) {
 	if !p.isPersistent {
 		return
@@ -111,7 +113,8 @@ func (c *Chat) remember(p *peer) {
 	c.profileChanged()
 }
 
-// receivePresence updates a peer. The caller must hold mu.
+// receivePresence applies a peer's presence. It ignores invalid names and guests, and never lets a peer
+// rename a member or take a member's name. The caller must hold mu.
 func (c *Chat) receivePresence(p *peer, in *presence) {
 	before := p.who().Name
 	p.nick = ""
@@ -129,7 +132,7 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 	}
 	if theirs := time.UnixMilli(in.Time); theirs.Sub(c.now()).Abs() > clockWarningSkew {
 		const layout = "2006-01-02 15:04"
-		c.noticeOnce("clock "+p.id.String(), "The clock of %s says %s, and yours %s. Times are shown by yours.",
+		c.noticeOnce("clock "+p.id.String(), "The clock of %s says %s, and yours %s. Times are shown according to your clock.",
 			p.who().Name, theirs.Format(layout), c.now().Format(layout))
 	}
 	for _, name := range c.joined {
@@ -155,7 +158,7 @@ func (c *Chat) presenceLoop() {
 		for id, packets := range c.takeDuePackets() {
 			ctx, cancel := context.WithTimeout(c.ctx, sendTimeout)
 			for _, p := range packets {
-				_ = c.send(ctx, id, p.frames()) // a peer that takes nothing exits, and is told when it is back
+				_ = c.send(ctx, id, p.frames()) // a stalled peer is disconnected, and gets the presence again when it reconnects
 			}
 			cancel()
 		}
@@ -163,6 +166,7 @@ func (c *Chat) presenceLoop() {
 	}
 }
 
+// takeDuePackets returns the presences and receipts to send, by peer, and marks them as sent.
 func (c *Chat) takeDuePackets() map[zyre.ID][]packet {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -175,19 +179,19 @@ func (c *Chat) takeDuePackets() map[zyre.ID][]packet {
 	for _, s := range c.guests {
 		own.Guests = append(own.Guests, guestInfo{ID: s.guest, Name: s.name, Here: len(s.watchers) > 0})
 	}
-	untold := map[zyre.ID][]packet{}
+	due := map[zyre.ID][]packet{}
 	for id, p := range c.peers {
 		if p.isChat && !p.hasPresence {
-			untold[id] = append(untold[id], packet{Presence: own})
+			due[id] = append(due[id], packet{Presence: own})
 		}
 		p.hasPresence = true
 	}
 	for _, e := range c.room(Whispers).entries {
 		if sender := e.From.Node; e.OwesReceipt && c.peers[sender] != nil {
-			untold[sender] = append(untold[sender], packet{Receipt: &receipt{e.ID, e.State}})
+			due[sender] = append(due[sender], packet{Receipt: &receipt{e.ID, e.State}})
 			e.OwesReceipt = false
 			c.store(e)
 		}
 	}
-	return untold
+	return due
 }

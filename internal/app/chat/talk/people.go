@@ -11,23 +11,23 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// minPrefix is how many digits of an ID can stand for it.
+// minPrefix is the minimum length of an ID prefix that Find accepts.
 const minPrefix = 4
 
 // A Person is somebody to whom a seat can whisper.
 type Person struct {
 	Who
-	Here  bool           // otherwise, whispers wait
-	State zyre.PeerState // of their node, while that is here
-	Rooms []string       // those of this chat in which their node is, while it is here
-	Seen  time.Time      // when a person who is away was here
+	Here  bool           // online; whispers to others wait
+	State zyre.PeerState // the state of their node, while it is connected
+	Rooms []string       // the rooms that their node shares with this chat, while it is connected
+	Seen  time.Time      // when an offline person was last seen
 	Plain bool           // a program that exchanges only plain text with this chat
-	// Command is the name of a command of zyre that only sends or looks, and then leaves.
+	// Command is set if the node is a short-lived zyre command, such as "ping".
 	Command string
 
-	key      curve.Key
-	nodeName string
-	isPersistent  bool
+	key          curve.Key
+	nodeName     string
+	isPersistent bool
 }
 
 // IsIn reports whether the person is online and in a room.
@@ -107,15 +107,20 @@ func trueFirst(a, b bool) int {
 	return 1
 }
 
-// Find returns whom a whisper to a name, an ID or its first digits goes to. That is one person, or all
-// nodes of a member that are here. A name of the roster or keyring never means another key.
+// Find resolves a name, an ID or an ID prefix to the receivers of a whisper: one person, or all online
+// nodes of a member. A name from the roster or keyring only ever resolves to the keys that own it.
 func (s *Seat) Find(name string) ([]Person, error) {
 	people := s.People()
 	if owners, reserved := s.chat.node.Owners(name); reserved {
 		return findMember(people, name, owners)
 	}
 	digits := strings.NewReplacer("-", "", "{", "", "}", "").Replace(fold(name))
-	isCalled := func(p Person) bool { return fold(p.Name) == fold(name) || fold(p.nodeName) == fold(name) && name != "" }
+	isCalled := func(p Person) bool {
+		hasNodeName := name != "" && fold(p.nodeName) == fold(name)
+		return hasNodeName || fold(p.Name) == fold(name)
+	}
+	// The first rule with a match decides. Hosts come first, so that a guest cannot intercept whispers
+	// by choosing a host's name.
 	for _, matches := range []func(Person) bool{
 		func(p Person) bool { return strings.EqualFold(p.ID(), digits) },
 		func(p Person) bool { return p.Guest == "" && p.Here && p.Command == "" && p.Name == name },
@@ -137,16 +142,17 @@ func (s *Seat) Find(name string) ([]Person, error) {
 	if len(people) == 0 {
 		return nil, fmt.Errorf("nobody is called %q; no peer is here", name)
 	}
-	return nil, fmt.Errorf("nobody is called %q, here or among those who have been here", name)
+	return nil, fmt.Errorf("nobody is called %q, either online or offline", name)
 }
 
 func findMember(people []Person, name string, owners []zyre.Identity) ([]Person, error) {
 	found := nearest(filter(people, func(p Person) bool {
 		hasKey := slices.ContainsFunc(owners, func(o zyre.Identity) bool { return o.Key == p.key })
-		return hasKey && p.Guest == "" && (p.Command == "" || p.Command == "ping")
+		readsWhispers := p.Command == "" || p.Command == "ping"
+		return hasKey && p.Guest == "" && readsWhispers
 	}))
 	if len(found) == 0 {
-		return nil, fmt.Errorf("no chat of the member %q is here or has been here", name)
+		return nil, fmt.Errorf("the member %q has no chat that is online or was seen before", name)
 	}
 	return found, nil
 }
@@ -155,7 +161,7 @@ func filter(people []Person, matches func(Person) bool) []Person {
 	return slices.DeleteFunc(slices.Clone(people), func(p Person) bool { return !matches(p) })
 }
 
-// nearest returns the people who are here, or otherwise the one who was here last.
+// nearest returns the people who are online or, if none is, the one who was seen last.
 func nearest(people []Person) []Person {
 	here := filter(people, func(p Person) bool { return p.Here })
 	if len(here) > 0 || len(people) == 0 {

@@ -13,21 +13,22 @@ import (
 )
 
 const (
-	// maxPlain bounds what one frame of another program puts into the chat, in bytes.
+	// maxPlain limits the text that is kept of one frame from another program, in bytes.
 	maxPlain = 4096
-	// guestPrefixBytes is more than the words before the text of a guest can have.
+	// guestPrefixBytes is an upper limit for the prefix that plainText puts before a guest's text.
 	guestPrefixBytes = 200
 
-	// recorderDelay is how long a chat waits for each chat with a lower ID to write down plain text.
+	// recorderDelay staggers the recording of plain text: a chat waits this long for itself and for each chat
+	// with a lower ID, so that usually only one chat creates the record.
 	recorderDelay = time.Second
-	// maxRecorderRank bounds that wait, in multiples of scribeDelay.
+	// maxRecorderRank limits that wait, in multiples of recorderDelay.
 	maxRecorderRank = 4
 )
 
 // hasRecord reports whether a chat that shouts this plain text also sends a record of it.
-func hasRecord(shout []byte) bool { return len(shout) <= MaxText+guestPrefixBytes && utf8.Valid(shout) }
+func hasRecord(shout []byte) bool { return len(shout) <= maxRecordText && utf8.Valid(shout) }
 
-// plainText returns a message as other programs get it.
+// plainText returns the form of a message that other programs receive.
 func plainText(r *record) []byte {
 	text := r.Text
 	if r.File != (File{}) {
@@ -48,8 +49,8 @@ func shownText(frame []byte) string {
 	return text
 }
 
-// textsOf returns the frames of a message that are for people. Those from another site begin with
-// their author, who is only a claim of the bridge.
+// textsOf returns the frames of a message that are meant for people. If a bridge has forwarded the
+// message, each gets a prefix with the author that the bridge claims.
 func textsOf(ev *zyre.Event) [][]byte {
 	shout, isMarked := engine.ParseMark(ev.Group, ev.Frames)
 	if !isMarked || ev.Kind != zyre.Shout {
@@ -62,7 +63,8 @@ func textsOf(ev *zyre.Event) [][]byte {
 	return texts
 }
 
-// A draft is plain text that this chat writes down at a certain time, unless another has done so.
+// A draft is a provisional entry for plain text. This chat commits it when it is due, unless another
+// chat's record of the same shout has replaced it by then.
 type draft struct {
 	entry *entry
 	due   time.Time
@@ -87,7 +89,9 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 		}
 		r.Room = ev.Group
 		r.Order = c.room(r.Room).nextOrder(c.now())
-		r.Ephemeral = r.Ephemeral || p.isChat || !c.hasHistory()
+		if p.isChat || !c.hasHistory() {
+			r.Ephemeral = true // a chat omits the record only for text that is unfit for history
+		}
 		c.addPlain(p, r)
 	}
 }
@@ -95,13 +99,13 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 // addPlain adds the plain text of a shout to its room. The caller must hold mu.
 func (c *Chat) addPlain(p *peer, r record) {
 	if !r.Ephemeral {
-		heard := c.room(r.Room).plain
-		if e := heard.arrived(r.textID(), c.now()); e != nil {
+		index := c.room(r.Room).plain
+		if e := index.arrived(r.textID(), c.now()); e != nil {
 			c.confirm(e, p.member)
 			return
 		}
 		r.Occurrence = 1
-		if latest := heard.latest[r.textID()]; latest != nil {
+		if latest := index.latest[r.textID()]; latest != nil {
 			r.Occurrence = min(latest.Occurrence+1, maxOrder)
 		}
 	}
@@ -110,15 +114,17 @@ func (c *Chat) addPlain(p *peer, r record) {
 	e.Member = p.member
 	e.Plain = true
 	e.provisional = !r.Ephemeral
-	if c.room(r.Room).byID[e.ID] == nil && c.addEntry(e) && e.provisional {
-		c.drafts = append(c.drafts, draft{e, time.Now().Add(time.Duration(c.recorderRank(r.Room)) * recorderDelay)})
+	wasAdded := c.room(r.Room).byID[e.ID] == nil && c.addEntry(e)
+	if wasAdded && e.provisional {
+		delay := time.Duration(c.recorderRank(r.Room)) * recorderDelay
+		c.drafts = append(c.drafts, draft{entry: e, due: time.Now().Add(delay)})
 		c.draftDue.raise()
 	}
 	c.emitMessage(Said, e)
 }
 
-// recorderRank returns this chat's place, from 1, among those that keep the history of a room. The caller
-// must hold mu.
+// recorderRank returns this chat's position, starting at 1, among the chats that store the history of a
+// room, in the order of their IDs. The caller must hold mu.
 func (c *Chat) recorderRank(room string) int {
 	rank := 1
 	for _, p := range c.peers {
@@ -129,24 +135,24 @@ func (c *Chat) recorderRank(room string) int {
 	return min(rank, maxRecorderRank)
 }
 
-// adoptDuplicate lets a new record of plain text take over what this chat knows about the same shout. It
-// reports whether seats have seen that shout. The caller must hold mu.
+// adoptDuplicate copies the local state of a known shout to another chat's record of it, and drops this
+// chat's draft. It reports whether the shout was known. The caller must hold mu.
 func (c *Chat) adoptDuplicate(e *entry) bool {
 	r := c.room(e.Room)
-	twin := r.shown(e.shownID())
-	if e.Occurrence == 0 || twin == nil {
+	known := r.shown(e.shownID())
+	if e.Occurrence == 0 || known == nil {
 		return false
 	}
-	e.FromAuthor = twin.FromAuthor
-	e.Member = twin.Member
-	e.Unread = twin.Unread
-	if twin.provisional {
-		r.drop(twin)
+	e.FromAuthor = known.FromAuthor
+	e.Member = known.Member
+	e.Unread = known.Unread
+	if known.provisional {
+		r.drop(known)
 	}
 	return true
 }
 
-// draftLoop runs until the chat closes.
+// draftLoop commits drafts as they become due, until the chat closes.
 func (c *Chat) draftLoop() {
 	for c.draftDue.wait(c.ctx) {
 		for c.pause(recorderDelay / 4) {
@@ -157,8 +163,8 @@ func (c *Chat) draftLoop() {
 	}
 }
 
-// commitDrafts makes the drafts that are due at a time part of the history, and tells the other chats.
-// It returns how many drafts are left.
+// commitDrafts adds the drafts that are due by at to the history, and sends their records to the other
+// chats. It returns the number of remaining drafts.
 func (c *Chat) commitDrafts(ctx context.Context, at time.Time) int {
 	var written []record
 	c.mu.Lock()

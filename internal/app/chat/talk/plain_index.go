@@ -5,15 +5,16 @@ import (
 	"time"
 )
 
-// expectTime is how long plain text may arrive after another chat has reported it.
+// expectTime is how long after its record a plain shout may arrive and still be matched with it.
 const expectTime = time.Minute
 
-// plainIndex indexes the plain text of other programs in a room. Several chats may have written down
-// the same shout. Their records are twins: all stay, so that histories are equal, and the first is shown.
+// A plainIndex indexes a room's records of plain text from other programs. Several chats may record the
+// same shout. All of these duplicates are kept, so that every chat has the same history, but only the
+// first is shown.
 type plainIndex struct {
-	duplicates  map[digest][]*entry // by shownID, sorted
-	latest map[digest]*entry   // by textID: the one with the highest count
-	// expected has, by textID, what other chats have reported and this one has yet to hear.
+	duplicates map[digest][]*entry // by shownID, sorted
+	latest     map[digest]*entry   // by textID: the entry with the highest Occurrence
+	// expected contains, by textID, records from other chats whose shouts have not arrived here yet.
 	expected map[digest][]*entry
 }
 
@@ -21,12 +22,12 @@ func newPlainIndex() plainIndex {
 	return plainIndex{duplicates: map[digest][]*entry{}, latest: map[digest]*entry{}, expected: map[digest][]*entry{}}
 }
 
-// textID is the same whenever one program says one text in one room.
+// textID identifies a text from one program in one room, however often it is repeated.
 func (r *record) textID() digest {
 	return hashOf([]string{r.Room, string(r.From.Node[:]), r.Name, r.Text})
 }
 
-// shownID returns the ID that seats see, which twins share.
+// shownID returns the ID that seats see. Duplicate records of one shout share it.
 func (e *entry) shownID() digest {
 	if e.Occurrence == 0 {
 		return e.ID
@@ -52,7 +53,7 @@ func (h plainIndex) remove(e *entry) {
 		return
 	}
 	id := e.shownID()
-	left := slices.DeleteFunc(h.duplicates[id], func(twin *entry) bool { return twin == e })
+	left := slices.DeleteFunc(h.duplicates[id], func(other *entry) bool { return other == e })
 	h.duplicates[id] = left
 	if len(left) == 0 {
 		delete(h.duplicates, id)
@@ -67,14 +68,14 @@ func (h plainIndex) remove(e *entry) {
 	}
 }
 
-// expect notes that the plain text of a record is on its way here.
+// expect notes that the shout of a record is still to arrive, so that it is not shown twice.
 func (h plainIndex) expect(e *entry) {
 	if text := e.textID(); h.latest[text] != nil && len(h.expected[text]) < PerPerson {
 		h.expected[text] = append(h.expected[text], e)
 	}
 }
 
-// arrived returns the record that has waited for a text, or nil.
+// arrived removes and returns the oldest record that still expects a text, or nil.
 func (h plainIndex) arrived(text digest, now time.Time) *entry {
 	for i, e := range h.expected[text] {
 		if now.UnixMilli()-e.LocalTime < expectTime.Milliseconds() {
@@ -86,13 +87,15 @@ func (h plainIndex) arrived(text digest, now time.Time) *entry {
 	return nil
 }
 
-// isShown reports whether no twin comes before e.
-func (h plainIndex) isShown(e *entry) bool { return e.Occurrence == 0 || h.duplicates[e.shownID()][0] == e }
+// isShown reports whether e is the first among its duplicates.
+func (h plainIndex) isShown(e *entry) bool {
+	return e.Occurrence == 0 || h.duplicates[e.shownID()][0] == e
+}
 
 // shown returns the entry that seats know by an ID, or nil.
 func (r *room) shown(id digest) *entry {
-	if twins := r.plain.duplicates[id]; len(twins) > 0 {
-		return twins[0]
+	if duplicates := r.plain.duplicates[id]; len(duplicates) > 0 {
+		return duplicates[0]
 	}
 	return r.byID[id]
 }

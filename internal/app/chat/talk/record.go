@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // Limits of one message.
@@ -16,8 +18,8 @@ const (
 	MaxText = 16_000  // bytes
 	MaxFile = 4 << 30 // bytes
 
-	maxNameBytes  = 255       // bytes of the name of a room, a node or a file
-	maxOrder = 1<<53 - 2 // exact in JavaScript; as a time, in the year 2255
+	maxNameBytes = 255       // for the name of a room, a node or a file
+	maxOrder     = 1<<53 - 2 // exact in JavaScript; as a time, in the year 2255
 	// guestDigits is the length of a guest's ID.
 	guestDigits = 32
 	// sumDigits is the length of File.SHA256.
@@ -33,14 +35,14 @@ func (d digest) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
 func (d *digest) UnmarshalText(text []byte) error {
 	if hex.DecodedLen(len(text)) != len(d) {
-		return errors.New("an ID has 32 digits")
+		return errors.New("an ID must have 32 hex digits")
 	}
 	_, err := hex.Decode(d[:], text)
 	return err
 }
 
-// A record is a message as it travels and as it is stored. It never changes: other content has
-// another ID.
+// A record is a message as it is sent and stored. It is immutable, because its ID is the digest of its
+// content.
 type record struct {
 	Room  string  `json:"room,omitempty"`
 	To    Address `json:"to,omitzero"`
@@ -51,18 +53,19 @@ type record struct {
 	Time  int64   `json:"time"`  // Unix milliseconds, by the author's clock
 	Text  string  `json:"text,omitempty"`
 	File  File    `json:"file,omitzero"`
-	// Occurrence is not zero if a chat has written down the plain text of another program. It counts how
-	// often that program has said this text in this room.
+	// Occurrence is positive if a chat has recorded another program's plain text. It counts how often
+	// that program has sent this text to this room, which tells a repetition from a duplicate record.
 	Occurrence int64 `json:"heard,omitempty"`
-	// Ephemeral means that no chat stores the record or passes it on.
+	// Ephemeral means that no chat stores or relays the record.
 	Ephemeral bool `json:"fleeting,omitempty"`
-	// Signer is the key of a chat with a lasting identity. It proves no name. It only keeps others
-	// from using up that chat's share of a room.
+	// Signer is the public key of a chat with a persistent identity. It authenticates no name; it only
+	// prevents others from using up that chat's quota.
 	Signer    []byte `json:"signer,omitempty"`
 	Signature []byte `json:"signature,omitempty"` // of the ID
 }
 
-// hashOf returns the digest of texts and numbers.
+// hashOf returns the digest of texts and numbers. Length prefixes keep the boundaries between texts
+// unambiguous.
 func hashOf(texts []string, numbers ...int64) digest {
 	b := make([]byte, 0, 512)
 	for _, text := range texts {
@@ -78,14 +81,14 @@ func hashOf(texts []string, numbers ...int64) digest {
 
 // id returns the digest of everything but the signature.
 func (r *record) id() digest {
-	var fleeting int64
+	var ephemeral int64
 	if r.Ephemeral {
-		fleeting = 1
+		ephemeral = 1
 	}
 	return hashOf([]string{
 		r.Room, string(r.To.Node[:]), r.To.Guest, string(r.From.Node[:]), r.From.Guest,
 		r.Name, r.Host, r.Text, r.File.Name, r.File.SHA256, string(r.Signer),
-	}, r.File.Size, r.Order, r.Time, r.Occurrence, fleeting)
+	}, r.File.Size, r.Order, r.Time, r.Occurrence, ephemeral)
 }
 
 // sign signs the record, unless key is nil.
@@ -104,7 +107,8 @@ func (r *record) size() int {
 	return fixed + len(r.Room) + len(r.Name) + len(r.Host) + len(r.Text) + len(r.File.Name)
 }
 
-// quotaKey names whose part of a room the record uses up.
+// quotaKey identifies the quota that the record counts against. Ephemeral records have separate quotas, so
+// that they cannot displace stored ones.
 func (r *record) quotaKey() string {
 	kind := "kept "
 	if r.Ephemeral {
@@ -119,29 +123,45 @@ func (r *record) quotaKey() string {
 	return kind + "name " + r.Name
 }
 
-// check returns an error if a record from a peer or a file is beyond the limits.
+// check returns an error if a record from a peer or from disk is malformed or exceeds a limit.
 func (r *record) check() error {
+	hasRoom := r.Room != ""
+	hasReceiver := r.To != Address{}
+	hasFile := r.File != File{}
 	isSigned := len(r.Signer) == ed25519.PublicKeySize && len(r.Signature) == ed25519.SignatureSize
+	isBareShout := hasRoom && !hasFile && !isSigned && r.From.Guest == ""
 	switch {
-	case len(r.Text) > MaxText+guestPrefixBytes: // see SayRaw
-		return fmt.Errorf("the text has more than %d bytes", MaxText)
+	case len(r.Text) > maxRecordText:
+		return fmt.Errorf("text exceeds %d bytes", MaxText)
 	case max(len(r.Room), len(r.Name), len(r.Host), len(r.File.Name)) > maxNameBytes:
-		return fmt.Errorf("a name has more than %d bytes", maxNameBytes)
+		return fmt.Errorf("name exceeds %d bytes", maxNameBytes)
 	case r.From.Node.IsZero() || !isGuestID(r.From.Guest) || !isGuestID(r.To.Guest):
-		return errors.New("an address is invalid")
-	case (r.Room == "") == (r.To == Address{}):
-		return errors.New("a message has either a room or a receiver")
-	case r.Order < 0 || r.Order > maxOrder || r.Occurrence < 0 || r.Occurrence > maxOrder:
-		return errors.New("a number is out of range")
-	case r.File != File{} && (r.File.Size < 0 || r.File.Size > MaxFile || !isHex(r.File.SHA256, sumDigits)):
-		return errors.New("the attachment is invalid")
-	case r.Occurrence > 0 && (r.File != File{} || r.From.Guest != "" || r.Room == "" || isSigned):
-		return errors.New("plain text has more than text")
+		return errors.New("invalid address")
+	case hasRoom == hasReceiver:
+		return errors.New("a message needs either a room or a receiver")
+	case !isOrder(r.Order) || !isOrder(r.Occurrence):
+		return errors.New("number out of range")
+	case hasFile && !r.File.isValid():
+		return errors.New("invalid attachment")
+	case r.Occurrence > 0 && !isBareShout:
+		return errors.New("a record of plain text may contain only text for a room")
 	case !isSigned && len(r.Signer)+len(r.Signature) > 0:
-		return errors.New("the signature is invalid")
+		return errors.New("invalid signature")
 	}
 	return nil
 }
+
+// maxRecordText limits the text of a record. It exceeds MaxText because SayRaw must send a record for
+// every shout that receivers could take for the plain copy of a guest's message.
+const maxRecordText = MaxText + guestPrefixBytes
+
+func isOrder(n int64) bool { return n >= 0 && n <= maxOrder }
+
+func (f File) isValid() bool { return f.Size >= 0 && f.Size <= MaxFile && isHex(f.SHA256, sumDigits) }
+
+// isWrittenBy reports whether the record names a node as its author. A record of plain text never
+// does, because it was created by a chat that overheard the author.
+func (r *record) isWrittenBy(node zyre.ID) bool { return r.From.Node == node && r.Occurrence == 0 }
 
 // isGuestID reports whether s can be Address.Guest.
 func isGuestID(s string) bool { return s == "" || isHex(s, guestDigits) }
@@ -150,10 +170,10 @@ func isHex(s string, digits int) bool {
 	return len(s) == digits && strings.Trim(s, "0123456789abcdef") == ""
 }
 
-// validName returns up to maxWord bytes of s that survive JSON unchanged.
+// validName returns s as valid UTF-8 of at most maxNameBytes, so that it survives JSON unchanged.
 func validName(s string) string { return truncate(strings.ToValidUTF8(s, "\uFFFD"), maxNameBytes) }
 
-// truncate returns at most most bytes of s, without a part of a character at the end.
+// truncate shortens s to at most most bytes without splitting a character.
 func truncate(s string, most int) string {
 	if len(s) <= most {
 		return s

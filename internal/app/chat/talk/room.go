@@ -8,41 +8,43 @@ import (
 	"time"
 )
 
-// Limits of the history of a room. A flood uses up only the share of its author.
+// Limits of a room's history. Each author has a quota, so a flood displaces only the flooder's messages.
 const (
-	Days      = 30     // for which messages stay
-	PerPerson = 10_000 // messages of one person
+	Days      = 30     // retention period
+	PerPerson = 10_000 // messages per author
 
-	retention   = Days * 24 * time.Hour
-	maxPersonBytes = 16 << 20
-	maxRoomMessages   = 50_000
-	maxRoomBytes   = 64 << 20
+	retention       = Days * 24 * time.Hour
+	maxPersonBytes  = 16 << 20
+	maxRoomMessages = 50_000
+	maxRoomBytes    = 64 << 20
 )
 
-// An entry is a record, and what this chat knows about it. It is a line of the history file.
+// An entry is a record together with what this chat knows about it. It is stored in the history file.
 type entry struct {
-	ID     digest `json:"id"`
-	record `json:"record"`
-	LocalTime     int64  `json:"at"`               // Unix milliseconds when it was said, by this chat's clock
-	SortKey  int64  `json:"place"`            // sorts it: Order in a room, the arrival for a whisper
-	FromAuthor bool   `json:"direct,omitempty"` // it has come from its author
-	Member string `json:"member,omitempty"` // the name that its author has proved then
-	Unread bool   `json:"unread,omitempty"`
-	Plain  bool   `json:"plain,omitempty"`
-	// A seat of this chat has written it, or is its receiver. A whisper to an own guest has both.
+	ID         digest `json:"id"`
+	record     `json:"record"`
+	LocalTime  int64  `json:"at"`               // when it was written, in Unix milliseconds by the local clock
+	SortKey    int64  `json:"place"`            // Order in a room; the time of arrival for a whisper
+	FromAuthor bool   `json:"direct,omitempty"` // it was received from its author, not only relayed
+	Member     string `json:"member,omitempty"` // the author's authenticated name at that time
+	Unread     bool   `json:"unread,omitempty"`
+	Plain      bool   `json:"plain,omitempty"`
+	// A local seat is the author (Outgoing) or the receiver (Incoming). A whisper between two local
+	// seats is both.
 	Outgoing bool `json:"outgoing,omitempty"`
 	Incoming bool `json:"incoming,omitempty"`
 
+	// These fields are only used for whispers.
 	Receiver Who    `json:"receiver,omitzero"`
 	State    State  `json:"state,omitempty"`
 	Reason   string `json:"reason,omitempty"`
 	Letter   string `json:"letter,omitempty"` // the key of the letter that carries it
-	// OwesReceipt means that the sender has last heard that this chat holds the whisper.
+	// OwesReceipt means that the sender was told Held, and has not been told the final state yet.
 	OwesReceipt bool `json:"owes_receipt,omitempty"`
 
-	unannounced bool      // it was fetched, and the host has not been given it yet
-	provisional bool      // this chat has heard the plain text, and no chat has written it down yet
-	fetchedBy      []Address // who has fetched the host's attachment in this run
+	unannounced bool      // a sync has fetched it, but has not emitted it to the host yet
+	provisional bool      // it is a draft
+	fetchedBy   []Address // who has fetched the host's attachment in this run
 }
 
 func (e *entry) compare(other *entry) int {
@@ -52,7 +54,7 @@ func (e *entry) compare(other *entry) int {
 // isShared reports whether the entry is part of the history that chats store and exchange.
 func (e *entry) isShared() bool { return !e.Ephemeral && !e.provisional }
 
-// A sortedEntries is a sorted list of entries.
+// sortedEntries is a sorted list of entries with their total size.
 type sortedEntries struct {
 	entries []*entry
 	bytes   int
@@ -67,6 +69,7 @@ func (r *sortedEntries) insert(e *entry) {
 func (r *sortedEntries) remove(e *entry) {
 	i, _ := slices.BinarySearchFunc(r.entries, e, (*entry).compare)
 	if i == 0 {
+		// Dropping the oldest is the common case, and must not copy the whole list.
 		r.entries[0] = nil
 		r.entries = r.entries[1:]
 	} else {
@@ -75,7 +78,7 @@ func (r *sortedEntries) remove(e *entry) {
 	r.bytes -= e.size()
 }
 
-// A quota is the part of a room that one author uses.
+// A quota contains one author's entries in a room.
 type quota struct {
 	sortedEntries
 	unverified map[*entry]bool // their signatures have not been checked
@@ -84,17 +87,17 @@ type quota struct {
 // A room holds the messages of one room, or all whispers.
 type room struct {
 	sortedEntries
-	byID   map[digest]*entry
-	quotas map[string]*quota
-	plain  plainIndex
-	peerTime   timeSample // the time of the room, as another chat has told it
+	byID     map[digest]*entry
+	quotas   map[string]*quota
+	plain    plainIndex
+	peerTime timeSample // the time of the room, as reported by a peer
 }
 
 func newRoom() *room {
 	return &room{byID: map[digest]*entry{}, quotas: map[string]*quota{}, plain: newPlainIndex()}
 }
 
-// put adds an entry that the room does not have, whatever the limits are.
+// put adds a new entry without enforcing the limits.
 func (r *room) put(e *entry) {
 	r.insert(e)
 	r.byID[e.ID] = e
@@ -123,24 +126,24 @@ func (r *room) drop(e *entry) {
 
 func (r *room) isOverfull() bool { return len(r.entries) > maxRoomMessages || r.bytes > maxRoomBytes }
 
-// trim restores the limits after put(e), and returns what it has dropped. That is only ever the oldest
-// of e's share, and may be e itself.
+// trim enforces the limits after put(e), and returns the dropped entries. It drops only from e's quota:
+// first forgeries, then the oldest entries, which may include e.
 func (r *room) trim(e *entry) (dropped []*entry) {
-	share := r.quotas[e.quotaKey()]
-	isOver := func() bool { return len(share.entries) > PerPerson || share.bytes > maxPersonBytes || r.isOverfull() }
+	q := r.quotas[e.quotaKey()]
+	isOver := func() bool { return len(q.entries) > PerPerson || q.bytes > maxPersonBytes || r.isOverfull() }
 	if !isOver() {
 		return nil
 	}
 	// Signatures matter only here. Checking each on arrival would triple the time of a first sync.
-	for other := range share.unverified {
+	for other := range q.unverified {
 		if !ed25519.Verify(other.Signer, other.ID[:], other.Signature) {
 			dropped = append(dropped, other)
 			r.drop(other)
 		}
 	}
-	share.unverified = map[*entry]bool{} // a map that was large stays slow to iterate
+	q.unverified = map[*entry]bool{} // a map that was large stays slow to iterate
 	for isOver() && r.byID[e.ID] != nil {
-		oldest := share.entries[0]
+		oldest := q.entries[0]
 		dropped = append(dropped, oldest)
 		r.drop(oldest)
 	}

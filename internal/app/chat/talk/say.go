@@ -15,10 +15,10 @@ var (
 	// has no history.
 	ErrAlone = errors.New("nobody else is in the room")
 	// ErrTooLong means that a text has more than MaxText bytes.
-	ErrTooLong = fmt.Errorf("a message has up to %d bytes: send a longer text as a file", MaxText)
+	ErrTooLong = fmt.Errorf("messages are limited to %d bytes: send a longer text as a file", MaxText)
 )
 
-// Say says something in a room. It waits only while the queue of a peer is full.
+// Say sends a message to a room. It blocks only while a peer's queue is full.
 func (s *Seat) Say(ctx context.Context, room, text string) error {
 	if err := checkText(text); err != nil {
 		return err
@@ -36,8 +36,8 @@ func checkText(text string) error {
 	return nil
 }
 
-// SayRaw is like Say for the lines of a script. What is too long for a message, or is not UTF-8, goes
-// to those who are here as plain text, and into no history. It reports whether that has happened.
+// SayRaw is like Say for piped input. Text that is too long for a message, or is not UTF-8, is shouted to
+// the online peers as plain text and is not stored. raw reports that case.
 func (c *Chat) SayRaw(ctx context.Context, room, text string) (raw bool, err error) {
 	if hasRecord([]byte(text)) {
 		return false, c.host.say(ctx, record{Room: room, Text: text})
@@ -69,7 +69,7 @@ func (s *Seat) say(ctx context.Context, r record) error {
 	return c.pushRecord(ctx, &e.record)
 }
 
-// compose completes a record of the seat, and returns its entry.
+// compose fills in the author, times and signature of a record, and returns its entry.
 func (s *Seat) compose(r record) (*entry, error) {
 	c := s.chat
 	c.mu.Lock()
@@ -97,7 +97,7 @@ func (s *Seat) compose(r record) (*entry, error) {
 	return e, nil
 }
 
-// checkAudience returns an error unless somebody may see what is said in a room. The caller must hold mu.
+// checkAudience returns an error if nobody could ever see a message in a room. The caller must hold mu.
 func (c *Chat) checkAudience(room string) error {
 	switch {
 	case !slices.Contains(c.joined, room):
@@ -117,22 +117,25 @@ func (c *Chat) pushRecord(ctx context.Context, r *record) error {
 			continue
 		}
 		if err := c.send(ctx, p.ID, frames); err != nil {
-			errs = append(errs, fmt.Errorf("the others have it, but not %s: %w", p.Name, err))
+			errs = append(errs, fmt.Errorf("sent to the others, but not to %s: %w", p.Name, err))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// receiveRecord handles a record that a chat has just made. The caller must hold mu.
+// receiveRecord handles a live record. A chat may send its own messages and its records of plain text.
+// Anything else must arrive through a sync, which marks it as relayed. The caller must hold mu.
 func (c *Chat) receiveRecord(p *peer, r record) {
-	isOwn := r.From.Node == p.id && r.Occurrence == 0
-	isReport := r.Occurrence > 0 && c.hasHistory()
-	if r.check() != nil || !slices.Contains(c.joined, r.Room) || !isOwn && !isReport {
+	isFromAuthor := r.isWrittenBy(p.id)
+	isPlainRecord := r.Occurrence > 0 && c.hasHistory()
+	isAllowed := isFromAuthor || isPlainRecord
+	if !isAllowed || r.check() != nil || !slices.Contains(c.joined, r.Room) {
 		return
 	}
 	e, isNew := c.merge(p, r, 0)
+	isUnseen := isNew || e.unannounced // a running sync may have overtaken the packet
 	switch {
-	case isOwn && (isNew || e.unannounced): // a fetch may have overtaken it
+	case isFromAuthor && isUnseen:
 		e.unannounced = false
 		c.emitMessage(Said, e)
 	case isNew:
@@ -141,36 +144,40 @@ func (c *Chat) receiveRecord(p *peer, r record) {
 	}
 }
 
-// merge adds a record that p has sent to its room, and reports whether seats have not seen it. The
-// entry of a record that the limits refuse is in no room. The caller must hold mu.
+// merge adds a record from p to its room, and reports whether it is new to the seats. It also returns
+// an entry if the limits reject the record. The caller must hold mu.
 func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool) {
-	isDirect := r.From.Node == p.id && r.Occurrence == 0
+	isFromAuthor := r.isWrittenBy(p.id)
 	e = c.newEntry(r, age)
 	if known := c.room(r.Room).byID[e.ID]; known != nil {
 		if known.provisional {
-			known.provisional = false // both chats have heard it in the same millisecond
+			known.provisional = false // both chats received the shout in the same millisecond
 			c.store(known)
 		}
-		if isDirect {
+		if isFromAuthor {
 			c.confirm(known, p.member)
 		}
 		return known, false
 	}
-	if isDirect {
+	if isFromAuthor {
 		e.FromAuthor = true
 		e.Member = p.member
 	}
 	wasSeen := c.adoptDuplicate(e)
 	c.addEntry(e)
-	if wasSeen {
+	// If the author was already connected when it shouted, this chat will receive the shout too.
+	author := c.peers[r.From.Node]
+	isShoutOnItsWay := r.Occurrence > 0 && author != nil && author.enteredAt <= e.LocalTime
+	switch {
+	case wasSeen:
 		c.emit(Event{Kind: Merged, Room: r.Room})
-	} else if author := c.peers[r.From.Node]; r.Occurrence > 0 && author != nil && author.enteredAt <= e.LocalTime {
+	case isShoutOnItsWay:
 		c.room(r.Room).plain.expect(e)
 	}
 	return e, !wasSeen
 }
 
-// confirm notes that the author of an entry that was passed on has sent it too. The caller must hold mu.
+// confirm records that a relayed entry has now also arrived from its author. The caller must hold mu.
 func (c *Chat) confirm(e *entry, member string) {
 	if e.FromAuthor {
 		return

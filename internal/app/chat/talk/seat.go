@@ -8,14 +8,15 @@ import (
 )
 
 const (
-	// MaxGuests bounds the guests of a chat.
+	// MaxGuests limits the guests of a chat.
 	MaxGuests = 50
-	// seatIdleTimeout is how long a guest who is away keeps their seat while all are taken.
+	// seatIdleTimeout is how long a guest must be offline before a new guest can take their seat in a full
+	// chat.
 	seatIdleTimeout = 24 * time.Hour
 )
 
 // ErrDismissed means that a guest has lost their seat.
-var ErrDismissed = errors.New("you are no guest of this chat any more")
+var ErrDismissed = errors.New("you are no longer a guest of this chat")
 
 // A Seat is the place of one person at a chat: the host, or a guest.
 type Seat struct {
@@ -24,7 +25,7 @@ type Seat struct {
 
 	// Guarded by the chat's mu.
 	name     string
-	lastSeen     time.Time // when a guest was here last
+	lastSeen time.Time // when a guest was last online
 	watchers []*Watcher
 }
 
@@ -47,7 +48,7 @@ func (s *Seat) Self() Who {
 	return s.chat.forDisplay(s.who())
 }
 
-// checkSeated returns an error if the seat can send nothing. The caller must hold mu.
+// checkSeated returns an error if the chat has closed or the guest was dismissed. The caller must hold mu.
 func (s *Seat) checkSeated() error {
 	if s.chat.ctx.Err() != nil {
 		return errors.New("the chat has ended")
@@ -58,8 +59,8 @@ func (s *Seat) checkSeated() error {
 	return nil
 }
 
-// Rename gives the person another name. Programs that are not this chat see the name of a host from
-// its next start.
+// Rename changes the person's name. Other programs see a host's new name only after a restart, because a
+// node's name is fixed.
 func (s *Seat) Rename(name string) error {
 	c := s.chat
 	c.mu.Lock()
@@ -78,10 +79,11 @@ func (s *Seat) rename(name string) error {
 		return err
 	}
 	isNamesake := func(p Person) bool { return fold(p.Name) == fold(name) }
+	isTakenByOther := s.guest != "" && slices.ContainsFunc(s.people(), isNamesake) // hosts may share a name
 	switch member := s.who().Member; {
 	case s.guest == "" && member != "":
-		return fmt.Errorf("your key proves the name %s: only the roster or keyring can change it", member)
-	case c.isReserved(name), s.guest != "" && slices.ContainsFunc(s.people(), isNamesake):
+		return fmt.Errorf("your key has the name %s: only the roster or keyring can change it", member)
+	case c.isReserved(name), isTakenByOther:
 		return fmt.Errorf("somebody else is called %s: pick another name", name)
 	}
 	s.name = name
@@ -89,23 +91,18 @@ func (s *Seat) rename(name string) error {
 	return nil
 }
 
-// Admit gives a new guest a seat. id has 32 lower-case hex digits. All people see it, so it must not
-// reveal what lets the guest in.
+// Admit creates a seat for a new guest. id must be 32 lower-case hex digits. It is public, so it must not
+// reveal the guest's credentials.
 func (c *Chat) Admit(id, name string) (*Seat, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !isHex(id, guestDigits) || c.guests[id] != nil {
 		return nil, errors.New("the ID of the guest is invalid or in use")
 	}
-	var idlest *Seat
-	for _, s := range c.guests {
-		if len(s.watchers) == 0 && c.now().Sub(s.lastSeen) > seatIdleTimeout && (idlest == nil || s.lastSeen.Before(idlest.lastSeen)) {
-			idlest = s
-		}
-	}
+	idlest := c.longestIdleGuest()
 	isFull := len(c.guests) >= MaxGuests
 	if isFull && idlest == nil {
-		return nil, fmt.Errorf("this chat has %d guests and takes no more: ask the host to dismiss one", MaxGuests)
+		return nil, fmt.Errorf("this chat has reached its limit of %d guests: ask the host to dismiss one", MaxGuests)
 	}
 	s := &Seat{chat: c, guest: id, lastSeen: c.now()}
 	if err := s.rename(name); err != nil {
@@ -119,7 +116,22 @@ func (c *Chat) Admit(id, name string) (*Seat, error) {
 	return s, nil
 }
 
-// Guest returns the seat of a guest, which outlasts restarts if the chat has a folder.
+// longestIdleGuest returns the guest who has been offline the longest, or nil if none has exceeded
+// seatIdleTimeout. The caller must hold mu.
+func (c *Chat) longestIdleGuest() (idlest *Seat) {
+	for _, s := range c.guests {
+		isIdle := len(s.watchers) == 0 && c.now().Sub(s.lastSeen) > seatIdleTimeout
+		if !isIdle {
+			continue
+		}
+		if idlest == nil || s.lastSeen.Before(idlest.lastSeen) {
+			idlest = s
+		}
+	}
+	return idlest
+}
+
+// Guest returns a guest's seat. Seats survive restarts if the chat has a state directory.
 func (c *Chat) Guest(id string) (*Seat, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -127,7 +139,7 @@ func (c *Chat) Guest(id string) (*Seat, bool) {
 	return s, ok
 }
 
-// Dismiss takes the seat of a guest away, and reports whether there was one.
+// Dismiss removes a guest, and reports whether the guest existed.
 func (c *Chat) Dismiss(id string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -146,8 +158,8 @@ func (c *Chat) dismiss(s *Seat) {
 	c.presenceChanged()
 }
 
-// Watch returns the events of a guest from now on. The guest counts as here until stop is called.
-// Whispers that were held for the guest count as delivered: read them with Messages.
+// Watch subscribes to a guest's events. The guest counts as online until stop is called. Whispers that
+// were held for the guest are marked as delivered; read them with Messages.
 func (s *Seat) Watch() (w *Watcher, stop func()) {
 	c := s.chat
 	w = newWatcher(true)

@@ -29,7 +29,7 @@ import (
 // stateVersion is the version of the profile and of the history file.
 const stateVersion = 1
 
-// The files in the folder of one mesh.
+// The files in the state directory of one mesh.
 const (
 	identityFile = "identity"
 	profileFile  = "profile.json"
@@ -37,9 +37,9 @@ const (
 	boxFile      = "letters.db"
 )
 
-var errNewer = errors.New("a newer zyre has written it")
+var errNewer = errors.New("written by a newer version of zyre")
 
-// A state is the folder of one mesh, while this chat has its lock.
+// A state is the state directory of one mesh, locked by this chat.
 type state struct {
 	dir  string
 	lock *os.File
@@ -48,24 +48,24 @@ type state struct {
 
 	// Guarded by the chat's mu.
 	pending      []journalRecord // not in the history file yet
-	lines        int    // in the history file
-	rewrite      bool   // the history file has to be replaced
+	lines        int             // in the history file
+	rewrite      bool            // the history file has to be replaced
 	profileDirty bool
 	failing      bool // the last save has failed
 }
 
-// A profile is what a chat remembers beside its messages.
+// A profile is the state that a chat stores in addition to its messages.
 type profile struct {
-	Version int             `json:"version"`
-	Name    string          `json:"name,omitempty"`
-	Rooms   []string        `json:"rooms"`
-	Contacts   []*contact `json:"known,omitempty"`
-	Guests  []guestInfo     `json:"guests,omitempty"`
-	RecentWhispers    []digest        `json:"seen,omitempty"`
+	Version        int         `json:"version"`
+	Name           string      `json:"name,omitempty"`
+	Rooms          []string    `json:"rooms"`
+	Contacts       []*contact  `json:"known,omitempty"`
+	Guests         []guestInfo `json:"guests,omitempty"`
+	RecentWhispers []digest    `json:"seen,omitempty"`
 }
 
-// openState reads the folder of the mesh into the chat and cfg. If it cannot, it tells the user, and the chat
-// stores nothing.
+// openState loads the state directory into the chat and cfg. If that fails, it notifies the user, and the
+// chat runs without storing anything.
 func (c *Chat) openState(cfg *zyre.Config, opt Options) {
 	name := "open"
 	if opt.Mesh != "" || cfg.Cluster != "" {
@@ -80,9 +80,9 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) {
 	_ = st.close() // it has at most a lock
 	clear(c.rooms)
 	if errors.Is(err, filelock.ErrInUse) {
-		c.notice("Another chat is using %s. This one has a new ID and stores nothing; --state gives it a folder of its own.", opt.Dir)
+		c.notice("Another chat is using %s. This one has a new ID and stores nothing; use --state to give it its own directory.", opt.Dir)
 	} else {
-		c.notice("This chat has a new ID and stores nothing: %v. Mend that, or name another folder with --state.", err)
+		c.notice("This chat has a new ID and stores nothing: %v. Fix that, or choose another directory with --state.", err)
 	}
 }
 
@@ -110,14 +110,15 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config) (err error) {
 	return c.applyIdentity(secret, cfg)
 }
 
-// readIdentity returns the secret from which the ID and the keys follow. It makes one if there is none.
+// readIdentity returns the secret from which the ID and keys are derived. It creates one if the file is
+// missing or damaged.
 func (c *Chat) readIdentity(path string) ([]byte, error) {
 	text, err := os.ReadFile(path)
 	if err == nil {
 		if secret, err := hex.DecodeString(strings.TrimSpace(string(text))); err == nil && len(secret) == sha256.Size {
 			return secret, nil
 		}
-		c.notice("%s is damaged. You have a new ID, so whispers that wait for the old one do not arrive.", path)
+		c.notice("%s is damaged. You have a new ID, so whispers that are waiting for the old one will not arrive.", path)
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -126,7 +127,7 @@ func (c *Chat) readIdentity(path string) ([]byte, error) {
 	return secret, savefile.Bytes(path, 0o600, []byte(hex.EncodeToString(secret)+"\n"))
 }
 
-// applyIdentity gives the node the ID and the key that it had before, unless the user has chosen others.
+// applyIdentity derives the node's ID and key from the secret, unless cfg already sets them.
 func (c *Chat) applyIdentity(secret []byte, cfg *zyre.Config) error {
 	derive := func(purpose string) []byte {
 		sum := sha256.Sum256(append([]byte(purpose), secret...))
@@ -140,7 +141,7 @@ func (c *Chat) applyIdentity(secret []byte, cfg *zyre.Config) error {
 	security := *cfg.Security
 	cfg.Security = &security
 	var err error
-	// curve.New rejects a few keys, and then reads on.
+	// curve.New rejects some keys and reads more bytes, so it needs an endless deterministic stream.
 	further := sha3.NewSHAKE256()
 	_, _ = further.Write(derive("further curves")) // never fails
 	security.Cert, err = curve.New(io.MultiReader(bytes.NewReader(derive("curve")), further))
@@ -185,7 +186,7 @@ func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 	c.recentWhispers = p.RecentWhispers
 }
 
-// currentProfile returns the text of the profile. The caller must hold mu.
+// currentProfile returns the profile as JSON. The caller must hold mu.
 func (c *Chat) currentProfile() []byte {
 	p := profile{Version: stateVersion, Rooms: c.joined, RecentWhispers: c.recentWhispers}
 	if self := c.host.who(); !self.IsAuthenticated() { // the roster may give this key another name
@@ -206,7 +207,7 @@ func (c *Chat) currentProfile() []byte {
 	return append(encode(p), '\n')
 }
 
-// profileChanged saves the profile soon. The caller must hold mu.
+// profileChanged schedules the profile to be saved. The caller must hold mu.
 func (c *Chat) profileChanged() {
 	if c.state != nil {
 		c.state.profileDirty = true
@@ -214,7 +215,8 @@ func (c *Chat) profileChanged() {
 	}
 }
 
-// forgetAbsent forgets people who have been away for longer than a whisper waits. The caller must hold mu.
+// forgetAbsent removes contacts and guests who have been offline for longer than a whisper can wait. The
+// caller must hold mu.
 func (c *Chat) forgetAbsent() {
 	isGone := func(seen time.Time) bool { return c.now().Sub(seen) > retention }
 	for id, a := range c.contacts {
@@ -230,7 +232,7 @@ func (c *Chat) forgetAbsent() {
 	}
 }
 
-// hasFreeSpace reports whether the folder takes more bytes than a new box of letters needs.
+// hasFreeSpace reports whether the directory has enough space for a new letter box.
 func (st *state) hasFreeSpace() bool {
 	path := filepath.Join(st.dir, "probe")
 	defer os.Remove(path)

@@ -83,7 +83,7 @@ func TestStateOfANewerVersionStays(t *testing.T) {
 		newer := []byte(`{"version":2}` + "\n")
 		ann.edit(historyFile, func([]byte) []byte { return newer })
 		ann.say("hello")
-		ann.wantNotice("a newer zyre has written it")
+		ann.wantNotice("written by a newer version of zyre")
 		if text, _ := os.ReadFile(path); !bytes.Equal(text, newer) {
 			t.Errorf("the file has %q", text)
 		}

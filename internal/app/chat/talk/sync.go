@@ -16,39 +16,43 @@ import (
 )
 
 const (
-	// gossipInterval is how often a chat compares each room with one other chat, in turns. That brings
-	// what was said where this chat could not hear it, although it has met nobody new.
+	// gossipInterval is how often a chat syncs each room with one peer, in rotation. This anti-entropy fetches
+	// messages from authors that this chat has no connection to.
 	gossipInterval = 30 * time.Second
-	// idleTimeout ends a call of which nothing moves.
+	// idleTimeout cancels a call that makes no progress.
 	idleTimeout = 10 * time.Second
-	// syncTurn is how long one peer may send history while others wait for their turn.
+	// syncTurn is how long one sync may run before it yields to other peers. If it has made progress, it is
+	// queued again.
 	syncTurn = 30 * time.Second
 
-	dayLength  = 24 * 60 * 60 * 1_000_000 // in units of record.Order
-	shortIDBytes    = 8                        // bytes of an ID in fetchRequest.Have
-	pieceBytes = 32 << 10
+	dayLength    = 24 * 60 * 60 * 1_000_000 // in units of record.Order
+	shortIDBytes = 8                        // bytes of an ID in fetchRequest.Have
+	pieceBytes   = 32 << 10
 )
 
-// A syncTask is a peer with which a room has to be compared.
+// A syncTask is a pending sync of one room with one peer.
 type syncTask struct {
 	peer *peer
 	room string
 }
 
-// A fetchRequest asks for the records of one day of a room that the caller does not have.
+// A fetchRequest requests the records of one day in a room, except for those whose ID prefixes are in
+// Have.
 type fetchRequest struct {
 	Room string `json:"room"`
 	Day  int64  `json:"day"`
 	Have []byte `json:"have"`
 }
 
-// An agedRecord record is a line of the answer to a fetchRequest. An age needs no common clock.
+// An agedRecord is one line of the response to a fetchRequest. It carries an age instead of a time, so
+// that the two clocks need not agree.
 type agedRecord struct {
 	record
 	Age int64 `json:"age"` // milliseconds
 }
 
-// queueSync schedules a comparison, if both chats have the room. The caller must hold mu.
+// queueSync schedules a sync of a room with a peer, if one is possible and not queued yet. The caller must
+// hold mu.
 func (c *Chat) queueSync(p *peer, room string) {
 	w := syncTask{p, room}
 	if c.canSync(w) && !slices.Contains(c.syncQueue, w) {
@@ -57,13 +61,19 @@ func (c *Chat) queueSync(p *peer, room string) {
 	}
 }
 
-// canSync reports whether both chats keep the room of w. The caller must hold mu.
+// canSync reports whether the peer is still connected and both chats store the room. The caller must
+// hold mu.
 func (c *Chat) canSync(w syncTask) bool {
-	return c.hasHistory() && w.peer.hasHistory && c.peers[w.peer.id] == w.peer && w.peer.rooms[w.room] && slices.Contains(c.joined, w.room)
+	isConnected := c.peers[w.peer.id] == w.peer
+	peerStoresRoom := w.peer.hasHistory && w.peer.rooms[w.room]
+	return isConnected && peerStoresRoom && c.storesRoom(w.room)
 }
 
-// syncLoop compares rooms until the chat closes. It asks one peer at a time, so that only the first
-// sends what all have.
+// storesRoom reports whether this chat stores and relays a room's history. The caller must hold mu.
+func (c *Chat) storesRoom(name string) bool { return c.hasHistory() && slices.Contains(c.joined, name) }
+
+// syncLoop runs syncs until the chat closes. It syncs with one peer at a time, so that history that all
+// peers have is transferred only once.
 func (c *Chat) syncLoop() {
 	gossip := time.NewTicker(gossipInterval)
 	defer gossip.Stop()
@@ -83,7 +93,8 @@ func (c *Chat) syncLoop() {
 	}
 }
 
-// queueGossip schedules one comparison for each room.
+// queueGossip schedules one sync for each room. The node's ID offsets the rotation, so that chats do not
+// all pick the same peer.
 func (c *Chat) queueGossip(turn int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -96,12 +107,12 @@ func (c *Chat) queueGossip(turn int) {
 	}
 }
 
-// CatchesUp reports whether a peer with these headers gets from this chat what it has missed.
+// CatchesUp reports whether a peer with these headers can fetch missed messages from this chat.
 func (c *Chat) CatchesUp(headers map[string]string) bool {
 	return c.hasHistory() && c.isChat(headers) && hasFlag(headers, flagHistory)
 }
 
-// IsFetchingHistory reports whether the chat has yet to compare a room with a chat that is here.
+// IsFetchingHistory reports whether a sync is queued or running.
 func (c *Chat) IsFetchingHistory() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -121,8 +132,8 @@ func (c *Chat) nextSync() (w syncTask, ok bool) {
 	return w, true
 }
 
-// syncRoom fetches what a peer has of a room and this chat has not, the newest first. After an error,
-// a later turn of gossip tries again.
+// syncRoom fetches the records of a room that a peer has and this chat lacks, newest first. After an
+// error, a later gossip round retries.
 func (c *Chat) syncRoom(w syncTask) {
 	ctx, cancel := context.WithTimeout(c.ctx, syncTurn)
 	defer cancel()
@@ -151,17 +162,18 @@ func (c *Chat) syncRoom(w syncTask) {
 	}
 }
 
-// differingDays returns the days of which a peer may have news, the last one first.
+// differingDays returns the days for which a peer may have new records, latest first.
 func (c *Chat) differingDays(w syncTask, theirs map[int64]digest) (days []int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	ours := c.room(w.room).days()
-	// What the limits of this chat have refused once is not fetched again and again.
+	// The digests of a day never match if the local limits have rejected some of its records. Skip
+	// such a day until the peer's digest changes.
 	fetched := map[int64]digest{}
 	for day, sum := range theirs {
 		if w.peer.fetched[w.room][day] == sum {
 			fetched[day] = sum
-		} else if ours[day] != sum && day >= 0 && day <= maxOrder/dayLength {
+		} else if ours[day] != sum && isDay(day) {
 			days = append(days, day)
 		}
 	}
@@ -169,6 +181,8 @@ func (c *Chat) differingDays(w syncTask, theirs map[int64]digest) (days []int64)
 	slices.SortFunc(days, func(a, b int64) int { return cmp.Compare(b, a) })
 	return days
 }
+
+func isDay(day int64) bool { return day >= 0 && day <= maxOrder/dayLength }
 
 // days returns a digest of the shared entries of each day.
 func (r *room) days() map[int64]digest {
@@ -211,7 +225,7 @@ func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *[]*e
 		records, err := decodeHistory(text[:end], w.room)
 		text = text[end:]
 		if err != nil || len(text) > maxPacket || len(*gained) > maxRoomMessages {
-			return errors.Join(err, errors.New("the peer sends what is no history"))
+			return errors.Join(err, errors.New("malformed history response"))
 		}
 		*gained = append(*gained, c.mergeAll(w, records)...)
 	}
@@ -253,9 +267,9 @@ func (c *Chat) mergeAll(w syncTask, records []agedRecord) (gained []*entry) {
 	return gained
 }
 
-// sharedRoom returns a room whose history this chat passes on. The caller must hold mu.
+// sharedRoom returns a room whose history peers may fetch. The caller must hold mu.
 func (c *Chat) sharedRoom(name string) (*room, error) {
-	if !c.hasHistory() || !slices.Contains(c.joined, name) {
+	if !c.storesRoom(name) {
 		return nil, service.Fail(404, "this chat has no history of that room")
 	}
 	return c.room(name), nil
@@ -273,8 +287,8 @@ func (c *Chat) serveDays(_ context.Context, name string) (map[int64]digest, erro
 
 func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, error) {
 	var request fetchRequest
-	if json.Unmarshal(call.Body, &request) != nil || len(request.Have) > shortIDBytes*maxRoomMessages || request.Day < 0 || request.Day > maxOrder/dayLength {
-		return nil, service.Fail(400, "that is no request for history")
+	if json.Unmarshal(call.Body, &request) != nil || len(request.Have) > shortIDBytes*maxRoomMessages || !isDay(request.Day) {
+		return nil, service.Fail(400, "malformed history request")
 	}
 	have := map[string]bool{}
 	for id := range slices.Chunk(request.Have, shortIDBytes) {
@@ -288,7 +302,7 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 	}
 	c.mu.Unlock()
 	var piece []byte
-	for _, e := range slices.Backward(entries) { // the fields that are read here never change
+	for _, e := range slices.Backward(entries) { // safe without mu: these fields never change
 		if have[string(e.ID[:shortIDBytes])] {
 			continue
 		}

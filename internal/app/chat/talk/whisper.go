@@ -10,13 +10,13 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// maxRecentWhispers is how many whispers a chat without a history file recognizes after a restart.
+// maxRecentWhispers limits Chat.recentWhispers.
 const maxRecentWhispers = 1000
 
 var errGuestLeft = errors.New("the guest has left")
 
-// Whisper says something to one person, of whom only Address and Member count. It does not wait for
-// them: events report the State of the whisper.
+// Whisper sends a private message to the person with to's Address and Member. It does not wait for
+// delivery: events report the State of the whisper.
 func (s *Seat) Whisper(ctx context.Context, to Who, text string) error {
 	if err := checkText(text); err != nil {
 		return err
@@ -24,8 +24,8 @@ func (s *Seat) Whisper(ctx context.Context, to Who, text string) error {
 	return s.whisper(ctx, to, record{Text: text})
 }
 
-// WhisperRaw is like Whisper for the lines of a script. What is too long for a message, or is not UTF-8,
-// goes as plain text to a person who is here. It reports whether that has happened.
+// WhisperRaw is like Whisper for piped input. Text that is too long for a message, or is not UTF-8, is
+// sent as plain text, and only to a host who is online. raw reports that case.
 func (c *Chat) WhisperRaw(ctx context.Context, to Who, text string) (raw bool, err error) {
 	if err := checkText(text); err == nil || to.Guest != "" {
 		return false, c.host.Whisper(ctx, to, text)
@@ -36,7 +36,7 @@ func (c *Chat) WhisperRaw(ctx context.Context, to Who, text string) (raw bool, e
 	return true, c.node.Whisper(ctx, to.Node, []byte(text))
 }
 
-// receiver returns the person that to means now.
+// receiver looks up a person, and fails if another key has taken over their ID.
 func (s *Seat) receiver(to Who) (Person, error) {
 	people := s.People()
 	i := slices.IndexFunc(people, func(p Person) bool { return p.Address == to.Address })
@@ -79,14 +79,15 @@ func (s *Seat) whisper(ctx context.Context, to Who, r record) error {
 	return nil
 }
 
-// addWhisper shows a whisper, and reports whether it is kept. The caller must hold mu.
+// addWhisper stores and emits a whisper, and reports whether it was kept. The caller must hold mu.
 func (c *Chat) addWhisper(e *entry) bool {
 	kept := c.room(Whispers).byID[e.ID] != nil || c.addEntry(e)
 	c.emitMessage(Said, e)
 	return kept
 }
 
-// deliverHere gives a whisper to a seat of this chat. The caller must hold mu.
+// deliverHere delivers a whisper to a local seat, or holds it for an offline guest. The caller must hold
+// mu.
 func (c *Chat) deliverHere(e *entry) error {
 	seat := c.host
 	if e.To.Guest != "" {
@@ -107,7 +108,8 @@ func (c *Chat) deliverHere(e *entry) error {
 	return nil
 }
 
-// acceptWhisper delivers a whisper of a peer, unless it has arrived before. The caller must hold mu.
+// acceptWhisper delivers a peer's whisper. For a repeated delivery, it only returns the state. The caller
+// must hold mu.
 func (c *Chat) acceptWhisper(r record, member string, plain bool) (State, error) {
 	e := c.newEntry(r, 0)
 	if known := c.room(Whispers).byID[e.ID]; known != nil && known.State == Failed {
@@ -131,16 +133,16 @@ func (c *Chat) acceptWhisper(r record, member string, plain bool) (State, error)
 	return e.State, nil
 }
 
-// serveWhisper takes a whisper from a letter or a call, and answers with its state.
+// serveWhisper receives a whisper from a letter or a call, and responds with its state.
 func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte, error) {
-	var r record
-	if len(call.Body) > maxPacket || json.Unmarshal(call.Body, &r) != nil || r.check() != nil ||
-		r.From.Node != call.Caller || r.To.Node != c.node.ID() {
-		return nil, service.Fail(400, "that is no whisper for this chat")
+	r, ok := c.parseWhisper(call)
+	if !ok {
+		return nil, service.Fail(400, "malformed or misaddressed whisper")
 	}
+	// The caller's ID may have passed to another key since the call was made.
 	var member string
-	if proved, ok := c.node.Identity(call.Caller); ok && proved.Key == call.CallerKey {
-		member = proved.Name
+	if identity, ok := c.node.Identity(call.Caller); ok && identity.Key == call.CallerKey {
+		member = identity.Name
 	}
 	if !c.events.awaitCapacity(ctx) || c.ctx.Err() != nil {
 		return nil, service.ErrBusy
@@ -151,11 +153,24 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 	if err != nil {
 		return nil, service.Fail(410, err.Error())
 	}
-	_ = c.save() // save tells the user, who has the whisper on the screen
+	// Save before acknowledging. If that fails, the user is notified and still sees the whisper.
+	_ = c.save()
 	return []byte(state), nil
 }
 
-// releaseHeld ends the holding of a guest's whispers, with Delivered or Failed. The caller must hold mu.
+// parseWhisper returns the record in a call, and reports whether it is a valid whisper from the caller
+// to this node.
+func (c *Chat) parseWhisper(call *service.Request) (r record, ok bool) {
+	if len(call.Body) > maxPacket || json.Unmarshal(call.Body, &r) != nil || r.check() != nil {
+		return record{}, false
+	}
+	isFromCaller := r.From.Node == call.Caller
+	isForThisNode := r.To.Node == c.node.ID()
+	return r, isFromCaller && isForThisNode
+}
+
+// releaseHeld settles all whispers that are held for a guest, as Delivered or Failed. The caller must hold
+// mu.
 func (c *Chat) releaseHeld(guest *Seat, state State) {
 	for _, e := range c.room(Whispers).entries {
 		if e.Incoming && e.To.Guest == guest.guest && e.State == Held {
@@ -173,20 +188,24 @@ func (c *Chat) endHolding(e *entry, state State) {
 	}
 }
 
-// receiveReceipt settles a whisper to a guest of p. The caller must hold mu.
+// receiveReceipt settles a whisper to a guest of p. Only the receiver's node may do that. The caller must
+// hold mu.
 func (c *Chat) receiveReceipt(p *peer, r *receipt) {
 	if e := c.room(Whispers).byID[r.ID]; e != nil && e.Outgoing && e.To.Node == p.id {
 		c.endHolding(e, r.State)
 	}
 }
 
-// settle changes the state of a whisper. The caller must hold mu.
+// settle updates the state of a whisper, unless that is already final. The caller must hold mu.
 func (c *Chat) settle(e *entry, state State, reason string) {
 	if e.State != Waiting && e.State != Held {
 		return // a receipt has overtaken the answer
 	}
 	e.State = state
-	e.Reason = truncate(reason, maxNameBytes)
+	e.Reason = truncate(reason, maxReasonBytes)
 	c.store(e)
 	c.emitMessage(Changed, e)
 }
+
+// maxReasonBytes limits the reason for a failure, which a peer may supply.
+const maxReasonBytes = 255

@@ -24,7 +24,7 @@ func TestGuestsAreLimited(t *testing.T) {
 	for i := range talk.MaxGuests {
 		must(s.chat.Admit(fmt.Sprintf("%032x", i), strconv.Itoa(i)))
 	}
-	invited(t, s).join("Mia").want(http.StatusUnprocessableEntity, "takes no more")
+	invited(t, s).join("Mia").want(http.StatusUnprocessableEntity, "limit of 50 guests")
 }
 
 func TestRatesAreLimited(t *testing.T) {

@@ -14,7 +14,7 @@ export default defineConfig(({ mode }) => {
   return {
     root: mode,
     base: "./",
-    publicDir: "../shared/public",
+    publicDir: "../common/public",
     build: {
       outDir,
       emptyOutDir: true,

@@ -1,4 +1,4 @@
-import { mount } from "../../shared/mount";
+import { mount } from "../../common/mount";
 import "./base.css";
 import "./frame.css";
 import "./messages.css";

@@ -1,4 +1,4 @@
-import { mount } from "../../shared/mount";
+import { mount } from "../../common/mount";
 import "./style.css";
 import "./player.css";
 import "./sizes.css";

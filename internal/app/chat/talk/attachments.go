@@ -75,7 +75,7 @@ func (c *Chat) pruneFiles() {
 		}
 	}
 	c.mu.Unlock()
-	c.files.prune(isOwn)
+	c.files.prune(isOwn, maxStoreBytes)
 }
 
 // Fetch opens the attachment of the message with an ID. The caller must close it. If the file is not

@@ -151,10 +151,10 @@ func (s *fileStore) claim(ctx context.Context, sum string) (release func(), err 
 	}, nil
 }
 
-// prune deletes unreferenced files, and then the oldest files until the rest fit the size limit. isOwn
+// prune deletes unreferenced files, and then the oldest files until the rest fit in limit bytes. isOwn
 // contains the digest of every referenced file. It is true for the host's own files, which are deleted
 // last because no other copy may exist.
-func (s *fileStore) prune(isOwn map[string]bool) {
+func (s *fileStore) prune(isOwn map[string]bool, limit int64) {
 	dir := s.path("")
 	entries, _ := os.ReadDir(dir) // the directory may not exist yet
 	var files []fs.FileInfo
@@ -176,7 +176,7 @@ func (s *fileStore) prune(isOwn map[string]bool) {
 		return cmp.Or(trueFirst(!isOwn[a.Name()], !isOwn[b.Name()]), a.ModTime().Compare(b.ModTime()))
 	})
 	for _, info := range files {
-		if total <= maxStoreBytes {
+		if total <= limit {
 			break
 		}
 		os.Remove(filepath.Join(dir, info.Name()))

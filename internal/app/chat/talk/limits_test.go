@@ -1,0 +1,225 @@
+package talk
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestRoomsAreLimited(t *testing.T) {
+	f := newFixture(t)
+	for i := range 63 {
+		f.must(f.Join(fmt.Sprint(i)))
+	}
+	wantEqual(t, "a 65th room is refused", f.Join("TEA") != nil, true)
+	f.must(f.Join(FirstRoom))
+	f.must(f.Leave("0"))
+	f.must(f.Join("TEA"))
+	if rooms := f.Rooms(); len(rooms) != 64 || rooms[0] != "TEA" || rooms[1] != FirstRoom || slices.Contains(rooms, "0") {
+		t.Errorf("rooms: %q", rooms)
+	}
+}
+
+func TestMessagesAreLimitedByCount(t *testing.T) {
+	r := newRoom()
+	add := func(name string, order int) (dropped []*entry) {
+		e := &entry{record: record{Name: name, Order: int64(order)}, SortKey: int64(order)}
+		e.ID = e.id()
+		r.put(e)
+		return r.trim(e)
+	}
+	for i := range 50_000 {
+		if len(add(fmt.Sprint("person ", i/10_000), i)) > 0 {
+			t.Fatalf("message %d exceeds a limit", i)
+		}
+	}
+	if dropped := add("newcomer", 50_000); len(dropped) != 1 || dropped[0].Name != "newcomer" {
+		t.Errorf("a full room drops %+v", dropped)
+	}
+	r.drop(r.entries[0])
+	if dropped := add("person 1", 50_001); len(dropped) != 1 || dropped[0].Order != 10_000 {
+		t.Errorf("a full quota drops %+v", dropped)
+	}
+}
+
+func TestAFloodIsReportedOnce(t *testing.T) {
+	f := newFixture(t)
+	bob := f.enter(bobID, "bob", version)
+	r := f.roomRecord(longText)
+	for range largeCount {
+		r.Order++
+		f.merge(bob, r, 0)
+	}
+	wantEqual(t, "messages", len(f.room(FirstRoom).entries), (16<<20)/(500+len("CHATbob")+MaxText))
+	if notices := f.take(Notice); len(notices) != 1 || !strings.HasPrefix(notices[0].Text, "bob has exceeded") {
+		t.Errorf("notices: %+v", notices)
+	}
+}
+
+func TestNoticeTopicsAreLimited(t *testing.T) {
+	f := newFixture(t)
+	for i := range 300 {
+		f.noticeOnce(fmt.Sprint(i), "notice")
+	}
+	wantEqual(t, "notices", len(f.take(Notice)), 256)
+}
+
+func TestContactsAreLimited(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "not persistent", version)
+	f.enter(carolID, "not a chat", flagPersistent)
+	wantEqual(t, "contacts", len(f.contacts), 0)
+	id := func(i int) zyre.ID { return zyre.ID{1, byte(i >> 8), byte(i)} }
+	for i := range 1001 {
+		f.advance(time.Second)
+		f.enter(id(i), "bob", version, flagPersistent)
+	}
+	wantEqual(t, "contacts", len(f.contacts), 1000)
+	wantEqual(t, "oldest contact", f.contacts[id(0)], nil)
+}
+
+func TestOfflinePeopleAreForgottenAfterTheRetention(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version, flagPersistent)
+	f.enter(carolID, "carol", version, flagPersistent)
+	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: carolID})
+	f.admit(miaID, "Mia").Watch()
+	f.admit(tomID, "Tom")
+	f.advance(30 * 24 * time.Hour)
+	f.cleanUp()
+	wantEqual(t, "people at the limit", len(f.contacts)+len(f.guests), 4)
+	f.advance(time.Millisecond)
+	f.cleanUp()
+	if len(f.contacts)+len(f.guests) != 2 || f.contacts[bobID] == nil || f.guests[miaID] == nil {
+		t.Errorf("contacts %v, guests %v", f.contacts, f.guests)
+	}
+}
+
+func TestExpiry(t *testing.T) {
+	f := newFixture(t)
+	f.must(f.Join("TEA"))
+	for _, room := range []string{FirstRoom, "TEA"} {
+		f.must(f.host.Say(t.Context(), room, "old"))
+	}
+	f.addHeld("held")
+	f.addHeld("waiting").State = Waiting
+	f.must(f.Leave("TEA"))
+	f.advance(retention)
+	wantEqual(t, "expired at the limit", f.expire(), false)
+	f.advance(time.Millisecond)
+	wantEqual(t, "expired", f.expire(), true)
+	wantEqual(t, "room that was left", f.rooms["TEA"], nil)
+	f.want(FirstRoom, "old") // nothing newer was said
+	for range 5 {
+		f.advance(maxPause)
+		f.addHeld("new")
+	}
+	f.expire()
+	f.want(Whispers, "waiting", "new", "new", "new", "new", "new")
+}
+
+func TestTimeOfARoom(t *testing.T) {
+	start := time.UnixMilli(1 << 40)
+	for _, tt := range []struct{ lag, elapsed, want time.Duration }{
+		{time.Hour, -time.Minute, time.Microsecond},
+		{time.Hour, time.Minute, time.Minute},
+		{time.Hour, 8 * 24 * time.Hour, 7 * 24 * time.Hour},
+		{time.Second, time.Minute, time.Minute},
+		{999 * time.Millisecond, time.Minute, time.Minute + 999*time.Millisecond},
+		{-time.Millisecond, time.Minute, time.Minute},
+	} {
+		r := newRoom()
+		last := start.Add(-tt.lag).UnixMicro()
+		r.put(&entry{SortKey: last, LocalTime: start.UnixMilli()})
+		wantEqual(t, fmt.Sprint(tt), r.nextOrder(start.Add(tt.elapsed))-last, tt.want.Microseconds())
+	}
+}
+
+func TestAFullChatReplacesTheLongestIdleGuest(t *testing.T) {
+	f := newFixture(t)
+	id := func(i int) string { return fmt.Sprintf("%032x", i) }
+	f.admit(id(0), "online").Watch()
+	for i := 1; i < MaxGuests; i++ {
+		f.advance(time.Second)
+		f.admit(id(i), fmt.Sprint("guest ", i))
+	}
+	f.clock = f.guests[id(1)].lastSeen.Add(24 * time.Hour)
+	if _, err := f.Admit(miaID, "Mia"); err == nil {
+		t.Fatal("a guest was replaced too early")
+	}
+	f.advance(time.Hour)
+	for _, invalid := range []string{"", "mia", id(2)} {
+		_, err := f.Admit(invalid, "Mia")
+		wantEqual(t, "refuses the ID "+invalid, err != nil, true)
+	}
+	idlest := f.guests[id(1)]
+	f.admit(miaID, "Mia")
+	wantEqual(t, "guests", len(f.guests), MaxGuests)
+	wantEqual(t, "replaced guest", idlest.Rename("back"), ErrDismissed)
+	wantEqual(t, "second dismissal", f.Dismiss(id(1)), false)
+}
+
+func TestWatcherCapacity(t *testing.T) {
+	host := newWatcher(false)
+	guest := newWatcher(true)
+	for range 1023 {
+		host.add(Event{})
+		guest.add(Event{})
+	}
+	wantEqual(t, "capacity for one more", host.awaitCapacity(t.Context()), true)
+	host.add(Event{})
+	guest.add(Event{})
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
+	defer cancel()
+	wantEqual(t, "capacity when full", host.awaitCapacity(ctx), false)
+	wantEqual(t, "events of the guest when full", len(guest.events), 1024)
+	host.add(Event{})
+	guest.add(Event{})
+	wantEqual(t, "events of the host", len(host.Take()), 1025)
+	if events := guest.Take(); len(events) != 2 || events[0].Kind != Behind {
+		t.Errorf("the guest gets %d events", len(events))
+	}
+}
+
+func TestWatcherCoalescesReloads(t *testing.T) {
+	w := newWatcher(false)
+	for _, ev := range []Event{{Kind: PeopleChanged}, {Kind: Merged}, {Kind: Merged, Room: "TEA"}} {
+		w.add(ev)
+		w.add(ev)
+	}
+	wantEqual(t, "events", len(w.Take()), 3)
+}
+
+func TestPruningKeepsOwnAndRecentFiles(t *testing.T) {
+	f := newFixture(t)
+	dir, err := f.files.ensureDir()
+	f.must(err)
+	create := func(name string, age time.Duration, size int64) {
+		path := f.files.path(name)
+		f.must(os.WriteFile(path, nil, 0o600))
+		f.must(os.Truncate(path, size))
+		f.must(os.Chtimes(path, time.Time{}, time.Now().Add(-age)))
+	}
+	const size = 100
+	create("own", 9*time.Hour, size)
+	create("oldest", 8*time.Hour, size)
+	create("newer"+partSuffix, 7*time.Hour, size)
+	create("orphan", 61*time.Minute, size)
+	create("unannounced", 50*time.Minute, size)
+	for _, want := range []string{"newer.part oldest own unannounced", "newer.part own unannounced", "own unannounced", "own"} {
+		f.files.prune(map[string]bool{"own": true, "oldest": false, "newer": false}, int64(size*len(strings.Fields(want))))
+		entries, err := os.ReadDir(dir)
+		f.must(err)
+		var names []string
+		for _, e := range entries {
+			names = append(names, e.Name())
+		}
+		wantEqual(t, "files", strings.Join(names, " "), want)
+	}
+}

@@ -1,0 +1,212 @@
+package talk
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestALiveRecordMustComeFromItsAuthor(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version).member = "bob"
+	f.enter(carolID, "carol", version)
+	f.receive(carolID, packet{Record: new(f.roomRecord("sent by carol"))})
+	f.receive(bobID, packet{Record: new(f.whisperRecord("a whisper"))})
+	f.receive(bobID, packet{Record: new(f.roomRecord(strings.Repeat("x", maxRecordText+1)))})
+	elsewhere := f.roomRecord("another room")
+	elsewhere.Room = "TEA"
+	f.receive(bobID, packet{Record: &elsewhere})
+	for range 2 {
+		f.receive(bobID, packet{Record: new(f.roomRecord("valid"))})
+	}
+	wantEqual(t, "events", len(f.take(Said)), 1)
+	m := f.want(FirstRoom, "valid")[0]
+	wantEqual(t, "author", m.From.String(), "✓bob")
+	wantEqual(t, "passed on", m.PassedOn, false)
+	wantEqual(t, "entries elsewhere", len(f.room("TEA").entries)+len(f.room(Whispers).entries), 0)
+}
+
+func TestARelayedRecordIsConfirmedOnlyByItsAuthor(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version).member = "bob"
+	carol := f.enter(carolID, "carol", version)
+	carol.member = "carol"
+	r := f.roomRecord("hello")
+	for range 2 {
+		f.merge(carol, r, 0)
+		if m := f.want(FirstRoom, "hello")[0]; !m.PassedOn || m.From.Member != "" {
+			t.Errorf("relayed: %+v", m)
+		}
+	}
+	f.receive(bobID, packet{Record: &r})
+	if changed := f.take(Changed); len(changed) != 1 || changed[0].Message.PassedOn || changed[0].Message.From.Member != "bob" {
+		t.Errorf("confirmed: %+v", changed)
+	}
+}
+
+func TestARecordOfPlainTextIsNeverAuthenticated(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version).member = "bob"
+	r := f.roomRecord("overheard")
+	r.Occurrence = 1
+	f.history = Live
+	f.receive(bobID, packet{Record: &r})
+	f.want(FirstRoom)
+	f.history = Shared
+	f.receive(bobID, packet{Record: &r})
+	wantEqual(t, "events", len(f.take(Recalled)), 1)
+	if m := f.want(FirstRoom, "overheard")[0]; !m.PassedOn || !m.Plain || m.From.Member != "" {
+		t.Errorf("got %+v", m)
+	}
+}
+
+func TestARecordCannotClaimToBeOurs(t *testing.T) {
+	f := newFixture(t)
+	r := f.roomRecord("I resign")
+	r.From = f.host.address()
+	f.merge(f.enter(bobID, "bob", version), r, 0)
+	if m := f.want(FirstRoom, "I resign")[0]; m.Own || !m.PassedOn {
+		t.Errorf("got %+v", m)
+	}
+}
+
+func TestPacketsAreLimitedInSize(t *testing.T) {
+	f := newFixture(t)
+	bob := f.enter(bobID, "bob", version)
+	f.receivePacket(bob, padded(encode(packet{Record: new(f.roomRecord("fits"))}), 128<<10))
+	f.receivePacket(bob, padded(encode(packet{Record: new(f.roomRecord("too large"))}), 128<<10+1))
+	f.want(FirstRoom, "fits")
+}
+
+func TestOnlyChatsOfTheClusterSendPackets(t *testing.T) {
+	for _, headers := range []map[string]string{nil, {Header: "2"}, {Header: version, clusterHeader: "other"}} {
+		f := newFixture(t)
+		f.handle(&zyre.Event{Kind: zyre.Enter, Peer: bobID, Name: "bob", Headers: headers})
+		f.receive(bobID, packet{Record: new(f.roomRecord("hello"))})
+		f.want(FirstRoom)
+	}
+}
+
+func TestPlainTextFromPeers(t *testing.T) {
+	f := newFixture(t)
+	f.shout(bobID, FirstRoom, "before it has entered")
+	f.enter(bobID, "bob")
+	f.enter(carolID, "carol", version)
+	full := strings.Repeat("x", 4096)
+	f.shout(bobID, "TEA", "another group")
+	f.shout(bobID, FirstRoom, full)
+	f.shout(bobID, FirstRoom, full+"y")
+	f.shout(bobID, FirstRoom, "\xff\r\n")
+	f.shout(carolID, FirstRoom, strings.Repeat("x", maxRecordText))
+	f.shout(carolID, FirstRoom, strings.Repeat("x", maxRecordText+1))
+	f.want(FirstRoom, full, full+"… (4097 bytes)", "\xff", full+"… (16201 bytes)")
+	wantEqual(t, "drafts", len(f.drafts), 2)
+	wantEqual(t, "entries in TEA", len(f.room("TEA").entries), 0)
+
+	f.handle(&zyre.Event{Kind: zyre.Whisper, Peer: carolID, Frames: [][]byte{[]byte("not"), []byte("a packet")}})
+	f.peers[bobID].command = "ping"
+	f.handle(&zyre.Event{Kind: zyre.Whisper, Peer: bobID, Frames: [][]byte{[]byte("greeting")}})
+	wantEqual(t, "plain", f.want(Whispers, "not", "a packet")[0].Plain, true)
+}
+
+func TestTheChatWithTheLowestIDRecordsPlainTextFirst(t *testing.T) {
+	f := newFixture(t)
+	f.enter(carolID, "higher ID", version, flagHistory)
+	f.enter(bobID, "no history", version)
+	for i, want := range []int{1, 2, 3, 4, 4} {
+		wantEqual(t, "rank", f.recorderRank(FirstRoom), want)
+		f.enter(zyre.ID{1, byte(i)}, "lower ID", version, flagHistory)
+	}
+	wantEqual(t, "rank in another room", f.recorderRank("TEA"), 1)
+}
+
+func TestPresenceIsValidated(t *testing.T) {
+	f := newFixture(t)
+	bob := f.enter(bobID, "bob", version)
+	guests := []guestInfo{{ID: "short", Name: "Mia"}, {Name: "Mia"}, {ID: miaID, Name: "✓Mia"}, {ID: tomID, Name: " Tom ", Here: true, Seen: f.clock}}
+	f.receive(bobID, packet{Presence: &presence{Name: "✓root", Guests: guests}})
+	if bob.who().Name != "bob" || len(bob.guests) != 1 || bob.guests[0] != (guestInfo{ID: tomID, Name: "Tom", Here: true}) {
+		t.Errorf("%s has the guests %+v", bob.who(), bob.guests)
+	}
+
+	guests = nil
+	for i := range MaxGuests + 1 {
+		guests = append(guests, guestInfo{ID: fmt.Sprintf("%032x", i), Name: "Mia"})
+	}
+	f.receive(bobID, packet{Presence: &presence{Name: "Robert", Guests: guests}})
+	wantEqual(t, "guests", len(bob.guests), MaxGuests)
+	wantEqual(t, "name", bob.who().Name, "Robert")
+	bob.member = "bob"
+	f.receive(bobID, packet{Presence: &presence{Name: "Robert"}})
+	wantEqual(t, "name of a member", bob.who().Name, "bob")
+}
+
+func TestAWrongClockIsReportedOnce(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version)
+	for i, skew := range []time.Duration{10 * time.Minute, -10*time.Minute - time.Millisecond, time.Hour} {
+		f.receive(bobID, packet{Presence: &presence{Time: f.clock.Add(skew).UnixMilli()}})
+		wantEqual(t, fmt.Sprint("notices at ", skew), len(f.take(Notice)), i%2)
+	}
+}
+
+func TestAPeerOnlyAdvancesTheTimeOfARoom(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version)
+	now := f.clock.UnixMicro()
+	for _, tt := range []struct{ claimed, want int64 }{
+		{0, now}, {-5, now}, {maxOrder + 1, now}, {1000, 1001}, {500, 1001}, {2000, 2001}, {maxOrder, maxOrder},
+	} {
+		f.receive(bobID, packet{Presence: &presence{Rooms: map[string]int64{FirstRoom: tt.claimed, "TEA": 1}}})
+		wantEqual(t, fmt.Sprint("time after ", tt.claimed), f.room(FirstRoom).nextOrder(f.clock), tt.want)
+	}
+	wantEqual(t, "room that was not joined", f.rooms["TEA"], nil)
+}
+
+func TestPresenceIsSentAgainWhenItIsNeeded(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version)
+	f.enter(carolID, "not a chat")
+	wantEqual(t, "at first", len(f.takeDuePackets()), 1)
+	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: "TEA"})
+	wantEqual(t, "after a join elsewhere", len(f.takeDuePackets()), 0)
+	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: FirstRoom})
+	wantEqual(t, "after a join", len(f.takeDuePackets()), 1)
+	f.admit(miaID, "Mia")
+	wantEqual(t, "guest", f.takeDuePackets()[bobID][0].Presence.Guests[0], guestInfo{ID: miaID, Name: "Mia"})
+}
+
+func TestTextIsValidatedBeforeItIsSent(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia").Self()
+	for text, isValid := range map[string]bool{longText: true, longText + "x": false, "\xff": false} {
+		wantEqual(t, "Say", f.host.Say(t.Context(), FirstRoom, text) == nil, isValid)
+		wantEqual(t, "Whisper", f.host.Whisper(t.Context(), mia, text) == nil, isValid)
+		raw, err := f.WhisperRaw(t.Context(), mia, text)
+		wantEqual(t, "WhisperRaw to a guest", err == nil && !raw, isValid)
+	}
+	if raw, err := f.SayRaw(t.Context(), FirstRoom, "\xff"); !raw || !errors.Is(err, ErrAlone) {
+		t.Errorf("SayRaw: %t, %v", raw, err)
+	}
+	if raw, err := f.SayRaw(t.Context(), FirstRoom, longText+"x"); raw || err != nil {
+		t.Errorf("SayRaw: %t, %v", raw, err)
+	}
+	f.want(FirstRoom, longText, longText+"x")
+}
+
+func TestAChatWithoutHistoryNeedsAnAudience(t *testing.T) {
+	f := newFixture(t)
+	f.history = Live
+	wantEqual(t, "Say", f.host.Say(t.Context(), FirstRoom, "alone"), ErrAlone)
+	wantEqual(t, "Attach", f.host.Attach(t.Context(), FirstRoom, "a", strings.NewReader("")), ErrAlone)
+	f.admit(miaID, "Mia")
+	f.must(f.host.Say(t.Context(), FirstRoom, "hello"))
+	wantEqual(t, "another room", f.host.Say(t.Context(), "TEA", "hello") != nil, true)
+	f.cancel()
+	wantEqual(t, "after Close", f.host.Say(t.Context(), FirstRoom, "late") != nil, true)
+	f.want(FirstRoom, "hello")
+}

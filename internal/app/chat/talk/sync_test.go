@@ -1,0 +1,138 @@
+package talk
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestOnlyJoinedRoomsWithHistoryAreServed(t *testing.T) {
+	f := newFixture(t)
+	f.whisperFromBob(encode(f.whisperRecord("private")))
+	f.must(f.Join("TEA"))
+	f.must(f.host.Say(t.Context(), "TEA", "left"))
+	f.must(f.Leave("TEA"))
+	check := func(room string, want int) {
+		t.Helper()
+		_, err := f.serveDays(t.Context(), room)
+		wantEqual(t, "days of "+room, codeOf(err), want)
+		request := fetchRequest{Room: room, Day: f.clock.UnixMicro() / dayLength}
+		body, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})
+		wantEqual(t, "fetch of "+room, codeOf(err), want)
+		wantEqual(t, "response", string(body), "")
+	}
+	check(Whispers, 404)
+	check("TEA", 404)
+	check(FirstRoom, 0)
+	f.history = Live
+	check(FirstRoom, 404)
+}
+
+func TestHistoryRequestsAreValidated(t *testing.T) {
+	f := newFixture(t)
+	const lastDay = maxOrder / dayLength
+	for _, tt := range []struct {
+		day        int64
+		have, want int
+	}{
+		{0, 0, 0}, {-1, 0, 400}, {lastDay, 0, 0}, {lastDay + 1, 0, 400}, {0, 400_000, 0}, {0, 400_001, 400},
+	} {
+		request := fetchRequest{Room: FirstRoom, Day: tt.day, Have: make([]byte, tt.have)}
+		_, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})
+		wantEqual(t, fmt.Sprint(tt), codeOf(err), tt.want)
+	}
+}
+
+func TestAFetchReturnsOnlyMissingSharedRecords(t *testing.T) {
+	f := newFixture(t)
+	bob := f.enter(bobID, "bob", version)
+	known, _ := f.merge(bob, f.roomRecord("known"), 0)
+	f.merge(bob, f.roomRecord("missing"), time.Minute)
+	ephemeral := f.roomRecord("ephemeral")
+	ephemeral.Ephemeral = true
+	f.merge(bob, ephemeral, 0)
+	f.enter(carolID, "program")
+	f.shout(carolID, FirstRoom, "draft")
+	request := fetchRequest{Room: FirstRoom, Day: known.Order / dayLength, Have: known.ID[:shortIDBytes]}
+	body, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})
+	f.must(err)
+	wantEqual(t, "response", string(body), string(encode(agedRecord{f.roomRecord("missing"), 60_000}))+"\n")
+}
+
+func TestFetchedRecordsAreValidated(t *testing.T) {
+	f := newFixture(t)
+	records := []record{f.roomRecord("valid"), f.whisperRecord("a"), f.roomRecord("b"), f.roomRecord("c"), f.roomRecord("d")}
+	records[2].Room = "TEA"
+	records[3].Ephemeral = true
+	records[4].Order = -1
+	var text []byte
+	for _, r := range records {
+		text = append(append(text, encode(r)...), '\n')
+	}
+	if got, err := decodeHistory(text, FirstRoom); err != nil || len(got) != 1 || got[0].Text != "valid" {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	if _, err := decodeHistory(append(text, "{\n"...), FirstRoom); err == nil {
+		t.Error("malformed JSON was accepted")
+	}
+}
+
+func TestClaimedAgesAreClamped(t *testing.T) {
+	f := newFixture(t)
+	task := syncTask{f.enter(carolID, "carol", version), FirstRoom}
+	expired := f.roomRecord("expired")
+	expired.Order -= retention.Microseconds() + 1
+	gained := f.mergeAll(task, []agedRecord{{f.roomRecord("future"), -5000}, {f.roomRecord("ancient"), math.MaxInt64}, {expired, math.MaxInt64}})
+	if len(gained) != 2 {
+		t.Fatalf("gained %d records", len(gained))
+	}
+	wantEqual(t, "negative age", gained[0].LocalTime, f.clock.UnixMilli())
+	wantEqual(t, "huge age", gained[1].LocalTime, f.clock.Add(-100*365*24*time.Hour).UnixMilli())
+}
+
+func TestOnlyDaysWithNewsAreFetched(t *testing.T) {
+	f := newFixture(t)
+	task := syncTask{f.enter(bobID, "bob", version, flagHistory), FirstRoom}
+	f.merge(task.peer, f.roomRecord("hello"), 0)
+	task.peer.fetched[FirstRoom] = map[int64]digest{1: {1}, 2: {9}}
+	theirs := f.room(FirstRoom).days()
+	for _, day := range []int64{-1, 0, 1, 2, 3, math.MaxInt64} {
+		theirs[day] = digest{1}
+	}
+	if days := f.differingDays(task, theirs); !slices.Equal(days, []int64{3, 2, 0}) {
+		t.Errorf("days: %v", days)
+	}
+}
+
+func TestSyncsAreQueuedOnceAndOnlyWhilePossible(t *testing.T) {
+	f := newFixture(t)
+	f.enter(zyre.ID{1}, "no history", version)
+	wantEqual(t, "fetching", f.IsFetchingHistory(), false)
+	bob := f.enter(bobID, "bob", version, flagHistory)
+	f.enter(carolID, "carol", version, flagHistory)
+	f.queueSync(bob, FirstRoom)
+	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: "TEA"})
+	wantEqual(t, "queued", len(f.syncQueue), 2)
+	f.must(f.Join("TEA"))
+	f.handle(&zyre.Event{Kind: zyre.Leave, Peer: bobID, Group: FirstRoom})
+	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: carolID})
+	next, _ := f.nextSync()
+	wantEqual(t, "next", next, syncTask{bob, "TEA"})
+	wantEqual(t, "fetching during the last sync", f.IsFetchingHistory(), true)
+	f.nextSync()
+	wantEqual(t, "fetching afterwards", f.IsFetchingHistory(), false)
+}
+
+func TestCatchesUp(t *testing.T) {
+	f := newFixture(t)
+	for flags, want := range map[string]bool{"1 history": true, "1": false, "history": false} {
+		wantEqual(t, flags, f.CatchesUp(map[string]string{Header: flags}), want)
+	}
+	f.history = Live
+	wantEqual(t, "without history", f.CatchesUp(map[string]string{Header: "1 history"}), false)
+}

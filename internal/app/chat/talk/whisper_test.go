@@ -1,0 +1,203 @@
+package talk
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestInvalidWhispersAreRefused(t *testing.T) {
+	f := newFixture(t)
+	changed := func(change func(*record)) []byte {
+		r := f.whisperRecord("invalid")
+		change(&r)
+		return encode(r)
+	}
+	for name, body := range map[string][]byte{
+		"from another node": changed(func(r *record) { r.From.Node = carolID }),
+		"from the receiver": changed(func(r *record) { r.From.Node = f.node.ID() }),
+		"to another node":   changed(func(r *record) { r.To.Node = carolID }),
+		"with a room":       changed(func(r *record) { r.Room = FirstRoom }),
+		"not JSON":          []byte("{"),
+		"too large":         padded(encode(f.whisperRecord("large")), maxPacket+1),
+	} {
+		_, code := f.whisperFromBob(body)
+		wantEqual(t, name, code, 400)
+	}
+	_, code := f.whisperFromBob(changed(func(r *record) { r.To.Guest = miaID }))
+	wantEqual(t, "to an unknown guest", code, 410)
+
+	state, _ := f.whisperFromBob(padded(encode(f.whisperRecord("valid")), maxPacket))
+	wantEqual(t, "largest whisper", state, Delivered)
+	m := f.want(Whispers, "valid")[0]
+	if m.From.Node != bobID || m.To.Name != "ann" || m.Own || m.PassedOn || m.Plain || !m.Unread || m.State != "" {
+		t.Errorf("got %+v", m)
+	}
+}
+
+func TestAClosingChatAcceptsNoWhisper(t *testing.T) {
+	f := newFixture(t)
+	f.cancel()
+	_, err := f.serveWhisper(t.Context(), &service.Request{Caller: bobID, Body: encode(f.whisperRecord("late"))})
+	wantEqual(t, "busy", errors.Is(err, service.ErrBusy), true)
+	f.want(Whispers)
+}
+
+func TestARepeatedWhisperReportsItsCurrentState(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	r := f.whisperRecord("hello")
+	r.To.Guest = miaID
+	for range 2 {
+		state, _ := f.whisperFromBob(encode(r))
+		wantEqual(t, "state", state, Held)
+	}
+	wantTexts(t, mia, Whispers, "hello")
+	f.Dismiss(miaID)
+	_, code := f.whisperFromBob(encode(r))
+	wantEqual(t, "code after the dismissal", code, 410)
+}
+
+func TestRecentWhispersAreRecognizedWithoutHistory(t *testing.T) {
+	f := newFixture(t)
+	for i := range maxRecentWhispers + 1 {
+		f.whisperFromBob(encode(f.whisperRecord(fmt.Sprint(i))))
+		f.events.Take()
+	}
+	clear(f.rooms) // as after a restart
+	for _, text := range []string{"1", "0"} {
+		state, _ := f.whisperFromBob(encode(f.whisperRecord(text)))
+		wantEqual(t, "state", state, Delivered)
+	}
+	f.want(Whispers, "0")
+}
+
+// addHeld adds a whisper from ann that bob holds for his guest.
+func (f *fixture) addHeld(text string) *entry {
+	e, err := f.host.compose(record{To: Address{Node: bobID, Guest: miaID}, Text: text})
+	f.must(err)
+	e.State = Held
+	f.addWhisper(e)
+	return e
+}
+
+func TestOnlyTheReceiversNodeSettlesAWhisper(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version)
+	f.enter(carolID, "carol", version)
+	first := f.addHeld("first")
+	second := f.addHeld("second")
+	f.receive(carolID, packet{Receipt: &receipt{first.ID, Delivered}})
+	f.receive(bobID, packet{Receipt: &receipt{digest{1}, Delivered}})
+	wantStates(t, f.host, Held, Held)
+
+	f.receive(bobID, packet{Receipt: &receipt{first.ID, Delivered}})
+	f.receive(bobID, packet{Receipt: &receipt{second.ID, "made up"}})
+	wantStates(t, f.host, Delivered, Failed)
+	f.receive(bobID, packet{Receipt: &receipt{first.ID, Failed}})
+	f.receive(bobID, packet{Receipt: &receipt{second.ID, Delivered}})
+	wantStates(t, f.host, Delivered, Failed)
+}
+
+func TestAPeersReasonIsTruncated(t *testing.T) {
+	f := newFixture(t)
+	f.finishWhisper(f.addHeld("hello"), "", errors.New(strings.Repeat("x", 256)))
+	wantEqual(t, "length", len(f.want(Whispers, "hello")[0].Reason), 255)
+}
+
+func TestAReceiptIsSentOnceForTheGuestWhoReturns(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	f.admit(tomID, "Tom")
+	r := f.whisperRecord("hello")
+	for _, guest := range []string{tomID, miaID} {
+		r.To.Guest = guest
+		f.whisperFromBob(encode(r))
+	}
+	mia.Watch()
+	wantEqual(t, "packets while bob is offline", len(f.takeDuePackets()), 0)
+	f.enter(bobID, "bob", version)
+	if due := f.takeDuePackets()[bobID]; len(due) != 2 || *due[1].Receipt != (receipt{r.id(), Delivered}) {
+		t.Errorf("got %s", encode(due))
+	}
+	wantEqual(t, "packets afterwards", len(f.takeDuePackets()), 0)
+}
+
+func TestAWhisperNeverGoesToAnotherKey(t *testing.T) {
+	f := newFixture(t)
+	f.contacts[bobID] = &contact{Who: Who{Address: Address{Node: bobID}, Name: "bob", Member: "carol"}}
+	to := Who{Address: Address{Node: bobID}, Member: "bob"}
+	_, rawErr := f.WhisperRaw(t.Context(), to, "\xff")
+	for _, err := range []error{rawErr, f.host.Whisper(t.Context(), to, "secret"), f.host.AttachFor(t.Context(), to, "a", strings.NewReader(""))} {
+		if err == nil || !strings.Contains(err.Error(), "another key") {
+			t.Errorf("got %v", err)
+		}
+	}
+	if f.host.Whisper(t.Context(), Who{Address: Address{Node: carolID}}, "secret") == nil {
+		t.Error("a whisper to a stranger was accepted")
+	}
+	f.want(Whispers)
+}
+
+func TestUndeliveredWhispersAreLimitedPerSeat(t *testing.T) {
+	f := newFixture(t)
+	bob := f.enter(bobID, "bob", version, flagPersistent).who()
+	mia := f.admit(miaID, "Mia")
+	for range 999 {
+		f.outbox.waiting[&entry{record: record{From: mia.address()}}] = func(error) {}
+	}
+	f.must(mia.Whisper(t.Context(), bob, "last"))
+	if err := mia.Whisper(t.Context(), bob, "one more"); err == nil || !strings.Contains(err.Error(), "1000 of your whispers") {
+		t.Errorf("got %v", err)
+	}
+	f.must(f.host.Whisper(t.Context(), bob, "from the host"))
+	wantEqual(t, "whispers of the host", f.AwaitWhispers(t.Context()), 1)
+}
+
+func TestWhispersFailOnlyWhenTheirReceiverCannotReturn(t *testing.T) {
+	for _, tt := range []struct {
+		flag, reason string
+		fails        bool
+	}{
+		{"", zyre.ReasonGoodbye, true},
+		{"", zyre.ReasonRefused, true},
+		{"", zyre.ReasonExpired, false},
+		{flagPersistent, zyre.ReasonGoodbye, false},
+	} {
+		f := newFixture(t)
+		f.enter(bobID, "bob", version, tt.flag)
+		failed := map[zyre.ID]bool{}
+		for _, id := range []zyre.ID{bobID, carolID} {
+			f.outbox.waiting[&entry{record: record{To: Address{Node: id}}}] = func(error) { failed[id] = true }
+		}
+		f.handle(&zyre.Event{Kind: zyre.Exit, Peer: bobID, Reason: tt.reason})
+		if failed[bobID] != tt.fails || failed[carolID] || f.peers[bobID] != nil {
+			t.Errorf("%+v: failed %v", tt, failed)
+		}
+	}
+}
+
+func TestImplausibleTimesAreReplaced(t *testing.T) {
+	now := time.UnixMilli(1 << 40)
+	for _, tt := range []struct {
+		room    string
+		offset  time.Duration
+		isShown bool
+	}{
+		{FirstRoom, 2*time.Minute - time.Millisecond, true},
+		{FirstRoom, 2 * time.Minute, false},
+		{FirstRoom, -2*time.Minute + time.Millisecond, true},
+		{FirstRoom, -2 * time.Minute, false},
+		{Whispers, 2 * time.Minute, false},
+		{Whispers, -retention + time.Millisecond, true},
+		{Whispers, -retention, false},
+	} {
+		e := entry{record: record{Room: tt.room, Time: now.Add(tt.offset).UnixMilli()}, LocalTime: now.UnixMilli()}
+		wantEqual(t, fmt.Sprint(tt), !e.shownTime().Equal(now), tt.isShown)
+	}
+}

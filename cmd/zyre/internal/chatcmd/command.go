@@ -185,8 +185,8 @@ func (s *settings) sessionOptions(cmd *cobra.Command) chat.Options {
 		Publishing: chat.Publishing{
 			Check:      publishcmd.Publishable,
 			TakeOffers: publishcmd.TakeOffers,
-			Describe:   publishcmd.TransferLine,
-			PrintJSON:  func(out *console.Printer, ev *content.Event) { out.Object(publishcmd.JSONTransferOf(ev)) },
+			Describe:   publishcmd.Describe,
+			PrintJSON:  func(out *console.Printer, ev *content.Event) { out.Object(publishcmd.JSONOf(ev)) },
 		},
 	}
 	if s.mesh.IsOpen() {

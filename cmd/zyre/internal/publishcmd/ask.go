@@ -14,8 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// asker asks at the terminal whether to receive a file, one question at a time.
-type asker struct {
+// Asker prompts the user to accept or decline each file, one at a time.
+type Asker struct {
 	out   io.Writer
 	turn  chan struct{} // holds one value while a question is open
 	lines chan string   // what the user types; closed at the end of input
@@ -25,20 +25,20 @@ type asker struct {
 	answers  map[askedAbout]bool // guarded by mu
 }
 
-// askedAbout is a file that the user has decided about. With new content, it is another one.
+// askedAbout identifies a file that the user has decided on. New content counts as another file.
 type askedAbout struct {
 	group, name string
 	size        int64
 	sha256      filemq.SHA256
 }
 
-// newAsker returns an asker that reads answers from in until done is closed. An *os.File has
+// NewAsker returns an asker that reads answers from in until done is closed. An *os.File has
 // to be a terminal.
-func newAsker(in io.Reader, out io.Writer, done <-chan struct{}) (*asker, error) {
+func NewAsker(in io.Reader, out io.Writer, done <-chan struct{}) (*Asker, error) {
 	if f, ok := in.(*os.File); ok && !console.IsTerminal(f) {
 		return nil, console.Usagef("--ask needs a terminal to ask at; without one, --from and --max-file bound what is received")
 	}
-	a := &asker{out: out, turn: make(chan struct{}, 1), lines: make(chan string), answers: map[askedAbout]bool{}}
+	a := &Asker{out: out, turn: make(chan struct{}, 1), lines: make(chan string), answers: map[askedAbout]bool{}}
 	go func() {
 		defer close(a.lines)
 		for typed := bufio.NewScanner(in); typed.Scan(); {
@@ -52,8 +52,8 @@ func newAsker(in io.Reader, out io.Writer, done <-chan struct{}) (*asker, error)
 	return a, nil
 }
 
-// ask is a content.Options.Ask. The answer holds for the same file until the command ends.
-func (a *asker) ask(ctx context.Context, ev content.Event) bool {
+// Ask implements content.Options.Ask. It remembers the answer for each version of a file.
+func (a *Asker) Ask(ctx context.Context, ev content.Event) bool {
 	select {
 	case a.turn <- struct{}{}:
 	case <-ctx.Done():
@@ -109,7 +109,7 @@ func question(ev *content.Event) string {
 }
 
 // open makes text the open question, and shows it; "" ends it.
-func (a *asker) open(text string) {
+func (a *Asker) open(text string) {
 	a.mu.Lock()
 	a.question = text
 	a.mu.Unlock()
@@ -117,13 +117,13 @@ func (a *asker) open(text string) {
 }
 
 // show prints the open question, if there is one. a may be nil.
-func (a *asker) show() { a.print("") }
+func (a *Asker) show() { a.print("") }
 
 // hide clears the line of the open question, so that something else can be printed. a may be
 // nil.
-func (a *asker) hide() { a.print("\r\x1b[K") }
+func (a *Asker) hide() { a.print("\r\x1b[K") }
 
-func (a *asker) print(text string) {
+func (a *Asker) print(text string) {
 	if a == nil {
 		return
 	}

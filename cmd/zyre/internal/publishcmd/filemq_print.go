@@ -27,9 +27,6 @@ type jsonFile struct {
 	Reason   string `json:"reason,omitempty"`
 }
 
-// progressInterval is the least time between two lines of progress.
-const progressInterval = 250 * time.Millisecond
-
 // filePrinter prints the events of files. On a terminal, the last line is a progress bar,
 // which disappears when something else is printed.
 type filePrinter struct {
@@ -121,13 +118,13 @@ func (p *filePrinter) text(ev *filemq.Event, j *jsonFile) string {
 	return strings.Join(strings.Fields(strings.Join(words, " ")), " ")
 }
 
-// progress prints the progress of a file, at most once in progressInterval.
+// progress prints the progress of a file, at most once in ProgressInterval.
 func (p *filePrinter) progress(ev *filemq.Event) error {
 	now := p.Now()
 	if ev.Path != p.path || ev.Offset < p.from {
 		p.path, p.began, p.from = ev.Path, now, ev.Offset
 	}
-	if now.Sub(p.lastProgress) < progressInterval {
+	if now.Sub(p.lastProgress) < ProgressInterval {
 		return nil
 	}
 	p.lastProgress = now
@@ -140,7 +137,7 @@ func (p *filePrinter) progress(ev *filemq.Event) error {
 	if p.bar != nil {
 		p.shown = true
 		rate := float64(ev.Offset-p.from) / max(now.Sub(p.began).Seconds(), 0.001)
-		_, _ = io.WriteString(p.W, "\r"+barText(ev, int64(rate), console.PageWidthOf(p.bar))+"\x1b[K") // the error sticks to w
+		_, _ = io.WriteString(p.W, "\r"+BarText(ev, int64(rate), console.PageWidthOf(p.bar))+"\x1b[K") // the error sticks to w
 	}
 	return p.Flush()
 }
@@ -151,20 +148,6 @@ func (p *filePrinter) clear() {
 		_, _ = io.WriteString(p.W, "\r\x1b[K") // the error sticks to w
 		p.shown = false
 	}
-}
-
-const barCells = 20
-
-// barText returns the progress of a file as one line of at most width columns.
-func barText(ev *filemq.Event, rate int64, width int) string {
-	state := console.SizeText(ev.Offset) + " " + console.SizeText(rate) + "/s"
-	if size := ev.Entry.Size; size > 0 {
-		at := min(ev.Offset, size)
-		done := int(at * barCells / size)
-		state = fmt.Sprintf("[%s%s] %d%% of %s %s/s", strings.Repeat("#", done), strings.Repeat(".", barCells-done),
-			at*100/size, console.SizeText(size), console.SizeText(rate))
-	}
-	return console.FitEnd(console.Escape(ev.Path), max(width-len(state)-2, 0)) + " " + state
 }
 
 // fileFeed passes events from a server or client to the printer.

@@ -8,6 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
 func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
@@ -25,7 +26,7 @@ func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
 		return clitest.Start(t, nil, clitest.OnLoopback(port, args...)...)
 	}
 	first := publish("1", "--stay")
-	becomes(t, filepath.Join(in, "fw"), "1")
+	testfiles.Await(t, filepath.Join(in, "fw"), "1")
 	first.Interrupt()
 	if second := publish("2", "--to", "bob"); second.Exit() != cli.ExitOK {
 		t.Errorf("the second version: %s", second.Stderr)

@@ -8,36 +8,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
 )
 
-const (
-	// expectWait is the default of --wait with --expect.
-	expectWait = 30 * time.Second
-	// waitingInterval is the least time between two lines that say whom the command waits for.
-	waitingInterval = time.Second
-)
+// waitingInterval is the shortest time between two WAITING lines.
+const waitingInterval = time.Second
 
-// checkExpect checks --expect, and returns the node's part in roll-outs.
-func (p *publishJob) checkExpect(cmd *cobra.Command) (part string, err error) {
-	p.expect, err = rollout.SplitExpected(p.expect)
-	switch {
-	case err != nil || len(p.expect) == 0:
-		return rollout.AsksCommands, err
-	case p.to != "":
-		return "", console.Usagef("--to waits for its one peer already: it does not go with --expect, which sends to everybody")
-	case !cmd.Flags().Changed("wait"):
-		p.wait = expectWait
-	}
-	return rollout.AsksAll, nil
-}
-
-// awaited is whom the command has last said that it waits for.
+// awaited records the receivers in the last WAITING line.
 type awaited struct {
 	names []string
 	since time.Time
@@ -56,8 +36,8 @@ type jsonVerdicts struct {
 	Devices []rollout.Report `json:"devices"`
 }
 
-// follow prints the news of receivers, and reports whether the command has to wait for more.
-func (p *publishJob) follow(out *transferPrinter, st *content.Stats, now time.Time) (isWaiting bool, err error) {
+// follow prints new results from receivers, and reports whether more are expected.
+func (p *Job) follow(out *Printer, st *content.Stats, now time.Time) (isWaiting bool, err error) {
 	for _, r := range p.tracker.Look(now, st) {
 		p.printReport(out, &r)
 	}
@@ -69,14 +49,14 @@ func (p *publishJob) follow(out *transferPrinter, st *content.Stats, now time.Ti
 	return len(names) > 0 || !p.tracker.IsReady(), out.Flush()
 }
 
-func printWaiting(out *transferPrinter, names []string) {
-	out.clear()
+func printWaiting(out *Printer, names []string) {
+	out.Clear()
 	out.Object(jsonWaiting{"WAITING", names})
-	out.Linef("%s %-9s for %s", out.Clock(), "WAITING", console.Escape(shortList(names)))
+	out.Linef("%s %-9s for %s", out.Clock(), "WAITING", console.Escape(ShortList(names)))
 }
 
 // printReport prints that a receiver has confirmed the files, or that its command has failed.
-func (p *publishJob) printReport(out *transferPrinter, r *rollout.Report) {
+func (p *Job) printReport(out *Printer, r *rollout.Report) {
 	text := r.Label + " has " + console.Escape(p.title())
 	switch {
 	case r.Type != rollout.Confirmed:
@@ -88,13 +68,13 @@ func (p *publishJob) printReport(out *transferPrinter, r *rollout.Report) {
 	case r.Command:
 		text += ", and its command has succeeded"
 	}
-	out.clear()
+	out.Clear()
 	out.Object(r)
 	out.Linef("%s %-9s %s", out.Clock(), r.Type, text)
 }
 
-// verdict prints the results, and returns an error that lists the receivers without a good one.
-func (p *publishJob) verdict(out *transferPrinter) error {
+// verdict prints the results, and returns an error that lists the receivers that did not confirm.
+func (p *Job) verdict(out *Printer) error {
 	all := p.tracker.Verdicts()
 	if len(all) == 0 {
 		return nil
@@ -105,7 +85,7 @@ func (p *publishJob) verdict(out *transferPrinter) error {
 			lines = append(lines, fmt.Sprintf("  %-7s  %s: %s", strings.ToLower(r.Type), r.Label, r.Why()))
 		}
 	}
-	out.clear()
+	out.Clear()
 	out.Object(jsonVerdicts{"RESULTS", len(lines) == 0, all})
 	if len(lines) == 0 {
 		out.Linef("%s: confirmed by %s", console.Escape(p.title()), console.Count(len(all), "device"))
@@ -117,19 +97,19 @@ func (p *publishJob) verdict(out *transferPrinter) error {
 }
 
 // checkAll is like checkDone, but also waits for expected devices and for commands.
-func (p *publishJob) checkAll(s *publicationState, st *content.Stats, out *transferPrinter) error {
+func (p *Job) checkAll(s *publicationState, st *content.Stats, out *Printer) error {
 	now := time.Now()
 	transfers := p.checkDone(s, *st, now)
 	if errors.Is(transfers, errRemoved) {
 		return transfers
 	}
 	isWaiting, err := p.follow(out, st, now)
-	if err != nil || isWaiting || p.keepRunning {
+	if err != nil || isWaiting || p.Stay {
 		return err
 	}
 	// The verdict on expected devices takes the place of that on whoever has happened to come.
-	isQuiet := !s.meeting && now.Sub(s.since) >= lookup.QuietTime+s.connectTime
-	if len(p.expect) > 0 && isQuiet {
+	isQuiet := !s.connecting && now.Sub(s.since) >= lookup.QuietTime+s.connectTime
+	if len(p.Expect) > 0 && isQuiet {
 		transfers = console.ErrEnough
 	}
 	if transfers == nil {
@@ -138,13 +118,13 @@ func (p *publishJob) checkAll(s *publicationState, st *content.Stats, out *trans
 	return cmp.Or(p.verdict(out), transfers)
 }
 
-// interrupted returns an error unless everybody had the files when the command was told to end.
-func (p *publishJob) interrupted(s *publicationState, st content.Stats, out *transferPrinter) error {
-	out.clear()
+// interrupted returns an error unless all receivers had the files when the job was canceled.
+func (p *Job) interrupted(s *publicationState, st content.Stats, out *Printer) error {
+	out.Clear()
 	_, err := p.follow(out, &st, time.Now())
 	err = cmp.Or(err, p.verdict(out))
 	isComplete := s.sent(&st) && st.Behind == 0 && s.failed() == nil && p.missing(s, &st) == nil
-	if p.keepRunning || isComplete && err == nil {
+	if p.Stay || isComplete && err == nil {
 		return err
 	}
 	return errors.Join(fmt.Errorf("stopped before everybody had %s; start it again to resume", p.title()), err)

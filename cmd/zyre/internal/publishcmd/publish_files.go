@@ -19,7 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxPublished bounds the files of one publish command.
+// maxPublished limits the number of files in a job.
 const maxPublished = 100_000
 
 // publishedFile is a file and its name for receivers.
@@ -27,16 +27,16 @@ type publishedFile struct {
 	path string
 	name string
 	size int64 // when the command started
-	// inFolder means that no argument names the file itself. It is left out if it fails.
-	inFolder bool
+	// inDir means that no argument names the file itself. It is left out if it fails.
+	inDir bool
 }
 
-// take checks the arguments, before any peer hears of the files.
-func (p *publishJob) take(args []string) error {
-	if p.wait < 0 {
-		return console.Usagef("--wait %v: must not be negative", p.wait)
+// collectFiles checks the arguments and lists the files, before anything is announced to peers.
+func (p *Job) collectFiles(args []string) error {
+	if p.Wait < 0 {
+		return console.Usagef("--wait %v: must not be negative", p.Wait)
 	}
-	name := p.as
+	name := p.As
 	switch {
 	case name != "" && len(args) > 1:
 		return console.Usagef("--as %q names one file or folder, but got %d of them", name, len(args))
@@ -68,7 +68,7 @@ func (p *publishJob) take(args []string) error {
 }
 
 // add adds a file, or the files in a folder, under name or its own name.
-func (p *publishJob) add(source, name string) error {
+func (p *Job) add(source, name string) error {
 	if name == "" {
 		whole, err := filepath.Abs(source) // "." has a name too
 		if err != nil {
@@ -90,15 +90,15 @@ func (p *publishJob) add(source, name string) error {
 		return err
 	}
 	before := len(p.files)
-	err = p.addFolder(source, name, entries)
+	err = p.addDir(source, name, entries)
 	if err == nil && len(p.files) == before {
 		err = fmt.Errorf("%s has no files to publish", source)
 	}
 	return err
 }
 
-// publish gives the files to c, and reports to w what is left out. log may be nil.
-func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
+// publish adds the files to c, and reports the omitted ones to w. log may be nil.
+func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 	defer p.left.report(w, log)
 	var kept []publishedFile
 	for _, f := range p.files {
@@ -108,7 +108,7 @@ func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) 
 		case err == nil:
 			kept = append(kept, f)
 			p.size += f.size
-		case f.inFolder && isOwnFault:
+		case f.inDir && isOwnFault:
 			p.left.addError(f.path, err)
 		case errors.Is(err, engine.ErrName):
 			return console.Usagef("publish as %q: %w", f.name, err)
@@ -124,8 +124,8 @@ func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) 
 }
 
 // publishFile publishes a file to all groups.
-func (p *publishJob) publishFile(c *content.Content, f publishedFile) error {
-	for _, group := range p.groups {
+func (p *Job) publishFile(c *content.Content, f publishedFile) error {
+	for _, group := range p.Groups {
 		if err := c.PublishTo(group, f.path, f.name); err != nil {
 			return err
 		}
@@ -133,8 +133,8 @@ func (p *publishJob) publishFile(c *content.Content, f publishedFile) error {
 	return nil
 }
 
-// explain adds to the error of a run that the rules have come to forbid one of its files.
-func (p *publishJob) explain(node *zyre.Node, err error) error {
+// explain adds to the error of a run that the roster no longer allows one of its files.
+func (p *Job) explain(node *zyre.Node, err error) error {
 	if err == nil || errors.Is(err, access.ErrDenied) {
 		return err
 	}
@@ -146,8 +146,8 @@ func (p *publishJob) explain(node *zyre.Node, err error) error {
 	return err
 }
 
-// refusalOfAll returns a refusal if the rules have come to forbid all files.
-func (p *publishJob) refusalOfAll(node *zyre.Node) (refusal error) {
+// refusalOfAll returns the denial if the roster no longer allows any of the files.
+func (p *Job) refusalOfAll(node *zyre.Node) (refusal error) {
 	for _, f := range p.files {
 		refusal = hooks.Guard(node).OwnRefusal(access.Publish, f.name)
 		if refusal == nil {
@@ -157,11 +157,11 @@ func (p *publishJob) refusalOfAll(node *zyre.Node) (refusal error) {
 	return refusal
 }
 
-// checkRules is like refusalOfAll. With --stay, it only corrects a roster that was out of date at
-// the start: later rules may change again.
-func (p *publishJob) checkRules(node *zyre.Node, s *publicationState) error {
+// checkRules is like refusalOfAll. With --stay, it only checks once the roster is up to date,
+// because later rules may change again.
+func (p *Job) checkRules(node *zyre.Node, s *publicationState) error {
 	guard := hooks.Guard(node)
-	if guard == nil || p.keepRunning && s.settled {
+	if guard == nil || p.Stay && s.settled {
 		return nil
 	}
 	select {
@@ -173,13 +173,14 @@ func (p *publishJob) checkRules(node *zyre.Node, s *publicationState) error {
 	}
 }
 
-// filesPerCheck is how many files one call of checkPresent looks at.
+// filesPerCheck is how many files one call of checkPresent examines.
 const filesPerCheck = 20
 
 var errRemoved = errors.New("has been removed while it was published")
 
-// checkPresent returns errRemoved if a file has been removed. It looks at the files in turn.
-func (p *publishJob) checkPresent(s *publicationState) error {
+// checkPresent returns errRemoved if a file has been removed. Successive calls examine all files in
+// turn.
+func (p *Job) checkPresent(s *publicationState) error {
 	for range min(len(p.files), filesPerCheck) {
 		f := p.files[s.checked%len(p.files)]
 		s.checked++
@@ -191,30 +192,12 @@ func (p *publishJob) checkPresent(s *publicationState) error {
 }
 
 // count returns how many files are published: each file counts once for each group.
-func (p *publishJob) count() int { return len(p.files) * len(p.groups) }
+func (p *Job) count() int { return len(p.files) * len(p.Groups) }
 
 // title names the file, or says how many there are.
-func (p *publishJob) title() string {
+func (p *Job) title() string {
 	if len(p.files) == 1 {
 		return p.files[0].name
 	}
 	return fmt.Sprintf("%d files", len(p.files))
-}
-
-// Publishable returns the size of a file, or an error if it cannot be published.
-func Publishable(file string) (size int64, err error) {
-	info, err := os.Stat(file)
-	switch {
-	case file == "":
-		return 0, errors.New("the name of the file is empty")
-	case errors.Is(err, fs.ErrNotExist):
-		return 0, fmt.Errorf("%s: there is no such file", file)
-	case err != nil:
-		return 0, err
-	case info.IsDir():
-		return 0, fmt.Errorf("%s is a folder: want a file", file)
-	case !info.Mode().IsRegular():
-		return 0, fmt.Errorf("%s is not a regular file", file)
-	}
-	return info.Size(), nil
 }

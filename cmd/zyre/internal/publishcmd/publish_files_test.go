@@ -3,12 +3,12 @@ package publishcmd
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
 // pictures returns a folder with pictures, and with other files that programs have left there.
@@ -27,34 +27,6 @@ func pictures(t *testing.T) (dir string) {
 	return dir
 }
 
-func TestPublishNames(t *testing.T) {
-	dir := pictures(t)
-	t.Chdir(dir)
-	for _, c := range []struct {
-		args []string
-		as   string
-		want []string
-	}{
-		{[]string{"a.jpg", "b.jpg"}, "", []string{"a.jpg", "b.jpg"}},
-		{[]string{"a.jpg", "best.jpg"}, "", []string{"best.jpg"}},
-		{[]string{"a.jpg"}, "best.jpg", []string{"best.jpg"}},
-		{[]string{"a.jpg", "b.jpg", "2026"}, "", []string{"a.jpg", "b.jpg", "2026/c.jpg"}},
-		{[]string{"a.jpg", "2026/"}, "", []string{"a.jpg", "2026/c.jpg"}},
-		{[]string{"."}, "", []string{"pictures/2026/c.jpg", "pictures/a.jpg", "pictures/b.jpg"}},
-		{[]string{dir}, "mine/all", []string{"mine/all/2026/c.jpg", "mine/all/a.jpg", "mine/all/b.jpg"}},
-	} {
-		p := publishJob{as: c.as}
-		err := p.take(c.args)
-		var names []string
-		for _, f := range p.files {
-			names = append(names, f.name)
-		}
-		if err != nil || !slices.Equal(names, c.want) {
-			t.Errorf("%q as %q: %q, %v; want %q", c.args, c.as, names, err, c.want)
-		}
-	}
-}
-
 func TestPublishSeveralFiles(t *testing.T) {
 	t.Parallel()
 	port, in := clitest.Port(t), t.TempDir()
@@ -65,6 +37,6 @@ func TestPublishSeveralFiles(t *testing.T) {
 		t.Fatalf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
 	}
 	for _, name := range []string{"a.jpg", "b.jpg", "2026/c.jpg"} {
-		becomes(t, filepath.Join(in, name), name)
+		testfiles.Await(t, filepath.Join(in, name), name)
 	}
 }

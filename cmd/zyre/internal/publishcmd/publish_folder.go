@@ -12,9 +12,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// addFolder adds the files in a folder and below it. name is that of the folder at the receivers.
-func (p *publishJob) addFolder(dir, name string, entries []fs.DirEntry) error {
-	if p.keepRunning {
+// addDir adds the files in a directory and its subdirectories. name is its name at the receivers.
+func (p *Job) addDir(dir, name string, entries []fs.DirEntry) error {
+	if p.Stay {
 		p.added.add(dir, entries)
 	}
 	for _, entry := range entries {
@@ -25,8 +25,8 @@ func (p *publishJob) addFolder(dir, name string, entries []fs.DirEntry) error {
 	return nil
 }
 
-// addEntry adds one entry of a folder, or records why it is left out.
-func (p *publishJob) addEntry(at, name string, entry fs.DirEntry) error {
+// addEntry adds one entry of a directory, or records why it is omitted.
+func (p *Job) addEntry(at, name string, entry fs.DirEntry) error {
 	shown := at
 	if entry.IsDir() {
 		shown += string(filepath.Separator)
@@ -41,9 +41,9 @@ func (p *publishJob) addEntry(at, name string, entry fs.DirEntry) error {
 		if err != nil {
 			p.left.addError(shown, err)
 		} else if len(entries) == 0 {
-			p.left.add(emptyFolder, shown, nil)
+			p.left.add(emptyDir, shown, nil)
 		}
-		return p.addFolder(at, name, entries)
+		return p.addDir(at, name, entries)
 	default:
 		p.addFile(at, name, entry)
 	}
@@ -53,8 +53,8 @@ func (p *publishJob) addEntry(at, name string, entry fs.DirEntry) error {
 	return nil
 }
 
-// addFile adds an entry of a folder if it is a regular file, or a link to one.
-func (p *publishJob) addFile(at, name string, entry fs.DirEntry) {
+// addFile adds an entry of a directory if it is a regular file, or a link to one.
+func (p *Job) addFile(at, name string, entry fs.DirEntry) {
 	info, err := os.Stat(at)
 	isLink := entry.Type()&fs.ModeSymlink != 0
 	switch {
@@ -63,10 +63,10 @@ func (p *publishJob) addFile(at, name string, entry fs.DirEntry) {
 	case err != nil:
 		p.left.addError(at, err)
 	case info.IsDir():
-		p.left.add(folderLink, at, nil)
+		p.left.add(dirLink, at, nil)
 	case !info.Mode().IsRegular():
 		p.left.add(specialFile, at, nil)
 	default:
-		p.files = append(p.files, publishedFile{path: at, name: name, size: info.Size(), inFolder: true})
+		p.files = append(p.files, publishedFile{path: at, name: name, size: info.Size(), inDir: true})
 	}
 }

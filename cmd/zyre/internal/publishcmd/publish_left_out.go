@@ -20,10 +20,10 @@ type reason int
 const (
 	hiddenName reason = iota
 	backupName
-	folderLink
+	dirLink
 	brokenLink
 	specialFile
-	emptyFolder
+	emptyDir
 	badName
 	unreadable
 	denied
@@ -33,10 +33,10 @@ const (
 var reasonTexts = [reasonCount]string{
 	hiddenName:  "hidden",
 	backupName:  "backup or temporary file",
-	folderLink:  "link to a folder",
+	dirLink:     "link to a folder",
 	brokenLink:  "link that leads nowhere",
 	specialFile: "device, pipe or socket",
-	emptyFolder: "empty folder",
+	emptyDir:    "empty folder",
 	badName:     "name that cannot travel",
 	unreadable:  "unreadable",
 	denied:      "not allowed by the roster",
@@ -45,21 +45,21 @@ var reasonTexts = [reasonCount]string{
 // maxNamed is how many paths of each reason are printed. The log has all of them.
 const maxNamed = 10
 
-// An omission is a file or a folder that is not published.
+// An omission is a file or directory that is not published.
 type omission struct {
 	path string // ends in a separator for a folder
 	err  error  // nil if the reason says it all
 }
 
-// leftOut has what is in the published folders, and is not published.
-type leftOut [reasonCount][]omission
+// omissions lists, by reason, the entries of the published directories that are not published.
+type omissions [reasonCount][]omission
 
-func (l *leftOut) add(why reason, path string, err error) {
+func (l *omissions) add(why reason, path string, err error) {
 	l[why] = append(l[why], omission{path, err})
 }
 
 // addError adds a path that has failed with err.
-func (l *leftOut) addError(path string, err error) {
+func (l *omissions) addError(path string, err error) {
 	if errors.Is(err, engine.ErrName) {
 		l.add(badName, path, err)
 		return
@@ -74,7 +74,7 @@ func (l *leftOut) addError(path string, err error) {
 	l.add(unreadable, path, err)
 }
 
-func (l *leftOut) count() (sum int) {
+func (l *omissions) count() (sum int) {
 	for _, all := range l {
 		sum += len(all)
 	}
@@ -82,7 +82,7 @@ func (l *leftOut) count() (sum int) {
 }
 
 // report prints the number and the first paths for each reason. log may be nil.
-func (l *leftOut) report(w io.Writer, log *slog.Logger) {
+func (l *omissions) report(w io.Writer, log *slog.Logger) {
 	for why, all := range l {
 		if len(all) == 0 {
 			continue
@@ -109,8 +109,8 @@ func (o omission) String() string {
 	return o.path + ": " + console.WithoutPackages(o.err.Error())
 }
 
-// failure returns an error if something was left out that the user expects to be sent.
-func (l *leftOut) failure() error {
+// failure returns an error if something was omitted that the user expects to be sent.
+func (l *omissions) failure() error {
 	n := len(l[badName]) + len(l[unreadable])
 	if n == 0 {
 		return l.refusal()
@@ -120,7 +120,7 @@ func (l *leftOut) failure() error {
 }
 
 // refusal returns an error if the rules of the roster have kept files from being sent.
-func (l *leftOut) refusal() error {
+func (l *omissions) refusal() error {
 	if len(l[denied]) == 0 {
 		return nil
 	}

@@ -3,14 +3,13 @@ package publishcmd
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
 // missing returns an error if the receivers have left before any of them had some file.
-func (p *publishJob) missing(s *publicationState, st *content.Stats) error {
+func (p *Job) missing(s *publicationState, st *content.Stats) error {
 	var names []string
 	for _, f := range p.files {
 		if s.has[f.name] == nil {
@@ -27,17 +26,9 @@ func (p *publishJob) missing(s *publicationState, st *content.Stats) error {
 	if unnamed >= needed || !hasBegun {
 		return nil
 	}
-	list := shortList(slices.Concat(s.failed(), names))
+	list := ShortList(slices.Concat(s.failed(), names))
 	if unnamed > 0 {
 		list = "some of " + list
 	}
 	return fmt.Errorf("the receivers have left or become unreachable, and nobody got %s; start it again to resume", list)
-}
-
-// shortList joins the first maxNamed names, and counts the others.
-func shortList(names []string) string {
-	if len(names) <= maxNamed {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNamed], ", "), len(names)-maxNamed)
 }

@@ -15,19 +15,19 @@ import (
 
 // guard runs work, and ends it if MTU black holes keep breaking the sessions with all receivers.
 // That happens when the offers of many files fill a packet.
-func (p *publishJob) guard(ctx context.Context, mtu *pathmtu.Watch, node *zyre.Node, work func(context.Context) error) error {
+func (p *Job) guard(ctx context.Context, mtu *pathmtu.Watch, node *zyre.Node, work func(context.Context) error) error {
 	receivers := func() []zyre.Peer {
 		peers := node.PeersByGroup(rollout.OffersGroup)
-		if p.to == "" {
+		if p.To == "" {
 			return peers
 		}
 		return slices.DeleteFunc(peers, func(peer zyre.Peer) bool {
-			_, err := lookup.FindNode(node, []zyre.Peer{peer}, p.to)
+			_, err := lookup.FindNode(node, []zyre.Peer{peer}, p.To)
 			return err != nil
 		})
 	}
 	p.stall = mtu.NewStall(receivers)
-	if p.keepRunning {
+	if p.Stay {
 		return work(ctx)
 	}
 	return mtu.Guard(ctx, receivers, work)
@@ -35,14 +35,14 @@ func (p *publishJob) guard(ctx context.Context, mtu *pathmtu.Watch, node *zyre.N
 
 // checkStall returns an error if MTU black holes block all receivers that still lack files, and
 // there is nothing else to wait for.
-func (p *publishJob) checkStall(st *content.Stats, out *transferPrinter) error {
+func (p *Job) checkStall(st *content.Stats, out *Printer) error {
 	hole := p.stall.Check(st)
-	if hole == nil || p.keepRunning {
+	if hole == nil || p.Stay {
 		return nil
 	}
 	if othersAreWorking := len(p.tracker.Waiting(time.Now())) > st.Behind; othersAreWorking {
 		return nil
 	}
-	out.clear()
+	out.Clear()
 	return errors.Join(hole, p.verdict(out))
 }

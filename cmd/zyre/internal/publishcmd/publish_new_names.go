@@ -15,22 +15,23 @@ import (
 )
 
 const (
-	// foldersPerLook is how many folders are looked at in one restCheckInterval.
-	foldersPerLook = 50
-	// timeGrain is how long a folder may change without getting another time.
-	timeGrain = 2 * time.Second
+	// dirsPerCheck is how many directories are examined per idleCheckInterval.
+	dirsPerCheck = 50
+	// mtimeResolution is how long a directory may change without getting a new modification time.
+	mtimeResolution = 2 * time.Second
 )
 
-// newNames says once that a published folder has got a name which --stay does not follow.
+// newNames warns once when a file is added to a published directory, because --stay does not
+// publish it.
 type newNames struct {
-	to      io.Writer
-	folders []knownFolder // empty once it has been said
-	next    int           // the folder whose turn it is
-	last    time.Time     // of the last look
+	to   io.Writer
+	dirs []knownDir // empty once it has been said
+	next int        // the folder whose turn it is
+	last time.Time  // of the last look
 }
 
-// A knownFolder is a folder as it was at the start.
-type knownFolder struct {
+// knownDir is a directory as it was when the job started.
+type knownDir struct {
 	path    string
 	names   []string  // sorted
 	checked time.Time // its modification time when it had no other names
@@ -38,27 +39,27 @@ type knownFolder struct {
 
 // add remembers a folder with its sorted entries.
 func (n *newNames) add(dir string, entries []fs.DirEntry) {
-	f := knownFolder{path: dir}
+	f := knownDir{path: dir}
 	for _, entry := range entries {
 		f.names = append(f.names, entry.Name())
 	}
-	n.folders = append(n.folders, f)
+	n.dirs = append(n.dirs, f)
 }
 
-// look checks the next folders, unless it has just done so.
-func (n *newNames) look(now time.Time, out *transferPrinter) {
-	if now.Sub(n.last) < restCheckInterval {
+// check examines the next few directories, at most once per idleCheckInterval.
+func (n *newNames) check(now time.Time, out *Printer) {
+	if now.Sub(n.last) < idleCheckInterval {
 		return
 	}
 	n.last = now
-	for range min(len(n.folders), foldersPerLook) {
-		path := n.folders[n.next].firstNew(now)
-		n.next = (n.next + 1) % len(n.folders)
+	for range min(len(n.dirs), dirsPerCheck) {
+		path := n.dirs[n.next].firstNew(now)
+		n.next = (n.next + 1) % len(n.dirs)
 		if path == "" {
 			continue
 		}
-		n.folders = nil
-		out.clear()
+		n.dirs = nil
+		out.Clear()
 		_ = out.Flush() // the error sticks to the printer
 		const text = "%s is left out, like all new names: --stay follows the files that were there at its start. " +
 			"Start it again, or serve the whole folder with zyre filemq server.\n"
@@ -68,12 +69,12 @@ func (n *newNames) look(now time.Time, out *transferPrinter) {
 }
 
 // firstNew returns the path of a new entry that another start would consider, or "".
-func (f *knownFolder) firstNew(now time.Time) string {
+func (f *knownDir) firstNew(now time.Time) string {
 	info, err := os.Stat(f.path)
 	if err != nil || info.ModTime().Equal(f.checked) {
 		return ""
 	}
-	if now.Sub(info.ModTime()).Abs() > timeGrain {
+	if now.Sub(info.ModTime()).Abs() > mtimeResolution {
 		f.checked = info.ModTime()
 	}
 	entries, _ := os.ReadDir(f.path) // what cannot be read has no names to report

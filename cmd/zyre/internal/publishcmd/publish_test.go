@@ -5,15 +5,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
-	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
 // receiver starts "receive --json" and waits until it is ready.
@@ -63,20 +59,10 @@ func TestPublishAgainWhatWasJustRemoved(t *testing.T) {
 		if code != cli.ExitOK || !strings.Contains(stdout, "plan: sent once, nobody had it already") {
 			t.Fatalf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
 		}
-		becomes(t, filepath.Join(in, "plan"), "north")
+		testfiles.Await(t, filepath.Join(in, "plan"), "north")
 		if err := os.Remove(filepath.Join(in, "plan")); err != nil {
 			t.Fatal(err)
 		}
-	}
-}
-
-func TestDeletionIsNotSentAsAnEmptyFile(t *testing.T) {
-	ev := content.Event{Kind: content.Sent, Name: "bob", File: filemq.Entry{Path: "plan", Deleted: true}}
-	if line := TransferLine(&ev); line != "plan deleted" {
-		t.Errorf("%q", line)
-	}
-	if j := JSONTransferOf(&ev); !j.Deleted || j.Size != nil {
-		t.Errorf("%+v", j)
 	}
 }
 
@@ -206,7 +192,7 @@ func TestPublishNeedsNoTemporaryFolder(t *testing.T) {
 	if code != cli.ExitOK {
 		t.Fatalf("exit code %d, stderr %q", code, stderr)
 	}
-	becomes(t, filepath.Join(in, "plan"), "north")
+	testfiles.Await(t, filepath.Join(in, "plan"), "north")
 }
 
 func TestReceiveRefuses(t *testing.T) {
@@ -242,47 +228,5 @@ func TestReceiveInAFolderThatCannotBeWritten(t *testing.T) {
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), "receive", dir, "--for", "1s")...)
 	if code != cli.ExitFailure || !strings.Contains(stderr, "inbox") {
 		t.Errorf("exit code %d, stderr %q", code, stderr)
-	}
-}
-
-func TestPublicationLooks(t *testing.T) {
-	p := publishJob{files: []publishedFile{{path: clitest.WriteFile(t, "f", "x"), name: "f"}}, groups: []string{""}, wait: 3 * time.Second}
-	s := publicationState{}
-	at := time.Unix(0, 0)
-	look := func(after time.Duration, st content.Stats) error {
-		at = at.Add(after)
-		return p.checkDone(&s, st, at)
-	}
-	for i, step := range []struct {
-		after time.Duration
-		st    content.Stats
-		ends  string
-	}{
-		{0, content.Stats{}, ""},
-		{time.Minute, content.Stats{}, ""}, // it is read
-		{0, content.Stats{Files: 1}, ""},
-		{2 * time.Second, content.Stats{Files: 1, Clients: 1, Behind: 1}, ""},
-		{time.Minute, content.Stats{Files: 1, Clients: 1, Behind: 1}, ""},
-		{0, content.Stats{Files: 1, Clients: 1, Sent: 1}, ""},
-		{lookup.QuietTime / 2, content.Stats{Files: 1, Clients: 2, Behind: 1, Sent: 1}, ""},
-		{time.Second, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, ""},
-		{lookup.QuietTime, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, console.ErrEnough.Error()},
-		{0, content.Stats{Files: 1}, ""},
-		{2 * time.Second, content.Stats{Files: 1}, ""},
-		{time.Second, content.Stats{Files: 1}, "waited 3s: nobody receives files here; is there a zyre receive?"},
-	} {
-		got := ""
-		if err := look(step.after, step.st); err != nil {
-			got = err.Error()
-		}
-		if got != step.ends {
-			t.Errorf("step %d: %q, want %q", i, got, step.ends)
-		}
-	}
-	if err := os.Remove(p.files[0].path); err != nil {
-		t.Fatal(err)
-	}
-	if err := look(0, content.Stats{}); err == nil || !strings.Contains(err.Error(), "has been removed") {
-		t.Errorf("%v", err)
 	}
 }

@@ -12,86 +12,80 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/spf13/cobra"
-
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// forever is the patience without --wait. Its multiples do not overflow.
-const forever = math.MaxInt64 / 4
+// Forever is the Options.ToTimeout that never expires. Small multiples of it do not overflow.
+const Forever = math.MaxInt64 / 4
 
-// direct sends the files of a publishJob to one peer. Each file is offered in a letter, which
-// is settled when the peer has it.
+// direct sends the files of a Job to one peer. Each file is offered in a letter, which is
+// acknowledged when the peer has the file.
 type direct struct {
-	*publishJob
-	node    *zyre.Node
-	content *content.Content
-	box     *letters.Box
-	out     *transferPrinter // of run alone
-	lines   chan func()      // print to out
-	results rollout.One
-	log     *slog.Logger
-	last    zyre.ID                   // the peer that got the last offers
-	key     atomic.Pointer[curve.Key] // of that peer, which alone may fetch the files
-	proved  atomic.Bool               // the roster or the keyring has had the name in --to
+	*Job
+	node          *zyre.Node
+	content       *content.Content
+	box           *letters.Box
+	out           *Printer    // of run alone
+	lines         chan func() // print to out
+	results       rollout.One
+	log           *slog.Logger
+	last          zyre.ID                   // the peer that got the last offers
+	key           atomic.Pointer[curve.Key] // of that peer, which alone may fetch the files
+	authenticated atomic.Bool               // the roster or the keyring has had the name in --to
 }
 
-// runTo sends the files to the peer that --to names.
-func (p *publishJob) runTo(cmd *cobra.Command, flags *cli.MeshFlags) error {
-	for {
-		err := p.runToOnce(cmd, flags)
-		if !errors.Is(err, letters.ErrInUse) { // otherwise two commands have found the same box
-			return err
-		}
-	}
+// Outbox is the database in which RunTo queues its offers.
+type Outbox struct {
+	path string
+	// NodeID is the ID that the node should have, so that receivers recognize a restarted command.
+	NodeID zyre.ID
 }
 
-func (p *publishJob) runToOnce(cmd *cobra.Command, flags *cli.MeshFlags) error {
-	log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
-	if err != nil {
-		return err
-	}
-	log = cmp.Or(log, slog.New(slog.DiscardHandler))
+// FindOutbox returns an outbox in the user's configuration directory that no other process uses.
+func FindOutbox() (Outbox, error) {
 	path, err := freeBox()
 	if err != nil {
-		return fmt.Errorf("--to: no file for its letters: %w; set XDG_CONFIG_HOME or HOME to a writable folder", err)
+		return Outbox{}, fmt.Errorf("--to: no file for its letters: %w; set XDG_CONFIG_HOME or HOME to a writable folder", err)
 	}
-	if flags.ID, err = letters.NodeID(path); err != nil {
+	id, err := letters.NodeID(path)
+	return Outbox{path: path, NodeID: id}, err
+}
+
+// RunTo sends the files only to the peer Options.To, and returns when that peer has them. The error
+// matches letters.ErrInUse if another process has opened the outbox first.
+func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pathmtu.Watch, out *Printer) error {
+	log := cmp.Or(p.Logger, slog.New(slog.DiscardHandler))
+	boxLog := log
+	if m.Node().ID() != outbox.NodeID {
+		boxLog = slog.New(slog.DiscardHandler) // the box would warn about --id-file, but it receives no letters
+	}
+	box, err := letters.Open(m, outbox.path, letters.Options{Logger: boxLog})
+	if err != nil {
 		return err
 	}
-	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-		boxLog := log
-		if m.Node().ID() != flags.ID {
-			boxLog = slog.New(slog.DiscardHandler) // the box would warn of --id-file, but it gets no letters
-		}
-		box, err := letters.Open(m, path, letters.Options{Logger: boxLog})
-		if err != nil {
+	opt := content.Options{Quiet: -1, Unlisted: true, Logger: log}
+	d := &direct{Job: p, node: m.Node(), box: box, out: out, log: log}
+	d.lines = make(chan func())
+	d.results = rollout.NewOne(m)
+	d.authenticated.Store(hooks.Guard(d.node).Policy().IsProved(p.To))
+	hooks.Of(&opt).ServeOnly = d.isReceiver
+	err = WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		if err := p.publish(c, p.Stderr, log); err != nil {
 			return err
 		}
-		opt := content.Options{Quiet: -1, Unlisted: true, Logger: log}
-		d := &direct{publishJob: p, node: m.Node(), box: box, out: newTransferPrinter(out, cmd.OutOrStdout()), log: log}
-		d.lines = make(chan func())
-		d.results = rollout.NewOne(m)
-		d.proved.Store(hooks.Guard(d.node).Policy().IsProved(p.to))
-		hooks.Of(&opt).ServeOnly = d.isReceiver
-		err = withContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-			if err := p.publish(c, cmd.ErrOrStderr(), log); err != nil {
-				return err
-			}
-			d.content = c
-			return p.guard(ctx, flags.MTU(), d.node, func(ctx context.Context) error { return d.run(ctx, events) })
-		})
-		return errors.Join(err, lifecycle.CloseInTime(box))
+		d.content = c
+		return p.guard(ctx, mtu, d.node, func(ctx context.Context) error { return d.run(ctx, events) })
 	})
+	return errors.Join(err, lifecycle.CloseInTime(box))
 }
 
 // freeBox returns a file for letters that no other program uses. A command that is started
@@ -115,7 +109,7 @@ func freeBox() (string, error) {
 
 // run returns when the peer has all files, or refuses one.
 func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
-	d.out.Linef("%s %-9s %s waits for %s", d.out.Clock(), "READY", console.Escape(d.title()), console.Escape(d.to))
+	d.out.Linef("%s %-9s %s waits for %s", d.out.Clock(), "READY", console.Escape(d.title()), console.Escape(d.To))
 	if err := d.out.Flush(); err != nil {
 		return err
 	}
@@ -130,7 +124,7 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			peer, again, err = d.send(ctx)
 		}
 		if err != nil && ctx.Err() != nil {
-			err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s had %s; start it again to resume", d.to, d.title()))
+			err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s had %s; start it again to resume", d.To, d.title()))
 		}
 		ended <- err
 	}()
@@ -139,7 +133,7 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 	for {
 		select {
 		case ev := <-events:
-			if err := d.out.event(&ev); err != nil {
+			if err := d.out.PrintEvent(&ev); err != nil {
 				return err
 			}
 		case lines := <-d.lines:
@@ -159,12 +153,12 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			}
 			if st.Behind > 0 {
 				have := min(d.size, int64(st.SentBytes+st.HadBytes))
-				if err := d.out.progress(d.title(), have, d.size, d.json("PROGRESS", &st)); err != nil {
+				if err := d.out.Progress(d.title(), have, d.size, d.json("PROGRESS", &st)); err != nil {
 					return err
 				}
 			}
 		case err := <-ended:
-			d.out.clear()
+			d.out.Clear()
 			if err != nil {
 				return cmp.Or(blocked, err)
 			}
@@ -217,7 +211,7 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	defer cancel()
 	go func() {
 		_ = d.node.WaitFor(here, func() bool { return d.isGone(&peer) })
-		time.AfterFunc(answerTime, cancel) // its last answer may still have to be written down
+		time.AfterFunc(AnswerTimeout, cancel) // its last answer may still have to be written down
 	}()
 	for i, key := range keys {
 		_, refused := d.box.Answer(here, key)
@@ -252,19 +246,6 @@ func (d *direct) cancelLetters(ctx context.Context) error {
 		if err := d.box.Cancel(ctx, l.Key); err != nil && !errors.Is(err, letters.ErrSettled) {
 			return err
 		}
-	}
-	return nil
-}
-
-// checkTo returns an error if --to does not go with the other flags, and sets how long it
-// waits: without --wait, for as long as it takes.
-func (p *publishJob) checkTo(cmd *cobra.Command, groups []string) error {
-	if p.keepRunning || len(groups) > 0 {
-		return console.Usagef("--to sends to one peer, and ends when that has the files: it does not go with --stay and --group")
-	}
-	p.patience = forever
-	if cmd.Flags().Changed("wait") {
-		p.patience = p.wait
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// keyOf returns the key that a peer has proved, or zero without security.
+// keyOf returns the authenticated key of a peer, or zero without security.
 func (d *direct) keyOf(p *zyre.Peer) curve.Key { return console.KeyOf(d.node, p.Headers) }
 
 // isReceiver reports whether the last offers were for the peer with that key.
@@ -28,28 +28,28 @@ func (d *direct) isReceiver(key curve.Key) bool {
 // hasItsID reports whether no other key has taken the ID of a peer.
 func (d *direct) hasItsID(p *zyre.Peer) bool { return hooks.Guard(d.node).Key(p.ID) == d.keyOf(p) }
 
-// member returns the proved name of a peer, or "".
+// member returns the authenticated name of a peer, or "".
 func (d *direct) member(p *zyre.Peer) string {
 	m, _ := hooks.Guard(d.node).Policy().Member(d.keyOf(p))
 	return m.Name
 }
 
-// label returns a peer as text, by its proved name if it has one.
+// label returns a peer as text, with its authenticated name if it has one.
 func (d *direct) label(p *zyre.Peer) string {
 	return console.NameWithID(cmp.Or(d.member(p), p.Name), p.ID)
 }
 
-// find returns the one of these peers that --to means. A name does not become a mere claim when
-// its key is taken off the list.
+// find returns the peer that --to refers to. Once the name has been that of a listed key, it never
+// matches an unauthenticated peer, even if the key is revoked.
 func (d *direct) find(peers []zyre.Peer) (zyre.Peer, error) {
 	policy := hooks.Guard(d.node).Policy()
 	switch {
-	case policy.IsProved(d.to):
-		d.proved.Store(true)
-	case d.proved.Load():
-		return zyre.Peer{}, fmt.Errorf("%q is no longer the name of a listed key", d.to)
+	case policy.IsProved(d.To):
+		d.authenticated.Store(true)
+	case d.authenticated.Load():
+		return zyre.Peer{}, fmt.Errorf("%q is no longer the name of a listed key", d.To)
 	}
-	return lookup.FindNode(d.node, peers, d.to)
+	return lookup.FindNode(d.node, peers, d.To)
 }
 
 // meant reports whether --to can mean one of these peers.
@@ -72,12 +72,12 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 	defer cancel()
 	warner.Go(func() { d.warnOfNamesake(ctx) })
 	for {
-		err := lookup.AwaitFirst(ctx, d.node, d.patience, d.receives)
+		err := lookup.AwaitFirst(ctx, d.node, d.ToTimeout, d.receives)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return zyre.Peer{}, err
 		}
-		if !d.receives() && d.patience != forever {
-			return zyre.Peer{}, fmt.Errorf("waited %v: %w", d.patience, d.whyNobody())
+		if !d.receives() && d.ToTimeout != Forever {
+			return zyre.Peer{}, fmt.Errorf("waited %v: %w", d.ToTimeout, d.whyNobody())
 		}
 		// A second receiver may have the same name, and the first one may leave meanwhile.
 		if err := lifecycle.Pause(ctx, lookup.QuietTime); err != nil {
@@ -93,7 +93,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 func (d *direct) whyNobody() error {
 	peers := d.node.Peers()
 	if d.meant(peers) {
-		return fmt.Errorf("%s is here, but does not receive: start zyre receive there", console.Escape(d.to))
+		return fmt.Errorf("%s is here, but does not receive: start zyre receive there", console.Escape(d.To))
 	}
 	_, err := d.find(peers)
 	return err
@@ -105,8 +105,8 @@ func (d *direct) warnOfNamesake(ctx context.Context) {
 		return
 	}
 	// A receiver meets its peers a moment before it offers its service.
-	if lifecycle.Pause(ctx, answerTime) == nil && !d.receives() {
-		d.log.Warn("the peer is here, but does not receive yet: start zyre receive there", "peer", d.to)
+	if lifecycle.Pause(ctx, AnswerTimeout) == nil && !d.receives() {
+		d.log.Warn("the peer is here, but does not receive yet: start zyre receive there", "peer", d.To)
 	}
 }
 
@@ -119,15 +119,15 @@ func (d *direct) isGone(receiver *zyre.Peer) bool {
 	return !slices.Contains(peer.Groups, rollout.OffersGroup) && d.receives()
 }
 
-// awaitCommand waits for the command of a receiver that has the files. It reports again if the
-// receiver has not told all results, for example because it restarts.
+// awaitCommand waits for the command of a receiver that has the files. again is true if the
+// receiver has not reported all results, for example because it restarted.
 func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) (again bool, err error) {
 	name := cmp.Or(d.member(peer), peer.Name)
 	d.show(ctx, func() { printWaiting(d.out, []string{name}) })
 	reports, err := d.results.Await(here, d.content, peer)
 	if err != nil {
 		d.log.Info("the receiver has not told the result of its command", "peer", name, "error", err)
-		err := lifecycle.Pause(ctx, answerTime)
+		err := lifecycle.Pause(ctx, AnswerTimeout)
 		return err == nil, err
 	}
 	for _, r := range reports {

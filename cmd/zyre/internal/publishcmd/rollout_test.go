@@ -167,13 +167,13 @@ func newEarlierReceive() *cobra.Command {
 	cmd := &cobra.Command{Use: "receive", RunE: func(cmd *cobra.Command, args []string) error {
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			opt := content.Options{Inbox: args[0], Room: dirstore.Room{File: 10}}
-			return withContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+			return WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 				end, err := TakeOffers(m, c)
 				if err != nil {
 					return err
 				}
 				defer end()
-				return new(receiveOptions).run(ctx, events, newTransferPrinter(out, io.Discard))
+				return NewPrinter(out, io.Discard).Follow(ctx, events)
 			})
 		})
 	}}

@@ -19,8 +19,8 @@ import (
 // receiptsName is the file in DST with the digests of what was copied. Its receipts have no sender.
 const receiptsName = ".filemq/receipts"
 
-// A trackedCopy is the folder DST of "track". A copy that a user has changed is never lost: it
-// stays if SRC deletes the file, and gets another name if SRC replaces it.
+// A trackedCopy is the destination directory. A copy that the user has modified is never lost: it
+// is kept if the source file is deleted, and renamed if the source file is replaced.
 type trackedCopy struct {
 	*dirstore.Store
 	receipts *fileguard.Receipts
@@ -87,7 +87,7 @@ func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source, dir string) 
 		}
 	}
 	if len(orphans) > 0 {
-		c.log.Warn("copies stay although the source lacks them, because it has no record of their deletion", "files", shortList(orphans))
+		c.log.Warn("copies stay although the source lacks them, because it has no record of their deletion", "files", ShortList(orphans))
 	}
 	return nil
 }

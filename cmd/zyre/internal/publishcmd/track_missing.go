@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// failedCopies has the names of the files whose last transfer has failed.
+// failedCopies is the set of files whose last transfer has failed.
 type failedCopies struct{ names sync.Map }
 
 func (f *failedCopies) note(ev *filemq.Event) {
@@ -27,10 +27,10 @@ func (f *failedCopies) note(ev *filemq.Event) {
 	}
 }
 
-// missing returns an error that names what DST lacks because it has failed, is unreadable, or has
-// a name that cannot travel. Files that are merely on their way do not count.
-func (t *trackOptions) missing(ctx context.Context, failed *failedCopies, src, dst filemq.Source) error {
-	root, err := realPath(t.src)
+// missing returns an error that lists the files that Dest lacks because they have failed, are
+// unreadable, or have an unsupported name. Files that are still being copied do not count.
+func (t *Mirror) missing(ctx context.Context, failed *failedCopies, src, dst filemq.Source) error {
+	root, err := realPath(t.Source)
 	if err != nil {
 		return err
 	}
@@ -49,13 +49,13 @@ func (t *trackOptions) missing(ctx context.Context, failed *failedCopies, src, d
 		case entry.IsDir() && entry.Name() == filepath.Dir(receiptsName):
 			return fs.SkipDir
 		case !entry.Type().IsRegular():
-		case engine.CheckName(name) != nil, hasFailed && !isSame(ctx, name, src, dst), isUnread(path, filepath.Join(t.dst, rel)):
+		case engine.CheckName(name) != nil, hasFailed && !isSame(ctx, name, src, dst), isUnread(path, filepath.Join(t.Dest, rel)):
 			names = append(names, console.Escape(name))
 		}
 		return ctx.Err()
 	})
 	if len(names) > 0 {
-		return fmt.Errorf("%d not copied to %s: %s; the FAILED lines and the warnings say why", len(names), t.dst, shortList(names))
+		return fmt.Errorf("%d not copied to %s: %s; the FAILED lines and the warnings say why", len(names), t.Dest, ShortList(names))
 	}
 	if ctx.Err() != nil {
 		return nil // an interruption is no failure

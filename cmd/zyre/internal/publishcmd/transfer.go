@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"strings"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/content"
@@ -16,28 +14,29 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// TransferEvents is the queue from content to the printer.
-type TransferEvents struct {
+// Queue passes events from the callbacks of a content.Content to the goroutine that prints them.
+type Queue struct {
 	Events chan content.Event
 	Ended  chan struct{}
 }
 
-// NewTransferEvents returns a queue for the events of one node.
-func NewTransferEvents() *TransferEvents {
-	return &TransferEvents{make(chan content.Event, 64), make(chan struct{})}
+// NewQueue returns an empty queue. Close Ended when nothing receives from Events anymore.
+func NewQueue() *Queue {
+	return &Queue{make(chan content.Event, 64), make(chan struct{})}
 }
 
-// Notify waits until the event is taken, or the printer has ended.
-func (t *TransferEvents) Notify(ev content.Event) {
+// Notify blocks until the event is queued or Ended is closed.
+func (t *Queue) Notify(ev content.Event) {
 	select {
 	case t.Events <- ev:
 	case <-t.Ended:
 	}
 }
 
-// withContent publishes and receives on a node while work runs. It drops messages.
-func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work func(context.Context, *content.Content, <-chan content.Event) error) error {
-	t := NewTransferEvents()
+// WithContent attaches a content.Content to node while work runs, and passes its events to work. It
+// discards the events of the node itself.
+func WithContent(ctx context.Context, node *zyre.Node, opt content.Options, work func(context.Context, *content.Content, <-chan content.Event) error) error {
+	t := NewQueue()
 	opt.Notify = t.Notify
 	c, err := content.Attach(node, opt)
 	if err != nil {
@@ -56,8 +55,8 @@ func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work
 	return errors.Join(err, closeErr)
 }
 
-// jsonTransfer is an event of a file as --json prints it.
-type jsonTransfer struct {
+// JSONEvent is the form in which --json prints a transfer event.
+type JSONEvent struct {
 	Type   string `json:"type"`
 	Peer   string `json:"peer,omitempty"`
 	Name   string `json:"name,omitempty"`
@@ -74,9 +73,9 @@ type jsonTransfer struct {
 	Reason  string `json:"reason,omitempty"`
 }
 
-// JSONTransferOf returns the line that --json prints for ev.
-func JSONTransferOf(ev *content.Event) jsonTransfer {
-	j := jsonTransfer{
+// JSONOf converts an event for --json.
+func JSONOf(ev *content.Event) JSONEvent {
+	j := JSONEvent{
 		Type: ev.Kind.String(), Name: ev.Name, Member: ev.Member,
 		Group: ev.Group, File: ev.File.Path, Path: ev.Path, Offset: ev.Offset, Reason: ev.Reason,
 	}
@@ -96,11 +95,11 @@ func JSONTransferOf(ev *content.Event) jsonTransfer {
 	return j
 }
 
-// peerOf returns the peer of an event as text, by its proved name if it has one.
+// peerOf returns the peer of an event as text, with its authenticated name if it has one.
 func peerOf(ev *content.Event) string { return console.NameWithID(cmp.Or(ev.Member, ev.Name), ev.Peer) }
 
-// TransferLine returns an event as text.
-func TransferLine(ev *content.Event) string {
+// Describe returns an event as text that is safe to print on a terminal.
+func Describe(ev *content.Event) string {
 	words := []string{console.Escape(ev.File.Path)}
 	switch {
 	case ev.Kind == content.Sent && ev.File.Deleted:
@@ -130,77 +129,4 @@ func TransferLine(ev *content.Event) string {
 		words = append(words, "("+console.Escape(console.WithoutPackages(ev.Reason))+")")
 	}
 	return strings.Join(words, " ")
-}
-
-// transferPrinter prints the events of files. On a terminal, the last line is a progress
-// bar, which disappears when something else is printed.
-type transferPrinter struct {
-	*console.Printer
-	bar          io.Writer // nil: no terminal
-	shown        bool      // the bar is on the terminal
-	lastProgress time.Time // when progress was last printed
-	file         string    // the file of that progress
-	began        time.Time // when its progress was first printed
-	from         int64     // its progress then, in bytes
-}
-
-// newTransferPrinter returns a printer that uses out, which writes to w.
-func newTransferPrinter(out *console.Printer, w io.Writer) *transferPrinter {
-	p := &transferPrinter{Printer: out}
-	if console.IsTerminal(w) && !out.JSON {
-		p.bar = w
-	}
-	return p
-}
-
-// event prints an event.
-func (p *transferPrinter) event(ev *content.Event) error {
-	if ev.Kind == content.Progress {
-		return p.progress(ev.File.Path, ev.Offset, ev.File.Size, JSONTransferOf(ev))
-	}
-	p.clear()
-	p.Object(JSONTransferOf(ev))
-	p.Linef("%s %-9s %s", p.Clock(), ev.Kind, TransferLine(ev))
-	return p.Flush()
-}
-
-// progress prints the progress of a file at intervals; with --json, it prints asJSON.
-func (p *transferPrinter) progress(file string, at, size int64, asJSON any) error {
-	now := p.Now()
-	if file != p.file || at < p.from {
-		p.file, p.began, p.from = file, now, at
-	}
-	if now.Sub(p.lastProgress) < progressInterval {
-		return nil
-	}
-	p.lastProgress = now
-	p.Object(asJSON)
-	if p.bar != nil {
-		rate := float64(at-p.from) / max(now.Sub(p.began).Seconds(), 0.001)
-		is := filemq.Event{Path: file, Offset: at, Entry: filemq.Entry{Size: size}}
-		p.draw(barText(&is, int64(rate), console.PageWidthOf(p.bar)))
-	}
-	return p.Flush()
-}
-
-// status replaces the bar by a text on a terminal.
-func (p *transferPrinter) status(text string) error {
-	if now := p.Now(); p.bar != nil && now.Sub(p.lastProgress) >= progressInterval {
-		p.lastProgress = now
-		p.draw(console.Fit(text, console.PageWidthOf(p.bar)-1))
-	}
-	return p.Flush()
-}
-
-func (p *transferPrinter) draw(text string) {
-	p.shown = true
-	_, _ = io.WriteString(p.W, "\r"+text+"\x1b[K") // the error sticks to w
-}
-
-// clear removes the bar.
-func (p *transferPrinter) clear() {
-	if p.shown {
-		_, _ = io.WriteString(p.W, "\r\x1b[K") // the error sticks to w
-		p.shown = false
-	}
 }

@@ -1,0 +1,142 @@
+package publishcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// expectWait is the default of --wait with --expect.
+const expectWait = 30 * time.Second
+
+// NewPublish returns the command "publish".
+func NewPublish() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true}
+	var p Options
+	cmd := &cobra.Command{
+		Use:   "publish FILE... | FILE NAME",
+		Short: "Send files to everybody who receives",
+		Long: `Send files, and the files in folders, to all peers that receive (zyre receive,
+and programs with package content), or with --group to the members of groups.
+In folders, it leaves out hidden files, backups, links to folders, devices, and
+what it cannot read or name, and lists them on standard error.
+
+Each file keeps its name. For another name, which may have slashes, use --as, or
+give it as the second argument: if there is no such file, it is a name.
+
+The command ends when every receiver has the files. With --stay it continues:
+receivers that come later get them too, and all get the changes and deletions
+of these files. New names in a folder are left out, so a renamed file is only
+deleted. To follow a whole folder, use zyre filemq server.
+
+The exit code is 1 if no receiver comes within --wait, if nobody got a file, or
+if a file was left out because it is unreadable, its name cannot travel, or no
+rule of the roster lets this member publish it.
+
+With --expect, it also waits for the named devices, or for all members that have
+a role, and exits with 1 unless each has confirmed the files. It waits --wait
+for a device that is away, and as long as a transfer or command goes on. With
+--stay, the exit code tells how things stood at the interruption.
+
+If a receiver has a command (zyre receive DIR -- COMMAND), publish waits for its
+end, and exits with 1 if it fails. Give all versions of firmware one name with
+--as: updates then send little, and to roll back, you publish the old version.
+Under a name of its own, a version that was installed once is not run again.
+
+With --to, only that peer gets the files. The command waits until the peer is
+there and receives, and ends when it has them. If the command was interrupted,
+start it again. A name that the roster or --allow has means only its key.
+
+With a passphrase and no --cert, the command keeps a key in your configuration
+folder, by which receivers know that a new version is yours.
+
+An interrupted transfer resumes when you start it again. Receivers may also
+complete it from each other: to withdraw it, publish another version.`,
+		Example: `  zyre publish holiday.mp4
+  zyre publish *.jpg
+  zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
+  zyre publish config.json --stay       # and its changes
+  zyre publish holiday.mp4 --to ann     # when she is back
+  zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m`,
+		Args:        cli.Wants(1, -1, "FILE..., or FILE NAME"),
+		Annotations: map[string]string{cli.PublishesFiles: ""},
+		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
+	}
+	cmd.Flags().StringVar(&p.As, "as", "", "`name` for the file or folder at the receivers")
+	cmd.Flags().StringVar(&p.To, "to", "", "send to this `peer` only, a name or an ID, and wait until it\nis there")
+	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device`, or all with this role, confirm;\nmay be repeated, or a list with commas")
+	cmd.Flags().BoolVar(&p.Stay, "stay", false, "continue until interrupted")
+	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first receiver; unless given, 30s\nwith --expect, and as long as it takes with --to")
+	flags.Add(cmd)
+	return cmd
+}
+
+// runPublish checks the flags and runs the command.
+func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []string) (err error) {
+	if opt.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel); err != nil {
+		return err
+	}
+	role, err := checkExpect(cmd, &opt)
+	if err != nil {
+		return err
+	}
+	flags.ExtraHeaders = map[string]string{rollout.Header: role}
+	opt.Stderr = cmd.ErrOrStderr()
+	opt.Groups = flags.Groups
+	opt.ToTimeout = Forever
+	if cmd.Flags().Changed("wait") {
+		opt.ToTimeout = opt.Wait
+	}
+	job, err := NewJob(args, opt)
+	switch {
+	case err != nil:
+		return err
+	case opt.To == "":
+		err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+			return job.Run(ctx, m, flags.MTU(), NewPrinter(out, cmd.OutOrStdout()))
+		})
+	case opt.Stay || len(opt.Groups) > 0:
+		return console.Usagef("--to sends to one peer, and ends when that has the files: it does not go with --stay and --group")
+	default:
+		err = publishTo(cmd, flags, job)
+		for errors.Is(err, letters.ErrInUse) { // two commands have chosen the same outbox
+			err = publishTo(cmd, flags, job)
+		}
+	}
+	return cmp.Or(err, job.Omitted())
+}
+
+// checkExpect checks --expect, and returns the node's role in roll-outs.
+func checkExpect(cmd *cobra.Command, opt *Options) (role string, err error) {
+	opt.Expect, err = rollout.SplitExpected(opt.Expect)
+	switch {
+	case err != nil || len(opt.Expect) == 0:
+		return rollout.AsksCommands, err
+	case opt.To != "":
+		return "", console.Usagef("--to waits for its one peer already: it does not go with --expect, which sends to everybody")
+	case !cmd.Flags().Changed("wait"):
+		opt.Wait = expectWait
+	}
+	return rollout.AsksAll, nil
+}
+
+// publishTo starts a node with the ID of a free outbox, and sends the files to the peer of --to.
+func publishTo(cmd *cobra.Command, flags *cli.MeshFlags, job *Job) error {
+	box, err := FindOutbox()
+	if err != nil {
+		return err
+	}
+	flags.ID = box.NodeID
+	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+		return job.RunTo(ctx, m, box, flags.MTU(), NewPrinter(out, cmd.OutOrStdout()))
+	})
+}

@@ -1,0 +1,132 @@
+package publishcmd
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+const receiveHelp = `Receive what is published on the mesh (zyre publish, and programs with package
+content) in a folder, which is created if missing. A file appears under its name
+when it is complete and verified. Files for a group that --group joins go to the
+folder @GROUP in it. A file that its publisher takes back is deleted.
+
+A name belongs to the peer that used it first; with a roster, to all members
+that may publish it. Your own files in the folder, and received ones that you
+have changed, are never replaced or deleted. With --overwrite, changes to
+received files are lost instead, which suits a device that nobody attends.
+
+An interrupted transfer resumes when you start the command again. If DIR is
+moved, removed or replaced, the command continues in a folder of that name.
+
+COMMAND runs for each verified file, one after the other, and has the file on
+standard input. ZYRE_FILE is its path; ZYRE_FILE_NAME, ZYRE_FILE_GROUP and
+ZYRE_FILE_SHA256 describe it. ZYRE_PEER and ZYRE_PEER_NAME are the publisher.
+What that has proved is in ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
+
+zyre publish waits for COMMAND, and gets its exit code and last line of standard
+error. After a failure, publishing the file again repeats COMMAND; after a
+success, it does not. If COMMAND is interrupted, as by a reboot, it runs again
+at the next start, and ZYRE_ATTEMPT counts up from 1. At Ctrl-C or SIGTERM, zyre
+waits for it. With --count, a failure of COMMAND gives exit code 1.`
+
+// NewReceive returns the command "receive".
+func NewReceive() *cobra.Command {
+	var flags cli.MeshFlags
+	var r Receiver
+	var bounds InboxFlags
+	var ask, overwrite bool
+	cmd := &cobra.Command{
+		Use:   "receive DIR [-- COMMAND...]",
+		Short: "Receive the files that peers publish",
+		Long:  receiveHelp,
+		Example: `  zyre receive inbox
+  zyre receive inbox --group DEPLOY --count 1   # wait for one file
+  zyre receive inbox --ask                      # decide about each file
+  zyre receive inbox -- sh -c './install "$ZYRE_FILE"'`,
+		Args: checkReceiveArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if r.Deadline.Limit < 0 || r.Count < 0 {
+				return console.Usagef("--for and --count must not be negative")
+			}
+			log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
+			if err != nil {
+				return err
+			}
+			r.Dir = args[0]
+			part, err := prepareCommand(cmd, &r, args[1:], flags.JSON)
+			if err != nil {
+				return err
+			}
+			flags.ExtraHeaders = map[string]string{rollout.Header: part}
+			if len(bounds.from) > 0 {
+				flags.ExtraHeaders[SelectiveHeader] = "1"
+			}
+			opt := content.Options{Inbox: r.Dir, Overwrite: overwrite, Logger: log}
+			if err := bounds.Apply(&opt); err != nil {
+				return err
+			}
+			if ask {
+				if r.Asker, err = NewAsker(cmd.InOrStdin(), cmd.ErrOrStderr(), cmd.Context().Done()); err != nil {
+					return err
+				}
+				opt.Ask = r.Asker.Ask
+			}
+			if err := MakeInbox(r.Dir); err != nil {
+				return err
+			}
+			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+				flags.WarnOpen(cmd.ErrOrStderr())
+				if r.Command != nil {
+					cli.WarnOpenCommand(cmd, m.Node(), args[1])
+				}
+				return r.Run(ctx, m, opt, NewPrinter(out, cmd.OutOrStdout()))
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &r.Deadline.Limit, "for", 0, "stop after this `time` (default: never)")
+	cmd.Flags().IntVar(&r.Count, "count", 0, "stop after `N` files (default: never)")
+	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
+	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere changed here")
+	cli.DrainVar(cmd.Flags(), &r.Drain.Limit)
+	bounds.Add(cmd.Flags())
+	flags.Add(cmd)
+	return cmd
+}
+
+// checkReceiveArgs checks the arguments DIR [-- COMMAND...].
+func checkReceiveArgs(cmd *cobra.Command, args []string) error {
+	dash := cmd.ArgsLenAtDash()
+	if dash < 1 { // "receive -- DIR" names a folder that begins with a dash
+		return cli.Paths(1, 1, "DIR, or DIR -- COMMAND...")(cmd, args)
+	}
+	if err := cli.Paths(1, 1, "one DIR before --")(cmd, args[:dash]); err != nil {
+		return err
+	}
+	return execute.Check(args[dash:])
+}
+
+// prepareCommand takes the arguments after DIR, and returns the node's part in roll-outs.
+func prepareCommand(cmd *cobra.Command, r *Receiver, args []string, asJSON bool) (part string, err error) {
+	if len(args) == 0 {
+		if cmd.Flags().Changed("drain") {
+			return "", console.Usagef("--drain needs a command after --")
+		}
+		return rollout.Stores, nil
+	}
+	r.Command = &rollout.Command{Args: args, Stdout: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
+	if asJSON {
+		r.Command.Stdout = r.Command.Stderr
+	}
+	r.Command.Inbox, err = filepath.Abs(r.Dir)
+	return rollout.Runs, cmp.Or(err, r.Drain.Prepare(cmd.Context(), cmd.ErrOrStderr()))
+}

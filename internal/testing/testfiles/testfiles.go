@@ -1,0 +1,51 @@
+// Package testfiles writes files in tests, and waits for files that the code under test writes.
+package testfiles
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+// Gone is the content to pass to Await for a file that must not exist.
+const Gone = "-"
+
+const (
+	timeout      = 2 * time.Minute
+	pollInterval = 10 * time.Millisecond
+)
+
+// Write writes a file, and creates its directory if necessary.
+func Write(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Await waits until a file has the content want, and fails the test after a timeout.
+func Await(t *testing.T, path, want string) {
+	t.Helper()
+	late := time.After(timeout)
+	tick := time.NewTicker(pollInterval)
+	defer tick.Stop()
+	for {
+		got, err := os.ReadFile(path)
+		isGone := want == Gone && errors.Is(err, fs.ErrNotExist)
+		hasContent := err == nil && string(got) == want
+		if isGone || hasContent {
+			return
+		}
+		select {
+		case <-tick.C:
+		case <-late:
+			t.Fatalf("%s contains %.40q, want %.40q: %v", path, got, want, err)
+		}
+	}
+}

@@ -119,7 +119,7 @@ func (f *callFlags) call(ctx context.Context, req *invoke.Request, out *console.
 	}
 	ctx, cancel := lifecycle.ForAtMost(ctx, f.timeout)
 	defer cancel()
-	stop := cli.DropEvents(m.Node())
+	stop := lifecycle.DropEvents(m.Node())
 	defer stop()
 	if f.all {
 		return callAll(ctx, req, out, opts)

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/callcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/doctorcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/filemqcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/hubcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/keycmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leasecmd"
@@ -19,6 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pipecmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/publishcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/rostercmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/trackcmd"
 )
 
 // Large has the commands that would make the program for devices too large. In the place of a nil
@@ -41,7 +43,7 @@ func New(name string, large Large) *cobra.Command {
 	group(root, "share", "Share files, state and jobs",
 		suggest(publishcmd.NewPublish(), "send", "upload", "share"),
 		suggest(publishcmd.NewReceive(), "download"),
-		publishcmd.NewTrack(), publishcmd.NewFilemq(), mapcmd.New(),
+		trackcmd.NewTrack(), filemqcmd.NewFilemq(), mapcmd.New(),
 		suggest(leasecmd.New(), "lock"))
 	group(root, "look", "Look at the mesh, and find nodes",
 		suggest(peerscmd.NewPeers(), "members", "nodes", "who"),

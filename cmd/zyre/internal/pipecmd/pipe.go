@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/pipe"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -60,7 +61,7 @@ falls far behind, events are dropped, and the event DROPPED has their count.`,
 			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {
 				hasSent, err := conn.Serve(ctx, m, flags.Reporter(), events)
 				flags.Delivers = hasSent
-				stopDropping = cli.DropEvents(m.Node())
+				stopDropping = lifecycle.DropEvents(m.Node())
 				return err
 			})
 			stopDropping()

@@ -10,7 +10,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/publish"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -21,7 +23,7 @@ const expectWait = 30 * time.Second
 // NewPublish returns the command "publish".
 func NewPublish() *cobra.Command {
 	flags := cli.MeshFlags{Brief: true}
-	var p Options
+	var p publish.Options
 	cmd := &cobra.Command{
 		Use:   "publish FILE... | FILE NAME",
 		Short: "Send files to everybody who receives",
@@ -81,7 +83,7 @@ complete it from each other: to withdraw it, publish another version.`,
 }
 
 // runPublish checks the flags and runs the command.
-func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []string) (err error) {
+func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publish.Options, args []string) (err error) {
 	if opt.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel); err != nil {
 		return err
 	}
@@ -92,17 +94,17 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	flags.ExtraHeaders = map[string]string{rollout.Header: role}
 	opt.Stderr = cmd.ErrOrStderr()
 	opt.Groups = flags.Groups
-	opt.ToTimeout = Forever
+	opt.ToTimeout = publish.Forever
 	if cmd.Flags().Changed("wait") {
 		opt.ToTimeout = opt.Wait
 	}
-	job, err := NewJob(args, opt)
+	job, err := publish.NewJob(args, opt)
 	switch {
 	case err != nil:
 		return err
 	case opt.To == "":
 		err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-			return job.Run(ctx, m, flags.MTU(), NewPrinter(out, cmd.OutOrStdout()))
+			return job.Run(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
 		})
 	case opt.Stay || len(opt.Groups) > 0:
 		return console.Usagef("--to sends to one peer, and ends when that has the files: it does not go with --stay and --group")
@@ -116,7 +118,7 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 }
 
 // checkExpect checks --expect, and returns the node's role in roll-outs.
-func checkExpect(cmd *cobra.Command, opt *Options) (role string, err error) {
+func checkExpect(cmd *cobra.Command, opt *publish.Options) (role string, err error) {
 	opt.Expect, err = rollout.SplitExpected(opt.Expect)
 	switch {
 	case err != nil || len(opt.Expect) == 0:
@@ -130,13 +132,13 @@ func checkExpect(cmd *cobra.Command, opt *Options) (role string, err error) {
 }
 
 // publishTo starts a node with the ID of a free outbox, and sends the files to the peer of --to.
-func publishTo(cmd *cobra.Command, flags *cli.MeshFlags, job *Job) error {
-	box, err := FindOutbox()
+func publishTo(cmd *cobra.Command, flags *cli.MeshFlags, job *publish.Job) error {
+	box, err := publish.FindOutbox()
 	if err != nil {
 		return err
 	}
 	flags.ID = box.NodeID
 	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-		return job.RunTo(ctx, m, box, flags.MTU(), NewPrinter(out, cmd.OutOrStdout()))
+		return job.RunTo(ctx, m, box, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
 	})
 }

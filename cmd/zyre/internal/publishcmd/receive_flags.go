@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -42,7 +43,7 @@ waits for it. With --count, a failure of COMMAND gives exit code 1.`
 // NewReceive returns the command "receive".
 func NewReceive() *cobra.Command {
 	var flags cli.MeshFlags
-	var r Receiver
+	var r transfer.Receiver
 	var bounds InboxFlags
 	var ask, overwrite bool
 	cmd := &cobra.Command{
@@ -69,19 +70,19 @@ func NewReceive() *cobra.Command {
 			}
 			flags.ExtraHeaders = map[string]string{rollout.Header: part}
 			if len(bounds.from) > 0 {
-				flags.ExtraHeaders[SelectiveHeader] = "1"
+				flags.ExtraHeaders[transfer.SelectiveHeader] = "1"
 			}
 			opt := content.Options{Inbox: r.Dir, Overwrite: overwrite, Logger: log}
 			if err := bounds.Apply(&opt); err != nil {
 				return err
 			}
 			if ask {
-				if r.Asker, err = NewAsker(cmd.InOrStdin(), cmd.ErrOrStderr(), cmd.Context().Done()); err != nil {
+				if r.Asker, err = transfer.NewAsker(cmd.InOrStdin(), cmd.ErrOrStderr(), cmd.Context().Done()); err != nil {
 					return err
 				}
 				opt.Ask = r.Asker.Ask
 			}
-			if err := MakeInbox(r.Dir); err != nil {
+			if err := transfer.MakeInbox(r.Dir); err != nil {
 				return err
 			}
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
@@ -89,7 +90,7 @@ func NewReceive() *cobra.Command {
 				if r.Command != nil {
 					cli.WarnOpenCommand(cmd, m.Node(), args[1])
 				}
-				return r.Run(ctx, m, opt, NewPrinter(out, cmd.OutOrStdout()))
+				return r.Run(ctx, m, opt, transfer.NewPrinter(out, cmd.OutOrStdout()))
 			})
 		},
 	}
@@ -116,7 +117,7 @@ func checkReceiveArgs(cmd *cobra.Command, args []string) error {
 }
 
 // prepareCommand takes the arguments after DIR, and returns the node's part in roll-outs.
-func prepareCommand(cmd *cobra.Command, r *Receiver, args []string, asJSON bool) (part string, err error) {
+func prepareCommand(cmd *cobra.Command, r *transfer.Receiver, args []string, asJSON bool) (part string, err error) {
 	if len(args) == 0 {
 		if cmd.Flags().Changed("drain") {
 			return "", console.Usagef("--drain needs a command after --")

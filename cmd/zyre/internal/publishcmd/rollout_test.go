@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -167,13 +168,13 @@ func newEarlierReceive() *cobra.Command {
 	cmd := &cobra.Command{Use: "receive", RunE: func(cmd *cobra.Command, args []string) error {
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			opt := content.Options{Inbox: args[0], Room: dirstore.Room{File: 10}}
-			return WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-				end, err := TakeOffers(m, c)
+			return transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+				end, err := transfer.TakeOffers(m, c)
 				if err != nil {
 					return err
 				}
 				defer end()
-				return NewPrinter(out, io.Discard).Follow(ctx, events)
+				return transfer.NewPrinter(out, io.Discard).Follow(ctx, events)
 			})
 		})
 	}}

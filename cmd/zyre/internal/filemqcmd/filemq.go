@@ -1,0 +1,116 @@
+package filemqcmd
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// NewFilemq returns the command "filemq".
+func NewFilemq() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "filemq server|client",
+		Short: "Publish and receive folders by FILEMQ, without a mesh",
+		Long: `A FILEMQ server publishes folders. A client receives all files in them, and
+every later change. It needs no mesh, only the address of the server. The
+commands work with servers and clients in C (filemq 2.0).`,
+		Example: `  zyre filemq server --publish photos:/photos
+  zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return console.Usagef("%s wants server or client", cmd.CommandPath())
+			}
+			return cli.NoSuchCommand(cmd, args)
+		},
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newFilemqServer(), newFilemqClient())
+	return cmd
+}
+
+// filemqKeys are the flags of encryption.
+type filemqKeys struct {
+	cert  string
+	allow string
+	flags *pflag.FlagSet
+}
+
+// certificate returns nil if no file is named.
+func (f *filemqKeys) certificate() (*curve.Cert, error) {
+	if f.cert == "" {
+		return nil, nil
+	}
+	cert, err := curve.Load(f.cert)
+	if err != nil {
+		return nil, console.Usagef("%s: %w", f.source("cert"), err)
+	}
+	if !cert.HasSecret() {
+		return nil, console.Usagef("%s %s: want a certificate with its secret key", f.source("cert"), f.cert)
+	}
+	return cert, nil
+}
+
+func (f *filemqKeys) addCert(fs *pflag.FlagSet, usage string) {
+	f.flags = fs
+	cli.PathVar(fs, &f.cert, "cert", usage)
+}
+
+func (f *filemqKeys) source(flag string) string { return cli.Source(f.flags, flag) }
+
+// server returns the encryption of a server, nil for none, and the list of clients that
+// it admits, nil for all.
+func (f *filemqKeys) server() (*link.Curve, *allowList, error) {
+	cert, err := f.certificate()
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case cert == nil && f.allow != "":
+		return nil, nil, console.Usagef("%s needs --cert, the certificate of this server", f.source("allow"))
+	case cert == nil:
+		return nil, nil, nil
+	case f.allow == "":
+		return nil, nil, console.Usagef("%s needs --allow, which decides who may connect: a list of keys, or any", f.source("cert"))
+	}
+	c := &link.Curve{Cert: cert}
+	if f.allow == zyre.AllowAny {
+		return c, nil, nil
+	}
+	list := &allowList{path: f.allow, accepted: map[curve.Key]bool{}}
+	if _, err := list.load(); err != nil {
+		return nil, nil, console.Usagef("%s: %w", f.source("allow"), err)
+	}
+	c.Authorize = list.authorize
+	return c, list, nil
+}
+
+// client returns the encryption of a client that connects to the owner of key, nil for
+// none. Without a key, it ignores a certificate that the environment names.
+func (f *filemqKeys) client(key string) (*link.Curve, curve.Key, error) {
+	if key == "" {
+		if f.flags.Changed("cert") {
+			return nil, curve.Key{}, console.Usagef("--cert: to encrypt, the server's public key has to be known: --connect 'tcp://host:port|key'")
+		}
+		return nil, curve.Key{}, nil
+	}
+	cert, err := f.certificate()
+	if err != nil {
+		return nil, curve.Key{}, err
+	}
+	peer, err := curve.ParseKey(key)
+	if err != nil {
+		return nil, curve.Key{}, console.Usagef("--connect: %w", err)
+	}
+	if cert == nil {
+		if cert, err = curve.Generate(); err != nil {
+			return nil, curve.Key{}, fmt.Errorf("cannot make a key pair: %w", err)
+		}
+	}
+	return &link.Curve{Cert: cert}, peer, nil
+}

@@ -1,0 +1,147 @@
+package filemqcmd
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// filemqClient are the flags of "zyre filemq client".
+type filemqClient struct {
+	connect   string
+	subscribe []string
+	inbox     []string
+	keys      filemqKeys
+	limit     time.Duration
+	idle      time.Duration
+	json      bool
+	logLevel  string
+}
+
+func newFilemqClient() *cobra.Command {
+	var f filemqClient
+	cmd := &cobra.Command{
+		Use:   "client",
+		Short: "Receive the folders of a server",
+		Long: `Connect to a FILEMQ server, and copy the files below a path to a folder, with
+every later change and deletion. Files that the folder already has are not sent
+again, and an interrupted transfer resumes. The command runs until interrupted,
+and reconnects when the server returns.`,
+		Example: `  zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in
+  zyre filemq client --connect tcp://server:5670 --subscribe /photos \
+    --inbox photos --idle 2s                          # fetch, and end
+  zyre filemq client --connect 'tcp://server:5670|<key>' --subscribe / \
+    --inbox in --cert me                              # encrypted`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: f.run,
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringVar(&f.connect, "connect", "", "the server's `endpoint`: tcp://host:port, or 'tcp://host:port|key'\nto encrypt")
+	fs.StringArrayVar(&f.subscribe, "subscribe", nil, "receive the files below this `path`; may be repeated, each\nwith an --inbox")
+	fs.StringArrayVar(&f.inbox, "inbox", nil, "`folder` for the files of --subscribe")
+	f.keys.addCert(fs, "encrypt with this certificate `file`: see zyre keygen\n(default: a new key pair)")
+	cli.DurationVar(fs, &f.idle, "idle", 0, "end when nothing has arrived for this `time`")
+	cli.DurationVar(fs, &f.limit, "for", 0, "end after this `time`")
+	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
+	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info,\nwarn, error or off")
+	cli.BindVariables(cmd, "cert")
+	return cmd
+}
+
+// config checks the flags and makes a configuration of them.
+func (f *filemqClient) config(cmd *cobra.Command) (filemq.ClientConfig, error) {
+	var cfg filemq.ClientConfig
+	at, key, _ := strings.Cut(f.connect, "|")
+	if err := console.CheckValue("--connect", zyre.Config{Peers: []string{at}}); err != nil {
+		return cfg, err
+	}
+	switch {
+	case len(f.subscribe) == 0:
+		return cfg, console.Usagef("want --subscribe PATH and --inbox FOLDER")
+	case len(f.subscribe) != len(f.inbox):
+		return cfg, console.Usagef("--subscribe is given %d times and --inbox %d times: want an --inbox for each path", len(f.subscribe), len(f.inbox))
+	case f.limit < 0:
+		return cfg, console.Usagef("--for %v: must not be negative", f.limit)
+	case f.idle < 0:
+		return cfg, console.Usagef("--idle %v: must not be negative", f.idle)
+	}
+	var err error
+	cfg.Endpoint = at
+	if cfg.Curve, cfg.PeerKey, err = f.keys.client(key); err != nil {
+		return cfg, err
+	}
+	cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
+	return cfg, err
+}
+
+func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
+	cfg, err := f.config(cmd)
+	if err != nil {
+		return err
+	}
+	feed := newFileFeed()
+	cfg.Notify = feed.notify
+	c, err := filemq.Connect(cfg)
+	if err != nil {
+		return err
+	}
+	feed.client = c
+	open := folders{log: cfg.Logger}
+	err = f.subscribeAll(c, &open)
+	if err == nil {
+		err = f.follow(cmd, feed)
+	} else {
+		feed.end()
+	}
+	return errors.Join(err, lifecycle.CloseInTime(c), open.close())
+}
+
+func (f *filemqClient) subscribeAll(c *filemq.Client, open *folders) error {
+	for i, path := range f.subscribe {
+		inbox, err := open.inbox(console.ExpandHome(f.inbox[i]))
+		if err != nil {
+			return fmt.Errorf("--inbox %s: %w", f.inbox[i], err)
+		}
+		if err := c.Subscribe(path, inbox); err != nil {
+			return console.Usagef("--subscribe %q: %w", path, err)
+		}
+	}
+	return nil
+}
+
+// follow prints the events. It fails if the server was never reached.
+func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
+	out := newFilePrinter(cmd.OutOrStdout(), f.json, false)
+	if err := out.started(f.connect, "filemq client of "+f.connect); err != nil {
+		feed.end()
+		return err
+	}
+	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), f.limit)
+	defer cancel()
+	subscribed, why := false, ""
+	err := feed.follow(ctx, f.idle, func(ev *filemq.Event) error {
+		switch ev.Kind {
+		case filemq.Subscribed:
+			subscribed = true
+		case filemq.Disconnected, filemq.Refused:
+			why = ev.Reason
+		}
+		return out.file(ev)
+	})
+	out.clear()
+	err = errors.Join(err, out.Flush())
+	if err == nil && !subscribed && cmd.Context().Err() == nil {
+		return fmt.Errorf("no subscription at %s: %s", f.connect, why)
+	}
+	return err
+}

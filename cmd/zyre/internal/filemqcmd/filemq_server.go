@@ -1,0 +1,123 @@
+package filemqcmd
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// filemqServer are the flags of "zyre filemq server".
+type filemqServer struct {
+	bind     string
+	publish  []string
+	links    []string
+	readOnly bool
+	quiet    time.Duration
+	keys     filemqKeys
+	limit    time.Duration
+	json     bool
+	logLevel string
+}
+
+func newFilemqServer() *cobra.Command {
+	var f filemqServer
+	cmd := &cobra.Command{
+		Use:   "server",
+		Short: "Publish folders",
+		Long: `Publish each folder under its alias, a path that begins with a slash, to
+whoever connects and subscribes. A file is published once it has not changed
+for --quiet. In each folder a folder .filemq remembers digests and deletions,
+unless it is --read-only. It runs until interrupted.`,
+		Example: `  zyre filemq server --publish photos:/photos
+  zyre filemq server --bind tcp://127.0.0.1:5670 --publish a:/a --publish b:/b
+  zyre filemq server --publish a:/a --cert server --allow friends # see keygen`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: f.serve,
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringVar(&f.bind, "bind", "tcp://*:5670", "listen at this `endpoint`")
+	fs.StringArrayVar(&f.publish, "publish", nil, "publish this `DIR:ALIAS`; may be repeated")
+	fs.StringArrayVar(&f.links, "links", nil, "publish NAME.ln as the file that its first line names,\nif that is in this `folder`; may be repeated")
+	fs.BoolVar(&f.readOnly, "read-only", false, "write nothing to the folders; deletions are forgotten with\nthe process")
+	cli.DurationVar(fs, &f.quiet, "quiet", dirstore.DefaultQuiet, "`time` for which a file must not change before it is published")
+	f.keys.addCert(fs, "encrypt with this certificate `file`: see zyre keygen")
+	cli.PathVar(fs, &f.keys.allow, "allow", "accept only these clients: a `file` or folder of public keys,\nor any;\na client whose key is removed is disconnected")
+	cli.DurationVar(fs, &f.limit, "for", 0, "end after this `time`")
+	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
+	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info,\nwarn, error or off")
+	cli.BindVariables(cmd, "cert", "allow")
+	return cmd
+}
+
+func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
+	log, err := cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
+	if err != nil {
+		return err
+	}
+	feed := newFileFeed()
+	cfg := filemq.ServerConfig{Notify: feed.notify, Logger: log}
+	if err := console.CheckValue("--bind", zyre.Config{GossipBind: []string{f.bind}}); err != nil {
+		return err
+	}
+	cfg.Listen = strings.ReplaceAll(strings.Replace(strings.TrimPrefix(f.bind, "tcp://"), "*:", ":", 1), ":*", ":0")
+	var allowed *allowList
+	if cfg.Curve, allowed, err = f.keys.server(); err != nil {
+		return err
+	}
+	switch {
+	case len(f.publish) == 0:
+		return console.Usagef("want --publish DIR:ALIAS")
+	case f.limit < 0:
+		return console.Usagef("--for %v: must not be negative", f.limit)
+	case f.quiet < 0:
+		return console.Usagef("--quiet %v: must not be negative", f.quiet)
+	}
+	open := folders{log: log}
+	for _, p := range f.publish {
+		dir, alias, err := splitPublish(p)
+		if err != nil {
+			return errors.Join(console.Usagef("--publish %q: %w", p, err), open.close())
+		}
+		store, err := open.published(dir, dirstore.Config{Links: f.links, ReadOnly: f.readOnly, Quiet: max(f.quiet, 1)})
+		if err != nil {
+			return errors.Join(err, open.close())
+		}
+		cfg.Mounts = append(cfg.Mounts, filemq.Mount{Path: alias, Source: store})
+	}
+	if allowed != nil {
+		ctx, stop := context.WithCancel(cmd.Context())
+		defer stop()
+		go allowed.watch(ctx, log)
+	}
+	err = f.run(cmd, cfg, feed)
+	return errors.Join(err, open.close())
+}
+
+// run serves until it is interrupted.
+func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fileFeed) error {
+	s, err := filemq.Serve(cmd.Context(), cfg)
+	if err != nil {
+		return err
+	}
+	out := newFilePrinter(cmd.OutOrStdout(), f.json, true)
+	endpoint := "tcp://" + s.Addr().String()
+	err = out.started(endpoint, "filemq server at "+endpoint)
+	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), f.limit)
+	defer cancel()
+	if err == nil {
+		err = feed.follow(ctx, 0, out.file)
+	}
+	_ = lifecycle.CloseInTime(s) // clients that were too slow for the rest resume with the next server
+	return err
+}

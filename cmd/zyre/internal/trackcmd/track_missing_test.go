@@ -1,0 +1,28 @@
+package trackcmd
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+func TestTrackForATimeFailsIfAFileCannotBeCopied(t *testing.T) {
+	t.Parallel()
+	src := t.TempDir()
+	testfiles.Write(t, filepath.Join(src, "good"), "text")
+	args := []string{"track", src, t.TempDir(), "--for", "1ms", "--log-level", "off"}
+	if code, _, stderr := clitest.Execute(t, "", args...); code != cli.ExitOK {
+		t.Errorf("exit code %d, stderr %q", code, stderr)
+	}
+	if err := os.WriteFile(filepath.Join(src, "bad\nname"), nil, 0o600); err != nil {
+		t.Skipf("no such names here: %v", err)
+	}
+	if code, _, stderr := clitest.Execute(t, "", args...); code != cli.ExitFailure || !strings.Contains(stderr, "1 not copied") {
+		t.Errorf("exit code %d, stderr %q", code, stderr)
+	}
+}

@@ -1,0 +1,132 @@
+package publish
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/internal/app/transfer"
+)
+
+// waitingInterval is the shortest time between two WAITING lines.
+const waitingInterval = time.Second
+
+// awaited records the receivers in the last WAITING line.
+type awaited struct {
+	names []string
+	since time.Time
+}
+
+// jsonWaiting says which receivers have not given their results.
+type jsonWaiting struct {
+	Type    string   `json:"type"`
+	Devices []string `json:"devices"`
+}
+
+// jsonVerdicts has the results of all receivers that the command has waited for.
+type jsonVerdicts struct {
+	Type    string           `json:"type"`
+	OK      bool             `json:"ok"`
+	Devices []rollout.Report `json:"devices"`
+}
+
+// follow prints new results from receivers, and reports whether more are expected.
+func (p *Job) follow(out *transfer.Printer, st *content.Stats, now time.Time) (isWaiting bool, err error) {
+	for _, r := range p.tracker.Look(now, st) {
+		p.printReport(out, &r)
+	}
+	names := p.tracker.Waiting(now)
+	if len(names) > 0 && !slices.Equal(names, p.awaited.names) && now.Sub(p.awaited.since) >= waitingInterval {
+		p.awaited = awaited{names, now}
+		printWaiting(out, names)
+	}
+	return len(names) > 0 || !p.tracker.IsReady(), out.Flush()
+}
+
+func printWaiting(out *transfer.Printer, names []string) {
+	out.Clear()
+	out.Object(jsonWaiting{"WAITING", names})
+	out.Linef("%s %-9s for %s", out.Clock(), "WAITING", console.Escape(transfer.ShortList(names)))
+}
+
+// printReport prints that a receiver has confirmed the files, or that its command has failed.
+func (p *Job) printReport(out *transfer.Printer, r *rollout.Report) {
+	text := r.Label + " has " + console.Escape(p.title())
+	switch {
+	case r.Type != rollout.Confirmed:
+		text = r.Label + ": " + r.Why()
+	case r.Command && r.Earlier == r.Files:
+		text += ", and its command has succeeded before: it did not run now"
+	case r.Command && r.Earlier > 0:
+		text += ", and its command has succeeded; it did not run again for " + console.Count(r.Earlier, "file")
+	case r.Command:
+		text += ", and its command has succeeded"
+	}
+	out.Clear()
+	out.Object(r)
+	out.Linef("%s %-9s %s", out.Clock(), r.Type, text)
+}
+
+// verdict prints the results, and returns an error that lists the receivers that did not confirm.
+func (p *Job) verdict(out *transfer.Printer) error {
+	all := p.tracker.Verdicts()
+	if len(all) == 0 {
+		return nil
+	}
+	var lines []string
+	for _, r := range all {
+		if r.Type != rollout.Confirmed {
+			lines = append(lines, fmt.Sprintf("  %-7s  %s: %s", strings.ToLower(r.Type), r.Label, r.Why()))
+		}
+	}
+	out.Clear()
+	out.Object(jsonVerdicts{"RESULTS", len(lines) == 0, all})
+	if len(lines) == 0 {
+		out.Linef("%s: confirmed by %s", console.Escape(p.title()), console.Count(len(all), "device"))
+		return out.Flush()
+	}
+	slices.Sort(lines)
+	const text = "%s: confirmed by %d of %s\n%s"
+	return errors.Join(out.Flush(), fmt.Errorf(text, console.Escape(p.title()), len(all)-len(lines), console.Count(len(all), "device"), strings.Join(lines, "\n")))
+}
+
+// checkAll is like checkDone, but also waits for expected devices and for commands.
+func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Printer) error {
+	now := time.Now()
+	transfers := p.checkDone(s, *st, now)
+	if errors.Is(transfers, errRemoved) {
+		return transfers
+	}
+	isWaiting, err := p.follow(out, st, now)
+	if err != nil || isWaiting || p.Stay {
+		return err
+	}
+	// The verdict on expected devices takes the place of that on whoever has happened to come.
+	isQuiet := !s.connecting && now.Sub(s.since) >= lookup.QuietTime+s.connectTime
+	if len(p.Expect) > 0 && isQuiet {
+		transfers = console.ErrEnough
+	}
+	if transfers == nil {
+		return nil
+	}
+	return cmp.Or(p.verdict(out), transfers)
+}
+
+// interrupted returns an error unless all receivers had the files when the job was canceled.
+func (p *Job) interrupted(s *publicationState, st content.Stats, out *transfer.Printer) error {
+	out.Clear()
+	_, err := p.follow(out, &st, time.Now())
+	err = cmp.Or(err, p.verdict(out))
+	isComplete := s.sent(&st) && st.Behind == 0 && s.failed() == nil && p.missing(s, &st) == nil
+	if p.Stay || isComplete && err == nil {
+		return err
+	}
+	return errors.Join(fmt.Errorf("stopped before everybody had %s; start it again to resume", p.title()), err)
+}

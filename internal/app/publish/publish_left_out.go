@@ -1,0 +1,128 @@
+package publish
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+)
+
+// A reason says why something in a folder is not published.
+type reason int
+
+// The reasons from badName on make the command fail, after it has sent the rest.
+const (
+	hiddenName reason = iota
+	backupName
+	dirLink
+	brokenLink
+	specialFile
+	emptyDir
+	badName
+	unreadable
+	denied
+	reasonCount
+)
+
+var reasonTexts = [reasonCount]string{
+	hiddenName:  "hidden",
+	backupName:  "backup or temporary file",
+	dirLink:     "link to a folder",
+	brokenLink:  "link that leads nowhere",
+	specialFile: "device, pipe or socket",
+	emptyDir:    "empty folder",
+	badName:     "name that cannot travel",
+	unreadable:  "unreadable",
+	denied:      "not allowed by the roster",
+}
+
+// maxNamed is how many paths of each reason are printed. The log has all of them.
+const maxNamed = 10
+
+// An omission is a file or directory that is not published.
+type omission struct {
+	path string // ends in a separator for a folder
+	err  error  // nil if the reason says it all
+}
+
+// omissions lists, by reason, the entries of the published directories that are not published.
+type omissions [reasonCount][]omission
+
+func (l *omissions) add(why reason, path string, err error) {
+	l[why] = append(l[why], omission{path, err})
+}
+
+// addError adds a path that has failed with err.
+func (l *omissions) addError(path string, err error) {
+	if errors.Is(err, engine.ErrName) {
+		l.add(badName, path, err)
+		return
+	}
+	if errors.Is(err, access.ErrDenied) {
+		l.add(denied, path, err)
+		return
+	}
+	if cause := (*fs.PathError)(nil); errors.As(err, &cause) {
+		err = cause.Err // the path is printed anyway
+	}
+	l.add(unreadable, path, err)
+}
+
+func (l *omissions) count() (sum int) {
+	for _, all := range l {
+		sum += len(all)
+	}
+	return sum
+}
+
+// report prints the number and the first paths for each reason. log may be nil.
+func (l *omissions) report(w io.Writer, log *slog.Logger) {
+	for why, all := range l {
+		if len(all) == 0 {
+			continue
+		}
+		var text strings.Builder
+		fmt.Fprintf(&text, "%d left out (%s):\n", len(all), reasonTexts[why])
+		for _, o := range all[:min(len(all), maxNamed)] {
+			fmt.Fprintf(&text, "  %s\n", console.Escape(o.String()))
+		}
+		if len(all) > maxNamed {
+			fmt.Fprintf(&text, "  and %d more, which --log-level info names\n", len(all)-maxNamed)
+		}
+		_, _ = io.WriteString(w, text.String()) // there is no other place to report to
+		for i := maxNamed; log != nil && i < len(all); i++ {
+			log.Info("left out", "file", all[i].String(), "reason", reasonTexts[why])
+		}
+	}
+}
+
+func (o omission) String() string {
+	if o.err == nil {
+		return o.path
+	}
+	return o.path + ": " + console.WithoutPackages(o.err.Error())
+}
+
+// failure returns an error if something was omitted that the user expects to be sent.
+func (l *omissions) failure() error {
+	n := len(l[badName]) + len(l[unreadable])
+	if n == 0 {
+		return l.refusal()
+	}
+	err := fmt.Errorf("not everything was sent: rename or make readable what was left out for that reason (%d in all)", n)
+	return errors.Join(err, l.refusal())
+}
+
+// refusal returns an error if the rules of the roster have kept files from being sent.
+func (l *omissions) refusal() error {
+	if len(l[denied]) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%d left out: %w", len(l[denied]), l[denied][0].err)
+}

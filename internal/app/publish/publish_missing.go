@@ -1,0 +1,35 @@
+package publish
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/transfer"
+)
+
+// missing returns an error if the receivers have left before any of them had some file.
+func (p *Job) missing(s *publicationState, st *content.Stats) error {
+	var names []string
+	for _, f := range p.files {
+		if s.has[f.name] == nil {
+			names = append(names, console.Escape(f.name))
+		}
+	}
+	// Files that a receiver had are only counted, and so are those whose events are on their way.
+	unnamed := st.Had + st.Sent - min(st.Sent, s.sentEvents)
+	needed := uint64(len(names))
+	if !s.caughtUp { // several receivers may have had the same files
+		needed *= uint64(max(s.mostClients, 1))
+	}
+	hasBegun := s.sent(st) || st.SentBytes+st.HadBytes > 0
+	if unnamed >= needed || !hasBegun {
+		return nil
+	}
+	list := transfer.ShortList(slices.Concat(s.failed(), names))
+	if unnamed > 0 {
+		list = "some of " + list
+	}
+	return fmt.Errorf("the receivers have left or become unreachable, and nobody got %s; start it again to resume", list)
+}

@@ -6,8 +6,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// DropEvents reads the events of a node and drops them, until stop is called. A command that has
-// read its last event calls it, because unread messages would stop the node.
+// DropEvents receives and discards the events of a node until stop is called. A command that needs
+// no more events calls it, because unread messages would apply backpressure to peers.
 func DropEvents(node *zyre.Node) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})

@@ -1,3 +1,4 @@
+// Package filemqcmd defines the command "filemq": a FILEMQ server and client that need no mesh.
 package filemqcmd
 
 import (
@@ -13,8 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// NewFilemq returns the command "filemq".
-func NewFilemq() *cobra.Command {
+// New returns the command "filemq".
+func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "filemq server|client",
 		Short: "Publish and receive folders by FILEMQ, without a mesh",

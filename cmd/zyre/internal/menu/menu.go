@@ -43,7 +43,7 @@ func New(name string, large Large) *cobra.Command {
 	group(root, "share", "Share files, state and jobs",
 		suggest(publishcmd.NewPublish(), "send", "upload", "share"),
 		suggest(publishcmd.NewReceive(), "download"),
-		trackcmd.NewTrack(), filemqcmd.NewFilemq(), mapcmd.New(),
+		trackcmd.New(), filemqcmd.New(), mapcmd.New(),
 		suggest(leasecmd.New(), "lock"))
 	group(root, "look", "Look at the mesh, and find nodes",
 		suggest(peerscmd.NewPeers(), "members", "nodes", "who"),

@@ -10,5 +10,5 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(NewPublish, NewReceive, trackcmd.NewTrack, filemqcmd.NewFilemq, keycmd.NewKeygen, keycmd.NewKeyring), clitest.IgnoreProbe())
+	clitest.Main(m, clitest.Root(NewPublish, NewReceive, trackcmd.New, filemqcmd.New, keycmd.NewKeygen, keycmd.NewKeyring), clitest.IgnoreProbe())
 }

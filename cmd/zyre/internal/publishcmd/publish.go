@@ -1,3 +1,4 @@
+// Package publishcmd defines the command "publish" and its counterpart "receive".
 package publishcmd
 
 import (

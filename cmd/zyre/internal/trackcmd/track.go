@@ -1,3 +1,4 @@
+// Package trackcmd defines the command "track".
 package trackcmd
 
 import (
@@ -9,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
 )
 
-// NewTrack returns the command "track".
-func NewTrack() *cobra.Command {
+// New returns the command "track".
+func New() *cobra.Command {
 	var t track.Mirror
 	var asJSON bool
 	var logLevel string

@@ -1,0 +1,3 @@
+// Package transfer contains what the applications that transfer files have in common: printing
+// events and progress, accepting offers, and the receiver of "zyre receive".
+package transfer

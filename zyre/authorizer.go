@@ -180,10 +180,10 @@ func (g *authorizer) takeDelisted() []curve.Key {
 	return gone
 }
 
-// Revoke closes every connection with the owner of key, which causes an Exit
-// with reason revoked. That includes the connections of other protocols that use
-// Node.Curve: gossip, files and logs. To keep the peer from coming back, first remove its key
-// from the list, or have Security.Authorize refuse it. Revoke does nothing
+// Revoke closes all connections that authenticated with key, and reports an Exit with
+// ReasonRevoked. This includes the connections of other protocols that use Node.Curve:
+// gossip, file transfer and logging. To keep the peer from reconnecting, first remove
+// its key from the allow list, or reject it in Security.Authorize. Revoke does nothing
 // without Config.Security.
 func (n *Node) Revoke(key curve.Key) {
 	if n.auth == nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// ConfigError says which field of a Config is wrong. Config.Check and Start
-// return it; match it with errors.As.
+// ConfigError reports an invalid field of a Config. Config.Check and Start return it;
+// use errors.As to match it.
 type ConfigError struct {
 	Field string // such as Interval, or Peers[1]
 	Err   error  // what is wrong, in words that follow the name of the field
@@ -35,8 +35,8 @@ func fieldError(field string, i int, err error) error {
 	return &ConfigError{fmt.Sprintf("%s[%d]", field, i), err}
 }
 
-// Check returns the error that Start would return because of a field of cfg,
-// Security and Swim apart. It opens no file and uses no network.
+// Check validates all fields of cfg except Security and Swim, and returns the error
+// that Start would return for them. It does not access files or the network.
 func (cfg Config) Check() error {
 	s := &settings{}
 	if cfg.Security != nil {

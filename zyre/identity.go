@@ -12,20 +12,21 @@ import (
 
 const noteFalseName = "a peer claims the name of another key, and is shown with its own"
 
-// Identity is what a peer has proved. Its ID and its Peer.Name are only claims.
+// Identity is the authenticated identity of a peer. In contrast, its ID and Peer.Name
+// are only claims.
 type Identity struct {
 	Key   curve.Key
 	Name  string   // from the roster, or from a keyring that names its keys; otherwise empty
 	Roles []string // from the roster
 }
 
-// Identity returns what a peer has proved, or what this node proves for its own ID. It returns
-// false without Config.Security, for an unknown ID, and for a key that was removed from the
-// roster.
+// Identity returns the authenticated identity of a peer, or of this node for its own
+// ID. It returns false without Config.Security, for an unknown ID, and for a key that
+// was removed from the roster.
 //
-// It also knows the last 4096 peers that have left, whose messages may still wait for Recv.
-// If their ID has passed to another peer meanwhile, it describes that one. Identity may be
-// called by an Observer and by the function of Handle.
+// The node remembers the last 4096 peers that have left, because their messages may
+// still be waiting for Recv. If another peer has since taken over the ID, Identity
+// describes that peer. Identity may be called from an Observer or a Handle function.
 func (n *Node) Identity(peer ID) (Identity, bool) {
 	guard := n.auth.guardOrNil()
 	key := guard.Key(peer)
@@ -37,9 +38,10 @@ func (n *Node) Identity(peer ID) (Identity, bool) {
 	return Identity{Key: key, Name: m.Name, Roles: slices.Clone(m.Roles)}, true
 }
 
-// Owners returns whose name that is in the roster or keyring, whether or not they are here. Case and
-// invisible characters do not matter. reserved is also true for the name of a removed member, which has
-// no owner. Check with it the names that people pick within your application.
+// Owners returns the members that own name in the roster or keyring, whether or not
+// they are online. It ignores case and invisible characters. reserved is also true for
+// the name of a removed member, which has no owner. Use Owners to validate names that
+// users choose within your application.
 func (n *Node) Owners(name string) (owners []Identity, reserved bool) {
 	policy := n.auth.guardOrNil().Policy()
 	for _, m := range policy.Owners(name) {

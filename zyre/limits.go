@@ -10,35 +10,37 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Limits bounds what peers can make a node store, and what its own application
-// can queue. The default of each field stands beside it, and applies if the
-// field is zero.
+// Limits restricts what peers can make a node store, and what its own application can
+// queue. A zero field selects the default, which is shown next to it.
 type Limits struct {
 	Peers       int // known peers: 4096
 	Groups      int // groups of one peer: 1024
 	Headers     int // headers of one peer: 256
 	HeaderBytes int // size of all headers of one peer: 64 KiB
 
-	// Peers that run this library are told both, and refuse to send a larger message.
+	// Message and Frames are announced to peers that run this library, which then
+	// refuse to send larger messages.
 	Message int // content of one message, all frames together: 64 MiB
 	Frames  int // content frames of one message: 1024
 
-	// Unfinished is the memory for messages that have arrived in part, of all peers
-	// together: 256 MiB, and never less than one message needs. If they need more, the
-	// connection is closed whose message has made no progress for the longest time.
+	// Unfinished limits the memory for partly received messages, across all peers. It
+	// defaults to 256 MiB, and is always enough for one message. When it is exceeded,
+	// the node closes the connection whose message has been stalled the longest.
 	Unfinished int
 
-	QueueMsgs  int // messages that wait for one peer: 65 536
-	QueueBytes int // size of the messages that wait for one peer: 64 MiB
+	QueueMsgs  int // messages queued for one peer: 65 536
+	QueueBytes int // size of the messages queued for one peer: 64 MiB
 
-	// Once this many whispers and shouts, or bytes of their content, wait for
-	// Recv, the node stops reading messages from the network. What it has read
-	// by then still arrives: up to 64 KiB for each peer, or one larger message.
+	// EventMsgs and EventBytes limit the whispers and shouts that wait for Recv, by
+	// number and by content size. At either limit, the node stops reading from the
+	// network. What it has already read is still delivered: up to 64 KiB per peer, or
+	// one larger message. While the application keeps receiving, peers that send little
+	// may exceed the limits by a quarter, so that a busy peer does not block them.
 	EventMsgs  int // 65 536
 	EventBytes int // 64 MiB
 
-	// The addresses of an IPv6 /64 network count as one address.
-	Handshake       time.Duration // time for each step of TCP and ZMTP to connect: 5 s
+	// For the limits per address, an IPv6 /64 network counts as one address.
+	Handshake       time.Duration // timeout for each step of the TCP and ZMTP handshakes: 5 s
 	Command         int           // size of one ZMTP command, in a handshake or later: 8 KiB
 	HalfOpen        int           // accepted connections in their handshake: 256
 	HalfOpenPerAddr int           // accepted connections in their handshake from one address: 64

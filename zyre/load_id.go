@@ -15,20 +15,20 @@ import (
 // it and in UTF-16 too.
 const maxIDFile = 256
 
-// LoadID reads a node's ID from a file, so that the node keeps it across restarts:
+// LoadID reads a node ID from a file, so that a node can keep its ID across restarts:
 //
 //	id, err := zyre.LoadID("/var/lib/app/node.id")
 //	…
 //	node, err := zyre.Start(ctx, zyre.Config{ID: id})
 //
-// The file has the text that ParseID reads, in any encoding that editors save, and
-// blanks around it. If there is no file, LoadID creates one with a random ID that only
-// its owner can read (mode 0600). Several processes that do this at once get the same
-// ID. The folder must exist. LoadID never overwrites a file with other content: the
-// error says what to do.
+// The file contains an ID in the format of ParseID, in any common text encoding and
+// with optional surrounding whitespace. If the file does not exist, LoadID creates it
+// with a random ID and mode 0600; processes that do so concurrently get the same ID.
+// The directory must exist. LoadID never overwrites a file with other content, and
+// returns an error instead.
 //
-// Two nodes that run at the same time must not have the same ID: their peers would
-// take them for one node that keeps moving.
+// Nodes that run at the same time must have different IDs. Otherwise their peers see
+// one node that keeps changing its address.
 func LoadID(file string) (ID, error) {
 	id, err := readID(file)
 	if !errors.Is(err, fs.ErrNotExist) {

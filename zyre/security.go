@@ -14,61 +14,58 @@ import (
 // AllowAny is the value of Security.Allow that accepts every key.
 const AllowAny = "any"
 
-// Security makes a node secure. It encrypts everything but beacons, and every
-// peer proves that it owns its key. An ID belongs to the first key that uses
-// it, for as long as that peer is connected. A secure node does not talk to
-// nodes without security. C nodes with a certificate can take part.
+// Security configures encryption and authentication. Everything except beacons is
+// encrypted, and every peer authenticates with its key. An ID is bound to the first key
+// that uses it, for as long as that peer is connected. A secure node does not connect
+// to nodes without security. C nodes with a certificate can take part.
 //
-// Package roster makes a Security for a mesh with an owner, invitations and rules.
-// Otherwise, at least one of Secret, Allow, Known and Authorize must be set, because
-// they decide who may join:
+// Package roster creates a Security for a mesh with an owner, invitations and
+// permissions. Otherwise, set at least one of Secret, Allow, Known and Authorize to
+// control who may join:
 //
-//   - If Secret or Allow is set, a peer must prove that it knows Secret, or its key must be
-//     listed in Allow.
-//   - If Known is set, the peer must not use an ID that Known has with another key.
+//   - If Secret or Allow is set, a peer must know Secret, or its key must be listed in
+//     Allow.
+//   - If Known is set, the peer must not use an ID that is recorded there with another
+//     key.
 //   - If Authorize is set, it must return nil.
 type Security struct {
-	// Cert has the key pair of the node: see curve.Generate and curve.Load. If
-	// nil, Start makes a new one, so that peers can't recognize the node after
-	// a restart.
+	// Cert is the node's key pair: see curve.Generate and curve.Load. If it is nil,
+	// Start generates one, and peers cannot recognize the node after a restart.
 	Cert *curve.Cert
-	// Secret is a passphrase that all nodes of the mesh share. Both sides of a
-	// connection prove that they know it before they exchange anything else. The
-	// same words are the same passphrase, whatever blanks, encoding or form of
-	// accents an editor saved.
+	// Secret is a passphrase shared by all nodes of the mesh. Both sides of a
+	// connection prove that they know it before they exchange anything else.
+	// Differences in whitespace, text encoding and Unicode normalization are ignored.
 	//
-	// An attacker who gets a node to dial him can try passphrases offline, at a
-	// cost of 46 MiB and about 50 ms each. So use a random passphrase, or at
-	// least five random words.
+	// An attacker whom a node dials can guess passphrases offline, at a cost of 46 MiB
+	// and about 50 ms per guess. Use a random passphrase, or at least five random
+	// words.
 	Secret string
-	// Allow is AllowAny, or a file or folder of public keys, as written by zyre
-	// keygen, zyre keyring and CZMQ: see curve.LoadKeys. The node checks it
-	// every second, or two with LowPower, and disconnects a peer whose key was
-	// removed, with reason revoked. While the file can't be read, its last
-	// content applies.
+	// Allow is AllowAny, or a file or directory of public keys as written by zyre
+	// keygen, zyre keyring and CZMQ: see curve.LoadKeys. The node reloads it every
+	// second (every two with LowPower), and disconnects peers whose key was removed,
+	// with ReasonRevoked. While it cannot be read, its last content applies.
 	//
-	// If the list names its keys, a peer that claims the name of another key gets
-	// the name of its own: see Node.Identity.
+	// If the list assigns names to keys, a peer that claims the name of another key is
+	// shown under its own name instead: see Node.Identity.
 	Allow string
-	// Known is a file in which the node records the key that each ID used
-	// first. It then refuses a peer that uses a known ID with another key, even
-	// after a restart or while the owner of the ID is away. Used alone, it
-	// accepts every new peer (trust on first use). Peers must keep their ID and
-	// key: see LoadID and Cert.
+	// Known is a file in which the node pins each ID to the first key that used it. A
+	// peer that uses a known ID with another key is rejected, even after a restart or
+	// while the owner of the ID is offline. Used alone, Known accepts every new peer
+	// (trust on first use). Peers must keep their ID and key: see LoadID and Cert.
 	//
-	// The node creates the file if it does not exist. Each node needs its own.
-	// A line has an ID, a key and a name; lines that begin with # are comments.
-	// A peer is added when it enters. To accept a new key for an ID, delete its
-	// line: the node checks the file every second. A file with 10 000 IDs is
-	// full, and the node then refuses new peers.
+	// The node creates the file if necessary, and each node needs its own. Each line
+	// contains an ID, a key and a name; lines that start with # are comments. A peer is
+	// added when it enters. To accept a new key for an ID, delete its line: the node
+	// reloads the file every second. Once the file contains 10 000 IDs, new peers are
+	// rejected.
 	//
-	// Start returns an error if the file can't be read or written, or if other
-	// users can write to it. If that happens later, the last content applies.
+	// Start returns an error if the file cannot be read or written, or if other users
+	// can write to it. If that happens later, the last content applies.
 	Known string
-	// Authorize decides about each connection, in both directions, after the
-	// peer has proved its key. If it returns an error, the node refuses the
-	// peer and logs the error. Authorize must return quickly. It may be called
-	// by several goroutines at once, and may call the node.
+	// Authorize is called for each incoming and outgoing connection, after the peer has
+	// authenticated. If it returns an error, the node rejects the peer and logs the
+	// error. Authorize must return quickly. It may be called concurrently, and may call
+	// the node.
 	Authorize func(Candidate) error
 
 	securityHooks // set by package roster
@@ -76,8 +73,8 @@ type Security struct {
 
 type securityHooks = hooks.Slot[hooks.Security[*Node]]
 
-// Format prints the public key, Allow and Known, and never a secret, for every
-// verb.
+// Format implements fmt.Formatter. For every verb, it prints the public key, Allow and
+// Known, but never a secret.
 func (s Security) Format(f fmt.State, _ rune) {
 	secret := "no secret"
 	if s.Secret != "" {
@@ -89,8 +86,8 @@ func (s Security) Format(f fmt.State, _ rune) {
 // String returns what Format prints.
 func (s Security) String() string { return fmt.Sprint(s) }
 
-// Candidate is a peer that has proved its key and wants to connect, or that
-// this node has dialed.
+// Candidate describes the authenticated peer of an incoming or outgoing connection, for
+// Security.Authorize.
 type Candidate struct {
 	Key      curve.Key
 	ID       ID             // the ID that it claims; zero for a C node that this node has dialed
@@ -98,7 +95,7 @@ type Candidate struct {
 	Accepted bool           // true if the peer connected to this node, false if this node dialed it
 	Secret   bool           // true if it knows Security.Secret
 	Listed   bool           // true if Security.Allow lists its key, or is AllowAny
-	Known    bool           // true if Security.Known has its ID with this key
+	Known    bool           // true if Security.Known records its ID with this key
 }
 
 // secure checks cfg.Security and makes the authorizer.

@@ -37,25 +37,25 @@ type lifecycle struct {
 	work, mailboxes sync.WaitGroup
 }
 
-// Close waits until peers have confirmed what they were sent, says goodbye, and
-// ends the node. It waits for as long as bytes move, and gives up a peer after
-// Config.SlowPeer without progress, or after Config.Expired if the peer has
-// reported parts of messages since the call. If it gives up messages, or their receiver
-// exits meanwhile, the error matches ErrUnconfirmed and names the peers. Messages
-// to a peer that has exited before, or that says goodbye at the same moment, are
-// counted only by its Exit.
+// Close waits until peers have acknowledged all messages, notifies them that the node
+// is leaving, and stops the node. It keeps waiting while the transfer makes progress at
+// an average of 4 kbit/s or more. It abandons a peer after Config.SlowPeer without
+// progress, or after Config.Expired if the peer has reported progress since the call.
+// If Close abandons messages, or their receiver exits during the call, the error
+// matches ErrUnconfirmed and lists the peers. Messages to a peer that exited earlier,
+// or that leaves at the same moment, are only counted in its Exit event.
+//
+// After Close, no goroutine, socket or timer of the node remains. Recv still returns
+// the remaining events, ending with Stop. Peers and similar methods return the final
+// state.
+//
+// If the deadline of ctx passes first, Close drops the queued messages and returns
+// ctx.Err(). If ctx is canceled, before or during the call, Close still takes up to a
+// second, so you can pass the context of signal.NotifyContext. The node is stopped in
+// either case. Close may be called repeatedly and concurrently: every call waits until
+// the node has stopped, and only the first returns ErrUnconfirmed.
 //
 // Close does not close the node's layers; [Node.Shutdown] does.
-//
-// After Close, no goroutine, socket or timer of the node is left. Recv still
-// returns the remaining events, of which Stop is the last. Peers and similar
-// methods return the state at the end.
-//
-// If the deadline of ctx passes first, Close drops what is still queued and
-// returns ctx.Err(). If ctx is canceled, before the call or during it, Close
-// still takes up to a second, so that the context whose end stops the program
-// can be passed. The node has ended in either case. Close may be called several times, also
-// concurrently: every call waits for the end, and only the first returns ErrUnconfirmed.
 func (n *Node) Close(ctx context.Context) error {
 	if n.mu.Reentered() {
 		return ErrInCallback

@@ -5,16 +5,15 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// ID identifies a node: the 16 bytes of a UUID. Its String has 32 upper-case hex
-// digits.
+// ID is the 16-byte UUID that identifies a node. Its String method returns 32 uppercase
+// hex digits.
 type ID = zre.ID
 
 // ParseID parses 32 hex digits in upper or lower case, with or without dashes and
 // braces.
 func ParseID(s string) (ID, error) { return zre.ParseID(s) }
 
-// Event is something that happened: a message, or a change of the mesh. It has
-// these fields:
+// Event is a received message or a change in the mesh. Its fields are:
 //
 //	Kind     EventKind         // what happened
 //	Peer     ID                // the peer; for Leader the leader, which may be this node
@@ -26,20 +25,20 @@ func ParseID(s string) (ID, error) { return zre.ParseID(s) }
 //	Reason   string            // Exit: one of the constants ReasonGoodbye to ReasonRevoked
 //	Lost     int               // Exit: how many messages to the peer may be lost
 //
-// The frames belong to the receiver. Events that arrived together may share one
-// buffer: an application that keeps few of many frames should copy them, so that
-// the rest can be freed.
+// The receiver owns the frames. Events that arrived together may share one buffer, so
+// an application that keeps only a few frames should copy them, to let the rest be
+// garbage collected.
 type Event = node.Event
 
-// EventKind says what happened. An application receives these kinds:
+// EventKind is the type of an event. An application receives these kinds:
 //
-//	Enter    a peer is connected: it can be sent to
+//	Enter    a peer has connected, and can be sent messages
 //	Exit     a peer is gone: see Event.Reason and Event.Lost
 //	Join     a peer joined a group
 //	Leave    a peer left a group
 //	Whisper  a message to this node
 //	Shout    a message to a group that this node is in
-//	Evasive  a peer was quiet for Config.Evasive and has not answered a PING yet
+//	Evasive  a peer was silent for Config.Evasive and has not answered a PING yet
 //	Silent   the peer has still not answered, a second after the PING
 //	Leader   a group has a new leader: see Node.Leader
 //	Stop     this node has stopped; the last event
@@ -49,9 +48,9 @@ type EventKind = node.EventKind
 
 // The kinds of events. Ready, Evasive and Silent are also the states of a [Peer].
 const (
-	Ready   = node.Ready   // no event: the state of a peer that answers
+	Ready   = node.Ready   // not an event: the state of a responsive peer
 	Enter   = node.Enter   // a peer is connected
-	Evasive = node.Evasive // a peer is quiet
+	Evasive = node.Evasive // a peer is slow to respond
 	Silent  = node.Silent  // a peer does not answer
 	Exit    = node.Exit    // a peer is gone
 	Join    = node.Join    // a peer joined a group
@@ -66,11 +65,11 @@ const (
 const (
 	ReasonGoodbye  = node.ReasonGoodbye  // the peer was closed
 	ReasonExpired  = node.ReasonExpired  // it was silent for Config.Expired
-	ReasonRefused  = node.ReasonRefused  // its process ended: its port refuses connections
-	ReasonSequence = node.ReasonSequence // messages from it were lost on the way
-	ReasonOverflow = node.ReasonOverflow // it accepted no data for Config.SlowPeer
-	ReasonReplaced = node.ReasonReplaced // it restarted or moved, or another node has its endpoint
+	ReasonRefused  = node.ReasonRefused  // its process exited: its port refuses connections
+	ReasonSequence = node.ReasonSequence // messages from it were lost in transit
+	ReasonOverflow = node.ReasonOverflow // it made no progress for Config.SlowPeer
+	ReasonReplaced = node.ReasonReplaced // it restarted or moved, or another node took over its endpoint
 	ReasonProtocol = node.ReasonProtocol // it violated the protocol
 	ReasonClosed   = node.ReasonClosed   // its connection closed, and its port still accepts others
-	ReasonRevoked  = node.ReasonRevoked  // it may no longer join: see Node.Revoke
+	ReasonRevoked  = node.ReasonRevoked  // its access was revoked: see Node.Revoke
 )

@@ -15,19 +15,19 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Curve returns the security settings of the node's connections, for other
-// protocols between nodes of the same mesh: the node's key, and the same
-// decision about who may connect. Revoke closes those connections too. Curve
-// returns nil without Config.Security. To dial with it, the caller needs the
-// public key of the peer, which is in the peer's header X-PUBLICKEY.
+// Curve returns the node's security settings for use by other protocols within the
+// mesh: the same key, and the same access control. Revoke closes their connections too.
+// Curve returns nil without Config.Security. To dial a peer, you also need its public
+// key, from its header X-PUBLICKEY.
 func (n *Node) Curve() *link.Curve { return n.curve }
 
-// Serves reports whether the node accepts connections at local, an address of
-// this host. It does if Config.Interface chose the interface of that address.
+// Serves reports whether the node accepts connections on the local address, that is,
+// whether Config.Interface selects the interface of that address.
 func (n *Node) Serves(local netip.Addr) bool { return n.serves(local) }
 
-// Node is a member of the mesh. Start makes one, and Close ends it. All methods
-// are safe for concurrent use. What they return belongs to the caller.
+// Node is a member of the mesh. Create one with Start, and stop it with Shutdown or
+// Close. All methods are safe for concurrent use, and the caller owns the values that
+// they return.
 type Node struct {
 	// Set by Start, before any other goroutine has the node.
 	nodeHooks
@@ -82,17 +82,17 @@ type nodeHooks = hooks.Slot[hooks.Node]
 // dropped and counted. Without Config.Logger, it discards everything.
 func (n *Node) Logger() *slog.Logger { return n.logLimiter.log }
 
-// ID returns the ID of the node.
+// ID returns the node's ID.
 func (n *Node) ID() ID { return n.id }
 
-// Name returns the name of the node: Config.Name, or the beginning of its ID.
+// Name returns the node's name: Config.Name, or the first digits of its ID.
 func (n *Node) Name() string { return n.name }
 
-// Endpoints returns where peers can reach the node, as tcp://host:port:
-// Config.Advertise or, without it, one endpoint for each address on the chosen
-// interfaces. Link-local addresses come after others, and loopback comes last.
-// The result changes with the addresses of the host, and is empty without a
-// network.
+// Endpoints returns the endpoints at which peers can reach the node, as
+// tcp://host:port. These are Config.Advertise if it is set, and otherwise one endpoint
+// for each address of the selected interfaces, with link-local and then loopback
+// addresses last. The result follows the host's addresses, and is empty while the
+// network is down.
 func (n *Node) Endpoints() []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -109,11 +109,11 @@ func (n *Node) endpoints() []string {
 	return texts
 }
 
-// Join makes the node a member of group and tells every peer. The name has 1 to
-// 255 bytes of UTF-8. Joining a group again does nothing.
+// Join adds the node to group and notifies all peers. The name must be 1 to 255 bytes
+// of UTF-8. Joining a group again has no effect.
 //
-// The error matches ErrInvalidGroup, ErrTooLarge if the node is in more groups
-// than peers accept, or ErrClosed.
+// The error matches ErrInvalidGroup, ErrClosed, or ErrTooLarge if the node would be in
+// more groups than peers accept.
 func (n *Node) Join(group string) error {
 	if err := checkGroup(group); err != nil {
 		return err
@@ -121,15 +121,16 @@ func (n *Node) Join(group string) error {
 	return n.changeGroup(&node.JoinGroup{Group: group}, Join, group)
 }
 
-// Leave ends the membership in group and tells every peer. It does nothing if
-// the node is not a member. The error matches ErrInvalidGroup or ErrClosed.
+// Leave removes the node from group and notifies all peers. It has no effect if the
+// node is not a member. The error matches ErrInvalidGroup or ErrClosed.
 func (n *Node) Leave(group string) error {
 	return n.changeGroup(&node.LeaveGroup{Group: group}, Leave, group)
 }
 
-// Connect dials the endpoint of a node that beacons do not reach, in a form of
-// Config.Peers. The node dials it until it answers, and again whenever the peer
-// has left. The error says what is wrong with endpoint, or matches ErrClosed.
+// Connect adds the endpoint of a node that beacons do not reach, in the format of
+// Config.Peers. The node dials it in the background until it answers, and again
+// whenever the peer has left. The error explains why endpoint is invalid, or matches
+// ErrClosed.
 func (n *Node) Connect(endpoint string) error {
 	to, err := parseTarget(endpoint, n.auth != nil)
 	if err != nil {
@@ -145,27 +146,26 @@ func (n *Node) Groups() []string {
 	return n.engine.Groups()
 }
 
-// PeerGroups returns the groups that at least one peer is in, sorted.
+// PeerGroups returns the groups that at least one peer has joined, sorted.
 func (n *Node) PeerGroups() []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.engine.PeerGroups()
 }
 
-// Leader returns the leader of group, as far as this node knows. The leader may
-// be this node. Of the members that stand for leadership (Config.Contest), the
-// one with the lowest ID leads. Every new leader is reported by a Leader event.
+// Leader returns the leader of group as this node sees it, which may be this node
+// itself. The leader is the candidate (see Config.Contest) with the lowest ID. Each new
+// leader is also reported by a Leader event.
 //
-// Leader returns false while there is no leader: if no member stands, for about
-// 250 ms after the leader has left, and for one second if a node that stands is
-// alone.
+// Leader returns false while there is no leader: if there are no candidates, for about
+// 250 ms after the leader has left, and for one second if a candidate is alone.
 //
-// Members that see each other have the same leader. In a divided network, each
-// part has its own, and a leader that died silently remains the leader until it
-// expires. So two nodes can be leaders for a while: give a leader only tasks
-// that two nodes may do at the same time.
+// Members that are connected to each other agree on the leader. During a network
+// partition, each side elects its own, and a leader that has crashed unnoticed remains
+// the leader until it expires. Two nodes can therefore lead at the same time, so give a
+// leader only tasks for which that is safe.
 //
-// Of a group that this node is not in, the leader is known only if C nodes
+// For a group that this node has not joined, the leader is known only if C nodes
 // announce it.
 func (n *Node) Leader(group string) (ID, bool) {
 	n.mu.Lock()

@@ -22,19 +22,18 @@ import (
 //   - Blocking for more than a second or two. The node is frozen, and even Close
 //     waits, until the function returns.
 type Observer struct {
-	// Event is called for every event but Whisper and Shout, as soon as the
-	// application can receive it. The last one is Stop. ev is only valid during
-	// the call.
+	// Event is called for every event except Whisper and Shout, when it is queued for
+	// the application. The last event is Stop. ev is valid only during the call.
 	Event func(ev *Event)
 	// Group is called when this node has joined a group (Join) or left one
 	// (Leave).
 	Group func(kind EventKind, group string)
-	// Message is called for every whisper and shout, sent or received. It makes
-	// messages slower; an Observer without it does not.
+	// Message is called for every whisper and shout that is sent or received. Setting
+	// it reduces message throughput.
 	Message func(m Message)
-	// Present makes Observe begin with what is there already: it calls Group for
-	// each group of this node, and Event with an Enter for each peer and a Join for
-	// each of its groups. Unlike with a call of Node.Peers, no change can come between.
+	// Present makes Observe report the current state first: it calls Group for each
+	// group of this node, and Event with an Enter for each peer and a Join for each of
+	// its groups. Unlike calling Node.Peers first, this cannot miss a change.
 	Present bool
 }
 

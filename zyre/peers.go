@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// Peer describes another node at one moment. It does not change afterwards.
+// Peer is a snapshot of another node. It is not updated afterwards.
 type Peer struct {
 	ID       ID
 	Name     string
@@ -32,11 +32,11 @@ type Peer struct {
 	Cipher string
 }
 
-// PeerState says how well a peer answers: Ready, Evasive or Silent. Evasive and
-// Silent are also kinds of events, so the type is that of Event.Kind.
+// PeerState is the responsiveness of a peer: Ready, Evasive or Silent. It is the same
+// type as EventKind, because Evasive and Silent are also events.
 type PeerState = node.State
 
-// Peers returns all peers that have entered, sorted by ID.
+// Peers returns all connected peers, sorted by ID.
 func (n *Node) Peers() []Peer {
 	n.mu.Lock()
 	infos := n.engine.Peers()
@@ -44,8 +44,7 @@ func (n *Node) Peers() []Peer {
 	return n.peers(infos)
 }
 
-// Peer returns the peer with that ID. It returns false if no such peer has
-// entered.
+// Peer returns the peer with the given ID, or false if it is not connected.
 func (n *Node) Peer(id ID) (Peer, bool) {
 	n.mu.Lock()
 	info, ok := n.engine.Peer(id)
@@ -56,8 +55,8 @@ func (n *Node) Peer(id ID) (Peer, bool) {
 	return n.peer(&info), true
 }
 
-// PeersByGroup returns the peers in group, sorted by ID. This node is not among
-// them.
+// PeersByGroup returns the peers in group, sorted by ID. The result never includes this
+// node.
 func (n *Node) PeersByGroup(group string) []Peer {
 	n.mu.Lock()
 	infos := n.engine.PeersByGroup(group)
@@ -65,7 +64,7 @@ func (n *Node) PeersByGroup(group string) []Peer {
 	return n.peers(infos)
 }
 
-// PeersByName returns the peers with that name, sorted by ID. Names are not
+// PeersByName returns the peers with the given name, sorted by ID. Names are not
 // unique.
 func (n *Node) PeersByName(name string) []Peer {
 	n.mu.Lock()

@@ -5,29 +5,32 @@ import (
 	"iter"
 )
 
-// Recv waits for the next event. Each event is returned to one caller only.
+// Recv blocks until the next event is available, and returns it. If several goroutines
+// receive, each event goes to only one of them.
 //
-// The error is ctx.Err() or, when the node is closed and Stop has been
-// returned, ErrClosed.
+// The error is ctx.Err(), or ErrClosed once the node is closed and the Stop event has
+// been returned.
 //
-// While the application does not receive, the node stops reading messages from
-// its peers as soon as Limits.EventMsgs or Limits.EventBytes of them wait. No
-// message is lost.
+// A slow application applies backpressure to its senders: the node stops reading from
+// peers while Limits.EventMsgs or Limits.EventBytes is reached. No message is lost as
+// long as the application receives at least once per Config.SlowPeer of the sender.
+// Otherwise a sender whose messages are blocked disconnects this node.
 func (n *Node) Recv(ctx context.Context) (Event, error) {
 	var buf [1]Event
 	_, err := n.events.recv(ctx, buf[:])
 	return buf[0], err
 }
 
-// RecvBatch waits for an event and then fills buf with the events that are
-// there, in order. It returns their number. An error is that of Recv, and comes
-// without events. buf must not be empty.
+// RecvBatch blocks until an event is available, fills buf with the available events in
+// order, and returns their number. buf must not be empty, and should be small enough to
+// process within Config.SlowPeer. Errors are those of Recv, and are never returned
+// together with events.
 func (n *Node) RecvBatch(ctx context.Context, buf []Event) (int, error) {
 	return n.events.recv(ctx, buf)
 }
 
-// Events returns an iterator that calls Recv. It yields the error of Recv and
-// ends.
+// Events returns an iterator over the results of Recv. It stops after yielding the
+// first error.
 func (n *Node) Events(ctx context.Context) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
 		for {
@@ -39,11 +42,11 @@ func (n *Node) Events(ctx context.Context) iter.Seq2[Event, error] {
 	}
 }
 
-// Borrow is like Events, but each event and its frames are only valid until the
-// loop continues. It copies and allocates nothing, so a stream of messages
-// costs a third of what it costs with Recv. Copy the frames that you keep.
+// Borrow is like Events, but each event and its frames are valid only until the next
+// iteration, so copy the frames that you keep. It neither copies nor allocates, and
+// handles a stream of messages in a third of the CPU time of Recv.
 //
-// An event counts as received even if the loop ends with it.
+// An event counts as received even if the loop breaks on it.
 func (n *Node) Borrow(ctx context.Context) iter.Seq2[*Event, error] {
 	return func(yield func(*Event, error) bool) {
 		b := borrowLoop{q: n.events, ctx: ctx}

@@ -24,19 +24,20 @@ type sendScratch struct {
 	largeWhisper bool // the current message is a large whisper, which its caller writes
 }
 
-// Whisper sends one message to one peer. The caller may reuse the frames after
-// the call. Without frames, Whisper sends one empty frame.
+// Whisper sends a message to one peer. The caller may reuse the frames after the call.
+// Without frames, Whisper sends one empty frame.
 //
-// If Whisper returns nil, the message is queued behind earlier ones. It arrives
-// unless the peer exits first: Event.Lost of the Exit counts the messages that
-// may be lost.
+// A nil error means that the message is queued behind earlier ones. It is delivered
+// unless the peer exits first, in which case Event.Lost of the Exit event counts the
+// messages that may have been lost.
 //
-// While the queue of the peer is full (Limits.QueueMsgs, Limits.QueueBytes),
-// Whisper waits until there is room, ctx ends, or the peer exits.
+// Whisper applies backpressure: while the peer's queue is full (see Limits.QueueMsgs
+// and Limits.QueueBytes), it blocks until there is room, ctx is done, or the peer
+// exits.
 //
-// The error matches ErrUnknownPeer, ErrTooLarge, ErrClosed, or ctx.Err(). It
-// also matches ErrSlowPeer if ctx ended while the queue was full. After an
-// error the message is not sent, and later messages are not affected.
+// The error matches ErrUnknownPeer, ErrTooLarge, ErrClosed, or ctx.Err(). It also
+// matches ErrSlowPeer if ctx was done while the queue was full. After an error, the
+// message is not sent, and later messages are unaffected.
 func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	if n.mu.Reentered() {
 		return ErrInCallback
@@ -98,17 +99,17 @@ func (n *Node) append(peer ID, frames [][]byte) bool {
 	return true
 }
 
-// Shout sends one message to every peer in group. This node need not be a
-// member, and does not receive the message itself. Without members, Shout does
-// nothing and returns nil. Frames are as in Whisper.
+// Shout sends a message to every peer in group. This node does not need to be a member,
+// and does not receive the message itself. If the group has no members, Shout does
+// nothing and returns nil. Frames are handled as in Whisper.
 //
-// Shout reaches all members or, if it returns an error, none. While the queue
-// of a member is full, Shout waits until there is room or ctx ends. A member
-// that makes no room within Config.SlowPeer is disconnected, so it cannot delay
-// the others for longer. TryShout does not wait for such a member.
+// The message is queued for all members or, if Shout returns an error, for none. While
+// any member's queue is full, Shout blocks until there is room or ctx is done, so the
+// slowest member sets the pace. A member that makes no progress for Config.SlowPeer is
+// disconnected. Use TryShout to skip slow members instead.
 //
-// The error matches ErrInvalidGroup, ErrTooLarge, ErrClosed, or ctx.Err(). It
-// also matches ErrSlowPeer if ctx ended while a queue was full.
+// The error matches ErrInvalidGroup, ErrTooLarge, ErrClosed, or ctx.Err(). It also
+// matches ErrSlowPeer if ctx was done while a queue was full.
 func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error {
 	if n.mu.Reentered() {
 		return ErrInCallback
@@ -127,14 +128,14 @@ func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error 
 	return n.explainWait(waited, err)
 }
 
-// TryShout sends one message to those members of group that have room for it, and
-// never waits. It returns the others, sorted by ID: those whose queue is full
-// (Limits.QueueMsgs, QueueBytes), or whose connection is being restored. They miss this
-// message, and get later ones once they have room. So a stuck member delays no other. It
-// is disconnected if it accepts no data for Config.SlowPeer.
+// TryShout is like Shout, but never blocks. It skips the members whose queue is full
+// (see Limits.QueueMsgs and Limits.QueueBytes) or that are reconnecting, and returns
+// their IDs, sorted. They miss this message, and receive later ones once they have
+// room, so a slow member does not delay the others. A member that makes no progress for
+// Config.SlowPeer is still disconnected.
 //
-// The frames may be reused once the call returns. The error matches ErrInvalidGroup,
-// ErrTooLarge or ErrClosed; the message was then sent to no member.
+// The caller may reuse the frames after the call. The error matches ErrInvalidGroup,
+// ErrTooLarge or ErrClosed, and means that the message was not sent to any member.
 func (n *Node) TryShout(group string, frames ...[]byte) (missed []ID, err error) {
 	if n.mu.Reentered() {
 		return nil, ErrInCallback
@@ -150,18 +151,18 @@ func (n *Node) TryShout(group string, frames ...[]byte) (missed []ID, err error)
 	return missed, err
 }
 
-// ShoutLatest sends a reading that the next one outdates, and never waits. For each
-// member, it replaces an earlier message with the same group and key that has not
-// begun to leave. The last one arrives at every member that stays. So a member
-// on a slow link gets fewer readings, and fresh ones. Receivers see ordinary
-// shouts, without the key.
+// ShoutLatest sends a value that the next one supersedes, such as a sensor reading, and
+// never blocks. For each member, it replaces a queued message with the same group and
+// key whose transmission has not begun. A member on a slow link therefore receives
+// fewer but current values, and the last value reaches every member that stays
+// connected. Receivers see ordinary shouts, without the key.
 //
-// Messages with one key keep their order. Waiting keys take turns, and other
-// messages may overtake them. The frames may be reused once the call returns.
+// Messages with the same key stay in order. Queued keys are sent in turn, and other
+// messages may overtake them. The caller may reuse the frames after the call.
 //
-// After an error that matches ErrInvalidGroup, ErrTooLarge or ErrClosed, nothing was
-// sent. ErrSlowPeer means that a member misses this message, because the keys that
-// wait for it exceed Limits.QueueMsgs or QueueBytes. The other members get it.
+// If the error matches ErrInvalidGroup, ErrTooLarge or ErrClosed, nothing was sent.
+// ErrSlowPeer means that a member misses this message, because the keys queued for it
+// exceed Limits.QueueMsgs or Limits.QueueBytes; the other members receive it.
 func (n *Node) ShoutLatest(group, key string, frames ...[]byte) error {
 	if n.mu.Reentered() {
 		return ErrInCallback

@@ -12,11 +12,11 @@ type waiters struct {
 	changed chan struct{} // closed when a peer enters, exits or changes groups; nil if no call waits
 }
 
-// WaitPeer waits for a peer called name, and returns at once if there is one.
-// It consumes no event.
+// WaitPeer blocks until a peer with the given name is connected, and returns it. It
+// does not consume events.
 //
-// The error is ErrClosed or ctx.Err(). If several peers have that name, it
-// matches ErrAmbiguousName and lists their IDs.
+// The error is ErrClosed or ctx.Err(). If several peers use the name, the error matches
+// ErrAmbiguousName and lists their IDs.
 func (n *Node) WaitPeer(ctx context.Context, name string) (Peer, error) {
 	var found []Peer
 	err := n.WaitFor(ctx, func() bool {
@@ -37,9 +37,9 @@ func (n *Node) WaitPeer(ctx context.Context, name string) (Peer, error) {
 	return found[0], nil
 }
 
-// WaitGroup waits until at least count peers are in group. It returns all
-// members, sorted by ID. This node does not count. WaitGroup consumes no event.
-// The error matches ErrInvalidGroup, or it is ErrClosed or ctx.Err().
+// WaitGroup blocks until at least count peers are in group, not counting this node, and
+// returns all of them, sorted by ID. It does not consume events. The error matches
+// ErrInvalidGroup, or is ErrClosed or ctx.Err().
 func (n *Node) WaitGroup(ctx context.Context, group string, count int) ([]Peer, error) {
 	if err := checkGroup(group); err != nil {
 		return nil, err
@@ -55,12 +55,12 @@ func (n *Node) WaitGroup(ctx context.Context, group string, count int) ([]Peer, 
 	return members, nil
 }
 
-// WaitFor waits until what returns true. It calls what at once, and again
-// whenever a peer has entered or exited, has joined or left a group, or has
-// become a leader, and when the roster or keyring has changed. It consumes no event.
+// WaitFor blocks until the condition what returns true. It evaluates the condition
+// immediately, and again whenever a peer enters, exits, joins or leaves a group, or
+// becomes a leader, and when the roster or keyring changes. It does not consume events.
 //
-// WaitFor calls what on the caller's goroutine, and what may call the methods
-// of the node. The error is ErrClosed or ctx.Err().
+// The condition runs on the caller's goroutine, and may call the node. The error is
+// ErrClosed or ctx.Err().
 func (n *Node) WaitFor(ctx context.Context, what func() bool) error {
 	if n.mu.Reentered() {
 		return ErrInCallback

@@ -6,12 +6,12 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// WhisperBatch sends several messages to one peer, in order. messages[i] has
-// the frames of message i. For many messages of one frame with up to 255 bytes
-// each, it costs half of what as many calls of Whisper cost, or less.
+// WhisperBatch sends several messages to one peer, in order. messages[i] contains the
+// frames of message i. For many single-frame messages of up to 255 bytes, it needs at
+// most half the CPU time of individual calls to Whisper.
 //
-// It returns the number of messages that were queued. If that is not all of
-// them, the error is that of Whisper for the next message.
+// It returns the number of messages that were queued. If that is less than
+// len(messages), the error is what Whisper returned for the next one.
 func (n *Node) WhisperBatch(ctx context.Context, peer ID, messages ...[][]byte) (int, error) {
 	if n.mu.Reentered() {
 		return 0, ErrInCallback

@@ -12,10 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// Diagnose reports why peers do or do not see this node: which interfaces it
-// uses, what it sends and receives, which peers it refuses or cannot reach, and
-// what follows from that. It sends nothing, and only looks at what has happened
-// so far. So wait a few seconds after Start.
+// Diagnose reports why peers can or cannot reach this node: the interfaces in use, the
+// traffic sent and received, the peers that were rejected or are unreachable, and the
+// conclusions from that. It sends nothing and only evaluates what has happened so far,
+// so wait a few seconds after Start.
 func (n *Node) Diagnose() Report {
 	air, inbox, hubs, members := n.beacon.Report(), n.inbox.Stats(), n.hubReports(), n.swimReport()
 	n.mu.Lock()

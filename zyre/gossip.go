@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// GossipStats is the type of Stats.Gossip. It has these fields:
+// GossipStats contains the gossip counters of Stats. Its fields are:
 //
 //	Hubs   int // connected hubs
 //	Leaves int // connected leaves that have sent HELLO
@@ -239,9 +239,9 @@ func (n *Node) flushGossip() {
 	g.telling = false
 }
 
-// GossipEndpoints returns where the gossip hubs of this node listen, as
-// tcp://host:port, in the order of Config.GossipBind. The host is that of
-// Config.GossipBind, or * for all addresses.
+// GossipEndpoints returns the endpoints on which this node listens as a gossip hub, as
+// tcp://host:port and in the order of Config.GossipBind. The host is the configured
+// one, or * for all addresses.
 func (n *Node) GossipEndpoints() []string {
 	if n.gossip == nil {
 		return nil

@@ -6,10 +6,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
 )
 
-// Report describes why peers do or do not see each other, at one moment.
-// Node.Diagnose makes it, and zyre doctor prints it. Its JSON form is stable:
-// fields are only ever added, lists are never null, times are RFC 3339, and
-// fields that end in _ns are nanoseconds. Text from the network is not escaped.
+// Report is a snapshot that explains why peers can or cannot reach each other.
+// Node.Diagnose returns it, and zyre doctor prints it. Its JSON form is stable: fields
+// are only ever added, lists are never null, times use RFC 3339, and fields that end in
+// _ns are nanoseconds. Text from the network is not escaped.
 type Report struct {
 	Time      time.Time     `json:"time"`
 	ID        ID            `json:"id"`
@@ -30,15 +30,15 @@ type Report struct {
 	Swim       *SwimReport       `json:"swim,omitempty"`
 	Inbox      InboxReport       `json:"inbox"`
 	Clock      ClockReport       `json:"clock"`
-	// Troubles are the last 64 different problems that the node noted, the
-	// latest first. The same text about the same peer is one of them.
+	// Troubles lists the last 64 distinct problems that the node has recorded, newest
+	// first. Repeats of the same text for the same peer are merged.
 	Troubles []Trouble `json:"troubles"`
 
 	setup   mismatch.Setup
 	detours []detour
 }
 
-// Finding is a conclusion, and what to do about it.
+// Finding is a diagnosis, with advice on how to fix it.
 type Finding struct {
 	Severity Severity `json:"severity"`
 	// Code identifies the kind of finding for programs: docs/guide/discovery.md lists
@@ -47,35 +47,35 @@ type Finding struct {
 	Peer      ID     `json:"peer,omitzero"`
 	Interface string `json:"interface,omitempty"`
 	Text      string `json:"text"` // what is wrong
-	// Advice says what to do. It can have several paragraphs, with an empty line
-	// between them. Any line after the first of a paragraph is a command.
+	// Advice describes the fix. It may contain several paragraphs, separated by empty
+	// lines. Within a paragraph, every line after the first is a command.
 	Advice string `json:"advice,omitempty"`
 }
 
-// Severity says how serious a finding is.
+// Severity is the seriousness of a finding.
 type Severity string
 
 // The severities.
 const (
-	Problem Severity = "problem" // a peer cannot be met
-	Warning Severity = "warning" // something may not work as meant
+	Problem Severity = "problem" // a peer cannot connect
+	Warning Severity = "warning" // something may not work as intended
 	Remark  Severity = "remark"  // for information
 )
 
 // BeaconReport is the state of beacons on all interfaces.
 type BeaconReport struct {
 	Port      int      `json:"port"`      // UDP port; negative: no beacons
-	Selector  string   `json:"selector"`  // which interfaces the configuration chose; empty: the default
+	Selector  string   `json:"selector"`  // the configured interface selector; empty: the default
 	Unmatched []string `json:"unmatched"` // terms of Selector that match no interface
 	Multicast string   `json:"multicast"` // the IPv6 group
-	// If Listening is false, Error has the reason.
+	// If Listening is false, Error contains the reason.
 	Listening bool   `json:"listening"`
 	Error     string `json:"error,omitempty"`
 	// ScanError is why the interfaces of this host cannot be listed; empty if they can.
 	ScanError string `json:"scan_error,omitempty"`
 
 	Heard   uint64          `json:"heard"`   // beacons of other nodes
-	Foreign []ForeignReport `json:"foreign"` // datagrams that are not beacons, by what is wrong with them
+	Foreign []ForeignReport `json:"foreign"` // datagrams that are not beacons, grouped by defect
 }
 
 // ForeignReport counts datagrams on the beacon port that are not beacons.
@@ -97,7 +97,7 @@ type InterfaceReport struct {
 }
 
 // AddressReport describes an address of an interface. An interface without
-// addresses has one report with an empty Address and the reason.
+// addresses gets one report, with an empty Address and the reason.
 type AddressReport struct {
 	Address string `json:"address"` // as a CIDR
 	Used    bool   `json:"used"`    // beacons are sent from it
@@ -205,7 +205,7 @@ type InboxReport struct {
 	Accepted   uint64 `json:"accepted"`
 	// Refused connections, by reason: too many, no answer in time, another
 	// protocol, another security mechanism, an invalid identity, an interface
-	// that is not chosen, and others.
+	// that is not selected, and others.
 	Full         uint64 `json:"refused_full"`
 	TimedOut     uint64 `json:"refused_timeout"`
 	NotZMTP      uint64 `json:"refused_not_zmtp"`
@@ -217,19 +217,19 @@ type InboxReport struct {
 	AcceptErrors uint64 `json:"accept_errors"`
 }
 
-// ClockReport counts jumps of the wall clock: the machine slept, or its clock
-// was set.
+// ClockReport counts jumps of the wall clock, caused by system sleep or by setting the
+// clock.
 type ClockReport struct {
 	Jumps uint64        `json:"jumps"`
 	Last  time.Duration `json:"last_ns"`
 	At    time.Time     `json:"at,omitzero"`
 }
 
-// Trouble is a problem that the node noted, and how often.
+// Trouble is a problem that the node has recorded, with the number of occurrences.
 type Trouble struct {
 	Peer  ID        `json:"peer,omitzero"`
 	Text  string    `json:"text"`
-	Info  string    `json:"info,omitempty"` // details of the last time
+	Info  string    `json:"info,omitempty"` // details of the last occurrence
 	Count uint64    `json:"count"`
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`

@@ -1,6 +1,6 @@
 package zyre
 
-// Stats has counters since Start, and the state at one moment.
+// Stats contains a node's counters since Start, and a snapshot of its state.
 type Stats struct {
 	Peers       int // peers that have entered
 	Connections int // connections in both directions, including those that are being dialed
@@ -10,12 +10,12 @@ type Stats struct {
 	Foreign  uint64 // messages that were dropped because they are not ZRE version 2
 	Beacons  uint64 // beacons of other nodes
 	Refused  uint64 // connections that this node refused; the fields below count them by reason
-	// BadKey: the peer did not prove its key, or does not know ours.
+	// BadKey: the peer failed to authenticate, or does not know ours.
 	// BadMechanism: it uses security and this node does not, or the reverse.
 	// Unauthorized: Config.Security refused it.
 	BadKey, BadMechanism, Unauthorized uint64
 	// Full: there were more than Limits.Conns or Limits.ConnsPerAddr.
-	// PushedOut: newer connections took its place in the handshake
+	// PushedOut: newer connections displaced it during the handshake
 	// (Limits.HalfOpen, Limits.HalfOpenPerAddr). TimedOut: the handshake took
 	// longer than Limits.Handshake. HungUp: the peer closed the connection.
 	Full, PushedOut, TimedOut, HungUp uint64
@@ -29,12 +29,12 @@ type Stats struct {
 	// OtherCluster counts refused HELLOs from nodes of other clusters.
 	OtherCluster uint64
 
-	// Events is the number of events that wait for Recv, and EventBytes the
-	// size of their content. While the application receives, they may be up to
-	// 64 events behind.
+	// Events is the number of events that wait for Recv, and EventBytes the size of
+	// their content. While the application is receiving, both may lag by up to 64
+	// events.
 	Events     int
 	EventBytes int
-	// Discarded counts whispers and shouts that nobody received: see Config.Discard.
+	// Discarded counts the whispers and shouts dropped because of Config.Discard.
 	Discarded uint64
 
 	Gossip      GossipStats // zero without gossip

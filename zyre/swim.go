@@ -12,42 +12,39 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// SwimConfig makes a node find others by the SWIM protocol. A member that knows
-// the address of one other member learns of all, across subnets and data
-// centers.
+// SwimConfig configures discovery with the SWIM protocol. A member that knows the
+// address of one other member discovers all of them, across subnets and data centers.
 //
 //	import "github.com/zyremesh/go-zyre/gossip/swim"
 //
 //	zyre.Config{Swim: &zyre.SwimConfig{Driver: swim.Driver, Seeds: []string{"10.0.0.5:7946"}}}
 type SwimConfig struct {
-	// Driver must be swim.Driver of package gossip/swim. Programs that do not
-	// import that package do not contain the library behind it.
+	// Driver must be swim.Driver from package gossip/swim. This keeps the SWIM library
+	// out of programs that do not import that package.
 	Driver SwimDriver
-	// Bind is the address of SWIM for TCP and UDP, as host:port. If empty, it
-	// is port 7946 on the chosen interfaces. Port 0 is any free port: see
+	// Bind is the TCP and UDP address on which SWIM listens, as host:port. It defaults
+	// to port 7946 on the selected interfaces. Port 0 selects a free port: see
 	// Node.SwimAddr.
 	Bind string
-	// Advertise is the address that other members are told, if it is not that
-	// of Bind.
+	// Advertise is the address announced to other members, if it differs from Bind.
 	Advertise string
-	// Seeds are members to join, as host:port or host. The default port is that
-	// of Bind, or 7946. The node tries them until one answers, and again when
-	// it has lost members, and resolves their names each time. A seed that is
-	// down, or is this node itself, does no harm. A node without seeds waits
-	// for others to join it.
+	// Seeds lists members to join, as host:port or host. The port defaults to that of
+	// Bind, or 7946. The node retries until one answers, and again after it has lost
+	// members, and resolves the names each time. Seeds that are down, or that refer to
+	// this node, are harmless. A node without seeds waits for others to join it.
 	Seeds []string
-	// Key encrypts SWIM. It has 16, 24 or 32 bytes and must be the same at all
-	// members. If empty, it is derived from Security.Secret. Without Security,
-	// SWIM is then not encrypted, and anybody may join. With Security but
-	// without Secret, Start returns an error.
+	// Key encrypts SWIM traffic. It must be 16, 24 or 32 bytes long, and the same on
+	// all members. By default it is derived from Security.Secret. If Key is empty and
+	// Security has no Secret, Start returns an error. If Key is empty and Security is
+	// nil, SWIM is not encrypted and anyone can join.
 	Key []byte
-	// WAN makes SWIM wait longer before it declares a member dead. Set it at
-	// all members if they are tens of milliseconds or more apart.
+	// WAN increases the timeouts after which SWIM declares a member dead. Set it on all
+	// members if the latency between them is tens of milliseconds or more.
 	WAN bool
 }
 
-// Format prints all fields but Driver, and of Key only whether there is one, for every
-// verb.
+// Format implements fmt.Formatter. For every verb, it prints all fields except Driver,
+// and shows only whether Key is set.
 func (c SwimConfig) Format(f fmt.State, _ rune) {
 	key := "no key"
 	if len(c.Key) > 0 {
@@ -59,7 +56,7 @@ func (c SwimConfig) Format(f fmt.State, _ rune) {
 // String returns what Format prints.
 func (c SwimConfig) String() string { return fmt.Sprint(c) }
 
-// LogValue makes log/slog print the same.
+// LogValue implements slog.LogValuer, with the same text as Format.
 func (c SwimConfig) LogValue() slog.Value { return slog.StringValue(c.String()) }
 
 // SwimDriver starts SWIM for a node. Package gossip/swim implements it.
@@ -71,7 +68,7 @@ type SwimDriver interface {
 
 // Swim is a running instance of SWIM.
 type Swim interface {
-	// Update tells other members that this node has changed. It does not block.
+	// Update announces a change of this node to other members. It does not block.
 	Update(self SwimSelf)
 	// Addr returns where SWIM listens, or the zero AddrPort if it does not.
 	Addr() netip.AddrPort
@@ -81,14 +78,14 @@ type Swim interface {
 	Stats() SwimStats
 	// Seeds returns the state of each of SwimConfig.Seeds.
 	Seeds() []SeedReport
-	// Leave starts to leave, and does not block. With atOnce, it leaves without
-	// telling others, even if it had started to tell them.
+	// Leave begins to leave the cluster, and does not block. If atOnce is true, SWIM
+	// stops without notifying other members, even if a graceful leave is in progress.
 	Leave(atOnce bool)
-	// Wait returns when SWIM has ended, at most a second after Leave.
+	// Wait blocks until SWIM has stopped, which is at most a second after Leave.
 	Wait()
 }
 
-// SwimStats has the counters of SWIM.
+// SwimStats contains the counters of SWIM.
 type SwimStats struct {
 	Found uint64 // nodes that members announced when they joined, came back or changed
 	// Refused counts members that were refused because they announce no node,
@@ -103,8 +100,8 @@ type SwimStats struct {
 // SwimSelf is what SWIM announces about this node.
 type SwimSelf struct {
 	SwimMember
-	// Local is the address of this host that members may use. It is invalid if
-	// there is none at present. With Alone, SWIM listens only there.
+	// Local is the address of this host that members should use. It is invalid while
+	// the host has none. If Alone is set, SWIM listens only on this address.
 	Local netip.Addr
 	Alone bool
 }
@@ -117,14 +114,15 @@ type SwimMember struct {
 	Cluster   string
 }
 
-// SwimHandler receives what SWIM finds. A driver may call it from any goroutine
-// and while it holds locks, so the handler must not call the driver. Calls
-// about one member are in order.
+// SwimHandler receives the discoveries of SWIM. A driver may call it from any goroutine
+// and while holding locks, so the handler must not call the driver. Calls for the same
+// member are made in order.
 type SwimHandler interface {
 	// Found reports a member that has joined or changed. If gone is true, the
 	// member has left or failed.
 	Found(m SwimMember, gone bool)
-	// Note reports something for the log. text is constant.
+	// Note reports a message for the log. text is a constant, and info contains the
+	// details.
 	Note(text, info string)
 }
 
@@ -271,9 +269,8 @@ func (n *Node) swimmer() *swimState {
 	return n.swim
 }
 
-// SwimAddr returns where SWIM listens, as host:port, for the Seeds of other
-// nodes. It returns an empty string without Config.Swim, and while there is no
-// network.
+// SwimAddr returns the address on which SWIM listens, as host:port, for use in the
+// Seeds of other nodes. It is empty without Config.Swim, and while the network is down.
 func (n *Node) SwimAddr() string {
 	if w := n.swimmer(); w != nil {
 		if at := w.swim.Addr(); at.IsValid() {

@@ -197,6 +197,24 @@ func TestSteadyReaderAppliesBackpressure(t *testing.T) {
 	}
 }
 
+// Older releases only see the progress of TCP, so the node has to read long before its queue is
+// half empty.
+func TestReadingResumesBelowTheLimit(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		reader := addConsumer(t, lan, "reader", zyre.Config{}, withEvents)
+		sender := addConsumer(t, lan, "sender", zyre.Config{}, withEvents)
+		<-time.After(time.Second)
+		reader.slowDown(t, 20*time.Millisecond)
+		defer sender.flood("reader", 1000)()
+		for range 30 {
+			<-time.After(time.Second)
+			if events := reader.Stats().Events; events < 850 || events > 1100 {
+				t.Fatalf("%d events are queued, want about 1000", events)
+			}
+		}
+	})
+}
+
 // Reports of progress must not wait behind the messages in the other direction.
 func TestTwoSlowReadersFloodEachOther(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -211,6 +229,30 @@ func TestTwoSlowReadersFloodEachOther(t *testing.T) {
 		toBob := stopAnn()
 		ann.wantAll(t, stopBob())
 		bob.wantAll(t, toBob)
+	})
+}
+
+func TestCloseWaitsForASlowReader(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		reader := addConsumer(t, lan, "reader", zyre.Config{}, withBorrow)
+		sender := addConsumer(t, lan, "sender", zyre.Config{}, withEvents)
+		<-time.After(time.Second)
+		reader.slowDown(t, 200*time.Millisecond)
+		const count = 2000
+		body := make([]byte, 200)
+		for i := range uint64(count) {
+			binary.BigEndian.PutUint64(body, i)
+			if err := sender.Whisper(t.Context(), reader.ID(), body); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := sender.Close(t.Context()); err != nil {
+			t.Error(err)
+		}
+		<-time.After(count * 200 * time.Millisecond)
+		if got := reader.received.Load(); got != count {
+			t.Errorf("%d of %d messages were received", got, count)
+		}
 	})
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// Offered is a service of one node, as --json prints it.
+// Offered describes one instance of a service. It is also the JSON output of "zyre services".
 type Offered struct {
 	Type     string            `json:"type"`
 	Service  string            `json:"service"`
@@ -43,32 +43,31 @@ type stats struct {
 	} `json:"endpoints"`
 }
 
-// tellTime is how long a node may take to answer a question about a service, besides
-// tellTrips round trips.
+// An instance has statsTimeout plus statsRoundTrips round trips to answer $stats.
 const (
-	tellTime  = time.Second
-	tellTrips = 4
+	statsTimeout    = time.Second
+	statsRoundTrips = 4
 )
 
-// Collect asks every node about each service that it offers and may serve. It leaves out
-// those that only bridges or chats call.
+// Collect asks every instance for its statistics, and returns them sorted by service and node. It
+// omits instances that the roster does not allow, and the internal services of bridges and chats.
 func Collect(ctx context.Context, m *service.Mesh) []Offered {
-	ctx, cancel := context.WithTimeout(ctx, tellTime+tellTrips*peerwait.LongestTrip(m.Node()))
+	ctx, cancel := context.WithTimeout(ctx, statsTimeout+statsRoundTrips*peerwait.LongestTrip(m.Node()))
 	defer cancel()
 	var all []Offered
 	var mu sync.Mutex
 	var wait sync.WaitGroup
 	for _, group := range m.Node().PeerGroups() {
 		name, ok := strings.CutPrefix(group, naming.ServiceGroup)
-		ofBridges := strings.HasPrefix(group, naming.BridgeGroup) || group == naming.BusyBridges
-		ofChats := strings.HasPrefix(group, naming.ChatGroup)
-		if !ok || ofBridges || ofChats {
+		isForBridges := strings.HasPrefix(group, naming.BridgeGroup) || group == naming.BusyBridges
+		isForChats := strings.HasPrefix(group, naming.ChatGroup)
+		if !ok || isForBridges || isForChats {
 			continue
 		}
 		wait.Go(func() {
 			for a, err := range m.CallAll(ctx, name+".$stats", nil) {
 				if a.Peer.IsZero() {
-					continue // No instance is left that may serve.
+					continue // No permitted instance remains.
 				}
 				o := Offered{Type: "SERVICE", Service: name, Peer: a.Peer.String(), Name: a.Name, Label: console.NameWithID(a.Name, a.Peer)}
 				var s stats
@@ -89,19 +88,23 @@ func Collect(ctx context.Context, m *service.Mesh) []Offered {
 }
 
 func (o *Offered) add(s stats) {
-	calls, busy := 0, time.Duration(0)
+	var calls int
+	var busy time.Duration
 	for _, e := range s.Endpoints {
-		if farm.IsForTrees(e.Subject) {
+		if farm.IsTreeEndpoint(e.Subject) {
 			continue
 		}
 		calls += e.Requests
 		o.Errors += e.Errors
 		busy += e.Processing
 	}
-	o.Version, o.Metadata, o.Calls, o.Average = s.Version, s.Metadata, &calls, busy/time.Duration(max(1, calls))
+	o.Version = s.Version
+	o.Metadata = s.Metadata
+	o.Calls = &calls
+	o.Average = busy / time.Duration(max(1, calls))
 }
 
-// Figures returns the counts of a service in the order of the table's columns.
+// Figures formats the statistics for a table. A dash means that a value is unknown.
 func (o *Offered) Figures() (calls, failed, average string) {
 	if o.Calls == nil {
 		return "-", "-", "-"

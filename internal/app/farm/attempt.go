@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -13,7 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// A Verdict is how a job has ended. Its text is part of job logs and of JSON.
+// A Verdict is the outcome of a job. Its values appear in job logs and JSON output, and must not
+// change.
 type Verdict string
 
 // The verdicts.
@@ -21,76 +23,77 @@ const (
 	OK      Verdict = "ok"
 	Failed  Verdict = "failed"
 	InDoubt Verdict = "in doubt" // its worker was lost, and it may have run
-	Stopped Verdict = "stopped"  // it was under way when the run ended
+	Stopped Verdict = "stopped"  // it was still running when the run was aborted
 )
 
-// A Result is the end of a job.
+// A Result describes a finished job.
 type Result struct {
 	*Job
 	Verdict Verdict
-	Why     string    // empty if the verdict is OK
+	Reason  string    // empty if the verdict is OK
 	Worker  zyre.Peer // zero if the job was not sent
-	Exit    int       // the exit code of its command; negative if none is known
+	Exit    int       // the command's exit code; negative if unknown
 	Began   time.Time
 	Took    time.Duration
 	Output  Output
 }
 
-// A refusal is why a job has not begun at a worker.
-type refusal int
+// A rejection is the reason why a worker did not start a job.
+type rejection int
 
 const (
-	notRefused refusal = iota
-	refusedAsBusy
-	refusedAsGone   // the worker has left, or has lost the tree
-	refusedByRoster // this node may not call
+	notRejected      rejection = iota
+	rejectedBusy               // it has no free slot
+	rejectedGone               // it has left, or no longer holds the tree
+	rejectedByRoster           // the roster does not allow the call
 )
 
-// An attempt is one call for a job.
+// An attempt is one call for a job. It ends with either a verdict or a rejection.
 type attempt struct {
 	Result
-	worker  *worker
-	terms   terms
-	refusal refusal
-	err     error
+	worker    *worker
+	caps      capabilities // of the worker when the attempt began
+	rejection rejection
+	err       error
 }
 
-// errNotKept is the failure of a job whose output the caller cannot hold.
-var errNotKept = errors.New("the job was stopped, because its output cannot be kept")
+// errOutputNotStored fails a job whose output exceeds the limit or the temporary disk space.
+var errOutputNotStored = errors.New("the job was stopped because its output cannot be stored")
 
-// run makes the call, and judges its end.
+// run makes the call and classifies its outcome.
 func (a *attempt) run(ctx context.Context, m *service.Mesh, cfg *Config) {
 	a.Began = time.Now()
 	a.Exit = noExit
-	if a.terms.takesJobs {
+	if a.caps.isFarmWorker {
 		a.err = a.callWorker(ctx, m, cfg)
 	} else {
 		a.err = a.callService(ctx, m, cfg)
 	}
-	if a.Took == 0 {
+	if a.Took == 0 { // The worker did not report a duration.
 		a.Took = time.Since(a.Began)
 	}
-	a.judge(ctx)
+	a.classify(ctx)
 }
 
-// callService makes an ordinary call.
+// callService sends the job as a plain call, to an instance that is not a Worker.
 func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config) error {
 	if cfg.Timeout > 0 {
-		// With a deadline, the instance would report the end as a call in doubt.
+		// Cancel instead of setting a deadline. A deadline is forwarded to the instance, which would
+		// report its expiry as a call in doubt, but a timeout must count as a failure.
 		var cancel context.CancelCauseFunc
 		ctx, cancel = context.WithCancelCause(ctx)
 		defer cancel(nil)
-		defer time.AfterFunc(cfg.Timeout, func() { cancel(errTimeout(cfg.Timeout)) }).Stop()
+		defer time.AfterFunc(cfg.Timeout, func() { cancel(timeoutError(cfg.Timeout)) }).Stop()
 	}
-	for piece, err := range m.Stream(ctx, cfg.Service, []byte(a.Input), a.worker.options()...) {
+	for chunk, err := range m.Stream(ctx, cfg.Service, []byte(a.Input), a.worker.options()...) {
 		if err != nil && ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 		if err != nil {
 			return err
 		}
-		if err := a.Output.Add(Stdout, piece); err != nil {
-			return fmt.Errorf("%w: %w", errNotKept, err)
+		if err := a.Output.Add(Stdout, chunk); err != nil {
+			return fmt.Errorf("%w: %w", errOutputNotStored, err)
 		}
 	}
 	return nil
@@ -98,16 +101,16 @@ func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config)
 
 // callWorker sends the job to a Worker.
 func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) error {
-	opts := append(a.worker.options(), service.Line(jobLine, strconv.Itoa(a.Number)))
-	if a.terms.run != "" {
-		opts = append(opts, service.Line(runLine, a.terms.run))
+	opts := append(a.worker.options(), service.Line(jobHeader, strconv.Itoa(a.Number)))
+	if a.caps.runID != "" {
+		opts = append(opts, service.Line(runHeader, a.caps.runID))
 	}
 	if cfg.Timeout > 0 {
-		opts = append(opts, service.Line(timeoutLine, strconv.FormatInt(max(cfg.Timeout.Milliseconds(), 1), 10)))
+		opts = append(opts, service.Line(timeoutHeader, strconv.FormatInt(max(cfg.Timeout.Milliseconds(), 1), 10)))
 	}
-	for piece, err := range m.Stream(ctx, cfg.Service+jobEndpoint, []byte(a.Input), opts...) {
-		if err == nil && len(piece) > 0 {
-			err = a.take(piece[0], piece[1:])
+	for chunk, err := range m.Stream(ctx, cfg.Service+jobEndpoint, []byte(a.Input), opts...) {
+		if err == nil && len(chunk) > 0 {
+			err = a.handleChunk(chunk[0], chunk[1:])
 		}
 		if err != nil {
 			return err
@@ -116,17 +119,18 @@ func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) 
 	return nil
 }
 
-// take handles a piece of a Worker's answer. It skips marks that it does not know.
-func (a *attempt) take(mark byte, rest []byte) error {
+// handleChunk processes one chunk of a Worker's response. Unknown types are ignored, so that newer
+// workers can add some.
+func (a *attempt) handleChunk(mark byte, rest []byte) error {
 	switch mark {
 	case stdoutMark, stderrMark:
 		if err := a.Output.Add(Stream(mark), rest); err != nil {
-			return fmt.Errorf("%w: %w", errNotKept, err)
+			return fmt.Errorf("%w: %w", errOutputNotStored, err)
 		}
 	case endMark:
-		var end ending
+		var end exitInfo
 		if err := json.Unmarshal(rest, &end); err != nil {
-			return fmt.Errorf("the worker's answer is damaged: %w", err)
+			return fmt.Errorf("malformed response from the worker: %w", err)
 		}
 		a.Exit = end.Exit
 		a.Took = time.Duration(max(end.Millis, 0)) * time.Millisecond
@@ -134,33 +138,35 @@ func (a *attempt) take(mark byte, rest []byte) error {
 	return nil
 }
 
-// judge sets the verdict, or the refusal.
-func (a *attempt) judge(ctx context.Context) {
+// classify sets the verdict or the rejection from the error of the call.
+func (a *attempt) classify(ctx context.Context) {
 	failure, isFailure := errors.AsType[*service.Failure](a.err)
-	hasNoPlace := isFailure && a.terms.takesJobs && (failure.Code == codeNoEndpoint || failure.Code == codeNoRun)
+	// From any other instance, these codes are the service's own and mean that the job failed.
+	isFromWorker := isFailure && a.caps.isFarmWorker
+	wasNotStarted := isFromWorker && slices.Contains([]int{codeNoEndpoint, codeNoRun}, failure.Code)
 	switch {
 	case a.err == nil:
 		a.Verdict = OK
 	case ctx.Err() != nil && !isFailure:
 		a.Verdict = Stopped
-		a.Why = "it was under way when the run ended"
+		a.Reason = "it was still running when the run ended"
 	case errors.Is(a.err, service.ErrInDoubt):
 		a.Verdict = InDoubt
-		a.Why = "its worker was lost"
+		a.Reason = "its worker was lost"
 		if isFailure {
-			a.Why = failure.Text
+			a.Reason = failure.Text
 		}
 	case errors.Is(a.err, service.ErrBusy):
-		a.refusal = refusedAsBusy
-	case errors.Is(a.err, service.ErrNoInstance) || hasNoPlace:
-		a.refusal = refusedAsGone
+		a.rejection = rejectedBusy
+	case errors.Is(a.err, service.ErrNoInstance) || wasNotStarted:
+		a.rejection = rejectedGone
 	case errors.Is(a.err, access.ErrDenied):
-		a.refusal = refusedByRoster
+		a.rejection = rejectedByRoster
 	case isFailure:
 		a.Verdict = Failed
-		a.Why = failure.Text
+		a.Reason = failure.Text
 	default:
 		a.Verdict = Failed
-		a.Why = a.err.Error()
+		a.Reason = a.err.Error()
 	}
 }

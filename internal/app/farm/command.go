@@ -42,7 +42,10 @@ func (c *Command) Run(ctx context.Context, t *Task, callerName string) error {
 		Stdout: t.Stdout,
 		Stderr: stderr,
 	})
-	if failed, ok := errors.AsType[*execute.FailedError](err); ok && failed.Signal == "" && stderr.String() != "" {
+	// After a signal, the last line would be unrelated to the failure.
+	failed, isFailed := errors.AsType[*execute.FailedError](err)
+	hasExited := isFailed && failed.Signal == ""
+	if hasExited && stderr.String() != "" {
 		if t.Job != 0 {
 			return fmt.Errorf("%w: %s", err, stderr)
 		}

@@ -82,12 +82,12 @@ func TestAWorkerThatEndsFinishesItsJobs(t *testing.T) {
 func TestARunEndsWithoutWorkers(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
 		start(t.Context(), caller, Config{}, 0, "").want(t, "", nil)
-		start(t.Context(), caller, Config{}, 1, "x").want(t, "no node takes jobs", nil)
+		start(t.Context(), caller, Config{}, 1, "x").want(t, "no node accepts jobs", nil)
 		w := addWorker(lan, "w", 1, false)
 		r := start(t.Context(), caller, Config{Idempotent: true}, 5, "sleep 10s")
 		time.Sleep(15 * time.Second)
 		w.Kill()
-		r.want(t, "all workers were lost", map[string]int{slept: 1, "in doubt: its worker was lost, and no other has taken it": 1})
+		r.want(t, "all workers were lost", map[string]int{slept: 1, "in doubt: its worker was lost, and no other worker took over": 1})
 		r.wantWithin(t, 21*time.Second)
 	})
 }
@@ -101,7 +101,7 @@ func TestAJobLosesABoundedNumberOfWorkers(t *testing.T) {
 			w.Kill()
 			w.Start()
 		}
-		r.want(t, "", map[string]int{"in doubt: begun 5 workers were lost while they had it": 1})
+		r.want(t, "", map[string]int{"in doubt: begun 5 workers were lost while running it": 1})
 	})
 }
 
@@ -110,7 +110,7 @@ func TestAnInterruptStopsTheJobs(t *testing.T) {
 		addWorker(lan, "w", 2, false)
 		ctx, cancel := context.WithCancel(t.Context())
 		time.AfterFunc(5*time.Second, cancel)
-		start(ctx, caller, Config{}, 9, "sleep 1h").want(t, "interrupted", map[string]int{"stopped: begun it was under way when the run ended": 2})
+		start(ctx, caller, Config{}, 9, "sleep 1h").want(t, "interrupted", map[string]int{"stopped: begun it was still running when the run ended": 2})
 		r := start(t.Context(), caller, Config{}, 2, "sleep 1s")
 		r.want(t, "", map[string]int{slept: 2})
 		r.wantWithin(t, 2*time.Second)

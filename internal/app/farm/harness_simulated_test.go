@@ -88,7 +88,7 @@ func (r *run) Progress(Status)           {}
 func (r *run) Finished(result *Result) error {
 	stdout, _ := result.Output.Excerpt(Stdout, 1000)
 	stderr, _ := result.Output.Excerpt(Stderr, 1000)
-	r.lines = append(r.lines, strings.Join(strings.Fields(fmt.Sprintf("%s: %s %s %s", result.Verdict, stdout, stderr, result.Why)), " "))
+	r.lines = append(r.lines, strings.Join(strings.Fields(fmt.Sprintf("%s: %s %s %s", result.Verdict, stdout, stderr, result.Reason)), " "))
 	r.byName[result.Worker.Name]++
 	r.numbers = append(r.numbers, result.Number)
 	return nil
@@ -100,7 +100,7 @@ func start(ctx context.Context, caller *servicetest.Host, cfg Config, n int, job
 	m := caller.Mesh
 	cfg.Service = "test"
 	cfg.Wait = 3 * time.Second
-	cfg.Meet = func(context.Context) error { return nil }
+	cfg.Discover = func(context.Context) error { return nil }
 	cfg.Peers = func() []zyre.Peer { return m.Node().PeersByGroup("@test") }
 	r.done.Go(func() {
 		began := time.Now()

@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/url"
 	"os"
-	"slices"
 	"sync"
 	"time"
 
@@ -18,37 +17,41 @@ import (
 )
 
 const (
-	// checkPause is the shortest time between two measurements of a checkout.
-	checkPause = time.Second
-	// checkShare is how many times longer a pause is at least than the measurement before it.
-	checkShare = 50
+	// minCheckInterval is the shortest time between two measurements of a checkout's disk usage.
+	minCheckInterval = time.Second
+	// checkCostFactor stretches that interval for large checkouts, so that measuring takes at most
+	// about 2% of the time.
+	checkCostFactor = 50
 )
 
-// A loan is a checkout that a worker holds for one run, for as long as the call of treeEndpoint
-// or one of the run's jobs lasts.
-type loan struct {
-	checkout *workspace.Checkout
-	files    *io.PipeWriter  // takes the bodies of filesEndpoint
-	overrun  context.Context // ends if the checkout has grown too large
-	users    sync.WaitGroup  // counts the call and the jobs
-	isReady  bool            // guarded by the worker's mu
+// A hostedRun is a Worker's state for one caller's run. It holds a checkout until the caller's call to
+// treeEndpoint and all of the run's jobs have ended, so a caller that disappears leaves nothing
+// locked.
+type hostedRun struct {
+	checkout  *workspace.Checkout
+	files     *io.PipeWriter  // receives the bodies of the calls to filesEndpoint
+	overQuota context.Context // canceled if the checkout outgrows the workspace
+	users     sync.WaitGroup  // the call to treeEndpoint and the running jobs
+	isReady   bool            // all files have arrived; guarded by Worker.mu
 }
 
-type loanKey struct {
+// A runKey includes the caller, so that no other node can use a run's tree.
+type runKey struct {
 	caller zyre.ID
-	run    string
+	runID  string
 }
 
-func keyOf(r *service.Request) loanKey { return loanKey{r.Caller, r.Line(runLine)} }
+func keyOf(r *service.Request) runKey { return runKey{r.Caller, r.Line(runHeader)} }
 
-// answerTree copies a tree into a checkout, and holds that until the caller ends the call.
+// answerTree copies the caller's tree into a checkout, and holds that until the caller cancels the
+// call.
 func (w *Worker) answerTree(ctx context.Context, r *service.Request) ([]byte, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(w.closing, cancel)()
-	err := w.lend(ctx, r)
+	err := w.hostRun(ctx, r)
 	switch {
-	case errors.Is(err, workspace.ErrCrowded):
+	case errors.Is(err, workspace.ErrFull):
 		return nil, service.ErrBusy
 	case ctx.Err() != nil:
 		return nil, nil
@@ -56,49 +59,50 @@ func (w *Worker) answerTree(ctx context.Context, r *service.Request) ([]byte, er
 	return nil, err
 }
 
-func (w *Worker) lend(ctx context.Context, r *service.Request) error {
+func (w *Worker) hostRun(ctx context.Context, r *service.Request) error {
 	manifest, err := tree.Unpack(r.Body)
 	if err != nil {
 		return err
 	}
-	origin, err := url.PathUnescape(r.Line(originLine))
+	origin, err := url.PathUnescape(r.Line(originHeader))
 	if err != nil {
 		return err
 	}
-	checkout, err := w.cfg.Workspace.Acquire(ctx, origin, manifest.Room())
+	checkout, err := w.cfg.Workspace.Acquire(ctx, origin, manifest.DiskUsage())
 	if err != nil {
 		return err
 	}
-	arriving, files := io.Pipe()
-	defer arriving.Close()
-	defer context.AfterFunc(ctx, func() { _ = arriving.Close() })()
-	overrun, stopJobs := context.WithCancelCause(context.Background())
-	l := &loan{checkout: checkout, files: files, overrun: overrun}
-	l.users.Add(1)
-	defer l.users.Done()
-	filled := make(chan struct{})
-	w.returns.Go(func() { w.watch(l, filled, stopJobs) })
-	w.setLoan(r, l, false)
-	defer w.setLoan(r, nil, false)
-	if err := fill(ctx, r, manifest, checkout, arriving); err != nil {
-		_ = arriving.CloseWithError(err) // The caller may be sending files, and learns why.
+	incoming, files := io.Pipe()
+	defer incoming.Close()
+	defer context.AfterFunc(ctx, func() { _ = incoming.Close() })()
+	overQuota, stopJobs := context.WithCancelCause(context.Background())
+	run := &hostedRun{checkout: checkout, files: files, overQuota: overQuota}
+	run.users.Add(1)
+	defer run.users.Done()
+	synced := make(chan struct{})
+	w.monitors.Go(func() { w.monitor(run, synced, stopJobs) })
+	w.register(r, run, false)
+	defer w.unregister(r)
+	if err := syncTree(ctx, r, manifest, checkout, incoming); err != nil {
+		_ = incoming.CloseWithError(err) // This fails an upload in progress with the same reason.
 		return err
 	}
-	close(filled)
-	w.setLoan(r, l, true)
+	close(synced)
+	w.register(r, run, true)
 	if err := r.Send(ctx, []byte{readyMark}); err != nil {
 		return err
 	}
 	select {
 	case <-ctx.Done():
 		return nil
-	case <-overrun.Done():
-		return context.Cause(overrun)
+	case <-overQuota.Done():
+		return context.Cause(overQuota)
 	}
 }
 
-// fill makes a checkout equal to the caller's tree.
-func fill(ctx context.Context, r *service.Request, manifest *tree.Manifest, checkout *workspace.Checkout, arriving io.Reader) error {
+// syncTree makes a checkout equal to the caller's tree. It asks the caller only for the files that no
+// local checkout has.
+func syncTree(ctx context.Context, r *service.Request, manifest *tree.Manifest, checkout *workspace.Checkout, incoming io.Reader) error {
 	root, err := os.OpenRoot(checkout.Tree)
 	if err != nil {
 		return err
@@ -109,72 +113,76 @@ func fill(ctx context.Context, r *service.Request, manifest *tree.Manifest, chec
 	for _, other := range similar {
 		_ = other.Close() // It was only read.
 	}
-	if err != nil || !slices.ContainsFunc(wanted, func(b byte) bool { return b != 0 }) {
+	if err != nil || wanted.IsEmpty() {
 		return err
 	}
 	if err := r.Send(ctx, append([]byte{wantedMark}, wanted...)); err != nil {
 		return err
 	}
-	return manifest.Receive(ctx, root, wanted, arriving)
+	return manifest.Receive(ctx, root, wanted, incoming)
 }
 
-// watch keeps a checkout within the limit of the workspace, and releases it after its last user.
-func (w *Worker) watch(l *loan, filled <-chan struct{}, stopJobs context.CancelCauseFunc) {
-	used, unused := context.WithCancel(context.Background())
+// monitor stops the jobs of a run whose checkout outgrows the workspace, and releases the checkout
+// after its last user has finished.
+func (w *Worker) monitor(run *hostedRun, synced <-chan struct{}, stopJobs context.CancelCauseFunc) {
+	inUse, markUnused := context.WithCancel(context.Background())
 	go func() {
-		l.users.Wait()
-		unused()
+		run.users.Wait()
+		markUnused()
 	}()
 	select {
-	case <-filled:
-	case <-used.Done():
+	case <-synced:
+	case <-inUse.Done():
 	}
-	for pause := checkPause; lifecycle.Pause(used, pause) == nil; {
+	for pause := minCheckInterval; lifecycle.Pause(inUse, pause) == nil; {
 		began := time.Now()
-		if err := l.checkout.Check(used); err != nil {
+		if err := run.checkout.Check(inUse); err != nil {
 			stopJobs(err)
 		}
-		pause = max(checkPause, checkShare*time.Since(began))
+		pause = max(minCheckInterval, checkCostFactor*time.Since(began))
 	}
 	stopJobs(nil)
-	if err := l.checkout.Release(); err != nil {
+	if err := run.checkout.Release(); err != nil {
 		w.cfg.Warn(err)
 	}
 }
 
-// setLoan notes the loan of a run. If l is nil, the run gets no more jobs.
-func (w *Worker) setLoan(r *service.Request, l *loan, isReady bool) {
+// unregister makes the worker reject further jobs and files of a run.
+func (w *Worker) unregister(r *service.Request) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if l == nil {
-		delete(w.loans, keyOf(r))
-		return
-	}
-	l.isReady = isReady
-	w.loans[keyOf(r)] = l
+	delete(w.runs, keyOf(r))
 }
 
-// enterLoan counts a job as a user of its run's loan. It returns nil if no loan is ready.
-func (w *Worker) enterLoan(r *service.Request) *loan {
+// register makes the worker accept the files of a run or, once it is ready, its jobs.
+func (w *Worker) register(r *service.Request, run *hostedRun, isReady bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	l := w.loans[keyOf(r)]
-	if l == nil || !l.isReady || l.overrun.Err() != nil {
+	run.isReady = isReady
+	w.runs[keyOf(r)] = run
+}
+
+// joinRun adds a job to the users of its run. It returns nil if that run does not accept jobs.
+func (w *Worker) joinRun(r *service.Request) *hostedRun {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	run := w.runs[keyOf(r)]
+	if run == nil || !run.isReady || run.overQuota.Err() != nil {
 		return nil
 	}
-	l.users.Add(1)
-	return l
+	run.users.Add(1)
+	return run
 }
 
-// answerFiles takes the next part of the files that a run sends.
+// answerFiles receives the next part of a run's file upload.
 func (w *Worker) answerFiles(_ context.Context, r *service.Request) ([]byte, error) {
 	w.mu.Lock()
-	l := w.loans[keyOf(r)]
-	isExpected := l != nil && !l.isReady
+	run := w.runs[keyOf(r)]
+	isExpected := run != nil && !run.isReady
 	w.mu.Unlock()
 	if !isExpected {
 		return nil, service.Fail(codeNoRun, "the worker expects no files")
 	}
-	_, err := l.files.Write(r.Body) // It ends with the loan.
+	_, err := run.files.Write(r.Body) // This unblocks when hostRun returns and closes the pipe.
 	return nil, err
 }

@@ -11,15 +11,15 @@ import (
 )
 
 const (
-	// aheadUnits bounds the lines that are read ahead, so that the progress bar knows their
-	// number. A line counts once for each unitBytes that it has begun.
-	aheadUnits = 16 << 10
-	unitBytes  = 1 << 10
-	// shownBytes is what is kept of a line that is too long.
-	shownBytes = 80
+	// readAheadUnits limits the memory for jobs that are read ahead, which lets the progress bar show
+	// a total. A job costs one unit, plus one for every unitBytes of its line.
+	readAheadUnits = 16 << 10
+	unitBytes      = 1 << 10
+	// longLinePrefix is how many bytes of an overlong line are kept to identify it.
+	longLinePrefix = 80
 )
 
-var errLongLine = errors.New("the line has more than 1 MiB, and was not sent")
+var errLongLine = errors.New("the line exceeds 1 MiB and was not sent")
 
 // A Job is one line of the input.
 type Job struct {
@@ -27,37 +27,37 @@ type Job struct {
 	Input  string
 
 	isTooLong bool
-	losses    int // workers that were lost while they had it
+	losses    int // workers that were lost while running it
 }
 
 func (j *Job) units() int { return 1 + len(j.Input)/unitBytes }
 
 // An input reads jobs in the background.
 type input struct {
-	jobs  chan *Job     // closed at the end
-	ahead chan struct{} // has an element for each unit in jobs
-	count atomic.Int64  // jobs that were read
-	ended atomic.Bool
-	err   error // set before jobs is closed
+	jobs       chan *Job     // closed at the end
+	ahead      chan struct{} // semaphore: one element for each unit queued in jobs
+	count      atomic.Int64  // jobs that were read
+	reachedEOF atomic.Bool   // neither an error nor cancellation stopped the reading
+	err        error         // set before jobs is closed
 }
 
-// readInput starts to read r. When ctx ends, reading stops after the next line.
+// readInput starts reading r. After ctx is canceled, reading stops at the next line.
 func readInput(ctx context.Context, r io.Reader) *input {
-	in := &input{jobs: make(chan *Job, aheadUnits), ahead: make(chan struct{}, aheadUnits)}
+	in := &input{jobs: make(chan *Job, readAheadUnits), ahead: make(chan struct{}, readAheadUnits)}
 	go func() {
 		defer close(in.jobs)
 		err := console.Lines(r, console.MaxLine, func(line []byte, isWhole bool) bool { return in.add(ctx, line, isWhole) })
 		if err != nil {
 			in.err = fmt.Errorf("standard input: %w", err)
 		}
-		in.ended.Store(err == nil && ctx.Err() == nil)
+		in.reachedEOF.Store(err == nil && ctx.Err() == nil)
 	}()
 	return in
 }
 
 func (in *input) add(ctx context.Context, line []byte, isWhole bool) bool {
 	if !isWhole {
-		line = append(console.Truncate(line, shownBytes), "…"...)
+		line = append(console.Truncate(line, longLinePrefix), "…"...)
 	}
 	job := &Job{Number: int(in.count.Add(1)), Input: string(line), isTooLong: !isWhole}
 	for range job.units() {
@@ -71,8 +71,8 @@ func (in *input) add(ctx context.Context, line []byte, isWhole bool) bool {
 	return ctx.Err() == nil
 }
 
-// taken makes room for the lines after a job that was received.
-func (in *input) taken(job *Job) {
+// release returns the units of a job that was received from the channel.
+func (in *input) release(job *Job) {
 	for range job.units() {
 		<-in.ahead
 	}

@@ -21,7 +21,7 @@ func (e *endless) Read(b []byte) (int, error) {
 }
 
 func TestReadingAheadIsBounded(t *testing.T) {
-	for length, most := range map[int]int64{10: aheadUnits + 1, 64 * unitBytes: aheadUnits/64 + 1} {
+	for length, most := range map[int]int64{10: readAheadUnits + 1, 64 * unitBytes: readAheadUnits/64 + 1} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
@@ -37,7 +37,7 @@ func TestReadingAheadIsBounded(t *testing.T) {
 func TestALongLineCostsOneJob(t *testing.T) {
 	in := readInput(t.Context(), io.MultiReader(io.LimitReader(&endless{line: "xxxxxxxx"}, 3<<20), strings.NewReader("\nnext\n")))
 	long, next := <-in.jobs, <-in.jobs
-	if !long.isTooLong || len(long.Input) > 2*shownBytes || next.isTooLong || next.Input != "next" || next.Number != 2 {
+	if !long.isTooLong || len(long.Input) > 2*longLinePrefix || next.isTooLong || next.Input != "next" || next.Number != 2 {
 		t.Errorf("%+v, %+v", long, next)
 	}
 }

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// inMemory is how much of a job's output is kept in memory.
-	inMemory = 64 << 10
-	// maxOutput bounds the output of a job.
+	// maxInMemory is how much of a job's output is buffered before it spills to a temporary file.
+	maxInMemory = 64 << 10
+	// maxOutput limits the output of a job.
 	maxOutput int64 = 4 << 30
 )
 
@@ -26,55 +26,56 @@ const (
 	Stderr Stream = stderrMark
 )
 
-// Output is what a job has printed, in the order of its arrival. The zero value is empty.
+// Output holds both streams of a job, interleaved in order of arrival. The zero value is empty.
 //
-// Each piece is stored as its stream, its length in four bytes, and its text.
+// Each chunk is stored as one byte for its stream, four bytes for its length, and its text.
 type Output struct {
-	stored *scratch.File // the older pieces; nil if there are none
-	size   int64         // of the whole pieces in stored
-	recent []byte
-	bytes  int64 // of text
+	spill     *scratch.File // the older chunks; nil until the buffer first overflows
+	spilled   int64         // valid bytes in spill; a failed write may leave more
+	buffer    []byte
+	textBytes int64 // total size without headers
 }
 
-// pieceHead is the number of bytes before the text of a piece.
-const pieceHead = 5
+// headerSize is the size of a chunk's stream and length.
+const headerSize = 5
 
-// Add keeps a piece.
+// Add appends a copy of text. It fails if the output exceeds 4 GiB or cannot be written to disk.
 func (o *Output) Add(s Stream, text []byte) (err error) {
 	if len(text) == 0 {
 		return nil
 	}
-	if o.bytes += int64(len(text)); o.bytes > maxOutput {
-		return fmt.Errorf("it has more than %d GiB", maxOutput>>30)
+	if o.textBytes += int64(len(text)); o.textBytes > maxOutput {
+		return fmt.Errorf("it exceeds %d GiB", maxOutput>>30)
 	}
-	o.recent = append(o.recent, byte(s))
-	o.recent = binary.BigEndian.AppendUint32(o.recent, uint32(len(text)))
-	o.recent = append(o.recent, text...)
-	if len(o.recent) <= inMemory {
+	o.buffer = append(o.buffer, byte(s))
+	o.buffer = binary.BigEndian.AppendUint32(o.buffer, uint32(len(text)))
+	o.buffer = append(o.buffer, text...)
+	if len(o.buffer) <= maxInMemory {
 		return nil
 	}
-	if o.stored == nil {
-		if o.stored, err = scratch.New(); err != nil {
+	if o.spill == nil {
+		if o.spill, err = scratch.New(); err != nil {
 			return err
 		}
 	}
-	if _, err := o.stored.Write(o.recent); err != nil {
+	if _, err := o.spill.Write(o.buffer); err != nil {
 		return err
 	}
-	o.size += int64(len(o.recent))
-	o.recent = o.recent[:0]
+	o.spilled += int64(len(o.buffer))
+	o.buffer = o.buffer[:0]
 	return nil
 }
 
-// Each calls see for each piece, which is not empty. It must not keep the slice.
-func (o *Output) Each(see func(s Stream, text []byte) error) error {
-	var r io.Reader = bytes.NewReader(o.recent)
-	if o.stored != nil {
-		r = bufio.NewReader(io.MultiReader(io.NewSectionReader(o.stored, 0, o.size), r))
+// Each calls visit for each chunk, in order. Chunks are never empty, and are valid only during the
+// call.
+func (o *Output) Each(visit func(s Stream, text []byte) error) error {
+	var r io.Reader = bytes.NewReader(o.buffer)
+	if o.spill != nil {
+		r = bufio.NewReader(io.MultiReader(io.NewSectionReader(o.spill, 0, o.spilled), r))
 	}
-	var head [pieceHead]byte
+	var head [headerSize]byte
 	var text bytes.Buffer
-	for left := o.size + int64(len(o.recent)); left > 0; left -= int64(pieceHead + text.Len()) {
+	for left := o.spilled + int64(len(o.buffer)); left > 0; left -= int64(headerSize + text.Len()) {
 		if _, err := io.ReadFull(r, head[:]); err != nil {
 			return err
 		}
@@ -82,14 +83,14 @@ func (o *Output) Each(see func(s Stream, text []byte) error) error {
 		if _, err := io.CopyN(&text, r, int64(binary.BigEndian.Uint32(head[1:]))); err != nil {
 			return err
 		}
-		if err := see(Stream(head[0]), text.Bytes()); err != nil {
+		if err := visit(Stream(head[0]), text.Bytes()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Excerpt returns one stream. If it has more than limit bytes, a note replaces its middle.
+// Excerpt returns one stream. If that is longer than limit bytes, a note replaces its middle.
 func (o *Output) Excerpt(want Stream, limit int) ([]byte, error) {
 	half := limit / 2
 	var first, last []byte
@@ -111,14 +112,14 @@ func (o *Output) Excerpt(want Stream, limit int) ([]byte, error) {
 		return append(first, last...), err
 	}
 	// The cuts may have split characters.
-	return fmt.Appendf(nil, "%s\n[%d bytes are left out]\n%s",
+	return fmt.Appendf(nil, "%s\n[%d bytes omitted]\n%s",
 		bytes.ToValidUTF8(first, nil), rest-int64(half), bytes.ToValidUTF8(last[len(last)-half:], nil)), err
 }
 
 // Close frees the output.
 func (o *Output) Close() {
-	if o.stored != nil {
-		_ = o.stored.Close() // Its content is no longer needed.
+	if o.spill != nil {
+		_ = o.spill.Close() // Its content is no longer needed.
 	}
 	*o = Output{}
 }

@@ -14,8 +14,8 @@ func TestLongOutputLeavesMemory(t *testing.T) {
 	for i := range 50_000 {
 		s := []Stream{Stdout, Stdout, Stderr}[i%3]
 		fmt.Fprintf(&want, "%c%d\n", s, i)
-		if err := o.Add(s, fmt.Appendln(nil, i)); err != nil || len(o.recent) > inMemory {
-			t.Fatalf("%d bytes in memory, %v", len(o.recent), err)
+		if err := o.Add(s, fmt.Appendln(nil, i)); err != nil || len(o.buffer) > maxInMemory {
+			t.Fatalf("%d bytes in memory, %v", len(o.buffer), err)
 		}
 	}
 	var got bytes.Buffer
@@ -27,7 +27,7 @@ func TestLongOutputLeavesMemory(t *testing.T) {
 		t.Errorf("%d bytes, want %d; %v", got.Len(), want.Len(), err)
 	}
 	excerpt, err := o.Excerpt(Stderr, 12)
-	if text := string(excerpt); err != nil || !strings.HasPrefix(text, "2\n5\n8\n\n[") || !strings.HasSuffix(text, "left out]\n49997\n") {
+	if text := string(excerpt); err != nil || !strings.HasPrefix(text, "2\n5\n8\n\n[") || !strings.HasSuffix(text, "omitted]\n49997\n") {
 		t.Errorf("%q, %v", excerpt, err)
 	}
 }

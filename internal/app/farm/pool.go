@@ -1,7 +1,6 @@
 package farm
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,91 +10,95 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
-	// maxGuessed bounds the jobs at a node that does not say how many it takes. It is the default
-	// of service.Parallel.
-	maxGuessed = 64
-	// unfitTime is how long a node that cannot take jobs is left alone.
-	unfitTime = 30 * time.Second
-	// maxReasons bounds the nodes that an error names.
+	// maxEstimatedSlots limits the concurrent jobs on a node that does not advertise its capacity. It
+	// is the default of service.Parallel.
+	maxEstimatedSlots = 64
+	// unusableRetryDelay is the time until the setup of an unusable node is retried.
+	unusableRetryDelay = 30 * time.Second
+	// maxReasons limits the nodes that are listed in an error.
 	maxReasons = 5
 )
 
+// A phase is the state of a worker in the pool.
 type phase int
 
 const (
-	joining phase = iota
-	ready
-	unfit
+	settingUp phase = iota // its setup goroutine has not reported yet
+	ready                  // it accepts jobs
+	unusable               // its setup failed, and is retried at retryAt
 )
 
-// A worker is a node that offers the service, as the dispatcher sees it. Other goroutines use
-// only the first group of fields.
+// A worker is the dispatcher's record of a node that offers the service.
 type worker struct {
-	peer      zyre.Peer // as it was found
-	toKey     service.CallOption
-	isSending atomic.Bool
-	sent      atomic.Int64 // bytes of files
+	// These fields are shared with the goroutines of the setup and the attempts.
+	peer      zyre.Peer          // a snapshot from when it was discovered
+	toKey     service.CallOption // pins calls to the key that it had then
+	isSending atomic.Bool        // files are being uploaded
+	sent      atomic.Int64       // bytes of the current upload
 
-	leave   context.CancelFunc // ends its joiner
-	phase   phase
-	terms   terms
-	why     error     // it is unfit, or was before it joined again
-	retryAt time.Time // if it is unfit
-	slots   int       // a guess, unless it takes jobs
-	running int
-	rests   bool // it gets no job before the next look
-	refused bool // it has been busy
-	crowded bool // it has refused a job since it last finished one
-	noticed bool // the user knows that other callers use it
+	// These fields belong to the dispatcher.
+	cancelSetup  context.CancelFunc // also makes the node release the tree
+	phase        phase
+	caps         capabilities
+	lastErr      error // why its setup last failed; kept so that a repeated error is reported once
+	retryAt      time.Time
+	slots        int // advertised by a Worker; estimated for any other instance
+	running      int
+	isPaused     bool // it gets no jobs until the next poll
+	wasEverBusy  bool // it has rejected a job as busy
+	isContended  bool // it has rejected a job since it last finished one, so other workers are preferred
+	busyReported bool // the user was told that it is busy
 }
 
 func (w *worker) label() string { return console.NameWithID(w.peer.Name, w.peer.ID) }
 
-// options returns the options of a call to this node alone.
+// options returns the call options that address only this node, and fail instead of waiting for it.
 func (w *worker) options() []service.CallOption {
 	return []service.CallOption{service.To(w.peer.ID), w.toKey, service.NoWait()}
 }
 
-func (w *worker) isFree() bool { return w.phase == ready && !w.rests && w.running < w.slots }
+func (w *worker) isFree() bool { return w.phase == ready && !w.isPaused && w.running < w.slots }
 
-// guessMore raises the guess for a node that has taken all its jobs: quickly until it refuses one.
-func (w *worker) guessMore() {
-	if w.terms.takesJobs || w.running < w.slots {
+// raiseEstimate probes for more capacity on a node that does not advertise any, if all estimated slots
+// are in use. Like a TCP congestion window, the estimate doubles until the first rejection and then
+// grows by one.
+func (w *worker) raiseEstimate() {
+	if w.caps.isFarmWorker || w.running < w.slots {
 		return
 	}
 	step := w.slots
-	if w.refused {
+	if w.wasEverBusy {
 		step = 1
 	}
-	w.slots = min(w.slots+step, maxGuessed)
+	w.slots = min(w.slots+step, maxEstimatedSlots)
 }
 
-// noteBusy handles a refusal. The job no longer counts as running.
-func (w *worker) noteBusy() {
-	w.rests = true
-	w.refused = true
-	w.crowded = true
-	if !w.terms.takesJobs {
+// markBusy records that the worker rejected a job, which must already be subtracted from running.
+func (w *worker) markBusy() {
+	w.isPaused = true
+	w.wasEverBusy = true
+	w.isContended = true
+	if !w.caps.isFarmWorker {
 		w.slots = max(w.running, 1)
 	}
 }
 
-// News is what a joiner tells about its worker. One field besides that is set.
-type news struct {
+// An update is a message from a setup goroutine to the dispatcher. Besides worker, exactly one field is set.
+type update struct {
 	worker *worker
-	notice string
-	terms  *terms // it is ready
-	err    error  // it takes no more jobs
+	notice string        // a message for the user
+	caps   *capabilities // the worker is ready
+	err    error         // the worker accepts no more jobs
 }
 
-// look compares the workers with the nodes that offer the service now.
-func (d *dispatcher) look(ctx context.Context) {
+// refreshPool adds the nodes that now offer the service, drops those that no longer do, and
+// retries failed setups that are due.
+func (d *dispatcher) refreshPool(ctx context.Context) {
 	peers := map[zyre.ID]zyre.Peer{}
 	for _, p := range d.cfg.Peers() {
 		peers[p.ID] = p
@@ -106,82 +109,92 @@ func (d *dispatcher) look(ctx context.Context) {
 		switch {
 		case !isHere:
 			d.drop(w)
-		case w.phase == unfit && time.Now().After(w.retryAt):
-			d.startJoiner(ctx, w)
+		case w.phase == unusable && time.Now().After(w.retryAt):
+			d.startSetup(ctx, w)
 		case w.phase == ready:
-			w.rests = p.State != zyre.Ready // A job for a silent node would likely end in doubt.
-			w.guessMore()
+			w.isPaused = p.State != zyre.Ready // A job for an unresponsive node would probably end in doubt.
+			w.raiseEstimate()
 		}
 	}
 	for _, p := range peers {
-		key := console.KeyOf(d.mesh.Node(), p.Headers) // The ID may pass to another key.
+		key := console.KeyOf(d.mesh.Node(), p.Headers) // A peer with another key could take over the ID.
 		w := &worker{peer: p, toKey: service.ToKey(key)}
 		d.workers = append(d.workers, w)
-		d.startJoiner(ctx, w)
+		d.startSetup(ctx, w)
 	}
 }
 
-func (d *dispatcher) startJoiner(ctx context.Context, w *worker) {
-	w.phase = joining
-	ctx, leave := context.WithCancel(ctx)
-	w.leave = leave
-	tell := func(n news) {
-		n.worker = w
+func (d *dispatcher) startSetup(ctx context.Context, w *worker) {
+	w.phase = settingUp
+	ctx, cancel := context.WithCancel(ctx)
+	w.cancelSetup = cancel
+	report := func(u update) {
+		u.worker = w
 		select {
-		case d.news <- n:
+		case d.updates <- u:
 		case <-ctx.Done():
 		}
 	}
-	d.joiners.Go(func() {
-		defer leave()
-		j := joiner{mesh: d.mesh, cfg: &d.cfg, worker: w, tell: tell}
-		if err := j.join(ctx); err != nil && ctx.Err() == nil {
-			tell(news{err: err})
+	d.setups.Go(func() {
+		defer cancel()
+		s := setup{mesh: d.mesh, cfg: &d.cfg, worker: w, report: report}
+		if err := s.run(ctx); err != nil && ctx.Err() == nil {
+			report(update{err: err})
 		}
 	})
 }
 
-// drop forgets a worker. Its jobs continue, and the next look finds it again if it is still there.
+// drop removes a worker from the pool. Its running jobs continue. If the node still offers the
+// service, the next poll adds it again with a fresh setup.
 func (d *dispatcher) drop(w *worker) {
-	w.leave()
+	w.cancelSetup()
 	d.workers = slices.DeleteFunc(d.workers, func(other *worker) bool { return other == w })
 }
 
-func (d *dispatcher) hear(n news) {
-	w := n.worker
+func (d *dispatcher) applyUpdate(u update) {
+	w := u.worker
 	switch {
-	case n.terms != nil:
+	case u.caps != nil:
 		w.phase = ready
-		w.terms = *n.terms
-		w.slots = max(n.terms.slots, 1)
+		w.caps = *u.caps
+		w.slots = max(u.caps.slots, 1)
 		d.hadWorker = true
-	case errors.Is(n.err, errLost):
+	case errors.Is(u.err, errLost):
 		d.drop(w)
-	case n.err != nil:
-		if w.why == nil || w.why.Error() != n.err.Error() {
-			d.observer.Notice(fmt.Sprintf("%s gets no jobs: %v", w.label(), n.err))
+	case u.err != nil:
+		if w.lastErr == nil || w.lastErr.Error() != u.err.Error() {
+			d.observer.Notice(fmt.Sprintf("%s gets no jobs: %v", w.label(), u.err))
 		}
-		w.phase = unfit
-		w.why = n.err
-		w.retryAt = time.Now().Add(unfitTime)
+		w.phase = unusable
+		w.lastErr = u.err
+		w.retryAt = time.Now().Add(unusableRetryDelay)
 	default:
-		d.observer.Notice(n.notice)
+		d.observer.Notice(u.notice)
 	}
 }
 
-// freeWorker returns the best worker for the next job, or nil.
+// freeWorker returns the best worker with a free slot, or nil.
 func (d *dispatcher) freeWorker() (best *worker) {
 	for _, w := range d.workers {
 		if !w.isFree() {
 			continue
 		}
-		if best == nil || cmp.Or(lookup.FalseFirst(w.crowded, best.crowded), w.running-best.running) < 0 {
+		if best == nil || w.isBetterThan(best) {
 			best = w
 		}
 	}
 	return best
 }
 
+// isBetterThan prefers a worker that other callers are not using, and then the less loaded one.
+func (w *worker) isBetterThan(other *worker) bool {
+	if w.isContended != other.isContended {
+		return other.isContended
+	}
+	return w.running < other.running
+}
+
+// count returns the number of workers in a phase.
 func (d *dispatcher) count(p phase) (n int) {
 	for _, w := range d.workers {
 		if w.phase == p {
@@ -191,17 +204,17 @@ func (d *dispatcher) count(p phase) (n int) {
 	return n
 }
 
-// errNoWorker says why no node is left for the jobs.
-func (d *dispatcher) errNoWorker() error {
+// noWorkerError explains why no node can run the jobs.
+func (d *dispatcher) noWorkerError() error {
 	var reasons []string
 	for _, w := range d.workers[:min(len(d.workers), maxReasons)] {
-		reasons = append(reasons, fmt.Sprintf("%s: %v", w.label(), w.why))
+		reasons = append(reasons, fmt.Sprintf("%s: %v", w.label(), w.lastErr))
 	}
 	switch {
 	case len(reasons) > 0:
-		return fmt.Errorf("waited %v: no node that offers %q can take the jobs (%s)", d.cfg.Wait, d.cfg.Service, strings.Join(reasons, "; "))
+		return fmt.Errorf("waited %v: no node that offers %q can run the jobs (%s)", d.cfg.Wait, d.cfg.Service, strings.Join(reasons, "; "))
 	case d.hadWorker:
-		return fmt.Errorf("all workers were lost, and none came within --wait %v", d.cfg.Wait)
+		return fmt.Errorf("all workers were lost, and none appeared within --wait %v", d.cfg.Wait)
 	}
-	return fmt.Errorf("waited %v: no node takes jobs of %q", d.cfg.Wait, d.cfg.Service)
+	return fmt.Errorf("waited %v: no node accepts jobs for %q", d.cfg.Wait, d.cfg.Service)
 }

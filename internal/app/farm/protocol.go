@@ -1,9 +1,3 @@
-// Package farm spreads jobs over the nodes that offer a service.
-//
-// [Run] is the caller: it makes one call for each line of its input. Any instance of the service
-// can take such a call. A [Worker] can do more, and says so in its answer to $ping: it tells how
-// many jobs it takes, sends both streams of a job, and may run it in a copy of the caller's tree.
-// docs/protocols/farm.md describes the messages.
 package farm
 
 import (
@@ -18,54 +12,55 @@ const (
 	filesEndpoint = ".zyre-files"
 )
 
-// IsForTrees reports whether an endpoint, with the name of its service, only prepares jobs.
-func IsForTrees(name string) bool {
+// IsTreeEndpoint reports whether a full endpoint name belongs to the tree transfer. Calls to these
+// endpoints are not jobs, so statistics leave them out.
+func IsTreeEndpoint(name string) bool {
 	return strings.HasSuffix(name, treeEndpoint) || strings.HasSuffix(name, filesEndpoint)
 }
 
-// The metadata of a Worker.
+// The keys of a Worker's $ping metadata.
 const (
-	slotsKey     = "zyre-jobs"      // how many jobs it runs at once
-	workspaceKey = "zyre-workspace" // "1" if it takes trees
+	slotsKey     = "zyre-jobs"      // how many jobs it runs concurrently
+	workspaceKey = "zyre-workspace" // "1" if it accepts trees
 )
 
-// The lines of requests.
+// The request headers, which package service calls lines.
 const (
-	jobLine     = "x-job"     // the number of the job
-	runLine     = "x-run"     // a random word that names a tree at one worker
-	originLine  = "x-origin"  // the host and folder of the tree, escaped as the path of a URL
-	timeoutLine = "x-timeout" // milliseconds that the job may run
+	jobHeader     = "x-job"     // the number of the job
+	runHeader     = "x-run"     // a random ID for one run's tree on one worker
+	originHeader  = "x-origin"  // the host and directory of the tree, escaped as a URL path
+	timeoutHeader = "x-timeout" // the job's time limit in milliseconds
 )
 
-// The first byte of each piece of an answer says what follows.
+// The first byte of each chunk of a response identifies its type.
 const (
 	stdoutMark = 'o'
 	stderrMark = 'e'
-	endMark    = 'x' // an ending, as JSON
+	endMark    = 'x' // an exitInfo as JSON
 	wantedMark = 'w' // a tree.Wanted
-	readyMark  = 'r' // nothing
+	readyMark  = 'r' // no payload: the tree is ready
 )
 
-// The codes of failures.
+// The status codes of failed calls.
 const (
-	codeNoEndpoint = 404 // the worker is ending, or is another program by now
-	codeNoRun      = 410 // the worker no longer holds the tree; the job has not begun
-	codeStopped    = 502 // the job was stopped, because the worker ends; it matches service.ErrInDoubt
-	codeFailed     = 500 // the job has failed; its ending came before
+	codeNoEndpoint = 404 // the worker is shutting down, or another program has replaced it
+	codeNoRun      = 410 // the worker no longer holds the tree; the job did not start
+	codeStopped    = 502 // the worker's shutdown stopped the job; matches service.ErrInDoubt
+	codeFailed     = 500 // the job failed; its exitInfo was sent first
 )
 
-// An ending is the last piece of a job that has run.
-type ending struct {
-	Exit   int   `json:"exit"` // noExit if the command has not ended by itself
+// An exitInfo is the last chunk of the response to a job that ran.
+type exitInfo struct {
+	Exit   int   `json:"exit"` // noExit if the command did not start or was stopped
 	Millis int64 `json:"ms"`
 }
 
-// noExit is the exit code of a job without one.
+// noExit means that a job's exit code is unknown.
 const noExit = -1
 
 const (
-	// maxSlots bounds the jobs of one run that are under way.
+	// maxSlots limits the concurrent jobs of one run.
 	maxSlots = 4096
-	// turnTime is how long a call waits at a worker for one of the jobs of other callers to end.
-	turnTime = time.Second
+	// slotWait is how long a call waits for a free slot before the worker rejects it as busy.
+	slotWait = time.Second
 )

@@ -22,123 +22,138 @@ import (
 )
 
 const (
-	// pingPatience is how long nothing may move before a node counts as one without $ping.
-	pingPatience = 3 * time.Second
-	// partBytes is the size of one call with files.
-	partBytes = 512 << 10
+	// pingIdleTimeout is how long $ping may make no progress before the node is assumed not to support
+	// it.
+	pingIdleTimeout = 3 * time.Second
+	// uploadPartBytes is the size of one call of a file upload.
+	uploadPartBytes = 512 << 10
 )
 
 var (
-	errNoWorkspace = errors.New("it has no --workspace")
-	errNoPong      = errors.New("it has not said in time whether it has a --workspace")
-	errNoEndpoint  = errors.New("it takes no trees now")
-	errEnding      = errors.New("it is ending")
+	errNoWorkspace  = errors.New("it has no --workspace")
+	errPingTimeout  = errors.New("it did not report in time whether it has a --workspace")
+	errNoEndpoint   = errors.New("it does not accept trees at the moment")
+	errShuttingDown = errors.New("it is shutting down")
 )
 
-// The terms say how a node takes jobs.
-type terms struct {
-	takesJobs bool   // it is a Worker
-	slots     int    // of a Worker
-	run       string // the name of the tree there; empty without a tree
+// capabilities describe how a node accepts jobs.
+type capabilities struct {
+	isFarmWorker bool   // it is a Worker; any other instance gets plain calls
+	hasWorkspace bool   // it is a Worker that accepts trees
+	slots        int    // the concurrent jobs that a Worker advertises
+	runID        string // identifies the uploaded tree on that node; empty without a tree
 }
 
-// A joiner prepares one node for jobs, and holds its tree.
-type joiner struct {
+// A setup prepares one node for jobs, and keeps the tree checked out there.
+type setup struct {
 	mesh   *service.Mesh
 	cfg    *Config
 	worker *worker
-	tell   func(news)
+	report func(update)
 }
 
-// join tells when the node is ready. With a tree, it then waits until the node no longer holds it.
-func (j *joiner) join(ctx context.Context) error {
-	t, takesTrees, err := j.ask(ctx)
+// run reports the node's capabilities once it is ready. With a tree, it then blocks until the node
+// no longer holds the tree, and returns the reason.
+func (s *setup) run(ctx context.Context) error {
+	caps, err := s.probe(ctx)
 	switch {
 	case err != nil:
 		return err
-	case j.cfg.Tree == nil:
-		j.tell(news{terms: &t})
+	case s.cfg.Tree == nil:
+		s.report(update{caps: &caps})
 		return nil
-	case !takesTrees:
+	case !caps.hasWorkspace:
 		return errNoWorkspace
 	}
-	t.run = rand.Text()
-	for tries := 0; ; tries++ {
-		switch err := j.hold(ctx, t); {
-		case errors.Is(err, errNoEndpoint) && tries == 0: // A worker that starts offers its endpoints one by one.
+	caps.runID = rand.Text()
+	for isFirst := true; ; isFirst = false {
+		switch err := s.holdTree(ctx, caps); {
 		case errors.Is(err, errNoEndpoint):
-			return errEnding
-		case !errors.Is(err, service.ErrBusy):
+			// A starting worker registers its endpoints one by one, so retry once.
+			if !isFirst {
+				return errShuttingDown
+			}
+		case errors.Is(err, service.ErrBusy):
+			if isFirst {
+				s.report(update{notice: "waiting for space in the workspace of " + s.worker.label()})
+			}
+		default:
 			return err
-		case tries == 0:
-			j.tell(news{notice: "waiting for room in the workspace of " + j.worker.label()})
 		}
-		if err := lifecycle.Pause(ctx, turnTime); err != nil {
+		if err := lifecycle.Pause(ctx, slotWait); err != nil {
 			return err
 		}
 	}
 }
 
-// ask returns the terms of the node.
-func (j *joiner) ask(ctx context.Context) (_ terms, takesTrees bool, _ error) {
-	if strings.Contains(j.cfg.Service, ".") {
-		return terms{}, false, nil
+// probe asks the node for its capabilities. A node without a usable $ping response has none.
+func (s *setup) probe(ctx context.Context) (capabilities, error) {
+	if strings.Contains(s.cfg.Service, ".") {
+		return capabilities{}, nil
 	}
-	answer, err := j.mesh.Call(ctx, j.cfg.Service+".$ping", nil, append(j.worker.options(), service.Patience(pingPatience))...)
-	if isLoss(err) || errors.Is(err, service.ErrBusy) {
-		return terms{}, false, errLost
+	answer, err := s.mesh.Call(ctx, s.cfg.Service+".$ping", nil, append(s.worker.options(), service.Patience(pingIdleTimeout))...)
+	if isConnectionLost(err) || errors.Is(err, service.ErrBusy) {
+		return capabilities{}, errLost
 	}
-	if errors.Is(err, context.DeadlineExceeded) && j.cfg.Tree != nil {
-		return terms{}, false, cmp.Or(ctx.Err(), errNoPong)
+	if errors.Is(err, context.DeadlineExceeded) && s.cfg.Tree != nil {
+		return capabilities{}, cmp.Or(ctx.Err(), errPingTimeout)
 	}
-	var said struct {
+	var pong struct {
 		ID       string            `json:"id"`
 		Metadata map[string]string `json:"metadata"`
 	}
-	// A bridge passes on the answer of another node, and might send each call elsewhere.
-	if err != nil || json.Unmarshal(answer, &said) != nil || said.ID != j.worker.peer.ID.String() {
-		return terms{}, false, ctx.Err()
+	// A response with another node's ID came through a bridge. A bridge may route each call to a
+	// different node, so it is treated as a plain instance.
+	if err != nil || json.Unmarshal(answer, &pong) != nil || pong.ID != s.worker.peer.ID.String() {
+		return capabilities{}, ctx.Err()
 	}
-	slots, _ := strconv.Atoi(said.Metadata[slotsKey])
-	return terms{takesJobs: slots > 0, slots: slots}, slots > 0 && said.Metadata[workspaceKey] != "", nil
+	slots, _ := strconv.Atoi(pong.Metadata[slotsKey])
+	if slots <= 0 {
+		return capabilities{}, nil
+	}
+	return capabilities{isFarmWorker: true, hasWorkspace: pong.Metadata[workspaceKey] != "", slots: slots}, nil
 }
 
 // errLost means that a node has left, or that its session has ended.
 var errLost = errors.New("the connection was lost")
 
-func isLoss(err error) bool {
-	isLate := errors.Is(err, context.DeadlineExceeded)
-	return errors.Is(err, service.ErrNoInstance) || errors.Is(err, service.ErrInDoubt) && !isLate
+// isConnectionLost reports whether a call failed because the node is gone, and not merely slow.
+func isConnectionLost(err error) bool {
+	wasCutOff := errors.Is(err, service.ErrInDoubt) && !errors.Is(err, context.DeadlineExceeded)
+	return wasCutOff || errors.Is(err, service.ErrNoInstance)
 }
 
-// hold sends the tree, and returns why the node no longer has it.
-func (j *joiner) hold(ctx context.Context, t terms) error {
-	host, _ := os.Hostname() // Without it, callers may share a checkout in turns.
-	opts := append(j.worker.options(), service.Line(runLine, t.run))
-	origin := service.Line(originLine, url.PathEscape(host+":"+j.cfg.Tree.Dir))
-	for piece, err := range j.mesh.Stream(ctx, j.cfg.Service+treeEndpoint, j.cfg.Tree.Packed, append(opts, origin)...) {
+// holdTree sends the manifest and the files that the node asks for. The call then stays open, which
+// keeps the tree checked out. holdTree returns why the call ended.
+func (s *setup) holdTree(ctx context.Context, caps capabilities) error {
+	host, _ := os.Hostname() // Without a host name, callers may reuse each other's checkouts, which is only slower.
+	opts := append(s.worker.options(), service.Line(runHeader, caps.runID))
+	origin := service.Line(originHeader, url.PathEscape(host+":"+s.cfg.Tree.Dir))
+	for chunk, err := range s.mesh.Stream(ctx, s.cfg.Service+treeEndpoint, s.cfg.Tree.Packed, append(opts, origin)...) {
 		switch {
 		case err != nil:
-			return explain(err)
-		case len(piece) == 0:
-		case piece[0] == readyMark:
-			j.tell(news{terms: &t})
-		case piece[0] == wantedMark:
-			err := j.send(ctx, piece[1:], opts)
-			// If the worker has given up, its answer to this call says why.
-			if failure, ok := errors.AsType[*service.Failure](err); err != nil && (!ok || failure.Code != codeNoRun) {
-				return explain(err)
+			return simplifyError(err)
+		case len(chunk) == 0:
+		case chunk[0] == readyMark:
+			s.report(update{caps: &caps})
+		case chunk[0] == wantedMark:
+			err := s.upload(ctx, chunk[1:], opts)
+			failure, isFailure := errors.AsType[*service.Failure](err)
+			// If the worker aborted the transfer, the next element of this stream has the real reason.
+			workerAborted := isFailure && failure.Code == codeNoRun
+			if err != nil && !workerAborted {
+				return simplifyError(err)
 			}
 		}
 	}
-	return errEnding
+	return errShuttingDown
 }
 
-// explain returns the reason of a failed call for the user.
-func explain(err error) error {
+// simplifyError reduces the error of a call to what the dispatcher or the user needs.
+func simplifyError(err error) error {
 	failure, isFailure := errors.AsType[*service.Failure](err)
 	switch {
-	case isLoss(err):
+	case isConnectionLost(err):
 		return errLost
 	case isFailure && failure.Code == codeNoEndpoint:
 		return errNoEndpoint
@@ -148,18 +163,19 @@ func explain(err error) error {
 	return err
 }
 
-func (j *joiner) send(ctx context.Context, wanted tree.Wanted, opts []service.CallOption) error {
-	files, bytes := j.cfg.Tree.Count(wanted)
-	j.tell(news{notice: fmt.Sprintf("sending %s (%s) to %s", console.Count(files, "file"), console.SizeText(bytes), j.worker.label())})
-	j.worker.sent.Store(0)
-	j.worker.isSending.Store(true)
-	defer j.worker.isSending.Store(false)
+// upload sends the wanted files as one compressed stream, split into sequential calls.
+func (s *setup) upload(ctx context.Context, wanted tree.Wanted, opts []service.CallOption) error {
+	files, bytes := s.cfg.Tree.Count(wanted)
+	s.report(update{notice: fmt.Sprintf("sending %s (%s) to %s", console.Count(files, "file"), console.SizeText(bytes), s.worker.label())})
+	s.worker.sent.Store(0)
+	s.worker.isSending.Store(true)
+	defer s.worker.isSending.Store(false)
 	parts := bufio.NewWriterSize(execute.WriterFunc(func(part []byte) error {
-		_, err := j.mesh.Call(ctx, j.cfg.Service+filesEndpoint, part, opts...)
-		j.worker.sent.Add(int64(len(part)))
+		_, err := s.mesh.Call(ctx, s.cfg.Service+filesEndpoint, part, opts...)
+		s.worker.sent.Add(int64(len(part)))
 		return err
-	}), partBytes)
-	if err := j.cfg.Tree.Send(parts, wanted); err != nil {
+	}), uploadPartBytes)
+	if err := s.cfg.Tree.Send(parts, wanted); err != nil {
 		return err
 	}
 	return parts.Flush()

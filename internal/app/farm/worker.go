@@ -17,46 +17,46 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// A Task is a call or a job that has a slot at a Worker.
+// A Task is a plain call or a job that has acquired a slot on a Worker.
 type Task struct {
 	*service.Request
-	Job    int      // its number; zero for an ordinary call
-	Dir    string   // empty without a tree
-	Env    []string // variables for its command
+	Job    int      // the job's number; zero for a plain call
+	Dir    string   // working directory; empty without a tree
+	Env    []string // additional environment variables
 	Stdout io.Writer
-	Stderr io.Writer // nil for an ordinary call, whose caller takes only one stream
+	Stderr io.Writer // nil for a plain call, whose response is a single stream
 }
 
 // WorkerConfig is the configuration of a Worker.
 type WorkerConfig struct {
 	Service   string
-	Slots     int                  // tasks that run at once
-	Workspace *workspace.Workspace // if nil, the worker takes no trees
-	// Run performs a task. If ctx ends first, it returns the cause. It returns an
-	// *execute.FailedError for an exit code.
+	Slots     int                  // limit on concurrent tasks
+	Workspace *workspace.Workspace // if nil, the worker accepts no trees
+	// Run performs a task. If ctx is canceled first, it must return context.Cause(ctx). It reports a
+	// nonzero exit code as an *execute.FailedError.
 	Run func(ctx context.Context, t *Task) error
-	// Warn receives errors that no caller learns of.
+	// Warn receives errors that cannot be returned to any caller.
 	Warn func(error)
 }
 
-// A Worker offers a service to ordinary callers and to Run. Both share its slots.
+// A Worker offers a service both to plain callers and to Run. They share its slots.
 type Worker struct {
-	cfg      WorkerConfig
-	services []*service.Service // in the order of their closing
-	slots    chan struct{}      // has an element for each task; senders are served in order
-	closing  context.Context
-	close    context.CancelFunc
+	cfg          WorkerConfig
+	services     []*service.Service // in the order in which Close closes them
+	slots        chan struct{}      // semaphore; a channel serves its waiters in FIFO order
+	closing      context.Context    // canceled when Close begins
+	beginClosing context.CancelFunc
 
-	mu      sync.Mutex
-	loans   map[loanKey]*loan // guarded by mu
-	returns sync.WaitGroup    // counts the checkouts that are not released
+	mu       sync.Mutex
+	runs     map[runKey]*hostedRun // guarded by mu
+	monitors sync.WaitGroup        // one for each checkout that has not been released
 }
 
-// Serve starts a worker, which must be closed. A service whose name has an endpoint takes only
-// ordinary calls.
+// Serve starts a worker, which must be closed. If the service name includes an endpoint, the worker
+// accepts only plain calls.
 func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
-	w := &Worker{cfg: cfg, slots: make(chan struct{}, cfg.Slots), loans: map[loanKey]*loan{}}
-	w.closing, w.close = context.WithCancel(context.Background())
+	w := &Worker{cfg: cfg, slots: make(chan struct{}, cfg.Slots), runs: map[runKey]*hostedRun{}}
+	w.closing, w.beginClosing = context.WithCancel(context.Background())
 	var err error
 	serve := func(endpoint string, h service.Handler, opts ...service.ServeOption) {
 		if err != nil {
@@ -76,7 +76,8 @@ func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 		metadata[workspaceKey] = "1"
 	}
 	serve("", w.answerCall, service.Parallel(cfg.Slots), service.Metadata(metadata))
-	// One caller gets a quarter of an endpoint's places, and must be able to fill all slots.
+	// Package service gives one caller at most a quarter of an endpoint's concurrency, but a single
+	// run must be able to fill all slots.
 	serve(jobEndpoint, w.answerJob, service.Parallel(4*(cfg.Slots+spareCalls)))
 	if cfg.Workspace != nil {
 		serve(filesEndpoint, w.answerFiles)
@@ -85,24 +86,24 @@ func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 	return w, err
 }
 
-// spareCalls is how many jobs of one caller may wait for a slot, or for their answers to leave.
+// spareCalls is how many jobs of one caller may be waiting for a slot or still sending their response.
 const spareCalls = 16
 
-// Close refuses new work, and waits until running tasks have ended or ctx ends.
+// Close rejects new work, and waits until the running tasks have finished or ctx is canceled.
 func (w *Worker) Close(ctx context.Context) error {
-	w.close()
+	w.beginClosing()
 	var err error
 	for _, s := range w.services {
 		err = errors.Join(err, s.Close(ctx))
 	}
 	if err == nil {
-		w.returns.Wait()
+		w.monitors.Wait()
 	}
 	return err
 }
 
-// takeSlot waits for up to turnTime. A freed slot goes to the call that has waited longest, so
-// callers take turns.
+// takeSlot waits up to slotWait for a slot, and reports whether it got one. A freed slot goes to the
+// call that has waited longest, so callers share the worker fairly.
 func (w *Worker) takeSlot(ctx context.Context) bool {
 	if w.closing.Err() != nil {
 		return false
@@ -115,7 +116,7 @@ func (w *Worker) takeSlot(ctx context.Context) bool {
 	select {
 	case w.slots <- struct{}{}:
 		return true
-	case <-time.After(turnTime):
+	case <-time.After(slotWait):
 	case <-w.closing.Done():
 	case <-ctx.Done():
 	}
@@ -123,63 +124,65 @@ func (w *Worker) takeSlot(ctx context.Context) bool {
 }
 
 func (w *Worker) answerCall(ctx context.Context, r *service.Request) ([]byte, error) {
-	if !w.takeSlot(ctx) { // Only jobs can be in its way.
+	if !w.takeSlot(ctx) { // The service limits plain calls itself, so only jobs can cause a wait.
 		return nil, service.ErrBusy
 	}
 	defer func() { <-w.slots }()
-	stdout := execute.WriterFunc(func(piece []byte) error { return r.Send(ctx, piece) })
+	stdout := execute.WriterFunc(func(chunk []byte) error { return r.Send(ctx, chunk) })
 	return nil, w.cfg.Run(ctx, &Task{Request: r, Stdout: stdout})
 }
 
 func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, error) {
-	number, err := strconv.Atoi(r.Line(jobLine))
+	number, err := strconv.Atoi(r.Line(jobHeader))
 	if err != nil || number < 1 {
-		return nil, service.Fail(400, "this endpoint takes the jobs of zyre call --each")
+		return nil, service.Fail(400, "this endpoint only accepts jobs from zyre call --each")
 	}
 	t := &Task{Request: r, Job: number, Env: []string{"ZYRE_JOB_NUMBER=" + strconv.Itoa(number)}}
 	t.Stdout = markedWriter(ctx, r, stdoutMark)
 	t.Stderr = markedWriter(ctx, r, stderrMark)
 	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	if r.Line(runLine) != "" {
-		l := w.enterLoan(r)
-		if l == nil {
+	if r.Line(runHeader) != "" {
+		run := w.joinRun(r)
+		if run == nil {
 			return nil, service.Fail(codeNoRun, "the worker does not hold the tree")
 		}
-		defer l.users.Done()
-		defer context.AfterFunc(l.overrun, func() { stop(context.Cause(l.overrun)) })()
-		t.Dir = l.checkout.Tree
-		t.Env = append(t.Env, "ZYRE_BUILD_CACHE="+l.checkout.Cache)
+		defer run.users.Done()
+		defer context.AfterFunc(run.overQuota, func() { stop(context.Cause(run.overQuota)) })()
+		t.Dir = run.checkout.Tree
+		t.Env = append(t.Env, "ZYRE_BUILD_CACHE="+run.checkout.Cache)
 	}
 	if !w.takeSlot(running) {
 		return nil, service.ErrBusy
 	}
 	end, err := w.runJob(running, t)
 	<-w.slots
-	if w.wasStopped(err) {
+	if w.wasStoppedByShutdown(err) {
 		return nil, service.Fail(codeStopped, "the worker was stopped")
 	}
-	piece, _ := json.Marshal(end) // Numbers always can be.
-	piece = append([]byte{endMark}, piece...)
+	chunk, _ := json.Marshal(end) // Encoding two integers cannot fail.
+	chunk = append([]byte{endMark}, chunk...)
 	if err == nil {
-		return piece, nil
+		return chunk, nil
 	}
-	if sendErr := r.Send(ctx, piece); sendErr != nil {
+	// A failure has no body, so the exit code is sent ahead of it.
+	if sendErr := r.Send(ctx, chunk); sendErr != nil {
 		return nil, sendErr
 	}
 	return nil, service.Fail(codeFailed, err.Error())
 }
 
-func (w *Worker) runJob(ctx context.Context, t *Task) (ending, error) {
-	if millis, err := strconv.ParseInt(t.Line(timeoutLine), 10, 64); err == nil {
+// runJob runs a task within the time limit that its caller requested.
+func (w *Worker) runJob(ctx context.Context, t *Task) (exitInfo, error) {
+	if millis, err := strconv.ParseInt(t.Line(timeoutHeader), 10, 64); err == nil {
 		limit := time.Duration(millis) * time.Millisecond
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, limit, errTimeout(limit))
+		ctx, cancel = context.WithTimeoutCause(ctx, limit, timeoutError(limit))
 		defer cancel()
 	}
 	began := time.Now()
 	err := w.cfg.Run(ctx, t)
-	end := ending{Millis: time.Since(began).Milliseconds()}
+	end := exitInfo{Millis: time.Since(began).Milliseconds()}
 	if failed, ok := errors.AsType[*execute.FailedError](err); ok {
 		end.Exit = failed.Code
 	} else if err != nil {
@@ -188,19 +191,21 @@ func (w *Worker) runJob(ctx context.Context, t *Task) (ending, error) {
 	return end, err
 }
 
-func errTimeout(limit time.Duration) error {
+func timeoutError(limit time.Duration) error {
 	return fmt.Errorf("the command was stopped after --timeout %v", limit)
 }
 
-// wasStopped reports whether a job has ended because its worker ends. That says nothing about
-// the job. A service manager signals the command together with the worker, in any order.
-func (w *Worker) wasStopped(err error) bool {
+// wasStoppedByShutdown reports whether the worker's shutdown ended a job, which is then in doubt
+// rather than failed. A service manager signals the command and the worker in no particular order, so
+// after a SIGTERM or SIGKILL this waits briefly to see whether the worker is signaled too.
+func (w *Worker) wasStoppedByShutdown(err error) bool {
 	if failed, ok := errors.AsType[*execute.FailedError](err); ok && failed.IsFromOutside() {
 		return lifecycle.Pause(w.closing, lifecycle.SignalGap) != nil
 	}
 	return errors.Is(err, execute.ErrStopped)
 }
 
+// markedWriter returns a writer that sends each write as one chunk of the given type.
 func markedWriter(ctx context.Context, r *service.Request, mark byte) io.Writer {
-	return execute.WriterFunc(func(piece []byte) error { return r.Send(ctx, append([]byte{mark}, piece...)) })
+	return execute.WriterFunc(func(chunk []byte) error { return r.Send(ctx, append([]byte{mark}, chunk...)) })
 }

@@ -10,16 +10,16 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxGathered bounds an answer that is printed in one piece.
+// maxGathered limits an answer that is buffered in memory.
 const maxGathered = 16 << 20
 
-var errTooLarge = service.Fail(413, "the answer has more than 16 MiB: leave out --json and --all to print it as it comes")
+var errTooLarge = service.Fail(413, "the answer exceeds 16 MiB: omit --json and --all to stream it")
 
 // Gather makes the call and returns the complete answer. If the call fails, it also returns the
 // output that was received until then.
 func (r *Request) Gather(ctx context.Context, opts []service.CallOption) ([]byte, error) {
 	if r.Idempotent && !r.All {
-		return r.Mesh.Call(ctx, r.Service, r.Body, opts...) // Unlike a stream, it accepts a second try that prints something else.
+		return r.Mesh.Call(ctx, r.Service, r.Body, opts...) // Unlike Stream, Call accepts a retry whose output differs from the first attempt's.
 	}
 	var gathered []byte
 	for piece, err := range r.Mesh.Stream(ctx, r.Service, r.Body, opts...) {

@@ -11,7 +11,7 @@ import (
 )
 
 // suspectAfter is how long a call with a large request runs before its paths are probed. If the
-// request is stuck, the cause is then known by the time the session expires.
+// request is stuck, the diagnosis is then ready by the time the session expires.
 const suspectAfter = 10 * time.Second
 
 // GuardMTU runs call, and cancels it if MTU black holes block the paths to all instances. Without

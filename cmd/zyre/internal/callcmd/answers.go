@@ -30,7 +30,7 @@ func callAll(ctx context.Context, req *invoke.Request, out *console.Printer, opt
 		}
 		if r.Err != nil {
 			out.Linef("%s: %s", who, console.Escape(r.Err.Error()))
-			failed = errors.New("not all nodes have answered")
+			failed = errors.New("not all nodes answered successfully")
 		}
 		out.Object(answerOf(r.Peer.ID, r.Peer.Name, r.Body, r.Err, time.Since(began)))
 		if err := out.Flush(); err != nil {
@@ -58,10 +58,12 @@ func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Durat
 		a.Peer = peer.String()
 	}
 	if a.Text = string(body); !utf8.Valid(body) {
-		a.Text, a.Body64 = "", body
+		a.Text = ""
+		a.Body64 = body
 	}
 	if err != nil {
-		a.Type, a.Error = "FAILED", err.Error()
+		a.Type = "FAILED"
+		a.Error = err.Error()
 		var failure *service.Failure
 		if errors.As(err, &failure) {
 			a.Code = failure.Code

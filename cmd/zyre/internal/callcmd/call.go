@@ -18,7 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// callFlags are those of the command "call".
+// callFlags holds the flags of "zyre call".
 type callFlags struct {
 	all, idempotent, raw bool
 	to                   string
@@ -33,23 +33,22 @@ func NewCall() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "call NAME [TEXT...|-]",
 		Short: "Call a service, and print its answer",
-		Long: `Send a request to one of the nodes that offer a service, and print what it
-answers. The words of TEXT are joined by blanks; "-" alone sends what standard
-input holds. NAME may have an endpoint: reverse.$stats.
+		Long: `Send a request to one of the nodes that offer a service, and print the answer.
+The words of TEXT are joined with spaces; "-" sends standard input instead. NAME
+may include an endpoint, as in reverse.$stats.
 
-The answer is printed as it comes. Text gets a line's end if it has none, and a
-terminal gets control characters as escapes. --raw does neither.
+The answer is streamed. Text gets a final newline if it lacks one, and control
+characters are escaped on a terminal. --raw does neither.
 
-If all nodes are busy, the call waits for one. Once a node has begun, the call
-is not sent to another, unless --idempotent says that it may run twice. Output
-that was printed already is not printed again; if the second node's output
-differs from it, the call fails.
+If all nodes are busy, the call waits. Once a node has started the call, it is
+retried on another node only with --idempotent. Output that was already printed
+is not repeated; if the second node's output differs from it, the call fails.
 
---each makes one call, a job, for each line of standard input, and keeps all
-nodes busy. It prints each job when it has ended, and at the end what failed.
---with sends a folder to nodes that have a --workspace, without .git and what
-git ignores. --timeout then bounds each job. --resume skips the jobs that have
-ended; with --idempotent, it repeats those that were not ok.`,
+--each runs one job for each line of standard input, spread over all nodes. It
+prints each job as it finishes, and lists the failures at the end. --with copies
+a directory to nodes that have a --workspace, except for .git and ignored files.
+--timeout then applies to each job. --resume skips the jobs that have finished;
+with --idempotent, it retries those that did not succeed.`,
 		Example: `  zyre call upper hello
   zyre call test --timeout 10m - < suite.txt
   zyre call status --all --json
@@ -78,8 +77,8 @@ ended; with --idempotent, it repeats those that were not ok.`,
 	fs := cmd.Flags()
 	fs.BoolVar(&f.all, "all", false, "call every node that offers the service")
 	fs.StringVar(&f.to, "to", "", "call this `peer` only: a member, a name, an ID, or its first digits")
-	fs.BoolVar(&f.idempotent, "idempotent", false, "call another node if the first one vanishes: the call may run twice")
-	fs.BoolVar(&f.raw, "raw", false, "print the bytes of the answer, and nothing else")
+	fs.BoolVar(&f.idempotent, "idempotent", false, "retry on another node if the first is lost; the call may run twice")
+	fs.BoolVar(&f.raw, "raw", false, "print only the unmodified bytes of the answer")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a node that offers the service")
 	cli.DurationVar(fs, &f.timeout, "timeout", 0, "give up after this `time` (default: never)")
 	f.each.add(fs)
@@ -90,13 +89,14 @@ ended; with --idempotent, it repeats those that were not ok.`,
 
 func (f *callFlags) check(name string, json bool) error {
 	offered, _, _ := strings.Cut(name, ".")
+	isFormatted := f.all || json
 	switch {
 	case f.wait < 0 || f.timeout < 0:
 		return console.Usagef("--wait and --timeout must not be negative")
 	case f.all && f.to != "":
 		return console.Usagef("--all and --to exclude each other")
-	case f.raw && (f.all || json):
-		return console.Usagef("--raw prints one answer as it is: leave out --all and --json")
+	case f.raw && isFormatted:
+		return console.Usagef("--raw prints a single unmodified answer: omit --all and --json")
 	}
 	if err := service.CheckName(offered); err != nil {
 		return &console.UsageError{Err: err}
@@ -136,7 +136,7 @@ func (f *callFlags) call(ctx context.Context, req *invoke.Request, out *console.
 	return err
 }
 
-// print writes an answer as it comes.
+// print streams an answer to the output.
 func (f *callFlags) print(pieces iter.Seq2[[]byte, error], out *console.Printer) error {
 	value := out.Value(f.raw)
 	for piece, err := range pieces {

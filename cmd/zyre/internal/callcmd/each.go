@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,7 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// eachFlags are those of "call --each".
+// eachFlags holds the flags of "zyre call --each".
 type eachFlags struct {
 	on, resume          bool
 	jobs                int
@@ -27,11 +28,11 @@ type eachFlags struct {
 
 func (e *eachFlags) add(fs *pflag.FlagSet) {
 	fs.BoolVar(&e.on, "each", false, "make one call for each line of standard input")
-	fs.IntVar(&e.jobs, "jobs", 0, "run up to `N` jobs at once (default: all that fit)")
-	cli.PathVar(fs, &e.with, "with", "run the jobs in a copy of this `folder`")
+	fs.IntVar(&e.jobs, "jobs", 0, "run up to `N` jobs concurrently (default: all that fit)")
+	cli.PathVar(fs, &e.with, "with", "run the jobs in a copy of this `directory`")
 	cli.PathVar(fs, &e.junit, "junit", "write the results to this `file` as JUnit XML")
-	cli.PathVar(fs, &e.joblog, "joblog", "write a line to this `file` when a job has ended")
-	fs.BoolVar(&e.resume, "resume", false, "skip the jobs that the job log has")
+	cli.PathVar(fs, &e.joblog, "joblog", "write a line to this `file` for each finished job")
+	fs.BoolVar(&e.resume, "resume", false, "skip the jobs that are already in the job log")
 }
 
 // checkEach returns an error for flags and arguments that don't go together.
@@ -45,11 +46,12 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 			return console.Usagef("--%s is empty: want a path", name)
 		}
 	}
+	readsStdin := len(args) == 1 || slices.Equal(args[1:], []string{"-"})
 	switch {
 	case !e.on:
 		return nil
-	case len(args) > 2 || len(args) == 2 && args[1] != "-":
-		return console.Usagef("--each reads its requests from standard input: leave out %q", args[1])
+	case !readsStdin:
+		return console.Usagef("--each reads its requests from standard input: remove %q", args[1])
 	case f.all:
 		return console.Usagef("--all and --each exclude each other")
 	case e.jobs < 0:
@@ -64,7 +66,7 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 		return console.Usagef("--with needs the name of a service without an endpoint")
 	}
 	if info, err := os.Stat(e.with); err != nil || !info.IsDir() {
-		return console.Usagef("--with %q: there is no such folder", e.with)
+		return console.Usagef("--with %q: no such directory", e.with)
 	}
 	return nil
 }
@@ -93,7 +95,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 		req := f.request(m, name, nil)
 		cfg.Peers = req.Candidates
-		cfg.Meet = func(ctx context.Context) error {
+		cfg.Discover = func(ctx context.Context) error {
 			if err := req.CheckAllowed(ctx); err != nil {
 				return err
 			}
@@ -108,8 +110,8 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	})
 }
 
-// maxRemarks bounds the files that are named as left out.
-const maxRemarks = 20
+// maxWarnings limits the warnings about skipped or changing files.
+const maxWarnings = 20
 
 func (e *eachFlags) snapshot(ctx context.Context, results *report.Report) (*tree.Snapshot, error) {
 	s, err := tree.Take(ctx, e.with, e.junit, e.joblog)
@@ -119,11 +121,11 @@ func (e *eachFlags) snapshot(ctx context.Context, results *report.Report) (*tree
 	if err != nil {
 		return nil, fmt.Errorf("--with %s: %w", e.with, err)
 	}
-	for _, remark := range s.Remarks[:min(len(s.Remarks), maxRemarks)] {
-		results.Notice(remark)
+	for _, warning := range s.Warnings[:min(len(s.Warnings), maxWarnings)] {
+		results.Notice(warning)
 	}
-	if more := len(s.Remarks) - maxRemarks; more > 0 {
-		results.Notice(fmt.Sprintf("the same holds for %d more", more))
+	if more := len(s.Warnings) - maxWarnings; more > 0 {
+		results.Notice(fmt.Sprintf("and %d more warnings about files", more))
 	}
 	return s, nil
 }

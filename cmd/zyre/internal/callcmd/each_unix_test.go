@@ -63,13 +63,13 @@ func TestJobsRunInTheCallersTree(t *testing.T) {
 func TestWrongUsageOfAFarm(t *testing.T) {
 	for want, args := range map[string]string{
 		"--with needs --each":     "call x --with .",
-		"leave out \"a\"":         "call x --each a",
+		"remove \"a\"":            "call x --each a",
 		"--all and --each":        "call x --each --all",
 		"--resume needs --joblog": "call x --each --resume",
-		"no such folder":          "call x --each --with no-such-folder",
+		"no such directory":       "call x --each --with no-such-folder",
 		"--with is empty":         "call x --each --with=",
 		"want a size":             "serve x --workspace . --workspace-size much -- sh",
-		"want a folder":           "serve x --workspace-size 1G -- sh",
+		"want a directory":        "serve x --workspace-size 1G -- sh",
 		"no-such-command":         "serve x --workspace . -- no-such-command",
 		"without an endpoint":     "serve x.y --workspace . -- sh",
 	} {

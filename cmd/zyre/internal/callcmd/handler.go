@@ -31,7 +31,7 @@ func (h *handler) answer(ctx context.Context, t *farm.Task) error {
 	}
 	h.out.Linef("%s %s from %s: %s, %s", h.out.Clock(), what, console.NameWithID(caller, t.Caller), result, console.FormatDuration(took))
 	h.out.Object(served{"CALL", h.command.Service, t.Caller.String(), caller, err == nil, took.Milliseconds(), t.Job})
-	_ = h.out.Flush() // The error is reported when zyre ends. It is no failure of this call.
+	_ = h.out.Flush() // A write error is reported when zyre exits, and must not fail this call.
 	return err
 }
 

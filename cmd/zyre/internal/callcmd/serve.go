@@ -1,5 +1,5 @@
-// Package callcmd has the commands that offer services and call them: serve, call and
-// services.
+// Package callcmd defines the flags, help and output of "zyre serve", "zyre call" and "zyre services".
+// Packages farm, invoke and catalog implement them.
 package callcmd
 
 import (
@@ -21,10 +21,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxParallel bounds --parallel.
+// maxParallel limits --parallel.
 const maxParallel = 1 << 20
 
-// serveFlags are those of the command "serve".
+// serveFlags holds the flags of "zyre serve".
 type serveFlags struct {
 	mesh            cli.MeshFlags
 	parallel        int
@@ -39,27 +39,28 @@ func NewServe() *cobra.Command {
 		Use:   "serve NAME -- COMMAND...",
 		Short: "Offer a service: run a command for each call",
 		Long: `Offer a service to the mesh, and run COMMAND for each call. The command reads
-the request from standard input, and what it prints is the answer. Another exit
-code than 0 is a failure, with the last line of standard error as its text. The
-environment has ZYRE_SERVICE, ZYRE_CALLER (an ID) and ZYRE_CALLER_NAME. What the
-caller has proved is in ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
+the request from standard input, and its standard output is the answer. A
+nonzero exit code fails the call, with the last line of standard error as the
+message. The environment contains ZYRE_SERVICE, ZYRE_CALLER (an ID) and
+ZYRE_CALLER_NAME. The caller's authenticated identity is in ZYRE_PEER_KEY,
+ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
 
-While --parallel commands run, further calls go to other nodes that offer the
-service. At Ctrl-C or SIGTERM, zyre takes no more calls and waits for the
-running commands. A second signal stops them, with all that they have started.
+While --parallel commands are running, further calls go to other nodes. On
+Ctrl-C or SIGTERM, zyre stops accepting calls and waits for running commands. A
+second signal stops them and all their child processes.
 
 With --workspace, the jobs of "zyre call --each --with DIR" run in a copy of the
-caller's DIR. So callers can run any code here: see "zyre roster --help". Jobs
-have ZYRE_JOB_NUMBER, and in ZYRE_BUILD_CACHE a folder that lasts between runs.`,
+caller's DIR, so callers can run any code here: see "zyre roster --help". Jobs
+get ZYRE_JOB_NUMBER, and a directory that persists in ZYRE_BUILD_CACHE.`,
 		Example: `  zyre serve upper -- tr a-z A-Z
   zyre serve test --workspace ~/jobs -- xargs go test   # on each machine`,
 		Args: f.checkArgs,
 		RunE: f.serve,
 	}
 	fs := cmd.Flags()
-	fs.IntVar(&f.parallel, "parallel", 1, "run up to `N` commands at once")
-	cli.PathVar(fs, &f.workspace, "workspace", "keep the files of callers in this `folder`")
-	fs.StringVar(&f.size, "workspace-size", "20G", "`size` of all files in the workspace")
+	fs.IntVar(&f.parallel, "parallel", 1, "run up to `N` commands concurrently")
+	cli.PathVar(fs, &f.workspace, "workspace", "store callers' files in this `directory`")
+	fs.StringVar(&f.size, "workspace-size", "20G", "maximum total `size` of the workspace")
 	cli.DrainVar(cmd.Flags(), &f.drain.Limit)
 	f.mesh.Add(cmd)
 	return cmd
@@ -72,7 +73,8 @@ func (f *serveFlags) checkArgs(cmd *cobra.Command, args []string) error {
 	if err := service.CheckName(args[0]); err != nil {
 		return &console.UsageError{Err: err}
 	}
-	if f.workspace != "" && len(args) > 1 && filepath.IsLocal(args[1]) && filepath.Base(args[1]) != args[1] {
+	isRelativePath := len(args) > 1 && filepath.IsLocal(args[1]) && filepath.Base(args[1]) != args[1]
+	if f.workspace != "" && isRelativePath {
 		return nil // A command such as ./test.sh comes with the caller's tree.
 	}
 	return execute.Check(args[1:])
@@ -81,9 +83,10 @@ func (f *serveFlags) checkArgs(cmd *cobra.Command, args []string) error {
 // openWorkspace returns nil without --workspace.
 func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*workspace.Workspace, error) {
 	size, err := units.Size(f.size)
+	isRequested := cmd.Flags().Changed("workspace") || cmd.Flags().Changed("workspace-size")
 	switch {
-	case f.workspace == "" && (cmd.Flags().Changed("workspace") || cmd.Flags().Changed("workspace-size")):
-		return nil, console.Usagef("want a folder after --workspace")
+	case f.workspace == "" && isRequested:
+		return nil, console.Usagef("want a directory after --workspace")
 	case f.workspace == "":
 		return nil, nil
 	case err != nil || size <= 0:
@@ -136,7 +139,7 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	})
 }
 
-// warn says what callers can do on this computer.
+// warn tells the user what callers will be able to do on this machine.
 func (f *serveFlags) warn(cmd *cobra.Command, node *zyre.Node, name, program string) {
 	switch {
 	case f.workspace == "":

@@ -22,9 +22,9 @@ func NewServices() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "services",
 		Short: "List the services of the mesh, with their calls",
-		Long: `List which node offers which service, how many calls it has had, how many
-failed, and how long one takes. A dash means that the node does not report it.
-Nodes that the rules of the roster do not let serve a service are left out.`,
+		Long: `List each instance of each service, with its number of calls and failures and
+its average processing time. A dash means that the node does not report a value.
+Nodes that the roster does not allow to serve a service are omitted.`,
 		Example: `  zyre services
   zyre services --json`,
 		Args: cli.Wants(0, 0, ""),

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/farm"
 )
 
-// barCells is the width of the bar itself.
+// barCells is the width of the bar, without its brackets.
 const barCells = 16
 
 // A bar shows the progress of a run in the last line of a terminal.
@@ -27,8 +27,9 @@ func newBar(stderr io.Writer) bar {
 }
 
 func (b *bar) draw(s farm.Status, done, failed int, took time.Duration) {
-	// Without a job, the user may be typing the first.
-	if b.terminal == nil || s.Read == done && !s.HasAll {
+	// While no job is pending, the user may be typing input on this terminal.
+	awaitsInput := s.Read == done && !s.InputDone
+	if b.terminal == nil || awaitsInput {
 		b.clear()
 		return
 	}
@@ -45,7 +46,7 @@ func (b *bar) clear() {
 
 func barText(s farm.Status, done, failed int, took time.Duration) string {
 	text := fmt.Sprintf("%d of at least %d", done, s.Read)
-	if s.HasAll {
+	if s.InputDone {
 		full := done * barCells / max(s.Read, 1)
 		text = fmt.Sprintf("[%s%s] %d of %d", strings.Repeat("#", full), strings.Repeat(".", barCells-full), done, s.Read)
 	}

@@ -21,11 +21,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// logHeader is the first line of a job log, version 1. The result comes last, so that a line
-// that a crash has cut has none.
+// logHeader is the first line of a job log, version 1. The result is the last column, so a line that
+// was truncated by a crash has no valid result and is ignored.
 const logHeader = "job\tservice\tinput\tworker\tbegan\tseconds\texit\ttree\twhy\tresult"
 
-// The columns that a resumed run reads, and the number of all.
+// The columns that a resumed run reads, and the total number of columns.
 const (
 	serviceColumn = 1
 	inputColumn   = 2
@@ -34,29 +34,29 @@ const (
 	columns       = 10
 )
 
-// maxLogLine bounds a line of a job log. An escape has up to four bytes for one of the input.
+// maxLogLine limits a line of a job log. Escaping expands one input byte to at most four.
 const maxLogLine = 5 * console.MaxLine
 
-// final lists the verdicts that a resumed run accepts, the best first.
-var final = []farm.Verdict{farm.OK, farm.Failed, farm.InDoubt}
+// finalVerdicts lists the verdicts that a resumed run accepts as finished, best first.
+var finalVerdicts = []farm.Verdict{farm.OK, farm.Failed, farm.InDoubt}
 
-// A jobLog is a file with a line for each job that has ended, and tabs between its columns.
+// A jobLog is a tab-separated file with one line for each finished job.
 type jobLog struct {
-	file    *os.File
-	service string
-	isNew   bool          // the run replaces its content
-	earlier []earlierLine // sorted by key and rank
+	file       *os.File
+	service    string
+	startsOver bool       // begin truncates the file instead of appending
+	earlier    []logEntry // sorted by key and rank
 }
 
-// An earlierLine is a job that the log had. It is small, because there may be millions.
-type earlierLine struct {
-	key     [11]byte // digest of the service and the input
-	rank    uint8    // index in final
-	isTaken bool
-	tree    uint32
+// A logEntry is a job from an earlier run. It takes only 20 bytes, because there may be millions.
+type logEntry struct {
+	key       [11]byte // digest of the service and the input
+	rank      uint8    // index in finalVerdicts
+	isClaimed bool     // a job of this run was matched to it
+	tree      uint32   // see treeKey
 }
 
-func (e *earlierLine) verdict() farm.Verdict { return final[e.rank] }
+func (e *logEntry) verdict() farm.Verdict { return finalVerdicts[e.rank] }
 
 func lineKey(service, input string) [11]byte {
 	sum := sha256.Sum256([]byte(service + "\t" + input))
@@ -65,8 +65,9 @@ func lineKey(service, input string) [11]byte {
 
 func treeKey(id string) uint32 { return crc32.ChecksumIEEE([]byte(id)) }
 
-// cell returns text for one column, which a spreadsheet takes for neither a formula nor a quotation.
-func cell(text string) string {
+// encodeCell escapes text for one column, so that a spreadsheet does not interpret it as a formula or
+// as quoted.
+func encodeCell(text string) string {
 	text = safetext.Cell(safetext.Line(text))
 	if strings.Contains(text, `"`) {
 		return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
@@ -74,8 +75,8 @@ func cell(text string) string {
 	return text
 }
 
-// unquoted removes the quotes that cell or a spreadsheet has added.
-func unquoted(text string) string {
+// unquote removes the quotes that encodeCell or a spreadsheet added.
+func unquote(text string) string {
 	if len(text) < 2 || text[0] != '"' || text[len(text)-1] != '"' {
 		return text
 	}
@@ -85,16 +86,16 @@ func unquoted(text string) string {
 func openLog(path, service string, resume bool) (*jobLog, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		if resume {
-			return nil, fmt.Errorf("%s is no regular file, so --resume cannot read it", path)
+			return nil, fmt.Errorf("%s is not a regular file, so --resume cannot read it", path)
 		}
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
-		return &jobLog{file: file, service: service, isNew: true}, err
+		return &jobLog{file: file, service: service, startsOver: true}, err
 	}
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o666)
 	if err != nil {
 		return nil, err
 	}
-	l := &jobLog{file: file, service: service, isNew: true}
+	l := &jobLog{file: file, service: service, startsOver: true}
 	if err = filelock.Lock(file); !errors.Is(err, filelock.ErrInUse) { // Some file systems have no locks.
 		err = l.read(resume)
 	}
@@ -104,40 +105,41 @@ func openLog(path, service string, resume bool) (*jobLog, error) {
 	return l, nil
 }
 
-// read checks that the file is empty or a job log. If resume is true, it notes the jobs.
+// read checks that the file is empty or a job log, so that no other file is overwritten. If resume is
+// true, it loads the entries.
 func (l *jobLog) read(resume bool) error {
 	isFirst := true
-	isOther := false
+	isForeign := false
 	err := console.Lines(l.file, maxLogLine, func(line []byte, _ bool) bool {
 		fields := strings.Split(string(line), "\t")
 		for i := range fields {
-			fields[i] = unquoted(fields[i])
+			fields[i] = unquote(fields[i])
 		}
 		if isFirst {
 			isFirst = false
-			isOther = !strings.HasPrefix(strings.Join(fields, "\t"), logHeader)
-			l.isNew = !resume
-			return resume && !isOther
+			isForeign = !strings.HasPrefix(strings.Join(fields, "\t"), logHeader)
+			l.startsOver = !resume
+			return resume && !isForeign
 		}
 		if len(fields) < columns {
 			return true
 		}
-		if rank := slices.Index(final, farm.Verdict(strings.TrimSpace(fields[resultColumn]))); rank >= 0 {
+		if rank := slices.Index(finalVerdicts, farm.Verdict(strings.TrimSpace(fields[resultColumn]))); rank >= 0 {
 			key := lineKey(fields[serviceColumn], fields[inputColumn])
-			l.earlier = append(l.earlier, earlierLine{key: key, rank: uint8(rank), tree: treeKey(fields[treeColumn])})
+			l.earlier = append(l.earlier, logEntry{key: key, rank: uint8(rank), tree: treeKey(fields[treeColumn])})
 		}
 		return true
 	})
-	if isOther {
-		return errors.New("the file is no job log of zyre: choose another one, or remove it")
+	if isForeign {
+		return errors.New("the file is not a zyre job log: choose another file, or remove it")
 	}
-	slices.SortFunc(l.earlier, func(a, b earlierLine) int {
+	slices.SortFunc(l.earlier, func(a, b logEntry) int {
 		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), cmp.Compare(a.rank, b.rank))
 	})
 	return cmp.Or(err, l.checkEncoding(resume))
 }
 
-// checkEncoding refuses to append to a file in UTF-16.
+// checkEncoding refuses to append UTF-8 to a file that starts with a UTF-16 byte order mark.
 func (l *jobLog) checkEncoding(resume bool) error {
 	var first [1]byte
 	if _, err := l.file.ReadAt(first[:], 0); err == nil && resume && first[0] >= 0xfe {
@@ -146,47 +148,55 @@ func (l *jobLog) checkEncoding(resume bool) error {
 	return nil
 }
 
-// begin starts a new log, or ends the last line of the old one.
+// begin writes the header of a new log, or prepares an existing one for appending.
 func (l *jobLog) begin() error {
 	info, err := l.file.Stat()
-	switch {
-	case err != nil:
-	case !info.Mode().IsRegular():
-		return l.write(logHeader)
-	case l.isNew:
-		if err = l.file.Truncate(0); err == nil {
-			_, err = l.file.Seek(0, io.SeekStart)
+	if err != nil {
+		return err
+	}
+	if !l.startsOver {
+		return l.terminateLastLine()
+	}
+	if info.Mode().IsRegular() { // A pipe or a terminal cannot be truncated.
+		if err := l.file.Truncate(0); err != nil {
+			return err
 		}
-		if err == nil {
-			return l.write(logHeader)
-		}
-	default:
-		var last [1]byte
-		if _, err = l.file.Seek(-1, io.SeekEnd); err == nil {
-			_, err = l.file.Read(last[:])
-		}
-		if err == nil && last[0] != '\n' {
-			return l.write("")
+		if _, err := l.file.Seek(0, io.SeekStart); err != nil {
+			return err
 		}
 	}
-	return err
+	return l.write(logHeader)
 }
 
-// take returns the best line for an input that no job has taken, or nil. So equal lines of the
-// input count one by one, and their order does not matter.
-func (l *jobLog) take(input string) *earlierLine {
+// terminateLastLine moves to the end of the file, and adds the newline that a crash may have lost.
+func (l *jobLog) terminateLastLine() error {
+	if _, err := l.file.Seek(-1, io.SeekEnd); err != nil {
+		return err
+	}
+	var last [1]byte
+	if _, err := l.file.Read(last[:]); err != nil || last[0] == '\n' {
+		return err
+	}
+	return l.write("")
+}
+
+// claim returns the best unclaimed entry for an input, or nil. Each entry matches one job, so
+// duplicate input lines are counted correctly and the order of the input does not matter.
+func (l *jobLog) claim(input string) *logEntry {
 	if len(l.earlier) == 0 {
 		return nil
 	}
-	key := lineKey(unquoted(cell(l.service)), unquoted(cell(input)))
+	key := lineKey(unquote(encodeCell(l.service)), unquote(encodeCell(input)))
 	i := sort.Search(len(l.earlier), func(i int) bool {
-		order := bytes.Compare(l.earlier[i].key[:], key[:])
-		return order > 0 || order == 0 && !l.earlier[i].isTaken
+		if order := bytes.Compare(l.earlier[i].key[:], key[:]); order != 0 {
+			return order > 0
+		}
+		return !l.earlier[i].isClaimed // Entries with the same key are claimed from the front.
 	})
 	if i == len(l.earlier) || l.earlier[i].key != key {
 		return nil
 	}
-	l.earlier[i].isTaken = true
+	l.earlier[i].isClaimed = true
 	return &l.earlier[i]
 }
 
@@ -199,8 +209,8 @@ func (l *jobLog) add(result *farm.Result, tree string) error {
 		exit = strconv.Itoa(result.Exit)
 	}
 	return l.write(strings.Join([]string{
-		strconv.Itoa(result.Number), cell(l.service), cell(result.Input), cell(workerOf(result)), began,
-		seconds(result.Took), exit, tree, cell(result.Why), string(result.Verdict),
+		strconv.Itoa(result.Number), encodeCell(l.service), encodeCell(result.Input), encodeCell(workerOf(result)), began,
+		seconds(result.Took), exit, tree, encodeCell(result.Reason), string(result.Verdict),
 	}, "\t"))
 }
 

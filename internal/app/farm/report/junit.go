@@ -15,10 +15,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// maxInJUnit bounds each stream of a job in the XML. Servers for CI refuse large files.
+// maxInJUnit limits each output stream of a job in the XML, because CI servers reject large files.
 const maxInJUnit = 512 << 10
 
-// junit writes JUnit XML. The counts stand before the cases, so these wait in a temporary file.
+// junit writes JUnit XML. The totals precede the test cases, so the cases are buffered in a temporary
+// file.
 type junit struct {
 	path, service           string
 	cases                   *scratch.File
@@ -27,15 +28,15 @@ type junit struct {
 }
 
 type testCase struct {
-	XMLName  xml.Name  `xml:"testcase"`
-	Name     string    `xml:"name,attr"`
-	Class    string    `xml:"classname,attr"`
-	Seconds  string    `xml:"time,attr"`
-	Property *property `xml:"properties>property"`
-	Failure  *problem  `xml:"failure"`
-	Error    *problem  `xml:"error"`
-	Stdout   *text     `xml:"system-out"`
-	Stderr   *text     `xml:"system-err"`
+	XMLName  xml.Name      `xml:"testcase"`
+	Name     string        `xml:"name,attr"`
+	Class    string        `xml:"classname,attr"`
+	Seconds  string        `xml:"time,attr"`
+	Property *property     `xml:"properties>property"`
+	Failure  *junitProblem `xml:"failure"`
+	Error    *junitProblem `xml:"error"`
+	Stdout   *text         `xml:"system-out"`
+	Stderr   *text         `xml:"system-err"`
 }
 
 type property struct {
@@ -43,7 +44,7 @@ type property struct {
 	Value string `xml:"value,attr"`
 }
 
-type problem struct {
+type junitProblem struct {
 	Message string `xml:"message,attr"`
 	Type    string `xml:"type,attr"`
 	Text    string `xml:",cdata"`
@@ -53,9 +54,10 @@ type text struct {
 	Text string `xml:",cdata"`
 }
 
-var errUnfinished = errors.New("the run has not ended, or was killed")
+var errUnfinished = errors.New("the run is still in progress, or was killed")
 
-// openJUnit replaces the results of an earlier run, which must not pass for those of this one.
+// openJUnit overwrites an existing file with an "unfinished" report. Otherwise, if this run is killed,
+// CI would show the results of the previous one.
 func openJUnit(path, service string) (*junit, error) {
 	if savefile.Replaces(path) {
 		j, err := newJUnit(path, service)
@@ -93,14 +95,14 @@ func (j *junit) add(result *farm.Result) error {
 	if worker := workerOf(result); worker != "" {
 		c.Property = &property{Name: "worker", Value: worker}
 	}
-	// Many viewers show only the text of a failure, so it has the output.
-	bad := &problem{Message: safetext.Line(result.Why), Type: string(result.Verdict), Text: stdout + stderr}
+	// Many viewers show only the text of a failure, so repeat the output there.
+	problem := &junitProblem{Message: safetext.Line(result.Reason), Type: string(result.Verdict), Text: stdout + stderr}
 	switch result.Verdict {
 	case farm.OK:
 	case farm.Failed:
-		c.Failure = bad
+		c.Failure = problem
 	default:
-		c.Error = bad
+		c.Error = problem
 	}
 	if stdout != "" {
 		c.Stdout = &text{stdout}
@@ -111,7 +113,7 @@ func (j *junit) add(result *farm.Result) error {
 	return j.addCase(&c)
 }
 
-// excerpt returns a stream with escapes for all that XML forbids.
+// excerpt returns one output stream, with characters that XML forbids escaped.
 func excerpt(result *farm.Result, s farm.Stream) (string, error) {
 	b, err := result.Output.Excerpt(s, maxInJUnit)
 	return safetext.Lines(strings.ReplaceAll(string(b), "\r\n", "\n")), err
@@ -135,12 +137,12 @@ func (j *junit) addCase(c *testCase) error {
 	return err
 }
 
-// write writes the file. A run that has not finished gets a case of its own, so that no viewer
-// shows it as passed.
+// write saves the file. An aborted run gets an extra test case with an error, so that no viewer shows
+// it as passed.
 func (j *junit) write(began time.Time, runErr error) error {
 	var err error
 	if runErr != nil {
-		unfinished := &problem{Message: safetext.Line(runErr.Error()), Type: "unfinished"}
+		unfinished := &junitProblem{Message: safetext.Line(runErr.Error()), Type: "unfinished"}
 		err = j.addCase(&testCase{Name: "all jobs have run", Seconds: seconds(0), Error: unfinished})
 	}
 	if err := errors.Join(err, j.buffer.Flush()); err != nil {

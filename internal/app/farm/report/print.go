@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/farm"
 )
 
-// maxInJSON bounds each stream of a job in a line of JSON.
+// maxInJSON limits each output stream of a job in a JSON line.
 const maxInJSON = 16 << 20
 
 // title returns a job's verdict, input and worker, for a terminal.
@@ -21,8 +21,8 @@ func title(result *farm.Result) string {
 		verdict = strings.ToUpper(verdict)
 	}
 	input := result.Input
-	if len(input) > maxShown {
-		input = string(console.Truncate([]byte(input), maxShown)) + "…"
+	if len(input) > maxTitleInput {
+		input = string(console.Truncate([]byte(input), maxTitleInput)) + "…"
 	}
 	text := verdict + " " + console.Escape(input)
 	if result.Worker.ID.IsZero() {
@@ -58,7 +58,7 @@ func (r *Report) print(result *farm.Result) error {
 		return value.Add(text)
 	})
 	if err == nil && last != '\n' {
-		err = value.Add([]byte("\n")) // also after bytes that are no text, for the next title
+		err = value.Add([]byte("\n")) // Even after binary output, the next title must start on a new line.
 	}
 	return cmp.Or(err, value.End())
 }
@@ -68,7 +68,7 @@ func (r *Report) printRaw(result *farm.Result) error {
 	stderr := console.NewPrinter(r.cfg.Stderr, false).Value(false)
 	err := result.Output.Each(func(s farm.Stream, text []byte) error {
 		if s == farm.Stderr {
-			_ = stderr.Add(text) // As for any program, a closed standard error is no failure.
+			_ = stderr.Add(text) // A closed standard error must not fail the run.
 			return nil
 		}
 		return stdout.Add(text)
@@ -77,7 +77,7 @@ func (r *Report) printRaw(result *farm.Result) error {
 	return err
 }
 
-// job is a result as --json prints it. It extends the answer of an ordinary call.
+// job is the JSON form of a result. It is a superset of the JSON answer to a plain call.
 type job struct {
 	Type     string       `json:"type"`
 	Job      int          `json:"job"`
@@ -104,7 +104,7 @@ func (r *Report) printJSON(result *farm.Result) error {
 	}
 	j := job{
 		Type: "FAILED", Job: result.Number, Input: result.Input, Result: result.Verdict, Name: result.Worker.Name,
-		Stderr: string(stderr), Error: result.Why, Millis: result.Took.Milliseconds(),
+		Stderr: string(stderr), Error: result.Reason, Millis: result.Took.Milliseconds(),
 	}
 	if result.Verdict == farm.OK {
 		j.Type = "ANSWER"
@@ -142,7 +142,7 @@ func (r *Report) summaryObject(runErr error) summary {
 	s := summary{
 		Type: "SUMMARY", Jobs: r.status.Read, OK: r.verdicts[farm.OK], Failed: r.verdicts[farm.Failed],
 		InDoubt: r.verdicts[farm.InDoubt], Stopped: r.verdicts[farm.Stopped], NotRun: r.status.Read - r.results,
-		Earlier: r.earlier, Millis: time.Since(r.began).Milliseconds(),
+		Earlier: r.resumed, Millis: time.Since(r.began).Milliseconds(),
 	}
 	if runErr != nil {
 		s.Error = runErr.Error()

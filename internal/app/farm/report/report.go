@@ -1,5 +1,8 @@
-// Package report tells the results of a farm's run: on the terminal, as JSON, in a job log and as
-// JUnit XML.
+// Package report presents the results of a farm run. A [Report] prints each job as text or JSON
+// (print.go), draws a progress bar (bar.go), and writes JUnit XML (junit.go) and a job log
+// (joblog.go). The job log is also what lets a later run resume.
+//
+// Call Open, Begin, farm.Run with the Report as its observer, End, and Close, in that order.
 package report
 
 import (
@@ -14,19 +17,19 @@ import (
 )
 
 const (
-	// maxListed bounds the jobs that the summary names.
-	maxListed = 100
-	// maxShown bounds the input of a job in a line for people, in bytes.
-	maxShown = 200
+	// maxListedJobs limits the unsuccessful jobs that the summary lists.
+	maxListedJobs = 100
+	// maxTitleInput limits the bytes of a job's input in its title line.
+	maxTitleInput = 200
 )
 
-// Config says what a Report writes.
+// Config selects the outputs of a Report.
 type Config struct {
 	Service    string
 	Raw        bool   // print only the output of the jobs
 	JUnit      string // path; empty for none
 	Log        string // path; empty for none
-	Resume     bool   // skip the jobs that Log has
+	Resume     bool   // skip the jobs that are already in Log
 	Idempotent bool   // with Resume, skip only those that were ok
 	Palette    console.Palette
 	Stderr     io.Writer
@@ -34,24 +37,24 @@ type Config struct {
 
 // A Report is a farm.Observer.
 type Report struct {
-	cfg   Config
-	out   *console.Printer
-	tree  string // ID of the snapshot; empty without one
-	began time.Time
-	bar   bar
-	log   *jobLog // or nil
-	junit *junit  // or nil
+	cfg    Config
+	out    *console.Printer
+	treeID string // ID of the snapshot; empty without one
+	began  time.Time
+	bar    bar
+	log    *jobLog // or nil
+	junit  *junit  // or nil
 
 	status   farm.Status
 	verdicts map[farm.Verdict]int
 	results  int      // their sum
-	earlier  int      // results that come from the log
-	stale    int      // those of them that another tree gave
+	resumed  int      // results taken from the job log
+	stale    int      // resumed results that were produced with a different tree
 	listed   []string // a line for each job that was not ok
 }
 
-// Open checks the files of the report, and reads the log of the run to resume. The report must be
-// closed.
+// Open checks that the output files are writable, so that a bad path fails before any job runs. With
+// Resume, it reads the job log. The report must be closed.
 func Open(cfg Config) (_ *Report, err error) {
 	r := &Report{cfg: cfg, verdicts: map[farm.Verdict]int{}, bar: newBar(cfg.Stderr)}
 	if cfg.Log != "" {
@@ -78,10 +81,10 @@ func (r *Report) Close() (err error) {
 	return err
 }
 
-// Begin starts the run. tree is the ID of its snapshot, or empty.
-func (r *Report) Begin(out *console.Printer, tree string) error {
+// Begin starts the clock and the job log. treeID identifies the run's snapshot, and may be empty.
+func (r *Report) Begin(out *console.Printer, treeID string) error {
 	r.out = out
-	r.tree = tree
+	r.treeID = treeID
 	r.began = time.Now()
 	if r.log == nil {
 		return nil
@@ -94,36 +97,41 @@ func (r *Report) IsDone(job *farm.Job) (bool, error) {
 	if r.log == nil {
 		return false, nil
 	}
-	earlier := r.log.take(job.Input)
-	if earlier == nil || earlier.verdict() != farm.OK && r.cfg.Idempotent {
+	earlier := r.log.claim(job.Input)
+	if earlier == nil {
 		return false, nil
 	}
-	r.earlier++
-	if earlier.tree != treeKey(r.tree) {
+	if mustRetry := r.cfg.Idempotent && earlier.verdict() != farm.OK; mustRetry {
+		return false, nil
+	}
+	r.resumed++
+	if earlier.tree != treeKey(r.treeID) {
 		r.stale++
 	}
 	result := &farm.Result{Job: job, Verdict: earlier.verdict(), Exit: -1}
 	if result.Verdict != farm.OK {
-		result.Why = "in an earlier run; with --idempotent, --resume runs it again"
+		result.Reason = "in an earlier run; with --idempotent, --resume runs it again"
 	}
 	return true, r.count(result)
 }
 
-// Finished implements farm.Observer. The log comes last, so that a job in it was printed.
+// Finished implements farm.Observer. It writes the log last, so that a resumed run never skips a job
+// whose output was not printed.
 func (r *Report) Finished(result *farm.Result) error {
 	r.bar.clear()
 	err := errors.Join(r.print(result), r.count(result))
 	if r.log == nil || err != nil {
 		return err
 	}
-	return r.log.add(result, r.tree)
+	return r.log.add(result, r.treeID)
 }
 
+// count adds a result to the summary and to the JUnit file.
 func (r *Report) count(result *farm.Result) error {
 	r.verdicts[result.Verdict]++
 	r.results++
-	if result.Verdict != farm.OK && len(r.listed) < maxListed {
-		r.listed = append(r.listed, fmt.Sprintf("%s: %s", title(result), console.Escape(result.Why)))
+	if result.Verdict != farm.OK && len(r.listed) < maxListedJobs {
+		r.listed = append(r.listed, fmt.Sprintf("%s: %s", title(result), console.Escape(result.Reason)))
 	}
 	if r.junit == nil {
 		return nil
@@ -148,7 +156,7 @@ func (r *Report) Progress(s farm.Status) {
 func (r *Report) End(runErr error) error {
 	r.bar.clear()
 	if r.stale > 0 {
-		r.Notice(fmt.Sprintf("%s of the job log came from other files than these; leave out --resume to run all jobs",
+		r.Notice(fmt.Sprintf("%s in the job log came from a different version of the files; omit --resume to run all jobs",
 			console.Count(r.stale, "result")))
 	}
 	if len(r.listed) > 0 {
@@ -187,10 +195,10 @@ func (r *Report) summary() string {
 	}
 	add(r.status.Read-r.results, "not run")
 	text := fmt.Sprintf("%s in %s: %s", console.Count(r.status.Read, "job"), console.FormatDuration(time.Since(r.began)), strings.Join(parts, ", "))
-	if r.earlier > 0 {
-		text += fmt.Sprintf("; %d from the job log", r.earlier)
+	if r.resumed > 0 {
+		text += fmt.Sprintf("; %d from the job log", r.resumed)
 	}
-	if !r.status.HasAll {
+	if !r.status.InputDone {
 		text += "; the rest of the input was not read"
 	}
 	return text

@@ -54,12 +54,12 @@ func run(t *testing.T, cfg Config, runErr error, inputs ...string) *play {
 		result := &farm.Result{Job: job, Verdict: farm.OK, Worker: zyre.Peer{ID: zyre.ID{0xab}, Name: "w\x1b"}, Took: time.Second}
 		if strings.HasPrefix(input, "!") {
 			result.Verdict = farm.Failed
-			result.Why = "why\n" + input
+			result.Reason = "why\n" + input
 		}
 		must(t, result.Output.Add(farm.Stdout, []byte(input)))
 		must(t, r.Finished(result))
 	}
-	r.Progress(farm.Status{Read: len(inputs), HasAll: true})
+	r.Progress(farm.Status{Read: len(inputs), InputDone: true})
 	p.err = r.End(runErr)
 	return p
 }
@@ -155,7 +155,7 @@ func TestVersion1OfTheLogOpens(t *testing.T) {
 			inputs := []string{"a", "b", `say "hi"`, "c", "d", "e"}
 			p := run(t, cfg, nil, inputs...)
 			p.wantRan(t, "d", "e")
-			if !strings.Contains(p.err.Error(), "4 ok, 1 failed, 1 in doubt") || strings.Contains(p.stderr.String(), "other files") != (name == "other tree") {
+			if !strings.Contains(p.err.Error(), "4 ok, 1 failed, 1 in doubt") || strings.Contains(p.stderr.String(), "different version") != (name == "other tree") {
 				t.Errorf("%v, %s", p.err, &p.stderr)
 			}
 			run(t, cfg, nil, inputs...).wantRan(t)
@@ -171,14 +171,14 @@ func TestTheLogIsNoOtherFileAndHasOneWriter(t *testing.T) {
 		t.Error("two runs have one log")
 	}
 	must(t, errors.Join(first.Close(), os.WriteFile(path, []byte("my thesis\n"), 0o644)))
-	if _, err := Open(Config{Log: path}); err == nil || !strings.Contains(err.Error(), "no job log") {
+	if _, err := Open(Config{Log: path}); err == nil || !strings.Contains(err.Error(), "not a zyre job log") {
 		t.Errorf("another file: %v", err)
 	}
 }
 
 func TestTheBar(t *testing.T) {
 	for want, s := range map[string]farm.Status{
-		"[####............] 5 of 20, 1 failed, 3 running on 2 workers, 1m1s": {Read: 20, HasAll: true, Running: 3, Workers: 2},
+		"[####............] 5 of 20, 1 failed, 3 running on 2 workers, 1m1s": {Read: 20, InputDone: true, Running: 3, Workers: 2},
 		"5 of at least 20, 1 failed, waiting for a worker, 1m1s":             {Read: 20},
 		"5 of at least 20, 1 failed, sending files (2.0 KiB so far), 1m1s":   {Read: 20, Sending: 1, Sent: 2048},
 	} {

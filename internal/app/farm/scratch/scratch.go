@@ -1,4 +1,4 @@
-// Package scratch makes temporary files that do not outlive the program.
+// Package scratch creates temporary files that do not outlive the process.
 package scratch
 
 import (
@@ -8,10 +8,11 @@ import (
 	"os"
 )
 
-// A File is a temporary file. On Unix it has no name, so not even kill -9 leaves it behind.
+// A File is a temporary file. On Unix it is unlinked immediately, so not even kill -9 leaves it
+// behind. Windows cannot remove an open file, so there Close removes it.
 type File struct {
 	*os.File
-	isNamed bool
+	removeOnClose bool
 }
 
 // New returns an empty file, which must be closed.
@@ -20,7 +21,7 @@ func New() (*File, error) {
 	if err != nil {
 		return nil, explain(err)
 	}
-	return &File{File: f, isNamed: os.Remove(f.Name()) != nil}, nil
+	return &File{File: f, removeOnClose: os.Remove(f.Name()) != nil}, nil
 }
 
 // Write appends b to the file.
@@ -32,19 +33,19 @@ func (f *File) Write(b []byte) (int, error) {
 	return n, nil
 }
 
-// Close frees the space of the file.
+// Close closes the file and frees its disk space.
 func (f *File) Close() error {
 	err := f.File.Close()
-	if f.isNamed {
+	if f.removeOnClose {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
 	return err
 }
 
-// explain replaces the name of the file, which the user cannot find, by its folder.
+// explain replaces the file name in an error, which the user could not find, with its directory.
 func explain(err error) error {
 	if failed, ok := errors.AsType[*fs.PathError](err); ok {
 		err = failed.Err
 	}
-	return fmt.Errorf("temporary file in %s: %w; TMPDIR names another folder", os.TempDir(), err)
+	return fmt.Errorf("temporary file in %s: %w; set TMPDIR to use another directory", os.TempDir(), err)
 }

@@ -11,24 +11,26 @@ import (
 	"slices"
 )
 
-// sendLess is the remedy for a tree that is too large.
-const sendLess = "choose a smaller folder, or list what the jobs don't need in .gitignore"
+// tooLargeAdvice ends the errors about a tree that exceeds a limit.
+const tooLargeAdvice = "choose a smaller directory, or add what the jobs do not need to .gitignore"
 
-// WorkspaceMark is a file that every workspace has. A tree with one in it would grow with each run.
-const WorkspaceMark = "zyre-workspace.lock"
+// WorkspaceLockFile identifies a directory as a worker's workspace. Snapshots exclude such
+// directories, because a tree that contained its own copies would grow with every run.
+const WorkspaceLockFile = "zyre-workspace.lock"
 
-// A lister finds the entries of a tree. It reads no files.
+// A lister walks a directory and collects the entries of a tree, without reading file contents.
 type lister struct {
-	top     string        // absolute
-	skip    []fs.FileInfo // files that are no part of the tree
-	ignored map[string]bool
-	entries []entry
-	bytes   int64
-	remarks []string
+	top      string        // absolute
+	skip     []fs.FileInfo // files to exclude
+	ignored  map[string]bool
+	entries  []entry
+	bytes    int64
+	warnings []string
 }
 
-// list adds the content of a folder. If isRuled is true, git was asked about a folder above it.
-func (l *lister) list(ctx context.Context, name string, isRuled bool) error {
+// list adds the contents of a directory. hasIgnoreRules is true if git was already asked about an
+// ancestor, whose answer also covers this directory.
+func (l *lister) list(ctx context.Context, name string, hasIgnoreRules bool) error {
 	dir := filepath.Join(l.top, name)
 	children, err := os.ReadDir(dir)
 	if err != nil {
@@ -37,7 +39,13 @@ func (l *lister) list(ctx context.Context, name string, isRuled bool) error {
 	has := func(child string) bool {
 		return slices.ContainsFunc(children, func(c fs.DirEntry) bool { return c.Name() == child })
 	}
-	if has(gitFolder) || !isRuled && (has(".gitignore") || name == "." && isInRepository(dir)) {
+	// A nested repository has its own rules, which the answer for an ancestor does not include.
+	mustAskGit := has(gitDir)
+	if !mustAskGit && !hasIgnoreRules {
+		isTopInRepository := name == "." && isInRepository(dir)
+		mustAskGit = isTopInRepository || has(".gitignore")
+	}
+	if mustAskGit {
 		ignored, err := ignoredBelow(ctx, dir)
 		if err != nil {
 			return err
@@ -45,10 +53,10 @@ func (l *lister) list(ctx context.Context, name string, isRuled bool) error {
 		for _, below := range ignored {
 			l.ignored[path.Join(name, below)] = true
 		}
-		isRuled = true
+		hasIgnoreRules = true
 	}
 	for _, child := range children {
-		err := l.add(ctx, path.Join(name, child.Name()), isRuled)
+		err := l.add(ctx, path.Join(name, child.Name()), hasIgnoreRules)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // It may have been deleted a moment ago.
 			return err
 		}
@@ -56,8 +64,8 @@ func (l *lister) list(ctx context.Context, name string, isRuled bool) error {
 	return ctx.Err()
 }
 
-func (l *lister) add(ctx context.Context, name string, isRuled bool) error {
-	if path.Base(name) == gitFolder || l.ignored[name] {
+func (l *lister) add(ctx context.Context, name string, hasIgnoreRules bool) error {
+	if path.Base(name) == gitDir || l.ignored[name] {
 		return nil
 	}
 	info, err := os.Lstat(filepath.Join(l.top, name))
@@ -65,25 +73,25 @@ func (l *lister) add(ctx context.Context, name string, isRuled bool) error {
 	case err != nil:
 		return err
 	case len(l.entries) == MaxEntries:
-		return fmt.Errorf("it has more than %d files and folders: %s", MaxEntries, sendLess)
+		return fmt.Errorf("it has more than %d files and directories: %s", MaxEntries, tooLargeAdvice)
 	case slices.ContainsFunc(l.skip, func(s fs.FileInfo) bool { return os.SameFile(s, info) }):
 		return nil
-	case info.IsDir() && exists(filepath.Join(l.top, name, WorkspaceMark)):
-		l.remarks = append(l.remarks, name+" is left out: it is the workspace of a worker")
+	case info.IsDir() && exists(filepath.Join(l.top, name, WorkspaceLockFile)):
+		l.warnings = append(l.warnings, name+" is skipped: it is a worker's workspace")
 		return nil
 	case info.IsDir():
-		l.entries = append(l.entries, entry{kind: folder, path: name})
-		return l.list(ctx, name, isRuled)
+		l.entries = append(l.entries, entry{kind: kindDir, path: name})
+		return l.list(ctx, name, hasIgnoreRules)
 	case info.Mode()&fs.ModeSymlink != 0:
 		return l.addLink(name)
 	case !info.Mode().IsRegular():
-		l.remarks = append(l.remarks, fmt.Sprintf("%s is left out: it is no file, folder or link", name))
+		l.warnings = append(l.warnings, fmt.Sprintf("%s is skipped: it is not a regular file, directory or link", name))
 		return nil
 	}
 	if l.bytes += info.Size(); l.bytes > MaxBytes {
-		return fmt.Errorf("it has more than %d GiB: %s", MaxBytes>>30, sendLess)
+		return fmt.Errorf("it has more than %d GiB: %s", MaxBytes>>30, tooLargeAdvice)
 	}
-	l.entries = append(l.entries, entry{kind: file, path: name})
+	l.entries = append(l.entries, entry{kind: kindFile, path: name})
 	return nil
 }
 
@@ -94,16 +102,16 @@ func (l *lister) addLink(name string) error {
 	}
 	inside := target
 	if below, err := filepath.Rel(l.top, target); err == nil && filepath.IsLocal(below) {
-		// An absolute link into the tree must lead into the copy.
+		// Make an absolute link into the tree relative, so that it points into the copy.
 		if inside, err = filepath.Rel(filepath.Dir(filepath.FromSlash(name)), below); err != nil {
 			return err
 		}
 	}
 	inside = filepath.ToSlash(inside)
 	if !staysInside(name, inside) {
-		l.remarks = append(l.remarks, fmt.Sprintf("%s is left out: its link to %s may lead out of the tree", name, target))
+		l.warnings = append(l.warnings, fmt.Sprintf("%s is skipped: its target %s may be outside the tree", name, target))
 		return nil
 	}
-	l.entries = append(l.entries, entry{kind: link, path: name, target: inside})
+	l.entries = append(l.entries, entry{kind: kindLink, path: name, target: inside})
 	return nil
 }

@@ -1,7 +1,12 @@
-// Package tree copies a folder of source files exactly, and moves only the files that differ.
+// Package tree makes an exact copy of a source directory on another host, and transfers only the files
+// that differ.
 //
-// The sender takes a [Snapshot] and sends its manifest. The receiver makes its folder match that
-// [Manifest] as far as it can, and asks for the files that it still lacks.
+// The sender takes a [Snapshot] and sends its packed manifest. The receiver validates that with
+// [Unpack]. [Manifest.Restore] then brings a local directory as close to the manifest as it can, and
+// returns the files that are still [Wanted]. [Snapshot.Send] and [Manifest.Receive] transfer those.
+//
+// A manifest is untrusted input. Unpack rejects paths and links that could escape the tree, and all
+// writes go through an [os.Root].
 package tree
 
 import (
@@ -20,57 +25,58 @@ import (
 )
 
 const (
-	// MaxEntries bounds the files, folders and links of a tree.
+	// MaxEntries limits the number of files, directories and links in a tree.
 	MaxEntries = 250_000
-	// MaxBytes bounds the sum of the files of a tree.
+	// MaxBytes limits the total size of the files in a tree.
 	MaxBytes int64 = 16 << 30
-	// maxPacked bounds a manifest as it travels. It is the limit of a request.
+	// maxPacked limits a compressed manifest, which must fit in one request.
 	maxPacked = 16 << 20
-	// maxUnpacked bounds a manifest in memory.
+	// maxUnpacked limits a decompressed manifest.
 	maxUnpacked = 64 << 20
-	// block is the room that the smallest file takes on a disk.
-	block = 4 << 10
+	// blockSize is the assumed allocation unit of a disk.
+	blockSize = 4 << 10
 )
 
-// A kind is the type of an entry, as its first byte in a manifest.
+// A kind is the type of an entry. Its value is the entry's first byte in a manifest.
 type kind byte
 
 const (
-	folder  kind = 'd'
-	file    kind = 'f'
-	program kind = 'x' // a file with the executable bit
-	link    kind = 'l'
+	kindDir        kind = 'd'
+	kindFile       kind = 'f'
+	kindExecutable kind = 'x' // a file with the executable bit
+	kindLink       kind = 'l'
 )
 
-// An entry is a folder, a file or a symbolic link.
+// An entry is a directory, a file or a symbolic link.
 type entry struct {
 	kind   kind
-	path   string // with slashes, from the top of the tree
+	path   string // slash-separated, relative to the root of the tree
 	size   int64
 	sum    [sha256.Size]byte
 	target string // of a link
 }
 
-func (e *entry) isFile() bool { return e.kind == file || e.kind == program }
+func (e *entry) isFile() bool { return e.kind == kindFile || e.kind == kindExecutable }
 
-// A Manifest lists a tree. Each folder comes before its content.
+// A Manifest lists the entries of a tree. Each directory precedes its contents.
 type Manifest struct {
 	entries []entry
-	index   map[string]int // of each path in entries
+	index   map[string]int // position of each path in entries
 }
 
-// Room returns the bytes that a file of some size takes on a disk.
-func Room(size int64) int64 { return max(block, (size+block-1)/block*block) }
+// DiskUsage estimates the disk space for a file of the given size. Even an empty file counts as one
+// block, so that a quota also limits the number of files.
+func DiskUsage(size int64) int64 { return max(blockSize, (size+blockSize-1)/blockSize*blockSize) }
 
-// Room returns the bytes that the tree takes on a disk.
-func (m *Manifest) Room() (room int64) {
+// DiskUsage estimates the disk space for the whole tree.
+func (m *Manifest) DiskUsage() (total int64) {
 	for i := range m.entries {
-		room += Room(m.entries[i].size)
+		total += DiskUsage(m.entries[i].size)
 	}
-	return room
+	return total
 }
 
-// pack returns the manifest as it travels.
+// pack encodes and compresses the manifest.
 func (m *Manifest) pack() ([]byte, error) {
 	var plain []byte
 	for i := range m.entries {
@@ -80,28 +86,29 @@ func (m *Manifest) pack() ([]byte, error) {
 		case e.isFile():
 			plain = binary.AppendUvarint(plain, uint64(e.size))
 			plain = append(plain, e.sum[:]...)
-		case e.kind == link:
+		case e.kind == kindLink:
 			plain = fmt.Appendf(plain, "%s\x00", e.target)
 		}
 	}
 	var packed bytes.Buffer
-	w := newPacker(&packed)
+	w := newCompressor(&packed)
 	_, err := w.Write(plain)
 	if err := errors.Join(err, w.Close()); err != nil {
 		return nil, err
 	}
 	if len(plain) > maxUnpacked || packed.Len() > maxPacked {
-		return nil, errors.New("the list of its files is too long: " + sendLess)
+		return nil, errors.New("the list of its files is too long: " + tooLargeAdvice)
 	}
 	return packed.Bytes(), nil
 }
 
-func newPacker(w io.Writer) *flate.Writer {
-	packer, _ := flate.NewWriter(w, flate.BestSpeed) // Only a wrong level is an error.
-	return packer
+func newCompressor(w io.Writer) *flate.Writer {
+	compressor, _ := flate.NewWriter(w, flate.BestSpeed) // This fails only for an invalid level.
+	return compressor
 }
 
-// Unpack reads a manifest of another node. It refuses one in which a path or link leads out.
+// Unpack decodes a manifest from another node. It rejects one that exceeds the limits, or in which a
+// path or link could escape the tree.
 func Unpack(packed []byte) (*Manifest, error) {
 	plain := &io.LimitedReader{R: flate.NewReader(bytes.NewReader(packed)), N: maxUnpacked + 1}
 	r := bufio.NewReader(plain)
@@ -120,7 +127,7 @@ func Unpack(packed []byte) (*Manifest, error) {
 			err = e.read(r)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("the list of files is damaged: %w", err)
+			return nil, fmt.Errorf("malformed file list: %w", err)
 		}
 		if err := m.check(&e); err != nil {
 			return nil, fmt.Errorf("%q: %w", e.path, err)
@@ -131,23 +138,23 @@ func Unpack(packed []byte) (*Manifest, error) {
 	}
 }
 
-// read reads what follows the kind of an entry.
+// read decodes the fields that follow the kind of an entry.
 func (e *entry) read(r *bufio.Reader) (err error) {
 	if e.path, err = readText(r); err != nil {
 		return err
 	}
 	switch e.kind {
-	case folder:
+	case kindDir:
 		return nil
-	case link:
+	case kindLink:
 		e.target, err = readText(r)
 		return err
-	case file, program:
+	case kindFile, kindExecutable:
 		size, err := binary.ReadUvarint(r)
 		if err != nil {
 			return err
 		}
-		e.size = int64(min(size, uint64(MaxBytes)+1))
+		e.size = int64(min(size, uint64(MaxBytes)+1)) // Clamped so that the total cannot overflow.
 		_, err = io.ReadFull(r, e.sum[:])
 		return err
 	}
@@ -159,39 +166,49 @@ func readText(r *bufio.Reader) (string, error) {
 	return strings.TrimSuffix(text, "\x00"), err
 }
 
-// check returns an error unless e can be the next entry.
+// check returns an error unless e is valid as the next entry. Requiring the parent to be a listed
+// directory ensures that no path passes through a link.
 func (m *Manifest) check(e *entry) error {
 	parent, hasParent := m.index[path.Dir(e.path)]
-	_, isTwice := m.index[e.path]
+	_, isDuplicate := m.index[e.path]
+	isNested := strings.Contains(e.path, "/")
+	parentIsDir := hasParent && m.entries[parent].kind == kindDir
 	switch {
 	case e.path == "." || path.Clean(e.path) != e.path || !isLocal(e.path):
-		return errors.New("this computer does not allow the name")
-	case isTwice:
+		return errors.New("the name is not allowed on this host")
+	case isDuplicate:
 		return errors.New("the name is listed twice")
-	case strings.Contains(e.path, "/") && (!hasParent || m.entries[parent].kind != folder):
-		return errors.New("its folder is not listed")
-	case e.kind == link && !staysInside(e.path, e.target):
-		return errors.New("the link leads out of the tree")
+	case isNested && !parentIsDir:
+		return errors.New("its directory is not listed")
+	case e.kind == kindLink && !staysInside(e.path, e.target):
+		return errors.New("the link points outside the tree")
 	}
 	return nil
 }
 
-// isLocal reports whether a path with slashes has the same parts on this system, and stays below
-// the folder from which it starts.
+// isLocal reports whether a slash-separated path stays inside its starting directory, and has the same
+// elements on this system. On Windows, a backslash would add one.
 func isLocal(name string) bool {
 	return filepath.IsLocal(name) && filepath.ToSlash(name) == name
 }
 
-// staysInside reports whether the link at name cannot lead out of the tree. It may only go up at
-// its beginning: after another link, ".." could be any folder.
+// staysInside reports whether the link at name is certain to resolve inside the tree. ".." is allowed
+// only at the start of the target: after an element that is itself a link, it could lead anywhere.
 func staysInside(name, target string) bool {
 	parts := strings.Split(target, "/")
 	depth := strings.Count(name, "/")
-	for len(parts) > 0 && (parts[0] == ".." || parts[0] == ".") {
+	for len(parts) > 0 && isDots(parts[0]) {
 		if parts[0] == ".." {
 			depth--
 		}
 		parts = parts[1:]
 	}
-	return depth >= 0 && !slices.Contains(parts, "..") && (len(parts) == 0 || isLocal(strings.Join(parts, "/")))
+	if depth < 0 || slices.Contains(parts, "..") {
+		return false
+	}
+	return len(parts) == 0 || isLocal(strings.Join(parts, "/"))
+}
+
+func isDots(element string) bool {
+	return element == "." || element == ".."
 }

@@ -9,7 +9,7 @@ import (
 
 func packed(plain []byte) []byte {
 	var b bytes.Buffer
-	w := newPacker(&b)
+	w := newCompressor(&b)
 	w.Write(plain)
 	w.Close()
 	return b.Bytes()
@@ -49,7 +49,7 @@ func FuzzUnpack(f *testing.F) {
 			return
 		}
 		for _, e := range m.entries {
-			if !filepath.IsLocal(e.path) || e.kind == link && !filepath.IsLocal(filepath.Join(e.path, "..", e.target)) {
+			if !filepath.IsLocal(e.path) || e.kind == kindLink && !filepath.IsLocal(filepath.Join(e.path, "..", e.target)) {
 				t.Errorf("%+v leads out", e)
 			}
 		}

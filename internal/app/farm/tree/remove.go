@@ -7,8 +7,8 @@ import (
 	"path"
 )
 
-// Remove removes a file, or a folder with its content. Unlike os.RemoveAll, it also removes
-// folders that a job has made read-only, as Go does with downloaded modules.
+// Remove removes a file or a directory tree. Unlike os.RemoveAll, it also removes directories that a
+// job made read-only, as the Go toolchain does with its module cache.
 func Remove(root *os.Root, name string) error {
 	err := root.RemoveAll(name)
 	if !errors.Is(err, fs.ErrPermission) {
@@ -18,7 +18,7 @@ func Remove(root *os.Root, name string) error {
 	return root.RemoveAll(name)
 }
 
-// makeWritable does what it can. The removal that follows reports the rest.
+// makeWritable is best effort: the removal that follows reports any remaining problem.
 func makeWritable(root *os.Root, name string) {
 	info, err := root.Lstat(name)
 	if err != nil || !info.IsDir() || root.Chmod(name, 0o700) != nil {
@@ -30,7 +30,8 @@ func makeWritable(root *os.Root, name string) {
 	}
 }
 
-// readDir returns the names in a folder. Unlike fs.ReadDir, it takes a name that is not UTF-8.
+// readDir returns the names in a directory. Unlike fs.ReadDir, it accepts a path that is not valid
+// UTF-8.
 func readDir(root *os.Root, name string) ([]string, error) {
 	dir, err := root.Open(name)
 	if err != nil {

@@ -11,28 +11,33 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 )
 
 // copyBuffer is the size of one read.
 const copyBuffer = 256 << 10
 
-// Wanted has a bit for each entry of a manifest. It is set for the files that a receiver lacks.
+// Wanted is a bitmap over the entries of a manifest. It marks the files that the receiver needs.
 type Wanted []byte
+
+// IsEmpty reports whether no file is wanted.
+func (w Wanted) IsEmpty() bool { return !slices.ContainsFunc(w, func(b byte) bool { return b != 0 }) }
 
 func (w Wanted) has(i int) bool { return i/8 < len(w) && w[i/8]&(1<<(i%8)) != 0 }
 func (w Wanted) set(i int)      { w[i/8] |= 1 << (i % 8) }
 
-// A restorer makes a folder match a manifest.
+// A restorer makes a directory match a manifest.
 type restorer struct {
 	*Manifest
 	root    *os.Root
-	present []bool // for each entry
+	present []bool // for each entry, whether it already exists unchanged
 	buf     []byte
 }
 
-// Restore removes all that differs from the manifest, and adds what needs no transfer: folders,
-// links, and files that one of the similar trees has. It judges files by their content. Equal
-// ones keep their times, which build caches look at.
+// Restore removes everything in root that differs from the manifest, and creates what needs no
+// transfer: directories, links, empty files, and files that exist in one of the similar trees. It
+// returns the files that are still missing. Files are compared by content. Unchanged files keep their
+// modification times, so build caches stay valid.
 func (m *Manifest) Restore(ctx context.Context, root *os.Root, similar []*os.Root) (Wanted, error) {
 	r := restorer{Manifest: m, root: root, present: make([]bool, len(m.entries)), buf: make([]byte, copyBuffer)}
 	if err := r.prune(ctx, "."); err != nil {
@@ -43,13 +48,13 @@ func (m *Manifest) Restore(ctx context.Context, root *os.Root, similar []*os.Roo
 		var err error
 		switch e := &m.entries[i]; {
 		case r.present[i]:
-		case e.kind == folder:
+		case e.kind == kindDir:
 			err = root.Mkdir(e.path, e.mode())
-		case e.kind == link:
+		case e.kind == kindLink:
 			err = root.Symlink(filepath.FromSlash(e.target), e.path)
 		case e.size == 0:
 			err = r.create(ctx, e, nil)
-		case !r.borrow(ctx, e, similar):
+		case !r.copyFromSimilar(ctx, e, similar):
 			wanted.set(i)
 		}
 		if err != nil {
@@ -59,7 +64,7 @@ func (m *Manifest) Restore(ctx context.Context, root *os.Root, similar []*os.Roo
 	return wanted, ctx.Err()
 }
 
-// Receive creates the wanted files from what Snapshot.Send has written.
+// Receive creates the wanted files from the output of Snapshot.Send, and verifies their digests.
 func (m *Manifest) Receive(ctx context.Context, root *os.Root, wanted Wanted, from io.Reader) error {
 	r := restorer{Manifest: m, root: root, buf: make([]byte, copyBuffer)}
 	content := flate.NewReader(from)
@@ -71,18 +76,18 @@ func (m *Manifest) Receive(ctx context.Context, root *os.Root, wanted Wanted, fr
 			return err
 		}
 	}
-	_, err := io.Copy(io.Discard, io.LimitReader(content, 1)) // The sender waits until its last byte is read.
+	_, err := io.Copy(io.Discard, io.LimitReader(content, 1)) // Consume the end of the stream, which the sender is waiting to write.
 	return err
 }
 
 func (e *entry) mode() fs.FileMode {
-	if e.kind == file {
+	if e.kind == kindFile {
 		return 0o644
 	}
 	return 0o755
 }
 
-// prune removes what differs from a folder, and notes what is present.
+// prune recursively removes whatever does not match the manifest, and marks the rest as present.
 func (r *restorer) prune(ctx context.Context, dir string) error {
 	children, err := readDir(r.root, dir)
 	if err != nil {
@@ -97,7 +102,7 @@ func (r *restorer) prune(ctx context.Context, dir string) error {
 			return ctx.Err()
 		case !keep:
 			err = Remove(r.root, name)
-		case r.entries[i].kind == folder:
+		case r.entries[i].kind == kindDir:
 			err = r.prune(ctx, name)
 		}
 		if err != nil {
@@ -110,20 +115,23 @@ func (r *restorer) prune(ctx context.Context, dir string) error {
 	return nil
 }
 
-// matches reports whether the thing at the path of e can stay. It corrects its mode.
+// matches reports whether what exists at the path of e can be kept. It fixes the permissions if
+// needed.
 func (r *restorer) matches(ctx context.Context, e *entry) bool {
 	info, err := r.root.Lstat(e.path)
 	switch {
 	case err != nil:
 		return false
-	case e.kind == link:
+	case e.kind == kindLink:
 		target, err := r.root.Readlink(e.path)
 		return err == nil && filepath.ToSlash(target) == e.target
-	case e.kind == folder && !info.IsDir(), e.isFile() && !e.mayBe(info):
+	case e.kind == kindDir && !info.IsDir():
+		return false
+	case e.isFile() && !e.hasSameSize(info):
 		return false
 	case info.Mode().Perm() != e.mode() && r.root.Chmod(e.path, e.mode()) != nil:
 		return false
-	case e.kind == folder:
+	case e.kind == kindDir:
 		return true
 	}
 	f, err := r.root.Open(e.path)
@@ -135,13 +143,16 @@ func (r *restorer) matches(ctx context.Context, e *entry) bool {
 	return err == nil && sum == e.sum
 }
 
-// mayBe reports whether a file may have the content of e.
-func (e *entry) mayBe(info fs.FileInfo) bool { return info.Mode().IsRegular() && info.Size() == e.size }
+// hasSameSize reports whether info is a regular file of e's size, and so is worth hashing.
+func (e *entry) hasSameSize(info fs.FileInfo) bool {
+	return info.Mode().IsRegular() && info.Size() == e.size
+}
 
-// borrow copies a file from a tree that has the same content at the same path.
-func (r *restorer) borrow(ctx context.Context, e *entry, similar []*os.Root) bool {
+// copyFromSimilar copies a file from a tree that has the same content at the same path, and reports
+// whether it found one.
+func (r *restorer) copyFromSimilar(ctx context.Context, e *entry, similar []*os.Root) bool {
 	for _, other := range similar {
-		if info, err := other.Lstat(e.path); err != nil || !e.mayBe(info) {
+		if info, err := other.Lstat(e.path); err != nil || !e.hasSameSize(info) {
 			continue
 		}
 		f, err := other.Open(e.path)
@@ -155,7 +166,7 @@ func (r *restorer) borrow(ctx context.Context, e *entry, similar []*os.Root) boo
 	return false
 }
 
-// create makes the file of e. It leaves none if the content is another one.
+// create writes the file for e. If the content does not match the digest, it removes the file again.
 func (r *restorer) create(ctx context.Context, e *entry, content io.Reader) error {
 	f, err := r.root.OpenFile(e.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, e.mode())
 	if err != nil {
@@ -163,7 +174,7 @@ func (r *restorer) create(ctx context.Context, e *entry, content io.Reader) erro
 	}
 	_, sum, err := copyAndSum(ctx, f, content, e.size, r.buf)
 	if err == nil && sum != e.sum {
-		err = fmt.Errorf("%q has arrived with another content than announced", e.path)
+		err = fmt.Errorf("the content of %q does not match the manifest", e.path)
 	}
 	if err := errors.Join(err, f.Close()); err != nil {
 		return errors.Join(err, r.root.Remove(e.path))
@@ -171,7 +182,8 @@ func (r *restorer) create(ctx context.Context, e *entry, content io.Reader) erro
 	return nil
 }
 
-// copyAndSum copies up to limit bytes, and returns their number and digest.
+// copyAndSum copies up to limit bytes, and returns their count and digest. It checks ctx after each
+// buffer.
 func copyAndSum(ctx context.Context, to io.Writer, from io.Reader, limit int64, buf []byte) (size int64, sum [sha256.Size]byte, _ error) {
 	digest := sha256.New()
 	to = io.MultiWriter(to, digest)

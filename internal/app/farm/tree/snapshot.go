@@ -13,23 +13,23 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/farm/scratch"
 )
 
-// readings is how often a file is read that changes meanwhile.
-const readings = 3
+// maxReadAttempts limits how often a file is reread because it changed during the read.
+const maxReadAttempts = 3
 
-// A Snapshot is a copy of a tree, so that a receiver that comes late gets the same files as the
-// first. Its methods are safe for concurrent use.
+// A Snapshot is a frozen copy of a tree, so that a worker that joins late receives the same files as
+// the first one. Its methods are safe for concurrent use.
 type Snapshot struct {
-	Dir     string   // absolute
-	Packed  []byte   // the manifest, for Unpack
-	Remarks []string // name what was left out, or has changed while it was read
+	Dir      string   // absolute
+	Packed   []byte   // the manifest, for Unpack
+	Warnings []string // files that were skipped, or that kept changing
 
 	manifest Manifest
-	content  *scratch.File // all files, in the order of the manifest
+	content  *scratch.File // all file contents, concatenated in manifest order
 	size     int64         // of content
 }
 
-// Take copies dir, without .git, without what git ignores and without the files that skip names.
-// The snapshot must be closed.
+// Take copies dir to a temporary file. It excludes .git, whatever git ignores, and the files named by
+// skip. The snapshot must be closed.
 func Take(ctx context.Context, dir string, skip ...string) (*Snapshot, error) {
 	top, err := filepath.Abs(dir)
 	if err == nil {
@@ -47,7 +47,7 @@ func Take(ctx context.Context, dir string, skip ...string) (*Snapshot, error) {
 	if err := l.list(ctx, ".", false); err != nil {
 		return nil, err
 	}
-	s := &Snapshot{Dir: top, Remarks: l.remarks}
+	s := &Snapshot{Dir: top, Warnings: l.warnings}
 	if s.content, err = scratch.New(); err != nil {
 		return nil, err
 	}
@@ -60,7 +60,7 @@ func Take(ctx context.Context, dir string, skip ...string) (*Snapshot, error) {
 // Close frees the copy.
 func (s *Snapshot) Close() error { return s.content.Close() }
 
-// ID returns a few digits that differ between trees.
+// ID returns a short digest of the manifest. Job logs store it.
 func (s *Snapshot) ID() string {
 	sum := sha256.Sum256(s.Packed)
 	return fmt.Sprintf("t%x", sum[:4])
@@ -86,17 +86,17 @@ func (s *Snapshot) fill(ctx context.Context, entries []entry) (err error) {
 }
 
 func (s *Snapshot) addFile(ctx context.Context, e *entry, buf []byte) error {
-	for range readings {
+	for range maxReadAttempts {
 		changed, err := s.readFile(ctx, e, buf)
 		if err != nil || !changed {
 			return err
 		}
 	}
-	s.Remarks = append(s.Remarks, e.path+" keeps changing: all workers get it as it was read last")
+	s.Warnings = append(s.Warnings, e.path+" keeps changing: all workers get the version that was read last")
 	return nil
 }
 
-// readFile copies a file to the end of the content, and completes its entry.
+// readFile appends a file to the content, overwriting any earlier attempt, and fills in its entry.
 func (s *Snapshot) readFile(ctx context.Context, e *entry, buf []byte) (changed bool, _ error) {
 	f, err := os.Open(filepath.Join(s.Dir, e.path))
 	if err != nil {
@@ -117,14 +117,14 @@ func (s *Snapshot) readFile(ctx context.Context, e *entry, buf []byte) (changed 
 	if err != nil {
 		return false, err
 	}
-	e.kind = file
+	e.kind = kindFile
 	if after.Mode()&0o100 != 0 {
-		e.kind = program
+		e.kind = kindExecutable
 	}
 	return after.Size() != e.size || !after.ModTime().Equal(before.ModTime()), nil
 }
 
-// Count returns the number of wanted files, and their bytes.
+// Count returns the number and total size of the wanted files.
 func (s *Snapshot) Count(w Wanted) (files int, bytes int64) {
 	for i := range s.manifest.entries {
 		if w.has(i) {
@@ -135,19 +135,19 @@ func (s *Snapshot) Count(w Wanted) (files int, bytes int64) {
 	return files, bytes
 }
 
-// Send writes the wanted files, for Manifest.Receive.
+// Send writes the wanted files as one compressed stream, which Manifest.Receive reads.
 func (s *Snapshot) Send(to io.Writer, w Wanted) error {
-	packer := newPacker(to)
+	compressor := newCompressor(to)
 	buf := make([]byte, copyBuffer)
 	var offset int64
 	for i := range s.manifest.entries {
 		size := s.manifest.entries[i].size
 		if w.has(i) {
-			if _, err := io.CopyBuffer(packer, io.NewSectionReader(s.content, offset, size), buf); err != nil {
+			if _, err := io.CopyBuffer(compressor, io.NewSectionReader(s.content, offset, size), buf); err != nil {
 				return err
 			}
 		}
 		offset += size
 	}
-	return packer.Close()
+	return compressor.Close()
 }

@@ -163,7 +163,7 @@ func TestSimilarTreesGiveTheirFiles(t *testing.T) {
 }
 
 func TestASnapshotOutlastsChanges(t *testing.T) {
-	from := write(t, t.TempDir(), files{"a": "old", "b": "old", "log": "left out", "jobs/" + WorkspaceMark: ""})
+	from := write(t, t.TempDir(), files{"a": "old", "b": "old", "log": "left out", "jobs/" + WorkspaceLockFile: ""})
 	s := take(t, from, filepath.Join(from, "log"), "")
 	write(t, from, files{"a": "newer", "b": "dir", "c": "new"})
 	to := t.TempDir()
@@ -183,8 +183,8 @@ func TestLinksThatLeadOutAreNamed(t *testing.T) {
 	to := t.TempDir()
 	copyTo(t, s, to)
 	wantFiles(t, to, files{"f": "f", "self": "link:.", "d/inner": "link:../f"})
-	if len(s.Remarks) != 4 {
-		t.Errorf("remarks: %q", s.Remarks)
+	if len(s.Warnings) != 4 {
+		t.Errorf("remarks: %q", s.Warnings)
 	}
 }
 

@@ -18,64 +18,67 @@ import (
 )
 
 const (
-	// handoverTime is how long a run waits for the usual checkout of its tree. The run before it
-	// may be about to end, and another checkout would begin with cold caches.
-	handoverTime = 2 * time.Second
-	// maxSimilar bounds the other checkouts in which a run looks for its files.
+	// handoverWait is how long a run waits for the preferred checkout of its origin. The previous run
+	// may be about to release it, and another checkout would start with cold caches.
+	handoverWait = 2 * time.Second
+	// maxSimilar limits the other checkouts that are searched for a run's files.
 	maxSimilar = 8
-	// maxLabel bounds the part of a checkout's name that people read.
+	// maxLabel limits the human-readable part of a checkout's name.
 	maxLabel = 32
-	// spareBytes is the room on the disk that a run should find besides that of its tree.
+	// spareBytes is the free disk space that should remain after a tree is written.
 	spareBytes = 1 << 20
 )
 
-// A Checkout is the folder of one run.
+// A Checkout is the directory that one run uses.
 type Checkout struct {
-	Tree  string // the folder in which jobs run
-	Cache string // the folder that stays as jobs leave it
+	Tree  string // the working directory of the jobs
+	Cache string // a directory that persists between runs
 
-	space    *Workspace
-	name     string
-	lock     *os.File
-	reserved int64 // bytes at the beginning of the run
+	workspace *Workspace
+	name      string
+	lock      *os.File
+	reserved  int64 // bytes granted when the run started; it may always use that much
 }
 
-// lastWord finds the name of the folder at the end of an origin.
-var lastWord = regexp.MustCompile(`[\w-]*$`)
+// baseNamePattern matches the end of an origin. It allows only characters that are safe in a file
+// name.
+var baseNamePattern = regexp.MustCompile(`[\w-]*$`)
 
-// Acquire returns a checkout with room for a tree, which must be released. Runs with the same
-// origin get the same checkout, unless they overlap.
-func (w *Workspace) Acquire(ctx context.Context, origin string, room int64) (*Checkout, error) {
-	if room > w.limit {
+// Acquire returns a checkout with space for treeSize bytes, which must be released. Runs with the same
+// origin get the same checkout, unless they overlap. It returns ErrFull if active runs leave too
+// little space.
+func (w *Workspace) Acquire(ctx context.Context, origin string, treeSize int64) (*Checkout, error) {
+	if treeSize > w.limit {
 		return nil, fmt.Errorf("the tree needs %s, and its workspace has %s: raise --workspace-size there",
-			console.SizeText(room), console.SizeText(w.limit))
+			console.SizeText(treeSize), console.SizeText(w.limit))
 	}
-	label := lastWord.FindString(origin)
+	label := baseNamePattern.FindString(origin)
 	sum := sha256.Sum256([]byte(origin))
-	usual := fmt.Sprintf("%s%.*s-%x", prefix, maxLabel, label, sum[:4])
+	preferred := fmt.Sprintf("%s%.*s-%x", prefix, maxLabel, label, sum[:4])
 	for began := time.Now(); ; {
 		var c *Checkout
 		err := w.withLock(ctx, func() (err error) {
-			c, err = w.take(usual, room)
-			for number := 2; errors.Is(err, filelock.ErrInUse) && time.Since(began) >= handoverTime; number++ {
-				c, err = w.take(fmt.Sprintf("%s-%d", usual, number), room)
+			c, err = w.tryAcquire(preferred, treeSize)
+			for number := 2; errors.Is(err, filelock.ErrInUse) && time.Since(began) >= handoverWait; number++ {
+				c, err = w.tryAcquire(fmt.Sprintf("%s-%d", preferred, number), treeSize)
 			}
 			return err
 		})
 		if !errors.Is(err, filelock.ErrInUse) {
 			return c, err
 		}
-		if err := lifecycle.Pause(ctx, lockPause); err != nil {
+		if err := lifecycle.Pause(ctx, lockRetryInterval); err != nil {
 			return nil, err
 		}
 	}
 }
 
-// take locks one checkout, and reserves its room. The caller must hold the lock of the workspace.
-func (w *Workspace) take(name string, room int64) (*Checkout, error) {
+// tryAcquire locks the named checkout and reserves space for it. It returns filelock.ErrInUse if a run
+// is using it. The caller must hold the workspace lock.
+func (w *Workspace) tryAcquire(name string, treeSize int64) (*Checkout, error) {
 	dir := filepath.Join(w.dir, name)
-	_ = os.Chmod(dir, 0o700) // A job may have changed it. What follows reports a lasting fault.
-	diskHasRoom, err := w.freeDisk(name, room-measure(filepath.Join(dir, treeFolder))+spareBytes)
+	_ = os.Chmod(dir, 0o700) // A job may have changed the mode. A real problem surfaces below.
+	diskHasSpace, err := w.evictForDisk(name, treeSize-diskUsage(filepath.Join(dir, treeDir))+spareBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -86,31 +89,32 @@ func (w *Workspace) take(name string, room int64) (*Checkout, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Checkout{Tree: filepath.Join(dir, treeFolder), Cache: filepath.Join(dir, cacheFolder), space: w, name: name, lock: lock}
-	if err := c.reserve(room, diskHasRoom); err != nil {
-		// The record makes the folder count, and lets a later run remove it.
-		_ = c.record(measure(c.Tree) + measure(c.Cache))
+	c := &Checkout{Tree: filepath.Join(dir, treeDir), Cache: filepath.Join(dir, cacheDir), workspace: w, name: name, lock: lock}
+	if err := c.reserve(treeSize, diskHasSpace); err != nil {
+		// With a size file, the directory counts toward the limit and can be evicted later.
+		_ = c.writeSize(diskUsage(c.Tree) + diskUsage(c.Cache))
 		return nil, errors.Join(err, lock.Close())
 	}
 	return c, nil
 }
 
-func (c *Checkout) reserve(room int64, diskHasRoom bool) error {
-	c.reserved = room + measure(c.Cache)
-	if c.reserved > c.space.limit || !diskHasRoom {
-		c.reserved = room
-		if err := c.removePart(cacheFolder); err != nil {
+// reserve makes space for the tree and the existing cache. It discards the cache if both do not fit.
+func (c *Checkout) reserve(treeSize int64, diskHasSpace bool) error {
+	c.reserved = treeSize + diskUsage(c.Cache)
+	if c.reserved > c.workspace.limit || !diskHasSpace {
+		c.reserved = treeSize
+		if err := c.removePart(cacheDir); err != nil {
 			return err
 		}
 	}
-	fits, _, err := c.space.makeRoom(c.name, c.reserved)
+	fits, _, err := c.workspace.evictForQuota(c.name, c.reserved)
 	if err != nil {
 		return err
 	}
 	if !fits {
-		return ErrCrowded
+		return ErrFull
 	}
-	return errors.Join(makeFolder(c.Tree), makeFolder(c.Cache), c.record(c.reserved))
+	return errors.Join(ensureDir(c.Tree), ensureDir(c.Cache), c.writeSize(c.reserved))
 }
 
 func (c *Checkout) removePart(part string) error {
@@ -121,82 +125,85 @@ func (c *Checkout) removePart(part string) error {
 	return errors.Join(tree.Remove(root, part), root.Close())
 }
 
-// makeFolder makes sure that dir is a folder. A job may have put a link in its place.
-func makeFolder(dir string) error {
+// ensureDir makes sure that dir is a real directory. A job may have replaced it with a link.
+func ensureDir(dir string) error {
 	if info, err := os.Lstat(dir); err == nil && info.IsDir() {
 		return os.Chmod(dir, 0o755)
 	}
-	_ = os.Remove(dir) // If something stays, Mkdir fails.
+	_ = os.Remove(dir) // If this fails, so does Mkdir.
 	return os.Mkdir(dir, 0o755)
 }
 
-func (c *Checkout) record(size int64) error {
-	return os.WriteFile(filepath.Join(c.space.dir, c.name, sizeFile), fmt.Appendln(nil, size), 0o600)
+func (c *Checkout) writeSize(size int64) error {
+	return os.WriteFile(filepath.Join(c.workspace.dir, c.name, sizeFile), fmt.Appendln(nil, size), 0o600)
 }
 
-// Similar opens the trees that were used last. They may have files that this one lacks, and they
-// may change at any time. The caller must close them.
+// Similar opens the most recently used other trees, which may contain files that this one needs. They
+// are not locked and can change at any time. The caller must close them.
 func (c *Checkout) Similar() []*os.Root {
-	others, _ := c.space.others(c.name) // Without them, the files travel.
+	others, _ := c.workspace.others(c.name) // On error, the files are transferred instead.
 	var roots []*os.Root
 	for _, other := range others[:min(len(others), maxSimilar)] {
-		if root, err := os.OpenRoot(filepath.Join(c.space.dir, other.name, treeFolder)); err == nil {
+		if root, err := os.OpenRoot(filepath.Join(c.workspace.dir, other.name, treeDir)); err == nil {
 			roots = append(roots, root)
 		}
 	}
 	return roots
 }
 
-// Check measures the checkout, and makes room for what jobs have written. It returns an error if
-// there is none, and this run has more than its share.
+// Check measures the checkout, and evicts idle ones to make space for what the jobs have written. It
+// returns an error if that is not enough and this run uses more than its share.
 func (c *Checkout) Check(ctx context.Context) error {
-	size := measure(c.Tree) + measure(c.Cache)
-	return c.space.withLock(ctx, func() error { return c.account(size) })
+	size := diskUsage(c.Tree) + diskUsage(c.Cache)
+	return c.workspace.withLock(ctx, func() error { return c.enforceQuota(size) })
 }
 
-func (c *Checkout) account(size int64) error {
-	_ = c.record(size) // On a full disk, the others measure for themselves.
-	w := c.space
+// enforceQuota implements Check. The caller must hold the workspace lock.
+func (c *Checkout) enforceQuota(size int64) error {
+	_ = c.writeSize(size) // If the disk is full, readers measure the checkout themselves.
+	w := c.workspace
 	fits := false
 	others := 0
-	if size <= w.limit { // Otherwise, no removal helps.
+	if size <= w.limit { // Otherwise eviction cannot help.
 		var err error
-		if fits, others, err = w.makeRoom(c.name, size); err != nil {
+		if fits, others, err = w.evictForQuota(c.name, size); err != nil {
 			return err
 		}
 	}
-	if fits || size <= max(c.reserved, w.limit/int64(others+1)) {
+	// A run within its share is not to blame for a full workspace, and continues.
+	share := max(c.reserved, w.limit/int64(others+1))
+	if fits || size <= share {
 		return nil
 	}
 	return fmt.Errorf("the run has grown to %s in a workspace of %s: raise --workspace-size there",
 		console.SizeText(size), console.SizeText(w.limit))
 }
 
-// Release ends the run. A checkout that has grown too large is removed.
+// Release unlocks the checkout, and removes it if it exceeds its quota.
 func (c *Checkout) Release() error {
-	_ = os.Chmod(filepath.Dir(c.Tree), 0o700) // as in take; otherwise, it would no longer count
-	size := measure(c.Tree) + measure(c.Cache)
-	defer c.lock.Close() // also if the workspace cannot be locked
-	return c.space.withLock(context.Background(), func() error {
-		tooLarge := c.account(size) != nil
+	_ = os.Chmod(filepath.Dir(c.Tree), 0o700) // A job may have made it unreadable, which would hide it from the quota.
+	size := diskUsage(c.Tree) + diskUsage(c.Cache)
+	defer c.lock.Close() // even if the workspace lock fails
+	return c.workspace.withLock(context.Background(), func() error {
+		tooLarge := c.enforceQuota(size) != nil
 		if err := c.lock.Close(); err != nil || !tooLarge {
 			return err
 		}
-		return c.space.remove(c.name)
+		return c.workspace.remove(c.name)
 	})
 }
 
-// measure returns the bytes that the content of a folder takes. It skips what it cannot read, such
-// as files that a job removes meanwhile.
-func measure(dir string) (size int64) {
+// diskUsage estimates the disk space used by the contents of a directory. It skips what it cannot
+// read, such as files that a job is deleting.
+func diskUsage(dir string) (size int64) {
 	_ = filepath.WalkDir(dir, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || name == dir {
 			return nil
 		}
 		if info, err := d.Info(); err == nil && info.Mode().IsRegular() {
-			size += tree.Room(info.Size())
+			size += tree.DiskUsage(info.Size())
 		} else {
-			size += tree.Room(0)
+			size += tree.DiskUsage(0)
 		}
 		return nil
 	})

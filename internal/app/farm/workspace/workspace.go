@@ -1,14 +1,15 @@
-// Package workspace manages the folder in which a worker keeps the trees of its callers.
+// Package workspace manages the directory in which a worker stores the trees of its callers.
 //
-// Each tree has a checkout, which one run uses at a time. A checkout stays for the next run, until
-// another one needs its room. Several workers may share a workspace, because all its state is in
-// files and their locks:
+// A workspace is an LRU cache of checkouts with a size limit. One run uses a checkout at a time.
+// Afterwards the checkout is kept for the next run from the same origin, until it is evicted to
+// make space. All state is in files and file locks, so several workers can share a workspace and a
+// crash leaves nothing locked:
 //
-//	zyre-workspace.lock    held while checkouts are chosen, measured or removed
-//	zyre-NAME/size         the bytes that the checkout takes; its time is that of the last use
-//	zyre-NAME/size.lock    held by the run
+//	zyre-workspace.lock    held while checkouts are chosen, accounted for or evicted
+//	zyre-NAME/size         the checkout's disk usage; its modification time is the last use
+//	zyre-NAME/size.lock    held by the run that uses the checkout
 //	zyre-NAME/tree/        the caller's files
-//	zyre-NAME/cache/       what jobs keep from run to run
+//	zyre-NAME/cache/       files that jobs keep between runs
 package workspace
 
 import (
@@ -29,29 +30,29 @@ import (
 )
 
 const (
-	prefix      = "zyre-"
-	sizeFile    = "size"
-	treeFolder  = "tree"
-	cacheFolder = "cache"
+	prefix   = "zyre-"
+	sizeFile = "size"
+	treeDir  = "tree"
+	cacheDir = "cache"
 
-	// maxCheckouts bounds the checkouts that a workspace keeps.
+	// maxCheckouts limits the number of checkouts in a workspace.
 	maxCheckouts = 64
-	// lockPause is the time between two attempts to take a lock.
-	lockPause = 20 * time.Millisecond
+	// lockRetryInterval is the time between two attempts to take a lock.
+	lockRetryInterval = 20 * time.Millisecond
 )
 
-// ErrCrowded means that other runs use the room that a tree needs.
-var ErrCrowded = errors.New("other runs fill the workspace")
+// ErrFull means that active runs occupy the space that a tree needs. A later attempt may succeed.
+var ErrFull = errors.New("other runs fill the workspace")
 
-// A Workspace is a folder with checkouts. It leaves all other files in it alone.
+// A Workspace is a directory of checkouts. It never touches other files in that directory.
 type Workspace struct {
 	dir   string // absolute
-	limit int64  // bytes of all checkouts
+	limit int64  // total bytes of all checkouts
 
-	hasFree func(dir string, bytes int64) bool
+	hasFree func(dir string, bytes int64) bool // diskHasFree, except in tests
 }
 
-// Open creates the folder if it is missing, and checks that it can be used.
+// Open creates the directory if needed, and evicts idle checkouts until it is within limit bytes.
 func Open(ctx context.Context, dir string, limit int64) (*Workspace, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -59,68 +60,69 @@ func Open(ctx context.Context, dir string, limit int64) (*Workspace, error) {
 	}
 	w := &Workspace{dir: dir, limit: limit, hasFree: diskHasFree}
 	return w, w.withLock(ctx, func() error {
-		_, _, err := w.makeRoom("", 0) // The limit may be lower than last time.
+		_, _, err := w.evictForQuota("", 0) // The limit may be lower than last time.
 		return err
 	})
 }
 
-// withLock calls work while no other worker or run changes the list of checkouts.
+// withLock calls work while holding the workspace lock, which excludes other runs and processes.
 func (w *Workspace) withLock(ctx context.Context, work func() error) error {
 	if err := os.MkdirAll(w.dir, 0o700); err != nil {
 		return err
 	}
 	for {
-		lock, err := filelock.Beside(filepath.Join(w.dir, strings.TrimSuffix(tree.WorkspaceMark, ".lock")))
+		lock, err := filelock.Beside(filepath.Join(w.dir, strings.TrimSuffix(tree.WorkspaceLockFile, ".lock")))
 		if err == nil {
 			return errors.Join(work(), lock.Close())
 		}
 		if !errors.Is(err, filelock.ErrInUse) {
 			return err
 		}
-		if err := lifecycle.Pause(ctx, lockPause); err != nil {
+		if err := lifecycle.Pause(ctx, lockRetryInterval); err != nil {
 			return err
 		}
 	}
 }
 
-// A listing is a checkout as its size file describes it.
-type listing struct {
-	name string
-	size int64
-	used time.Time
+// A checkoutInfo describes a checkout, according to its size file.
+type checkoutInfo struct {
+	name     string
+	size     int64
+	lastUsed time.Time
 }
 
-// others returns the checkouts besides one, the most recently used first.
-func (w *Workspace) others(own string) ([]listing, error) {
-	folders, err := os.ReadDir(w.dir)
+// others returns all checkouts except own, most recently used first.
+func (w *Workspace) others(own string) ([]checkoutInfo, error) {
+	children, err := os.ReadDir(w.dir)
 	if err != nil {
 		return nil, err
 	}
-	var all []listing
-	for _, folder := range folders {
-		name := folder.Name()
-		if name == own || !folder.IsDir() || !strings.HasPrefix(name, prefix) {
+	var all []checkoutInfo
+	for _, child := range children {
+		name := child.Name()
+		if name == own || !child.IsDir() || !strings.HasPrefix(name, prefix) {
 			continue
 		}
 		file := filepath.Join(w.dir, name, sizeFile)
 		info, err := os.Stat(file)
 		if _, lockErr := os.Stat(file + ".lock"); err != nil || lockErr != nil {
-			continue // The folder is not ours.
+			continue // Not a checkout: it must never be evicted.
 		}
 		text, _ := os.ReadFile(file)
 		size, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
-		if err != nil || size < 0 { // A full disk has kept the number from being written.
-			size = measure(filepath.Join(w.dir, name))
+		if err != nil || size < 0 { // The disk was probably full when the file was written.
+			size = diskUsage(filepath.Join(w.dir, name))
 		}
-		all = append(all, listing{name, size, info.ModTime()})
+		all = append(all, checkoutInfo{name, size, info.ModTime()})
 	}
-	slices.SortStableFunc(all, func(a, b listing) int { return b.used.Compare(a.used) })
+	slices.SortStableFunc(all, func(a, b checkoutInfo) int { return b.lastUsed.Compare(a.lastUsed) })
 	return all, nil
 }
 
-// makeRoom removes idle checkouts, the oldest first, until the checkout own can have size bytes.
-// It returns whether it can, and the number of other checkouts. The caller must hold the lock.
-func (w *Workspace) makeRoom(own string, size int64) (fits bool, others int, _ error) {
+// evictForQuota removes idle checkouts, least recently used first, until the checkout own can use size
+// bytes within the limits. It reports whether that succeeded, and how many other checkouts remain. The
+// caller must hold the workspace lock.
+func (w *Workspace) evictForQuota(own string, size int64) (fits bool, others int, _ error) {
 	all, err := w.others(own)
 	if err != nil {
 		return false, 0, err
@@ -129,8 +131,9 @@ func (w *Workspace) makeRoom(own string, size int64) (fits bool, others int, _ e
 		size += c.size
 	}
 	others = len(all)
+	isWithinLimits := func() bool { return size <= w.limit && others < maxCheckouts }
 	for _, c := range slices.Backward(all) {
-		if size <= w.limit && others < maxCheckouts {
+		if isWithinLimits() {
 			break
 		}
 		removed, err := w.removeIfIdle(c.name)
@@ -142,12 +145,12 @@ func (w *Workspace) makeRoom(own string, size int64) (fits bool, others int, _ e
 			others--
 		}
 	}
-	return size <= w.limit && others < maxCheckouts, others, nil
+	return isWithinLimits(), others, nil
 }
 
-// freeDisk removes idle checkouts besides own, the oldest first, until the disk has some bytes
-// free. It reports whether it has. The caller must hold the lock.
-func (w *Workspace) freeDisk(own string, bytes int64) (bool, error) {
+// evictForDisk removes idle checkouts other than own, least recently used first, until the disk has
+// the given free space. It reports whether that succeeded. The caller must hold the workspace lock.
+func (w *Workspace) evictForDisk(own string, bytes int64) (bool, error) {
 	all, err := w.others(own)
 	for _, c := range slices.Backward(all) {
 		if err != nil || w.hasFree(w.dir, bytes) {
@@ -158,7 +161,8 @@ func (w *Workspace) freeDisk(own string, bytes int64) (bool, error) {
 	return w.hasFree(w.dir, bytes), err
 }
 
-// diskHasFree reports whether the disk of dir has some bytes free, or does not tell.
+// diskHasFree reports whether the disk of dir has the given free space. If that is unknown, it assumes
+// so.
 func diskHasFree(dir string, bytes int64) bool {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -178,19 +182,20 @@ func (w *Workspace) removeIfIdle(name string) (removed bool, _ error) {
 		err = errors.Join(lock.Close(), w.remove(name))
 	}
 	if err != nil {
-		return false, fmt.Errorf("making room in the workspace: %w", err)
+		return false, fmt.Errorf("freeing space in the workspace: %w", err)
 	}
 	return true, nil
 }
 
-// remove removes a checkout. Its size file goes last, so that the rest counts after a crash.
+// remove deletes a checkout. The size file is deleted last, so that after a crash the remains are
+// still recognized and can be evicted.
 func (w *Workspace) remove(name string) error {
 	root, err := os.OpenRoot(w.dir)
 	if err != nil {
 		return err
 	}
 	defer root.Close()
-	for _, part := range []string{treeFolder, cacheFolder, ""} {
+	for _, part := range []string{treeDir, cacheDir, ""} {
 		if err := tree.Remove(root, filepath.Join(name, part)); err != nil {
 			return err
 		}

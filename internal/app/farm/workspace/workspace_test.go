@@ -53,7 +53,7 @@ func TestAnOriginKeepsItsFolderUnlessRunsOverlap(t *testing.T) {
 		if first.Tree == second.Tree || !strings.Contains(first.Tree, "zyre-my-app-") {
 			t.Errorf("%s and %s", first.Tree, second.Tree)
 		}
-		time.AfterFunc(handoverTime/2, func() { first.Release() })
+		time.AfterFunc(handoverWait/2, func() { first.Release() })
 		if third := use(t, other, "host:/src/my-app", 4*kib); third.Tree != first.Tree {
 			t.Errorf("the next run has %s", third.Tree)
 		}
@@ -76,7 +76,7 @@ func TestIdleCheckoutsMakeRoom(t *testing.T) {
 	if exists(old.Tree) || !exists(recent.Tree) || !exists(busy.Tree) {
 		t.Errorf("old %v, recent %v, busy %v", exists(old.Tree), exists(recent.Tree), exists(busy.Tree))
 	}
-	if _, err := w.Acquire(t.Context(), "crowded", 40*kib); !errors.Is(err, ErrCrowded) {
+	if _, err := w.Acquire(t.Context(), "crowded", 40*kib); !errors.Is(err, ErrFull) {
 		t.Errorf("beside two runs: %v", err)
 	}
 	if _, err := w.Acquire(t.Context(), "large", 101*kib); err == nil || !strings.Contains(err.Error(), "--workspace-size") {

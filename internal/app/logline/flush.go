@@ -13,38 +13,39 @@ import (
 )
 
 const (
-	// patience is how long a known collector may take nothing.
-	patience = 10 * time.Second
-	// The reporter has no events, so Flush looks at it, less often the longer it waits.
+	// idleTimeout is how long a known collector may accept no records.
+	idleTimeout = 10 * time.Second
+	// The reporter has no notifications, so Flush polls it with exponential backoff.
 	firstPoll = time.Millisecond
-	lastPoll  = 200 * time.Millisecond
+	maxPoll   = 200 * time.Millisecond
 )
 
-// ErrNoCollector is returned by Flush if no peer collects.
+// ErrNoCollector is returned by Flush if no collector was discovered.
 var ErrNoCollector = errors.New("no collector is here")
 
-// Flush waits until all connected collectors, and at least one, were sent all records of a node's
-// reporter. wait is the time for a collector to appear.
+// Flush waits until at least one collector is connected, and every connected collector has been sent
+// all of the reporter's records. wait is how long a collector may take to appear.
 func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait time.Duration) error {
-	moved := time.Now()
+	lastProgress := time.Now()
 	var sent uint64
-	for pause := firstPoll; ; pause = min(2*pause, lastPoll) {
+	for pause := firstPoll; ; pause = min(2*pause, maxPoll) {
 		stats := reporter.Stats()
 		if stats.Sent != sent {
 			sent = stats.Sent
-			moved = time.Now()
+			lastProgress = time.Now()
 		}
-		still := time.Since(moved)
-		mayAppear := still <= wait || still < wait+peerwait.StartupTime && peerwait.IsConnecting(node)
+		idle := time.Since(lastProgress)
+		isStillConnecting := idle < wait+peerwait.StartupTime && peerwait.IsConnecting(node)
+		mayAppear := idle <= wait || isStillConnecting
 		switch {
 		case stats.Connected > 0 && stats.Behind == 0:
 			return nil
-		case stats.Collectors > 0 && still > max(wait, patience+peerwait.ConnectTime(node)):
-			return fmt.Errorf("a collector has taken nothing for %v: check it, and its port in the firewall", still.Round(time.Second))
+		case stats.Collectors > 0 && idle > max(wait, idleTimeout+peerwait.ConnectTime(node)):
+			return fmt.Errorf("a collector has accepted no records for %v: check it, and its port in the firewall", idle.Round(time.Second))
 		case stats.Collectors == 0 && !mayAppear:
 			return ErrNoCollector
 		case stats.Connected > 0:
-			_ = lifecycle.Pause(context.Background(), pause) // After Ctrl-C, the last lines still leave.
+			_ = lifecycle.Pause(context.Background(), pause) // Even after Ctrl-C, finish sending to a connected collector.
 		default:
 			if err := lifecycle.Pause(ctx, pause); err != nil {
 				return fmt.Errorf("waiting for a collector: %w", err)

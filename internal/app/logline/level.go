@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// ParseLevel returns the level that a user or a program has named.
+// ParseLevel parses one of the levels that users may log at: error, warning, info or debug.
 func ParseLevel(name string) (zrelog.Level, error) {
 	level, err := zrelog.ParseLevel(name)
 	if err != nil || level < zrelog.Error || level > zrelog.Debug {

@@ -6,8 +6,9 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// A budget bounds the requests that are under way: their number by maxPending, and the size of their
-// lines. A line that is larger than the whole budget takes all of it.
+// A budget limits both the number and the total size of the requests in flight with one semaphore:
+// every request weighs at least 1/maxPending of it. A line that is larger than the whole budget
+// acquires all of it, and so runs alone.
 type budget struct {
 	bytes int
 	free  *semaphore.Weighted
@@ -15,16 +16,16 @@ type budget struct {
 
 func newBudget(bytes int) *budget { return &budget{bytes, semaphore.NewWeighted(int64(bytes))} }
 
-func (b *budget) weightOf(size int) int64 { return int64(min(max(size, b.bytes/maxPending), b.bytes)) }
+func (b *budget) weight(size int) int64 { return int64(min(max(size, b.bytes/maxPending), b.bytes)) }
 
-// take waits for room for a line of that size.
+// take waits until a line of the given size fits. Call release only if it succeeds.
 func (b *budget) take(ctx context.Context, size int) (release func(), _ error) {
-	weight := b.weightOf(size)
-	return func() { b.free.Release(weight) }, b.free.Acquire(ctx, weight)
+	n := b.weight(size)
+	return func() { b.free.Release(n) }, b.free.Acquire(ctx, n)
 }
 
 // tryTake is like take, but does not wait.
 func (b *budget) tryTake(size int) (release func(), ok bool) {
-	weight := b.weightOf(size)
-	return func() { b.free.Release(weight) }, b.free.TryAcquire(weight)
+	n := b.weight(size)
+	return func() { b.free.Release(n) }, b.free.TryAcquire(n)
 }

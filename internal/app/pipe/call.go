@@ -17,11 +17,12 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxRunning bounds the calls that the mesh has at one time, and so the memory of their answers.
-const maxRunning = 64
+// maxRunningCalls limits the calls that are passed to the mesh concurrently, and so the memory for
+// their responses.
+const maxRunningCalls = 64
 
 type callParams struct {
-	Service string `json:"service" need:"true"`
+	Service string `json:"service" required:"true"`
 	body
 	To         string   `json:"to"`
 	Idempotent bool     `json:"idempotent"`
@@ -29,18 +30,19 @@ type callParams struct {
 	Timeout    seconds  `json:"timeout"`
 }
 
-// offered returns the name of the service without an endpoint.
-func (p *callParams) offered() string {
+// baseName returns the name of the service without an endpoint.
+func (p *callParams) baseName() string {
 	name, _, _ := strings.Cut(p.Service, ".")
 	return name
 }
 
 func (s *session) call(p callParams) (task, error) {
-	if err := service.CheckName(p.offered()); err != nil {
+	if err := service.CheckName(p.baseName()); err != nil {
 		return task{}, errorf(codeParams, "%s", console.Message(err))
 	}
 	request, err := p.bytes()
-	awaitOwnServices := s.lanes.lastOf(serveLane)
+	// The client may be calling a service that it registered in an earlier line.
+	awaitOwnServices := s.lanes.barrier(serveLane)
 	return task{run: func(ctx context.Context) (any, error) {
 		ctx, cancel := lifecycle.ForAtMost(ctx, time.Duration(p.Timeout))
 		defer cancel()
@@ -53,14 +55,15 @@ func (s *session) call(p callParams) (task, error) {
 		case s.running <- struct{}{}:
 			defer func() { <-s.running }()
 		case <-ctx.Done():
-			return nil, errorf(codeBusy, "timed out behind %d other calls", maxRunning)
+			return nil, errorf(codeBusy, "timed out behind %d other calls", maxRunningCalls)
 		}
 		answer, err := s.mesh.Call(ctx, p.Service, request, options...)
-		return bodyOf(answer), err
+		return newBody(answer), err
 	}}, err
 }
 
-// findServer waits for a node that may serve a call, and returns the options of that call.
+// findServer checks permissions, waits for a node that may serve the call, and returns the call
+// options.
 func (s *session) findServer(ctx context.Context, p *callParams, request []byte) ([]service.CallOption, error) {
 	if err := servicerules.CheckOwn(ctx, hooks.Guard(s.node), access.Call, p.Service, request); err != nil {
 		return nil, err
@@ -74,31 +77,31 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 		wait = time.Duration(*p.Wait)
 	}
 	err := lookup.AwaitFirst(ctx, s.node, wait, func() bool {
-		_, err := s.serverOf(p, request)
+		_, err := s.pickServer(p, request)
 		return !errors.Is(err, lookup.ErrNoPeer)
 	})
 	if err != nil {
 		return nil, err
 	}
-	peer, err := s.serverOf(p, request)
+	peer, err := s.pickServer(p, request)
 	if errors.Is(err, lookup.ErrNoPeer) && p.To == "" {
-		return nil, errorf(codeNobody, "no node offers %q; \"zyre services\" lists what there is", p.offered())
+		return nil, errorf(codeNoReceiver, "no node offers %q; \"zyre services\" lists what there is", p.baseName())
 	}
 	if err != nil || p.To == "" {
 		return options, err
 	}
-	toKey := service.ToKey(console.KeyOf(s.node, peer.Headers)) // The ID may pass to another key.
+	toKey := service.ToKey(console.KeyOf(s.node, peer.Headers)) // A peer with another key could take over the ID.
 	return append(options, service.To(peer.ID), toKey), nil
 }
 
-// serverOf returns the peer that a call names. If it names none, serverOf only checks that a
-// node serves it.
-func (s *session) serverOf(p *callParams, request []byte) (zyre.Peer, error) {
-	peers, refusal := lookup.Servers(s.node, s.node.PeersByGroup(naming.ServiceGroup+p.offered()), p.Service, request)
+// pickServer returns the peer that "to" names. Without "to", it returns the zero Peer if any node can
+// serve the call, and leaves the choice to the mesh.
+func (s *session) pickServer(p *callParams, request []byte) (zyre.Peer, error) {
+	peers, refusal := lookup.Servers(s.node, s.node.PeersByGroup(naming.ServiceGroup+p.baseName()), p.Service, request)
 	switch {
 	case p.To != "":
 		return lookup.FindNode(s.node, peers, p.To)
-	case len(peers) > 0 || s.served.offers(p.offered()):
+	case len(peers) > 0 || s.served.offers(p.baseName()):
 		return zyre.Peer{}, nil
 	case refusal != nil:
 		return zyre.Peer{}, refusal

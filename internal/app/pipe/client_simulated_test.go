@@ -17,8 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// A program is the other end of a session on a simulated host.
-type program struct {
+// A client is the other end of a session on a simulated host.
+type client struct {
 	t       *testing.T
 	host    *zyretest.Host
 	node    *zyre.Node
@@ -27,20 +27,20 @@ type program struct {
 	lines   *bufio.Reader
 	skipped []string // lines that want has passed over
 	conn    *Conn
-	notes   *lockedBuffer
+	stderr  *lockedBuffer
 	records chan zrelog.Record
 	ended   chan error
 	hasSent bool // set before ended receives
 }
 
-func startProgram(t *testing.T, lan *zyretest.LAN, name string) *program {
+func startClient(t *testing.T, lan *zyretest.LAN, name string) *client {
 	stdin, in := io.Pipe()
 	out, stdout := io.Pipe()
-	p := &program{
+	p := &client{
 		t: t, in: in, out: out, lines: bufio.NewReader(out),
-		notes: &lockedBuffer{}, records: make(chan zrelog.Record, 16), ended: make(chan error, 1),
+		stderr: &lockedBuffer{}, records: make(chan zrelog.Record, 16), ended: make(chan error, 1),
 	}
-	p.conn = NewConn(stdin, stdout, p.notes)
+	p.conn = NewConn(stdin, stdout, p.stderr)
 	started := make(chan struct{})
 	p.host = lan.Host(name, func(ctx context.Context, _ string) (err error) {
 		p.node, err = zyre.Start(ctx, zyre.Config{Name: name, Limits: NodeLimits()})
@@ -56,7 +56,7 @@ func startProgram(t *testing.T, lan *zyretest.LAN, name string) *program {
 }
 
 // serve does what the command does.
-func (p *program) serve(ctx context.Context) error {
+func (p *client) serve(ctx context.Context) error {
 	m, err := service.Attach(p.node, service.Options{})
 	if err != nil {
 		return err
@@ -82,13 +82,13 @@ func (p *program) serve(ctx context.Context) error {
 	return p.conn.Close(ctx, err)
 }
 
-func (p *program) end() {
+func (p *client) end() {
 	p.in.Close()
 	p.out.Close()
 }
 
 // write sends a line as it is.
-func (p *program) write(line string) {
+func (p *client) write(line string) {
 	p.t.Helper()
 	if _, err := io.WriteString(p.in, line+"\n"); err != nil {
 		p.t.Fatal(err)
@@ -96,13 +96,13 @@ func (p *program) write(line string) {
 }
 
 // send sends a message with these fields.
-func (p *program) send(format string, args ...any) {
+func (p *client) send(format string, args ...any) {
 	p.t.Helper()
 	p.write(`{"jsonrpc":"2.0",` + fmt.Sprintf(format, args...) + "}")
 }
 
 // want returns the first line that has all parts, and was not returned before.
-func (p *program) want(parts ...string) string {
+func (p *client) want(parts ...string) string {
 	p.t.Helper()
 	late := time.AfterFunc(time.Minute, func() { p.out.Close() })
 	defer late.Stop()
@@ -126,7 +126,7 @@ func (p *program) want(parts ...string) string {
 }
 
 // ask sends a request, and checks its response.
-func (p *program) ask(method, params, want string) {
+func (p *client) ask(method, params, want string) {
 	p.t.Helper()
 	p.send(`"id":"ask","method":%q,"params":{%s}`, method, params)
 	if got := p.want(`"id":"ask"`); !strings.Contains(got, want) {
@@ -134,13 +134,13 @@ func (p *program) ask(method, params, want string) {
 	}
 }
 
-// simulate runs a test with two programs, which have just started.
-func simulate(t *testing.T, test func(t *testing.T, ann, bob *program)) {
+// simulate runs a test with two clients that have just started.
+func simulate(t *testing.T, test func(t *testing.T, ann, bob *client)) {
 	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		ann := startProgram(t, lan, "ann")
+		ann := startClient(t, lan, "ann")
 		defer ann.end()
-		bob := startProgram(t, lan, "bob")
+		bob := startClient(t, lan, "bob")
 		defer bob.end()
 		test(t, ann, bob)
 	})

@@ -12,7 +12,7 @@ import (
 
 // NodeLimits returns the limits for the node that a Conn serves. The event queue is small, so that
 // even a slow client drains it quickly and the node never stops reading from its peers for long.
-func NodeLimits() zyre.Limits { return zyre.Limits{EventMsgs: 256, EventBytes: minPace / 2} }
+func NodeLimits() zyre.Limits { return zyre.Limits{EventMsgs: 256, EventBytes: minProgressBytes / 2} }
 
 // A Conn is the connection to one client program. It outlives the node: the caller runs Serve,
 // closes the node, and then calls Close, so a slow client does not delay the node's goodbye.

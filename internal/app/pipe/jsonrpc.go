@@ -18,17 +18,18 @@ import (
 
 const version = "2.0"
 
-// The codes of errors. Besides these, a failed call has the code of its service, 400 to 599.
+// Error codes. The first group is defined by JSON-RPC. A failed call can also return the code of its
+// service, from 400 to 599.
 const (
 	codeParse   = -32700
 	codeRequest = -32600
 	codeMethod  = -32601
 	codeParams  = -32602
 
-	codeFailed  = -32000
-	codeNobody  = -32001 // the receiver is not here, so nothing has happened
-	codeBusy    = -32002 // nothing has happened, but a later try may succeed
-	codeInDoubt = -32003 // the call may have run
+	codeFailed     = -32000
+	codeNoReceiver = -32001 // no receiver was found, so nothing was sent
+	codeBusy       = -32002 // nothing was sent, but a retry may succeed
+	codeInDoubt    = -32003 // the call may have run
 
 	codeDenied   = 403
 	codeTooLarge = 413
@@ -59,23 +60,26 @@ func errorf(code int, format string, args ...any) *rpcError {
 // null is the ID in the response to a line that has no valid one.
 var null = json.RawMessage("null")
 
-// isResponse reports whether m answers a request of ours.
-func (m *message) isResponse() bool { return m.Method == "" && (m.Result != nil || m.Error != nil) }
+// isResponse reports whether m is the client's response to one of our requests.
+func (m *message) isResponse() bool {
+	hasOutcome := m.Result != nil || m.Error != nil
+	return m.Method == "" && hasOutcome
+}
 
-// parse reads a line of the program, or the beginning of one that is too long. With an error, it
-// returns as much as it has understood.
+// parse decodes a line, which must not be blank. isWhole is false if the line was truncated at
+// maxLine. Along with an error, parse returns the fields that it could decode.
 func parse(line []byte, isWhole bool) (message, error) {
 	if !isWhole {
-		return salvage(line), errorf(codeTooLarge, "the line has more than %d MiB: send large content as a file", maxLine>>20)
+		return parsePrefix(line), errorf(codeTooLarge, "the line exceeds %d MiB: send large content as a file", maxLine>>20)
 	}
 	if !utf8.Valid(line) {
-		return salvage(line), errorf(codeParse, "the line is not UTF-8: send other bytes as body64")
+		return parsePrefix(line), errorf(codeParse, "the line is not UTF-8: send other bytes as body64")
 	}
 	var m message
 	err := json.Unmarshal(line, &m)
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
-		if m = salvage(line); !m.isResponse() {
-			m.ID = nil // JSON-RPC wants null here.
+		if m = parsePrefix(line); !m.isResponse() {
+			m.ID = nil // JSON-RPC requires a null ID for a parse error.
 		}
 		return m, errorf(codeParse, "the line is not JSON: %v", err)
 	}
@@ -85,9 +89,9 @@ func parse(line []byte, isWhole bool) (message, error) {
 	}
 	switch {
 	case bytes.TrimSpace(line)[0] != '{':
-		return m, errorf(codeRequest, "want one object a line, and no batch")
+		return m, errorf(codeRequest, "want one object per line; batches are not supported")
 	case err != nil:
-		return m, errorf(codeRequest, "%s", explain(err))
+		return m, errorf(codeRequest, "%s", describeJSONError(err))
 	case m.Version != version:
 		return m, errorf(codeRequest, `want "jsonrpc":"2.0" in each message`)
 	case m.Method == "" && !m.isResponse():
@@ -96,14 +100,14 @@ func parse(line []byte, isWhole bool) (message, error) {
 	return m, nil
 }
 
-// isID reports whether a value of JSON is a number, a string or null.
+// isID reports whether a JSON value is a number, a string or null.
 func isID(value json.RawMessage) bool {
 	return utf8.Valid(value) && !bytes.ContainsAny(value[:1], "{[tf")
 }
 
-// salvage reads the fields at the beginning of a bad line, so that nobody waits for it in vain. It
-// only tells the ID, and whether the line is a response.
-func salvage(line []byte) (m message) {
+// parsePrefix recovers the ID from the start of an invalid line, and whether the line is a response.
+// That lets the session fail the right request instead of leaving it waiting forever.
+func parsePrefix(line []byte) (m message) {
 	fields := json.NewDecoder(bytes.NewReader(line[:min(len(line), writeSize)]))
 	if first, _ := fields.Token(); first != json.Delim('{') {
 		return m
@@ -123,18 +127,18 @@ func salvage(line []byte) (m message) {
 	}
 }
 
-// lineOf encodes a request, or a notification if id is nil.
-func lineOf(id json.RawMessage, method string, params any) []byte {
+// encodeRequest encodes a request, or a notification if id is nil.
+func encodeRequest(id json.RawMessage, method string, params any) []byte {
 	return console.JSONLine(struct {
 		message
 		Params any `json:"params"`
 	}{message{Version: version, ID: id, Method: method}, params})
 }
 
-// responseOf encodes a result, or an error.
-func responseOf(id json.RawMessage, result any, err error) []byte {
+// encodeResponse encodes err, or result if err is nil.
+func encodeResponse(id json.RawMessage, result any, err error) []byte {
 	if err != nil {
-		return console.JSONLine(message{Version: version, ID: id, Error: errorOf(err)})
+		return console.JSONLine(message{Version: version, ID: id, Error: toRPCError(err)})
 	}
 	return console.JSONLine(struct {
 		message
@@ -142,8 +146,8 @@ func responseOf(id json.RawMessage, result any, err error) []byte {
 	}{message{Version: version, ID: id}, result})
 }
 
-// errorOf gives an error the code that tells a program what it can do.
-func errorOf(err error) *rpcError {
+// toRPCError maps an error to the code that tells the client whether it can retry.
+func toRPCError(err error) *rpcError {
 	if own, ok := errors.AsType[*rpcError](err); ok {
 		return own
 	}
@@ -157,7 +161,7 @@ func errorOf(err error) *rpcError {
 	case errors.Is(err, access.ErrDenied):
 		code = codeDenied
 	case errors.Is(err, service.ErrNoInstance), errors.Is(err, zyre.ErrUnknownPeer), errors.Is(err, lookup.ErrNoPeer):
-		code = codeNobody
+		code = codeNoReceiver
 	case errors.Is(err, service.ErrBusy), errors.Is(err, zyre.ErrSlowPeer):
 		code = codeBusy
 	case errors.Is(err, zyre.ErrTooLarge), errors.Is(err, shared.ErrTooLarge):

@@ -2,14 +2,15 @@ package pipe
 
 import "sync"
 
-// lanes keep tasks that act on the same thing in the order of their lines.
+// lanes serializes the tasks that act on the same thing, in input order. Each task waits for a channel
+// that its predecessor closes.
 type lanes struct {
 	mu   sync.Mutex
-	last map[string]chan struct{} // closed when the last task of that lane has ended
+	last map[string]chan struct{} // for each busy lane, closed when its newest task has finished
 }
 
-// lastOf returns a function that waits for the tasks that a lane has now.
-func (l *lanes) lastOf(lane string) (await func()) {
+// barrier returns a function that waits for the tasks that are currently in a lane.
+func (l *lanes) barrier(lane string) (await func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	last := l.last[lane]
@@ -20,12 +21,13 @@ func (l *lanes) lastOf(lane string) (await func()) {
 	}
 }
 
-// enqueue takes the last place in a lane. Only one goroutine calls it.
+// enqueue appends a task to a lane. The task calls awaitTurn before it runs, and endTurn afterwards.
+// Only the goroutine that reads the input calls enqueue.
 func (l *lanes) enqueue(lane string) (awaitTurn, endTurn func()) {
 	if lane == "" {
 		return func() {}, func() {}
 	}
-	awaitTurn = l.lastOf(lane)
+	awaitTurn = l.barrier(lane)
 	own := make(chan struct{})
 	l.mu.Lock()
 	defer l.mu.Unlock()

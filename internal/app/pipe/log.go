@@ -12,19 +12,19 @@ import (
 )
 
 type logParams struct {
-	Text  string         `json:"text" need:"true"`
+	Text  string         `json:"text" required:"true"`
 	Level string         `json:"level"`
 	Attrs map[string]any `json:"attrs"`
 }
 
-// log never waits: the reporter keeps the newest lines for collectors that come later.
+// log never blocks: the reporter buffers the newest records for collectors that connect later.
 func (s *session) log(p logParams) (task, error) {
 	level, err := logline.ParseLevel(cmp.Or(p.Level, "info"))
 	if err != nil {
 		return task{}, errorf(codeParams, "level %v", err)
 	}
 	if !s.reporter.On() {
-		return task{}, errorf(codeFailed, "--report=false keeps lines from the collectors: leave it out")
+		return task{}, errorf(codeFailed, "logging is disabled by --report=false: remove that flag")
 	}
 	convertAttrs(p.Attrs)
 	return task{lane: "log", run: func(context.Context) (any, error) {
@@ -34,19 +34,20 @@ func (s *session) log(p logParams) (task, error) {
 	}}, nil
 }
 
-// flushLog sends the lines of the program to the collectors, while the node is still in the mesh.
+// flushLog sends the client's remaining log records to the collectors before the node closes.
 func (s *session) flushLog(ctx context.Context) {
 	if !s.hasLogged.Load() {
 		return
 	}
 	if err := logline.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logline.ErrNoCollector) {
-		note(s.notes, "no collector is here, so the last log lines may be lost")
+		warn(s.stderr, "no collector is here, so the last log lines may be lost")
 	} else if err != nil {
-		note(s.notes, "the last log lines: %s", console.Message(err))
+		warn(s.stderr, "the last log lines: %s", console.Message(err))
 	}
 }
 
-// convertAttrs gives values of JSON the types of a record. An array becomes its text.
+// convertAttrs converts JSON values in place to the types that a log record supports. Records have no
+// arrays, so an array becomes its JSON text.
 func convertAttrs(attrs map[string]any) {
 	for key, value := range attrs {
 		switch value := value.(type) {
@@ -56,12 +57,12 @@ func convertAttrs(attrs map[string]any) {
 			line := console.JSONLine(value)
 			attrs[key] = string(line[:len(line)-1])
 		case json.Number:
-			attrs[key] = numberOf(value)
+			attrs[key] = parseNumber(value)
 		}
 	}
 }
 
-func numberOf(text json.Number) any {
+func parseNumber(text json.Number) any {
 	if whole, err := text.Int64(); err == nil {
 		return whole
 	}

@@ -8,16 +8,16 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// losses counts the messages that receivers have not confirmed before they exited. The end of the
-// node only reports those to peers that are still there.
-type losses struct {
+// A lossTracker counts the messages that were unconfirmed when their receiver exited. Node.Close
+// reports unconfirmed messages only for peers that are still connected.
+type lossTracker struct {
 	mu        sync.Mutex
-	receivers map[zyre.ID]bool // peers to which the program has sent a message
+	receivers map[zyre.ID]bool // peers that the client has sent a message to
 	count     int
-	last      string // the last peer that has lost some
+	last      string // the most recent peer that lost messages
 }
 
-func (l *losses) sendsTo(peers []zyre.Peer) {
+func (l *lossTracker) addReceivers(peers []zyre.Peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, p := range peers {
@@ -25,8 +25,8 @@ func (l *losses) sendsTo(peers []zyre.Peer) {
 	}
 }
 
-// watch counts the losses of node, until stop is called.
-func (l *losses) watch(node *zyre.Node) (stop func()) {
+// watch counts the losses of node until stop is called.
+func (l *lossTracker) watch(node *zyre.Node) (stop func()) {
 	return node.Observe(zyre.Observer{Event: func(ev *zyre.Event) {
 		if ev.Kind != zyre.Exit {
 			return
@@ -41,11 +41,11 @@ func (l *losses) watch(node *zyre.Node) (stop func()) {
 	}})
 }
 
-func (l *losses) err() error {
+func (l *lossTracker) err() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.count == 0 {
 		return nil
 	}
-	return fmt.Errorf("%s may be lost, because the receiver has exited; the last one was %s", console.Count(l.count, "message"), l.last)
+	return fmt.Errorf("%s may be lost because the receiver exited; the last such receiver was %s", console.Count(l.count, "message"), l.last)
 }

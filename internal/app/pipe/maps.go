@@ -14,26 +14,26 @@ import (
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
-// The bounds of what one program holds.
+// The limits on the maps of one client.
 const (
 	maxMaps    = 64
-	maxWatches = 64 // of one map
+	maxWatches = 64 // per map
 )
 
-// openMaps are the maps of which the node is a member. It joins one with the first request.
+// openMaps holds the maps that the node has joined. The first request for a map joins it.
 type openMaps struct {
 	mu      sync.Mutex
 	byName  map[string]*openMap
 	watches sync.WaitGroup
 }
 
-// An openMap is used by the tasks of one lane.
+// An openMap needs no lock, because all tasks for one map share a lane.
 type openMap struct {
-	*shared.Map
-	watched map[string]bool // prefixes
+	*shared.Map                 // nil if opening failed; the next request retries
+	watched     map[string]bool // prefixes
 }
 
-// open returns a map. Only one goroutine calls it for a name at a time.
+// open returns a map, and joins it if needed. It must be called from that map's lane.
 func (o *openMaps) open(ctx context.Context, mesh *service.Mesh, name string) (*openMap, error) {
 	o.mu.Lock()
 	m, isOpen := o.byName[name]
@@ -44,7 +44,7 @@ func (o *openMaps) open(ctx context.Context, mesh *service.Mesh, name string) (*
 	}
 	o.mu.Unlock()
 	if m == nil {
-		return nil, errorf(codeFailed, "a program may use %d maps", maxMaps)
+		return nil, errorf(codeFailed, "a program may use at most %d maps", maxMaps)
 	}
 	var err error
 	if m.Map == nil {
@@ -53,7 +53,7 @@ func (o *openMaps) open(ctx context.Context, mesh *service.Mesh, name string) (*
 	return m, err
 }
 
-// Close leaves all maps, which ends their watches. No task may run.
+// Close leaves all maps, which ends their watches. All tasks must have finished.
 func (o *openMaps) Close(ctx context.Context) error {
 	var err error
 	for _, m := range o.byName {
@@ -79,8 +79,8 @@ func (s *session) onMap(name string, work func(context.Context, *openMap) (any, 
 }
 
 type keyParams struct {
-	Map string `json:"map" need:"true"`
-	Key string `json:"key" need:"true"`
+	Map string `json:"map" required:"true"`
+	Key string `json:"key" required:"true"`
 }
 
 // onKey is like onMap, and checks the key.
@@ -103,9 +103,9 @@ func (s *session) mapGet(p keyParams) (task, error) {
 		e, ok := m.Get(p.Key)
 		switch {
 		case ok:
-			return value{bodyOf(e.Value), e.By.String(), console.JSONTime(e.Time)}, nil
-		case m.Members() == 0:
-			return nil, errorf(codeNobody, "this node has no key %q, and no other node with the map is here", p.Key)
+			return value{newBody(e.Value), e.By.String(), console.JSONTime(e.Time)}, nil
+		case m.Members() == 0: // With no replica to ask, "not found" could be wrong.
+			return nil, errorf(codeNoReceiver, "this node has no key %q, and no other member of the map is connected", p.Key)
 		}
 		return nil, nil
 	})
@@ -136,7 +136,8 @@ func (s *session) mapSet(p setParams) (task, error) {
 	})
 }
 
-// written is the result of a write. Without other members, the write ends with this node.
+// written is the result of a write. If there are no other members, the write is lost when this node
+// exits.
 type written struct {
 	Members int `json:"members"`
 }
@@ -149,25 +150,25 @@ func (s *session) mapDelete(p keyParams) (task, error) {
 }
 
 type watchParams struct {
-	Map    string `json:"map" need:"true"`
+	Map    string `json:"map" required:"true"`
 	Prefix string `json:"prefix"`
 }
 
-// mapWatch responds first, and then reports the entries. A second watch of a prefix changes nothing.
+// mapWatch responds first, and then sends the current entries. Watching a prefix again has no effect.
 func (s *session) mapWatch(p watchParams) (task, error) {
 	var begin func()
 	t, err := s.onMap(p.Map, func(ctx context.Context, m *openMap) (any, error) {
 		if m.watched[p.Prefix] {
-			return done{}, nil
+			return emptyResult{}, nil
 		}
 		if len(m.watched) == maxWatches {
-			return nil, errorf(codeFailed, "a program may watch %d prefixes of a map: watch a shorter one", maxWatches)
+			return nil, errorf(codeFailed, "a program may watch at most %d prefixes of a map: watch a shorter prefix", maxWatches)
 		}
 		m.watched[p.Prefix] = true
 		begin = func() { s.watch(ctx, m, p) }
-		return done{}, nil
+		return emptyResult{}, nil
 	})
-	t.then = func() {
+	t.afterResponse = func() {
 		if begin != nil {
 			begin()
 		}
@@ -175,15 +176,15 @@ func (s *session) mapWatch(p watchParams) (task, error) {
 	return t, err
 }
 
-// watch returns when it has reported the entries, and reports their changes in the background. A
-// program that reads slowly gets the newest value of each key.
+// watch sends the current entries before it returns, so that later requests in the lane come after
+// them. It then sends changes in the background. A slow client gets only the newest value of each key.
 func (s *session) watch(ctx context.Context, m *openMap, p watchParams) {
 	ready := make(chan struct{})
 	isReady := sync.OnceFunc(func() { close(ready) })
 	s.maps.watches.Go(func() {
 		defer isReady()
 		for c, err := range m.Watch(ctx, p.Prefix) {
-			if err != nil || s.out.notify(ctx, lineOf(nil, "change", changeOf(p.Map, c))) != nil {
+			if err != nil || s.out.notify(ctx, encodeRequest(nil, "change", newChange(p.Map, c))) != nil {
 				return
 			}
 			if c.Ready {
@@ -194,7 +195,8 @@ func (s *session) watch(ctx context.Context, m *openMap, p watchParams) {
 	<-ready
 }
 
-// A change has the name of its map, and the fields of "zyre map watch --json".
+// A change is the payload of a "change" notification: the map's name and the fields of "zyre map watch
+// --json".
 type change struct {
 	Type    string     `json:"type"`
 	Map     string     `json:"map"`
@@ -205,7 +207,7 @@ type change struct {
 	Time    *time.Time `json:"time,omitempty"`
 }
 
-func changeOf(name string, c shared.Change) change {
+func newChange(name string, c shared.Change) change {
 	switch {
 	case c.Ready:
 		return change{Type: "READY", Map: name}

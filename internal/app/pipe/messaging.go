@@ -14,16 +14,17 @@ import (
 )
 
 const (
-	// defaultWait is how long a call waits for its service. For as long after the start, other
-	// requests wait for their peers, which may not have been found yet.
+	// defaultWait is how long a call waits for its service. Other requests wait for their peers only
+	// during the first defaultWait of the session, while discovery may be incomplete.
 	defaultWait = 3 * time.Second
 	// meshLane keeps joins, leaves and messages in order.
 	meshLane = "mesh"
 )
 
-// await waits until isHere returns true. The first success also waits for the other peers that
-// were there at the start: they may be receivers too.
-func (s *session) await(ctx context.Context, wait *seconds, isHere func() bool) error {
+// awaitPeers waits until isFound returns true or the wait expires, which is not an error. The first
+// time it succeeds, it also lets initial discovery finish, so that an early shout reaches every member
+// and not only the first one discovered.
+func (s *session) awaitPeers(ctx context.Context, wait *seconds, isFound func() bool) error {
 	limit := defaultWait - time.Since(s.began)
 	if wait != nil {
 		limit = time.Duration(*wait)
@@ -31,7 +32,7 @@ func (s *session) await(ctx context.Context, wait *seconds, isHere func() bool) 
 	if limit <= 0 {
 		return nil
 	}
-	if err := lookup.AwaitFirst(ctx, s.node, limit, isHere); err != nil || !isHere() {
+	if err := lookup.AwaitFirst(ctx, s.node, limit, isFound); err != nil || !isFound() {
 		return errors.Join(err, ctx.Err())
 	}
 	s.settled.Do(func() {
@@ -51,7 +52,7 @@ func (s *session) peers(p peersParams) (task, error) {
 		find = func() []zyre.Peer { return s.node.PeersByGroup(p.Group) }
 	}
 	return task{lane: "peers", run: func(ctx context.Context) (any, error) {
-		err := s.await(ctx, nil, func() bool { return len(find()) > 0 })
+		err := s.awaitPeers(ctx, nil, func() bool { return len(find()) > 0 })
 		peers := []console.JSONPeer{}
 		for _, peer := range find() {
 			peers = append(peers, console.JSONPeerOf(peer, console.PeerProof(s.node, peer)))
@@ -61,7 +62,7 @@ func (s *session) peers(p peersParams) (task, error) {
 }
 
 type groupParams struct {
-	Group string `json:"group" need:"true"`
+	Group string `json:"group" required:"true"`
 }
 
 func (s *session) join(p groupParams) (task, error) { return onGroup(p.Group, s.node.Join) }
@@ -70,39 +71,39 @@ func (s *session) leave(p groupParams) (task, error) { return onGroup(p.Group, s
 
 func onGroup(group string, change func(string) error) (task, error) {
 	if strings.HasPrefix(group, naming.ServiceGroup) {
-		return task{}, errorf(codeParams, "groups that begin with %s belong to services and maps: choose another name", naming.ServiceGroup)
+		return task{}, errorf(codeParams, "groups that begin with %s are reserved for services and maps: choose another name", naming.ServiceGroup)
 	}
-	return task{lane: meshLane, run: func(context.Context) (any, error) { return done{}, change(group) }}, nil
+	return task{lane: meshLane, run: func(context.Context) (any, error) { return emptyResult{}, change(group) }}, nil
 }
 
 type whisperParams struct {
-	Peer string `json:"peer" need:"true"`
+	Peer string `json:"peer" required:"true"`
 	body
 	Wait *seconds `json:"wait"`
 }
 
 func (s *session) whisper(p whisperParams) (task, error) {
 	content, err := p.bytes()
-	isHere := func() bool {
+	isFound := func() bool {
 		_, err := lookup.FindReaders(s.node, p.Peer)
-		return !errors.Is(err, lookup.ErrNoPeer) // There is one, or there are too many.
+		return !errors.Is(err, lookup.ErrNoPeer) // An ambiguous name also ends the wait.
 	}
 	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
-		if err := s.await(ctx, p.Wait, isHere); err != nil {
+		if err := s.awaitPeers(ctx, p.Wait, isFound); err != nil {
 			return nil, err
 		}
 		peers, err := lookup.FindReaders(s.node, p.Peer)
 		s.hasSent.Store(true)
-		s.losses.sendsTo(peers)
+		s.losses.addReceivers(peers)
 		for _, peer := range peers {
 			err = errors.Join(err, lookup.WhisperTo(ctx, s.node, peer, content))
 		}
-		return done{}, err
+		return emptyResult{}, err
 	}}, err
 }
 
 type shoutParams struct {
-	Group string `json:"group" need:"true"`
+	Group string `json:"group" required:"true"`
 	body
 	Latest string   `json:"latest"`
 	Wait   *seconds `json:"wait"`
@@ -113,14 +114,14 @@ func (s *session) shout(p shoutParams) (task, error) {
 		return task{}, errorf(codeParams, "%s", console.Message(err))
 	}
 	content, err := p.bytes()
-	isHere := func() bool { return len(s.node.PeersByGroup(p.Group)) > 0 }
+	isFound := func() bool { return len(s.node.PeersByGroup(p.Group)) > 0 }
 	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
-		if err := s.await(ctx, p.Wait, isHere); err != nil {
+		if err := s.awaitPeers(ctx, p.Wait, isFound); err != nil {
 			return nil, err
 		}
 		s.hasSent.Store(true)
 		members := s.node.PeersByGroup(p.Group)
-		s.losses.sendsTo(members)
+		s.losses.addReceivers(members)
 		result := map[string]int{"members": len(members)}
 		if p.Latest != "" {
 			return result, s.node.ShoutLatest(p.Group, p.Latest, content)

@@ -14,45 +14,47 @@ import (
 )
 
 const (
-	// maxQueued is the size of the lines that may wait for the program, and again of the responses
-	// among them. One more line, of any size, is accepted below it.
+	// maxQueued limits the queued output, and separately the queued responses. Below the limit, one
+	// more line of any size is accepted.
 	maxQueued = 8 << 20
-	// stallTime is how long a program may take no byte before it counts as not reading.
-	stallTime = 2 * time.Second
-	// minPace is what a program must take in each stallTime, for events to wait for it. While they
-	// wait, the node reads nothing, so a slower program would cut it off from its peers.
-	minPace = 128 << 10
-	// lastPatience is how long the last responses wait for a program that takes no byte.
-	lastPatience = 30 * time.Second
-	// writeSize bounds one write. It is the unit in which a pipe makes room, so that a slow
-	// program is seen to read. A pipe takes that much whole or not at all.
+	// stallTimeout is how long the client may read nothing before it counts as stalled.
+	stallTimeout = 2 * time.Second
+	// minProgressBytes is how much the client must read per stallTimeout for events to wait instead of
+	// being dropped. The node reads nothing from its peers while an event waits, so waiting for a
+	// slower client would disconnect it.
+	minProgressBytes = 128 << 10
+	// finalFlushTimeout is the idle timeout for writing the last responses.
+	finalFlushTimeout = 30 * time.Second
+	// writeSize limits one write. An OS pipe frees space in units of this size, so progress is visible
+	// even with a slow client, and it accepts a write of this size atomically.
 	writeSize = 4 << 10
 )
 
-var errNotReading = errors.New("the program does not read")
+var errStalled = errors.New("the client is not reading")
 
-// An output writes lines to the program. It has a goroutine of its own, so that nothing else
-// blocks in a write.
+// An output is the queue of lines for the client. A separate goroutine writes them, so that no other
+// goroutine ever blocks in a write. The methods differ in what they do when the queue is full: respond
+// and notify wait, offer fails if the client has stalled, and sendEvent drops the line.
 type output struct {
 	w      io.Writer
 	failed chan struct{} // closed after a write has failed
 
-	mu      sync.Mutex
-	queue   []byte        // whole lines, of which the first may be written in part
-	written int64         // bytes that have left the queue
-	moved   time.Time     // when the program last took bytes, or when the queue stopped being empty
-	paced   time.Time     // the same for minPace bytes
-	changed chan struct{} // closed and replaced when there may be room
-	writing bool          // the goroutine runs
-	dropped int           // events since the last DROPPED
-	isLast  bool          // no more requests come, so their responses need not wait for room
-	err     error         // of the failed write
+	mu           sync.Mutex
+	queue        []byte        // whole lines; the first may be partly written
+	written      int64         // bytes that have left the queue
+	lastWrite    time.Time     // when a write last completed, or the queue became nonempty
+	lastProgress time.Time     // like lastWrite, but updated only once per minProgressBytes
+	changed      chan struct{} // closed and replaced to wake the waiters
+	writing      bool          // writeLoop is running
+	dropped      int           // events dropped since the last DROPPED event
+	inputEnded   bool          // no more requests can arrive, so responses need no backpressure
+	err          error         // of the failed write
 
-	responses []span // in the queue
-	owed      int    // their size
+	responses     []span // the responses in the queue
+	responseBytes int    // their total size
 }
 
-// A span is the place of a line among all bytes of the output.
+// A span locates a line in the output stream.
 type span struct {
 	end  int64
 	size int
@@ -62,50 +64,52 @@ func newOutput(w io.Writer) *output {
 	return &output{w: w, failed: make(chan struct{}), changed: make(chan struct{})}
 }
 
-// respond queues a response. It waits for room, and so stops further requests. Other lines take
-// none of that room: a program may read them only after it has written its request.
+// respond queues a response. It waits while too many responses are queued, which eventually stops the
+// session from reading requests. Other lines do not count toward that limit, because a single-threaded
+// client may be unable to read them until its request has been accepted.
 func (o *output) respond(ctx context.Context, line []byte) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	_ = o.await(ctx, nil, 0, func() bool { return o.owed < maxQueued || o.isLast }) // Even at the end, the line is owed.
+	_ = o.await(ctx, nil, 0, func() bool { return o.responseBytes < maxQueued || o.inputEnded }) // Queue the response even if ctx is canceled.
 	if o.err == nil {
 		o.add(line)
 		o.responses = append(o.responses, span{o.written + int64(len(o.queue)), len(line)})
-		o.owed += len(line)
+		o.responseBytes += len(line)
 	}
 }
 
-// notify queues a notification that must not be dropped. It waits for room, and after the end of
-// the input only while the program reads.
+// notify queues a notification that must not be dropped. It waits for space indefinitely while the
+// input is open, and afterwards only while the client keeps reading.
 func (o *output) notify(ctx context.Context, line []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	_ = o.await(ctx, nil, 0, func() bool { return o.hasRoom() || o.isLast }) // The next wait has the same error.
-	return o.addIfRead(ctx, line)
+	_ = o.await(ctx, nil, 0, func() bool { return o.hasSpace() || o.inputEnded }) // The wait below returns the same error.
+	return o.addUnlessStalled(ctx, line)
 }
 
-// offer queues a line, and waits for room only while the program reads.
+// offer queues a line. If the queue is full, it waits only while the client keeps reading.
 func (o *output) offer(ctx context.Context, line []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.addIfRead(ctx, line)
+	return o.addUnlessStalled(ctx, line)
 }
 
-// addIfRead is like offer, but the caller must hold mu.
-func (o *output) addIfRead(ctx context.Context, line []byte) error {
-	err := o.await(ctx, &o.moved, stallTime, o.hasRoom)
+// addUnlessStalled is like offer, but the caller must hold mu.
+func (o *output) addUnlessStalled(ctx context.Context, line []byte) error {
+	err := o.await(ctx, &o.lastWrite, stallTimeout, o.hasSpace)
 	if err == nil {
 		o.add(line)
 	}
 	return err
 }
 
-// event queues a line, or counts it if the program does not keep up. A gap lasts until half of the
-// queue is free. event reports whether the line is the first of a gap.
-func (o *output) event(ctx context.Context, line []byte) (beginsGap bool) {
+// sendEvent queues an event, or drops and counts it if the client is too slow. Dropping continues
+// until the queue is half empty, so the client sees a few large gaps instead of many small ones.
+// sendEvent reports whether this event starts a gap.
+func (o *output) sendEvent(ctx context.Context, line []byte) (beginsGap bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.dropped == 0 && o.await(ctx, &o.paced, stallTime, o.hasRoom) == nil {
+	if o.dropped == 0 && o.await(ctx, &o.lastProgress, stallTimeout, o.hasSpace) == nil {
 		o.add(line)
 		return false
 	}
@@ -113,44 +117,45 @@ func (o *output) event(ctx context.Context, line []byte) (beginsGap bool) {
 	return o.dropped == 1 && ctx.Err() == nil && o.err == nil
 }
 
-// expectLast tells o that the input has ended.
-func (o *output) expectLast() {
+// markInputEnded releases the goroutines that are waiting in respond and notify.
+func (o *output) markInputEnded() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.isLast = true
+	o.inputEnded = true
 	o.wake()
 }
 
-// close waits until the program has taken the rest, or does not read. It returns the error of
-// the command, which is why unless responses were lost as well.
-func (o *output) close(ctx context.Context, why error, notes *console.Printer) error {
+// close waits until the queue is empty or the client has stalled. It returns serveErr, joined with
+// another error if a write failed or responses remain unread. Unread events only cause a warning.
+func (o *output) close(ctx context.Context, serveErr error, stderr *console.Printer) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	_ = o.await(ctx, &o.moved, lastPatience, func() bool { return o.owed == 0 }) // The rest is examined below.
-	_ = o.await(context.Background(), &o.moved, stallTime, func() bool { return len(o.queue) == 0 })
+	_ = o.await(ctx, &o.lastWrite, finalFlushTimeout, func() bool { return o.responseBytes == 0 }) // The switch below examines the outcome.
+	_ = o.await(context.Background(), &o.lastWrite, stallTimeout, func() bool { return len(o.queue) == 0 })
 	switch {
-	case errors.Is(o.err, syscall.EPIPE): // The program has ended.
+	case errors.Is(o.err, syscall.EPIPE): // The client has exited, which is a normal way to end.
 	case o.err != nil:
-		return errors.Join(why, fmt.Errorf("standard output: %w", o.err))
-	case o.owed > 0 && ctx.Err() == nil:
-		return errors.Join(why, errors.New("the program has not read its last responses"))
+		return errors.Join(serveErr, fmt.Errorf("standard output: %w", o.err))
+	case o.responseBytes > 0 && ctx.Err() == nil:
+		return errors.Join(serveErr, errors.New("the client did not read its last responses"))
 	case len(o.queue) > 0:
-		note(notes, "the program has not read its last events")
+		warn(stderr, "the client did not read its last events")
 	}
-	return why
+	return serveErr
 }
 
-func (o *output) hasRoom() bool { return len(o.queue) < maxQueued }
+func (o *output) hasSpace() bool { return len(o.queue) < maxQueued }
 
-// await waits until isDone returns true. Unless progress is nil, it gives up when that time is
-// older than patience. The caller must hold mu, which await releases meanwhile.
-func (o *output) await(ctx context.Context, progress *time.Time, patience time.Duration, isDone func() bool) error {
+// await waits until isDone returns true, a write fails, or ctx is canceled. If progress is not nil, it
+// returns errStalled once that time is older than timeout. The caller must hold mu, which await
+// releases while it waits.
+func (o *output) await(ctx context.Context, progress *time.Time, timeout time.Duration, isDone func() bool) error {
 	for o.err == nil && !isDone() {
 		var stalled <-chan time.Time
 		if progress != nil {
-			left := patience - time.Since(*progress)
+			left := timeout - time.Since(*progress)
 			if left <= 0 {
-				return errNotReading
+				return errStalled
 			}
 			stalled = time.After(left)
 		}
@@ -169,7 +174,7 @@ func (o *output) await(ctx context.Context, progress *time.Time, patience time.D
 	return o.err
 }
 
-// add appends a line, and starts the goroutine. The caller must hold mu.
+// add appends a line and starts writeLoop if needed. The caller must hold mu.
 func (o *output) add(line []byte) {
 	if o.err != nil {
 		return
@@ -177,32 +182,33 @@ func (o *output) add(line []byte) {
 	o.queue = append(o.queue, line...)
 	if !o.writing {
 		o.writing = true
-		o.moved = time.Now()
-		o.paced = o.moved
-		go o.write()
+		o.lastWrite = time.Now()
+		o.lastProgress = o.lastWrite
+		go o.writeLoop()
 	}
 }
 
-// write runs until the queue is empty. If the program never reads, it ends with the process.
-func (o *output) write() {
+// writeLoop runs until the queue is empty. If the client never reads, it blocks until the process
+// exits.
+func (o *output) writeLoop() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for len(o.queue) > 0 && o.err == nil {
 		part := o.queue[:min(len(o.queue), writeSize)]
 		if end := bytes.LastIndexByte(part, '\n'); end >= 0 {
-			part = part[:end+1] // If we give up, the program is left with whole lines.
+			part = part[:end+1] // If the process exits now, the client has received only whole lines.
 		}
 		o.mu.Unlock()
 		_, err := o.w.Write(part)
 		o.mu.Lock()
-		o.took(len(part), err)
+		o.afterWrite(len(part), err)
 	}
 	o.queue = nil
 	o.writing = false
 }
 
-// took notes the result of a write. The caller must hold mu.
-func (o *output) took(n int, err error) {
+// afterWrite records the result of a write. The caller must hold mu.
+func (o *output) afterWrite(n int, err error) {
 	defer o.wake()
 	if err != nil {
 		o.err = err
@@ -210,17 +216,17 @@ func (o *output) took(n int, err error) {
 		return
 	}
 	o.queue = o.queue[n:]
-	o.moved = time.Now()
-	if o.written/minPace != (o.written+int64(n))/minPace {
-		o.paced = o.moved
+	o.lastWrite = time.Now()
+	if crossesMark := o.written%minProgressBytes+int64(n) >= minProgressBytes; crossesMark {
+		o.lastProgress = o.lastWrite
 	}
 	o.written += int64(n)
 	for len(o.responses) > 0 && o.responses[0].end <= o.written {
-		o.owed -= o.responses[0].size
+		o.responseBytes -= o.responses[0].size
 		o.responses = o.responses[1:]
 	}
 	if o.dropped > 0 && len(o.queue) <= maxQueued/2 {
-		o.add(lineOf(nil, "event", gap{Type: "DROPPED", Count: o.dropped}))
+		o.add(encodeRequest(nil, "event", droppedEvent{Type: "DROPPED", Count: o.dropped}))
 		o.dropped = 0
 	}
 }
@@ -230,14 +236,14 @@ func (o *output) wake() {
 	o.changed = make(chan struct{})
 }
 
-// A gap is the event that stands in the place of dropped ones.
-type gap struct {
+// A droppedEvent tells the client how many events it missed at this point.
+type droppedEvent struct {
 	Type  string `json:"type"`
 	Count int    `json:"count"`
 }
 
-// note writes a line to standard error.
-func note(notes *console.Printer, format string, args ...any) {
-	notes.Linef("zyre: %s", console.Escape(fmt.Sprintf(format, args...)))
-	_ = notes.Flush() // There is no other place to say it.
+// warn writes a line to standard error.
+func warn(stderr *console.Printer, format string, args ...any) {
+	stderr.Linef("zyre: %s", console.Escape(fmt.Sprintf(format, args...)))
+	_ = stderr.Flush() // There is nowhere else to report the error.
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // flood whispers count messages of 64 KiB to bob.
-func flood(t *testing.T, ann *program, count int) {
+func flood(t *testing.T, ann *client, count int) {
 	bob, err := ann.node.WaitPeer(t.Context(), "bob")
 	for i := 0; i < count && err == nil; i++ {
 		err = ann.node.Whisper(t.Context(), bob.ID, []byte(strings.Repeat("x", 64<<10)))
@@ -20,7 +20,7 @@ func flood(t *testing.T, ann *program, count int) {
 }
 
 func TestAProgramThatDoesNotRead(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		const count = 300
 		bob.send(`"method":"serve","params":{"service":"s"}`)
 		flood(t, ann, count)
@@ -34,7 +34,7 @@ func TestAProgramThatDoesNotRead(t *testing.T) {
 		ann.ask("call", `"service":"s","timeout":1`, `"code":-32002`)
 		bob.send(`"method":"whisper","params":{"peer":"ann","text":"alive"}`)
 		ann.want("alive")
-		if r := <-bob.records; !strings.Contains(r.Text, "does not keep up") {
+		if r := <-bob.records; !strings.Contains(r.Text, "too slow") {
 			t.Errorf("the log has %q", r.Text)
 		}
 
@@ -47,25 +47,25 @@ func TestAProgramThatDoesNotRead(t *testing.T) {
 }
 
 func TestAProgramThatKeepsUpMissesNothing(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		const count = 200
 		flood(t, ann, count)
 		for range count {
 			bob.want(`"WHISPER"`)
-			time.Sleep(stallTime / 20)
+			time.Sleep(stallTimeout / 20)
 		}
 	})
 }
 
 func TestTheEndDoesNotWaitForAProgramForever(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		ann.send(`"id":1,"method":"peers"`)
 		ann.in.Close()
-		if err := <-ann.ended; err == nil || !strings.Contains(err.Error(), "has not read its last responses") {
+		if err := <-ann.ended; err == nil || !strings.Contains(err.Error(), "did not read its last responses") {
 			t.Errorf("got %v", err)
 		}
 		bob.out.Close()
-		if err := <-bob.ended; !errors.Is(err, errOrphan) {
+		if err := <-bob.ended; !errors.Is(err, errOutputBroken) {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -73,7 +73,7 @@ func TestTheEndDoesNotWaitForAProgramForever(t *testing.T) {
 
 // If events waited for such a program, its peers would give up on the node.
 func TestAVerySlowProgramDoesNotCutOffItsNode(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		flood(t, ann, 200)
 		for range 30 {
 			bob.want(`"WHISPER"`)
@@ -88,7 +88,7 @@ func TestAVerySlowProgramDoesNotCutOffItsNode(t *testing.T) {
 
 // A program with one lock for its writes reads nothing while one of them waits.
 func TestRequestsAreTakenWhileEventsWait(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		flood(t, ann, 200)
 		time.Sleep(time.Minute)
 		for i := range 2 * maxPending {
@@ -99,7 +99,7 @@ func TestRequestsAreTakenWhileEventsWait(t *testing.T) {
 }
 
 func TestLostMessagesFailTheCommand(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		ann.ask("whisper", `"peer":"bob"`, `"result":{}`)
 		bob.host.PowerOff()
 		ann.ask("whisper", `"peer":"bob"`, `"result":{}`)

@@ -13,25 +13,25 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// maxSeconds bounds the times of requests: ten years.
+// maxSeconds limits the durations in requests to ten years, well within the range of time.Duration.
 const maxSeconds = 10 * 365 * 24 * 60 * 60
 
-// A body is the content of a message, a call or an entry.
+// A body is the content of a message, a call or a map entry. At most one field is set.
 type body struct {
 	Text   *string `json:"text,omitempty"`
 	Body64 *string `json:"body64,omitempty"`
 }
 
-// bodyOf chooses text, unless the content has zeros or similar bytes, which would take six times
-// their size.
-func bodyOf(content []byte) body {
+// newBody uses text if possible, and base64 for invalid UTF-8 or for control characters, which JSON
+// would expand sixfold.
+func newBody(content []byte) body {
 	if console.IsText(content) {
 		return body{Text: new(string(content))}
 	}
 	return body{Body64: new(base64.StdEncoding.EncodeToString(content))}
 }
 
-// bytes returns the content, which is empty if there is neither field.
+// bytes returns the content, which is empty if neither field is set.
 func (b body) bytes() ([]byte, error) {
 	switch {
 	case b.Text != nil && b.Body64 != nil:
@@ -48,31 +48,31 @@ func (b body) bytes() ([]byte, error) {
 	return content, nil
 }
 
-// seconds is a time that a request has as a number.
+// seconds is a duration that is encoded as a JSON number of seconds.
 type seconds time.Duration
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (s *seconds) UnmarshalJSON(text []byte) error {
 	var n float64
 	if err := json.Unmarshal(text, &n); err != nil || n < 0 || n > maxSeconds {
-		return fmt.Errorf("%.40s is not a time: want a number of seconds, from 0 to ten years", text)
+		return fmt.Errorf("%.40s is not a duration: want a number of seconds, from 0 to ten years", text)
 	}
 	*s = seconds(n * float64(time.Second))
 	return nil
 }
 
-// decode fills the struct that params points to. It refuses fields that the struct lacks, since they
-// are likely to be misspelled, and empty strings in fields with the tag need.
+// decode fills the struct that params points to. It rejects unknown fields, which are probably
+// misspelled, and requires a nonzero value in fields that have the tag "required".
 func decode(text json.RawMessage, params any) error {
 	value := reflect.ValueOf(params).Elem()
 	var names []string
-	var needed []reflect.StructField
+	var required []reflect.StructField
 	for _, field := range reflect.VisibleFields(value.Type()) {
 		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
 			names = append(names, name)
 		}
-		if field.Tag.Get("need") != "" {
-			needed = append(needed, field)
+		if field.Tag.Get("required") != "" {
+			required = append(required, field)
 		}
 	}
 	known := "the fields are " + strings.Join(names, ", ")
@@ -81,10 +81,10 @@ func decode(text json.RawMessage, params any) error {
 		decoder.DisallowUnknownFields()
 		decoder.UseNumber()
 		if err := decoder.Decode(params); err != nil {
-			return errorf(codeParams, "%s; %s", explain(err), known)
+			return errorf(codeParams, "%s; %s", describeJSONError(err), known)
 		}
 	}
-	for _, field := range needed {
+	for _, field := range required {
 		if value.FieldByIndex(field.Index).IsZero() {
 			return errorf(codeParams, "%s is missing; %s", field.Tag.Get("json"), known)
 		}
@@ -92,14 +92,14 @@ func decode(text json.RawMessage, params any) error {
 	return nil
 }
 
-// explain returns the text of an error of package json without the names of Go.
-func explain(err error) string {
-	wrong, ok := errors.AsType[*json.UnmarshalTypeError](err)
+// describeJSONError rewords an error from encoding/json without Go type names.
+func describeJSONError(err error) string {
+	typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err)
 	if !ok {
 		return fmt.Sprintf("%.200s", strings.TrimPrefix(err.Error(), "json: "))
 	}
 	want := "an object"
-	switch wrong.Type.Kind() {
+	switch typeErr.Type.Kind() {
 	case reflect.String:
 		want = "a string"
 	case reflect.Bool:
@@ -107,9 +107,9 @@ func explain(err error) string {
 	case reflect.Int:
 		want = "a whole number"
 	}
-	text := fmt.Sprintf("want %s, got %.40s", want, wrong.Value)
-	if wrong.Field == "" {
+	text := fmt.Sprintf("want %s, got %.40s", want, typeErr.Value)
+	if typeErr.Field == "" {
 		return text
 	}
-	return wrong.Field[strings.LastIndex(wrong.Field, ".")+1:] + ": " + text
+	return typeErr.Field[strings.LastIndex(typeErr.Field, ".")+1:] + ": " + text
 }

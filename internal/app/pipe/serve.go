@@ -13,41 +13,43 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// The bounds of what one program serves.
+// The limits on what one client serves.
 const (
 	maxServed   = 256  // names
-	maxParallel = 1024 // calls to one name
+	maxParallel = 1024 // concurrent calls to one name
 )
 
-// serveLane has the requests that add services.
+// serveLane serializes the requests that register services.
 const serveLane = "serve"
 
-// errEnded tells a caller that its call may have run.
-var errEnded = service.Fail(502, "the program has ended before it has answered")
+// errClientExited fails a call that the client received but never answered. Code 502 tells the caller
+// that the call may have run.
+var errClientExited = service.Fail(502, "the program exited before it answered")
 
-// A server has the services of a program, and the calls that wait for its answer.
+// A server tracks the client's services, and the incoming calls that are waiting for its response.
 type server struct {
-	ended chan struct{} // closed when no more answers can come
+	ended chan struct{} // closed when the input has ended, so no more responses can arrive
 
 	mu      sync.Mutex
-	used    bool // the program has asked to serve
+	serving bool // the client has sent a valid "serve" request
 	names   map[string]bool
 	waiting map[uint64]chan reply // by the ID of our request
 	lastID  uint64
 }
 
-// A reply is what the program has answered.
+// A reply is the client's response to an incoming call.
 type reply struct {
 	content []byte
 	err     error
 }
 
 type serveParams struct {
-	Service  string `json:"service" need:"true"`
+	Service  string `json:"service" required:"true"`
 	Parallel int    `json:"parallel"`
 }
 
-// serve offers a service. Its first call may overtake the response.
+// serve registers a service. The client may receive the first call before the response to this
+// request.
 func (s *session) serve(p serveParams) (task, error) {
 	if err := cmp.Or(service.CheckName(p.Service), lookup.CheckOwnService(s.node, p.Service)); err != nil {
 		return task{}, errorf(codeParams, "%s", console.Message(err))
@@ -59,16 +61,16 @@ func (s *session) serve(p serveParams) (task, error) {
 	if p.Parallel > 0 {
 		options = append(options, service.Parallel(p.Parallel))
 	}
-	s.served.use()
+	s.served.markServing()
 	return task{lane: serveLane, run: func(context.Context) (any, error) {
-		return done{}, s.served.add(p.Service, func() error {
-			_, err := s.mesh.Serve(p.Service, s.ask, options...) // It ends with the mesh.
+		return emptyResult{}, s.served.add(p.Service, func() error {
+			_, err := s.mesh.Serve(p.Service, s.forwardCall, options...) // Closing the mesh closes the service.
 			return err
 		})
 	}}, nil
 }
 
-// A request is a call as the program gets it.
+// A request holds the parameters of an incoming call, as the client receives them.
 type request struct {
 	Service string `json:"service"`
 	body
@@ -77,73 +79,73 @@ type request struct {
 	console.Proof
 }
 
-// ask passes a call to the program, and waits for its answer.
-func (s *session) ask(ctx context.Context, r *service.Request) ([]byte, error) {
-	id, answer, forget := s.served.expect()
+// forwardCall sends an incoming call to the client, and waits for its response.
+func (s *session) forwardCall(ctx context.Context, r *service.Request) ([]byte, error) {
+	id, replies, forget := s.served.addPending()
 	defer forget()
-	line := lineOf(id, "call", request{
-		Service: r.Name, body: bodyOf(r.Body),
+	line := encodeRequest(id, "call", request{
+		Service: r.Name, body: newBody(r.Body),
 		Peer: r.Caller.String(), Name: lookup.CallerName(s.node, r.Caller, r.CallerKey), Proof: console.ProofOf(s.node, r.CallerKey),
 	})
 	if s.served.hasEnded() && r.Caller == s.node.ID() {
-		return nil, errEnded // The call would wait for this node, and the node's end for the call.
+		return nil, errClientExited // ErrBusy would make the call retry, and the session's shutdown waits for it.
 	}
 	if s.served.hasEnded() || s.out.offer(ctx, line) != nil {
-		return nil, service.ErrBusy // The program has not seen the call, so another node may take it.
+		return nil, service.ErrBusy // The client has not seen the call, so another instance can take it.
 	}
 	select {
-	case a := <-answer:
+	case a := <-replies:
 		return a.content, a.err
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	case <-s.served.ended:
 	}
 	select {
-	case a := <-answer: // It was in one of the last lines.
+	case a := <-replies: // A response in the last lines of the input takes precedence.
 		return a.content, a.err
 	default:
-		return nil, errEnded
+		return nil, errClientExited
 	}
 }
 
-func (v *server) use() {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	v.used = true
+func (srv *server) markServing() {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	srv.serving = true
 }
 
-func (v *server) isUsed() bool {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	return v.used
+func (srv *server) isServing() bool {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	return srv.serving
 }
 
-// add starts a service, unless the program has it already. Only one goroutine calls it at a time.
-func (v *server) add(name string, start func() error) error {
-	v.mu.Lock()
-	isKnown := v.names[name]
-	count := len(v.names)
-	v.mu.Unlock()
+// add starts a service unless it is already registered. serveLane ensures that calls do not overlap.
+func (srv *server) add(name string, start func() error) error {
+	srv.mu.Lock()
+	isKnown := srv.names[name]
+	count := len(srv.names)
+	srv.mu.Unlock()
 	if isKnown {
 		return nil
 	}
 	if count == maxServed {
-		return errorf(codeFailed, "a program may serve %d names", maxServed)
+		return errorf(codeFailed, "a program may serve at most %d names", maxServed)
 	}
 	if err := start(); err != nil {
 		return err
 	}
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	v.names[name] = true
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	srv.names[name] = true
 	return nil
 }
 
-// offers reports whether the program serves a name, or an endpoint of it.
-func (v *server) offers(name string) bool {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	for served := range v.names {
+// offers reports whether the client serves a name, or an endpoint of it.
+func (srv *server) offers(name string) bool {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	for served := range srv.names {
 		if served == name || strings.HasPrefix(served, name+".") {
 			return true
 		}
@@ -151,66 +153,68 @@ func (v *server) offers(name string) bool {
 	return false
 }
 
-// expect returns the ID for a request to the program, and where its answer will come.
-func (v *server) expect() (id json.RawMessage, answer <-chan reply, forget func()) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	v.lastID++
-	key := v.lastID
+// addPending allocates the ID for a request to the client, and the channel for its response.
+func (srv *server) addPending() (id json.RawMessage, replies <-chan reply, forget func()) {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	srv.lastID++
+	key := srv.lastID
 	answers := make(chan reply, 1)
-	v.waiting[key] = answers
+	srv.waiting[key] = answers
 	return strconv.AppendUint(nil, key, 10), answers, func() {
-		v.mu.Lock()
-		defer v.mu.Unlock()
-		delete(v.waiting, key)
+		srv.mu.Lock()
+		defer srv.mu.Unlock()
+		delete(srv.waiting, key)
 	}
 }
 
-// answer passes a response of the program to its call, if that still waits. bad says what is
-// wrong with the line. The error says what is wrong with the response; the call then fails.
-func (v *server) answer(m *message, bad error) error {
+// deliver passes the client's response to the call that is waiting for it. A response to a call that
+// was canceled is ignored. invalid is the error from parsing the line, if any. For a malformed
+// response, deliver fails the call and returns an error for the client.
+func (srv *server) deliver(m *message, invalid error) error {
 	var r reply
 	switch {
-	case bad != nil:
+	case invalid != nil:
 	case m.Error != nil:
-		r.err = failureOf(m.Error)
+		r.err = toFailure(m.Error)
 	default:
 		var result body
-		if bad = decode(m.Result, &result); bad == nil {
-			r.content, bad = result.bytes()
+		if invalid = decode(m.Result, &result); invalid == nil {
+			r.content, invalid = result.bytes()
 		}
 	}
-	if bad != nil {
-		bad = errorf(codeRequest, "the response to %.40s: %v", m.ID, bad)
-		r.err = service.Fail(500, "the program has given an invalid answer")
+	if invalid != nil {
+		invalid = errorf(codeRequest, "the response to %.40s: %v", m.ID, invalid)
+		r.err = service.Fail(500, "the program returned an invalid answer")
 	}
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	id, _ := strconv.ParseUint(string(m.ID), 10, 64) // No request has the ID 0.
-	if bad == nil && (id == 0 || id > v.lastID) {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	id, _ := strconv.ParseUint(string(m.ID), 10, 64) // A parse error gives 0, which is never issued.
+	wasIssued := id != 0 && id <= srv.lastID
+	if invalid == nil && !wasIssued {
 		return errorf(codeRequest, "no call had the id %.40s: answer with the number of the request", cmp.Or(string(m.ID), "null"))
 	}
-	if answers, ok := v.waiting[id]; ok {
-		delete(v.waiting, id)
+	if answers, ok := srv.waiting[id]; ok {
+		delete(srv.waiting, id)
 		answers <- r
 	}
-	return bad
+	return invalid
 }
 
-// failureOf keeps the code of a program if services have it.
-func failureOf(e *rpcError) error {
+// toFailure keeps the client's error code if it is in the range that services use.
+func toFailure(e *rpcError) error {
 	if e.Code < 400 || e.Code > 599 {
 		return service.Fail(500, e.Message)
 	}
 	return service.Fail(e.Code, e.Message)
 }
 
-// end fails the calls that the program has, and sends later ones to other nodes.
-func (v *server) end() { close(v.ended) }
+// end fails the calls that are waiting for the client, and makes later calls go to other instances.
+func (srv *server) end() { close(srv.ended) }
 
-func (v *server) hasEnded() bool {
+func (srv *server) hasEnded() bool {
 	select {
-	case <-v.ended:
+	case <-srv.ended:
 		return true
 	default:
 		return false

@@ -21,40 +21,41 @@ import (
 )
 
 const (
-	// maxLine has room for the largest call, 16 MiB, in base64.
+	// maxLine limits an input line. It is large enough for the largest call, 16 MiB, in base64.
 	maxLine = 32 << 20
-	// maxPending bounds the calls that are under way, and again all other requests. The next two
-	// bound the size of their lines.
+	// maxPending limits the calls in flight, and separately all other requests in flight. maxCallBytes
+	// and maxOtherBytes limit the total size of their lines.
 	maxPending    = 1024
 	maxCallBytes  = 64 << 20
 	maxOtherBytes = 4 << 20
-	// quietEnd is how long the end waits for requests without saying so.
-	quietEnd = 4 * time.Second
-	// orphanTime is how long requests continue after the output has failed. A program that ends
-	// closes both pipes, and its last messages may still wait for their peers.
-	orphanTime = 5 * time.Second
+	// shutdownNoticeDelay is how long the session waits for pending requests before it prints a
+	// notice.
+	shutdownNoticeDelay = 4 * time.Second
+	// brokenOutputGrace is how long requests continue after the output has failed. A client that exits
+	// closes both pipes, but its last messages may still be waiting for their receivers.
+	brokenOutputGrace = 5 * time.Second
 )
 
-var errOrphan = errors.New("stopped, because nobody reads standard output")
+var errOutputBroken = errors.New("stopped because nothing is reading standard output")
 
-// A task is a request whose parameters are checked.
+// A task is a request whose parameters have been validated.
 type task struct {
-	// lane names what the request acts on. The tasks of a lane run in the order of their lines.
-	// Calls have no lane.
+	// lane identifies what the request acts on. The tasks of one lane run in input order. It is empty
+	// for calls, which run concurrently.
 	lane string
 	run  func(ctx context.Context) (result any, err error)
-	// then is called after the response to a success is queued. It may be nil.
-	then func()
+	// afterResponse, if not nil, is called after a successful response has been queued.
+	afterResponse func()
 }
 
-// done is the result of a request that only acts.
-type done struct{}
+// emptyResult is the result of a request that returns no data.
+type emptyResult struct{}
 
-// A method makes a task of the parameters of a request.
+// A method validates the parameters of a request and returns its task. It must not block.
 type method func(*session, json.RawMessage) (task, error)
 
-// methodOf makes a method of a function that takes its parameters as a struct.
-func methodOf[P any](prepare func(*session, P) (task, error)) method {
+// newMethod adapts a function that takes its parameters as a struct.
+func newMethod[P any](prepare func(*session, P) (task, error)) method {
 	return func(s *session, text json.RawMessage) (task, error) {
 		var params P
 		if err := decode(text, &params); err != nil {
@@ -65,79 +66,79 @@ func methodOf[P any](prepare func(*session, P) (task, error)) method {
 }
 
 var methods = map[string]method{
-	"peers":     methodOf((*session).peers),
-	"join":      methodOf((*session).join),
-	"leave":     methodOf((*session).leave),
-	"whisper":   methodOf((*session).whisper),
-	"shout":     methodOf((*session).shout),
-	"call":      methodOf((*session).call),
-	"serve":     methodOf((*session).serve),
-	"map.get":   methodOf((*session).mapGet),
-	"map.set":   methodOf((*session).mapSet),
-	"map.del":   methodOf((*session).mapDelete),
-	"map.watch": methodOf((*session).mapWatch),
-	"log":       methodOf((*session).log),
+	"peers":     newMethod((*session).peers),
+	"join":      newMethod((*session).join),
+	"leave":     newMethod((*session).leave),
+	"whisper":   newMethod((*session).whisper),
+	"shout":     newMethod((*session).shout),
+	"call":      newMethod((*session).call),
+	"serve":     newMethod((*session).serve),
+	"map.get":   newMethod((*session).mapGet),
+	"map.set":   newMethod((*session).mapSet),
+	"map.del":   newMethod((*session).mapDelete),
+	"map.watch": newMethod((*session).mapWatch),
+	"log":       newMethod((*session).log),
 }
 
-// A session serves one program, from the start of its input to the end.
+// A session serves one client, from the start of its input to the end.
 type session struct {
 	node     *zyre.Node
 	mesh     *service.Mesh
 	reporter *zrelog.Reporter
 	out      *output
-	notes    *console.Printer // standard error
+	stderr   *console.Printer // for warnings
 	began    time.Time
 
-	hasSent   atomic.Bool // a message or a change of a map, which the node must deliver before it ends
+	hasSent   atomic.Bool // a message or map write must be delivered before the node closes
 	hasLogged atomic.Bool
-	losses    *losses
-	settled   sync.Once // the peers that were there at the start have entered
+	losses    *lossTracker
+	settled   sync.Once // the wait for initial discovery; see awaitPeers
 
-	calls, others *budget
-	running       chan struct{} // has an element for each call that the mesh has
-	tasks         sync.WaitGroup
-	served        server
-	maps          openMaps
-	lanes         lanes
+	callBudget  *budget
+	otherBudget *budget
+	running     chan struct{} // semaphore for the calls that were passed to the mesh
+	tasks       sync.WaitGroup
+	served      server
+	maps        openMaps
+	lanes       lanes
 }
 
-func newSession(m *service.Mesh, reporter *zrelog.Reporter, out *output, notes *console.Printer) *session {
-	reporter.SetLevel(zrelog.Debug) // The program chooses what it logs.
+func newSession(m *service.Mesh, reporter *zrelog.Reporter, out *output, stderr *console.Printer) *session {
+	reporter.SetLevel(zrelog.Debug) // The client does its own filtering.
 	return &session{
-		node: m.Node(), mesh: m, reporter: reporter, out: out, notes: notes, began: time.Now(),
-		losses:  &losses{receivers: map[zyre.ID]bool{}},
-		calls:   newBudget(maxCallBytes),
-		others:  newBudget(maxOtherBytes),
-		running: make(chan struct{}, maxRunning),
-		served:  server{ended: make(chan struct{}), waiting: map[uint64]chan reply{}, names: map[string]bool{}},
-		maps:    openMaps{byName: map[string]*openMap{}},
-		lanes:   lanes{last: map[string]chan struct{}{}},
+		node: m.Node(), mesh: m, reporter: reporter, out: out, stderr: stderr, began: time.Now(),
+		losses:      &lossTracker{receivers: map[zyre.ID]bool{}},
+		callBudget:  newBudget(maxCallBytes),
+		otherBudget: newBudget(maxOtherBytes),
+		running:     make(chan struct{}, maxRunningCalls),
+		served:      server{ended: make(chan struct{}), waiting: map[uint64]chan reply{}, names: map[string]bool{}},
+		maps:        openMaps{byName: map[string]*openMap{}},
+		lanes:       lanes{last: map[string]chan struct{}{}},
 	}
 }
 
-// run serves the program until its input or ctx ends, or the output fails. events tracks the keys
-// of peers.
-func (s *session) run(ctx context.Context, in io.Reader, events *console.Printer) error {
+// run serves the client until the input ends, ctx is canceled, or the output fails.
+func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	_ = s.out.notify(ctx, lineOf(nil, "event", console.JSONReady(s.node))) // The queue is empty.
+	_ = s.out.notify(ctx, encodeRequest(nil, "event", console.JSONReady(s.node))) // This cannot block or fail: the queue is empty.
 	defer s.losses.watch(s.node)()
 	var background sync.WaitGroup
-	background.Go(func() { s.forward(ctx, events) })
+	background.Go(func() { s.forwardEvents(ctx, keys) })
 	background.Go(func() {
 		select {
 		case <-s.out.failed:
-			if lifecycle.Pause(ctx, orphanTime) == nil {
-				stop(errOrphan)
+			if lifecycle.Pause(ctx, brokenOutputGrace) == nil {
+				stop(errOutputBroken)
 			}
 		case <-ctx.Done():
 		}
 	})
 
 	err := s.read(ctx, in)
-	s.out.expectLast()
+	s.out.markInputEnded()
 	s.served.end()
-	slow := time.AfterFunc(quietEnd, func() { note(s.notes, "the input has ended; waiting for its last requests") })
+	slow := time.AfterFunc(shutdownNoticeDelay, func() { warn(s.stderr, "the input has ended; waiting for its last requests") })
 	s.tasks.Wait()
 	slow.Stop()
 
@@ -146,8 +147,8 @@ func (s *session) run(ctx context.Context, in io.Reader, events *console.Printer
 		s.flushLog(ctx)
 		err = errors.Join(err, s.losses.err())
 	}
-	if errors.Is(context.Cause(ctx), errOrphan) {
-		err = errors.Join(err, errOrphan)
+	if errors.Is(context.Cause(ctx), errOutputBroken) {
+		err = errors.Join(err, errOutputBroken)
 	}
 	stop(nil)
 	background.Wait()
@@ -155,18 +156,18 @@ func (s *session) run(ctx context.Context, in io.Reader, events *console.Printer
 	return err
 }
 
-// forward gives the events of the node to the program, until ctx ends.
-func (s *session) forward(ctx context.Context, keys *console.Printer) {
-	_ = console.Follow(ctx, s.node, keys, func(ev *zyre.Event) error { // Nothing is printed, so nothing fails.
-		line := lineOf(nil, "event", console.JSONEventOf(ev, keys.ProofOf(ev.Peer)))
-		if s.out.event(ctx, line) {
-			s.reporter.Log(zrelog.Warning, "the program of zyre pipe does not keep up: its events are dropped", nil)
+// forwardEvents sends the node's events to the client until ctx is canceled.
+func (s *session) forwardEvents(ctx context.Context, keys *console.Printer) {
+	_ = console.Follow(ctx, s.node, keys, func(ev *zyre.Event) error { // Follow fails only if this callback does.
+		line := encodeRequest(nil, "event", console.JSONEventOf(ev, keys.ProofOf(ev.Peer)))
+		if s.out.sendEvent(ctx, line) {
+			s.reporter.Log(zrelog.Warning, "the client of zyre pipe is too slow: dropping events", nil)
 		}
 		return nil
 	})
 }
 
-// read handles lines until the input or ctx ends.
+// read handles lines until the input ends or ctx is canceled.
 func (s *session) read(ctx context.Context, in io.Reader) error {
 	type input struct {
 		line    []byte
@@ -174,7 +175,7 @@ func (s *session) read(ctx context.Context, in io.Reader) error {
 	}
 	lines := make(chan input)
 	ended := make(chan error, 1)
-	go func() { // It may read until the process ends.
+	go func() { // A blocked read cannot be interrupted, so this goroutine may outlive the session.
 		ended <- console.Lines(in, maxLine, func(line []byte, isWhole bool) bool {
 			select {
 			case lines <- input{slices.Clone(line), isWhole}:
@@ -198,34 +199,34 @@ func (s *session) read(ctx context.Context, in io.Reader) error {
 	}
 }
 
-// handle acts on one line. It waits while too many requests are under way.
+// handle processes one line. It blocks while too many requests are in flight.
 func (s *session) handle(ctx context.Context, line []byte, isWhole bool) {
 	m, err := parse(line, isWhole)
 	switch {
 	case m.isResponse():
-		err = s.served.answer(&m, err)
-		m.ID = null // The ID is one of ours.
+		err = s.served.deliver(&m, err)
+		m.ID = null // The ID is from our sequence, so the client would match an error to the wrong request.
 	case err == nil:
 		err = s.start(ctx, &m, len(line))
 	case m.ID == nil:
-		m.ID = null
+		m.ID = null // An invalid line always gets a response, even if it looks like a notification.
 	}
 	if err != nil {
 		s.reply(ctx, &m, nil, err)
 	}
 }
 
-// start checks a request, and runs it in the background.
+// start validates a request and runs it in the background.
 func (s *session) start(ctx context.Context, m *message, size int) error {
 	prepare, ok := methods[m.Method]
 	if !ok {
-		return errorf(codeMethod, "there is no method %.40q: want %s", m.Method, strings.Join(slices.Sorted(maps.Keys(methods)), ", "))
+		return errorf(codeMethod, "unknown method %.40q: want %s", m.Method, strings.Join(slices.Sorted(maps.Keys(methods)), ", "))
 	}
 	t, err := prepare(s, m.Params)
 	if err != nil {
 		return err
 	}
-	m.Params = nil
+	m.Params = nil // The task has its own copy.
 	release, err := s.reserve(ctx, t, size)
 	if err != nil {
 		return err
@@ -237,34 +238,35 @@ func (s *session) start(ctx context.Context, m *message, size int) error {
 		defer endTurn()
 		result, err := t.run(ctx)
 		s.reply(ctx, m, result, err)
-		if err == nil && t.then != nil {
-			t.then()
+		if err == nil && t.afterResponse != nil {
+			t.afterResponse()
 		}
 	})
 	return nil
 }
 
-// reserve waits for room for a task whose line has that size.
+// reserve acquires budget for a task whose line has the given size.
 func (s *session) reserve(ctx context.Context, t task, size int) (release func(), _ error) {
 	switch {
 	case t.lane != "":
-		return s.others.take(ctx, size)
-	case !s.served.isUsed():
-		return s.calls.take(ctx, size)
+		return s.otherBudget.take(ctx, size)
+	case !s.served.isServing():
+		return s.callBudget.take(ctx, size)
 	}
-	// The calls may depend on answers of this program, which would wait behind this line.
-	if release, ok := s.calls.tryTake(size); ok {
+	// A client that serves calls must not be blocked: the calls in flight may depend on its responses,
+	// which are behind this line in the input. Reject the call instead of deadlocking.
+	if release, ok := s.callBudget.tryTake(size); ok {
 		return release, nil
 	}
-	return nil, errorf(codeBusy, "%d calls, or %d MiB of them, are under way: wait for their responses", maxPending, maxCallBytes>>20)
+	return nil, errorf(codeBusy, "the limit of %d calls or %d MiB in flight is reached: wait for their responses", maxPending, maxCallBytes>>20)
 }
 
 // reply responds to a request. A notification gets no response, so its error goes to standard error.
 func (s *session) reply(ctx context.Context, m *message, result any, err error) {
 	switch {
 	case m.ID != nil:
-		s.out.respond(ctx, responseOf(m.ID, result, err))
+		s.out.respond(ctx, encodeResponse(m.ID, result, err))
 	case err != nil && ctx.Err() == nil:
-		note(s.notes, "%.40s: %s", m.Method, errorOf(err).Message)
+		warn(s.stderr, "%.40s: %s", m.Method, toRPCError(err).Message)
 	}
 }

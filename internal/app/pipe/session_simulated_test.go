@@ -11,7 +11,7 @@ import (
 )
 
 func TestMessages(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		ann.want(`"method":"event"`, `"type":"READY"`, `"name":"ann"`)
 		bob.ask("join", `"group":"G"`, `"result":{}`)
 		ann.ask("shout", `"group":"G","text":"a\u2028b"`, `"result":{"members":1}`)
@@ -30,7 +30,7 @@ func TestMessages(t *testing.T) {
 }
 
 func TestTheEndOfInputSendsAllAndSaysGoodbye(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		const count = 3 * maxPending
 		go func() {
 			for i := range count {
@@ -49,12 +49,12 @@ func TestTheEndOfInputSendsAllAndSaysGoodbye(t *testing.T) {
 }
 
 func TestBadLinesGetErrors(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, _ *program) {
+	simulate(t, func(t *testing.T, ann, _ *client) {
 		const head = `{"jsonrpc":"2.0","id":7,`
 		for line, want := range map[string]string{
 			`hello`:                      `"id":null,"error":{"code":-32700`,
 			"\"\xff\"":                   `"id":null,"error":{"code":-32700,"message":"the line is not UTF-8`,
-			`[` + head + `"method":""}]`: `"id":null,"error":{"code":-32600,"message":"want one object a line`,
+			`[` + head + `"method":""}]`: `"id":null,"error":{"code":-32600,"message":"want one object per line`,
 			`null`:                       `"id":null,"error":{"code":-32600`,
 			`{"id":7,"method":"peers"}`:  `"id":7,"error":{"code":-32600`,
 			`{"jsonrpc":"2.0","id":{}}`:  `"id":null,"error":{"code":-32600,"message":"id: want`,
@@ -73,7 +73,7 @@ func TestBadLinesGetErrors(t *testing.T) {
 			{"join", ``, "group is missing"},
 			{"join", `"grop":"G"`, `unknown field \"grop\"; the fields are group`},
 			{"join", `"group":"` + strings.Repeat("g", 256) + `"`, "-32602"},
-			{"leave", `"group":"@s"`, "belong to services"},
+			{"leave", `"group":"@s"`, "reserved for services"},
 			{"shout", `"group":"G","text":21`, "text: want a string"},
 			{"shout", `"group":"G","text":"","body64":""`, "not both"},
 			{"shout", `"group":"G","body64":"?"`, "want base64"},
@@ -88,14 +88,14 @@ func TestBadLinesGetErrors(t *testing.T) {
 		}
 		ann.send(`"method":"join"`)
 		ann.ask("peers", ``, `"name":"bob"`)
-		if !strings.Contains(ann.notes.String(), "join: group is missing") {
-			t.Errorf("a notification has failed silently: %q", ann.notes)
+		if !strings.Contains(ann.stderr.String(), "join: group is missing") {
+			t.Errorf("a notification has failed silently: %q", ann.stderr)
 		}
 	})
 }
 
 func TestCalls(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		bob.send(`"method":"serve","params":{"service":"upper"}`)
 		for i, c := range [][2]string{
 			{`"result":{"text":"HI"}`, `"result":{"text":"HI"}}`},
@@ -119,13 +119,13 @@ func TestCalls(t *testing.T) {
 		ann.send(`"id":"last","method":"call","params":{"service":"upper"}`)
 		bob.want(`"method":"call"`)
 		bob.in.Close()
-		ann.want(`"id":"last"`, `"code":-32003`, "the program has ended")
+		ann.want(`"id":"last"`, `"code":-32003`, "the program exited")
 	})
 }
 
 // The answers of a program would wait behind the calls that wait for them.
 func TestTooManyCallsToItselfAreRefused(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, _ *program) {
+	simulate(t, func(t *testing.T, ann, _ *client) {
 		ann.send(`"method":"serve","params":{"service":"self"}`)
 		for i := range maxPending + 1 {
 			ann.send(`"id":"%d","method":"call","params":{"service":"self","timeout":10}`, i)
@@ -138,16 +138,16 @@ func TestTooManyCallsToItselfAreRefused(t *testing.T) {
 }
 
 func TestACallToItselfEndsWithTheInput(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, _ *program) {
+	simulate(t, func(t *testing.T, ann, _ *client) {
 		ann.send(`"method":"serve","params":{"service":"self"}`)
 		ann.send(`"id":"c","method":"call","params":{"service":"self"}`)
 		ann.in.Close()
-		ann.want(`"id":"c"`, "the program has ended")
+		ann.want(`"id":"c"`, "the program exited")
 	})
 }
 
 func TestMaps(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		ann.ask("map.get", `"map":"m","key":"a/1"`, `"code":-32001`)
 		ann.send(`"method":"map.set","params":{"map":"m","key":"a/1","text":"one"}`)
 		ann.ask("map.get", `"map":"m","key":"a/1"`, `"result":{"text":"one","by":"`+ann.node.ID().String())
@@ -169,7 +169,7 @@ func TestMaps(t *testing.T) {
 }
 
 func TestADeviceThatBootsIn1970CanWrite(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, bob *program) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
 		bob.host.SetClock(time.Unix(0, 0))
 		ann.ask("map.set", `"map":"m","key":"k","text":"old"`, `"members":0`)
 		ann.ask("map.watch", `"map":"m"`, `"result":{}`)
@@ -180,13 +180,13 @@ func TestADeviceThatBootsIn1970CanWrite(t *testing.T) {
 
 func TestTheLatestStampCanBePrinted(t *testing.T) {
 	entry := shared.Entry{Time: time.UnixMilli(1<<48 - 1)}
-	if line := lineOf(nil, "change", changeOf("m", shared.Change{Key: "k", New: &entry})); !strings.Contains(string(line), "9999-") {
+	if line := encodeRequest(nil, "change", newChange("m", shared.Change{Key: "k", New: &entry})); !strings.Contains(string(line), "9999-") {
 		t.Errorf("got %s", line)
 	}
 }
 
 func TestLog(t *testing.T) {
-	simulate(t, func(t *testing.T, ann, _ *program) {
+	simulate(t, func(t *testing.T, ann, _ *client) {
 		ann.ask("log", `"text":"hot","level":"debug","attrs":{"n":9007199254740993,"in":{"f":1.5},"all":[1,"a"]}`, `"collectors":0`)
 		got := <-ann.records
 		const want = `map[all:[1,"a"] in:map[f:1.5] n:9007199254740993]`
@@ -194,8 +194,8 @@ func TestLog(t *testing.T) {
 			t.Errorf("got %+v", got)
 		}
 		ann.end()
-		if <-ann.ended; !strings.Contains(ann.notes.String(), "no collector is here") {
-			t.Errorf("the line was lost silently: %q", ann.notes)
+		if <-ann.ended; !strings.Contains(ann.stderr.String(), "no collector is here") {
+			t.Errorf("the line was lost silently: %q", ann.stderr)
 		}
 	})
 }

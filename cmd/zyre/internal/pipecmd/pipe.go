@@ -1,5 +1,4 @@
-// Package pipecmd has the command "pipe": one node for a program in any language, which talks to it
-// by JSON-RPC on standard input and output. docs/reference/pipe.md describes the messages.
+// Package pipecmd defines the flags and help of "zyre pipe". Package pipe implements the session.
 package pipecmd
 
 import (
@@ -22,10 +21,10 @@ func New() *cobra.Command {
 	flags := cli.MeshFlags{Limits: pipe.NodeLimits()}
 	cmd := &cobra.Command{
 		Use:   "pipe",
-		Short: "Be the node of a program in any language, by JSON-RPC",
-		Long: `Join the mesh for a program that has started this command. The two speak
-JSON-RPC 2.0 on standard input and output, one message a line. The end of input
-says goodbye. A BODY is "text", or "body64" for any bytes in base64.
+		Short: "Run a node controlled by JSON-RPC on stdin and stdout",
+		Long: `Run a node on behalf of a program in any language. The program starts this
+command and exchanges JSON-RPC 2.0 messages with it, one per line. At the end of
+the input, the node leaves the mesh. BODY is "text", or "body64" for base64.
 
   METHOD     PARAMS                                RESULT
   peers      [group]                               peers
@@ -42,20 +41,21 @@ says goodbye. A BODY is "text", or "body64" for any bytes in base64.
   map.watch  map, [prefix]
   log        text, [level, attrs]                  collectors
 
-Times are in seconds. The program gets the notifications "event" and "change",
-with the fields of "listen --json" and "map watch --json". A call to a served
-name is the request "call": answer it with a BODY or an error. If the program
-falls far behind, events are dropped, and the event DROPPED has their count.`,
+Durations are in seconds. The program receives the notifications "event" and
+"change", with the fields of "listen --json" and "map watch --json". A call to
+a served name arrives as the request "call": respond with a BODY or an error. If
+the program reads too slowly, events are dropped and DROPPED reports how many.`,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"peers"}' | zyre pipe
   zyre pipe --name pump --group ALARM --low-power`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			// A write to a program that has died must fail, and not end the node without a goodbye.
+			// If the client dies, writes must fail instead of killing the process, so that the node
+			// can still say goodbye.
 			broken := make(chan os.Signal, 1)
 			signal.Notify(broken, syscall.SIGPIPE)
 			defer signal.Stop(broken)
 
-			flags.JSON = false // Its first line would be no message of JSON-RPC.
+			flags.JSON = false // The first line of --json output is not a JSON-RPC message.
 			conn := pipe.NewConn(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
 			stopDropping := func() {}
 			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {

@@ -11,23 +11,24 @@ import (
 	"time"
 )
 
-// An order goes from zyre to a guard. One with Args starts a command, and comes after the
-// command's three files. Its texts are bytes, because JSON changes strings that are not UTF-8.
-type order struct {
+// A request is sent from zyre to a guard. With Args, it starts a command and follows the command's
+// three file descriptors; without, it renews the deadline. Strings are sent as bytes, because JSON
+// corrupts invalid UTF-8.
+type request struct {
 	Path  []byte
 	Dir   []byte
 	Args  [][]byte
 	Env   [][]byte
-	Group int // the process group that the job of a lease joins; zero for a new one
+	Group int // the process group that a command under a lease joins; zero for a new one
 	Until time.Duration
 }
 
-// A report goes from a guard to zyre: one when the command has started, and one at its end.
-type report struct {
-	Errno   syscall.Errno // why it has not started
-	Group   int           // in which it has started
+// A response is sent from a guard to zyre: one when the command starts, and one when it exits.
+type response struct {
+	Errno   syscall.Errno // why it could not start
+	Group   int           // the process group that it started in
 	Status  syscall.WaitStatus
-	Overdue bool // the guard has stopped it
+	Overdue bool // the guard stopped it because of its deadline
 	Left    bool // other processes still run; the guard exits after the last one
 }
 
@@ -36,11 +37,11 @@ type report struct {
 type channel struct {
 	conn    *net.UnixConn
 	decoder *json.Decoder
-	files   []int // that have arrived
+	files   []int // the descriptors received last
 }
 
 // socketPair returns two connected sockets that no child inherits.
-func socketPair() (ours, theirs *os.File, err error) {
+func socketPair() (parent, child *os.File, err error) {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
@@ -71,14 +72,15 @@ func (c *channel) send(message any) error { return json.NewEncoder(c.conn).Encod
 
 func (c *channel) receive(message any) error { return c.decoder.Decode(message) }
 
-// sendFiles passes open files. They travel with a blank, which JSON ignores.
+// sendFiles passes file descriptors. They need a data byte to accompany them, which is a space because
+// JSON ignores that.
 func (c *channel) sendFiles(files [3]*os.File) error {
 	rights := syscall.UnixRights(int(files[0].Fd()), int(files[1].Fd()), int(files[2].Fd()))
 	_, _, err := c.conn.WriteMsgUnix([]byte(" "), rights, nil)
 	return err
 }
 
-// Read reads for the decoder, and sets aside the files that arrive.
+// Read feeds the decoder, and stores any file descriptors that arrive.
 func (c *channel) Read(b []byte) (int, error) {
 	control := make([]byte, syscall.CmsgSpace(3*4))
 	n, controlSize, _, _, err := c.conn.ReadMsgUnix(b, control)

@@ -6,30 +6,31 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 )
 
-// The job of a lease has two watchers: zyre and a guard. Each ends the job in time, even if the
-// other is frozen or dead.
+// Both zyre and the guard watch the deadline of a command that runs under a lease. Either one stops it
+// in time, even if the other is frozen or dead.
 const (
-	// askBefore and killBefore are the times before Command.Until for SIGTERM and SIGKILL.
-	askBefore  = 900 * time.Millisecond
+	// termBefore and killBefore are how long before Command.Until the guard sends SIGTERM and SIGKILL.
+	termBefore = 900 * time.Millisecond
 	killBefore = 400 * time.Millisecond
-	// renewEvery is how often the guard learns Command.Until.
-	renewEvery = 200 * time.Millisecond
-	// lookEvery is how often the guard reads the clock. Timers stand still while a computer sleeps.
-	lookEvery = 50 * time.Millisecond
+	// renewInterval is how often zyre sends Command.Until to the guard.
+	renewInterval = 200 * time.Millisecond
+	// clockPollInterval is how often the guard reads the boot clock. A single timer would not do,
+	// because timers stop while the host is suspended.
+	clockPollInterval = 50 * time.Millisecond
 )
 
-// guardName is the first word of a guard's command line. It has no "zyre" in it, so that the
-// guard survives "pkill zyre".
+// guardName is the argv[0] of a guard. It does not contain "zyre", so that the guard survives "pkill
+// zyre".
 const guardName = "job-guard"
 
-// renew keeps telling the guard of a tree the result of until, unless that is nil.
+// renew periodically sends the result of until to a tree's guard. It does nothing if until is nil.
 func renew(t *tree, until func() time.Duration) (stop func()) {
 	if until == nil {
 		return func() {}
 	}
 	done := make(chan struct{})
 	go func() {
-		tick := time.NewTicker(renewEvery)
+		tick := time.NewTicker(renewInterval)
 		defer tick.Stop()
 		for {
 			select {
@@ -43,14 +44,14 @@ func renew(t *tree, until func() time.Duration) (stop func()) {
 	return func() { close(done) }
 }
 
-// deadline is what a guard knows of Command.Until. Both times are of the boot clock.
+// A deadline is the guard's copy of Command.Until. Both times are on the boot clock.
 type deadline struct {
-	until time.Duration // zero for none
-	heard time.Duration // when zyre has last told it
+	until     time.Duration // zero for none
+	renewedAt time.Duration // when zyre last sent it
 }
 
 func newDeadline(until time.Duration) deadline {
-	return deadline{until: until, heard: bootclock.Now()}
+	return deadline{until: until, renewedAt: bootclock.Now()}
 }
 
 // mustKill reports whether it is time for SIGKILL.
@@ -58,9 +59,9 @@ func (d deadline) mustKill() bool {
 	return d.until != 0 && d.until-bootclock.Now() < killBefore
 }
 
-// mustAsk reports whether it is time for SIGTERM, and zyre is not there to send it.
-func (d deadline) mustAsk() bool {
+// mustTerminate reports whether it is time for SIGTERM, and zyre seems too frozen to send it.
+func (d deadline) mustTerminate() bool {
 	now := bootclock.Now()
-	frozen := now-d.heard > 2*renewEvery
-	return d.until != 0 && d.until-now < askBefore && frozen
+	frozen := now-d.renewedAt > 2*renewInterval
+	return d.until != 0 && d.until-now < termBefore && frozen
 }

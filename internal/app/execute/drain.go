@@ -10,12 +10,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
-// Drain shuts down a program that runs commands for its peers: it lets running commands finish.
+// Drain gracefully shuts down a program that runs commands for its peers, by letting running commands
+// finish.
 type Drain struct {
 	Limit time.Duration // how long running commands may continue; zero for no limit
 
-	first  context.Context // ends with the first signal
-	second context.Context // ends with the second signal
+	first  context.Context // canceled by the first signal
+	second context.Context // canceled by the second signal
 	stderr io.Writer
 }
 
@@ -32,8 +33,8 @@ func (d *Drain) Prepare(ctx context.Context, stderr io.Writer) error {
 	return nil
 }
 
-// Finish calls closeService, which must refuse new work and wait for that which runs. At the
-// second signal or after --drain, it stops the commands of s, and then returns an error.
+// Finish calls closeService, which must reject new work and wait for running work. On the second
+// signal or after Limit, Finish stops the commands of s and returns an error.
 func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) error {
 	closing, giveUp := context.WithCancel(context.Background())
 	defer giveUp()
@@ -43,24 +44,24 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 		defer close(closed)
 		err = closeService(closing)
 	}()
-	patience, cancel := lifecycle.ForAtMost(d.second, d.Limit)
+	draining, cancel := lifecycle.ForAtMost(d.second, d.Limit)
 	defer cancel()
 	select {
 	case <-lifecycle.EchoesOver(d.first):
-		if !isClosed(closed) && patience.Err() == nil {
-			d.sayWaiting(s.Running())
+		if !isClosed(closed) && draining.Err() == nil {
+			d.reportWaiting(s.Running())
 		}
 	case <-closed:
-	case <-patience.Done():
+	case <-draining.Done():
 	}
 	select {
 	case <-closed:
 		return err
-	case <-patience.Done():
+	case <-draining.Done():
 	}
 	stopped := s.Stop()
-	// The peers are told that their commands were stopped, unless that takes too long.
-	closedWithin(closing, closed, graceTime+lifecycle.CloseTimeout)
+	// Allow some time to tell the callers that their commands were stopped.
+	closedWithin(closing, closed, gracePeriod+lifecycle.CloseTimeout)
 	giveUp()
 	<-closed
 	switch {
@@ -69,19 +70,19 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 	case stopped > 0:
 		return fmt.Errorf("stopped %s because of a signal", console.Count(stopped, "command"))
 	case err != nil:
-		return fmt.Errorf("not all answers have left: %w", err)
+		return fmt.Errorf("not all answers were sent: %w", err)
 	}
 	return nil
 }
 
-func (d *Drain) sayWaiting(running int) {
+func (d *Drain) reportWaiting(running int) {
 	limit := ""
 	if d.Limit > 0 {
 		limit = fmt.Sprintf(" up to %v", d.Limit)
 	}
 	if running == 0 {
-		fmt.Fprintf(d.stderr, "zyre: waiting%s for the last answers to leave; another Ctrl-C or SIGTERM gives up\n", limit)
+		fmt.Fprintf(d.stderr, "zyre: waiting%s for the last answers to be sent; another Ctrl-C or SIGTERM stops waiting\n", limit)
 		return
 	}
-	fmt.Fprintf(d.stderr, "zyre: waiting%s for %s to end; another Ctrl-C or SIGTERM stops the work\n", limit, console.Count(running, "command"))
+	fmt.Fprintf(d.stderr, "zyre: waiting%s for %s to finish; another Ctrl-C or SIGTERM stops the work\n", limit, console.Count(running, "command"))
 }

@@ -1,9 +1,16 @@
-// Package execute runs the commands that users give to zyre after "--".
+// Package execute runs the commands that users pass to zyre after "--", and makes sure that none of
+// their processes outlives zyre.
 //
-// A [Supervisor] is the same on all systems. It works with a tree, which is a command's process
-// and all that this has started. On Unix, the root of a tree is a guard: a second process of this
-// program, which adopts orphans and kills the tree when zyre dies. On Windows, a tree is a Job
-// Object.
+// A [Supervisor] is portable. It manages each command as a tree: the command's process and all its
+// descendants. How a tree is contained depends on the system.
+//
+// On Unix, the command's parent is a guard, which is a second process of this same executable
+// (guard_unix.go). It adopts orphans, and kills the tree when its socket to zyre closes, even if zyre
+// was killed with SIGKILL. Guards are reused (guard_pool_unix.go). On Windows, a tree is a Job Object,
+// which the system terminates when zyre exits.
+//
+// A command that runs under a lease also has a deadline, which zyre and a guard enforce independently
+// (deadline.go).
 package execute
 
 import (
@@ -17,21 +24,21 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// Command is a command to run. A stream that is an *os.File is given to it as it is. All three
-// streams must be set.
+// Command describes a command to run. All three streams must be set. A stream that is an *os.File is
+// passed to the command directly; any other is copied through a pipe.
 type Command struct {
 	Args   []string
 	Dir    string   // absolute; if empty, our own working directory
-	Env    []string // besides our own environment
+	Env    []string // added to our own environment
 	Stdin  io.Reader
-	Stdout io.Writer // an error of it stops the command
+	Stdout io.Writer // a write error stops the command
 	Stderr io.Writer
 
-	// Until makes the command the job of a lease. It returns the time, by the boot clock, at
-	// which all its processes must have ended. The job shares zyre's terminal, and leaves nothing
-	// in the background.
+	// Until, if set, runs the command under a lease. It returns the boot clock time by which all the
+	// command's processes must have exited, and is polled for renewals. Such a command shares zyre's
+	// terminal, and may not leave background processes.
 	Until func() time.Duration
-	// Signals are passed on to all processes of the command.
+	// Signals are forwarded to all processes of the command.
 	Signals <-chan os.Signal
 }
 
@@ -44,9 +51,9 @@ func (c *Command) environment() []string {
 	return append(env, c.Env...)
 }
 
-// FailedError means that a command ended with an exit code other than 0.
+// FailedError means that a command exited with a nonzero code or was killed by a signal.
 type FailedError struct {
-	Code   int    // 128 and its number if a signal has ended the command, as in a shell
+	Code   int    // after a signal, 128 plus its number, as in a shell
 	Signal string // the name of that signal
 }
 
@@ -57,15 +64,15 @@ func (e *FailedError) Error() string {
 	return fmt.Sprintf("the command ended with exit code %d", e.Code)
 }
 
-// IsFromOutside reports whether the command ended by a signal with which people and service
-// managers stop programs.
+// IsFromOutside reports whether the command was killed by SIGTERM or SIGKILL, the signals that users
+// and service managers send to stop a program.
 func (e *FailedError) IsFromOutside() bool { return e.Signal == "SIGTERM" || e.Signal == "SIGKILL" }
 
 var (
-	// ErrStopped means that a command was stopped because zyre ends.
-	ErrStopped = errors.New("the command was stopped, because zyre was told to end")
+	// ErrStopped means that a command was stopped because zyre is shutting down.
+	ErrStopped = errors.New("the command was stopped because zyre is shutting down")
 	// ErrOverdue means that a command was stopped because of Command.Until.
-	ErrOverdue = errors.New("the command was stopped, because its time was up")
+	ErrOverdue = errors.New("the command was stopped because its deadline passed")
 )
 
 // Check returns an error if the arguments after "--" cannot be run.

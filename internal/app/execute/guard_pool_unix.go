@@ -12,51 +12,52 @@ import (
 	"syscall"
 )
 
-// maxIdle bounds the guards that wait for a command.
-const maxIdle = 8
+// maxIdleGuards limits the guards that are kept for reuse.
+const maxIdleGuards = 8
 
-// roots has the guards of a supervisor. A guard is used again, because starting one takes several
+// A guardPool holds a supervisor's idle guards. They are reused because starting one takes several
 // times as long as a short command.
-type roots struct {
+type guardPool struct {
 	mu   sync.Mutex
-	idle []*root // guarded by mu
+	idle []*guardProcess // guarded by mu
 }
 
-// root is a guard as zyre sees it.
-type root struct {
+// A guardProcess is zyre's handle to a guard.
+type guardProcess struct {
 	process *exec.Cmd
 	channel *channel
 	mark    string
 }
 
-// start has a guard start a command with these files.
-func (rs *roots) start(c *Command, files [3]*os.File) (*tree, error) {
+// start asks a guard to run a command with the given standard streams. An idle guard may have died, so
+// it tries the next one until a new guard fails too.
+func (pool *guardPool) start(c *Command, files [3]*os.File) (*tree, error) {
 	for {
-		r, isNew, err := rs.take()
+		r, isNew, err := pool.take()
 		if err != nil {
 			return nil, fmt.Errorf("starting a guard for the command: %w", err)
 		}
-		o, err := orderFor(c, r.mark)
+		o, err := newRequest(c, r.mark)
 		if err != nil {
-			rs.keep(r)
+			pool.keep(r)
 			return nil, err
 		}
 		if err = r.channel.sendFiles(files); err == nil {
 			err = r.channel.send(o)
 		}
 		if err == nil {
-			return plant(rs, r, o), nil
+			return newTree(pool, r, o), nil
 		}
-		if err = errors.Join(err, r.dismiss()); isNew {
+		if err = errors.Join(err, r.shutDown()); isNew {
 			return nil, fmt.Errorf("the guard of the command: %w", err)
 		}
 	}
 }
 
-func orderFor(c *Command, mark string) (order, error) {
+func newRequest(c *Command, mark string) (request, error) {
 	cmd := exec.Command(c.Args[0], c.Args[1:]...)
 	cmd.Env = append(c.environment(), markVariable+"="+mark)
-	o := order{Path: []byte(cmd.Path), Dir: []byte(c.Dir), Args: convert[[]byte](cmd.Args), Env: convert[[]byte](cmd.Environ())}
+	o := request{Path: []byte(cmd.Path), Dir: []byte(c.Dir), Args: convert[[]byte](cmd.Args), Env: convert[[]byte](cmd.Environ())}
 	if c.Until != nil {
 		o.Group = terminalGroup()
 		o.Until = c.Until()
@@ -64,60 +65,60 @@ func orderFor(c *Command, mark string) (order, error) {
 	return o, cmd.Err
 }
 
-func (rs *roots) take() (r *root, isNew bool, err error) {
-	rs.mu.Lock()
-	if last := len(rs.idle) - 1; last >= 0 {
-		r = rs.idle[last]
-		rs.idle = rs.idle[:last]
+func (pool *guardPool) take() (r *guardProcess, isNew bool, err error) {
+	pool.mu.Lock()
+	if last := len(pool.idle) - 1; last >= 0 {
+		r = pool.idle[last]
+		pool.idle = pool.idle[:last]
 	}
-	rs.mu.Unlock()
+	pool.mu.Unlock()
 	if r != nil {
 		return r, false, nil
 	}
-	r, err = newRoot()
+	r, err = startGuardProcess()
 	return r, true, err
 }
 
-// keep takes back a guard that has no processes.
-func (rs *roots) keep(r *root) {
-	rs.mu.Lock()
-	hasRoom := len(rs.idle) < maxIdle
+// keep returns a guard without processes to the pool.
+func (pool *guardPool) keep(r *guardProcess) {
+	pool.mu.Lock()
+	hasRoom := len(pool.idle) < maxIdleGuards
 	if hasRoom {
-		rs.idle = append(rs.idle, r)
+		pool.idle = append(pool.idle, r)
 	}
-	rs.mu.Unlock()
+	pool.mu.Unlock()
 	if !hasRoom {
-		_ = r.dismiss() // It had nothing to do.
+		_ = r.shutDown() // It was idle.
 	}
 }
 
-func (rs *roots) close() {
-	rs.mu.Lock()
-	defer rs.mu.Unlock()
-	for _, r := range rs.idle {
-		_ = r.dismiss() // It had nothing to do.
+func (pool *guardPool) close() {
+	pool.mu.Lock()
+	defer pool.mu.Unlock()
+	for _, r := range pool.idle {
+		_ = r.shutDown() // It was idle.
 	}
-	rs.idle = nil
+	pool.idle = nil
 }
 
-func newRoot() (*root, error) {
+func startGuardProcess() (*guardProcess, error) {
 	self, err := selfPath()
 	if err != nil {
 		return nil, err
 	}
-	ours, theirs, err := socketPair()
+	parent, child, err := socketPair()
 	if err != nil {
 		return nil, err
 	}
-	defer ours.Close()
-	defer theirs.Close()
-	r := &root{mark: rand.Text()}
-	if r.channel, err = newChannel(ours); err != nil {
+	defer parent.Close()
+	defer child.Close()
+	r := &guardProcess{mark: rand.Text()}
+	if r.channel, err = newChannel(parent); err != nil {
 		return nil, err
 	}
 	r.process = exec.Command(self, r.mark)
 	r.process.Args[0] = guardName
-	r.process.Stdin = theirs
+	r.process.Stdin = child
 	r.process.Stderr = os.Stderr
 	// Signals to zyre's process group, SIGKILL and SIGSTOP among them, must not reach the guard.
 	r.process.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
@@ -127,14 +128,14 @@ func newRoot() (*root, error) {
 	return r, nil
 }
 
-// hangUp makes the guard kill all that it has, and exit.
-func (r *root) hangUp() {
+// hangUp makes the guard kill all its processes and exit.
+func (r *guardProcess) hangUp() {
 	_ = r.channel.conn.CloseWrite()               // It may have exited.
 	_ = r.process.Process.Signal(syscall.SIGCONT) // It may be frozen.
 }
 
-// dismiss ends the guard, and waits for that.
-func (r *root) dismiss() error {
+// shutDown makes the guard exit, and waits for it.
+func (r *guardProcess) shutDown() error {
 	r.hangUp()
 	return errors.Join(r.process.Wait(), r.channel.conn.Close())
 }

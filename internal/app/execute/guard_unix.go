@@ -11,40 +11,40 @@ import (
 	"time"
 )
 
-// Every program with this package can be its own guard. A guard begins before main, and so skips
-// the setup of all commands.
+// Any executable that imports this package can act as its own guard. The guard runs before main, so it
+// skips the setup of the command line.
 func init() {
 	if len(os.Args) != 2 || os.Args[0] != guardName {
 		return
 	}
 	if err := runGuard(os.Args[1]); err != nil {
-		say("%s: %v", guardName, err)
+		warn("%s: %v", guardName, err)
 		syscall.Exit(1)
 	}
 	syscall.Exit(0)
 }
 
-// A guard is the parent of one command at a time. It exits with 0 only if no process of that
-// command is left.
+// A guard is the parent process of one command at a time. It exits with 0 only if no process of that
+// command remains.
 type guard struct {
-	zyre     *channel
-	adopts   bool // orphans become children of the guard
-	family   family
-	deadline deadline
-	command  int  // its process, until that has exited
-	overdue  bool // the guard has begun to stop the command
-	lingers  bool // the command has exited, and has left processes
+	zyre         *channel
+	isSubreaper  bool // orphans become children of the guard
+	members      processSet
+	deadline     deadline
+	command      int  // the command's PID, until it exits
+	overdue      bool // the guard is stopping the command because of its deadline
+	hasLeftovers bool // the command has exited, but some descendants have not
 }
 
-// An arrival is an order with the files that came before it.
-type arrival struct {
-	order
+// An incoming is a request together with the file descriptors that preceded it.
+type incoming struct {
+	request
 	files []int
 }
 
 func runGuard(mark string) error {
-	// No signal but SIGKILL ends a guard. Commands start with the default action for the signals
-	// that are caught here, also if zyre was started with them ignored.
+	// Only SIGKILL may stop a guard. Catching these signals, unlike ignoring them, also gives commands
+	// the default dispositions, even if zyre was started with them ignored.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM,
 		syscall.SIGPIPE, syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU, syscall.SIGCONT)
 	children := make(chan os.Signal, 1)
@@ -53,66 +53,67 @@ func runGuard(mark string) error {
 	if err != nil {
 		return err
 	}
-	g := &guard{zyre: zyre, adopts: becomeGuard(), family: family{root: os.Getpid()}}
-	if !g.adopts {
-		g.family.mark = mark
+	g := &guard{zyre: zyre, isSubreaper: becomeGuard(), members: processSet{rootPID: os.Getpid()}}
+	if !g.isSubreaper {
+		g.members.mark = mark
 	}
-	arrivals := make(chan arrival)
-	go g.listen(arrivals)
-	g.watch(arrivals, children)
-	g.family.killUntil(g.reap)
+	requests := make(chan incoming)
+	go g.listen(requests)
+	g.watch(requests, children)
+	g.members.killUntil(g.reap)
 	return nil
 }
 
-func (g *guard) listen(arrivals chan<- arrival) {
-	defer close(arrivals)
+func (g *guard) listen(requests chan<- incoming) {
+	defer close(requests)
 	for {
-		var a arrival
-		if g.zyre.receive(&a.order) != nil {
+		var a incoming
+		if g.zyre.receive(&a.request) != nil {
 			return
 		}
 		if len(a.Args) > 0 {
 			a.files = g.zyre.files
 		}
-		arrivals <- a
+		requests <- a
 	}
 }
 
-// watch returns when zyre has hung up, when the time is up, or when the last process that a
-// command has left is gone.
-func (g *guard) watch(arrivals <-chan arrival, children <-chan os.Signal) {
+// watch is the guard's main loop. It returns when zyre closes the socket, the deadline passes, or the
+// last leftover of a command exits.
+func (g *guard) watch(requests <-chan incoming, children <-chan os.Signal) {
 	for {
-		var look <-chan time.Time
+		var poll <-chan time.Time
 		switch {
 		case g.deadline.until != 0:
-			look = time.After(lookEvery)
-		case g.lingers && !g.adopts:
-			look = time.After(lateTime)
+			poll = time.After(clockPollInterval)
+		case g.hasLeftovers && !g.isSubreaper:
+			poll = time.After(lingerTime)
 		}
 		select {
-		case a, ok := <-arrivals:
+		case a, ok := <-requests:
 			if !ok {
 				return
 			}
-			g.obey(a)
+			g.handle(a)
 		case <-children:
-		case <-look:
+		case <-poll:
 		}
-		if empty := g.reap(); empty && g.lingers {
+		if empty := g.reap(); empty && g.hasLeftovers {
 			return
 		}
 		if g.deadline.mustKill() {
 			g.overdue = true
 			return
 		}
-		if g.deadline.mustAsk() && !g.overdue {
+		if g.deadline.mustTerminate() && !g.overdue {
 			g.overdue = true
-			g.family.signal(syscall.SIGTERM)
+			g.members.signal(syscall.SIGTERM)
 		}
 	}
 }
 
-func (g *guard) obey(a arrival) {
+// handle starts a command, or renews the deadline if the request has no arguments.
+func (g *guard) handle(a incoming) {
 	if len(a.Args) == 0 {
 		if g.deadline.until != 0 {
 			g.deadline = newDeadline(a.Until)
@@ -121,7 +122,7 @@ func (g *guard) obey(a arrival) {
 	}
 	g.deadline = newDeadline(a.Until)
 	g.overdue = false
-	var r report
+	var r response
 	if g.deadline.mustKill() {
 		r.Overdue = true
 	} else {
@@ -136,56 +137,60 @@ func (g *guard) obey(a arrival) {
 	_ = g.zyre.send(r) // If zyre has died, listen notices that.
 }
 
-func (g *guard) start(a arrival) report {
+func (g *guard) start(a incoming) response {
 	attr := &syscall.ProcAttr{Dir: string(a.Dir), Env: convert[string](a.Env), Sys: commandAttr()}
 	for _, fd := range a.files {
 		attr.Files = append(attr.Files, uintptr(fd))
 	}
 	group := a.Group
 	if a.Until != 0 && group == 0 {
-		group = foundGroup()
-		defer dismissFounder(group)
+		group = startGroupLeader()
+		defer stopGroupLeader(group)
 	}
-	// Without a terminal, a prompt for a password fails. In the background of one, it would hang.
+	// Use a new session by default: without a terminal a password prompt fails, whereas in the
+	// background of one it would hang.
 	attr.Sys.Setsid = group == 0
 	attr.Sys.Setpgid = group != 0
 	attr.Sys.Pgid = group
 	process, err := syscall.ForkExec(string(a.Path), convert[string](a.Args), attr)
 	if err != nil {
 		errno, _ := errors.AsType[syscall.Errno](err)
-		return report{Errno: cmp.Or(errno, syscall.EINVAL)}
+		return response{Errno: cmp.Or(errno, syscall.EINVAL)}
 	}
 	g.command = process
 	group = cmp.Or(group, process)
 	if a.Group == 0 {
-		g.family.group = group
+		g.members.group = group
 	}
-	return report{Group: group}
+	return response{Group: group}
 }
 
-// foundGroup starts a process that only leads a new process group, and returns its number or zero.
-// The job of a lease must not lead its group, as under flock: "setsid program" would then return
-// at once.
-func foundGroup() int {
+// startGroupLeader starts a placeholder process that leads a new process group, and returns its PID or
+// zero. A command under a lease must not lead its own group, as under flock(1), because "setsid
+// program" would then fork and return immediately.
+func startGroupLeader() int {
 	self, err := selfPath()
 	if err != nil {
 		return 0
 	}
-	founder, _ := syscall.ForkExec(self, []string{guardName, ""}, &syscall.ProcAttr{Sys: &syscall.SysProcAttr{Setpgid: true}})
-	return founder
+	leader, _ := syscall.ForkExec(self, []string{guardName, ""}, &syscall.ProcAttr{Sys: &syscall.SysProcAttr{Setpgid: true}})
+	return leader
 }
 
-func dismissFounder(founder int) {
-	if founder != 0 {
-		_ = syscall.Kill(founder, syscall.SIGKILL) // Without a socket, it also exits by itself.
-		_, _ = syscall.Wait4(founder, nil, 0, nil)
+func stopGroupLeader(leader int) {
+	if leader != 0 {
+		_ = syscall.Kill(leader, syscall.SIGKILL) // It has no socket, so it would also exit on its own.
+		_, _ = syscall.Wait4(leader, nil, 0, nil)
 	}
 }
 
-// reap collects the children that have exited, and tells zyre if the command is one of them. It
-// reports whether no process is left.
+// hasOrphans reports whether processes of the command were adopted by init instead of the guard.
+func (g *guard) hasOrphans() bool { return !g.isSubreaper && g.members.isAlive() }
+
+// reap collects the children that have exited, and notifies zyre if the command is one of them. It
+// reports whether no process remains.
 func (g *guard) reap() (empty bool) {
-	var end *report
+	var end *response
 	for {
 		var status syscall.WaitStatus
 		process, err := syscall.Wait4(-1, &status, syscall.WNOHANG, nil)
@@ -193,21 +198,21 @@ func (g *guard) reap() (empty bool) {
 			continue
 		}
 		if process <= 0 {
-			empty = errors.Is(err, syscall.ECHILD) && (g.adopts || !g.family.lives())
+			empty = errors.Is(err, syscall.ECHILD) && !g.hasOrphans()
 			break
 		}
 		if process == g.command {
 			g.command = 0
-			end = &report{Status: status, Overdue: g.overdue}
+			end = &response{Status: status, Overdue: g.overdue}
 		}
 	}
 	if empty {
-		g.family.group = 0 // Its number may be given to another process.
+		g.members.group = 0 // The ID may be reused for another process.
 		g.deadline = deadline{}
 	}
 	if end != nil {
 		end.Left = !empty
-		g.lingers = !empty
+		g.hasLeftovers = !empty
 		_ = g.zyre.send(end) // If zyre has died, listen notices that.
 	}
 	return empty

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Every program with this package can be its own guard. A guard begins before main, and so skips
-// the setup of all commands.
+// Any executable that imports this package can act as its own guard. The guard runs before main, so it
+// skips the setup of the command line.
 func init() {
 	if len(os.Args) != 2 || os.Args[0] != guardName {
 		return
@@ -30,36 +30,35 @@ func init() {
 	syscall.Exit(0)
 }
 
-// awaitDeadline reads the results of Command.Until. It returns when the time is up, or when zyre
-// has died.
+// awaitDeadline reads renewed deadlines. It returns when the deadline passes or zyre exits.
 func awaitDeadline(zyre io.Reader) {
-	untils := make(chan time.Duration)
+	deadlines := make(chan time.Duration)
 	go func() {
-		defer close(untils)
+		defer close(deadlines)
 		for {
 			var until time.Duration
 			if _, err := fmt.Fscanln(zyre, &until); err != nil {
 				return
 			}
-			untils <- until
+			deadlines <- until
 		}
 	}()
 	for d := (deadline{}); !d.mustKill(); {
 		select {
-		case until, ok := <-untils:
+		case until, ok := <-deadlines:
 			if !ok {
 				return
 			}
 			d = newDeadline(until)
-		case <-time.After(lookEvery):
+		case <-time.After(clockPollInterval):
 		}
 	}
 }
 
-// A guard is a process that ends the job of a lease in time if zyre is frozen.
+// A guard is a process that stops a command under a lease in time, even if zyre is frozen.
 type guard struct {
-	process *exec.Cmd
-	untils  io.WriteCloser
+	process   *exec.Cmd
+	deadlines io.WriteCloser
 }
 
 func startGuard(job jobObject, until time.Duration) (*guard, error) {
@@ -77,23 +76,23 @@ func startGuard(job jobObject, until time.Duration) (*guard, error) {
 		CreationFlags:              windows.CREATE_NEW_PROCESS_GROUP,
 		AdditionalInheritedHandles: []syscall.Handle{syscall.Handle(job)},
 	}
-	if g.untils, err = g.process.StdinPipe(); err != nil {
+	if g.deadlines, err = g.process.StdinPipe(); err != nil {
 		return nil, err
 	}
 	g.tell(until)
 	err = g.process.Start()
 	if err = errors.Join(err, windows.SetHandleInformation(handle, windows.HANDLE_FLAG_INHERIT, 0)); err != nil {
-		_ = g.untils.Close() // This ends a guard that has started.
+		_ = g.deadlines.Close() // This ends a guard that has started.
 		return nil, fmt.Errorf("starting a guard for the command: %w", err)
 	}
 	return g, nil
 }
 
 func (g *guard) tell(until time.Duration) {
-	_, _ = fmt.Fprintln(g.untils, int64(until)) // Without a guard, zyre still watches the time.
+	_, _ = fmt.Fprintln(g.deadlines, int64(until)) // Without a guard, zyre still watches the time.
 }
 
-func (g *guard) dismiss() {
+func (g *guard) shutDown() {
 	_ = g.process.Process.Kill() // It may have exited.
 	_ = g.process.Wait()
 }

@@ -9,19 +9,19 @@ import (
 
 // Leftovers are the processes that still run when a command has exited.
 const (
-	// lateTime is how long leftovers may take to finish, or to detach themselves.
-	lateTime = time.Second
-	// filterTime bounds the wait for a filter, and filterLook is the time between two looks at it.
-	filterTime = time.Minute
-	filterLook = 200 * time.Millisecond
+	// lingerTime is how long leftovers may take to exit or to detach.
+	lingerTime = time.Second
+	// filterTimeout limits the wait for a filter, and filterPollInterval is how often it is checked.
+	filterTimeout      = time.Minute
+	filterPollInterval = 200 * time.Millisecond
 )
 
-// awaitFilters waits while a leftover has unread input in a pipe. That is a filter, as in
-// "exec > >(tee log)", and what it has to read is the end of the command's output. The command's
-// own input does not count. awaitFilters returns the cause if ctx ends first.
+// awaitFilters waits while a leftover has unread data in its input pipe. Such a process is a filter,
+// as in "exec > >(tee log)", and that data is the rest of the command's output. The command's own
+// input pipe does not count. awaitFilters returns the cause if ctx is canceled first.
 func awaitFilters(ctx context.Context, t *tree, c *Command, input os.FileInfo) error {
-	for range filterTime / filterLook {
-		if emptyWithin(ctx, t, c, filterLook) || !t.hasUnreadPipe(input) {
+	for range filterTimeout / filterPollInterval {
+		if emptyWithin(ctx, t, c, filterPollInterval) || !t.hasUnreadPipe(input) {
 			break
 		}
 		if ctx.Err() != nil {
@@ -31,29 +31,30 @@ func awaitFilters(ctx context.Context, t *tree, c *Command, input os.FileInfo) e
 	return nil
 }
 
-// stopLeftovers ends all that the job of a lease has left.
+// stopLeftovers stops all leftovers of a command that ran under a lease, because nothing may run after
+// the lease is released.
 func stopLeftovers(ctx context.Context, t *tree, c *Command) {
-	if !emptyWithin(ctx, t, c, lateTime) {
-		sayLeftovers()
+	if !emptyWithin(ctx, t, c, lingerTime) {
+		warnLeftovers()
 		stop(t, c)
 	}
 }
 
-// watchLeftovers ends what any other command has left. Daemons, which have detached themselves,
-// last as long as the supervisor.
-func (s *Supervisor) watchLeftovers(t *tree, atOnce bool) {
+// watchLeftovers stops the leftovers of any other command. Daemons, which have left the command's
+// process group, may run until the supervisor closes.
+func (s *Supervisor) watchLeftovers(t *tree, immediately bool) {
 	defer s.work.Done()
 	none := &Command{}
 	defer stop(t, none)
-	if atOnce || emptyWithin(s.stopping, t, none, lateTime) || s.stopping.Err() != nil {
+	if immediately || emptyWithin(s.stopping, t, none, lingerTime) || s.stopping.Err() != nil {
 		return
 	}
 	if t.signalAttached(syscall.SIGTERM) {
-		sayLeftovers()
-		emptyWithin(context.Background(), t, none, graceTime)
+		warnLeftovers()
+		emptyWithin(context.Background(), t, none, gracePeriod)
 		t.signalAttached(syscall.SIGKILL)
 	}
-	_ = await(s.stopping, t, nil, t.empty) // What is left then is stopped.
+	_ = await(s.stopping, t, nil, t.empty) // The deferred stop handles what remains.
 }
 
-func sayLeftovers() { say("stopping processes that the command has left in the background") }
+func warnLeftovers() { warn("stopping processes that the command left in the background") }

@@ -9,17 +9,17 @@ import (
 	"time"
 )
 
-// markVariable is in the environment of all processes of a command, unless they remove it.
+// markVariable tags all processes of a command through their environment, unless they remove it.
 const markVariable = "ZYRE_JOB"
 
-// A family describes the processes of a command. Each field that is set adds some, and their
-// descendants. Where the guard adopts orphans, root alone finds them all.
-type family struct {
-	root  int    // the guard, which is no member itself
-	group int    // the command's own process group
-	mark  string // the value of markVariable
+// A processSet selects the processes of a command. Each of rootPID, group and mark that is set adds
+// some processes and their descendants. If the guard is a subreaper, rootPID alone finds them all.
+type processSet struct {
+	rootPID int    // the guard, which is not a member itself
+	group   int    // the command's own process group
+	mark    string // the value of markVariable
 
-	spared int // a process group whose members get no signal
+	excludedGroup int // a process group that signal skips
 }
 
 // process is an entry of the system's list of processes.
@@ -30,13 +30,13 @@ type process struct {
 	zombie bool
 }
 
-func (f family) members() []process {
+func (set processSet) members() []process {
 	children := map[int][]process{}
 	var found []process
 	for _, p := range listProcesses() {
-		isChild := f.root != 0 && p.parent == f.root
-		inGroup := f.group != 0 && p.group == f.group
-		if isChild || inGroup || f.mark != "" && hasVariable(p.id, markVariable+"="+f.mark) {
+		isChild := set.rootPID != 0 && p.parent == set.rootPID
+		inGroup := set.group != 0 && p.group == set.group
+		if isChild || inGroup || set.isMarked(p) {
 			found = append(found, p)
 		} else {
 			children[p.parent] = append(children[p.parent], p)
@@ -49,18 +49,22 @@ func (f family) members() []process {
 	return found
 }
 
-// lives reports whether a member still runs.
-func (f family) lives() bool {
-	members := f.members()
-	if len(members) == 0 && f.group != 0 {
-		return syscall.Kill(-f.group, 0) == nil // The system may have no list of processes.
+func (set processSet) isMarked(p process) bool {
+	return set.mark != "" && hasVariable(p.id, markVariable+"="+set.mark)
+}
+
+// isAlive reports whether any member is still running.
+func (set processSet) isAlive() bool {
+	members := set.members()
+	if len(members) == 0 && set.group != 0 {
+		return syscall.Kill(-set.group, 0) == nil // Some systems cannot list processes.
 	}
 	return slices.ContainsFunc(members, func(p process) bool { return !p.zombie })
 }
 
-// signal sends a signal to each member, once. It returns those that it has no right to signal.
-func (f family) signal(sig syscall.Signal) (refused []int) {
-	members := f.members()
+// signal sends a signal to each member once. It returns the PIDs that it lacks permission to signal.
+func (set processSet) signal(sig syscall.Signal) (refused []int) {
+	members := set.members()
 	send := func(id int) {
 		err := syscall.Kill(id, sig)
 		if errors.Is(err, syscall.EPERM) && id > 0 {
@@ -68,36 +72,37 @@ func (f family) signal(sig syscall.Signal) (refused []int) {
 		}
 		_ = syscall.Kill(id, syscall.SIGCONT) // A stopped process would not handle the signal.
 	}
-	if f.group != 0 {
-		send(-f.group)
+	if set.group != 0 {
+		send(-set.group)
 	}
 	for _, p := range members {
-		reached := p.group == f.group && sig != syscall.SIGKILL
-		if !reached && (f.spared == 0 || p.group != f.spared) {
+		reached := p.group == set.group && sig != syscall.SIGKILL
+		isExcluded := set.excludedGroup != 0 && p.group == set.excludedGroup
+		if !reached && !isExcluded {
 			send(p.id)
 		}
 	}
 	return refused
 }
 
-// killUntil kills the members until done reports true. One round is not enough, because a member
-// may start a process between the list and the signal.
-func (f family) killUntil(done func() bool) {
-	said := false
+// killUntil kills the members until done returns true. One round is not enough, because a member may
+// fork between the listing and the signal.
+func (set processSet) killUntil(done func() bool) {
+	warned := false
 	for pause := time.Millisecond; !done(); pause = min(2*pause, time.Second) {
-		refused := f.signal(syscall.SIGKILL)
-		if pause == time.Second && !said {
-			said = true
-			sayStuck(refused)
+		refused := set.signal(syscall.SIGKILL)
+		if pause == time.Second && !warned {
+			warned = true
+			warnStuck(refused)
 		}
 		time.Sleep(pause)
 	}
 }
 
-func sayStuck(refused []int) {
+func warnStuck(refused []int) {
 	if len(refused) == 0 {
-		say("waiting for a process that was killed, and has not ended yet")
+		warn("waiting for a process that was killed but has not exited yet")
 		return
 	}
-	say("waiting for process %d, which zyre may not kill: it belongs to another user", refused[0])
+	warn("waiting for process %d, which zyre may not kill: it belongs to another user", refused[0])
 }

@@ -9,20 +9,20 @@ import (
 )
 
 const (
-	// pieceSize is the most that is read from a command's output at a time.
-	pieceSize = 64 << 10
-	// lateTicks divides lateTime. Counting ticks, and not time, keeps a slow reader or a busy
-	// computer from cutting off what a command has written before its end.
-	lateTicks = 20
+	// chunkSize is the most that is read from a command's output at a time.
+	chunkSize = 64 << 10
+	// lingerTicks divides lingerTime. pump counts ticks instead of elapsed time because a ticker drops
+	// ticks while nobody receives. So a slow reader or a busy host cannot cut off output that the
+	// command wrote before it exited.
+	lingerTicks = 20
 )
 
-// streams connects a command's standard input, output and error, in this order, with those of a
-// Command.
+// streams connects a process to the streams of a Command. The arrays are indexed by file descriptor.
 type streams struct {
 	command *Command
-	input   os.FileInfo // of theirs[0]; nil if that is closed
-	theirs  [3]*os.File
-	ours    [3]*os.File // the other ends of the pipes; nil where the command has a file of ours
+	input   os.FileInfo // of child[0]; nil if that is closed
+	child   [3]*os.File
+	parent  [3]*os.File // our ends of the pipes; nil where the command uses a file directly
 }
 
 func openStreams(c *Command) (*streams, error) {
@@ -31,43 +31,43 @@ func openStreams(c *Command) (*streams, error) {
 		var err error
 		switch f, isFile := stream.(*os.File); {
 		case isFile:
-			s.theirs[i] = f
+			s.child[i] = f
 		case i == 0:
-			s.theirs[i], s.ours[i], err = os.Pipe()
+			s.child[i], s.parent[i], err = os.Pipe()
 		default:
-			s.ours[i], s.theirs[i], err = os.Pipe()
+			s.parent[i], s.child[i], err = os.Pipe()
 		}
 		if err != nil {
-			s.closeTheirs()
-			s.closeOurs()
+			s.closeChildEnds()
+			s.closeParentEnds()
 			return nil, err
 		}
 	}
-	s.input, _ = s.theirs[0].Stat()
+	s.input, _ = s.child[0].Stat()
 	return s, nil
 }
 
-// closeTheirs closes our copies of the command's ends of the pipes.
-func (s *streams) closeTheirs() {
-	for i, f := range s.theirs {
-		if s.ours[i] != nil {
+// closeChildEnds closes our copies of the command's ends of the pipes.
+func (s *streams) closeChildEnds() {
+	for i, f := range s.child {
+		if s.parent[i] != nil {
 			_ = f.Close() // Nothing was written to it.
 		}
 	}
 }
 
-func (s *streams) closeOurs() {
-	for _, f := range s.ours {
+func (s *streams) closeParentEnds() {
+	for _, f := range s.parent {
 		if f != nil {
 			go f.Close() // On Windows, Close may wait for a Read.
 		}
 	}
 }
 
-// copy moves the bytes of the pipes, and calls fail if the output takes no more. The function
-// that it returns waits for the last bytes, and returns that same error.
+// copy starts copying the pipes, and calls fail if writing standard output fails. settled is closed
+// when the command has exited. wait waits for the remaining output, and returns that write error.
 func (s *streams) copy(settled <-chan struct{}, fail func(error)) (wait func() error) {
-	if in := s.ours[0]; in != nil {
+	if in := s.parent[0]; in != nil {
 		go func() {
 			_, _ = io.Copy(in, s.command.Stdin) // A command need not read its input.
 			_ = in.Close()
@@ -75,49 +75,49 @@ func (s *streams) copy(settled <-chan struct{}, fail func(error)) (wait func() e
 	}
 	var pumps sync.WaitGroup
 	var outputErr error
-	if out := s.ours[1]; out != nil {
+	if out := s.parent[1]; out != nil {
 		pumps.Go(func() {
 			outputErr = pump(s.command.Stdout, out, settled)
 			if outputErr == nil {
 				return
 			}
 			fail(outputErr)
-			_ = pump(io.Discard, out, settled) // The command may print while it tidies up.
+			_ = pump(io.Discard, out, settled) // Keep reading, so that the command does not block while it cleans up.
 		})
 	}
-	if errs := s.ours[2]; errs != nil {
+	if errs := s.parent[2]; errs != nil {
 		pumps.Go(func() { _ = pump(s.command.Stderr, errs, settled) })
 	}
 	return func() error {
 		pumps.Wait()
-		s.closeOurs()
+		s.closeParentEnds()
 		return outputErr
 	}
 }
 
-// pump copies a pipe to its end. A process in the background may keep the pipe open forever, so
-// pump also returns lateTime after settled is closed.
+// pump copies a pipe until EOF. A background process may keep the pipe open forever, so pump also
+// returns lingerTime after settled is closed.
 func pump(w io.Writer, pipe *os.File, settled <-chan struct{}) error {
-	type piece struct {
+	type chunk struct {
 		size int
 		err  error
 	}
-	buf := make([]byte, pieceSize)
-	pieces := make(chan piece, 1)
+	buf := make([]byte, chunkSize)
+	chunks := make(chan chunk, 1)
 	read := func() {
 		size, err := pipe.Read(buf)
-		pieces <- piece{size, err}
+		chunks <- chunk{size, err}
 	}
 	go read()
 	var ticks <-chan time.Time
-	for late := 0; late < lateTicks; {
+	for late := 0; late < lingerTicks; {
 		select {
 		case <-settled:
 			settled = nil
-			ticks = time.Tick(lateTime / lateTicks)
+			ticks = time.Tick(lingerTime / lingerTicks)
 		case <-ticks:
 			late++
-		case p := <-pieces:
+		case p := <-chunks:
 			if errors.Is(p.err, io.EOF) {
 				return nil
 			}
@@ -133,7 +133,7 @@ func pump(w io.Writer, pipe *os.File, settled <-chan struct{}) error {
 	return nil
 }
 
-// WriterFunc makes a writer of a function that takes all bytes or fails.
+// WriterFunc adapts a function that either consumes all bytes or fails to an io.Writer.
 type WriterFunc func([]byte) error
 
 // Write calls f.

@@ -11,15 +11,15 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 )
 
-// graceTime is how long a command may take to end after SIGTERM.
-const graceTime = 3 * time.Second
+// gracePeriod is the time between SIGTERM and SIGKILL.
+const gracePeriod = 3 * time.Second
 
 // Supervisor runs commands. None of their processes outlives it, or this program.
 type Supervisor struct {
-	roots    roots
-	stopping context.Context // ends with ErrStopped
+	guards   guardPool
+	stopping context.Context // canceled by Stop, with the cause ErrStopped
 	stopAll  context.CancelCauseFunc
-	work     sync.WaitGroup // counts the trees that are not empty
+	work     sync.WaitGroup // one for each tree that still has processes
 
 	mu      sync.Mutex
 	running int // commands; guarded by mu
@@ -32,14 +32,15 @@ func NewSupervisor() *Supervisor {
 	return s
 }
 
-// Close stops all commands and what earlier ones have left, and waits until all that has ended.
+// Close stops all commands and any background processes of earlier ones, and waits until they have
+// exited.
 func (s *Supervisor) Close() {
 	s.Stop()
 	s.work.Wait()
-	s.roots.close()
+	s.guards.close()
 }
 
-// Stop begins to stop all commands, and refuses new ones. It returns the number of the former.
+// Stop starts terminating all commands and rejects new ones. It returns how many were running.
 func (s *Supervisor) Stop() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -47,15 +48,15 @@ func (s *Supervisor) Stop() int {
 	return s.running
 }
 
-// Running returns the number of commands that run.
+// Running returns the number of running commands.
 func (s *Supervisor) Running() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.running
 }
 
-// Run runs a command until its process exits. If ctx ends first, Run stops the command and all
-// its descendants, and returns the cause.
+// Run runs a command until its process exits. If ctx is canceled first, Run stops the command and all
+// its descendants, and returns context.Cause(ctx).
 func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -93,7 +94,7 @@ func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	return cmp.Or(stopped, outputErr, t.result)
 }
 
-// enter counts a command, and reports whether it may begin.
+// enter counts a new command, unless the supervisor is stopping.
 func (s *Supervisor) enter() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -116,16 +117,16 @@ func (s *Supervisor) start(c *Command) (*tree, *streams, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	defer streams.closeTheirs()
-	t, err := s.roots.start(c, streams.theirs)
+	defer streams.closeChildEnds()
+	t, err := s.guards.start(c, streams.child)
 	if err != nil {
-		streams.closeOurs()
+		streams.closeParentEnds()
 		return nil, nil, err
 	}
 	return t, streams, nil
 }
 
-// await passes on signals until done is closed. It returns the cause if ctx ends first.
+// await forwards signals until done is closed. It returns the cause if ctx is canceled first.
 func await(ctx context.Context, t *tree, signals <-chan os.Signal, done <-chan struct{}) error {
 	for !isClosed(done) {
 		select {
@@ -139,29 +140,29 @@ func await(ctx context.Context, t *tree, signals <-chan os.Signal, done <-chan s
 	return nil
 }
 
-// emptyWithin waits until no process of a tree is left, for at most d and until ctx ends.
+// emptyWithin reports whether all processes of a tree exit within d, and before ctx is canceled.
 func emptyWithin(ctx context.Context, t *tree, c *Command, d time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	defer cancel()
 	return await(ctx, t, c.Signals, t.empty) == nil
 }
 
-// stop ends a tree, and returns when none of its processes is left.
+// stop sends SIGTERM and, after the grace period, SIGKILL. It returns when the tree is empty.
 func stop(t *tree, c *Command) {
-	grace := graceTime
+	grace := gracePeriod
 	if c.Until != nil {
 		grace = min(grace, c.Until()-killBefore-bootclock.Now())
 	}
-	t.ask()
+	t.terminate()
 	if !emptyWithin(context.Background(), t, c, grace) {
 		t.signal(os.Kill)
-		say("killed processes of the command that did not end at SIGTERM")
+		warn("killed processes of the command that did not exit after SIGTERM")
 	}
 	<-t.empty
 }
 
-// say tells the user what has happened to a command's processes.
-func say(format string, args ...any) { fmt.Fprintf(os.Stderr, "zyre: "+format+"\n", args...) }
+// warn tells the user what happened to a command's processes.
+func warn(format string, args ...any) { fmt.Fprintf(os.Stderr, "zyre: "+format+"\n", args...) }
 
 func isClosed(c <-chan struct{}) bool {
 	select {
@@ -172,7 +173,7 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-// closedWithin waits until c is closed, for at most d and until ctx ends.
+// closedWithin reports whether c is closed within d, and before ctx is canceled.
 func closedWithin(ctx context.Context, c <-chan struct{}, d time.Duration) bool {
 	select {
 	case <-c:

@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// guardsAdopt is false: here, orphans are found by their process group and their environment.
-const guardsAdopt = false
+// guardIsSubreaper is false: here, orphans are found by their process group and their environment.
+const guardIsSubreaper = false
 
 func selfPath() (string, error) { return os.Executable() }
 

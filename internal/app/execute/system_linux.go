@@ -12,10 +12,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// guardsAdopt says that the guard of a command is an ancestor of all its processes.
-const guardsAdopt = true
+// guardIsSubreaper is true because on Linux the guard adopts the orphans of its command.
+const guardIsSubreaper = true
 
-// selfPath returns a path of this very program, also after an update has replaced its file.
+// selfPath returns a path to the running executable, even after an update has replaced its file.
 func selfPath() (string, error) {
 	const self = "/proc/self/exe"
 	if _, err := os.Stat(self); err != nil {
@@ -27,19 +27,19 @@ func selfPath() (string, error) {
 // becomeGuard prepares this process and thread to start commands. It reports whether the process
 // will adopt their orphans.
 func becomeGuard() bool {
-	_ = os.WriteFile("/proc/self/comm", []byte(guardName), 0) // The name is only for people.
+	_ = os.WriteFile("/proc/self/comm", []byte(guardName), 0) // The name is only cosmetic.
 	_ = unix.PthreadSigmask(unix.SIG_SETMASK, &unix.Sigset_t{}, nil)
 	return unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == nil
 }
 
 func commandAttr() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
 
-// listProcesses returns nothing if /proc is missing, or has the numbers of another namespace.
+// listProcesses returns nothing if /proc is missing or belongs to another PID namespace.
 func listProcesses() []process {
 	if self, _ := os.Readlink("/proc/self"); self != strconv.Itoa(os.Getpid()) {
 		return nil
 	}
-	entries, _ := os.ReadDir("/proc") // What it has read before an error is still useful.
+	entries, _ := os.ReadDir("/proc") // A partial listing is still useful.
 	var all []process
 	for _, entry := range entries {
 		if p, ok := readProcess(entry.Name()); ok {
@@ -56,7 +56,7 @@ func readProcess(name string) (p process, ok bool) {
 	}
 	stat, err := os.ReadFile("/proc/" + name + "/stat")
 	if err != nil {
-		return p, false // It has ended.
+		return p, false // It has exited.
 	}
 	// The name of the program is in parentheses, and may have any character.
 	fields := string(stat[bytes.LastIndexByte(stat, ')')+1:])
@@ -73,11 +73,11 @@ func hasVariable(id int, setting string) bool {
 	return slices.Contains(strings.Split(string(env), "\x00"), setting)
 }
 
-// hasUnreadPipe reports whether the standard input of a process is a pipe with bytes in it, and
-// is not except.
+// hasUnreadPipe reports whether a process's standard input is a pipe, other than except, that contains
+// data.
 func hasUnreadPipe(id int, except os.FileInfo) bool {
 	path := fmt.Sprintf("/proc/%d/fd/0", id)
-	target, _ := os.Readlink(path) // Opening a named pipe or a device would have effects.
+	target, _ := os.Readlink(path) // Opening a named pipe or a device would have side effects.
 	info, err := os.Stat(path)
 	if !strings.HasPrefix(target, "pipe:") || err != nil || os.SameFile(info, except) {
 		return false

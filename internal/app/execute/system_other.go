@@ -2,7 +2,7 @@
 
 package execute
 
-// listProcesses knows no processes here, so a command ends with its process group.
+// listProcesses is not implemented here, so only a command's process group can be stopped.
 func listProcesses() []process { return nil }
 
 func hasVariable(int, string) bool { return false }

@@ -10,12 +10,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// detached says that zyre was started by nohup, or in the background of a script. It is read
-// before main asks for these signals.
+// detached is true if zyre was started by nohup, or in the background of a script. It must be read
+// before main installs handlers for these signals.
 var detached = signal.Ignored(syscall.SIGHUP) || signal.Ignored(syscall.SIGINT)
 
-// terminalGroup returns zyre's process group if that is a job of a terminal, and otherwise zero.
-// A command in this group can read the terminal, and gets Ctrl-C and Ctrl-Z, as under flock.
+// terminalGroup returns zyre's process group if that is a job of a terminal, and otherwise zero. A
+// command in this group can read the terminal and receives Ctrl-C and Ctrl-Z, as under flock(1).
 func terminalGroup() int {
 	_, hasTerminal := foregroundGroup()
 	if !hasTerminal || detached || len(listProcesses()) == 0 {
@@ -25,7 +25,7 @@ func terminalGroup() int {
 	return own
 }
 
-// foregroundGroup returns the process group that gets the keys of zyre's terminal.
+// foregroundGroup returns the foreground process group of zyre's controlling terminal.
 func foregroundGroup() (group int, ok bool) {
 	tty, err := os.Open("/dev/tty")
 	if err != nil {

@@ -15,39 +15,39 @@ import (
 )
 
 // errGuardDied is the result of a command whose guard was killed.
-var errGuardDied = errors.New("the command was stopped, because its process " + guardName + " was killed")
+var errGuardDied = errors.New("the command was stopped because its " + guardName + " process was killed")
 
-// A tree is the process of a command, and all that this has started.
+// A tree is a command's process and all its descendants.
 type tree struct {
 	exited chan struct{} // closed when the command's own process has exited
-	result error         // set before that
+	result error         // valid once exited is closed
 	empty  chan struct{} // closed when no process is left
 
 	sharedGroup int // zyre's process group, if the command is in it
 
-	mu     sync.Mutex
-	root   *root          // guarded by mu; nil once the guard may have another command
-	family family         // guarded by mu
-	early  syscall.Signal // guarded by mu; has come before the command has started
-	begun  bool           // guarded by mu
-	asked  bool           // guarded by mu; SIGTERM was sent
-	killed bool           // guarded by mu; the guard was told to exit
+	mu            sync.Mutex
+	guard         *guardProcess  // guarded by mu; nil once the guard may be reused for another command
+	members       processSet     // guarded by mu
+	pendingSignal syscall.Signal // guarded by mu; arrived before the command started
+	started       bool           // guarded by mu
+	terminated    bool           // guarded by mu; SIGTERM was sent
+	killed        bool           // guarded by mu; the guard was told to exit
 }
 
-// plant returns the tree of a guard that has got an order.
-func plant(rs *roots, r *root, o order) *tree {
-	t := &tree{exited: make(chan struct{}), empty: make(chan struct{}), root: r, sharedGroup: o.Group}
-	t.family.root = r.process.Process.Pid
-	if !guardsAdopt {
-		t.family.mark = r.mark
+// newTree returns the tree for a request that was sent to a guard.
+func newTree(pool *guardPool, r *guardProcess, o request) *tree {
+	t := &tree{exited: make(chan struct{}), empty: make(chan struct{}), guard: r, sharedGroup: o.Group}
+	t.members.rootPID = r.process.Process.Pid
+	if !guardIsSubreaper {
+		t.members.mark = r.mark
 	}
-	go t.follow(rs, r, string(o.Path))
+	go t.follow(pool, r, string(o.Path))
 	return t
 }
 
-// follow reads the reports of the guard.
-func (t *tree) follow(rs *roots, r *root, path string) {
-	var last report
+// follow reads the guard's responses, and finally returns the guard to the pool or shuts it down.
+func (t *tree) follow(pool *guardPool, r *guardProcess, path string) {
+	var last response
 	err := r.channel.receive(&last)
 	if err == nil && last.Group != 0 {
 		t.begin(last.Group)
@@ -60,12 +60,12 @@ func (t *tree) follow(rs *roots, r *root, path string) {
 		t.retire(r)
 	case last.Left:
 		close(t.exited)
-		_ = r.channel.receive(&last) // The guard says no more: this waits for its exit.
+		_ = r.channel.receive(&last) // The guard sends nothing more, so this waits for its exit.
 		t.retire(r)
 	case t.release() && !last.Overdue:
-		rs.keep(r)
+		pool.keep(r)
 	default:
-		_ = r.dismiss() // It has no processes.
+		_ = r.shutDown() // It has no processes.
 	}
 	close(t.empty)
 	if !isClosed(t.exited) {
@@ -73,14 +73,14 @@ func (t *tree) follow(rs *roots, r *root, path string) {
 	}
 }
 
-func resultOf(r report, path string) error {
+func resultOf(r response, path string) error {
 	switch {
 	case r.Overdue:
 		return ErrOverdue
 	case r.Errno == syscall.ENOEXEC:
-		return fmt.Errorf("%s is no program: a script needs a first line such as #!/bin/sh", path)
+		return fmt.Errorf("%s is not an executable: a script needs a first line such as #!/bin/sh", path)
 	case r.Errno == syscall.ENOENT:
-		return fmt.Errorf("%s, or the program that its first line names, does not exist", path)
+		return fmt.Errorf("%s, or the program in its #! line, does not exist", path)
 	case r.Errno != 0:
 		return fmt.Errorf("starting %s: %w", path, r.Errno)
 	case r.Status.Signaled():
@@ -94,72 +94,73 @@ func resultOf(r report, path string) error {
 func (t *tree) begin(group int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.begun = true
+	t.started = true
 	if t.sharedGroup == 0 {
-		t.family.group = group
+		t.members.group = group
 	}
-	if t.early != 0 {
-		t.family.signal(t.early)
+	if t.pendingSignal != 0 {
+		t.members.signal(t.pendingSignal)
 	}
 }
 
-// release separates the tree from its guard. It reports whether the guard can be used again.
+// release detaches the tree from its guard. It reports whether the guard can be reused.
 func (t *tree) release() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.root = nil
+	t.guard = nil
 	return !t.killed
 }
 
-// retire waits for a guard that exits. If it was killed, retire kills the orphans.
-func (t *tree) retire(r *root) {
+// retire waits for an exiting guard. If the guard itself was killed, retire kills the orphans.
+func (t *tree) retire(r *guardProcess) {
 	t.release()
-	if r.dismiss() == nil {
+	if r.shutDown() == nil {
 		return
 	}
 	t.mu.Lock()
-	orphans := family{group: t.family.group, mark: r.mark}
+	orphans := processSet{group: t.members.group, mark: r.mark}
 	t.mu.Unlock()
 	orphans.signal(syscall.SIGKILL)
-	orphans.killUntil(func() bool { return !orphans.lives() })
+	orphans.killUntil(func() bool { return !orphans.isAlive() })
 }
 
-// signal sends a signal to all processes. After os.Kill, the guard sees to it that none is left.
+// signal sends a signal to all processes. After os.Kill, the guard keeps killing until none remains.
 func (t *tree) signal(sig os.Signal) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	number, _ := sig.(syscall.Signal)
-	t.asked = t.asked || number == syscall.SIGTERM
+	t.terminated = t.terminated || number == syscall.SIGTERM
 	switch {
-	case t.root == nil:
+	case t.guard == nil:
 	case number == syscall.SIGKILL:
 		t.killed = true
-		t.root.hangUp()
-		t.family.signal(number)
-	case !t.begun:
-		t.early = number
-	case number == syscall.SIGINT && t.getsKeys():
-		// The terminal has sent it to one group, and many programs give up their cleanup at a second one.
-		others := t.family
-		others.spared = t.sharedGroup
+		t.guard.hangUp()
+		t.members.signal(number)
+	case !t.started:
+		t.pendingSignal = number
+	case number == syscall.SIGINT && t.isInForeground():
+		// The terminal already sent SIGINT to the shared group, and many programs abort their cleanup
+		// on a second one.
+		others := t.members
+		others.excludedGroup = t.sharedGroup
 		others.signal(number)
 	default:
-		t.family.signal(number)
+		t.members.signal(number)
 	}
 }
 
-// getsKeys reports whether the command is in the foreground of zyre's terminal.
-func (t *tree) getsKeys() bool {
+// isInForeground reports whether the command is in the foreground of zyre's terminal.
+func (t *tree) isInForeground() bool {
 	group, ok := foregroundGroup()
 	return ok && t.sharedGroup != 0 && group == t.sharedGroup
 }
 
-// ask sends SIGTERM to all processes, unless they have got it.
-func (t *tree) ask() {
+// terminate sends SIGTERM to all processes, unless it was already sent.
+func (t *tree) terminate() {
 	t.mu.Lock()
-	asked := t.asked
+	terminated := t.terminated
 	t.mu.Unlock()
-	if !asked {
+	if !terminated {
 		t.signal(syscall.SIGTERM)
 	}
 }
@@ -169,30 +170,30 @@ func (t *tree) ask() {
 func (t *tree) signalAttached(sig syscall.Signal) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.root == nil || t.family.group == 0 {
+	if t.guard == nil || t.members.group == 0 {
 		return false
 	}
-	found := syscall.Kill(-t.family.group, sig) == nil
+	found := syscall.Kill(-t.members.group, sig) == nil
 	if !found || sig == syscall.SIGKILL {
-		t.family.group = 0 // Its number may be given to another process.
+		t.members.group = 0 // The ID may be reused for another process.
 	}
 	return found
 }
 
-// hasUnreadPipe reports whether a process has bytes in a pipe as its input, other than except.
+// hasUnreadPipe reports whether any process has unread data in an input pipe other than except.
 func (t *tree) hasUnreadPipe(except os.FileInfo) bool {
 	t.mu.Lock()
-	f := t.family
+	f := t.members
 	t.mu.Unlock()
 	return slices.ContainsFunc(f.members(), func(p process) bool { return hasUnreadPipe(p.id, except) })
 }
 
-// extend tells the guard a new result of Command.Until.
+// extend sends a renewed deadline to the guard.
 func (t *tree) extend(until time.Duration) {
 	t.mu.Lock()
-	r := t.root
+	r := t.guard
 	t.mu.Unlock()
 	if r != nil {
-		_ = r.channel.send(order{Until: until}) // If the guard has died, follow notices that.
+		_ = r.channel.send(request{Until: until}) // If the guard has died, follow notices that.
 	}
 }

@@ -12,18 +12,18 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// roots is empty on Windows, where the system ends a tree when zyre dies.
-type roots struct{}
+// guardPool is empty on Windows, where the system kills a tree when zyre exits.
+type guardPool struct{}
 
-func (*roots) close() {}
+func (*guardPool) close() {}
 
-// A tree is the process of a command, and all that this has started.
+// A tree is a command's process and all its descendants.
 type tree struct {
 	exited chan struct{} // closed when the command's own process has exited
 	result error         // set before that
 	empty  chan struct{} // closed when no process is left
 
-	guard *guard        // only for the job of a lease
+	guard *guard        // only for a command under a lease
 	woken chan struct{} // has a value after the processes were killed
 
 	mu  sync.Mutex
@@ -31,7 +31,7 @@ type tree struct {
 }
 
 // start starts a command with these files.
-func (*roots) start(c *Command, files [3]*os.File) (*tree, error) {
+func (*guardPool) start(c *Command, files [3]*os.File) (*tree, error) {
 	job, err := newJobObject()
 	if err != nil {
 		return nil, fmt.Errorf("making a Job Object for the command: %w", err)
@@ -84,7 +84,7 @@ func (t *tree) follow(cmd *exec.Cmd) {
 
 func (t *tree) close() {
 	if t.guard != nil {
-		t.guard.dismiss()
+		t.guard.shutDown()
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -92,8 +92,8 @@ func (t *tree) close() {
 	t.job = 0
 }
 
-// signal ends all processes at once, because Windows has no way to ask them. The exception is
-// Ctrl-C, which they have got from the console.
+// signal kills all processes immediately, because Windows has no SIGTERM. The exception is Ctrl-C,
+// which they have already received from the console.
 func (t *tree) signal(sig os.Signal) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -107,14 +107,14 @@ func (t *tree) signal(sig os.Signal) {
 	}
 }
 
-// ask ends all processes.
-func (t *tree) ask() { t.signal(os.Kill) }
+// terminate kills all processes.
+func (t *tree) terminate() { t.signal(os.Kill) }
 
-// signalAttached does nothing: Windows does not tell daemons from other processes.
+// signalAttached does nothing, because Windows cannot distinguish daemons from other processes.
 func (*tree) signalAttached(syscall.Signal) bool { return false }
 
 // hasUnreadPipe reports false: the pipes of other processes cannot be seen.
 func (*tree) hasUnreadPipe(os.FileInfo) bool { return false }
 
-// extend tells the guard a new result of Command.Until.
+// extend sends a renewed deadline to the guard.
 func (t *tree) extend(until time.Duration) { t.guard.tell(until) }

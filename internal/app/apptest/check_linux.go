@@ -14,21 +14,21 @@ import (
 )
 
 const (
-	retryTime = 500 * time.Millisecond // between two attempts of the check
-	showTime  = 5 * time.Second        // between two failed attempts on the time line
-	hangTime  = 2 * time.Second        // a repeated attempt that is stopped sooner says nothing
+	retryInterval = 500 * time.Millisecond // between two attempts of the check
+	showInterval  = 5 * time.Second        // between two failed attempts that are shown in the timeline
+	minHangTime   = 2 * time.Second        // a retry that is cut off sooner than this does not count as hung
 )
 
 // An attempt is one run of the check.
 type attempt struct {
 	output  []Event
 	passed  bool
-	stopped bool   // it has not ended by itself
-	end     string // how it has ended
+	stopped bool   // it was killed when the time ran out
+	end     string // its exit code or signal
 }
 
-// awaitCheck runs the check until it passes or the time to settle is over. The time line gets
-// the first attempt, the last, and some between them, unless they are like the one before.
+// awaitCheck repeats the check until it passes or Config.Settle expires. The timeline shows the first
+// attempt, the last, and some in between, except for those identical to the previous one.
 func (l *lab) awaitCheck(ctx context.Context) (*report.Check, error) {
 	limit := shortDuration(l.Settle)
 	l.emit(Event{Type: Note, Text: fmt.Sprintf("all faults are over; the check has %s to pass", limit)})
@@ -42,7 +42,7 @@ func (l *lab) awaitCheck(ctx context.Context) (*report.Check, error) {
 			shown = last
 		}
 	}
-	sometimes := rate.Sometimes{Interval: showTime}
+	sometimes := rate.Sometimes{Interval: showInterval}
 	count := 0
 	for {
 		started := time.Now()
@@ -50,13 +50,13 @@ func (l *lab) awaitCheck(ctx context.Context) (*report.Check, error) {
 		if err != nil {
 			return nil, fmt.Errorf("starting the check: %w", err)
 		}
-		if a.stopped && count > 0 && time.Since(started) < hangTime {
+		if a.stopped && count > 0 && time.Since(started) < minHangTime {
 			break
 		}
 		count++
 		last = a
 		sometimes.Do(showIfNew)
-		if a.passed || lifecycle.Pause(settling, retryTime) != nil {
+		if a.passed || lifecycle.Pause(settling, retryInterval) != nil {
 			break
 		}
 	}
@@ -75,7 +75,8 @@ func (l *lab) awaitCheck(ctx context.Context) (*report.Check, error) {
 	return result, nil
 }
 
-// attempt runs the check once, until ctx ends. It kills all that the check has started.
+// attempt runs the check once, until it exits or ctx is canceled. It then kills everything that the
+// check started.
 func (l *lab) attempt(ctx context.Context) (attempt, error) {
 	var mu sync.Mutex // guards lines, as a process that has left the host may still print
 	var lines tail
@@ -98,7 +99,7 @@ func (l *lab) attempt(ctx context.Context) (attempt, error) {
 	return attempt{output: lines.drain(checkName), passed: p.status == 0, stopped: p.wasKilled(), end: describeEnd(p.status)}, nil
 }
 
-// show adds an attempt to the time line.
+// show adds an attempt to the timeline.
 func (l *lab) show(a attempt) {
 	for _, e := range a.output {
 		l.emit(e)

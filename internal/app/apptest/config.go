@@ -13,14 +13,14 @@ const (
 // Config describes a test.
 type Config struct {
 	Hosts    int
-	Duration time.Duration // of the time with faults
+	Duration time.Duration // of the phase in which faults are injected
 	Settle   time.Duration // how long Check may fail afterwards
 	Seed     uint64
 	Kinds    []Kind
 	WiFi     bool     // the hosts share a radio medium instead of a switch
 	Command  []string // runs on each host
-	Check    string   // a line for the shell, or ""
-	Dir      string   // has the folders of the hosts; if empty, a temporary folder does
+	Check    string   // a shell command that verifies the result, or ""
+	Dir      string   // contains the hosts' directories; if empty, a temporary directory is used
 }
 
 // An EventType says what an Event is about.
@@ -38,17 +38,17 @@ const (
 // checkName is the source of events about the check.
 const checkName = "check"
 
-// An Event is a line of the time line.
+// An Event is one entry in the timeline of a test.
 type Event struct {
 	Type   EventType     `json:"type"`
 	At     time.Duration `json:"at_ns"`            // since the start of the programs
 	Source string        `json:"source,omitempty"` // the name of a host, or "check"
 	Kind   Kind          `json:"fault,omitempty"`
-	Hosts  []int         `json:"hosts,omitempty"` // the hosts that a fault hits
-	Text   string        `json:"text"`            // has no control characters but tabs
+	Hosts  []int         `json:"hosts,omitempty"` // the hosts that a fault affects
+	Text   string        `json:"text"`            // contains no control characters except tabs
 }
 
-// Label returns the word that stands before the text of e.
+// Label returns the prefix that is printed before the text of e.
 func (e Event) Label() string {
 	switch {
 	case e.Source != "":

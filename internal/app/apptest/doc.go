@@ -1,12 +1,11 @@
-// Package apptest runs a user's program on several hosts of a netlab, causes faults, and
-// judges the result. It is the work of "zyre tester app".
+// Package apptest implements "zyre tester app". It runs a user's program on several virtual hosts,
+// injects network and host faults from a seeded schedule, and then runs the user's check.
 //
-// A test has three processes of this program:
+// A test uses three processes of this executable:
 //
-//   - The caller of [Run] stays outside. It receives the events, and prints the report.
-//   - The sandbox is the first process of new namespaces for mounts, processes and the network,
-//     and for users if the caller lacks the privilege. When it ends, the kernel removes
-//     all that the test has made.
-//   - The lab is the child of the sandbox. It makes the hosts, and runs the programs. It ends
-//     when its standard input is closed, so it also ends when the caller is killed.
+//   - The caller of [Run] stays outside. It receives the events and builds the report.
+//   - The sandbox is PID 1 of new mount, PID and network namespaces, and of a user namespace if
+//     the caller is unprivileged. When it exits, the kernel removes everything that the test created.
+//   - The lab is the sandbox's child. It creates the hosts, runs the programs and injects the
+//     faults. It exits when its standard input closes, and so also when the caller is killed.
 package apptest

@@ -18,24 +18,25 @@ const (
 )
 
 var (
-	// ownVariables name one node or host, so the hosts must not inherit them.
-	ownVariables = []string{"ZYRE_NAME", hostVariable}
-	// fileVariables name files that must be found from the folder of each host.
+	// perHostVariables identify a single node or host, so the hosts must not inherit them.
+	perHostVariables = []string{"ZYRE_NAME", hostVariable}
+	// fileVariables contain paths, which must be made absolute because each host has its own
+	// directory.
 	fileVariables = []string{"ZYRE_ROSTER", "ZYRE_CERT", "ZYRE_ALLOW", "ZYRE_SECRET_FILE"}
 )
 
-// sharedEnvironment returns the variables of all hosts and of the check. inherited is the
-// environment of the user, who is in the folder here.
-func sharedEnvironment(inherited []string, here string, hosts int) []string {
+// sharedEnvironment returns the variables common to all hosts and the check. inherited and cwd are the
+// user's environment and working directory.
+func sharedEnvironment(inherited []string, cwd string, hosts int) []string {
 	var env []string
 	for _, setting := range inherited {
 		name, value, _ := strings.Cut(setting, "=")
 		if slices.Contains(fileVariables, name) && !filepath.IsAbs(value) {
 			if _, err := os.Stat(value); err == nil {
-				setting = name + "=" + filepath.Join(here, value)
+				setting = name + "=" + filepath.Join(cwd, value)
 			}
 		}
-		if !slices.Contains(ownVariables, name) {
+		if !slices.Contains(perHostVariables, name) {
 			env = append(env, setting)
 		}
 	}
@@ -43,12 +44,12 @@ func sharedEnvironment(inherited []string, here string, hosts int) []string {
 		"ZYRE_INTERFACE="+iface,
 		"ZSYS_INTERFACE="+iface,
 		hostsVariable+"="+strconv.Itoa(hosts),
-		"PYTHONUNBUFFERED=1", // otherwise the lines of Python come late, or never after a kill
+		"PYTHONUNBUFFERED=1", // Otherwise Python's output is delayed, or lost in a kill.
 	)
 }
 
-// environmentIn returns the variables of a process in dir. Each host has its own configuration,
-// so it has its own ID for letters, and is no member of the user's roster.
+// environmentIn returns the variables for a process in dir. Each host gets its own configuration
+// directory, so it has its own ID for letters and is not a member of the user's roster.
 func environmentIn(shared []string, dir string) []string {
 	return append(slices.Clone(shared), "PWD="+dir, "XDG_CONFIG_HOME="+filepath.Join(dir, ".config"))
 }

@@ -9,19 +9,19 @@ import (
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
-// causeFaults plays the schedule, and returns at the end of the duration with all faults healed.
+// causeFaults executes the schedule, and returns at the end of the duration with all faults healed.
 func (l *lab) causeFaults(ctx context.Context) error {
-	var delay time.Duration // on a busy computer, a late step moves the later ones, and shortens no fault
+	var delay time.Duration // On a busy host, a slow step postpones the later ones, so that no fault is shortened.
 	var lastStart time.Time // of a restarted program
 	for _, s := range steps(schedule(&l.Config)) {
 		if err := lifecycle.Pause(ctx, time.Until(l.began.Add(s.at+delay))); err != nil {
 			return err
 		}
 		began := time.Now()
-		if err := l.take(ctx, s); err != nil {
+		if err := l.applyStep(ctx, s); err != nil {
 			return fmt.Errorf("fault %s: %w", s.fault.kind, err)
 		}
-		if time.Since(began) > usualStep {
+		if time.Since(began) > punctualStep {
 			delay += time.Since(began)
 		}
 		if time.Since(began) > lateStep {
@@ -31,19 +31,20 @@ func (l *lab) causeFaults(ctx context.Context) error {
 			lastStart = time.Now()
 		}
 	}
-	return lifecycle.Pause(ctx, max(time.Until(l.began.Add(l.Duration+delay)), time.Until(lastStart.Add(lastLife))))
+	return lifecycle.Pause(ctx, max(time.Until(l.began.Add(l.Duration+delay)), time.Until(lastStart.Add(minRestartedRunTime))))
 }
 
 const (
-	// usualStep is the time within which a step counts as punctual. Beyond lateStep, the user is told.
-	usualStep = 200 * time.Millisecond
-	lateStep  = 2 * time.Second
-	// lastLife is how long a restarted program runs at least before the check, so that it can fail.
-	lastLife = 3 * time.Second
+	// A step that takes longer than punctualStep delays the schedule. Beyond lateStep, the user is
+	// warned.
+	punctualStep = 200 * time.Millisecond
+	lateStep     = 2 * time.Second
+	// minRestartedRunTime is how long a restarted program runs at least before the check, so that it can fail.
+	minRestartedRunTime = 3 * time.Second
 )
 
-// take announces a step on the time line, and takes it.
-func (l *lab) take(ctx context.Context, s step) error {
+// applyStep adds a step to the timeline and performs it.
+func (l *lab) applyStep(ctx context.Context, s step) error {
 	f := s.fault
 	victim := l.hosts[f.hosts[0]-1]
 	begins, ends := f.describe()

@@ -26,20 +26,20 @@ const (
 )
 
 const (
-	pollTime  = 10 * time.Millisecond
-	killTime  = 10 * time.Second       // bounds the wait for killed processes
-	drainTime = 200 * time.Millisecond // bounds the wait for output, as children may hold the pipe
+	pollInterval = 10 * time.Millisecond
+	killTimeout  = 10 * time.Second       // limits the wait for killed processes
+	drainTimeout = 200 * time.Millisecond // limits the wait for output, because children may keep the pipe open
 )
 
-// A host is a computer of the test. Its processes are all those in its network namespace.
+// A host is a virtual host of the test. Its processes are those in its network namespace.
 type host struct {
 	*netlab.Host
 	number    int
 	moves     int    // how often its address has changed
-	namespace string // what /proc/PID/ns/net of its processes leads to
+	namespace string // the target of /proc/PID/ns/net for its processes
 	dir       string
 	env       []string
-	last      *process // the latest that start has started, or nil
+	last      *process // the most recently started process, or nil
 }
 
 // newHost adds a host to a network.
@@ -63,7 +63,7 @@ func (h *host) address() netip.Prefix {
 	return netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 77, 0, byte(last)}), 24)
 }
 
-// addRoute adds the default route, by which some programs find their interface or broadcast.
+// addRoute adds a default route, which some programs need to find their interface or to broadcast.
 func (h *host) addRoute(ctx context.Context) error {
 	_, err := h.tool(ctx, "ip", "route", "replace", "default", "via", gateway, "dev", iface)
 	return err
@@ -79,7 +79,7 @@ func (h *host) move(ctx context.Context) error {
 	return h.addRoute(ctx)
 }
 
-// tool runs a program of the system on the host, and returns what it prints.
+// tool runs a system utility on the host and returns its output.
 func (h *host) tool(ctx context.Context, name string, args ...string) (string, error) {
 	out, err := h.Command(ctx, name, args...).CombinedOutput()
 	out = bytes.TrimSpace(out)
@@ -98,8 +98,8 @@ type process struct {
 	drained chan struct{} // closed at the end of the output
 }
 
-// start starts a command, and passes the lines of both its outputs to take.
-func (h *host) start(command []string, take func(line []byte)) (*process, error) {
+// start starts a command, and calls onLine for each line of its standard output and error.
+func (h *host) start(command []string, onLine func(line []byte)) (*process, error) {
 	ours, theirs, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func (h *host) start(command []string, take func(line []byte)) (*process, error)
 	go func() {
 		defer close(p.drained)
 		defer ours.Close()
-		readLines(ours, take)
+		readLines(ours, onLine)
 	}()
 	go func() {
 		defer close(p.exited)
@@ -138,7 +138,7 @@ func (p *process) awaitOutput(limit time.Duration) {
 	}
 }
 
-// wasKilled reports whether the tester has ended a process that has exited.
+// wasKilled reports whether the tester killed the process, which must have exited.
 func (p *process) wasKilled() bool { return p.killed.Load() && p.status.Signal() == syscall.SIGKILL }
 
 func describeEnd(status syscall.WaitStatus) string {
@@ -173,7 +173,8 @@ func (h *host) signal(sig syscall.Signal) []int {
 	return ids
 }
 
-// freeze stops all processes of the host, also those that begin meanwhile.
+// freeze stops all processes of the host. It repeats until it finds no new ones, because they may be
+// forking.
 func (h *host) freeze() {
 	if h.last != nil {
 		_ = h.last.Signal(syscall.SIGSTOP) // it may have ended, or not have entered the namespace yet
@@ -187,7 +188,7 @@ func (h *host) freeze() {
 	}
 }
 
-// thaw ends freeze.
+// thaw resumes the processes that freeze stopped.
 func (h *host) thaw() {
 	h.signal(syscall.SIGCONT)
 	if h.last != nil {
@@ -195,8 +196,8 @@ func (h *host) thaw() {
 	}
 }
 
-// kill kills all processes of the host, and waits for their output. It freezes them first, so
-// that none can react to the end of another.
+// kill kills all processes of the host, and waits for their output. It freezes them first, so that
+// none can react to the death of another, as in a power failure.
 func (h *host) kill() {
 	if h.last == nil {
 		return
@@ -204,8 +205,8 @@ func (h *host) kill() {
 	h.freeze()
 	h.last.killed.Store(true)
 	_ = h.last.Kill() // it may have ended
-	for late := time.Now().Add(killTime); len(h.signal(syscall.SIGKILL)) > 0 && time.Now().Before(late); {
-		time.Sleep(pollTime)
+	for late := time.Now().Add(killTimeout); len(h.signal(syscall.SIGKILL)) > 0 && time.Now().Before(late); {
+		time.Sleep(pollInterval)
 	}
-	h.last.awaitOutput(killTime)
+	h.last.awaitOutput(killTimeout)
 }

@@ -26,7 +26,8 @@ var (
 	allKinds     = slices.Concat(networkKinds, hostKinds)
 )
 
-// synonyms has the other names of each kind, such as those of zyretest and of the simulator.
+// synonyms lists the other accepted names of each kind, such as those that zyretest and the simulator
+// use.
 var synonyms = map[Kind][]string{
 	Split:   {"partition", "island", "dark"},
 	Cut:     {"oneway", "onewaycut"},
@@ -37,14 +38,14 @@ var synonyms = map[Kind][]string{
 	Address: {"newaddress", "renumber"},
 }
 
-// needsTwoHosts reports whether the fault lies between hosts.
+// needsTwoHosts reports whether the fault separates hosts from each other.
 func (k Kind) needsTwoHosts() bool { return k == Split || k == Cut }
 
-// silences reports whether the fault lets peers give up on a host if it lasts long enough.
-func (k Kind) silences() bool { return k == Split || k == Cut || k == Freeze }
+// canExpirePeers reports whether the fault makes nodes expire their peers if it lasts long enough.
+func (k Kind) canExpirePeers() bool { return k == Split || k == Cut || k == Freeze }
 
-// isCalled reports whether name means k, in the singular or plural.
-func (k Kind) isCalled(name string) bool {
+// matches reports whether name means k, in the singular or plural.
+func (k Kind) matches(name string) bool {
 	name = strings.NewReplacer("-", "", "_", "", " ", "").Replace(name)
 	for _, known := range append([]string{string(k)}, synonyms[k]...) {
 		if name == known || name == known+"s" || name == known+"es" {
@@ -54,13 +55,13 @@ func (k Kind) isCalled(name string) bool {
 	return false
 }
 
-// ParseKinds reads a list with commas. "all" means all kinds that this number of hosts can have,
-// and "none" no kind. The order of the result does not depend on that of the list.
+// ParseKinds parses a comma-separated list. "all" means every kind that is possible with this number
+// of hosts, and "none" means no faults. The result is always in the same order.
 func ParseKinds(list string, hosts int) ([]Kind, error) {
 	chosen := map[Kind]bool{}
 	for name := range strings.SplitSeq(strings.ToLower(list), ",") {
 		name = strings.TrimSpace(name)
-		found := slices.IndexFunc(allKinds, func(k Kind) bool { return k.isCalled(name) })
+		found := slices.IndexFunc(allKinds, func(k Kind) bool { return k.matches(name) })
 		switch {
 		case name == "none":
 		case name == "all":
@@ -68,7 +69,7 @@ func ParseKinds(list string, hosts int) ([]Kind, error) {
 				chosen[k] = hosts > 1 || !k.needsTwoHosts()
 			}
 		case found < 0:
-			return nil, fmt.Errorf("no fault is called %q: want all, none, or some of %s", name, FormatKinds(allKinds))
+			return nil, fmt.Errorf("unknown fault %q: want all, none, or some of %s", name, FormatKinds(allKinds))
 		case allKinds[found].needsTwoHosts() && hosts < 2:
 			return nil, fmt.Errorf("the fault %s needs two hosts or more", allKinds[found])
 		default:

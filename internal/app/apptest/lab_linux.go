@@ -18,15 +18,15 @@ import (
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
-// graceTime is how long the programs may take to end after SIGTERM.
-const graceTime = 2 * time.Second
+// gracePeriod is how long the programs may take to exit after SIGTERM.
+const gracePeriod = 2 * time.Second
 
 // wifi is the medium of Config.WiFi.
 var wifi = netlab.Radio{Rate: 20_000_000, Delay: 5 * time.Millisecond, Loss: 0.01, BroadcastLoss: 0.3}
 
-// A lab carries out an order.
+// A lab runs one test inside the sandbox.
 type lab struct {
-	*order
+	*labRequest
 	network  *netlab.Lab
 	hosts    []*host // host I is at I-1
 	outputs  []*throttle
@@ -34,28 +34,28 @@ type lab struct {
 	began    time.Time
 	abort    context.CancelFunc // ends the test early
 	watchers sync.WaitGroup     // one for each run of a program
-	over     atomic.Bool        // the end of a program no longer counts
+	over     atomic.Bool        // the programs are being stopped, so their exits are not failures
 	failure  atomic.Pointer[string]
 
 	mu       sync.Mutex
 	messages *gob.Encoder // guarded by mu
 }
 
-// beLab reads an order and carries it out, unless orders ends first.
-func beLab(orders io.Reader, messages io.Writer) error {
-	l := &lab{order: &order{}, messages: gob.NewEncoder(messages)}
-	if err := gob.NewDecoder(orders).Decode(l.order); err != nil {
+// runAsLab reads a request and runs the test. EOF on requests interrupts it.
+func runAsLab(requests io.Reader, messages io.Writer) error {
+	l := &lab{labRequest: &labRequest{}, messages: gob.NewEncoder(messages)}
+	if err := gob.NewDecoder(requests).Decode(l.labRequest); err != nil {
 		return err
 	}
 	ctx, interrupt := context.WithCancel(context.Background())
 	defer interrupt()
 	go func() {
-		_, _ = io.Copy(io.Discard, orders) // an error is an end too
+		_, _ = io.Copy(io.Discard, requests) // A read error counts as EOF.
 		interrupt()
 	}()
 	// The network is not closed, because it ends with the sandbox.
 	if err := l.build(ctx); err != nil {
-		return l.send(message{Outcome: &outcome{Unable: err.Error()}})
+		return l.send(message{Outcome: &outcome{SetupError: err.Error()}})
 	}
 	return l.send(message{Outcome: l.test(ctx)})
 }
@@ -69,9 +69,9 @@ func (l *lab) send(m message) error {
 	return l.messages.Encode(m)
 }
 
-// emit adds an event to the time line, at the current time.
+// emit adds an event to the timeline, with the current time.
 func (l *lab) emit(e Event) {
-	_ = l.send(message{Event: &e}) // without a caller, the order ends too
+	_ = l.send(message{Event: &e}) // If the caller is gone, the EOF on the input ends the test.
 }
 
 // build makes the network and the hosts.
@@ -154,7 +154,7 @@ func (l *lab) startPrograms() (err error) {
 func (l *lab) startProgram(h *host) error {
 	name := HostName(h.number)
 	output := l.outputs[h.number-1]
-	p, err := h.start(l.Command, output.take)
+	p, err := h.start(l.Command, output.onLine)
 	if err != nil {
 		return fmt.Errorf("starting %s: %w", name, err)
 	}
@@ -164,7 +164,7 @@ func (l *lab) startProgram(h *host) error {
 			return
 		}
 		at := time.Since(l.began)
-		p.awaitOutput(drainTime)
+		p.awaitOutput(drainTimeout)
 		output.flush()
 		ended := "ended with " + describeEnd(p.status)
 		if p.status == 0 {
@@ -179,7 +179,7 @@ func (l *lab) startProgram(h *host) error {
 	return nil
 }
 
-// stopPrograms ends all processes of the hosts, and passes on the rest of their output.
+// stopPrograms stops all processes of the hosts, and emits their remaining output.
 func (l *lab) stopPrograms() {
 	l.over.Store(true)
 	l.emit(Event{Type: Note, Text: "stopping the programs"})
@@ -187,10 +187,10 @@ func (l *lab) stopPrograms() {
 		h.signal(syscall.SIGTERM)
 		h.thaw()
 	}
-	late := time.Now().Add(graceTime)
+	late := time.Now().Add(gracePeriod)
 	for i, h := range l.hosts {
 		for len(h.processes()) > 0 && time.Now().Before(late) {
-			time.Sleep(pollTime)
+			time.Sleep(pollInterval)
 		}
 		h.kill()
 		l.outputs[i].flush()

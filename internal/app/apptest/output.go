@@ -15,24 +15,25 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// The limits of what a host shows. A line counts once more for every lineUnit bytes.
+// The limits on a host's output. For rate limiting, a line counts once more for every lineUnit bytes.
 const (
 	maxLine        = 2000 // bytes
 	lineUnit       = 200  // bytes
 	burstLines     = 1000
 	linesPerSecond = 50
-	tailLines      = 40 // of the lines over the limit, the last ones are shown
+	tailLines      = 40 // over the rate limit, this many of the last lines are still shown
 	holdTime       = time.Second
 )
 
-// readLines passes each line of r to take, which must not keep it. It cuts long lines.
-func readLines(r io.Reader, take func(line []byte)) {
+// readLines calls onLine for each line of r, truncating long ones. The slice is valid only during the
+// call.
+func readLines(r io.Reader, onLine func(line []byte)) {
 	lines := bufio.NewReaderSize(r, 64<<10)
 	for {
 		line, err := lines.ReadSlice('\n')
 		if len(line) > 0 {
 			line = bytes.TrimRight(line, "\r\n")
-			take(line[:min(len(line), maxLine+1)]) // the byte over the limit tells lineText of the cut
+			onLine(line[:min(len(line), maxLine+1)]) // The extra byte tells lineText that the line was truncated.
 		}
 		for errors.Is(err, bufio.ErrBufferFull) {
 			_, err = lines.ReadSlice('\n')
@@ -64,12 +65,12 @@ func (t *tail) add(line []byte) {
 	t.count++
 }
 
-// drain returns the events of the lines, and empties t.
+// drain returns the lines as events, and empties t.
 func (t *tail) drain(source string) []Event {
 	var events []Event
 	first := max(0, t.count-tailLines)
 	if first > 0 {
-		events = append(events, leftOut(source, first))
+		events = append(events, omittedNote(source, first))
 	}
 	for i := first; i < t.count; i++ {
 		events = append(events, Event{Type: Output, Source: source, Text: lineText(t.ring[i%tailLines])})
@@ -78,12 +79,12 @@ func (t *tail) drain(source string) []Event {
 	return events
 }
 
-func leftOut(source string, lines int) Event {
+func omittedNote(source string, lines int) Event {
 	return Event{Type: Note, Source: source, Text: fmt.Sprintf("lines left out: %d", lines)}
 }
 
-// A throttle turns the lines of a host into events. Of a flood it passes on the beginning, and
-// then the last lines of each second, so the last words of a program are never lost.
+// A throttle converts a host's lines into events, with a rate limit. During a flood it emits the
+// initial burst and then the last lines of each second, so a program's final output is never lost.
 type throttle struct {
 	source string
 	emit   func(Event)
@@ -98,7 +99,7 @@ func newThrottle(source string, emit func(Event)) *throttle {
 	return &throttle{source: source, emit: emit, allowed: rate.NewLimiter(linesPerSecond, burstLines)}
 }
 
-func (t *throttle) take(line []byte) {
+func (t *throttle) onLine(line []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.release == nil && t.allowed.AllowN(time.Now(), 1+len(line)/lineUnit) {
@@ -111,7 +112,7 @@ func (t *throttle) take(line []byte) {
 	t.held.add(line)
 }
 
-// flush passes on the lines that are held.
+// flush emits the lines that were held back.
 func (t *throttle) flush() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -25,7 +25,7 @@ func TestAFloodKeepsItsBeginningAndEnd(t *testing.T) {
 		output := newThrottle("host-1", func(e Event) { events <- e })
 		var want []string
 		for i := range lines {
-			output.take(fmt.Append(nil, i))
+			output.onLine(fmt.Append(nil, i))
 			if i == burstLines {
 				want = append(want, fmt.Sprint("lines left out: ", lines-burstLines-tailLines))
 			}

@@ -36,7 +36,7 @@ type mark struct {
 	Row         int // the index of its event
 }
 
-// A chart shows the time line at a glance.
+// A chart is the graphical overview of the timeline.
 type chart struct {
 	Lanes []*lane
 	Axis  []mark
@@ -118,7 +118,8 @@ func (c *chart) addFault(events []Event, row int) {
 func (c *chart) addLines(l *lane, events []Event) {
 	var free time.Duration // lines before this time are too close to the last mark
 	for row, e := range events {
-		if e.Source != l.Name || e.Type != Failed && e.At < free {
+		overlapsLastMark := e.Type != Failed && e.At < free
+		if e.Source != l.Name || overlapsLastMark {
 			continue
 		}
 		free = e.At + c.whole/ticksPerLane

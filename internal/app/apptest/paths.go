@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// scriptEndings mark the files that interpreters run.
-var scriptEndings = []string{".py", ".js", ".mjs", ".cjs", ".ts", ".sh", ".bash", ".rb", ".pl", ".php", ".lua", ".jar"}
+// scriptExtensions identifies the files that interpreters run.
+var scriptExtensions = []string{".py", ".js", ".mjs", ".cjs", ".ts", ".sh", ".bash", ".rb", ".pl", ".php", ".lua", ".jar"}
 
 var (
 	plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
@@ -21,7 +21,7 @@ var (
 	interpreter = regexp.MustCompile(shell.String() + `|^\.$|(^|/)(source|python|pypy|pytest|uv|node|nodejs|deno|bun|tsx|ts-node|ruby|perl|php|lua|luajit|java)[\d.]*$`)
 )
 
-// Quote returns words as a line for a POSIX shell.
+// Quote joins words into a command line for a POSIX shell.
 func Quote(words ...string) string {
 	var quoted []string
 	for _, word := range words {
@@ -33,9 +33,10 @@ func Quote(words ...string) string {
 	return strings.Join(quoted, " ")
 }
 
-// isProgram reports whether word is the relative path of an executable file with a slash, or of
-// a script after its interpreter. Other files don't count, because the test would change those of
-// the user. before has the earlier words of the same command.
+// isProgram reports whether word is a relative path to something that the command runs: an executable
+// whose path contains a slash, or a script that follows its interpreter. Other paths are not
+// rewritten, because the hosts would then modify the user's files. before holds the preceding words of
+// the same command.
 func isProgram(word string, before []string) bool {
 	info, err := os.Stat(word)
 	isRedirection := len(before) > 0 && strings.HasSuffix(before[len(before)-1], ">")
@@ -43,30 +44,31 @@ func isProgram(word string, before []string) bool {
 		return false
 	}
 	isExecutable := info.Mode()&0o111 != 0 && strings.Contains(word, "/")
-	return isExecutable || slices.Contains(scriptEndings, filepath.Ext(word)) && slices.ContainsFunc(before, interpreter.MatchString)
+	isScript := slices.Contains(scriptExtensions, filepath.Ext(word)) && slices.ContainsFunc(before, interpreter.MatchString)
+	return isExecutable || isScript
 }
 
-// locateCommand returns a command that finds the programs of the folder here from any other
-// folder. It also returns advice for each other argument that names a file here.
-func locateCommand(command []string, here string) (located, advice []string, err error) {
+// locateCommand makes the program paths in a command absolute, because each host runs in its own
+// directory. It also returns a hint for every other argument that names a file in cwd.
+func locateCommand(command []string, cwd string) (located, advice []string, err error) {
 	program, err := exec.LookPath(command[0])
 	if err != nil {
 		return nil, nil, err
 	}
 	if !filepath.IsAbs(program) {
-		program = filepath.Join(here, program)
+		program = filepath.Join(cwd, program)
 	}
 	located = []string{program}
 	for i, arg := range command[1:] {
 		before := command[:i+1]
-		_, missing := os.Stat(arg)
+		_, statErr := os.Stat(arg)
 		looksRelative := !filepath.IsAbs(arg) && strings.ContainsAny(arg, "./") && strings.Trim(arg, "./") != ""
 		switch {
 		case i > 0 && before[i] == "-c" && shell.MatchString(before[i-1]):
-			arg = locateLine(arg, here, "")
+			arg = locateLine(arg, cwd, "")
 		case isProgram(arg, before):
-			arg = filepath.Join(here, arg)
-		case missing == nil && looksRelative:
+			arg = filepath.Join(cwd, arg)
+		case statErr == nil && looksRelative:
 			advice = append(advice, fmt.Sprintf(`each host looks for %s in its own folder; for yours, write "$PWD"/%[1]s`, Quote(arg)))
 		}
 		located = append(located, arg)
@@ -74,9 +76,10 @@ func locateCommand(command []string, here string) (located, advice []string, err
 	return located, advice, nil
 }
 
-// locateLine returns a line for a shell that finds the programs of the folder here, unless it
-// runs in a folder dir that has them too. It leaves all from the first quote on unchanged.
-func locateLine(line, here, dir string) string {
+// locateLine is like locateCommand for a shell command line. It keeps paths that also exist in dir,
+// where the line will run. It does not parse quotes, so it leaves everything from the first quote on
+// unchanged.
+func locateLine(line, cwd, dir string) string {
 	end := strings.IndexAny(line, `'"\`)
 	if end < 0 {
 		end = len(line)
@@ -87,9 +90,10 @@ func locateLine(line, here, dir string) string {
 			before = nil
 			return token
 		}
-		_, missing := os.Stat(filepath.Join(dir, token))
-		if (dir == "" || missing != nil) && isProgram(token, before) {
-			token = Quote(filepath.Join(here, token))
+		_, statErr := os.Stat(filepath.Join(dir, token))
+		existsInDir := dir != "" && statErr == nil
+		if !existsInDir && isProgram(token, before) {
+			token = Quote(filepath.Join(cwd, token))
 		}
 		before = append(before, token)
 		return token

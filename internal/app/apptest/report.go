@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
-// A report keeps the first and the last events of each host, and all faults.
+// A report keeps the first and last events of each host, and all faults.
 const (
 	keptFirst = 500
 	keptLast  = 1500
@@ -21,25 +21,25 @@ type Report struct {
 	Config     Config
 	Began      time.Time
 	Took       time.Duration
-	Checks     []report.Check // of the programs, and of the check if that has come to an end
-	Incomplete string         // why the test has not reached its end, or ""
-	Warning    string         // what to know about the verdict, or ""
+	Checks     []report.Check // the programs' result, and the check's if it finished
+	Incomplete string         // why the test did not finish, or ""
+	Warning    string         // a caveat about the verdict, or ""
 
 	count   int
 	sources map[string]*excerpt
 }
 
-// An entry is an event with its place on the time line.
+// An entry is an event with its position in the timeline.
 type entry struct {
 	Event
-	place int
+	position int
 }
 
-// An excerpt has the events of one source, without the middle if they are too many.
+// An excerpt holds the events of one source. If there are too many, it drops those in the middle.
 type excerpt struct {
 	first, last []entry
 	dropped     int
-	gap         entry // the latest that was dropped
+	gap         entry // the most recently dropped entry
 }
 
 func newReport(cfg Config) *Report {
@@ -53,7 +53,7 @@ func (r *Report) add(e Event) {
 		r.sources[e.Source] = x
 	}
 	r.count++
-	if len(x.first) < keptFirst || e.Source == "" { // MaxDuration bounds the faults
+	if len(x.first) < keptFirst || e.Source == "" { // Faults have no source. MaxDuration limits their number.
 		x.first = append(x.first, entry{e, r.count})
 		return
 	}
@@ -72,12 +72,12 @@ func (r *Report) timeline() []Event {
 		entries = append(entries, x.first...)
 		entries = append(entries, x.last...)
 		if x.dropped > 0 {
-			note := leftOut(source, x.dropped)
+			note := omittedNote(source, x.dropped)
 			note.At = x.gap.At
-			entries = append(entries, entry{note, x.gap.place})
+			entries = append(entries, entry{note, x.gap.position})
 		}
 	}
-	slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.place, b.place) })
+	slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.position, b.position) })
 	events := make([]Event, len(entries))
 	for i, e := range entries {
 		events[i] = e.Event
@@ -101,7 +101,7 @@ func (r *Report) Verdict() string {
 	return "failed"
 }
 
-// CommandLine returns the line for a shell that runs this test.
+// CommandLine returns the shell command that repeats this test.
 func (c *Config) CommandLine() string {
 	words := []string{
 		"zyre", "tester", "app",

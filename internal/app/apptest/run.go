@@ -12,35 +12,35 @@ import (
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
-// ErrUnable matches the error of a Run that this computer or user cannot do. The error says
-// what is missing.
-var ErrUnable = errors.New("cannot make the hosts")
+// ErrUnsupported matches the error of Run if this host or user cannot create the virtual hosts. The
+// error explains what is missing.
+var ErrUnsupported = errors.New("cannot make the hosts")
 
-// An order tells the lab what to do. Its paths are absolute.
-type order struct {
+// A labRequest tells the lab what to run. Its paths are absolute.
+type labRequest struct {
 	Config
-	Env   []string // of all hosts
-	Notes []string // begin the time line
-	Stale string   // says which hosts begin with files, or is ""
+	Env        []string // of all hosts
+	Notes      []string // the first entries of the timeline
+	StaleFiles string   // a warning about hosts that start with existing files, or ""
 }
 
-// A message goes from the lab to the caller of Run. The last one has an outcome.
+// A message is sent from the lab to the caller of Run. The last one contains the outcome.
 type message struct {
 	Event   *Event
 	Outcome *outcome
 }
 
-// An outcome is the end of a test.
+// An outcome is the result of a test.
 type outcome struct {
 	Checks     []report.Check
-	Incomplete string // why the test has not reached its end
-	Unable     string // why the test has not begun
+	Incomplete string // why the test did not finish
+	SetupError string // why the test could not start
 }
 
-// Run runs a test, and passes each event to see as it happens. It returns an error only if the
-// test has not begun. When Run returns, no process or namespace of the test is left.
-func Run(ctx context.Context, cfg Config, see func(Event)) (_ *Report, err error) {
-	if err := Able(); err != nil {
+// Run runs a test, and passes each event to onEvent as it happens. It returns an error only if the
+// test could not start. When Run returns, no process or namespace of the test remains.
+func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err error) {
+	if err := CheckSupport(); err != nil {
 		return nil, err
 	}
 	temporary := ""
@@ -57,16 +57,16 @@ func Run(ctx context.Context, cfg Config, see func(Event)) (_ *Report, err error
 		return nil, err
 	}
 	r := newReport(cfg)
-	r.Warning = o.Stale
+	r.Warning = o.StaleFiles
 	end, err := runSandbox(ctx, o, temporary, func(e Event) {
 		r.add(e)
-		see(e)
+		onEvent(e)
 	})
 	switch {
 	case err != nil:
 		return nil, err
-	case end.Unable != "":
-		return nil, fmt.Errorf("%w: %s", ErrUnable, end.Unable)
+	case end.SetupError != "":
+		return nil, fmt.Errorf("%w: %s", ErrUnsupported, end.SetupError)
 	}
 	r.Took = time.Since(r.Began)
 	r.Checks = end.Checks
@@ -74,33 +74,33 @@ func Run(ctx context.Context, cfg Config, see func(Event)) (_ *Report, err error
 	return r, nil
 }
 
-// prepare makes the folders of the hosts in dir, and returns the order for the lab.
-func prepare(cfg Config, dir string) (*order, error) {
-	here, err := os.Getwd()
+// prepare creates the hosts' directories in dir, and returns the request for the lab.
+func prepare(cfg Config, dir string) (*labRequest, error) {
+	cwd, err := os.Getwd()
 	if err != nil {
 		return nil, err
 	}
-	o := &order{Config: cfg, Env: sharedEnvironment(os.Environ(), here, cfg.Hosts)}
+	o := &labRequest{Config: cfg, Env: sharedEnvironment(os.Environ(), cwd, cfg.Hosts)}
 	if o.Dir, err = filepath.Abs(dir); err != nil {
 		return nil, err
 	}
-	if o.Command, o.Notes, err = locateCommand(cfg.Command, here); err != nil {
+	if o.Command, o.Notes, err = locateCommand(cfg.Command, cwd); err != nil {
 		return nil, err
 	}
-	o.Check = locateLine(cfg.Check, here, o.Dir)
+	o.Check = locateLine(cfg.Check, cwd, o.Dir)
 	var used []int
 	for number := 1; number <= cfg.Hosts; number++ {
-		folder := filepath.Join(o.Dir, HostName(number))
-		if err := os.MkdirAll(folder, 0o777); err != nil {
+		hostDir := filepath.Join(o.Dir, HostName(number))
+		if err := os.MkdirAll(hostDir, 0o777); err != nil {
 			return nil, err
 		}
-		if files, _ := os.ReadDir(folder); len(files) > 0 { // a folder that can't be read fails the start
+		if files, _ := os.ReadDir(hostDir); len(files) > 0 { // An unreadable directory fails later, when the program starts.
 			used = append(used, number)
 		}
 	}
 	if len(used) > 0 {
-		o.Stale = safetext.Line(fmt.Sprintf("%s already had files in %s, which may decide the verdict", dir, hostNames(used)))
-		o.Notes = append(o.Notes, o.Stale)
+		o.StaleFiles = safetext.Line(fmt.Sprintf("%s already had files in %s, which may decide the verdict", dir, hostNames(used)))
+		o.Notes = append(o.Notes, o.StaleFiles)
 	}
 	for i, note := range o.Notes {
 		o.Notes[i] = safetext.Line(note)

@@ -26,7 +26,7 @@ func play(t *testing.T, cfg Config, script string) (*Report, string) {
 			cancel()
 		}
 	})
-	if errors.Is(err, ErrUnable) {
+	if errors.Is(err, ErrUnsupported) {
 		t.Skip(err)
 	}
 	must(t, err)

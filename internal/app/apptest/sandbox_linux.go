@@ -12,21 +12,21 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The names under which this program is the sandbox or the lab.
+// The values of argv[0] that make this executable act as the sandbox or the lab.
 const (
 	sandboxName = "zyre-tester-sandbox"
 	labName     = "zyre-tester-lab"
 )
 
-// init turns this process into the sandbox or the lab, so that every program that can call Run
-// can also be those.
+// init runs the sandbox or the lab instead of main, so any executable that can call Run can also act
+// as both.
 func init() {
 	var err error
 	switch {
 	case len(os.Args) == 2 && os.Args[0] == sandboxName && os.Getpid() == 1:
-		err = beSandbox(os.Args[1])
+		err = runAsSandbox(os.Args[1])
 	case len(os.Args) == 1 && os.Args[0] == labName && os.Getppid() == 1:
-		err = beLab(os.Stdin, os.Stdout)
+		err = runAsLab(os.Stdin, os.Stdout)
 	default:
 		return
 	}
@@ -37,17 +37,17 @@ func init() {
 	syscall.Exit(0)
 }
 
-// beSandbox runs the lab, and collects orphans. Then it kills all that is left, and removes the
-// folder temporary, unless that is "".
-func beSandbox(temporary string) (err error) {
+// runAsSandbox starts the lab and reaps orphans until it exits. It then kills all remaining processes,
+// and removes the directory temporary unless that is "".
+func runAsSandbox(temporary string) (err error) {
 	defer func() {
 		_ = syscall.Kill(-1, syscall.SIGKILL) // reaches only this namespace, which may be empty
 		reapUntil(0)
 		err = errors.Join(err, os.RemoveAll(temporary))
 	}()
 	if err := mountPrivately(); err != nil {
-		unable := fmt.Sprintf("%v.\n%s", err, needsNamespaces)
-		return gob.NewEncoder(os.Stdout).Encode(message{Outcome: &outcome{Unable: unable}})
+		reason := fmt.Sprintf("%v.\n%s", err, needsNamespaces)
+		return gob.NewEncoder(os.Stdout).Encode(message{Outcome: &outcome{SetupError: reason}})
 	}
 	streams := []*os.File{os.Stdin, os.Stdout, os.Stderr}
 	lab, err := os.StartProcess(self, []string{labName}, &os.ProcAttr{Files: streams})
@@ -60,7 +60,7 @@ func beSandbox(temporary string) (err error) {
 	return nil
 }
 
-// reapUntil collects ended processes until one is pid, or none is left.
+// reapUntil reaps children until pid has exited or none remains.
 func reapUntil(pid int) (status syscall.WaitStatus) {
 	for {
 		ended, err := syscall.Wait4(-1, &status, 0, nil)
@@ -78,7 +78,8 @@ func mountPrivately() error {
 	if err := unix.Mount("proc", "/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, ""); err != nil {
 		return fmt.Errorf("mounting /proc: %w", err)
 	}
-	// A user cannot make /run/netns, so a new /run gets all other entries of the old one.
+	// An unprivileged user cannot create /run/netns, so mount a new /run and bind the other entries
+	// into it.
 	old, err := os.Open("/run")
 	if err != nil {
 		return err
@@ -100,7 +101,7 @@ func mountPrivately() error {
 	return nil
 }
 
-// mirror makes a file, folder or link appear at a second path.
+// mirror makes a file, directory or link appear at a second path.
 func mirror(from, to string, kind fs.FileMode) (err error) {
 	switch kind {
 	case fs.ModeSymlink:

@@ -9,36 +9,37 @@ import (
 	"time"
 )
 
-// The times of a schedule. A turn is a calm time and the fault that follows it.
+// The timing of a schedule. A slot is a quiet period followed by one fault. Changing these values, or
+// the order in which random numbers are drawn, changes the faults of every seed.
 const (
-	maxWarmUp   = 3 * time.Second // lets the programs meet before the first turn
+	maxWarmUp   = 3 * time.Second // lets the programs discover each other before the first slot
 	maxCoolDown = 2 * time.Second // lets a restarted program fail before the verdict
-	shortTurn   = 2 * time.Second
-	usualTurn   = 8 * time.Second
-	longTurn    = time.Minute // its fault outlasts the default of zyre.Config.Expired
-	longWeight  = 3           // in a short test, a long turn lasts as long as this many others
+	shortSlot   = 2 * time.Second
+	normalSlot  = 8 * time.Second
+	longSlot    = time.Minute // its fault outlasts the default of zyre.Config.Expired
+	longWeight  = 3           // in a short test, a long slot lasts as long as this many others
 	precision   = 10 * time.Millisecond
 )
 
 // A fault is one entry of a schedule.
 type fault struct {
 	kind        Kind
-	from, until time.Duration // equal for a new address, which stays
+	from, until time.Duration // equal for an address change, which is permanent
 	hosts       []int         // one side of a split, sender and receiver of a cut, or the victim
 	others      []int         // the other side of a split
 	percent     int           // of packets that are lost
 	kbits       int           // rate of a slow link, in kbit/s
 }
 
-// A turn is the share of time that one fault gets.
-type turn struct {
+// A slot is the time allotted to one fault.
+type slot struct {
 	kind   Kind
 	length time.Duration
 }
 
-// schedule returns the faults of a test, in the order of their beginning. The same seed, hosts,
-// duration and kinds give the same faults. Each kind occurs at least once. One fault of the
-// network and one of a host may overlap.
+// schedule returns the faults of a test, sorted by start time. The same seed, hosts, duration and
+// kinds give the same faults. Each kind occurs at least once. A network fault may overlap with a host
+// fault, but not with another network fault.
 func schedule(cfg *Config) []fault {
 	rng := rand.New(rand.NewPCG(cfg.Seed, 0))
 	begin := min(maxWarmUp, cfg.Duration/5)
@@ -47,7 +48,7 @@ func schedule(cfg *Config) []fault {
 	for _, lane := range [][]Kind{networkKinds, hostKinds} {
 		kinds := slices.DeleteFunc(slices.Clone(lane), func(k Kind) bool { return !slices.Contains(cfg.Kinds, k) })
 		at := begin
-		for _, t := range turns(rng, kinds, end-begin) {
+		for _, t := range planSlots(rng, kinds, end-begin) {
 			f := drawFault(rng, t.kind, cfg.Hosts)
 			f.from = (at + between(rng, t.length*15/100, t.length*25/100)).Truncate(precision)
 			at += t.length
@@ -62,33 +63,33 @@ func schedule(cfg *Config) []fault {
 	return faults
 }
 
-// turns divides a time among kinds. Each kind gets one turn, which is long if the kind silences
-// a host. Random turns fill the rest.
-func turns(rng *rand.Rand, kinds []Kind, left time.Duration) []turn {
+// planSlots divides a period among kinds. Each kind gets one slot, which is long if the kind can
+// expire peers. Random slots fill the remaining time.
+func planSlots(rng *rand.Rand, kinds []Kind, left time.Duration) []slot {
 	if len(kinds) == 0 {
 		return nil
 	}
-	weights := 1 // for the random turns
+	weights := 1 // for the random slots
 	for _, k := range kinds {
 		weights++
-		if k.silences() {
+		if k.canExpirePeers() {
 			weights += longWeight - 1
 		}
 	}
 	share := left / time.Duration(weights)
-	var all []turn
+	var all []slot
 	for _, k := range kinds {
-		length := min(share, usualTurn)
-		if k.silences() {
-			length = min(share*longWeight, longTurn)
+		length := min(share, normalSlot)
+		if k.canExpirePeers() {
+			length = min(share*longWeight, longSlot)
 		}
-		all = append(all, turn{k, length})
+		all = append(all, slot{k, length})
 		left -= length
 	}
-	for left >= shortTurn {
-		t := turn{kinds[rng.IntN(len(kinds))], between(rng, shortTurn, usualTurn)}
-		if t.kind.silences() && rng.IntN(4) == 0 {
-			t.length = between(rng, usualTurn, longTurn)
+	for left >= shortSlot {
+		t := slot{kinds[rng.IntN(len(kinds))], between(rng, shortSlot, normalSlot)}
+		if t.kind.canExpirePeers() && rng.IntN(4) == 0 {
+			t.length = between(rng, normalSlot, longSlot)
 		}
 		t.length = min(t.length, left)
 		all = append(all, t)
@@ -105,20 +106,20 @@ func between(rng *rand.Rand, least, most time.Duration) time.Duration {
 
 // drawFault chooses the hosts and the strength of a fault.
 func drawFault(rng *rand.Rand, kind Kind, hosts int) fault {
-	order := rng.Perm(hosts)
-	for i := range order {
-		order[i]++
+	shuffled := rng.Perm(hosts)
+	for i := range shuffled {
+		shuffled[i]++
 	}
-	f := fault{kind: kind, hosts: order[:1]}
+	f := fault{kind: kind, hosts: shuffled[:1]}
 	switch kind {
 	case Split:
 		size := 1 + rng.IntN(hosts/2)
-		f.hosts = slices.Sorted(slices.Values(order[:size]))
-		f.others = slices.Sorted(slices.Values(order[size:]))
+		f.hosts = slices.Sorted(slices.Values(shuffled[:size]))
+		f.others = slices.Sorted(slices.Values(shuffled[size:]))
 	case Cut:
-		f.hosts = order[:2]
+		f.hosts = shuffled[:2]
 	case Loss:
-		f.hosts = slices.Sorted(slices.Values(order))
+		f.hosts = slices.Sorted(slices.Values(shuffled))
 		f.percent = 10 * (1 + rng.IntN(3))
 	case Slow:
 		f.kbits = 64 << rng.IntN(4)
@@ -147,7 +148,7 @@ func (f *fault) describe() (begins, ends string) {
 	return "address: " + first + " gets a new address", ""
 }
 
-// HostName returns the name of a host and of its folder. Hosts count from 1.
+// HostName returns the name of a host and of its directory. Hosts are numbered from 1.
 func HostName(number int) string { return fmt.Sprintf("host-%d", number) }
 
 func hostNames(numbers []int) string {
@@ -165,7 +166,7 @@ type step struct {
 	ends  bool
 }
 
-// steps returns the beginnings and ends of faults in the order of time.
+// steps returns the starts and ends of faults in chronological order.
 func steps(faults []fault) []step {
 	var all []step
 	for i := range faults {

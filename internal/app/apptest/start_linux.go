@@ -15,69 +15,69 @@ import (
 	"time"
 )
 
-// self is this very program, also after an update has replaced its file.
+// self is the running executable, even after an update has replaced its file.
 const self = "/proc/self/exe"
 
-// leaveTime is how long the sandbox may take to end after an interrupt, before it is killed.
-const leaveTime = 20 * time.Second
+// exitTimeout is how long the sandbox may take to exit after an interrupt before it is killed.
+const exitTimeout = 20 * time.Second
 
-// needsNamespaces is the advice for a user who may not make namespaces.
+// needsNamespaces is the advice for a user who is not allowed to create namespaces.
 const needsNamespaces = `Run it as root, or allow user namespaces: the sysctls user.max_user_namespaces and
 kernel.unprivileged_userns_clone must not be 0, and kernel.apparmor_restrict_unprivileged_userns
 must be 0. A container needs --privileged.`
 
-// toolPath returns the PATH of the lab. That of a user often lacks the folders of ip and nft.
+// toolPath returns the PATH for the lab. A user's PATH often lacks the directories of ip and nft.
 func toolPath() string { return os.Getenv("PATH") + ":/usr/local/sbin:/usr/sbin:/sbin" }
 
-// Able returns an error that matches ErrUnable if a program for the network is missing.
-func Able() error {
+// CheckSupport returns an error that matches ErrUnsupported if a required network utility is missing.
+func CheckSupport() error {
 	for _, tool := range []struct{ name, of string }{{"ip", "iproute2"}, {"tc", "iproute2"}, {"nft", "nftables"}} {
 		hasTool := func(dir string) bool {
 			_, err := exec.LookPath(filepath.Join(dir, tool.name))
 			return err == nil
 		}
 		if !slices.ContainsFunc(filepath.SplitList(toolPath()), hasTool) {
-			return fmt.Errorf("%w: the program %s is missing: install %s", ErrUnable, tool.name, tool.of)
+			return fmt.Errorf("%w: the program %s is missing: install %s", ErrUnsupported, tool.name, tool.of)
 		}
 	}
 	return nil
 }
 
-// A sandbox is the caller's side of that process.
+// A sandbox is the caller's handle to the sandbox process.
 type sandbox struct {
 	cmd      *exec.Cmd
-	orders   io.WriteCloser // closing it ends the test
+	requests io.WriteCloser // closing it ends the test
 	messages io.Reader
 	stderr   bytes.Buffer // only this program writes to it
 }
 
-// startSandbox starts the sandbox, which removes the folder temporary at its end.
-func startSandbox(ctx context.Context, temporary string, ownUsers bool) (s *sandbox, err error) {
+// startSandbox starts the sandbox, which removes the directory temporary when it exits.
+func startSandbox(ctx context.Context, temporary string, newUserNamespace bool) (s *sandbox, err error) {
 	s = &sandbox{cmd: exec.CommandContext(ctx, self, temporary)}
 	s.cmd.Args[0] = sandboxName
 	s.cmd.Env = append(os.Environ(), "PATH="+toolPath())
 	s.cmd.Stderr = &s.stderr
-	s.cmd.Cancel = func() error { return s.orders.Close() }
-	s.cmd.WaitDelay = leaveTime
+	s.cmd.Cancel = func() error { return s.requests.Close() }
+	s.cmd.WaitDelay = exitTimeout
 	// In a session of its own, the sandbox survives signals to the caller's group, and cleans up.
 	attr := &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET}
-	if ownUsers {
+	if newUserNamespace {
 		attr.Cloneflags |= syscall.CLONE_NEWUSER
 		attr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
 		attr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
 	}
 	s.cmd.SysProcAttr = attr
-	if s.orders, err = s.cmd.StdinPipe(); err != nil {
+	if s.requests, err = s.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
 	if s.messages, err = s.cmd.StdoutPipe(); err != nil {
-		return nil, errors.Join(err, s.orders.Close())
+		return nil, errors.Join(err, s.requests.Close())
 	}
 	return s, s.cmd.Start()
 }
 
-// runSandbox lets a lab carry out an order, and returns when the sandbox has ended.
-func runSandbox(ctx context.Context, o *order, temporary string, see func(Event)) (*outcome, error) {
+// runSandbox runs a test in a new sandbox, and returns when that has exited.
+func runSandbox(ctx context.Context, o *labRequest, temporary string, onEvent func(Event)) (*outcome, error) {
 	isRoot := os.Geteuid() == 0
 	s, err := startSandbox(ctx, temporary, !isRoot)
 	if isRoot && errors.Is(err, syscall.EPERM) {
@@ -85,13 +85,13 @@ func runSandbox(ctx context.Context, o *order, temporary string, see func(Event)
 	}
 	switch refused := syscall.Errno(0); {
 	case errors.Is(err, syscall.ENOSPC):
-		return nil, fmt.Errorf("%w: the kernel allows this user no more namespaces.\n%s", ErrUnable, needsNamespaces)
+		return nil, fmt.Errorf("%w: the kernel allows this user no more namespaces.\n%s", ErrUnsupported, needsNamespaces)
 	case errors.As(err, &refused):
-		return nil, fmt.Errorf("%w: the kernel refuses new namespaces: %w.\n%s", ErrUnable, refused, needsNamespaces)
+		return nil, fmt.Errorf("%w: the kernel refuses new namespaces: %w.\n%s", ErrUnsupported, refused, needsNamespaces)
 	case err != nil:
 		return nil, err
 	}
-	_ = gob.NewEncoder(s.orders).Encode(o) // a sandbox that has ended says why below
+	_ = gob.NewEncoder(s.requests).Encode(o) // If the sandbox has exited, the reason is read below.
 	messages := gob.NewDecoder(s.messages)
 	var m message
 	for m.Outcome == nil {
@@ -100,7 +100,7 @@ func runSandbox(ctx context.Context, o *order, temporary string, see func(Event)
 			break
 		}
 		if m.Event != nil {
-			see(*m.Event)
+			onEvent(*m.Event)
 		}
 	}
 	err = s.cmd.Wait()

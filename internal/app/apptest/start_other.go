@@ -8,9 +8,12 @@ import (
 	"runtime"
 )
 
-// Able returns an error that matches ErrUnable, as only Linux has network namespaces.
-func Able() error {
-	return fmt.Errorf("%w: they need Linux, and this is %s; use a virtual machine, or package zyretest for Go", ErrUnable, runtime.GOOS)
+// CheckSupport returns an error that matches ErrUnsupported, because only Linux has network
+// namespaces.
+func CheckSupport() error {
+	return fmt.Errorf("%w: they need Linux, and this is %s; use a virtual machine, or package zyretest for Go", ErrUnsupported, runtime.GOOS)
 }
 
-func runSandbox(context.Context, *order, string, func(Event)) (*outcome, error) { return nil, Able() }
+func runSandbox(context.Context, *labRequest, string, func(Event)) (*outcome, error) {
+	return nil, CheckSupport()
+}

@@ -120,7 +120,7 @@ func (o *appOptions) prepareFiles() error {
 }
 
 func (o *appOptions) run(cmd *cobra.Command) error {
-	if err := apptest.Able(); err != nil {
+	if err := apptest.CheckSupport(); err != nil {
 		return err
 	}
 	if err := o.prepareFiles(); err != nil {

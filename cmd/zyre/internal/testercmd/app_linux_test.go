@@ -40,7 +40,7 @@ func TestTesterAppCleansUpAfterSIGKILL(t *testing.T) {
 	_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 	_ = cmd.Wait()
 	switch {
-	case strings.Contains(stderr.String(), apptest.ErrUnable.Error()):
+	case strings.Contains(stderr.String(), apptest.ErrUnsupported.Error()):
 		t.Skip(&stderr)
 	case !started:
 		t.Fatalf("the program has not started: %s", &stderr)

@@ -15,11 +15,11 @@ import (
 // testerApp runs the command, and skips the test if this computer cannot make hosts.
 func testerApp(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
-	if err := apptest.Able(); err != nil {
+	if err := apptest.CheckSupport(); err != nil {
 		t.Skip(err)
 	}
 	code, stdout, stderr = clitest.Execute(t, "", append([]string{"tester", "app"}, args...)...)
-	if strings.Contains(stderr, apptest.ErrUnable.Error()) {
+	if strings.Contains(stderr, apptest.ErrUnsupported.Error()) {
 		t.Skip(stderr)
 	}
 	return code, stdout, stderr

@@ -1,6 +1,6 @@
 //go:build unix
 
-package childtest
+package execute
 
 import (
 	"context"
@@ -10,21 +10,19 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/zyremesh/go-zyre/internal/app/execute"
 )
 
-func run(s *execute.Supervisor, input string, args ...string) (output, lastLine string, err error) {
+func run(s *Supervisor, input string, args ...string) (output, lastLine string, err error) {
 	var out strings.Builder
-	last := &execute.LastLine{W: io.Discard}
-	err = s.Run(context.Background(), &execute.Command{
+	last := &LastLine{W: io.Discard}
+	err = s.Run(context.Background(), &Command{
 		Args: args, Env: []string{"WHAT=\xff"}, Stdin: strings.NewReader(input), Stdout: &out, Stderr: last,
 	})
 	return out.String(), last.String(), err
 }
 
 func TestBytesPassUnchanged(t *testing.T) {
-	s := execute.NewSupervisor()
+	s := NewSupervisor()
 	defer s.Close()
 	input := strings.Repeat("\x00\xfe\n", 200_000)
 	for script, want := range map[string]string{
@@ -39,10 +37,10 @@ func TestBytesPassUnchanged(t *testing.T) {
 }
 
 func TestFailuresAreNamed(t *testing.T) {
-	s := execute.NewSupervisor()
+	s := NewSupervisor()
 	defer s.Close()
 	_, line, err := run(s, "", "sh", "-c", `echo first >&2; echo disk full >&2; echo >&2; exit 7`)
-	if failed, ok := errors.AsType[*execute.FailedError](err); !ok || failed.Code != 7 || line != "disk full" {
+	if failed, ok := errors.AsType[*FailedError](err); !ok || failed.Code != 7 || line != "disk full" {
 		t.Errorf("a command that fails: %q, %v", line, err)
 	}
 	_, _, err = run(s, "", "sh", "-c", `kill -9 $$`)
@@ -61,10 +59,10 @@ func TestFailuresAreNamed(t *testing.T) {
 }
 
 func TestCheck(t *testing.T) {
-	if err := execute.Check([]string{"no-such-command"}); err == nil || !strings.Contains(err.Error(), "no-such-command") {
+	if err := Check([]string{"no-such-command"}); err == nil || !strings.Contains(err.Error(), "no-such-command") {
 		t.Error(err)
 	}
-	if execute.Check(nil) == nil || execute.Check([]string{"sh"}) != nil {
+	if Check(nil) == nil || Check([]string{"sh"}) != nil {
 		t.Error("no command is taken, or sh is not")
 	}
 }

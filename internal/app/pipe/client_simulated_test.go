@@ -33,7 +33,9 @@ type client struct {
 	hasSent bool // set before ended receives
 }
 
-func startClient(t *testing.T, lan *zyretest.LAN, name string) *client {
+func startClient(t *testing.T, lan *zyretest.LAN, name string, cfg zyre.Config) *client {
+	cfg.Name = name
+	cfg.Limits = NodeLimits()
 	stdin, in := io.Pipe()
 	out, stdout := io.Pipe()
 	p := &client{
@@ -43,7 +45,7 @@ func startClient(t *testing.T, lan *zyretest.LAN, name string) *client {
 	p.conn = NewConn(stdin, stdout, p.stderr)
 	started := make(chan struct{})
 	p.host = lan.Host(name, func(ctx context.Context, _ string) (err error) {
-		p.node, err = zyre.Start(ctx, zyre.Config{Name: name, Limits: NodeLimits()})
+		p.node, err = zyre.Start(ctx, cfg)
 		close(started)
 		if err != nil {
 			return err
@@ -85,6 +87,13 @@ func (p *client) serve(ctx context.Context) error {
 func (p *client) end() {
 	p.in.Close()
 	p.out.Close()
+}
+
+// finish ends the input, reads the remaining output, and returns the result of the session.
+func (p *client) finish() error {
+	p.in.Close()
+	go io.Copy(io.Discard, p.lines)
+	return <-p.ended
 }
 
 // write sends a line as it is.
@@ -138,9 +147,9 @@ func (p *client) ask(method, params, want string) {
 func simulate(t *testing.T, test func(t *testing.T, ann, bob *client)) {
 	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		ann := startClient(t, lan, "ann")
+		ann := startClient(t, lan, "ann", zyre.Config{})
 		defer ann.end()
-		bob := startClient(t, lan, "bob")
+		bob := startClient(t, lan, "bob", zyre.Config{})
 		defer bob.end()
 		test(t, ann, bob)
 	})

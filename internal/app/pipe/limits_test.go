@@ -1,0 +1,109 @@
+package pipe
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"testing"
+	"testing/synctest"
+)
+
+func TestABudgetLimitsCountAndSize(t *testing.T) {
+	const total = 1 << 20
+	for size, want := range map[int]int{1: 1024, total / 4: 4, total/4 + 1: 3, 2 * total: 1} {
+		b := newBudget(total)
+		release, _ := b.take(t.Context(), size)
+		release()
+		release, _ = b.tryTake(size)
+		release()
+		fits := 0
+		for ; fits <= maxPending; fits++ {
+			if _, ok := b.tryTake(size); !ok {
+				break
+			}
+		}
+		if fits != want {
+			t.Errorf("%d lines of %d bytes fit, want %d", fits, size, want)
+		}
+	}
+}
+
+func TestLanes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := lanes{last: map[string]chan struct{}{}}
+		var started []string
+		enqueue := func(lane, name string) (end func()) {
+			await, end := l.enqueue(lane)
+			go func() {
+				await()
+				started = append(started, name)
+			}()
+			synctest.Wait()
+			return end
+		}
+		want := func(names ...string) {
+			t.Helper()
+			if synctest.Wait(); !slices.Equal(started, names) {
+				t.Fatalf("started %q, want %q", started, names)
+			}
+			started = nil
+		}
+		endA1, endA2, endB := enqueue("a", "a1"), enqueue("a", "a2"), enqueue("b", "b")
+		enqueue("", "call1")
+		enqueue("", "call2")
+		want("a1", "b", "call1", "call2")
+		endA1()
+		want("a2")
+		endA3 := enqueue("a", "a3")
+		want()
+		endA2()
+		want("a3")
+		endA3()
+		if endB(); len(l.last) != 0 {
+			t.Errorf("idle lanes remain: %v", l.last)
+		}
+	})
+}
+
+func TestRegisteringServices(t *testing.T) {
+	srv := server{names: map[string]bool{}}
+	starts := 0
+	start := func() error {
+		starts++
+		return nil
+	}
+	if err := srv.add("failed", func() error { return io.EOF }); err != io.EOF || srv.offers("failed") {
+		t.Errorf("a service that did not start: %v", err)
+	}
+	for i := range 256 {
+		name := fmt.Sprintf("s%d.get", i)
+		if err := errors.Join(srv.add(name, start), srv.add(name, start)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := srv.add("more", start); err == nil || starts != 256 {
+		t.Errorf("%d starts, %v", starts, err)
+	}
+	if !srv.offers("s1") || !srv.offers("s1.get") || srv.offers("s") {
+		t.Error("offers does not match whole names")
+	}
+}
+
+func TestOnlyIssuedIDsAreAccepted(t *testing.T) {
+	srv := server{waiting: map[uint64]chan reply{}}
+	_, canceled, forget := srv.addPending()
+	forget()
+	_, replies, _ := srv.addPending()
+	for _, c := range []struct {
+		id   string
+		code int
+	}{{"1", 0}, {"2", 0}, {"2", 0}, {"0", codeRequest}, {"3", codeRequest}, {`"2"`, codeRequest}} {
+		if err := srv.deliver(&message{ID: []byte(c.id), Result: null}, nil); codeOf(err) != c.code {
+			t.Errorf("ID %s: %v", c.id, err)
+		}
+	}
+	if len(canceled) != 0 || len(replies) != 1 || len(srv.waiting) != 0 {
+		t.Errorf("%d and %d replies, %d pending", len(canceled), len(replies), len(srv.waiting))
+	}
+}

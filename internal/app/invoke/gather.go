@@ -13,7 +13,7 @@ import (
 // maxGathered limits an answer that is buffered in memory.
 const maxGathered = 16 << 20
 
-var errTooLarge = service.Fail(413, "the answer exceeds 16 MiB: omit --json and --all to stream it")
+var errTooLarge = service.Fail(413, "the answer is more than 16 MiB long: omit --json and --all to stream it")
 
 // Gather makes the call and returns the complete answer. If the call fails, it also returns the
 // output that was received until then.

@@ -1,8 +1,10 @@
 package farm
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -35,6 +37,8 @@ func perform(ctx context.Context, t *Task) error {
 	case "fail":
 		fmt.Fprintln(t.Stderr, "oh no")
 		return &execute.FailedError{Code: 3}
+	case "env":
+		fmt.Fprint(t.Stdout, t.Job, t.Env)
 	case "cat":
 		time.Sleep(time.Second)
 		text, err := os.ReadFile(filepath.Join(t.Dir, rest))
@@ -70,41 +74,56 @@ func addWorker(lan *zyretest.LAN, name string, slots int, hasSpace bool) *zyrete
 	})
 }
 
-// A run is an Observer that keeps all.
+// A run is an Observer that records everything.
 type run struct {
-	done    sync.WaitGroup
-	err     error
-	took    time.Duration
-	lines   []string // one for each result: verdict, output and reason
-	byName  map[string]int
-	numbers []int
-	notices []string
+	done     sync.WaitGroup
+	err      error
+	took     time.Duration
+	lines    []string // one for each result: verdict, output and reason
+	byName   map[string]int
+	numbers  []int
+	notices  []string
+	results  map[int]Result // by job number, without their output
+	statuses []Status
+
+	skip        string // the input that IsDone reports as done
+	finishedErr error  // returned by Finished
 }
 
-func (r *run) IsDone(*Job) (bool, error) { return false, nil }
-func (r *run) Notice(text string)        { r.notices = append(r.notices, text) }
-func (r *run) Progress(Status)           {}
+func (r *run) IsDone(job *Job) (bool, error) { return job.Input == r.skip, nil }
+func (r *run) Notice(text string)            { r.notices = append(r.notices, text) }
+func (r *run) Progress(s Status)             { r.statuses = append(r.statuses, s) }
 
 func (r *run) Finished(result *Result) error {
 	stdout, _ := result.Output.Excerpt(Stdout, 1000)
 	stderr, _ := result.Output.Excerpt(Stderr, 1000)
 	r.lines = append(r.lines, strings.Join(strings.Fields(fmt.Sprintf("%s: %s %s %s", result.Verdict, stdout, stderr, result.Reason)), " "))
+	if r.results == nil {
+		r.results = map[int]Result{}
+		r.byName = map[string]int{}
+	}
+	r.results[result.Number] = *result
 	r.byName[result.Worker.Name]++
 	r.numbers = append(r.numbers, result.Number)
-	return nil
+	return r.finishedErr
 }
 
 // start runs a job n times in the background.
 func start(ctx context.Context, caller *servicetest.Host, cfg Config, n int, job string) *run {
-	r := &run{byName: map[string]int{}}
+	return new(run).start(ctx, caller, cfg, strings.NewReader(strings.Repeat(job+"\n", n)))
+}
+
+func (r *run) start(ctx context.Context, caller *servicetest.Host, cfg Config, input io.Reader) *run {
 	m := caller.Mesh
-	cfg.Service = "test"
-	cfg.Wait = 3 * time.Second
-	cfg.Discover = func(context.Context) error { return nil }
+	cfg.Service = cmp.Or(cfg.Service, "test")
+	cfg.Wait = cmp.Or(cfg.Wait, 3*time.Second)
+	if cfg.Discover == nil {
+		cfg.Discover = func(context.Context) error { return nil }
+	}
 	cfg.Peers = func() []zyre.Peer { return m.Node().PeersByGroup("@test") }
 	r.done.Go(func() {
 		began := time.Now()
-		r.err = Run(ctx, m, cfg, strings.NewReader(strings.Repeat(job+"\n", n)), r)
+		r.err = Run(ctx, m, cfg, input, r)
 		r.took = time.Since(began)
 	})
 	return r

@@ -41,3 +41,29 @@ func TestALongLineCostsOneJob(t *testing.T) {
 		t.Errorf("%+v, %+v", long, next)
 	}
 }
+
+func TestReadingResumesAsJobsAreReleased(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const lines = 300 // more than are read ahead
+		in := readInput(t.Context(), strings.NewReader(strings.Repeat(strings.Repeat("x", 64*unitBytes)+"\n", lines)))
+		d, r := newDispatcher(Config{})
+		d.input = in
+		for job := range in.jobs {
+			d.admit(job)
+		}
+		if len(d.queue) != lines || len(r.lines) != 0 || !in.reachedEOF.Load() {
+			t.Errorf("%d jobs, EOF %v", len(d.queue), in.reachedEOF.Load())
+		}
+	})
+}
+
+func TestCancellationIsNotEOF(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	in := readInput(ctx, strings.NewReader("a\nb\nc\n"))
+	for range in.jobs {
+	}
+	if in.reachedEOF.Load() || in.count.Load() != 1 {
+		t.Errorf("EOF %v after %d lines", in.reachedEOF.Load(), in.count.Load())
+	}
+}

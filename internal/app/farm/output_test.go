@@ -3,6 +3,7 @@ package farm
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 )
@@ -38,5 +39,39 @@ func TestShortOutputIsItsOwnExcerpt(t *testing.T) {
 	o.Add(Stdout, []byte("67890"))
 	if got, err := o.Excerpt(Stdout, 10); string(got) != "1234567890" || err != nil {
 		t.Errorf("%q, %v", got, err)
+	}
+}
+
+func TestExcerptAtItsLimit(t *testing.T) {
+	for text, want := range map[string]string{
+		"123456":     "123456",
+		"1234567":    "123\n[1 bytes omitted]\n567",
+		"1234567890": "123\n[4 bytes omitted]\n890",
+		"12ä5ä89":    "12\n[3 bytes omitted]\n89",
+	} {
+		var o Output
+		for i := range len(text) {
+			o.Add(Stdout, []byte{text[i]})
+			o.Add(Stderr, []byte("other"))
+			o.Add(Stdout, nil)
+		}
+		got, _ := o.Excerpt(Stdout, 6)
+		wantText(t, string(got), want)
+	}
+}
+
+func TestOutputSpillsOnlyAboveTheLimit(t *testing.T) {
+	var o Output
+	o.Add(Stdout, nil)
+	if o.Add(Stdout, make([]byte, maxInMemory-headerSize)); o.spill != nil {
+		t.Error("spilled at the limit")
+	}
+	o.Add(Stdout, []byte("x"))
+	spill := o.spill
+	if err := o.Each(func(Stream, []byte) error { return io.ErrClosedPipe }); err != io.ErrClosedPipe {
+		t.Errorf("Each returned %v", err)
+	}
+	if o.Close(); spill == nil || spill.Close() == nil || o.spill != nil {
+		t.Error("the file was not created, or not closed")
 	}
 }

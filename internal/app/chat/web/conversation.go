@@ -15,8 +15,8 @@ const (
 	maxExcerpt = 400 // on each side of a place
 	maxUnread  = 100 // counted in a room
 	maxFound   = 50
-	// recent is how much of a room is read first, to spare reading all of it.
-	recent = 2 * maxExcerpt
+	// recentMessages is how many messages are read first, which usually avoids copying the whole room.
+	recentMessages = 2 * maxExcerpt
 )
 
 // A conversation names a room, or the whispers between a guest and one person.
@@ -24,8 +24,9 @@ type conversation string
 
 func inRoom(name string) conversation { return conversation("#" + name) }
 
-// with returns the conversation with a person. Another key that uses their ID has another one.
-func with(who talk.Who) conversation {
+// conversationWith returns the conversation with a person. It includes the member, so that another key
+// that takes over the ID cannot continue it.
+func conversationWith(who talk.Who) conversation {
 	return conversation("@" + who.Node.String() + "/" + who.Guest + "/" + who.Member)
 }
 
@@ -33,7 +34,7 @@ func conversationOf(m talk.Message) conversation {
 	if m.Room != "" {
 		return inRoom(m.Room)
 	}
-	return with(partnerOf(m))
+	return conversationWith(partnerOf(m))
 }
 
 // partnerOf returns the other person of a whisper.
@@ -51,7 +52,7 @@ func (c conversation) room() (name string, ok bool) {
 
 func (c conversation) partner(seat *talk.Seat) (talk.Who, error) {
 	for _, p := range seat.People() {
-		if with(p.Who) == c {
+		if conversationWith(p.Who) == c {
 			return p.Who, nil
 		}
 	}
@@ -64,15 +65,15 @@ type excerpt struct {
 	hasOlder, hasNewer bool
 }
 
-// around returns up to before messages that end at a place, and up to after that follow it. Only Order
-// and ID of the place count. Without an ID, it is behind all messages of its Order.
+// around returns up to before messages that end at place, and up to after messages that follow it. Only
+// the Order and ID of place are used. Without an ID, it sorts after all messages with its Order.
 func (c conversation) around(seat *talk.Seat, place talk.Message, before, after int) excerpt {
 	before = min(max(before, 0), maxExcerpt)
 	after = min(max(after, 0), maxExcerpt)
 	var all []talk.Message
 	if room, ok := c.room(); ok {
-		all = seat.Messages(room, recent)
-		if len(all) >= recent && all[before].Order >= place.Order {
+		all = seat.Messages(room, recentMessages)
+		if len(all) >= recentMessages && all[before].Order >= place.Order {
 			all = seat.Messages(room, -1)
 		}
 	} else {
@@ -87,8 +88,8 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 	return excerpt{messages: all[first:end], hasOlder: first > 0, hasNewer: end < len(all)}
 }
 
-// summarize returns the rooms and whispers of a seat that have messages. read has the Order up to which
-// the guest has read each. The history of a room that it lacks counts as read.
+// summarize returns a summary of each conversation that has messages. read contains the Order up to which
+// the guest has read each one. A room that is missing from read counts as fully read.
 func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map[conversation]summaryView {
 	all := map[conversation]summaryView{}
 	count := func(m talk.Message, readUpTo int64) {

@@ -6,7 +6,7 @@ import (
 )
 
 func TestHistoryIsReadAroundAnyPlace(t *testing.T) {
-	const count = recent + 50
+	const count = recentMessages + 50
 	s := startServer(t)
 	for i := range count {
 		s.chat.Host().Say(t.Context(), "office", strconv.Itoa(i))

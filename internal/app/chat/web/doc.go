@@ -11,7 +11,7 @@
 //	POST /api/files/{id}  makes the host fetch an attachment, and reports the progress
 //	GET  /api/files/{id}  returns an attachment
 //
-// They are no public interface: page and server come from one program.
+// These requests are not a public API: the page and the server are always built together.
 //
 // The source of the page is in web/chat at the root of the repository. Run make page to build it into dist.
 package web

@@ -19,11 +19,11 @@ import (
 const (
 	// filePolicy keeps an attachment from running or loading anything, should a browser ever show it.
 	filePolicy = "sandbox; default-src 'none'; frame-ancestors 'none'"
-	// progressTime is the least time between two reports of a fetch.
-	progressTime = 200 * time.Millisecond
+	// progressInterval is the minimum interval between progress reports.
+	progressInterval = 200 * time.Millisecond
 )
 
-// pictureTypes are the only types under which an attachment is served. None can have a script.
+// pictureTypes are the only content types that are served inline. None of them can contain a script.
 var pictureTypes = []string{"image/png", "image/jpeg", "image/gif", "image/webp"}
 
 // serveUpload attaches the body of a request to a conversation.
@@ -37,11 +37,11 @@ func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, g *guest) e
 	query := r.URL.Query()
 	return g.once(query.Get("key"), func() error {
 		if !g.uploads.Allow() || !g.volume.AllowN(time.Now(), int(r.ContentLength>>20)) {
-			return notYet("you have sent many files, so this one waits a while")
+			return retryLater("you have sent many files, so this one is delayed")
 		}
-		body := patientReader{body: r.Body, control: http.NewResponseController(w)}
+		body := idleTimeoutReader{body: r.Body, control: http.NewResponseController(w)}
 		if err := g.attach(s.ctx, conversation(query.Get("conversation")), baseName(query.Get("name")), body); err != nil {
-			_, _ = io.Copy(io.Discard, body) // a browser reads no answer before it has sent all
+			_, _ = io.Copy(io.Discard, body) // browsers read the response only after they have sent the whole body
 			return err
 		}
 		w.WriteHeader(http.StatusOK)
@@ -52,7 +52,7 @@ func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, g *guest) e
 // attachment returns the message whose file a request asks for, if the guest sees it.
 func (g *guest) attachment(r *http.Request) (talk.Message, error) {
 	if !g.fetches.Allow() {
-		return talk.Message{}, notYet("you have asked for many files: try again in a moment")
+		return talk.Message{}, retryLater("you have asked for many files: try again in a moment")
 	}
 	m, ok := g.seat.Message(r.PathValue("id"))
 	if !ok || m.File == (talk.File{}) {
@@ -68,8 +68,8 @@ type progressView struct {
 	Error string `json:"error,omitempty"`
 }
 
-// serveFetch brings an attachment to this computer. So the page can show progress and errors, which a
-// browser's own download would hide.
+// serveFetch downloads an attachment from the mesh to this host. It is a separate request so that the page
+// can show progress and errors, which the browser's own download would hide.
 func (s *Server) serveFetch(w http.ResponseWriter, r *http.Request, g *guest) error {
 	m, err := g.attachment(r)
 	if err != nil {
@@ -84,7 +84,7 @@ func (s *Server) serveFetch(w http.ResponseWriter, r *http.Request, g *guest) er
 		}
 	}
 	file, err := g.seat.Fetch(r.Context(), m.ID, func(have int64) {
-		if time.Since(reported) >= progressTime {
+		if time.Since(reported) >= progressInterval {
 			report(progressView{Have: have})
 		}
 	})
@@ -137,7 +137,7 @@ func sniff(file *os.File) (string, error) {
 	return http.DetectContentType(head[:n]), nil
 }
 
-// baseName returns a name without the folders of any system.
+// baseName strips both Unix and Windows directories from a name.
 func baseName(name string) string {
 	return cmp.Or(name[strings.LastIndexAny(name, `/\`)+1:], "file")
 }

@@ -72,3 +72,19 @@ func TestDiskFaultIsExplainedWithoutPaths(t *testing.T) {
 		t.Errorf("the guest reads %q, and the host %q", refused.body, notice)
 	}
 }
+
+func TestAMessageWithoutAFileIsNotFound(t *testing.T) {
+	b := joined(t, startServer(t), "Mia")
+	mia := b.open()
+	mia.say(office, "text")
+	b.do("GET", "/api/files/"+mia.read(office)[0].ID, "").want(http.StatusNotFound, "no such file")
+}
+
+func TestUploadedNamesLoseTheirDirectories(t *testing.T) {
+	s := startServer(t)
+	b := joined(t, s, "Mia")
+	for name, want := range map[string]string{"../a": "a", `C:\b`: "b", "c/": "file"} {
+		b.upload(office, name, name, "").want(http.StatusOK, "")
+		wantEqual(t, name, s.chat.Host().Messages("office", 1)[0].File.Name, want)
+	}
+}

@@ -7,13 +7,14 @@ import (
 	"strings"
 )
 
-// pagePolicy lets the page use its own script, style, pictures and server, and nothing else. A blob
-// is a guest's own photo. The WebSocket is named because some browsers do not count it as 'self'.
+// pagePolicy is the Content-Security-Policy of the page. It allows only the page's own resources, and
+// blobs for previews of a guest's photos. The WebSocket is listed explicitly because some browsers do not
+// count it as 'self'.
 const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; connect-src 'self'%s; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// guard sets the headers of all answers, and passes on only requests that are for this server, come
-// from its own page, and have the token or a pass.
+// guard sets the security headers, and rejects any request with a foreign Host or Origin, or without the
+// token or a valid pass.
 func (s *Server) guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !s.begin() {
@@ -33,9 +34,9 @@ func (s *Server) guard(next http.Handler) http.Handler {
 			http.Error(w, fmt.Sprintf("This chat is not served as %.80q. Open it by its address, or ask the host to allow the name with --web-host.", r.Host),
 				http.StatusForbidden)
 		case !hasOwnOrigin(r):
-			http.Error(w, "This chat takes requests only from its own page.", http.StatusForbidden)
+			http.Error(w, "This chat accepts requests only from its own page.", http.StatusForbidden)
 		case s.admit(w, r):
-			next.ServeHTTP(patientWriter{w}, r)
+			next.ServeHTTP(idleTimeoutWriter{w}, r)
 		case r.URL.Query().Has(tokenParameter):
 			refuseVisit(w, r, "This link is outdated or incomplete. Ask the host of the chat for the current link or QR code.")
 		default:
@@ -44,8 +45,8 @@ func (s *Server) guard(next http.Handler) http.Handler {
 	})
 }
 
-// socketSource returns the WebSocket of the page as a further source of a policy, or "" if a policy
-// cannot name that host.
+// socketSource returns the page's WebSocket as an additional policy source, or "" if the host cannot be
+// written in a policy.
 func (s *Server) socketSource(host string) string {
 	switch {
 	case !dnsName.MatchString(strings.Replace(host, ":", ".", 1)) || strings.Contains(host, "_"):
@@ -56,7 +57,7 @@ func (s *Server) socketSource(host string) string {
 	return " ws://" + host
 }
 
-// hasOwnOrigin reports whether a request names this server as its origin. Only a plain GET may name none.
+// hasOwnOrigin protects against cross-site requests. Only a plain GET or HEAD may omit Origin.
 func hasOwnOrigin(r *http.Request) bool {
 	origin := r.Header.Get("Origin")
 	if origin == "" {
@@ -67,7 +68,7 @@ func hasOwnOrigin(r *http.Request) bool {
 	return err == nil && strings.EqualFold(u.Host, r.Host)
 }
 
-// refusalPage makes a sentence readable on a phone, which shows plain text very small.
+// refusalPage wraps an error in HTML, because phones show plain text in a tiny font.
 const refusalPage = `<!doctype html>
 <html lang="en">
 <meta name="viewport" content="width=device-width, initial-scale=1">

@@ -1,7 +1,10 @@
 package web
 
 import (
+	"crypto/x509"
+	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 )
@@ -66,4 +69,46 @@ func TestPageHasStrictHeaders(t *testing.T) {
 	if !cookie.HttpOnly || cookie.SameSite != http.SameSiteLaxMode || strings.Contains(cookie.Value, s.currentToken()) {
 		t.Errorf("cookie: %v", cookie)
 	}
+}
+
+func TestOnlyPlainReadsMayOmitTheOrigin(t *testing.T) {
+	for _, tt := range []struct {
+		method, upgrade, origin string
+		want                    bool
+	}{
+		{"GET", "", "", true},
+		{"HEAD", "", "", true},
+		{"PUT", "", "", false},
+		{"GET", "websocket", "", false},
+		{"GET", "", "http://other.example", false},
+		{"POST", "", "https://CHAT.example", true},
+		{"POST", "", "http://chat.example:81", false},
+		{"POST", "", "http://%", false},
+	} {
+		r := &http.Request{Method: tt.method, Host: "chat.example", Header: http.Header{"Upgrade": {tt.upgrade}, "Origin": {tt.origin}}}
+		wantEqual(t, fmt.Sprint(tt), hasOwnOrigin(r), tt.want)
+	}
+}
+
+func TestAHostCannotExtendThePolicy(t *testing.T) {
+	for host, want := range map[string]string{"a.example:80": " ws://a.example:80", "a; script-src *": "", "a_b": "", "[::1]:80": ""} {
+		wantEqual(t, host, new(Server).socketSource(host), want)
+	}
+	wantEqual(t, "HTTPS", (&Server{cert: &x509.Certificate{}}).socketSource("a"), " wss://a")
+}
+
+func TestResponsesAreNotCachedOrEmbedded(t *testing.T) {
+	s := startServer(t)
+	header := invited(t, s).do("GET", "/api/seat", "").Header
+	for name, want := range map[string]string{"Cache-Control": "no-store", "X-Frame-Options": "DENY", "Cross-Origin-Resource-Policy": "same-origin"} {
+		wantEqual(t, name, header.Get(name), want)
+	}
+}
+
+func TestAClosedServerRefusesRequests(t *testing.T) {
+	s := startServer(t)
+	s.Close(t.Context())
+	w := httptest.NewRecorder()
+	s.http.Handler.ServeHTTP(w, httptest.NewRequest("GET", s.URLs()[0], nil))
+	wantEqual(t, "status", w.Code, http.StatusServiceUnavailable)
 }

@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	maxKeys    = 500 // of a guest's last messages, by which the server knows one that is sent again
+	maxKeys    = 500 // idempotency keys that are remembered per guest
 	maxKeySize = 64  // bytes
 )
 
-// A guest is a seat with the limits that all its pages share.
+// A guest is a seat together with the rate limits that all its pages share.
 type guest struct {
 	seat  *talk.Seat
 	pages chan struct{} // has a value for each open page
@@ -30,8 +30,8 @@ type guest struct {
 	renames, messages, newPages, queries, searches, fetches, uploads, volume *rate.Limiter
 
 	mu      sync.Mutex
-	sending map[string]bool
-	sent    []string
+	sending map[string]bool // keys of messages in progress
+	sent    []string        // keys of the latest sent messages
 }
 
 func newGuest(seat *talk.Seat) *guest {
@@ -63,12 +63,12 @@ func (s *Server) guestOf(r *http.Request) *guest {
 	return s.guests[id]
 }
 
-// seated returns a handler for guests only, which answers with the error of serve, if any.
+// seated wraps a handler so that only guests with a seat reach it, and sends its error as the response.
 func (s *Server) seated(serve func(http.ResponseWriter, *http.Request, *guest) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		g := s.guestOf(r)
 		if g == nil {
-			s.refuse(w, refusal{http.StatusForbidden, "you are no guest of this chat: open its link and pick a name"})
+			s.refuse(w, refusal{http.StatusForbidden, "you are not a guest of this chat: open its link and pick a name"})
 			return
 		}
 		if err := serve(w, r, g); err != nil {
@@ -107,7 +107,7 @@ func (s *Server) join(r *http.Request) error {
 	case json.NewDecoder(io.LimitReader(r.Body, maxRequest)).Decode(&form) != nil:
 		return errUnreadable
 	case !s.joins.Allow():
-		return notYet("too many people are joining: try again in a few seconds")
+		return retryLater("too many people are joining: try again in a few seconds")
 	}
 	_, err := s.chat.Admit(s.passOf(r).guestID(), form.Name)
 	if err != nil && s.hasAbsentGuest(form.Name) {
@@ -116,7 +116,7 @@ func (s *Server) join(r *http.Request) error {
 	return err
 }
 
-// hasAbsentGuest reports whether a guest of this chat who is away has a name.
+// hasAbsentGuest reports whether an offline guest of this chat has a name.
 func (s *Server) hasAbsentGuest(name string) bool {
 	return slices.ContainsFunc(s.chat.Host().People(), func(p talk.Person) bool {
 		isOwnGuest := p.Guest != "" && p.Node == s.chat.Node().ID()
@@ -124,8 +124,8 @@ func (s *Server) hasAbsentGuest(name string) bool {
 	})
 }
 
-// once calls send, unless a message with that key has been sent. A page repeats a message until it has
-// an answer, so the first attempt may also be under way still.
+// once calls send, unless a message with the same key was already sent. A page retries until it gets a
+// response, so an earlier attempt may still be in progress.
 func (g *guest) once(key string, send func() error) error {
 	if key == "" || len(key) > maxKeySize {
 		return errUnreadable
@@ -141,7 +141,7 @@ func (g *guest) once(key string, send func() error) error {
 	case isSent:
 		return nil
 	case isSending:
-		return notYet("it is on its way")
+		return retryLater("the message is still being sent")
 	}
 	err := send()
 	g.mu.Lock()
@@ -156,7 +156,7 @@ func (g *guest) once(key string, send func() error) error {
 // say sends a text to a conversation.
 func (g *guest) say(ctx context.Context, to conversation, text string) error {
 	if !g.messages.Allow() {
-		return notYet("you are sending too fast, so this waits a moment")
+		return retryLater("you are sending too fast, so this message is delayed")
 	}
 	if room, ok := to.room(); ok {
 		return g.seat.Say(ctx, room, text)

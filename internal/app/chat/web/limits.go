@@ -28,36 +28,36 @@ const (
 )
 
 const (
-	// headerTime bounds the header of a request.
-	headerTime = 15 * time.Second
-	// stallTime is how long a connection may move nothing.
-	stallTime = 30 * time.Second
-	// beatTime is the interval at which a page is asked for a sign of life.
-	beatTime = 8 * time.Second
-	// silenceTime is how long a page that gives none counts as here.
-	silenceTime = 25 * time.Second
+	// headerTimeout limits the time to read a request's header.
+	headerTimeout = 15 * time.Second
+	// idleTimeout closes a connection that makes no progress.
+	idleTimeout = 30 * time.Second
+	// heartbeatInterval is how often the server sends an empty frame, which the page must answer.
+	heartbeatInterval = 8 * time.Second
+	// heartbeatTimeout closes the WebSocket of a page that sends nothing.
+	heartbeatTimeout = 25 * time.Second
 )
 
-// A pace allows burst actions at once, and then one for each interval.
-type pace struct {
+// A rateLimit is a token bucket: it allows burst actions immediately, and then one per interval.
+type rateLimit struct {
 	burst    int
 	interval time.Duration
 }
 
-func (p pace) limiter() *rate.Limiter { return rate.NewLimiter(rate.Every(p.interval), p.burst) }
+func (p rateLimit) limiter() *rate.Limiter { return rate.NewLimiter(rate.Every(p.interval), p.burst) }
 
-// Limits of rates. All but the first two are for each guest.
+// Rate limits. The first two apply to the whole server, and the others to each guest.
 var (
-	joinRate    = pace{2 * talk.MaxGuests, 2 * time.Second}
-	noticeRate  = pace{5, time.Minute}
-	renameRate  = pace{5, time.Minute}
-	messageRate = pace{60, 500 * time.Millisecond}
-	pageRate    = pace{30, time.Second}             // new WebSockets
-	queryRate   = pace{100, 100 * time.Millisecond} // history and unread counts
-	searchRate  = pace{20, time.Second}
-	fetchRate   = pace{300, 100 * time.Millisecond}
-	uploadRate  = pace{30, 5 * time.Second}
-	volumeRate  = pace{1024, 3 * time.Second} // MiB of uploads
+	joinRate    = rateLimit{2 * talk.MaxGuests, 2 * time.Second}
+	noticeRate  = rateLimit{5, time.Minute}
+	renameRate  = rateLimit{5, time.Minute}
+	messageRate = rateLimit{60, 500 * time.Millisecond}
+	pageRate    = rateLimit{30, time.Second}             // new WebSockets
+	queryRate   = rateLimit{100, 100 * time.Millisecond} // history and unread counts
+	searchRate  = rateLimit{20, time.Second}
+	fetchRate   = rateLimit{300, 100 * time.Millisecond}
+	uploadRate  = rateLimit{30, 5 * time.Second}
+	volumeRate  = rateLimit{1024, 3 * time.Second} // MiB of uploads
 )
 
 // connections counts the open connections of a server.
@@ -90,7 +90,7 @@ func (c *connections) track(conn net.Conn, state http.ConnState) {
 	}
 }
 
-// refuseConnection closes a new connection, with a reason if that needs no handshake.
+// refuseConnection closes a new connection. It sends a reason unless that would require a TLS handshake.
 func refuseConnection(conn net.Conn) {
 	if plain, ok := conn.(*net.TCPConn); ok {
 		_, _ = io.WriteString(plain, "HTTP/1.0 503 Service Unavailable\r\n\r\nThis chat has too many connections. Try again soon.\n")
@@ -98,39 +98,40 @@ func refuseConnection(conn net.Conn) {
 	conn.Close()
 }
 
-// A patientWriter gives each write its own deadline, so that only a stalled answer is cut off. If a
-// deadline cannot be set, the connection is closed and the write fails.
-type patientWriter struct{ http.ResponseWriter }
+// An idleTimeoutWriter renews the deadline for each write, so that a slow response continues and only a
+// stalled one is cut off. If the deadline cannot be set, the connection is already closed and the write
+// fails.
+type idleTimeoutWriter struct{ http.ResponseWriter }
 
-func (w patientWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (w idleTimeoutWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-func (w patientWriter) extend() {
-	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(stallTime))
+func (w idleTimeoutWriter) extend() {
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(idleTimeout))
 }
 
-func (w patientWriter) WriteHeader(status int) {
+func (w idleTimeoutWriter) WriteHeader(status int) {
 	w.extend()
 	w.ResponseWriter.WriteHeader(status)
 }
 
-func (w patientWriter) Write(b []byte) (int, error) {
+func (w idleTimeoutWriter) Write(b []byte) (int, error) {
 	w.extend()
 	return w.ResponseWriter.Write(b)
 }
 
-// A patientReader is like a patientWriter for the body of a request.
-type patientReader struct {
+// An idleTimeoutReader is like an idleTimeoutWriter for the body of a request.
+type idleTimeoutReader struct {
 	body    io.Reader
 	control *http.ResponseController
 }
 
-func (r patientReader) Read(b []byte) (int, error) {
-	if err := r.control.SetReadDeadline(time.Now().Add(stallTime)); err != nil {
-		return 0, errBrokenOff
+func (r idleTimeoutReader) Read(b []byte) (int, error) {
+	if err := r.control.SetReadDeadline(time.Now().Add(idleTimeout)); err != nil {
+		return 0, errInterrupted
 	}
 	n, err := r.body.Read(b)
 	if err != nil && err != io.EOF {
-		return n, errBrokenOff
+		return n, errInterrupted
 	}
 	return n, err
 }

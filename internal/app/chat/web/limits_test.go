@@ -6,14 +6,18 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"strconv"
 	"strings"
 	"testing"
+	"testing/iotest"
+	"time"
 
 	"github.com/coder/websocket"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // enough is more attempts than any limit on a rate lets pass, also on a slow machine.
@@ -102,4 +106,73 @@ func TestConnectionsOfOneAddressAreLimited(t *testing.T) {
 	if got := string(must(io.ReadAll(client))); !strings.HasPrefix(got, "still open\nHTTP/1.0 503") {
 		t.Errorf("the client reads %q", got)
 	}
+}
+
+// A fakeConn records whether it was closed.
+type fakeConn struct {
+	net.Conn
+	host     int
+	isClosed bool
+}
+
+func (c *fakeConn) RemoteAddr() net.Addr {
+	return &net.TCPAddr{IP: net.IPv4(127, 0, byte(c.host>>8), byte(c.host))}
+}
+
+func (c *fakeConn) Close() error {
+	c.isClosed = true
+	return nil
+}
+
+func TestConnectionsOfAllAddressesAreLimited(t *testing.T) {
+	open := newConnections()
+	accepts := func(host int) bool {
+		conn := &fakeConn{host: host}
+		open.track(conn, http.StateNew)
+		if conn.isClosed {
+			open.track(conn, http.StateClosed)
+		}
+		return !conn.isClosed
+	}
+	for host := range 1000 {
+		wantEqual(t, "within the limit", accepts(host), true)
+	}
+	wantEqual(t, "over the limit", accepts(1000), false)
+	open.track(&fakeConn{}, http.StateHijacked)
+	wantEqual(t, "after one became a WebSocket", accepts(1000), true)
+	wantEqual(t, "addresses", len(open.byAddress), 1000)
+}
+
+// A deadlineRecorder counts the deadlines that are at least half of idleTimeout away.
+type deadlineRecorder struct {
+	*httptest.ResponseRecorder
+	renewals int
+}
+
+func (r *deadlineRecorder) SetReadDeadline(at time.Time) error { return r.SetWriteDeadline(at) }
+
+func (r *deadlineRecorder) SetWriteDeadline(at time.Time) error {
+	if time.Until(at) > idleTimeout/2 {
+		r.renewals++
+	}
+	return nil
+}
+
+func TestProgressRenewsTheDeadline(t *testing.T) {
+	recorder := &deadlineRecorder{ResponseRecorder: httptest.NewRecorder()}
+	w := idleTimeoutWriter{recorder}
+	w.WriteHeader(http.StatusOK)
+	w.Write(nil)
+	wantEqual(t, "renewals by writing", recorder.renewals, 2)
+	body := io.MultiReader(strings.NewReader("a"), iotest.ErrReader(io.ErrUnexpectedEOF))
+	_, err := io.ReadAll(idleTimeoutReader{body: body, control: http.NewResponseController(w)})
+	wantEqual(t, "renewals after reading", recorder.renewals, 4)
+	wantEqual[error](t, "error", err, errInterrupted)
+}
+
+func TestAClosedPageFreesItsSlot(t *testing.T) {
+	s := startServer(t)
+	b := joined(t, s, "Mia")
+	b.open().conn.CloseNow()
+	zyretest.Wait(t, func() bool { return len(onlyGuest(s).pages) == 0 }, "the page still counts")
 }

@@ -37,12 +37,13 @@ func hostName(host string) string {
 
 var dnsName = regexp.MustCompile(`^[a-z0-9_-]+(\.[a-z0-9_-]+)*$`)
 
-// ownNames returns the names of this computer that the system and the options give.
+// ownNames returns this host's names, from the system and from the options.
 func ownNames(opt Options) ([]string, error) {
 	names := []string{"localhost"}
 	for _, host := range opt.Hosts {
 		name := hostName(host)
-		if strings.Contains(host, "/") || !dnsName.MatchString(name) && !isAddress(name) {
+		isHost := dnsName.MatchString(name) || isAddress(name)
+		if !isHost || strings.Contains(host, "/") {
 			return nil, fmt.Errorf("--web-host %q: want a name such as chat.example.org", host)
 		}
 		names = append(names, name)
@@ -61,8 +62,8 @@ func isAddress(host string) bool {
 
 func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
 
-// isOwnHost reports whether the Host of a request means this server. A site on the internet can point
-// its own name here, but it cannot make a browser take an address for that site.
+// isOwnHost checks a request's Host to prevent DNS rebinding. IP addresses are always safe: a foreign site
+// can point its own name at this server, but the browser then sends that name.
 func (s *Server) isOwnHost(host string) bool {
 	name := hostName(host)
 	return isAddress(name) || slices.Contains(s.names, name) || s.isCertified(name) || slices.Contains(s.linkHosts(), name)
@@ -72,8 +73,8 @@ func (s *Server) isCertified(host string) bool {
 	return s.cert != nil && s.cert.VerifyHostname(host) == nil
 }
 
-// URLs returns the links that admit guests, at least one. The first is the best for a phone. They
-// change with the addresses of this computer.
+// URLs returns at least one link that admits guests, the best one for a phone first. The links change with
+// this host's addresses.
 func (s *Server) URLs() []string {
 	link := url.URL{Scheme: "http", Path: "/", RawQuery: tokenParameter + "=" + s.currentToken()}
 	if s.cert != nil {
@@ -126,12 +127,12 @@ func (s *Server) rank(host string) int {
 	return 1
 }
 
-// reachableHosts returns the addresses of the node that a browser on another computer can use. If it
-// has none, it returns those of this computer, or loopback.
+// reachableHosts returns the node's addresses that a browser on another machine can use. It falls back to
+// the addresses of all interfaces, and then to loopback.
 func (s *Server) reachableHosts() []string {
 	var hosts []string
 	add := func(host string) {
-		needsZone := strings.HasPrefix(host, "fe80:") // browsers take no zone
+		needsZone := strings.HasPrefix(host, "fe80:") // browsers do not support IPv6 zones
 		if host != "" && !isLoopback(host) && !needsZone {
 			hosts = append(hosts, host)
 		}

@@ -21,15 +21,16 @@ type refusal struct {
 
 func (r refusal) Error() string { return r.reason }
 
-// notYet returns a refusal after which the page tries again by itself.
-func notYet(reason string) refusal { return refusal{http.StatusTooManyRequests, reason} }
+// retryLater returns a refusal that the page retries automatically.
+func retryLater(reason string) refusal { return refusal{http.StatusTooManyRequests, reason} }
 
 var (
-	errBrokenOff  = notYet("the upload has broken off")
-	errUnreadable = refusal{http.StatusBadRequest, "the chat cannot read this request: load the page again"}
+	errInterrupted = retryLater("the upload was interrupted")
+	errUnreadable  = refusal{http.StatusBadRequest, "the chat cannot read this request: load the page again"}
 )
 
-// explain returns what a guest is told of an error. Only the host learns the details of a disk's fault.
+// explain converts an error to the response for a guest. Disk errors contain paths, so only the host sees
+// their details.
 func (s *Server) explain(err error) refusal {
 	var known refusal
 	var pathErr *fs.PathError
@@ -39,9 +40,9 @@ func (s *Server) explain(err error) refusal {
 	case errors.As(err, &known):
 		status = known.status
 	case s.ctx.Err() != nil:
-		return notYet("The chat has ended.")
+		return retryLater("The chat has ended.")
 	case errors.As(err, &pathErr), errors.As(err, &linkErr):
-		s.notice("Something of a guest cannot be stored: %v.", err)
+		s.notice("A guest's file or message cannot be stored: %v.", err)
 		return refusal{http.StatusInsufficientStorage, "The host's computer cannot store this. Its disk may be full."}
 	case errors.Is(err, talk.ErrDismissed):
 		status = http.StatusForbidden
@@ -56,7 +57,7 @@ func (s *Server) refuse(w http.ResponseWriter, err error) {
 	http.Error(w, r.reason, r.status)
 }
 
-// sentence returns an error with a capital and a period.
+// sentence formats an error with an initial capital and a final period.
 func sentence(err error) string {
 	text := err.Error()
 	first, size := utf8.DecodeRuneInString(text)

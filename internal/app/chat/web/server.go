@@ -46,7 +46,7 @@ type Server struct {
 	guests map[string]*guest
 }
 
-// Start serves the page of a chat until Close. ctx bounds only the start.
+// Start serves the page of a chat until Close is called. ctx applies only to starting.
 func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
 	s := &Server{
 		chat: chat, opt: opt, guests: map[string]*guest{},
@@ -67,10 +67,10 @@ func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
 		BaseContext:       func(net.Listener) context.Context { return s.ctx },
 		ConnState:         newConnections().track,
 		ErrorLog:          log.New(io.Discard, "", 0), // strangers could fill the host's window
-		ReadHeaderTimeout: headerTime,
-		ReadTimeout:       stallTime,
-		WriteTimeout:      stallTime,
-		IdleTimeout:       stallTime,
+		ReadHeaderTimeout: headerTimeout,
+		ReadTimeout:       idleTimeout,
+		WriteTimeout:      idleTimeout,
+		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeader,
 	}
 	s.running.Go(func() {
@@ -81,8 +81,8 @@ func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
 	return s, nil
 }
 
-// listen opens the socket of the server. It offers only HTTP/1, so that the limit on connections also
-// bounds the requests.
+// listen opens the listener. It offers only HTTP/1, so that the connection limit also limits concurrent
+// requests.
 func (s *Server) listen(ctx context.Context) (net.Listener, error) {
 	address, err := listenAddress(s.opt.Address)
 	if err != nil {
@@ -127,7 +127,7 @@ func (s *Server) routes() http.Handler {
 // Call it before the chat is closed.
 func (s *Server) Close(ctx context.Context) error {
 	s.mu.Lock()
-	s.cancel() // under the lock, so that no request begins from now on
+	s.cancel() // under the lock, so that no request starts after Wait
 	s.mu.Unlock()
 	err := s.http.Close()
 	ended := make(chan struct{})

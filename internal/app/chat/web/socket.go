@@ -15,21 +15,21 @@ import (
 )
 
 const (
-	// frameBytes is the size at which messages go into a further frame. So a page on a slow link sees
-	// that something moves, and answers.
+	// frameBytes is the size at which messages are split into another frame, so that a page on a slow link
+	// sees progress and does not time out.
 	frameBytes = 16 << 10
 	// messageBytes is about the size of a message in a frame, without its text.
 	messageBytes = 300
-	// maxBatch is the number of new messages above which a page is told to read what it shows. So a flood
-	// does not queue up before a slow phone.
+	// maxBatch limits the new messages that are pushed together. Above it, the page is told to reload what it
+	// shows, so that a flood does not queue up for a slow phone.
 	maxBatch = 50
-	// gatherTime is the least time between two frames with events, which makes a flood arrive in batches.
-	gatherTime = 50 * time.Millisecond
-	// farewellTime is how long a server that closes waits for a page to take its last frame.
-	farewellTime = time.Second
+	// batchInterval is the minimum interval between frames with events.
+	batchInterval = 50 * time.Millisecond
+	// farewellTimeout is how long a closing server waits for a page to accept its last frame.
+	farewellTimeout = time.Second
 )
 
-// A request is what a page sends. One without Do is a sign of life, and gets no reply.
+// A request is a frame from the page. One without Do is a heartbeat, and gets no reply.
 type request struct {
 	ID           int                    `json:"id"`
 	Do           string                 `json:"do"`
@@ -43,7 +43,7 @@ type request struct {
 	Read         map[conversation]int64 `json:"read"`
 }
 
-// A frame is what a page gets: events, or a part of a reply. An empty one asks for a sign of life.
+// A frame is sent to the page, and contains events or part of a reply. An empty one is a heartbeat.
 type frame struct {
 	Presence  *presenceView `json:"presence,omitempty"`
 	Messages  []messageView `json:"messages,omitempty"` // new or changed, unless they belong to a reply
@@ -72,7 +72,7 @@ type socket struct {
 	writing sync.Mutex
 }
 
-// serveSocket serves a page until it is closed or silent. Meanwhile its guest counts as here.
+// serveSocket serves a page until it disconnects or times out. Meanwhile its guest counts as online.
 func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, g *guest) error {
 	conn, err := websocket.Accept(w, r, nil)
 	if err != nil {
@@ -118,14 +118,14 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, g *guest) e
 
 // writeFarewell lets a page tell a chat that has stopped from a network that is down.
 func (c *socket) writeFarewell(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, farewellTime)
+	ctx, cancel := context.WithTimeout(ctx, farewellTimeout)
 	defer cancel()
-	_ = c.write(ctx, frame{Stopped: true}) // otherwise, the page names both causes
+	_ = c.write(ctx, frame{Stopped: true}) // if this is lost, the page reports both possible causes
 }
 
-// pushEvents writes events and beats until the connection ends.
+// pushEvents writes events and heartbeats until the connection ends.
 func (c *socket) pushEvents(ctx context.Context) {
-	beat := time.NewTicker(beatTime)
+	beat := time.NewTicker(heartbeatInterval)
 	defer beat.Stop()
 	for {
 		var err error
@@ -143,7 +143,7 @@ func (c *socket) pushEvents(ctx context.Context) {
 			return
 		}
 		select {
-		case <-time.After(gatherTime):
+		case <-time.After(batchInterval):
 		case <-ctx.Done():
 		}
 	}
@@ -194,7 +194,7 @@ func (c *socket) isSeated() bool {
 // readRequests answers requests in their order, until the connection ends or is silent.
 func (c *socket) readRequests(ctx context.Context) {
 	for {
-		readCtx, cancel := context.WithTimeout(ctx, silenceTime)
+		readCtx, cancel := context.WithTimeout(ctx, heartbeatTimeout)
 		_, data, err := c.conn.Read(readCtx)
 		cancel()
 		if err != nil {
@@ -253,19 +253,19 @@ func (c *socket) act(r request) error {
 			return errors.New("search for fewer words")
 		}
 		if !g.searches.Allow() {
-			return notYet("you are searching too fast: try again in a moment")
+			return retryLater("you are searching too fast: try again in a moment")
 		}
 		return nil
 	case "read", "summarize":
 		if !g.queries.Allow() {
-			return notYet("this page asks too often")
+			return retryLater("this page asks too often")
 		}
 		return nil
 	}
 	return errUnreadable
 }
 
-// writeWith writes f with messages. Those that do not fit go ahead in frames of their own.
+// writeWith writes f with messages. Messages that do not fit are sent first, in additional frames.
 func (c *socket) writeWith(ctx context.Context, f frame, messages []talk.Message) error {
 	size := 0
 	for _, m := range messages {
@@ -283,7 +283,7 @@ func (c *socket) writeWith(ctx context.Context, f frame, messages []talk.Message
 }
 
 func (c *socket) write(ctx context.Context, f frame) error {
-	ctx, cancel := context.WithTimeout(ctx, stallTime)
+	ctx, cancel := context.WithTimeout(ctx, idleTimeout)
 	defer cancel()
 	return wsjson.Write(ctx, c.conn, f)
 }

@@ -1,9 +1,14 @@
 package web
 
 import (
+	"context"
 	"net/http"
+	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/coder/websocket"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -16,11 +21,11 @@ func TestGuestsSeeOnlyTheirOwnWhispers(t *testing.T) {
 	bob := joined(t, s, "bob").open()
 	eve := joined(t, s, "Eve").open()
 	mia.say(bob.self.Conversation, "secret one")
-	mia.say(with(host.Self()), "secret two")
+	mia.say(conversationWith(host.Self()), "secret two")
 	host.Whisper(t.Context(), must(host.Find("bob"))[0].Who, "secret three")
 	mia.say(office, "no secret")
 
-	for _, c := range []conversation{mia.self.Conversation, bob.self.Conversation, with(host.Self()), "", "#"} {
+	for _, c := range []conversation{mia.self.Conversation, bob.self.Conversation, conversationWith(host.Self()), "", "#"} {
 		wantTexts(t, "Eve reads "+string(c), eve.read(c), "")
 	}
 	wantTexts(t, "Eve finds", eve.ask(request{Do: "search", Text: "secret"}).Messages, "no secret")
@@ -29,7 +34,7 @@ func TestGuestsSeeOnlyTheirOwnWhispers(t *testing.T) {
 		t.Errorf("Eve knows of %v", summaries)
 	}
 	wantTexts(t, "bob reads Mia", bob.read(mia.self.Conversation), "secret one")
-	wantTexts(t, "bob reads ann", bob.read(with(host.Self())), "secret three")
+	wantTexts(t, "bob reads ann", bob.read(conversationWith(host.Self())), "secret three")
 }
 
 func TestGuestsFollowTheRoomsOfTheHost(t *testing.T) {
@@ -89,4 +94,97 @@ func TestDismissedGuestIsShutOut(t *testing.T) {
 	}
 	wantTexts(t, "Mia gets", mia.pushed, "")
 	b.join("Mia").want(http.StatusForbidden, "invitation")
+}
+
+func TestInvalidFramesCloseTheSocket(t *testing.T) {
+	b := joined(t, startServer(t), "Mia")
+	largest := "{}" + strings.Repeat(" ", maxRequest-2)
+	for text, want := range map[string]websocket.StatusCode{"{": websocket.StatusUnsupportedData, largest + " ": websocket.StatusMessageTooBig} {
+		mia := b.open()
+		mia.conn.Write(t.Context(), websocket.MessageText, []byte(largest))
+		wantEqual(t, "unknown action", mia.ask(request{Do: "dismiss"}).Error, sentence(errUnreadable))
+		mia.conn.Write(t.Context(), websocket.MessageText, []byte(text))
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		defer cancel()
+		var err error
+		for err == nil {
+			_, _, err = mia.conn.Read(ctx)
+		}
+		wantEqual(t, "close status", websocket.CloseStatus(err), want)
+	}
+}
+
+func TestSearchesAndUnreadCountsAreLimited(t *testing.T) {
+	s := startServer(t)
+	for range 101 {
+		s.chat.Host().Say(t.Context(), "office", "hello")
+	}
+	mia := joined(t, s, "Mia").open()
+	longest := "hello" + strings.Repeat(" ", 995)
+	wantEqual(t, "results", len(mia.ask(request{Do: "search", Text: longest}).Messages), 50)
+	refused := mia.ask(request{Do: "search", Text: longest + " "})
+	if refused.Error != "Search for fewer words." || len(refused.Messages) > 0 {
+		t.Errorf("reply: %+v", refused)
+	}
+	unread := func(read map[conversation]int64) int {
+		return mia.ask(request{Do: "summarize", Read: read}).Summaries[office].Unread
+	}
+	wantEqual(t, "unread in a new room", unread(nil), 0)
+	wantEqual(t, "unread", unread(map[conversation]int64{office: 0}), 100)
+	mia.say(office, "own")
+	wantEqual(t, "unread with an own message", unread(map[conversation]int64{office: 0}), 99)
+}
+
+// connect returns a socket whose events are only written when the test asks, and its page.
+func connect(t *testing.T, s *Server) (*socket, *page) {
+	seat := must(s.chat.Admit(strings.Repeat("a", 32), "Mia"))
+	events, stop := seat.Watch()
+	t.Cleanup(stop)
+	events.Take()
+	accepted := make(chan *websocket.Conn, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		accepted <- must(websocket.Accept(w, r, nil))
+	}))
+	t.Cleanup(server.Close)
+	conn, _, err := (&browser{t: t, client: server.Client(), origin: server.URL}).dial(server.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &socket{server: s, guest: newGuest(seat), conn: <-accepted, events: events}
+	t.Cleanup(func() { c.conn.CloseNow() })
+	return c, &page{t: t, conn: conn}
+}
+
+func TestAFloodMakesThePageReload(t *testing.T) {
+	s := startServer(t)
+	c, mia := connect(t, s)
+	for _, tt := range []struct {
+		said, pushed         int
+		isStale, hasPresence bool
+	}{
+		{50, 50, false, false},
+		{51, 0, true, false},
+		{1025, 1, true, true}, // the watcher has dropped events
+	} {
+		for range tt.said {
+			s.chat.Host().Say(t.Context(), "office", "a")
+		}
+		c.writeEvents(t.Context())
+		f := mia.next()
+		if len(f.Messages) != tt.pushed || f.Stale != tt.isStale || (f.Presence != nil) != tt.hasPresence {
+			t.Errorf("%+v: %d messages, stale %t, presence %v", tt, len(f.Messages), f.Stale, f.Presence)
+		}
+	}
+}
+
+func TestLongRepliesAreSplit(t *testing.T) {
+	c, mia := connect(t, startServer(t))
+	half := talk.Message{Text: strings.Repeat("x", frameBytes/2-messageBytes)}
+	c.writeWith(t.Context(), frame{Reply: 7, HasOlder: true}, slices.Repeat([]talk.Message{half}, 5))
+	for i, want := range []int{2, 2, 1} {
+		isLast := i == 2
+		if f := mia.next(); len(f.Messages) != want || f.Reply != 7 || f.More == isLast || f.HasOlder != isLast {
+			t.Errorf("frame %d: %d messages, reply %d, more %t", i, len(f.Messages), f.Reply, f.More)
+		}
+	}
 }

@@ -27,7 +27,7 @@ const (
 // randomText matches the results of rand.Text, which have at least 128 random bits.
 var randomText = regexp.MustCompile(`^[A-Z2-7]{26,64}$`)
 
-// loadToken takes the token of the last run, or makes one. Trouble with its file is only a notice.
+// loadToken loads the token of the last run, or creates one. A problem with its file only causes a notice.
 func (s *Server) loadToken() {
 	if dir := s.chat.Dir(); dir != "" {
 		stored, err := os.ReadFile(filepath.Join(dir, tokenFile))
@@ -44,8 +44,8 @@ func (s *Server) loadToken() {
 	}
 }
 
-// RenewLink replaces the link, so that the old one admits nobody new. Guests keep their seats. After
-// an error the link is new too, but only until the chat ends.
+// RenewLink replaces the link, so that the old one admits no new guests. Existing guests keep their seats.
+// An error means that the new link works, but will not survive a restart.
 func (s *Server) RenewLink() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -67,10 +67,10 @@ func (s *Server) currentToken() string {
 	return s.token
 }
 
-// A pass is the cookie of one browser.
+// A pass is the cookie that authenticates one browser.
 type pass struct {
 	secret string
-	stamp  string // shows which token the browser has brought, without revealing it
+	stamp  string // an HMAC that ties secret to a token without revealing the token
 }
 
 func stamped(secret, token string) pass {
@@ -90,10 +90,10 @@ func (s *Server) isInvited(p pass) bool {
 	return hmac.Equal([]byte(p.stamp), []byte(stamped(p.secret, s.currentToken()).stamp))
 }
 
-// cookieName differs between chats, because a browser sends its cookies to all ports of a computer.
+// cookieName differs between chats, because a browser sends its cookies to all ports of a host.
 func (s *Server) cookieName() string { return "zyre-chat-" + s.chat.Node().ID().String()[:12] }
 
-// passOf returns the pass of a request, which may be empty or made up.
+// passOf returns the pass of a request, which may be empty or forged.
 func (s *Server) passOf(r *http.Request) pass {
 	cookie, err := r.Cookie(s.cookieName())
 	if err != nil {
@@ -103,8 +103,8 @@ func (s *Server) passOf(r *http.Request) pass {
 	return pass{secret: secret, stamp: stamp}
 }
 
-// admit reports whether a request has the token, or the pass of a browser that has a seat or may ask for
-// one. With the page itself, it issues a pass or prolongs it.
+// admit reports whether a request has the token, or the pass of a browser that has a seat or may request
+// one. A request for the page itself also gets a new or renewed pass.
 func (s *Server) admit(w http.ResponseWriter, r *http.Request) bool {
 	p := s.passOf(r)
 	_, isSeated := s.chat.Guest(p.guestID())

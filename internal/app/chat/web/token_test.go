@@ -88,3 +88,25 @@ func TestVersion1OfTheTokenOpens(t *testing.T) {
 		t.Errorf("the token is %s", token)
 	}
 }
+
+func TestAStampIsValidOnlyWithItsSecret(t *testing.T) {
+	s := startServer(t)
+	p := stamped("secret", s.currentToken())
+	wantEqual(t, "own secret", s.isInvited(p), true)
+	wantEqual(t, "other secret", s.isInvited(pass{secret: "other", stamp: p.stamp}), false)
+}
+
+func TestTheTokenOpensOnlyThePage(t *testing.T) {
+	s := startServer(t)
+	b := newBrowser(t, s)
+	b.do("GET", "/api/seat?token="+s.currentToken(), "").want(http.StatusForbidden, "outdated")
+	b.do("GET", pathOfLink(s)+"A", "").want(http.StatusForbidden, "outdated")
+}
+
+func TestABrowserCannotChooseItsSecret(t *testing.T) {
+	s := startServer(t)
+	cookie := newBrowser(t, s).do("GET", pathOfLink(s), "", "Cookie", s.cookieName()+"=chosen.").Cookies()[0]
+	if secret, _, _ := strings.Cut(cookie.Value, "."); !randomText.MatchString(secret) || cookie.MaxAge != 90*24*3600 {
+		t.Errorf("cookie: %v", cookie)
+	}
+}

@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// The types of this file are what the page gets, and page/src/api.ts repeats them. Their names and
-// texts show control characters and changes of the writing direction as escapes.
+// These types are sent to the page, and web/chat/src/api.ts mirrors them. Control characters and
+// bidirectional overrides in their names and texts are escaped.
 
 type seatView struct {
 	Guest  string `json:"guest"` // the public ID, also before it has a seat
@@ -17,18 +17,18 @@ type seatView struct {
 }
 
 type whoView struct {
-	Conversation conversation `json:"conversation"`
-	ID           string       `json:"id"`
-	Name         string       `json:"name"`
-	Note         string       `json:"note,omitempty"` // such as "guest of ann"
-	Proved       bool         `json:"proved,omitempty"`
-	Doubtful     bool         `json:"doubtful,omitempty"`
+	Conversation  conversation `json:"conversation"`
+	ID            string       `json:"id"`
+	Name          string       `json:"name"`
+	Note          string       `json:"note,omitempty"` // such as "guest of ann"
+	Authenticated bool         `json:"proved,omitempty"`
+	Doubtful      bool         `json:"doubtful,omitempty"`
 }
 
 func viewWho(who talk.Who) whoView {
-	v := whoView{Conversation: with(who), ID: who.ID(), Name: safetext.Line(who.Name), Proved: who.IsAuthenticated(), Doubtful: who.Doubtful}
+	v := whoView{Conversation: conversationWith(who), ID: who.ID(), Name: safetext.Line(who.Name), Authenticated: who.IsAuthenticated(), Doubtful: who.Doubtful}
 	// The note is taken from the name in the terminal, so that both have the same marks.
-	if _, note, ok := strings.Cut(who.String(), who.Name+" ("); ok && !v.Proved {
+	if _, note, ok := strings.Cut(who.String(), who.Name+" ("); ok && !v.Authenticated {
 		v.Note = safetext.Line(strings.TrimSuffix(note, ")"))
 	}
 	return v

@@ -9,9 +9,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// chatHelp fits beside the side column of a window with 80 columns and 24 rows.
-const chatHelp = `/w NAME TEXT   whisper; it waits for a person who is
-               away; "Ann Lee" in quotes, or an ID
+// chatHelp is the output of /help. It fits beside the side column of an 80×24 window.
+const chatHelp = `/w NAME TEXT   whisper; it waits if they are offline
+               NAME can be "Ann Lee" or an ID
 /join ROOM     join a room, or make it the current one
 /leave [ROOM]  leave a room, by default the current one
 /peers         list who is here, and who is away
@@ -24,8 +24,8 @@ const chatHelp = `/w NAME TEXT   whisper; it waits for a person who is
 /kick GUEST    dismiss a guest of yours
 /quit          leave; Ctrl-C does the same
 //TEXT         send TEXT with a slash before it
-✓ann, ~ann     a proved name, and one only claimed
-»              history passed on, not from its author
+✓ann, ~ann     authenticated name, unverified name
+»              history relayed by someone else
 Tab completes, Alt+Enter breaks the line, PgUp scrolls.`
 
 // runLine executes a line of the user. It returns false when the user wants to leave.
@@ -100,7 +100,7 @@ func cutSlash(s string) (rest string, ok bool) {
 	return rest, ok
 }
 
-// maxFound bounds the results of /search.
+// maxFound limits the results of /search.
 const maxFound = 50
 
 func (c *Session) search(words string) {
@@ -111,7 +111,7 @@ func (c *Session) search(words string) {
 	found := c.seat.Search(words, maxFound+1)
 	c.display.Found(found[max(0, len(found)-maxFound):])
 	if len(found) > maxFound {
-		c.note("These are the latest %d messages with “%s”. More words find older ones.", maxFound, console.Escape(words))
+		c.note("These are the latest %d messages with “%s”. Add more words to find older ones.", maxFound, console.Escape(words))
 		return
 	}
 	c.note("Found %s with “%s”.", console.Count(len(found), "message"), console.Escape(words))

@@ -11,8 +11,8 @@ import (
 // commands are what Tab completes after a slash.
 var commands = []string{"/w ", "/join ", "/leave ", "/peers", "/nick ", "/search ", "/file ", "/send ", "/get ", "/link", "/kick ", "/help", "/quit"}
 
-// complete finishes a command, its name or room, or a name after @. The goroutine of the screen calls
-// it, so it uses only what is safe for concurrent use.
+// complete completes a command, its name or room argument, or a name after @. It runs on the screen's
+// goroutine, so it must only use what is safe for concurrent use.
 func (c *Session) complete(line string) string {
 	command, stem, hasArgument := strings.Cut(line, " ")
 	switch {
@@ -38,8 +38,7 @@ func (c *Session) names() (names []string) {
 	return names
 }
 
-// completeName finishes a name as /w reads it, with the quotes that it needs,
-// whether the user has typed the first of them or not.
+// completeName completes a name for /w, and adds quotes if the name needs them.
 func completeName(names []string, stem string) string {
 	typed, quoted := strings.CutPrefix(stem, `"`)
 	name := commonCompletion(names, typed)
@@ -63,9 +62,8 @@ func quotedName(name string) string {
 	return name
 }
 
-// commonCompletion is the longest text that starts with stem and that all
-// choices starting with stem start with; stem itself if there is none. Choices
-// that would spoil the line are left out.
+// commonCompletion returns the longest common prefix of the choices that start with stem, or stem if none
+// does. It skips choices with control characters.
 func commonCompletion(choices []string, stem string) string {
 	best, found := stem, false
 	for _, c := range choices {

@@ -13,19 +13,19 @@ import (
 )
 
 const (
-	// farewellTime is how long the last whispers of a person who leaves may take.
-	farewellTime = 2 * time.Second
-	// lookInterval is the time between two looks at transfers, while there are any.
-	lookInterval = 200 * time.Millisecond
+	// farewellTimeout limits the wait for undelivered whispers when an interactive user quits.
+	farewellTimeout = 2 * time.Second
+	// pollInterval is how often the progress of transfers is checked.
+	pollInterval = 200 * time.Millisecond
 )
 
-// finish ends the chat at the user's wish. A person leaves at once, and a script waits for what it has
-// begun.
+// finish ends the session at the user's request. An interactive session exits promptly; a piped one waits
+// for its whispers, files and history.
 func (c *Session) finish(ctx context.Context) error {
 	defer c.markRead()
 	if !c.isPiped {
 		if c.jobs > 0 {
-			c.note("Files that are not complete, because you leave: %d.", c.jobs)
+			c.note("File transfers canceled because you are leaving: %d.", c.jobs)
 		}
 		c.awaitLastWhispers(ctx)
 		return nil
@@ -36,31 +36,31 @@ func (c *Session) finish(ctx context.Context) error {
 		return nil
 	}, func(error) {})
 	for c.jobs > 0 || c.talk.IsFetchingHistory() {
-		if !c.look(ctx) {
+		if !c.poll(ctx) {
 			return errors.New("stopped before the whispers, files and history had arrived")
 		}
 	}
 	if c.talk.Dir() == "" {
-		c.lost += waiting
+		c.failedTransfers += waiting
 	}
 	err := c.awaitFiles(ctx)
-	if c.lost > 0 {
-		err = errors.Join(err, fmt.Errorf("whispers and files that have not arrived: %d", c.lost))
+	if c.failedTransfers > 0 {
+		err = errors.Join(err, fmt.Errorf("whispers and files that have not arrived: %d", c.failedTransfers))
 	}
 	return err
 }
 
-// look handles what happens next, or waits for lookInterval. It returns false if ctx has ended.
-func (c *Session) look(ctx context.Context) bool {
-	brief, cancel := context.WithTimeout(ctx, lookInterval)
+// poll handles the next event, or waits for pollInterval. It returns false if ctx has ended.
+func (c *Session) poll(ctx context.Context) bool {
+	brief, cancel := context.WithTimeout(ctx, pollInterval)
 	defer cancel()
 	c.step(brief, nil)
 	return ctx.Err() == nil
 }
 
-// awaitLastWhispers gives whispers to people who are here a moment to arrive.
+// awaitLastWhispers briefly waits for whispers to online people to be delivered.
 func (c *Session) awaitLastWhispers(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), farewellTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), farewellTimeout)
 	defer cancel()
 	waiting := c.talk.AwaitWhispers(ctx)
 	c.takeEvents()
@@ -69,20 +69,20 @@ func (c *Session) awaitLastWhispers(ctx context.Context) {
 	case c.talk.Dir() == "":
 		c.note("Whispers that are lost, because this chat stores nothing: %d.", waiting)
 	default:
-		c.note("Whispers that still wait: %d. They go out when you and their receiver are both here.", waiting)
+		c.note("Undelivered whispers: %d. They will be sent when you and the receiver are both online.", waiting)
 	}
 }
 
 // inputEnded returns an error if a line of a script was not sent. A person has seen it on the screen.
 func (c *Session) inputEnded() error {
-	if c.isPiped && c.unsent > 0 {
-		return fmt.Errorf("lines that were not sent: %d", c.unsent)
+	if c.isPiped && c.unsentLines > 0 {
+		return fmt.Errorf("lines that were not sent: %d", c.unsentLines)
 	}
 	return nil
 }
 
-// awaitFiles keeps the chat of a script until its files have arrived. Receivers get --wait to ask for
-// them.
+// awaitFiles keeps a piped session running until its files have been delivered. Receivers have
+// Options.Wait to request them.
 func (c *Session) awaitFiles(ctx context.Context) error {
 	if c.files.stats().Files == 0 && len(c.files.untaken) == 0 && len(c.files.inboxOnly) == 0 {
 		return nil
@@ -91,7 +91,7 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 	var last content.Stats
 	stall := c.opt.MTU.NewStall(c.node.Peers)
 	for changed := time.Now(); ; {
-		if !c.look(ctx) {
+		if !c.poll(ctx) {
 			return errors.New("stopped before the files had arrived")
 		}
 		st := c.files.stats()
@@ -111,7 +111,7 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 			c.note("A file has reached nobody yet. People can /get it whenever this chat runs.")
 			return nil
 		case quiet >= c.opt.Wait:
-			return errors.New("a file has reached nobody: the receivers need to /get it within --wait, or zyre chat --inbox FOLDER and room in it")
+			return errors.New("a file has reached nobody: the receivers need to /get it within --wait, or run zyre chat --inbox DIR with enough free space")
 		}
 	}
 }

@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	// bellGap is the least time between two rings of the bell.
+	// bellGap is the minimum interval between two rings of the bell.
 	bellGap = time.Second
-	// slowWhisper is the time after which a whisper to a person who is here counts as waiting.
+	// slowWhisper is how long a whisper to an online person may take before it is shown as waiting.
 	slowWhisper = 2 * time.Second
 )
 
-// takeEvents shows the events that wait.
+// takeEvents handles all queued events of the chat.
 func (c *Session) takeEvents() {
 	events := c.talk.Events().Take()
 	if len(events) == 0 {
@@ -32,23 +32,23 @@ func (c *Session) takeEvents() {
 func (c *Session) handleEvent(ev *talk.Event) {
 	switch ev.Kind {
 	case talk.Said:
-		c.seeSaid(ev.Message)
+		c.onSaid(ev.Message)
 	case talk.Changed:
-		c.seeState(ev.Message)
+		c.onStateChange(ev.Message)
 	case talk.Recalled:
-		c.seeRecalled(ev.Room, ev.Messages)
+		c.onRecalled(ev.Room, ev.Messages)
 	case talk.PeopleChanged:
 		c.style.PeopleChanged()
 	case talk.Notice:
 		c.note("%s", console.Escape(ev.Text))
 	case talk.Taken:
-		c.seeTaken(ev.Message, ev.Who)
+		c.onTaken(ev.Message, ev.Who)
 	case talk.OfNode:
-		c.seeNode(ev.Node, ev.Who)
+		c.onNodeEvent(ev.Node, ev.Who)
 	}
 }
 
-func (c *Session) seeSaid(m talk.Message) {
+func (c *Session) onSaid(m talk.Message) {
 	c.style.Number(m)
 	c.display.Said(m)
 	if m.Own && m.File != (talk.File{}) {
@@ -60,34 +60,34 @@ func (c *Session) seeSaid(m talk.Message) {
 		c.screen.Bell()
 	}
 	if m.State != talk.Waiting {
-		c.seeState(m)
+		c.onStateChange(m)
 		return
 	}
-	c.underWay[m.ID] = true
+	c.undelivered[m.ID] = true
 	if peer, ok := c.node.Peer(m.To.Node); !ok || peer.State != zyre.Ready {
 		c.display.StateOf(m)
 		return
 	}
 	c.after(slowWhisper, func() {
-		if c.underWay[m.ID] {
+		if c.undelivered[m.ID] {
 			c.display.StateOf(m)
 		}
 	})
 }
 
-// seeState tells the user what has become of a whisper of theirs.
-func (c *Session) seeState(m talk.Message) {
+// onStateChange reports the new delivery state of one of the user's whispers.
+func (c *Session) onStateChange(m talk.Message) {
 	if m.State == "" || m.State == talk.Sent {
 		return
 	}
-	if m.State == talk.Failed && c.underWay[m.ID] {
-		c.lost++
+	if m.State == talk.Failed && c.undelivered[m.ID] {
+		c.failedTransfers++
 	}
-	delete(c.underWay, m.ID)
+	delete(c.undelivered, m.ID)
 	c.display.StateOf(m)
 }
 
-func (c *Session) seeRecalled(room string, messages []talk.Message) {
+func (c *Session) onRecalled(room string, messages []talk.Message) {
 	if room == talk.Whispers {
 		messages = slices.DeleteFunc(messages, func(m talk.Message) bool { return !ui.IsRecent(m, time.Now()) })
 	}
@@ -95,8 +95,8 @@ func (c *Session) seeRecalled(room string, messages []talk.Message) {
 		c.style.Number(m)
 	}
 	c.display.Recalled(room, messages)
-	if !c.isPiped && !c.toldMark && slices.ContainsFunc(messages, func(m talk.Message) bool { return m.PassedOn }) {
-		c.toldMark = true
-		c.note("%s marks history that others have passed on.", ui.PassedOnMark)
+	if !c.isPiped && !c.explainedMark && slices.ContainsFunc(messages, func(m talk.Message) bool { return m.PassedOn }) {
+		c.explainedMark = true
+		c.note("%s marks history that was relayed by someone other than its author.", ui.PassedOnMark)
 	}
 }

@@ -12,21 +12,22 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// transfers are the files that travel by package content: to and from an --inbox, and released chats.
+// transfers are the files that are sent with package content instead of as attachments: those to and from
+// an --inbox, and those of older chats.
 type transfers struct {
-	talk    *talk.Chat
-	options content.Options
-	shared  Publishing
-	events  chan content.Event
-	closed  chan struct{}    // closed when nobody reads events any more
-	content *content.Content // nil until it is needed
-	end     func()           // ends what peers send to this node alone
+	talk       *talk.Chat
+	options    content.Options
+	shared     Publishing
+	events     chan content.Event
+	closed     chan struct{}    // closed when nobody reads events any more
+	content    *content.Content // nil until it is needed
+	stopOffers func()           // nil without an inbox
 
 	// The files that the user has offered in this run.
 	arrived   map[string]bool         // by name: the last transfer to an inbox has succeeded
-	inboxName map[string]string       // by the name of an attachment: the last one that inboxes were given
-	untaken   map[string]talk.Message // by ID: nobody has taken the attachment with /get
-	inboxOnly map[string]bool         // by name: the file is no attachment
+	inboxName map[string]string       // by attachment name: the name under which it was last published
+	untaken   map[string]talk.Message // by message ID: attachments that nobody has fetched
+	inboxOnly map[string]bool         // by name: files that were published but not attached
 }
 
 func newTransfers(core *talk.Chat, opt Options) *transfers {
@@ -55,7 +56,7 @@ func (f *transfers) notify(ev content.Event) {
 	}
 }
 
-// attach begins to publish and to receive, unless that has begun.
+// attach starts publishing and receiving, unless they are already running.
 func (f *transfers) attach() error {
 	if f.content != nil {
 		return nil
@@ -70,7 +71,7 @@ func (f *transfers) attach() error {
 	if f.content, err = content.Attach(f.talk.Node(), f.options); err != nil || !hasInbox {
 		return err
 	}
-	f.end, err = f.shared.TakeOffers(f.talk.Mesh(), f.content)
+	f.stopOffers, err = f.shared.TakeOffers(f.talk.Mesh(), f.content)
 	return err
 }
 
@@ -80,8 +81,8 @@ func (f *transfers) close(ctx context.Context) error {
 	if f.content == nil {
 		return nil
 	}
-	if f.end != nil {
-		f.end()
+	if f.stopOffers != nil {
+		f.stopOffers()
 	}
 	return f.content.Close(ctx)
 }
@@ -93,7 +94,7 @@ func (f *transfers) stats() content.Stats {
 	return f.content.Stats()
 }
 
-// offered notes that inboxes are about to get a file.
+// offered records that a file is about to be published to inboxes.
 func (f *transfers) offered(name, inboxName string) {
 	f.inboxName[name] = inboxName
 	f.arrived[inboxName] = false
@@ -114,8 +115,8 @@ func (f *transfers) missing() (count int) {
 	return count
 }
 
-// seeFile tells the user what has happened to a file.
-func (c *Session) seeFile(ev *content.Event) {
+// onTransfer tells the user what has happened to a file.
+func (c *Session) onTransfer(ev *content.Event) {
 	if c.out.JSON {
 		c.opt.Publishing.PrintJSON(c.out, ev)
 		_ = c.out.Flush() // a closed pipe ends the process by signal
@@ -141,17 +142,16 @@ func (c *Session) seeFile(ev *content.Event) {
 	}
 }
 
-// offered tells a user without an inbox, once, that a member of the same group sends
-// files.
-func (c *Session) offered(who string, v *announcedPeer, groups []string) {
-	if c.opt.Content.Inbox != "" || v.sends || len(v.groups) == 0 || !slices.ContainsFunc(groups, tellsOfFiles) {
+// suggestInbox tells a user without an inbox, once per peer, that a peer in a shared room publishes files.
+func (c *Session) suggestInbox(who string, v *announcedPeer, groups []string) {
+	if c.opt.Content.Inbox != "" || v.inboxSuggested || len(v.groups) == 0 || !slices.ContainsFunc(groups, isFileGroup) {
 		return
 	}
-	v.sends = true
-	c.note("%s sends files. To get them, chat with --inbox FOLDER.", who)
+	v.inboxSuggested = true
+	c.note("%s sends files. To get them, chat with --inbox DIR.", who)
 }
 
-// tellsOfFiles reports whether only package content uses a group, to announce files.
-func tellsOfFiles(group string) bool {
+// isFileGroup reports whether a group is one that package content uses to announce files.
+func isFileGroup(group string) bool {
 	return strings.HasPrefix(group, content.Prefix) || strings.HasPrefix(group, content.GroupPrefix)
 }

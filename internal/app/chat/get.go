@@ -28,10 +28,10 @@ func (c *Session) get(ctx context.Context, which string) {
 		c.notSent("Nobody has offered you a file.")
 		return
 	case !ok:
-		c.notSent("No file has the number or name “%s”. Its message has the number, and /search finds that.", console.Escape(which))
+		c.notSent("No file has the number or name “%s”. The number is shown with the offer; /search finds old offers.", console.Escape(which))
 		return
 	case slices.ContainsFunc(c.downloads, func(d *download) bool { return d.ID == m.ID }):
-		c.note("%s is on its way.", name)
+		c.note("%s is already being downloaded.", name)
 		return
 	}
 	d := &download{Message: m}
@@ -46,13 +46,13 @@ func (c *Session) get(ctx context.Context, which string) {
 		}
 		defer file.Close() // it is only read
 		defer context.AfterFunc(ctx, func() { _ = file.Close() })()
-		path, err = saveNew(downloadFolder(c.opt.Content.Inbox), safeName(m.File.Name), file)
+		path, err = saveNew(downloadDir(c.opt.Content.Inbox), safeName(m.File.Name), file)
 		return err
 	}, func(err error) {
 		c.downloads = slices.DeleteFunc(c.downloads, func(other *download) bool { return other == d })
 		c.showProgress(d)
 		if err != nil {
-			c.lost++
+			c.failedTransfers++
 			delete(c.saved, m.ID)
 			c.note("%s is not saved: %s", name, console.Escape(err.Error()))
 			return
@@ -70,12 +70,12 @@ func (c *Session) showProgress(d *download) {
 	}
 	c.display.Progress(strings.Join(parts, "; "))
 	if slices.Contains(c.downloads, d) {
-		c.after(lookInterval, func() { c.showProgress(d) })
+		c.after(pollInterval, func() { c.showProgress(d) })
 	}
 }
 
-// findAttachment returns the message that the argument of /get means. Of several files with one name,
-// that is the latest that the user has not taken yet.
+// findAttachment resolves the argument of /get. Among files with the same name, it prefers the latest one
+// that has not been saved yet.
 func (c *Session) findAttachment(which string) (talk.Message, bool) {
 	if n, err := strconv.Atoi(which); err == nil {
 		if m, ok := c.style.Numbered(n); ok {

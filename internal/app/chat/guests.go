@@ -41,15 +41,15 @@ func (c *Session) link(argument string) {
 		c.note("Write /link to see the link, or /link new to replace it.")
 	default:
 		if err := c.server.RenewLink(); err != nil {
-			c.note("Trouble with the new link: %s", console.Escape(err.Error()))
+			c.note("The new link could not be saved: %s", console.Escape(err.Error()))
 		} else {
-			c.note("The old link admits nobody any more. Your guests stay: /kick dismisses one.")
+			c.note("The old link no longer admits anybody. Current guests stay; use /kick to dismiss one.")
 		}
 		c.showLink()
 	}
 }
 
-// kick dismisses a guest of this chat. A namesake elsewhere is never meant.
+// kick dismisses a guest of this chat. It ignores people with the same name at other chats.
 func (c *Session) kick(name string) {
 	name = unquoted(name)
 	if name == "" {
@@ -59,7 +59,8 @@ func (c *Session) kick(name string) {
 	guests := slices.DeleteFunc(c.seat.People(), func(p talk.Person) bool {
 		isCalled := strings.EqualFold(p.Name, name) || lookup.SameName(p.Name, name)
 		hasID := len(name) >= lookup.MinPrefix && strings.HasPrefix(p.Guest, strings.ToLower(name))
-		return p.Node != c.node.ID() || !isCalled && !hasID
+		isMeant := isCalled || hasID
+		return p.Node != c.node.ID() || !isMeant
 	})
 	if len(guests) != 1 || !c.talk.Dismiss(guests[0].Guest) {
 		c.note("“%s” is not the name or ID of one of your guests. /peers lists them.", console.Escape(name))

@@ -15,11 +15,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// longCopy is the size, in bytes, from which a person can chat while a file is copied.
+// longCopy is the file size, in bytes, from which an interactive user can keep typing during the copy.
 const longCopy = 20_000_000
 
-// file offers a copy of a file to the current room. Chats take it with /get, and inboxes by package
-// content.
+// file offers a copy of a file to the current room twice: as an attachment for /get, and through package
+// content for inboxes.
 func (c *Session) file(ctx context.Context, path string) {
 	switch {
 	case path == "":
@@ -71,8 +71,8 @@ func (c *Session) file(ctx context.Context, path string) {
 	})
 }
 
-// nameInInbox returns the name under which inboxes get the user's latest attachment with a name. It has a
-// number if the room has other files of that name, so that all of them stay.
+// nameInInbox returns the name under which inboxes receive the user's latest attachment with a name. It is
+// numbered if the room has other files with that name, so that none is overwritten.
 func nameInInbox(room []talk.Message, name string) string {
 	var sums []string
 	n := 1
@@ -126,7 +126,7 @@ func (c *Session) copyFile(name string, size int64, job func() error, done func(
 	if size >= longCopy && !c.isPiped {
 		c.inBackground(job, done)
 	} else {
-		c.inTurn(job, done)
+		c.beforeNextLine(job, done)
 	}
 }
 
@@ -139,14 +139,14 @@ func withFile(path string, use func(io.Reader) error) error {
 	return use(f)
 }
 
-// seeTaken tells the user that somebody has fetched a file of theirs.
-func (c *Session) seeTaken(m talk.Message, by talk.Who) {
+// onTaken tells the user that somebody has fetched a file of theirs.
+func (c *Session) onTaken(m talk.Message, by talk.Who) {
 	delete(c.files.untaken, m.ID)
 	c.note("%s has taken %s.", c.style.Who(by), console.Escape(m.File.Name))
 }
 
-// typedPath is a path as people type it, with ~ for their home, and as terminals write it
-// when a file is dropped on them: in quotes, or with backslashes before blanks.
+// typedPath interprets a path as users enter it: with ~ for the home directory, or with the quotes or
+// backslashes that terminals add to a dropped file.
 func typedPath(path string) string {
 	if _, err := os.Lstat(path); err == nil {
 		return path

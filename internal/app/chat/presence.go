@@ -12,31 +12,32 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// For crowdTime after its start or a sleep, a window announces only maxCrowd peers, so that the history stays in view.
+// For crowdTime after starting or waking from sleep, a window announces at most maxCrowd peers, so that
+// the history stays in view.
 const (
 	crowdTime = 3 * time.Second
 	maxCrowd  = 3
 )
 
-// announcedPeer is what the user was told about a peer.
+// An announcedPeer records what the user has been told about a peer.
 type announcedPeer struct {
-	groups    []string // of ours
-	sends     bool     // files
-	isChat    bool     // /get takes its files
-	catchesUp bool     // it misses nothing while it is away
-	isBrief   bool     // it is a command that only sends or looks, which the chat does not announce
+	groups         []string // the rooms that it shares with the user
+	inboxSuggested bool
+	isChat         bool // its files are attachments
+	catchesUp      bool // it fetches missed messages when it reconnects
+	isBrief        bool // it is a short-lived command, which is not announced
 }
 
 func (v *announcedPeer) forget(group string) {
 	v.groups = slices.DeleteFunc(v.groups, func(g string) bool { return g == group })
 }
 
-// seeNode tells the user who comes and goes.
-func (c *Session) seeNode(ev *zyre.Event, who talk.Who) {
+// onNodeEvent tells the user who comes and goes.
+func (c *Session) onNodeEvent(ev *zyre.Event, who talk.Who) {
 	if c.out.JSON {
 		c.out.Event(ev)
 	}
-	v := c.present[ev.Peer]
+	v := c.announced[ev.Peer]
 	switch {
 	case ev.Kind == zyre.Enter:
 		c.entered(ev, c.style.Who(who))
@@ -47,10 +48,10 @@ func (c *Session) seeNode(ev *zyre.Event, who talk.Who) {
 		v.forget(ev.Group)
 		c.note("%s left %s", c.style.Who(who), console.Escape(ev.Group))
 	case ev.Kind == zyre.Exit:
-		delete(c.present, ev.Peer)
+		delete(c.announced, ev.Peer)
 		// After a laptop has slept, all its peers are replaced at once. The side column shows who is here.
 		if ev.Reason == zyre.ReasonReplaced && ui.IsWindow(c.screen) {
-			c.crowded = time.Now()
+			c.crowdSince = time.Now()
 		} else if !v.isBrief {
 			c.note("%s %s", c.style.Who(who), v.farewell(ev))
 		}
@@ -63,7 +64,7 @@ func (c *Session) seeNode(ev *zyre.Event, who talk.Who) {
 
 func (c *Session) entered(ev *zyre.Event, who string) {
 	v := &announcedPeer{isChat: ev.Headers[talk.Header] != "", catchesUp: c.talk.CatchesUp(ev.Headers)}
-	c.present[ev.Peer] = v
+	c.announced[ev.Peer] = v
 	p, _ := c.node.Peer(ev.Peer) // it has no groups if it has left again
 	v.groups = slices.DeleteFunc(slices.Clone(p.Groups), func(g string) bool { return !c.hasRoom(g) })
 	v.isBrief = len(v.groups) == 0 && ev.Headers[lookup.BriefHeader] != ""
@@ -74,23 +75,23 @@ func (c *Session) entered(ev *zyre.Event, who string) {
 	if len(v.groups) > 0 {
 		where = "in " + console.GroupList(v.groups)
 	}
-	isCrowd := ui.IsWindow(c.screen) && time.Since(c.crowded) < crowdTime && len(c.present) > maxCrowd
+	isCrowd := ui.IsWindow(c.screen) && time.Since(c.crowdSince) < crowdTime && len(c.announced) > maxCrowd
 	switch {
 	case !isCrowd:
 		c.note("%s is here, %s", who, where)
-	case len(c.present) == maxCrowd+1:
+	case len(c.announced) == maxCrowd+1:
 		c.note("More people are here: /peers lists them.")
 	}
 	// Without history, /get does not know the files that a chat has offered before.
 	if !v.isChat || c.talk.History() != talk.Shared {
-		c.offered(who, v, p.Groups)
+		c.suggestInbox(who, v, p.Groups)
 	}
 }
 
 // joined tells the user about a group that entered has not mentioned.
 func (c *Session) joined(v *announcedPeer, group, who string) {
 	if !v.isChat {
-		c.offered(who, v, []string{group})
+		c.suggestInbox(who, v, []string{group})
 	}
 	if c.hasRoom(group) && !slices.Contains(v.groups, group) {
 		v.groups = append(v.groups, group)
@@ -101,13 +102,13 @@ func (c *Session) joined(v *announcedPeer, group, who string) {
 // exitTexts says in plain words why a peer has left.
 var exitTexts = map[string]string{
 	zyre.ReasonGoodbye:  "said goodbye",
-	zyre.ReasonExpired:  "has not been heard of for too long",
-	zyre.ReasonRefused:  "is gone: its program has ended",
+	zyre.ReasonExpired:  "timed out",
+	zyre.ReasonRefused:  "is gone: its process has exited",
 	zyre.ReasonSequence: "is gone: messages from it were lost",
-	zyre.ReasonOverflow: "is gone: it accepted no more messages",
-	zyre.ReasonReplaced: "has restarted, or connects again",
-	zyre.ReasonProtocol: "is gone: it broke the protocol",
-	zyre.ReasonClosed:   "is gone: the connection broke",
+	zyre.ReasonOverflow: "is gone: it stopped accepting messages",
+	zyre.ReasonReplaced: "has restarted or is reconnecting",
+	zyre.ReasonProtocol: "is gone: it violated the protocol",
+	zyre.ReasonClosed:   "is gone: the connection was lost",
 	zyre.ReasonRevoked:  "may no longer join",
 }
 

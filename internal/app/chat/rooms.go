@@ -13,7 +13,7 @@ func (c *Session) hasRoom(room string) bool { return slices.Contains(c.talk.Room
 
 func (c *Session) setRoom(room string) {
 	c.room = room
-	c.toldAlone = false
+	c.warnedAlone = false
 	c.display.SetRoom(room)
 	c.screen.Prompt(c.style.Strong(console.Escape(room)) + "> ")
 }
@@ -25,7 +25,7 @@ func (c *Session) markRead() {
 	c.display.Refresh()
 }
 
-// ownRoom returns the room of the user that reads like name, or name.
+// ownRoom returns the joined room whose name looks like name, or name if there is none.
 func (c *Session) ownRoom(name string) string {
 	own := c.talk.Rooms()
 	if i := slices.IndexFunc(own, func(room string) bool { return lookup.SameName(room, name) }); i >= 0 && !c.hasRoom(name) {
@@ -34,8 +34,8 @@ func (c *Session) ownRoom(name string) string {
 	return name
 }
 
-// knownRoom returns the room that the user or a peer is in under that name, or name. A person need not
-// mind the case.
+// knownRoom returns the spelling of a room that the user or a peer is in, or name if there is none. Case
+// is ignored for an interactive user.
 func (c *Session) knownRoom(name string) string {
 	name = c.ownRoom(lookup.FindGroup(c.node, name))
 	known := append(c.talk.Rooms(), console.TalkGroups(c.node.PeerGroups())...)
@@ -46,8 +46,8 @@ func (c *Session) knownRoom(name string) string {
 	return known[i]
 }
 
-// company returns the other people who are in a room now.
-func (c *Session) company(room string) []talk.Person {
+// peopleIn returns the other people who are online in a room.
+func (c *Session) peopleIn(room string) []talk.Person {
 	return slices.DeleteFunc(c.seat.People(), func(p talk.Person) bool { return !p.IsIn(room) })
 }
 
@@ -67,9 +67,9 @@ func (c *Session) join(room string) {
 	c.markRead()
 	c.setRoom(room)
 	var names []string
-	for _, p := range c.company(room) {
+	for _, p := range c.peopleIn(room) {
 		names = append(names, c.style.Who(p.Who))
-		if v := c.present[p.Node]; v != nil && !slices.Contains(v.groups, room) {
+		if v := c.announced[p.Node]; v != nil && !slices.Contains(v.groups, room) {
 			v.groups = append(v.groups, room)
 		}
 	}
@@ -93,7 +93,7 @@ func (c *Session) leave(room string) {
 		c.note("Not left: %s", console.Escape(err.Error()))
 		return
 	}
-	for _, v := range c.present {
+	for _, v := range c.announced {
 		v.forget(room)
 	}
 	rest := c.talk.Rooms()

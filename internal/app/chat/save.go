@@ -16,14 +16,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// Bounds of the name of a saved file, in bytes. They leave room for a number.
+// Limits for the name of a saved file, in bytes. They leave room for a number.
 const (
 	maxStem      = 200
 	maxExtension = 20
 )
 
-// downloadFolder returns where /get saves files.
-func downloadFolder(inbox string) string {
+// downloadDir returns where /get saves files.
+func downloadDir(inbox string) string {
 	if inbox != "" {
 		return inbox
 	}
@@ -38,7 +38,7 @@ func downloadFolder(inbox string) string {
 // deviceName matches the names that Windows keeps for devices.
 var deviceName = regexp.MustCompile(`(?i)^(CON|PRN|AUX|NUL|CONIN\$|CONOUT\$|(COM|LPT)[0-9¹²³]) *(\.|$)`)
 
-// safeName returns the name that a sender claims as that of a plain, visible file on every system.
+// safeName converts a name that a sender has chosen to that of an ordinary, visible file on every system.
 func safeName(name string) string {
 	name = name[strings.LastIndexAny(name, `/\`)+1:]
 	name = strings.Map(func(r rune) rune {
@@ -60,8 +60,8 @@ func safeName(name string) string {
 	return name
 }
 
-// saveNew saves content in dir, and returns its absolute path. If name is taken, it adds a number. It
-// leaves all of the file or nothing.
+// saveNew atomically saves content as a new file in dir, and returns its absolute path. It adds a number
+// if the name is taken.
 func saveNew(dir, name string, content io.Reader) (string, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {

@@ -11,22 +11,22 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// sendTimeout bounds how long a typed line may wait for room in the queue of a slow peer.
+// sendTimeout limits how long a typed line waits for space in a slow peer's queue.
 const sendTimeout = 3 * time.Second
 
-// say says text in the current room. Piped lines wait as long as a slow peer stays, because a script is
-// easily faster than a link.
+// say sends text to the current room. Piped lines have no timeout, because a script can easily outpace a
+// link and needs backpressure.
 func (c *Session) say(ctx context.Context, text string) {
 	room := c.room
 	if room == "" {
 		c.notSent("You are in no group. /join one, or whisper with /w.")
 		return
 	}
-	if !c.isPiped { // that would cost a script more than sending does
+	if !c.isPiped { // for a script, this would cost more than sending
 		c.markRead()
 	}
 	isRaw := false
-	c.inTurn(func() (err error) {
+	c.beforeNextLine(func() (err error) {
 		if c.isPiped {
 			isRaw, err = c.talk.SayRaw(ctx, room, text)
 			return err
@@ -41,20 +41,20 @@ func (c *Session) say(ctx context.Context, text string) {
 		case err != nil:
 			c.refuse(err)
 		case isRaw:
-			c.note("A line is not UTF-8, or has over %d bytes. It went to those who are here, and into no history.", talk.MaxText)
+			c.note("A line is not UTF-8 or exceeds %d bytes. It was sent to those who are online, but is not stored in the history.", talk.MaxText)
 		default:
-			c.tellIfAlone()
+			c.warnIfAlone()
 		}
 	})
 }
 
-// tellIfAlone says once what becomes of a message that nobody reads now.
-func (c *Session) tellIfAlone() {
-	isAlone := len(c.node.PeersByGroup(c.room)) == 0 && len(c.company(c.room)) == 0
-	if isAlone && !c.toldAlone && c.talk.History() == talk.Shared {
-		c.note("Nobody else is in %s now. Others get this from the history when they meet your chat.", console.Escape(c.room))
+// warnIfAlone explains, once, what happens to a message in an empty room.
+func (c *Session) warnIfAlone() {
+	isAlone := len(c.node.PeersByGroup(c.room)) == 0 && len(c.peopleIn(c.room)) == 0
+	if isAlone && !c.warnedAlone && c.talk.History() == talk.Shared {
+		c.note("Nobody else is in %s now. Others will get this message from the history when they connect.", console.Escape(c.room))
 	}
-	c.toldAlone = isAlone
+	c.warnedAlone = isAlone
 }
 
 func (c *Session) whisper(ctx context.Context, rest string) {
@@ -72,7 +72,7 @@ func (c *Session) whisper(ctx context.Context, rest string) {
 		defer cancel()
 		return c.seat.Whisper(ctx, p.Who, text)
 	}
-	c.inTurn(func() (err error) {
+	c.beforeNextLine(func() (err error) {
 		for _, p := range to {
 			err = errors.Join(err, whisperTo(p))
 		}
@@ -84,8 +84,8 @@ func (c *Session) whisper(ctx context.Context, rest string) {
 	})
 }
 
-// receivers returns the people whom the first argument of a command names, and the second argument.
-// Otherwise, it tells the user what is wrong. what is the name of the second argument.
+// receivers resolves the first argument of a command to people, and returns the rest. On failure, it tells
+// the user why. what names the second argument in the usage message.
 func (c *Session) receivers(command, what, arguments string) (to []talk.Person, rest string, ok bool) {
 	name, rest, err := nameAndRest(command, what, arguments)
 	if err != nil {

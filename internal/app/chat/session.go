@@ -20,56 +20,56 @@ import (
 // A Session connects the user's screen to a talk.Chat. All its methods run on one goroutine, the event
 // loop, which hands anything that may block to a background job.
 type Session struct {
-	opt     Options
-	talk    *talk.Chat
-	seat    *talk.Seat
-	node    *zyre.Node
-	screen  ui.Screen
-	display ui.Display
-	style   *ui.Style
-	out     *console.Printer // for --json
-	server  *web.Server      // nil without --web
-	files   *transfers
-	crowded time.Time // when all peers have begun to enter
-	isPiped bool      // it reads plain lines, and its exit code tells whether they were sent
+	opt        Options
+	talk       *talk.Chat
+	seat       *talk.Seat
+	node       *zyre.Node
+	screen     ui.Screen
+	display    ui.Display
+	style      *ui.Style
+	out        *console.Printer // for --json
+	server     *web.Server      // nil without --web
+	files      *transfers
+	crowdSince time.Time // when peers last began to connect all at once
+	isPiped    bool      // input comes from a script, and the exit code reports whether it was sent
 
-	room      string // what plain lines go to; "" for none
-	present   map[zyre.ID]*announcedPeer
-	downloads []*download
-	saved     map[string]bool // by message ID: /get has taken its file
-	underWay  map[string]bool // by message ID: the unsettled whispers of this run
-	lastBell  time.Time
-	toldAlone bool // the user knows that nobody reads the current room now
-	toldMark  bool // the user knows the mark of history that was passed on
-	unsent    int  // lines that were not sent
-	lost      int  // whispers and files that were under way and have not arrived
+	room            string // the current room, or "" if there is none
+	announced       map[zyre.ID]*announcedPeer
+	downloads       []*download
+	saved           map[string]bool // by message ID: /get has downloaded its file
+	undelivered     map[string]bool // by message ID: whispers of this run that are still waiting
+	lastBell        time.Time
+	warnedAlone     bool // the user was told that the current room is empty
+	explainedMark   bool // the user was told what ui.PassedOnMark means
+	unsentLines     int  // lines that were not sent
+	failedTransfers int  // whispers and downloads that failed after they had started
 
-	calls   chan func()   // from other goroutines, for that of the chat
-	ended   chan struct{} // closed when calls are no longer taken
+	calls   chan func()   // functions for the event loop to run
+	ended   chan struct{} // closed when the event loop has exited
 	running sync.WaitGroup
-	jobs    int  // that have not finished
+	jobs    int  // running background jobs
 	busy    bool // the next line has to wait for a job
 }
 
 // NewSession returns a session that shows core on screen. Call Run to start it.
 func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 	c := &Session{
-		opt:      opt,
-		talk:     core,
-		seat:     core.Host(),
-		node:     core.Node(),
-		screen:   screen,
-		style:    ui.NewStyle(screen.Palette(), core.Host()),
-		out:      console.NewPrinter(opt.Stdout, opt.JSON),
-		files:    newTransfers(core, opt),
-		isPiped:  ui.IsPiped(screen),
-		room:     core.Rooms()[0],
-		crowded:  time.Now(),
-		present:  map[zyre.ID]*announcedPeer{},
-		saved:    map[string]bool{},
-		underWay: map[string]bool{},
-		calls:    make(chan func()),
-		ended:    make(chan struct{}),
+		opt:         opt,
+		talk:        core,
+		seat:        core.Host(),
+		node:        core.Node(),
+		screen:      screen,
+		style:       ui.NewStyle(screen.Palette(), core.Host()),
+		out:         console.NewPrinter(opt.Stdout, opt.JSON),
+		files:       newTransfers(core, opt),
+		isPiped:     ui.IsPiped(screen),
+		room:        core.Rooms()[0],
+		crowdSince:  time.Now(),
+		announced:   map[zyre.ID]*announcedPeer{},
+		saved:       map[string]bool{},
+		undelivered: map[string]bool{},
+		calls:       make(chan func()),
+		ended:       make(chan struct{}),
 	}
 	c.out.TrackKeys(c.node)
 	c.display = ui.NewDisplay(screen, c.style, c.out, opt.Stderr)
@@ -90,7 +90,7 @@ func (c *Session) Run(ctx context.Context) error {
 // Flush writes buffered JSON output, and returns the error of any write that has failed.
 func (c *Session) Flush() error { return c.out.Flush() }
 
-// begin starts what can fail, and then shows the chat.
+// begin starts the parts that can fail before it takes over the screen, so that errors stay readable.
 func (c *Session) begin(ctx context.Context) error {
 	if c.opt.Content.Inbox != "" {
 		if err := c.files.attach(); err != nil {
@@ -119,18 +119,18 @@ func (c *Session) welcome() {
 	c.note("You are %s, in %s. /help lists the commands.", c.style.Name(console.NameWithID(self.Name, self.Node)), console.GroupList(c.talk.Rooms()))
 	switch {
 	case c.talk.History() == talk.Private:
-		c.note("No history (--no-history): you keep none, and others do not keep your messages.")
+		c.note("No history (--no-history): you store no messages, and others do not store yours.")
 	case c.talk.History() == talk.Shared:
-		c.note("Rooms have history, also for latecomers: %d days, %d messages a person.", talk.Days, talk.PerPerson)
+		c.note("Rooms have history, even for people who join later: %d days, %d messages per person.", talk.Days, talk.PerPerson)
 	case c.server != nil:
-		c.note("This chat stores nothing: --state FOLDER gives it history.")
+		c.note("This chat stores nothing: use --state DIR to keep history.")
 	}
 	if c.opt.Warning != "" {
 		c.note("%s", c.opt.Warning)
 	}
 }
 
-// loop runs the chat until the user or ctx ends it.
+// loop is the event loop. It runs until the user quits, the input ends or ctx is canceled.
 func (c *Session) loop(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer c.running.Wait()
@@ -167,7 +167,7 @@ func (c *Session) loop(ctx context.Context) error {
 	return nil
 }
 
-// step waits for one thing to happen, and handles it unless it is a line of the user.
+// step waits for one event. It returns a line of input to the caller, and handles anything else.
 func (c *Session) step(ctx context.Context, lines <-chan ui.Input) (in ui.Input, ok bool) {
 	if c.busy {
 		lines = nil
@@ -178,7 +178,7 @@ func (c *Session) step(ctx context.Context, lines <-chan ui.Input) (in ui.Input,
 		c.takeEvents()
 	case ev := <-c.files.events:
 		c.takeEvents() // so that the offer of a file comes before its arrival
-		c.seeFile(&ev)
+		c.onTransfer(&ev)
 	case call := <-c.calls:
 		c.takeEvents() // so that what a job has caused comes before its result
 		call()
@@ -188,7 +188,7 @@ func (c *Session) step(ctx context.Context, lines <-chan ui.Input) (in ui.Input,
 	return ui.Input{}, false
 }
 
-// post lets the goroutine of the chat call f, unless the chat ends.
+// post runs f on the event loop, unless that has exited.
 func (c *Session) post(f func()) {
 	select {
 	case c.calls <- f:
@@ -196,10 +196,10 @@ func (c *Session) post(f func()) {
 	}
 }
 
-// after lets the goroutine of the chat call f after d.
+// after runs f on the event loop after d.
 func (c *Session) after(d time.Duration, f func()) { time.AfterFunc(d, func() { c.post(f) }) }
 
-// inBackground runs a job on another goroutine, and then passes its error to done on that of the chat.
+// inBackground runs job on another goroutine, and then calls done with its error on the event loop.
 func (c *Session) inBackground(job func() error, done func(error)) {
 	c.jobs++
 	c.running.Go(func() {
@@ -211,8 +211,9 @@ func (c *Session) inBackground(job func() error, done func(error)) {
 	})
 }
 
-// inTurn is like inBackground, but the user's next line waits for the job.
-func (c *Session) inTurn(job func() error, done func(error)) {
+// beforeNextLine is like inBackground, but pauses input until the job is done, which keeps messages in
+// order.
+func (c *Session) beforeNextLine(job func() error, done func(error)) {
 	c.busy = true
 	c.inBackground(job, func(err error) {
 		c.busy = false
@@ -220,8 +221,9 @@ func (c *Session) inTurn(job func() error, done func(error)) {
 	})
 }
 
-// awaitListeners waits for the newest roster. A script also waits for the first member of a room, and
-// then for others that may come and for their history. People see for themselves who is there.
+// awaitListeners delays input until the newest roster has arrived. Piped input also waits for the first
+// member of the room, for other peers that may follow, and for their history. An interactive user can see
+// who is online, and need not wait.
 func (c *Session) awaitListeners(ctx context.Context, room string) error {
 	c.opt.AwaitRoster(ctx, c.node)
 	if !c.isPiped {
@@ -234,7 +236,7 @@ func (c *Session) awaitListeners(ctx context.Context, room string) error {
 	lookup.AwaitOthers(ctx, c.node, c.opt.Wait)
 	err := lifecycle.Pause(ctx, min(c.opt.Wait, lookup.QuietTime))
 	for limit := time.Now().Add(c.opt.Wait); err == nil && c.talk.IsFetchingHistory() && time.Now().Before(limit); {
-		err = lifecycle.Pause(ctx, lookInterval)
+		err = lifecycle.Pause(ctx, pollInterval)
 	}
 	return err
 }
@@ -254,7 +256,7 @@ func readLines(ctx context.Context, scr ui.Screen, lines chan<- ui.Input) {
 	}
 }
 
-// close ends all parts of the chat but its node.
+// close closes everything except the node.
 func (c *Session) close(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lifecycle.CloseTimeout)
 	defer cancel()
@@ -264,12 +266,12 @@ func (c *Session) close(ctx context.Context) (err error) {
 	return errors.Join(err, c.files.close(ctx), c.talk.Close(ctx))
 }
 
-// note shows a notice of the program. The caller escapes the arguments.
+// note shows a notice. The caller must escape the arguments.
 func (c *Session) note(format string, args ...any) { c.display.Note(fmt.Sprintf(format, args...)) }
 
 // notSent tells the user that a line was not sent, and counts it.
 func (c *Session) notSent(format string, args ...any) {
-	c.unsent++
+	c.unsentLines++
 	c.note(format, args...)
 }
 

@@ -26,25 +26,25 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const longHelp = `Chat with everybody on the mesh. What you type goes to the current room, CHAT at
-first or the first --group. Lines that start with a slash are commands, which
-/help lists. Ctrl-C or /quit leaves.
+const longHelp = `Chat with everybody on the mesh. What you type is sent to the current room,
+which is initially CHAT or the first --group. Lines that start with a slash are
+commands; /help lists them. Press Ctrl-C or enter /quit to leave.
 
-Rooms have history: %d days, and up to %d messages of each person. You get
-what was said while you were away, and a whisper waits until its receiver is
-back. /file and /send offer a file, and /get takes it. With --inbox, the files
-for the room CHAT arrive by themselves, in the folder @CHAT of the inbox.
+Rooms keep history for %d days, up to %d messages per person. You receive
+what was said while you were offline, and a whisper waits until its receiver
+reconnects. /file and /send offer a file, and /get downloads it. With --inbox,
+files for the room CHAT are saved automatically in the inbox, under @CHAT.
 
-✓ann is a name that a roster or keyring proves, and ~ann one that is only
-claimed. » marks history that somebody other than its author has passed on.
+✓ann is a name that a roster or keyring authenticates, and ~ann is unverified.
+» marks history that was relayed by someone other than its author.
 
---web prints a link and a QR code, by which guests take part in a browser.
+--web prints a link and a QR code that let guests join from a browser.
 
-When standard input is no terminal, its lines are handled as if they were typed,
-after waiting --wait for a peer. The chat ends with the input, once its whispers
-and files have arrived; with --web it runs on. The exit code is 1 if a line or a
-file was not sent. Such a chat, and one with --json, stores and replays nothing
-unless it has --state.`
+If standard input is not a terminal, the chat waits up to --wait for a peer and
+then handles each line as if it were typed. It exits at the end of the input,
+once its whispers and files are delivered; with --web it keeps running. The exit
+code is 1 if a line or a file was not sent. With piped input or --json, nothing
+is stored or replayed unless you pass --state.`
 
 // settings are the flags of the command.
 type settings struct {
@@ -67,7 +67,7 @@ func New() *cobra.Command {
 		Long:  fmt.Sprintf(longHelp, talk.Days, talk.PerPerson),
 		Example: `  zyre chat
   zyre chat --web :8080               # with guests on phones
-  zyre chat --interface lo            # among the terminals of this computer
+  zyre chat --interface lo            # between terminals on this machine
   zyre chat --group TEA --group WORK  # /join WORK makes it the current one`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -78,21 +78,21 @@ func New() *cobra.Command {
 		},
 	}
 	fs := cmd.Flags()
-	cli.PathVar(fs, &s.state, "state", "`folder` for your ID, history and waiting whispers, or\n--state= for none (default on a terminal: zyre/chat\nin your configuration)")
+	cli.PathVar(fs, &s.state, "state", "`directory` for your ID, history and waiting whispers, or\n--state= for none (default on a terminal: zyre/chat\nin your configuration)")
 	fs.BoolVar(&s.noHistory, "no-history", false, "keep no history, and leave your messages out of the\nhistory of others")
 	fs.StringVar(&s.web.Address, "web", "", "serve a page for guests at this `address`: host:port,\nor :port for all interfaces")
-	cli.PathVar(fs, &s.web.CertFile, "web-cert", "serve the page by HTTPS, with the certificate in this\nPEM `file`")
+	cli.PathVar(fs, &s.web.CertFile, "web-cert", "serve the page over HTTPS, with the certificate in this\nPEM `file`")
 	cli.PathVar(fs, &s.web.KeyFile, "web-key", "PEM `file` with the key of --web-cert")
 	fs.StringArrayVar(&s.web.Hosts, "web-host", nil, "host `name` by which guests reach the page; may be\nrepeated")
-	fs.BoolVar(&s.lines, "lines", false, "do not take the whole terminal: lines and a prompt")
-	cli.PathVar(fs, &s.content.Inbox, "inbox", "receive files in this `folder`, made if there is none\n(default: only those that you /get)")
+	fs.BoolVar(&s.lines, "lines", false, "show lines and a prompt instead of a full-screen\nwindow")
+	cli.PathVar(fs, &s.content.Inbox, "inbox", "receive files in this `directory`, created if needed\n(default: only those that you /get)")
 	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for a peer before piped lines are\nsent")
 	s.bounds.Add(fs)
 	s.mesh.Add(cmd)
 	return cmd
 }
 
-// check returns what is wrong with the flags, and completes the options for files.
+// check validates the flags, and completes the options for file transfers.
 func (s *settings) check(cmd *cobra.Command) error {
 	hasWebFlags := s.web.CertFile != "" || s.web.KeyFile != "" || len(s.web.Hosts) > 0
 	switch {
@@ -108,7 +108,7 @@ func (s *settings) check(cmd *cobra.Command) error {
 	return s.bounds.Apply(&s.content)
 }
 
-// talkOptions decides what the chat remembers. A script remembers nothing unless it asks for that.
+// talkOptions decides what the chat stores. A script stores nothing unless it passes --state.
 func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt talk.Options, err error) {
 	isPerson := ui.IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
 	opt.Dir = s.state

@@ -98,7 +98,7 @@ func TestAChatWithAPageOutlastsItsInput(t *testing.T) {
 	if code := host.Interrupt(); code != cli.ExitOK || clitest.Events(t, host.Stdout.String())[1].Type != "PAGE" {
 		t.Errorf("exit code %d, stdout %q", code, host.Stdout)
 	}
-	for _, want := range []string{"--state FOLDER gives it history", "█", "Plain HTTP"} {
+	for _, want := range []string{"use --state DIR to keep history", "█", "Plain HTTP"} {
 		if !strings.Contains(host.Stderr.String(), want) {
 			t.Errorf("%q is missing: %s", want, host.Stderr)
 		}

@@ -11,12 +11,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// A draft is the text of the input line. Line editors hold one line without tabs, so noncharacters of
-// Unicode stand for what they cannot hold.
+// A draft is the text of the input line. The line editors support neither newlines nor tabs, so Unicode
+// noncharacters stand in for them.
 const (
 	draftBreak = "\ufdd0"
 	draftTab   = "\ufdd1"
-	draftSlash = "\ufdd2" // a slash that starts no command
+	draftSlash = "\ufdd2" // a slash that does not start a command
 )
 
 var (
@@ -25,7 +25,7 @@ var (
 	shownDraft = strings.NewReplacer(draftBreak, "↵", draftTab, "→", draftSlash, "/")
 )
 
-// draftOf returns pasted text for the input line. Several lines are no command.
+// draftOf converts pasted text to a draft. A paste of several lines is never a command.
 func draftOf(pasted string) string {
 	pasted = strings.Trim(pasted, "\r\n")
 	visible := strings.TrimLeftFunc(pasted, IsInvisible)
@@ -35,7 +35,7 @@ func draftOf(pasted string) string {
 	return toDraft.Replace(pasted)
 }
 
-// inputOf returns what the user means by a draft.
+// inputOf converts a draft back to input.
 func inputOf(draft string) Input {
 	before, _, hasSlash := strings.Cut(draft, draftSlash)
 	return Input{
@@ -46,7 +46,7 @@ func inputOf(draft string) Input {
 
 // pasteRefusal returns the notice for a paste that would make the input line too long.
 func pasteRefusal(size int) string {
-	return fmt.Sprintf("Not pasted: %s is too long for a message, which has up to %d bytes. Send it with /file.", console.SizeText(int64(size)), talk.MaxText)
+	return fmt.Sprintf("Not pasted: %s is too long for a message, which is limited to %d bytes. Send it with /file.", console.SizeText(int64(size)), talk.MaxText)
 }
 
 // What terminals send around a paste, and for Alt+Enter.

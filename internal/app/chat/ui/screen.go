@@ -39,10 +39,10 @@ type lineScreen interface {
 	print(lines ...string)
 }
 
-// Input is a line of the user, or the error that ended the input.
+// Input is a line that the user has entered, or the error that ended the input.
 type Input struct {
 	Line   string
-	IsText bool // it is no command, even if it begins with a slash
+	IsText bool // it is not a command, even if it begins with a slash
 	Err    error
 }
 

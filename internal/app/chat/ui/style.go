@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -18,7 +19,7 @@ const (
 	longDate    = "Monday, 2 January 2006"
 )
 
-// PassedOnMark stands before history that has not come from its author.
+// PassedOnMark precedes history that was relayed by someone other than its author.
 const PassedOnMark = "»"
 
 // A Style turns people and messages into text that is safe for a terminal. Any goroutine may use it.
@@ -28,15 +29,17 @@ type Style struct {
 
 	mu      sync.Mutex
 	here    map[string][]talk.Address // by name with marks; nil if it has to be read again
-	numbers latest[string, int]       // of attachments, by message ID
-	ids     latest[int, string]       // the reverse
+	numbers recentMap[string, int]    // of attachments, by message ID
+	ids     recentMap[int, string]    // the reverse
 	count   int
 }
 
+// NewStyle returns a style for what a seat sees.
 func NewStyle(colors console.Palette, seat *talk.Seat) *Style {
 	return &Style{Palette: colors, seat: seat}
 }
 
+// PeopleChanged invalidates the cached names of the people who are online.
 func (s *Style) PeopleChanged() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -56,13 +59,13 @@ func (s *Style) hasNamesake(w talk.Who) bool {
 			}
 		}
 	}
-	all := s.here[w.String()]
-	return len(all) > 1 || len(all) == 1 && all[0] != w.Address
+	return slices.ContainsFunc(s.here[w.String()], func(a talk.Address) bool { return a != w.Address })
 }
 
+// ShortID returns the first digits of a person's ID.
 func ShortID(a talk.Address) string { return strings.ToUpper(a.ID()[:6]) }
 
-// label returns a name with its marks, and with its short ID if the name alone could mean somebody else.
+// label returns a name with its marks, and with a short ID if the name is ambiguous.
 func (s *Style) label(w talk.Who) string {
 	if !w.IsAuthenticated() && s.hasNamesake(w) {
 		return console.Escape(w.String()) + " " + ShortID(w.Address)
@@ -70,7 +73,7 @@ func (s *Style) label(w talk.Who) string {
 	return console.Escape(w.String())
 }
 
-// Who is like label, with color.
+// Who returns a person's name with its marks and color, and with a short ID if the name is ambiguous.
 func (s *Style) Who(w talk.Who) string {
 	if w.IsAuthenticated() {
 		return s.Good(s.label(w))
@@ -78,7 +81,7 @@ func (s *Style) Who(w talk.Who) string {
 	return s.Name(s.label(w))
 }
 
-// Number returns the number by which /get knows the attachment of a message, or 0 if it has none.
+// Number returns the /get number of a message's attachment, or 0 if it has none.
 func (s *Style) Number(m talk.Message) int {
 	if m.File == (talk.File{}) {
 		return 0
@@ -145,7 +148,7 @@ func (s *Style) offer(m talk.Message) string {
 	return fmt.Sprintf("%s: /get %d", text, s.Number(m))
 }
 
-// state returns what has become of a whisper of the user, or "".
+// state returns the delivery state of one of the user's whispers, or "".
 func (s *Style) state(m talk.Message) string {
 	switch m.State {
 	case talk.Waiting:

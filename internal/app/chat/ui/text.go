@@ -9,16 +9,17 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 )
 
-// IsRecent reports whether a chat that starts at a time shows a whisper. /search finds the others.
+// IsRecent reports whether a chat that starts at a time shows a stored whisper. /search finds the others.
 func IsRecent(m talk.Message, start time.Time) bool {
 	return m.Unread || m.State == talk.Waiting || m.State == talk.Held || start.Sub(m.Time) < 24*time.Hour
 }
 
 // Mentions reports whether text has name as a whole word, in any case.
 func Mentions(text, name string) bool {
-	// Scripts without blanks between words have no whole words.
+	// Writing systems without spaces have no word boundaries to look for.
 	isInWord := func(r rune) bool {
-		return (unicode.IsLetter(r) || unicode.IsDigit(r)) && !unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai)
+		isAlphanumeric := unicode.IsLetter(r) || unicode.IsDigit(r)
+		return isAlphanumeric && !unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai)
 	}
 	text = strings.ToLower(text)
 	name = strings.ToLower(name)
@@ -37,7 +38,6 @@ func Mentions(text, name string) bool {
 	return false
 }
 
-// IsInvisible reports whether r shows nothing, such as a blank, a byte-order mark or a
-// zero-width space. With one in front of it, a command such as /w must not go to the
-// whole group.
+// IsInvisible reports whether r prints nothing, such as a space, a byte-order mark or a zero-width space.
+// Callers skip these, so that a pasted /w command is not sent to the whole room.
 func IsInvisible(r rune) bool { return r == ' ' || !unicode.IsPrint(r) }

@@ -15,7 +15,7 @@ const (
 	indent = "        "
 	// readContext is how many messages before the first unread one a prompt shows.
 	readContext = 20
-	// progressGap is the least time between two lines about transfers.
+	// progressGap is the minimum interval between two progress lines.
 	progressGap = 2 * time.Second
 )
 
@@ -27,8 +27,8 @@ type transcript struct {
 	bullet  string // stands before each notice
 
 	room         string
-	shown        latest[string, bool] // by message ID
-	day          time.Time            // of the last line with a time
+	shown        recentMap[string, bool] // by message ID
+	day          time.Time               // of the last line with a time
 	lastProgress time.Time
 }
 

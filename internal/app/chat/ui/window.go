@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// framesPerSecond bounds how often a window is read from the chat, and drawn.
+	// framesPerSecond limits how often the window is redrawn.
 	framesPerSecond = 30
-	// maxQueuedLines bounds the typed lines that wait for the chat.
+	// maxQueuedLines limits the entered lines that wait for the session.
 	maxQueuedLines = 1024
 	// lastRows is how many rows of the conversation stay on the terminal.
 	lastRows = 15

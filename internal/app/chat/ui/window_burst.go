@@ -17,8 +17,8 @@ const (
 	fastKeys = 8
 )
 
-// A burst gathers keys that come faster than a person types. Some terminals paste that way, and each
-// key alone costs as much as the draft is long.
+// A burst collects keys that arrive faster than a person types. Some terminals paste that way, and
+// inserting each key separately takes quadratic time.
 type burst struct {
 	text    strings.Builder // up to one key more than a message can have
 	size    int             // bytes of all keys
@@ -35,7 +35,8 @@ func checkBurstLater() tea.Cmd {
 // gather reports whether a key has become part of a burst.
 func (m *windowModel) gather(key tea.KeyPressMsg) (gathered bool, cmd tea.Cmd) {
 	b := &m.burst
-	if key.Text == "" || b.size == 0 && m.input.Position() < longDraft {
+	isShortDraft := b.size == 0 && m.input.Position() < longDraft
+	if key.Text == "" || isShortDraft {
 		return false, nil
 	}
 	if b.size == 0 {
@@ -58,7 +59,8 @@ func (m *windowModel) checkBurst() tea.Cmd {
 	return nil
 }
 
-// endBurst inserts the gathered keys. If they are too many, the draft goes too, because it has their beginning.
+// endBurst inserts the collected keys. If they are too long, it also clears the draft, which contains the
+// start of the paste.
 func (m *windowModel) endBurst() {
 	if m.burst.size > 0 && !m.input.paste(m.burst.text.String()) {
 		m.conversation.toEnd()

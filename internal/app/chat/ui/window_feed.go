@@ -8,23 +8,23 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 )
 
-// maxItems bounds the notices of a window, and apart from them its lines of other rooms.
+// maxItems limits the notices in a window and, separately, the messages from other rooms.
 const maxItems = 2000
 
-// A feed holds what a window shows beside the messages of package talk. The chat writes it without ever
-// waiting for the terminal, and the window reads it. Any goroutine may use it.
+// A feed contains what a window shows in addition to the messages in package talk. It decouples the two:
+// the session writes to it without waiting for the terminal. It is safe for concurrent use.
 type feed struct {
 	seat    *talk.Seat // set before the first message
 	changed chan struct{}
 
 	mu sync.Mutex
-	news
-	count    int                       // of all items so far
-	arrivals latest[string, time.Time] // by message ID: when it appeared, if that is not its time
+	snapshot
+	count    int                          // of all items so far
+	arrivals recentMap[string, time.Time] // by message ID: when it appeared, if that is not its time
 }
 
-// news is the content of a feed at one moment.
-type news struct {
+// A snapshot is the content of a feed at one moment.
+type snapshot struct {
 	room       string
 	promptText string
 	status     string // of transfers
@@ -43,10 +43,10 @@ type invitation struct {
 
 func newFeed() *feed { return &feed{changed: make(chan struct{}, 1)} }
 
-func (f *feed) read() news {
+func (f *feed) read() snapshot {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.news
+	return f.snapshot
 }
 
 func (f *feed) change(edit func()) {
@@ -114,18 +114,21 @@ func (f *feed) Said(m talk.Message) {
 	f.change(func() {
 		f.messages++
 		f.arrivals.put(m.ID, time.Now())
-		if !isKept || m.Room != talk.Whispers && m.Room != f.room {
+		isElsewhere := m.Room != talk.Whispers && m.Room != f.room
+		if isElsewhere || !isKept {
 			f.add(&f.elsewhere, item{kind: messageItem, message: &m, isUnkept: !isKept})
 		}
 	})
 }
 
-// Recalled lets unread whispers appear now, where the user sees them, and no message in the future.
+// Recalled places unread whispers and messages with future times at the current time, where the user sees
+// them.
 func (f *feed) Recalled(room string, messages []talk.Message) {
 	f.change(func() {
 		now := time.Now()
 		for _, m := range messages {
-			if m.Time.After(now) || room == talk.Whispers && m.Unread {
+			isUnreadWhisper := room == talk.Whispers && m.Unread
+			if isUnreadWhisper || m.Time.After(now) {
 				f.arrivals.put(m.ID, now)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 )
 
-// maxTyped bounds the lines of the user that the arrow keys bring back.
+// maxTyped limits the input history.
 const maxTyped = 200
 
 // An inputLine is where the user of a window writes a draft.
@@ -61,8 +61,8 @@ func (l *inputLine) take() string {
 	return draft
 }
 
-// remember shows an earlier or later line that the user has typed. step is -1 or 1.
-func (l *inputLine) remember(step int) {
+// recallLine shows an earlier or later line that the user has typed. step is -1 or 1.
+func (l *inputLine) recallLine(step int) {
 	if l.recall == len(l.typed) {
 		l.writing = l.Value()
 	}

@@ -34,9 +34,9 @@ type item struct {
 	isFirstUnread bool
 }
 
-// weave returns the items of a room in their order, with the others where they have happened. Unless
-// the room is complete, it leaves out the others that are older than its first item.
-func weave(room, others []item, isComplete bool) []item {
+// interleave merges other items into a room's items by time. If only the end of the room is loaded, it
+// omits other items that are older than that part.
+func interleave(room, others []item, isComplete bool) []item {
 	// The order of the room counts, so no item may be later than the next.
 	for i := len(room) - 2; i >= 0; i-- {
 		if room[i].at.After(room[i+1].at) {

@@ -15,7 +15,7 @@ func TestWeave(t *testing.T) {
 		// The clock of b's author is ahead.
 		room := []item{at("a", 2), at("b", 99), at("c", 5), at("d", 30)}
 		var got []string
-		for _, it := range weave(room, []item{at("z", 25), at("x", 1), at("y", 3)}, isComplete) {
+		for _, it := range interleave(room, []item{at("z", 25), at("x", 1), at("y", 3)}, isComplete) {
 			if it.startsDay {
 				got = append(got, "|")
 			}

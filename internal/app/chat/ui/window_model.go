@@ -10,13 +10,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 )
 
-// attentionTime is how long after a line of the user the answers count as read.
+// attentionTime is how long after the user's last line new messages count as read.
 const attentionTime = 20 * time.Second
 
-// What a window is told.
+// Messages to the window's program.
 type (
 	changedMsg struct{} // the feed or the chat has changed
-	recheckMsg struct{} // a peer that was quiet may answer again, which is no event
+	recheckMsg struct{} // polls quiet peers, whose recovery causes no event
 )
 
 // A windowModel is the content of a window. Only the goroutine of the program uses it.
@@ -28,7 +28,7 @@ type windowModel struct {
 	lines    chan<- Input
 
 	width, height int
-	news          news
+	snapshot      snapshot
 	conversation  conversation
 	side          side
 	input         inputLine
@@ -90,10 +90,10 @@ func (m *windowModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 func (m *windowModel) read() tea.Cmd {
 	var cmds []tea.Cmd
 	n := m.feed.read()
-	if n.bells > m.news.bells {
+	if n.bells > m.snapshot.bells {
 		cmds = append(cmds, tea.Raw("\a"))
 	}
-	m.news = n
+	m.snapshot = n
 	m.side = sideOf(m.talk, m.style, n.room)
 	m.arrange()
 	m.conversation.read(n)
@@ -121,7 +121,7 @@ func (m *windowModel) isReadingAnswers() bool {
 // blur notes that the user has seen the window until now, so that the mark stands before what follows.
 func (m *windowModel) blur() {
 	if !m.isBlurred && !m.conversation.isScrolled {
-		m.talk.MarkRead(m.news.room)
+		m.talk.MarkRead(m.snapshot.room)
 		m.talk.MarkRead(talk.Whispers)
 		m.feed.Refresh()
 	}
@@ -144,9 +144,9 @@ func (m *windowModel) key(key tea.KeyPressMsg) tea.Cmd {
 	case "tab":
 		m.input.set(m.complete(m.input.Value()))
 	case "up":
-		m.input.remember(-1)
+		m.input.recallLine(-1)
 	case "down":
-		m.input.remember(1)
+		m.input.recallLine(1)
 	default:
 		if !m.scroll(key.String()) {
 			m.input.edit(key)
@@ -181,7 +181,7 @@ func (m *windowModel) scroll(key string) bool {
 
 // backToEnd shows the end of the conversation, without the invitation.
 func (m *windowModel) backToEnd() {
-	m.hidden = m.news.invitation
+	m.hidden = m.snapshot.invitation
 	m.conversation.toEnd()
 	m.arrange()
 }

@@ -34,7 +34,7 @@ type position struct {
 }
 
 // read reads the conversation again. If the user has scrolled, the view stays at its item.
-func (c *conversation) read(n news) {
+func (c *conversation) read(n snapshot) {
 	if n.room != c.room {
 		c.room = n.room
 		c.isScrolled = false
@@ -57,7 +57,7 @@ func (c *conversation) read(n news) {
 	}
 }
 
-func (c *conversation) load(n news) {
+func (c *conversation) load(n snapshot) {
 	seat := c.talk.Host()
 	var messages []talk.Message
 	c.unread = 0
@@ -75,7 +75,7 @@ func (c *conversation) load(n news) {
 			others = append(others, it)
 		}
 	}
-	c.items = weave(room, others, c.isComplete)
+	c.items = interleave(room, others, c.isComplete)
 	c.isComplete = c.isComplete && len(recent) < c.depth
 }
 

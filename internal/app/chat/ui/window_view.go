@@ -21,10 +21,10 @@ const (
 
 // invitation returns the invitation that the user has not put away, or nil.
 func (m *windowModel) invitation() *invitation {
-	if m.news.invitation == m.hidden {
+	if m.snapshot.invitation == m.hidden {
 		return nil
 	}
-	return m.news.invitation
+	return m.snapshot.invitation
 }
 
 // size returns the size of the smallest window that shows an invitation.
@@ -56,7 +56,7 @@ func (m *windowModel) arrange() {
 	case m.width >= sideMinWidth:
 		c.width -= sideWidth
 	}
-	m.input.Prompt = m.news.promptText
+	m.input.Prompt = m.snapshot.promptText
 	if ansi.StringWidth(m.input.Prompt) > m.width/2 {
 		m.input.Prompt = ansi.Truncate(m.input.Prompt, m.width/2, "…") + "> "
 	}
@@ -119,13 +119,13 @@ func (m *windowModel) rule() string {
 func (m *windowModel) hint() string {
 	c := &m.conversation
 	breaks := strings.Count(m.input.Value(), draftBreak)
-	missed := m.news.messages - m.readMessages
+	missed := m.snapshot.messages - m.readMessages
 	isMarkInView := slices.ContainsFunc(c.items[m.firstVisible:], func(it item) bool { return it.isFirstUnread })
 	switch {
 	case breaks > 0:
 		return fmt.Sprintf("Enter sends %d lines as one message", breaks+1)
-	case m.news.status != "":
-		return m.news.status
+	case m.snapshot.status != "":
+		return m.snapshot.status
 	case c.isScrolled && missed > 0:
 		return m.style.Alarm(fmt.Sprintf("%d new below", missed)) + ": PgDn, or Esc for the end"
 	case c.isScrolled:

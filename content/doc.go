@@ -3,6 +3,7 @@
 //
 //	// Discard: this program reads no events, and unread ones would stop the node.
 //	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
+//	defer node.Shutdown(ctx)
 //	c, err := content.Attach(node, content.Options{Inbox: "inbox", Notify: func(ev content.Event) { … }})
 //	err = c.Publish("holiday.mp4", "holiday.mp4")
 //

@@ -49,13 +49,13 @@ type lifecycle struct {
 	changed  chan struct{} // closed when a condition of until may have changed; nil if nobody waits
 }
 
-// Close ends the service: calls that wait or still come go to other instances. It returns
-// when running calls have ended and the node has their answers, or when ctx ends. Handlers are
-// canceled after 30 s, unless Options.Patient is set. The answer of a handler that has returned
-// continues for as long as its caller takes it.
+// Close stops offering the service. Queued and newly arriving calls go to other instances. Close
+// returns when the running calls have finished and their responses have been passed to the node, or
+// when ctx ends. Handlers are canceled after 30 s, unless Options.Patient is set. The response of a
+// handler that has returned is sent for as long as its caller keeps reading.
 //
-// Close may be called several times. A handler of the service may call it too: it then returns
-// at once, and the calls finish in the background.
+// Close may be called more than once. When called from a handler of the service, it returns
+// immediately, and the calls finish in the background.
 func (s *Service) Close(ctx context.Context) error {
 	m := s.mesh
 	caller := goroutine.Current()
@@ -119,14 +119,15 @@ func (m *Mesh) announce(service string) error {
 	return m.node.Leave(engine.Group(service))
 }
 
-// Close ends all services as Service.Close does, waits for the calls of this node, and detaches
-// the Mesh from its node. Calls for which there is no instance fail with zyre.ErrClosed.
+// Close closes all services as Service.Close does, waits for this node's outgoing calls, and detaches
+// the Mesh from its node. Calls that are waiting for an instance fail with zyre.ErrClosed, as do the
+// maps, letter boxes and leases that use the Mesh afterwards. [zyre.Node.Shutdown] calls Close.
 //
-// If ctx ends first, running handlers and calls are canceled, and their peers are told. Finished
-// answers get half a second to leave. Close returns the error of ctx if that has cut off a call.
+// If ctx ends first, running handlers and calls are canceled, and their peers are notified. Finished
+// responses get another half second to be sent. Close returns ctx.Err() if a call was aborted.
 //
-// Close may be called several times. A handler, or the loop of a Stream, may call it too: it then
-// returns at once, and the Mesh closes in the background.
+// Close may be called more than once. When called from a handler or the loop of a Stream, it returns
+// immediately, and the Mesh closes in the background.
 func (m *Mesh) Close(ctx context.Context) error {
 	caller := goroutine.Current()
 	m.mu.Lock()

@@ -1,11 +1,11 @@
-// Package service lets the peers of a mesh ask each other for work: a program offers a
-// service by name, and any peer calls it and gets an answer. No server stands between
-// them.
+// Package service provides request-reply calls between the nodes of a mesh. A program offers a
+// service under a name, and any peer can call it. There is no broker, registry or load balancer.
 //
-//	// Discard: this program reads no events, and unread ones would stop the node.
+//	// Set Discard if the program does not read events: unread ones would stall the node.
 //	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
 //	...
-//	m, err := service.Attach(node, service.Options{})
+//	defer node.Shutdown(ctx)
+//	m, err := service.Of(node)
 //	...
 //	svc, err := m.Serve("reverse", func(ctx context.Context, r *service.Request) ([]byte, error) {
 //		return reversed(r.Body), nil
@@ -13,37 +13,40 @@
 //	...
 //	answer, err := m.Call(ctx, "reverse", []byte("hello"))
 //
-// Every peer that offers a service is an instance of it. A call goes to one of them: of
-// two drawn at random, to the one with fewer of this node's calls under way. An instance
-// in the same program counts too.
+// [Func] and [Do] do the same with JSON values instead of bytes.
 //
-// # What is known about a failed call
+// # Load balancing
 //
-// A call runs at most once, unless it is marked Idempotent. It is sent to another
-// instance only if the first said that it is busy. The errors tell the rest:
+// Every node that offers a service is an instance of it, including the caller's own node. The caller
+// picks two instances at random, and uses the one to which it has fewer calls in flight. It skips
+// instances that are busy or lack the endpoint.
 //
-//   - [ErrNoInstance]: nobody offers the service. The call did not run.
-//   - [ErrBusy]: all instances refused it. The call did not run.
-//   - [ErrInDoubt]: the instance left or did not answer in time. The call may have run.
-//   - roster.ErrDenied: the rules refuse this caller, or all instances. The call did not
+// # Errors and retries
+//
+// A call runs at most once, unless it is marked [Idempotent]: it moves to another instance only if
+// the first rejected it without running the handler. The error tells you whether it ran:
+//
+//   - [ErrNoInstance]: no node offers the service. The call did not run.
+//   - [ErrBusy]: every instance rejected it. The call did not run.
+//   - [ErrInDoubt]: the instance disconnected or did not respond in time. The call may have run.
+//   - roster.ErrDenied: the roster's rules deny this caller, or all instances. The call did not
 //     run. The error is also a [*Failure] with code 403.
-//   - a [*Failure]: the instance says that the call failed, or that it refused it. With code
-//     408 (out of time) or 502 (the answer is lost), the error matches ErrInDoubt too.
+//   - a [*Failure]: the instance reports that the call failed or was rejected. With code 408
+//     (timeout) or 502 (response lost), the error also matches ErrInDoubt.
 //
-// If the context ended first, the error matches the context's error as well. A call whose
-// context has ended before it begins is not sent, and has only that error.
+// If the context ends first, the error also matches the context's error. If it has ended before the
+// call, nothing is sent, and that is the only error.
 //
-// Nobody can know whether a call ran whose instance vanished, so there is no "exactly
-// once". Idempotent calls are repeated until they have an answer. With [Key], one
-// instance runs repetitions of a call once, and answers all of them alike.
+// A caller cannot know whether a call ran on an instance that disappeared, so there is no
+// exactly-once delivery. Idempotent calls are retried until they get a response. With [Key], an
+// instance runs a call only once, and returns the stored response to its retries.
 //
-// # Large requests and answers
+// # Large requests and responses
 //
-// A request, and the answer that Call returns, may have 16 MiB. [Mesh.Stream] takes an
-// answer piece by piece without a bound on the whole. Between nodes of this library, large
-// requests and answers travel in pieces, so that small calls pass them. On a slow link, bound
-// a large call by [Patience] instead of a deadline.
+// A request, and the response that Call returns, are limited to 16 MiB. [Mesh.Stream] reads a
+// response of any size in pieces. Between nodes of this library, large messages are split so that
+// they do not delay small calls. On a slow link, use the idle timeout [Patience] instead of a deadline.
 //
-// Other languages take part with a few lines: see the documentation of the protocol in
-// package engine.
+// The protocol takes a few lines to implement in another language: see
+// https://github.com/zyremesh/go-zyre/blob/main/docs/protocols/services.md.
 package service

@@ -18,14 +18,11 @@ func startMesh(ctx context.Context, peers ...string) (m *service.Mesh, stop func
 	if err != nil {
 		log.Fatal(err)
 	}
-	m, err = service.Attach(node, service.Options{})
+	m, err = service.Of(node)
 	if err != nil {
 		log.Fatal(err)
 	}
-	return m, func() {
-		m.Close(ctx)
-		node.Close(ctx)
-	}
+	return m, func() { node.Shutdown(ctx) }
 }
 
 // One node offers a service, and another one calls it. Call waits until the nodes have met.
@@ -118,4 +115,47 @@ func ExampleMesh_Stream() {
 	// compiling
 	// linking
 	// done
+}
+
+// Of returns the same Mesh to every part of a program, and Shutdown closes it with the node.
+func ExampleOf() {
+	ctx := context.Background()
+	node, err := zyre.Start(ctx, zyre.Config{Name: "kitchen", Discard: true, Interface: "lo", BeaconPort: -1})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer node.Shutdown(ctx)
+	m, err := service.Of(node)
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	_, err = m.Serve("greet", service.Func(func(_ context.Context, name string) (string, error) {
+		return "hello, " + name, nil
+	}))
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(service.Do[string](ctx, m, "greet", "Ann"))
+	// Output: hello, Ann <nil>
+}
+
+// A typed handler gets the details of its request from the context.
+func ExampleRequestOf() {
+	ctx := context.Background()
+	m, stop := startMesh(ctx)
+	defer stop()
+	_, err := m.Serve("door.open", service.Func(func(ctx context.Context, _ struct{}) (bool, error) {
+		r := service.RequestOf(ctx)
+		fmt.Println(r.Name, "called by this node:", r.Caller == m.Node().ID())
+		return true, nil
+	}))
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	fmt.Println(service.Do[bool](ctx, m, "door.open", struct{}{}))
+	// Output:
+	// door.open called by this node: true
+	// true <nil>
 }

@@ -13,13 +13,13 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Instance is a peer that offers a service, or this node.
+// Instance is a node that offers a service. It may be this node.
 type Instance struct {
 	Peer     zyre.ID
 	Name     string            // name of the peer
-	Version  string            // "" if the instance does not tell
-	Metadata map[string]string // nil if the instance does not tell
-	Calls    int               // calls of this node that are under way there
+	Version  string            // "" if the instance does not report it
+	Metadata map[string]string // nil if the instance does not report it
+	Calls    int               // this node's calls in flight to the instance
 }
 
 type detailKey struct {
@@ -30,9 +30,9 @@ type detailKey struct {
 // detailTime is how long Instances waits for what instances say about themselves.
 const detailTime = time.Second
 
-// Instances returns who offers a service now, sorted by the names of the peers. It leaves out
-// those that may serve none of its endpoints. It asks those that it has not asked before for
-// their version and metadata, for at most a second and a few round trips.
+// Instances returns the current instances of a service, sorted by name, without those that are not
+// allowed to serve any of its endpoints. It queries new instances for their version and metadata,
+// which takes at most a second plus a few round trips. The caller owns the result.
 func (m *Mesh) Instances(name string) []Instance {
 	all, _ := m.permitted(m.instances(name), name+".$ping", nil)
 	var wait sync.WaitGroup

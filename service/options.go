@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// CallOption changes one call.
+// CallOption configures a call.
 type CallOption func(*callOptions)
 
 type callOptions struct {
@@ -23,7 +23,7 @@ type callOptions struct {
 	patience time.Duration
 }
 
-// with applies options. It is apart from newCall since o is on the heap here.
+// with applies options. It is separate from newCall because it moves o to the heap.
 func (o callOptions) with(opts []CallOption) callOptions {
 	for _, opt := range opts {
 		opt(&o)
@@ -31,12 +31,12 @@ func (o callOptions) with(opts []CallOption) callOptions {
 	return o
 }
 
-// Idempotent says that the call may run twice: it is sent to another instance if the
-// first one exits. If Stream has yielded a part of the answer, it skips as many bytes of the
-// new one. If these differ, the call fails with ErrInDoubt.
+// Idempotent declares that the call may run twice, so it is retried on another instance if the first
+// disconnects. If Stream has already yielded part of the response, it skips that many bytes of the new
+// one. If those bytes differ, the call fails with ErrInDoubt.
 func Idempotent() CallOption { return func(o *callOptions) { o.req.Idempotent = true } }
 
-// To has the call sent to one instance only.
+// To sends the call only to the instance with that ID.
 func To(id zyre.ID) CallOption { return func(o *callOptions) { o.req.To = id } }
 
 // ToKey sends the call only to an instance that has authenticated with key. Combine it with To when
@@ -44,21 +44,21 @@ func To(id zyre.ID) CallOption { return func(o *callOptions) { o.req.To = id } }
 // The zero key, which every peer of an unencrypted mesh has, accepts any instance.
 func ToKey(key curve.Key) CallOption { return func(o *callOptions) { o.req.ToKey = key } }
 
-// AnsweredBy sets id to the instance that had the call when it ended; zero if none had.
+// AnsweredBy sets *id, when the call ends, to the instance that received it last, or to zero if none
+// did.
 func AnsweredBy(id *zyre.ID) CallOption { return func(o *callOptions) { o.by = id } }
 
-// NoWait makes the call fail at once if there is no instance, or if all are busy.
-// Otherwise it waits for one until its context ends.
+// NoWait makes the call fail immediately if there is no instance, or if all are busy or lack the
+// endpoint. By default, the call waits for an instance.
 func NoWait() CallOption { return func(o *callOptions) { o.req.NoWait = true } }
 
-// Key makes repetitions of a call one call: an instance runs it once for each key, and
-// answers all of them alike for ten minutes. That also holds if the handler succeeds after its
-// caller has given up. A handler that has failed runs again. A key is a random word of 16 to
-// 128 bytes.
+// Key sets an idempotency key: a random word of 16 to 128 bytes. An instance runs the handler once per
+// key, and returns the stored response to retries for ten minutes, even if the handler succeeded after
+// its caller gave up. A handler that failed runs again.
 //
-// Instances do not know each other's keys. A Mesh sends a repetition to the instance that had
-// the key, as long as that offers the service. If other nodes or a restarted program repeat
-// the call, choose the instance with To.
+// Instances do not share their keys. A Mesh sends a retry to the instance that received the key, as
+// long as that offers the service. If another node or a restarted program retries the call, select the
+// instance with To.
 func Key(key string) CallOption {
 	return func(o *callOptions) {
 		o.req.Key = key
@@ -68,8 +68,8 @@ func Key(key string) CallOption {
 	}
 }
 
-// Line adds a line to the head of the request, which the handler reads with
-// Request.Line. Names that begin with "x-" are never used by the protocol itself.
+// Line adds a header line to the request, which the handler reads with Request.Line. The protocol
+// never uses names that start with "x-".
 func Line(name, value string) CallOption {
 	return func(o *callOptions) {
 		err := wire.CheckLine(name, value)

@@ -18,14 +18,14 @@ const (
 	wholeAnswer = 64 << 10
 )
 
-// Patience ends the call if nothing of its request or answer has moved for d, plus an
-// allowance for the round trip of the link. Unlike a deadline, it lets a large call take as
-// long as a slow link needs. The error matches context.DeadlineExceeded.
+// Patience sets an idle timeout: the call fails if its request or response makes no progress for d,
+// plus an allowance for the round-trip latency. Unlike a deadline, it lets a large call take as long
+// as a slow link needs. The error matches context.DeadlineExceeded.
 //
-// The wait for an instance and the work of the handler count as standstill. The time in the
-// loop of Stream does not, nor the time in which pieces of other calls fill the link to the
-// instance. An instance that takes no pieces gets the time that a link of 64 kbit/s needs for
-// the request and for 64 KiB of the answer.
+// Waiting for an instance and the handler's work count as idle time. Time spent in the loop of Stream
+// does not, nor does time in which other calls saturate the link to the instance. An instance that
+// does not support pieces also gets the time that the request and 64 KiB of the response take at
+// 64 kbit/s.
 func Patience(d time.Duration) CallOption { return func(o *callOptions) { o.patience = d } }
 
 // watchdog ends a call that has run out of patience. The Mesh's mu guards it.

@@ -15,22 +15,25 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Handler answers a request. ctx ends when the caller gives up or exits, and when the
-// service has ended. The answer is then not sent. The caller gets an error made by Fail
-// unchanged. ErrBusy says that the handler has not begun, and sends the call to another
-// instance. Any other error is a failure with code 500, also the ErrBusy or the refusal by
-// the rules of a call that the handler has made itself.
+// Handler handles a request and returns the response. ctx has the caller's deadline, unless the call
+// has a [Key]. It is canceled when the caller gives up or disconnects, or the service is aborted; the
+// response is then discarded.
+//
+// An error from [Fail] reaches the caller unchanged. [ErrBusy] declares that the handler has done
+// nothing, and sends the call to another instance. Any other error becomes a [Failure] with code 500,
+// including ErrBusy or roster.ErrDenied from a nested call. So do a panic, runtime.Goexit, and a nil
+// pointer returned as the error. An error returned after the deadline gets code 408.
 type Handler = func(ctx context.Context, r *Request) ([]byte, error)
 
-// Request is a call as its handler sees it.
+// Request is an incoming call.
 type Request struct {
 	Name   string // the name that was called: service, or service.endpoint
-	Key    string // the caller's option Key; "" if it has none
+	Key    string // the caller's option Key; "" if it set none
 	Caller zyre.ID
-	Body   []byte // must not be changed
+	Body   []byte // must not be modified
 
-	// CallerKey is the key that Caller had proved when the call arrived. It is zero in an open
-	// mesh. Node.Identity has the name and roles of the caller.
+	// CallerKey is the authenticated key of Caller when the call arrived. It is zero in an unencrypted
+	// mesh. Node.Identity returns the caller's name and roles.
 	CallerKey curve.Key
 
 	exec *execution
@@ -39,24 +42,26 @@ type Request struct {
 // Line returns the value of a line that the caller added with the option Line.
 func (r *Request) Line(name string) string { return r.exec.engineRun.Line(name) }
 
-// Send sends pieces of the answer, and waits until the caller has room for them. The last
-// piece is what the handler returns. A caller that does not stream gets all pieces as one
-// answer. A piece may have 2 MiB, and may be reused. Many short ones cost less in one call.
+// Send streams pieces of the response, and blocks until the caller has room for them. The handler's
+// result is the last piece. A caller that does not use Stream receives all pieces concatenated. A
+// piece is limited to 2 MiB, and may be reused after Send returns. Passing many small pieces in one
+// call is more efficient.
 func (r *Request) Send(ctx context.Context, pieces ...[]byte) error {
 	return r.exec.send(ctx, pieces)
 }
 
-// Fail returns an error that a handler answers with. code is 400 to 599.
+// Fail returns an error that a handler can return to give the caller a [Failure]. code must be between
+// 400 and 599.
 func Fail(code int, text string) error { return &Failure{Code: code, Text: text} }
 
-// ServeOption changes one service.
+// ServeOption configures a service.
 type ServeOption func(*Service)
 
-// Parallel bounds how many calls run at once: 64 if not set.
+// Parallel limits how many calls run concurrently. The default is 64.
 func Parallel(n int) ServeOption { return func(s *Service) { s.parallel = n } }
 
-// Waiting bounds how many calls wait for their turn: 1024 if not set. With 0, a call that
-// cannot run at once goes to another instance.
+// Waiting limits how many calls are queued. The default is 1024. With 0, a call that cannot start
+// immediately goes to another instance.
 func Waiting(n int) ServeOption {
 	return func(s *Service) {
 		s.waiting = n
@@ -66,17 +71,17 @@ func Waiting(n int) ServeOption {
 	}
 }
 
-// Also offers the handler under other endpoints of the same service too. All of them
-// share its limits and its queue; Request.Name says which one was called.
+// Also offers the handler under further endpoints of the same service. They share its limits and
+// queue, and Request.Name identifies the one that was called.
 func Also(endpoints ...string) ServeOption {
 	endpoints = slices.Clone(endpoints)
 	return func(s *Service) { s.also = endpoints }
 }
 
-// Version is told to peers that ask for it.
+// Version sets the version that [Mesh.Instances] and the $info endpoint report.
 func Version(v string) ServeOption { return func(s *Service) { s.version = v } }
 
-// Metadata is told to peers that ask for it.
+// Metadata sets the metadata that [Mesh.Instances] and the $info endpoint report. It copies md.
 func Metadata(md map[string]string) ServeOption {
 	md = maps.Clone(md)
 	return func(s *Service) { s.metadata = md }
@@ -104,7 +109,7 @@ type group struct {
 	system  []*Service // $ping, $info and $stats
 }
 
-// CheckName returns an error if a service can't have a name.
+// CheckName returns an error if name is not a valid name for Serve.
 func CheckName(name string) error {
 	if _, endpoint, ok := engine.Split(name); !ok || endpoint != "" && endpoint[0] == '$' {
 		return fmt.Errorf("service name %q: want 1 to 64 letters, digits, - and _, and perhaps a dot and an endpoint of the same kind", name)
@@ -112,9 +117,9 @@ func CheckName(name string) error {
 	return nil
 }
 
-// Serve offers a service, or an endpoint of one as "service.endpoint". Each endpoint has
-// its own limits. When Serve returns, the service is announced. If the rules of the roster do
-// not let this node serve it, the error matches roster.ErrDenied.
+// Serve offers a service, or one of its endpoints if name has the form "service.endpoint". Each
+// endpoint has its own limits. The service has been announced when Serve returns. The error matches
+// roster.ErrDenied if the roster's rules do not allow this node to serve it.
 func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, error) {
 	if err := CheckName(name); err != nil {
 		return nil, err

@@ -6,8 +6,9 @@ import (
 	"fmt"
 )
 
-// Func makes a handler of a function on values that travel as JSON. A request that is no
-// JSON of type In fails with code 400.
+// Func returns a Handler that decodes the request from JSON, calls f, and encodes its result as JSON.
+// A request that cannot be decoded into In fails with code 400. f can get the [Request] from
+// [RequestOf].
 func Func[In, Out any](f func(context.Context, In) (Out, error)) Handler {
 	if f == nil {
 		return nil // Serve reports it.
@@ -25,8 +26,7 @@ func Func[In, Out any](f func(context.Context, In) (Out, error)) Handler {
 	}
 }
 
-// Do is Call with values that travel as JSON: it sends in, and returns the answer as a
-// value of type Out.
+// Do is like [Mesh.Call], but encodes in as JSON, and decodes the response into an Out.
 func Do[Out any](ctx context.Context, m *Mesh, name string, in any, opts ...CallOption) (Out, error) {
 	var out Out
 	body, err := json.Marshal(in)

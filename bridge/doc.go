@@ -2,6 +2,7 @@
 // groups and calls of chosen services cross, and everything else stays local.
 //
 //	node, err := zyre.Start(ctx, zyre.Config{Name: "bridge"})
+//	defer node.Shutdown(ctx)
 //	br, err := bridge.Connect(ctx, node, bridge.Config{URL: "nats://hub:4222", Site: "berlin", Groups: []string{"CHAT"}})
 //
 // Run two bridges at each site: one acts, and the other takes over within seconds. A

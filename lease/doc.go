@@ -3,7 +3,8 @@
 //	// Discard: this program reads no events, and unread ones would stop the node.
 //	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
 //	...
-//	m, err := service.Attach(node, service.Options{})
+//	defer node.Shutdown(ctx)
+//	m, err := service.Of(node)
 //	...
 //	l, err := lease.Open(m, "primary", lease.Options{Voters: []zyre.ID{a, b, c}})
 //	...

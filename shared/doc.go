@@ -4,7 +4,8 @@
 //
 //	node, err := zyre.Start(ctx, zyre.Config{Discard: true}) // this program reads no events
 //	...
-//	m, err := service.Attach(node, service.Options{})
+//	defer node.Shutdown(ctx)
+//	m, err := service.Of(node)
 //	...
 //	lobby, err := shared.Open(ctx, m, "lobby", shared.Options{})
 //	...

@@ -37,12 +37,11 @@ func run(ctx context.Context, args []string, stdout io.Writer) error {
 	if err != nil {
 		return err
 	}
-	defer node.Close(context.Background())
-	m, err := service.Attach(node, service.Options{})
+	defer node.Shutdown(ctx)
+	m, err := service.Of(node)
 	if err != nil {
 		return err
 	}
-	defer m.Close(context.Background())
 	if len(args) == 1 && args[0] == "worker" {
 		return work(ctx, m, out)
 	}

@@ -9,13 +9,11 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log"
 	"os"
 	"os/signal"
-	"time"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -44,8 +42,9 @@ func listen(ctx context.Context, cfg zyre.Config, inbox string, out io.Writer) e
 	if err != nil {
 		return err
 	}
+	defer node.Shutdown(ctx)
 	show := log.New(out, "", 0) // several peers' files arrive at a time
-	c, err := content.Attach(node, content.Options{
+	_, err = content.Attach(node, content.Options{
 		Inbox: inbox,
 		Notify: func(ev content.Event) {
 			if line := describe(ev); line != "" {
@@ -54,7 +53,7 @@ func listen(ctx context.Context, cfg zyre.Config, inbox string, out io.Writer) e
 		},
 	})
 	if err != nil {
-		return errors.Join(err, goodbye(node, nil))
+		return err
 	}
 	show.Printf("%s listens", node.Name())
 	// A program has to receive the events of its node.
@@ -66,7 +65,7 @@ func listen(ctx context.Context, cfg zyre.Config, inbox string, out io.Writer) e
 			show.Printf("%q is here", ev.Name)
 		}
 	}
-	return goodbye(node, c)
+	return node.Shutdown(ctx) // ends the transfers in progress, and says goodbye to all peers
 }
 
 // describe says what has happened. %q keeps foreign text from steering the terminal.
@@ -80,14 +79,4 @@ func describe(ev content.Event) string {
 		return fmt.Sprintf("%q of %q has not arrived: %s", ev.File.Path, ev.Name, ev.Reason)
 	}
 	return ""
-}
-
-// goodbye ends transfers in progress and says goodbye to all peers.
-func goodbye(node *zyre.Node, c *content.Content) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-	defer cancel()
-	if c == nil {
-		return node.Close(ctx)
-	}
-	return errors.Join(c.Close(ctx), node.Close(ctx))
 }

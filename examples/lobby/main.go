@@ -32,23 +32,21 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	defer node.Close(context.Background())
+	defer node.Shutdown(ctx)
 	if err := enter(ctx, node, os.Stdin, os.Stdout); err != nil {
 		log.Println(err)
 	}
 }
 
 func enter(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) error {
-	m, err := service.Attach(node, service.Options{})
+	m, err := service.Of(node)
 	if err != nil {
 		return err
 	}
-	defer m.Close(context.Background())
 	lobby, err := shared.Open(ctx, m, "lobby", shared.Options{})
 	if err != nil {
 		return err
 	}
-	defer lobby.Close(context.Background())
 
 	// The entry is there for as long as this node is.
 	if err := lobby.Set(ctx, "people/"+node.ID().String(), []byte(node.Name()), shared.Bound()); err != nil {

@@ -52,7 +52,7 @@ func addLaptop(lan *zyretest.LAN, name string) *laptop {
 		if err != nil {
 			return err
 		}
-		defer node.Close(ctx)
+		defer node.Shutdown(ctx)
 		return enter(ctx, node, in, screen)
 	})
 	return l

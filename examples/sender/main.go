@@ -9,12 +9,10 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/signal"
-	"time"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -40,12 +38,13 @@ func send(ctx context.Context, cfg zyre.Config, file, name string, out io.Writer
 	if err != nil {
 		return err
 	}
+	defer node.Shutdown(ctx)
 	c, err := content.Attach(node, content.Options{})
 	if err != nil {
-		return errors.Join(err, goodbye(node, nil))
+		return err
 	}
 	if err := c.Publish(file, name); err != nil {
-		return errors.Join(err, goodbye(node, c))
+		return err
 	}
 	fmt.Fprintf(out, "%s publishes %q\n", node.Name(), name)
 	// A program has to receive the events of its node.
@@ -57,15 +56,5 @@ func send(ctx context.Context, cfg zyre.Config, file, name string, out io.Writer
 			fmt.Fprintf(out, "%q is here\n", ev.Name)
 		}
 	}
-	return goodbye(node, c)
-}
-
-// goodbye ends transfers in progress and says goodbye to all peers.
-func goodbye(node *zyre.Node, c *content.Content) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-	defer cancel()
-	if c == nil {
-		return node.Close(ctx)
-	}
-	return errors.Join(c.Close(ctx), node.Close(ctx))
+	return node.Shutdown(ctx) // ends the transfers in progress, and says goodbye to all peers
 }

@@ -38,17 +38,15 @@ func run(ctx context.Context, name, dir string) error {
 	if err != nil {
 		return err
 	}
-	defer node.Close(ctx)
-	mesh, err := service.Attach(node, service.Options{})
+	defer node.Shutdown(ctx)
+	mesh, err := service.Of(node)
 	if err != nil {
 		return err
 	}
-	defer mesh.Close(ctx)
 	board, err := shared.Open(ctx, mesh, "notes", shared.Options{File: filepath.Join(dir, "notes.map")})
 	if err != nil {
 		return err
 	}
-	defer board.Close(ctx)
 	file, err := os.Create(filepath.Join(dir, "notes.txt"))
 	if err != nil {
 		return err

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -17,12 +16,15 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/queue"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// maxStarts is how often a command starts for one file without ending by itself. It keeps a
-// command that restarts the device from doing so forever.
-const maxStarts = 10
+var (
+	errFileRemoved = errors.New("the file was removed before its command had ended")
+	errFileChanged = errors.New("the file was changed before its command ran")
+)
 
 // Command is what a receiver runs for each file.
 type Command struct {
@@ -33,110 +35,112 @@ type Command struct {
 	Stderr     io.Writer
 }
 
-// Outcome is the end of a command.
+// Outcome describes how a command ended.
 type Outcome struct {
-	File   hooks.File
-	Exit   int    // the exit code, if the command has ended by itself
+	File   status.File
+	Exit   int    // the exit code, if there is one
 	Reason string // empty after a success
 }
 
-// Run runs the command for the files that arrive, and passes each outcome to report. It returns
-// when ctx has ended or report returns false, and never stops a running command. Without a
-// command, it returns at once.
+// Run runs the command for the files that arrive, one at a time, and passes each outcome to report.
+// It returns when ctx is done or report returns false, but never stops a running command. Without a
+// command, it returns immediately.
 func (r *Receiver) Run(ctx context.Context, report func(Outcome) bool) {
-	n := r.runner
-	if n == nil {
+	if r.command == nil {
 		return
 	}
-	defer close(n.ended)
-	defer func() { n.warn(n.journal.Sync()) }()
+	defer close(r.runDone)
+	defer r.flushJournal()
 	for ctx.Err() == nil {
-		r.mu.Lock()
-		j := n.dequeue()
-		r.mu.Unlock()
-		if j != nil {
-			if outcome, hasEnded := n.attempt(ctx, j); hasEnded && !report(outcome) {
-				return
+		var job *queue.Job
+		r.apply(func() { job = r.engine.Next() })
+		if job == nil {
+			r.flushJournal() // the last outcome; the start of the next job flushes all others
+			select {
+			case <-r.queued:
+			case <-ctx.Done():
 			}
 			continue
 		}
-		n.warn(n.journal.Sync())
-		select {
-		case <-n.wake:
-		case <-ctx.Done():
+		if outcome, ok := r.attempt(ctx, job); ok && !report(outcome) {
+			return
 		}
 	}
 }
 
-// attempt runs the command for a job, and records the result. It reports false if there is none,
-// because the file is gone or the receiver ends.
-func (n *runner) attempt(ctx context.Context, j *job) (_ Outcome, hasEnded bool) {
-	file, err := n.openVerified(j.file)
+func (r *Receiver) flushJournal() { r.logJournalError(r.journal.Sync()) }
+
+// attempt runs the command for a job, and records its outcome. ok is false if there is none,
+// because the file is unusable or the receiver is shutting down.
+func (r *Receiver) attempt(ctx context.Context, job *queue.Job) (outcome Outcome, ok bool) {
+	file, err := r.openVerified(job.File)
 	if err != nil {
-		n.log.Warn("the command does not run until the file is published again", "file", j.file.Name, "reason", err)
-		n.settle(j, j.starts, held, result{State: refused, Reason: err.Error()})
+		r.log.Warn("the command will not run until the file is published again", "file", job.File.Name, "reason", err)
+		r.apply(func() { r.engine.Unusable(job, err.Error()) })
 		return Outcome{}, false
 	}
 	defer file.Close() // it was only read
-	stderr := &execute.LastLine{W: n.command.Stderr}
-	if j.starts >= maxStarts {
-		err = fmt.Errorf("the command was interrupted %d times", j.starts)
-	} else {
-		n.settle(j, j.starts+1, due, result{State: waiting})
-		n.warn(n.journal.Sync())
-		c := &execute.Command{Args: n.command.Args, Env: n.environment(j), Stdin: file, Stdout: n.command.Stdout, Stderr: stderr}
-		err = n.command.Supervisor.Run(context.WithoutCancel(ctx), c)
+
+	stderr := &execute.LastLine{W: r.command.Stderr}
+	var number int
+	r.apply(func() { number, err = r.engine.Start(job) })
+	if err == nil {
+		r.flushJournal() // the attempt must count even if the command cuts the power
+		err = r.execute(context.WithoutCancel(ctx), &execute.Command{
+			Args: r.command.Args, Env: r.environment(job, number), Stdin: file, Stdout: r.command.Stdout, Stderr: stderr,
+		})
 	}
 	if err == nil {
-		n.settle(j, 0, succeeded, result{State: done})
-		return Outcome{File: j.file}, true
+		r.apply(func() { r.engine.Succeed(job) })
+		return Outcome{File: job.File}, true
 	}
-	failure, hasExited := errors.AsType[*execute.FailedError](err)
-	// A service manager signals the command together with the receiver, in any order.
-	endsWithUs := hasExited && failure.IsFromOutside() && lifecycle.Pause(ctx, lifecycle.SignalGap) != nil
-	if endsWithUs || errors.Is(err, execute.ErrStopped) {
+	if wasInterrupted(ctx, err) {
 		return Outcome{}, false
 	}
-	is := result{State: failed, Reason: err.Error()}
-	if hasExited {
-		is.Exit = failure.Code
+	outcome = Outcome{File: job.File, Reason: err.Error()}
+	if failure, hasExitCode := errors.AsType[*execute.FailedError](err); hasExitCode {
+		outcome.Exit = failure.Code
 	}
 	if line := stderr.String(); line != "" {
-		is.Reason += ": " + line
+		outcome.Reason += ": " + line
 	}
-	n.settle(j, 0, held, is)
-	return Outcome{File: j.file, Exit: is.Exit, Reason: is.Reason}, true
+	r.apply(func() { r.engine.Fail(job, outcome.Exit, outcome.Reason) })
+	return outcome, true
 }
 
-// settle is like record, but takes the lock and sets the number of starts.
-func (n *runner) settle(j *job, starts int, at stage, is result) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	j.starts = starts
-	n.record(j, at, is)
+// wasInterrupted reports whether a command ended with err because the receiver is shutting down.
+// That is not a failure: the command runs again after the restart.
+func wasInterrupted(ctx context.Context, err error) bool {
+	if errors.Is(err, execute.ErrStopped) {
+		return true
+	}
+	// A service manager signals the command and the receiver in any order, so wait for our signal.
+	failure, hasExitCode := errors.AsType[*execute.FailedError](err)
+	return hasExitCode && failure.IsFromOutside() && lifecycle.Pause(ctx, lifecycle.SignalGap) != nil
 }
 
-// openVerified opens a file of the inbox if it still has the content that was delivered.
-func (n *runner) openVerified(f hooks.File) (*os.File, error) {
-	errChanged := errors.New("the file was changed before its command ran")
-	name := filepath.FromSlash(n.inbox.Path(f))
-	info, err := n.journal.Root().Lstat(name)
+// openVerified opens a file of the inbox if it still has the content that was delivered. The open
+// file keeps that content even if another version replaces it.
+func (r *Receiver) openVerified(f status.File) (*os.File, error) {
+	name := r.relativePath(f)
+	info, err := r.journal.Root().Lstat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, errors.New("the file was removed before its command had ended")
+		return nil, errFileRemoved
 	case err != nil:
 		return nil, err
 	case !info.Mode().IsRegular():
-		return nil, errChanged
+		return nil, errFileChanged
 	}
-	file, err := n.journal.Root().Open(name)
+	file, err := r.journal.Root().Open(name)
 	if err != nil {
 		return nil, err
 	}
+	// A section reader leaves the offset at 0 for the command. The extra byte detects growth.
 	sum := sha256.New()
 	_, err = io.Copy(sum, io.NewSectionReader(file, 0, info.Size()+1))
 	if err == nil && hex.EncodeToString(sum.Sum(nil)) != f.SHA256 {
-		err = errChanged
+		err = errFileChanged
 	}
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
@@ -144,20 +148,20 @@ func (n *runner) openVerified(f hooks.File) (*os.File, error) {
 	return file, nil
 }
 
-// environment returns the variables of the command for a job.
-func (n *runner) environment(j *job) []string {
+// environment returns the variables that describe a job to its command.
+func (r *Receiver) environment(job *queue.Job, attempt int) []string {
 	id := ""
-	if !j.sender.id.IsZero() {
-		id = j.sender.id.String()
+	if !job.Sender.ID.IsZero() {
+		id = job.Sender.ID.String()
 	}
-	member, _ := hooks.Guard(n.node).Policy().Member(j.sender.key)
-	return append(lookup.PeerVariables(n.node, j.sender.key),
-		"ZYRE_FILE="+filepath.Join(n.command.Inbox, filepath.FromSlash(n.inbox.Path(j.file))),
-		"ZYRE_FILE_NAME="+j.file.Name,
-		"ZYRE_FILE_GROUP="+console.Escape(j.file.Group),
-		"ZYRE_FILE_SHA256="+j.file.SHA256,
-		"ZYRE_ATTEMPT="+strconv.Itoa(j.starts),
+	member, _ := hooks.Guard(r.node).Policy().Member(job.Sender.Key)
+	return append(lookup.PeerVariables(r.node, job.Sender.Key),
+		"ZYRE_FILE="+filepath.Join(r.command.Inbox, r.relativePath(job.File)),
+		"ZYRE_FILE_NAME="+job.File.Name,
+		"ZYRE_FILE_GROUP="+console.Escape(job.File.Group),
+		"ZYRE_FILE_SHA256="+job.File.SHA256,
+		"ZYRE_ATTEMPT="+strconv.Itoa(attempt),
 		"ZYRE_PEER="+id,
-		"ZYRE_PEER_NAME="+console.Escape(cmp.Or(j.sender.name, member.Name)),
+		"ZYRE_PEER_NAME="+console.Escape(cmp.Or(job.Sender.Name, member.Name)),
 	)
 }

@@ -8,26 +8,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/tally"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// device is a receiver that the user expects.
-type device struct {
-	name string
-	keys []curve.Key // that prove the name; empty if it is only a claim
-}
-
-// is reports whether a peer that has proved key is a node of the device. The first digits of an ID
-// do not count, because another node may have the digits of a name such as 1004.
-func (d *device) is(p *zyre.Peer, key curve.Key) bool {
-	if len(d.keys) > 0 {
-		return slices.Contains(d.keys, key)
-	}
-	id, err := zyre.ParseID(d.name)
-	return err == nil && id == p.ID || lookup.SameName(p.Name, d.name)
-}
-
-// SplitExpected returns the words in the values of --expect.
+// SplitExpected splits the comma-separated values of --expect into names and roles.
 func SplitExpected(values []string) (words []string, err error) {
 	for _, value := range values {
 		for word := range strings.SplitSeq(value, ",") {
@@ -41,10 +26,10 @@ func SplitExpected(values []string) (words []string, err error) {
 	return words, nil
 }
 
-// resolve returns the devices that words mean under a policy, each once.
-func resolve(policy *access.Policy, words []string) (devices []device, err error) {
-	add := func(d device) {
-		if !slices.ContainsFunc(devices, func(other device) bool { return other.name == d.name }) {
+// resolve returns the devices that names and roles stand for under a policy, without duplicates.
+func resolve(policy *access.Policy, words []string) (devices []tally.Device, err error) {
+	add := func(d tally.Device) {
+		if !slices.ContainsFunc(devices, func(other tally.Device) bool { return other.Name == d.Name }) {
 			devices = append(devices, d)
 		}
 	}
@@ -52,22 +37,37 @@ func resolve(policy *access.Policy, words []string) (devices []device, err error
 		members := slices.Concat(policy.Owners(word), policy.WithRole(word))
 		switch {
 		case !policy.HasNames():
-			add(device{name: word})
+			add(deviceByClaim(word))
 		case len(members) == 0 && policy.IsRoster():
 			return nil, console.Usagef("--expect %q: no member of the roster has this name or role: see zyre roster list", word)
 		case len(members) == 0:
 			return nil, console.Usagef("--expect %q: no key in --allow has this name", word)
 		case policy.IsRoster():
 			for _, m := range members {
-				add(device{m.Name, []curve.Key{m.Key}})
+				add(deviceByKey(m.Name, m.Key))
 			}
-		default: // a keyring may have several keys for one name
-			d := device{name: word}
+		default: // a keyring may list several keys under one name
+			var keys []curve.Key
 			for _, m := range members {
-				d.keys = append(d.keys, m.Key)
+				keys = append(keys, m.Key)
 			}
-			add(d)
+			add(deviceByKey(word, keys...))
 		}
 	}
 	return devices, nil
+}
+
+// deviceByKey returns a device whose nodes authenticate with one of the keys.
+func deviceByKey(name string, keys ...curve.Key) tally.Device {
+	return tally.Device{Name: name, Matches: func(p *tally.Peer) bool { return slices.Contains(keys, p.Key) }}
+}
+
+// deviceByClaim returns a device whose nodes claim that name or ID. A prefix of an ID does not
+// match, because a name such as 1004 could be the prefix of an unrelated node.
+func deviceByClaim(name string) tally.Device {
+	id, err := zyre.ParseID(name)
+	return tally.Device{Name: name, Matches: func(p *tally.Peer) bool {
+		hasID := err == nil && p.ID == id
+		return hasID || lookup.SameName(p.Name, name)
+	}}
 }

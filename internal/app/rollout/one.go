@@ -7,47 +7,39 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// One waits for the command of a single receiver, which has taken offers of the files.
-type One struct{ asker }
+// One waits for the command of a single receiver, which has already accepted offers of the files.
+type One struct{ client }
 
-// NewOne returns a One for a run of a publisher.
-func NewOne(m *service.Mesh) One { return One{newAsker(m)} }
+// NewOne returns a One for one run of a publisher.
+func NewOne(m *service.Mesh) One { return One{newClient(m)} }
 
-// Await waits until the command of a peer has ended for all files of c, and returns the failures.
-// Without any, it returns one confirmation. The error means that the peer has not told all results.
-func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (reports []Report, err error) {
-	var all []hooks.File
-	for all = range hooks.Of(c).Published(ctx) {
-		break
+// Await waits until the peer's command has ended for all files of c. It returns the failures, or a
+// single confirmation if there are none. An error means that some results are unknown.
+func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) ([]Report, error) {
+	var all []status.File
+	for all = range publishedFiles(ctx, c) {
+		break // only the current set is of interest
 	}
 	if len(all) == 0 {
 		return nil, errors.Join(errors.New("no file is published anymore"), ctx.Err())
 	}
 	confirmation := Report{Type: Confirmed, Command: true, Files: len(all)}
 	var failures []Report
-	for files := range slices.Chunk(all, maxAsked) {
-		results := map[hooks.File]result{}
-		asking, cancel := context.WithCancel(ctx)
-		err := o.ask(asking, p, files, func(f hooks.File, is result) {
-			results[f] = is
-			if is.State == absent {
-				cancel() // only another offer brings the file
-			}
-		})
-		cancel()
+	for files := range slices.Chunk(all, status.MaxFiles) {
+		results, err := o.collect(ctx, p, files)
 		for _, f := range files {
-			is, isKnown := results[f]
+			result, isKnown := results[f]
 			switch {
-			case !isKnown || !is.State.isAnswer():
+			case !isKnown || result.State.IsPending():
 				return nil, errors.Join(errors.New("no result for "+console.Escape(f.Name)), err)
-			case is.State != done:
-				failures = append(failures, Report{Type: Failed, Command: true, File: f.Name, Exit: is.Exit, Reason: is.Reason})
-			case is.Earlier:
+			case result.State != status.OK:
+				failures = append(failures, Report{Type: Failed, Command: true, File: f.Name, Exit: result.Exit, Reason: result.Reason})
+			case result.Earlier:
 				confirmation.Earlier++
 			}
 		}
@@ -56,4 +48,18 @@ func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) (repor
 		return []Report{confirmation}, nil
 	}
 	return failures, nil
+}
+
+// collect sends one query, and returns the last result of each file even if the query fails.
+func (o One) collect(ctx context.Context, p *zyre.Peer, files []status.File) (map[status.File]status.Result, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	results := map[status.File]status.Result{}
+	err := o.query(ctx, o.identify(p), files, func(f status.File, result status.Result) {
+		results[f] = result
+		if result.State == status.Absent {
+			cancel() // waiting is pointless, because only another offer would bring the file
+		}
+	})
+	return results, err
 }

@@ -1,8 +1,3 @@
-// Package rollout tells a publisher what has become of its files at each receiver.
-//
-// A [Receiver] runs the user's command for the files that arrive, and answers questions about
-// them. A [Tracker] asks these questions for a publisher, and decides when everybody has answered.
-// docs/protocols/rollout.md has the messages.
 package rollout
 
 import (
@@ -10,127 +5,122 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
+	"iter"
 
+	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/tally"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Header announces the part that a node has in roll-outs.
+// Header is the name of the header that announces a node's role in roll-outs.
 const Header = "X-RESULTS"
 
 // The values of Header.
 const (
 	Stores       = "stores"   // a receiver without a command
 	Runs         = "runs"     // a receiver with a command
-	AsksAll      = "all"      // a publisher that may ask every receiver
-	AsksCommands = "commands" // a publisher that asks the receivers with a command
+	AsksAll      = "all"      // a publisher that may query every receiver
+	AsksCommands = "commands" // a publisher that queries only receivers with a command
 )
 
-const (
-	// maxAsked is how many files one question names.
-	maxAsked = 256
-	// maxRun bounds the word that identifies a run of a publisher, in bytes.
-	maxRun = 64
-	// maxReason bounds the reason of a result, in bytes.
-	maxReason = 1200
-)
+// maxRunID is the length limit of a run ID, in bytes.
+const maxRunID = 64
 
-// A state says what has become of one version of a file at one receiver.
-type state string
-
-const (
-	absent   state = "absent"   // it has not arrived
-	declined state = "declined" // the receiver takes no such file from this publisher
-	refused  state = "refused"  // it could not be stored, which may still change
-	waiting  state = "waiting"  // its command runs, or waits for its turn
-	failed   state = "failed"   // its command has failed
-	done     state = "ok"       // it is stored, and a command has succeeded if there is one
-)
-
-// isFinal reports whether a publisher stops asking about the file.
-func (s state) isFinal() bool { return s == done || s == failed }
-
-// isAnswer reports whether a question need not stay open for the file.
-func (s state) isAnswer() bool { return s != absent && s != waiting }
-
-// question is the request to the service servicerules.Results.
-type question struct {
-	Run   string      `json:"run"`
-	Files []askedFile `json:"files"`
+// request is the body of a query, which is a call of the service servicerules.Results. Each piece
+// of the streamed response is a JSON array of status.Update.
+type request struct {
+	Run   string        `json:"run"`
+	Files []status.File `json:"files"`
 }
 
-type askedFile struct {
-	Group  string `json:"group,omitempty"`
-	Name   string `json:"name"`
-	SHA256 string `json:"sha256"`
-}
-
-// result is the state of one file of a question. Each piece of the answer is a list of them.
-type result struct {
-	Index  int    `json:"index"`
-	State  state  `json:"state"`
-	Exit   int    `json:"exit,omitempty"`
-	Reason string `json:"reason,omitempty"`
-	// Earlier means that the command had succeeded before this run of the publisher.
-	Earlier bool `json:"earlier,omitempty"`
-}
-
-// asker asks questions for one run of a publisher.
-type asker struct {
-	mesh *service.Mesh
-	run  string
-}
-
-func newAsker(m *service.Mesh) asker { return asker{mesh: m, run: rand.Text()} }
-
-// ask asks a peer about at most maxAsked files, and passes each result to see. It returns when no
-// file is absent or waiting anymore, or when the receiver ends.
-func (a asker) ask(ctx context.Context, p *zyre.Peer, files []hooks.File, see func(hooks.File, result)) error {
-	q := question{Run: a.run}
-	for _, f := range files {
-		q.Files = append(q.Files, askedFile(f))
+func parseRequest(body []byte) (req request, err error) {
+	if err := json.Unmarshal(body, &req); err != nil {
+		return req, err
 	}
-	body, err := json.Marshal(q)
+	if len(req.Files) > status.MaxFiles || req.Run == "" || len(req.Run) > maxRunID {
+		return req, fmt.Errorf("a query needs at most %d files, and a run ID of 1 to %d bytes", status.MaxFiles, maxRunID)
+	}
+	return req, nil
+}
+
+// client sends the queries of one run of a publisher.
+type client struct {
+	mesh  *service.Mesh
+	runID string
+}
+
+func newClient(m *service.Mesh) client { return client{mesh: m, runID: rand.Text()} }
+
+// resultFunc receives the result of a file.
+type resultFunc func(status.File, status.Result)
+
+// query asks a peer about at most status.MaxFiles files, and passes each result to onResult. It
+// returns when no file is pending anymore, or when the receiver shuts down.
+func (c client) query(ctx context.Context, peer tally.Identity, files []status.File, onResult resultFunc) error {
+	body, err := json.Marshal(request{Run: c.runID, Files: files})
 	if err != nil {
 		return err
 	}
-	for piece, err := range a.mesh.Stream(ctx, servicerules.Results, body, a.only(p)...) {
+	for piece, err := range c.mesh.Stream(ctx, servicerules.Results, body, onlyTo(peer)...) {
 		if err != nil {
 			return err
 		}
 		if len(piece) == 0 {
 			continue
 		}
-		var results []result
-		if err := json.Unmarshal(piece, &results); err != nil {
-			return fmt.Errorf("its answer is unreadable: %w", err)
+		var updates []status.Update
+		if err := json.Unmarshal(piece, &updates); err != nil {
+			return fmt.Errorf("malformed response: %w", err)
 		}
-		for _, r := range results {
-			if r.Index < 0 || r.Index >= len(files) {
-				return fmt.Errorf("its answer is about file %d of %d", r.Index, len(files))
+		for _, u := range updates {
+			if u.Index < 0 || u.Index >= len(files) {
+				return fmt.Errorf("malformed response: file index %d is out of range", u.Index)
 			}
-			see(files[r.Index], r.checked())
+			onResult(files[u.Index], u.Sanitized())
 		}
 	}
 	return nil
 }
 
-// only returns the options of a call that no other peer and no other key can answer.
-func (a asker) only(p *zyre.Peer) []service.CallOption {
-	toKey := service.ToKey(console.KeyOf(a.mesh.Node(), p.Headers))
-	return []service.CallOption{service.To(p.ID), toKey, service.NoWait()}
+// identify returns the identity of a peer.
+func (c client) identify(p *zyre.Peer) tally.Identity {
+	return tally.Identity{ID: p.ID, Key: console.KeyOf(c.mesh.Node(), p.Headers)}
 }
 
-// checked returns a result with a known state and a bounded reason.
-func (r result) checked() result {
-	switch r.State {
-	case absent, declined, refused, waiting, failed, done:
-	default:
-		r.State = refused
+// onlyTo returns the options of a call that no other peer and no other key can answer.
+func onlyTo(peer tally.Identity) []service.CallOption {
+	return []service.CallOption{service.To(peer.ID), service.ToKey(peer.Key), service.NoWait()}
+}
+
+// publishedFiles yields the files of c once they have been hashed, and again after each change.
+func publishedFiles(ctx context.Context, c *content.Content) iter.Seq[[]status.File] {
+	return func(yield func([]status.File) bool) {
+		for published := range hooks.Of(c).Published(ctx) {
+			var files []status.File
+			for _, f := range published {
+				files = append(files, status.File(f))
+			}
+			if !yield(files) {
+				return
+			}
+		}
 	}
-	r.Reason = r.Reason[:min(len(r.Reason), maxReason)]
-	return r
+}
+
+// fileOf returns the file that an event is about.
+func fileOf(ev *content.Event) status.File {
+	return status.File{Group: ev.Group, Name: ev.File.Path, SHA256: ev.File.SHA256.String()}
+}
+
+// signal wakes the goroutine that receives from c, which has a buffer of one. It never blocks.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
 }

@@ -10,9 +10,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/queue"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -20,79 +24,105 @@ import (
 )
 
 const (
-	// maxRefusals is how many failed transfers a receiver remembers for later questions.
-	maxRefusals = 4096
-	// maxQuestions is how many questions may be open. A publisher has one at a time.
-	maxQuestions = 256
-	// lingerTime is how long an ending receiver waits for the questions of publishers, in addition
-	// to some round trips.
+	// maxQueries is the number of queries that may be open. A publisher has one at a time.
+	maxQueries = 256
+	// lingerTime is how long Close waits for publishers, in addition to a few round trips.
 	lingerTime = time.Second
-	// lingerPoll is the time between two looks at those publishers.
+	// lingerPoll is the interval at which Close checks on those publishers.
 	lingerPoll = 20 * time.Millisecond
 )
 
-// Receiver answers the questions of publishers about one inbox, and runs its command.
+// Receiver answers the queries of publishers about one inbox, and runs its command.
 type Receiver struct {
 	node    *zyre.Node
 	inbox   hooks.Inbox
 	log     *slog.Logger
 	service *service.Service
-	runner  *runner       // nil without a command
-	closed  chan struct{} // closed when open questions have to end
+	closing chan struct{} // closed when open queries must end
 
-	mu       sync.Mutex
-	open     map[*openQuestion]bool // guarded by mu
-	refusals map[string]refusal     // guarded by mu; by path in the inbox
-	served   map[zyre.ID]bool       // guarded by mu; present publishers, and whether all their answers were final
+	// These are nil without a command.
+	command *Command
+	execute func(context.Context, *execute.Command) error // command.Supervisor.Run, except in tests
+	journal *jsonlog.Log[queue.Entry]
+	queued  chan struct{} // signaled when the engine has a job for Run
+	runDone chan struct{} // closed when Run has returned
+
+	mu      sync.Mutex
+	engine  *queue.Engine                  // guarded by mu; see apply
+	updated map[*queue.Query]chan struct{} // guarded by mu; signaled when an open query has updates
 }
 
-// refusal is the last failure of a transfer.
-type refusal struct {
-	sender zyre.ID
-	reason string
-}
-
-// NewReceiver offers the results of the inbox of c. command may be nil. The caller passes all
-// events of c to Note, and calls Close before that of c.
+// NewReceiver serves the results of the inbox of c. command may be nil. The caller must pass all
+// events of c to Note, start Run, and call Close before it closes c.
 func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slog.Logger) (*Receiver, error) {
+	inbox := hooks.Of(c).Inbox
 	r := &Receiver{
-		node: m.Node(), inbox: hooks.Of(c).Inbox, log: log, closed: make(chan struct{}),
-		open: map[*openQuestion]bool{}, refusals: map[string]refusal{}, served: map[zyre.ID]bool{},
+		node:    m.Node(),
+		inbox:   inbox,
+		log:     log,
+		closing: make(chan struct{}),
+		engine:  queue.New(engineInbox{inbox}, command != nil),
+		updated: map[*queue.Query]chan struct{}{},
 	}
-	var err error
 	if command != nil {
-		r.runner, err = newRunner(r, command)
-		if err != nil {
+		r.command = command
+		r.execute = command.Supervisor.Run
+		r.queued = make(chan struct{}, 1)
+		r.runDone = make(chan struct{})
+		if err := r.openJournal(command.Inbox); err != nil {
 			return nil, err
 		}
 	}
-	r.service, err = m.Serve(servicerules.Results, r.answer, service.Parallel(maxQuestions), service.Waiting(0))
-	if err != nil && command != nil {
-		err = errors.Join(err, r.runner.journal.Close())
+	var err error
+	r.service, err = m.Serve(servicerules.Results, r.serveQuery, service.Parallel(maxQueries), service.Waiting(0))
+	if err != nil {
+		return nil, errors.Join(err, r.closeJournal())
 	}
-	return r, err
+	return r, nil
+}
+
+// engineInbox adapts an inbox to queue.Inbox.
+type engineInbox struct{ inbox hooks.Inbox }
+
+func (in engineInbox) Path(f status.File) string       { return in.inbox.Path(hooks.File(f)) }
+func (in engineInbox) CheckLatest(f status.File) error { return in.inbox.CheckLatest(hooks.File(f)) }
+
+// apply calls input, which may use the engine, and performs the effects. Journal entries are
+// appended under the lock, to keep them in order and ahead of the updates; only Run flushes them.
+func (r *Receiver) apply(input func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	input()
+	effects := r.engine.TakeEffects()
+	for _, entry := range effects.Store {
+		r.logJournalError(r.store(entry))
+	}
+	for _, q := range effects.Updated {
+		signal(r.updated[q])
+	}
+	if effects.Queued {
+		signal(r.queued)
+	}
 }
 
 // Note records an event of the inbox.
 func (r *Receiver) Note(ev *content.Event) {
-	f := hooks.File{Group: ev.Group, Name: ev.File.Path, SHA256: ev.File.SHA256.String()}
-	path := r.inbox.Path(f)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.refusals, path)
-	switch {
-	case ev.Kind == content.Failed && !ev.File.Deleted:
-		r.noteRefusal(path, refusal{ev.Peer, console.WithoutPackages(ev.Reason)})
-	case ev.Kind == content.Delivered && r.runner == nil:
-		r.tell(f, result{State: done})
-	case ev.Kind == content.Delivered:
-		r.runner.delivered(f, r.senderOf(ev.Peer, ev.Name))
-	case ev.Kind == content.Retracted && r.runner != nil:
-		r.runner.forget(path)
-	}
+	file := fileOf(ev)
+	r.apply(func() {
+		switch {
+		case ev.Kind == content.Failed && !ev.File.Deleted:
+			r.engine.TransferFailed(file, ev.Peer, console.WithoutPackages(ev.Reason))
+		case ev.Kind == content.Delivered:
+			r.engine.Delivered(file, queue.Sender{ID: ev.Peer, Name: ev.Name, Key: hooks.Guard(r.node).Key(ev.Peer)})
+		case ev.Kind == content.Retracted:
+			r.engine.Retracted(file)
+		default:
+			r.engine.Progressed(file)
+		}
+	})
 }
 
-// WithAdvice adds to the reason of a failure how a device can take files that were changed there.
+// WithAdvice appends a hint about --overwrite if reason says that a file was modified locally.
 func WithAdvice(reason string) string {
 	if !strings.Contains(reason, fileguard.ErrChanged.Error()) {
 		return reason
@@ -100,55 +130,48 @@ func WithAdvice(reason string) string {
 	return reason + ", or use zyre receive --overwrite"
 }
 
-// noteRefusal tells the sender of a file why it was not stored. The caller must hold mu.
-func (r *Receiver) noteRefusal(path string, why refusal) {
-	if len(r.refusals) >= maxRefusals {
-		clear(r.refusals) // a transfer that is tried again brings its reason back
-	}
-	r.refusals[path] = why
-	for q := range r.open {
-		i, isAsked := q.index[path]
-		if isAsked && q.sender.id == why.sender && q.results[i].State == absent {
-			q.set(i, result{State: refused, Reason: why.reason})
-		}
-	}
-}
-
-// Close waits for the running command, gives publishers the time to fetch their results, and ends
-// the service. Run must have been started, and its context must have ended.
+// Close waits for the running command, gives publishers time to fetch their results, and stops the
+// service. Run must have been started, and its context must be done.
 func (r *Receiver) Close(ctx context.Context) error {
-	var err error
-	if r.runner != nil {
-		<-r.runner.ended
+	if r.command != nil {
+		<-r.runDone
 	}
-	lingering, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
+	lingerCtx, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
 	defer cancel()
-	for r.expectsQuestion() && lifecycle.Pause(lingering, lingerPoll) == nil {
+	for r.expectsQuery() && lifecycle.Pause(lingerCtx, lingerPoll) == nil {
 		continue
 	}
-	close(r.closed)
-	last, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
+	close(r.closing)
+	closeCtx, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
 	defer cancel()
-	_ = r.service.Close(last) // a publisher without an answer reports that
-	if r.runner != nil {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		err = r.runner.journal.Close()
-	}
-	return err
+	_ = r.service.Close(closeCtx) // a publisher that misses its answer reports that itself
+	return r.closeJournal()
 }
 
-// expectsQuestion reports whether a publisher is here that has not yet heard its results.
-func (r *Receiver) expectsQuestion() bool {
+func (r *Receiver) closeJournal() error {
+	if r.journal == nil {
+		return nil
+	}
+	return r.journal.Close()
+}
+
+// expectsQuery reports whether a connected publisher has not fetched its results yet.
+func (r *Receiver) expectsQuery() bool {
 	peers := r.node.Peers()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, p := range peers {
-		part := p.Headers[Header]
-		asks := part == AsksAll || part == AsksCommands && r.runner != nil
-		if asks && !r.served[p.ID] {
+		if r.isQueriedBy(p.Headers[Header]) && !r.engine.IsServed(p.ID) {
 			return true
 		}
 	}
 	return false
+}
+
+// isQueriedBy reports whether a peer with that value of Header may query this receiver.
+func (r *Receiver) isQueriedBy(role string) bool {
+	if role == AsksCommands {
+		return r.command != nil
+	}
+	return role == AsksAll
 }

@@ -7,162 +7,227 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/tally"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// OffersGroup is the group of the nodes that receive files for themselves alone.
+// OffersGroup is the group of the nodes that accept files addressed to them alone.
 const OffersGroup = naming.ServiceGroup + content.OfferService
 
 // Plan says whom a publisher waits for.
 type Plan struct {
 	Expect []string      // names and roles
-	Wait   time.Duration // for a device that is away
+	Wait   time.Duration // for a device that is offline
 	Stay   bool          // the publisher runs until it is interrupted
 }
 
-// Tracker follows the published files at the expected devices, and at all receivers that have a
-// command. One goroutine calls its methods, except for those that Watch installs.
+// Tracker collects the results of the published files from the expected devices, and from all
+// receivers that have a command. Its methods must be called from a single goroutine.
 type Tracker struct {
-	asker
-	Plan
+	client
+	expect  []string
 	node    *zyre.Node
 	content *content.Content
-	ctx     context.Context
+	ctx     context.Context // done after Stop
 	stop    context.CancelFunc
 	work    sync.WaitGroup
 
-	policy  *access.Policy // from which devices was made
-	devices []device
-	began   time.Time
-	stats   content.Stats // at the last look
-	moved   time.Time     // when a transfer last moved
+	policy *access.Policy // the one that the expected devices were resolved with
+	stats  content.Stats  // at the last Look
 
-	mu        sync.Mutex
-	files     []hooks.File // guarded by mu; nil until they have been read
-	version   int          // guarded by mu; counts the changes of files
-	followers []*follower  // guarded by mu
-	news      []Report     // guarded by mu; Look takes them
-	// clients has what the servers of files have seen of present peers. It is guarded by mu.
-	clients map[clientID]*client
+	mu      sync.Mutex
+	engine  *tally.Engine           // guarded by mu; see apply
+	pollers map[*tally.Poll]*poller // guarded by mu
+	news    []Report                // guarded by mu; Look takes them
 }
 
 // NewTracker returns a tracker, or an error if the plan names a device that cannot exist.
 func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, error) {
-	t := &Tracker{asker: newAsker(m), Plan: plan, node: m.Node(), clients: map[clientID]*client{}}
-	err := t.resolve()
+	t := &Tracker{client: newClient(m), expect: plan.Expect, node: m.Node(), pollers: map[*tally.Poll]*poller{}}
+	t.engine = tally.New(tally.Config{Wait: plan.Wait, Stay: plan.Stay, QuietTime: lookup.QuietTime, MemberName: t.memberName})
+	err := t.resolveDevices()
 	if guard := hooks.Guard(t.node); err != nil && guard.Policy().IsRoster() {
 		select { // a peer may have a newer roster
 		case <-guard.Settled():
 		case <-ctx.Done():
 		}
-		err = t.resolve()
+		err = t.resolveDevices()
 	}
 	return t, err
 }
 
-// resolve applies the current roster or keyring. After an error, the devices stay as they were.
-func (t *Tracker) resolve() error {
+func (t *Tracker) memberName(key curve.Key) string {
+	member, _ := t.policy.Member(key)
+	return member.Name
+}
+
+// resolveDevices applies the current roster or keyring. After an error, the devices are unchanged.
+func (t *Tracker) resolveDevices() error {
 	t.policy = hooks.Guard(t.node).Policy()
-	devices, err := resolve(t.policy, t.Expect)
+	devices, err := resolve(t.policy, t.expect)
 	if err == nil {
-		t.devices = devices
+		t.apply(func() { t.engine.SetDevices(devices) })
 	}
 	return err
 }
 
-// Start begins to follow the files that c publishes. The caller must call Stop.
+// apply calls input, which may use the engine, and performs the effects.
+func (t *Tracker) apply(input func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	input()
+	effects := t.engine.TakeEffects()
+	for _, poll := range effects.Start {
+		t.pollers[poll] = t.startPoller(poll)
+	}
+	for _, poll := range effects.Wake {
+		signal(t.pollers[poll].wake)
+	}
+	for _, poll := range effects.Stop {
+		t.pollers[poll].cancel()
+		delete(t.pollers, poll)
+	}
+	t.news = append(t.news, newReports(effects.Reports)...)
+}
+
+// Watch makes a Content that is created with these options report its subscribers to t.
+func (t *Tracker) Watch(opt *content.Options) {
+	hooks.Of(opt).OnSubscription = func(s hooks.Subscription) {
+		if s.Ended {
+			t.apply(func() { t.engine.Unsubscribed(s.Peer) })
+			return
+		}
+		var peer *tally.Peer
+		if p, isConnected := t.node.Peer(s.Peer); isConnected {
+			peer = new(t.describe(&p))
+		}
+		t.apply(func() { t.engine.Subscribed(time.Now(), tally.Identity{ID: s.Peer, Key: s.Key}, s.Group, peer) })
+	}
+}
+
+// Start begins to track the files that c publishes. The caller must call Stop.
 func (t *Tracker) Start(ctx context.Context, c *content.Content) {
 	t.content = c
-	t.began = time.Now()
 	t.ctx, t.stop = context.WithCancel(ctx)
+	t.apply(func() { t.engine.Begin(time.Now()) })
 	t.work.Go(func() {
-		for files := range hooks.Of(c).Published(t.ctx) {
-			t.mu.Lock()
-			if !slices.Equal(files, t.files) {
-				t.files = files
-				t.version++
-			}
-			t.mu.Unlock()
+		for files := range publishedFiles(t.ctx, c) {
+			t.apply(func() { t.engine.SetFiles(files) })
 		}
 	})
 }
 
-// Stop ends all questions.
+// Stop cancels all queries, and waits for them to end.
 func (t *Tracker) Stop() {
 	t.stop()
 	t.work.Wait()
 }
 
-// Look brings the tracker up to date, and returns what has happened since the last call. The caller
-// must have passed all waiting events to Note.
-func (t *Tracker) Look(now time.Time, st *content.Stats) []Report {
-	if hooks.Guard(t.node).Policy() != t.policy && len(t.Expect) > 0 {
-		_ = t.resolve() // a device that is removed from the list is reported as missing
+// Note records the end of a transfer: an event of the kind Sent or Failed.
+func (t *Tracker) Note(ev *content.Event) {
+	peer := tally.Identity{ID: ev.Peer, Key: hooks.Guard(t.node).Key(ev.Peer)}
+	t.apply(func() {
+		if ev.Kind == content.Failed {
+			t.engine.TransferFailed(time.Now(), peer, fileOf(ev), console.WithoutPackages(ev.Reason))
+		} else {
+			t.engine.Sent(time.Now(), peer, fileOf(ev))
+		}
+	})
+}
+
+// Look brings the tracker up to date, and returns the news since the last call. The caller must
+// call it periodically, each time after passing all pending events to Note.
+func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
+	if t.hasStalePolicy() {
+		_ = t.resolveDevices() // a device that was removed from the list is reported as missing
 	}
-	if *st != t.stats || st.Behind > 0 {
-		t.stats = *st
-		t.moved = now
+	view := tally.View{
+		Peers:       t.peers(),
+		ConnectTime: peerwait.ConnectTime(t.node),
+		Served:      st.Files,
+		Behind:      st.Behind,
+		Progressed:  *st != t.stats,
 	}
-	peers := t.node.Peers()
+	t.stats = *st
+	t.apply(func() { t.engine.Look(now, view) })
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	here := map[clientID]*zyre.Peer{}
-	for i := range peers {
-		here[t.clientOf(&peers[i])] = &peers[i]
-	}
-	for _, f := range t.followers {
-		t.update(f, here[f.id], now)
-	}
-	for i := range peers {
-		if peers[i].State == zyre.Ready { // a silent one may have been replaced already
-			t.meet(&peers[i], now)
-		}
-	}
-	t.prune(here, now)
-	news := t.news
+	news = t.news
 	t.news = nil
 	return news
 }
 
-// meet follows a peer if that is new, and an expected receiver or one with a command.
-func (t *Tracker) meet(p *zyre.Peer, now time.Time) {
-	id := t.clientOf(p)
-	part := p.Headers[Header]
-	receives := part == Stores || slices.Contains(p.Groups, OffersGroup) || t.clients[id].hasSubscribed()
-	isWanted := part == Runs || receives && t.isExpected(p)
-	if !isWanted || slices.ContainsFunc(t.followers, func(f *follower) bool { return f.id == id && f.part == part }) {
-		return
+func (t *Tracker) hasStalePolicy() bool {
+	return len(t.expect) > 0 && hooks.Guard(t.node).Policy() != t.policy
+}
+
+// IsReady reports whether the tracker knows the files, and the members of the expected roles.
+func (t *Tracker) IsReady() (isReady bool) {
+	if guard := hooks.Guard(t.node); guard != nil && len(t.expect) > 0 {
+		select {
+		case <-guard.Settled():
+		default:
+			return false
+		}
 	}
-	member, _ := t.policy.Member(id.key)
-	f := &follower{id: id, part: part, member: member.Name, met: now, heard: now, wake: make(chan struct{}, 1)}
-	t.followers = append(t.followers, f)
-	t.update(f, p, now)
+	t.apply(func() { isReady = t.engine.IsCurrent() })
+	return isReady && !t.hasStalePolicy()
 }
 
-func (t *Tracker) isExpected(p *zyre.Peer) bool {
-	key := console.KeyOf(t.node, p.Headers)
-	return slices.ContainsFunc(t.devices, func(d device) bool { return d.is(p, key) })
+// Waiting returns the names of the devices that have no final result, or nil once all of them have
+// timed out.
+func (t *Tracker) Waiting(now time.Time) (names []string) {
+	connectTime := peerwait.ConnectTime(t.node)
+	t.apply(func() { names = t.engine.Waiting(now, connectTime) })
+	return names
 }
 
-// prune forgets the receivers that have left and no longer matter.
-func (t *Tracker) prune(here map[clientID]*zyre.Peer, now time.Time) {
-	all := slices.Clone(t.followers)
-	t.followers = slices.DeleteFunc(t.followers, func(f *follower) bool {
-		isStranger := !t.isExpected(&f.peer) && (t.Stay || !f.isInvolved)
-		isObsolete := slices.ContainsFunc(all, f.isReplacedBy) || !f.isHere && isStranger
-		if isObsolete && f.cancel != nil {
-			f.cancel()
-		}
-		return isObsolete
-	})
-	for id, c := range t.clients {
-		if here[id] == nil && now.Sub(c.seen) > stallTime {
-			delete(t.clients, id)
-		}
+// HasConnected reports whether a peer has subscribed to files, or has been sent one.
+func (t *Tracker) HasConnected(p *zyre.Peer) (hasConnected bool) {
+	peer := t.identify(p)
+	t.apply(func() { hasConnected = t.engine.HasConnected(peer) })
+	return hasConnected
+}
+
+// Verdicts returns a report for each expected device, and for each other receiver with a command.
+func (t *Tracker) Verdicts() (all []Report) {
+	peers := t.peers()
+	t.apply(func() { all = newReports(t.engine.Verdicts(peers)) })
+	return all
+}
+
+func (t *Tracker) peers() (all []tally.Peer) {
+	for _, p := range t.node.Peers() {
+		all = append(all, t.describe(&p))
+	}
+	return all
+}
+
+// describe returns what the engine needs to know about a peer.
+func (t *Tracker) describe(p *zyre.Peer) tally.Peer {
+	kind := tally.Other
+	switch p.Headers[Header] {
+	case "":
+		kind = tally.Legacy
+	case Stores:
+		kind = tally.Stores
+	case Runs:
+		kind = tally.Runs
+	}
+	return tally.Peer{
+		Identity:    t.identify(p),
+		Name:        p.Name,
+		Kind:        kind,
+		Groups:      p.Groups,
+		TakesOffers: slices.Contains(p.Groups, OffersGroup),
+		IsReady:     p.State == zyre.Ready,
 	}
 }

@@ -18,6 +18,9 @@ var pure = map[string][]string{
 	"curve":                       {"system.go"}, // makes and loads keys in one line
 	"gossip":                      nil,
 	"internal/access/denial":      nil,
+	"internal/app/rollout/queue":  nil,
+	"internal/app/rollout/status": nil,
+	"internal/app/rollout/tally":  nil,
 	"internal/disk/textfile":      {"read.go"},
 	"internal/indexheap":          nil,
 	"internal/mono":               nil,

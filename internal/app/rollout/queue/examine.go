@@ -1,0 +1,77 @@
+package queue
+
+import "github.com/zyremesh/go-zyre/internal/app/rollout/status"
+
+// A Check asks the driver to look for a file on the disk. Hashing takes time, so other inputs may
+// arrive before the driver calls Checked.
+type Check struct {
+	File status.File
+
+	query *Query
+	index int  // of File in the query
+	job   *Job // the job of the path when the check began, or nil
+}
+
+// Finding is the outcome of a Check. The zero value means that the path has another version.
+type Finding struct {
+	Intact  bool   // the file was delivered, and still has that content
+	Missing bool   // there is nothing at its path
+	Problem string // why the sender cannot store the file there, or empty
+}
+
+// Examine determines the initial result of file i of a query. It returns nil if that is known
+// without looking at the disk.
+func (e *Engine) Examine(q *Query, i int) *Check {
+	if q.results[i].State == status.Declined {
+		return nil
+	}
+	f := q.files[i]
+	j := e.jobs[e.inbox.Path(f)]
+	if !j.isFor(f) || !j.canAnswer(q) {
+		return &Check{File: f, query: q, index: i, job: j}
+	}
+	e.answer(q, i, j.result)
+	j.claim(q)
+	return nil
+}
+
+// canAnswer reports whether the job's result is valid for a query. A final result is valid only for
+// the run that owns it. Any other run is a new publication: a failed command is retried for it,
+// and after a success the file is checked again, because it may have been modified since.
+func (j *Job) canAnswer(q *Query) bool {
+	if !j.result.State.IsFinal() {
+		return j.result.State == status.Waiting
+	}
+	if j.ownerRun == "" {
+		return j.Sender.ID == q.sender.ID
+	}
+	return j.ownerRun == q.run
+}
+
+// Checked completes Examine with what the driver found. If no rule applies, the file stays Absent.
+func (e *Engine) Checked(c *Check, found Finding) {
+	q := c.query
+	path := e.inbox.Path(c.File)
+	if isStale := q.results[c.index].State != status.Absent || e.jobs[path] != c.job; isStale {
+		return // an event arrived during the check, and is more recent than the finding
+	}
+	hasSucceeded := c.job.isFor(c.File) && c.job.result.State == status.OK
+	isUnmodified := found.Intact || found.Missing // the command may have moved or deleted its file
+	refusal, wasRefused := e.refusals[path]
+	switch {
+	case found.Intact && !e.hasCommand:
+		e.answer(q, c.index, status.Result{State: status.OK})
+	case hasSucceeded && isUnmodified:
+		e.answer(q, c.index, status.Result{State: status.OK, Earlier: true})
+	case found.Intact:
+		// The inbox has the file, so there will be no transfer: the query itself starts the command.
+		j := e.newJob(c.File, q.sender)
+		j.ownerRun = q.run
+		j.awaitsDelivery = !c.job.isFor(c.File)
+		e.replace(j)
+	case found.Problem != "":
+		e.set(q, c.index, status.Result{State: status.Refused, Reason: found.Problem})
+	case wasRefused && refusal.sender == q.sender.ID:
+		e.set(q, c.index, status.Result{State: status.Refused, Reason: refusal.reason})
+	}
+}

@@ -1,0 +1,64 @@
+package queue
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+func open(t *testing.T, e *Engine, from Sender, files ...Asked) *Query {
+	t.Helper()
+	q, err := e.Open("run", from, files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return q
+}
+
+func TestRefusalsAreLimited(t *testing.T) {
+	e := New(new(script), false)
+	fail := func(i int) { e.TransferFailed(status.File{Name: strconv.Itoa(i)}, zre.ID{}, "full") }
+	for i := range 4096 {
+		fail(i)
+	}
+	fail(0) // replaces a refusal, and so needs no room
+	if len(e.refusals) != 4096 {
+		t.Fatalf("%d refusals at the limit", len(e.refusals))
+	}
+	fail(4096)
+	if len(e.refusals) != 1 {
+		t.Errorf("%d refusals after the limit", len(e.refusals))
+	}
+}
+
+func TestAnotherQueryIsExpectedAfterAFullOne(t *testing.T) {
+	gw := Sender{ID: zre.ID{1}}
+	for count, want := range map[int]bool{255: true, 256: false} {
+		e := New(new(script), false)
+		files := make([]Asked, count)
+		for i := range files {
+			files[i].File.Name = strconv.Itoa(i)
+		}
+		e.Close(open(t, e, gw, files...), []zre.ID{gw.ID})
+		if got := e.IsServed(gw.ID); got != want {
+			t.Errorf("after a query of %d files, IsServed is %v", count, got)
+		}
+	}
+}
+
+func TestReasonsAreTruncated(t *testing.T) {
+	e := New(new(script), false)
+	long := strings.Repeat("x", status.MaxReason+1)
+	q := open(t, e, Sender{}, Asked{File: parseFile("a@1")}, Asked{File: parseFile("b@1"), Declined: long})
+	e.TransferFailed(parseFile("a@1"), zre.ID{}, long)
+	updates, _ := q.TakeUpdates()
+	if len(updates) != 2 || len(updates[0].Reason) != status.MaxReason || len(updates[1].Reason) != status.MaxReason {
+		t.Errorf("got %.20v", updates)
+	}
+	if updates, _ := q.TakeUpdates(); updates == nil || len(updates) > 0 {
+		t.Errorf("got %#v, want an empty list", updates)
+	}
+}

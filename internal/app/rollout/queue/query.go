@@ -1,0 +1,121 @@
+package queue
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// A Query is a publisher's request for the results of some files. It stays open, and receives
+// updates, until none of them is pending.
+type Query struct {
+	run    string // identifies one run of the publisher, across all its queries
+	sender Sender
+	files  []status.File
+	// index maps a path to its position in files. Declined files are left out, so that the sender
+	// can neither learn about them nor start their command.
+	index   map[string]int
+	results []status.Result // parallel to files
+	unsent  []bool          // parallel to files
+}
+
+// Asked is a file of a new query.
+type Asked struct {
+	File status.File
+	// Declined is the reason why the sender may not publish the file here, or empty if it may.
+	Declined string
+}
+
+// Open registers a query, or returns an error if it is invalid. The driver then calls Examine for
+// each file, and finally Close.
+func (e *Engine) Open(run string, from Sender, files []Asked) (*Query, error) {
+	q := &Query{run: run, sender: from, index: map[string]int{}}
+	for i, asked := range files {
+		result := status.Result{State: status.Declined, Reason: asked.Declined}
+		if asked.Declined == "" {
+			path := e.inbox.Path(asked.File)
+			if _, isDuplicate := q.index[path]; isDuplicate {
+				return nil, fmt.Errorf("duplicate file %q", asked.File.Name)
+			}
+			q.index[path] = i
+			result = status.Result{State: status.Absent}
+		}
+		q.files = append(q.files, asked.File)
+		q.results = append(q.results, result.Sanitized())
+		q.unsent = append(q.unsent, true)
+	}
+	e.queries = append(e.queries, q)
+	delete(e.isServed, from.ID)
+	return q, nil
+}
+
+// TakeUpdates returns the results that have changed since the last call; the first call returns all
+// of them. isComplete means that no result is pending, so that the query can be closed.
+func (q *Query) TakeUpdates() (updates []status.Update, isComplete bool) {
+	updates = []status.Update{} // encoded as [], not as null
+	isComplete = true
+	for i, result := range q.results {
+		if q.unsent[i] {
+			updates = append(updates, status.Update{Index: i, Result: result})
+		}
+		if result.State.IsPending() {
+			isComplete = false
+		}
+	}
+	clear(q.unsent)
+	return updates, isComplete
+}
+
+// Close ends a query. connected lists the current peers; all other publishers are forgotten.
+func (e *Engine) Close(q *Query, connected []zre.ID) {
+	e.queries = slices.DeleteFunc(e.queries, func(other *Query) bool { return other == q })
+	e.isServed[q.sender.ID] = len(q.files) < status.MaxFiles // another query may follow a full one
+	wasServed := e.isServed
+	e.isServed = map[zre.ID]bool{}
+	for _, id := range connected {
+		if wasServed[id] {
+			e.isServed[id] = true
+		}
+	}
+}
+
+// IsServed reports whether a publisher has finished querying. A receiver that shuts down waits
+// briefly for the others.
+func (e *Engine) IsServed(publisher zre.ID) bool { return e.isServed[publisher] }
+
+func (e *Engine) set(q *Query, i int, result status.Result) {
+	q.results[i] = result.Sanitized()
+	q.unsent[i] = true
+	e.effects.Updated = append(e.effects.Updated, q)
+}
+
+// broadcast gives a result to all queries about that version of the file.
+func (e *Engine) broadcast(f status.File, result status.Result) {
+	path := e.inbox.Path(f)
+	for _, q := range e.queries {
+		if i, isAsked := q.index[path]; isAsked && q.files[i] == f {
+			e.answer(q, i, result)
+			e.jobs[path].claim(q)
+		}
+	}
+}
+
+// answer is like set, but never confirms a version that another one is replacing.
+func (e *Engine) answer(q *Query, i int, result status.Result) {
+	if result.State == status.OK {
+		if err := e.inbox.CheckLatest(q.files[i]); err != nil {
+			result = status.Result{State: status.Refused, Reason: err.Error()}
+		}
+	}
+	e.set(q, i, result)
+}
+
+// claim makes the run of q the owner of the job, if it is the first of the job's sender to ask.
+// A delivery does not say which run it belongs to. j may be nil.
+func (j *Job) claim(q *Query) {
+	if j != nil && j.ownerRun == "" && j.Sender.ID == q.sender.ID {
+		j.ownerRun = q.run
+	}
+}

@@ -1,0 +1,229 @@
+package queue
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// TestScripts runs the scripts in testdata, whose README.md lists the commands.
+func TestScripts(t *testing.T) {
+	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+		s := &script{journal: map[string]Entry{}, outdated: map[status.File]bool{}}
+		s.reset(true)
+		return func(command string) string {
+			s.out.Reset()
+			s.do(golden.Read(t, command))
+			s.printEffects()
+			return s.out.String()
+		}
+	})
+}
+
+// script plays the driver of an engine, and its inbox.
+type script struct {
+	engine   *Engine
+	journal  map[string]Entry
+	outdated map[status.File]bool
+	queries  map[string]*Query
+	checks   map[string][]*Check // by the name of the query; oldest first
+	job      *Job                // the last one that Next returned
+	out      strings.Builder
+}
+
+func (s *script) Path(f status.File) string { return f.Name }
+
+func (s *script) CheckLatest(f status.File) error {
+	if s.outdated[f] {
+		return errors.New("outdated")
+	}
+	return nil
+}
+
+func (s *script) reset(hasCommand bool) {
+	s.engine = New(s, hasCommand)
+	s.queries = map[string]*Query{}
+	s.checks = map[string][]*Check{}
+}
+
+func (s *script) printf(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
+
+// parseFile parses NAME@VERSION.
+func parseFile(word string) status.File {
+	name, version, _ := strings.Cut(word, "@")
+	return status.File{Name: name, SHA256: version}
+}
+
+func formatFile(f status.File) string { return f.Name + "@" + f.SHA256 }
+
+func readSender(l *golden.Line) Sender {
+	name := l.After("from").Word()
+	return Sender{ID: golden.ID(name), Name: name}
+}
+
+func (s *script) do(l *golden.Line) {
+	switch verb := l.Word(); verb {
+	case "without-command":
+		s.reset(false)
+	case "restart":
+		s.restart(l)
+	case "journal":
+		f := parseFile(l.Word())
+		s.store(Entry{Path: f.Name, SHA256: f.SHA256, Stage: Stage(l.Word()), Starts: l.Number()})
+	case "outdated":
+		s.outdated[parseFile(l.Word())] = true
+	case "delivered":
+		s.engine.Delivered(parseFile(l.Word()), readSender(l))
+	case "retracted":
+		s.engine.Retracted(parseFile(l.Word()))
+	case "progressed":
+		s.engine.Progressed(parseFile(l.Word()))
+	case "transfer-failed":
+		s.engine.TransferFailed(parseFile(l.Word()), readSender(l).ID, l.Text())
+	case "query":
+		s.query(l)
+	case "found":
+		name := l.Word()
+		check := s.checks[name][0]
+		s.checks[name] = s.checks[name][1:]
+		s.engine.Checked(check, Finding{Intact: l.Accept("intact"), Missing: l.Accept("missing"), Problem: l.Text()})
+	case "close":
+		s.close(l)
+	case "served":
+		s.printf("%v", s.engine.IsServed(l.Node()))
+	default:
+		s.runCommand(verb, l)
+	}
+}
+
+func (s *script) runCommand(verb string, l *golden.Line) {
+	switch verb {
+	case "next":
+		if s.job = s.engine.Next(); s.job == nil {
+			s.printf("no job")
+			return
+		}
+		s.printf("job %s from %s", formatFile(s.job.File), s.job.Sender.Name)
+	case "start":
+		attempt, err := s.engine.Start(s.job)
+		if err != nil {
+			s.printf("error: %v", err)
+			return
+		}
+		s.printf("attempt %d", attempt)
+	case "succeed":
+		s.engine.Succeed(s.job)
+	case "fail":
+		s.engine.Fail(s.job, l.Number(), l.Text())
+	case "unusable":
+		s.engine.Unusable(s.job, l.Text())
+	default:
+		l.Fail("unknown command %q", verb)
+	}
+}
+
+func (s *script) restart(l *golden.Line) {
+	s.reset(true)
+	var inbox []Delivery
+	for l.More() {
+		inbox = append(inbox, Delivery{File: parseFile(l.Word()), Sender: Sender{Name: "(receipt)"}})
+	}
+	for _, entry := range s.engine.Baseline(inbox, s.entries()) {
+		s.store(entry)
+	}
+	s.engine.Restore(inbox, s.entries())
+}
+
+func (s *script) query(l *golden.Line) {
+	name := l.Word()
+	from := readSender(l)
+	run := l.After("run").Word()
+	var files []Asked
+	for l.More() {
+		file, declined, _ := strings.Cut(l.Word(), "!")
+		files = append(files, Asked{File: parseFile(file), Declined: declined})
+	}
+	q, err := s.engine.Open(run, from, files)
+	if err != nil {
+		s.printf("error: %v", err)
+		return
+	}
+	s.queries[name] = q
+	s.printUpdates(name)
+	for i := range files {
+		if check := s.engine.Examine(q, i); check != nil {
+			s.checks[name] = append(s.checks[name], check)
+			s.printf("check %s", formatFile(check.File))
+		}
+	}
+}
+
+func (s *script) close(l *golden.Line) {
+	q := s.queries[l.Word()]
+	var connected []zre.ID
+	for l.Accept("connected"); l.More(); {
+		connected = append(connected, l.Node())
+	}
+	s.engine.Close(q, connected)
+}
+
+func (s *script) entries() (all []Entry) {
+	for _, path := range slices.Sorted(maps.Keys(s.journal)) {
+		all = append(all, s.journal[path])
+	}
+	return all
+}
+
+func (s *script) store(entry Entry) {
+	if entry.IsTombstone() {
+		delete(s.journal, entry.Key())
+		s.printf("store %s deleted", entry.Path)
+		return
+	}
+	s.journal[entry.Key()] = entry
+	s.printf("store %s@%s %s starts=%d", entry.Path, entry.SHA256, entry.Stage, entry.Starts)
+}
+
+func (s *script) printEffects() {
+	effects := s.engine.TakeEffects()
+	for _, entry := range effects.Store {
+		s.store(entry)
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.queries)) {
+		if slices.Contains(effects.Updated, s.queries[name]) {
+			s.printUpdates(name)
+		}
+	}
+	if effects.Queued {
+		s.printf("queued")
+	}
+}
+
+func (s *script) printUpdates(name string) {
+	q := s.queries[name]
+	updates, isComplete := q.TakeUpdates()
+	for _, u := range updates {
+		text := string(u.State)
+		if u.Earlier {
+			text += " earlier"
+		}
+		if u.Exit != 0 {
+			text += " exit=" + strconv.Itoa(u.Exit)
+		}
+		if u.Reason != "" {
+			text += " " + strconv.Quote(u.Reason)
+		}
+		s.printf("%s <- %s %s", name, formatFile(q.files[u.Index]), text)
+	}
+	if isComplete {
+		s.printf("%s is complete", name)
+	}
+}

@@ -1,0 +1,62 @@
+// Package status defines the result of a file at a receiver, which both sides of a roll-out share.
+package status
+
+const (
+	// MaxFiles is the number of files that one query may ask about.
+	MaxFiles = 256
+	// MaxReason is the length, in bytes, at which the reason of a result is truncated.
+	MaxReason = 1200
+)
+
+// File identifies one version of a published file.
+type File struct {
+	Group  string `json:"group,omitempty"` // empty if the file is for all peers
+	Name   string `json:"name"`
+	SHA256 string `json:"sha256"` // in hex
+}
+
+// State is the progress of one version of a file at one receiver.
+type State string
+
+// The states, as they appear on the wire.
+const (
+	Absent   State = "absent"   // the file has not arrived
+	Declined State = "declined" // the receiver does not accept this file from this publisher
+	Refused  State = "refused"  // the file could not be stored or used; a retry may succeed
+	Waiting  State = "waiting"  // the command is queued or running
+	Failed   State = "failed"   // the command failed
+	OK       State = "ok"       // the file is stored, and the command, if any, succeeded
+)
+
+// IsFinal reports whether a publisher stops asking about the file.
+func (s State) IsFinal() bool { return s == OK || s == Failed }
+
+// IsPending reports whether the receiver expects the state to change, and so keeps a query open.
+func (s State) IsPending() bool { return s == Absent || s == Waiting }
+
+// Result is a state with its details.
+type Result struct {
+	State  State  `json:"state"`
+	Exit   int    `json:"exit,omitempty"` // the exit code of a failed command
+	Reason string `json:"reason,omitempty"`
+	// Earlier means that the command had already succeeded before this run of the publisher.
+	Earlier bool `json:"earlier,omitempty"`
+}
+
+// Sanitized returns r with a reason of at most MaxReason bytes. An unknown state, which a later
+// release may send, becomes Refused: that is neither a success nor final.
+func (r Result) Sanitized() Result {
+	switch r.State {
+	case Absent, Declined, Refused, Waiting, Failed, OK:
+	default:
+		r.State = Refused
+	}
+	r.Reason = r.Reason[:min(len(r.Reason), MaxReason)]
+	return r
+}
+
+// Update is the result of one file of a query.
+type Update struct {
+	Index int `json:"index"` // of the file in the query
+	Result
+}

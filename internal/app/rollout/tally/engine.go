@@ -1,0 +1,221 @@
+// Package tally makes the decisions of a publisher in a roll-out: which receivers to poll for their
+// results, how long to wait for them, and what the verdict on each device is.
+//
+// The package is pure. Its driver, rollout.Tracker, passes in the peers, the progress of transfers
+// and the answers of receivers, and performs the [Effects] after each input. The engine sets no
+// deadline, because the driver calls [Engine.Look] periodically. The scripts in testdata show every
+// rule.
+//
+// A [Device] is what the user expects, and a receiver is one node that accepts files. A device may
+// have no receiver, several at the same time, or a new one after each restart. Receivers with a
+// command are tracked even if they are not expected, so that a failure is never overlooked.
+package tally
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Config contains the settings of an Engine.
+type Config struct {
+	Wait time.Duration // how long to wait for a device that is offline
+	Stay bool          // the publisher runs until it is interrupted
+	// QuietTime is how long transfers must be idle, on a fast network, to count as finished.
+	QuietTime time.Duration
+	// MemberName returns the authenticated name of a key, or "". It must not block.
+	MemberName func(curve.Key) string
+}
+
+// Identity identifies a peer. The ID alone does not, because another key may claim it later.
+type Identity struct {
+	ID  zre.ID
+	Key curve.Key // zero without security
+}
+
+// Kind says how a peer takes part in roll-outs.
+type Kind int
+
+// The kinds of peers.
+const (
+	// Legacy peers answer no queries: early releases, chats, and programs that use package content.
+	Legacy Kind = iota
+	// Stores is a receiver without a command.
+	Stores
+	// Runs is a receiver with a command.
+	Runs
+	// Other peers announce something else, as publishers do. They are polled like Stores.
+	Other
+)
+
+// Peer is a snapshot of a connected peer.
+type Peer struct {
+	Identity
+	Name        string // as claimed by the peer
+	Kind        Kind
+	Groups      []string
+	TakesOffers bool // it provides the service that accepts offers of single files
+	IsReady     bool // it is responsive
+}
+
+// Device is a receiver that the user expects.
+type Device struct {
+	Name string
+	// Matches reports whether a peer is a node of the device. It must be a pure function.
+	Matches func(*Peer) bool
+}
+
+// View is the state of the mesh and of the transfers at one moment.
+type View struct {
+	Peers []Peer
+	// ConnectTime is the allowance for network latency, which is added to the timeouts.
+	ConnectTime time.Duration
+	Served      int  // number of files that the servers offer
+	Behind      int  // number of clients that are still downloading
+	Progressed  bool // the statistics of the transfers have changed since the last View
+}
+
+// Effects are what the driver must do after an input, in this order.
+type Effects struct {
+	Start   []*Poll  // begin to query these receivers
+	Wake    []*Poll  // query again now, instead of after the backoff
+	Stop    []*Poll  // cancel these polls
+	Reports []Report // confirmations and failed commands, to be shown as they occur
+}
+
+// Engine is the state of one publisher. It is not safe for concurrent use.
+type Engine struct {
+	cfg     Config
+	devices []Device
+	effects Effects
+
+	began        time.Time
+	view         View      // the latest one
+	lastProgress time.Time // of any transfer
+
+	files   []status.File // nil until they have been hashed
+	version int           // counts the changes of files
+
+	receivers []*receiver          // in the order of their discovery
+	clients   map[Identity]*client // what the file servers have seen of each peer
+}
+
+// New returns the engine of a publisher.
+func New(cfg Config) *Engine { return &Engine{cfg: cfg, clients: map[Identity]*client{}} }
+
+// Begin starts the wait for expected devices.
+func (e *Engine) Begin(now time.Time) { e.began = now }
+
+// SetDevices replaces the expected devices.
+func (e *Engine) SetDevices(devices []Device) { e.devices = devices }
+
+// SetFiles replaces the published files. Receivers are asked about them after the next Look.
+func (e *Engine) SetFiles(files []status.File) {
+	if !slices.Equal(files, e.files) {
+		e.files = files
+		e.version++
+	}
+}
+
+// IsCurrent reports whether the files are known, and Look has applied them to all receivers.
+func (e *Engine) IsCurrent() bool {
+	return e.files != nil && !slices.ContainsFunc(e.receivers, func(r *receiver) bool { return r.version != e.version })
+}
+
+// TakeEffects returns the effects of the inputs since the last call.
+func (e *Engine) TakeEffects() Effects {
+	effects := e.effects
+	e.effects = Effects{}
+	return effects
+}
+
+// Look updates the receivers from a new view, and starts and stops their polls.
+func (e *Engine) Look(now time.Time, view View) {
+	e.view = view
+	if view.Progressed || view.Behind > 0 {
+		e.lastProgress = now
+	}
+	connected := map[Identity]*Peer{}
+	for i := range view.Peers {
+		connected[view.Peers[i].Identity] = &view.Peers[i]
+	}
+	for _, r := range e.receivers {
+		e.update(now, r, connected[r.peer.Identity])
+	}
+	for i := range view.Peers {
+		// An unresponsive peer may have been replaced and pruned already, and must not come back.
+		if view.Peers[i].IsReady {
+			e.discover(now, &view.Peers[i])
+		}
+	}
+	e.pruneReceivers()
+	e.pruneClients(now, connected)
+}
+
+// discover begins to track a peer, if it is new and either has a command or is an expected receiver.
+func (e *Engine) discover(now time.Time, p *Peer) {
+	receivesFiles := p.Kind == Stores || p.TakesOffers || e.clients[p.Identity].isSubscribed()
+	isExpectedReceiver := receivesFiles && e.isExpected(p)
+	if p.Kind != Runs && !isExpectedReceiver {
+		return
+	}
+	if slices.ContainsFunc(e.receivers, func(r *receiver) bool { return r.is(p) }) {
+		return
+	}
+	r := &receiver{peer: *p, member: e.cfg.MemberName(p.Key), discovered: now}
+	e.receivers = append(e.receivers, r)
+	e.update(now, r, p)
+}
+
+func (e *Engine) isExpected(p *Peer) bool {
+	return slices.ContainsFunc(e.devices, func(d Device) bool { return d.Matches(p) })
+}
+
+// update records whether a receiver is connected, and starts or stops its poll. p is the peer with
+// the receiver's identity, or nil.
+func (e *Engine) update(now time.Time, r *receiver, p *Peer) {
+	isOnline := p != nil && r.is(p)
+	if isOnline {
+		r.peer = *p
+	}
+	if isOnline != r.isOnline {
+		r.isOnline = isOnline
+		r.lastChange = now
+	}
+	mayJoinGroup := isOnline && len(r.files) == 0
+	if r.version != e.version || mayJoinGroup {
+		e.stopPoll(r)
+		r.version = e.version
+		r.assign(e.files)
+	}
+	if !isOnline {
+		e.stopPoll(r)
+		return
+	}
+	if r.poll != nil || len(r.files) == 0 || r.isSettled() {
+		return
+	}
+	if r.peer.Kind == Legacy {
+		e.updateLegacy(now, r)
+	} else {
+		e.startPoll(r)
+	}
+}
+
+// pruneReceivers forgets the receivers that are gone and do not affect any verdict.
+func (e *Engine) pruneReceivers() {
+	all := slices.Clone(e.receivers)
+	e.receivers = slices.DeleteFunc(e.receivers, func(r *receiver) bool {
+		// A publisher that stays would otherwise accumulate every receiver that it has ever seen.
+		owesResult := r.isInvolved && !e.cfg.Stay
+		matters := r.isOnline || owesResult || e.isExpected(&r.peer)
+		if matters && !slices.ContainsFunc(all, r.isReplacedBy) {
+			return false
+		}
+		e.stopPoll(r)
+		return true
+	})
+}

@@ -32,33 +32,45 @@ func Surface(t *Tree) []string {
 	lines := map[string]bool{}
 	declared := t.structs()
 	for _, f := range t.Go {
-		folder, _, _ := strings.Cut(f.Dir(), "/")
-		if strings.HasPrefix(f.Dir(), "internal/app/") {
-			folder = "cmd" // applications write the output of their commands
+		for _, folder := range surfaceOwners(f) {
+			isPublic := folder != "cmd" && !strings.HasPrefix(f.Dir(), "internal/")
+			names := map[*ast.StructType]string{}
+			ast.Inspect(f.AST, func(n ast.Node) bool {
+				switch n := n.(type) {
+				case *ast.BasicLit:
+					if m := variable.FindStringSubmatch(n.Value); m != nil {
+						lines["env "+m[1]] = true
+					}
+				case *ast.TypeSpec:
+					if s, ok := n.Type.(*ast.StructType); ok && n.Name.IsExported() && isPublic {
+						names[s] = f.AST.Name.Name + "." + n.Name.Name
+					}
+				case *ast.StructType:
+					if fields := declared.json(f, n); len(fields) > 0 {
+						lines["json "+cmp.Or(names[n], folder)+": "+strings.Join(fields, " ")] = true
+					}
+				}
+				return true
+			})
 		}
-		if f.Test || f.AST.Name.Name == "clitest" || slices.Contains([]string{"interop", "examples", "internal"}, folder) {
-			continue
-		}
-		names := map[*ast.StructType]string{}
-		ast.Inspect(f.AST, func(n ast.Node) bool {
-			switch n := n.(type) {
-			case *ast.BasicLit:
-				if m := variable.FindStringSubmatch(n.Value); m != nil {
-					lines["env "+m[1]] = true
-				}
-			case *ast.TypeSpec:
-				if s, ok := n.Type.(*ast.StructType); ok && n.Name.IsExported() && folder != "cmd" {
-					names[s] = f.AST.Name.Name + "." + n.Name.Name
-				}
-			case *ast.StructType:
-				if fields := declared.json(f, n); len(fields) > 0 {
-					lines["json "+cmp.Or(names[n], folder)+": "+strings.Join(fields, " ")] = true
-				}
-			}
-			return true
-		})
 	}
 	return slices.Sorted(maps.Keys(lines))
+}
+
+// surfaceOwners returns the top-level directories whose surface a file is part of.
+func surfaceOwners(f *GoFile) []string {
+	folder, _, _ := strings.Cut(f.Dir(), "/")
+	switch {
+	case f.Test || f.AST.Name.Name == "clitest":
+		return nil
+	case strings.HasPrefix(f.Dir(), "internal/app/"):
+		return []string{"cmd"} // applications write the output of their commands
+	case f.Dir() == "internal/disk/fileguard":
+		return []string{"cmd", "content"} // it writes the receipts of "zyre track" and of an inbox
+	case slices.Contains([]string{"interop", "examples", "internal"}, folder):
+		return nil
+	}
+	return []string{folder}
 }
 
 // Lost finds lines of a released surface that t no longer has. A type may have more

@@ -61,6 +61,8 @@ func doubtAbout(verb access.Verb, object string) string {
 	switch {
 	case strings.ContainsAny(object[:1], `"'`):
 		return "quotes count as part of the name"
+	case strings.HasPrefix(object, access.PortPrefix) && (verb == access.Call || verb == access.Serve) && !access.CanMatchPort(object):
+		return "a port is a number from 1 to 65535 without leading zeros, and only * is a wildcard"
 	case hasSlash && isNameAlone:
 		return fmt.Sprintf("%s takes a name without a slash", verb)
 	case verb != access.Publish && verb != access.Any && strings.ContainsAny(name, ";|?[]"):

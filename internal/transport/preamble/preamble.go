@@ -39,6 +39,9 @@ const (
 	Relay
 	// Relayed announces that the sender forwards the connection from Peer.
 	Relayed
+	// Stream opens a stream: see docs/protocols/streams.md. Its port is sent later, in the
+	// handshake, which is encrypted if the mesh is.
+	Stream
 )
 
 // Preamble is a request to an inbox. Fields that its Kind does not use are zero.
@@ -95,6 +98,8 @@ func (p *Preamble) isComplete() bool {
 		return p.Number != 0
 	case Relay, Relayed:
 		return !p.Peer.IsZero() && p.Peer != p.From
+	case Stream:
+		return true
 	}
 	return false
 }

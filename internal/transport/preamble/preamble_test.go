@@ -52,7 +52,7 @@ func TestParseRefuses(t *testing.T) {
 		"empty":                    nil,
 		"truncated":                valid.Append(nil)[:Size-1],
 		"too long":                 append(valid.Append(nil), 0),
-		"unknown kind":             (&Preamble{Kind: 6, From: a, Peer: b, Port: 1, Number: 1}).Append(nil),
+		"unknown kind":             (&Preamble{Kind: 7, From: a, Peer: b, Port: 1, Number: 1}).Append(nil),
 		"no sender":                (&Preamble{Kind: Listener, Port: 1}).Append(nil),
 		"reverse without a port":   (&Preamble{Kind: Reverse, From: a}).Append(nil),
 		"listener without a port":  (&Preamble{Kind: Listener, From: a}).Append(nil),

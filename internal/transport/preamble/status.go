@@ -17,6 +17,7 @@ const (
 	UnknownPeer
 	Full
 	Unreachable
+	TooManyStreams
 )
 
 var reasons = [...]string{
@@ -29,6 +30,7 @@ var reasons = [...]string{
 	UnknownPeer:     "the relay is not connected to that peer",
 	Full:            "the relay is at its limit of connections: see Limits.Relayed and Limits.RelayedPerPeer",
 	Unreachable:     "the relay cannot connect to that peer",
+	TooManyStreams:  "the peer is at its limit of streams: see Limits.StreamsPerPeer and Limits.Conns",
 }
 
 // Error returns the reason for a refusal.

@@ -63,6 +63,10 @@ func (s *Session) Seal(dst, payload []byte) []byte {
 	if len(payload) == 0 || len(payload) > MaxPayload {
 		panic("invariant: record: a payload has 1 to MaxPayload bytes")
 	}
+	return s.seal(dst, payload)
+}
+
+func (s *Session) seal(dst, payload []byte) []byte {
 	s.advance(&s.send)
 	start := len(dst)
 	dst = appendHeader(dst, len(payload))

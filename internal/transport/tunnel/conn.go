@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"runtime"
 	"sync"
+	"sync/atomic"
 )
 
 // Conn wraps a connection to observe its end, or to give it another remote address.
@@ -17,6 +18,7 @@ type Conn struct {
 	remote  net.Addr // nil for that of the wrapped connection
 	onClose func()   // may be nil
 	once    sync.Once
+	onAbort atomic.Pointer[func()]
 }
 
 // OnClose returns a connection that calls f once, when it is closed or released.
@@ -76,10 +78,22 @@ func closeWrite(nc net.Conn) error {
 	return nc.Close()
 }
 
+// OnAbort makes Set.Abort call f instead of shutting nc down, which would look like a normal end
+// of the data to its owner. f must close nc, and must not block.
+func OnAbort(nc net.Conn, f func()) {
+	for c, ok := nc.(*Conn); ok; c, ok = c.Conn.(*Conn) {
+		c.onAbort.Store(&f)
+	}
+}
+
 // abort makes reads and writes of nc fail, so that its owner closes it. On Linux it must not
 // close the descriptor: idle connections wait in epoll, which forgets a closed descriptor without
 // waking anybody.
-func abort(nc net.Conn) {
+func abort(nc *Conn) {
+	if f := nc.onAbort.Load(); f != nil {
+		(*f)()
+		return
+	}
 	tcp, ok := Socket(nc).(*net.TCPConn)
 	usesEpoll := runtime.GOOS == "linux" || runtime.GOOS == "android"
 	if !ok || !usesEpoll {

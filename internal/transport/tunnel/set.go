@@ -25,7 +25,7 @@ type Set struct {
 }
 
 type tracked struct {
-	conn net.Conn
+	conn *Conn
 	ends Ends
 }
 
@@ -55,7 +55,7 @@ func (s *Set) remove(t *tracked) {
 
 // Abort makes reads and writes fail on the connections that isDead selects.
 func (s *Set) Abort(isDead func(Ends) bool) {
-	var dead []net.Conn
+	var dead []*Conn
 	s.mu.Lock()
 	for _, t := range s.conns {
 		if isDead(t.ends) {

@@ -3,6 +3,7 @@ package zyre
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -68,9 +69,7 @@ func (g *authorizer) authorize(c link.Candidate) error {
 	who := Candidate{Key: c.Key, Addr: c.Remote, Accepted: c.Server}
 	who.ID, _ = zre.ParseIdentity(c.Identity) // libzmq's ROUTER announces none
 	who.Secret = g.secret != nil && g.secret.proves(&c, g.cert.PublicKey())
-	who.Listed = g.allowAny || g.rememberListed(c.Key, who.Secret)
-	first, known := g.known.find(who.ID)
-	who.Known = known && first == c.Key
+	g.lookUp(&who)
 	err := g.decide(who)
 	if g.diagnose != nil {
 		g.diagnose(&c, who.ID, err)
@@ -86,6 +85,37 @@ func (g *authorizer) authorize(c link.Candidate) error {
 		return err
 	}
 	return nil
+}
+
+// authorizeStream applies the decision of authorize to a stream. proofs is the peer's result of
+// streamProofs.
+func (g *authorizer) authorizeStream(who Candidate, proofs []byte) error {
+	for proof := range slices.Chunk(proofs, curve.ProofSize) {
+		if g.secret != nil && g.secret.accepts(proof, who.Key, g.cert.PublicKey(), !who.Accepted) {
+			who.Secret = true
+		}
+	}
+	g.lookUp(&who)
+	err := g.decide(who)
+	if err != nil {
+		g.refuse(node.Note{Peer: who.ID, Text: "stream refused: not authorized", Info: fmt.Sprintf("%s at %s: %v", who.Key, who.Addr, err)})
+	}
+	return err
+}
+
+// streamProofs returns the values of properties, concatenated.
+func (g *authorizer) streamProofs(peer curve.Key, server bool) (proofs []byte) {
+	for _, p := range g.properties(peer, server) {
+		proofs = append(proofs, p.Value...)
+	}
+	return proofs
+}
+
+// lookUp sets the fields Listed and Known of who from its other fields.
+func (g *authorizer) lookUp(who *Candidate) {
+	who.Listed = g.allowAny || g.rememberListed(who.Key, who.Secret)
+	first, known := g.known.find(who.ID)
+	who.Known = known && first == who.Key
 }
 
 func (g *authorizer) isListed(key curve.Key) bool {
@@ -181,7 +211,7 @@ func (g *authorizer) takeDelisted() []curve.Key {
 }
 
 // Revoke closes all connections that authenticated with key, and reports an Exit with
-// ReasonRevoked. This includes the connections of other protocols that use Node.Curve:
+// ReasonRevoked. This includes streams, and the other protocols that use Node.Curve:
 // gossip, file transfer and logging. To keep the peer from reconnecting, first remove
 // its key from the allow list, or reject it in Security.Authorize. Revoke does nothing
 // without Config.Security.
@@ -193,4 +223,7 @@ func (n *Node) Revoke(key curve.Key) {
 	defer n.unlock()
 	n.stepLocked(&node.Revoked{Key: key})
 	n.auth.conns.Close(key)
+	if n.streams != nil {
+		n.streams.Revoke(key)
+	}
 }

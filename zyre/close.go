@@ -138,6 +138,7 @@ func (n *Node) stop(atOnce bool) {
 		n.work.Go(n.reportDrained)
 		n.signalRoom()
 	}
+	n.stopStreams(atOnce)
 	_ = n.request(&node.StopNode{Now: atOnce, Flush: true}) // fails if it is stopping already
 }
 
@@ -186,6 +187,9 @@ func (n *Node) shutdown() {
 	n.closeLinks()
 	_ = n.beacon.Close()
 	n.work.Wait()
+	if streams := n.activeStreams(); streams != nil {
+		streams.Wait()
+	}
 	if n.gossip != nil {
 		_ = n.gossip.relay.Close(context.Background()) // it was stopped above, and ends in bounded time
 	}

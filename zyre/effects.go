@@ -140,6 +140,7 @@ func (n *Node) deliver() {
 			n.noticeDoctor(&events[i])
 		case Exit:
 			n.counts.peers--
+			n.endStreams(&events[i])
 			n.abortRelayed(&events[i])
 			n.signalRoom() // callers that wait for room at this peer have to give up
 		}

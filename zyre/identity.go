@@ -28,9 +28,12 @@ type Identity struct {
 // still be waiting for Recv. If another peer has since taken over the ID, Identity
 // describes that peer. Identity may be called from an Observer or a Handle function.
 func (n *Node) Identity(peer ID) (Identity, bool) {
-	guard := n.auth.guardOrNil()
-	key := guard.Key(peer)
-	policy := guard.Policy()
+	return n.identityOf(n.auth.guardOrNil().Key(peer))
+}
+
+// identityOf returns the identity of a key according to the current roster or keyring.
+func (n *Node) identityOf(key curve.Key) (Identity, bool) {
+	policy := n.auth.guardOrNil().Policy()
 	m, listed := policy.Member(key)
 	if key.IsZero() || policy.IsRoster() && !listed {
 		return Identity{}, false
@@ -98,6 +101,9 @@ func (w *peerConn) correctNames(msgs []zre.Msg) {
 // applyPolicy closes the connections of keys that are no longer listed, and of peers whose
 // name now belongs to another key. The latter come back with their own name.
 func (n *Node) applyPolicy() {
+	if streams := n.activeStreams(); streams != nil {
+		streams.ApplyPolicy()
+	}
 	for _, key := range n.auth.takeDelisted() {
 		n.Revoke(key)
 	}

@@ -51,6 +51,11 @@ type Limits struct {
 	// session between two peers needs two, and a file transfer two more.
 	Relayed        int // connections that are forwarded: 4096
 	RelayedPerPeer int // of those, the connections that one peer has requested: 256
+
+	// StreamsPerPeer limits the connections that Dial opens to one peer, and separately those
+	// that one peer opens to this node's listeners. Handshakes count too. The streams
+	// from all peers together are limited to Conns, and never exceed 16 384.
+	StreamsPerPeer int // 512
 }
 
 // The defaults of Limits that this package defines.
@@ -66,6 +71,7 @@ const (
 	defaultConnsAddr    = 2048
 	defaultRelayed      = 4096
 	defaultRelayedPeer  = 256
+	defaultStreamsPeer  = 512
 )
 
 // resolve fills in the defaults. The error names the field that is wrong.
@@ -93,6 +99,7 @@ func (l Limits) resolve() (Limits, error) {
 		{"ConnsPerAddr", &l.ConnsPerAddr, defaultConnsAddr},
 		{"Relayed", &l.Relayed, defaultRelayed},
 		{"RelayedPerPeer", &l.RelayedPerPeer, defaultRelayedPeer},
+		{"StreamsPerPeer", &l.StreamsPerPeer, defaultStreamsPeer},
 	} {
 		if *f.value < 0 {
 			return l, configError("Limits."+f.name, *f.value, fmt.Sprintf("1 or more, or 0 for %d", f.def))

@@ -67,6 +67,7 @@ type Node struct {
 	engineDriver
 	linkTable
 	pathTable
+	streams streamHost // nil until the first Listen or Dial
 	waiters
 	diagnostics
 	readTracker

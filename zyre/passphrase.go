@@ -45,12 +45,17 @@ func (p *passphrase) prove(prover, verifier curve.Key, server bool) []link.Prope
 func (p *passphrase) proves(c *link.Candidate, verifier curve.Key) bool {
 	for _, name := range []string{proofProperty, wordsProofProperty} {
 		proof, sent := c.Property(name)
-		if !sent {
-			continue
-		}
-		if p.exact.Proves(proof, c.Key, verifier, !c.Server) || p.words != nil && p.words.Proves(proof, c.Key, verifier, !c.Server) {
+		if sent && p.accepts(proof, c.Key, verifier, !c.Server) {
 			return true
 		}
 	}
 	return false
+}
+
+// accepts reports whether proof is valid for either form of the passphrase.
+func (p *passphrase) accepts(proof []byte, prover, verifier curve.Key, server bool) bool {
+	if p.exact.Proves(proof, prover, verifier, server) {
+		return true
+	}
+	return p.words != nil && p.words.Proves(proof, prover, verifier, server)
 }

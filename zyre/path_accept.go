@@ -48,6 +48,8 @@ func (n *Node) dispatchPreamble(nc net.Conn, p *preamble.Preamble) preamble.Stat
 	switch {
 	case p.Kind == preamble.Listener:
 		return n.passToListener(nc, p.Port, p.From)
+	case p.Kind == preamble.Stream:
+		return n.acceptStream(nc, p.From)
 	case isRelayed(nc):
 		return preamble.Unwanted // it would make a chain of relays, or a relayed path look reverse
 	case p.Kind == preamble.Reverse:

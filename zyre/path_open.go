@@ -61,12 +61,13 @@ func (n *Node) openInbox(ctx context.Context, peer ID, p preamble.Preamble) (net
 // connectInbox returns a connection to a peer's inbox for a preamble of the given kind.
 func (n *Node) connectInbox(ctx context.Context, peer ID, kind preamble.Kind) (net.Conn, error) {
 	route, ok := n.route(peer)
+	endsAtPeer := kind == preamble.Listener || kind == preamble.Stream
 	switch {
 	case !ok:
 		return nil, ErrUnknownPeer
 	case route.Path == node.Reverse:
 		return n.awaitCallback(ctx, peer, route)
-	case route.Path == node.Relayed && kind == preamble.Listener:
+	case route.Path == node.Relayed && endsAtPeer:
 		return n.openRelayed(ctx, route.Relay, peer)
 	case route.Path == node.Relayed:
 		return nil, errors.New("the peer is reached through a relay, and relays do not form chains")

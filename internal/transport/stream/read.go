@@ -1,0 +1,128 @@
+package stream
+
+import (
+	"errors"
+	"io"
+	"os"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/transport/record"
+)
+
+// readState is guarded by Conn.mu.
+type readState struct {
+	err      error // of all further reads; nil while they may succeed
+	deadline time.Time
+	blocked  bool   // a read of the socket is in progress
+	drain    *drain // nil while the peer has a session
+}
+
+// drain limits how long reads wait for a peer that has exited. Only time spent waiting counts, so
+// an application that reads slowly still gets all the data that was sent.
+type drain struct {
+	err     error
+	timeout time.Duration
+	waited  time.Duration // since the last data, without the current read
+	since   time.Time     // when the current read began
+	timer   *time.Timer
+}
+
+// Read reads data from the peer. On an encrypted stream, it returns io.EOF only if the peer's
+// application has called Close or CloseWrite.
+func (c *Conn) Read(p []byte) (n int, err error) {
+	c.readTurn.Lock()
+	defer c.readTurn.Unlock()
+	if c.records == nil {
+		n, err = c.readSocket(p)
+	} else if err = c.checkRead(); err == nil {
+		n, err = c.input.read(p, c.records, c.readSocket)
+		if errors.Is(err, record.ErrInvalid) || errors.Is(err, record.ErrTooLarge) {
+			c.abort(err)
+		}
+	}
+	return n, c.opError("read", err)
+}
+
+// checkRead returns the error that takes precedence over buffered data.
+func (c *Conn) checkRead() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.reads.err == nil && hasPassed(c.reads.deadline) {
+		return os.ErrDeadlineExceeded
+	}
+	return c.reads.err
+}
+
+// readSocket requires readTurn.
+func (c *Conn) readSocket(p []byte) (int, error) {
+	if err := c.beginRead(); err != nil {
+		return 0, err
+	}
+	n, err := c.socket.Read(p)
+	return n, c.endRead(n, err)
+}
+
+func (c *Conn) beginRead() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r := &c.reads
+	if r.err != nil {
+		return r.err
+	}
+	r.blocked = true
+	if d := r.drain; d != nil {
+		d.since = time.Now()
+		d.timer.Reset(d.timeout - d.waited)
+	}
+	return nil
+}
+
+// endRead returns the error to report for a read of the socket.
+func (c *Conn) endRead(n int, err error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r := &c.reads
+	r.blocked = false
+	if d := r.drain; d != nil {
+		d.timer.Stop()
+		d.waited += time.Since(d.since)
+		if n > 0 {
+			d.waited = 0
+		}
+	}
+	switch {
+	case err == nil:
+		return nil
+	case r.err != nil:
+		return r.err
+	case err != io.EOF && !isDeadline(err):
+		r.err = err // a socket reports a reset once, and EOF after that
+	}
+	return err
+}
+
+// orphan fails writes with err, and reads once they have waited for timeout without any data.
+func (c *Conn) orphan(err error, timeout time.Duration) {
+	c.mu.Lock()
+	isLingering := c.lingering
+	if !isLingering && !c.released && c.reads.drain == nil {
+		c.reads.drain = &drain{err: err, timeout: timeout, since: time.Now(), timer: time.AfterFunc(timeout, c.checkDrain)}
+		c.writes.err = err
+		c.applyWriteDeadline()
+	}
+	c.mu.Unlock()
+	if isLingering {
+		c.release()
+	}
+}
+
+// checkDrain aborts the stream if the current read has waited long enough.
+func (c *Conn) checkDrain() {
+	c.mu.Lock()
+	d := c.reads.drain
+	isOverdue := c.reads.blocked && d.waited+time.Since(d.since) >= d.timeout
+	c.mu.Unlock()
+	if isOverdue {
+		c.abort(d.err)
+	}
+}

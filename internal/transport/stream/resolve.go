@@ -1,0 +1,110 @@
+package stream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// maxResolveRounds limits how many times Dial waits Config.Timeout for a peer. It waits again only
+// while the node is connecting to some peer, which takes longer on a slow link.
+const maxResolveRounds = 3
+
+// resolve returns the node that host names, and waits for it to enter if necessary.
+func (h *Host) resolve(ctx context.Context, host string) (Peer, error) {
+	var found []Peer
+	for round := 1; ; round++ {
+		err := h.waitFor(ctx, func() bool {
+			found = h.find(host)
+			return len(found) > 0
+		})
+		switch {
+		case len(found) == 1:
+			return found[0], nil
+		case len(found) > 1:
+			return Peer{}, h.ambiguous(host, found)
+		case errors.Is(err, node.ErrClosed):
+			return Peer{}, errNodeClosed
+		case ctx.Err() != nil:
+			return Peer{}, describe(fmt.Sprintf("no peer %q has entered: %v", host, ctx.Err()), node.ErrUnknownPeer, ctx.Err())
+		case round == maxResolveRounds || !h.cfg.Mesh.IsConnecting():
+			return Peer{}, fmt.Errorf("%w: no peer has the name or ID %q; use WaitPeer to wait for it", node.ErrUnknownPeer, host)
+		}
+	}
+}
+
+// waitFor waits up to Config.Timeout for a condition on the peers.
+func (h *Host) waitFor(ctx context.Context, done func() bool) error {
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.Timeout)
+	defer cancel()
+	return h.cfg.Mesh.WaitFor(ctx, done)
+}
+
+func (h *Host) ambiguous(host string, found []Peer) error {
+	ids := make([]string, len(found))
+	for i, p := range found {
+		ids[i] = p.ID.String()
+	}
+	return fmt.Errorf("%w: %q matches %s: dial one by its ID", h.cfg.ErrAmbiguous, host, strings.Join(ids, " and "))
+}
+
+// find returns the nodes that host names, which may include this one. An ID or an address is never
+// treated as a name, because any peer could choose it as its own.
+func (h *Host) find(host string) []Peer {
+	if isLocal(host) {
+		return []Peer{h.cfg.Self}
+	}
+	if id, err := zre.ParseID(host); err == nil {
+		if p, ok := h.peer(id); ok {
+			return []Peer{p}
+		}
+		return nil
+	}
+	if addr, err := netip.ParseAddr(host); err == nil {
+		return h.findByAddr(addr)
+	}
+	return h.findByName(host)
+}
+
+// peer returns the entered peer with that ID, or this node.
+func (h *Host) peer(id zre.ID) (Peer, bool) {
+	if id == h.cfg.Self.ID {
+		return h.cfg.Self, true
+	}
+	return h.cfg.Mesh.Peer(id)
+}
+
+func (h *Host) findByAddr(addr netip.Addr) []Peer {
+	return h.filter(h.cfg.Mesh.Peers(), func(p Peer) bool { return addressOf(p.ID, 0).Addr() == addr })
+}
+
+// findByName prefers nodes with exactly that name. A member's name matches only nodes with that
+// member's key, whatever they are called. Other names match regardless of case, like host names.
+func (h *Host) findByName(name string) []Peer {
+	matches := func(p Peer) bool { return strings.EqualFold(p.Name, name) }
+	if policy := h.cfg.Guard.Policy(); policy.IsProved(name) {
+		matches = func(p Peer) bool { return policy.HasName(p.Key, name) }
+	}
+	exact := h.filter(h.cfg.Mesh.Named(name), func(p Peer) bool { return p.Name == name && matches(p) })
+	if len(exact) > 0 {
+		return exact
+	}
+	return h.filter(h.cfg.Mesh.Peers(), matches)
+}
+
+// filter returns the matching nodes among peers and this node.
+func (h *Host) filter(peers []Peer, matches func(Peer) bool) []Peer {
+	return slices.DeleteFunc(append(peers, h.cfg.Self), func(p Peer) bool { return !matches(p) })
+}
+
+// isLocal reports whether package net would dial the local system for host.
+func isLocal(host string) bool {
+	addr, _ := netip.ParseAddr(host) // the zero Addr is neither
+	return host == "" || strings.EqualFold(host, "localhost") || addr.IsLoopback() || addr.IsUnspecified()
+}

@@ -1,0 +1,161 @@
+package stream
+
+import (
+	"os"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/transport/record"
+)
+
+const (
+	// recordPayload is the most data that this implementation puts into a record, in bytes. The
+	// receiver can use nothing of a record until it is complete, which matters on a slow link.
+	recordPayload = 16 << 10
+	// recordsPerWrite is how many records one system call carries.
+	recordsPerWrite = 8
+	sealBuffer      = recordsPerWrite * (recordPayload + record.MaxOverhead)
+)
+
+var sealBuffers = sync.Pool{New: func() any { return new([sealBuffer]byte) }}
+
+// writeState is guarded by Conn.mu.
+//
+// A sealed record must be sent completely, even if its Write times out. So its data counts as
+// written, and the rest of it becomes the backlog, which a goroutine flushes without a deadline.
+// The backlog thus acts as an extension of the socket's buffer, of at most sealBuffer bytes.
+type writeState struct {
+	err      error // of all further writes; nil while they may succeed
+	deadline time.Time
+	backlog  []byte
+	flushing bool // the goroutine of flush owns the sending side of the socket
+	cut      bool // a Write was in progress when err was set, and could not finish
+	ended    bool // nothing follows the backlog
+}
+
+// Write sends p to the peer. It blocks while the peer's application does not read. After a
+// timeout, the peer receives exactly the n bytes that Write reports.
+func (c *Conn) Write(p []byte) (n int, err error) {
+	c.writeTurn.Lock()
+	defer c.writeTurn.Unlock()
+	if err := c.awaitFlush(); err != nil {
+		return 0, c.opError("write", err)
+	}
+	if c.records == nil {
+		n, err = c.socket.Write(p)
+	} else {
+		n, err = c.writeRecords(p)
+	}
+	if err != nil {
+		err = c.writeFailed(err)
+	}
+	return n, c.opError("write", err)
+}
+
+// awaitFlush waits until there is no backlog, and returns an error if a write may not start.
+func (c *Conn) awaitFlush() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for w := &c.writes; ; c.changed.wait(&c.mu, w.deadline) {
+		switch {
+		case w.err != nil:
+			return w.err
+		case hasPassed(w.deadline):
+			return os.ErrDeadlineExceeded
+		case !w.flushing:
+			return nil
+		}
+	}
+}
+
+// writeRecords requires writeTurn.
+func (c *Conn) writeRecords(p []byte) (n int, _ error) {
+	buf := sealBuffers.Get().(*[sealBuffer]byte)
+	defer sealBuffers.Put(buf)
+	for n < len(p) {
+		batch := p[n:min(len(p), n+recordsPerWrite*recordPayload)]
+		sealed := buf[:0]
+		for at := 0; at < len(batch); at += recordPayload {
+			sealed = c.records.Seal(sealed, batch[at:min(len(batch), at+recordPayload)])
+		}
+		sent, err := c.socket.Write(sealed)
+		if err != nil && !isDeadline(err) {
+			return n, err
+		}
+		n += len(batch)
+		if err != nil {
+			c.mu.Lock()
+			c.flushLater(sealed[sent:])
+			c.mu.Unlock()
+			return n, err
+		}
+	}
+	return n, nil
+}
+
+// writeFailed returns the error to report for a failed write to the socket.
+func (c *Conn) writeFailed(err error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	w := &c.writes
+	if w.err == nil {
+		if isDeadline(err) {
+			return err
+		}
+		w.err = err
+	}
+	w.cut = true
+	return w.err
+}
+
+// applyWriteDeadline updates the socket and waiting writes after a change of state. It requires mu.
+func (c *Conn) applyWriteDeadline() {
+	deadline := c.writes.deadline
+	if c.writes.flushing {
+		deadline = time.Time{}
+	} else if c.writes.err != nil {
+		deadline = longAgo
+	}
+	_ = c.socket.SetWriteDeadline(deadline) // if the socket has failed, Write reports why
+	c.changed.broadcast()
+}
+
+// flushLater copies sealed to the backlog. It requires writeTurn and mu.
+func (c *Conn) flushLater(sealed []byte) {
+	w := &c.writes
+	if c.released {
+		return
+	}
+	w.backlog = append(w.backlog, sealed...)
+	if !w.flushing {
+		w.flushing = true
+		c.applyWriteDeadline()
+		c.host.work.Go(c.flush)
+	}
+}
+
+// flush sends the backlog, and then half-closes the socket if the output has ended.
+func (c *Conn) flush() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	w := &c.writes
+	for len(w.backlog) > 0 {
+		sealed := w.backlog
+		w.backlog = nil
+		c.mu.Unlock()
+		_, err := c.socket.Write(sealed)
+		c.mu.Lock()
+		if err != nil {
+			w.backlog = nil
+			w.cut = true
+			if w.err == nil {
+				w.err = err
+			}
+		}
+	}
+	w.flushing = false
+	c.applyWriteDeadline()
+	if w.ended {
+		c.closeSocketWrite()
+	}
+}

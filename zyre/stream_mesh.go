@@ -1,0 +1,167 @@
+package zyre
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/netip"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/transport/stream"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// streamHost is a *stream.Host. The node calls it through an interface, so that only Listen and
+// Dial refer to the implementation.
+type streamHost interface {
+	Listen(network, address string) (net.Listener, error)
+	Dial(ctx context.Context, network, address string) (net.Conn, error)
+	WhoIs(remoteAddr string) (stream.Peer, bool)
+	Admit(from ID) (serve func(net.Conn), ok bool)
+	PeerExited(id ID, reason string)
+	Revoke(key curve.Key)
+	ApplyPolicy()
+	Stop()
+	Abort()
+	Wait()
+}
+
+// startStreams returns the node's stream host, and creates it on first use.
+func (n *Node) startStreams() streamHost {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.streams != nil {
+		return n.streams
+	}
+	cfg := stream.Config{
+		Mesh: streamMesh{n}, Self: stream.Peer{ID: n.id, Name: n.name}, Log: n.Logger(),
+		Timeout: n.limits.Handshake, PerPeer: n.limits.StreamsPerPeer, Inbound: n.limits.Conns,
+		ErrAmbiguous: ErrAmbiguousName,
+	}
+	if n.auth != nil {
+		cfg.Cert = n.auth.cert
+		cfg.Guard = n.auth.guard
+		cfg.Self.Key = n.auth.cert.PublicKey()
+	}
+	n.streams = stream.NewHost(cfg)
+	if n.phase != phaseRunning {
+		n.streams.Stop()
+	}
+	return n.streams
+}
+
+// activeStreams returns the stream host, or nil if the node has never listened or dialed.
+func (n *Node) activeStreams() streamHost {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.streams
+}
+
+// acceptStream runs the handshake of a stream that a peer opens through the inbox.
+func (n *Node) acceptStream(nc net.Conn, from ID) preamble.Status {
+	n.mu.Lock()
+	streams := n.streams
+	isRunning := n.phase == phaseRunning
+	n.mu.Unlock()
+	if streams == nil || !isRunning {
+		return preamble.NoListener
+	}
+	serve, ok := streams.Admit(from)
+	if !ok {
+		return preamble.TooManyStreams
+	}
+	tunnel.Release(nc) // streams have limits of their own, so that they cannot crowd out sessions
+	if !isRelayed(nc) {
+		nc = n.tunnels.Add(nc, from, ID{}) // see asRelayed for the others
+	}
+	n.answer(nc, preamble.OK) // if that fails, so does the handshake
+	serve(nc)
+	return preamble.OK
+}
+
+// endStreams ends the streams of a peer that has exited. The caller must hold mu.
+func (n *Node) endStreams(exit *Event) {
+	if n.streams != nil {
+		n.streams.PeerExited(exit.Peer, exit.Reason)
+	}
+}
+
+// stopStreams ends all listeners and streams. Unless atOnce is set, written data is still
+// delivered. The caller must hold mu.
+func (n *Node) stopStreams(atOnce bool) {
+	switch {
+	case n.streams == nil:
+	case atOnce:
+		n.streams.Abort()
+	default:
+		n.streams.Stop()
+	}
+}
+
+// keyOf returns the authenticated key of a peer with these headers. Without security it returns
+// zero, because nothing has verified the header.
+func (n *Node) keyOf(headers map[string]string) curve.Key {
+	if n.auth == nil {
+		return curve.Key{}
+	}
+	return provedKey(headers)
+}
+
+// streamMesh implements stream.Mesh.
+type streamMesh struct{ n *Node }
+
+func (m streamMesh) Peer(id ID) (stream.Peer, bool) {
+	m.n.mu.Lock()
+	info, ok := m.n.engine.Peer(id)
+	m.n.mu.Unlock()
+	return m.convert(&info), ok
+}
+
+func (m streamMesh) Named(name string) []stream.Peer {
+	m.n.mu.Lock()
+	infos := m.n.engine.PeersByName(name)
+	m.n.mu.Unlock()
+	return m.convertAll(infos)
+}
+
+func (m streamMesh) Peers() []stream.Peer {
+	m.n.mu.Lock()
+	infos := m.n.engine.Peers()
+	m.n.mu.Unlock()
+	return m.convertAll(infos)
+}
+
+func (m streamMesh) convert(info *node.PeerInfo) stream.Peer {
+	return stream.Peer{ID: info.ID, Name: info.Name, Key: m.n.keyOf(info.Headers)}
+}
+
+func (m streamMesh) convertAll(infos []node.PeerInfo) []stream.Peer {
+	peers := make([]stream.Peer, len(infos))
+	for i := range infos {
+		peers[i] = m.convert(&infos[i])
+	}
+	return peers
+}
+
+func (m streamMesh) WaitFor(ctx context.Context, done func() bool) error {
+	return m.n.WaitFor(ctx, done)
+}
+
+func (m streamMesh) IsConnecting() bool { return m.n.isConnecting() }
+
+func (m streamMesh) Open(ctx context.Context, peer ID) (net.Conn, error) {
+	if route, ok := m.n.route(peer); ok && !route.Preambles {
+		return nil, errors.ErrUnsupported
+	}
+	return m.n.openInbox(ctx, peer, preamble.Preamble{Kind: preamble.Stream})
+}
+
+func (m streamMesh) Proofs(peer curve.Key, server bool) []byte {
+	return m.n.auth.streamProofs(peer, server)
+}
+
+func (m streamMesh) Authorize(peer stream.Peer, from netip.AddrPort, proofs []byte, server bool) error {
+	return m.n.auth.authorizeStream(Candidate{Key: peer.Key, ID: peer.ID, Addr: from, Accepted: server}, proofs)
+}

@@ -2,7 +2,11 @@ package crcframe
 
 import (
 	"bytes"
+	"errors"
+	"io"
+	"strings"
 	"testing"
+	"testing/iotest"
 )
 
 // The checksum is the published check value of CRC-32C.
@@ -32,6 +36,47 @@ func TestOnlyWholeFramesAreRead(t *testing.T) {
 		check(changed, false)
 		if i > 0 {
 			check([]byte(frame[:i]), false)
+		}
+	}
+}
+
+func TestReadEnforcesItsLimit(t *testing.T) {
+	if got, err := Read(strings.NewReader(frame), nil, 9); err != nil || string(got) != body {
+		t.Errorf("at the limit: %q, %v", got, err)
+	}
+	if got, err := Read(strings.NewReader(frame), nil, 8); err != ErrDamaged || cap(got) > 0 {
+		t.Errorf("above the limit: %q, %v", got, err)
+	}
+}
+
+func TestReadReusesABufferThatIsLargeEnough(t *testing.T) {
+	for size, isReused := range map[int]bool{8: false, 9: true, 10: true} {
+		buf := make([]byte, 1, size)
+		got, err := Read(strings.NewReader(frame), buf, 100)
+		if err != nil || string(got) != body || (&got[0] == &buf[0]) != isReused {
+			t.Errorf("with a capacity of %d: %q, %v", size, got, err)
+		}
+	}
+}
+
+// A caller truncates a file after damage, so it must not mistake an I/O error for that.
+func TestReadTellsTheEndAndErrorsFromDamage(t *testing.T) {
+	if _, err := Read(strings.NewReader(""), nil, 100); err != io.EOF {
+		t.Errorf("at the end: %v", err)
+	}
+	broken := errors.New("broken disk")
+	for size := range len(frame) {
+		if _, err := Read(io.MultiReader(strings.NewReader(frame[:size]), iotest.ErrReader(broken)), nil, 100); err != broken {
+			t.Errorf("after %d bytes: %v", size, err)
+		}
+	}
+}
+
+func TestParseAcceptsAFrameThatEndsWithItsInput(t *testing.T) {
+	for _, want := range []string{body, ""} {
+		got, ok := Parse(Append(nil, func(b []byte) []byte { return append(b, want...) }))
+		if !ok || string(got) != want {
+			t.Errorf("got %q, %v, want %q", got, ok, want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package rosterfile
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -49,4 +50,41 @@ func TestRulesAsEditorsSaveThem(t *testing.T) {
 		}
 	}
 	wantError(t, sample(t).Draft().SetRules("\r\nsensro call x\r\n"), `line 2: no member has the name or role "sensro"`)
+}
+
+func TestRoles(t *testing.T) {
+	c := new(Content)
+	must(t, c.Add(curve.Key{1}, "owner", nil))
+	roles := make([]string, 33)
+	for i := range roles {
+		roles[i] = fmt.Sprint("r", i)
+	}
+	must(t, c.Add(curve.Key{2}, "lamp", roles[:32]))
+	wantError(t, c.SetRoles("lamp", roles), "32 roles at most")
+	wantError(t, c.SetRoles("lamp", []string{"two words"}), "the role")
+
+	// Adding a member again only sets its roles.
+	must(t, c.Add(curve.Key{2}, "lamp", []string{"light", "Light"}))
+	if len(c.Members) != 2 || !slices.Equal(c.Members[1].Roles, []string{"light"}) {
+		t.Errorf("the members are %v", c.Members)
+	}
+	wantError(t, c.Remove("door"), "no member is called")
+}
+
+func TestBadRulesChangeNothing(t *testing.T) {
+	c := &Content{Rules: "* publish *\n"}
+	wantError(t, c.SetRules(strings.Repeat("\n", 2*MaxSize+1)), "larger than a roster")
+	if err := c.SetRules("* juggle *"); err == nil || c.Rules != "* publish *\n" {
+		t.Errorf("got %v, and the rules %q", err, c.Rules)
+	}
+	must(t, c.SetRules(strings.Repeat("\n", 2*MaxSize)))
+}
+
+func TestTheHigherHashWinsBetweenEqualSerials(t *testing.T) {
+	low := &Roster{Content: Content{Serial: 2}, Hash: [32]byte{1}}
+	high := &Roster{Content: Content{Serial: 2}, Hash: [32]byte{2}}
+	older := &Roster{Content: Content{Serial: 1}, Hash: [32]byte{3}}
+	if !high.Supersedes(low) || low.Supersedes(high) || low.Supersedes(low) || older.Supersedes(low) {
+		t.Error("want an order by serial, then by hash")
+	}
 }

@@ -1,0 +1,151 @@
+package boxfile
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func insert(key string) func(*Tx) error {
+	return func(tx *Tx) error { return tx.Insert(&Letter{Key: key}) }
+}
+
+// commitLater starts a commit in a synctest bubble, and returns once that waits.
+func (b box) commitLater(ctx context.Context, do func(*Tx) error) <-chan error {
+	done := make(chan error, 1)
+	go func() { done <- b.Commit(ctx, do) }()
+	synctest.Wait()
+	return done
+}
+
+func TestABadOrCanceledChangeDoesNotAffectItsBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBox(t)
+		held := must(b.Hold(t.Context()))
+		first := b.commitLater(t.Context(), insert("first")) // occupies the writer, so that the rest share a batch
+		before := b.commitLater(t.Context(), insert("before"))
+		errBad := errors.New("bad")
+		bad := b.commitLater(t.Context(), func(tx *Tx) error { return errors.Join(insert("bad")(tx), errBad) })
+		ctx, cancel := context.WithCancel(t.Context())
+		canceled := b.commitLater(ctx, insert("canceled"))
+		after := b.commitLater(t.Context(), insert("after"))
+		cancel()
+		expect(t, errors.Is(<-canceled, context.Canceled), true)
+		expect(t, held.Commit(insert("held")), nil)
+		expect(t, errors.Join(<-first, <-before, <-after), nil)
+		expect(t, errors.Is(<-bad, errBad), true)
+		expect(t, b.list(), []string{"held 0-0", "first 0-0", "before 0-0", "after 0-0"})
+	})
+}
+
+func TestACommitThatHasBegunIgnoresCancellation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBox(t)
+		ctx, cancel := context.WithCancel(t.Context())
+		expect(t, b.Commit(ctx, func(tx *Tx) error {
+			cancel()
+			synctest.Wait()
+			return insert("key")(tx)
+		}), nil)
+	})
+}
+
+func TestAHeldTransactionEndsWithItsContext(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBox(t)
+		ctx, cancel := context.WithCancel(t.Context())
+		held := must(b.Hold(ctx))
+		must(held.SQL().Exec("INSERT INTO settings VALUES ('limit letters', 7)"))
+		expect(t, []bool{held.Open(), b.InHold()}, []bool{true, true})
+		cancel()
+		synctest.Wait()
+		expect(t, []bool{held.Open(), b.InHold(), held.Commit(insert("late")) == nil}, []bool{false, false, false})
+		b.commit(insert("next"))
+		expect(t, must(b.Limits()), Limits{})
+	})
+}
+
+func TestWritesTimeOutBehindAHandlerOrAnotherProgram(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		watched := make(chan error, 10)
+		f := must(Open(t.Context(), filepath.Join(t.TempDir(), "box.db"), func(err error) { watched <- err }))
+		other := openBox(t, f.Path())
+		held := must(f.Hold(t.Context()))
+		start := time.Now()
+		expect(t, <-watched, errSlow)
+		expect(t, time.Since(start), 5*time.Second)
+
+		start = time.Now()
+		expect(t, f.Commit(t.Context(), insert("a")), errHeld)
+		expect(t, time.Since(start), time.Minute)
+		expect(t, <-watched, errHeld)
+
+		start = time.Now()
+		err := other.Commit(t.Context(), insert("b"))
+		if took := time.Since(start); err == nil || took.Truncate(100*time.Millisecond) != 10*time.Second {
+			t.Errorf("got %v after %v", err, took)
+		}
+
+		waiting := box{f, t}.commitLater(t.Context(), insert("c"))
+		expect(t, f.Close(), nil)
+		expect(t, []error{<-waiting, f.Commit(t.Context(), insert("d"))}, []error{ErrClosed, ErrClosed})
+		expect(t, []any{held.Open(), len(watched)}, []any{false, 0})
+	})
+}
+
+func TestOpenChecksTheKindAndVersionOfAFile(t *testing.T) {
+	for change, want := range map[string]string{
+		"PRAGMA user_version = 2":   "has version 2",
+		"PRAGMA application_id = 1": "database of another program",
+		"DROP TABLE names_ranks":    "", // is created again
+	} {
+		b := newBox(t)
+		must(b.write.Exec(change))
+		err := Use(t.Context(), b.Path(), func(f *File) error {
+			_, err := f.Names()
+			return err
+		})
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v", change, err)
+		}
+	}
+	path := filepath.Join(t.TempDir(), "notes.txt")
+	expect(t, os.WriteFile(path, []byte(strings.Repeat("text\n", 200)), 0o600), nil)
+	if _, err := OpenWhole(t.Context(), path, nil); err == nil || !strings.Contains(err.Error(), "not a box of letters") {
+		t.Errorf("a text file: %v", err)
+	}
+}
+
+func TestADamagedFileIsRescued(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "box.db")
+	b := box{must(Open(t.Context(), path, nil)), t}
+	b.markSent(b.post("key", "c", 1, 2), bob, eve)
+	want := b.status("key")
+	receipt := Receipt{Lane: "fff0", Number: 7}
+	b.commit(func(tx *Tx) error {
+		return errors.Join(tx.PutReceipt(receipt), tx.PutName(Name{Name: "lamp", Peer: bob}))
+	})
+	must(b.NodeID(ann))
+	var page, size int64
+	expect(t, b.read.QueryRow("SELECT rootpage, (SELECT * FROM pragma_page_size) FROM sqlite_schema WHERE name = 'names'").Scan(&page, &size), nil)
+	expect(t, b.Close(), nil)
+	file := must(os.OpenFile(path, os.O_WRONLY, 0))
+	must(file.WriteAt(make([]byte, size), (page-1)*size))
+	expect(t, file.Close(), nil)
+
+	b.File = must(OpenWhole(t.Context(), path, nil))
+	defer b.Close()
+	expect(t, b.status("key"), want)
+	expect(t, must(b.Receipt("fff0")), receipt)
+	expect(t, must(b.NodeID(eve)), ann)
+	must(os.Stat(path + ".damaged"))
+	for _, want := range [][]any{{1, true, nil}, {0, false, nil}} {
+		lost, isRescued, err := b.TakeLost(t.Context())
+		expect(t, []any{lost, isRescued, err}, want)
+	}
+}

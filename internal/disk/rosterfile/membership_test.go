@@ -1,0 +1,167 @@
+package rosterfile
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+)
+
+// joined returns the folder of a new member of the owner's mesh.
+func joined(t *testing.T, owner Folder, name string) Folder {
+	t.Helper()
+	f := Folder(filepath.Join(t.TempDir(), "roster"))
+	cert, err := f.Prepare()
+	must(t, err)
+	r, err := owner.Admit(cert.PublicKey(), name, nil)
+	must(t, err)
+	must(t, f.Enter(r))
+	return f
+}
+
+func copyFile(t *testing.T, from, to string) {
+	t.Helper()
+	data, err := os.ReadFile(from)
+	must(t, err)
+	must(t, os.WriteFile(to, data, 0o600))
+}
+
+func noChange(*Content) error { return nil }
+
+func TestJoiningAndLeaving(t *testing.T) {
+	owner := founded(t)
+	f := Folder(filepath.Join(t.TempDir(), "roster"))
+	if !f.PreparedKey().IsZero() {
+		t.Error("a missing folder has a key")
+	}
+	cert, err := f.Prepare()
+	must(t, err)
+	again, err := f.Prepare()
+	must(t, err)
+	if key := cert.PublicKey(); again.PublicKey() != key || f.PreparedKey() != key || f.IsMember() {
+		t.Error("a second attempt does not continue the first")
+	}
+
+	// The leftovers of an attempt to found a mesh must not make a member an owner.
+	copyFile(t, owner.path(signingFile), f.path(signingFile))
+	r, err := owner.Admit(cert.PublicKey(), "lamp", nil)
+	must(t, err)
+	must(t, f.Enter(r))
+	got, _, err := f.Open()
+	must(t, err)
+	if info, err := f.Stat(); err != nil || info.Size() != int64(len(r.Text)) || got.Hash != r.Hash || f.IsOwner() || !f.has(ownerFile) {
+		t.Errorf("the member has roster %d; owner: %v; %v", got.Serial, f.IsOwner(), err)
+	}
+	if err := f.Enter(r); !errors.Is(err, fs.ErrExist) {
+		t.Errorf("entering twice: %v", err)
+	}
+
+	must(t, f.Leave())
+	if _, err := os.Stat(string(f)); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("the folder remains: %v", err)
+	}
+	if err := f.Leave(); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("leaving twice: %v", err)
+	}
+}
+
+func TestAFolderNeedsAName(t *testing.T) {
+	_, err := Folder("").Load()
+	for _, err := range []error{err, Folder("").CheckVacant(), Folder("").Leave()} {
+		if err != errNoName {
+			t.Errorf("got %v", err)
+		}
+	}
+}
+
+func TestFoundChecksTheNameBeforeItWrites(t *testing.T) {
+	f := Folder(filepath.Join(t.TempDir(), "roster"))
+	err := f.Found("two words")
+	if _, statErr := os.Stat(string(f)); err == nil || statErr == nil {
+		t.Errorf("got %v, and the folder: %v", err, statErr)
+	}
+}
+
+func TestOnlyTheOwnersSigningKeyChangesTheRoster(t *testing.T) {
+	owner := founded(t)
+	_, err := joined(t, owner, "lamp").Change(noChange)
+	wantError(t, err, "only the owner")
+	copyFile(t, founded(t).path(signingFile), owner.path(signingFile))
+	_, err = owner.Change(noChange)
+	wantError(t, err, "is not the key of this roster's owner")
+	must(t, os.WriteFile(owner.path(signingFile), []byte("00ff\n"), 0o600))
+	_, err = owner.Change(noChange)
+	wantError(t, err, "want 64 hex digits")
+	must(t, os.Remove(owner.path(signingFile)))
+	_, err = owner.Change(noChange)
+	wantError(t, err, "is missing, which signs the roster")
+}
+
+func TestOpenNeedsAListedKey(t *testing.T) {
+	owner := founded(t)
+	lamp := joined(t, owner, "lamp")
+	r, err := owner.Change(func(c *Content) error { return c.Remove("lamp") })
+	must(t, err)
+	must(t, lamp.Save(r))
+	_, _, err = lamp.Open()
+	wantError(t, err, "does not list this device")
+
+	copyFile(t, owner.path(certFile), owner.path(secretFile))
+	_, _, err = owner.Open()
+	wantError(t, err, "has no secret key")
+	must(t, os.Remove(owner.path(secretFile)))
+	if _, _, err = owner.Open(); err == nil || errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("a lost key looks like a folder without a roster: %v", err)
+	}
+}
+
+func TestTheOwnerFileMayBeMissingButNotDamaged(t *testing.T) {
+	f := founded(t)
+	must(t, os.WriteFile(f.path(ownerFile), []byte("00ff\n"), 0o600))
+	_, err := f.Load()
+	wantError(t, err, "want 64 hex digits")
+	must(t, os.Remove(f.path(ownerFile)))
+	_, err = f.Load()
+	must(t, err)
+}
+
+func TestUnconfirmedKeysAreTrackedSeparately(t *testing.T) {
+	owner := founded(t)
+	lamp := joined(t, owner, "lamp").PreparedKey()
+	door := joined(t, owner, "door").PreparedKey()
+	must(t, owner.Confirm(curve.Key{1}))
+	must(t, owner.Confirm(lamp))
+	if keys, err := owner.unconfirmed(); err != nil || len(keys) != 1 || keys[0] != door {
+		t.Errorf("got %v, %v", keys, err)
+	}
+	must(t, os.WriteFile(owner.path(unconfirmedFile), []byte("damaged\n"), 0o600))
+	wantError(t, owner.Confirm(door), "delete that file")
+	_, err := owner.Admit(curve.Key{1}, "bell", nil)
+	wantError(t, err, "delete that file")
+}
+
+func TestWritersWaitForTheLock(t *testing.T) {
+	f := founded(t)
+	r, err := f.Try(noChange)
+	must(t, err)
+	lock, err := filelock.Beside(f.path(rosterFile))
+	must(t, err)
+	defer lock.Close()
+	synctest.Test(t, func(t *testing.T) {
+		for want, write := range map[time.Duration]func() error{
+			500 * time.Millisecond: func() error { return f.Save(r) },
+			30 * time.Second:       f.Leave,
+		} {
+			start := time.Now()
+			if err := write(); !errors.Is(err, filelock.ErrInUse) || time.Since(start) != want+lockPoll {
+				t.Errorf("got %v after %v, want a timeout after %v", err, time.Since(start), want)
+			}
+		}
+	})
+}

@@ -2,6 +2,7 @@ package apptest
 
 import (
 	"fmt"
+	"hash/crc32"
 	"reflect"
 	"slices"
 	"strings"
@@ -91,5 +92,21 @@ func TestLongTestsOutlastExpiry(t *testing.T) {
 				t.Fatalf("%+v has no split of more than 30 s", cfg)
 			}
 		}
+	}
+}
+
+// Long tests reach the random slots and the limits that the short one above does not.
+func TestLongSchedulesDoNotChange(t *testing.T) {
+	digest := crc32.NewIEEE()
+	for seed := range uint64(20) {
+		for _, duration := range []time.Duration{30 * time.Second, time.Hour} {
+			for _, s := range steps(schedule(&Config{Seed: seed, Hosts: 7, Duration: duration, Kinds: allKinds})) {
+				begins, ends := s.fault.describe()
+				fmt.Fprintln(digest, s.at, s.ends, s.fault.hosts, begins, ends)
+			}
+		}
+	}
+	if got := digest.Sum32(); got != 0xd73e9253 {
+		t.Errorf("the digest is %#x: printed seeds no longer repeat their tests", got)
 	}
 }

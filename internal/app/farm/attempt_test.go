@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestClassify(t *testing.T) {
@@ -93,6 +94,22 @@ func TestIsTreeEndpoint(t *testing.T) {
 	for name, want := range map[string]bool{"s.zyre-tree": true, "s.zyre-files": true, "s.zyre-job": false, "s": false} {
 		if IsTreeEndpoint(name) != want {
 			t.Errorf("%s: want %v", name, want)
+		}
+	}
+}
+
+func TestParseCapabilities(t *testing.T) {
+	id := zyre.ID{1}
+	own := `{"id":"` + id.String() + `","metadata":`
+	for pong, want := range map[string]capabilities{
+		own + `{"zyre-jobs":"1"}}`:                      {isFarmWorker: true, slots: 1},
+		own + `{"zyre-jobs":"8","zyre-workspace":"1"}}`: {isFarmWorker: true, hasWorkspace: true, slots: 8},
+		own + `{"zyre-jobs":"0","zyre-workspace":"1"}}`: {},
+		own + `{"zyre-jobs":"8","malformed":1}}`:        {},
+		`{"id":"bridged","metadata":{"zyre-jobs":"8"}}`: {},
+	} {
+		if got := parseCapabilities([]byte(pong), id); got != want {
+			t.Errorf("%s: got %+v", pong, got)
 		}
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
@@ -98,20 +99,28 @@ func (s *setup) probe(ctx context.Context) (capabilities, error) {
 	if errors.Is(err, context.DeadlineExceeded) && s.cfg.Tree != nil {
 		return capabilities{}, cmp.Or(ctx.Err(), errPingTimeout)
 	}
+	if err != nil {
+		return capabilities{}, ctx.Err()
+	}
+	return parseCapabilities(answer, s.worker.peer.ID), nil
+}
+
+// parseCapabilities decodes the $ping response of the node with the given ID.
+func parseCapabilities(answer []byte, id zyre.ID) capabilities {
 	var pong struct {
 		ID       string            `json:"id"`
 		Metadata map[string]string `json:"metadata"`
 	}
 	// A response with another node's ID came through a bridge. A bridge may route each call to a
 	// different node, so it is treated as a plain instance.
-	if err != nil || json.Unmarshal(answer, &pong) != nil || pong.ID != s.worker.peer.ID.String() {
-		return capabilities{}, ctx.Err()
+	if json.Unmarshal(answer, &pong) != nil || pong.ID != id.String() {
+		return capabilities{}
 	}
 	slots, _ := strconv.Atoi(pong.Metadata[slotsKey])
 	if slots <= 0 {
-		return capabilities{}, nil
+		return capabilities{}
 	}
-	return capabilities{isFarmWorker: true, hasWorkspace: pong.Metadata[workspaceKey] != "", slots: slots}, nil
+	return capabilities{isFarmWorker: true, hasWorkspace: pong.Metadata[workspaceKey] != "", slots: slots}
 }
 
 // errLost means that a node has left, or that its session has ended.

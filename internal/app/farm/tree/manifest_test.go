@@ -2,7 +2,12 @@ package tree
 
 import (
 	"bytes"
+	"compress/flate"
+	"crypto/sha256"
+	"io"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -54,4 +59,65 @@ func FuzzUnpack(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestTheManifestFormat(t *testing.T) {
+	sum := [sha256.Size]byte{1}
+	m := Manifest{entries: []entry{
+		{kind: kindDir, path: "d"},
+		{kind: kindFile, path: "d/f", size: 300, sum: sum},
+		{kind: kindExecutable, path: "x", size: 4097, sum: sum},
+		{kind: kindLink, path: "l", target: "d/f"},
+	}}
+	want := "dd\x00" + "fd/f\x00\xac\x02" + string(sum[:]) + "xx\x00\x81\x20" + string(sum[:]) + "ll\x00d/f\x00"
+	compressed, err := m.pack()
+	must(t, err)
+	if got, err := io.ReadAll(flate.NewReader(bytes.NewReader(compressed))); string(got) != want || err != nil {
+		t.Errorf("got %q, %v", got, err)
+	}
+	decoded, err := Unpack(compressed)
+	must(t, err)
+	if !slices.Equal(decoded.entries, m.entries) || decoded.DiskUsage() != 5*4096 {
+		t.Errorf("got %v, using %d bytes", decoded.entries, decoded.DiskUsage())
+	}
+}
+
+func TestDiskUsage(t *testing.T) {
+	for size, want := range map[int64]int64{0: 4096, 1: 4096, 4096: 4096, 4097: 8192, 8192: 8192} {
+		if got := DiskUsage(size); got != want {
+			t.Errorf("%d bytes use %d, want %d", size, got, want)
+		}
+	}
+}
+
+func TestTheLimitsOfAManifest(t *testing.T) {
+	isAccepted := func(entries ...entry) bool {
+		compressed, err := (&Manifest{entries: entries}).pack()
+		must(t, err)
+		_, err = Unpack(compressed)
+		return err == nil
+	}
+	half := entry{kind: kindFile, path: "a", size: 8 << 30}
+	for size, want := range map[int64]bool{8 << 30: true, 8<<30 + 1: false, -1: false} { // -1 is encoded as 2⁶⁴-1.
+		if isAccepted(half, entry{kind: kindFile, path: "b", size: size}) != want {
+			t.Errorf("8 GiB and %d bytes: want %v", size, want)
+		}
+	}
+	dirs := make([]entry, 250_001)
+	for i := range dirs {
+		dirs[i] = entry{kind: kindDir, path: strconv.Itoa(i)}
+	}
+	if !isAccepted(dirs[1:]...) || isAccepted(dirs...) {
+		t.Error("the limit is not 250,000 entries")
+	}
+}
+
+func TestStaysInside(t *testing.T) {
+	for target, want := range map[string]bool{
+		"x": true, ".": true, "..": true, "./../x": true, "../..": false, "./.././../x": false, "x/../y": false, "/x": false, "": false,
+	} {
+		if staysInside("dir/link", target) != want {
+			t.Errorf("%q: want %v", target, want)
+		}
+	}
 }

@@ -305,12 +305,15 @@ func TestOthersComeWhenAFileHasBegun(t *testing.T) {
 	dave := newPeer(t, false).get(e, nil)
 	carol.run(t.Context(), alice)
 	dave.run(t.Context(), alice)
+	// Alice stays paused until all know of each other. Otherwise a receiver could finish the file
+	// before the others have even connected, and would never need the digests.
+	receivers := []*getting{bob, carol, dave}
+	for _, g := range receivers {
+		g.awaitDigests()
+	}
 	close(opened)
-	for _, g := range []*getting{bob, carol, dave} {
+	for _, g := range receivers {
 		g.has(data)
-		if g.digests() == nil {
-			t.Error("who is not alone has no digests")
-		}
 	}
 	if sent := alice.Stats().Sent; sent > 2*uint64(size) {
 		t.Errorf("%d bytes sent of a file of %d", sent, size)

@@ -133,6 +133,20 @@ func (g *getting) end() error {
 	}
 }
 
+// awaitDigests fails the test unless the receiver obtains the digests of the pieces.
+func (g *getting) awaitDigests() {
+	g.p.t.Helper()
+	timeout := time.After(patience)
+	for g.digests() == nil {
+		select {
+		case <-time.After(time.Millisecond):
+		case <-timeout:
+			g.p.t.Error("a receiver that is not alone has no digests")
+			return
+		}
+	}
+}
+
 // has fails the test unless the file has arrived.
 func (g *getting) has(data []byte) {
 	g.p.t.Helper()

@@ -9,7 +9,7 @@ import (
 
 // layers are mutants of the protocols above ZRE, with the tests that find them: simulations
 // of the real drivers, worlds of the simulator, or models in the engine's own package.
-var layers = slices.Concat(serviceMutants, mapMutants, letterMutants, leaseMutants, bridgeMutants, rosterMutants, chatMutants, rolloutMutants)
+var layers = slices.Concat(serviceMutants, fileMutants, mapMutants, letterMutants, leaseMutants, bridgeMutants, rosterMutants, chatMutants, rolloutMutants)
 
 func TestLayerEditsApply(t *testing.T) {
 	for i := range layers {

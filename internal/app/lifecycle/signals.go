@@ -29,11 +29,16 @@ type signalsKey struct{}
 func UntilSignal() context.Context {
 	incoming := make(chan os.Signal, 1)
 	signal.Notify(incoming, os.Interrupt, syscall.SIGTERM)
+	return watchSignals(incoming, func() { signal.Stop(incoming) })
+}
+
+// watchSignals implements UntilSignal. It calls release when the next signal must end the process.
+func watchSignals(incoming chan os.Signal, release func()) context.Context {
 	second, endSecond := context.WithCancel(context.Background())
 	s := &signals{incoming: incoming, echoesOver: make(chan struct{}), second: second}
 	first, endFirst := context.WithCancel(context.WithValue(context.Background(), signalsKey{}, s))
 	go func() {
-		defer signal.Stop(incoming)
+		defer release()
 		s.first = <-incoming
 		if IsUrgent(s.first) {
 			endSecond()

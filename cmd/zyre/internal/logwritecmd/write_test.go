@@ -27,6 +27,8 @@ func TestLinesReachTheCollector(t *testing.T) {
 	}
 	write("", "--level", "error", "--attr", "bar=7", "too", "high")
 	tail.Want("too high bar=7")
+	write("unread", "--level", "debug", "-", "is text here")
+	tail.Want("- is text here")
 
 	const count = zrelog.DefaultRecords + 1000 // more than a reporter keeps
 	var lines strings.Builder
@@ -47,6 +49,8 @@ func TestALineThatNobodyGetsIsAFailure(t *testing.T) {
 		"- --wait 0s":          "no collector is here",
 		"hello --level 9":      "want error, warning, info or debug",
 		"hello --attr x":       "want key=value",
+		"hello --attr =x":      "want key=value",
+		"hello --wait=-1ns":    "must not be negative",
 		"hello --report=false": "leave it out",
 	} {
 		code, _, stderr := clitest.Execute(t, "hello", clitest.OnLoopback(clitest.Port(t), strings.Fields("log write "+args)...)...)

@@ -1,0 +1,154 @@
+package fileguard
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"path/filepath"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+var errTest = errors.New("injected failure")
+
+func digestOf(text string) filemq.SHA256 { return sha256.Sum256([]byte(text)) }
+
+// openWith returns the receipts of a new directory that contains these files.
+func openWith(t *testing.T, files map[string]string, receipts ...Receipt) *Receipts {
+	t.Helper()
+	dir := t.TempDir()
+	for name, text := range files {
+		testfiles.Write(t, filepath.Join(dir, name), text)
+	}
+	s, err := Open(dir, ".receipts", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() })
+	for _, r := range receipts {
+		if err := s.Put(r); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return s
+}
+
+func TestCheckProtectsOnlyContentThatWouldBeLost(t *testing.T) {
+	old := digestOf("old")
+	s := openWith(t, map[string]string{"same": "old", "edited": "mine", "own": "mine", "dir/file": ""},
+		Receipt{Name: "same", SHA256: old.String()}, Receipt{Name: "edited", SHA256: old.String()})
+	for _, c := range []struct {
+		name          string
+		next, present filemq.SHA256
+		err           error
+		missing       bool
+	}{
+		{name: "same", next: digestOf("new"), present: old},
+		{name: "same", present: old},
+		{name: "edited", next: digestOf("new"), present: digestOf("mine"), err: ErrChanged},
+		{name: "edited", present: digestOf("mine"), err: ErrChanged},
+		{name: "edited", next: digestOf("mine"), present: digestOf("mine")},
+		{name: "own", next: old, present: digestOf("mine"), err: ErrChanged},
+		{name: "dir", err: ErrChanged},
+		{name: "absent", missing: true},
+		{name: "same/below", missing: true},
+	} {
+		present, err := s.Check(t.Context(), c.name, c.next, s.ReadDigest)
+		if present != c.present || !errors.Is(err, c.err) || s.Missing(c.name) != c.missing {
+			t.Errorf("%+v: got %v, %v, missing %t", c, present, err, s.Missing(c.name))
+		}
+	}
+	if !errors.Is(ErrStays, ErrChanged) || !errors.Is(ErrStays, filemq.ErrDeclined) {
+		t.Error("ErrStays is not a final refusal of a modified file")
+	}
+}
+
+func TestAFileThatCannotBeCheckedIsAnError(t *testing.T) {
+	s := openWith(t, map[string]string{"file": "text"})
+	failing := func(context.Context, string) (filemq.SHA256, error) { return filemq.SHA256{}, errTest }
+	if _, err := s.Check(t.Context(), "file", filemq.SHA256{}, failing); !errors.Is(err, errTest) {
+		t.Errorf("unreadable file: %v", err)
+	}
+	if _, err := s.Check(t.Context(), "../outside", filemq.SHA256{}, failing); err == nil || errors.Is(err, ErrChanged) || s.Missing("../outside") {
+		t.Errorf("a name outside of the directory: %v", err)
+	}
+	if _, err := s.ReadDigest(t.Context(), "absent"); err == nil {
+		t.Error("a missing file has a digest")
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := s.ReadDigest(ctx, "file"); !errors.Is(err, context.Canceled) {
+		t.Errorf("canceled: %v", err)
+	}
+}
+
+// fakePartial calls the guard as a store does, and then commit.
+type fakePartial struct {
+	filemq.Partial
+	commit func() (filemq.Entry, error)
+}
+
+func (p fakePartial) Commit(ctx context.Context, _ filemq.Entry) (filemq.Entry, error) {
+	if err := From(ctx)(digestOf("new")); err != nil {
+		return filemq.Entry{}, err
+	}
+	return p.commit()
+}
+
+func TestCommitKeepsTheReceiptTrueAtEveryStep(t *testing.T) {
+	is := filemq.Entry{Path: "file"}
+	before := Receipt{Name: "file", Sender: "ann", SHA256: digestOf("old").String()}
+	after := Receipt{Name: "file", Sender: "bob", SHA256: digestOf("new").String()}
+	both := after
+	both.Before = before.SHA256
+	for name, c := range map[string]struct {
+		present          filemq.SHA256
+		refusal, failure error
+		stored           filemq.Entry
+		during, want     Receipt
+	}{
+		"replaced":        {present: digestOf("old"), stored: is, during: both, want: after},
+		"created":         {stored: is, during: after, want: after},
+		"refused":         {refusal: errTest, want: before},
+		"not renamed":     {present: digestOf("old"), failure: errTest, during: both, want: before},
+		"renamed, failed": {present: digestOf("old"), failure: errTest, stored: is, during: both, want: after},
+	} {
+		s := openWith(t, nil, before)
+		var during Receipt
+		p := fakePartial{commit: func() (filemq.Entry, error) {
+			during = s.Get("file")
+			return c.stored, c.failure
+		}}
+		got, err := s.Commit(t.Context(), p, is, "bob", func(filemq.SHA256) (filemq.SHA256, error) { return c.present, c.refusal })
+		if got.Path != c.stored.Path || errors.Is(err, errTest) != (c.refusal != nil || c.failure != nil) {
+			t.Errorf("%s: got %+v, %v", name, got, err)
+		}
+		if during != c.during || s.Get("file") != c.want || len(s.All()) != 1 {
+			t.Errorf("%s: the receipt was %v during the commit, and now there are %v", name, during, s.All())
+		}
+	}
+	if From(t.Context()) != nil {
+		t.Error("a plain context has a guard")
+	}
+}
+
+func TestFollowCopiesReceiptsToTheNewNames(t *testing.T) {
+	s := openWith(t, nil, Receipt{Name: "dir/a", Sender: "ann"}, Receipt{Name: "dir/b", Sender: "bob"})
+	rename := hooks.Rename{Files: map[string]string{"dir/a": "DIR/a", "dir/b": "DIR/b"}}
+	if err := s.Follow(rename); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"dir/a": "ann", "DIR/a": "ann", "dir/b": "bob", "DIR/b": "bob"} {
+		if got := s.Get(name).Sender; got != want {
+			t.Errorf("%s is from %q, want %q", name, got, want)
+		}
+	}
+	_ = s.Close()
+	rename.Files = map[string]string{"dir/a": "Dir/a"}
+	if err := s.Follow(rename); err == nil {
+		t.Error("receipts that cannot be written report no error")
+	}
+}

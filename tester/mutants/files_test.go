@@ -1,0 +1,10 @@
+package mutants
+
+// fileMutants break the rules of file transfers.
+var fileMutants = []scripted{
+	{
+		"delta-merges-across-removal", "matches merge only if they are adjacent in both versions", "content/internal/delta/Match.continuesAt",
+		`m.New+m.Size == newer && m.Old+m.Size == older`, `m.New+m.Size == newer && m.Old+m.Size <= older`,
+		"content/internal/delta.TestMatchesMergeOnlyIfBothVersionsAreContiguous",
+	},
+}

@@ -14,8 +14,8 @@
 // Memory is bounded in both directions. A budget limits the requests in flight, and the session
 // stops reading its input while the budget is exhausted (budget.go). All output goes through one
 // queue (output.go). When that is full, responses and map changes wait, incoming calls are rejected
-// as busy so that another instance can take them, and events are dropped and counted. Events cannot
-// wait for long: the node would stop reading from its peers, and they would expire it.
+// as busy so that another instance can take them, and events wait while the client keeps reading.
+// Otherwise they are dropped and counted: peers disconnect a node that receives no events.
 //
 // # Shutdown
 //

@@ -19,9 +19,11 @@ const (
 	maxQueued = 8 << 20
 	// stallTimeout is how long the client may read nothing before it counts as stalled.
 	stallTimeout = 2 * time.Second
-	// minProgressBytes is how much the client must read per stallTimeout for events to wait instead of
-	// being dropped. The node reads nothing from its peers while an event waits, so waiting for a
-	// slower client would disconnect it.
+	// maxEventWait is how long one event waits for a client that reads, however slowly. The node
+	// receives no event meanwhile, and its peers disconnect it after their SlowPeer, 10 s by default.
+	maxEventWait = 5 * time.Second
+	// minProgressBytes is how much the client must read per stallTimeout for an event to wait longer,
+	// which it may have to behind a very large line.
 	minProgressBytes = 128 << 10
 	// finalFlushTimeout is the idle timeout for writing the last responses.
 	finalFlushTimeout = 30 * time.Second
@@ -103,13 +105,27 @@ func (o *output) addUnlessStalled(ctx context.Context, line []byte) error {
 	return err
 }
 
+// awaitEventSpace waits until there is space for an event. The caller must hold mu.
+func (o *output) awaitEventSpace(ctx context.Context) error {
+	if o.hasSpace() {
+		return o.err
+	}
+	limited, cancel := context.WithTimeout(ctx, maxEventWait)
+	defer cancel()
+	err := o.await(limited, &o.lastWrite, stallTimeout, o.hasSpace)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return o.await(ctx, &o.lastProgress, stallTimeout, o.hasSpace)
+	}
+	return err
+}
+
 // sendEvent queues an event, or drops and counts it if the client is too slow. Dropping continues
 // until the queue is half empty, so the client sees a few large gaps instead of many small ones.
 // sendEvent reports whether this event starts a gap.
 func (o *output) sendEvent(ctx context.Context, line []byte) (beginsGap bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.dropped == 0 && o.await(ctx, &o.lastProgress, stallTimeout, o.hasSpace) == nil {
+	if o.dropped == 0 && o.awaitEventSpace(ctx) == nil {
 		o.add(line)
 		return false
 	}

@@ -71,18 +71,17 @@ func TestTheEndDoesNotWaitForAProgramForever(t *testing.T) {
 	})
 }
 
-// If events waited for such a program, its peers would give up on the node.
-func TestAVerySlowProgramDoesNotCutOffItsNode(t *testing.T) {
+func TestAVerySlowProgramLosesNothing(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {
-		flood(t, ann, 200)
-		for range 30 {
+		const count = 200
+		flood(t, ann, count)
+		for range count {
 			bob.want(`"WHISPER"`)
-			time.Sleep(time.Second)
+			time.Sleep(1500 * time.Millisecond)
 		}
 		if peers := ann.node.Peers(); len(peers) != 1 || peers[0].Queued != 0 {
 			t.Errorf("the sender has %+v", peers)
 		}
-		bob.want(`"type":"DROPPED"`)
 	})
 }
 

@@ -74,11 +74,18 @@ func TestEventsAreDroppedUntilTheQueueIsHalfEmpty(t *testing.T) {
 	})
 }
 
-func TestOnlyRealProgressKeepsAnEventWaiting(t *testing.T) {
-	for bytes, want := range map[int64]time.Duration{minProgressBytes - writeSize: 2 * time.Second, minProgressBytes: 3 * time.Second} {
+func TestProgressKeepsAnEventWaiting(t *testing.T) {
+	// The client reads that many bytes every 900 ms, eight times.
+	for bytes, want := range map[int64]time.Duration{
+		0:                2 * time.Second,
+		writeSize:        5 * time.Second,
+		minProgressBytes: 9200 * time.Millisecond,
+	} {
 		withOutput(t, func(t *testing.T, o *output, client *io.PipeReader) {
-			o.notify(t.Context(), lineOfSize(maxQueued+2*minProgressBytes))
-			time.AfterFunc(time.Second, func() { io.CopyN(io.Discard, client, bytes) })
+			o.notify(t.Context(), lineOfSize(maxQueued+10*minProgressBytes))
+			for i := range time.Duration(8) {
+				defer time.AfterFunc((i+1)*900*time.Millisecond, func() { io.CopyN(io.Discard, client, bytes) }).Stop()
+			}
 			wantDuration(t, want, func() { o.sendEvent(t.Context(), lineOfSize(1)) })
 			if err := o.offer(t.Context(), lineOfSize(1)); err != errStalled || time.Since(o.lastWrite) != 2*time.Second {
 				t.Errorf("offer returned %v, %v after the last write", err, time.Since(o.lastWrite))

@@ -43,6 +43,15 @@ func (l messageLimits) within(h *zre.Hello) messageLimits {
 	return l
 }
 
+// MaxMessage returns the content size of the largest whisper that can be sent to a peer, or 0 if the
+// peer is unknown.
+func (e *Engine) MaxMessage(id zre.ID) int {
+	if p := e.peers.get(id); p != nil {
+		return p.profile.limits.bytes
+	}
+	return 0
+}
+
 // checkMembers returns ErrTooLarge if a member of a group does not accept a SHOUT.
 func checkMembers(members []*peer, frames, bytes int) error {
 	if bytes <= minShoutLimits.bytes && frames <= minShoutLimits.frames {

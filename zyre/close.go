@@ -61,6 +61,14 @@ func (n *Node) Close(ctx context.Context) error {
 		return ErrInCallback
 	}
 	first := !n.called.Swap(true)
+	unsent := n.drainTopics(ctx)
+	if err := n.close(ctx, first); err != nil || !first {
+		return err
+	}
+	return unsent
+}
+
+func (n *Node) close(ctx context.Context, first bool) error {
 	n.stop(false)
 	if n.flushed(ctx) {
 		if !first {

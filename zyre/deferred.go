@@ -1,6 +1,7 @@
 package zyre
 
 import (
+	"runtime"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/link"
@@ -19,6 +20,14 @@ type deferredWork struct {
 	finish bool
 	gossip bool            // pass queued commands to the relay
 	large  link.LargeWrite // a large whisper
+	// yield lets other goroutines run. Otherwise, a goroutine that reads a burst from the network can
+	// overflow a subscription whose reader is fast enough, but has no CPU.
+	yield bool
+}
+
+func (a *deferredWork) isEmpty() bool {
+	hasFlag := a.beacons || a.wake || a.finish || a.gossip || a.yield
+	return !hasFlag && len(a.flush) == 0 && len(a.notes) == 0 && a.large == (link.LargeWrite{})
 }
 
 var deferredWorks = sync.Pool{New: func() any { return new(deferredWork) }}
@@ -46,7 +55,7 @@ const flushedByCaller = 8
 // unlock unlocks mu and does the deferred work.
 func (n *Node) unlock() {
 	a := n.deferred
-	if len(a.flush) == 0 && len(a.notes) == 0 && !a.beacons && !a.wake && !a.finish && !a.gossip && a.large == (link.LargeWrite{}) {
+	if a.isEmpty() {
 		n.mu.Unlock()
 		return
 	}
@@ -80,6 +89,9 @@ func (n *Node) unlock() {
 		n.logLimiter.write(&a.notes[i])
 	}
 	a.large.Flush()
+	if a.yield {
+		runtime.Gosched()
+	}
 	clear(a.flush)
 	clear(a.notes)
 	*a = deferredWork{flush: a.flush[:0], notes: a.notes[:0]}

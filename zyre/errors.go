@@ -3,6 +3,7 @@ package zyre
 import (
 	"errors"
 
+	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -16,6 +17,9 @@ var (
 	ErrUnknownPeer = node.ErrUnknownPeer
 	// ErrInvalidGroup means that a group name is not 1 to 255 bytes long.
 	ErrInvalidGroup = node.ErrInvalidGroup
+	// ErrInvalidTopic means that a topic or filter is malformed, or exceeds a limit. The text
+	// gives the reason.
+	ErrInvalidTopic = topic.ErrInvalid
 	// ErrTooLarge means that a message exceeds Limits.Message or Limits.Frames. Split
 	// the message, or raise the limit on every node.
 	ErrTooLarge = node.ErrTooLarge

@@ -39,6 +39,10 @@ type Limits struct {
 	EventMsgs  int // 65 536
 	EventBytes int // 64 MiB
 
+	// When this many messages, or bytes of payload, wait in one Subscription, it drops the oldest.
+	SubscriptionMsgs  int // 65 536
+	SubscriptionBytes int // 64 MiB
+
 	// For the limits per address, an IPv6 /64 network counts as one address.
 	Handshake       time.Duration // timeout for each step of the TCP and ZMTP handshakes: 5 s
 	Command         int           // size of one ZMTP command, in a handshake or later: 8 KiB
@@ -92,6 +96,8 @@ func (l Limits) resolve() (Limits, error) {
 		{"QueueBytes", &l.QueueBytes, node.DefaultQueueBytes},
 		{"EventMsgs", &l.EventMsgs, defaultEventMsgs},
 		{"EventBytes", &l.EventBytes, defaultEventBytes},
+		{"SubscriptionMsgs", &l.SubscriptionMsgs, defaultEventMsgs},
+		{"SubscriptionBytes", &l.SubscriptionBytes, defaultEventBytes},
 		{"Command", &l.Command, defaultCommand},
 		{"HalfOpen", &l.HalfOpen, defaultHalfOpen},
 		{"HalfOpenPerAddr", &l.HalfOpenPerAddr, defaultHalfOpenAddr},

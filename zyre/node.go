@@ -53,6 +53,7 @@ type Node struct {
 	dials       dialer
 	gossip      *gossipState // nil without gossip
 	layers      atomic.Pointer[layerList]
+	topics      lazyTopics
 
 	teardown teardown // synchronizes itself
 

@@ -101,6 +101,9 @@ func (p *Policy) grant(rule Rule) {
 		to := grantee{Fold(rule.Who), verb}
 		for _, object := range rule.Objects {
 			p.grants[to] = append(p.grants[to], newPattern(verb, object))
+			if verb == Write {
+				p.grantTopics(to.who, object)
+			}
 		}
 	}
 }

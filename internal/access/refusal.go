@@ -48,6 +48,11 @@ func (g *Guard) Check(key curve.Key, verb Verb, object string) error {
 	if policy.Allows(key, verb, object) {
 		return nil
 	}
+	return g.refuse(policy, key, verb, object)
+}
+
+// refuse logs a refusal, and returns its error.
+func (g *Guard) refuse(policy *Policy, key curve.Key, verb Verb, object string) error {
 	m, _ := policy.Member(key)
 	g.mu.Lock()
 	suppressed, ok := g.refusals.Allow(refusalKind{key, verb}, time.Now())

@@ -1,5 +1,5 @@
-// Package natsbench compares calls of package service with those of NATS micro, over loopback
-// and in the same run. It is a separate module, so that the library doesn't depend on NATS:
+// Package natsbench compares calls and topics with those of NATS, over loopback and in the same
+// run. It is a separate module, so that the library doesn't depend on NATS:
 //
 //	cd service/natsbench && go test -bench .
 package natsbench
@@ -17,9 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// natsCall starts a server, a service and a client. It returns a function that calls the
-// service.
-func natsCall(b *testing.B) func([]byte) error {
+// startNATS starts a server, and returns a function that connects a client to it.
+func startNATS(b *testing.B) func() *nats.Conn {
 	b.Helper()
 	s, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true})
 	if err != nil {
@@ -30,7 +29,7 @@ func natsCall(b *testing.B) func([]byte) error {
 	if !s.ReadyForConnections(10 * time.Second) {
 		b.Fatal("the server does not start")
 	}
-	connect := func() *nats.Conn {
+	return func() *nats.Conn {
 		c, err := nats.Connect(s.ClientURL())
 		if err != nil {
 			b.Fatal(err)
@@ -38,6 +37,13 @@ func natsCall(b *testing.B) func([]byte) error {
 		b.Cleanup(c.Close)
 		return c
 	}
+}
+
+// natsCall starts a server, a service and a client. It returns a function that calls the
+// service.
+func natsCall(b *testing.B) func([]byte) error {
+	b.Helper()
+	connect := startNATS(b)
 	worker, caller := connect(), connect()
 	svc, err := micro.AddService(worker, micro.Config{Name: "echo", Version: "1.0.0"})
 	if err != nil {

@@ -123,7 +123,7 @@ func detail(ev *zyre.Event) string {
 		}
 	case zyre.Whisper, zyre.Shout:
 		for _, f := range ev.Frames {
-			b.WriteString(" " + quoted(f))
+			b.WriteString(" " + Quoted(f))
 		}
 	}
 	return b.String()

@@ -29,8 +29,8 @@ func NameWithID(name string, id zyre.ID) string {
 	return Escape(name) + " " + short
 }
 
-// quoted returns a frame in quotes, cut if it is long.
-func quoted(frame []byte) string {
+// Quoted returns a frame in quotes, cut if it is long.
+func Quoted(frame []byte) string {
 	const most = 400
 	if len(frame) <= most {
 		return strconv.Quote(string(frame))

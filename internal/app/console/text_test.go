@@ -43,11 +43,11 @@ func TestCalled(t *testing.T) {
 }
 
 func TestLongFramesAreCutBetweenRunes(t *testing.T) {
-	got := quoted([]byte(strings.Repeat("é", 300)))
+	got := Quoted([]byte(strings.Repeat("é", 300)))
 	if want := `"` + strings.Repeat("é", 200) + `"… (600 bytes)`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	got = quoted([]byte("x" + strings.Repeat("é", 300)))
+	got = Quoted([]byte("x" + strings.Repeat("é", 300)))
 	if want := `"x` + strings.Repeat("é", 199) + `"… (601 bytes)`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

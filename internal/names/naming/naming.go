@@ -22,3 +22,7 @@ const (
 	BridgeGroup = ServiceGroup + "bridge/"      // and the name of a site
 	BusyBridges = ServiceGroup + "bridges/busy" // a whole name
 )
+
+// TopicGroup is the group of the nodes that subscribe to topics. Released programs hide groups that
+// begin with ServiceGroup, and do not take this one for a service, because its name is invalid for one.
+const TopicGroup = ServiceGroup + "topics/#"

@@ -28,6 +28,7 @@ var pure = map[string][]string{
 	"internal/names/naming":       nil,
 	"internal/preset":             nil,
 	"internal/text/errtext":       nil,
+	"internal/topic":              nil,
 	"internal/transport/preamble": nil,
 	"lease/internal/machine":      nil,
 	"letters/internal/box":        nil,

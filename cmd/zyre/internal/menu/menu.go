@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mapcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/peerscmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pipecmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pubcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/publishcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/rostercmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/trackcmd"
@@ -37,6 +38,7 @@ func New(name string, large Large) *cobra.Command {
 		cmp.Or(large.Chat, lacking("chat")),
 		suggest(peerscmd.NewWhisper(), "send", "msg", "tell"),
 		suggest(peerscmd.NewShout(), "send", "broadcast"),
+		suggest(pubcmd.NewPub(), "topic"), suggest(pubcmd.NewSub(), "subscribe", "topic"),
 		letterscmd.NewPost(), letterscmd.NewInbox(), letterscmd.NewLetters(),
 		callcmd.NewServe(), callcmd.NewCall(),
 		suggest(pipecmd.New(), "rpc", "stdio"))

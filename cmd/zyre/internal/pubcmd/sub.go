@@ -1,0 +1,114 @@
+package pubcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// subscriber contains the arguments of "sub".
+type subscriber struct {
+	filters  []string
+	duration time.Duration // zero for no limit
+	count    int           // zero for no limit
+	stderr   io.Writer
+}
+
+// NewSub returns the command "sub".
+func NewSub() *cobra.Command {
+	flags := cli.MeshFlags{Discard: true}
+	var s subscriber
+	cmd := &cobra.Command{
+		Use:   "sub FILTER...",
+		Short: "Print the messages of topics",
+		Long: `Subscribe to topics, and print each message once, even if several filters match.
+In a filter, + matches one level and a final # any number of levels. Quote #,
+because shells treat it as a comment. Long messages are abbreviated; --json
+prints them in full, as "text" or, for binary data, as "body64".`,
+		Example: `  zyre sub 'home/+/temperature' 'alarm/#'
+  zyre sub '#' --for 10s --json
+  zyre sub build/done --count 1   # wait for one message`,
+		Args: cli.Wants(1, -1, "FILTER..., such as '#' in quotes for all topics"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s.filters = args
+			s.stderr = cmd.ErrOrStderr()
+			if err := s.check(); err != nil {
+				return err
+			}
+			return flags.WithNode(cmd, s.run)
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &s.duration, "for", 0, "stop after this `time` (default: never)")
+	cmd.Flags().IntVar(&s.count, "count", 0, "stop after `N` messages (default: never)")
+	flags.Add(cmd)
+	return cmd
+}
+
+func (s *subscriber) check() error {
+	if s.duration < 0 || s.count < 0 {
+		return console.Usagef("--for and --count must not be negative")
+	}
+	for _, filter := range s.filters {
+		if err := topic.CheckFilter(filter); err != nil {
+			return &console.UsageError{Err: err}
+		}
+		if strings.ContainsAny(filter, "*>") {
+			fmt.Fprintf(s.stderr, "zyre: * and > in %q match only themselves: the wildcards are + and #\n", filter)
+		}
+	}
+	return nil
+}
+
+func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+	sub, err := node.Subscribe(s.filters[0])
+	if err != nil {
+		return err
+	}
+	defer sub.Close()
+	for _, filter := range s.filters[1:] {
+		if err := sub.Add(filter); err != nil {
+			return err
+		}
+	}
+	if !out.JSON {
+		out.Ready(node)
+	}
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	ctx, cancel := lifecycle.ForAtMost(ctx, s.duration)
+	defer cancel()
+	printed := 0
+	for m, err := range sub.Messages(ctx) {
+		if err != nil {
+			break // the time is up, or the user has interrupted
+		}
+		s.print(node, out, &m)
+		printed++
+		if err := out.Flush(); err != nil || printed == s.count {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *subscriber) print(node *zyre.Node, out *console.Printer, m *zyre.Publication) {
+	if out.JSON {
+		out.Object(console.JSONMessageOf(node, m))
+		return
+	}
+	if m.Dropped > 0 {
+		fmt.Fprintf(s.stderr, "zyre: dropped %s, because the output is too slow\n", console.Count(m.Dropped, "message"))
+	}
+	out.Linef("%s MESSAGE %s %s %s", out.Clock(), console.NameWithID(m.Name, m.Peer), console.Escape(m.Topic), console.Quoted(m.Payload))
+}

@@ -1,0 +1,152 @@
+package topic
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+var ann, bob = golden.ID("ann"), golden.ID("bob")
+
+func receive(e *Engine[int], kind, body string) {
+	e.Receive(bob, [][]byte{[]byte(kind), []byte(body)}, func(*Route[int], Run) {})
+}
+
+func nodesOf(e *Engine[int], topic string) int {
+	route, _ := e.Route(topic)
+	return route.Nodes
+}
+
+// The limit applies to a node's own subscriptions, all of which reach a publisher, and to its peers.
+func TestSubscriptionLimit(t *testing.T) {
+	var subscriber, publisher Engine[int]
+	for i := range MaxSubscriptions {
+		if err := subscriber.Subscribe(fmt.Sprintf("t/%05d", i), i); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := subscriber.Subscribe("more", -1); !errors.Is(err, node.ErrTooLarge) {
+		t.Fatalf("over the limit: %v", err)
+	}
+	publisher.Joined(bob, "bob", 1<<20)
+	nodesOf(&publisher, "t")
+	subscriber.Receive(ann, [][]byte{[]byte(Watch)}, nil)
+	// Replacing a filter while the list is on its way must not exceed the limit at the publisher.
+	for first := true; subscriber.HasOutgoing(); first = false {
+		w := subscriber.Outgoing(nil)[0]
+		if len(w.Body) > filtersSize {
+			t.Fatalf("FILTERS has %d bytes", len(w.Body))
+		}
+		if first {
+			subscriber.Unsubscribe("t/00000", 0)
+			subscriber.Subscribe("instead", 0)
+		}
+		receive(&publisher, w.Kind, string(w.Body))
+		subscriber.Sent(0, &w)
+	}
+	receive(&publisher, Filters, "+more\n+still/more\n")
+	for topic, want := range map[string]int{"t/00000": 0, "t/00001": 1, "t/16383": 1, "instead": 1, "more": 0} {
+		if got := nodesOf(&publisher, topic); got != want {
+			t.Errorf("%s has %d subscribers, want %d", topic, got, want)
+		}
+	}
+	if notes := publisher.TakeNotes(); len(notes) != 1 || notes[0].Text != noteTooMany {
+		t.Errorf("notes: %v", notes)
+	}
+}
+
+func TestFiltersMessageLimit(t *testing.T) {
+	var e Engine[int]
+	e.Joined(bob, "bob", 1<<20)
+	nodesOf(&e, "a")
+	body := "+a" + strings.Repeat("\n", maxFiltersBody-2)
+	receive(&e, Filters, body+"\n")
+	if nodesOf(&e, "a") != 0 || len(e.TakeNotes()) != 1 {
+		t.Error("a message over the limit was not rejected with a note")
+	}
+	receive(&e, Filters, body)
+	if nodesOf(&e, "a") != 1 {
+		t.Error("a message at the limit was rejected")
+	}
+}
+
+func TestTheLongestFilterIsSent(t *testing.T) {
+	var e Engine[int]
+	longest := strings.Repeat("a", MaxLength)
+	e.Subscribe(longest, 1)
+	receive(&e, Watch, "")
+	if w := e.Outgoing(nil)[0]; string(w.Body) != "+"+longest+"\n" {
+		t.Errorf("got %d bytes", len(w.Body))
+	}
+}
+
+func TestCachesAreBounded(t *testing.T) {
+	var e Engine[int]
+	for i := range 3 * maxRouteBytes / MaxLength {
+		nodesOf(&e, fmt.Sprintf("%0*d", MaxLength, i))
+		if len(e.routes.byTopic) > maxRouteBytes/MaxLength {
+			t.Fatalf("%d routes are cached", len(e.routes.byTopic))
+		}
+	}
+	for range 2 * maxSpare {
+		e.spare.put(make([]byte, 1))
+	}
+	if len(e.spare) != maxSpare {
+		t.Errorf("%d spare buffers", len(e.spare))
+	}
+}
+
+// A peer can exit and return while the driver sends.
+func TestAMessageOfAnOldSessionIsNotRepeated(t *testing.T) {
+	var e Engine[int]
+	receive(&e, Watch, "")
+	w := e.Outgoing(nil)[0]
+	e.Exited(bob)
+	e.Joined(bob, "bob", 1<<20)
+	e.Blocked(&w)
+	if again := e.Outgoing(nil); len(again) > 0 {
+		t.Errorf("sends %q", again[0].Body)
+	}
+}
+
+// A large message is encoded once for all peers, so its memory must not become a batch of one of them.
+func TestASharedRecordIsNotRecycled(t *testing.T) {
+	var o outbox
+	var spare buffers
+	m := Message{Topic: "a", Payload: make([]byte, batchSize)}
+	m.Encode()
+	o.add(&m, batchSize, &spare)
+	o.first()
+	o.pop(&spare)
+	if _, isShared := m.Copy(); !isShared || len(spare) > 0 || !o.isEmpty() {
+		t.Errorf("shared: %v, %d spare buffers, %d bytes left", isShared, len(spare), o.bytes)
+	}
+}
+
+func FuzzReceive(f *testing.F) {
+	f.Add([]byte("+a/#\n.\n-a/#\n"), appendRecord(appendRecord(nil, "a/b", []byte("1")), "", nil))
+	f.Fuzz(func(t *testing.T, filters, records []byte) {
+		var e Engine[int]
+		e.Subscribe("#", 1)
+		e.Joined(bob, "bob", 100)
+		route, _ := e.Route("a/b")
+		e.Publish(route, &Message{Topic: "a/b", Payload: records})
+		e.Receive(bob, [][]byte{[]byte(Filters), filters}, nil)
+		e.Receive(bob, [][]byte{[]byte(Pub), records}, func(route *Route[int], run Run) {
+			for run.Count > 0 {
+				run.Cut()
+			}
+			if err := CheckTopic(route.Topic); err != nil || run.Bytes != 0 || len(run.Records) != 0 {
+				t.Errorf("topic %q, left over: %+v", route.Topic, run)
+			}
+		})
+		e.Exited(bob)
+		if e.remote.edges != nil {
+			t.Error("filters outlive their peer")
+		}
+	})
+}

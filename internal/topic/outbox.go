@@ -1,0 +1,122 @@
+package topic
+
+import "slices"
+
+const (
+	// batchSize is the size up to which messages for one peer share a whisper.
+	batchSize = 32 << 10
+	// outboxSize is the size at which an outbox is full. It only has to cover the time until the
+	// driver runs: the node has a larger queue of its own.
+	outboxSize = 4 * batchSize
+	// holdSize replaces outboxSize until the peer has sent its filters.
+	holdSize = 1 << 20
+	// maxSpare limits the buffers that are kept for later batches.
+	maxSpare = 64
+)
+
+// outbox contains the messages for one peer that the node has not accepted yet.
+type outbox struct {
+	batches   []batch // complete, oldest first
+	open      []byte  // the batch that is being filled
+	openTopic string  // of the last record in open
+	bytes     int     // of batches and open
+}
+
+// batch is the body of one Pub message.
+type batch struct {
+	body     []byte
+	isShared bool // body is a Message.record, and cannot be reused
+}
+
+func (o *outbox) isEmpty() bool { return o.bytes == 0 }
+
+// add appends m. No batch of several messages exceeds maxBody bytes.
+func (o *outbox) add(m *Message, maxBody int, spare *buffers) {
+	if m.record != nil {
+		o.seal()
+		o.batches = append(o.batches, batch{body: m.record, isShared: true})
+		o.bytes += len(m.record)
+		return
+	}
+	topic := m.Topic
+	switch {
+	case o.open == nil:
+		o.open = spare.get()
+	case len(o.open)+m.recordSize() > maxBody:
+		o.seal()
+		o.open = slices.Grow(spare.get(), maxBody) // this is a burst, so the next batch will fill up too
+	case topic == o.openTopic:
+		topic = ""
+	}
+	o.open = appendRecord(o.open, topic, m.Payload)
+	o.openTopic = m.Topic
+	o.bytes += recordOverhead + len(topic) + len(m.Payload)
+}
+
+// seal completes the open batch, if there is one.
+func (o *outbox) seal() {
+	if o.open != nil {
+		o.batches = append(o.batches, batch{body: o.open})
+		o.open = nil
+	}
+}
+
+// first returns the oldest batch, which does not change until pop. o must not be empty.
+func (o *outbox) first() []byte {
+	if len(o.batches) == 0 {
+		o.seal()
+	}
+	return o.batches[0].body
+}
+
+// pop removes the batch that first has returned.
+func (o *outbox) pop(spare *buffers) {
+	b := o.batches[0]
+	last := copy(o.batches, o.batches[1:])
+	o.batches[last] = batch{}
+	o.batches = o.batches[:last]
+	o.bytes -= len(b.body)
+	if !b.isShared {
+		spare.put(b.body)
+	}
+}
+
+// each calls f with every message, oldest first.
+func (o *outbox) each(f func(m *Message)) {
+	o.seal()
+	for _, b := range o.batches {
+		for rest := b.body; len(rest) > 0; {
+			var topic []byte
+			var run Run
+			topic, run, rest, _ = cutRun(rest) // add has encoded it
+			m := Message{Topic: string(topic)}
+			if b.isShared {
+				m.record = b.body
+			}
+			for run.Count > 0 {
+				m.Payload = run.Cut()
+				f(&m)
+			}
+		}
+	}
+}
+
+// buffers recycles the memory of batches, so that a stream of messages does not allocate.
+type buffers [][]byte
+
+func (s *buffers) get() []byte {
+	last := len(*s) - 1
+	if last < 0 {
+		return nil
+	}
+	b := (*s)[last]
+	(*s)[last] = nil
+	*s = (*s)[:last]
+	return b[:0]
+}
+
+func (s *buffers) put(b []byte) {
+	if len(*s) < maxSpare {
+		*s = append(*s, b)
+	}
+}

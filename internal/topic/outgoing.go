@@ -1,0 +1,114 @@
+package topic
+
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	// filtersSize is the size up to which lines share a Filters message. It is small because the
+	// watcher may have a low Limits.Message.
+	filtersSize = 1 << 10
+	// maxFiltersBody limits the work that one Filters message of a peer can cause.
+	maxFiltersBody = 64 << 10
+)
+
+// A Whisper is the next message for one peer.
+type Whisper struct {
+	To   zre.ID
+	Kind string // the first frame
+	Body []byte // the second frame
+
+	peer    *peer
+	changes []change // the lines of a Filters message
+}
+
+func (e *Engine[S]) markUnsent(p *peer) {
+	if !p.isUnsent {
+		p.isUnsent = true
+		e.unsent = append(e.unsent, p)
+	}
+}
+
+// HasOutgoing reports whether Outgoing may return anything.
+func (e *Engine[S]) HasOutgoing() bool { return len(e.unsent) > 0 }
+
+// Outgoing appends to whispers the next message of each peer that has one. The driver must pass each
+// of them to Sent or Blocked before it calls Outgoing again.
+func (e *Engine[S]) Outgoing(whispers []Whisper) []Whisper {
+	for _, p := range e.unsent {
+		p.isUnsent = false
+		w := Whisper{To: p.id, peer: p}
+		switch {
+		case len(p.changes) > 0:
+			w.Kind = Filters
+			w.Body, w.changes = p.takeChanges()
+		case p.needsWatch:
+			w.Kind = Watch
+		case p.hasBatch():
+			w.Kind = Pub
+			w.Body = p.outbox.first()
+		default:
+			continue // its changes have canceled each other
+		}
+		whispers = append(whispers, w)
+	}
+	clear(e.unsent)
+	e.unsent = e.unsent[:0]
+	return whispers
+}
+
+func (p *peer) hasBatch() bool { return !p.isAwaited && !p.outbox.isEmpty() }
+
+// takeChanges removes and encodes as many changes as fit in a message, and at least one. They leave
+// the queue now, so that a later change cannot cancel one that is already on its way.
+func (p *peer) takeChanges() (body []byte, taken []change) {
+	n := 0
+	for _, c := range p.changes {
+		line := c.kind + c.filter + "\n"
+		if n > 0 && len(body)+len(line) > filtersSize {
+			break
+		}
+		body = append(body, line...)
+		n++
+	}
+	taken = slices.Clone(p.changes[:n])
+	p.changes = p.changes[n:]
+	if len(p.changes) == 0 {
+		p.changes = nil
+	}
+	return body, taken
+}
+
+// Sent records that the node has accepted w, or that it never will.
+func (e *Engine[S]) Sent(now mono.Time, w *Whisper) {
+	p := w.peer
+	switch w.Kind {
+	case Watch:
+		p.needsWatch = false
+		p.dueAt = now.Add(answerTimeout)
+	case Pub:
+		p.outbox.pop(&e.spare)
+	}
+	if len(p.changes) > 0 || p.needsWatch || p.hasBatch() {
+		e.keepUnsent(p)
+	}
+}
+
+// Blocked records that the node has no room for w. Outgoing will return its content again.
+func (e *Engine[S]) Blocked(w *Whisper) {
+	p := w.peer
+	if w.Kind == Filters {
+		p.changes = slices.Insert(p.changes, 0, w.changes...)
+	}
+	e.keepUnsent(p)
+}
+
+// keepUnsent is markUnsent for a peer that may have exited since Outgoing.
+func (e *Engine[S]) keepUnsent(p *peer) {
+	if i, found := e.findPeer(p.id); found && e.peers[i] == p {
+		e.markUnsent(p)
+	}
+}

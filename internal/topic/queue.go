@@ -1,0 +1,96 @@
+package topic
+
+const (
+	// minRing is the initial capacity of a Queue, in runs.
+	minRing = 8
+	// maxIdleRing is the largest capacity that an empty Queue keeps.
+	maxIdleRing = 2048
+)
+
+// A Queue is the bounded queue of one subscription. When it is full, it drops its oldest messages and
+// counts them. It stores whole runs, and decodes a message only when it is read. O describes the origin
+// of a run.
+type Queue[O any] struct {
+	MaxMsgs  int
+	MaxBytes int // of payloads; the newest message is kept even if it is larger
+
+	ring    []entry[O] // its length is a power of two
+	head    int
+	runs    int
+	msgs    int
+	bytes   int
+	dropped int // since the last Pop
+}
+
+type entry[O any] struct {
+	run    Run
+	origin O
+}
+
+// Len returns the number of queued messages.
+func (q *Queue[O]) Len() int { return q.msgs }
+
+// IsBackedUp reports whether the queue is more than a quarter full.
+func (q *Queue[O]) IsBackedUp() bool { return q.msgs > q.MaxMsgs/4 || q.bytes > q.MaxBytes/4 }
+
+// Push appends the messages of a run that is not empty. The queue keeps its memory.
+func (q *Queue[O]) Push(run Run, origin O) {
+	q.msgs += run.Count
+	q.bytes += run.Bytes
+	for q.runs > 0 && q.isOverfull() { // before the ring grows, so that a full queue never does
+		q.drop()
+	}
+	if q.runs == len(q.ring) {
+		q.grow()
+	}
+	q.ring[(q.head+q.runs)&(len(q.ring)-1)] = entry[O]{run, origin}
+	q.runs++
+	for q.msgs > 1 && q.isOverfull() {
+		q.drop()
+	}
+}
+
+func (q *Queue[O]) isOverfull() bool { return q.msgs > q.MaxMsgs || q.bytes > q.MaxBytes }
+
+func (q *Queue[O]) drop() {
+	q.removeOldest()
+	q.dropped++
+}
+
+// Pop removes the oldest message, and returns it with the number of messages that were dropped just
+// before it. The queue must not be empty.
+func (q *Queue[O]) Pop() (payload []byte, origin O, dropped int) {
+	payload, origin = q.removeOldest()
+	dropped = q.dropped
+	q.dropped = 0
+	if q.msgs == 0 && len(q.ring) > maxIdleRing {
+		q.Clear()
+	}
+	return payload, origin, dropped
+}
+
+// Clear removes all messages, and frees their memory.
+func (q *Queue[O]) Clear() { *q = Queue[O]{MaxMsgs: q.MaxMsgs, MaxBytes: q.MaxBytes} }
+
+func (q *Queue[O]) removeOldest() (payload []byte, origin O) {
+	e := &q.ring[q.head]
+	payload = e.run.Cut()
+	origin = e.origin
+	q.msgs--
+	q.bytes -= len(payload)
+	if e.run.Count == 0 {
+		*e = entry[O]{}
+		q.head = (q.head + 1) & (len(q.ring) - 1)
+		q.runs--
+	}
+	return payload, origin
+}
+
+// grow doubles the ring, which must be full.
+func (q *Queue[O]) grow() {
+	ring := make([]entry[O], max(minRing, 2*len(q.ring)))
+	n := copy(ring, q.ring[q.head:])
+	copy(ring[n:], q.ring[:q.head])
+	q.ring = ring
+	q.head = 0
+}

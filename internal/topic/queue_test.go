@@ -1,0 +1,83 @@
+package topic
+
+import (
+	"bytes"
+	"math/rand/v2"
+	"testing"
+)
+
+func runOf(payloads ...[]byte) Run {
+	var body []byte
+	topic := "t"
+	for _, p := range payloads {
+		body = appendRecord(body, topic, p)
+		topic = ""
+	}
+	_, run, _, _ := cutRun(body)
+	return run
+}
+
+func TestQueueAgreesWithReference(t *testing.T) {
+	type message struct {
+		payload []byte
+		origin  int
+	}
+	rng := rand.New(rand.NewPCG(3, 4))
+	q := Queue[int]{MaxMsgs: 20, MaxBytes: 100}
+	var want []message
+	dropped := 0
+	size := func() (n int) {
+		for _, m := range want {
+			n += len(m.payload)
+		}
+		return n
+	}
+	for step := range 20000 {
+		if len(want) > 0 && rng.IntN(3) > 0 {
+			payload, origin, gotDropped := q.Pop()
+			if !bytes.Equal(payload, want[0].payload) || origin != want[0].origin || gotDropped != dropped {
+				t.Fatalf("step %d: got %v from %d after %d, want %v after %d", step, payload, origin, gotDropped, want[0], dropped)
+			}
+			want = want[1:]
+			dropped = 0
+			continue
+		}
+		payloads := make([][]byte, 1+rng.IntN(1+step%5*(step%3)*3))
+		for i := range payloads {
+			payloads[i] = bytes.Repeat([]byte{byte(step + i)}, []int{0, 1, 2, 3, 5, 8, 101}[rng.IntN(6+step%50/49)])
+			want = append(want, message{payloads[i], step})
+		}
+		q.Push(runOf(payloads...), step)
+		for len(want) > 1 && (len(want) > 20 || size() > 100) {
+			want = want[1:]
+			dropped++
+		}
+		if q.Len() != len(want) || q.IsBackedUp() != (len(want) > 5 || size() > 25) {
+			t.Fatalf("step %d: length %d, backed up %v, with %d messages of %d bytes", step, q.Len(), q.IsBackedUp(), len(want), size())
+		}
+	}
+}
+
+func TestQueueFreesItsMemory(t *testing.T) {
+	q := Queue[int]{MaxMsgs: 2 * maxIdleRing, MaxBytes: 1}
+	for range 3 * maxIdleRing {
+		q.Push(runOf(nil), 0)
+	}
+	if len(q.ring) != q.MaxMsgs {
+		t.Errorf("the ring of a full queue has %d entries, want %d", len(q.ring), q.MaxMsgs)
+	}
+	for q.Len() > 0 {
+		q.Pop()
+	}
+	if q.ring != nil || q.MaxMsgs != 2*maxIdleRing || q.MaxBytes != 1 {
+		t.Errorf("after a burst: a ring of %d, limits %d and %d", len(q.ring), q.MaxMsgs, q.MaxBytes)
+	}
+}
+
+func TestAppendingToAPayloadLeavesTheNextIntact(t *testing.T) {
+	run := runOf([]byte("one"), []byte("two"))
+	_ = append(run.Cut(), "0123456789"...)
+	if got := run.Cut(); string(got) != "two" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -1,0 +1,168 @@
+package topic
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// script runs one engine, and plays its driver. The commands are:
+//
+//	subscribe NAME FILTER, unsubscribe NAME FILTER
+//	publish TOPIC PAYLOAD [COUNT]     a payload such as 40000B stands for that many bytes
+//	nodes TOPIC                       the number of nodes that subscribe
+//	join PEER [MAXMESSAGE], exit PEER
+//	from PEER KIND "BODY"             a whisper
+//	block PEER, unblock PEER          the node's queue for the peer is full, or has room again
+//	at TIME, undelivered
+type script struct {
+	engine  Engine[string]
+	now     mono.Time
+	blocked map[string]bool
+	out     strings.Builder
+}
+
+func TestScripts(t *testing.T) {
+	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+		s := &script{blocked: map[string]bool{}}
+		return func(command string) string {
+			s.out.Reset()
+			s.run(golden.Read(t, command))
+			s.flush()
+			return s.out.String()
+		}
+	})
+}
+
+func (s *script) printf(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
+
+func (s *script) run(line *golden.Line) {
+	e := &s.engine
+	switch verb := line.Word(); verb {
+	case "subscribe":
+		name := line.Word()
+		line.Check(e.Subscribe(line.Word(), name))
+	case "unsubscribe":
+		name := line.Word()
+		e.Unsubscribe(line.Word(), name)
+	case "publish":
+		s.publish(line)
+	case "nodes":
+		route, err := e.Route(line.Word())
+		line.Check(err)
+		s.printf("%d", route.Nodes)
+	case "join":
+		id := line.Node()
+		maxMessage := 1 << 20
+		if line.More() {
+			maxMessage = line.Number()
+		}
+		e.Joined(id, golden.Name(id), maxMessage)
+	case "exit":
+		e.Exited(line.Node())
+	case "from":
+		id := line.Node()
+		frames := [][]byte{[]byte(Prefix + line.Word())}
+		if line.More() {
+			frames = append(frames, []byte(line.Text()))
+		}
+		e.Receive(id, frames, func(route *Route[string], run Run) {
+			s.printf("deliver to %v: %s%s", route.Local, route.Topic, describeRun(run))
+		})
+	case "block", "unblock":
+		s.blocked[line.Word()] = verb == "block"
+	case "at":
+		s.now = line.Time(s.now)
+		e.Tick(s.now)
+		s.printf("next %v", e.Next())
+	case "undelivered":
+		s.printf("%v", e.Undelivered())
+	default:
+		line.Fail("unknown command")
+	}
+}
+
+func (s *script) publish(line *golden.Line) {
+	m := Message{Topic: line.Word(), Payload: []byte(line.Word())}
+	if size := 0; strings.HasSuffix(string(m.Payload), "B") {
+		fmt.Sscanf(string(m.Payload), "%d", &size)
+		m.Payload = make([]byte, size)
+	}
+	count := 1
+	if line.More() {
+		count = line.Number()
+	}
+	m.Encode()
+	for i := range count {
+		route, err := s.engine.Route(m.Topic)
+		if err == nil {
+			err = s.engine.Publish(route, &m)
+		}
+		switch {
+		case errors.Is(err, node.ErrSlowPeer):
+			s.printf("full after %d", i)
+			return
+		case err != nil:
+			s.printf("error: %v", err)
+			return
+		case len(route.Local) > 0:
+			s.printf("deliver to %v", route.Local)
+		}
+	}
+}
+
+func (s *script) flush() {
+	for madeProgress := true; madeProgress; {
+		madeProgress = false
+		for _, w := range s.engine.Outgoing(nil) {
+			if s.blocked[golden.Name(w.To)] {
+				s.engine.Blocked(&w)
+				continue
+			}
+			s.printf("to %s: %s%s", golden.Name(w.To), strings.TrimPrefix(w.Kind, Prefix), describeBody(&w))
+			s.engine.Sent(s.now, &w)
+			madeProgress = true
+		}
+	}
+	for _, n := range s.engine.TakeNotes() {
+		s.printf("note %s: %s: %s", golden.Name(n.Peer), n.Text, n.Info)
+	}
+}
+
+func describeBody(w *Whisper) (text string) {
+	switch w.Kind {
+	case Filters:
+		return fmt.Sprintf(" %q", w.Body)
+	case Pub:
+		for rest := w.Body; len(rest) > 0; {
+			var topic []byte
+			var run Run
+			topic, run, rest, _ = cutRun(rest)
+			text += " " + string(topic) + describeRun(run)
+		}
+		text += fmt.Sprintf(", %d bytes", len(w.Kind)+len(w.Body))
+	}
+	return text
+}
+
+func describeRun(run Run) string {
+	count := run.Count
+	var payloads []string
+	for run.Count > 0 {
+		p := run.Cut()
+		if len(p) > 0 && p[0] == 0 {
+			p = fmt.Appendf(nil, "%dB", len(p))
+		}
+		payloads = append(payloads, string(p))
+	}
+	if count > 1 && len(slices.Compact(slices.Clone(payloads))) == 1 {
+		return fmt.Sprintf("[%d × %s]", count, payloads[0])
+	}
+	return fmt.Sprint(payloads)
+}

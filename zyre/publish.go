@@ -1,0 +1,172 @@
+package zyre
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"runtime"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/topic"
+)
+
+// Publish sends payload to every matching subscription in the mesh, including those of this node. A
+// topic consists of levels separated by "/", such as "home/kitchen/temperature". It is UTF-8 without
+// control characters, "+" or "#", and has at most 1024 bytes and 32 levels. The caller may reuse
+// payload after the call.
+//
+// The message is sent once to each node that has a matching subscription, and to no other. It is not
+// stored for later subscribers: without any, Publish does nothing and returns nil. Use
+// [Node.WaitSubscribers] if a program publishes right after it starts. Messages from one node arrive
+// in the order in which they were published, across all topics.
+//
+// A nil error means that the message is queued for all subscribers; after an error, it was sent to
+// none. A slow subscription never delays Publish, but a slow network does: while the send queue of a
+// receiving node is full, Publish applies backpressure as [Node.Shout] does. [Node.Close] flushes the
+// queues.
+//
+// The error matches ErrInvalidTopic, ErrTooLarge, ErrClosed, roster.ErrDenied or ctx.Err(). It also
+// matches ErrSlowPeer if ctx ended while a queue was full.
+func (n *Node) Publish(ctx context.Context, topic string, payload []byte) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	t, err := n.topicDriver()
+	if err != nil {
+		return err
+	}
+	return t.publish(ctx, topic, payload)
+}
+
+// PublishJSON is like [Node.Publish], with the JSON encoding of v as the payload. Subscribers read it
+// with [Publication.Decode].
+func (n *Node) PublishJSON(ctx context.Context, topic string, v any) error {
+	payload, err := json.Marshal(v)
+	if err != nil {
+		return fmt.Errorf("zyre: cannot encode the message for %.64q: %w", topic, err)
+	}
+	return n.Publish(ctx, topic, payload)
+}
+
+// WaitSubscribers waits until at least count nodes have a subscription that matches topic. This node
+// counts too. A message that is published afterwards reaches those subscriptions, unless they are
+// closed or their nodes exit first.
+//
+// The error matches ErrInvalidTopic, ErrClosed or ctx.Err().
+func (n *Node) WaitSubscribers(ctx context.Context, topic string, count int) error {
+	t, err := n.topicDriver()
+	if err != nil {
+		return err
+	}
+	for {
+		nodes, progress, err := t.countSubscribers(topic)
+		if err != nil || nodes >= count {
+			return err
+		}
+		select {
+		case <-progress:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// countSubscribers returns the number of nodes that subscribe to a topic, and a channel that is
+// closed when it may have changed.
+func (t *topicDriver) countSubscribers(name string) (nodes int, progress <-chan struct{}, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.isClosed {
+		return 0, nil, ErrClosed
+	}
+	route, err := t.engine.Route(name)
+	t.kickFlusher()
+	if err != nil {
+		return 0, nil, err
+	}
+	return route.Nodes, t.progressSignal(), nil
+}
+
+func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) error {
+	m := topic.Message{Topic: name, Payload: payload}
+	if limit := t.n.limits.Message; m.Size() > limit {
+		return m.ErrTooLarge(limit, "this node")
+	}
+	m.Encode()
+	for {
+		policy := t.guard.Policy()
+		if policy.IsRoster() {
+			if err := t.checkOwn(ctx, name); err != nil {
+				return err
+			}
+		}
+		shouldYield, room, err := t.tryPublish(&m, policy)
+		if shouldYield {
+			runtime.Gosched() // see deferredWork.yield
+		}
+		if room == nil {
+			return err
+		}
+		select {
+		case <-room:
+		case <-ctx.Done():
+			return fmt.Errorf("%w: %w: a subscriber of %q", ctx.Err(), ErrSlowPeer, name)
+		}
+	}
+}
+
+// checkOwn returns an error unless the roster lets this node publish to a topic.
+func (t *topicDriver) checkOwn(ctx context.Context, name string) error {
+	if t.guard.Policy().AllowsTopic(t.ownKey, name) {
+		return nil
+	}
+	if err := topic.CheckTopic(name); err != nil {
+		return err // more helpful than a refusal
+	}
+	return t.guard.CheckOwnTopic(ctx, name)
+}
+
+// tryPublish queues m for all receivers. If one of them has no room, it returns a channel that is
+// closed when another attempt is worthwhile. shouldYield reports that a local reader lags.
+func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (shouldYield bool, room <-chan struct{}, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.isClosed {
+		return false, nil, ErrClosed
+	}
+	route, err := t.engine.Route(m.Topic)
+	if err == nil {
+		err = t.engine.Publish(route, m)
+	}
+	t.kickFlusher()
+	switch {
+	case err == nil && len(route.Local) > 0:
+		return t.deliverLocally(route, m, policy), nil, nil
+	case err != nil && errors.Is(err, ErrSlowPeer):
+		return false, t.progressSignal(), err
+	}
+	return false, nil, err
+}
+
+// deliverLocally queues m for this node's own subscriptions. The caller must hold mu.
+func (t *topicDriver) deliverLocally(route *topic.Route[*Subscription], m *topic.Message, policy *access.Policy) (shouldYield bool) {
+	run, isShared := m.Copy()
+	from := origin{
+		topic:    route.Topic,
+		peer:     t.n.id,
+		name:     t.n.name,
+		key:      t.ownKey,
+		policy:   policy,
+		isShared: isShared || len(route.Local) > 1,
+	}
+	if t.ownOrigin == nil || *t.ownOrigin != from {
+		t.ownOrigin = new(from)
+	}
+	for _, s := range route.Local {
+		if s.push(run, t.ownOrigin) {
+			shouldYield = true
+		}
+	}
+	return shouldYield
+}

@@ -1,0 +1,263 @@
+package zyre
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"iter"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/topic"
+)
+
+// A Publication is a message that was published to a topic.
+type Publication struct {
+	Topic   string
+	Payload []byte // belongs to the receiver; copy it if you keep few of many, as neighbors share a buffer
+	Peer    ID     // the publisher; pass it to Node.Identity for its authenticated identity
+	Name    string // the publisher's name
+	Dropped int    // messages that this subscription lost just before this one, because its queue was full
+}
+
+// Decode parses the payload as JSON into v, as json.Unmarshal does.
+func (p Publication) Decode(v any) error {
+	if err := json.Unmarshal(p.Payload, v); err != nil {
+		return fmt.Errorf("zyre: cannot decode the message of %q on topic %q: %w", p.Name, p.Topic, err)
+	}
+	return nil
+}
+
+// A Subscription receives the messages whose topics match its filter. Its methods are safe for
+// concurrent use.
+type Subscription struct {
+	driver *topicDriver
+	ready  chan struct{} // has a signal if a waiting reader should look at the queue
+	ended  chan struct{} // closed when err is set
+
+	mu      sync.Mutex
+	queue   topic.Queue[*origin]
+	readers int   // those that wait for ready
+	hasRead bool  // a message was read since needsCPU last returned true
+	err     error // why no more messages will be queued
+}
+
+// origin is what consecutive messages of one publisher and topic have in common. It never changes.
+type origin struct {
+	topic    string
+	peer     ID
+	name     string
+	key      curve.Key
+	policy   *access.Policy // the one that has allowed the messages
+	isShared bool           // others have the same payloads, so each reader needs a copy
+}
+
+// Subscribe starts to receive the messages whose topics match filter. As in MQTT, the level "+"
+// matches any one level, and a final "#" any number of levels, including none. So "home/+/temperature"
+// matches "home/kitchen/temperature", and "home/#" matches "home" and everything below it.
+//
+// Each subscription has its own queue, limited by Limits.SubscriptionMsgs and SubscriptionBytes. When
+// it is full, the oldest message is dropped and counted in [Publication.Dropped]; publishers and other
+// subscriptions are not delayed. Topic messages never appear in [Node.Recv] or [Node.Events], which a
+// program that uses only topics does not have to call.
+//
+// Publishers learn of the subscription within a round trip. If this node sends a peer a request after
+// Subscribe has returned, it receives the reply that the peer publishes.
+//
+// The error matches ErrInvalidTopic, ErrTooLarge if the node already has 16,384 subscriptions, or
+// ErrClosed.
+func (n *Node) Subscribe(filter string) (*Subscription, error) {
+	if err := topic.CheckFilter(filter); err != nil {
+		return nil, err
+	}
+	t, err := n.topicDriver()
+	if err != nil {
+		return nil, err
+	}
+	s := &Subscription{
+		driver: t,
+		ready:  make(chan struct{}, 1),
+		ended:  make(chan struct{}),
+		queue:  topic.Queue[*origin]{MaxMsgs: n.limits.SubscriptionMsgs, MaxBytes: n.limits.SubscriptionBytes},
+	}
+	if err := t.add(s, filter); err != nil {
+		return nil, err
+	}
+	// Joining comes second, so that the first answer to a publisher includes this filter.
+	if err := n.Join(naming.TopicGroup); err != nil {
+		t.remove(s)
+		return nil, err
+	}
+	t.flushNow()
+	return s, nil
+}
+
+// Add makes the subscription also receive the topics that match filter. Unlike a second subscription,
+// this keeps the order between all messages, and delivers a message once even if several filters match.
+// Each filter counts as a subscription for the limit. The errors are those of [Node.Subscribe].
+func (s *Subscription) Add(filter string) error {
+	if err := topic.CheckFilter(filter); err != nil {
+		return err
+	}
+	if err := s.driver.add(s, filter); err != nil {
+		return err
+	}
+	s.driver.flushNow()
+	return nil
+}
+
+func (t *topicDriver) add(s *Subscription, filter string) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.isClosed {
+		return ErrClosed
+	}
+	if err := s.endError(); err != nil {
+		return err
+	}
+	if err := t.engine.Subscribe(filter, s); err != nil {
+		return err
+	}
+	t.subscriptions[s] = append(t.subscriptions[s], filter)
+	t.signalProgress()
+	return nil
+}
+
+// remove ends a subscription, and withdraws its filters.
+func (t *topicDriver) remove(s *Subscription) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	s.end(errtext.New("zyre: the subscription is closed", ErrClosed))
+	for _, filter := range t.subscriptions[s] {
+		t.engine.Unsubscribe(filter, s)
+	}
+	delete(t.subscriptions, s)
+	t.kickFlusher()
+}
+
+// Close ends the subscription, and discards the messages that have not been read. It may be called
+// more than once, and from a loop over Messages. The error is always nil.
+func (s *Subscription) Close() error {
+	s.driver.remove(s)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queue.Clear()
+	return nil
+}
+
+// end makes readers fail with err once the queue is empty.
+func (s *Subscription) end(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.err == nil {
+		s.err = err
+		close(s.ended)
+	}
+}
+
+func (s *Subscription) endError() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.err
+}
+
+// Messages returns an iterator over the messages of the subscription. The loop may call any method of
+// the node. Leaving the loop does not close the subscription: the next loop continues where it ended.
+// Concurrent loops share the messages, and each message goes to one of them.
+//
+// The iterator ends after it yields an error: ctx.Err(), or one that matches ErrClosed once the
+// subscription or the node is closed. Messages that arrived before the node closed come first.
+func (s *Subscription) Messages(ctx context.Context) iter.Seq2[Publication, error] {
+	return func(yield func(Publication, error) bool) {
+		for {
+			var p Publication
+			err := s.next(ctx, &p)
+			if !yield(p, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// next waits for a message, and stores it in p.
+func (s *Subscription) next(ctx context.Context, p *Publication) error {
+	guard := s.driver.guard
+	dropped := 0
+	for {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		payload, from, droppedBefore, err := s.pop(ctx)
+		if err != nil {
+			return err
+		}
+		dropped += droppedBefore
+		// The publisher may have lost its permission while the message was queued.
+		if guard.Policy() != from.policy && guard.CheckTopic(from.key, from.topic) != nil {
+			continue
+		}
+		if from.isShared {
+			payload = bytes.Clone(payload)
+		}
+		*p = Publication{Topic: from.topic, Payload: payload, Peer: from.peer, Name: from.name, Dropped: dropped}
+		return nil
+	}
+}
+
+// pop waits for the oldest message of the queue.
+func (s *Subscription) pop(ctx context.Context) (payload []byte, from *origin, dropped int, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for s.queue.Len() == 0 {
+		if s.err != nil {
+			return nil, nil, 0, s.err
+		}
+		if err := ctx.Err(); err != nil {
+			return nil, nil, 0, err
+		}
+		s.readers++
+		s.mu.Unlock()
+		select {
+		case <-s.ready:
+		case <-s.ended:
+		case <-ctx.Done():
+		}
+		s.mu.Lock()
+		s.readers--
+	}
+	payload, from, dropped = s.queue.Pop()
+	s.hasRead = true
+	s.wakeReader()
+	return payload, from, dropped, nil
+}
+
+// wakeReader wakes one waiting reader if there is a message for it. The caller must hold mu.
+func (s *Subscription) wakeReader() {
+	if s.readers > 0 && s.queue.Len() > 0 {
+		notify(s.ready)
+	}
+}
+
+// needsCPU reports whether the queue is backing up although it has an active reader. The producer should
+// then yield. A subscription that nobody reads must not slow it down. The caller must hold mu.
+func (s *Subscription) needsCPU() bool {
+	isActive := s.hasRead || s.readers > 0
+	if !isActive || !s.queue.IsBackedUp() {
+		return false
+	}
+	s.hasRead = false
+	return true
+}
+
+// push queues messages, and reports whether the caller should yield: see needsCPU.
+func (s *Subscription) push(run topic.Run, from *origin) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queue.Push(run, from)
+	s.wakeReader()
+	return s.needsCPU()
+}

@@ -1,0 +1,172 @@
+package zyre
+
+import (
+	"bytes"
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// minSharedRun is the size from which a run of received messages stays in the buffer that it was
+// read into. Smaller runs are copied, so that a queued message cannot pin many times its size.
+const minSharedRun = 16 << 10
+
+// lazyTopics creates the topic driver on first use.
+type lazyTopics struct {
+	mu     sync.Mutex // held while the driver is created
+	driver atomic.Pointer[topicDriver]
+	// drain is called by Close. It is a function value so that programs that use no topics do not link
+	// their code.
+	drain atomic.Pointer[func(context.Context) error]
+}
+
+// topicDriver runs the engine of package topic.
+type topicDriver struct {
+	n      *Node
+	guard  *access.Guard // nil without security
+	ownKey curve.Key
+	kick   chan struct{} // wakes the flusher
+
+	// Memory that flush reuses. Guarded by Node.mu.
+	whispers  []topic.Whisper
+	results   []error
+	kindFrame []byte
+
+	// mu guards the fields below. Lock it after Node.mu, and before Subscription.mu.
+	mu            sync.Mutex
+	engine        topic.Engine[*Subscription]
+	subscriptions map[*Subscription][]string // the open ones, with their filters
+	ownOrigin     *origin                    // of the last message that this node published to itself
+	progress      chan struct{}              // closed when outboxes shrink or subscribers change; nil if nobody waits
+	isClosed      bool                       // Close has begun
+	isStopped     bool                       // the node has stopped
+	isFlushing    bool                       // the goroutine of runFlusher exists
+	isKicked      bool                       // that goroutine will call flush again
+}
+
+// topicDriver returns the node's driver, which it creates on first use.
+func (n *Node) topicDriver() (*topicDriver, error) {
+	if t := n.topics.driver.Load(); t != nil {
+		return t, nil
+	}
+	n.topics.mu.Lock()
+	defer n.topics.mu.Unlock()
+	if t := n.topics.driver.Load(); t != nil {
+		return t, nil
+	}
+	t := &topicDriver{
+		n:             n,
+		guard:         n.auth.guardOrNil(),
+		subscriptions: map[*Subscription][]string{},
+		ownKey:        n.auth.guardOrNil().Self().Key,
+		kick:          make(chan struct{}, 1),
+	}
+	drain := t.drain
+	n.topics.drain.Store(&drain)
+	if n.called.Load() { // Close may have missed drain
+		return nil, ErrClosed
+	}
+	// The observer comes first, so that the engine learns of the exit of every peer that it hears from.
+	stop := n.Observe(Observer{Event: t.observe, Present: true})
+	if _, err := n.Handle(topic.Prefix, t.receive); err != nil {
+		stop()
+		return nil, err
+	}
+	n.topics.driver.Store(t)
+	return t, nil
+}
+
+// drainTopics hands all published messages to the node, which is about to close.
+func (n *Node) drainTopics(ctx context.Context) error {
+	if drain := n.topics.drain.Load(); drain != nil {
+		return (*drain)(ctx)
+	}
+	return nil
+}
+
+// observe passes changes of the mesh to the engine. The caller holds Node.mu.
+func (t *topicDriver) observe(ev *Event) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case ev.Kind == Join && ev.Group == naming.TopicGroup:
+		t.engine.Joined(ev.Peer, ev.Name, t.n.engine.MaxMessage(ev.Peer))
+		t.kickFlusher()
+	case ev.Kind == Exit:
+		t.engine.Exited(ev.Peer)
+		t.signalProgress()
+	case ev.Kind == Stop:
+		t.isStopped = true
+		for s := range t.subscriptions {
+			s.end(ErrClosed)
+		}
+	}
+}
+
+// receive handles a message of the topic protocol. The caller holds Node.mu.
+func (t *topicDriver) receive(ev *Event) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.engine.Receive(ev.Peer, ev.Frames, func(route *topic.Route[*Subscription], run topic.Run) {
+		t.deliverRun(ev, route, run)
+	})
+	t.logNotes()
+	if string(ev.Frames[0]) != topic.Pub {
+		t.kickFlusher()
+		t.signalProgress()
+		t.n.signalChange() // a condition of WaitFor may depend on the subscribers
+	}
+}
+
+// deliverRun queues messages of a peer for the subscriptions on their route.
+func (t *topicDriver) deliverRun(ev *Event, route *topic.Route[*Subscription], run topic.Run) {
+	from := &origin{
+		topic:    route.Topic,
+		peer:     ev.Peer,
+		name:     ev.Name,
+		key:      t.guard.Key(ev.Peer),
+		policy:   t.guard.Policy(),
+		isShared: len(route.Local) > 1,
+	}
+	if t.guard.CheckTopic(from.key, from.topic) != nil {
+		return // the guard has logged it
+	}
+	fillsBuffer := len(run.Records) >= minSharedRun && len(run.Records) > contentSize(ev.Frames)/2
+	if !fillsBuffer {
+		run.Records = bytes.Clone(run.Records)
+	}
+	for _, s := range route.Local {
+		if shouldYield := s.push(run, from); shouldYield {
+			t.n.deferred.yield = true
+		}
+	}
+}
+
+// logNotes logs the engine's warnings. The caller must hold Node.mu and mu.
+func (t *topicDriver) logNotes() {
+	for _, note := range t.engine.TakeNotes() {
+		t.warn(node.Note{Peer: note.Peer, Text: note.Text, Info: note.Info})
+	}
+}
+
+// progressSignal returns a channel that signalProgress closes. The caller must hold mu.
+func (t *topicDriver) progressSignal() <-chan struct{} {
+	if t.progress == nil {
+		t.progress = make(chan struct{})
+	}
+	return t.progress
+}
+
+// signalProgress wakes the calls that wait for room or for subscribers. The caller must hold mu.
+func (t *topicDriver) signalProgress() {
+	if t.progress != nil {
+		close(t.progress)
+		t.progress = nil
+	}
+}

@@ -1,0 +1,198 @@
+package zyre
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// topicDrainGrace is how long Close waits for published messages after its context is canceled.
+const topicDrainGrace = flushTimeout / 2
+
+const noteTopicUnsent = "could not send a topic message"
+
+// kickFlusher makes sure that the engine's outgoing messages will be sent. Leaving that to another
+// goroutine lets the messages of a burst share a whisper. The caller must hold mu.
+func (t *topicDriver) kickFlusher() {
+	if t.engine.HasOutgoing() && !t.isKicked {
+		t.wakeFlusher()
+	}
+}
+
+// wakeFlusher makes the flusher run once more, and starts it if necessary. The caller must hold mu.
+func (t *topicDriver) wakeFlusher() {
+	t.isKicked = true
+	switch {
+	case t.isFlushing:
+		notify(t.kick)
+	case !t.isStopped:
+		t.isFlushing = true
+		t.n.work.Go(t.runFlusher)
+	}
+}
+
+// hasWork reports whether the flusher is needed. The caller must hold mu.
+func (t *topicDriver) hasWork() bool {
+	return !t.isStopped && (t.engine.HasOutgoing() || t.engine.Next() != mono.Never)
+}
+
+// runFlusher sends outgoing messages until there are none, and no answer is awaited.
+func (t *topicDriver) runFlusher() {
+	for {
+		result := t.flush()
+		t.mu.Lock()
+		hasWork := t.hasWork()
+		next := t.engine.Next()
+		t.isFlushing = hasWork
+		t.mu.Unlock()
+		if !hasWork {
+			return
+		}
+		if !result.sentAny {
+			t.awaitWork(result.room, next)
+		}
+	}
+}
+
+// awaitWork waits until there are new messages, a peer may have room, or next has come.
+func (t *topicDriver) awaitWork(room <-chan struct{}, next mono.Time) {
+	// Not every change that unblocks a peer signals room, so poll as Whisper does.
+	timer := time.NewTimer(min(stuckTimeout, next.Sub(t.n.clock.now())))
+	defer timer.Stop()
+	select {
+	case <-t.kick:
+	case <-room:
+	case <-timer.C:
+	case <-t.n.stopped:
+	}
+}
+
+// flushNow sends a change of the filters before it returns, unless a peer's queue is full. A peer that
+// then receives any message from this node already knows of the change.
+func (t *topicDriver) flushNow() {
+	for t.flush().sentFilters {
+		// A long list of changes takes several whispers.
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.hasWork() {
+		t.wakeFlusher()
+	}
+}
+
+type flushResult struct {
+	sentAny     bool
+	sentFilters bool
+	room        <-chan struct{} // closed when a peer that had no room may have some; nil if all had
+}
+
+// flush offers the node the next message of each peer, without waiting.
+//
+// It holds Node.mu throughout. That keeps concurrent calls in order, and keeps a message of one
+// session from being sent in the next.
+func (t *topicDriver) flush() (result flushResult) {
+	n := t.n
+	n.mu.Lock()
+	defer n.unlock()
+	now := n.clock.now()
+	t.mu.Lock()
+	t.isKicked = false
+	if t.engine.Tick(now) {
+		t.signalProgress()
+	}
+	t.whispers = t.engine.Outgoing(t.whispers[:0])
+	t.mu.Unlock()
+
+	// The node may report an exit while it sends, so mu must not be held.
+	t.results = t.results[:0]
+	for i := range t.whispers {
+		t.results = append(t.results, t.whisper(&t.whispers[i]))
+	}
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for i, err := range t.results {
+		w := &t.whispers[i]
+		if errors.Is(err, ErrSlowPeer) {
+			t.engine.Blocked(w)
+			result.room = n.roomSignal(err)
+			continue
+		}
+		if errors.Is(err, ErrTooLarge) { // after the other errors, the peer or this node is gone
+			t.warn(node.Note{Peer: w.To, Text: noteTopicUnsent, Info: err.Error()})
+		}
+		t.engine.Sent(now, w)
+		result.sentAny = true
+		result.sentFilters = result.sentFilters || w.Kind == topic.Filters
+	}
+	clear(t.whispers)
+	t.logNotes()
+	if result.sentAny { // otherwise, a blocked Publish and the flusher would wake each other forever
+		t.signalProgress()
+	}
+	return result
+}
+
+// whisper queues one message for a peer. The caller must hold Node.mu.
+func (t *topicDriver) whisper(w *topic.Whisper) error {
+	n := t.n
+	t.kindFrame = append(t.kindFrame[:0], w.Kind...)
+	n.whisper = node.WhisperTo{Peer: w.To, Content: n.content([][]byte{t.kindFrame, w.Body})}
+	defer n.release()
+	err := n.request(&n.whisper)
+	if err == nil && n.observesMessages {
+		n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: w.To, Frames: len(n.frames), Bytes: contentSize(n.frames)})
+	}
+	return err
+}
+
+func (t *topicDriver) warn(note node.Note) { t.n.logLimiter.writeAt(slog.LevelWarn, &note) }
+
+// drain rejects further messages, and waits until the node has accepted those that were published. It
+// needs no timeout of its own: the node disconnects a peer that stops reading, and the engine stops
+// waiting for one that does not answer.
+func (t *topicDriver) drain(ctx context.Context) error {
+	ended := ctx.Done()
+	var grace <-chan time.Time
+	t.mu.Lock()
+	t.isClosed = true
+	t.signalProgress()
+	t.mu.Unlock()
+	for {
+		t.mu.Lock()
+		names := t.engine.Undelivered()
+		progress := t.progressSignal()
+		t.mu.Unlock()
+		if len(names) == 0 {
+			return nil
+		}
+		select {
+		case <-progress:
+			continue
+		case <-ended:
+			if errors.Is(ctx.Err(), context.Canceled) {
+				ended = nil
+				grace = time.After(topicDrainGrace)
+				continue
+			}
+		case <-grace:
+		case <-t.n.stopping: // another call of Close has given up
+		}
+		return fmt.Errorf("%w: published messages were not sent to %.200s", ErrUnconfirmed, strings.Join(names, ", "))
+	}
+}
+
+// notify leaves a signal in a channel with a buffer of one.
+func notify(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}

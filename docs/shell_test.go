@@ -18,13 +18,14 @@ import (
 // of language shell, need root, other machines or minutes, so the tests check only their flags.
 var userPages = []string{
 	"README.md", "docs/guide/getting-started.md", "docs/guide/discovery.md", "docs/guide/security.md", "docs/guide/files.md", "docs/guide/logging.md", "docs/reference/cli.md",
+	"docs/guide/topics.md",
 	"docs/guide/services.md", "docs/guide/shared.md", "docs/guide/letters.md", "docs/guide/roster.md", "docs/guide/farm.md", "docs/reference/pipe.md",
 	"docs/guide/rollouts.md", "docs/guide/filemq.md",
 }
 
 var (
 	// joins matches commands that join a mesh. The tests give them another port.
-	joins = regexp.MustCompile(`\bzyre (chat|listen|ping|whisper|shout|publish|receive|peers|top|doctor|log collect|log tail|serve|call|services|map [a-z]+|post|inbox|pipe|roster [a-z]+) `)
+	joins = regexp.MustCompile(`\bzyre (chat|listen|ping|whisper|shout|pub|sub|publish|receive|peers|top|doctor|log collect|log tail|serve|call|services|map [a-z]+|post|inbox|pipe|roster [a-z]+) `)
 	// serves matches commands that run until they are interrupted.
 	serves = regexp.MustCompile(`^zyre (listen|ping|receive|top|track|log collect|log tail|gossip serve|filemq server|serve|map keep|inbox) `)
 	bounds = regexp.MustCompile(` --(for|count) `)

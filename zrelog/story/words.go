@@ -91,6 +91,9 @@ func (r *Row) groupWords() string {
 	if name, ok := strings.CutPrefix(r.Group, naming.MapGroup); ok {
 		return map[bool]string{true: " closed", false: " opened"}[left] + " the shared map " + name
 	}
+	if r.Group == naming.TopicGroup && !left {
+		return " subscribed to topics"
+	}
 	if name, ok := strings.CutPrefix(r.Group, naming.ServiceGroup); ok {
 		return " offers " + name + map[bool]string{true: " no more"}[left]
 	}

@@ -49,6 +49,20 @@ func openMesh(t *testing.T, hook func()) instance {
 	}}
 }
 
+func openSubscription(t *testing.T, hook func()) instance {
+	nodes := zyretest.Mesh(t, 2)
+	s := must(nodes[0].Subscribe("a"))
+	provoke := func() {
+		nodes[1].WaitSubscribers(t.Context(), "a", 1)
+		nodes[1].Publish(t.Context(), "a", nil)
+		for range s.Messages(t.Context()) {
+			hook()
+			break
+		}
+	}
+	return instance{value: s, provoke: provoke}
+}
+
 func openService(t *testing.T, hook func()) instance {
 	own, other := pair(t)
 	s, provoke := serveHook(t, own, other, hook)

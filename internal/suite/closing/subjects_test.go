@@ -13,6 +13,7 @@ import (
 
 var subjects = []subject{
 	{name: "zyre.Node", open: openNode, outlast: []string{"Handle", "Recv", "RecvBatch"}},
+	{name: "zyre.Subscription", open: openSubscription},
 	{name: "zyre.GossipHub", open: openHub},
 	{name: "metrics.Metrics", open: openMetrics, isLayer: true},
 	{name: "service.Mesh", open: openMesh, isLayer: true},

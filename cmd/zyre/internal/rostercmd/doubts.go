@@ -58,7 +58,12 @@ func doubts(list *roster.List) []string {
 func doubtAbout(verb access.Verb, object string) string {
 	name, _, hasSlash := strings.Cut(object, "/")
 	isNameAlone := verb == access.Keep || verb == access.Hold || verb == access.Vote
+	isTopic := strings.HasPrefix(object, access.TopicPrefix)
 	switch {
+	case isTopic && verb != access.Write && verb != access.Any:
+		return "the verb for topics is write"
+	case isTopic && strings.ContainsAny(object, "+#"):
+		return "the wildcard in rules is *, and a topic already includes everything below it"
 	case strings.ContainsAny(object[:1], `"'`):
 		return "quotes count as part of the name"
 	case strings.HasPrefix(object, access.PortPrefix) && (verb == access.Call || verb == access.Serve) && !access.CanMatchPort(object):

@@ -82,6 +82,8 @@ func TestRulesGoThereAndBack(t *testing.T) {
 		{"sensor call a\n", `rules.txt: line 1: no member has the name or role "sensor"`, cli.ExitFailure},
 		{"owner keep readings/*\n", "line 1 of the rules: readings/. allows nothing", cli.ExitOK},
 		{"owner serve port:80, port:90*\nowner call port:http\n", "line 2 of the rules: port:http allows nothing", cli.ExitOK},
+		{"owner write topic:home/#\n", "the wildcard in rules is", cli.ExitOK},
+		{"owner publish topic:home\n", "the verb for topics is write", cli.ExitOK},
 		{"\ufeff# mine\r\nowner\tcall a\r\n", "There is 1 rule", cli.ExitOK},
 	} {
 		if err := os.WriteFile(file, []byte(c.text), 0o600); err != nil {

@@ -3,8 +3,8 @@
 //
 // # Find peers and talk to them
 //
-//   - [github.com/zyremesh/go-zyre/zyre] finds the nodes of a local network and exchanges
-//     messages with them. Every program begins here.
+//   - [github.com/zyremesh/go-zyre/zyre] discovers nodes, and provides topics, streams
+//     and raw messages. Every program starts here.
 //   - [github.com/zyremesh/go-zyre/gossip/swim] finds nodes across subnets.
 //   - [github.com/zyremesh/go-zyre/bridge] joins the meshes of several sites over NATS.
 //

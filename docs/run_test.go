@@ -50,7 +50,7 @@ func zyre(t *testing.T, dir string, args ...string) {
 }
 
 // TestReadmeProgramRuns starts the program of the README twice, as the page says. Each copy must
-// print a shout, which shows that the program both sends and receives. Other nodes may be on the
+// print messages of both, which shows that the program both sends and receives. Other nodes may be on the
 // standard port, so the test waits for the text of this program.
 func TestReadmeProgramRuns(t *testing.T) {
 	t.Parallel()
@@ -71,13 +71,16 @@ func TestReadmeProgramRuns(t *testing.T) {
 		t.Cleanup(func() { _ = cmd.Wait() }) // cancel has killed it
 		outputs = append(outputs, out)
 	}
-	shout := regexp.MustCompile(`^SHOUT \w+ \["hello, mesh"\]$`)
+	greeting := regexp.MustCompile(`^greetings/en from (\w+): "hello, mesh"$`)
 	for i, out := range outputs {
-		lines := bufio.NewScanner(out)
-		for lines.Scan() && !shout.MatchString(lines.Text()) {
+		senders := map[string]bool{}
+		for lines := bufio.NewScanner(out); len(senders) < 2 && lines.Scan(); {
+			if m := greeting.FindStringSubmatch(lines.Text()); m != nil {
+				senders[m[1]] = true
+			}
 		}
-		if !shout.MatchString(lines.Text()) {
-			t.Errorf("copy %d of the program did not print the other's shout", i+1)
+		if len(senders) < 2 {
+			t.Errorf("copy %d of the program printed the messages of %v, want those of both", i+1, senders)
 		}
 	}
 }

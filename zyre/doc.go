@@ -1,129 +1,124 @@
-// Package zyre connects programs on a local network without a server or
-// configuration. Nodes find each other, join groups and exchange messages. They
-// speak ZRE (RFC 36), and work with nodes of the C library zyre and of other
-// implementations of that protocol.
+// Package zyre connects programs on a local network, without a broker or configuration. Nodes
+// discover each other, and then exchange messages over direct connections. They speak ZRE (RFC 36),
+// so they share a mesh with the C library Zyre and its ports.
 //
-//	node, err := zyre.Start(ctx, zyre.Config{Name: "alice", Groups: []string{"CHAT"}})
+// Start one node for each program. The zero [Config] works:
+//
+//	node, err := zyre.Start(ctx, zyre.Config{Name: "kitchen", Discard: true})
 //	if err != nil {
 //		return err
 //	}
-//	defer node.Close(context.Background())
-//	for ev, err := range node.Events(ctx) {
-//		if err != nil {
-//			return err
-//		}
-//		switch ev.Kind {
-//		case zyre.Enter:
-//			fmt.Println(ev.Name, "is here")
-//		case zyre.Shout, zyre.Whisper:
-//			fmt.Printf("%s: %s\n", ev.Name, ev.Frames)
-//		}
-//	}
+//	defer node.Shutdown(ctx)
 //
-// An application needs these types:
+// Topics are publish-subscribe with MQTT's wildcards:
 //
-//   - [Config] has the settings of a node. The zero value works.
-//   - [Node] sends messages, returns events and lists peers. [Start] makes one.
-//   - [Event] is something that happened. [EventKind] says what.
-//   - [Peer] describes another node. [ID] identifies it.
-//   - [Security] encrypts, and decides who may join.
-//   - [Limits] bounds the memory that peers can use.
+//	sub, err := node.Subscribe("home/+/temperature")
+//	...
+//	for m, err := range sub.Messages(ctx) { ... }
 //
-// The other types serve special needs. [Report] and the types of its fields
-// explain why nodes do or do not see each other: see [Node.Diagnose]. [Stats]
-// counts. [Observer] watches a node for logs and metrics. [GossipHub] helps nodes
-// to find each other where broadcasts do not reach, and [SwimConfig] does the same
-// without a hub.
+//	err = node.PublishJSON(ctx, "home/kitchen/temperature", 21.5)
+//
+// Calls are request-reply with load balancing, from package service:
+//
+//	mesh, err := service.Of(node)
+//	...
+//	_, err = mesh.Serve("resize", handler)
+//
+//	thumbnail, err := mesh.Call(ctx, "resize", photo)
+//
+// Streams are a net.Listener and a net.Conn, for HTTP, gRPC and other TCP protocols:
+//
+//	listener, err := node.Listen("tcp", ":80")
+//
+//	conn, err := node.Dial(ctx, "tcp", "kitchen:80")
+//
+// # Choosing how to send
+//
+//	To                               Send with          Receive with
+//	notify whoever is interested     Publish            Subscribe
+//	ask one node and get a reply     service.Mesh.Call  service.Mesh.Serve
+//	use an existing TCP protocol     Dial               Listen
+//	know who is online                                  WatchPeers, Peers
+//	keep the latest value of a key   shared.Map.Set     shared.Map.Get, Watch
+//	reach a node that is offline     letters.Box.Post   letters.Box.Receive
+//	talk to C Zyre or pyre           Whisper, Shout     Events
+//
+// Whispers (to one peer) and shouts (to a group) are ZRE's own messages, on which topics and calls are
+// built. A program that uses them must keep reading [Node.Events]; any other program should set
+// Config.Discard. Do not send from that loop: two nodes that do so can block each other until one
+// disconnects the other. Send from a second goroutine, as examples/echo does.
 //
 // # Guarantees
 //
-// Order and loss. Messages from one node to another arrive in the order in which
-// they were sent, once, and all of them, from the peer's Enter until its Exit. If a
-// connection breaks or a host changes its address, two nodes of this library resume
-// their session without an event, provided that no message was lost. Otherwise,
-// Exit reports the reason and how many messages may be lost.
+// Order and loss. Between a peer's Enter and its Exit, messages to it arrive complete, in order and
+// exactly once. If a connection breaks or a host changes its address, two nodes of this library
+// resume their session without an event, provided that no message was lost. Otherwise, Exit reports
+// the reason and how many messages may have been lost; they are not sent again. Messages from
+// different nodes may arrive in a different order at different receivers.
 //
-// Visibility. Enter means that both sides can send, so a peer that is visible can
-// be answered. Every Enter is followed by one Exit, and every Join by one Leave or
-// by the Exit of the peer. When the node itself is closed, Stop takes the place of
-// the remaining Exits. If more than 4096 of these events wait to be received, the
-// node removes those that cancel each other, such as a Join and its Leave.
+// Presence. Enter means that both sides can send, so a visible peer can always be answered. Every
+// Enter is followed by one Exit, and every Join by a Leave or by the peer's Exit. When the node itself
+// closes, Stop replaces the remaining Exits. If more than 4096 of these events are queued, the node
+// removes pairs that cancel each other, such as a Join and its Leave.
 //
-// Slow receivers. Queues are bounded in messages and bytes, and a full queue drops
-// nothing. Whisper waits for room until its context ends. Shout reaches all members
-// or, if it returns an error, none. TryShout never waits: it skips members without
-// room, and returns their IDs. A peer that accepts no data for Config.SlowPeer
-// is disconnected with reason overflow, so it cannot delay the others for longer.
-// An application that does not receive slows down those that send to it, while its
-// node continues to answer their PINGs.
+// Backpressure. All queues are limited in messages and bytes: see [Limits]. Whisper, Shout and Publish
+// block while a receiver's send queue is full, and the last two reach either all receivers or none. An
+// application that reads its events slowly slows down its senders, and loses nothing. A peer that
+// accepts nothing for Config.SlowPeer is disconnected, so that it cannot delay others for longer. Only
+// a [Subscription], TryShout and ShoutLatest drop messages instead, and the first two report it.
 //
-// Slow links. A peer whose bytes move is alive, however long a message takes. Later
-// messages to that peer wait behind it. ShoutLatest replaces readings that wait. Close
-// waits while bytes move, and reports what peers have not confirmed.
+// Slow links. A transfer does not time out while it makes progress, however long a message takes.
+// Later messages to that peer wait behind it. Close also waits while there is progress, and reports
+// messages that peers have not acknowledged.
 //
-// Do not send from the loop that receives: two nodes that do so can wait for each
-// other until one disconnects the other. Send from a second goroutine, as
-// examples/echo does.
+// Firewalls. Two nodes connect if either can dial the other, or if both reach a node with
+// Config.Relay. [Peer] reports the path. A session moves to a direct path when one appears, without
+// losing a message.
 //
-// Firewalls. Two nodes connect if either can dial the other, or if both reach a node
-// with Config.Relay. [Peer] reports the path. A session moves to a direct path when one
-// appears, without losing a message.
+// Failure detection. A crashed process is detected within a second if its host closes the connection
+// and refuses a new one, and otherwise after Config.Expired. Peers notice a closed node within 100 ms.
+// After a network partition heals or a host wakes up, all nodes reconnect within three beacon
+// intervals. If nodes do not connect, [Node.Diagnose] explains why.
 //
-// Hostile input. Nothing that arrives from the network can crash or block a node,
-// or make it use more memory than Limits allows. A peer that violates the protocol
-// is disconnected; the other peers are not affected.
-//
-// Time. A process that dies is noticed within a second if the network reports it:
-// its connection closes, and its port refuses a new one. Otherwise, it is noticed
-// after Config.Expired. Peers notice a node that was closed within 100 ms. When a
-// network comes back or a host wakes up, all pairs of nodes are connected again
-// within three beacon intervals.
-//
-// Not guaranteed: a message to a peer that exits may be lost, and is not sent again.
-// Shouts of two nodes may arrive in a different order at different members. Without
-// Config.Security, anybody on the network can join, listen, and send in the name of
-// another node.
+// Hostile input. Nothing that arrives from the network can crash or block a node, or make it exceed
+// its limits. A peer that violates ZRE is disconnected, and other peers are not affected.
 //
 // # Security
 //
-// With Config.Security, everything but beacons is encrypted, and every peer proves
-// that it owns its key. The fields of [Security] decide who may join. An ID belongs
-// to the first key that uses it, for as long as that peer is connected. Unproved
-// claims, such as beacons, only suggest where to dial. Nodes without security are
-// neither dialed nor accepted.
+// Without Config.Security, anyone on the network can join, listen, and send under any name. With it,
+// everything except beacons is encrypted, and every peer authenticates with its key. The fields of
+// [Security] decide who may join, and package roster adds roles and access control. An ID belongs to
+// the first key that uses it, for as long as that peer is connected. Beacons are not authenticated,
+// and only suggest where to dial. A secure node does not connect to insecure ones.
 //
 // # Concurrency
 //
-// All methods may be called from any goroutine. The node calls the application only
-// through Config.Logger, Security.Authorize, an [Observer] and [Node.Handle].
+// All methods are safe for concurrent use. The node calls the application only through Config.Logger,
+// Security.Authorize, an [Observer], [Node.Handle] and [Node.OnShutdown].
 //
 // A node with P peers runs these goroutines:
 //
-//   - one that accepts connections, and one for each handshake (Limits.HalfOpen is
-//     the bound);
-//   - 2P readers, as each peer has two connections; on Linux, only for connections
-//     that are in use;
-//   - a writer for each connection, while data waits that the caller could not
-//     write at once;
-//   - one for each peer that is being dialed; all nodes of the process together
-//     dial a few dozen peers at a time;
-//   - one that watches Security.Allow, if that is a file or folder, or three that keep
-//     a roster; one that keeps Security.Known;
-//   - one that writes shouts to many members, and one that writes to Config.Logger,
-//     while there is something to write;
+//   - one that accepts connections, and one for each handshake, up to Limits.HalfOpen;
+//   - 2P readers, as each peer has two connections; on Linux, only for connections that are in use;
+//   - a writer for each connection that has data which the caller could not write immediately;
+//   - one for each peer that is being dialed; the whole process dials a few dozen at a time;
+//   - one that watches Security.Allow if it is a file or directory, or three that synchronize a
+//     roster; one that maintains Security.Known;
+//   - one each for shouts to many members, for published messages and for Config.Logger, while there
+//     is something to write;
 //   - one for each peer that is a zyre doctor, at most four;
-//   - one for each reverse connection that is being opened, one for each socket of
-//     [Node.PeerNetwork] that listens, and at a relay two for each forwarded connection;
-//   - one while Close waits for confirmations;
-//   - with gossip, one for each endpoint of GossipBind, one for each hub that is
-//     being dialed, a reader and a writer for each connection, and one while tuples
-//     wait to be handled;
+//   - one for each reverse connection that is being opened, one for each listening socket of
+//     [Node.PeerNetwork], and at a relay two for each forwarded connection;
+//   - one for each stream that is being opened or closed;
+//   - one while Close waits for acknowledgments;
+//   - with gossip, one for each endpoint of GossipBind, one for each hub that is being dialed, a reader
+//     and a writer for each connection, and one while tuples are queued;
 //   - with SWIM, those of package gossip/swim.
 //
-// All nodes of a process share one goroutine that watches the network interfaces,
-// one or two for each UDP port (the second for IPv6), and on Linux one that waits
-// for idle connections and one that waits for changes of the interfaces.
+// All nodes of a process share one goroutine that watches the network interfaces, and one or two for
+// each UDP port (the second for IPv6). On Linux, they also share one that polls idle connections, and
+// one that waits for changes of the interfaces.
 //
-// When Close returns, all goroutines of the node have ended. The exception is a
-// call of Config.Logger that takes longer than a second.
+// When Close returns, all goroutines of the node have exited, except for a call of Config.Logger that
+// takes longer than a second.
 package zyre

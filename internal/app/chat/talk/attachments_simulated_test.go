@@ -87,3 +87,23 @@ func TestAnAttachmentIsResumedAndChecked(t *testing.T) {
 		}
 	})
 }
+
+func TestAFetchFallsBackWhenTheSenderHasLostTheFile(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		carol := addDesk(t, lan, "carol")
+		ann.must(ann.seat().Attach(t.Context(), FirstRoom, "plan.txt", strings.NewReader("draft")))
+		time.Sleep(time.Second)
+		m := bob.want(FirstRoom, "")[0]
+		bob.wantFile(m, "draft")
+		ann.must(os.Remove(ann.current().files.path(m.File.SHA256)))
+		carol.wantFile(m, "draft")
+		for _, d := range []*desk{bob, carol} {
+			d.must(os.Remove(d.current().files.path(m.File.SHA256)))
+		}
+		if _, err := fetch(t.Context(), carol.seat(), m, nil); !errors.Is(err, ErrNotHere) || !strings.Contains(err.Error(), "ask ann") {
+			t.Errorf("got %v", err)
+		}
+	})
+}

@@ -122,3 +122,18 @@ func TestEndlessResponsesAreCutOff(t *testing.T) {
 		}
 	})
 }
+
+func TestARetriedWhisperWaitsForTheRightKey(t *testing.T) {
+	members := rostertest.New(t, "", "ann", "carol")
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann", func(d *desk) { d.cfg = members.Config("ann") })
+		carol := addDesk(t, lan, "carol", func(d *desk) { d.cfg = members.Config("carol") })
+		for member, isDelivered := range map[string]bool{"bob": false, "carol": true} {
+			e := &entry{record: record{From: ann.seat().address(), To: carol.seat().address(), Text: "for " + member}}
+			e.Receiver.Member = member
+			_, err := ann.current().callUntilAnswered(t.Context(), e, nil, time.Minute)
+			wantEqual(t, e.Text+" is delivered", err == nil, isDelivered)
+		}
+		carol.want(Whispers, "for carol")
+	})
+}

@@ -216,3 +216,19 @@ func TestANewNameLasts(t *testing.T) {
 		}
 	})
 }
+
+func TestAScriptAwaitsItsWhispers(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		for _, text := range []string{"\xff", "text"} {
+			raw, err := ann.current().WhisperRaw(t.Context(), bob.seat().Self(), text)
+			ann.must(err)
+			wantEqual(t, "raw", raw, text != "text")
+		}
+		wantEqual(t, "undelivered", ann.current().AwaitWhispers(t.Context()), 0)
+		wantStates(t, ann.seat(), Delivered)
+		time.Sleep(time.Second)
+		wantEqual(t, "received", len(bob.seat().Messages(Whispers, -1)), 2)
+	})
+}

@@ -1,0 +1,30 @@
+//go:build unix
+
+package releases
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// A released instance does not mark its 404, so the caller has to probe it before moving on.
+func TestCallsSkipAReleaseWithoutTheEndpoint(t *testing.T) {
+	eachRelease(t, "call", func(m *mesh, old string) {
+		released := m.join(old, "serve", "users.get", "--", "cat")
+		upgraded := m.join(current, "serve", "users.put", "--", "cat")
+		node := zyretest.Start(m.T, zyre.Config{Discard: true, Peers: []string{released.Endpoint, upgraded.Endpoint}})
+		caller := servicetest.Attach(m.T, node)
+		zyretest.Wait(m.T, func() bool { return len(caller.Instances("users")) == 2 }, "want two instances")
+		for range 20 { // Each call picks the released instance with a chance of one half, until one has.
+			var by zyre.ID
+			answer, err := caller.Call(servicetest.Context(m.T), "users.put", []byte("ann"), service.AnsweredBy(&by))
+			if string(answer) != "ann" || by.String() != upgraded.ID {
+				m.Fatalf("%s answered %q: %v", by, answer, err)
+			}
+		}
+	})
+}

@@ -112,6 +112,10 @@ linters:
     rules:
       - {linters: [errcheck], path: _test\.go}
       - {linters: [errcheck], text: 'Close. is not checked'}
+      # Node.Shutdown logs the errors of its layers, so an example may defer it.
+      - {linters: [errcheck], path: ^examples/, text: 'node\.Shutdown. is not checked'}
+      # hooks.Of reaches an embedded hooks.Slot through its unexported method, which the linter misses.
+      - {linters: [unused], text: '(field|type) [a-z]+Hooks is unused'}
       - {linters: [forbidigo], path-except: _test\.go, text: time\.Sleep}
       - {linters: [forbidigo], path: '(^|/)(cmd|examples|interop|play)/|_test\.go', text: library|invariant}
       # In a simulation, sleeping is exact and takes no time.

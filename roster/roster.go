@@ -43,7 +43,7 @@ func Security(dir string) (*zyre.Security, error) {
 		return nil, err
 	}
 	security := &zyre.Security{Cert: cert}
-	hooks.Of(security).OpenRoster = func() hooks.Roster[*zyre.Node] { return &exchanger{store: store{folder: folder}} }
+	hooks.Of(security).OpenRoster = func() hooks.Roster[zyre.Node] { return &exchanger{store: store{folder: folder}} }
 	return security, nil
 }
 

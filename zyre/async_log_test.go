@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -72,7 +73,7 @@ func TestStoppedLogger(t *testing.T) {
 		alice, hubs := l.hub(t, Config{Name: "alice", Logger: slog.New(slog.NewTextHandler(terminal, nil))})
 		bob := l.start(t, Config{Name: "bob", BeaconPort: -1, GossipConnect: hubs})
 		for i := range 1000 {
-			gossipHandler{alice}.Note(gossipNote(i))
+			gossipHandler{hooks.RefTo(alice)}.Note(gossipNote(i))
 			alice.logLimiter.write(&node.Note{Text: fmt.Sprint("note ", i)})
 		}
 		meet(t, alice, bob)

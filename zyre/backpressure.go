@@ -87,7 +87,8 @@ func (t *throttle) spend(q *eventQueue, msgs, bytes int) bool {
 // content. Meanwhile the engine does not consider the peer silent, and tells it about the progress
 // of the application.
 func (w *peerConn) awaitRoom(msgs, bytes int) {
-	n, q := w.n, w.n.events
+	n := w.n.Get()
+	q := n.events
 	if !q.full.Load() || w.readDirect {
 		return // a receiver that reads the connection cannot wait for itself
 	}

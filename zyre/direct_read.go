@@ -65,7 +65,7 @@ func (n *Node) noteRead(w *peerConn, awaited bool) {
 
 // Relieves implements link.Relief. It reports whether a receiver should read w.
 func (w *peerConn) Relieves() bool {
-	return w.n.events.candidate.Load() == w && w.n.events.assigned.Load() == nil
+	return w.n.Get().events.candidate.Load() == w && w.n.Get().events.assigned.Load() == nil
 }
 
 // Vacant implements link.Relief. It offers w to receivers, or resumes its reader.
@@ -73,7 +73,7 @@ func (w *peerConn) Vacant() {
 	if w.onData == nil {
 		w.onData = w.dataArrived
 	}
-	q := w.n.events
+	q := w.n.Get().events
 	q.mu.Lock()
 	taken := !q.closed && q.assigned.CompareAndSwap(nil, w)
 	if taken {
@@ -90,7 +90,7 @@ func (w *peerConn) Vacant() {
 // dataArrived is called when a receiver that reads w has read something.
 func (w *peerConn) dataArrived() {
 	w.readDirect = true
-	w.n.events.inRead.CompareAndSwap(w, nil)
+	w.n.Get().events.inRead.CompareAndSwap(w, nil)
 }
 
 // readDirect reads the assigned connection until there is an event. It reports false if

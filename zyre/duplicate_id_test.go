@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -76,14 +77,14 @@ func TestOwnBeaconsFromAnotherAddressAreNoSecondNode(t *testing.T) {
 	cfg.Interval, cfg.Listen = 20*time.Millisecond, "127.0.0.1:0"
 	n := startReal(t, cfg)
 	other := netip.MustParseAddr("10.0.0.7")
-	beaconHandler{n}.Changed(nil, []netip.Prefix{netip.MustParsePrefix("127.0.0.1/8"), netip.PrefixFrom(other, 24)})
+	beaconHandler{hooks.RefTo(n)}.Changed(nil, []netip.Prefix{netip.MustParsePrefix("127.0.0.1/8"), netip.PrefixFrom(other, 24)})
 	told := func() bool {
 		return slices.ContainsFunc(n.Diagnose().Findings, func(f Finding) bool { return f.Code == findDuplicateID })
 	}
 	hear := func(port uint16) {
 		p := packetFrom(n, zre.Beacon{ID: n.ID(), Port: port})
 		p.From = netip.AddrPortFrom(other, 1)
-		beaconHandler{n}.Heard(p)
+		beaconHandler{hooks.RefTo(n)}.Heard(p)
 	}
 	own := n.inbox.Addr().Port()
 	beacons := time.NewTicker(cfg.Interval / 4)

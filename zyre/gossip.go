@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/gossip/relay"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -51,7 +52,7 @@ func (n *Node) openGossip(ctx context.Context, s *settings) (err error) {
 	g := &gossipState{advertises: len(s.engine.Advertise) > 0}
 	g.relay, err = relay.Open(ctx, relay.Config{
 		ID: n.id, Bind: s.gossipBind, Hubs: s.gossipConnect, Link: n.limits.link(), Seed: s.engine.Seed,
-		Transport: gossipTransport{n.transport, n.curve, s.gossipKeys}, Handler: gossipHandler{n}, Serves: n.serves,
+		Transport: gossipTransport{n.transport, n.curve, s.gossipKeys}, Handler: gossipHandler{hooks.RefTo(n)}, Serves: n.serves,
 		Secure: n.auth != nil, LowPower: s.engine.LowPower,
 	})
 	if err != nil {
@@ -92,7 +93,7 @@ func (t gossipTransport) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.
 }
 
 // gossipHandler receives what the relay finds.
-type gossipHandler struct{ n *Node }
+type gossipHandler struct{ n hooks.Ref[Node] }
 
 // Found handles a tuple that says where a node is, or that it has left.
 func (h gossipHandler) Found(f gossip.Find) {
@@ -103,17 +104,17 @@ func (h gossipHandler) Found(f gossip.Find) {
 			in.Endpoints = append(in.Endpoints, f.Observed)
 		}
 	}
-	if h.n.auth != nil {
+	if h.n.Get().auth != nil {
 		in.Key, _ = curve.ParseKey(f.Key) // a malformed key counts as no key
 	}
-	h.n.step(&in)
+	h.n.Get().step(&in)
 }
 
 // Connected handles the local address of a connection to a hub or a leaf: other nodes can
 // probably reach this one there. An address on a chosen interface is kept for as long as it
 // exists. That of a VPN is replaced by the next one, because the node is not told when it ends.
 func (h gossipHandler) Connected(local netip.Addr) {
-	n := h.n
+	n := h.n.Get()
 	n.mu.Lock()
 	defer n.unlock()
 	g, local := n.gossip, local.Unmap()
@@ -142,7 +143,7 @@ func (n *Node) acceptsFromAfar(local netip.Addr) bool {
 
 // Note logs a note, and keeps it for Diagnose.
 func (h gossipHandler) Note(note gossip.Note) {
-	n, noted := h.n, node.Note{Text: note.Text, Info: note.Info}
+	n, noted := h.n.Get(), node.Note{Text: note.Text, Info: note.Info}
 	n.mu.Lock()
 	n.diag.noted(n.clock.now(), []node.Note{noted})
 	n.mu.Unlock()

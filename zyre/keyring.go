@@ -95,8 +95,8 @@ func (n *Node) attachList() (run func(stop <-chan struct{}), err error) {
 		return nil, nil
 	}
 	n.auth.guard.OnChange(n.applyPolicy)
-	if roster, ok := n.auth.list.(hooks.Roster[*Node]); ok {
-		if run, err = roster.Attach(n, n.auth.guard); err != nil {
+	if roster, ok := n.auth.list.(hooks.Roster[Node]); ok {
+		if run, err = roster.Attach(hooks.RefTo(n), n.auth.guard); err != nil {
 			return nil, err
 		}
 		return n.withAddressBook(roster.AddressBook(), run), nil

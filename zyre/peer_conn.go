@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -16,7 +17,7 @@ import (
 // peerConn is the driver's part of a link of the engine: a connection, or a dial that may
 // become one. It receives the callbacks of the connection.
 type peerConn struct {
-	n    *Node
+	n    hooks.Ref[Node]
 	link node.Link
 
 	// Guarded by n.mu.
@@ -50,7 +51,7 @@ type linkTable struct {
 
 // addLink adds a link to the table. The caller must hold mu.
 func (n *Node) addLink(number node.Link) *peerConn {
-	w := &peerConn{n: n, link: number, throttle: throttle{progress: n.events.progress.sample()}}
+	w := &peerConn{n: hooks.RefTo(n), link: number, throttle: throttle{progress: n.events.progress.sample()}}
 	n.links[number] = w
 	return w
 }
@@ -272,12 +273,12 @@ func (w *peerConn) ended() <-chan struct{} {
 }
 
 // Receiving tells the engine that a part of a message has arrived.
-func (w *peerConn) Receiving(*link.Conn) { w.n.step(&node.Receiving{Link: w.link}) }
+func (w *peerConn) Receiving(*link.Conn) { w.n.Get().step(&node.Receiving{Link: w.link}) }
 
 // Wrote tells the engine how much the network has accepted, and wakes callers that wait
 // for room.
 func (w *peerConn) Wrote(_ *link.Conn, msgs, bytes int) {
-	n := w.n
+	n := w.n.Get()
 	n.mu.Lock()
 	defer n.unlock()
 	n.wrote = node.Wrote{Link: w.link, Msgs: msgs, Bytes: bytes}
@@ -289,7 +290,7 @@ func (w *peerConn) Wrote(_ *link.Conn, msgs, bytes int) {
 
 // Closed is the last callback of a connection.
 func (w *peerConn) Closed(conn *link.Conn, err error) {
-	n := w.n
+	n := w.n.Get()
 	defer n.work.Done()
 	if w.link.Dialled() {
 		defer n.mailboxes.Done()

@@ -24,12 +24,12 @@ var messages = sync.Pool{New: func() any { return new([]zre.Msg) }}
 // unless a stream of whispers and shouts is mixed with other messages.
 func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 	if w.dec == nil {
-		w.dec = &zre.Decoder{Limits: w.n.codec}
+		w.dec = &zre.Decoder{Limits: w.n.Get().codec}
 		if w.link.Dialled() {
 			conn.AllowStall() // only a peer that applies backpressure writes to a mailbox
 		}
 	}
-	w.layers = w.n.layers.Load()
+	w.layers = w.n.Get().layers.Load()
 	end := b.Len()
 	for i := 0; i < end; {
 		c, at := w.nextRun(b, i)
@@ -68,7 +68,7 @@ func (w *peerConn) nextRun(b *link.Batch, i int) (c *chunk, at int) {
 // readRun passes a run, which begins with message from of a batch, to the application. If
 // the engine has to see the messages, it does nothing and returns false.
 func (w *peerConn) readRun(b *link.Batch, c *chunk, from int) bool {
-	n, r := w.n, &c.run
+	n, r := w.n.Get(), &c.run
 	w.awaitRoom(c.msgs, c.bytes)
 	n.mu.Lock()
 	defer n.unlock()
@@ -105,7 +105,7 @@ func (w *peerConn) readMessages(b *link.Batch, from, end int) bool {
 	if batch.content {
 		b.Keep() // the application or a layer gets its frames
 	}
-	if batch.data < len(msgs) && w.n.events.full.Load() {
+	if batch.data < len(msgs) && w.n.Get().events.full.Load() {
 		w.read(msgs[:batch.data], batch.foreign, nil)
 		msgs, batch.foreign = msgs[batch.data:], 0
 		w.awaitRoom(batch.queued, batch.bytes)
@@ -167,7 +167,7 @@ func (w *peerConn) decode(b *link.Batch, from, end int, msgs []zre.Msg) decoded 
 // read gives the engine the messages of a read, and reports whether the caller must call
 // awaitEntry.
 func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded bool) {
-	n := w.n
+	n := w.n.Get()
 	n.mu.Lock()
 	defer n.unlock()
 	n.counts.received += uint64(len(msgs))
@@ -204,7 +204,7 @@ const entryTimeout = 2 * time.Second
 // awaitEntry stops reading from a peer that sends much before it has entered, until this
 // node has connected to it too.
 func (w *peerConn) awaitEntry() {
-	n := w.n
+	n := w.n.Get()
 	n.step(&node.Paused{Link: w.link, On: true})
 	defer n.step(&node.Paused{Link: w.link})
 	patience := time.NewTimer(entryTimeout)

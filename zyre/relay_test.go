@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -45,7 +46,7 @@ func TestARepeatedBeaconMovesNobody(t *testing.T) {
 	key := [32]byte(bob.auth.cert.PublicKey())
 	for range 5 {
 		before := alice.Peers()[0].RTT
-		beaconHandler{alice}.Heard(packetFrom(bob, zre.Beacon{ID: bob.ID(), Port: port, Secure: true, Key: key}))
+		beaconHandler{hooks.RefTo(alice)}.Heard(packetFrom(bob, zre.Beacon{ID: bob.ID(), Port: port, Secure: true, Key: key}))
 		port++ // no node listens at the other ports, and each is new
 		eventually(t, "a PING answered", func() bool { p := alice.Peers(); return len(p) == 1 && p[0].RTT != before })
 		send(t, bob.Whisper(t.Context(), alice.ID(), []byte("here")))

@@ -71,7 +71,7 @@ type Security struct {
 	securityHooks // set by package roster
 }
 
-type securityHooks = hooks.Slot[hooks.Security[*Node]]
+type securityHooks = hooks.Slot[hooks.Security[Node]]
 
 // Format implements fmt.Formatter. For every verb, it prints the public key, Allow and
 // Known, but never a secret.

@@ -40,7 +40,7 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 	if f == nil {
 		return func() {}
 	}
-	layers := hooks.LayersOf(n)
+	layers := hooks.LayersOf(&n.nodeHooks)
 	l := &hooks.Layer{Name: name, Close: f}
 	layers.Add(l)
 	return func() { layers.Remove(l) }
@@ -66,7 +66,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 		return ErrInCallback
 	}
 	s := &n.teardown
-	inCallback := s.closers.Inside() || hooks.LayersOf(n).InCallback()
+	inCallback := s.closers.Inside() || hooks.LayersOf(&n.nodeHooks).InCallback()
 	first := false
 	s.once.Do(func() {
 		first = true
@@ -139,7 +139,7 @@ func (s *teardown) enforce(ctx context.Context, first bool) {
 
 // closeLayers closes all layers, including those that are registered meanwhile.
 func (s *teardown) closeLayers(ctx context.Context, n *Node) error {
-	layers := hooks.LayersOf(n)
+	layers := hooks.LayersOf(&n.nodeHooks)
 	timeout := abandonTimeout
 	var errs []error
 	for l := layers.Top(); l != nil; l = layers.Top() {

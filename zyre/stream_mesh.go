@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// streamHost is a *stream.Host. The node calls it through an interface, so that only Listen and
-// Dial refer to the implementation.
+// streamHost is a *stream.Host. The node calls it through an interface, so that only programs that
+// call Listen or Dial link the implementation. See also hooks.Ref.
 type streamHost interface {
 	Listen(network, address string) (net.Listener, error)
 	Dial(ctx context.Context, network, address string) (net.Conn, error)

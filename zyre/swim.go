@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -173,7 +174,7 @@ func (n *Node) openSwim(s *settings) error {
 	n.mu.Lock()
 	self := n.swimSelf()
 	n.mu.Unlock()
-	swim, err := s.swim.Driver.StartSwim(s.swim, self, swimHandler{n})
+	swim, err := s.swim.Driver.StartSwim(s.swim, self, swimHandler{hooks.RefTo(n)})
 	if err != nil {
 		return fmt.Errorf("zyre: Config.Swim: %w", err)
 	}
@@ -222,7 +223,7 @@ func (n *Node) updateSwim() {
 }
 
 // swimHandler receives what SWIM finds.
-type swimHandler struct{ n *Node }
+type swimHandler struct{ n hooks.Ref[Node] }
 
 // Found gives the engine a hint about a member.
 func (m swimHandler) Found(who SwimMember, gone bool) {
@@ -232,15 +233,15 @@ func (m swimHandler) Found(who SwimMember, gone bool) {
 			in.Endpoints = append(in.Endpoints, ep)
 		}
 	}
-	if m.n.auth != nil {
+	if m.n.Get().auth != nil {
 		in.Key, _ = curve.ParseKey(who.Key) // a malformed key counts as no key
 	}
-	m.n.step(&in)
+	m.n.Get().step(&in)
 }
 
 // Note logs a note, and keeps it for Diagnose.
 func (m swimHandler) Note(text, info string) {
-	n, noted := m.n, node.Note{Text: text, Info: info}
+	n, noted := m.n.Get(), node.Note{Text: text, Info: info}
 	n.mu.Lock()
 	n.diag.noted(n.clock.now(), []node.Note{noted})
 	n.mu.Unlock()

@@ -26,7 +26,7 @@ type Node struct {
 // Guard returns the guard of a zyre.Node, or nil if the node has no security.
 func Guard(node Holder[Node]) *access.Guard { return Of(node).Guard }
 
-// Security contains the hooks of a zyre.Security. N is *zyre.Node, which this package cannot import.
+// Security contains the hooks of a zyre.Security. N is zyre.Node, which this package cannot import.
 type Security[N any] struct {
 	// OpenRoster makes the node take its members from a roster. Each node calls it once, in Start.
 	OpenRoster func() Roster[N]
@@ -37,5 +37,5 @@ type Roster[N any] interface {
 	access.Roster
 	// Attach connects the roster to a node that has no peers yet. The node then calls run on a
 	// goroutine, instead of polling Reload. run must return once stop is closed.
-	Attach(node N, g *access.Guard) (run func(stop <-chan struct{}), err error)
+	Attach(node Ref[N], g *access.Guard) (run func(stop <-chan struct{}), err error)
 }

@@ -27,7 +27,7 @@ func (d *device) startRogue() error {
 	if d.host == rogueHost {
 		security.Allow = zyre.AllowAny
 	} else {
-		hooks.Of(security).OpenRoster = func() hooks.Roster[*zyre.Node] { return lawless{first.Members} }
+		hooks.Of(security).OpenRoster = func() hooks.Roster[zyre.Node] { return lawless{first.Members} }
 	}
 	d.node, err = zyre.Start(d.ctx, zyre.Config{ID: hostID(d.host), Name: "gw", Discard: true, Logger: d.log, Security: security})
 	if err != nil {
@@ -51,7 +51,7 @@ func (lawless) Addresses() ([]access.Address, error) { return nil, nil }
 
 func (lawless) Remember([]access.Address, *access.Policy) error { return nil }
 
-func (lawless) Attach(_ *zyre.Node, g *access.Guard) (func(<-chan struct{}), error) {
+func (lawless) Attach(_ hooks.Ref[zyre.Node], g *access.Guard) (func(<-chan struct{}), error) {
 	g.Settle()
 	return func(stop <-chan struct{}) { <-stop }, nil
 }

@@ -1,7 +1,10 @@
 package zyre_test
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"io"
 	"net"
 	"testing"
 
@@ -41,5 +44,30 @@ func TestStreamIsANetConn(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+// Real sockets drop unsent data if they are closed with unread input, such as an end record.
+func TestShutdownDeliversAResponseOverRealSockets(t *testing.T) {
+	for name, security := range map[string]*zyre.Security{"plain": nil, "secure": {Allow: zyre.AllowAny}} {
+		t.Run(name, func(t *testing.T) {
+			client, server := loopbackPair(t, security)
+			dialed, accepted := dialPair(t, client, server)
+			defer dialed.Close()
+			dialed.Write([]byte("never read"))
+			dialed.(interface{ CloseWrite() error }).CloseWrite()
+			sent := randomBytes(8 << 20)
+			done := make(chan error)
+			go func() {
+				_, err := accepted.Write(sent)
+				done <- errors.Join(err, accepted.Close(), server.Shutdown(t.Context()))
+			}()
+			if got, err := io.ReadAll(dialed); err != nil || !bytes.Equal(got, sent) {
+				t.Errorf("got %d of %d bytes: %v", len(got), len(sent), err)
+			}
+			if err := <-done; err != nil {
+				t.Error(err)
+			}
+		})
 	}
 }

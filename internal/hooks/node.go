@@ -17,6 +17,9 @@ type Node struct {
 	NewPulse func() <-chan struct{}
 	// IsConnecting reports whether the node is connecting to a peer that has not entered yet.
 	IsConnecting func() bool
+	// NoteProgress records that the application has processed one event of a batch. Peers otherwise
+	// see no progress until the next RecvBatch, and disconnect the node if that takes too long.
+	NoteProgress func()
 	// Layers contains what Node.Shutdown closes.
 	Layers *Layers
 	// Ended is canceled when the node has stopped, before Close returns.

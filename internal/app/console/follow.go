@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -37,6 +38,7 @@ func FollowBatch(ctx context.Context, node *zyre.Node, out *Printer, buf []zyre.
 		if err = see(&buf[i]); err != nil {
 			break
 		}
+		hooks.Of(node).NoteProgress()
 	}
 	if flushed := out.Flush(); flushed != nil {
 		return false, flushed

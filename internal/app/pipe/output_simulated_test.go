@@ -85,6 +85,28 @@ func TestAVerySlowProgramLosesNothing(t *testing.T) {
 	})
 }
 
+// The session receives events in batches, and one batch takes this client longer than SlowPeer.
+func TestASlowProgramIsNotDisconnectedWithinABatch(t *testing.T) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
+		const count = 4000
+		if _, err := ann.node.WaitPeer(t.Context(), "bob"); err != nil {
+			t.Fatal(err)
+		}
+		for range count {
+			if err := ann.node.Whisper(t.Context(), bob.node.ID(), []byte(strings.Repeat("x", 4000))); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for range 100 {
+			bob.want(`"WHISPER"`)
+			time.Sleep(time.Second)
+		}
+		if peers := ann.node.Peers(); len(peers) != 1 || peers[0].Queued == 0 {
+			t.Errorf("the sender has %+v, want a peer with a backlog", peers)
+		}
+	})
+}
+
 // A program with one lock for its writes reads nothing while one of them waits.
 func TestRequestsAreTakenWhileEventsWait(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {

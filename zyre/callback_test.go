@@ -93,20 +93,28 @@ func TestCallFromCallbackReturnsAnError(t *testing.T) {
 			}
 		}()
 		ctx := context.Background()
+		var watchErr error
+		for _, err := range n.WatchPeers(ctx) {
+			watchErr = err
+		}
 		for name, err := range map[string]error{
-			"Whisper":      n.Whisper(ctx, bob.ID()),
-			"WhisperBatch": errOf(n.WhisperBatch(ctx, bob.ID(), [][]byte{{1}})),
-			"Shout":        n.Shout(ctx, "G"),
-			"TryShout":     errOf(n.TryShout("G")),
-			"ShoutLatest":  n.ShoutLatest("G", "key"),
-			"Join":         n.Join("H"),
-			"Leave":        n.Leave("H"),
-			"Connect":      n.Connect("tcp://127.0.0.1:1"),
-			"Handle":       errOf(n.Handle("y", nil)),
-			"WaitPeer":     errOf(n.WaitPeer(ctx, "bob")),
-			"WaitGroup":    errOf(n.WaitGroup(ctx, "G", 1)),
-			"Close":        n.Close(ctx),
-			"Shutdown":     n.Shutdown(ctx),
+			"Whisper":         n.Whisper(ctx, bob.ID()),
+			"WhisperBatch":    errOf(n.WhisperBatch(ctx, bob.ID(), [][]byte{{1}})),
+			"Shout":           n.Shout(ctx, "G"),
+			"TryShout":        errOf(n.TryShout("G")),
+			"ShoutLatest":     n.ShoutLatest("G", "key"),
+			"Join":            n.Join("H"),
+			"Leave":           n.Leave("H"),
+			"Connect":         n.Connect("tcp://127.0.0.1:1"),
+			"Handle":          errOf(n.Handle("y", nil)),
+			"WaitPeer":        errOf(n.WaitPeer(ctx, "bob")),
+			"WaitGroup":       errOf(n.WaitGroup(ctx, "G", 1)),
+			"Publish":         n.Publish(ctx, "a", nil),
+			"Subscribe":       errOf(n.Subscribe("a")),
+			"WaitSubscribers": n.WaitSubscribers(ctx, "a", 1),
+			"WatchPeers":      watchErr,
+			"Close":           n.Close(ctx),
+			"Shutdown":        n.Shutdown(ctx),
 		} {
 			if !errors.Is(err, ErrInCallback) {
 				t.Errorf("%s returned %v", name, err)

@@ -103,6 +103,9 @@ func (s *Subscription) Add(filter string) error {
 	if err := topic.CheckFilter(filter); err != nil {
 		return err
 	}
+	if s.driver.n.mu.Reentered() {
+		return ErrInCallback
+	}
 	if err := s.driver.add(s, filter); err != nil {
 		return err
 	}

@@ -52,6 +52,9 @@ type topicDriver struct {
 
 // topicDriver returns the node's driver, which it creates on first use.
 func (n *Node) topicDriver() (*topicDriver, error) {
+	if n.mu.Reentered() {
+		return nil, ErrInCallback
+	}
 	if t := n.topics.driver.Load(); t != nil {
 		return t, nil
 	}

@@ -21,6 +21,10 @@ const maxWatchedEvents = 4096
 // The iterator ends after it yields an error: ctx.Err(), or ErrClosed once the node is closed.
 func (n *Node) WatchPeers(ctx context.Context) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
+		if n.mu.Reentered() {
+			yield(Event{}, ErrInCallback)
+			return
+		}
 		if n.called.Load() {
 			yield(Event{}, ErrClosed)
 			return

@@ -93,7 +93,8 @@ func Run(ctx context.Context, m *service.Mesh, cfg Config, jobs io.Reader, o Obs
 	d.input = readInput(running, jobs)
 	err := d.run(running)
 	leftEarly := err == nil && !d.isFinished()
-	if ctx.Err() != nil && (leftEarly || errors.Is(err, ctx.Err())) {
+	wasCutShort := leftEarly || errors.Is(err, ctx.Err())
+	if ctx.Err() != nil && wasCutShort {
 		err = ErrInterrupted
 	}
 	stop()

@@ -173,3 +173,12 @@ func TestAClosingWorkerReleasesItsCheckouts(t *testing.T) {
 		r.want(t, "", map[string]int{"ok: x": 1})
 	})
 }
+
+func TestANodeThatDoesNotAnswerPingGetsNoTree(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		w := addWorker(lan, "w", 1, true)
+		time.Sleep(2 * time.Second)
+		w.PowerOff()
+		start(t.Context(), caller, Config{Tree: snapshot(t, "x")}, 1, "x").want(t, errPingTimeout.Error(), nil)
+	})
+}

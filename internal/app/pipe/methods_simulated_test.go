@@ -207,3 +207,37 @@ func TestTheDefaultLogLevel(t *testing.T) {
 		}
 	})
 }
+
+func TestAnEntryLivesForItsTTL(t *testing.T) {
+	simulate(t, func(t *testing.T, ann, _ *client) {
+		ann.ask("map.watch", `"map":"m"`, `"result":{}`)
+		began := time.Now()
+		ann.ask("map.set", `"map":"m","key":"k","ttl":20`, `"members":0`)
+		if ann.want(`"type":"DELETE"`); time.Since(began).Round(5*time.Second) != 20*time.Second {
+			t.Errorf("expired after %v", time.Since(began))
+		}
+	})
+}
+
+func TestOnlyLatestShoutsReplaceQueuedOnes(t *testing.T) {
+	const count = 40
+	for latest, wantAll := range map[string]bool{"": true, "k": false} {
+		t.Run("latest="+latest, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				ann := startClient(t, lan, "ann", zyre.Config{})
+				defer ann.end()
+				bob := startClient(t, lan, "bob", zyre.Config{Groups: []string{"G"}})
+				defer bob.end()
+				lan.SetLink(ann.host, bob.host, zyretest.Link{Rate: 100_000})
+				time.Sleep(5 * time.Second)
+				for i := range count {
+					ann.send(`"method":"shout","params":{"group":"G","latest":%q,"text":"%20000d."}`, latest, i)
+				}
+				bob.want(fmt.Sprintf(" %d.", count-1))
+				if got := 1 + strings.Count(strings.Join(bob.skipped, ""), `"SHOUT"`); (got == count) != wantAll {
+					t.Errorf("%d of %d shouts arrived", got, count)
+				}
+			})
+		})
+	}
+}

@@ -190,7 +190,8 @@ func TestTheBarIsClearedBeforeOtherOutput(t *testing.T) {
 		step(farm.Status{Read: 1, Workers: 1}, func() { r.Notice("a\nb") }, "<0 of at least 1, 0 running on 1 worker, 0s><>zyre: a\\nb\n")
 		finish := func() { r.Finished(&farm.Result{Job: &farm.Job{}, Verdict: farm.OK}) }
 		step(farm.Status{Read: 1, Running: 1}, finish, "<0 of at least 1, 1 running on 0 workers, 0s><>")
-		step(farm.Status{Read: 1}, func() {}, "") // The user may be typing.
+		// While no job is pending, the user may be typing.
+		step(farm.Status{Read: 2}, func() { r.Progress(farm.Status{Read: 1}) }, "<1 of at least 2, waiting for a worker, 0s><>")
 		step(farm.Status{Read: 1, InputDone: true}, func() { r.End(nil) },
 			"<[################] 1 of 1, waiting for a worker, 0s><>zyre: 1 job in "+console.FormatDuration(0)+": 1 ok\n")
 	})

@@ -178,6 +178,26 @@ func TestALinkInPlaceOfTheTreeIsReplaced(t *testing.T) {
 	}
 }
 
+func TestALinkCountsAsOneBlock(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.Symlink(strings.Repeat("x", 200), filepath.Join(dir, "link")); err != nil {
+		t.Skip("needs symbolic links")
+	}
+	fill(t, dir, 5*kib)
+	if got := diskUsage(dir); got != 12*kib {
+		t.Errorf("got %d bytes", got)
+	}
+}
+
+func TestAFailedReleaseStillUnlocksTheCheckout(t *testing.T) {
+	w := open(t, t.TempDir(), 100*kib)
+	c := use(t, w, "a", 0)
+	w.dir = filepath.Join(c.Tree, "f") // a file, so the workspace cannot be locked
+	if err := c.Release(); err == nil || !errors.Is(c.lock.Close(), os.ErrClosed) {
+		t.Errorf("Release returned %v, or kept the lock", err)
+	}
+}
+
 func TestDiskHasFree(t *testing.T) {
 	dir := t.TempDir()
 	if !diskHasFree(dir, 1) || !diskHasFree(filepath.Join(dir, "missing"), 1<<62) {

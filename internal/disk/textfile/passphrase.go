@@ -4,7 +4,6 @@ import (
 	"strings"
 	"unicode"
 
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/unicode/norm"
 )
 
@@ -43,9 +42,27 @@ func decodePassphrase(raw string) (text string, legacy, ok bool) {
 			return text, false, true
 		}
 	}
-	text, err := charmap.Windows1252.NewDecoder().String(raw)
-	ok = err == nil && !strings.ContainsFunc(text, isBinary)
+	text = decodeWindows1252(raw)
+	ok = !strings.ContainsFunc(text, isBinary)
 	return text, ok, ok
+}
+
+// windows1252 contains the characters of the bytes 0x80 to 0x9F. All other bytes are as in Latin-1.
+const windows1252 = "€\ufffd‚ƒ„…†‡ˆ‰Š‹Œ\ufffdŽ\ufffd\ufffd‘’“”•–—˜™š›œ\ufffdžŸ"
+
+// decodeWindows1252 converts text to UTF-8. Package charmap would do the same, but it links the
+// tables of all its encodings into every program.
+func decodeWindows1252(raw string) string {
+	special := []rune(windows1252)
+	var text strings.Builder
+	for _, b := range []byte(raw) {
+		r := rune(b)
+		if b >= 0x80 && b <= 0x9f {
+			r = special[b-0x80]
+		}
+		text.WriteRune(r)
+	}
+	return text.String()
 }
 
 // isBinary reports whether a character shows that bytes are no text.

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
@@ -47,7 +46,7 @@ func (s obstacleScene) play(t *testing.T, lan *zyretest.LAN) {
 		cfg := zyre.Config{Name: name, NoReverse: s.noReverse, Relay: s.relay && name == "wired", Discard: name != "doctor"}
 		start := time.Second // the obstacles are set first
 		if name == "doctor" {
-			cfg.Headers = askForViews
+			cfg.Headers = Headers
 			start = 10 * time.Second
 		}
 		h := lan.Host(name, func(ctx context.Context, _ string) error {
@@ -58,7 +57,7 @@ func (s obstacleScene) play(t *testing.T, lan *zyretest.LAN) {
 			}
 			defer node.Close(ctx)
 			if name == "doctor" {
-				r, err := diagnose(ctx, &cli.MeshFlags{}, node, console.NewPrinter(io.Discard, false), 4*time.Second, views{})
+				r, err := diagnose(ctx, node, console.NewPrinter(io.Discard, false), 4*time.Second, views{})
 				reports <- r
 				return err
 			}

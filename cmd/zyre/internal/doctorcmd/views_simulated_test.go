@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -39,13 +38,13 @@ func (s scene) play(t *testing.T, lan *zyretest.LAN) {
 	checked := make(chan bool, 1)
 	hosts["doctor"] = lan.Host("doctor", func(ctx context.Context, _ string) error {
 		time.Sleep(doctorStarts)
-		node, err := zyre.Start(ctx, zyre.Config{Headers: askForViews})
+		node, err := zyre.Start(ctx, zyre.Config{Headers: Headers})
 		if err != nil {
 			return err
 		}
 		defer node.Close(ctx)
 		told := views{}
-		r, err := diagnose(ctx, &cli.MeshFlags{}, node, console.NewPrinter(io.Discard, false), 4*time.Second, told)
+		r, err := diagnose(ctx, node, console.NewPrinter(io.Discard, false), 4*time.Second, told)
 		if err == nil {
 			s.check(t, r, told)
 			checked <- true
@@ -77,7 +76,7 @@ func (s scene) check(t *testing.T, r *zyre.Report, told views) {
 		}
 		return
 	}
-	f, _ := finding(r, s.code)
+	f, _ := findingOf(r, s.code)
 	if len(r.Findings) != 1 || !strings.Contains(f.Text, "ann") || !strings.Contains(f.Text, "bob") {
 		t.Errorf("findings %+v, want %s", r.Findings, s.code)
 	}

@@ -24,9 +24,9 @@ const pollShare = 4
 // A follower tells the content of a map, and then its changes. It follows one member at a time, or
 // all writers while no member may keep the map.
 type follower struct {
-	reader
-	tell        func(record) error
-	told        map[string]record
+	Client
+	tell        func(Record) error
+	told        map[string]Record
 	ready       bool
 	lacksKeeper bool  // the last entries came from writers
 	err         error // of tell
@@ -34,9 +34,9 @@ type follower struct {
 
 // run returns when ctx ends, or with an error that will not pass.
 func (f *follower) run(ctx context.Context) error {
-	f.told = map[string]record{}
+	f.told = map[string]Record{}
 	f.onlyFinds = true
-	err := lookup.AwaitFirst(ctx, f.mesh.Node(), memberWait, f.hasMember)
+	err := lookup.AwaitFirst(ctx, f.Mesh.Node(), memberWait, f.hasMember)
 	f.awaitRoster(ctx)
 	for f.err == nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrClosed) {
 		var pause time.Duration
@@ -84,7 +84,7 @@ func (f *follower) follow(ctx context.Context, s snapshot) {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	stop := f.mesh.Node().Observe(zyre.Observer{Present: true, Event: func(ev *zyre.Event) {
+	stop := f.Mesh.Node().Observe(zyre.Observer{Present: true, Event: func(ev *zyre.Event) {
 		isFollowed := slices.ContainsFunc(sources, func(p source) bool { return p.ID == ev.Peer })
 		isNew := s.writers != nil && ev.Kind == zyre.Join && ev.Group == f.group() && !s.asked[ev.Peer]
 		if ev.Kind == zyre.Silent && isFollowed || isNew && f.believes(f.rightsOf(ev.Peer)) {
@@ -97,7 +97,7 @@ func (f *follower) follow(ctx context.Context, s snapshot) {
 	for i, p := range sources {
 		streams.Go(func() {
 			defer cancel()
-			for rec, err := range f.stream(ctx, p, f.prefix, service.Line("follow", "1")) {
+			for rec, err := range f.stream(ctx, p, f.Prefix, service.Line("follow", "1")) {
 				if err != nil || !f.combine(v, i, rec, s.writers) {
 					return
 				}
@@ -109,7 +109,7 @@ func (f *follower) follow(ctx context.Context, s snapshot) {
 
 // combine takes a record of one view, and tells what it changes once all views are ready. It
 // reports whether to continue.
-func (f *follower) combine(v *views, from int, rec record, writers []source) bool {
+func (f *follower) combine(v *views, from int, rec Record, writers []source) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	switch {
@@ -118,7 +118,7 @@ func (f *follower) combine(v *views, from int, rec record, writers []source) boo
 		if v.isReady() {
 			f.replace(v.take(), writers)
 		}
-	case !rec.ready:
+	case !rec.Ready:
 		f.change(v.change(from, rec))
 	}
 	return f.err == nil
@@ -127,24 +127,24 @@ func (f *follower) combine(v *views, from int, rec record, writers []source) boo
 // awaitMember says why the map cannot be read, and waits for a member. Bound entries end with
 // the last one. The others stay, since a member may return with them.
 func (f *follower) awaitMember(ctx context.Context, why error) {
-	fmt.Fprintf(f.notes, "waiting for map %s: %s\n", f.name, console.Escape(why.Error()))
+	fmt.Fprintf(f.Notes, "waiting for map %s: %s\n", f.Name, console.Escape(why.Error()))
 	if f.hasMember() {
 		return
 	}
 	f.replace(nil, []source{})
 	if f.err == nil {
-		_ = f.mesh.Node().WaitFor(ctx, f.hasMember) // The next read has the same error.
+		_ = f.Mesh.Node().WaitFor(ctx, f.hasMember) // The next read has the same error.
 	}
 }
 
 // replace tells how entries differ from what was told. If writers is not nil, the entries say
 // nothing about a shared key that none of them may write.
-func (f *follower) replace(entries map[string]record, writers []source) {
+func (f *follower) replace(entries map[string]Record, writers []source) {
 	for _, key := range slices.Sorted(maps.Keys(f.told)) {
 		_, stays := entries[key]
 		isKnown := writers == nil || slices.ContainsFunc(writers, func(p source) bool { return p.rights.Writes(key) })
 		if !stays && (isKnown || f.told[key].bound) {
-			f.change(record{key: key, deleted: true})
+			f.change(Record{Key: key, Deleted: true})
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(entries)) {
@@ -152,20 +152,27 @@ func (f *follower) replace(entries map[string]record, writers []source) {
 	}
 	if !f.ready && f.err == nil {
 		f.ready = true
-		f.err = f.tell(record{ready: true})
+		f.err = f.tell(Record{Ready: true})
 	}
 }
 
-func (f *follower) change(rec record) {
-	old, had := f.told[rec.key]
-	isKnown := rec.deleted && !had || !rec.deleted && had && old.stamp == rec.stamp
+func (f *follower) change(rec Record) {
+	old, had := f.told[rec.Key]
+	isKnown := rec.Deleted && !had || !rec.Deleted && had && old.Stamp == rec.Stamp
 	if isKnown || f.err != nil {
 		return
 	}
-	if rec.deleted {
-		delete(f.told, rec.key)
+	if rec.Deleted {
+		delete(f.told, rec.Key)
 	} else {
-		f.told[rec.key] = record{key: rec.key, stamp: rec.stamp, bound: rec.bound}
+		f.told[rec.Key] = Record{Key: rec.Key, Stamp: rec.Stamp, bound: rec.bound}
 	}
 	f.err = f.tell(rec)
+}
+
+// Follow calls tell for every existing entry, then with a Ready record, and then for every change,
+// until ctx is done or tell fails. It waits while no member has the map.
+func (r *Client) Follow(ctx context.Context, tell func(Record) error) error {
+	f := &follower{Client: *r, tell: tell}
+	return f.run(ctx)
 }

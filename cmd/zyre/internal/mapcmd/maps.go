@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -45,21 +44,21 @@ long as one of them is there: let one node keep it.`,
 
 // visiting returns a command that works on a map without becoming a member. Its arguments are
 // the map and a key or, unless exact is true, a prefix.
-func visiting(c *cobra.Command, exact bool, work func(context.Context, *reader, *console.Printer) error) *cobra.Command {
+func visiting(c *cobra.Command, exact bool, work func(context.Context, *Client, *console.Printer) error) *cobra.Command {
 	flags := &cli.MeshFlags{Discard: true, Brief: true}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
-		r := &reader{name: args[0], exact: exact, notes: cmd.ErrOrStderr()}
+		r := &Client{Name: args[0], Exact: exact, Notes: cmd.ErrOrStderr()}
 		if len(args) > 1 {
-			r.prefix = args[1]
+			r.Prefix = args[1]
 		}
-		if err := checkMap(r.name); err != nil {
+		if err := checkMap(r.Name); err != nil {
 			return err
 		}
-		if err := engine.CheckKey(r.prefix); err != nil && exact {
+		if err := engine.CheckKey(r.Prefix); err != nil && exact {
 			return &console.UsageError{Err: err}
 		}
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-			r.mesh = m
+			r.Mesh = m
 			return work(ctx, r, out)
 		})
 	}
@@ -73,16 +72,6 @@ func checkMap(name string) error {
 		return console.Usagef("map %q: want 1 to 64 letters, digits, - and _", name)
 	}
 	return nil
-}
-
-// lookUp returns the entry of the reader's key.
-func lookUp(ctx context.Context, r *reader) (record, error) {
-	s, err := r.first(ctx)
-	rec, ok := s.entries[r.prefix]
-	if err == nil && !ok {
-		err = fmt.Errorf("the map has no key %q", r.prefix)
-	}
-	return rec, err
 }
 
 func newGet() *cobra.Command {
@@ -102,20 +91,20 @@ gets control characters as escapes. --raw does neither.`,
 		return nil
 	})
 	c.Flags().BoolVar(&raw, "raw", false, "print the bytes of the value, and nothing else")
-	return visiting(c, true, func(ctx context.Context, r *reader, out *console.Printer) error {
-		rec, err := lookUp(ctx, r)
+	return visiting(c, true, func(ctx context.Context, r *Client, out *console.Printer) error {
+		rec, err := r.Get(ctx)
 		if err != nil {
 			return err
 		}
 		if out.JSON {
-			out.Object(rec.entry("ENTRY"))
+			out.Object(entryOf(rec, "ENTRY"))
 			return nil
 		}
 		value := out.Value(raw)
-		if len(rec.value) == 0 && !raw {
+		if len(rec.Value) == 0 && !raw {
 			out.Linef("")
 		}
-		return cmp.Or(value.Add(rec.value), value.End())
+		return cmp.Or(value.Add(rec.Value), value.End())
 	})
 }
 
@@ -137,16 +126,16 @@ files, it is an error if none of them has saved the value.`,
 		return nil
 	})
 	cli.DurationVar(c.Flags(), &ttl, "ttl", 0, "end the entry after this `time` (default: never)")
-	return visiting(c, true, func(ctx context.Context, r *reader, _ *console.Printer) error {
+	return visiting(c, true, func(ctx context.Context, r *Client, _ *console.Printer) error {
 		value, err := cli.Content(c, c.Flags().Args()[2:])
 		if err != nil {
 			return err
 		}
-		request := wire.AppendFirst(nil, engine.Magic, "SET", r.prefix)
+		request := wire.AppendFirst(nil, engine.Magic, "SET", r.Prefix)
 		if ttl != 0 {
 			request = wire.AppendNumber(request, "ttl", ttl.Milliseconds())
 		}
-		return r.write(ctx, wire.AppendBody(request, value))
+		return r.Write(ctx, wire.AppendBody(request, value))
 	})
 }
 
@@ -158,14 +147,14 @@ func newDelete() *cobra.Command {
 		Args:    cli.Wants(2, 2, "MAP KEY"),
 		Example: "  zyre map del lobby color",
 	}
-	return visiting(c, true, func(ctx context.Context, r *reader, _ *console.Printer) error {
-		if err := r.checkWrite(ctx); err != nil {
+	return visiting(c, true, func(ctx context.Context, r *Client, _ *console.Printer) error {
+		if err := r.CheckWrite(ctx); err != nil {
 			return err
 		}
-		if _, err := lookUp(ctx, r); err != nil {
+		if _, err := r.Get(ctx); err != nil {
 			return err
 		}
-		return r.write(ctx, wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "DEL", r.prefix), nil))
+		return r.Write(ctx, wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "DEL", r.Prefix), nil))
 	})
 }
 
@@ -177,15 +166,12 @@ func newList() *cobra.Command {
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map ls lobby\n  zyre map ls lobby sensor/",
 	}
-	return visiting(c, false, func(ctx context.Context, r *reader, out *console.Printer) error {
-		s, err := r.first(ctx)
-		if s.writers != nil {
-			r.noteWriters()
-		}
-		for _, key := range slices.Sorted(maps.Keys(s.entries)) {
-			rec := s.entries[key]
-			out.Object(rec.entry("ENTRY"))
-			out.Linef("%s = %s", console.Escape(key), console.Escape(string(rec.value)))
+	return visiting(c, false, func(ctx context.Context, r *Client, out *console.Printer) error {
+		entries, err := r.List(ctx)
+		for _, key := range slices.Sorted(maps.Keys(entries)) {
+			rec := entries[key]
+			out.Object(entryOf(rec, "ENTRY"))
+			out.Linef("%s = %s", console.Escape(key), console.Escape(string(rec.Value)))
 		}
 		return err
 	})
@@ -201,22 +187,21 @@ has it.`,
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map watch lobby",
 	}
-	return visiting(c, false, func(ctx context.Context, r *reader, out *console.Printer) error {
-		f := &follower{reader: *r, tell: func(rec record) error { return printChange(out, rec) }}
-		return f.run(ctx)
+	return visiting(c, false, func(ctx context.Context, r *Client, out *console.Printer) error {
+		return r.Follow(ctx, func(rec Record) error { return printChange(out, rec) })
 	})
 }
 
-func printChange(out *console.Printer, rec record) error {
+func printChange(out *console.Printer, rec Record) error {
 	switch {
-	case rec.ready:
+	case rec.Ready:
 		out.Object(entry{Type: "READY"})
-	case rec.deleted:
-		out.Object(entry{Type: "DELETE", Key: rec.key})
-		out.Linef("%s %s is gone", out.Clock(), console.Escape(rec.key))
+	case rec.Deleted:
+		out.Object(entry{Type: "DELETE", Key: rec.Key})
+		out.Linef("%s %s is gone", out.Clock(), console.Escape(rec.Key))
 	default:
-		out.Object(rec.entry("SET"))
-		out.Linef("%s %s = %s", out.Clock(), console.Escape(rec.key), console.Escape(string(rec.value)))
+		out.Object(entryOf(rec, "SET"))
+		out.Linef("%s %s = %s", out.Clock(), console.Escape(rec.Key), console.Escape(string(rec.Value)))
 	}
 	return out.Flush()
 }
@@ -242,7 +227,7 @@ the right "keep": without it, others get only the keys that it may write.`,
 			return err
 		}
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-			defer warnUnlessKeeper(m.Node(), args[0], cmd.ErrOrStderr())()
+			defer WarnUnlessKeeper(m.Node(), args[0], cmd.ErrOrStderr())()
 			return keep(ctx, m, args[0], opts, out)
 		})
 	}

@@ -40,25 +40,25 @@ var (
 	errNoRead   = errors.New("the member has no endpoint read")
 )
 
-// A reader reads a map without being a member: it needs neither a correct clock nor the other
-// entries, and no peer takes it for a holder of the map.
-type reader struct {
-	mesh   *service.Mesh
-	name   string
-	prefix string
-	exact  bool // prefix is the whole key
+// A Client reads and writes a map without being a member. It needs neither a correct clock nor the
+// other entries, and peers do not mistake it for a replica. Set its exported fields before use.
+type Client struct {
+	Mesh   *service.Mesh
+	Name   string
+	Prefix string
+	Exact  bool // prefix is the whole key
 	// onlyFinds makes read return a member that has the endpoint read without its entries.
 	onlyFinds bool
 	// writes makes read return a member of an older release without entries, too.
 	writes bool
-	notes  io.Writer
+	Notes  io.Writer
 
 	hasWaited bool // for a member that may keep the map
 }
 
 // A snapshot is what a map had at one time.
 type snapshot struct {
-	entries map[string]record
+	entries map[string]Record
 	from    source // a member that has answered
 	merged  bool   // a member lacks the endpoint read, so the entries came from all of them
 	// writers have answered in place of a member that may keep the map. They give only their own keys.
@@ -66,11 +66,11 @@ type snapshot struct {
 	asked   map[zyre.ID]bool // the writers, and the peers among them that only listen
 }
 
-func (r *reader) endpoint(name string) string { return naming.MapService + r.name + "." + name }
+func (r *Client) endpoint(name string) string { return naming.MapService + r.Name + "." + name }
 
 // first waits for a member, and reads the map.
-func (r *reader) first(ctx context.Context) (snapshot, error) {
-	if err := lookup.AwaitFirst(ctx, r.mesh.Node(), memberWait, r.hasMember); err != nil {
+func (r *Client) first(ctx context.Context) (snapshot, error) {
+	if err := lookup.AwaitFirst(ctx, r.Mesh.Node(), memberWait, r.hasMember); err != nil {
 		return snapshot{}, err
 	}
 	r.awaitRoster(ctx)
@@ -78,7 +78,7 @@ func (r *reader) first(ctx context.Context) (snapshot, error) {
 }
 
 // read returns the entries as a complete member has them. It never returns a part of them.
-func (r *reader) read(ctx context.Context) (snapshot, error) {
+func (r *Client) read(ctx context.Context) (snapshot, error) {
 	began := time.Now()
 	patience := shortPatience
 	explained := false
@@ -105,7 +105,7 @@ func (r *reader) read(ctx context.Context) (snapshot, error) {
 		}
 		if !explained && time.Since(began) > explainTime {
 			explained = true
-			fmt.Fprintf(r.notes, "waiting for map %s: %s\n", r.name, console.Escape(err.Error()))
+			fmt.Fprintf(r.Notes, "waiting for map %s: %s\n", r.Name, console.Escape(err.Error()))
 		}
 		if err := lifecycle.Pause(ctx, againTime); err != nil {
 			return s, err
@@ -113,17 +113,17 @@ func (r *reader) read(ctx context.Context) (snapshot, error) {
 	}
 }
 
-// write has a member perform a request. A write may be repeated, so another member gets it if
+// Write has a member perform a request. A write may be repeated, so another member gets it if
 // the first one leaves.
-func (r reader) write(ctx context.Context, request []byte) error {
+func (r Client) Write(ctx context.Context, request []byte) error {
 	r.onlyFinds = true
 	r.writes = true
-	if err := r.checkWrite(ctx); err != nil {
+	if err := r.CheckWrite(ctx); err != nil {
 		return err
 	}
 	s, err := r.first(ctx)
 	for tries := 1; err == nil; tries++ {
-		_, err = r.mesh.Call(ctx, r.endpoint("write"), request, service.To(s.from.ID), service.NoWait(), service.Patience(longPatience))
+		_, err = r.Mesh.Call(ctx, r.endpoint("write"), request, service.To(s.from.ID), service.NoWait(), service.Patience(longPatience))
 		if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code != 404 {
 			return errors.New(console.Escape(failure.Text))
 		}
@@ -141,11 +141,11 @@ func (r reader) write(ctx context.Context, request []byte) error {
 }
 
 // round asks one member after the other, until one has answered.
-func (r *reader) round(ctx context.Context, patience time.Duration) (snapshot, error) {
+func (r *Client) round(ctx context.Context, patience time.Duration) (snapshot, error) {
 	failed := errNoMember
 	var old *source
 	for _, p := range r.members() {
-		if !r.exact && !p.rights.Keeps() {
+		if !r.Exact && !p.rights.Keeps() {
 			continue
 		}
 		entries, err := r.readFrom(ctx, p, service.Patience(patience))
@@ -170,44 +170,44 @@ func (r *reader) round(ctx context.Context, patience time.Duration) (snapshot, e
 }
 
 // readFrom returns what one member reads.
-func (r *reader) readFrom(ctx context.Context, p source, patience service.CallOption) (map[string]record, error) {
-	entries := map[string]record{}
-	request := r.prefix
+func (r *Client) readFrom(ctx context.Context, p source, patience service.CallOption) (map[string]Record, error) {
+	entries := map[string]Record{}
+	request := r.Prefix
 	options := []service.CallOption{patience}
 	if r.onlyFinds {
 		request = "" // No key is empty.
 	}
-	if r.exact || r.onlyFinds {
+	if r.Exact || r.onlyFinds {
 		options = append(options, service.Line("exact", "1"))
 	}
 	for rec, err := range r.stream(ctx, p, request, options...) {
 		if err != nil {
 			return nil, err
 		}
-		if rec.ready {
+		if rec.Ready {
 			return entries, nil
 		}
-		entries[rec.key] = rec
+		entries[rec.Key] = rec
 	}
 	return nil, errNoRead // A script may answer every call with nothing.
 }
 
 // stream yields the answer of a member's endpoint read.
-func (r *reader) stream(ctx context.Context, p source, request string, options ...service.CallOption) iter.Seq2[record, error] {
+func (r *Client) stream(ctx context.Context, p source, request string, options ...service.CallOption) iter.Seq2[Record, error] {
 	return r.records(ctx, p, "read", []byte(request), options)
 }
 
 // records yields the messages of an answer, without the keys that the member may not give.
-func (r *reader) records(ctx context.Context, p source, endpoint string, request []byte, options []service.CallOption) iter.Seq2[record, error] {
+func (r *Client) records(ctx context.Context, p source, endpoint string, request []byte, options []service.CallOption) iter.Seq2[Record, error] {
 	options = append(options, service.To(p.ID), service.NoWait())
-	return func(yield func(record, error) bool) {
-		for piece, err := range r.mesh.Stream(ctx, r.endpoint(endpoint), request, options...) {
+	return func(yield func(Record, error) bool) {
+		for piece, err := range r.Mesh.Stream(ctx, r.endpoint(endpoint), request, options...) {
 			if err != nil {
-				yield(record{}, explain(err))
+				yield(Record{}, explain(err))
 				return
 			}
 			rec, ok := parseRecord(piece)
-			isBelieved := ok && (rec.ready || p.rights.Writes(rec.key))
+			isBelieved := ok && (rec.Ready || p.rights.Writes(rec.Key))
 			if isBelieved && !yield(rec, nil) {
 				return
 			}
@@ -230,15 +230,15 @@ func explain(err error) error {
 
 // merge reads members of an older release. They do not say whether they are complete, and each
 // tells only its own bound entries, so all of them are asked.
-func (r *reader) merge(ctx context.Context, patience time.Duration) (snapshot, error) {
+func (r *Client) merge(ctx context.Context, patience time.Duration) (snapshot, error) {
 	if err := lifecycle.Pause(ctx, othersWait); err != nil {
 		return snapshot{}, err
 	}
-	lookup.AwaitOthers(ctx, r.mesh.Node(), memberWait)
-	s := snapshot{entries: map[string]record{}, merged: true}
+	lookup.AwaitOthers(ctx, r.Mesh.Node(), memberWait)
+	s := snapshot{entries: map[string]Record{}, merged: true}
 	var stuck error
 	for _, p := range r.members() {
-		_, err := r.mesh.Call(ctx, r.endpoint("$ping"), nil, service.To(p.ID), service.NoWait(), service.Patience(patience))
+		_, err := r.Mesh.Call(ctx, r.endpoint("$ping"), nil, service.To(p.ID), service.NoWait(), service.Patience(patience))
 		if errors.Is(err, context.DeadlineExceeded) {
 			stuck = err
 		}
@@ -251,17 +251,17 @@ func (r *reader) merge(ctx context.Context, patience time.Duration) (snapshot, e
 		s.from = p
 		s.writers = append(s.writers, p)
 	}
-	if r.exact || slices.ContainsFunc(s.writers, source.keeps) {
+	if r.Exact || slices.ContainsFunc(s.writers, source.keeps) {
 		s.writers = nil
 	}
 	if s.from.ID.IsZero() || s.writers != nil && stuck != nil {
 		return snapshot{}, cmp.Or(stuck, errNoMember)
 	}
-	maps.DeleteFunc(s.entries, func(_ string, rec record) bool { return rec.deleted })
+	maps.DeleteFunc(s.entries, func(_ string, rec Record) bool { return rec.Deleted })
 	return s, nil
 }
 
-func (r *reader) mergeFrom(ctx context.Context, p source, entries map[string]record) error {
+func (r *Client) mergeFrom(ctx context.Context, p source, entries map[string]Record) error {
 	for rec, err := range r.records(ctx, p, "sync", nil, []service.CallOption{service.Patience(wholePatience)}) {
 		if errors.Is(err, errNoMember) {
 			return fmt.Errorf("member %s takes no more calls", p.ID)
@@ -269,10 +269,29 @@ func (r *reader) mergeFrom(ctx context.Context, p source, entries map[string]rec
 		if err != nil {
 			return err
 		}
-		isWanted := rec.key == r.prefix || !r.exact && strings.HasPrefix(rec.key, r.prefix)
-		if isWanted && rec.stamp > entries[rec.key].stamp {
-			entries[rec.key] = rec
+		isWanted := rec.Key == r.Prefix || !r.Exact && strings.HasPrefix(rec.Key, r.Prefix)
+		if isWanted && rec.Stamp > entries[rec.Key].Stamp {
+			entries[rec.Key] = rec
 		}
 	}
 	return nil
+}
+
+// Get returns the entry whose key is Prefix, or an error if there is none.
+func (r *Client) Get(ctx context.Context) (Record, error) {
+	s, err := r.first(ctx)
+	rec, ok := s.entries[r.Prefix]
+	if err == nil && !ok {
+		err = fmt.Errorf("the map has no key %q", r.Prefix)
+	}
+	return rec, err
+}
+
+// List returns the entries with the prefix, by key. It may return some together with an error.
+func (r *Client) List(ctx context.Context) (map[string]Record, error) {
+	s, err := r.first(ctx)
+	if s.writers != nil {
+		r.noteWriters()
+	}
+	return s.entries, err
 }

@@ -33,8 +33,8 @@ func oldMember(h *servicetest.Host, key, value string, bound bool) {
 	}))
 }
 
-func readerOn(h *servicetest.Host) *reader {
-	return &reader{mesh: h.Mesh, name: "m", notes: io.Discard}
+func readerOn(h *servicetest.Host) *Client {
+	return &Client{Mesh: h.Mesh, Name: "m", Notes: io.Discard}
 }
 
 func TestReadersSeeAllBoundEntriesWithAnyClock(t *testing.T) {
@@ -68,7 +68,7 @@ func TestAReaderAsksAllOlderMembers(t *testing.T) {
 		oldMember(servicetest.AddHost(lan, "bob"), "color", "blue", false)
 		oldMember(servicetest.AddHost(lan, "cat"), "cat", "here", true)
 		s, err := readerOn(servicetest.AddHost(lan, "reader")).first(t.Context())
-		if err != nil || len(s.entries) != 2 || string(s.entries["color"].value) != "blue" {
+		if err != nil || len(s.entries) != 2 || string(s.entries["color"].Value) != "blue" {
 			t.Errorf("got %v, %v", s.entries, err)
 		}
 	})
@@ -121,8 +121,8 @@ func TestPeersThatHaveNoMapHoldUpNoCommand(t *testing.T) {
 		m := member(t, far)
 		lan.Partition(frozen.Host)
 		began := time.Now()
-		err := r.write(t.Context(), []byte("ZKV1 SET color\n\nblue"))
-		if e, _ := m.Get("color"); err != nil || e.By != r.mesh.Node().ID() || time.Since(began) > 15*time.Second {
+		err := r.Write(t.Context(), []byte("ZKV1 SET color\n\nblue"))
+		if e, _ := m.Get("color"); err != nil || e.By != r.Mesh.Node().ID() || time.Since(began) > 15*time.Second {
 			t.Errorf("after %v: %v, %v", time.Since(began), e, err)
 		}
 		lan.Heal()
@@ -132,8 +132,8 @@ func TestPeersThatHaveNoMapHoldUpNoCommand(t *testing.T) {
 func TestAFollowerOutlivesMembers(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var told []string
-		f := &follower{reader: *readerOn(servicetest.AddHost(lan, "watcher")), tell: func(rec record) error {
-			told = append(told, rec.key+"="+string(rec.value))
+		f := &follower{Client: *readerOn(servicetest.AddHost(lan, "watcher")), tell: func(rec Record) error {
+			told = append(told, rec.Key+"="+string(rec.Value))
 			return nil
 		}}
 		ctx, cancel := context.WithCancel(t.Context())

@@ -30,26 +30,26 @@ type source struct {
 
 func (p source) keeps() bool { return p.rights.Keeps() }
 
-func (r *reader) guard() *access.Guard { return hooks.Guard(r.mesh.Node()) }
+func (r *Client) guard() *access.Guard { return hooks.Guard(r.Mesh.Node()) }
 
-func (r *reader) group() string { return naming.MapGroup + r.name }
+func (r *Client) group() string { return naming.MapGroup + r.Name }
 
-func (r *reader) rightsOf(id zyre.ID) access.MapRights {
+func (r *Client) rightsOf(id zyre.ID) access.MapRights {
 	g := r.guard()
-	return g.Policy().OnMap(g.Key(id), r.name)
+	return g.Policy().OnMap(g.Key(id), r.Name)
 }
 
 // believes reports whether a member with these rights may give a key that the reader wants.
-func (r *reader) believes(rights access.MapRights) bool {
-	if r.exact {
-		return rights.Writes(r.prefix)
+func (r *Client) believes(rights access.MapRights) bool {
+	if r.Exact {
+		return rights.Writes(r.Prefix)
 	}
-	return rights.WritesBelow(r.prefix)
+	return rights.WritesBelow(r.Prefix)
 }
 
 // members returns the sources: responsive ones first, then those that may keep the map, then the nearest.
-func (r *reader) members() (sources []source) {
-	for _, p := range r.mesh.Node().PeersByGroup(r.group()) {
+func (r *Client) members() (sources []source) {
+	for _, p := range r.Mesh.Node().PeersByGroup(r.group()) {
 		if rights := r.rightsOf(p.ID); r.believes(rights) {
 			sources = append(sources, source{p, rights})
 		}
@@ -66,12 +66,12 @@ func (r *reader) members() (sources []source) {
 	return sources
 }
 
-func (r *reader) hasMember() bool { return len(r.members()) > 0 }
+func (r *Client) hasMember() bool { return len(r.members()) > 0 }
 
-func (r *reader) hasKeeper() bool { return slices.ContainsFunc(r.members(), source.keeps) }
+func (r *Client) hasKeeper() bool { return slices.ContainsFunc(r.members(), source.keeps) }
 
 // awaitRoster waits until the node has the newest roster of its peers.
-func (r *reader) awaitRoster(ctx context.Context) {
+func (r *Client) awaitRoster(ctx context.Context) {
 	if g := r.guard(); g != nil {
 		select {
 		case <-g.Settled():
@@ -80,9 +80,9 @@ func (r *reader) awaitRoster(ctx context.Context) {
 	}
 }
 
-// checkWrite returns an error if the rules do not let this node write the reader's key.
-func (r *reader) checkWrite(ctx context.Context) error {
-	mayWrite := func() bool { return r.rightsOf(r.mesh.Node().ID()).Writes(r.prefix) }
+// CheckWrite returns an error if the roster does not allow this node to write the key Prefix.
+func (r *Client) CheckWrite(ctx context.Context) error {
+	mayWrite := func() bool { return r.rightsOf(r.Mesh.Node().ID()).Writes(r.Prefix) }
 	if mayWrite() {
 		return nil
 	}
@@ -90,7 +90,7 @@ func (r *reader) checkWrite(ctx context.Context) error {
 	if mayWrite() {
 		return nil
 	}
-	return r.rightsOf(r.mesh.Node().ID()).Refusal(r.prefix)
+	return r.rightsOf(r.Mesh.Node().ID()).Refusal(r.Prefix)
 }
 
 // noSource is errNoMember under rules.
@@ -101,34 +101,34 @@ func (e noSource) Error() string { return string(e) }
 func (noSource) Is(target error) bool { return target == errNoMember }
 
 // whyNobody returns the error for a map without a source.
-func (r *reader) whyNobody() error {
+func (r *Client) whyNobody() error {
 	if !r.guard().Policy().HasRules() {
 		return errNoMember
 	}
 	what := "no node has this map"
-	if len(r.mesh.Node().PeersByGroup(r.group())) > 0 {
+	if len(r.Mesh.Node().PeersByGroup(r.group())) > 0 {
 		what = "no node that has this map may pass on these keys"
-		if r.exact {
-			what = fmt.Sprintf("no node that has this map may pass on key %q", r.prefix)
+		if r.Exact {
+			what = fmt.Sprintf("no node that has this map may pass on key %q", r.Prefix)
 		}
 	}
 	const form = `%s: the map needs a member with "keep": start "zyre map keep %s" on one for which the rules say "keep %s"`
-	return noSource(fmt.Sprintf(form, what, r.name, r.name))
+	return noSource(fmt.Sprintf(form, what, r.Name, r.Name))
 }
 
 // gather reads all writers, which stand in for a member that may keep the map.
-func (r *reader) gather(ctx context.Context, patience time.Duration) (snapshot, error) {
-	if r.exact || !slices.ContainsFunc(r.members(), func(p source) bool { return !p.keeps() }) {
+func (r *Client) gather(ctx context.Context, patience time.Duration) (snapshot, error) {
+	if r.Exact || !slices.ContainsFunc(r.members(), func(p source) bool { return !p.keeps() }) {
 		return snapshot{}, errNoMember
 	}
 	if !r.hasWaited {
 		r.hasWaited = true
-		if err := lookup.AwaitFirst(ctx, r.mesh.Node(), keeperWait, r.hasKeeper); err != nil {
+		if err := lookup.AwaitFirst(ctx, r.Mesh.Node(), keeperWait, r.hasKeeper); err != nil {
 			return snapshot{}, err
 		}
 		return r.round(ctx, patience)
 	}
-	s := snapshot{entries: map[string]record{}, asked: map[zyre.ID]bool{}}
+	s := snapshot{entries: map[string]Record{}, asked: map[zyre.ID]bool{}}
 	for _, p := range r.members() {
 		s.asked[p.ID] = true
 		entries, err := r.readFrom(ctx, p, service.Patience(patience))
@@ -151,12 +151,12 @@ func (r *reader) gather(ctx context.Context, patience time.Duration) (snapshot, 
 	return s, nil
 }
 
-func (r *reader) noteWriters() {
-	fmt.Fprintf(r.notes, "map %s has no member with \"keep\": the keys of writers that are away are missing\n", r.name)
+func (r *Client) noteWriters() {
+	fmt.Fprintf(r.Notes, "map %s has no member with \"keep\": the keys of writers that are away are missing\n", r.Name)
 }
 
-// warnUnlessKeeper says whenever the node comes to lack the right to keep a map, until stop is called.
-func warnUnlessKeeper(node *zyre.Node, name string, notes io.Writer) (stop func()) {
+// WarnUnlessKeeper says whenever the node comes to lack the right to keep a map, until stop is called.
+func WarnUnlessKeeper(node *zyre.Node, name string, notes io.Writer) (stop func()) {
 	g := hooks.Guard(node)
 	if !g.Policy().IsRoster() {
 		return func() {}

@@ -41,10 +41,10 @@ func (lan ruledLAN) forger(t *testing.T) {
 	m.Set(t.Context(), "s1/temp", []byte("99"))
 }
 
-func keyReader(h *servicetest.Host, key string) *reader {
+func keyReader(h *servicetest.Host, key string) *Client {
 	r := readerOn(h)
-	r.prefix = key
-	r.exact = true
+	r.Prefix = key
+	r.Exact = true
 	return r
 }
 
@@ -60,7 +60,7 @@ func TestAWriteGoesToAMemberThatMayPassItOn(t *testing.T) {
 		viewer := member(t, lan.host("viewer"))
 		member(t, lan.host("s2"))
 		h := lan.host("s1")
-		write := func(key string) error { return keyReader(h, key).write(t.Context(), []byte("ZKV1 SET "+key+"\n\n21")) }
+		write := func(key string) error { return keyReader(h, key).Write(t.Context(), []byte("ZKV1 SET "+key+"\n\n21")) }
 		wantNeedsKeeper(t, write("s1/temp"))
 		member(t, lan.host("gw"))
 		if err := write("s2/temp"); !errors.Is(err, roster.ErrDenied) {
@@ -79,12 +79,12 @@ func TestAReaderBelievesOnlyMembersThatMayGiveAKey(t *testing.T) {
 		lan.forger(t)
 		member(t, lan.host("s2")).Set(t.Context(), "s2/temp", []byte("22"))
 		h := lan.host("viewer")
-		_, err := lookUp(t.Context(), keyReader(h, "s1/temp"))
+		_, err := (keyReader(h, "s1/temp")).Get(t.Context())
 		wantNeedsKeeper(t, err)
 
 		member(t, lan.host("s1")).Set(t.Context(), "s1/hum", []byte("50"), shared.Bound())
-		if rec, err := lookUp(t.Context(), keyReader(h, "s1/hum")); err != nil || string(rec.value) != "50" {
-			t.Errorf("from the writer: %q, %v", rec.value, err)
+		if rec, err := (keyReader(h, "s1/hum")).Get(t.Context()); err != nil || string(rec.Value) != "50" {
+			t.Errorf("from the writer: %q, %v", rec.Value, err)
 		}
 		wantKeys := func(writers int) {
 			t.Helper()
@@ -103,8 +103,8 @@ func TestAReaderBelievesOnlyMembersThatMayGiveAKey(t *testing.T) {
 func TestAFollowerFollowsWritersUntilAKeeperComes(t *testing.T) {
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		var told []string
-		f := &follower{reader: *readerOn(lan.host("viewer")), tell: func(rec record) error {
-			told = append(told, rec.key+"="+string(rec.value))
+		f := &follower{Client: *readerOn(lan.host("viewer")), tell: func(rec Record) error {
+			told = append(told, rec.Key+"="+string(rec.Value))
 			return nil
 		}}
 		ctx, cancel := context.WithCancel(t.Context())
@@ -141,7 +141,7 @@ func TestAFollowerFollowsWritersUntilAKeeperComes(t *testing.T) {
 func TestKeepSaysWhenItLacksTheRight(t *testing.T) {
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		var notes strings.Builder
-		stop := warnUnlessKeeper(lan.host("s1").Mesh.Node(), "m", &notes)
+		stop := WarnUnlessKeeper(lan.host("s1").Mesh.Node(), "m", &notes)
 		time.Sleep(10 * time.Second)
 		lan.SetRules("s1 keep m\n")
 		time.Sleep(3 * time.Second)

@@ -1,0 +1,40 @@
+package mapcmd
+
+import (
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// entry is an entry or a change as --json prints it.
+type entry struct {
+	Type    string     `json:"type"`
+	Key     string     `json:"key,omitempty"`
+	Value   *string    `json:"value,omitempty"`
+	Value64 []byte     `json:"value64,omitempty"`
+	By      string     `json:"by,omitempty"`
+	Time    *time.Time `json:"time,omitempty"`
+}
+
+func entryOf(rec Record, kind string) entry {
+	j := entry{Type: kind, Key: rec.Key}
+	if text := string(rec.Value); utf8.ValidString(text) {
+		j.Value = &text
+	} else {
+		j.Value64 = rec.Value
+	}
+	when, who, _ := strings.Cut(rec.Stamp, "-")
+	if id, err := zre.ParseID(who); err == nil {
+		j.By = id.String()
+	}
+	if n, err := strconv.ParseUint(when, 16, 64); err == nil {
+		written := console.JSONTime(time.UnixMilli(engine.Stamp{Time: n}.Millis()))
+		j.Time = &written
+	}
+	return j
+}

@@ -10,12 +10,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/doctor"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // New returns the command "doctor".
 func New() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true, ExtraHeaders: Headers}
+	flags := cli.MeshFlags{Brief: true, ExtraHeaders: doctor.Headers}
 	flags.ShowHint = func([]string) {} // The findings say more.
 	var wait time.Duration
 	var check bool
@@ -36,7 +37,7 @@ that has the problem, and with the flags of that node.`,
 			if wait < 0 {
 				return console.Usagef("--wait %v: must not be negative", wait)
 			}
-			exam := Begin(flags.Port, flags.Interface)
+			exam := doctor.Begin(flags.Port, flags.Interface)
 			defer exam.Close()
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				report, err := exam.Run(ctx, node, wait, out, console.PaletteOf(cmd.OutOrStdout()))

@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/hubcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/gossipcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/peerscmd"
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(NewKeygen, NewKeyring, hubcmd.New, peerscmd.NewListen, peerscmd.NewPeers), clitest.IgnoreProbe())
+	clitest.Main(m, clitest.Root(NewKeygen, NewKeyring, gossipcmd.New, peerscmd.NewListen, peerscmd.NewPeers), clitest.IgnoreProbe())
 }

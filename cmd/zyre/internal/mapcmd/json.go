@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/mapclient"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -21,7 +22,7 @@ type entry struct {
 	Time    *time.Time `json:"time,omitempty"`
 }
 
-func entryOf(rec Record, kind string) entry {
+func entryOf(rec mapclient.Record, kind string) entry {
 	j := entry{Type: kind, Key: rec.Key}
 	if text := string(rec.Value); utf8.ValidString(text) {
 		j.Value = &text

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/doctorcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/filemqcmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/hubcmd"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/gossipcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/keycmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leasecmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/letterscmd"
@@ -52,7 +52,7 @@ func New(name string, large Large) *cobra.Command {
 		suggest(cmp.Or(large.Top, lacking("top")), "status", "monitor"),
 		peerscmd.NewListen(), peerscmd.NewPing(), callcmd.NewServices(),
 		suggest(doctorcmd.New(), "status", "diagnose"),
-		cmp.Or(large.Log, writingLog()), hubcmd.New(),
+		cmp.Or(large.Log, writingLog()), gossipcmd.New(),
 		suggest(cmp.Or(large.Bridge, lacking("bridge")), "join", "site", "nats"))
 	group(root, "secure", "Secure a mesh",
 		suggest(rostercmd.New(), "invite", "join", "init"), keycmd.NewKeygen(), keycmd.NewKeyring())

@@ -1,6 +1,0 @@
-//go:build !linux
-
-package doctorcmd
-
-// openTap returns nil: capturing works on Linux only.
-func openTap(*portListener) interface{ close() } { return nil }

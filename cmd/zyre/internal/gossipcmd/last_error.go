@@ -1,0 +1,40 @@
+package gossipcmd
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+)
+
+// lastLogRecord is a log handler that keeps the details of its last record: the reason
+// why a hub cannot be reached.
+type lastLogRecord struct {
+	mu   sync.Mutex
+	info string
+}
+
+func (l *lastLogRecord) Enabled(context.Context, slog.Level) bool { return true }
+func (l *lastLogRecord) WithAttrs([]slog.Attr) slog.Handler       { return l }
+func (l *lastLogRecord) WithGroup(string) slog.Handler            { return l }
+
+func (l *lastLogRecord) Handle(_ context.Context, r slog.Record) error {
+	r.Attrs(func(a slog.Attr) bool {
+		if a.Key == "info" {
+			l.mu.Lock()
+			l.info = a.Value.String()
+			l.mu.Unlock()
+		}
+		return true
+	})
+	return nil
+}
+
+// why returns the last reason after a colon, or "".
+func (l *lastLogRecord) why() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.info == "" {
+		return ""
+	}
+	return ": " + l.info
+}

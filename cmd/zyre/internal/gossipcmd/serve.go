@@ -1,0 +1,160 @@
+package gossipcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// hubFlags are the flags of "zyre gossip serve".
+type hubFlags struct {
+	bind     []string
+	connect  []string
+	iface    string
+	security cli.SecurityFlags
+	paths    cli.PathFlags
+	logLevel string
+	limit    time.Duration
+	json     bool
+}
+
+func newGossipServe() *cobra.Command {
+	var f hubFlags
+	cmd := &cobra.Command{
+		Use:   "serve",
+		Short: "Run a gossip hub without a node",
+		Long: `Accept nodes that use --gossip-connect, and tell them of each other. The hub is
+not a peer of theirs, unless it has a roster. It prints the nodes that appear
+and leave, and runs until interrupted.`,
+		Example: `  zyre gossip serve
+  zyre gossip serve --bind tcp://10.0.0.5:9999
+  zyre gossip serve --connect tcp://other.example:5670   # two hubs, one mesh`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: f.serve,
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringArrayVar(&f.bind, "bind", []string{"tcp://*:5670"}, "listen at this `endpoint`; may be repeated")
+	fs.StringArrayVar(&f.connect, "connect", nil, "share with the hub at this `endpoint`; may be repeated")
+	fs.StringVarP(&f.iface, "interface", "i", "", "serve only these `interfaces`, as for other commands")
+	cli.DurationVar(fs, &f.limit, "for", 0, "end after this `time`")
+	f.security.Add(cmd)
+	f.paths.Add(cmd)
+	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info,\nwarn, error or off")
+	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
+	return cmd
+}
+
+// config checks the flags and makes a configuration of them.
+func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
+	for _, list := range [][]string{f.bind, f.connect} {
+		for i := range list {
+			list[i] = cli.CleanEndpoint(list[i])
+		}
+	}
+	cfg := zyre.Config{Interface: f.iface, GossipBind: f.bind, GossipConnect: f.connect}
+	var err error
+	if cfg.Security, err = f.security.Security(); err != nil {
+		return cfg, err
+	}
+	err = cmp.Or(
+		console.CheckValue("--bind", zyre.Config{GossipBind: f.bind}),
+		console.CheckValue("--connect", zyre.Config{GossipConnect: f.connect, Security: cfg.Security}),
+		console.CheckValue("--interface", zyre.Config{Interface: f.iface}))
+	if err != nil {
+		return cfg, err
+	}
+	for _, name := range cli.PathFlagNames {
+		if cmd.Flags().Changed(name) && f.security.UsedRoster() == "" {
+			return cfg, console.Usagef("--%s needs a node, and a hub without a roster has none: use zyre listen --gossip-bind ENDPOINT --%[1]s", name)
+		}
+	}
+	if err := f.paths.Apply(&cfg); err != nil {
+		return cfg, err
+	}
+	if f.limit < 0 {
+		return cfg, console.Usagef("--for %v: must not be negative", f.limit)
+	}
+	cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
+	return cfg, err
+}
+
+func (f *hubFlags) start(ctx context.Context, cfg zyre.Config, found func(zyre.GossipFind)) (server, error) {
+	if f.security.UsedRoster() != "" {
+		return serveAsMember(ctx, cfg, found)
+	}
+	return zyre.ServeGossip(ctx, cfg, found)
+}
+
+func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
+	cfg, err := f.config(cmd)
+	if err != nil {
+		return err
+	}
+	finds := make(chan zyre.GossipFind, 64)
+	ended := make(chan struct{})
+	hub, err := f.start(cmd.Context(), cfg, func(find zyre.GossipFind) {
+		select {
+		case finds <- find:
+		case <-ended:
+		}
+	})
+	if err != nil {
+		return err
+	}
+	out := console.NewPrinter(cmd.OutOrStdout(), f.json)
+	for _, at := range hub.Endpoints() {
+		out.Object(jsonFind{Type: "READY", Endpoint: at})
+		out.Linef("%s %-7s gossip hub at %s", out.Clock(), "READY", at)
+	}
+	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), f.limit)
+	defer cancel()
+	printed := make(chan error, 1)
+	go func() { printed <- printFinds(ctx, out, finds) }()
+	err = waitPrinted(ctx, printed)
+	close(ended)
+	return errors.Join(err, lifecycle.CloseInTime(hub))
+}
+
+// printTimeout bounds how long the command waits at its end for a reader of standard
+// output.
+const printTimeout = 1 * time.Second
+
+// waitPrinted waits until everything is printed, or until printTimeout after the end of
+// ctx.
+func waitPrinted(ctx context.Context, printed <-chan error) error {
+	select {
+	case err := <-printed:
+		return err
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-printed:
+		return err
+	case <-time.After(printTimeout):
+		return nil
+	}
+}
+
+// printFinds prints until ctx ends.
+func printFinds(ctx context.Context, out *console.Printer, finds <-chan zyre.GossipFind) error {
+	for {
+		if err := out.Flush(); err != nil {
+			return err
+		}
+		select {
+		case find := <-finds:
+			printFind(out, &find)
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}

@@ -1,0 +1,256 @@
+// Package mapcmd has the commands of shared maps.
+package mapcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/mapclient"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/service/wire"
+	"github.com/zyremesh/go-zyre/shared"
+	"github.com/zyremesh/go-zyre/shared/engine"
+)
+
+// maxTTL is the longest TTL that members accept.
+const maxTTL = 10 * 365 * 24 * time.Hour
+
+// New returns the command "map".
+func New() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "map",
+		Short: "Read and write state that all nodes share",
+		Long: `A shared map is a set of keys and values that all its members hold. It lasts as
+long as one of them is there: let one node keep it.`,
+		Example: `  zyre map keep lobby --file lobby.map   # on a machine that is always on
+  zyre map set lobby color blue
+  zyre map get lobby color
+  zyre map watch lobby`,
+		Args: cli.NoSuchCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newGet(), newSet(), newDelete(), newList(), newWatch(), newKeep())
+	return cmd
+}
+
+// visiting returns a command that works on a map without becoming a member. Its arguments are
+// the map and a key or, unless exact is true, a prefix.
+func visiting(c *cobra.Command, exact bool, work func(context.Context, *mapclient.Client, *console.Printer) error) *cobra.Command {
+	flags := &cli.MeshFlags{Discard: true, Brief: true}
+	c.RunE = func(cmd *cobra.Command, args []string) error {
+		r := &mapclient.Client{Name: args[0], Exact: exact, Notes: cmd.ErrOrStderr()}
+		if len(args) > 1 {
+			r.Prefix = args[1]
+		}
+		if err := checkMap(r.Name); err != nil {
+			return err
+		}
+		if err := engine.CheckKey(r.Prefix); err != nil && exact {
+			return &console.UsageError{Err: err}
+		}
+		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+			r.Mesh = m
+			return work(ctx, r, out)
+		})
+	}
+	flags.Add(c)
+	flags.CompleteFirst(c, cli.MapNames)
+	return c
+}
+
+func checkMap(name string) error {
+	if service.CheckName(naming.MapService+name+".sync") != nil {
+		return console.Usagef("map %q: want 1 to 64 letters, digits, - and _", name)
+	}
+	return nil
+}
+
+func newGet() *cobra.Command {
+	var raw bool
+	c := &cobra.Command{
+		Use:   "get MAP KEY",
+		Short: "Print the value of a key",
+		Long: `Print the value of a key. Text gets a line's end if it has none, and a terminal
+gets control characters as escapes. --raw does neither.`,
+		Args:    cli.Wants(2, 2, "MAP KEY"),
+		Example: "  zyre map get lobby color",
+	}
+	c.Args = cobra.MatchAll(c.Args, func(cmd *cobra.Command, _ []string) error {
+		if asJSON, _ := cmd.Flags().GetBool("json"); raw && asJSON {
+			return console.Usagef("--raw and --json exclude each other")
+		}
+		return nil
+	})
+	c.Flags().BoolVar(&raw, "raw", false, "print the bytes of the value, and nothing else")
+	return visiting(c, true, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
+		rec, err := r.Get(ctx)
+		if err != nil {
+			return err
+		}
+		if out.JSON {
+			out.Object(entryOf(rec, "ENTRY"))
+			return nil
+		}
+		value := out.Value(raw)
+		if len(rec.Value) == 0 && !raw {
+			out.Linef("")
+		}
+		return cmp.Or(value.Add(rec.Value), value.End())
+	})
+}
+
+func newSet() *cobra.Command {
+	var ttl time.Duration
+	c := &cobra.Command{
+		Use:   "set MAP KEY VALUE...",
+		Short: "Write the value of a key",
+		Args:  cli.Wants(3, -1, "MAP KEY VALUE..."),
+		Long: `Write the value of a key, and tell all members. The words of VALUE are joined by
+blanks; "-" alone takes what standard input holds. If members keep the map in
+files, it is an error if none of them has saved the value.`,
+		Example: "  zyre map set lobby color blue\n  zyre map set lobby sensor/attic 21.5 --ttl 10m",
+	}
+	c.Args = cobra.MatchAll(c.Args, func(*cobra.Command, []string) error {
+		if ttl != 0 && (ttl < time.Millisecond || ttl > maxTTL) {
+			return console.Usagef("--ttl %v: want 1ms to 10 years", ttl)
+		}
+		return nil
+	})
+	cli.DurationVar(c.Flags(), &ttl, "ttl", 0, "end the entry after this `time` (default: never)")
+	return visiting(c, true, func(ctx context.Context, r *mapclient.Client, _ *console.Printer) error {
+		value, err := cli.Content(c, c.Flags().Args()[2:])
+		if err != nil {
+			return err
+		}
+		request := wire.AppendFirst(nil, engine.Magic, "SET", r.Prefix)
+		if ttl != 0 {
+			request = wire.AppendNumber(request, "ttl", ttl.Milliseconds())
+		}
+		return r.Write(ctx, wire.AppendBody(request, value))
+	})
+}
+
+func newDelete() *cobra.Command {
+	c := &cobra.Command{
+		Use:     "del MAP KEY",
+		Short:   "Delete a key",
+		Long:    "Delete a key, and tell all members. It is an error if the map has no such key.",
+		Args:    cli.Wants(2, 2, "MAP KEY"),
+		Example: "  zyre map del lobby color",
+	}
+	return visiting(c, true, func(ctx context.Context, r *mapclient.Client, _ *console.Printer) error {
+		if err := r.CheckWrite(ctx); err != nil {
+			return err
+		}
+		if _, err := r.Get(ctx); err != nil {
+			return err
+		}
+		return r.Write(ctx, wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "DEL", r.Prefix), nil))
+	})
+}
+
+func newList() *cobra.Command {
+	c := &cobra.Command{
+		Use:     "ls MAP [PREFIX]",
+		Short:   "List keys and values",
+		Long:    "List the keys that begin with PREFIX, sorted, with their values.",
+		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
+		Example: "  zyre map ls lobby\n  zyre map ls lobby sensor/",
+	}
+	return visiting(c, false, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
+		entries, err := r.List(ctx)
+		for _, key := range slices.Sorted(maps.Keys(entries)) {
+			rec := entries[key]
+			out.Object(entryOf(rec, "ENTRY"))
+			out.Linef("%s = %s", console.Escape(key), console.Escape(string(rec.Value)))
+		}
+		return err
+	})
+}
+
+func newWatch() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "watch MAP [PREFIX]",
+		Short: "Print keys and values, and then every change",
+		Long: `Print the keys that begin with PREFIX, with their values, and then every change
+until interrupted. This command does not keep the map: it waits while no node
+has it.`,
+		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
+		Example: "  zyre map watch lobby",
+	}
+	return visiting(c, false, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
+		return r.Follow(ctx, func(rec mapclient.Record) error { return printChange(out, rec) })
+	})
+}
+
+func printChange(out *console.Printer, rec mapclient.Record) error {
+	switch {
+	case rec.Ready:
+		out.Object(entry{Type: "READY"})
+	case rec.Deleted:
+		out.Object(entry{Type: "DELETE", Key: rec.Key})
+		out.Linef("%s %s is gone", out.Clock(), console.Escape(rec.Key))
+	default:
+		out.Object(entryOf(rec, "SET"))
+		out.Linef("%s %s = %s", out.Clock(), console.Escape(rec.Key), console.Escape(string(rec.Value)))
+	}
+	return out.Flush()
+}
+
+func newKeep() *cobra.Command {
+	var opts shared.Options
+	flags := &cli.MeshFlags{Discard: true}
+	c := &cobra.Command{
+		Use:   "keep MAP",
+		Short: "Stay as a member, and remember the map",
+		Args:  cli.Wants(1, 1, "MAP"),
+		Long: `Stay as a member of a map, so that it lasts while all others are away. With
+--file it also outlives this command. If the roster has rules, this member needs
+the right "keep": without it, others get only the keys that it may write.`,
+		Example: "  zyre map keep lobby --file lobby.map",
+	}
+	c.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		if err := checkMap(args[0]); err != nil {
+			return err
+		}
+		opts.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
+		if err != nil {
+			return err
+		}
+		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+			defer mapclient.WarnUnlessKeeper(m.Node(), args[0], cmd.ErrOrStderr())()
+			return keep(ctx, m, args[0], opts, out)
+		})
+	}
+	cli.PathVar(c.Flags(), &opts.File, "file", "keep the map in this `file`")
+	flags.Add(c)
+	flags.CompleteFirst(c, cli.MapNames)
+	return c
+}
+
+func keep(ctx context.Context, m *service.Mesh, name string, opts shared.Options, out *console.Printer) error {
+	sm, err := shared.Open(ctx, m, name, opts)
+	if err != nil {
+		return err
+	}
+	keys := 0
+	for range sm.All("") {
+		keys++
+	}
+	out.Linef("keeps the map: %d keys", keys)
+	err = out.Flush()
+	if err == nil {
+		<-ctx.Done()
+	}
+	return errors.Join(err, lifecycle.CloseInTime(sm))
+}

@@ -1,0 +1,94 @@
+package doctor
+
+import (
+	"encoding/binary"
+	"net/netip"
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// tap captures the traffic of the host, as tcpdump does, and looks for beacons. It needs
+// CAP_NET_RAW and sends nothing.
+type tap struct {
+	file     *os.File
+	listener *portListener
+	done     chan struct{}
+}
+
+// snapshot is more than the headers of a datagram and a beacon.
+const snapshot = 256
+
+// openTap returns nil if capturing is not allowed.
+func openTap(e *portListener) interface{ close() } {
+	const all = unix.ETH_P_ALL>>8 | unix.ETH_P_ALL<<8&0xff00 // in network byte order
+	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_DGRAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, all)
+	if err != nil {
+		return nil
+	}
+	t := &tap{file: os.NewFile(uintptr(fd), "packets"), listener: e, done: make(chan struct{})}
+	go t.run()
+	return t
+}
+
+// close ends the goroutine and waits for it.
+func (t *tap) close() {
+	_ = t.file.SetReadDeadline(time.Unix(1, 0))
+	<-t.done
+	_ = t.file.Close()
+}
+
+func (t *tap) run() {
+	defer close(t.done)
+	raw, err := t.file.SyscallConn()
+	if err != nil {
+		return
+	}
+	buf := make([]byte, snapshot)
+	for {
+		var n int
+		var from unix.Sockaddr
+		var failed error
+		err := raw.Read(func(fd uintptr) bool {
+			n, from, failed = unix.Recvfrom(int(fd), buf, 0)
+			return failed != unix.EAGAIN
+		})
+		if err != nil {
+			return // closed
+		}
+		if at, ok := from.(*unix.SockaddrLinklayer); ok && failed == nil {
+			t.parse(buf[:n], at.Ifindex)
+		}
+	}
+}
+
+// parse takes a packet, without its link's header.
+func (t *tap) parse(packet []byte, iface int) {
+	from, port, data, ok := datagram(packet)
+	if ok {
+		t.listener.handleBeacon(data, from, port, iface)
+	}
+}
+
+// datagram returns the sender, port and content of the UDP datagram in an IP packet. It
+// ignores fragments and packets with IPv6 extension headers: beacons are short.
+func datagram(p []byte) (from netip.Addr, port int, data []byte, ok bool) {
+	const udpHeader, udp = 8, unix.IPPROTO_UDP
+	switch {
+	case len(p) >= 20 && p[0]>>4 == 4 && p[9] == udp:
+		from, p = netip.AddrFrom4([4]byte(p[12:16])), p[min(len(p), int(p[0]&15)*4):]
+	case len(p) >= 40 && p[0]>>4 == 6 && p[6] == udp:
+		from, p = netip.AddrFrom16([16]byte(p[8:24])), p[40:]
+	default:
+		return from, 0, nil, false
+	}
+	if len(p) < udpHeader {
+		return from, 0, nil, false
+	}
+	size := int(binary.BigEndian.Uint16(p[4:]))
+	if size < udpHeader || size > len(p) {
+		return from, 0, nil, false
+	}
+	return from, int(binary.BigEndian.Uint16(p[2:])), p[udpHeader:size], true
+}

@@ -1,0 +1,201 @@
+package mapclient
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// keeperWait is how long a command waits for a member that may keep the map, before it does
+// with writers.
+const keeperWait = 2 * time.Second
+
+// A source is a member whose word counts for some of the keys that a reader wants.
+type source struct {
+	zyre.Peer
+	rights access.MapRights
+}
+
+func (p source) keeps() bool { return p.rights.Keeps() }
+
+func (r *Client) guard() *access.Guard { return hooks.Guard(r.Mesh.Node()) }
+
+func (r *Client) group() string { return naming.MapGroup + r.Name }
+
+func (r *Client) rightsOf(id zyre.ID) access.MapRights {
+	g := r.guard()
+	return g.Policy().OnMap(g.Key(id), r.Name)
+}
+
+// believes reports whether a member with these rights may give a key that the reader wants.
+func (r *Client) believes(rights access.MapRights) bool {
+	if r.Exact {
+		return rights.Writes(r.Prefix)
+	}
+	return rights.WritesBelow(r.Prefix)
+}
+
+// members returns the sources: responsive ones first, then those that may keep the map, then the nearest.
+func (r *Client) members() (sources []source) {
+	for _, p := range r.Mesh.Node().PeersByGroup(r.group()) {
+		if rights := r.rightsOf(p.ID); r.believes(rights) {
+			sources = append(sources, source{p, rights})
+		}
+	}
+	rank := func(p source) int {
+		if p.keeps() {
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(sources, func(a, b source) int {
+		return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(rank(a), rank(b)), cmp.Compare(a.RTT, b.RTT))
+	})
+	return sources
+}
+
+func (r *Client) hasMember() bool { return len(r.members()) > 0 }
+
+func (r *Client) hasKeeper() bool { return slices.ContainsFunc(r.members(), source.keeps) }
+
+// awaitRoster waits until the node has the newest roster of its peers.
+func (r *Client) awaitRoster(ctx context.Context) {
+	if g := r.guard(); g != nil {
+		select {
+		case <-g.Settled():
+		case <-ctx.Done():
+		}
+	}
+}
+
+// CheckWrite returns an error if the roster does not allow this node to write the key Prefix.
+func (r *Client) CheckWrite(ctx context.Context) error {
+	mayWrite := func() bool { return r.rightsOf(r.Mesh.Node().ID()).Writes(r.Prefix) }
+	if mayWrite() {
+		return nil
+	}
+	r.awaitRoster(ctx)
+	if mayWrite() {
+		return nil
+	}
+	return r.rightsOf(r.Mesh.Node().ID()).Refusal(r.Prefix)
+}
+
+// noSource is errNoMember under rules.
+type noSource string
+
+func (e noSource) Error() string { return string(e) }
+
+func (noSource) Is(target error) bool { return target == errNoMember }
+
+// whyNobody returns the error for a map without a source.
+func (r *Client) whyNobody() error {
+	if !r.guard().Policy().HasRules() {
+		return errNoMember
+	}
+	what := "no node has this map"
+	if len(r.Mesh.Node().PeersByGroup(r.group())) > 0 {
+		what = "no node that has this map may pass on these keys"
+		if r.Exact {
+			what = fmt.Sprintf("no node that has this map may pass on key %q", r.Prefix)
+		}
+	}
+	const form = `%s: the map needs a member with "keep": start "zyre map keep %s" on one for which the rules say "keep %s"`
+	return noSource(fmt.Sprintf(form, what, r.Name, r.Name))
+}
+
+// gather reads all writers, which stand in for a member that may keep the map.
+func (r *Client) gather(ctx context.Context, patience time.Duration) (snapshot, error) {
+	if r.Exact || !slices.ContainsFunc(r.members(), func(p source) bool { return !p.keeps() }) {
+		return snapshot{}, errNoMember
+	}
+	if !r.hasWaited {
+		r.hasWaited = true
+		if err := lookup.AwaitFirst(ctx, r.Mesh.Node(), keeperWait, r.hasKeeper); err != nil {
+			return snapshot{}, err
+		}
+		return r.round(ctx, patience)
+	}
+	s := snapshot{entries: map[string]Record{}, asked: map[zyre.ID]bool{}}
+	for _, p := range r.members() {
+		s.asked[p.ID] = true
+		entries, err := r.readFrom(ctx, p, service.Patience(patience))
+		switch {
+		case errors.Is(err, errNoMember):
+		case errors.Is(err, errNoRead):
+			return r.merge(ctx, patience)
+		case err != nil:
+			return snapshot{}, err
+		case p.keeps():
+			return snapshot{entries: entries, from: p}, nil
+		default:
+			addGreater(s.entries, entries)
+			s.writers = append(s.writers, p)
+		}
+	}
+	if s.writers == nil {
+		return snapshot{}, errNoMember
+	}
+	return s, nil
+}
+
+func (r *Client) noteWriters() {
+	fmt.Fprintf(r.Notes, "map %s has no member with \"keep\": the keys of writers that are away are missing\n", r.Name)
+}
+
+// WarnUnlessKeeper says whenever the node comes to lack the right to keep a map, until stop is called.
+func WarnUnlessKeeper(node *zyre.Node, name string, notes io.Writer) (stop func()) {
+	g := hooks.Guard(node)
+	if !g.Policy().IsRoster() {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	changed := make(chan struct{}, 1)
+	unwatch := g.OnChange(func() {
+		select {
+		case changed <- struct{}{}:
+		default:
+		}
+	})
+	var done sync.WaitGroup
+	done.Go(func() {
+		_ = g.CheckOwn(ctx, access.Keep, name) // This waits for the roster of the peers.
+		for kept := true; ctx.Err() == nil; {
+			keeps := g.Allows(g.Self().Key, access.Keep, name)
+			if keeps != kept {
+				fmt.Fprintln(notes, keeperNote(g.Self().String(), name, keeps))
+			}
+			kept = keeps
+			select {
+			case <-changed:
+			case <-ctx.Done():
+			}
+		}
+	})
+	return func() {
+		unwatch()
+		cancel()
+		done.Wait()
+	}
+}
+
+func keeperNote(member, name string, keeps bool) string {
+	if keeps {
+		return fmt.Sprintf("%s may keep %q from now on", member, name)
+	}
+	const form = `%s may not keep %q: this node holds a copy, but others get from it only the keys that %s may write. ` +
+		`To make the map last, add the rule "%s keep %s" with "zyre roster rules"`
+	return fmt.Sprintf(form, member, name, member, member, name)
+}

@@ -1,0 +1,69 @@
+package mapclient
+
+import "sync"
+
+// views has what each of the members that a follower follows reads.
+type views struct {
+	mu      sync.Mutex // also guards the follower
+	entries []map[string]Record
+	ready   map[int]bool
+}
+
+func newViews(members int) *views {
+	v := &views{entries: make([]map[string]Record, members), ready: map[int]bool{}}
+	for i := range v.entries {
+		v.entries[i] = map[string]Record{}
+	}
+	return v
+}
+
+// isReady reports whether all members have told their existing keys.
+func (v *views) isReady() bool { return len(v.ready) == len(v.entries) }
+
+// collect notes a record of the member with that index.
+func (v *views) collect(from int, rec Record) {
+	switch {
+	case rec.Ready:
+		v.ready[from] = true
+	case rec.Deleted:
+		delete(v.entries[from], rec.Key)
+	default:
+		v.entries[from][rec.Key] = rec
+	}
+}
+
+// take returns the greatest entry of each key. A single view is not needed afterwards.
+func (v *views) take() map[string]Record {
+	all := map[string]Record{}
+	for _, entries := range v.entries {
+		addGreater(all, entries)
+	}
+	if len(v.entries) == 1 {
+		v.entries[0] = nil
+	}
+	return all
+}
+
+// change notes a record that follows take, and returns what its key has then.
+func (v *views) change(from int, rec Record) Record {
+	if len(v.entries) == 1 {
+		return rec
+	}
+	v.collect(from, rec)
+	best := Record{Key: rec.Key, Deleted: true}
+	for _, entries := range v.entries {
+		if other, ok := entries[rec.Key]; ok && other.Stamp > best.Stamp {
+			best = other
+		}
+	}
+	return best
+}
+
+// addGreater adds to all those entries that are greater than what it has.
+func addGreater(all, entries map[string]Record) {
+	for key, rec := range entries {
+		if old, ok := all[key]; !ok || rec.Stamp > old.Stamp {
+			all[key] = rec
+		}
+	}
+}

@@ -11,8 +11,8 @@ import (
 // ErrEnough ends Follow: the command needs no more events.
 var ErrEnough = errors.New("enough")
 
-// Follow hands every event to see, until ctx ends, the node closes or see
-// returns an error. ErrEnough and a context's end are no errors.
+// Follow calls see for every event until ctx is done, the node closes or see returns an error. It
+// returns nil for ErrEnough and for cancellation.
 func Follow(ctx context.Context, node *zyre.Node, out *Printer, see func(*zyre.Event) error) error {
 	buf := make([]zyre.Event, 64)
 	for {

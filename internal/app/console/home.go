@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// ExpandHome replaces ~ at the start of a path by the home folder, unless a file or
-// folder has that exact name.
+// ExpandHome replaces a leading ~ with the home directory, unless the working directory contains an
+// entry with that name.
 func ExpandHome(path string) string {
 	rest, ok := strings.CutPrefix(path, "~")
 	if !ok || rest != "" && rest[0] != '/' && rest[0] != filepath.Separator {

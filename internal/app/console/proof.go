@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Proof is what a peer has proved, as --json prints it. It is empty without security.
+// Proof is the authenticated identity of a peer, as --json prints it. It is empty without security.
 type Proof struct {
 	Key    string   `json:"key,omitempty"`
 	Member string   `json:"member,omitempty"`
@@ -26,7 +26,7 @@ func ProofOf(node *zyre.Node, key curve.Key) Proof {
 	return Proof{Key: key.String(), Member: member.Name, Roles: member.Roles}
 }
 
-// PeerProof returns what a peer of node has proved.
+// PeerProof returns the authenticated identity of a peer of node.
 func PeerProof(node *zyre.Node, p zyre.Peer) Proof { return ProofOf(node, KeyOf(node, p.Headers)) }
 
 // Remark returns the member and its roles as text that follows the name and ID of a node, or "".
@@ -95,7 +95,7 @@ func (p *Printer) KeyOf(peer zyre.ID) curve.Key {
 	return p.keys.keys[peer]
 }
 
-// ProofOf returns what a peer had proved at the last event.
+// ProofOf returns the authenticated identity that a peer had at the last event.
 func (p *Printer) ProofOf(peer zyre.ID) Proof {
 	if p.keys == nil {
 		return Proof{}
@@ -103,8 +103,8 @@ func (p *Printer) ProofOf(peer zyre.ID) Proof {
 	return ProofOf(p.keys.node, p.KeyOf(peer))
 }
 
-// KeyOf returns the key that a peer with these headers has proved to node. Without security,
-// the header is only a claim, and the key is zero.
+// KeyOf returns the authenticated key of a peer of node with these headers. Without security, the
+// header is only a claim, and the key is zero.
 func KeyOf(node *zyre.Node, headers map[string]string) curve.Key {
 	if hooks.Guard(node) == nil {
 		return curve.Key{}

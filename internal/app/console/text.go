@@ -92,6 +92,7 @@ func TalkGroups(groups []string) []string {
 	return slices.DeleteFunc(slices.Clone(groups), func(g string) bool { return !IsTalk(g) })
 }
 
+// IsTalk reports whether a group is for messages, and not one that a layer uses internally.
 func IsTalk(group string) bool {
 	return !strings.HasPrefix(group, fileGroups) && !strings.HasPrefix(group, naming.ServiceGroup)
 }

@@ -103,7 +103,7 @@ func TestEarsHearNearbyPorts(t *testing.T) {
 	}
 }
 
-func findingOf(r *zyre.Report, code string) (zyre.Finding, bool) {
+func finding(r *zyre.Report, code string) (zyre.Finding, bool) {
 	i := slices.IndexFunc(r.Findings, func(f zyre.Finding) bool { return f.Code == code })
 	if i < 0 {
 		return zyre.Finding{}, false

@@ -76,7 +76,7 @@ func (s scene) check(t *testing.T, r *zyre.Report, told views) {
 		}
 		return
 	}
-	f, _ := findingOf(r, s.code)
+	f, _ := finding(r, s.code)
 	if len(r.Findings) != 1 || !strings.Contains(f.Text, "ann") || !strings.Contains(f.Text, "bob") {
 		t.Errorf("findings %+v, want %s", r.Findings, s.code)
 	}

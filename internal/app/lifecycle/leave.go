@@ -12,9 +12,9 @@ import (
 // leavePoll is how often Leave checks the state of the peers.
 const leavePoll = 250 * time.Millisecond
 
-// Leave closes the node of any other command. Calls, letters and leases have their own
-// confirmations, so a peer that has vanished neither holds up the command nor makes it fail. The
-// node's log names that peer.
+// Leave closes the node of a command that does not need its messages confirmed. Calls, letters and
+// leases have their own acknowledgments, so an unresponsive peer neither delays the command nor
+// makes it fail. The node logs that peer.
 func Leave(node *zyre.Node) error {
 	ctx, giveUp := context.WithCancel(context.Background())
 	defer giveUp()
@@ -35,10 +35,10 @@ func Leave(node *zyre.Node) error {
 	return err
 }
 
-// CloseTimeout bounds how long a command takes to close its layers.
+// CloseTimeout limits how long a command takes to close its layers.
 const CloseTimeout = 5 * time.Second
 
-// CloseInTime closes a layer within CloseTimeout, also after the command's context has ended.
+// CloseInTime closes a layer within CloseTimeout, even if the command's context is done.
 func CloseInTime(layer interface{ Close(context.Context) error }) error {
 	ctx, cancel := context.WithTimeout(context.Background(), CloseTimeout)
 	defer cancel()

@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// PeerVariables returns the environment that tells a command what the peer with key has
-// proved. Each variable is empty where nothing is proved, so that none is inherited.
+// PeerVariables returns the environment variables that describe the authenticated identity of a
+// peer to a command. Unknown values are set to "", so that none is inherited.
 func PeerVariables(node *zyre.Node, key curve.Key) []string {
 	member, _ := hooks.Guard(node).Policy().Member(key)
 	text := ""

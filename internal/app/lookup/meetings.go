@@ -23,9 +23,9 @@ const (
 	detourTrips = 15
 	// radioTrip is the round trip from which a network is expected to lose beacons.
 	radioTrip = 2 * time.Millisecond
-	// maxOvertime bounds how long meetings under way prolong a wait.
+	// maxOvertime limits how long pending connections extend a wait.
 	maxOvertime = 10 * time.Second
-	// meetingPoll is the time between two looks at the meetings, which cause no events.
+	// meetingPoll is how often pending connections are checked, as they cause no events.
 	meetingPoll = 50 * time.Millisecond
 )
 
@@ -39,8 +39,8 @@ func FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration, is
 	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isMeeting(r, dialTimeout) })
 }
 
-// AwaitFirst waits until isHere returns true, for at most wait and the meetings that are
-// under way then. The error says that the node has closed.
+// AwaitFirst waits until isHere returns true, for at most wait plus the time that pending
+// connections need. It only returns an error if the node has closed.
 func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere func() bool) error {
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
@@ -51,8 +51,8 @@ func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere
 	return nil
 }
 
-// AwaitOthers waits for peers that lost packets have delayed. On a fast network without
-// meetings under way, it returns at once.
+// AwaitOthers waits for peers that packet loss has delayed. On a fast network without pending
+// connections, it returns immediately.
 func AwaitOthers(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	prolong(ctx, node, wait, func(r *zyre.Report) bool {
 		trip := LongestTrip(r)
@@ -109,8 +109,8 @@ func mayTakeDetour(p *zyre.PeerReport, uptime, limit time.Duration) bool {
 }
 
 // isMeeting reports whether a peer is likely to enter soon.
-func isMeeting(r *zyre.Report, patience time.Duration) bool {
-	dialing := func(d zyre.DialReport) bool { return d.Error == "" && d.Dialling > 0 && d.Dialling < patience }
+func isMeeting(r *zyre.Report, timeout time.Duration) bool {
+	dialing := func(d zyre.DialReport) bool { return d.Error == "" && d.Dialling > 0 && d.Dialling < timeout }
 	detour := detourTime + detourTrips*LongestTrip(r)
 	for _, p := range r.Peers {
 		halfMet := p.State == "WAITING" && (p.Reached || p.ReachesUs)
@@ -120,11 +120,11 @@ func isMeeting(r *zyre.Report, patience time.Duration) bool {
 		}
 	}
 	for _, s := range r.Static {
-		if s.Greeted && r.Uptime < 2*patience || dialing(s.DialReport) {
+		if s.Greeted && r.Uptime < 2*timeout || dialing(s.DialReport) {
 			return true
 		}
 	}
 	// A hub names its peers one round trip after the dial.
 	awaitsHub := slices.ContainsFunc(r.Hubs, func(h zyre.HubReport) bool { return !h.Own && h.Error == "" })
-	return awaitsHub && len(r.Peers) == 0 && r.Uptime < patience
+	return awaitsHub && len(r.Peers) == 0 && r.Uptime < timeout
 }

@@ -113,8 +113,7 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 	}
 }
 
-// Write has a member perform a request. A write may be repeated, so another member gets it if
-// the first one leaves.
+// Write sends a SET or DEL request for the key Prefix to the members of the map.
 func (r Client) Write(ctx context.Context, request []byte) error {
 	r.onlyFinds = true
 	r.writes = true

@@ -155,7 +155,8 @@ func (r *Client) noteWriters() {
 	fmt.Fprintf(r.Notes, "map %s has no member with \"keep\": the keys of writers that are away are missing\n", r.Name)
 }
 
-// WarnUnlessKeeper says whenever the node comes to lack the right to keep a map, until stop is called.
+// WarnUnlessKeeper writes a warning to notes whenever the node loses the permission to keep a map,
+// until stop is called.
 func WarnUnlessKeeper(node *zyre.Node, name string, notes io.Writer) (stop func()) {
 	g := hooks.Guard(node)
 	if !g.Policy().IsRoster() {

@@ -79,11 +79,11 @@ func TestAReaderBelievesOnlyMembersThatMayGiveAKey(t *testing.T) {
 		lan.forger(t)
 		member(t, lan.host("s2")).Set(t.Context(), "s2/temp", []byte("22"))
 		h := lan.host("viewer")
-		_, err := (keyReader(h, "s1/temp")).Get(t.Context())
+		_, err := keyReader(h, "s1/temp").Get(t.Context())
 		wantNeedsKeeper(t, err)
 
 		member(t, lan.host("s1")).Set(t.Context(), "s1/hum", []byte("50"), shared.Bound())
-		if rec, err := (keyReader(h, "s1/hum")).Get(t.Context()); err != nil || string(rec.Value) != "50" {
+		if rec, err := keyReader(h, "s1/hum").Get(t.Context()); err != nil || string(rec.Value) != "50" {
 			t.Errorf("from the writer: %q, %v", rec.Value, err)
 		}
 		wantKeys := func(writers int) {

@@ -1,4 +1,4 @@
-// Package bridgecmd has the command that joins the meshes of several sites: bridge.
+// Package bridgecmd defines the command "bridge", which joins the meshes of several sites.
 package bridgecmd
 
 import (

@@ -1,5 +1,5 @@
-// Package cli has what the commands of zyre share: flags, output, exit codes, and
-// how a command joins and leaves a mesh.
+// Package cli contains what the commands of zyre share: common flags, help, completion, exit codes,
+// and starting a node from flags.
 package cli
 
 import (

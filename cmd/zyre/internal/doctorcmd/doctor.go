@@ -1,4 +1,4 @@
-// Package doctorcmd has the command doctor.
+// Package doctorcmd defines the command "doctor".
 package doctorcmd
 
 import (

@@ -1,4 +1,4 @@
-// Package gossipcmd has the command gossip: a hub by which nodes find each other.
+// Package gossipcmd defines the command "gossip", which runs and inspects a discovery hub.
 package gossipcmd
 
 import (

@@ -1,4 +1,4 @@
-// Package keycmd has the commands keygen and keyring.
+// Package keycmd defines the commands "keygen" and "keyring".
 package keycmd
 
 import (

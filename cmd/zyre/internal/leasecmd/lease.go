@@ -1,4 +1,4 @@
-// Package leasecmd has the commands of leases: lease hold and lease vote.
+// Package leasecmd defines the commands "lease hold" and "lease vote".
 package leasecmd
 
 import (

@@ -1,4 +1,5 @@
-// Package letterscmd has the commands of letters: post, inbox and letters.
+// Package letterscmd defines the commands for store-and-forward messages: "post", "inbox" and
+// "letters".
 package letterscmd
 
 import (

@@ -1,4 +1,4 @@
-// Package logcmd has the command log and its subcommands.
+// Package logcmd defines the command "log" and its subcommands, except for "log write".
 package logcmd
 
 import (

@@ -1,5 +1,5 @@
-// Package logwritecmd has the command "log write". Unlike the other commands of the log, it needs no
-// database, so the program for devices has it.
+// Package logwritecmd defines the command "log write". It is separate from package logcmd because
+// it needs no database, so that zyre-device can include it.
 package logwritecmd
 
 import (

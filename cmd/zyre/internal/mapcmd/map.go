@@ -1,4 +1,4 @@
-// Package mapcmd has the commands of shared maps.
+// Package mapcmd defines the command "map" and its subcommands.
 package mapcmd
 
 import (

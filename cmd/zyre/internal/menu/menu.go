@@ -1,4 +1,5 @@
-// Package menu puts the commands together, for the full program and for the one for devices.
+// Package menu assembles the command trees of zyre and zyre-device, and expands wildcards on
+// Windows.
 package menu
 
 import (

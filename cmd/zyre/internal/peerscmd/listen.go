@@ -1,5 +1,5 @@
-// Package peerscmd has the commands that take part in a mesh or watch it: listen,
-// whisper, shout, ping and peers.
+// Package peerscmd defines the basic commands of a mesh: "peers", "listen", "ping", "whisper" and
+// "shout".
 package peerscmd
 
 import (

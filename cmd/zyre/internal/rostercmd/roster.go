@@ -1,4 +1,4 @@
-// Package rostercmd has the commands of "zyre roster".
+// Package rostercmd defines the command "roster" and its subcommands.
 package rostercmd
 
 import (

@@ -1,4 +1,4 @@
-// Package testercmd has the command tester and its subcommands.
+// Package testercmd defines the command "tester" and its subcommands.
 package testercmd
 
 import (

@@ -128,9 +128,9 @@ func TestUsageErrors(t *testing.T) {
 
 func TestExpandHome(t *testing.T) {
 	t.Chdir(t.TempDir())
-	t.Setenv("HOME", "/home")
-	t.Setenv("USERPROFILE", "/home")
-	for path, want := range map[string]string{"~": "/home", "~/a": "/home/a", "~ann/a": "~ann/a", "a/~": "a/~", "/a": "/a", "": ""} {
+	t.Setenv("HOME", "ann")
+	t.Setenv("USERPROFILE", "ann")
+	for path, want := range map[string]string{"~": "ann", "~/a": "ann/a", "~ann/a": "~ann/a", "a/~": "a/~", "/a": "/a", "": ""} {
 		if got := ExpandHome(path); got != want {
 			t.Errorf("%q: got %q, want %q", path, got, want)
 		}

@@ -113,7 +113,8 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 	}
 }
 
-// Write sends a SET or DEL request for the key Prefix to the members of the map.
+// Write asks a member to perform a SET or DEL request. Writes are idempotent, so another member
+// gets the request if the first one leaves.
 func (r Client) Write(ctx context.Context, request []byte) error {
 	r.onlyFinds = true
 	r.writes = true

@@ -68,7 +68,7 @@ func (r *Receiver) Run(ctx context.Context, report func(Outcome) bool) {
 	}
 }
 
-func (r *Receiver) flushJournal() { r.logJournalError(r.journal.Sync()) }
+func (r *Receiver) flushJournal() { r.logJournalError(r.flush()) }
 
 // attempt runs the command for a job, and records its outcome. ok is false if there is none,
 // because the file is unusable or the receiver is shutting down.

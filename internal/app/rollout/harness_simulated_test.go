@@ -87,6 +87,7 @@ type device struct {
 	options content.Options
 	command func(context.Context, *execute.Command) error // nil for none
 	prepare func(dir string) error                        // called before each start; may be nil
+	flush   func() error                                  // replaces the flush of the journal; may be nil
 	count   int                                           // outcomes after which Run returns; 0 for no limit
 
 	host
@@ -136,6 +137,9 @@ func (d *device) main(ctx context.Context) error {
 	}
 	d.receiver = r
 	r.execute = d.execute
+	if d.flush != nil {
+		r.flush = d.flush
+	}
 	go r.Run(ctx, func(o Outcome) bool {
 		d.mu.Lock()
 		defer d.mu.Unlock()

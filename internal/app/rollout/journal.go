@@ -21,6 +21,7 @@ func (r *Receiver) openJournal(dir string) (err error) {
 	if err != nil {
 		return err
 	}
+	r.flush = r.journal.Sync
 	var delivered []queue.Delivery
 	for _, receipt := range r.inbox.Receipts() {
 		sender := queue.Sender{Name: receipt.Peer, Key: receipt.Key}

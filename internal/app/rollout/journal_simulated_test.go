@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -96,5 +97,30 @@ func TestNewReceiverErrors(t *testing.T) {
 			t.Error("two receivers share a node")
 		}
 		check(t, first.Close(t.Context()))
+	})
+}
+
+func TestTheJournalIsFlushedBeforeAndAfterACommand(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		var steps []string
+		lamp := new(device)
+		lamp.flush = func() error {
+			entry, _ := lamp.receiver.journal.Get("fw")
+			steps = append(steps, fmt.Sprintf("flush %s/%d", entry.Stage, entry.Starts))
+			return nil
+		}
+		lamp.command = func(context.Context, *execute.Command) error {
+			steps = append(steps, "run")
+			return nil
+		}
+		lamp.start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{})
+		gw.publish(t, "fw", "v1")
+		gw.expectVerdicts(t, "CONFIRMED lamp")
+		lamp.Stop()
+		// The first flush is that of the baseline, and the last that of the shutdown.
+		if want := []string{"flush /0", "flush due/1", "run", "flush ok/0", "flush ok/0"}; !slices.Equal(steps, want) {
+			t.Errorf("got %q", steps)
+		}
 	})
 }

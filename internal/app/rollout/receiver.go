@@ -44,6 +44,7 @@ type Receiver struct {
 	command *Command
 	execute func(context.Context, *execute.Command) error // command.Supervisor.Run, except in tests
 	journal *jsonlog.Log[queue.Entry]
+	flush   func() error  // journal.Sync, except in tests
 	queued  chan struct{} // signaled when the engine has a job for Run
 	runDone chan struct{} // closed when Run has returned
 

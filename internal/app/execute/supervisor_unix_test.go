@@ -120,6 +120,9 @@ func TestStopKillsAfterTheGracePeriod(t *testing.T) {
 	if time.Since(began) < 3*time.Second || s.Running() != 0 {
 		t.Errorf("killed after %v; %d running", time.Since(began), s.Running())
 	}
+	if len(s.guards.idle) != 0 {
+		t.Error("a guard that was told to exit is kept for reuse")
+	}
 	startScript(t.Context(), t, s, Command{}, `echo started`).wantEnd("", ErrStopped)
 }
 

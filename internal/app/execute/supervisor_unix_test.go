@@ -19,6 +19,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 )
 
@@ -257,4 +259,46 @@ func TestAFilterMayFinishItsInput(t *testing.T) {
 	if output, _, err := run(s, "", "sh", "-c", script, t.TempDir()); output != "data\n" || err != nil {
 		t.Errorf("got %q, %v", output, err)
 	}
+}
+
+func TestOnlyACommandUnderALeaseDoesNotLeadItsGroup(t *testing.T) {
+	s := newSupervisor(t)
+	for _, until := range []func() time.Duration{nil, func() time.Duration { return bootclock.Now() + time.Hour }} {
+		r := startScript(t.Context(), t, s, Command{Until: until}, `echo $$; read line`)
+		pid, _ := strconv.Atoi(r.line())
+		if group, err := unix.Getpgid(pid); err != nil || (group == pid) != (until == nil) {
+			t.Errorf("lease: %v; process %d is in group %d: %v", until != nil, pid, group, err)
+		}
+		fmt.Fprintln(r.input)
+		r.wantEnd("", nil)
+	}
+}
+
+func TestSIGTERMIsSentExactlyOnce(t *testing.T) {
+	for _, forwarded := range []syscall.Signal{syscall.SIGHUP, syscall.SIGTERM} {
+		t.Run(forwarded.String(), func(t *testing.T) {
+			s := newSupervisor(t)
+			signals := make(chan os.Signal)
+			r := startScript(t.Context(), t, s, Command{Signals: signals},
+				`trap '' HUP TERM; sleep 600 & trap 'echo HUP' HUP; trap 'echo TERM' TERM; echo started; wait; wait; wait; wait`)
+			r.line()
+			signals <- forwarded
+			first := r.line()
+			s.Stop()
+			r.wantEnd(map[string]string{"HUP": "TERM\n", "TERM": ""}[first], ErrStopped)
+		})
+	}
+}
+
+func TestTheGuardStopsACommandThatIsNotRenewed(t *testing.T) {
+	s := newSupervisor(t)
+	deadline := bootclock.Now() + 2*time.Second
+	var calls atomic.Int32
+	until := func() time.Duration {
+		if calls.Add(1) == 2 { // The first renewal hangs, as if zyre were frozen.
+			<-t.Context().Done()
+		}
+		return deadline
+	}
+	startScript(t.Context(), t, s, Command{Until: until}, `read line`).wantEnd("", ErrOverdue)
 }

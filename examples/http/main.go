@@ -37,10 +37,12 @@ func run(ctx context.Context, out io.Writer, name string, peers []string) error 
 	if err != nil {
 		return err
 	}
-	go http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		peer, _, _ := node.WhoIs(r.RemoteAddr)
 		fmt.Fprintf(w, "Hello %s, this is %s\n", peer.Name, name)
-	}))
+	})}
+	node.OnShutdown("HTTP server", server.Shutdown)
+	go func() { _ = server.Serve(listener) }() // returns at shutdown
 	client := &http.Client{Transport: &http.Transport{DialContext: node.Dial}}
 	for _, peer := range peers {
 		resp, err := client.Get("http://" + peer + "/")

@@ -102,6 +102,9 @@ func (c *Conn) endOutput(isComplete bool) (wasCut bool) {
 	if w.ended {
 		return w.cut
 	}
+	if w.cut && !isComplete {
+		return true // stop resets the connection, which a half-close must not precede
+	}
 	w.ended = true
 	if c.records != nil && isComplete && !w.cut {
 		c.flushLater(c.records.SealEnd(nil))

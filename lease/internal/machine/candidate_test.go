@@ -1,8 +1,12 @@
 package machine
 
 import (
+	"strconv"
 	"testing"
+	"time"
 
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -15,5 +19,28 @@ func TestStrangersAreBounded(t *testing.T) {
 	reported := len(c.Voting(0, voting).Strangers) + len(c.Voting(0, voting).Strangers)
 	if reported != maxStrangers || len(c.strangers) != maxStrangers {
 		t.Errorf("%d are reported and %d remembered, want %d", reported, len(c.strangers), maxStrangers)
+	}
+}
+
+// Timers stand still while the machine is suspended, so a holder must look at the clock often.
+func TestAHolderChecksTheClockEvery100ms(t *testing.T) {
+	s := &candidateScript{c: NewCandidate(golden.ID("SELF"), []zre.ID{golden.ID("A")}, 1)}
+	for _, command := range []string{"wait 1", "next", "A show 0 0 - 0s", "A take 1 1 SELF 5s", "A keep 1 1 SELF 5s"} {
+		s.do(golden.Read(t, command))
+	}
+	if got := s.c.Next().Sub(s.now); got != 100*time.Millisecond {
+		t.Errorf("the next tick is in %v", got)
+	}
+}
+
+func TestReportsBackOffToOneAMinute(t *testing.T) {
+	var tl teller
+	tl.restart(0)
+	for i, second := range []time.Duration{3, 6, 12, 24, 48, 96, 156, 216} {
+		reason := Reason{Text: strconv.Itoa(i)}
+		due := mono.Time(second * time.Second)
+		if tl.tell(due-1, reason) != nil || tl.tell(due, reason) == nil {
+			t.Fatalf("report %d is not due at %v", i, due)
+		}
 	}
 }

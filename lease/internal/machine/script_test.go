@@ -120,6 +120,7 @@ func (s *candidateScript) answer(l *golden.Line, voters []string) {
 func readResult(l *golden.Line) Result {
 	outcomes := map[string]Outcome{
 		"says": Replied, "absent": Absent, "notvoting": NotVoting, "timedout": TimedOut, "failed": Failed, "detached": Detached,
+		"uncounted": Uncounted,
 	}
 	word := l.Word()
 	if outcome, ok := outcomes[word]; ok {

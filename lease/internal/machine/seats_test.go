@@ -36,3 +36,21 @@ func TestSeatsOfEach(t *testing.T) {
 		}
 	}
 }
+
+func TestSeatsAreCountedByKeyAndVoter(t *testing.T) {
+	var seats Seats
+	for i, step := range []struct {
+		key, voter byte
+		want       bool
+	}{
+		{1, 1, true},
+		{1, 1, true}, // a repeated answer takes no second seat
+		{1, 2, true},
+		{1, 3, false},
+		{2, 3, true},
+	} {
+		if got := seats.Take(0, Key{step.key}, zre.ID{step.voter}, 2); got != step.want {
+			t.Errorf("step %d: %v", i, got)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -106,7 +107,37 @@ func TestVersionFrames(t *testing.T) {
 	if got, ok := ParseVersion(append(v.Frame(), "later fields"...)); !ok || got != v {
 		t.Errorf("the version is %v, %v", got, ok)
 	}
+	if got, ok := ParseVersion(v.Frame()); !ok || got != v {
+		t.Errorf("the version of an exact frame is %v, %v", got, ok)
+	}
 	if _, ok := ParseVersion(v.Frame()[1:]); ok {
 		t.Error("a short frame is a version")
+	}
+}
+
+func TestDeadlines(t *testing.T) {
+	at := func(millis time.Duration) mono.Time { return mono.Time(millis * time.Millisecond) }
+	wantNext := func(e *Engine, want mono.Time) {
+		t.Helper()
+		if got := e.Next(); got != want {
+			t.Errorf("the deadline is %v, want %v", got, want)
+		}
+	}
+	// An early tick does not shorten the wait for the first peer, and a late one does not extend it
+	// beyond ten seconds.
+	e := New(0, readVersion("1a"), 0)
+	e.Tick(at(100), true)
+	wantNext(e, at(2000))
+	e.Tick(at(9800), true)
+	wantNext(e, at(10_000))
+
+	// A peer gets one more second for every 64 KiB of the roster.
+	for size, want := range map[int]mono.Time{128 << 10: at(2250), 1 << 20: at(10_000)} {
+		e = New(0, readVersion("1a"), size)
+		for i := range byte(2) {
+			e.Entered(0, zre.ID{i}, curve.Key{i})
+			e.Have(0, zre.ID{i}, readVersion("2a"), false)
+		}
+		wantNext(e, want)
 	}
 }

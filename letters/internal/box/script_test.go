@@ -367,7 +367,7 @@ func TestNamesAreBounded(t *testing.T) {
 			}
 		}
 	}
-	if len(stored) > maxNames || !stored["ann"] || stored["guest0"] || !stored[fmt.Sprint("guest", 2*maxNames-1)] || len(e.names.claims) > 0 {
+	if len(stored) > maxNames || !stored["ann"] || stored["guest0"] || !stored[fmt.Sprint("guest", 2*maxNames-1)] || len(e.names.claims) > 0 || len(e.names.known) != len(stored) {
 		t.Errorf("%d names and %d claims are kept; ann: %v", len(stored), len(e.names.claims), stored["ann"])
 	}
 }

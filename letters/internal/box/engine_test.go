@@ -1,0 +1,235 @@
+package box
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// The tests in this file play the driver step by step, for orders of events that scripts cannot produce.
+
+// sendingEngine returns an engine that has sent letter 1 of chain a to ann.
+func sendingEngine(t *testing.T) *Engine {
+	t.Helper()
+	e := New(Config{View: View{Wall: epoch}})
+	e.Joined(0, ann, "print")
+	e.Head(0, "a", &Letter{Seq: 1, Key: "k", Service: "print"}, zre.ID{})
+	wantEqual(t, "sends", e.Effects(second).Send, []Send{{Seq: 1, Service: "print", Peer: ann, Wall: epoch + 1000}})
+	return e
+}
+
+func TestResultsAndReports(t *testing.T) {
+	_, lost := Reply(LostAnswer(true))
+	for _, c := range []struct {
+		err     error
+		result  Result
+		reports []ReportKind
+	}{
+		{nil, Result{Answer: []byte("ok")}, nil},
+		{&engine.Failure{Code: 400, Text: "bad"}, Result{Outcome: Rejected, Reason: "400 bad"}, []ReportKind{Refused}},
+		{lost, Result{Outcome: Rejected, Reason: "413 " + Refusal(lost).Text}, []ReportKind{AnswerLost}},
+		{fmt.Errorf("call: %w", &engine.Failure{Code: 500, Text: "jam"}), Result{Outcome: Postponed, Reason: "jam (500)"}, []ReportKind{TryFailed}},
+		{errors.New("closed"), Result{Outcome: Postponed, Reason: "closed", Doubts: []zre.ID{ann}}, []ReportKind{TryFailed}},
+	} {
+		e := sendingEngine(t)
+		e.Answered(1, []byte("ok"), c.err)
+		fx := e.Effects(second)
+		c.result.Seq = 1
+		c.result.Peer = ann
+		wantEqual(t, "results", fx.Save, []Result{c.result})
+		var kinds []ReportKind
+		for _, r := range fx.Reports {
+			kinds = append(kinds, r.Kind)
+		}
+		wantEqual(t, "reports", kinds, c.reports)
+	}
+}
+
+func TestAnUnsentLetterIsRetriedAfterAPause(t *testing.T) {
+	e := sendingEngine(t)
+	e.Unsent(second, 1)
+	wantEqual(t, "sends", e.Effects(second).Send, nil)
+	wantEqual(t, "deadline during a look", e.Next(), 2*second)
+	e.Close()
+	wantEqual(t, "stops", e.Effects(second).Stop, nil)
+	wantEqual(t, "deadline after Close", e.Next(), mono.Never)
+}
+
+func TestACanceledLetterIsNotRetried(t *testing.T) {
+	e := sendingEngine(t)
+	e.Head(second, "a", nil, zre.ID{})
+	wantEqual(t, "stops", e.Effects(second).Stop, []int64{1})
+	e.Answered(1, nil, engine.ErrBusy)
+	wantEqual(t, "results", len(e.Effects(second).Save), 1)
+	e.Saved(second, 1, true, 0)
+	wantEqual(t, "reads", e.Effects(second).Read, []string{"a"})
+	wantEqual(t, "the chain exists", e.outbox.Has("a"), false)
+}
+
+func TestAnEmptyChainIsForgotten(t *testing.T) {
+	e := sendingEngine(t)
+	e.Unsent(second, 1)
+	e.Head(second, "a", nil, zre.ID{})
+	wantEqual(t, "the chain exists", e.outbox.Has("a"), false)
+}
+
+func TestAnUnsavedResultIsRepeatedOnceAtATime(t *testing.T) {
+	e := sendingEngine(t)
+	e.Answered(1, nil, nil)
+	results := e.Effects(second).Save
+	e.Saved(second, 1, false, 0)
+	e.Close()
+	e.Close()
+	wantEqual(t, "results", e.Effects(second).Save, results)
+}
+
+func TestOnlyTheMarkedHeadIsKnownToBeUnsent(t *testing.T) {
+	for _, unread := range []bool{false, true} {
+		e := sendingEngine(t)
+		e.Answered(1, nil, nil)
+		e.Saved(second, 1, true, 2)
+		want := Letter{Seq: 2, Prefer: ann}
+		if unread {
+			e.Unread("a")
+			want = Letter{Seq: 2, Doubts: []zre.ID{ann}}
+		}
+		e.Head(second, "a", &Letter{Seq: 2}, ann)
+		wantEqual(t, "head", e.outbox.chains["a"].Letter, want)
+		wantEqual(t, "marks", len(e.marked), 0)
+	}
+}
+
+func TestAStaleHeadIsReadAgain(t *testing.T) {
+	head := &Letter{Seq: 1, Service: "print"}
+	for i, c := range []struct {
+		meanwhile []func(*Engine, string)
+		head      *Letter
+		reads     int
+	}{
+		{nil, nil, 1},
+		{[]func(*Engine, string){(*Engine).Posted}, head, 1},
+		{[]func(*Engine, string){(*Engine).Posted}, nil, 2},
+		{[]func(*Engine, string){(*Engine).Changed, (*Engine).Posted}, head, 2},
+		{[]func(*Engine, string){(*Engine).Unread, (*Engine).Posted}, head, 2},
+	} {
+		e := New(Config{})
+		e.Posted("a")
+		for _, input := range c.meanwhile {
+			input(e, "a")
+		}
+		e.Head(0, "a", c.head, zre.ID{})
+		wantEqual(t, fmt.Sprint("reads in case ", i), len(e.Effects(0).Read), c.reads)
+	}
+}
+
+func TestCrowdingIsRecordedOnce(t *testing.T) {
+	e := New(Config{})
+	e.Joined(0, ann, "print")
+	for seq := range int64(4) {
+		e.Head(0, fmt.Sprint(seq), &Letter{Seq: seq + 1, Service: "print", Size: maxBody}, zre.ID{})
+	}
+	wantEqual(t, "crowded", e.Effects(0).Crowded, []int64{4})
+	e.Joined(0, ann, "print")
+	wantEqual(t, "crowded", e.Effects(0).Crowded, nil)
+}
+
+// look performs the look that is due, and returns its chore.
+func look(t *testing.T, e *Engine, now mono.Time, v View) *Chore {
+	t.Helper()
+	wantEqual(t, "a look is due", e.Effects(now).Look, true)
+	v.Wall += millis(now)
+	if v.Due == 0 {
+		v.Due = math.MaxInt64
+	}
+	e.Looked(now, v)
+	return e.Effects(now).Chore
+}
+
+// idleEngine returns an engine that has completed its first look.
+func idleEngine(t *testing.T, cfg Config) *Engine {
+	t.Helper()
+	e := New(cfg)
+	e.Did(0, look(t, e, 0, cfg.View), Done{Written: true, Scanned: true})
+	return e
+}
+
+func TestOneLookAtATime(t *testing.T) {
+	e := idleEngine(t, Config{})
+	wantEqual(t, "chore of an idle box", look(t, e, second, View{}), nil)
+	wantEqual(t, "first look", e.Effects(2*second).Look, true)
+	wantEqual(t, "second look", e.Effects(9*second).Look, false)
+	wantEqual(t, "deadline", e.Next(), mono.Never)
+	e.LookFailed()
+	wantEqual(t, "look after a failure", e.Effects(9*second).Look, true)
+	e.Close()
+	e.Looked(9*second, View{Cancels: 1})
+	wantEqual(t, "chore after Close", e.Effects(9*second).Chore, nil)
+}
+
+func TestScans(t *testing.T) {
+	e := idleEngine(t, Config{View: View{Newest: 5}})
+	e.Head(0, "b", &Letter{Seq: 5}, zre.ID{})
+	e.Head(0, "d", &Letter{Seq: 4}, zre.ID{})
+	view := View{Newest: 7, Added: 1}
+	scan := func(now mono.Time, after int64, d Done, reads ...string) {
+		t.Helper()
+		c := look(t, e, now, view)
+		if c == nil || !c.Scan || c.After != after {
+			t.Fatalf("the chore is %+v, want a scan after %d", c, after)
+		}
+		d.Written = true
+		e.Did(now, c, d)
+		wantEqual(t, "reads", e.Effects(now).Read, reads)
+		for _, chain := range reads {
+			delete(e.reading, chain)
+		}
+	}
+	scan(second, 5, Done{Scanned: true, Chains: []string{"a", "b"}}, "a") // a new letter does not change a head
+	wantEqual(t, "chore without news", look(t, e, 2*second, view), nil)
+	e.Unread("a")
+	scan(3*second, 0, Done{})
+	scan(4*second, 0, Done{Scanned: true, Chains: []string{"c", "b"}}, "b", "c", "d")
+}
+
+func TestExpiryContinuesAtOnceAfterAFullBatch(t *testing.T) {
+	for expired, next := range map[int]mono.Time{ExpireAtOnce: second, ExpireAtOnce - 1: 2 * second} {
+		e := idleEngine(t, Config{})
+		e.Did(second, look(t, e, second, View{Due: 1000}), Done{Written: true, Expired: expired})
+		wantEqual(t, "deadline", e.Next(), next)
+	}
+}
+
+func TestAJumpMovesTheLettersThatTheLastJumpHasSeen(t *testing.T) {
+	e := idleEngine(t, Config{})
+	e.Did(second, look(t, e, second, View{Newest: 3, Wall: 60_000}), Done{Written: true, Newest: 4})
+	c := look(t, e, 2*second, View{Newest: 5, Wall: 150_000})
+	wantEqual(t, "jump and letters", [2]int64{c.Jump, c.Known}, [2]int64{90_000, 4})
+}
+
+func TestSurplusLanesAreForgottenByTenths(t *testing.T) {
+	e := New(Config{Lanes: 100, KeptLanes: 100})
+	e.Handled(0, Receipt{}, 1, nil)
+	e.RolledBack(Receipt{})
+	wantEqual(t, "at the limit", e.receipts.surplus(), 0)
+	e.Handled(0, Receipt{}, 1, nil)
+	e.RolledBack(Receipt{Number: 1})
+	c := look(t, e, 0, View{})
+	wantEqual(t, "above the limit", c.ForgetLanes, 10)
+	e.Did(0, c, Done{Written: true})
+	wantEqual(t, "lanes", e.receipts.kept, 91)
+}
+
+func TestUnsavedReceiptsAreWrittenOldestFirst(t *testing.T) {
+	e := New(Config{})
+	var want []Receipt
+	for i := range int64(20) {
+		want = append(want, Receipt{Lane: fmt.Sprint(i), Used: i})
+		e.ReceiptFailed(want[i])
+	}
+	wantEqual(t, "receipts", e.LastChore(0, 0).Receipts, want)
+}

@@ -1,0 +1,115 @@
+package box
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+func wantEqual[T any](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("%s: got %+v, want %+v", what, got, want)
+	}
+}
+
+func TestParseKey(t *testing.T) {
+	lane := strings.Repeat("af", 16)
+	for key, want := range map[string]int64{
+		lane + "-1": 1, lane + "-999999999999999": 999_999_999_999_999,
+		lane: 0, lane + "-": 0, lane + "-0": 0, lane + "-+1": 0, lane + "-1000000000000000": 0,
+		lane[1:] + "-1": 0, lane + "a-1": 0, "A" + lane[1:] + "-1": 0,
+	} {
+		gotLane, number, ok := ParseKey(key)
+		if ok != (want > 0) || number != want || ok && gotLane != lane {
+			t.Errorf("%q: got %q, %d, %v", key, gotLane, number, ok)
+		}
+	}
+}
+
+func TestNumbersStartNewLanesAtTheirLimit(t *testing.T) {
+	n := NewNumbers(func(string) [16]byte { return [16]byte{} })
+	next := func(lane int) int64 {
+		_, key := n.Next(zre.ID{}, "print", strconv.Itoa(lane))
+		_, number, _ := ParseKey(key)
+		return number
+	}
+	for lane := range maxNumbered - 1 {
+		n.lanes[strconv.Itoa(lane)] = nil
+	}
+	wantEqual(t, "numbers", []int64{next(0), next(0), next(1), next(0)}, []int64{1, 2, 1, 1})
+}
+
+func TestDraftLimits(t *testing.T) {
+	now := time.UnixMilli(epoch)
+	if err := (&Draft{Service: "print"}).Check(); err != nil {
+		t.Errorf("a letter to any instance: %v", err)
+	}
+	if (&Draft{Service: "print", Now: now, Expires: now}).Check() == nil {
+		t.Error("a letter that expires now is accepted")
+	}
+	d := Draft{Now: now, Expires: now.Add(time.Hour)}
+	for delay, want := range map[Millis]Millis{5000: 0, -5000: 0, 5001: 5001, -5001: -5001} {
+		wantEqual(t, fmt.Sprint("shift after a step of ", delay), d.End(epoch+delay, Limits{})-d.Expires.UnixMilli(), want)
+	}
+}
+
+func TestRefusalsAreFinal(t *testing.T) {
+	for code, final := range map[int]bool{399: false, 400: true, 403: true, 408: false, 499: true, 500: false} {
+		wantEqual(t, fmt.Sprint("code ", code), Refusal(&engine.Failure{Code: code}) != nil, final)
+	}
+	mayNotServe := &engine.Failure{Code: 403, Text: `gw may not serve "print": no rule of the roster allows it`}
+	wantEqual(t, "an inbox that may not serve", Refusal(mayNotServe), nil)
+}
+
+func TestVerdicts(t *testing.T) {
+	wantEqual(t, "busy after an attempt in doubt", verdictOf(errors.Join(engine.ErrBusy, engine.ErrInDoubt)), InDoubt)
+	wantEqual(t, "no instance", verdictOf(engine.ErrNoInstance), NotBegun)
+	wantEqual(t, "timeout", verdictOf(&engine.Failure{Code: CodeInDoubt}), InDoubt)
+}
+
+func TestAHandlerCannotImitateTheBox(t *testing.T) {
+	for _, err := range []error{errors.New("no ink"), &engine.Failure{Code: 400, Text: "bad page"}} {
+		wantEqual(t, "an ordinary error", HandlerError(err), err)
+	}
+	for _, err := range []error{errors.New(serviceEnded), &engine.Failure{Code: CodeInDoubt}, &engine.Failure{Code: CodeNoStorage}} {
+		wantEqual(t, err.Error(), verdictOf(HandlerError(err)), HandlerFailed)
+	}
+}
+
+func TestOnlyTheLatestDoubtsAreKept(t *testing.T) {
+	var l Letter
+	for _, id := range []byte{1, 2, 3, 4, 5, 6, 7, 8, 9, 3} {
+		l.doubt(zre.ID{id})
+	}
+	wantEqual(t, "doubts", l.Doubts, []zre.ID{{2}, {4}, {5}, {6}, {7}, {8}, {9}, {3}})
+}
+
+func TestLongAnswersAreLost(t *testing.T) {
+	if answer, err := Reply(make([]byte, 64<<10)); len(answer) != 64<<10 || err != nil {
+		t.Errorf("the longest answer gives %d bytes, %v", len(answer), err)
+	}
+	for undone, suffix := range map[bool]string{true: "is undone", false: "stands"} {
+		_, err := Reply(LostAnswer(undone))
+		if f := Refusal(err); f == nil || !isLostAnswer(f) || !strings.HasSuffix(f.Text, suffix) {
+			t.Errorf("undone is %v: got %v", undone, err)
+		}
+	}
+	for _, f := range []*engine.Failure{{Code: engine.CodeTooLarge, Text: "the request"}, {Code: 400, Text: answerLost}} {
+		wantEqual(t, f.Error(), isLostAnswer(f), false)
+	}
+}
+
+func TestChoreWrites(t *testing.T) {
+	wantEqual(t, "a scan", (&Chore{Scan: true}).Writes(), false)
+	for _, c := range []Chore{{Receipts: []Receipt{{}}}, {Names: []Name{{}}}, {Jump: -1}, {Expire: true}, {Tidy: true}, {ForgetLanes: 1}} {
+		wantEqual(t, fmt.Sprint(c), c.Writes(), true)
+	}
+}

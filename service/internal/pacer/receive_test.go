@@ -1,0 +1,158 @@
+package pacer
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+func TestMalformedMessagesAreDropped(t *testing.T) {
+	e, p := withPeer(takesPieces)
+	for _, text := range []string{"MARK x 1\n\n", "DROP x\n\n", "SEEN 1\n\n", "SOME 1 1 0\n\nx", "SOME 1 1 0 1\n\n"} {
+		wantEqual(t, text, receive(e, second, text), nil)
+	}
+	for _, text := range []string{"MARK", "MARKS 1\n\n", "STOP c"} {
+		wantEqual(t, "for the engine", string(receive(e, second, text)), "ZSV1 "+text)
+	}
+	wantEffects(t, e, "")
+	wantEqual(t, "progress", p.moved, 0)
+	e, p = withPeer(unknown)
+	receive(e, 0, "MARK 1\nnot a header\n\n")
+	wantEqual(t, "support", p.support, unknown)
+}
+
+func TestOnlyABacklogCountsAsProgress(t *testing.T) {
+	for _, c := range []struct {
+		marks   int
+		message string
+		reply   string
+		moved   mono.Time
+	}{
+		{0, "MARK 7\n\n", "SEEN 7 1000000", 0},
+		{0, "MARK 7 0\n\n", "SEEN 7 1000000", 0},
+		{0, "MARK 7 1\n\n", "SEEN 7 1000000", second},
+		{0, "SOME 7 1 0 9\n\nx", "SEEN 7 1000000", second},
+		{1, "SEEN 1 0\n\n", "", 0},
+		{2, "SEEN 1 0\n\n", "", second},
+		{2, "SEEN 3 0\n\n", "", 0},
+	} {
+		e, p := withPeer(takesPieces)
+		for range c.marks {
+			p.window.mark(0)
+		}
+		receive(e, second, c.message)
+		wantEffects(t, e, c.reply)
+		wantEqual(t, c.message, p.moved, c.moved)
+	}
+}
+
+func TestProbesAreAlwaysAnsweredAndAnnouncementsOnce(t *testing.T) {
+	e, _ := withPeer(takesPieces)
+	receive(e, 0, "CALL c s\n"+announcement+"\n")
+	wantEffects(t, e, "")
+	wantEqual(t, "for the engine", receive(e, 0, "CALL zsv-pieces-9-1 s.$ping\n\n"), nil)
+	wantEffects(t, e, "SEEN 0 0")
+}
+
+func TestSyncProbesRecentCallers(t *testing.T) {
+	for i, c := range []struct {
+		support support
+		call    string
+		at, now mono.Time
+		probed  bool
+	}{
+		{takesPieces, "c", 0, 0, true},
+		{takesPieces, "c", second, 61*second - 1, true},
+		{takesPieces, "c", second, 61 * second, false},
+		{takesPieces, "zsv-pieces-9-1", second, second, false},
+		{wholeOnly, "c", second, second, false},
+	} {
+		e, _ := withPeer(c.support)
+		receive(e, c.at, "CALL "+c.call+" s\n\n")
+		e.Effects()
+		e.Sync(c.now)
+		wantEqual(t, fmt.Sprint("case ", i), [2]bool{!e.Synced(), len(e.Effects().Replies) == 1}, [2]bool{c.probed, c.probed})
+	}
+}
+
+func TestSyncEndsWithTheAnswerOrAnExit(t *testing.T) {
+	for _, exits := range []bool{false, true} {
+		e, _ := withPeer(takesPieces)
+		receive(e, 0, "SEEN 0 0\n\n")
+		receive(e, 0, "CALL c s\n\n")
+		e.Sync(0)
+		receive(e, 0, "SEEN 1 0\n\n")
+		receive(e, 0, "SEEN 0 1\n\n")
+		wantEqual(t, "before", e.Synced() || e.Effects().Synced, false)
+		if exits {
+			e.Exited(bob)
+		} else {
+			receive(e, 0, "SEEN 0 0\n\n")
+		}
+		e.Entered(zre.ID{2})
+		e.Exited(zre.ID{2})
+		wantEqual(t, "after", e.Synced() && e.Effects().Synced, true)
+	}
+}
+
+func TestRefusals(t *testing.T) {
+	longest := strings.Repeat("i", 64)
+	for _, c := range []struct {
+		head             string
+		excess           int64
+		full             bool
+		reply, forEngine string
+	}{
+		{"CALL c s", 0, false, "", ""},
+		{"CALL c s", 0, true, ", BUSY c", ""},
+		{"DONE c", 0, true, ", STOP c", "FAIL c 500"},
+		{"DONE " + longest, 1, false, ", STOP " + longest, "FAIL " + longest + " 413"},
+		{"DONE i" + longest, 1, false, "", ""},
+		{"DONE \x01", 1, false, "", ""},
+	} {
+		e, p := withPeer(takesPieces)
+		if c.full {
+			p.held = maxPeerHeld
+		}
+		failure := receive(e, 0, fmt.Sprintf("SOME 1 1 0 %d\n\nZSV1 %s\n\n", e.maxMessage+c.excess, c.head))
+		wantEqual(t, "for the engine", firstLines(failure), c.forEngine)
+		wantEffects(t, e, "SEEN 1 0"+c.reply)
+	}
+}
+
+func TestMemoryGrowsOnlyWhenItIsFull(t *testing.T) {
+	e, p := withPeer(takesPieces)
+	receive(e, 0, "SOME 1 1 0 9000\n\nZSV1 CALL c s\n\nx")
+	receive(e, 0, "SOME 2 1 16 9000\n\n"+strings.Repeat("x", 112))
+	wantEqual(t, "held", e.held, 128)
+	p.held = maxPeerHeld
+	receive(e, 0, "SOME 3 1 128 9000\n\nx")
+	wantEffects(t, e, "SEEN 1 0, SEEN 2 0, SEEN 3 0, BUSY c")
+	wantEqual(t, "held", e.held, 0)
+
+	// The limits give way to a larger maximum for one message.
+	e.maxMessage = New(1, math.MaxInt).maxMessage
+	e.held = maxHeld
+	wantEqual(t, "message", string(receive(e, 0, "SOME 4 2 0 2\n\nhi")), "hi")
+}
+
+func TestTheStalestMessageIsEvicted(t *testing.T) {
+	e, _ := withPeer(takesPieces)
+	begin := func(now mono.Time, number int) []byte {
+		return receive(e, now, fmt.Sprintf("SOME 1 %d 0 99\n\nZSV1 DONE c%d\n\n", number, number))
+	}
+	for number := range maxPartials {
+		begin(second+mono.Time(number), number)
+	}
+	wantEqual(t, "without a stale one", firstLines(begin(61*second, 900)), "FAIL c900 500")
+	e.Effects()
+	wantEqual(t, "with stale ones", begin(62*second, 901), nil)
+	failures := e.Effects().Failures
+	if len(failures) != 1 || firstLines(failures[0].Data) != "FAIL c0 500" {
+		t.Errorf("the engine gets %q", failures)
+	}
+}

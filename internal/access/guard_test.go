@@ -70,14 +70,14 @@ func TestDepartedPeersAreKnownWithinABound(t *testing.T) {
 		binary.BigEndian.PutUint32(id[4:], uint32(i))
 		return id
 	}
-	for i := range maxDeparted + 2 {
+	for i := range maxDeparted + 3 {
 		g.Entered(idOf(i), curve.Key{2})
 		g.Exited(idOf(i))
 		if i == 1 {
 			g.Entered(idOf(i), curve.Key{3})
 		}
 	}
-	if !g.Key(idOf(0)).IsZero() || g.Key(idOf(1)) != (curve.Key{3}) || g.Key(idOf(2)) != (curve.Key{2}) {
-		t.Errorf("the keys are %v, %v and %v", g.Key(idOf(0)), g.Key(idOf(1)), g.Key(idOf(2)))
+	if !g.Key(idOf(0)).IsZero() || g.Key(idOf(1)) != (curve.Key{3}) || !g.Key(idOf(2)).IsZero() || g.Key(idOf(3)) != (curve.Key{2}) {
+		t.Errorf("the keys are %v, %v, %v and %v", g.Key(idOf(0)), g.Key(idOf(1)), g.Key(idOf(2)), g.Key(idOf(3)))
 	}
 }

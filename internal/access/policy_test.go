@@ -18,6 +18,7 @@ func TestShownNames(t *testing.T) {
 	}{
 		{nil, 1, "anybody", "anybody"},
 		{roster, 1, "s1", "s1"},
+		{roster, 1, "S1", "S1"},
 		{roster, 1, "kitchen", "kitchen"},
 		{roster, 1, "sensor", "sensor"},
 		{roster, 1, "admin", "s1"},

@@ -32,6 +32,8 @@ func TestWhatRulesAllow(t *testing.T) {
 		{"sensor write *\n", Write, "settings/a", true},
 		{"sensor publish my files/#1*.bin\n", Publish, "my files/#12.bin", true},
 		{"sensor publish a*b*a\n", Publish, "aba", true},
+		{"sensor publish a*\n", Publish, "ba", false},
+		{"s1 * door\n", Vote, "door", true},
 		{"sensor publish ab*ba\n", Publish, "aba", false},
 		{"sensor publish *.bin\n", Publish, "x.bin.exe", false},
 		{"sensor publish cafe\u0301/*\n", Publish, "caf\u00e9/menu", true},
@@ -87,4 +89,13 @@ func FuzzRules(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestParsedRules(t *testing.T) {
+	object := strings.Repeat("x", 1024)
+	rules, err := ParseRules("# comment\n\n  gw CALL a#1, b # c\ns1 write m/a b\n* * c d\ngw hold " + object)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantText(t, "the result", rules, "[{3 gw call [a#1 b]} {4 s1 write [m/a b]} {5 * * [c d]} {6 gw hold ["+object+"]}]")
 }

@@ -28,3 +28,11 @@ func TestBadViewsAreRefused(t *testing.T) {
 		t.Error("too many peers are accepted")
 	}
 }
+
+func TestWireFormat(t *testing.T) {
+	got := Encode([]Peer{{zre.ID{7}, true, strings.Repeat("n", 256), "e"}})
+	want := "zyre-peers/1\x07" + strings.Repeat("\x00", 15) + "\x01\xff" + strings.Repeat("n", 255) + "\x01e"
+	if string(got) != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -1,6 +1,7 @@
 package namecache
 
 import (
+	"bytes"
 	"fmt"
 	"testing"
 )
@@ -24,5 +25,28 @@ func TestTextDoesNotAliasTheFrame(t *testing.T) {
 	copy(frame, "NEWS")
 	if s != "CHAT" {
 		t.Errorf("the name became %q when the frame was reused", s)
+	}
+}
+
+func TestOnlyNamesOfUpTo255BytesAreCached(t *testing.T) {
+	slots := make([]string, 1)
+	name := bytes.Repeat([]byte("n"), 255)
+	for _, b := range [][]byte{name, nil, bytes.Repeat([]byte("x"), 256)} {
+		if got := Text(slots, b); got != string(b) || slots[0] != string(name) {
+			t.Errorf("%d bytes: got %d, and the slot holds %d", len(b), len(got), len(slots[0]))
+		}
+	}
+}
+
+func TestCachedNamesDoNotAllocate(t *testing.T) {
+	slots := make([]string, 8)
+	names := [][]byte{[]byte("group 1"), []byte("group 2"), []byte("group 3")}
+	allocs := testing.AllocsPerRun(10, func() {
+		for _, name := range names {
+			Text(slots, name)
+		}
+	})
+	if allocs != 0 {
+		t.Errorf("%v allocations, want none", allocs)
 	}
 }

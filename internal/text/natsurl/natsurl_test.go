@@ -2,6 +2,7 @@ package natsurl
 
 import (
 	"errors"
+	"strings"
 	"testing"
 )
 
@@ -26,8 +27,13 @@ func TestParse(t *testing.T) {
 		{"u:a@one,v:b@two", "u:a@one,v:b@two", "two"},
 		{"token@one,token@two", "token@one,token@two", "two"},
 		{"a@one:1,b@two:2", "a@one:1,b@two:2", "two:2"},
+		{"u:a@one, nats://", "u:a@one,nats://", "one, "},
+		{"@hub", "@hub", "hub"},
+		{"u:a@b,c@hub", "u:a%40b%2Cc@hub", "hub"},
+		{"u:a,b:c@hub", "u:a%2Cb%3Ac@hub", "hub"},
+		{" token@one,token@two", "token@one,token@two", "two"},
 	} {
-		if got, err := Parse(c.text); err != nil || got.URLs != c.urls || got.Hosts != c.hosts {
+		if got, err := Parse(c.text); err != nil || got.URLs != c.urls || got.Hosts != c.hosts || got.HasUser != strings.Contains(c.text, "@") {
 			t.Errorf("%q: got %+v, %v, want %q and %q", c.text, got, err, c.urls, c.hosts)
 		}
 	}
@@ -35,7 +41,7 @@ func TestParse(t *testing.T) {
 
 func TestMalformed(t *testing.T) {
 	for _, text := range []string{
-		"nats://u:password", "nats://u:password@", "nats://u:password@hub:port", "nats://a b",
+		"nats://u:password", "nats://u:password@", "nats://u:password@hub:port", "nats://a b", "@",
 		"nats://u:password127.0.0.1:4222", "u:passwordhub:4222", "wss://u:passwordhub:443/nats", "nats://u:password:",
 		"nats://u:password[::1]:4222", "nats://u:password%40hub:4222", "nats://u:12/passwordhub:4222", "nats:/u:passwordhub:4222",
 		"nats://u:a@one,nats://u:passwordtwo:4222", "nats://u:pass@word:hub:4222",

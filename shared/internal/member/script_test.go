@@ -22,9 +22,7 @@ const epoch = 1_800_000_000_000
 
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
-		s := &script{t: t, calls: map[string]*Call{}, heard: map[zre.ID]mono.Time{}}
-		s.m = New(Config{ID: golden.ID("SELF"), Key: keyOfNode(golden.ID("SELF")), Seed: 1, Wall: epoch})
-		return s.do
+		return newScript(t).do
 	})
 }
 
@@ -84,6 +82,7 @@ func (s *script) setting(verb string, l *golden.Line) bool {
 	case "node": // meeting, dialing or idle
 		word := l.Word()
 		s.view = View{Meeting: word == "meeting", DialsHub: word == "dialing"}
+	case "effects": // prints what direct calls of the machine have caused
 	case "quiet":
 		s.quiet = true
 	default:
@@ -126,6 +125,8 @@ func (s *script) peer(verb string, l *golden.Line) bool {
 			told.owners = append(told.owners, golden.ID(owner))
 		}
 		s.m.Piece(s.now, c, told.encode())
+	case "tells-file": // PEER: it is complete, and has a file
+		s.m.Piece(s.now, s.call("sync", l.Word()), state{word: stateComplete, clock: s.wall(), hasFile: true}.encode())
 	case "tells-cut": // PEER WAITED
 		c := s.call("sync", l.Word())
 		s.m.Piece(s.now, c, state{word: stateCut, clock: s.wall(), waited: l.Duration().Milliseconds()}.encode())

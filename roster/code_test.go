@@ -16,6 +16,9 @@ func TestCodesAsPeopleTypeThem(t *testing.T) {
 			t.Errorf("%q is %q, %v", typed, got, err)
 		}
 	}
+	if _, err := parseCode("U" + code[1:]); err == nil || !strings.Contains(err.Error(), "'U'") {
+		t.Errorf("a character that no code has gives %v", err)
+	}
 	mistyped := []string{"", code[1:], code + "0", "U" + code[1:], "10" + code[2:]}
 	for i := range code {
 		for _, other := range strings.ReplaceAll(alphabet, code[i:i+1], "") {

@@ -128,6 +128,9 @@ func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 				}
 				in = invite(lan, mesh, "owner2", zyre.Config{})
 			}
+			if in.Replaces == sameCode {
+				t.Errorf("Replaces is %v", in.Replaces)
+			}
 			must(t, errors.Join(<-join(lan, mesh, "second", "s1", in.Code, zyre.Config{}), <-in.done))
 			if list, err := roster.Read(mesh.Dir("s1")); err != nil || len(list.Members) != 2 {
 				t.Errorf("the device has %+v, %v", list, err)
@@ -137,13 +140,19 @@ func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 }
 
 func TestTheOwnerDialsTheDevice(t *testing.T) {
-	mesh := rostertest.New(t, "")
-	cert, err := rosterfile.Folder(mesh.Dir("s1")).Prepare()
-	must(t, err)
-	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		in := invite(lan, mesh, "owner", zyre.Config{BeaconPort: -1, Peers: []string{"tcp://device:5000|" + cert.String()}})
-		time.Sleep(time.Minute)
-		done := join(lan, mesh, "device", "s1", in.Code, zyre.Config{BeaconPort: -1, Listen: "5000"})
-		must(t, errors.Join(<-done, <-in.done))
-	})
+	for _, listed := range []bool{false, true} {
+		mesh := rostertest.New(t, "")
+		cert, err := rosterfile.Folder(mesh.Dir("s1")).Prepare()
+		must(t, err)
+		if listed { // as after a join that has failed halfway
+			_, err = rosterfile.Folder(mesh.Dir("owner")).Admit(cert.PublicKey(), "s1", nil)
+			must(t, err)
+		}
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			in := invite(lan, mesh, "owner", zyre.Config{BeaconPort: -1, Peers: []string{"tcp://device:5000|" + cert.String()}})
+			time.Sleep(time.Minute)
+			done := join(lan, mesh, "device", "s1", in.Code, zyre.Config{BeaconPort: -1, Listen: "5000"})
+			must(t, errors.Join(<-done, <-in.done))
+		})
+	}
 }

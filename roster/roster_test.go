@@ -4,10 +4,12 @@ import (
 	"errors"
 	"io/fs"
 	"slices"
+	"strings"
 	"testing"
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -57,8 +59,11 @@ func TestStartErrors(t *testing.T) {
 	if _, err := roster.Start(t.Context(), t.TempDir(), zyre.Config{}); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("an empty folder: %v", err)
 	}
-	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, Security: &zyre.Security{Allow: zyre.AllowAny}}
-	if _, err := roster.Start(t.Context(), rostertest.New(t, "").Dir("owner"), cfg); err == nil {
-		t.Error("a node that admits every key has started")
+	dir := rostertest.New(t, "").Dir("owner")
+	for _, own := range []*zyre.Security{{Allow: zyre.AllowAny}, {Secret: "a long enough passphrase"}, {Cert: new(curve.Cert)}} {
+		_, err := roster.Start(t.Context(), dir, zyre.Config{Interface: "lo", BeaconPort: -1, Security: own})
+		if err == nil || !strings.Contains(err.Error(), "the roster replaces") {
+			t.Errorf("with security settings of its own: %v", err)
+		}
 	}
 }

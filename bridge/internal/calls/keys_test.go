@@ -17,3 +17,11 @@ func TestKeysAreBounded(t *testing.T) {
 		t.Errorf("the next one has the place %d, %v", place, known)
 	}
 }
+
+func TestKeysExpireAfterTenMinutes(t *testing.T) {
+	var k keys[int]
+	k.add(0, "print", "old", 1)
+	k.add(1, "print", "new", 2)
+	k.expire(600 * second)
+	wantEqual(t, "keys", len(k.latest), 1)
+}

@@ -31,7 +31,7 @@ func TestRunsAreBounded(t *testing.T) {
 			m.set(siteHeader, c.site)
 			e.Receive(0, &m)
 		}
-		if fx := e.Effects(); len(fx.Begin) != c.want || len(fx.Publish) != MaxCalls-c.want {
+		if fx := e.Effects(); len(fx.Begin) != c.want || len(fx.Publish) != MaxCalls-c.want || len(fx.Notices) != len(fx.Publish) {
 			t.Errorf("of the calls of %s to %s, %d begin and %d are refused, want %d to begin", c.site, c.service, len(fx.Begin), len(fx.Publish), c.want)
 		}
 	}

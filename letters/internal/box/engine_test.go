@@ -112,6 +112,7 @@ func TestAStaleHeadIsReadAgain(t *testing.T) {
 		reads     int
 	}{
 		{nil, nil, 1},
+		{[]func(*Engine, string){(*Engine).Changed, (*Engine).Changed}, head, 2},
 		{[]func(*Engine, string){(*Engine).Posted}, head, 1},
 		{[]func(*Engine, string){(*Engine).Posted}, nil, 2},
 		{[]func(*Engine, string){(*Engine).Changed, (*Engine).Posted}, head, 2},

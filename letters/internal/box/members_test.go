@@ -213,3 +213,31 @@ func TestClaimsAreLimited(t *testing.T) {
 	visit("b")
 	wantEqual(t, "claims and open names", [3]int{len(n.claims["a"]), len(n.claims["b"]), len(n.open)}, [3]int{1, 0, maxNames})
 }
+
+func TestALetterInDoubtMovesOnWhenItsPeerLosesTheRight(t *testing.T) {
+	e := New(Config{Members: fakeMembers{"ann": false, "bob": true}})
+	connect(e, ann, "ann", "ann")
+	connect(e, bob, "bob", "bob")
+	e.Head(0, "a", &Letter{Seq: 1, Service: "print"}, ann)
+	wantEqual(t, "sends", len(e.Effects(0).Send), 1)
+}
+
+func TestAnIDKeepsItsOwnerWhenTheKeyGetsAnotherName(t *testing.T) {
+	ids := identities{members: fakeMembers{"ann": true, "bob": true}, owners: map[zre.ID]string{ann: "ann"}}
+	wantEqual(t, "owner", ids.adopt(ann, keyOf("bob")), "ann")
+}
+
+func TestNamesAreTrimmedOnlyAboveTheLimit(t *testing.T) {
+	n := newNames(nil)
+	for i := range maxNames {
+		n.learn(Name{Name: fmt.Sprint(i)})
+	}
+	n.trim()
+	wantEqual(t, "names at the limit", len(n.known), maxNames)
+	for i := range 2*maxNames - 1 {
+		n.unsaved[fmt.Sprint("unsaved", i)] = Name{}
+	}
+	n.learn(Name{Name: "last"})
+	n.trim()
+	wantEqual(t, "names and unsaved changes", [2]int{len(n.known), len(n.unsaved)}, [2]int{9000, 2 * maxNames})
+}

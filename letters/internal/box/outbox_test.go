@@ -160,3 +160,25 @@ func TestAWaitingLetterTakesTheFirstFreeInstance(t *testing.T) {
 	wantReady(t, o, 0, "[2:cat]")
 	wantEqual(t, "routes with waiting letters", len(o.parked), 0)
 }
+
+func TestTheChoiceStandsIfSomeInstancesAreBarred(t *testing.T) {
+	o := printOutbox(1, ann, bob, cat)
+	o.admits = func(_ *Letter, id zre.ID) bool { return id != cat }
+	post(o, 0, Letter{Seq: 1, Prefer: bob})
+	wantReady(t, o, 0, "[1:bob]")
+}
+
+func TestAWaitingLetterIsReportedWhenItsLastInstanceHasLeft(t *testing.T) {
+	o := printOutbox(1, ann)
+	reports := 0
+	o.idle = func(*Chain, zre.ID) { reports++ }
+	fill(o, ann, 100)
+	post(o, 0, Letter{Seq: 1})
+	wantReady(t, o, 0, "[]")
+	o.Exited(0, ann)
+	o.Settled(o.chains["100"])
+	wantReady(t, o, 0, "[]")
+	wantEqual(t, "reports", reports, 1)
+	o.Joined(0, bob, "print")
+	wantReady(t, o, 0, "[1:bob]")
+}

@@ -73,6 +73,7 @@ func TestVerdicts(t *testing.T) {
 	wantEqual(t, "busy after an attempt in doubt", verdictOf(errors.Join(engine.ErrBusy, engine.ErrInDoubt)), InDoubt)
 	wantEqual(t, "no instance", verdictOf(engine.ErrNoInstance), NotBegun)
 	wantEqual(t, "timeout", verdictOf(&engine.Failure{Code: CodeInDoubt}), InDoubt)
+	wantEqual(t, "no storage", verdictOf(&engine.Failure{Code: CodeNoStorage}), NotBegun)
 }
 
 func TestAHandlerCannotImitateTheBox(t *testing.T) {

@@ -137,6 +137,7 @@ func TestMemoryGrowsOnlyWhenItIsFull(t *testing.T) {
 	// The limits give way to a larger maximum for one message.
 	e.maxMessage = New(1, math.MaxInt).maxMessage
 	e.held = maxHeld
+	p.held = maxPeerHeld
 	wantEqual(t, "message", string(receive(e, 0, "SOME 4 2 0 2\n\nhi")), "hi")
 }
 

@@ -227,3 +227,31 @@ func TestARefusalEndsOnlyItsTransfer(t *testing.T) {
 	wantEffects(t, e, "", other)
 	wantEqual(t, "states", []State{answer.State(), request.State(), other.State()}, []State{Over, Over, Gone})
 }
+
+func TestEachMessageOfATransferIsCutFromItsStart(t *testing.T) {
+	e, p := withPeer(takesPieces)
+	p.window.size = 60_000
+	tr := send(e, "PART c", 5000, 20_000)
+	wantNext(t, e, 0, tr, "SOME 1 1 0 5000")
+	p.window.share = 0.5 // the whole message would now fit into a piece
+	wantNext(t, e, 0, tr, "SOME 2 1 2048 5000")
+	wantNext(t, e, 0, tr, "SOME 3 2 0 20000")
+}
+
+func TestTheFirstTransferAfterAPauseMeasuresTheLink(t *testing.T) {
+	e, p := withPeer(takesPieces)
+	p.spare = 1 << 20 // left from a larger window
+	wantNext(t, e, 2*second, send(e, "DONE c", 3000), "MARK 1, SOME 2 1 0 3000")
+	wantEqual(t, "spare", p.spare, 2048)
+	wantEqual(t, "last activity", p.window.active, 2*second)
+}
+
+func TestTheLastConfirmationWakesAWaitingTransfer(t *testing.T) {
+	e, p := withPeer(takesPieces)
+	tr := send(e, "DONE c", 9000)
+	wantNext(t, e, 0, tr, "SOME 1 1 0 9000")
+	e.Effects()
+	receive(e, ms, "SEEN 1 1000\n\n")
+	wantEffects(t, e, "", tr)
+	wantEqual(t, "base after a slower mark", p.window.base, 0)
+}

@@ -71,6 +71,7 @@ func TestRateIgnoresIdleTimeAndFadesOldSamples(t *testing.T) {
 	w.carried = 4 * half
 	w.busy = 1
 	wantNear(t, "in a large window", w.measureRate(mark{bytes: 4 * half}, 12*second), 6*half/1.5)
+	wantNear(t, "a small mark in it", w.measureRate(mark{bytes: half}, 13*second), (6*half*0.875+half)/(1.5*0.875+1))
 }
 
 func TestPieceSize(t *testing.T) {
@@ -98,6 +99,9 @@ func TestAPauseResetsTheMeasurements(t *testing.T) {
 	wantEqual(t, "after a second and two round trips", w, busy)
 	w.noticePause(4*second + 1)
 	wantEqual(t, "after that", w, window{size: 64 << 10, rtt: time.Second, active: second, rebase: 4*second + 1})
+	small := window{size: minWindow}
+	small.noticePause(60 * second)
+	wantEqual(t, "size of a small window", small.size, minWindow)
 	busy.marks = []mark{{}}
 	busy.noticePause(60 * second)
 	wantEqual(t, "size with a mark under way", busy.size, 1<<20)

@@ -1,0 +1,206 @@
+package calls
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/engine"
+)
+
+func call(e *Engine, now mono.Time, key string) *Call {
+	c := e.Call(now, Request{Name: "print", Key: key}, nil)
+	e.Effects()
+	return c
+}
+
+func stateOf(c *Call) string {
+	answer, ended, err := c.Result()
+	switch {
+	case err != nil:
+		return err.Error()
+	case ended:
+		return "done " + string(answer)
+	}
+	return fmt.Sprintf("%d pieces", len(c.pieces))
+}
+
+func TestAnswers(t *testing.T) {
+	for _, c := range []struct {
+		head, data string
+		headers    []string
+		want       string
+	}{
+		{"CHECK c", "", nil, "0 pieces"},
+		{"PART c", "", nil, "0 pieces"},
+		{"PART c", "x", []string{codeHeader, "500"}, "1 pieces"},
+		{"DONE c", "x", []string{offsetHeader, "bad"}, inDoubt("a piece of the answer was lost between the sites").Error()},
+		{"", "x", []string{statusHeader, "503"}, "done x"},
+		{"", "body", []string{errorHeader, "jam"}, "jam (500)"},
+		{"FAIL c", "", []string{errorHeader, "jam", codeHeader, "399"}, "jam (500)"},
+		{"FAIL c", "jam", []string{codeHeader, "400"}, "jam (400)"},
+		{"FAIL c", "jam", []string{codeHeader, "599"}, "jam (599)"},
+		{"FAIL c", "jam", []string{codeHeader, "600"}, "jam (500)"},
+	} {
+		e := importer("X")
+		running := call(e, 0, "")
+		e.Receive(0, message(running.id, c.head, c.data, c.headers...))
+		wantHeads(t, e, map[bool]string{true: "STOP " + running.id}[strings.Contains(c.want, "lost")])
+		wantEqual(t, fmt.Sprint(c.head, c.headers), stateOf(running), c.want)
+	}
+}
+
+func TestRepliesForUnknownCallsAreIgnored(t *testing.T) {
+	e := importer("X")
+	c := call(e, 0, "")
+	e.Receive(0, message("IN.other.print.1", "", "x"))
+	for _, subject := range []string{"IN.call.print.9", "IN.check.print.9", "IN.call.scan.1", "IN.info.print.0"} {
+		e.Receive(0, noResponders(subject))
+	}
+	wantEqual(t, "notices", wantHeads(t, e, "").Notices, nil)
+	wantEqual(t, "state", stateOf(c), "0 pieces")
+}
+
+func TestTakenRenewsTheCredit(t *testing.T) {
+	e := importer("X")
+	c := call(e, 0, "")
+	e.Receive(0, message(c.id, "PART c", xs(Credit)))
+	e.Taken(0, c, 1)
+	e.Receive(0, message(c.id, "PART c", "x"))
+	wantEqual(t, "state", stateOf(c), "2 pieces")
+	e.Receive(0, message(c.id, "PART c", "x"))
+	e.Taken(0, c, 1)
+	wantHeads(t, e, "MORE IN.call.print.1 1, STOP IN.call.print.1")
+}
+
+func TestTheLargestRequest(t *testing.T) {
+	e := importer("X")
+	e.Call(0, Request{Name: "print", Timeout: "500"}, nil)
+	m := e.Effects().Publish[0]
+	wantEqual(t, "timeout", m.get(timeoutHeader), "500")
+	for excess := range 2 {
+		c := e.Call(0, Request{Name: "print", Timeout: "500", Body: make([]byte, 1000-m.Size()+excess)}, nil)
+		wantEqual(t, "refused", c.ended, excess > 0)
+	}
+}
+
+func TestACallIsOfferedToEightBridges(t *testing.T) {
+	e := importer(strings.Fields("A B C D E F G H I")...)
+	c := call(e, 0, "")
+	for range 8 {
+		wantEqual(t, "state", stateOf(c), "0 pieces")
+		e.Receive(0, message(c.id, "BUSY c", ""))
+	}
+	wantEqual(t, "error", c.err, engine.ErrBusy)
+	wantEqual(t, "idle", e.Idle(), true)
+}
+
+func TestARefusedKeyIsNotTiedToItsSite(t *testing.T) {
+	e := importer("X")
+	e.Abandon(0, call(e, 0, ""))
+	e.Receive(0, message(call(e, 0, aKey).id, "BUSY c", ""))
+	wantEqual(t, "keys", len(e.keySites.queue), 0)
+}
+
+func TestAllBridgesSendAKeyTheSameWay(t *testing.T) {
+	byName := func(s string) []byte { return []byte(s) }
+	for i := range 8 {
+		key := aKey + strconv.Itoa(i)
+		e := importer()
+		for _, id := range []string{"a1", "a2", "b1", "b2"} {
+			d := bridgeAt(id)
+			d.Site = id[:1]
+			describe(e, d)
+		}
+		site := keeper(key, []string{"a", "b"}, byName)
+		want := route{"zyre.-.call.print.$" + keeper(key, []string{site + "1", site + "2"}, byName), site}
+		wantEqual(t, "route", call(e, 0, key).route, want)
+	}
+}
+
+func TestOnlyRecentlyHeardRemotesAreChosen(t *testing.T) {
+	for _, c := range []struct {
+		round, missed int
+		chosen        bool
+	}{{4, 0, true}, {3, 0, false}, {4, 3, true}, {4, 4, false}} {
+		e := importer("new", "old")
+		remotes := e.imports[0].remotes
+		remotes[0].round = 5
+		remotes[1].round = c.round
+		remotes[1].missed = c.missed
+		_, found := e.choose(&Call{Request: Request{Name: "print"}, service: e.imports[0], refusals: []string{remotes[0].direct}})
+		wantEqual(t, fmt.Sprint(c), found, c.chosen)
+	}
+}
+
+// A bridge that answers questions, and repeatedly does not listen, gets calls on the shared subject.
+func TestMissRoute(t *testing.T) {
+	for _, c := range []struct{ before, after remote }{
+		{remote{direct: "d", round: 9}, remote{direct: "d", round: 9, missed: 9}},
+		{remote{direct: "d", round: 9, missed: 6}, remote{round: 9, missed: 8}},
+		{remote{direct: "d", round: 9, missed: 5}, remote{direct: "d", round: 9, missed: 9}},
+		{remote{direct: "d", round: 8, missed: 8}, remote{direct: "d", round: 8, missed: 9}},
+		{remote{direct: "other", round: 9}, remote{direct: "other", round: 9}},
+	} {
+		(&imported{round: 9, remotes: []*remote{&c.before}}).missRoute("d")
+		wantEqual(t, "remote", c.before, c.after)
+	}
+}
+
+func TestADeniedSubjectIsAvoidedUntilTheNextLink(t *testing.T) {
+	e := importer("X")
+	e.Denied(0, "zyre.-.call.print.$X")
+	c := call(e, 0, aKey)
+	wantEqual(t, "route", c.route, route{subject: "zyre.-.call.print"})
+	e.checkCalls(60 * second) // nobody would answer for this call alone
+	wantHeads(t, e, "")
+	e.LinkDown(0)
+	wantEqual(t, "keys", len(e.keySites.queue), 0)
+	e.LinkUp(0, 1000)
+	describe(e, bridgeAt("X"))
+	wantEqual(t, "site", call(e, 0, "").route.site, "X")
+}
+
+func TestSilentCallsAreCheckedInTurns(t *testing.T) {
+	e := importer("X")
+	var checks []string
+	for range 18 {
+		checks = append(checks, "CHECK "+call(e, second, "").id)
+	}
+	e.checkCalls(3*second - 1)
+	wantHeads(t, e, "")
+	e.checkCalls(3 * second)
+	wantHeads(t, e, strings.Join(checks[:16], ", "))
+	e.Receive(4*second, message(e.calls[1].id, "PART c", "x"))
+	e.Taken(4*second, e.calls[2], 0)
+	e.Effects()
+	e.checkCalls(5 * second)
+	wantHeads(t, e, strings.Join(append(checks[16:], checks[2:16]...), ", "))
+}
+
+func TestADeadBridgeEndsOnlyItsEarlierCalls(t *testing.T) {
+	e := importer("X")
+	first, elsewhere := call(e, 0, ""), call(e, 0, "")
+	elsewhere.route = route{"other", "Y"}
+	e.checkCalls(2 * second)
+	later := call(e, 2*second, "")
+	e.Receive(2*second, noResponders("IN.check.print.1"))
+	wantEqual(t, "ended", []bool{first.ended, elsewhere.ended, later.ended}, []bool{true, false, false})
+	wantEqual(t, "a new call", call(e, 2*second, "").err, engine.ErrBusy)
+	e.giveUp(2*second, 0)
+	wantEqual(t, "ended", []bool{elsewhere.ended, later.ended}, []bool{true, false})
+}
+
+func TestStopsWaitForTheLinkUpToALimit(t *testing.T) {
+	e := importer("X")
+	call(e, 0, "")
+	call(e, 0, "")
+	e.stops = make([]Message, maxStops-1)
+	e.LinkDown(0)
+	for _, want := range []string{"STOP IN.call.print.1", ""} {
+		e.LinkUp(0, 1000)
+		wantHeads(t, e, want)
+	}
+}

@@ -1,0 +1,116 @@
+package calls
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+func TestRefusedRequests(t *testing.T) {
+	for name, c := range map[string]struct {
+		prepare       func(*Engine)
+		subject, call string
+		want          string
+	}{
+		"not exported":     {func(*Engine) {}, "fax", "fax", ""},
+		"closing":          {func(e *Engine) { e.closing = 0 }, "print", "print", "BUSY c"},
+		"instance is gone": {func(e *Engine) { e.Exited(ann) }, "print", "print", "BUSY c"},
+		"not inspected":    {func(e *Engine) { e.Offers(ann, "@scan", true) }, "scan", "scan", "BUSY c"},
+		"unknown endpoint": {func(*Engine) {}, "print", "print.color", "FAIL c 404"},
+		"invalid name":     {func(*Engine) {}, "print", "print.", "FAIL c 404"},
+	} {
+		e := exporter()
+		c.prepare(e)
+		e.Receive(0, message(e.directSubject(c.subject), "CALL c "+c.call, ""))
+		wantEqual(t, name, heads(e.Effects()), c.want)
+	}
+}
+
+func TestInstancesAreInspectedInTurnsAndOneAtATime(t *testing.T) {
+	e := exporter()
+	e.Offers(zoe, "@print", true)
+	e.Tick(second)
+	wantEqual(t, "between rounds", e.Effects().Inspect, nil)
+	for _, want := range []zre.ID{zoe, ann} {
+		e.round(0)
+		e.round(0)
+		wantEqual(t, "inspections", e.Effects().Inspect, []Inspection{{"print", want}})
+		e.Inspected("print", []string{"scan.glass", "print.$info", "print.a b"})
+		wantEqual(t, "subscriptions", e.Effects().Subscribe, nil)
+	}
+	e.Close(0)
+	wantEqual(t, "subscriptions ended by Close", len(e.Effects().Unsubscribe), 10)
+	e.round(0)
+	e.Inspected("print", nil)
+	fx := e.Effects()
+	wantEqual(t, "effects after Close", len(fx.Inspect)+len(fx.Subscribe), 0)
+}
+
+func TestAMissingServiceIsReportedAfterEachOutage(t *testing.T) {
+	for _, imports := range [][]string{nil, {"print"}} {
+		e := linked(Config{Export: []string{"print"}, Import: imports})
+		for range 2 {
+			e.Offers(ann, "@print", true)
+			e.exportRound(e.exports[0])
+			e.Exited(ann)
+			for range 5 {
+				e.exportRound(e.exports[0])
+			}
+		}
+		// A service that is also imported may well be missing here.
+		wantEqual(t, "notices", len(e.Effects().Notices), 2-2*len(imports))
+	}
+}
+
+func TestEndpointsAreLimitedAndDescribedAsFarAsTheyFit(t *testing.T) {
+	e := exporter()
+	var names []string
+	for i := range 256 {
+		names = append(names, "print.e"+strconv.Itoa(100+i))
+	}
+	e.Inspected("print", names)
+	fx := e.Effects()
+	wantEqual(t, "subscriptions and notices", [2]int{len(fx.Subscribe), len(fx.Notices)}, [2]int{255, 1})
+	const all = 55 + 255*46 // bytes of the description in the codec of these tests
+	for maxPayload, want := range map[int]int{all: 256, all - 1: 255, 1000: 21, 1: 1} {
+		e.Limit(maxPayload)
+		e.Receive(0, message("$SRV.INFO", "", ""))
+		fx = e.Effects()
+		wantEqual(t, "answers", len(fx.Publish), 1)
+		wantEqual(t, fmt.Sprint("endpoints in ", maxPayload), strings.Count(string(fx.Publish[0].Data), "requests"), want)
+		wantEqual(t, "reported", len(fx.Notices) > 0, want < 256)
+	}
+	e.Receive(0, message("$SRV.INFO.scan", "", ""))
+	e.Receive(0, &Message{Subject: "$SRV.INFO"})
+	wantEqual(t, "answers", e.Effects().Publish, nil)
+}
+
+func TestWhoCountsAsAnInstance(t *testing.T) {
+	barred := zre.ID{1}
+	e := linked(Config{Export: []string{"print"}, MayServe: func(id zre.ID, _ string) bool { return id != barred }})
+	for _, id := range []zre.ID{zoe, barred, ann} {
+		e.Offers(id, "@print", true)
+		e.Offers(id, "@other", true)
+	}
+	e.Offers(zre.ID{2}, "print", true)
+	wantEqual(t, "offers", len(e.mesh.offers), 1)
+	wantEqual(t, "instances", e.mesh.instances("print"), []zre.ID{ann, zoe})
+	e.Offers(ann, BusyGroup, true)
+	e.Offers(zoe, BusyGroup, true)
+	wantEqual(t, "instances", e.mesh.instances("print"), nil)
+	e.Offers(ann, BusyGroup, false)
+	e.Exited(zoe)
+	wantEqual(t, "bridges", len(e.mesh.bridges), 0)
+}
+
+func TestKeeperDoesNotDependOnTheOrder(t *testing.T) {
+	candidates := []string{"a", "b", "c", "d"}
+	name := func(s string) []byte { return []byte(s) }
+	first := keeper(aKey, candidates, name)
+	slices.Reverse(candidates)
+	wantEqual(t, "keeper", keeper(aKey, candidates, name), first)
+}

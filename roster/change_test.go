@@ -1,0 +1,66 @@
+package roster_test
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/roster"
+)
+
+func TestChangesAreStoredInTheOwnersDirectory(t *testing.T) {
+	t.Parallel()
+	mesh := rostertest.New(t, "", "gw gateway")
+	owner := mesh.Dir("owner")
+	before := serialOf(t, owner)
+	must(t, roster.SetRoles(owner, "gw", "a", "b"))
+	must(t, roster.SetRules(owner, "a call door\n"))
+	list, err := roster.Read(owner)
+	must(t, err)
+	got := fmt.Sprint(list.Serial-before, list.Members[1].Roles, list.Self, " ", list.Rules)
+	if want := "2 [a b]owner a call door\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if roster.SetRoles(mesh.Dir("gw"), "gw", "admin") == nil {
+		t.Error("a member has changed the roster")
+	}
+	must(t, roster.Leave(mesh.Dir("gw")))
+	if _, err := roster.Read(mesh.Dir("gw")); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("after Leave: %v", err)
+	}
+}
+
+func TestARefusedAddChangesNothing(t *testing.T) {
+	t.Parallel()
+	mesh := rostertest.New(t, "", "gw")
+	owner := mesh.Dir("owner")
+	before := serialOf(t, owner)
+	if err := roster.Add(owner, mesh.Dir("gw"), "s1"); !errors.Is(err, fs.ErrExist) {
+		t.Errorf("the directory of a member: %v", err)
+	}
+	if roster.Add(owner, mesh.Dir("new"), "GW") == nil {
+		t.Error("a name was given twice")
+	}
+	if _, err := os.Stat(mesh.Dir("new")); !errors.Is(err, fs.ErrNotExist) || serialOf(t, owner) != before {
+		t.Errorf("a directory was created (%v), or the roster has changed", err)
+	}
+}
+
+func TestAnInterruptedAddCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	mesh := rostertest.New(t, "")
+	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // keeps Add from completing the directory
+	must(t, os.MkdirAll(obstacle, 0o700))
+	if roster.Add(mesh.Dir("owner"), mesh.Dir("s1"), "s1") == nil {
+		t.Fatal("Add has succeeded")
+	}
+	must(t, os.Remove(obstacle))
+	must(t, roster.Add(mesh.Dir("owner"), mesh.Dir("s1"), "s1"))
+	if list, err := roster.Read(mesh.Dir("s1")); err != nil || list.Self != "s1" || len(list.Members) != 2 {
+		t.Errorf("the member has %+v, %v", list, err)
+	}
+}

@@ -1,0 +1,121 @@
+package roster_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestSyncErrors(t *testing.T) {
+	mesh := rostertest.New(t, "", "gw")
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		if _, err := roster.Sync(t.Context(), addDevice(lan, "plain", zyre.Config{BeaconPort: -1}).node); err == nil {
+			t.Error("a node without a roster has synchronized one")
+		}
+		owner := addDevice(lan, "owner", mesh.Config("owner"))
+		gw := addDevice(lan, "gw", mesh.Config("gw"))
+		time.Sleep(time.Second)
+		lan.Partition(gw.Host)
+		must(t, roster.SetRules(mesh.Dir("owner"), "gw call x"))
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		have, err := roster.Sync(ctx, owner.node)
+		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "from gw:") || !slices.Equal(have, []string{"owner"}) {
+			t.Errorf("with a silent member: %q, %v", have, err)
+		}
+		owner.Stop()
+		if _, err := roster.Sync(t.Context(), owner.node); !errors.Is(err, zyre.ErrClosed) {
+			t.Errorf("after Close: %v", err)
+		}
+	})
+}
+
+func TestDangerousChangesAreLogged(t *testing.T) {
+	mesh := rostertest.New(t, "", "gw", "lost")
+	backup := t.TempDir()
+	must(t, os.CopyFS(backup, os.DirFS(mesh.Dir("owner"))))
+	for _, secret := range []string{"key_secret", "signing.key", "owner"} {
+		must(t, os.Chmod(filepath.Join(backup, secret), 0o600))
+	}
+	must(t, roster.Remove(mesh.Dir("owner"), "lost"))
+	must(t, errors.Join(roster.SetRules(backup, "gw call a"), roster.SetRules(backup, "gw call b")))
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		lost := addDevice(lan, "lost", mesh.Config("lost"))
+		for _, step := range []struct{ from, warning string }{{mesh.Dir("owner"), "was removed"}, {backup, "undoes changes"}} {
+			text, err := os.ReadFile(filepath.Join(step.from, "roster"))
+			must(t, err)
+			must(t, os.WriteFile(filepath.Join(mesh.Dir("lost"), "roster"), text, 0o600))
+			time.Sleep(2 * time.Second)
+			lost.wantLog(t, step.warning)
+		}
+	})
+}
+
+func TestStartKeepsTheApplicationsAuthorize(t *testing.T) {
+	mesh := rostertest.New(t, "", "gw")
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		gw := addDevice(lan, "gw", mesh.Config("gw"))
+		lan.Host("owner", func(ctx context.Context, _ string) error {
+			refuse := func(zyre.Candidate) error { return errors.New("not today") }
+			node, err := roster.Start(ctx, mesh.Dir("owner"), zyre.Config{Discard: true, Security: &zyre.Security{Authorize: refuse}})
+			if err != nil {
+				return err
+			}
+			<-ctx.Done()
+			_ = node.Close(ctx)
+			return nil
+		})
+		time.Sleep(3 * time.Second)
+		if peers := gw.node.Peers(); len(peers) != 0 {
+			t.Errorf("a refused member has the peers %v", peers)
+		}
+	})
+}
+
+func TestInvitationErrors(t *testing.T) {
+	mesh := rostertest.New(t, "")
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		malformed := zyre.Config{Peers: []string{"no endpoint"}}
+		if err := <-invite(lan, mesh, "typo", malformed).done; err == nil {
+			t.Error("Invite accepts a malformed endpoint")
+		}
+		in := invite(lan, mesh, "owner", zyre.Config{})
+		if err := <-join(lan, mesh, "a", "s1", in.Code[1:], zyre.Config{}); !errors.Is(err, roster.ErrCode) {
+			t.Errorf("a mistyped code: %v", err)
+		}
+		if err := <-join(lan, mesh, "b", "s1", in.Code, malformed); err == nil {
+			t.Error("Join accepts a malformed endpoint")
+		}
+		// The name is taken while the invitation waits, so the owner cannot sign.
+		must(t, roster.Add(mesh.Dir("owner"), mesh.Dir("other"), "s1"))
+		if err := <-join(lan, mesh, "c", "s1", in.Code, zyre.Config{}); err == nil {
+			t.Error("the device has joined")
+		}
+		if err := <-in.done; err == nil || !strings.Contains(err.Error(), "s1") {
+			t.Errorf("the invitation ends with %v", err)
+		}
+	})
+}
+
+func TestALoneNodeWaitsTwoSecondsForANewerRoster(t *testing.T) {
+	for want, mesh := range map[time.Duration]*rostertest.Mesh{0: rostertest.New(t, ""), 2 * time.Second: rostertest.New(t, "", "gw")} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			start := time.Now()
+			<-hooks.Guard(addDevice(lan, "owner", mesh.Config("owner")).node).Settled()
+			if took := time.Since(start).Round(100 * time.Millisecond); took != want {
+				t.Errorf("settled after %v, want %v", took, want)
+			}
+		})
+	}
+}

@@ -180,3 +180,38 @@ func TestRechecksBackOffToAMinute(t *testing.T) {
 	wantEqual(t, "pause after new rules", s.m.recheckTime, 250*time.Millisecond)
 	wantEqual(t, "still differs", s.m.members[ann].differs, false)
 }
+
+func TestAKeeperIsAskedSoonAfterAWriterHasLeft(t *testing.T) {
+	s := opened(t, "rules ANN keep m; BOB write m/a | joins ANN | done sync ANN | joins BOB | done sync BOB")
+	s.want("exits BOB | wait 2s", "call sync ANN")
+}
+
+func TestMembersWithoutRightsAreNeverAsked(t *testing.T) {
+	opened(t, "rules ANN keep m | joins BOB").want("clock 1h | wait 2m", "")
+}
+
+func TestNoProbeIsSentInVain(t *testing.T) {
+	for _, commands := range []string{"refused sync ANN | clock 1h", "leaves ANN"} {
+		s := opened(t, "joins ANN | "+commands)
+		s.m.Looked(60*second, View{Peers: []Peer{{ID: ann}}})
+		s.want("effects", "")
+	}
+	s := opened(t, "joins ANN | close")
+	s.m.Looked(60*second, View{Peers: []Peer{{ID: ann}}})
+	s.want("effects", "")
+}
+
+func TestOnlyANewcomerWarnsOfASilentMemberThatHasLeft(t *testing.T) {
+	opened(t, "joins ANN | asks ANN | wait 3s").want("exits ANN", "cancel sync ANN")
+	s := play(t, "start | joins ANN | joins BOB | refused sync ANN | clock 1h | tells BOB waiting | wait 2500ms")
+	s.want("exits ANN", "cancel sync ANN")
+}
+
+func TestAnAnswerByOtherRulesDoesNotDelayATrustedNewcomer(t *testing.T) {
+	s := play(t, "rules ANN keep m; BOB write m/a | start | joins ANN | joins BOB | tells ANN complete | done sync ANN")
+	s.want("withholds BOB BOB write m/b | done sync BOB", "phase open")
+}
+
+func TestTheCallersOwnAnswerDoesNotKeepItWaiting(t *testing.T) {
+	wantEqual(t, "state", play(t, "start | joins ANN | sends ANN a=v").m.stateFor(ann), stateNew)
+}

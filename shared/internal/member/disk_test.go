@@ -141,3 +141,25 @@ func TestClockJumps(t *testing.T) {
 	wantEqual(t, "a clock before 1970", s.m.wall(s.now), 0)
 	wantEqual(t, "a start before 1970", New(Config{Wall: -5000}).wall(0), 0)
 }
+
+func TestFlushesAndDeadlines(t *testing.T) {
+	const later = 9 * second
+	d := disk{written: 1, flushAt: later, slowAt: mono.Never, waits: []*Wait{{upTo: 1}}}
+	wantEqual(t, "a flush for a writer that needs none", d.isFlushDue(0), false)
+	d.wantsRewrite = true
+	d.rewriteAt = second
+	wantEqual(t, "deadline of a rewrite", d.next(), second)
+	d.write = new(Write)
+	wantEqual(t, "deadline during a write", d.next(), later)
+	d.rewriteDue = true
+	wantEqual(t, "a flush before a rewrite that is due", d.mayFlush(), false)
+}
+
+func TestAClosingMapFlushesOnce(t *testing.T) {
+	s := withFile(t, "flushes by-script | set a v")
+	s.want("stop | wait 2s | flushed", "flush | phase stopped")
+	s.want("written | flushed", "flush | phase closed")
+	s.m.disk.rewriteSoon(s.now)
+	s.want("close | effects", "")
+	wantEqual(t, "deadline", s.m.Next(), mono.Never)
+}

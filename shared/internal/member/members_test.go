@@ -127,7 +127,8 @@ func TestOnlySharedEntriesMakeADifference(t *testing.T) {
 	// An entry for which there was no room is requested again.
 	s = newScript(t)
 	s.m = New(Config{ID: self, Wall: epoch, Limits: engine.Limits{Entries: 1}})
-	s.run("rules ANN keep m | start | joins ANN | sends ANN a=v | sends ANN b=v | done sync ANN")
+	s.run("rules ANN keep m | start | joins ANN | sends ANN a=v | sends ANN b=v | sends ANN c=v | done sync ANN")
+	wantEqual(t, "keys", s.m.Keys(""), []string{"a", "b"})
 	wantEqual(t, "difference of a full map", s.m.members[ann].difference, nil)
 }
 
@@ -155,6 +156,7 @@ func TestOnlyMembersWithoutARosterGetEachDifferenceOnce(t *testing.T) {
 		wantEqual(t, name, [2]int{ask(), ask()}, [2]int{1, c.again})
 		s.run("set a new")
 		wantEqual(t, name+", after a write", ask(), 1)
+		s.want("asks ANN", "answer ANN: a=new@2s") // a caller without digests gets everything
 	}
 }
 
@@ -181,10 +183,12 @@ func TestAStoppedMemberIgnoresInputs(t *testing.T) {
 	s.want("sends ANN a=v | shouts ANN b=v | joins BOB | rules ANN keep m | clock 1h | close | stop | broken sync ANN | leaves ANN", "")
 	wantEqual(t, "members", s.m.Members()+len(s.m.members)+len(s.m.former), 0)
 	wantEqual(t, "keys", s.m.Keys(""), []string{"t"})
+	wantEqual(t, "the end of a call counts", s.m.cut, false)
 	wantEqual(t, "clock", s.m.wall(s.now), epoch+2000)
 	s.want("flushes by-script | written | flushed", "flush | phase closed")
 	wantEqual(t, "deadline", s.m.Next(), mono.Never)
 	s.want("wait 1h", "")
+	wantEqual(t, "keys after their TTL", s.m.Keys(""), []string{"t"})
 }
 
 func TestTheClocksOfKeepersGiveTheTimeOfTheMap(t *testing.T) {
@@ -198,4 +202,39 @@ func TestTheClocksOfKeepersGiveTheTimeOfTheMap(t *testing.T) {
 		s := opened(t, commands)
 		s.want("set a v", "change: a=v@"+want+" | shout a=v@"+want)
 	}
+}
+
+func TestEachKeyWithAKnownClockHasOneVote(t *testing.T) {
+	for commands, want := range map[string]string{
+		"joins ANN | asks ANN 1h":                                                                   "2s", // the own clock wins a tie
+		"joins ANN | asks ANN 1h | joins SELF2 | asks SELF2 1h":                                     "2s",
+		"joins ANN | joins ANN2 | joins BOB | asks BOB 1h | asks ANN2 1h":                           "1h0m2s",
+		"joins ANN | joins ANN2 | joins BOB | asks ANN 0s | asks ANN2 1h | asks BOB 1h | exits ANN": "1h0m2s",
+	} {
+		opened(t, "rules * keep m | "+commands).want("set a v", "change: a=v@"+want+" | shout a=v@"+want)
+	}
+	// A clock in an answer counts too, unless the member has left.
+	for commands, want := range map[string]bool{"effects": true, "leaves ANN": false} {
+		s := opened(t, "joins ANN | sends ANN a=v | "+commands)
+		c := s.call("sync", "ANN")
+		s.m.stateTold(s.now, c, state{word: stateComplete, clock: epoch})
+		wantEqual(t, commands, c.member.hasClock, want)
+	}
+}
+
+func TestAnOlderReleaseIsAnsweredOnceTheSearchHasEnded(t *testing.T) {
+	s := play(t, "start | joins ANN | wait 2s")
+	s.want("asks ANN", "answer ANN: 0 entries")
+}
+
+func TestTheTimeLeftIsTrustedOnlyFromMembersThatSendAState(t *testing.T) {
+	const piece = "sends ANN a=v@-10m,ttl=1h,left=5m"
+	opened(t, "joins ANN | tells ANN complete").want(piece, "change: a=v@-10m0s,left=5m0s")
+	opened(t, "joins ANN").want(piece, "change: a=v@-10m0s,left=49m58s")
+}
+
+func TestAnEndedEntryIsSentWithOneMillisecondLeft(t *testing.T) {
+	s := opened(t, "set a v 1s")
+	_, left, _ := cutLeft(s.m.Moment(60 * second).Message(s.m.Get("a")))
+	wantEqual(t, "left", left, remainder{1, epoch + 60_000})
 }

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -43,6 +44,7 @@ func TestAnOlderValueEndsAnOverdueKeyOnlyAfterTheOpening(t *testing.T) {
 	wantEqual(t, "when open", overdueKeys(s.m), "b c")
 	s.run("shouts BOB b=old@-3h")
 	wantEqual(t, "keys", s.m.Keys(""), nil)
+	wantEqual(t, "after another older value", overdueKeys(s.m), "c")
 	s.run("shouts ANN c=v@-2h,by=SELF,ttl=3h")
 	wantEqual(t, "when a member still has the value", overdueKeys(s.m), "")
 }
@@ -82,4 +84,24 @@ func TestOverdueKeysAreSentInTheFirstAnswer(t *testing.T) {
 		}
 		wantEqual(t, name, strings.Join(got, " "), c.want)
 	}
+}
+
+func TestOverdueKeysOutlastTheOpening(t *testing.T) {
+	s := play(t, "quiet | file a=v@-2h,ttl=1s,left=1s/-2h | start | wait 1500ms")
+	wantEqual(t, "while opening", overdueKeys(s.m), "a")
+	s.run("wait 500ms")
+	wantEqual(t, "when open", overdueKeys(s.m), "")
+}
+
+func TestOverdueKeysAreLimited(t *testing.T) {
+	s := play(t, "quiet | file a"+overdueRecord+" | start | wait 2s")
+	o := &s.m.overdue
+	for i := range maxOverdue - 1 {
+		o.keys[strconv.Itoa(i)] = o.keys["a"]
+	}
+	s.run("effects")
+	wantEqual(t, "kept at the limit", o.keys["a"] != nil, true)
+	o.keys["one more"] = o.keys["a"]
+	s.run("effects")
+	wantEqual(t, "kept above the limit", o.keys["a"] != nil, false)
 }

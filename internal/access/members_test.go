@@ -122,3 +122,8 @@ func TestMapRights(t *testing.T) {
 	// Peers compare summaries, so the order of rules and repetitions must not matter.
 	wantText(t, "a writer's summary", rightsBy(t, "s1 write m/b, m/a, m/b\n", "m").Summary(), rightsBy(t, "s1 write m/a, m/b\n", "m").Summary())
 }
+
+func TestAnUnlistedKeyIsShownByItsFirstDigits(t *testing.T) {
+	m, listed := (*Policy)(nil).Member(curve.Key{0xab})
+	wantText(t, "the member", fmt.Sprint(m, listed), "key-ab000000 false")
+}

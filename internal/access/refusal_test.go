@@ -84,3 +84,12 @@ func TestOnlyAGuardWithARosterHasToSettle(t *testing.T) {
 		t.Error("a nil guard has a roster")
 	}
 }
+
+func TestTopicChecks(t *testing.T) {
+	const refusal = `s1 may not write "topic:office": no rule of the roster allows it`
+	g := NewGuard(zre.ID{1}, curve.Key{1}, policyWith(t, "s1 write topic:home\n"), nil)
+	for topic, want := range map[string]string{"home/door": "<nil>", "office": refusal} {
+		wantText(t, "CheckTopic", g.CheckTopic(curve.Key{1}, topic), want)
+		wantText(t, "CheckOwnTopic", g.CheckOwnTopic(t.Context(), topic), want)
+	}
+}

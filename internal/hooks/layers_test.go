@@ -38,6 +38,7 @@ func TestInCallbackAsksEveryLayerWithoutTheLock(t *testing.T) {
 		return false
 	}
 	s.Add(new(Layer))
+	s.Add(&Layer{InCallback: func() bool { return false }})
 	s.Add(closing)
 	s.Add(&Layer{InCallback: func() bool { return true }})
 	if !s.InCallback() {

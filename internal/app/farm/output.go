@@ -112,7 +112,7 @@ func (o *Output) Excerpt(want Stream, limit int) ([]byte, error) {
 		return append(first, last...), err
 	}
 	// The cuts may have split characters.
-	return fmt.Appendf(nil, "%s\n[%d bytes omitted]\n%s",
+	return fmt.Appendf(nil, "%s\n[%d bytes are left out]\n%s",
 		bytes.ToValidUTF8(first, nil), rest-int64(half), bytes.ToValidUTF8(last[len(last)-half:], nil)), err
 }
 

@@ -45,9 +45,9 @@ func TestShortOutputIsItsOwnExcerpt(t *testing.T) {
 func TestExcerptAtItsLimit(t *testing.T) {
 	for text, want := range map[string]string{
 		"123456":     "123456",
-		"1234567":    "123\n[1 bytes omitted]\n567",
-		"1234567890": "123\n[4 bytes omitted]\n890",
-		"12ä5ä89":    "12\n[3 bytes omitted]\n89",
+		"1234567":    "123\n[1 bytes are left out]\n567",
+		"1234567890": "123\n[4 bytes are left out]\n890",
+		"12ä5ä89":    "12\n[3 bytes are left out]\n89",
 	} {
 		var o Output
 		for i := range len(text) {

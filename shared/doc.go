@@ -1,8 +1,9 @@
-// Package shared keeps maps that all their members hold whole, read without waiting, and
-// write at any time: the players in a lobby, the settings of some devices, the last
-// reading of each sensor.
+// Package shared provides replicated key-value stores, called shared maps. Every member holds a full
+// copy, so reads are local, and any member can write at any time. Typical uses are the players in a
+// lobby, device settings, and the latest reading of each sensor.
 //
-//	node, err := zyre.Start(ctx, zyre.Config{Discard: true}) // this program reads no events
+//	// Set Discard if the program does not read events: unread ones would stall the node.
+//	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
 //	...
 //	defer node.Shutdown(ctx)
 //	m, err := service.Of(node)
@@ -14,22 +15,25 @@
 //		...
 //	}
 //
-// Open returns when the map has what the other members have. Members that hear each other
-// end with the same content, also after the network was split: for each key the last
-// write wins. Clocks may be wrong; a write always wins over what its writer had seen, and
-// the clock of another member ends no TTL.
+// # Consistency
 //
-// # Rules
+// [Open] returns once the map has synchronized with the other members. Maps are eventually consistent:
+// connected members converge, even after a network partition, and the last write to each key wins.
+// Clocks need not be synchronized. A write always wins over the values that its writer had seen, and
+// another member's clock cannot make a TTL expire.
 //
-// On a node with a roster, a member takes an entry only from a peer that may write its key, or
-// may keep the map. So a map that has to outlive its writers needs a member that may keep it.
+// # Permissions
 //
-// # What a map cannot do
+// On a node with a roster, a member accepts an entry only from a peer that is allowed to write its key,
+// or that has the keep permission for the map. A map that must outlive its writers therefore needs a
+// member with the keep permission.
 //
-// There are no locks, and no counters made by reading and writing: two members that write
-// one key at the same time both succeed, and one of the writes is lost. Its writer is told
-// by Change.Overruled. For something that only one node may do, use package lease.
+// # Limitations
 //
-// Two members may differ while messages are under way. A key that was deleted long ago may
-// return if 100 000 others were deleted since, and a member was away all that time.
+// There are no locks or atomic read-modify-write operations such as counters. If two members write the
+// same key concurrently, both calls succeed and one value is lost. [Change.Overruled] reports the loss
+// to its writer. For mutual exclusion, use package lease.
+//
+// Members may differ while messages are in flight. A deleted key may reappear if a member stays offline
+// while 100,000 other keys are deleted.
 package shared

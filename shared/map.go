@@ -20,46 +20,47 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Errors of writes.
+// Errors returned by writes.
 var (
-	// ErrFull means that the map has as many entries or bytes as Limits allow.
+	// ErrFull means that the map has reached its limit of entries or bytes. See [Limits].
 	ErrFull = engine.ErrFull
-	// ErrTooLarge means that a value has more than Limits.Value bytes.
+	// ErrTooLarge means that a value is larger than Limits.Value.
 	ErrTooLarge = engine.ErrTooLarge
-	// ErrNotSaved means that a write has happened and goes to the other members, but is not in
-	// the file of this one. The map keeps trying to save it.
+	// ErrNotSaved means that a write was applied and is being replicated, but could not be saved to this
+	// member's file. The map keeps trying to save it.
 	ErrNotSaved = errors.New("the change is in the shared map, but was not saved")
 )
 
-// Limits bound a map. All members must have the same. A zero field has its default:
+// Limits restrict the size of a map. All members must use the same limits. A zero field selects its
+// default:
 //
-//	Entries    int   // entries of the map; default 1 000 000
-//	Bytes      int64 // bytes of these entries; default 256 MiB
-//	Value      int   // bytes of one value; default 1 MiB
-//	Deleted    int   // deleted entries that are remembered; default 100 000
-//	Bound      int   // bound entries of one member; default 10 000
-//	BoundBytes int64 // bytes of these entries; default 16 MiB
+//	Entries    int   // number of entries; default 1 000 000
+//	Bytes      int64 // total size of the entries; default 256 MiB
+//	Value      int   // size of one value in bytes; default 1 MiB
+//	Deleted    int   // number of tombstones (remembered deletions); default 100 000
+//	Bound      int   // number of bound entries per member; default 10 000
+//	BoundBytes int64 // total size of one member's bound entries; default 16 MiB
 type Limits = engine.Limits
 
-// Options configure a map. The zero value works.
+// Options configure a map. The zero value is an in-memory map with the default limits.
 type Options struct {
 	Limits Limits
-	// File keeps the map on disk, so that it outlives its last member. Entries that are
-	// bound to members are not kept.
+	// File is the path of a file that persists the map, so that it survives when all members have
+	// stopped. Entries written with [Bound] are not saved.
 	File string
-	// Logger receives trouble with the file, refused entries, and what a slow Open waits for.
-	// It must not call the map or the node. The default is the node's logger.
+	// Logger receives file errors, rejected entries, and the reason why Open is slow. Its handler must
+	// not call the map or the node. The default is the node's logger.
 	Logger *slog.Logger
 }
 
-// Entry is the value of a key.
+// Entry is the value of a key, with its writer and timestamp.
 type Entry struct {
-	Value []byte    // must not be changed
-	By    zyre.ID   // the writer, as the peer that sent the entry claims
-	Time  time.Time // when it was written, by the clocks of the members
+	Value []byte    // must not be modified
+	By    zyre.ID   // the writer, as claimed by the peer that sent the entry
+	Time  time.Time // the time of the write, according to the members' clocks
 }
 
-// Map is a shared map. Its methods may be called from any goroutine.
+// Map is this node's replica of a shared map. It is safe for concurrent use.
 type Map struct {
 	mesh     *service.Mesh
 	node     *zyre.Node
@@ -102,14 +103,15 @@ type Map struct {
 	waits     map[*member.Wait]chan struct{}
 }
 
-// Members returns how many other members the map has now.
+// Members returns the current number of members, not counting this node.
 func (sm *Map) Members() int {
 	sm.mu.Lock()
 	defer sm.mu.Unlock()
 	return sm.machine.Members()
 }
 
-// Get returns the value of a key, if it has one. A closed map keeps its last content.
+// Get returns the entry for key from the local replica, and reports whether it exists. A closed map
+// still returns its last content.
 func (sm *Map) Get(key string) (Entry, bool) {
 	sm.mu.Lock()
 	defer sm.mu.Unlock()
@@ -127,8 +129,8 @@ func public(e *engine.Entry) *Entry {
 	return &Entry{Value: e.Value, By: e.Stamp.Writer, Time: time.UnixMilli(e.Stamp.Millis())}
 }
 
-// All returns the keys that begin with prefix, sorted, with their values as they are when
-// the loop comes to them.
+// All iterates over the entries whose keys begin with prefix, in key order. It is not a snapshot: each
+// value is read when the loop reaches its key.
 func (sm *Map) All(prefix string) iter.Seq2[string, Entry] {
 	return func(yield func(string, Entry) bool) {
 		var keys []string

@@ -21,13 +21,13 @@ import (
 // graceTime is how long a healthy disk may take to finish after a context has ended.
 const graceTime = 250 * time.Millisecond
 
-// Open joins a map and returns when it has what the other members have. If no member is complete
-// itself, that takes two seconds, and some more while the node is connecting with peers. Open
-// fails rather than return a part of the content. name has 1 to 64 letters, digits, hyphens and
-// underscores.
+// Open joins the named map, and returns once it has synchronized with the other members. If no member
+// has a complete copy yet, that takes two seconds, or longer while the node is still connecting to
+// peers. Open returns an error rather than a partial copy. The name consists of 1 to 64 letters, digits,
+// hyphens and underscores.
 //
-// Under the rules of a roster, only a member that may keep the map gives all of it. If none is
-// there, Open returns with what the writers that are there may write.
+// Under a roster's rules, only a member with the keep permission can supply the whole map. If none is
+// online, Open returns with the entries that the connected members are allowed to write.
 func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map, error) {
 	if service.CheckName(naming.MapService+name+".sync") != nil {
 		return nil, fmt.Errorf("map %q: want a name of 1 to 64 letters, digits, - and _", name)
@@ -154,12 +154,13 @@ func (sm *Map) abort() error {
 	return nil
 }
 
-// Close leaves the map. Entries that are bound to this node end at all others. Close first
-// waits for large values under way. If they stand still or ctx ends, it leaves them to the
-// node, whose Close reports what did not arrive. The error also says if the file lacks entries.
+// Close leaves the map, which removes this node's bound entries from all other members. It first waits
+// for large values that are still being sent. If they make no progress or ctx ends, it hands them over
+// to the node, whose Close reports any that were not delivered. Close also returns an error if entries
+// could not be saved to the file.
 //
-// Writes and watches fail with zyre.ErrClosed once Close begins, or the Mesh or its node is closed.
-// Another call of Close only waits for the first one. [zyre.Node.Shutdown] calls Close.
+// Writes and watches fail with zyre.ErrClosed once Close begins, or once the Mesh or its node is closed.
+// Further calls of Close only wait for the first one. [zyre.Node.Shutdown] calls Close.
 func (sm *Map) Close(ctx context.Context) error {
 	if sm.closing.Swap(true) {
 		return awaitDisk(ctx, sm.reached[member.Closed])

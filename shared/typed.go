@@ -10,28 +10,28 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Typed is a map with values of type T, which travel as JSON. A value of another type
-// counts as missing. Delete and Close are those of the Map.
+// Typed is a view of a [Map] whose values have type T and are encoded as JSON. A value that cannot be
+// decoded as T is treated as missing. Delete and Close are those of the embedded Map.
 type Typed[T any] struct{ *Map }
 
-// TypedEntry is an Entry with a value of type T.
+// TypedEntry is an [Entry] with a value of type T.
 type TypedEntry[T any] struct {
 	Value T
 	By    zyre.ID
 	Time  time.Time
 }
 
-// TypedChange is a Change of values of type T.
+// TypedChange is a [Change] with values of type T.
 type TypedChange[T any] struct {
 	Key              string
 	Old, New         *TypedEntry[T]
 	Overruled, Ready bool
 }
 
-// Of returns a view of a map with values of type T.
+// Of returns a view of sm with values of type T.
 func Of[T any](sm *Map) Typed[T] { return Typed[T]{sm} }
 
-// Set is like Map.Set.
+// Set encodes value as JSON, and calls [Map.Set].
 func (t Typed[T]) Set(ctx context.Context, key string, value T, opts ...SetOption) error {
 	b, err := json.Marshal(value)
 	if err != nil {
@@ -40,7 +40,7 @@ func (t Typed[T]) Set(ctx context.Context, key string, value T, opts ...SetOptio
 	return t.Map.Set(ctx, key, b, opts...)
 }
 
-// Get is like Map.Get.
+// Get is like [Map.Get], but decodes the value. It reports false if decoding fails.
 func (t Typed[T]) Get(key string) (TypedEntry[T], bool) {
 	e, ok := t.Map.Get(key)
 	if typed := decode[T](&e); ok && typed != nil {
@@ -61,7 +61,7 @@ func decode[T any](e *Entry) *TypedEntry[T] {
 	return typed
 }
 
-// All is like Map.All.
+// All is like [Map.All], but decodes the values, and skips those that it cannot decode.
 func (t Typed[T]) All(prefix string) iter.Seq2[string, TypedEntry[T]] {
 	return func(yield func(string, TypedEntry[T]) bool) {
 		for key, e := range t.Map.All(prefix) {
@@ -72,7 +72,7 @@ func (t Typed[T]) All(prefix string) iter.Seq2[string, TypedEntry[T]] {
 	}
 }
 
-// Watch is like Map.Watch.
+// Watch is like [Map.Watch], but decodes the values. Old or New is nil if it cannot be decoded.
 func (t Typed[T]) Watch(ctx context.Context, prefix string) iter.Seq2[TypedChange[T], error] {
 	return func(yield func(TypedChange[T], error) bool) {
 		for c, err := range t.Map.Watch(ctx, prefix) {

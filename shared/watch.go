@@ -11,21 +11,22 @@ import (
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
-// Change is what happened to a key.
+// Change describes an update or deletion of a key.
 type Change struct {
 	Key string
-	Old *Entry // nil: the key had no value
-	New *Entry // nil: it has none now
-	// Overruled means that this node wrote Old, and that the writer of New had not seen
-	// it. Old is lost unless this node writes it again.
+	Old *Entry // nil if the key did not exist
+	New *Entry // nil if the key no longer exists
+	// Overruled reports a write conflict: this node wrote Old, and the writer of New had not seen it.
+	// Old is lost unless this node writes it again.
 	Overruled bool
-	// Ready means that all existing keys were reported. Such a change has no key.
+	// Ready marks the end of the initial entries. Such a Change has no key.
 	Ready bool
 }
 
-// Watch yields the keys that begin with prefix and have a value, then a change with Ready,
-// and then each change. A slow loop gets the newest value of a key, and may miss those
-// between. It ends when ctx does, with its error, or with zyre.ErrClosed.
+// Watch iterates over the changes to keys that begin with prefix. It yields the existing entries, then a
+// Change with Ready set, and then each later change. If the loop falls behind, changes to the same key
+// are coalesced, so it sees the latest value but may miss intermediate ones. The iteration ends with the
+// error of ctx, or with zyre.ErrClosed.
 func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		w := sm.newWatcher(selection{prefix: prefix})

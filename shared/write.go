@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// SetOption changes one write.
+// SetOption configures a single call of [Map.Set].
 type SetOption func(*setOptions)
 
 type setOptions struct {
@@ -29,21 +29,21 @@ func (o setOptions) with(opts []SetOption) setOptions {
 	return o
 }
 
-// TTL ends the entry after d, which is 1 ms to 10 years.
+// TTL makes the entry expire after d, which must be between 1 ms and 10 years.
 func TTL(d time.Duration) SetOption { return func(o *setOptions) { o.ttl = d } }
 
-// Bound ends the entry when this node leaves the map, or vanishes.
+// Bound makes the entry ephemeral: it is removed when this node leaves the map or disconnects.
 func Bound() SetOption { return func(o *setOptions) { o.bound = true } }
 
-// Set writes a value, which Get returns from now on, and tells all members. A key has 1 to
-// 255 bytes without spaces. value may be reused. A member behind a slow link gets only the
-// newest value of a key, and writes to different keys may arrive in another order.
+// Set stores a value and replicates it to all members. The value is visible to Get immediately. A key
+// consists of 1 to 255 bytes without spaces. The caller may reuse value after Set returns. A member on a
+// slow link receives only the latest value of a key, and writes to different keys may be reordered.
 //
-// If the map has a file, Set returns when the entry is in it, or with ErrNotSaved. The end of
-// ctx does not interrupt a write to a disk that was fast until then.
+// If the map has a file, Set returns once the entry has been written to it, or returns [ErrNotSaved].
+// Canceling ctx does not interrupt a write to a disk that has been fast so far.
 //
-// If the rules of a roster do not let this member write the key, Set changes nothing, and the
-// error matches roster.ErrDenied.
+// If the roster's rules do not allow this member to write the key, Set changes nothing and returns an
+// error that matches roster.ErrDenied.
 func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOption) error {
 	var o setOptions
 	if len(opts) > 0 {
@@ -57,8 +57,8 @@ func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOpt
 	return sm.write(ctx, how, func(now mono.Time) error { return sm.machine.Set(now, key, value, o.ttl, o.bound) })
 }
 
-// Delete removes a value. It is no error if there is none. It waits for the file and obeys
-// the rules as Set does.
+// Delete removes a key. Deleting a key that does not exist is not an error. Like [Map.Set], it waits for
+// the file and is subject to the roster's rules.
 func (sm *Map) Delete(ctx context.Context, key string) error {
 	sm.awaitRoster(ctx, key)
 	return sm.write(ctx, written, func(now mono.Time) error { return sm.machine.Delete(now, key) })

@@ -28,9 +28,9 @@ const (
 var errInTransaction = errors.New("the handler has called Delivery.Begin, so the box can write nothing else until it returns: " +
 	"call this before Begin")
 
-// Close stops sending and receiving. It waits for running handlers until ctx ends, and then
-// cancels them. Other goroutines can't use the box meanwhile, but the handlers can. Close may be
-// called again. If a handler calls it, it returns at once, and the box closes after the handler.
+// Close stops sending and receiving. It waits for running handlers until ctx ends, and then cancels
+// them. During that time, only the handlers can still use the box. Close may be called more than once.
+// When called from a handler, it returns immediately, and the box closes after the handler returns.
 // [zyre.Node.Shutdown] calls Close.
 func (b *Box) Close(ctx context.Context) error {
 	b.mu.Lock()

@@ -1,5 +1,6 @@
-// Package letters sends messages that wait on disk until their receiver has them, for
-// example until a laptop is back. There is no server: a letter waits at its sender.
+// Package letters provides store-and-forward messages, called letters. A letter is stored on the
+// sender's disk until its receiver acknowledges it, so it can be sent to a node that is offline. There
+// is no server.
 //
 //	box, err := letters.Open(m, "letters.db", letters.Options{})
 //	...
@@ -9,23 +10,23 @@
 //		return nil, show(d.From, d.Body)
 //	})
 //
-// When Post has returned, the letter is on disk, and survives a power failure. It is sent
-// as soon as the receiver is connected, and repeated until the receiver has acknowledged
-// or refused it, or 30 days have passed. Letters to one receiver arrive in order. Failures and
-// expiry are logged, and [Box.Letters] says why a letter waits. If the wall clock jumps, letters
-// keep the time that they had left.
+// Once [Box.Post] returns, the letter is on disk and survives a power failure. It is sent as soon as the
+// receiver is connected, and retried until the receiver acknowledges or rejects it, or until it expires
+// (after 30 days by default). Letters to the same receiver arrive in order. Failures and expiry are
+// logged, and [Box.Letters] reports why a letter is still pending. A jump of the wall clock does not
+// change a letter's remaining lifetime.
 //
-// # Once, or twice
+// # Delivery guarantees
 //
-// A receiver knows a repeated letter, and acknowledges it without calling its handler. Only
-// if power fails between the handler's effect and the receipt does a letter come again. To
-// exclude that too, write the effect to the box's own database, in the transaction that
-// [Delivery.Begin] returns: the effect and the receipt are on disk together, or not at all.
+// The receiver detects a duplicate, and acknowledges it without calling the handler. A letter is handled
+// again only if the receiver crashes or loses power after the handler's effect but before the receipt is
+// saved. For exactly-once processing, write the effect to the box's own database in the transaction that
+// [Delivery.Begin] returns. The effect and the receipt are then committed atomically.
 //
-// # What cannot be promised
+// # Limitations
 //
-// Nothing moves while the sender is off. Order holds between letters to one receiver, and a
-// letter that fails for good lets the next one pass. A letter that was sent and then
-// expired, or was canceled, may have been handled. A letter to a service may be handled by
-// two instances if the first one exits or is cut off before its answer arrives.
+// Nothing is delivered while the sender is offline. Order is guaranteed only among letters to the same
+// receiver, and a letter that fails permanently does not block the next one. A letter that expired or
+// was canceled after it was sent may still have been handled. A letter to a service may be handled by
+// two instances if the first one exits or becomes unreachable before its response arrives.
 package letters

@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// NodeID returns the ID of the node for a box. A new box gets a random one. Letters to
-// this ID arrive whenever a node with the box runs.
+// NodeID returns the node ID stored in the box at path. If the box does not exist, it is created with a
+// random ID. Letters to this ID are delivered whenever a node runs with this ID and box.
 func NodeID(path string) (zyre.ID, error) {
 	id, err := nodeID(path, boxfile.Open)
 	if !boxfile.Damaged(err) {
@@ -50,7 +50,7 @@ func lockBox(path string) (*os.File, error) {
 	return f, err
 }
 
-// InUse reports whether a program has a box open, so that Open would fail.
+// InUse reports whether a program has the box at path open, in which case [Open] would fail.
 func InUse(path string) (bool, error) {
 	f, err := lockBox(path)
 	if errors.Is(err, ErrInUse) {
@@ -62,13 +62,16 @@ func InUse(path string) (bool, error) {
 	return false, f.Close()
 }
 
-// Find returns the ID of the peer that a name means. Of the peers that the box has met under the
-// name, that is the last one that offered "inbox". Without one, a peer that has sent a letter comes
-// next, then one with any service, and then any other. A name stays with a peer while that is
-// connected, unless a peer of a better kind appears. Find works on a file that another program has open.
+// Find resolves a peer name to an ID, using the peers recorded in the box at path. It works even while
+// another program has the box open.
 //
-// With a roster or a keyring that names its keys, letters to this ID go only to the member whose
-// key the peer had. Letter.Member addresses a member whatever its nodes are called.
+// If several peers have used the name, Find prefers the latest one that offered the service "inbox",
+// then one that has sent a letter, then one that offered any service, and then any other. A connected
+// peer keeps its name unless a peer that ranks higher in this order appears.
+//
+// With a roster, or a keyring with named keys, letters to the returned ID are delivered only to the
+// member whose key that peer used. To address a member regardless of its nodes' names, set
+// Letter.Member.
 func Find(path, name string) (id zyre.ID, ok bool, err error) {
 	err = boxfile.Use(context.Background(), path, func(f *boxfile.File) error {
 		found, err := f.Find(name)

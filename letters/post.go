@@ -14,36 +14,38 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Letter is what Post takes.
+// Letter is a message to be sent with [Box.Post] or [Add].
 type Letter struct {
-	To      zyre.ID // the receiver; zero: any instance of Service
-	Service string  // without an endpoint; "" means "inbox"
+	To      zyre.ID // the receiver; if zero, any instance of Service
+	Service string  // a service name without an endpoint; default "inbox"
 	Body    []byte  // up to 16 MiB
-	// Lane separates letters to one receiver: those of one lane arrive in order, and a lane
-	// does not wait for others. Letters in the lane Unordered wait for none.
+	// Lane divides the letters to one receiver into independent queues. Letters in the same lane arrive
+	// in order, and one lane never blocks another. Letters in the lane [Unordered] do not wait for any
+	// other letter.
 	Lane    string
-	Expires time.Time // zero: after Options.Life
-	// Member is a name from the roster, or from a keyring that names its keys. Only a node with that
-	// member's key gets the letter: without To, any that takes letters for Service.
+	Expires time.Time // if zero, the letter expires after Options.Life
+	// Member is a name from the roster, or from a keyring with named keys. If it is set, the letter is
+	// delivered only to a node with that member's key. If To is zero, that can be any of the member's
+	// nodes that receives letters for Service.
 	Member string
 }
 
-// Unordered is the lane of letters that may arrive in any order, and so arrive sooner.
+// Unordered is the lane for letters that may arrive in any order, which lets them arrive sooner.
 const Unordered = box.Unordered
 
-// Errors of letters.
+// Errors returned by a Box and by Add.
 var (
-	// ErrFull means that as many letters or bytes wait as Options allow.
+	// ErrFull means that the pending letters have reached Options.Letters or Options.Bytes.
 	ErrFull = box.ErrFull
-	// ErrTooLarge means that the body of a letter has more than 16 MiB.
+	// ErrTooLarge means that the body of a letter exceeds 16 MiB.
 	ErrTooLarge = box.ErrTooLarge
-	// ErrUnknown means that the box has no letter with a key.
+	// ErrUnknown means that the box contains no letter with the given key.
 	ErrUnknown = boxfile.ErrUnknown
-	// ErrExpired means that the life of a letter has ended before its answer came.
+	// ErrExpired means that the letter expired before a response arrived.
 	ErrExpired = errors.New("the letter has expired")
-	// ErrCanceled means that a letter has no answer because it was canceled.
+	// ErrCanceled means that the letter was canceled before a response arrived.
 	ErrCanceled = errors.New("the letter was canceled")
-	// ErrSettled means that it is too late to cancel a letter.
+	// ErrSettled means that the letter has already reached a final state, and cannot be canceled.
 	ErrSettled = boxfile.ErrSettled
 )
 
@@ -103,10 +105,9 @@ func newNumbers(host virtual.Network) *box.Numbers {
 	return box.NewNumbers(func(purpose string) [16]byte { return virtual.Random(host, purpose) })
 }
 
-// Post keeps a letter until its receiver has it. When Post returns a key, the letter is on
-// disk. When it returns an error, the letter is not in the box. No other letter ever has the
-// same key. A handler can't post after Delivery.Begin. If the rules of the roster do not let this
-// node call the service, the error matches roster.ErrDenied.
+// Post stores a letter for delivery, and returns its unique key. On success, the letter is on disk. On
+// error, it is not in the box. A handler cannot call Post after [Delivery.Begin]. If the roster's rules
+// do not allow this node to call the service, the error matches roster.ErrDenied.
 func (b *Box) Post(ctx context.Context, l Letter) (key string, err error) {
 	if err := b.usable(ctx, forWriting); err != nil {
 		return "", err
@@ -132,9 +133,10 @@ func (b *Box) Post(ctx context.Context, l Letter) (key string, err error) {
 	return key, err
 }
 
-// Add posts a letter into a box that another program has open, which sends it within a
-// second. If none has, the letter waits until one does. Add obeys the Options with which the box
-// was opened last. It knows no roster: the program that sends the letter applies that.
+// Add posts a letter to the box at path without opening the box. If another program has it open, that
+// program sends the letter within a second. Otherwise the letter waits until the box is opened. Add
+// applies the Options with which the box was last opened. It does not check the roster: the program that
+// sends the letter does.
 func Add(ctx context.Context, path string, l Letter) (key string, err error) {
 	host := virtual.Owner(path)
 	p, err := newPosting(&l, host)

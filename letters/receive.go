@@ -18,20 +18,21 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Handler takes a letter. When it returns nil, the letter is acknowledged, and its sender
-// gets the answer. An error made by service.Fail with a code of 400 to 499, except 408,
-// refuses the letter for good. After any other error it comes again, and a letter for a service
-// may go to another node.
+// Handler processes a letter. If it returns a nil error, the letter is acknowledged, and the sender
+// receives the response. An error from service.Fail with a code from 400 to 499, except 408, rejects the
+// letter permanently. After any other error the letter is retried, possibly at another node if it is
+// addressed to a service.
 type Handler = func(ctx context.Context, d *Delivery) ([]byte, error)
 
-// Delivery is a letter that has arrived.
+// Delivery is a received letter.
 type Delivery struct {
-	Body []byte // must not be changed
+	Body []byte // must not be modified
 	From zyre.ID
-	Key  string // the same whenever this letter comes: pass it to those who act on it
+	Key  string // the same in every retry; use it as an idempotency key
 
-	// FromKey is the key that From had proved when the letter arrived. It is zero in an open mesh.
-	// From and Key are only claims. Node.Identity has the name and roles of the sender.
+	// FromKey is the sender's authenticated public key at the time the letter arrived. It is zero in a
+	// mesh without security. From and Key are not authenticated. [zyre.Node.Identity] returns the
+	// sender's name and roles.
 	FromKey curve.Key
 
 	box       *Box
@@ -53,12 +54,14 @@ func errNoStorage(why error) error {
 	return service.Fail(box.CodeNoStorage, "the receiver cannot use its box: "+why.Error())
 }
 
-// Begin starts a transaction in the box's database. It is committed with the receipt when
-// the handler returns nil, and rolled back otherwise: do neither in the handler. It is also
-// rolled back when ctx ends. Give tables a name of your own that does not begin like those of the box.
+// Begin starts a transaction in the box's database. The box commits it together with the receipt if the
+// handler succeeds, and rolls it back otherwise, so the handler must not commit or roll back itself. The
+// transaction is also rolled back when ctx ends. Give your tables a prefix that differs from the names
+// of the box's own tables.
 //
-// All other writes of the box wait meanwhile, for a minute at most, so do slow work before.
-// After Begin, the handler gets an error from Post and Cancel, and from Answer if that would wait.
+// The transaction blocks all other writes to the box, for up to a minute, so do slow work before calling
+// Begin. After Begin, Post and Cancel return an error to the handler, as does Answer if it would have to
+// wait.
 func (d *Delivery) Begin(ctx context.Context) (*sql.Tx, error) {
 	b := d.box
 	d.beginning.Lock()
@@ -88,9 +91,9 @@ func (d *Delivery) Begin(ctx context.Context) (*sql.Tx, error) {
 	return held.SQL(), nil
 }
 
-// Receive takes letters for a service: "inbox" has those for this node itself. The name must
-// not have an endpoint. If the rules of the roster do not let this node serve it, the error matches
-// roster.ErrDenied.
+// Receive registers h as the handler of letters for the named service. Use "inbox" for letters addressed
+// to this node itself. The name must not include an endpoint. If the roster's rules do not allow this
+// node to serve it, the error matches roster.ErrDenied.
 func (b *Box) Receive(name string, h Handler) error {
 	b.mu.Lock()
 	closing := b.closing

@@ -12,33 +12,33 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// State says what became of a letter.
+// State is the delivery state of a letter.
 type State string
 
-// States of letters.
+// The states of a letter. All but Waiting and Sent are final: the letter is then settled.
 const (
-	Waiting  State = "waiting"  // it waits for its receiver
-	Sent     State = "sent"     // it was sent, and is not acknowledged yet
-	Done     State = "done"     // the receiver has acknowledged it
-	Failed   State = "failed"   // the receiver has refused it
-	Expired  State = "expired"  // its life ended before the receiver acknowledged it
-	Canceled State = "canceled" // Cancel has stopped it
+	Waiting  State = "waiting"  // waiting for its receiver
+	Sent     State = "sent"     // sent, but not yet acknowledged
+	Done     State = "done"     // acknowledged by the receiver
+	Failed   State = "failed"   // rejected by the receiver
+	Expired  State = "expired"  // expired before it was acknowledged
+	Canceled State = "canceled" // stopped by Cancel
 )
 
-// Status is a letter in the box.
+// Status describes a letter that was posted to the box.
 type Status struct {
 	Key             string
 	State           State
-	Reason          string // why it waits or has failed, or what is unknown of it
+	Reason          string // why the letter is pending or has failed, or why its outcome is uncertain
 	To              zyre.ID
 	Service         string
 	Posted, Expires time.Time
 	Size            int
-	Member          string // as in Letter
+	Member          string // see Letter.Member
 }
 
-// Letters yields the letters posted in this box, the oldest first. A letter stays for 30 days
-// after it was settled, without its content.
+// Letters iterates over the letters posted to this box, oldest first. A settled letter remains listed
+// for 30 days, but its body is discarded.
 func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 	return func(yield func(Status, error) bool) {
 		if err := b.usable(ctx, forReading); err != nil {
@@ -68,9 +68,9 @@ func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 	}
 }
 
-// Answer waits until a letter is settled, and returns what its receiver answered. It works
-// after a restart too. An error says why there is no answer: a *service.Failure if the
-// receiver has refused the letter, ErrExpired or ErrCanceled.
+// Answer waits until the letter with the given key is settled, and returns the receiver's response. It
+// also works after a restart. If there is no response, the error is [ErrExpired], [ErrCanceled], or a
+// *service.Failure if the receiver rejected the letter.
 func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 	if err := b.usable(ctx, forReading); err != nil {
 		return nil, err
@@ -127,8 +127,8 @@ func outcome(state State, reason string) error {
 	return nil
 }
 
-// Cancel stops sending a letter. It returns ErrSettled if that is too late. A letter that
-// was sent before may have been handled.
+// Cancel stops the delivery of a letter. It returns [ErrSettled] if the letter is already settled. A
+// letter that has already been sent may still have been handled.
 func (b *Box) Cancel(ctx context.Context, key string) error {
 	if err := b.usable(ctx, forWriting); err != nil {
 		return err

@@ -1,6 +1,7 @@
-// Package lease lets one node at a time do a job that others stand by for.
+// Package lease provides distributed locks with an expiry, called leases. Use one to run a job on one
+// node at a time while other nodes stand by.
 //
-//	// Discard: this program reads no events, and unread ones would stop the node.
+//	// Set Discard if the program does not read events: unread ones would stall the node.
 //	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
 //	...
 //	defer node.Shutdown(ctx)
@@ -13,29 +14,32 @@
 //	err = work(term.Context(), term.Epoch())
 //	err = term.Close(ctx)
 //
-// Three or five named nodes vote, with [Vote]. A majority of them grants the lease, so
-// there is one holder also while the network is split, and none where no majority is. A
-// holder may be a voter too. If it crashes, the next one begins after five or six seconds.
+// A fixed set of three or five nodes act as voters by calling [Vote]. A quorum (a majority of the
+// voters) grants the lease, so there is at most one holder even during a network partition, and none on
+// a side without a quorum. A holder may also be a voter. If the holder crashes, failover takes five to
+// six seconds.
 //
 // # Fencing
 //
-// A program that was frozen, or a packet that was late, can still write after its term.
-// Send the epoch with every write, and let the storage refuse an epoch below the highest
-// that it has seen:
+// A paused process or a delayed packet can still write after its term has ended. Send the epoch with
+// every write as a fencing token, and have the storage reject any epoch below the highest that it has
+// seen:
 //
 //	UPDATE job SET state = $1, epoch = $2 WHERE epoch <= $2
 //
-// # Rules
+// # Permissions
 //
-// With a roster (package roster), a voter promises the lease only to a member that may hold it,
-// and a candidate counts only the voters of members that may vote. Where there are rules, each
-// member counts for one voter, unless fewer members may vote than there are voters.
+// With a roster (see package roster), a voter grants the lease only to a member with the hold
+// permission, and a candidate counts only voters with the vote permission. If the roster has rules, each
+// member counts as at most one voter, unless there are more voters than members that are allowed to
+// vote.
 //
-// # Two machines are not enough
+// # Choosing voters
 //
-// Neither of two can tell a dead partner from a cut cable. Add any third device as a voter.
+// Two machines are not enough, because neither can distinguish a crash of the other from a network
+// failure. Add any third device as a voter.
 //
-// All nodes must name the same voters. To change the list, stop all voters and candidates,
-// copy the file with the greatest first number to every voter on the new list, and start
-// again. Never restore a voter's file from a backup, and never run two copies of a voter.
+// All nodes must use the same list of voters. To change it, stop all voters and candidates, copy the
+// voter file with the greatest first number to every voter on the new list, and restart. Never restore a
+// voter's file from a backup, and never run two copies of a voter.
 package lease

@@ -12,14 +12,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// ErrLost is the cause of the end of a term that a majority of the voters did not renew. If
-// the rules of a roster end a term, the cause matches ErrLost and roster.ErrDenied. If the Mesh or its
-// node is closed during a term, it matches ErrLost and zyre.ErrClosed.
+// ErrLost is the cause of a term's context (see context.Cause) when a quorum did not renew the term. If
+// the roster's rules end the term, the cause matches both ErrLost and roster.ErrDenied. If the Mesh or
+// its node is closed during the term, it matches both ErrLost and zyre.ErrClosed.
 var ErrLost = errors.New("the lease was lost: no majority of its voters has answered in time")
 
 var errDetached = errtext.New("the lease was lost: its Mesh or node was closed", ErrLost, zyre.ErrClosed)
 
-// Term is the time in which this node holds the lease.
+// Term is a period during which this node holds the lease.
 type Term struct {
 	lease *Lease
 	epoch uint64
@@ -36,11 +36,11 @@ func newTerm(l *Lease, epoch uint64) *Term {
 	return t
 }
 
-// Epoch returns the number of the term. It is greater than that of every term before.
+// Epoch returns the term's fencing token, which is greater than that of every earlier term.
 func (t *Term) Epoch() uint64 { return t.epoch }
 
-// Until returns when, by Clock, everything that belongs to the term must have stopped. It
-// moves each time that the term is renewed.
+// Until returns the time, as measured by [Clock], by which all work of the term must have stopped. Each
+// renewal extends it.
 func (t *Term) Until() time.Duration {
 	c := t.lease.candidate
 	c.mu.Lock()
@@ -51,9 +51,9 @@ func (t *Term) Until() time.Duration {
 	return time.Duration(t.until)
 }
 
-// Context returns a context that ends with the term: nearly a second before another node
-// can hold the lease or, if the computer slept, as soon as it wakes. It has no deadline,
-// since the term is renewed each second.
+// Context returns a context that is canceled when the term ends. That happens almost a second before
+// another node can acquire the lease or, if the host was suspended, as soon as it resumes. The context
+// has no deadline, because the term is renewed every second.
 func (t *Term) Context() context.Context { return termContext{t.ctx, t} }
 
 // termContext notices the end of a term even if no goroutine has run since.
@@ -76,11 +76,12 @@ func (ctx termContext) Err() error {
 	return ctx.Context.Err()
 }
 
-// Close gives the lease back, so that another node can have it at once. Stop the work
-// first: Close only ends its context. Call it after a lost term too. It may be called again.
+// Close releases the lease, so that another node can acquire it immediately. Stop the work first: Close
+// cancels the term's context, but does not wait for the work. Call Close even if the term was lost. It
+// may be called more than once.
 //
-// Close waits for the voters, for at most 1.8 s. If ctx ends first, it returns the error of
-// ctx, and the term is closed all the same.
+// Close waits up to 1.8 s for the voters. If ctx ends first, it returns ctx.Err(), but the term is still
+// closed.
 func (t *Term) Close(ctx context.Context) error {
 	c := t.lease.candidate
 	c.mu.Lock()

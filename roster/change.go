@@ -6,19 +6,19 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
 
-// Init founds a mesh. dir becomes the folder of its owner, who is also the first member. It must
-// be new or empty; the error matches fs.ErrExist if it has a roster. Keep a backup of the folder:
-// without it, the roster can never change again.
+// Init creates a mesh. dir becomes the directory of its owner, who is also the first member and is
+// called name. The directory must be new or empty; if it already contains a roster, the error matches
+// fs.ErrExist. Back up the directory: without it, the roster can never be changed again.
 //
-// A name or role has up to 64 bytes, without blanks and without / \ * , { } #. Names and roles
-// must differ from each other in more than case.
+// A name or role is at most 64 bytes long, and must not contain white space or any of / \ * , { } #.
+// Names and roles must be distinct even when case is ignored.
 func Init(dir, name string) error { return rosterfile.Folder(dir).Found(name) }
 
-// Add admits a member without an invitation, and writes its whole folder, such as for the image
-// of a device. memberDir must be new or empty. After an error, the same call can be repeated.
+// Add admits a member without an invitation, and writes its complete directory, for example to provision
+// a device image. memberDir must be new or empty. After an error, it is safe to repeat the same call.
 //
-// The folder gets the roster as it is now. Its nodes learn of later members and rules when they meet
-// a member that has those, such as a node of the owner.
+// The directory receives the current roster. The member's nodes learn of later changes when they connect
+// to a member that has them, such as the owner.
 func Add(ownerDir, memberDir, name string, roles ...string) error {
 	owner := rosterfile.Folder(ownerDir)
 	member := rosterfile.Folder(memberDir)
@@ -45,8 +45,8 @@ func Add(ownerDir, memberDir, name string, roles ...string) error {
 	return nil
 }
 
-// Remove takes a member out of the roster. Nodes disconnect its key as soon as they have the
-// change. No node can claim its name, until the owner gives that to a new member.
+// Remove removes a member from the roster. Each node disconnects the member as soon as it receives the
+// change. No node can claim the member's name until the owner assigns it to a new member.
 func Remove(ownerDir, name string) error {
 	return change(ownerDir, func(c *rosterfile.Content) error { return c.Remove(name) })
 }
@@ -56,8 +56,8 @@ func SetRoles(ownerDir, name string, roles ...string) error {
 	return change(ownerDir, func(c *rosterfile.Content) error { return c.SetRoles(name, roles) })
 }
 
-// SetRules replaces the rules. Without rules, every member may do everything. With rules, what no
-// line allows is refused:
+// SetRules replaces the access rules. Without rules, every member may do everything. With rules,
+// anything that is not allowed is denied:
 //
 //	# who    may      what
 //	admin    *        *
@@ -66,11 +66,11 @@ func SetRoles(ownerDir, name string, roles ...string) error {
 //	gateway  call     reboot
 //	*        serve    reboot
 //
-// Who is a name, a role or *. The verbs are call and serve for services and letters, write for
-// map/key, keep for a map, publish for the name of a file, and hold and vote for a lease.
-// {name} is the member's own name, and * matches any text.
+// The first column is a member name, a role or *. The verbs are call and serve for services and letters,
+// write for map/key, keep for a map, publish for a file name or topic, and hold and vote for a lease.
+// {name} stands for the member's own name, and * matches any text.
 //
-// The error names a line with a wrong verb, or with a name or role that no member has.
+// If a line has an unknown verb, or a name or role that no member has, the error identifies the line.
 func SetRules(ownerDir, rules string) error {
 	return change(ownerDir, func(c *rosterfile.Content) error { return c.SetRules(rules) })
 }
@@ -80,7 +80,7 @@ func change(ownerDir string, edit rosterfile.Edit) error {
 	return err
 }
 
-// Leave deletes the key and the roster of a member, and in the owner's folder also the signing key.
-// The others keep the member in their roster until the owner calls Remove. Nodes that run stay
-// in the mesh until they are closed.
+// Leave deletes a member's key and roster from dir. In the owner's directory, it also deletes the
+// signing key. The member stays in the other members' rosters until the owner calls [Remove]. Running
+// nodes stay in the mesh until they are closed.
 func Leave(dir string) error { return rosterfile.Folder(dir).Leave() }

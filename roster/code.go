@@ -9,7 +9,7 @@ import (
 	"unicode"
 )
 
-// ErrCode is matched by the error of Join for a code that is mistyped.
+// ErrCode means that the invitation code passed to [Join] is mistyped.
 var ErrCode = errors.New("the code is mistyped")
 
 const (

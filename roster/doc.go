@@ -1,20 +1,23 @@
-// Package roster makes a secure mesh from one signed list of members and rules. It needs no
-// server, no clock and no copying of keys.
+// Package roster secures a mesh with a signed membership list, called the roster, which also holds roles
+// and access rules. It needs no server, synchronized clocks or manual key distribution.
 //
-// One computer founds the mesh with [Init], and is its owner. The owner admits a device with
-// [Invite] and [Join], or prepares the folder of one with [Add]. Each member then starts its
-// nodes from its folder:
+// One machine creates the mesh with [Init], and becomes its owner. The owner admits a device with
+// [Invite] and [Join], or provisions the device's directory with [Add]. Each member then starts its
+// nodes from its own directory:
 //
 //	node, err := roster.Start(ctx, dir, zyre.Config{})
 //
-// Such a node admits exactly the members, and [zyre.Node.Identity] tells the proved name of a
-// peer. Services, letters, maps, files and leases on the node obey the rules: see [SetRules].
+// Such a node accepts only members, and [zyre.Node.Identity] returns a peer's authenticated name.
+// Topics, services, letters, maps, files and leases on the node enforce the rules: see [SetRules].
 //
-// Members pass changes on to each other. [Add], [Remove], [SetRoles] and [SetRules] only write
-// the owner's folder: a node that runs from it spreads the change within a second, and [Sync]
-// tells who has it. A member that was away learns of a change when it meets a member that both
-// rosters have. Until then it refuses a newcomer, and trusts a removed member.
+// # Propagation of changes
 //
-// A roster has at most 10 000 members and 2 MiB. The guide is
+// Members forward changes to each other. [Add], [Remove], [SetRoles] and [SetRules] write only to the
+// owner's directory. A node running from that directory distributes the change within a second, and
+// [Sync] reports which members have received it. A member that was offline receives the change when it
+// connects to a member that is in both the old and the new roster. Until then, it rejects new members
+// and still trusts removed ones.
+//
+// A roster is limited to 10,000 members and 2 MiB. For a guide, see
 // https://github.com/zyremesh/go-zyre/blob/main/docs/guide/roster.md.
 package roster

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// InviteTime is how long a code is good at most.
+	// InviteTime is the maximum time for which an invitation code is valid.
 	InviteTime = 10 * time.Minute
 	// spreadTime is how long an invitation waits for members that don't answer, before and after it
 	// signs. They get the roster later.
@@ -39,26 +39,25 @@ const (
 	codeNotSigned = 507
 )
 
-// Invitation is what the owner passes to a new device.
+// Invitation contains what a new device needs in order to call [Join].
 type Invitation struct {
 	Code string
-	// Peers are the endpoints of the inviter, as Config.Peers takes them. A device that beacons do
-	// not reach passes one or more of them to Join. Those of Config.Advertise come first. The list
-	// includes addresses on a VPN, and ends with link-local and loopback addresses.
+	// Peers lists the inviter's endpoints in the format of zyre.Config.Peers. A device that beacons
+	// cannot reach passes one or more of them to Join. The list starts with the endpoints in
+	// Config.Advertise, includes VPN addresses, and ends with link-local and loopback addresses.
 	Peers []string
-	// Replaces means that the roster has the name already, for a device that has never confirmed its
-	// invitation nor met the owner. The new device takes its place.
+	// Replaces reports that the roster already lists the name, for a device that never confirmed its
+	// invitation or connected to the owner. The new device replaces that one.
 	Replaces bool
 }
 
-// Invite admits one device that calls Join with a new code. It passes the code to show, and
-// returns when the device has joined: with the names of the members that have the new roster. It
-// gives up after InviteTime, or when ctx ends.
+// Invite creates a single-use code, passes it to show, and admits the device that calls [Join] with it.
+// Once the device has joined, Invite returns the names of the members that have the new roster. It fails
+// after [InviteTime], or when ctx ends.
 //
-// Invite starts two nodes with cfg: one of the owner, and one that only the device can meet. If the
-// device cannot dial this host, add the device's endpoint and key to cfg.Peers.
-// If the device was added and has not confirmed that, the error says so, and the same name can be
-// invited again.
+// Invite starts two nodes with cfg: one for the owner, and one that accepts only a device with the code.
+// If the device cannot dial this host, add the device's endpoint and key to cfg.Peers. If the device was
+// added but did not confirm, the error reports that, and the same name can be invited again.
 func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, roles []string, show func(Invitation)) (members []string, err error) {
 	in := &inviter{folder: rosterfile.Folder(ownerDir), name: name, roles: roles, joined: make(chan struct{}, 1)}
 	replaces, err := in.folder.CheckInvitation(name, roles)

@@ -18,15 +18,15 @@ const (
 	joinPatience = 30 * time.Second
 )
 
-// ErrNoInvitation is matched by the error of Join if the code is used or too old, or if the
-// inviter cannot be reached.
+// ErrNoInvitation means that the code passed to [Join] has been used or has expired, or that the inviter
+// is unreachable.
 var ErrNoInvitation = errors.New("no invitation with this code")
 
-// Join makes dir the folder of a member of the mesh whose owner has shown code, and returns that
-// member. dir must be new or empty; the error matches fs.ErrExist if it has a roster. After any
-// other error, Join can be repeated with the same folder.
+// Join uses an invitation code to join a mesh. It saves the new member's key and the roster in dir, and
+// returns the member's identity. dir must be new or empty; if it already contains a roster, the error
+// matches fs.ErrExist. After any other error, Join can be retried with the same directory.
 //
-// Join looks for the inviter for 12 seconds, by beacons and at cfg.Peers.
+// Join searches for the inviter for up to 12 seconds, using beacons and cfg.Peers.
 func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity, error) {
 	secret, err := parseCode(code)
 	if err != nil {

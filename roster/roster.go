@@ -10,14 +10,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// ErrDenied is matched by the error of an action that the rules do not allow this member.
+// ErrDenied matches the error of any operation that the roster's rules deny.
 var ErrDenied = access.ErrDenied
 
-// Start starts a node of the member whose folder is dir. Several nodes may use one folder at
-// once. A node without cfg.Name has the name of its member.
+// Start starts a node for the member whose directory is dir. Several nodes may use the same directory
+// concurrently. If cfg.Name is empty, the node uses the member's name.
 //
-// cfg.Security may be nil, or have Known and Authorize, which can refuse members too. The error
-// matches fs.ErrNotExist if dir has no roster.
+// cfg.Security may be nil. Otherwise it may set Known and Authorize, which can reject even members, but
+// not Cert, Secret or Allow. The error matches fs.ErrNotExist if dir contains no roster.
 func Start(ctx context.Context, dir string, cfg zyre.Config) (*zyre.Node, error) {
 	security, err := Security(dir)
 	if err != nil {
@@ -34,8 +34,8 @@ func Start(ctx context.Context, dir string, cfg zyre.Config) (*zyre.Node, error)
 	return zyre.Start(ctx, cfg)
 }
 
-// Security returns the Config.Security that Start uses, for packages that start their own node,
-// such as a collector of logs.
+// Security returns the zyre.Config.Security that [Start] would use. It is for packages that start their
+// own node, such as the log collector.
 func Security(dir string) (*zyre.Security, error) {
 	folder := rosterfile.Folder(dir)
 	_, cert, err := folder.Open()
@@ -49,13 +49,13 @@ func Security(dir string) (*zyre.Security, error) {
 
 // List is the content of a roster.
 type List struct {
-	Serial  uint64          // grows with each change
-	Self    string          // the name of the member whose folder was read
-	Members []zyre.Identity // the owner first, then in the order of their admission
+	Serial  uint64          // increases with each change
+	Self    string          // the name of the member whose directory was read
+	Members []zyre.Identity // the owner first, then in order of admission
 	Rules   string
 }
 
-// Read returns the roster in the folder of a member.
+// Read returns the roster stored in a member's directory.
 func Read(dir string) (*List, error) {
 	r, cert, err := rosterfile.Folder(dir).Open()
 	if err != nil {

@@ -12,15 +12,15 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Sync waits until a node, its folder and its present peers have the same roster: the newest of
-// theirs. It returns the sorted names of the members that have saved it, including the node's own.
+// Sync waits until the node, its directory and its connected peers all have the newest roster among
+// them. It returns the sorted names of the members that have saved it, including the node's own.
 //
-// The owner calls it after a change, to learn who has that. It also calls it before, because its
-// folder may have been restored from a backup. Peers that have not entered yet, and programs that
-// know no rosters, are not waited for.
+// The owner should call Sync after a change, to learn who has received it, and also before a change, in
+// case its directory was restored from a backup. Sync does not wait for peers that have not connected
+// yet, or for programs without roster support.
 //
-// If ctx ends first, Sync returns the names too, and an error that names the members that are
-// behind and matches ctx.Err(). It also fails if the folder cannot be written.
+// If ctx ends first, Sync still returns the names, along with an error that matches ctx.Err() and lists
+// the members that are behind. It also fails if the directory cannot be written.
 func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
 	x, ok := hooks.Guard(node).Roster().(*exchanger)
 	if !ok {

@@ -222,7 +222,7 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		c.profileChanged() // records when the people who are online were last seen
 		c.mu.Unlock()
 		if saveErr := c.save(); saveErr != nil {
-			err = errors.Join(err, fmt.Errorf("saving the latest messages: %w", saveErr))
+			err = errors.Join(err, fmt.Errorf("the latest messages are not saved: %w", saveErr))
 		}
 		err = errors.Join(err, c.files.close(), c.state.close())
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/transfer"
 )
 
 // transfers are the files that are sent with package content instead of as attachments: those to and from
@@ -17,7 +18,6 @@ import (
 type transfers struct {
 	talk       *talk.Chat
 	options    content.Options
-	shared     Publishing
 	events     chan content.Event
 	closed     chan struct{}    // closed when nobody reads events any more
 	content    *content.Content // nil until it is needed
@@ -34,7 +34,6 @@ func newTransfers(core *talk.Chat, opt Options) *transfers {
 	f := &transfers{
 		talk:      core,
 		options:   opt.Content,
-		shared:    opt.Publishing,
 		events:    make(chan content.Event, maxTransferEvents),
 		closed:    make(chan struct{}),
 		arrived:   map[string]bool{},
@@ -71,7 +70,7 @@ func (f *transfers) attach() error {
 	if f.content, err = content.Attach(f.talk.Node(), f.options); err != nil || !hasInbox {
 		return err
 	}
-	f.stopOffers, err = f.shared.TakeOffers(f.talk.Mesh(), f.content)
+	f.stopOffers, err = transfer.TakeOffers(f.talk.Mesh(), f.content)
 	return err
 }
 
@@ -118,7 +117,7 @@ func (f *transfers) missing() (count int) {
 // onTransfer tells the user what has happened to a file.
 func (c *Session) onTransfer(ev *content.Event) {
 	if c.out.JSON {
-		c.opt.Publishing.PrintJSON(c.out, ev)
+		c.out.Object(transfer.JSONOf(ev))
 		_ = c.out.Flush() // a closed pipe ends the process by signal
 	}
 	name := console.Escape(ev.File.Path)
@@ -129,7 +128,7 @@ func (c *Session) onTransfer(ev *content.Event) {
 		c.note("%s has taken back %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name)
 	case content.Sent:
 		c.files.arrived[ev.File.Path] = true
-		c.note("sent %s", c.opt.Publishing.Describe(ev))
+		c.note("sent %s", transfer.Describe(ev))
 	case content.Failed:
 		what := "received"
 		if ev.Remote.IsValid() {
@@ -138,7 +137,7 @@ func (c *Session) onTransfer(ev *content.Event) {
 		} else if ev.File.Deleted {
 			what = "removed"
 		}
-		c.note("not %s: %s", what, c.opt.Publishing.Describe(ev))
+		c.note("not %s: %s", what, transfer.Describe(ev))
 	}
 }
 

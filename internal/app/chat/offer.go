@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -32,7 +33,7 @@ func (c *Session) file(ctx context.Context, path string) {
 	path = typedPath(path)
 	name := filepath.Base(path)
 	room := c.room
-	size, err := c.opt.Publishing.Check(path)
+	size, err := transfer.Publishable(path)
 	if err == nil {
 		err = c.files.attach()
 	}
@@ -98,7 +99,7 @@ func (c *Session) send(ctx context.Context, rest string) {
 	}
 	path = typedPath(path)
 	name := filepath.Base(path)
-	size, err := c.opt.Publishing.Check(path)
+	size, err := transfer.Publishable(path)
 	if err != nil {
 		c.refuse(err)
 		return

@@ -7,9 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
-	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
-	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -30,18 +28,4 @@ type Options struct {
 	MTU *pathmtu.Watch
 	// AwaitRoster waits until a node that has just started has had time to fetch the newest roster.
 	AwaitRoster func(context.Context, *zyre.Node)
-	Publishing  Publishing
-}
-
-// Publishing is the behavior that the chat shares with the commands publish and receive, so that a
-// transfer is checked and reported in the same way everywhere.
-type Publishing struct {
-	// Check returns the size of a file, or the reason why it cannot be published.
-	Check func(path string) (size int64, err error)
-	// TakeOffers accepts files that are addressed to this node alone, until stop is called.
-	TakeOffers func(*service.Mesh, *content.Content) (stop func(), err error)
-	// Describe returns a transfer event as text that is safe for a terminal.
-	Describe func(*content.Event) string
-	// PrintJSON prints a transfer event as a JSON line.
-	PrintJSON func(*console.Printer, *content.Event)
 }

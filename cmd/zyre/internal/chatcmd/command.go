@@ -20,7 +20,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -183,12 +182,6 @@ func (s *settings) sessionOptions(cmd *cobra.Command) chat.Options {
 		Content:     s.content,
 		MTU:         s.mesh.MTU(),
 		AwaitRoster: cli.AwaitNewestRoster,
-		Publishing: chat.Publishing{
-			Check:      transfer.Publishable,
-			TakeOffers: transfer.TakeOffers,
-			Describe:   transfer.Describe,
-			PrintJSON:  func(out *console.Printer, ev *content.Event) { out.Object(transfer.JSONOf(ev)) },
-		},
 	}
 	if s.mesh.IsOpen() {
 		opt.Warning = cli.OpenMesh

@@ -66,9 +66,10 @@ func SetRoles(ownerDir, name string, roles ...string) error {
 //	gateway  call     reboot
 //	*        serve    reboot
 //
-// The first column is a member name, a role or *. The verbs are call and serve for services and letters,
-// write for map/key, keep for a map, publish for a file name or topic, and hold and vote for a lease.
-// {name} stands for the member's own name, and * matches any text.
+// The first column is a member name, a role or *. The verbs are call and serve for services,
+// letters and stream ports (port:80), write for map/key and for topics (topic:name), keep for a map,
+// publish for a file name, and hold and vote for a lease. {name} stands for the member's own name,
+// and * matches any text.
 //
 // If a line has an unknown verb, or a name or role that no member has, the error identifies the line.
 func SetRules(ownerDir, rules string) error {

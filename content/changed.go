@@ -12,21 +12,21 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// errTaken means that a name belongs to another sender, or to the owner of the inbox.
+// errTaken means that the name is owned by another sender or by the local user.
 var errTaken = errors.New("a file of that name did not come from this sender: remove it to receive this one")
 
-// check returns an error unless the sender may give a name the content next, which is zero
-// if it is unknown, and for a deletion. It returns the digest of the present file, if any.
+// check returns an error unless the sender may replace the file name with the content next. next is zero
+// for a deletion, or if the digest is unknown. It returns the digest of the existing file, if any.
 func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, digest fileguard.Digester) (present filemq.SHA256, err error) {
 	if !b.owns(name) {
 		if _, err := b.senders.Root().Lstat(filepath.FromSlash(name)); err != nil {
-			return present, nil // the store reports names that the system refuses
+			return present, nil // the store reports names that the OS rejects
 		}
 		return present, errTaken
 	}
 	present, err = b.senders.Check(ctx, name, next, digest)
 	if errors.Is(err, fileguard.ErrChanged) {
-		if b.rights.c.opt.Overwrite && !present.IsZero() { // a link or a folder has no digest
+		if b.rights.c.opt.Overwrite && !present.IsZero() { // a link or directory has no digest
 			return present, nil
 		}
 		err = fmt.Errorf("%w, so it stays: rename or remove it to receive this version", err)
@@ -34,7 +34,7 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 	return present, err
 }
 
-// isAsDelivered reports whether the store knows that a file has not been changed.
+// isAsDelivered reports whether the store knows that a file is unmodified since its delivery.
 func (b *inbox) isAsDelivered(ctx context.Context, name string) bool {
 	f, err := b.Store.Open(ctx, name)
 	if err != nil {
@@ -44,27 +44,27 @@ func (b *inbox) isAsDelivered(ctx context.Context, name string) bool {
 	return b.senders.Get(name).Covers(f.Entry().SHA256)
 }
 
-// lastCheck is like check, right before the change. It asks the rules last, because reading the
-// present file may take long.
+// lastCheck is like check, but runs immediately before the change. It checks permissions last, because
+// they may change while the existing file is being hashed.
 func (b *inbox) lastCheck(ctx context.Context, name string, next filemq.SHA256) (present filemq.SHA256, err error) {
 	present, err = b.check(ctx, name, next, b.senders.ReadDigest)
 	return present, cmp.Or(b.rights.check(name), err)
 }
 
-// precheck is like check, before a file travels. It saves reading, and may miss a change.
+// precheck is like check, but runs before the transfer. It avoids hashing, so it may miss a change.
 func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) error {
 	_, err := b.check(ctx, name, next, b.quickDigest(next))
 	if err == nil {
 		return nil
 	}
 	if conflict := b.Conflict(name); conflict != nil {
-		return conflict // the name has another spelling, or is that of a folder
+		return conflict // the name differs only in spelling, or is that of a directory
 	}
 	return fmt.Errorf("content: %q: %w", name, err)
 }
 
-// followRename renames a file of the sender, or its folder, if the sender has changed only the
-// case of that name and the file system ignores case.
+// followRename renames a file or directory of the sender, if the sender changed only the case of its
+// name and the file system is case-insensitive.
 func (b *inbox) followRename(want filemq.Entry) error {
 	return hooks.Of(b.Store).FollowRename(want, func(r hooks.Rename) error {
 		if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
@@ -79,8 +79,8 @@ func (b *inbox) followRename(want filemq.Entry) error {
 	})
 }
 
-// quickDigest returns a Digester that trusts the store while size, time and inode are the same.
-// It still reads a file that seems to be next already, because no commit would check that one.
+// quickDigest returns a Digester that trusts the store's cached digest while size, time and inode are
+// unchanged. It still hashes a file that appears to equal next, because no commit would verify that one.
 func (b *inbox) quickDigest(next filemq.SHA256) fileguard.Digester {
 	return func(ctx context.Context, name string) (filemq.SHA256, error) {
 		f, err := b.Store.Open(ctx, name)

@@ -10,10 +10,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Close stops publishing and receiving. The next Attach continues files that have arrived
-// in part. Close waits for writes until ctx ends, and then returns its error. It may be
-// called more than once. If a function of the Options calls it, it returns at once, and the
-// rest happens in the background.
+// Close stops publishing and receiving. The next Attach resumes partially received files. Close waits
+// for pending writes until ctx ends, and then returns ctx.Err(). It may be called more than once. When
+// called from a callback in Options, it returns immediately, and closing continues in the background.
 func (c *Content) Close(ctx context.Context) error {
 	c.mu.Lock()
 	first := !c.closed
@@ -32,7 +31,7 @@ func (c *Content) Close(ctx context.Context) error {
 	case first:
 		return c.shutDown(ctx)
 	case endedWithNode && !inCallback:
-		<-c.ended // That waits for no peer, and the program must not exit before temporary files are removed.
+		<-c.ended // This does not wait for peers, and temporary files must be removed before the program exits.
 	case !inCallback:
 		select {
 		case <-c.ended:
@@ -58,8 +57,8 @@ func (c *Content) closeWithNode() {
 	}
 }
 
-// watchCallbacks returns the options with functions that Close recognizes as its callers, and whose
-// panics are logged. After a panic, Accept and Ask return false.
+// watchCallbacks wraps the callbacks in opt, so that Close can detect calls from them and their panics
+// are logged. After a panic, Accept and Ask return false.
 func (c *Content) watchCallbacks(opt Options) Options {
 	run := func(name string, f func()) {
 		if err := c.callbacks.Run(f); err != nil {
@@ -89,7 +88,7 @@ func (c *Content) watchCallbacks(opt Options) Options {
 	return watched
 }
 
-// shutDown ends all parts of a Content that is closed.
+// shutDown stops all components after the Content has been marked as closed.
 func (c *Content) shutDown(ctx context.Context) error {
 	defer close(c.ended)
 	defer hooks.LayersOf(c.node).Remove(c.layer)

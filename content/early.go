@@ -8,17 +8,17 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// A large file is sent while it is still being read for its digest. Its pieces go to receivers
-// that support this, under a random id. When the digest is known, the file is announced as
-// usual, and receivers verify what has arrived.
+// A large file is sent while it is still being hashed. Receivers that support this request its pieces by
+// a random id. Once the digest is known, the file is announced as usual, and receivers verify the data
+// that they have.
 
-// earlyFile is the published file that is being read for its digest.
+// earlyFile is the published file that is currently being hashed.
 type earlyFile struct {
 	filemq.Entry // with the id as its SHA256
 }
 
-// readFile announces a large file that the outbox begins to read. The outbox calls ended when
-// the digest is known, or zero if the file has changed.
+// readFile announces a large file that the outbox is starting to hash. The outbox calls ended with the
+// digest, or with zero if the file changed in the meantime.
 func (c *Content) readFile(is filemq.Entry) (ended func(filemq.SHA256)) {
 	e := &earlyFile{is}
 	rand.Read(e.SHA256[:]) // never fails
@@ -44,7 +44,7 @@ func (c *Content) readFile(is filemq.Entry) (ended func(filemq.SHA256)) {
 	}
 }
 
-// announce tells the clients of a server. Both e and server may be nil.
+// announce announces e to the clients of server. Both e and server may be nil.
 func (e *earlyFile) announce(server *filemq.Server) {
 	if e != nil && server != nil {
 		server.AnnounceEarly(engine.Join("/", e.Path), e.Size, e.ModTime, e.SHA256)
@@ -59,7 +59,7 @@ func (c *Content) serverOf(name string) *filemq.Server {
 	return c.server
 }
 
-// openEarly opens the file that is being read, if it has that id.
+// openEarly opens the file that is being hashed, if its id matches.
 func (c *Content) openEarly(name string, id filemq.SHA256) (filemq.Content, bool) {
 	c.mu.Lock()
 	e := c.early
@@ -71,8 +71,8 @@ func (c *Content) openEarly(name string, id filemq.SHA256) (filemq.Content, bool
 	return f, err == nil
 }
 
-// FetchEarly implements filemq.EarlyFetcher. It leaves a file to Fetch if the user has to
-// decide about it, or if it may be here already.
+// FetchEarly implements filemq.EarlyFetcher. It defers to Fetch if the user must approve the file, or if
+// the inbox may already have it.
 func (b *inbox) FetchEarly(want filemq.Entry, from filemq.Origin) {
 	name, err := b.name(want.Path)
 	if err != nil || b.ask != nil || want.Size < 1 || want.Size > pieces.MaxSize {
@@ -91,8 +91,8 @@ func (b *inbox) FetchEarly(want filemq.Entry, from filemq.Origin) {
 	b.incoming.begin(b, name, &want, from)
 }
 
-// begin starts to receive a file whose digest is not known. It replaces an earlier start of
-// the same sender.
+// begin starts to download a file whose digest is not yet known. It replaces an earlier such download
+// from the same sender.
 func (c *incomingFiles) begin(in *inbox, name string, want *filemq.Entry, from filemq.Origin) {
 	a, news := c.find(in, name, want, from, true)
 	if news || a.in.sender != in.sender || !a.isEarly() {
@@ -113,9 +113,8 @@ func (a *incomingFile) isEarly() bool {
 	return a.early
 }
 
-// is reports whether a receives the content of want. The announcement with the digest decides
-// what an early file should be, if it comes from the same sender. For others, known is closed
-// then.
+// is reports whether a is downloading the content of want. For an early file, the same sender's
+// announcement supplies the digest. Other senders must wait until known is closed.
 func (a *incomingFile) is(want *filemq.Entry, mine bool) (same bool, known <-chan struct{}) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

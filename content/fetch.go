@@ -12,11 +12,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// piecesFrom is the size, in bytes, from which files arrive in pieces.
+// piecesFrom is the minimum size, in bytes, of a file that is downloaded in pieces.
 const piecesFrom = 4 << 20
 
-// Fetch implements filemq.Fetcher. If the file already arrives, its publisher becomes
-// another source.
+// Fetch implements filemq.Fetcher. If the file is already being downloaded, this publisher becomes an
+// additional source.
 func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin, progress func(int64)) (got filemq.Entry, had int64, err error) {
 	name, err := b.name(want.Path)
 	switch {
@@ -26,7 +26,7 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 		return got, 0, fmt.Errorf("content: %q: %w: it has %d bytes", name, filemq.ErrPieces, want.Size)
 	}
 	for {
-		// A publisher that joins gives the digests of the pieces, so it needs the right too.
+		// An additional publisher supplies piece digests, so it needs the permission too.
 		if err := b.rights.check(name); err != nil {
 			return got, 0, err
 		}
@@ -61,7 +61,7 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 	}
 }
 
-// adopt waits for a file in place of its publisher, which has left. It reports whether the file
+// adopt takes over a download whose publisher has left, and waits for it. It reports whether the file
 // now counts as delivered by this sender.
 func (b *inbox) adopt(ctx context.Context, a *incomingFile, progress func(int64)) (got filemq.Entry, had int64, isDone bool) {
 	got, had, err := a.await(ctx, progress)
@@ -74,8 +74,7 @@ func (b *inbox) adopt(ctx context.Context, a *incomingFile, progress func(int64)
 	return got, had, isDone
 }
 
-// join adds another publisher of the file as a source. If that fails, the file arrives
-// without it.
+// join adds another publisher as a source. If that fails, the download continues without it.
 func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 	select {
 	case <-a.started:
@@ -87,8 +86,8 @@ func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 	}
 }
 
-// has reports whether a file of the same sender already has the announced content. It then
-// counts as delivered, and what has arrived of another version is dropped.
+// has reports whether the sender's existing file already has the announced content. If so, it records
+// the file as delivered, and discards any partial download of another version.
 func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
 	if next, isWritten := hooks.Of(b.Store).OpenParts()[name]; isWritten && next != want.SHA256 {
 		return false
@@ -101,7 +100,7 @@ func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
 	return b.senders.Put(fileguard.Receipt{Name: name, Sender: b.sender, SHA256: present.String()}) == nil
 }
 
-// openWhole opens a published or delivered file, if it has that content.
+// openWhole opens a published or delivered file, if its digest matches.
 func (c *Content) openWhole(name string, sha256 filemq.SHA256) (filemq.Content, bool, error) {
 	if f, ok := c.openEarly(name, sha256); ok {
 		return f, true, nil

@@ -13,10 +13,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// minPrefix is how many digits of an ID can stand for it.
+// minPrefix is the minimum length of an ID prefix in Options.From.
 const minPrefix = 4
 
-// fromList has the words of Options.From.
+// fromList matches peers against Options.From.
 type fromList struct {
 	guard *access.Guard
 	words []*fromWord
@@ -24,12 +24,12 @@ type fromList struct {
 
 type fromWord struct {
 	text string
-	// proved means that a keyring has had this name. Taking its key off the list must not
-	// leave the name to anybody who claims it.
+	// proved records that a keyring once contained this name. Removing the key from the keyring must not
+	// let any peer match by claiming the name.
 	proved atomic.Bool
 }
 
-// newFromList warns of the words that no member of a roster can match.
+// newFromList creates the list, and warns about entries that cannot match any roster member.
 func newFromList(guard *access.Guard, words []string, log *slog.Logger) fromList {
 	l := fromList{guard: guard}
 	policy := guard.Policy()
@@ -44,7 +44,7 @@ func newFromList(guard *access.Guard, words []string, log *slog.Logger) fromList
 	return l
 }
 
-// has reports whether the list is empty, or means a peer that has proved key.
+// has reports whether the list is empty, or matches the peer p, which authenticated with key.
 func (l fromList) has(p *zyre.Peer, key curve.Key) bool {
 	policy := l.guard.Policy()
 	means := func(w *fromWord) bool { return w.means(policy, p, key) }
@@ -65,10 +65,10 @@ func (w *fromWord) means(policy *access.Policy, p *zyre.Peer, key curve.Key) boo
 	return isID || isPrefix || isName
 }
 
-// readable returns a name without the differences that people cannot see.
+// readable normalizes white space and Unicode, so that names that look the same compare equal.
 func readable(name string) string { return norm.NFC.String(strings.Join(strings.Fields(name), " ")) }
 
-// accepts reports whether the options let this node receive from a peer.
+// accepts reports whether Options.From and Options.Accept allow a peer.
 func (c *Content) accepts(p *zyre.Peer) bool {
 	return c.from.has(p, c.keyOf(p)) && (c.opt.Accept == nil || c.opt.Accept(*p))
 }

@@ -14,19 +14,18 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// inbox is the part of a store that one sender can change, for everybody or for one
-// group. It refuses changes that the rules do not allow, and those of files that belong to
-// another sender, or that the owner of the inbox has changed.
+// inbox is one sender's view of the store, for public files or for one group. It rejects changes that
+// the rules deny, and changes to files that another sender owns or that were modified locally.
 type inbox struct {
 	*dirstore.Store
 	senders     *senders
 	sender      string
 	rights      *rights
-	folder      string // "@group/", or "" for everybody
+	folder      string // "@group/", or "" for public files
 	offered     string // the name in the store of the only file, or ""
 	incoming    *incomingFiles
-	slots       chan struct{}                                     // one for each large file that arrives in pieces
-	updateSlots chan struct{}                                     // one for each smaller one
+	slots       chan struct{}                                     // semaphore for downloads of large files
+	updateSlots chan struct{}                                     // semaphore for delta updates of smaller files
 	ask         func(ctx context.Context, want filemq.Entry) bool // whether to receive a file; nil: yes
 	notify      func(filemq.Event)                                // reports events when the sender has left
 }
@@ -53,14 +52,14 @@ func (b *inbox) localName(name string) (path string, ok bool) {
 	return strings.CutPrefix(name, b.folder)
 }
 
-// Snapshot implements filemq.Source. It has only the files that the sender needs to know, as
-// they were delivered: a change by the owner of the inbox is no reason to send one again,
-// unless the owner lets senders overwrite it.
+// Snapshot implements filemq.Source. It lists only the files relevant to this sender, as they were
+// delivered. A local modification therefore does not cause a retransfer, unless Options.Overwrite is
+// set.
 func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	arriving := b.incoming.versions() // first, so that a version that is completed meanwhile is in either list
 	st, err := b.candidates(ctx)
 	if b.Moved() != nil {
-		st.Entries = nil // the files then fail, which tells both ends
+		st.Entries = nil // the transfers then fail, which informs both ends
 	}
 	kept := st.Entries[:0]
 	for _, e := range st.Entries {
@@ -140,7 +139,7 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(conte
 		}
 		return nil, fmt.Errorf("content: %q: %w", name, filemq.ErrDeclined)
 	}
-	if err := b.rights.check(name); err != nil { // the user may have taken long
+	if err := b.rights.check(name); err != nil { // the rules may have changed during Ask
 		return nil, err
 	}
 	p, err := create(ctx, want)
@@ -180,11 +179,11 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	} else if err != nil {
 		return err
 	}
-	// A file that has stayed belongs to the owner of the inbox from now on.
+	// A file that was kept is now owned by the local user.
 	return errors.Join(err, b.senders.Put(fileguard.Receipt{Name: name}))
 }
 
-// checkedPartial is a file that arrives from the sender.
+// checkedPartial is a partial file whose Commit checks ownership and permissions again.
 type checkedPartial struct {
 	filemq.Partial
 	in *inbox

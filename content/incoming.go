@@ -14,14 +14,15 @@ import (
 )
 
 const (
-	// maxIncoming is how many large files of one sender arrive in pieces at a time.
+	// maxIncoming limits the concurrent downloads of large files from one sender.
 	maxIncoming = 2
-	// maxUpdates is the same for smaller files that have changed. They don't wait for large ones.
+	// maxUpdates limits the concurrent delta updates of smaller files, which have their own limit so
+	// that they do not wait behind large files.
 	maxUpdates = 8
 )
 
-// incomingFiles has the files that arrive in pieces. They continue when their sender has
-// left, as other peers may have the rest.
+// incomingFiles tracks the files being downloaded in pieces. A download continues after its sender has
+// left, because other peers may have the rest.
 type incomingFiles struct {
 	host  *pieces.Host
 	store *dirstore.Store // the inbox; set when that is opened
@@ -33,13 +34,13 @@ type incomingFiles struct {
 	files map[string]*incomingFile // guarded by mu; by name in the inbox
 }
 
-// incomingFile is a file that arrives in pieces.
+// incomingFile is a file being downloaded in pieces.
 type incomingFile struct {
 	in      *inbox
 	name    string             // its name in the whole inbox
-	id      filemq.SHA256      // by which pieces are requested: the SHA-256, or the id of an early file
-	digest  chan filemq.SHA256 // has the SHA-256 of an early file once it is known; otherwise nil
-	known   chan struct{}      // closed when digest has it
+	id      filemq.SHA256      // identifies the file in requests: its SHA-256, or an early file's id
+	digest  chan filemq.SHA256 // receives an early file's SHA-256; nil for other files
+	known   chan struct{}      // closed once the SHA-256 has been sent on digest
 	ctx     context.Context
 	stop    context.CancelCauseFunc
 	started chan struct{} // closed when get is set, or will never be
@@ -49,7 +50,7 @@ type incomingFile struct {
 
 	get *pieces.Get  // set before started is closed; nil after an error
 	got filemq.Entry // set before ended is closed, like had and err
-	had int64        // bytes that were there before
+	had int64        // bytes that were already present
 	err error
 
 	mu       sync.Mutex
@@ -60,8 +61,7 @@ type incomingFile struct {
 	done     bool         // guarded by mu
 }
 
-// errNotWanted ends the arrival of a file that has to make room, or whose group the node
-// has left.
+// errNotWanted cancels a download that was superseded, or whose group the node has left.
 var errNotWanted = errors.New("content: the file is no longer needed")
 
 func newIncomingFiles(host *pieces.Host) *incomingFiles {
@@ -70,7 +70,7 @@ func newIncomingFiles(host *pieces.Host) *incomingFiles {
 	return c
 }
 
-// close stops all files. The parts that have arrived are kept.
+// close stops all downloads, and keeps the partial files.
 func (c *incomingFiles) close() {
 	c.stop()
 	c.work.Wait()
@@ -178,7 +178,7 @@ func (a *incomingFile) reportProgress(there int64) {
 	}
 }
 
-// notifyEnd reports the result for a file whose sender has left.
+// notifyEnd reports the result of a download whose sender has left.
 func (a *incomingFile) notifyEnd() {
 	ev := filemq.Event{Kind: filemq.Delivered, Path: "/" + a.name, Entry: a.got}
 	if a.err != nil {
@@ -190,8 +190,7 @@ func (a *incomingFile) notifyEnd() {
 	a.in.notify(ev)
 }
 
-// await waits for the result. When ctx ends, the file continues to arrive, unless it was
-// retracted.
+// await waits for the result. If ctx ends, the download continues, unless the file was retracted.
 func (a *incomingFile) await(ctx context.Context, progress func(int64)) (got filemq.Entry, had int64, err error) {
 	a.mu.Lock()
 	a.waiting++
@@ -231,7 +230,7 @@ func (c *incomingFiles) leaveGroups(joined []string) {
 	}
 }
 
-// stopRefused stops the files that their senders may not publish anymore.
+// stopRefused stops the downloads whose senders have lost the publish permission.
 func (c *incomingFiles) stopRefused() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

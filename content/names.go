@@ -12,11 +12,11 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// The names of the groups that announce a server begin with these prefixes. An endpoint
-// follows, as tcp://host:port. The host * stands for that of the node's own endpoint.
+// A node announces a server by joining a group whose name is one of these prefixes followed by an
+// endpoint, tcp://host:port. The host * means the host of the node's own endpoint.
 const (
-	Prefix      = "X-FILEMQ "        // a server of files for everybody
-	GroupPrefix = "X-FILEMQ-GROUPS " // a server of files for groups
+	Prefix      = "X-FILEMQ "        // the server of public files
+	GroupPrefix = "X-FILEMQ-GROUPS " // the server of files for groups
 )
 
 // announcesServer reports whether a group is the announcement of a server.
@@ -24,8 +24,8 @@ func announcesServer(group string) bool {
 	return strings.HasPrefix(group, Prefix) || strings.HasPrefix(group, GroupPrefix)
 }
 
-// folderOf returns the folder for the files of a group, in stores and in virtual paths:
-// an @ and the name. All bytes other than letters, digits, - and _ become %XX.
+// folderOf returns the directory for a group's files, in stores and virtual paths: @ followed by the
+// group name. Bytes other than letters, digits, - and _ are encoded as %XX.
 func folderOf(group string) (string, error) {
 	if group == "" || len(group) > 255 {
 		return "", zyre.ErrInvalidGroup
@@ -49,7 +49,7 @@ func folderOf(group string) (string, error) {
 // isGroupName reports whether a name in a store is that of a file for a group.
 func isGroupName(name string) bool { return strings.HasPrefix(name, "@") }
 
-// isPublicName reports whether a name in a store is that of a file for everybody.
+// isPublicName reports whether a name in a store is that of a public file.
 func isPublicName(name string) bool { return !isGroupName(name) }
 
 // storeName returns the name of a file in a store.
@@ -76,8 +76,8 @@ func announced(p *zyre.Peer, prefix string) string {
 	return endpointOf(p, strings.TrimPrefix(p.Groups[i], prefix))
 }
 
-// endpointOf puts the host of a peer in place of the * of an endpoint. It returns "" if that
-// is none.
+// endpointOf replaces the * in an endpoint with the peer's host. It returns "" if the result would be
+// invalid.
 func endpointOf(p *zyre.Peer, endpoint string) string {
 	port, ok := strings.CutPrefix(endpoint, "tcp://*:")
 	if !ok {

@@ -16,10 +16,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// OfferService is the name of the service by which programs take offers: see Offer.
+// OfferService is the name of the service through which programs accept offers. See [Content.Offer].
 const OfferService = "files"
 
-// offer is a file that one peer is to receive.
+// offer is the JSON message that offers a file to one peer.
 type offer struct {
 	File   string `json:"file"`
 	Size   int64  `json:"size"`
@@ -27,10 +27,10 @@ type offer struct {
 	Port   uint16 `json:"port"` // of the FILEMQ server, at the node's address
 }
 
-// Offer returns a text that names a file published to everybody, as it is now. Send it to
-// the service OfferService of one peer, in a call or in a letter: the answer comes when that
-// peer has the file. With Options.Unlisted, no other peer hears of the file. The text is of
-// no use after Close.
+// Offer returns a message that describes the current version of a file published with Publish. To
+// deliver the file to a single peer, send the message to that peer's [OfferService], in a call or a
+// letter. The response arrives once the peer has the file. With Options.Unlisted, no other peer learns
+// of the file. The offer is invalid after Close.
 func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 	if err := c.checkOwn(name); err != nil {
 		return nil, err
@@ -59,12 +59,12 @@ func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 	return json.Marshal(offer{name, is.Size, is.SHA256.String(), port})
 }
 
-// ErrNotTaken is returned by Take for a file that this node will not receive.
+// ErrNotTaken is returned by Take when this node rejects the file.
 var ErrNotTaken = errors.New("content: the file is not taken")
 
-// Take receives a file that a peer has offered, and returns when it is in the inbox. The
-// error matches ErrNotTaken if there is no point in another attempt, and also
-// roster.ErrDenied if the peer may not publish the name.
+// Take downloads the file that a peer has offered, and returns once it is in the inbox. text is the
+// result of the peer's [Content.Offer]. The error matches [ErrNotTaken] if a retry would not help, and
+// also roster.ErrDenied if the peer is not allowed to publish the name.
 func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	if c.ctx.Err() != nil {
 		return ErrClosed
@@ -110,9 +110,9 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	switch {
 	case err == nil: // there is room for the file, and the name is free
 		err = part.Close()
-	case errors.Is(err, filemq.ErrBusy): // it arrives already
+	case errors.Is(err, filemq.ErrBusy): // the download is already in progress
 		err = nil
-	case c.ctx.Err() != nil: // nobody has decided about it
+	case c.ctx.Err() != nil: // the file was neither accepted nor rejected
 		err = ErrClosed
 	case ctx.Err() != nil:
 		err = ctx.Err()
@@ -145,7 +145,7 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 		tell(ev)
 		name := in.folder + want.Path
 		switch {
-		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && in.has(ctx, name, want): // it came by another way
+		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && in.has(ctx, name, want): // another transfer delivered it
 			cancel(errArrived)
 		case ev.Kind == filemq.Refused, isChangedFailure(ev), isFullFailure(ev):
 			cancel(fmt.Errorf("%w: %s", ErrNotTaken, ev.Reason))
@@ -177,7 +177,7 @@ func isChangedFailure(ev filemq.Event) bool {
 	return ev.Kind == filemq.Failed && strings.Contains(ev.Reason, fileguard.ErrChanged.Error())
 }
 
-// isFullFailure reports whether the room that Take has found was used up by other files.
+// isFullFailure reports whether other files used up the space that was free when Take checked.
 func isFullFailure(ev filemq.Event) bool {
 	return ev.Kind == filemq.Failed && strings.Contains(ev.Reason, filemq.ErrFull.Error())
 }

@@ -14,10 +14,10 @@ var errNotReusable = errors.New("content: the file is not one that this sender h
 // ReusesOldVersions tells the client of FILEMQ to ask for changed files in pieces.
 func (b *inbox) ReusesOldVersions() {}
 
-// openOld opens the present version of a file, to take parts of the next one from it.
+// openOld opens the current version of a file as the basis for a delta update.
 //
-// A sender sees which parts are not requested, so it could test guesses about the old version. With
-// security, that must therefore be one that the same key has delivered.
+// A sender can see which parts are not requested, so it could test guesses about the old version. On a
+// secure mesh, the old version must therefore have come from the same key.
 func (b *inbox) openOld(ctx context.Context, name string) (filemq.Content, error) {
 	f, err := b.Store.Open(ctx, name)
 	if err != nil {
@@ -33,7 +33,7 @@ func (b *inbox) openOld(ctx context.Context, name string) (filemq.Content, error
 	return f, nil
 }
 
-// openUnknown opens a file that the store has not read since it got another time or inode.
+// openUnknown opens a file that the store has not hashed since its time or inode changed.
 func (b *inbox) openUnknown(ctx context.Context, name string) (filemq.Content, error) {
 	root := b.senders.Root()
 	info, err := root.Lstat(filepath.FromSlash(name))

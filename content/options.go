@@ -12,61 +12,58 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Header is the header with the endpoint of a FILEMQ server, as tcp://host:port, in
-// programs that follow the ZeroMQ Guide.
+// Header is the header in which programs based on the ZeroMQ Guide announce the endpoint of their FILEMQ
+// server, as tcp://host:port.
 const Header = "X-FILEMQ"
 
-// Options say what to publish and where to store received files. With the zero value, a
-// Content publishes what Publish and similar methods add, and receives nothing.
+// Options configure what to publish and where to store received files. With the zero value, a Content
+// publishes only the files added by Publish and related methods, and receives nothing.
 type Options struct {
-	// Inbox is the folder for received files. It must exist. If empty, the node receives
-	// nothing.
+	// Inbox is the directory for received files. It must exist. If empty, the node receives nothing.
 	Inbox string
-	// Room limits the files in Inbox.
+	// Room limits the storage that received files may use in Inbox.
 	Room dirstore.Room
 	// Overwrite lets a sender replace or delete its files even if they were modified in Inbox. No
 	// backup is kept, and publishing the same version again restores a modified file. Files from
 	// other senders, links and directories are still protected. If false, a modified file is kept,
 	// and the update or deletion is reported as a Failed event.
 	Overwrite bool
-	// Outbox is a folder whose files are published to everybody while they are in it.
-	// Files in its folder @G are published to the group G. If empty, only Publish and
-	// similar methods publish files.
+	// Outbox is a directory whose files are published to all peers for as long as they are in it. Files
+	// in its subdirectory @G are published to the group G. If empty, files are published only by Publish
+	// and related methods.
 	Outbox string
-	// Links are folders that symbolic links in Outbox may point into: see
-	// dirstore.Config.
+	// Links lists the directories that symbolic links in Outbox may point into. See dirstore.Config.
 	Links []string
-	// Listen is the address of the server of files for everybody. If empty, it is a free
-	// port, on the address of the node if it has only one, and otherwise on all
-	// addresses.
+	// Listen is the listen address of the server of public files. If empty, the server uses a free port
+	// on the node's address or, if the node has several, on all addresses.
 	Listen string
-	// Unlisted keeps peers from hearing of what is published: only those that get an Offer
-	// receive it.
+	// Unlisted turns off the announcement of published files, so that only peers that are sent an offer
+	// receive them. See [Content.Offer].
 	Unlisted bool
-	// Quiet is how long a file must stay unchanged before it is published. If zero, it is
-	// dirstore.DefaultQuiet. If negative, files are published at once.
+	// Quiet is how long a file must stay unchanged before it is published. The default is
+	// dirstore.DefaultQuiet. If negative, files are published immediately.
 	Quiet time.Duration
-	// From names the peers to receive files from. If empty, all peers are accepted.
+	// From lists the peers to receive files from. If empty, all peers are accepted.
 	//
-	// With a roster, each word is a member's name or a role, and the log of the node warns of
-	// others. A name that a keyring has means only its key. Otherwise, a word is the name of a
-	// node, its ID, or at least four first digits of that, all of which any peer can claim.
+	// With a roster, each entry is a member name or a role, and any other entry is logged as a warning.
+	// With a keyring, a name from the keyring matches only its key. Otherwise, an entry is a node name,
+	// a node ID, or a prefix of an ID with at least four digits. None of these three is authenticated.
 	From []string
-	// Accept reports whether to receive files from a peer that From admits. It must not call
-	// the node, except for Node.Identity, which tells what the peer has proved. If nil, all
-	// peers are accepted.
+	// Accept reports whether to receive files from a peer that From allows. It must not call the node,
+	// except for Node.Identity, which returns the peer's authenticated identity. If nil, all peers are
+	// accepted.
 	Accept func(zyre.Peer) bool
-	// Ask decides about each file before anything of it is received. Of the event, it gets
-	// Peer, Name, Member, Group and File. The same file may come again, as after an interruption.
-	// While Ask runs, files of that peer may have to wait. ctx ends when the answer is of no
-	// use anymore. If nil, all files are received.
+	// Ask reports whether to receive a file, and is called before any of its data is transferred. Only
+	// the fields Peer, Name, Member, Group and File of the event are set. Ask may be called again for
+	// the same file, for example after an interruption. While it runs, other files from that peer may be
+	// delayed. ctx is canceled when the answer is no longer needed. If nil, all files are received.
 	Ask func(ctx context.Context, ev Event) bool
-	// Notify is called for each event. Several goroutines call it, but the events of one
-	// peer are in order. While it runs, files of that peer may have to wait. It must not
-	// call Close. It may be nil.
+	// Notify, if not nil, is called for each event. It is called from several goroutines, but the events
+	// of one peer arrive in order. While it runs, files from that peer may be delayed. If it calls
+	// Close, closing continues in the background.
 	Notify func(Event)
-	// Logger receives the files that can't be published, with the reason, and the Failed
-	// events if Notify is nil. The default is the node's logger.
+	// Logger receives the reasons why files cannot be published and, if Notify is nil, the Failed
+	// events. The default is the node's logger.
 	Logger *slog.Logger
 
 	optionHooks
@@ -74,7 +71,7 @@ type Options struct {
 
 type optionHooks = hooks.Slot[hooks.ContentOptions]
 
-// Kind says what happened.
+// Kind is the type of an [Event].
 type Kind int
 
 // The kinds of events.
@@ -82,8 +79,8 @@ const (
 	Progress  Kind = iota + 1 // Offset bytes of a file from Peer have arrived
 	Delivered                 // a file from Peer is complete and verified
 	Retracted                 // Peer has retracted a file, which was removed
-	Sent                      // this node has sent Peer a file
-	Failed                    // a file could not be received, stored or sent; with File.Deleted, it was not removed
+	Sent                      // this node has sent a file to Peer
+	Failed                    // receiving, storing or sending failed; with File.Deleted, removal failed
 )
 
 func (k Kind) String() string {
@@ -102,26 +99,25 @@ func (k Kind) String() string {
 	return "NONE"
 }
 
-// Event is something that happened to a file.
+// Event reports the progress or the result of a file transfer.
 type Event struct {
 	Kind Kind
-	// Peer is the sender or the receiver of the file. With security, it has proved its
-	// key. It is zero if the client is not a known peer, such as a client in C.
+	// Peer is the sender or receiver of the file. On a secure mesh, it is authenticated. It is zero if
+	// the client is not a known peer, such as a standalone C client.
 	Peer zyre.ID
-	Name string // the name that Peer claims
-	// Member is the name that a keyring or a roster gives the key of Peer, or empty.
+	Name string // the peer's name, which is not authenticated
+	// Member is the name of the peer's key in the keyring or roster, or empty if it has none.
 	Member string
-	// Remote is the address of the receiver, if this node sent the file or could not send
-	// it.
+	// Remote is the receiver's address, if this node sent the file or failed to send it.
 	Remote netip.AddrPort
-	// Group is the group that the file is for; empty for everybody.
+	// Group is the group to which the file was published, or empty for a public file.
 	Group string
 	// File describes the file. Its Path is the published name.
 	File filemq.Entry
 	// Path is the path of a Delivered file in the inbox.
 	Path string
-	// Offset is the number of bytes that have arrived (Progress), or that were there
-	// before this transfer, also in an old version (Delivered).
+	// Offset is, for Progress, the number of bytes received so far. For Delivered, it is the number of
+	// bytes that were already present before this transfer, including those reused from an old version.
 	Offset int64
-	Reason string // why it Failed
+	Reason string // the reason for a Failed event
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// outbox is the folder with the files that a node publishes. It is opened for the first
-// file, as a node that only receives needs none.
+// outbox is the directory of published files. It is opened lazily, because a node that only receives
+// does not need one.
 type outbox struct {
 	mu    sync.Mutex
 	store *dirstore.Store // guarded by mu; nil before the first file

@@ -11,21 +11,21 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// A file in pieces continues when its publisher has left, so it could replace a version that was
-// published later. Therefore, a later publication of the name overtakes it. The inbox claims no
-// version of a name while another one is on its way. So a publisher also announces a version that
-// is there already.
+// A download in pieces continues after its publisher has left, so it could overwrite a version that was
+// published later. A later publication of the same name therefore supersedes ("overtakes") it. While
+// another version is being downloaded, the inbox does not claim to have any version, so that a publisher
+// announces its version even if the inbox already has it.
 
 var errOtherVersion = errors.New("another version is on its way")
 
-// isContested reports whether a version without that digest is on its way.
+// isContested reports whether a version with a different digest is being downloaded.
 func (c *incomingFiles) isContested(name string, digest filemq.SHA256) bool {
 	next, isArriving := c.versions()[name]
 	return isArriving && next != digest
 }
 
-// versions returns the digests of all files that are on their way, in pieces or not. A digest that
-// is not known yet matches no content.
+// versions returns the digests of all files being downloaded, in pieces or not. A digest that is not yet
+// known matches no content.
 func (c *incomingFiles) versions() map[string]filemq.SHA256 {
 	inPieces := c.all()
 	all := hooks.Of(c.store).OpenParts()
@@ -35,8 +35,8 @@ func (c *incomingFiles) versions() map[string]filemq.SHA256 {
 	return all
 }
 
-// hideContested changes the entries of a snapshot, so that the sender offers or deletes each name
-// of which another version is on its way.
+// hideContested edits a snapshot, so that the sender announces or deletes each name for which another
+// version is being downloaded.
 func (b *inbox) hideContested(entries []filemq.Entry, arriving map[string]filemq.SHA256) []filemq.Entry {
 	for name, next := range arriving {
 		path, ok := b.localName(name)
@@ -54,7 +54,7 @@ func (b *inbox) hideContested(entries []filemq.Entry, arriving map[string]filemq
 	return entries
 }
 
-// mayOvertake reports whether the sender may end the arrival of another version of a name.
+// mayOvertake reports whether the sender may cancel the download of another version of name.
 func (b *inbox) mayOvertake(name string) bool {
 	if b.rights.refusal(name) != nil {
 		return false
@@ -70,8 +70,8 @@ func (b *inbox) mayOvertake(name string) bool {
 	return !b.senders.secure || policy.IsRoster() && policy.Allows(b.rights.key, access.Publish, published)
 }
 
-// overtake ends the arrival of a if it comes from the same sender, and otherwise as soon as its
-// publisher has left. It reports whether a ends now.
+// overtake cancels the download a: immediately if it is from the same sender, and otherwise once its
+// publisher has left. It reports whether a was canceled now.
 func (b *inbox) overtake(a *incomingFile) bool {
 	if a.in.sender != b.sender {
 		if !b.mayOvertake(a.name) {
@@ -86,7 +86,7 @@ func (b *inbox) overtake(a *incomingFile) bool {
 	return true
 }
 
-// clear overtakes what arrives under a name, and waits until that has ended.
+// clear overtakes any download of name, and waits for it to stop.
 func (b *inbox) clear(ctx context.Context, name string) {
 	if a := b.incoming.get(name); a != nil && b.overtake(a) {
 		select {
@@ -105,7 +105,7 @@ func (a *incomingFile) isAbandoned() bool {
 	return a.waiting == 0 && (!isHere || r.c.keyOf(&p) != r.key)
 }
 
-// stopOvertaken stops the overtaken files whose publishers have left since.
+// stopOvertaken stops the overtaken downloads whose publishers have since left.
 func (c *incomingFiles) stopOvertaken() {
 	for _, a := range c.all() {
 		if a.isOvertaken.Load() && a.isAbandoned() {

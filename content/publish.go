@@ -10,14 +10,16 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
-// Publish publishes the file at path to everybody, until Retract or Close. name may
-// contain slashes. The file is not copied, and its changes are published too. Peers keep
-// their copies after Close. The error matches engine.ErrName, fs.ErrNotExist, ErrClosed,
-// or roster.ErrDenied if no rule lets this node publish the name.
+// Publish publishes the file at path to all peers under name, which may contain slashes, until Retract
+// or Close. The file is not copied, and later changes to it are published too. Peers keep their copies
+// after Close.
+//
+// The error matches engine.ErrName, fs.ErrNotExist, [ErrClosed], or roster.ErrDenied if the roster's
+// rules do not allow this node to publish the name.
 func (c *Content) Publish(path, name string) error { return c.PublishTo("", path, name) }
 
-// PublishTo is like Publish, but only for the present and future members of a group. It
-// does not keep a secret: a peer that knows the name of the group can join it.
+// PublishTo is like [Content.Publish], but publishes only to the current and future members of a group.
+// This is not access control: any peer that knows the group's name can join it.
 func (c *Content) PublishTo(group, path, name string) error {
 	full, err := c.ownName(group, name)
 	if err != nil {
@@ -42,7 +44,7 @@ func (c *Content) ownName(group, name string) (string, error) {
 	return full, c.checkOwn(name)
 }
 
-// serveFor starts the server for a group, or for everybody, unless it runs.
+// serveFor starts the server for group files or public files, unless it is running.
 func (c *Content) serveFor(group string) error {
 	if group == "" {
 		return c.serve()
@@ -50,9 +52,9 @@ func (c *Content) serveFor(group string) error {
 	return c.serveGroups()
 }
 
-// PublishReader publishes the content of r, up to its end, to everybody. It stores the
-// content in the outbox. Without Options.Outbox, that is a temporary folder, or up to 256 MiB of
-// memory if the system has none.
+// PublishReader reads r until EOF, stores the data in the outbox, and publishes it to all peers. Without
+// Options.Outbox, the data is stored in a temporary directory or, if none is available, in up to 256 MiB
+// of memory.
 func (c *Content) PublishReader(r io.Reader, name string) error {
 	if err := c.checkOwn(name); err != nil {
 		return err
@@ -90,15 +92,15 @@ func (c *Content) publishWritten(group string, is filemq.Entry, write func(io.Wr
 	return c.serveFor(group)
 }
 
-// Retract stops publishing a file to everybody. Peers remove their copies, also those
-// that return later, unless they have changed them.
-// A file of Publish stays on disk; a file in the outbox is removed.
+// Retract withdraws a public file. Peers remove their copies unless they have modified them, and offline
+// peers do so when they reconnect. A file added with Publish stays on the local disk, whereas a file in
+// the outbox is removed.
 //
-// With a roster, a node that may publish the name also retracts the file of another member, or
-// of an earlier run. For any other node, the error matches roster.ErrDenied.
+// With a roster, a node that is allowed to publish the name can also retract a file published by another
+// member, or by an earlier run. For any other node, the error matches roster.ErrDenied.
 func (c *Content) Retract(name string) error { return c.RetractFrom("", name) }
 
-// RetractFrom is like Retract, for a file that was published to a group.
+// RetractFrom is like [Content.Retract], for a file that was published to a group.
 func (c *Content) RetractFrom(group, name string) error {
 	full, err := c.ownName(group, name)
 	if err != nil {

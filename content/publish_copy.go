@@ -23,7 +23,7 @@ func (c *Content) publishCopy(ctx context.Context, group, path, name string) err
 	return c.publishWritten(group, is, func(w io.Writer) error { return copyFile(ctx, w, path, before) })
 }
 
-// copyFile writes the content that a file had in the state before.
+// copyFile copies a file to w, and fails if it has changed since before, other than by growing.
 func copyFile(ctx context.Context, w io.Writer, path string, before os.FileInfo) error {
 	f, err := os.Open(path)
 	if err != nil {

@@ -29,7 +29,7 @@ type publisherID struct {
 type publisher struct {
 	client *filemq.Client
 	rights *rights
-	subs   []string // folders of groups subscribed to, sorted; "" for everybody's files
+	subs   []string // subscribed group directories, sorted; "" for public files
 }
 
 // followPeers connects to the servers of peers, as they come and go.
@@ -148,7 +148,7 @@ func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 	return nil
 }
 
-// inboxOf returns the inbox as a peer fills it with files for everybody.
+// inboxOf returns a peer's view of the inbox for public files.
 func (c *Content) inboxOf(r *rights) *inbox {
 	p := &r.peer
 	in := &inbox{
@@ -169,8 +169,8 @@ func (c *Content) inboxOf(r *rights) *inbox {
 	return in
 }
 
-// senderID returns what identifies a peer after restarts: its key if it has proved one,
-// otherwise its name.
+// senderID returns an identifier of a peer that survives restarts: its authenticated key if it has one,
+// and otherwise its name.
 func (c *Content) senderID(p *zyre.Peer) string {
 	if c.node.Curve() != nil {
 		return "key " + p.Headers[zre.KeyHeader]

@@ -71,7 +71,7 @@ func (v inboxView) Receipts() (all []hooks.Receipt) {
 		r.Group, r.Name = splitPath(stored.Name)
 		kind, sender, _ := strings.Cut(stored.Sender, " ")
 		if kind == "key" {
-			r.Key, _ = curve.ParseKey(sender) // a damaged key proves nothing
+			r.Key, _ = curve.ParseKey(sender) // a malformed key stays zero, which matches no peer
 		} else {
 			r.Peer = sender
 		}

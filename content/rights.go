@@ -16,16 +16,16 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// errNotFrom refuses a file whose sender has lost the name or role that Options.From has.
+// errNotFrom rejects a file whose sender no longer has a name or role listed in Options.From.
 var errNotFrom = errtext.New("files of this peer are no longer received", filemq.ErrDeclined)
 
-// rights says what one sender may do in the inbox. Its methods take names in the whole store.
+// rights checks one sender's permissions in the inbox. Its methods accept full store names.
 type rights struct {
 	c    *Content
 	peer zyre.Peer
-	key  curve.Key // that the sender's server has to prove; zero without security
-	// refusedBy is the policy at the time of the first refusal. With another one, the sender
-	// has to offer its files again.
+	key  curve.Key // the key of the sender's server; zero without security
+	// refusedBy is the policy at the first rejection. When the policy changes, the sender must announce
+	// its files again.
 	refusedBy atomic.Pointer[access.Policy]
 }
 
@@ -33,7 +33,7 @@ func (c *Content) rightsOf(p *zyre.Peer) *rights {
 	return &rights{c: c, peer: *p, key: c.keyOf(p)}
 }
 
-// keyOf returns the key that a peer has proved, or zero without security.
+// keyOf returns a peer's authenticated key, or zero without security.
 func (c *Content) keyOf(p *zyre.Peer) curve.Key {
 	if c.guard == nil {
 		return curve.Key{}
@@ -48,8 +48,8 @@ func (c *Content) memberName(key curve.Key) string {
 	return m.Name
 }
 
-// check returns an error unless the sender may publish or retract a name now. The error is
-// final for the client of FILEMQ.
+// check returns an error unless the sender may currently publish or retract name. The FILEMQ client does
+// not retry after this error.
 func (r *rights) check(name string) error {
 	policy := r.c.guard.Policy()
 	if policy == nil {

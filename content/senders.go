@@ -10,7 +10,7 @@ import (
 // because it begins with a dot.
 const sendersName = ".senders"
 
-// senders knows which sender has delivered each file of an inbox, and who may change it.
+// senders records which sender delivered each file in an inbox, and decides who may change it.
 type senders struct {
 	*fileguard.Receipts
 	secure bool // a sender is a key, which no other node can use
@@ -26,9 +26,8 @@ func (s *senders) setPresent(present map[string]bool) {
 	s.present = present
 }
 
-// owns reports whether sender may change a file. In a mesh without security, a node may
-// have another name after a restart. So there, any sender may take over a file whose
-// sender is not connected.
+// owns reports whether sender may change a file. Without security, a node's name may change on restart,
+// so any sender may take over a file whose original sender is not connected.
 func (s *senders) owns(name, sender string) bool {
 	owner := s.Get(name).Sender
 	s.mu.Lock()

@@ -2,24 +2,24 @@ package content
 
 import "github.com/zyremesh/go-zyre/filemq"
 
-// Stats counts what became of the published files.
+// Stats contains the counters of a node's published files.
 type Stats struct {
 	Files   int // published files
 	Clients int // connected clients
 	Behind  int // clients that have not received everything yet
-	// Sent is how often a file was sent completely. Had is how often it was not sent
-	// because the receiver had it.
+	// Sent counts completed transfers. Had counts transfers that were skipped because the receiver
+	// already had the file.
 	Sent, Had uint64
-	// SentBytes counts bytes of files that this node sent, as they are before compression.
-	// HadBytes counts bytes that receivers already had, also in an old version, and SharedBytes
-	// bytes that receivers got from each other.
+	// SentBytes counts the file bytes that this node sent, before compression. HadBytes counts the bytes
+	// that receivers already had, including those in an old version. SharedBytes counts the bytes that
+	// receivers downloaded from each other.
 	SentBytes, HadBytes, SharedBytes uint64
-	// PassedBytes counts bytes that this node sent of files that other nodes publish.
+	// PassedBytes counts the bytes that this node uploaded of files published by other nodes.
 	PassedBytes uint64
 }
 
-// Stats returns the counters. A receiver that is no longer behind may still be writing a
-// small file.
+// Stats returns the current counters. A receiver that is no longer counted in Behind may still be
+// writing a small file.
 func (c *Content) Stats() Stats {
 	c.mu.Lock()
 	servers := []*filemq.Server{c.server, c.groups}

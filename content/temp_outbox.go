@@ -14,12 +14,12 @@ import (
 // Options.Outbox.
 const tempOutboxPrefix = "zyre-outbox-"
 
-// tempOutboxGrace is how old a temporary folder must be before another process checks
-// whether its owner still runs. The owner locks the folder right after it has made it.
+// tempOutboxGrace is the minimum age of a temporary directory before another process checks whether its
+// owner is still running. It gives the owner time to lock the directory after creating it.
 const tempOutboxGrace = 10 * time.Second
 
-// makeTempOutbox makes a temporary folder for published files, which Close removes. It
-// also removes those of killed programs.
+// makeTempOutbox creates a temporary directory for published files, which Close removes. It also removes
+// the directories left behind by killed programs.
 func makeTempOutbox(log *slog.Logger) (string, error) {
 	left, _ := filepath.Glob(filepath.Join(os.TempDir(), tempOutboxPrefix+"*")) // the pattern is valid
 	for _, dir := range left {

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// Faults is a set of kinds of faults, combined with |.
+// Faults is a bit set of the fault types that [LAN.Chaos] injects. Combine them with |.
 type Faults uint
 
-// The kinds of faults.
+// The fault types.
 const (
 	Partitions Faults = 1 << iota // LAN.Partition of up to half of the hosts
 	Cuts                          // LAN.Cut
-	SlowLinks                     // LAN.SetLink with up to 1 s of delay and 20 % loss, down to 64 kbit/s
+	SlowLinks                     // LAN.SetLink with up to 1 s delay, up to 20% loss, down to 64 kbit/s
 	Resets                        // LAN.Reset
 	Stops                         // Host.Stop
 	Kills                         // Host.Kill
@@ -22,16 +22,17 @@ const (
 	AllFaults Faults = 1<<iota - 1 // all of the above
 )
 
-// pauses are the bounds of the time between two faults: from less than a handshake to more than
-// the default of zyre.Config.Expired.
+// pauses are the upper limits of the time between two faults. They range from less than a handshake to
+// more than the default of zyre.Config.Expired.
 var pauses = []time.Duration{50 * time.Millisecond, 2 * time.Second, 10 * time.Second, 45 * time.Second}
 
-// Chaos causes faults that follow from the seed for about d, among the given hosts or among all.
-// Each round has one to three overlapping faults, up to 45 s apart. It ends with Heal, which also
-// undoes the test's own faults, and with a restart of the programs that the round has ended.
+// Chaos injects random faults for about d, on the given hosts or, if none are given, on all. The seed
+// determines the faults. Each round injects one to three overlapping faults, up to 45 s apart. It then
+// calls Heal, which also undoes faults that the test injected itself, and restarts the programs that the
+// round stopped.
 //
-// Chaos returns right after a round, so give the programs time before you check them. It returns
-// early if the test has failed.
+// Chaos returns immediately after a round, so give the programs time to recover before you check them.
+// It returns early if the test has failed.
 func (l *LAN) Chaos(d time.Duration, faults Faults, hosts ...*Host) {
 	l.t.Helper()
 	l.checkHosts(hosts...)
@@ -66,7 +67,7 @@ type chaos struct {
 	rng   *rand.Rand
 	kinds []Faults
 	hosts []*Host
-	left  time.Duration // for pauses; the time that programs take to stop comes on top
+	left  time.Duration // remaining pause time, which excludes the time that programs take to stop
 }
 
 func (c *chaos) round() {
@@ -98,7 +99,7 @@ func (c *chaos) pause() {
 	time.Sleep(d)
 }
 
-// cause causes a fault at the first of the hosts.
+// cause injects a fault at the first host.
 func (c *chaos) cause(kind Faults) {
 	switch victim := c.hosts[0]; kind {
 	case Partitions:

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// copyDir copies the content of a folder, with the modes and times of its files. It leaves out
-// special files, such as pipes.
+// copyDir copies a directory tree, preserving file modes and times. It skips special files, such as
+// pipes.
 func copyDir(to, from string) error {
 	return filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || path == from {

@@ -1,6 +1,6 @@
-// Package zyretest tests programs that use a mesh. It needs neither a network nor root.
+// Package zyretest helps you test programs that use a mesh. It needs neither a network nor root.
 //
-// [Simulate] runs unchanged programs on a virtual network, in virtual time, so an hour of
+// [Simulate] runs unmodified programs on a simulated network in virtual time, so an hour of network
 // partitions, slow links and crashes takes seconds:
 //
 //	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -11,10 +11,10 @@
 //		// Check that the programs agree.
 //	})
 //
-// [Start] and [Mesh] start nodes on loopback, in real time. These nodes send no beacons, and
-// meet only the nodes that a test names:
+// [Start] and [Mesh] start nodes on loopback, in real time. These nodes send no beacons, and connect
+// only to the nodes that the test specifies:
 //
 //	nodes := zyretest.Mesh(t, 3)
 //
-// The guide is https://github.com/zyremesh/go-zyre/blob/main/docs/guide/test-your-application.md.
+// For a guide, see https://github.com/zyremesh/go-zyre/blob/main/docs/guide/test-your-application.md.
 package zyretest

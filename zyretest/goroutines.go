@@ -13,8 +13,8 @@ import (
 // hostLabel is the profiler label with the name of a host. Goroutines inherit their labels.
 const hostLabel = "host"
 
-// showLabels makes the runtime print labels in stack traces. So even a panic that ends the
-// process names its host and its seed.
+// showLabels makes the runtime print labels in stack traces, so that even a fatal panic shows its host
+// and seed.
 var showLabels = sync.OnceFunc(func() {
 	setting := strings.TrimPrefix(os.Getenv("GODEBUG")+",tracebacklabels=1", ",")
 	_ = os.Setenv("GODEBUG", setting) // fails only for an invalid name
@@ -27,7 +27,7 @@ var (
 	hostPattern   = regexp.MustCompile(`\b` + hostLabel + `"?: ("(?:[^"\\]|\\.)*"|[^,}]+)`)
 )
 
-// goroutine is what a stack trace says about one goroutine.
+// goroutine is the parsed stack trace of one goroutine.
 type goroutine struct {
 	state  string
 	bubble string // empty outside a simulation
@@ -70,7 +70,7 @@ func submatch(pattern *regexp.Regexp, text string) string {
 // idle reports whether g lets virtual time pass.
 func (g goroutine) idle() bool { return strings.Contains(g.state, "(durable)") }
 
-// working reports whether g uses a processor or the kernel.
+// working reports whether g is running, or in a system call.
 func (g goroutine) working() bool {
 	return strings.HasPrefix(g.state, "run") || strings.HasPrefix(g.state, "GC") || g.state == "syscall"
 }

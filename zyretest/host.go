@@ -12,12 +12,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 )
 
-// A Program is the main function of a host. It starts its nodes with ctx or a context derived
-// from it, keeps its files in dir, and returns when ctx has ended. It may return nil earlier.
-// An error fails the test unless ctx has ended.
+// A Program is the main function of a simulated host. It must start its nodes with ctx or a context
+// derived from it, keep its files in dir, and return when ctx ends. It may return nil earlier. Returning
+// an error fails the test, unless ctx has ended.
 type Program func(ctx context.Context, dir string) error
 
-// A Host is a computer with one address and one program.
+// A Host is a simulated machine with one address and one program.
 type Host struct {
 	lan     *LAN
 	name    string
@@ -26,11 +26,11 @@ type Host struct {
 	dir     string
 	skew    atomic.Int64 // nanoseconds by which the wall clock is ahead
 	starts  int
-	run     *run // the latest
+	run     *run // the most recent run
 }
 
-// Host adds a host and starts its program. Endpoints can have its name, as in tcp://name:5000.
-// Hosts get the addresses 10.0.0.1, 10.0.0.2 and so on.
+// Host adds a host and starts its program. The name resolves in endpoints, as in tcp://name:5000. Hosts
+// are assigned the addresses 10.0.0.1, 10.0.0.2 and so on.
 func (l *LAN) Host(name string, program Program) *Host {
 	l.t.Helper()
 	taken := slices.ContainsFunc(l.hosts, func(h *Host) bool { return strings.EqualFold(h.name, name) })
@@ -59,8 +59,8 @@ func (h *Host) String() string { return h.name }
 
 func (h *Host) running() bool { return h.run != nil && h.run.ctx.Err() == nil }
 
-// Start starts the program again, unless it runs, and returns when the program waits for the
-// first time. The host has the same address, clock and files, but dir may have another path.
+// Start restarts the program unless it is running, and returns once the program first blocks. The host
+// keeps its address, clock and files, but the path of dir may change.
 func (h *Host) Start() {
 	l := h.lan
 	// Programs that began at the same instant would race at each of their timers.
@@ -76,8 +76,8 @@ func (h *Host) Start() {
 	l.checkSockets(h)
 }
 
-// Stop ends the context of the program, and waits until it has returned. The test fails if that
-// takes five minutes of virtual time.
+// Stop cancels the program's context, and waits for it to return. The test fails if that takes five
+// minutes of virtual time.
 func (h *Host) Stop() {
 	h.lan.note("stop %s", h)
 	if h.running() {
@@ -86,16 +86,16 @@ func (h *Host) Stop() {
 	}
 }
 
-// Kill ends the program like SIGKILL: its connections close without a goodbye, and its ports
-// refuse. The next run gets the files as they are now.
+// Kill terminates the program like SIGKILL: its connections close without a goodbye, and its ports
+// refuse connections. The next run sees the files as they are at this moment.
 //
-// Goroutines cannot be killed. So the program's context ends, and its deferred code runs, but
-// without a network and with files that are thrown away. Kill does not wait for that, and
-// ignores a panic in it.
+// Because goroutines cannot be killed, the program's context is canceled and its deferred code still
+// runs, but it has no network, and its file changes are discarded. Kill does not wait for that code, and
+// ignores any panic in it.
 func (h *Host) Kill() { h.crash("kill", h.run.process.Exit) }
 
-// PowerOff is like Kill, but the host is silent until Start. Peers then find their old
-// connections reset.
+// PowerOff is like Kill, but the host does not respond at all until Start. Peers then find that their
+// old connections have been reset.
 func (h *Host) PowerOff() { h.crash("power off", h.run.process.PowerOff) }
 
 func (h *Host) crash(what string, end func(stop func())) {
@@ -135,10 +135,9 @@ func (h *Host) Isolate(isolated bool) {
 	h.net.Isolate(isolated)
 }
 
-// SetClock sets the wall clock that this library reads on the host, for the stamps of maps, the
-// expiry of letters and the times of logs. The clock runs on from there, also across restarts.
-// Timers, the times of files and the program's own time.Now do not change. The year must be
-// between 1900 and 2200.
+// SetClock sets the host's wall clock, which this library uses for map timestamps, letter expiry and log
+// records. The clock keeps running from that time, even across restarts. It does not affect timers, file
+// times, or the program's own calls of time.Now. The year must be between 1900 and 2200.
 func (h *Host) SetClock(now time.Time) {
 	h.lan.t.Helper()
 	if now.Year() < 1900 || now.Year() > 2200 {

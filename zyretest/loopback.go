@@ -11,12 +11,13 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// meetTime is how long nodes may take to meet, on a busy machine too.
+// meetTime is the timeout for nodes to connect. It is generous because the machine may be busy.
 const meetTime = time.Minute
 
-// Start starts a node with cfg on loopback, and returns once it has met peers and they it.
-// The node is closed when the test ends. Its discovery, Interface and BeaconPort are set
-// here. If cfg has Security, the peers need it too. In a simulation, use LAN.Host instead.
+// Start starts a node on loopback, and returns once it and the given peers are connected in both
+// directions. The node is closed when the test ends. Start overrides cfg.Interface and cfg.BeaconPort,
+// and adds the peers to cfg.Peers. If cfg sets Security, the peers must use it too. In a simulation, use
+// [LAN.Host] instead.
 func Start(t testing.TB, cfg zyre.Config, peers ...*zyre.Node) *zyre.Node {
 	t.Helper()
 	if virtual.Active() {
@@ -37,7 +38,7 @@ func Start(t testing.TB, cfg zyre.Config, peers ...*zyre.Node) *zyre.Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		// A test may end while messages to a stopped peer are under way.
+		// A test may end while messages to a stopped peer are in flight.
 		if err := node.Close(context.Background()); err != nil && !errors.Is(err, zyre.ErrUnconfirmed) {
 			t.Error(err)
 		}
@@ -52,7 +53,7 @@ func Start(t testing.TB, cfg zyre.Config, peers ...*zyre.Node) *zyre.Node {
 	return node
 }
 
-// Mesh starts n nodes that all have met.
+// Mesh starts n nodes with [Start], and returns once they are all connected to each other.
 func Mesh(t testing.TB, n int) []*zyre.Node {
 	t.Helper()
 	nodes := make([]*zyre.Node, 0, n)
@@ -62,8 +63,8 @@ func Mesh(t testing.TB, n int) []*zyre.Node {
 	return nodes
 }
 
-// Wait waits until ok returns true. After a minute it ends the test with a message. In a
-// simulation, the minute is virtual.
+// Wait polls ok until it returns true. After a minute, it fails the test with the given message. In a
+// simulation, that is a minute of virtual time.
 func Wait(t testing.TB, ok func() bool, format string, args ...any) {
 	t.Helper()
 	for end := time.Now().Add(meetTime); !ok(); time.Sleep(time.Millisecond) {

@@ -36,8 +36,8 @@ func init() {
 	}
 }
 
-// refuseDials returns a context with which package net neither dials nor resolves a name. Its
-// hooks cannot return an error, so they end the program, and the goroutine as t.Fatal does.
+// refuseDials returns a context that stops package net from dialing or resolving names. The trace hooks
+// cannot return an error, so they cancel the program, and exit the goroutine as t.Fatal does.
 func (r *run) refuseDials(ctx context.Context) context.Context {
 	refuse := func(address string) {
 		r.fail("the program opens a real socket to %s: %s", address, useNetwork)
@@ -50,8 +50,8 @@ func (r *run) refuseDials(ctx context.Context) context.Context {
 	})
 }
 
-// socketWatch counts the sockets of the process. It is off if anything runs beside the
-// simulation, because a socket does not tell which goroutine has opened it.
+// socketWatch counts the sockets of the process. It is disabled if anything else runs alongside the
+// simulation, because a socket cannot be traced to the goroutine that opened it.
 type socketWatch struct {
 	on    bool
 	count int

@@ -14,16 +14,16 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
-// Simulate runs test with an empty LAN, and then stops all programs. It runs in a bubble of
-// testing/synctest: time begins in the year 2000, and jumps ahead whenever all goroutines wait.
-// So time.Sleep costs no real time. Call t.Run and t.Parallel outside of Simulate.
+// Simulate runs test with an empty LAN, and then stops all programs. It runs in a testing/synctest
+// bubble: virtual time starts in the year 2000, and advances whenever all goroutines are blocked, so
+// time.Sleep takes no real time. Call t.Run and t.Parallel outside of Simulate.
 //
-// The seed decides the faults of Chaos, the delays of the network and the random choices of this
-// library. If the test fails, Simulate logs the seed, the faults and the command that repeats
-// them. The order of goroutines can still differ between runs, least often with go test -cpu 1.
+// The seed determines the faults of Chaos, the network delays, and this library's random choices. If the
+// test fails, Simulate logs the seed, the faults, and the command that reproduces them. Goroutine
+// scheduling can still differ between runs; go test -cpu 1 minimizes that.
 //
-// A program fails the test if it panics, ignores the end of its context, leaves a goroutine
-// behind, or is caught with a real socket. The guide says which sockets go unnoticed.
+// A program fails the test if it panics, ignores the cancellation of its context, leaks a goroutine, or
+// is found to use a real socket. The guide lists the uses of sockets that are not detected.
 func Simulate(t *testing.T, seed uint64, test func(t *testing.T, lan *LAN)) {
 	t.Helper()
 	if virtual.Active() {
@@ -96,7 +96,7 @@ func (l *LAN) stopAll() {
 	}
 }
 
-// checkLeaks fails the test if goroutines are left, after time for them to end.
+// checkLeaks fails the test if any goroutines remain after a grace period.
 func (l *LAN) checkLeaks() {
 	time.Sleep(stopTime)
 	synctest.Wait()

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// story is the list of faults that a failed test shows.
+// story is the log of faults that is printed when a test fails.
 type story struct {
 	began time.Time
 

@@ -9,16 +9,17 @@ import (
 	"time"
 )
 
-// The watchdog looks once in each real second. It counts looks and not time, so a debugger or a
-// suspended computer raises no alarm. The variables let its own tests run faster.
+// The watchdog checks once per real second. It counts checks ("looks") instead of measuring time, so
+// that a debugger or a suspended machine does not trigger it. These are variables so that its own tests
+// can run faster.
 var (
 	lookInterval = time.Second
-	blockedLooks = 5   // at a simulation in which nothing runs
-	failedLooks  = 10  // at a simulation that runs on after a failure
-	workingLooks = 120 // at a simulation that computes
+	blockedLooks = 5   // limit while no goroutine is running
+	failedLooks  = 10  // limit after the test has failed
+	workingLooks = 120 // limit while a goroutine is computing
 )
 
-// watchdog notices from outside the bubble that virtual time stands still.
+// watchdog runs outside the bubble, and detects that virtual time has stopped advancing.
 type watchdog struct {
 	bubble atomic.Pointer[string]
 	beats  atomic.Int64 // grows with virtual time
@@ -28,13 +29,13 @@ type watchdog struct {
 	never        chan struct{} // belongs to no bubble, so waiting for it stops virtual time
 }
 
-// start begins the beats. It must be called in the bubble.
+// start starts the heartbeat. It must be called inside the bubble.
 func (w *watchdog) start() {
 	w.bubble.Store(&goroutines()[0].bubble)
 	w.beat()
 }
 
-// abandon stops virtual time for good, so that the simulation does not outlive its test.
+// abandon stops virtual time permanently, so that the simulation does not outlive its test.
 func (w *watchdog) abandon() {
 	w.abandoned.Store(true)
 	time.Sleep(lookInterval) // for the next beat
@@ -63,13 +64,13 @@ func (w *watchdog) goroutines() []goroutine {
 	})
 }
 
-// wait waits until ended is closed. If time stands still before, it names the goroutines that
-// hold it up. It also gives up a test that has failed and does not end, and just before go test
-// times out.
+// wait blocks until ended is closed. If virtual time stops first, it returns an error that lists the
+// goroutines responsible. It also returns an error if a failed test keeps running, and just before go
+// test would time out.
 func (w *watchdog) wait(t *testing.T, ended <-chan struct{}) error {
 	deadline, _ := t.Deadline()
 	var beats int64
-	var still, blocked, failed int // looks in a row
+	var still, blocked, failed int // consecutive checks
 	for {
 		select {
 		case <-ended:

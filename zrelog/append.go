@@ -6,11 +6,11 @@ import (
 	"slices"
 )
 
-// Encoder encodes RECORDs. The zero value is ready.
+// Encoder encodes RECORD messages. The zero value is ready to use.
 type Encoder struct{}
 
-// Append appends r to dst as a RECORD of at most MaxFrame bytes. It shortens what exceeds
-// the limits, and replaces invalid text. It does not change r.
+// Append appends r to dst as a RECORD of at most MaxFrame bytes. It truncates fields that exceed their
+// limits, and replaces invalid UTF-8 and NUL bytes. It does not modify r.
 func (*Encoder) Append(dst []byte, r *Record) []byte {
 	fitting := *r
 	fitting.limit()

@@ -9,10 +9,10 @@ import (
 	"unicode/utf8"
 )
 
-// valueBytes is about how many bytes a value takes in a message beside its text.
+// valueBytes is the approximate encoded size of a value, excluding its string data.
 const valueBytes = 9
 
-// budget is what attributes may still use of the limits.
+// budget tracks how much of the attribute limits remains.
 type budget struct{ values, bytes int }
 
 func newBudget() budget { return budget{values: MaxValues, bytes: MaxText} }
@@ -24,7 +24,7 @@ func (b *budget) take(text int) bool {
 	return b.values >= 0 && b.bytes >= 0
 }
 
-// fits reports whether attrs are what Record promises.
+// fits reports whether attrs has only the types, and is within the limits, documented for Record.
 func fits(attrs map[string]any) bool {
 	b := newBudget()
 	return b.fitsMap(attrs, MaxDepth)
@@ -42,7 +42,7 @@ func (b *budget) fitsMap(attrs map[string]any, depth int) bool {
 	return true
 }
 
-// fits looks at a value that has been taken, for its text and what is in it.
+// fits checks the contents of a value that take has already counted.
 func (b *budget) fits(v any, depth int) bool {
 	switch v := v.(type) {
 	case nil, bool, int64:
@@ -70,7 +70,7 @@ func (b *budget) fits(v any, depth int) bool {
 	return false
 }
 
-// clean reports whether s is valid in a record. NUL is not, because databases refuse it.
+// clean reports whether s is valid in a record. NUL is invalid because databases reject it.
 func clean(s string) bool { return utf8.ValidString(s) && strings.IndexByte(s, 0) < 0 }
 
 // cleaned returns s without invalid bytes.
@@ -81,12 +81,10 @@ func cleaned(s string) string {
 	return strings.ReplaceAll(strings.ToValidUTF8(s, "\uFFFD"), "\x00", "\uFFFD")
 }
 
-// trim returns s without invalid bytes, cut to at most limit bytes between two
-// characters.
+// trim replaces invalid bytes in s, and truncates it to limit bytes at a character boundary.
 func trim(s string, limit int) (text string, cut bool) {
 	if len(s) > limit {
-		// Cut first. The replacement of a cut character may be longer than what was left
-		// of it.
+		// Truncate first: the replacement for a split character may be longer than its remaining bytes.
 		s, cut = s[:limit], true
 		for n := 1; n < utf8.UTFMax && n < len(s); n++ {
 			if c := s[len(s)-n]; utf8.RuneStart(c) {
@@ -185,7 +183,7 @@ func (f *fitter) inside(v any, depth int) any {
 	return made
 }
 
-// text returns as much of s as there is room for.
+// text returns s, truncated to the remaining budget.
 func (f *fitter) text(s string) string {
 	s, cut := trim(s, max(f.bytes, 0))
 	f.bytes -= len(s)

@@ -31,7 +31,7 @@ func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 	}
 	if err != nil {
 		peer, name := ev.Peer, ev.Name
-		r.work.Go(func() { // in the background, because the node waits
+		r.work.Go(func() { // in the background, because this callback blocks the node
 			r.opt.Logger.Warn("collector not used", "peer", peer, "name", name, "endpoint", header, "error", err)
 		})
 		return nil
@@ -39,14 +39,14 @@ func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 	return r.serve(waiter{ev.Peer, to, firstRetry})
 }
 
-// waiter is a collector that waits for a sender.
+// waiter is a collector that exceeds Options.Collectors, and waits for a free slot.
 type waiter struct {
 	peer  zre.ID
 	to    target
-	retry time.Duration // wait after its next dial
+	retry time.Duration // backoff after its next dial
 }
 
-// serve starts a sender for a collector, or lets it wait. The caller must hold mu.
+// serve assigns a collector to its sender, starting one if necessary. The caller must hold mu.
 func (r *Reporter) serve(w waiter) *recordSender {
 	o := r.sender(w.to)
 	if o == nil {
@@ -56,11 +56,10 @@ func (r *Reporter) serve(w waiter) *recordSender {
 	return o
 }
 
-// yielding returns the sender that makes room for a collector at host if there are too
-// many: one whose collector accepts no records, or the latest of a host that has two more
-// than this one. So peers that only claim to collect can't exclude a real collector,
-// unless they are on many hosts. It returns nil if no sender has to yield. The caller
-// must hold mu.
+// yielding returns the sender to evict in favor of a collector at host, or nil. It picks one whose
+// collector is unreachable, or else the newest on a host that has at least two more senders than host.
+// Fake collectors therefore cannot crowd out a real one, unless they run on many hosts. The caller must
+// hold mu.
 func (r *Reporter) yielding(host string) *recordSender {
 	held := map[string]int{}
 	for _, o := range r.senders {
@@ -78,7 +77,7 @@ func (r *Reporter) yielding(host string) *recordSender {
 	return latest
 }
 
-// retire ends a sender, whose peers wait for another. The caller must hold mu.
+// retire stops a sender, and moves its peers to the waiting list. The caller must hold mu.
 func (r *Reporter) retire(o *recordSender) {
 	for _, id := range o.peers {
 		r.peers[id] = nil
@@ -150,7 +149,7 @@ func (t target) host() string { return t.endpoints[len(t.endpoints)-1].Host }
 
 func (t target) equal(o target) bool { return t.key == o.key && slices.Equal(t.endpoints, o.endpoints) }
 
-// target parses the header of a peer, which may have any content.
+// target parses a peer's header, which is untrusted input.
 func (r *Reporter) target(header string, ev *zyre.Event) (to target, err error) {
 	if to.endpoints, err = candidates(header, ev.Endpoint); err != nil {
 		return to, err
@@ -189,7 +188,7 @@ func candidates(header, reached string) ([]zre.Endpoint, error) {
 	return eps, nil
 }
 
-// plausible reports whether a peer reached at an endpoint may mean this one.
+// plausible reports whether said can be an endpoint of a peer that was reached at at.
 func plausible(said, at zre.Endpoint) bool {
 	addr, literal := said.Addr()
 	if !literal {

@@ -2,12 +2,10 @@ package zrelog
 
 import "errors"
 
-// The errors of Parse, for errors.Is.
+// Errors returned by [Decoder.Parse]. Test for them with errors.Is.
 var (
-	// ErrForeign means that a frame is not a message of ZRE/LOG, or one of a later
-	// version.
+	// ErrForeign means that a frame is not a ZRE/LOG message, or is from a later version.
 	ErrForeign = errors.New("zrelog: not a LOG or RECORD")
-	// ErrMalformed means that a message is truncated, exceeds a limit, or has a wrong
-	// layout.
+	// ErrMalformed means that a message is truncated, exceeds a limit, or has an invalid layout.
 	ErrMalformed = errors.New("zrelog: malformed message")
 )

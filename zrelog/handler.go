@@ -14,13 +14,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
-// Handler returns a slog.Handler that sends log lines to the collectors, as records with
-// event Text. If opts is nil, it reports level Info and above. A line must satisfy both
-// opts.Level and the level of the Reporter. ReplaceAttr is called for attributes, but not
-// for time, level and message.
+// Handler returns a slog.Handler that sends log lines to the collectors, as records with the event Text.
+// If opts is nil, it reports level Info and above. A line must pass both opts.Level and the Reporter's
+// level. ReplaceAttr is called for attributes, but not for the time, level or message.
 //
-// Groups become maps in Record.Attrs. If a group has two attributes with the same name,
-// the last one counts. Values with other types than those of Record are reported as text.
+// Groups become nested maps in Record.Attrs. If a group has two attributes with the same name, the last
+// one wins. Values of types that Record.Attrs does not support are converted to strings.
 func (r *Reporter) Handler(opts *slog.HandlerOptions) slog.Handler {
 	h := &handler{reporter: r}
 	if opts != nil {
@@ -83,7 +82,7 @@ func (h *handler) with(s scope) *handler {
 	return &handler{reporter: h.reporter, opts: h.opts, scopes: append(slices.Clip(h.scopes), s)}
 }
 
-// Handle implements slog.Handler. It never fails and never waits.
+// Handle implements slog.Handler. It never fails or blocks.
 func (h *handler) Handle(_ context.Context, line slog.Record) error {
 	d := drafts.Get().(*pendingRecord)
 	defer d.giveBack(h.reporter.opt.Tap != nil)
@@ -127,7 +126,7 @@ type pendingRecord struct {
 
 var drafts = sync.Pool{New: func() any { return &pendingRecord{attrs: map[string]any{}} }}
 
-// giveBack returns d for the next line. If kept is true, its attributes are still in use.
+// giveBack returns d to the pool. If kept is true, its attribute map is still in use.
 func (d *pendingRecord) giveBack(kept bool) {
 	d.rec = Record{}
 	if kept {

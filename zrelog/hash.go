@@ -2,9 +2,9 @@ package zrelog
 
 import "github.com/zyremesh/go-zyre/zre"
 
-// Hash returns the hash that identifies a node in a LOG: 16 bits of its ID as text. RFC
-// 20 calls it a modified Bernstein hash: times 33, then xor. In a mesh of a few hundred
-// nodes, two of them probably have the same hash.
+// Hash returns the 16-bit hash that identifies a node in a LOG. It is computed over the text form of the
+// ID, with what RFC 20 calls a modified Bernstein hash: multiply by 33, then XOR. In a mesh of a few
+// hundred nodes, a collision is likely.
 func Hash(id zre.ID) uint16 { return hashText(id.String()) }
 
 func hashText(s string) uint16 {

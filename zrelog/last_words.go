@@ -42,14 +42,14 @@ func (r *Reporter) awaitDelivery() {
 	}
 }
 
-// searching reports whether the node is so new that it may be about to find a collector.
+// searching reports whether the node started so recently that it may still discover a collector.
 func (r *Reporter) searching() bool {
 	age := time.Since(r.attached)
 	return age < discoveryTime || age < peerwait.StartupTime && peerwait.IsConnecting(r.node)
 }
 
-// lineWaits reports whether a line of the application was sent to no collector yet and
-// still may be. searching is true while collectors are still being found.
+// lineWaits reports whether the last application line is unsent but could still be sent. searching is
+// true while discovery is in progress.
 func (r *Reporter) lineWaits(searching bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

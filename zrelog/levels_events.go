@@ -6,11 +6,10 @@ import (
 	"strings"
 )
 
-// Level is the importance of a record. Lower levels are more important.
+// Level is the severity of a record. Lower values are more severe.
 type Level uint8
 
-// The levels of RFC 20, and Debug for details that only help to find a fault. Other
-// levels are kept unchanged.
+// The levels defined by RFC 20, plus Debug. Unknown levels are passed through unchanged.
 const (
 	Error   Level = 1
 	Warning Level = 2
@@ -18,26 +17,25 @@ const (
 	Debug   Level = 4 // not in RFC 20
 )
 
-// Event is what a record is about.
+// Event is the type of a record.
 type Event uint8
 
-// The events. The first six after Text are those of RFC 20, where Join and Leave are
-// about the reporting node. Here, they are about the peer if the record has one. Other
-// events are kept unchanged.
+// The event types. The six after Text are defined by RFC 20, where Join and Leave refer to the reporting
+// node. Here they refer to Record.Peer if it is set. Unknown events are passed through unchanged.
 const (
-	Text    Event = 0  // a line of the application
+	Text    Event = 0  // an application log line
 	Join    Event = 1  // the node, or a peer, has joined a group
 	Leave   Event = 2  // the node, or a peer, has left a group
 	Enter   Event = 3  // a peer has entered
 	Exit    Event = 4  // a peer has exited
 	Send    Event = 5  // the node has sent a whisper or shout
 	Recv    Event = 6  // the node has received a whisper or shout
-	Evasive Event = 7  // a peer was quiet and has not answered yet
-	Silent  Event = 8  // the peer has still not answered
-	Leader  Event = 9  // a group has a new leader, the peer or the node
-	Gap     Event = 10 // records are missing here; only collectors make it
-	Status  Event = 11 // the state of the node, at intervals
-	Heard   Event = 12 // a peer that was Evasive or Silent answers again
+	Evasive Event = 7  // a peer has gone quiet and has not yet responded
+	Silent  Event = 8  // the peer has still not responded
+	Leader  Event = 9  // a group has a new leader: the peer or the node
+	Gap     Event = 10 // records are missing here; generated only by collectors
+	Status  Event = 11 // periodic report of the node's state
+	Heard   Event = 12 // an Evasive or Silent peer has responded again
 )
 
 var levelNames = map[Level]string{Error: "ERROR", Warning: "WARNING", Info: "INFO", Debug: "DEBUG"}
@@ -47,10 +45,10 @@ var eventNames = map[Event]string{
 	Evasive: "EVASIVE", Silent: "SILENT", Leader: "LEADER", Gap: "GAP", Status: "STATUS", Heard: "HEARD",
 }
 
-// String returns the upper-case name in RFC 20, or the number of an unknown level.
+// String returns the upper-case name of the level, or its number if it is unknown.
 func (l Level) String() string { return nameOf(levelNames, l) }
 
-// String returns the upper-case name of the event, or the number of an unknown one.
+// String returns the upper-case name of the event, or its number if it is unknown.
 func (e Event) String() string { return nameOf(eventNames, e) }
 
 func nameOf[T ~uint8](names map[T]string, v T) string {
@@ -60,7 +58,7 @@ func nameOf[T ~uint8](names map[T]string, v T) string {
 	return strconv.Itoa(int(v))
 }
 
-// ParseLevel parses the result of String in any case, also warn, and numbers.
+// ParseLevel parses a level name or number. It ignores case, and accepts "warn" for Warning.
 func ParseLevel(s string) (Level, error) {
 	if strings.EqualFold(s, "warn") {
 		return Warning, nil
@@ -72,7 +70,7 @@ func ParseLevel(s string) (Level, error) {
 	return l, nil
 }
 
-// ParseEvent parses the result of String in any case, and numbers.
+// ParseEvent parses an event name or number. It ignores case.
 func ParseEvent(s string) (Event, error) {
 	e, ok := parseName(eventNames, s)
 	if !ok {
@@ -92,19 +90,19 @@ func parseName[T ~uint8](names map[T]string, s string) (T, bool) {
 	return T(n), err == nil
 }
 
-// MarshalText writes the form of String.
+// MarshalText implements encoding.TextMarshaler, using the format of String.
 func (l Level) MarshalText() ([]byte, error) { return []byte(l.String()), nil }
 
-// UnmarshalText reads what ParseLevel reads.
+// UnmarshalText implements encoding.TextUnmarshaler, using [ParseLevel].
 func (l *Level) UnmarshalText(b []byte) (err error) {
 	*l, err = ParseLevel(string(b))
 	return err
 }
 
-// MarshalText writes the form of String.
+// MarshalText implements encoding.TextMarshaler, using the format of String.
 func (e Event) MarshalText() ([]byte, error) { return []byte(e.String()), nil }
 
-// UnmarshalText reads what ParseEvent reads.
+// UnmarshalText implements encoding.TextUnmarshaler, using [ParseEvent].
 func (e *Event) UnmarshalText(b []byte) (err error) {
 	*e, err = ParseEvent(string(b))
 	return err

@@ -1,6 +1,6 @@
 package zrelog
 
-// The limits of a record. Append shortens what exceeds them, and Parse refuses it.
+// The limits of a record. Append truncates a record that exceeds them, and Parse rejects it.
 const (
 	// MaxFrame is the maximum size of a LOG or RECORD, in bytes.
 	MaxFrame = 64 << 10
@@ -16,6 +16,6 @@ const (
 	MaxDepth = 8
 	// MaxValues is the maximum number of attributes, including nested ones.
 	MaxValues = 256
-	// MaxLogText is the maximum size of the text in a LOG, whose length has one byte.
+	// MaxLogText is the maximum size of the text in a LOG, which has a one-byte length field.
 	MaxLogText = 255
 )

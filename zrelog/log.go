@@ -14,14 +14,13 @@ const (
 	timeAt   = headBytes + 4
 	lengthAt = headBytes + 12
 
-	// millisecondsFrom is the number from which the time of a LOG is in milliseconds: in
-	// seconds, it would be the year 5138. Nodes that follow the ZeroMQ Guide use seconds.
+	// millisecondsFrom is the threshold above which a LOG's time is read as milliseconds; as seconds, it
+	// would be the year 5138. Nodes based on the ZeroMQ Guide send seconds.
 	millisecondsFrom = 100_000_000_000
 )
 
-// AppendLog appends r to dst as a LOG of RFC 20. A LOG has only the hashes of the IDs, no
-// attributes, and one text of up to MaxLogText bytes: the group for Join, Leave and
-// Leader, and Text for other events.
+// AppendLog appends r to dst as an RFC 20 LOG. A LOG carries hashes instead of IDs, no attributes, and
+// one string of up to MaxLogText bytes: Group for Join, Leave and Leader, and Text for other events.
 func AppendLog(dst []byte, r *Record) []byte {
 	dst = append(dst, signature[0], signature[1], idLog, byte(r.Level), byte(r.Event))
 	dst = binary.BigEndian.AppendUint16(dst, Hash(r.Node))
@@ -41,7 +40,7 @@ func AppendLog(dst []byte, r *Record) []byte {
 	return append(append(dst, byte(len(text))), text...)
 }
 
-// printable replaces control characters, which a terminal would obey.
+// printable replaces control characters, which a terminal would interpret.
 func printable(r rune) rune {
 	if unicode.IsControl(r) {
 		return ' '

@@ -4,13 +4,13 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// eventOf has the event of a record for each event of a node that makes one.
+// eventOf maps node events to record events.
 var eventOf = map[zyre.EventKind]Event{
 	zyre.Enter: Enter, zyre.Exit: Exit, zyre.Join: Join, zyre.Leave: Leave,
 	zyre.Evasive: Evasive, zyre.Silent: Silent, zyre.Leader: Leader,
 }
 
-// event handles an event of the node, which waits for it.
+// event handles a node event. It blocks the node while it runs.
 func (r *Reporter) event(ev *zyre.Event) {
 	if ev.Kind == zyre.Stop {
 		r.mu.Lock()
@@ -75,7 +75,7 @@ func (r *Reporter) groupChanged(kind zyre.EventKind, group string) {
 	r.report(&Record{Time: r.now(), Level: Info, Event: eventOf[kind], Group: group, Text: r.name})
 }
 
-// message handles a whisper or shout, which waits for it.
+// message reports a whisper or shout. It delays the message while it runs.
 func (r *Reporter) message(m zyre.Message) {
 	rec := Record{
 		Time: r.now(), Level: Info, Event: Recv, Peer: m.Peer, Group: m.Group, Text: m.Kind.String(),

@@ -12,36 +12,36 @@ import (
 // to, as tcp://host:port.
 const Header = "X-ZRELOG"
 
-// Options is the configuration of a Reporter. The zero value works.
+// Options configure a Reporter. The zero value selects the defaults.
 type Options struct {
-	// Level is the least important level to report. If zero, it is Info.
+	// Level is the least severe level to report. The default is Info.
 	Level Level
-	// Messages also reports each whisper and shout, as Send and Recv, without its
-	// content. A busy node has many.
+	// Messages enables a Send or Recv record for each whisper and shout, without its content. On a busy
+	// node, this produces many records.
 	Messages bool
-	// Status is the time between two Status records. If zero, it is DefaultStatus. If
-	// negative, there are none.
+	// Status is the interval between Status records. The default is DefaultStatus. A negative value
+	// disables them.
 	Status time.Duration
-	// Off starts the Reporter switched off: see Switch.
+	// Off starts the Reporter with reporting disabled. See [Reporter.Switch].
 	Off bool
 
-	// Records and Bytes limit the records kept for collectors that come later or fall
-	// behind. The oldest are dropped first. If zero, they are DefaultRecords and
-	// DefaultBytes. Records is rounded up to a power of two, at least 64.
+	// Records and Bytes limit the buffer of records kept for collectors that connect later or fall
+	// behind. The oldest records are dropped first. The defaults are DefaultRecords and DefaultBytes.
+	// Records is rounded up to a power of two, and to at least 64.
 	Records, Bytes int
-	// Collectors is the maximum number of collectors that get records. If zero, it is
-	// DefaultCollectors. Others get none.
+	// Collectors is the maximum number of collectors that receive records. Any further collectors
+	// receive none. The default is DefaultCollectors.
 	Collectors int
 
-	// Tap is called for each reported record, in order. It must return at once, and call
-	// neither the Reporter nor the node. The record is only valid during the call, and
-	// its Attrs must not be changed. Tap may be nil.
+	// Tap, if not nil, is called for each reported record, in order. It must not block, or call the
+	// Reporter or the node. The record is valid only during the call, and its Attrs must not be
+	// modified.
 	Tap func(r *Record)
 	// Logger receives problems with collectors. The default is the node's logger.
 	Logger *slog.Logger
 }
 
-// The defaults of Options.
+// The default values of [Options].
 const (
 	DefaultRecords    = 8192
 	DefaultBytes      = 4 << 20
@@ -58,14 +58,14 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Stats has the counters of a Reporter since Attach, and its present state.
+// Stats contains a Reporter's counters since Attach, and its current state.
 type Stats struct {
 	Collectors int    // known collectors
 	Connected  int    // collectors that are connected and have subscribed
-	Reported   uint64 // records
-	Sent       uint64 // LOGs and RECORDs queued to collectors, including repeated ones
+	Reported   uint64 // records reported
+	Sent       uint64 // LOGs and RECORDs queued to collectors, including retransmissions
 	Dropped    uint64 // records dropped before they were sent to every known collector
-	Behind     int    // kept records that were not sent to every connected collector yet
-	Held       int    // kept records
-	HeldBytes  int    // about the memory that they need
+	Behind     int    // buffered records not yet sent to every connected collector
+	Held       int    // buffered records
+	HeldBytes  int    // approximate memory used by the buffered records
 }

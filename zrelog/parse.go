@@ -13,14 +13,15 @@ import (
 // versions.
 const maxFields = 32
 
-// Decoder parses LOGs and RECORDs. The zero value is ready. It is not for concurrent use.
+// Decoder parses LOG and RECORD messages. The zero value is ready to use. It is not safe for concurrent
+// use.
 type Decoder struct {
 	names [32]string // for package namecache
 }
 
-// Parse parses a message into r. r.Received is 0, and r shares no memory with frame. For
-// a LOG, r.Attrs has the hash of the node, and that of the peer if it is not 0. The error
-// matches ErrForeign or ErrMalformed, and r is then zero.
+// Parse decodes frame into r. It sets r.Received to 0, and r shares no memory with frame. For a LOG,
+// r.Attrs contains the node's hash and, unless it is 0, the peer's. On error, r is zero, and the error
+// matches [ErrForeign] or [ErrMalformed].
 func (d *Decoder) Parse(frame []byte, r *Record) (err error) {
 	*r = Record{}
 	switch {
@@ -64,8 +65,8 @@ func (d *Decoder) record(frame []byte, r *Record) error {
 	return nil
 }
 
-// cursor reads the msgpack values of a map. After an error, all values are zero. It never
-// allocates more than the number of bytes and the field values allow.
+// cursor reads MessagePack values. After an error, all reads return zero. Its allocations are limited by
+// the size of the input and by the field values.
 type cursor struct {
 	rest   []byte
 	values int // number of further values allowed

@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// recoveryInterval is the time between two checks of quiet peers: the node has no event
-// for a peer that answers again.
+// recoveryInterval is the polling interval for quiet peers. Polling is needed because the node has no
+// event for a peer that responds again.
 const recoveryInterval = 200 * time.Millisecond
 
 // watchQuiet reports Heard when the peer of ev, which is Evasive or Silent, answers

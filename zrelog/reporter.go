@@ -14,17 +14,16 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Reporter sends the log of a node to the collectors of its mesh. It finds them by
-// the header X-ZRELOG of the node's peers, and connects a PUB to each. Attach makes
-// one. All methods are safe for concurrent use, and none of them waits for a
-// collector.
+// Reporter sends a node's log to the collectors on its mesh. It discovers them by their X-ZRELOG header,
+// and connects to each as a ZeroMQ PUB socket. Create one with [Attach]. It is safe for concurrent use,
+// and no method except Close waits for a collector.
 //
-// The newest records are kept in a ring of limited size. Each collector gets them at its
-// own pace, also those from before it subscribed. A collector that falls behind misses
-// the oldest records, and a record with level Warning reports their number.
+// The newest records are kept in a ring buffer of limited size. Each collector receives them at its own
+// pace, including those from before it subscribed. A collector that falls behind misses the oldest
+// records, and a Warning record reports how many.
 //
-// A Reporter has a goroutine for each collector that dials and sends, those of package
-// link for each connection, and one for Status records.
+// A Reporter runs one goroutine per collector to dial and send, those of package link for each
+// connection, and one for Status records.
 type Reporter struct {
 	network  zyre.Network // that of node
 	node     *zyre.Node
@@ -41,8 +40,7 @@ type Reporter struct {
 	endFlush context.CancelFunc
 	cutShort atomic.Bool // records were dropped for that reason
 
-	// switchMu is locked while the observers change. It comes before the node's lock,
-	// which comes before mu.
+	// switchMu is held while the observers change. Lock order: switchMu, the node's lock, mu.
 	switchMu      sync.Mutex
 	stopEvents    func()        // nil while off; guarded by switchMu
 	stopMessages  func()        // stops observing messages; may be nil; guarded by switchMu
@@ -50,7 +48,7 @@ type Reporter struct {
 	closed        bool          // guarded by switchMu
 	quit          chan struct{} // ends reportStatus; may be nil; guarded by switchMu
 
-	// mu is only locked for short times, because the node waits for it.
+	// mu must be held only briefly, because the node's callbacks lock it.
 	mu       sync.Mutex
 	on       bool
 	ring     ring
@@ -66,8 +64,7 @@ type Reporter struct {
 	scratch  []byte // a RECORD, to avoid allocations
 }
 
-// Attach starts to send the log of n to the collectors of its mesh, until Close or until
-// n is closed.
+// Attach starts sending the log of n to the collectors on its mesh, until the Reporter or n is closed.
 func Attach(n *zyre.Node, o Options) *Reporter {
 	o = o.withDefaults()
 	o.Logger = cmp.Or(o.Logger, n.Logger())
@@ -86,9 +83,9 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 // now reads the wall clock, in nanoseconds since 1970.
 func (r *Reporter) now() int64 { return virtual.Now(r.network).UnixNano() }
 
-// Switch turns reporting on or off. While it is off, nothing is reported, and no
-// collector is connected. When it is turned on, it first reports the present groups of
-// the node, its peers and their groups.
+// Switch turns reporting on or off. While it is off, nothing is reported, and no collector is connected.
+// When it is turned on, the Reporter first reports the node's current groups, its peers, and their
+// groups.
 func (r *Reporter) Switch(on bool) {
 	r.switchMu.Lock()
 	defer r.switchMu.Unlock()
@@ -120,13 +117,13 @@ func (r *Reporter) SetMessages(on bool) {
 	r.observeMessages()
 }
 
-// Log reports a line of the application. Values in attrs that Record.Attrs does not allow
-// are converted. The caller must not change attrs, nor its values, afterwards.
+// Log reports an application log line. Values in attrs that Record.Attrs does not support are converted.
+// The caller must not modify attrs or its values afterwards.
 func (r *Reporter) Log(level Level, text string, attrs map[string]any) {
 	r.report(&Record{Time: r.now(), Level: level, Text: text, Attrs: attrs})
 }
 
-// Stats returns the counters and the present state.
+// Stats returns the counters and the current state.
 func (r *Reporter) Stats() Stats {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -144,11 +141,11 @@ func (r *Reporter) Stats() Stats {
 	return s
 }
 
-// Close ends the Reporter. Collectors get the records that were reported before, as long
-// as they accept data, for up to two minutes. So that the last lines of a program arrive, Close
-// also waits some seconds for a collector that is still being found or connected. When it
-// returns, all goroutines have ended. The node stays open. [zyre.Node.Shutdown] calls Close, and
-// limits the wait by its context.
+// Close stops the Reporter. It flushes the buffered records to the collectors for as long as they accept
+// data, up to two minutes. So that a program's last lines are not lost, it also waits a few seconds for
+// a collector that is still being discovered or connected. When Close returns, all of the Reporter's
+// goroutines have exited. The node stays open. [zyre.Node.Shutdown] calls Close, and limits the wait
+// with its context.
 func (r *Reporter) Close() {
 	r.awaitDelivery()
 	r.switchMu.Lock()
@@ -169,8 +166,8 @@ func (r *Reporter) closeWithin(ctx context.Context) error {
 	return nil
 }
 
-// report adds a record if its level is important enough. It shortens what exceeds the
-// limits, so that the rest can be freed.
+// report adds a record if its level is enabled. It truncates oversized fields, so that the excess can be
+// garbage collected.
 func (r *Reporter) report(rec *Record) {
 	rec.Level = cmp.Or(rec.Level, Info)
 	if uint32(rec.Level) > r.level.Load() {

@@ -2,8 +2,8 @@ package zrelog
 
 import "encoding/binary"
 
-// ring has the newest RECORDs of a reporter, for collectors that do not have them yet. If
-// it is full, it drops the oldest. Its records have consecutive numbers.
+// ring buffers a reporter's newest RECORDs for collectors that have not received them yet. When it is
+// full, it drops the oldest. Its records have consecutive sequence numbers.
 type ring struct {
 	maxBytes int
 	frames   [][]byte // its length is a power of two, and grows up to maxFrames
@@ -17,11 +17,11 @@ type ring struct {
 const (
 	// firstFrames is the first capacity of a ring. Most nodes report little.
 	firstFrames = 64
-	// firstBlock and lastBlock are the smallest and the largest block of memory for
-	// frames. The size doubles.
+	// firstBlock and lastBlock are the minimum and maximum size of a memory block for frames. Each block
+	// is twice the size of the previous one.
 	firstBlock = 2 << 10
 	lastBlock  = 64 << 10
-	// frameBytes is the memory for a frame beside its content.
+	// frameBytes is the memory overhead per frame.
 	frameBytes = 24
 )
 

@@ -15,54 +15,50 @@ import (
 
 // Sink stores records.
 type Sink interface {
-	// Append stores one or more records, in the order of their arrival. If it returns
-	// nil, they must not be lost. If it returns an error, it must have stored none of
-	// them, and is called again with the same records. Only one goroutine calls it at a
-	// time. It may keep the records, but not the slice. ctx ends when Close stops
-	// waiting.
+	// Append atomically stores one or more records, given in order of arrival. If it returns nil, the
+	// records must be durable. If it returns an error, it must have stored none of them, and it is
+	// called again with the same records. Calls are never concurrent. Append may retain the records, but
+	// not the slice. ctx is canceled when Close stops waiting.
 	Append(ctx context.Context, records []zrelog.Record) error
 }
 
-// Resumer is a Sink that may have earlier records. The Collector asks it when the first
-// record of a node's run arrives, so that it finds duplicates and gaps. Several
-// goroutines may call it.
+// Resumer is a Sink that may already contain records. The Collector queries it when the first record of
+// a node's run arrives, in order to detect duplicates and gaps. Last may be called concurrently.
 type Resumer interface {
 	Sink
 	// Last returns the largest stored Seq of a node's run, or 0.
 	Last(ctx context.Context, node zre.ID, run int64) (seq uint64, err error)
 }
 
-// Config is the configuration of a Collector. Only Sink is required.
+// Config configures a Collector. Only Sink is required.
 type Config struct {
-	// Node is the configuration of the Collector's node. The Collector sets its header
-	// X-ZRELOG.
+	// Node configures the Collector's node. The Collector adds the X-ZRELOG header.
 	Node zyre.Config
-	// Listen is the address for reporters, as in zyre.Config.Listen. If empty, it is a
-	// free port on the addresses of the node.
+	// Listen is the address on which to accept reporters, in the format of zyre.Config.Listen. The
+	// default is a free port on the node's addresses.
 	Listen string
-	// Advertise is the endpoint (tcp://host:port) that reporters are told, if it differs
-	// because of a NAT or a container.
+	// Advertise is the endpoint (tcp://host:port) announced to reporters. Set it if it differs from the
+	// listen address, for example behind NAT or in a container.
 	Advertise string
 	// Sink stores the records.
 	Sink Sink
-	// Level is the least important level to collect. If zero, all levels are collected.
-	// With a level, the Collector can't detect gaps.
+	// Level is the least severe level to collect. If zero, all levels are collected. Setting it disables
+	// gap detection.
 	Level zrelog.Level
-	// Report is the configuration of the reporter for the Collector's own node, which
-	// reports to Sink and to other collectors. Its Tap is ignored.
+	// Report configures the reporter of the Collector's own node, which reports to Sink and to other
+	// collectors. Its Tap is ignored.
 	Report zrelog.Options
 
-	// Records and Bytes limit the records that wait for Sink. If zero, they are
-	// DefaultRecords and DefaultBytes.
+	// Records and Bytes limit the queue of records waiting for Sink. The defaults are DefaultRecords and
+	// DefaultBytes.
 	Records, Bytes int
-	// Batch is the maximum number of records for one call of Append. If zero, it is
-	// DefaultBatch.
+	// Batch is the maximum number of records per call of Append. The default is DefaultBatch.
 	Batch int
 	// Logger receives problems with reporters and with Sink. The default is Node.Logger.
 	Logger *slog.Logger
 }
 
-// The defaults of Config.
+// The default values of [Config].
 const (
 	DefaultRecords = 64 << 10
 	DefaultBytes   = 32 << 20

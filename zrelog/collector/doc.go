@@ -1,6 +1,6 @@
-// Package collector is part of zrelog: it receives the log of a mesh. A Collector is a node with
-// the header X-ZRELOG. Peers with a reporter connect to the endpoint in it: see package zrelog. The
-// Collector stores the records in a Sink, in batches.
+// Package collector is part of zrelog: it receives the log of a mesh. A [Collector] is a node that
+// announces an endpoint in its X-ZRELOG header, to which peers with a zrelog.Reporter connect. It stores
+// their records in a [Sink], in batches.
 //
 //	c, err := collector.Start(ctx, collector.Config{Sink: store})
 //	if err != nil {
@@ -8,14 +8,17 @@
 //	}
 //	defer c.Close(context.Background())
 //
-// A mesh can have several collectors. Each gets all records.
+// A mesh can have several collectors, each of which receives all records.
 //
-// A Collector drops nothing. If the Sink is slow, the Collector stops reading when its
-// queue is full. Each reporter then keeps its newest records, as many as its Options
-// allow. Reporters number their records, so the Collector finds missing ones, and stores
-// a record with event Gap in their place.
+// # Backpressure
 //
-// Beside those of its node, a Collector has one goroutine that accepts connections, one
-// that reads from each reporter, one that calls the Sink, one that drops messages to the
-// node, and those of its own zrelog.Reporter.
+// A Collector does not drop the records that it receives. If the Sink is slow and the queue fills up, it
+// stops reading. Each reporter then buffers its newest records, up to the limits in its Options. Records
+// have sequence numbers, so the Collector detects missing ones, and stores a Gap record in their place.
+//
+// # Goroutines
+//
+// In addition to those of its node and its own zrelog.Reporter, a Collector runs one goroutine that
+// accepts connections, one per reporter that reads, one that calls the Sink, and one that discards
+// messages sent to the node.
 package collector

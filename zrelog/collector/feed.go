@@ -8,8 +8,7 @@ import (
 )
 
 const (
-	// firstRetry and lastRetry are the shortest and the longest wait after an error of
-	// the Sink. The wait doubles.
+	// firstRetry and lastRetry are the limits of the exponential backoff after a Sink error.
 	firstRetry = 50 * time.Millisecond
 	lastRetry  = 5 * time.Second
 )
@@ -40,8 +39,7 @@ func (c *Collector) feedSink() {
 	}
 }
 
-// storeBatch stores one batch, and tries again after errors. It reports false if the
-// Collector ends before.
+// storeBatch stores one batch, retrying after errors. It reports false if the Collector stops first.
 func (c *Collector) storeBatch(batch []zrelog.Record) bool {
 	retry := firstRetry
 	for {

@@ -15,27 +15,28 @@ import (
 )
 
 const (
-	// unproved follows the name of a member in a report about a node that the Collector has not met.
+	// unproved is appended to a member name that the Collector could not authenticate, because it has
+	// not connected to that node.
 	unproved = "?"
-	// meetingWait is how long a report of a new peer waits for the Collector to meet that peer too.
+	// meetingWait is how long an Enter record waits for the Collector to connect to that peer too.
 	meetingWait = time.Second
-	// meetingPause is how long a reporter's records do not wait after one has waited in vain.
+	// meetingPause is how long such waits are skipped for a reporter after one has timed out.
 	meetingPause = 10 * time.Second
 )
 
-// provedNames replaces the names in the records of one reporter that belong to other keys, and
-// adds what is proved. It is not for concurrent use.
+// provedNames rewrites names in one reporter's records that belong to other keys, and adds the
+// authenticated names. It is not safe for concurrent use.
 type provedNames struct {
 	guard *access.Guard // nil without security
 	key   curve.Key     // of the reporter
 
-	// These fields keep the last result for the reporter's own name, which rarely changes.
+	// These fields cache the result for the reporter's own name, which rarely changes.
 	policy       *access.Policy
 	claim, shown string
 	member       string
 }
 
-// correct changes r. It writes to r.Attrs.
+// correct rewrites the names in r. It modifies r.Attrs.
 func (p *provedNames) correct(r *zrelog.Record) {
 	if len(r.Attrs) > 0 { // Only a collector sets them.
 		delete(r.Attrs, zrelog.AttrMember)
@@ -88,7 +89,8 @@ func memberName(policy *access.Policy, key curve.Key) string {
 	return storable(member.Name)
 }
 
-// storable returns a name as a record may have it, with room for a mark. A keyring allows any name.
+// storable sanitizes and truncates a name for a record, leaving room for the suffix unproved. This is
+// needed because a keyring allows any name.
 func storable(name string) string {
 	name = safetext.Line(name)
 	return strings.ToValidUTF8(name[:min(len(name), zrelog.MaxName-len(unproved))], "")
@@ -104,7 +106,8 @@ func setAttr(r *zrelog.Record, name, value string) {
 	r.Attrs[name] = value
 }
 
-// correctOwn is correct for a record of the Collector's own node, whose attributes are shared.
+// correctOwn is like correct, for a record of the Collector's own node. It copies the attributes first,
+// because they are shared.
 func (c *Collector) correctOwn(r *zrelog.Record) {
 	guard := hooks.Guard(c.node)
 	r.Attrs = maps.Clone(r.Attrs)
@@ -112,7 +115,7 @@ func (c *Collector) correctOwn(r *zrelog.Record) {
 	names.correct(r)
 }
 
-// awaitPeer waits a moment for the Collector's node to meet a peer that a reporter has met first.
+// awaitPeer briefly waits for the Collector's node to connect to a peer that a reporter saw first.
 func (in *reporterConn) awaitPeer(id zre.ID) {
 	guard := in.names.guard
 	isMet := func() bool { return !guard.Key(id).IsZero() }

@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// queue has the records that wait for the Sink.
+// queue buffers the records waiting for the Sink.
 type queue struct {
 	maxRecords, maxBytes int
 	ready                chan struct{} // holds a token if there are records
@@ -23,7 +23,7 @@ func newQueue(records, bytes int) *queue {
 	return &queue{maxRecords: records, maxBytes: bytes, ready: make(chan struct{}, 1), closed: make(chan struct{})}
 }
 
-// full needs mu.
+// full reports whether the queue has reached a limit. The caller must hold mu.
 func (q *queue) full() bool { return len(q.list) >= q.maxRecords || q.bytes >= q.maxBytes }
 
 // put waits for room and adds records with that size. If ctx ends, it drops them and reports false.
@@ -59,7 +59,7 @@ func (q *queue) try(records []zrelog.Record, bytes int) bool {
 	return true
 }
 
-// add needs mu.
+// add appends records, and wakes take. The caller must hold mu.
 func (q *queue) add(records []zrelog.Record, bytes int) {
 	q.list = append(q.list, records...)
 	q.bytes += bytes

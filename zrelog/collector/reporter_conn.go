@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	// maxFrames is how many frames a message may have. Valid ones have a single frame,
-	// and others are dropped up to this limit.
+	// maxFrames is the number of frames in a message above which the connection is closed. A valid
+	// message has a single frame.
 	maxFrames = 16
-	// keepRecords is the number of records whose memory a connection keeps.
+	// keepRecords is the maximum capacity of the record buffer that a connection reuses.
 	keepRecords = 1024
 	// entryTimeout is how long a secure reporter may take to enter as a peer after its
 	// first record.
@@ -175,8 +175,7 @@ func (in *reporterConn) checkLog(r *zrelog.Record) error {
 	}
 }
 
-// checkPeer returns an error if the reporter is not that node. Without security, it can't
-// tell.
+// checkPeer verifies that the reporter has the key of node id. Without security, it always succeeds.
 func (in *reporterConn) checkPeer(id zre.ID) error {
 	n := in.c.node
 	if n.Curve() == nil {
@@ -186,7 +185,7 @@ func (in *reporterConn) checkPeer(id zre.ID) error {
 	defer cancel()
 	// The guard also knows peers that have left, as a short command may have by now.
 	isProved := func() bool { return hooks.Guard(n).Key(id) == in.conn.PeerKey() }
-	_ = n.WaitFor(ctx, func() bool { // After an error, the node is not proved.
+	_ = n.WaitFor(ctx, func() bool { // On timeout, the check below fails.
 		_, isHere := n.Peer(id)
 		return isHere || isProved()
 	})

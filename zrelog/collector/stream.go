@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// maxStreams is how many runs of nodes are remembered. For a run that was forgotten, the
-// Sink is asked.
+// maxStreams limits the number of node runs that are tracked. For an evicted run, the Sink is queried
+// again.
 const maxStreams = 16 << 10
 
 // nodeRun identifies a run of a node.
@@ -19,11 +19,10 @@ type nodeRun struct {
 	run  int64
 }
 
-// streams records how far each run of a node has been collected. It is not for concurrent
-// use.
+// streams tracks the last sequence number collected for each run of a node. It is not safe for
+// concurrent use.
 //
-// Runs that report move from before to last, so that runs that have ended are forgotten
-// first.
+// Active runs move from before to last, so that finished runs are evicted first.
 type streams struct {
 	last, before map[nodeRun]uint64
 }
@@ -130,7 +129,7 @@ func (c *Collector) storedUpTo(ctx context.Context, from nodeRun) uint64 {
 		return 0
 	}
 	seq, err := sink.Last(ctx, from.node, from.run)
-	if err != nil && ctx.Err() == nil { // After the end, nothing is stored at all.
+	if err != nil && ctx.Err() == nil { // Once Close has given up, nothing is stored anyway.
 		c.cfg.Logger.Warn("cannot read the last stored record of a node: records may be stored twice", "node", from.node, "error", err)
 	}
 	return seq

@@ -22,30 +22,30 @@ import (
 )
 
 const (
-	maxPending = 65_536 // shouts from the server that wait
-	maxBehind  = 1024   // waiting shouts at which the bridge counts as behind
-	logBurst   = 10     // lines of one kind, before the log counts the rest
+	maxPending = 65_536 // maximum number of queued shouts from the server
+	maxBehind  = 1024   // queued shouts above which the bridge counts as lagging
+	logBurst   = 10     // similar log lines allowed before rate limiting starts
 
-	// peerCredit bounds the answers that are under way from one instance. The bridge calls for
-	// all other sites, so callers that do not read must not use it up.
+	// peerCredit limits the response bytes in flight from one instance. The bridge makes calls on behalf
+	// of all other sites, so it must be large enough that callers that stop reading cannot exhaust it.
 	peerCredit = calls.MaxCalls / 4 * calls.Credit
 )
 
-// Bridge is a running bridge. Its methods are safe for concurrent use.
+// Bridge forwards shouts and calls between a mesh and a NATS server. It is safe for concurrent use.
 type Bridge struct {
 	cfg   Config
 	node  *zyre.Node
-	mesh  *service.Mesh // nil if no service crosses
+	mesh  *service.Mesh // nil if no service is exported or imported
 	log   *slog.Logger
 	ctx   context.Context // ends when the bridge is closed
 	end   context.CancelFunc
 	tasks sync.WaitGroup
 
 	uplink     *uplink
-	changed    chan struct{} // has an element when the state of the NATS client may have changed
+	changed    chan struct{} // signaled when the state of the NATS client may have changed
 	fromServer chan *nats.Msg
 
-	// Each queue does its jobs in order, so that none is done under mu.
+	// Each queue runs its jobs in order on its own goroutine, so that none runs under mu.
 	toServer *queue
 	toMesh   *queue
 	toOffers *queue
@@ -53,14 +53,14 @@ type Bridge struct {
 
 	subscriptions subscriptions                          // belongs to the goroutine of toServer
 	served        map[string]map[string]*service.Service // by service and full name; belongs to the goroutine of toOffers
-	barred        map[string]bool                        // the full names whose refusal by the rules was logged; belongs to the same
+	barred        map[string]bool                        // full names whose denial was logged; belongs to the goroutine of toOffers
 
 	layer     *hooks.Layer
 	unobserve func()
 	closeOnce sync.Once
-	closed    chan struct{} // is closed when all is freed
+	closed    chan struct{} // closed when all resources are released
 
-	mu        sync.Mutex // comes after the node's lock
+	mu        sync.Mutex // lock order: the node's lock, then mu
 	moved     sync.Cond  // signaled after each call of the engine
 	engine    *calls.Engine
 	alarm     *alarm.Alarm
@@ -69,15 +69,17 @@ type Bridge struct {
 	client    *nats.Conn               // the latest client
 	session   *session                 // nil without a link
 	pings     uint64                   // number of PINGs sent
-	confirmed uint64                   // the number of the last PING whose answer the engine has
+	confirmed uint64                   // number of the last PING whose reply the engine has seen
 	stopped   bool                     // The engine gets no more inputs.
 }
 
-// Connect connects to the server and starts the bridge, which takes about 4 seconds. The
-// node joins the groups, and the bridge receives its events, so it must not have
-// zyre.Config.Discard. ctx bounds the start only; when the server is lost later, the
-// bridge reconnects by itself. If the node has a zyre.Config.Network, the bridge reaches the
-// server through it, unless Options has nats.SetCustomDialer.
+// Connect connects to the NATS server and starts a bridge, which takes about 4 seconds to become active.
+// The node joins the configured groups, and the bridge reads its events, so it must not set
+// zyre.Config.Discard.
+//
+// ctx limits only the startup. If the connection is lost later, the bridge reconnects automatically. If
+// the node has a zyre.Config.Network, the bridge dials the server through it, unless cfg.Options
+// includes nats.SetCustomDialer.
 func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) {
 	if err := cfg.Check(); err != nil {
 		return nil, fmt.Errorf("bridge: %w", err)
@@ -109,7 +111,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 	if err := b.start(nc); err != nil {
 		ended, end := context.WithCancel(ctx)
 		end()
-		_ = b.Close(ended) // Nothing is under way, and err says more.
+		_ = b.Close(ended) // Nothing is in flight, and err is more informative.
 		return nil, fmt.Errorf("bridge: %w", err)
 	}
 	hooks.LayersOf(node).Add(b.layer)
@@ -134,7 +136,7 @@ func (b *Bridge) start(nc *nats.Conn) error {
 		MayServe: mayServe(hooks.Guard(b.node)),
 	})
 	b.mu.Unlock()
-	go b.toLog.run() // Close does not wait for it without a bound, because a log handler may call Close.
+	go b.toLog.run() // Close waits for it only briefly, because a log handler may call Close.
 	for _, q := range []*queue{b.toServer, b.toMesh, b.toOffers} {
 		b.tasks.Go(q.run)
 	}
@@ -163,7 +165,7 @@ func (b *Bridge) do(f func(now mono.Time)) {
 	b.moved.Broadcast()
 }
 
-// await waits until a condition is true, which it tests with mu held.
+// await blocks until reached returns true. It calls reached with mu held.
 func (b *Bridge) await(ctx context.Context, reached func() bool) error {
 	defer context.AfterFunc(ctx, func() {
 		b.mu.Lock()
@@ -193,8 +195,8 @@ func (b *Bridge) tick() {
 	})
 }
 
-// Acting reports whether this bridge passes the shouts of its site now. The other bridges
-// of the site stand by.
+// Acting reports whether this is the active bridge of its site, which currently forwards the shouts. The
+// site's other bridges are on standby.
 func (b *Bridge) Acting() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()

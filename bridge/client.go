@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	aliveTime   = 10 * time.Second       // between PINGs that show the server our life during a long download
-	redialTime  = 500 * time.Millisecond // between attempts to reach the server
+	aliveTime   = 10 * time.Second       // interval of keepalive PINGs, needed during a long download
+	redialTime  = 500 * time.Millisecond // delay between connection attempts
 	connectTime = 5 * time.Second
 )
 
@@ -64,8 +64,8 @@ func (b *Bridge) newClient() (*nats.Conn, error) {
 	return nc, nil
 }
 
-// installHandlers is the nats.Option that tells the bridge what happens to a client. The
-// handlers in Config.Options are called too.
+// installHandlers is a nats.Option that notifies the bridge of client events. It preserves the handlers
+// set by Config.Options.
 func (b *Bridge) installHandlers(o *nats.Options) error {
 	for _, handler := range []*nats.ConnHandler{&o.ConnectedCB, &o.ReconnectedCB, &o.ClosedCB} {
 		own := *handler
@@ -102,7 +102,8 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 	return nil
 }
 
-// noticeRetry warns of a failed attempt to connect: at once in each outage, and then ever more seldom.
+// noticeRetry logs a failed connection attempt: immediately in each outage, and then with decreasing
+// frequency.
 func (b *Bridge) noticeRetry(text string, err error) {
 	b.mu.Lock()
 	_, allowed := b.retries.Allow(text, time.Now())
@@ -127,8 +128,8 @@ func (b *Bridge) clientError(err error) {
 	}
 }
 
-// watchClient tells the engine of each end and beginning of a connection. A client reconnects by
-// itself, except after some errors of the server: then it is replaced.
+// watchClient reports connects and disconnects to the engine. The client reconnects automatically,
+// except after some server errors, in which case it is replaced.
 func (b *Bridge) watchClient() {
 	for {
 		select {

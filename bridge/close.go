@@ -15,15 +15,15 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// freeTime bounds the waits of Close for code of the application: its logger, and its dialer
-// once the context has ended.
+// freeTime limits how long Close waits for application code: the logger and, once the context has ended,
+// the dialer.
 const freeTime = 500 * time.Millisecond
 
-// Close leaves the other bridges, which take over, and disconnects from the server. New calls
-// are refused. Shouts and calls under way are finished until ctx ends, but a call that stands
-// still for 30 s is given up. The node stays open.
+// Close hands over to the site's other bridges, and disconnects from the server. It rejects new calls,
+// and finishes the shouts and calls in flight until ctx ends, but abandons a call that makes no progress
+// for 30 s. The node stays open.
 //
-// The error matches zyre.ErrUnconfirmed if shouts or finished answers could not be sent. Further
+// The error matches zyre.ErrUnconfirmed if shouts or completed responses could not be sent. Further
 // calls of Close wait for the first one, and return nil. [zyre.Node.Shutdown] calls Close.
 func (b *Bridge) Close(ctx context.Context) error {
 	select {
@@ -69,10 +69,10 @@ func endsSoon(done <-chan struct{}) bool {
 	}
 }
 
-// finish hands the shouts over, and waits for the calls.
+// finish hands the shouts over to another bridge, and waits for the calls in flight.
 func (b *Bridge) finish(ctx context.Context) error {
 	b.do(func(now mono.Time) { b.engine.Close(now) })
-	// The next bridge would repeat the shouts that are still on their way to the server.
+	// Flush first, or the next bridge would duplicate the shouts still in flight to the server.
 	err := b.flush(ctx)
 	var shouts, answers int
 	b.do(func(now mono.Time) { shouts = b.engine.Leave(now) })
@@ -92,7 +92,7 @@ func (b *Bridge) finish(ctx context.Context) error {
 	return err
 }
 
-// joinNew joins two errors, unless the first one says it all.
+// joinNew joins two errors, unless err already matches next.
 func joinNew(err, next error) error {
 	if errors.Is(err, next) {
 		return err
@@ -100,8 +100,8 @@ func joinNew(err, next error) error {
 	return errors.Join(err, next)
 }
 
-// finishCalls waits until the calls under way have their answers, and those that were still on
-// their way to this bridge have been refused.
+// finishCalls waits until the calls in progress have been answered, and those still in flight to this
+// bridge have been rejected.
 func (b *Bridge) finishCalls(ctx context.Context) error {
 	if err := b.await(ctx, b.engine.Idle); err != nil {
 		return err
@@ -129,8 +129,8 @@ func (b *Bridge) finishCalls(ctx context.Context) error {
 	return b.flush(ctx)
 }
 
-// giveUpCalls ends the calls under way, and takes a moment to tell their callers that they are
-// in doubt. Callers at other sites that do not hear it find out by their checks.
+// giveUpCalls cancels the calls in progress, and briefly tries to tell their callers that they are in
+// doubt. Remote callers that miss this find out through their liveness checks.
 func (b *Bridge) giveUpCalls() {
 	idle := true
 	b.do(func(now mono.Time) {
@@ -146,8 +146,8 @@ func (b *Bridge) giveUpCalls() {
 	_ = b.flush(ctx)
 }
 
-// flush waits until the server has all that is queued for it, and the engine has the shouts that
-// came before that. Without a link it does nothing.
+// flush waits until the server has received everything queued for it, and the engine has received the
+// shouts that arrived before that. It does nothing while disconnected.
 func (b *Bridge) flush(ctx context.Context) error {
 	if err := b.toServer.wait(ctx); err != nil {
 		return err
@@ -170,7 +170,7 @@ func (b *Bridge) flush(ctx context.Context) error {
 	return errors.Join(err, broken)
 }
 
-// free ends all goroutines and the connection.
+// free stops all goroutines, and closes the connection.
 func (b *Bridge) free() {
 	if b.unobserve != nil {
 		b.unobserve()

@@ -15,16 +15,16 @@ import (
 
 const maxSite = 64 // bytes
 
-// Config is the configuration of a bridge. All bridges of a site need the same Site,
-// Cluster, Groups, Export and Import.
+// Config configures a bridge. All bridges of a site must use the same Site, Cluster, Groups, Export and
+// Import.
 type Config struct {
 	URL     string        // URL of the NATS server: nats://host:4222, or tls://user:password@host:4222
 	Site    string        // unique name of this site, 1 to 64 bytes
-	Groups  []string      // groups whose shouts cross; their names must not begin with "@"
+	Groups  []string      // groups whose shouts are forwarded; must not begin with "@"
 	Export  []string      // services of this mesh that other sites may call
 	Import  []string      // services of other sites that this mesh may call
-	Cluster string        // separates the shouts and services of groups of sites that share a server
-	Options []nats.Option // for the connection, such as nats.UserCredentials and nats.RootCAs
+	Cluster string        // namespace that isolates sets of sites sharing one server
+	Options []nats.Option // connection options, such as nats.UserCredentials and nats.RootCAs
 	Logger  *slog.Logger  // default: the node's logger
 }
 

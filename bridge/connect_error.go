@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/natsurl"
 )
 
-// connectError explains why a client could not connect. Its text has no part of a password.
+// connectError explains why a client could not connect, without revealing any part of a password.
 func connectError(servers natsurl.Servers, err error) error {
 	server := "the NATS server"
 	if servers.Hosts != "" {
@@ -38,8 +38,8 @@ func isRefusal(err error) bool {
 	return false
 }
 
-// withoutAddress removes the address from an error of dialing. If a comma in a password was taken
-// for the end of a URL, that address is a part of the password.
+// withoutAddress removes the address from a dial error. If a comma in a password was parsed as a URL
+// separator, that address is part of the password.
 func withoutAddress(err error) error {
 	dial := (*net.OpError)(nil)
 	if !errors.As(err, &dial) || dial.Op != "dial" {

@@ -93,7 +93,7 @@ func (b *Bridge) performInMesh(fx *calls.Effects) {
 		b.toMesh.put(size, func() { b.report("shout", b.node.Shout(b.ctx, s.Group, frames...)) })
 	}
 	for _, w := range fx.Whisper {
-		b.toMesh.put(len(w.Data), func() { _ = b.node.Whisper(b.ctx, w.To, w.Data) }) // It fails only if one of both is gone.
+		b.toMesh.put(len(w.Data), func() { _ = b.node.Whisper(b.ctx, w.To, w.Data) }) // It fails only if either node is gone.
 	}
 	if fx.Busy {
 		b.toMesh.put(0, func() { _, _ = b.node.TryShout(calls.BusyGroup, []byte(calls.BusyMessage)) }) // The next one follows soon.

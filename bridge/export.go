@@ -12,10 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// siteLine marks a call that has come by a bridge.
+// siteLine marks a call that arrived through a bridge.
 const siteLine = "site"
 
-// inspect asks an instance for the endpoints of its service. A small service tells none.
+// inspect queries an instance for its service's endpoints. A minimal implementation reports none.
 func (b *Bridge) inspect(in calls.Inspection) {
 	var names []string
 	answer, err := b.mesh.Call(b.ctx, in.Service+".$info", nil, service.To(in.Instance), service.NoWait(), service.Patience(time.Second))
@@ -27,7 +27,7 @@ func (b *Bridge) inspect(in calls.Inspection) {
 	b.do(func(mono.Time) { b.engine.Inspected(in.Service, names) })
 }
 
-// begin passes a call of another site to this mesh. The caller must hold mu.
+// begin forwards a call from another site into this mesh. The caller must hold mu.
 func (b *Bridge) begin(r *calls.Run) {
 	ctx, cancel := context.WithTimeout(b.ctx, r.Timeout)
 	w := &waiter{wake: make(chan struct{}, 1), cancel: cancel}

@@ -44,7 +44,8 @@ func (b *Bridge) serve(wanted calls.Served) {
 	}
 }
 
-// reportOffer logs the result of an offer, if it is news. The engine repeats one that has failed.
+// reportOffer logs the result of an offer only when it changes, because the engine retries failed
+// offers.
 func (b *Bridge) reportOffer(name string, err error) {
 	isDenied := errors.Is(err, access.ErrDenied)
 	switch {
@@ -59,7 +60,7 @@ func (b *Bridge) reportOffer(name string, err error) {
 	}
 }
 
-// relay passes a call of this mesh to another site.
+// relay forwards a call from this mesh to another site.
 func (b *Bridge) relay(ctx context.Context, r *service.Request) ([]byte, error) {
 	request := calls.Request{Name: r.Name, Body: r.Body, Key: r.Key, Timeout: r.Line("timeout"), Crossed: r.Line(siteLine) != ""}
 	w := &waiter{wake: make(chan struct{}, 1)}

@@ -16,18 +16,19 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// firstEventTime is how long Connect waits for an event, to see whether the node has any.
+// firstEventTime is how long Connect waits for an event, to check that the node delivers events.
 const firstEventTime = 10 * time.Millisecond
 
-// Author is the origin of a shout that came by a bridge.
+// Author identifies the original sender of a shout that a bridge forwarded.
 type Author struct {
 	Site string
-	Peer zyre.ID // zero if the author is no node
+	Peer zyre.ID // zero if the sender is not a node, such as a plain NATS client
 	Name string
 }
 
-// Origin tells where a shout comes from. It returns false if it was said in this mesh. The
-// last frame of a shout that came by a bridge is its mark, and not content.
+// Origin returns the original sender of a shout that a bridge forwarded. It reports false if the shout
+// originated in this mesh. The last frame of a forwarded shout holds this information, and is not part
+// of the content.
 func Origin(ev zyre.Event) (Author, bool) {
 	s, ok := engine.ParseMark(ev.Group, ev.Frames)
 	if !ok || ev.Kind != zyre.Shout {
@@ -36,7 +37,7 @@ func Origin(ev zyre.Event) (Author, bool) {
 	return Author{s.Site, s.Peer, s.Name}, true
 }
 
-// enterMesh joins the groups, and tells the engine who is there.
+// enterMesh joins the groups, and reports the current peers to the engine.
 func (b *Bridge) enterMesh() (err error) {
 	if len(b.cfg.Export)+len(b.cfg.Import) > 0 {
 		b.mesh, err = service.Attach(b.node, service.Options{Logger: b.cfg.Logger, Limits: service.Limits{PeerCredit: peerCredit}})
@@ -79,8 +80,8 @@ func mayServe(g *access.Guard) func(zyre.ID, string) bool {
 	}
 }
 
-// observe tells the engine who offers services, which must not wait behind a flood of shouts.
-// It must not call the node.
+// observe reports service instances to the engine. It bypasses the event queue, so that a flood of
+// shouts cannot delay them. It must not call the node.
 func (b *Bridge) observe(ev *zyre.Event) {
 	b.do(func(now mono.Time) {
 		switch ev.Kind {
@@ -95,9 +96,9 @@ func (b *Bridge) observe(ev *zyre.Event) {
 	})
 }
 
-// readMesh passes the events of the node to the engine. It waits while too many shouts of this
-// site are on their way to the server and back. A flood then waits at its author, and not where
-// messages are dropped.
+// readMesh passes the node's events to the engine. It pauses while too many of this site's shouts are
+// unconfirmed. This applies backpressure to the sender of a flood, instead of letting it reach a place
+// where messages are dropped.
 func (b *Bridge) readMesh() {
 	buf := make([]zyre.Event, maxBatch)
 	for {

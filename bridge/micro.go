@@ -18,7 +18,7 @@ const (
 // microCodec reads and writes the JSON of NATS micro.
 type microCodec struct{ started time.Time }
 
-// Encode returns the answer to a question.
+// Encode returns the response to a PING, INFO or STATS request.
 func (c microCodec) Encode(verb string, d calls.Description) []byte {
 	identity := micro.ServiceIdentity{
 		Name:     d.Name,

@@ -5,13 +5,13 @@ import (
 	"sync"
 )
 
-// maxQueue is how many bytes may wait on one side. Above it, the other side is not read.
+// maxQueue limits the bytes queued in one direction. Above it, the bridge stops reading from the source.
 const maxQueue = 16 << 20
 
-// jobSize is how many bytes a job counts for besides its data.
+// jobSize is the overhead, in bytes, charged for each job.
 const jobSize = 128
 
-// job is something to be done on one side, in order.
+// job is a queued action.
 type job struct {
 	do   func()
 	size int

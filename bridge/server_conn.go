@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	unackedTime = 30 * time.Second // the system gives up on data that the server does not acknowledge
-	maxSpare    = 1 << 20          // bytes of a write buffer that is used again
+	unackedTime = 30 * time.Second // TCP timeout for data that the server does not acknowledge
+	maxSpare    = 1 << 20          // maximum size of a write buffer that is reused
 )
 
-// dialer makes connections that forget what they have not sent when they are closed. It
-// would arrive once the link is back, beside the copy of another bridge.
+// dialer creates connections that discard unsent data on close. Otherwise that data would arrive when
+// the link recovers, and duplicate what another bridge has sent.
 type dialer struct {
 	ctx     context.Context // ends all attempts
 	network zyre.Network    // nil for the operating system
@@ -101,8 +101,8 @@ func (d watchedDialer) Dial(network, address string) (net.Conn, error) {
 	return c, nil
 }
 
-// serverConn is a connection to the server that writes in the background. The NATS client
-// holds its mutex while it writes, so a slow write would also keep it from reading.
+// serverConn is a connection to the server that writes in the background. The NATS client holds its
+// mutex while it writes, so a slow write would otherwise block its reads too.
 type serverConn struct {
 	net.Conn
 	uplink *uplink
@@ -197,7 +197,7 @@ func (c *serverConn) fail(err error) error {
 	if c.err == nil {
 		c.err = err
 		c.moved.Broadcast()
-		_ = c.Conn.Close() // err says more
+		_ = c.Conn.Close() // err is more informative
 	}
 	return c.err
 }

@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	usualHead = 256 // bytes of subject and headers
-	maxBatch  = 256 // messages that the engine gets under one lock
+	usualHead = 256 // estimated size of subject and headers, in bytes
+	maxBatch  = 256 // messages passed to the engine per lock acquisition
 )
 
-// session is one connection of a NATS client. A message is sent in the session in which the
-// engine made it, or not at all. So none arrives behind one that was lost, unless the engine
-// knows of the break.
+// session is one connection of a NATS client. A message is sent in the session for which the engine
+// produced it, or not at all. So no message can follow a lost one without the engine knowing of the
+// disconnect.
 type session struct {
 	nc         *nats.Conn
 	reconnects uint64      // reconnects of the client before this connection
@@ -45,8 +45,8 @@ func (s *session) isAlive() bool {
 	return s.failed() == nil && s.nc.IsConnected() && s.nc.Stats().Reconnects == s.reconnects
 }
 
-// publish sends a message that the engine has made for the given limit. It puts PINGs among many
-// messages, whose answers show progress. The loss of the link is no error.
+// publish sends a message that the engine produced for the given payload limit. It interleaves PINGs,
+// whose replies show progress. Losing the connection is not an error.
 func (s *session) publish(m *calls.Message, maxPayload int) error {
 	if s.lost || s.failed() != nil {
 		return nil
@@ -96,8 +96,8 @@ func (b *Bridge) pingLoop() {
 	}
 }
 
-// pingOnce sends a PING. The engine learns of its answer behind the shouts that came before it:
-// by a message without a subject, whose data is the time and the number of the PING.
+// pingOnce sends a PING. To keep the reply in order with earlier shouts, it is queued as a message
+// without a subject, whose data is the PING's time and number.
 func (b *Bridge) pingOnce() {
 	b.mu.Lock()
 	s := b.session
@@ -129,7 +129,7 @@ func (b *Bridge) pingOnce() {
 	}
 }
 
-// readServer passes shouts and the answers to PINGs to the engine, while the mesh takes shouts.
+// readServer passes shouts and PING replies to the engine, pausing while the queue to the mesh is full.
 func (b *Bridge) readServer() {
 	for {
 		b.toMesh.room()

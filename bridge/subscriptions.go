@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// subscriptions are what the engine listens to. A client renews them when it reconnects, and the
-// bridge does so when it replaces the client.
+// subscriptions are the engine's NATS subscriptions. The client restores them when it reconnects, and
+// the bridge does so when it replaces the client.
 type subscriptions struct {
 	nc  *nats.Conn // nil before the first session
 	all []*subscription
@@ -53,7 +53,7 @@ func (b *Bridge) activate(sub *subscription) {
 	}
 	isInbox := strings.HasSuffix(sub.Subject, ".>")
 	if err == nil && isInbox {
-		err = sub.active.SetPendingLimits(-1, -1) // Credit bounds the answers, and no piece may be dropped.
+		err = sub.active.SetPendingLimits(-1, -1) // Credit limits the responses, and no piece may be dropped.
 	}
 	if !nc.IsClosed() {
 		b.report("subscribe", err)

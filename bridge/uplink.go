@@ -11,28 +11,28 @@ import (
 )
 
 const (
-	pingTime     = time.Second            // between two PINGs, unless the engine asks for one
-	pingBytes    = 32 << 10               // bytes of messages after which a PING follows at once
-	lateTime     = 100 * time.Millisecond // after which the engine is told that a PING waits
-	loadBytes    = 4 << 10                // around one PING, from which the link counts as loaded
+	pingTime     = time.Second            // interval between PINGs, unless the engine requests one
+	pingBytes    = 32 << 10               // bytes sent after which a PING follows immediately
+	lateTime     = 100 * time.Millisecond // delay after which the engine is told that a PING is pending
+	loadBytes    = 4 << 10                // traffic around one PING above which the link counts as loaded
 	doubtTime    = time.Second            // unexplained silence after which another bridge may take over
 	deadTime     = 5 * time.Second        // unexplained silence after which the connection is closed
 	maxStall     = 20 * time.Second       // longest silence that a long round trip can explain
 	maxCrowded   = 5 * time.Minute        // longest silence that another bridge of the site can explain
-	slowestRate  = 4000                   // bytes a second: half of a link of 64 kbit/s
-	maxFlushTime = 24 * time.Hour         // the NATS client demands a deadline
+	slowestRate  = 4000                   // bytes per second: half of a 64 kbit/s link
+	maxFlushTime = 24 * time.Hour         // the NATS client requires a deadline
 )
 
-// uplink tells a busy link to the server from a dead one. Every byte that arrives is a sign of
-// life. The server is silent while a message travels to it, so the size of that message
-// explains some silence too.
+// uplink distinguishes a busy link to the server from a dead one. Every received byte shows that the
+// link is alive. The server is silent while a message is being uploaded, so the allowed silence grows
+// with the size of that message.
 type uplink struct {
 	wake chan struct{} // asks for a PING
 
 	mu       sync.Mutex
 	conn     *serverConn // nil if the server is in this process
 	lastRead mono.Time
-	lastBusy mono.Time // when another bridge said BUSY; its data may fill a link that both share
+	lastBusy mono.Time // when another bridge last sent BUSY; its data may saturate a shared link
 	pinged   mono.Time // when the unanswered PING was sent; Never if there is none
 	rtt      time.Duration
 	before   traffic // between the last answered PING and the unanswered one
@@ -64,10 +64,10 @@ func (u *uplink) current() *serverConn {
 	return u.conn
 }
 
-// askPing makes the next PING leave as soon as the last one is answered.
+// askPing requests a PING as soon as the previous one is answered.
 func (u *uplink) askPing() { alarm.Wake(u.wake) }
 
-// abort closes the connection, which frees the goroutines that wait to write.
+// abort closes the connection, which unblocks any writers.
 func (u *uplink) abort() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -124,7 +124,7 @@ func (u *uplink) check(at mono.Time) (carrying, loaded bool) {
 	largest := max(u.before.largestWrite, u.since.largestWrite)
 	ahead := min(u.before.written+u.since.largestWrite, largest+pingBytes)
 	upload := time.Duration(ahead) * time.Second / slowestRate
-	// TCP needs a few round trips of a full link to repair a loss.
+	// TCP needs a few round trips on a saturated link to recover from a loss.
 	stall := min(3*max(u.rtt, u.lastRead.Sub(u.pinged)), maxStall)
 	unexplained := at.Sub(max(u.pinged, u.lastRead)) - upload - stall
 	crowded := at.Sub(u.lastBusy) < deadTime && unexplained < maxCrowded

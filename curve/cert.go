@@ -8,12 +8,12 @@ import (
 )
 
 const (
-	maxMetadata = 64  // entries of a certificate
-	maxName     = 255 // bytes, of a name or a value
+	maxMetadata = 64  // entries per certificate
+	maxName     = 255 // bytes in a metadata name or value
 )
 
-// Cert is a key pair, or only the public half, with metadata about its owner. It never changes, and
-// may be shared. It prints and logs only its public key.
+// Cert is a key pair, or just a public key, with metadata about its owner. It is immutable, and safe for
+// concurrent use. Printing or logging it shows only the public key.
 type Cert struct {
 	public Key
 	secret *secretKey // nil if only the public half is known; a pointer, so that nothing prints it by accident
@@ -22,7 +22,8 @@ type Cert struct {
 
 type entry struct{ name, value string }
 
-// New makes a random key pair. rand has to be secure; Generate uses that of the operating system.
+// New generates a key pair from rand, which must be cryptographically secure. [Generate] uses the
+// operating system's random source.
 func New(rand io.Reader) (*Cert, error) {
 	public, secret, err := drawPair(rand)
 	if err != nil {
@@ -37,10 +38,10 @@ func FromPublic(public Key) *Cert { return &Cert{public: public} }
 // PublicKey returns the public key.
 func (c *Cert) PublicKey() Key { return c.public }
 
-// HasSecret reports whether the certificate has its secret key, which Listen and Dial need.
+// HasSecret reports whether the certificate includes the secret key, which a handshake requires.
 func (c *Cert) HasSecret() bool { return c != nil && c.secret != nil }
 
-// Metadata returns the entry with that name, or an empty string.
+// Metadata returns the value of the named metadata entry, or "" if there is none.
 func (c *Cert) Metadata(name string) string {
 	for _, e := range c.meta {
 		if e.name == name {
@@ -50,10 +51,9 @@ func (c *Cert) Metadata(name string) string {
 	return ""
 }
 
-// WithMetadata returns a copy with an entry of that name and value. The error matches ErrCert if a
-// certificate file cannot hold the entry. A name has letters, digits and $-_@.&+/. A value has no
-// control characters, and not both kinds of quotes. Each has up to 255 bytes, and there are up to
-// 64 entries.
+// WithMetadata returns a copy of c in which the named entry is set to value. A name consists of letters,
+// digits and $-_@.&+/. A value must not contain control characters, or both single and double quotes.
+// Each is limited to 255 bytes, and a certificate to 64 entries. Otherwise, the error matches [ErrCert].
 func (c *Cert) WithMetadata(name, value string) (*Cert, error) {
 	if err := checkEntry(name, value); err != nil {
 		return nil, err
@@ -102,5 +102,6 @@ func (c *Cert) String() string {
 	return c.public.String()
 }
 
-// Format writes what String returns for every verb: not even %#v shows the secret key.
+// Format implements fmt.Formatter. It prints the public key for every verb, so that not even %#v reveals
+// the secret key.
 func (c *Cert) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, c.String()) }

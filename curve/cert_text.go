@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// maxCert bounds a certificate's text in bytes.
+// maxCert is the maximum size of a certificate file, in bytes.
 const maxCert = 64 << 10
 
 // The names in a certificate's text.
@@ -32,12 +32,12 @@ const (
 `
 )
 
-// AppendPublic appends the text of the certificate without its secret key, as
-// CZMQ's zcert writes and reads it. RFC 4, "Specification".
+// AppendPublic appends the certificate without its secret key to dst, in the text format of CZMQ's
+// zcert. RFC 4, "Specification".
 func (c *Cert) AppendPublic(dst []byte) []byte { return c.appendText(dst, publicNotice, false) }
 
-// AppendSecret appends the text with the secret key. The error matches ErrCert
-// if there is none.
+// AppendSecret is like AppendPublic, but includes the secret key. The error matches [ErrCert] if there
+// is none.
 func (c *Cert) AppendSecret(dst []byte) ([]byte, error) {
 	if !c.HasSecret() {
 		return dst, fmt.Errorf("%w: it has no secret key to write", ErrCert)
@@ -67,9 +67,9 @@ func appendEntry(dst []byte, name, value string) []byte {
 	return append(dst, "    "+name+" = "+quote+value+quote+"\n"...)
 }
 
-// ParseCert reads the text of a certificate, public or secret, and does not keep
-// it. It accepts the encodings, line ends and extra blanks that editors leave. The
-// error matches ErrCert and quotes no value.
+// ParseCert parses a public or secret certificate. It does not retain text. It tolerates the encodings,
+// line endings and extra white space that editors produce. The error matches [ErrCert], and never quotes
+// a value.
 func ParseCert(text []byte) (*Cert, error) {
 	if len(text) > maxCert {
 		return nil, fmt.Errorf("%w: want a text file of up to %d bytes", ErrCert, maxCert)
@@ -89,7 +89,7 @@ func ParseCert(text []byte) (*Cert, error) {
 	return p.cert()
 }
 
-// certParser is what has been read so far.
+// certParser holds the state of ParseCert.
 type certParser struct {
 	section        string
 	meta           []entry
@@ -121,8 +121,8 @@ func (p *certParser) line(line string) error {
 	return nil
 }
 
-// levelOf returns the level of an indentation. A level is a tab or four blanks, and
-// one blank more or less does not change it.
+// levelOf returns the nesting level of an indentation. A level is a tab or four spaces, give or take one
+// space.
 func levelOf(indent string) int {
 	columns := 0
 	for _, r := range indent {
@@ -192,7 +192,7 @@ func cutEntry(line string) (name, value string, err error) {
 	return name, strings.TrimSpace(value), nil
 }
 
-// cert makes the certificate of what was read, if that is one.
+// cert validates the parsed fields, and returns the certificate.
 func (p *certParser) cert() (*Cert, error) {
 	if p.public == "" {
 		return nil, fmt.Errorf("%w: no %s in section %s", ErrCert, namePublic, sectionCurve)

@@ -6,21 +6,21 @@ import (
 	"io"
 )
 
-// Client is the connecting side of one handshake: Hello, Initiate, Ready, in
-// this order and each once. A failed one ends the handshake.
+// Client is the connecting side of one handshake. Call Hello, Initiate and Ready once each, in that
+// order. Any error aborts the handshake.
 type Client struct {
 	own    *Cert
 	server Key
 	rand   io.Reader
 
-	public Key        // C'
+	public Key        // C', the ephemeral public key
 	secret *secretKey // c'
-	hello  *sharedKey // of c' and S
-	out    *Session   // from Initiate on
+	hello  *sharedKey // shared key of c' and S
+	out    *Session   // set by Initiate
 	next   step
 }
 
-// step is where a handshake stands.
+// step is the state of a handshake.
 type step int
 
 const (
@@ -30,8 +30,8 @@ const (
 	done
 )
 
-// advance leaves the step from. The caller sets the next one if it succeeds; otherwise, the handshake
-// has ended.
+// advance checks that the handshake is at step from, and marks it as finished. The caller sets the next
+// step on success, so any error aborts the handshake.
 func (s *step) advance(from step) error {
 	if *s != from {
 		return ErrOrder
@@ -40,8 +40,8 @@ func (s *step) advance(from step) error {
 	return nil
 }
 
-// NewClient begins a handshake with the owner of server. own needs its secret key. rand has to be
-// secure; Hello and Initiate read it.
+// NewClient starts a handshake with the server that has the given public key. own must include its
+// secret key. rand, which Hello and Initiate read, must be cryptographically secure.
 func NewClient(own *Cert, server Key, rand io.Reader) (*Client, error) {
 	if !own.HasSecret() {
 		return nil, fmt.Errorf("%w: without a secret key it cannot connect", ErrCert)
@@ -76,8 +76,8 @@ func (c *Client) Hello(dst []byte) ([]byte, error) {
 	return c.hello.seal(dst, make([]byte, zerosSize), &n), nil
 }
 
-// Initiate takes WELCOME and appends INITIATE, with metadata that only the server can
-// read. RFC 26, "The WELCOME Command", "The INITIATE Command".
+// Initiate processes WELCOME and appends INITIATE to dst, with metadata that only the server can read.
+// RFC 26, "The WELCOME Command", "The INITIATE Command".
 //
 //	WELCOME:   long nonce (16)  Box[S' (32)  cookie (96)](s→C')
 //	INITIATE:  cookie (96)  short nonce (8)
@@ -118,7 +118,8 @@ func (c *Client) Initiate(dst, welcome, metadata []byte) ([]byte, error) {
 	return both.seal(dst, plain, &n), nil
 }
 
-// vouch returns the vouch with its nonce in front: it proves to server that the owner of C owns C'.
+// vouch returns the vouch, preceded by its nonce. It proves to the server that C and C' have the same
+// owner.
 func (c *Client) vouch(server *Key) ([]byte, error) {
 	k, err := share(c.own.secret, server)
 	if err != nil {
@@ -136,8 +137,8 @@ func (c *Client) vouch(server *Key) ([]byte, error) {
 	return k.seal(out, plain[:], &n), nil
 }
 
-// Ready takes READY and returns its metadata, which the caller owns, and the
-// session that follows. RFC 26, "The READY Command".
+// Ready processes READY, and returns its metadata, which the caller owns, and the established session.
+// RFC 26, "The READY Command".
 //
 //	short nonce (8)  Box[metadata](s'→C')
 func (c *Client) Ready(ready []byte) (metadata []byte, s *Session, err error) {

@@ -1,11 +1,14 @@
-// Package curve is CurveZMQ: keys and certificates, the handshake of the CURVE
-// mechanism of ZMTP 3, and the records that carry messages after it. It is
-// compatible with libzmq and with the certificate files of CZMQ. RFC 26 describes
-// CurveZMQ, RFC 25 its place in ZMTP, and RFC 32 the text form of keys.
+// Package curve implements CurveZMQ: keys and certificates, the handshake of the ZMTP 3 CURVE mechanism,
+// and the encrypted records that follow it. It is compatible with libzmq and with CZMQ's certificate
+// files. RFC 26 specifies CurveZMQ, RFC 25 its use in ZMTP, and RFC 32 the text encoding of keys.
 //
-// Capital letters are public keys and small ones secret: C is the client's
-// long-term key, S the server's, C' and S' those of one connection. Box[x](a→B)
-// is x sealed with the secret a for B.
+// Most applications need only [Generate], [Load] and [Cert.Save] to manage their keys.
+//
+// # Handshake
+//
+// Upper-case letters are public keys, and lower-case letters are secret keys. C and S are the long-term
+// keys of the client and server, and C' and S' are their ephemeral keys for one connection. Box[x](a→B)
+// is x, encrypted and authenticated with the secret key a for the public key B.
 //
 //	client                                   server
 //	HELLO     C', Box[64 zeros](c'→S)   →
@@ -15,14 +18,14 @@
 //	                                    ←    READY     Box[metadata](s'→C')
 //	MESSAGE   Box[flags, data](c'→S')   ↔    MESSAGE   Box[flags, data](s'→C')
 //
-// The vouch, Box[C', S](c→S'), proves that the client has c. WELCOME proves that the server has
-// s. The caller of Server.Initiate decides which clients may connect.
+// The vouch, Box[C', S](c→S'), authenticates the client, and WELCOME authenticates the server. The
+// caller of [Server.Initiate] decides which clients may connect.
 //
-// Client, Server and Session do no I/O: commands go in and out as bytes, and randomness is an
-// argument. All uses of the operating system are in system.go.
+// [Client], [Server] and [Session] perform no I/O: they accept and return commands as bytes, and the
+// source of randomness is an argument. All operating system calls are in system.go.
 //
 // # Secrets
 //
-// A Cert prints and logs only its public key. The handshake wipes keys that it no longer needs.
-// It cannot wipe copies on stacks.
+// Printing or logging a [Cert] shows only its public key. The handshake wipes keys that it no longer
+// needs, but cannot wipe copies on goroutine stacks.
 package curve

@@ -2,20 +2,20 @@ package curve
 
 import "errors"
 
-// What is wrong, for errors.Is. No error quotes a secret.
+// Errors returned by this package. Test for them with errors.Is. No error includes a secret.
 var (
-	// ErrKey: a text that is not a key, or a key that is not safe.
+	// ErrKey means that a key is malformed or cryptographically unsafe.
 	ErrKey = errors.New("curve: not a key")
-	// ErrZ85: a text that is not Z85, or bytes that have no Z85.
+	// ErrZ85 means that a string is not valid Z85, or that data cannot be encoded as Z85.
 	ErrZ85 = errors.New("curve: not Z85")
-	// ErrCert: a certificate that cannot be read or used.
+	// ErrCert means that a certificate cannot be read or used.
 	ErrCert = errors.New("curve: bad certificate")
-	// ErrHandshake: the peer's command is malformed, or was made with other keys. The
-	// connection has to be closed without an answer.
+	// ErrHandshake means that the peer's command is malformed, or was encrypted with different keys. The
+	// caller must close the connection without replying.
 	ErrHandshake = errors.New("curve: handshake failed")
-	// ErrRecord: a MESSAGE that is malformed, forged, repeated or out of
-	// order. The connection has to be closed without an answer.
+	// ErrRecord means that a MESSAGE is malformed, forged, replayed or out of order. The caller must
+	// close the connection without replying.
 	ErrRecord = errors.New("curve: bad record")
-	// ErrOrder: the caller called a method twice, or before the one that precedes it.
+	// ErrOrder means that a handshake method was called twice or out of order.
 	ErrOrder = errors.New("curve: handshake steps in the wrong order")
 )

@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// The names of the handshake's commands. Methods take and return what follows the name in a command's
-// body.
+// The names of the handshake commands. The methods of Client and Server accept and return the command
+// body without the name.
 const (
 	CmdHello    = "HELLO"
 	CmdWelcome  = "WELCOME"
@@ -14,16 +14,16 @@ const (
 	CmdReady    = "READY"
 )
 
-// StatusRefused is the reason in the ERROR command that a refused client gets instead of
-// READY. RFC 27, "Message Format".
+// StatusRefused is the reason in the ERROR command that a rejected client receives instead of READY. RFC
+// 27, "Message Format".
 const StatusRefused = "400"
 
-// Sizes of what follows the command's name, in bytes. INITIATE and READY are
-// followed by the metadata's.
+// The sizes of the command bodies without their names, in bytes. For INITIATE and READY, they exclude
+// the metadata.
 const (
 	versionSize = 2
-	paddingSize = 72 // makes HELLO no shorter than WELCOME: it amplifies nothing
-	zerosSize   = 64 // what the box of HELLO holds
+	paddingSize = 72 // makes HELLO at least as long as WELCOME, to prevent amplification
+	zerosSize   = 64 // the plaintext in HELLO's box
 	cookieSize  = longNonce + keySize + keySize + boxOverhead
 	vouchSize   = keySize + keySize + boxOverhead
 
@@ -36,14 +36,13 @@ const (
 // version is 1.0. RFC 26, "The HELLO Command".
 var version = [versionSize]byte{1, 0}
 
-// MaxCommand is the size of the largest handshake command, name included, with
-// that many bytes of metadata.
+// MaxCommand returns the size of the largest handshake command, including its name, for the given number
+// of metadata bytes.
 func MaxCommand(metadata int) int {
 	return 1 + len(CmdInitiate) + initiateSize + metadata
 }
 
-// handshakeErr is the error for a command of the peer's. why says what is wrong and
-// quotes nothing.
+// handshakeErr returns the error for an invalid command from the peer. why must not quote its content.
 func handshakeErr(cmd, why string) error {
 	return fmt.Errorf("%w: %s: %s", ErrHandshake, cmd, why)
 }

@@ -14,11 +14,10 @@ const (
 	keyChars = keySize / z85Bytes * z85Chars
 )
 
-// Key is a public key. It is comparable, and is no secret.
+// Key is a public key. Keys are comparable, and need not be kept secret.
 type Key [keySize]byte
 
-// ParseKey reads the 40 characters of Z85 that String writes. The error matches
-// ErrKey.
+// ParseKey parses a key in the format of [Key.String]. The error matches [ErrKey].
 func ParseKey(s string) (k Key, err error) {
 	if len(s) != keyChars {
 		return k, fmt.Errorf("%w: %d characters, want %d of Z85", ErrKey, len(s), keyChars)
@@ -30,8 +29,8 @@ func ParseKey(s string) (k Key, err error) {
 	return Key(b), nil
 }
 
-// String is the key as 40 characters of Z85, the form of certificates, of the
-// header X-PUBLICKEY and of endpoints.
+// String returns the key as 40 Z85 characters, the format used in certificates, the X-PUBLICKEY header
+// and endpoints.
 func (k Key) String() string {
 	s, _ := AppendZ85(make([]byte, 0, keyChars), k[:]) // 32 is a multiple of 4
 	return string(s)
@@ -40,17 +39,17 @@ func (k Key) String() string {
 // IsZero reports whether k is unset.
 func (k Key) IsZero() bool { return k == Key{} }
 
-// MarshalText writes the form of String.
+// MarshalText implements encoding.TextMarshaler, using the format of String.
 func (k Key) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
 
-// UnmarshalText reads what ParseKey reads.
+// UnmarshalText implements encoding.TextUnmarshaler, using [ParseKey].
 func (k *Key) UnmarshalText(b []byte) (err error) {
 	*k, err = ParseKey(string(b))
 	return err
 }
 
-// secretKey is the secret half of a Key. It stores the pair of package ecdh, because making that
-// takes as long as using it.
+// secretKey is the secret half of a key pair. It caches the ecdh.PrivateKey, because creating one costs
+// as much as using it.
 type secretKey struct {
 	bytes [keySize]byte
 	pair  *ecdh.PrivateKey
@@ -70,8 +69,8 @@ func (s *secretKey) public() Key { return Key(s.pair.PublicKey().Bytes()) }
 // wipe clears the key, except for copies that package ecdh has made.
 func (s *secretKey) wipe() { *s = secretKey{} }
 
-// drawPair draws a key pair. A pair with a half that begins with a zero byte is
-// drawn again: C nodes keep keys in text and in beacons where that means none.
+// drawPair generates a key pair. It retries if either key begins with a zero byte, because C nodes treat
+// that as "no key" in strings and beacons.
 func drawPair(rand io.Reader) (public Key, secret *secretKey, err error) {
 	var b [keySize]byte
 	defer clear(b[:])

@@ -9,20 +9,19 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// maxListed bounds the keys of one list.
+// maxListed is the maximum number of keys in one list.
 const maxListed = 64 << 10
 
-// Listed is a key on a list, and whose it is.
+// Listed is an entry in a key list: a public key and the name of its owner.
 type Listed struct {
 	Key  Key
 	Name string // may be empty
 }
 
-// ParseKeys reads a list of public keys and does not keep it. The text is a
-// certificate as CZMQ writes it, or has a key in each line, and after a blank or a
-// tab perhaps a name. Empty lines, and lines that begin with #, are skipped. It
-// accepts the encodings and line ends that editors leave. The error matches ErrKey
-// or ErrCert.
+// ParseKeys parses a list of public keys. It does not retain text. The input is either a CZMQ
+// certificate, or one key per line, optionally followed by white space and a name. Empty lines and lines
+// that begin with # are skipped. It tolerates the encodings and line endings that editors produce. The
+// error matches [ErrKey] or [ErrCert].
 func ParseKeys(text []byte) ([]Listed, error) {
 	decoded, err := textfile.Decode(text)
 	if err != nil {
@@ -72,5 +71,5 @@ func parseListed(line string) (l Listed, ok bool, err error) {
 	return Listed{key, strings.TrimSpace(name)}, true, nil
 }
 
-// String is the line of a list, without its end.
+// String returns the entry as a line of a key list, without a line ending.
 func (l Listed) String() string { return strings.TrimSpace(l.Key.String() + " " + l.Name) }

@@ -71,7 +71,7 @@ func (s *stream) xor(out, in []byte) {
 	}
 }
 
-// seal appends plain, sealed. dst and plain must not overlap.
+// seal appends the encryption of plain to dst. They must not overlap.
 func (k *recordKey) seal(dst, plain []byte, counter uint64) []byte {
 	var s stream
 	s.begin(k, counter, len(plain))
@@ -86,8 +86,8 @@ func (k *recordKey) seal(dst, plain []byte, counter uint64) []byte {
 	return dst
 }
 
-// open appends what box holds. ok is false if box was not made with k and counter,
-// or has been changed; then dst is as it was. They must not overlap.
+// open appends the decryption of box to dst. They must not overlap. If authentication fails, ok is
+// false, and dst is unchanged.
 func (k *recordKey) open(dst, box []byte, counter uint64) (out []byte, ok bool) {
 	if len(box) < boxOverhead {
 		return dst, false

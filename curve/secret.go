@@ -18,16 +18,16 @@ const (
 	secretLanes  = 1
 )
 
-// ProofSize is the length of a proof in bytes.
+// ProofSize is the size of the result of [MeshSecret.Proof], in bytes.
 const ProofSize = 32
 
-// MeshSecret is the key that all nodes of a mesh derive from one passphrase. It never changes, and
-// does not show itself when it is printed or logged.
+// MeshSecret is the key that all nodes of a mesh derive from a shared passphrase. It is immutable, and
+// printing or logging it does not reveal the key.
 type MeshSecret struct{ key *[keySize]byte }
 
-// NewMeshSecret derives the secret from a passphrase. This takes about 50 ms and 46 MiB, so that each
-// guess of an attacker costs as much. It then runs the garbage collector, which returns that memory to
-// the operating system.
+// NewMeshSecret derives the secret from a passphrase with Argon2id. This deliberately takes about 50 ms
+// and 46 MiB, to slow down guessing. It then runs the garbage collector to return that memory to the
+// operating system.
 func NewMeshSecret(passphrase string) *MeshSecret {
 	text := []byte(passphrase)
 	defer clear(text)
@@ -36,15 +36,15 @@ func NewMeshSecret(passphrase string) *MeshSecret {
 	return &MeshSecret{key: (*[keySize]byte)(key)}
 }
 
-// Derive returns a key for one purpose. It reveals neither the secret nor the key for another purpose.
+// Derive returns a subkey for the given purpose. It reveals neither the secret nor other subkeys.
 func (m *MeshSecret) Derive(purpose string) (key [32]byte) {
 	keyedHash(key[:0], m.key[:], []byte(purpose))
 	return key
 }
 
-// Proof returns the bytes by which the owner of the key prover shows the owner of verifier that it
-// knows the secret. They are valid only between these two. server is true if prover has accepted the
-// connection, and a proof for one role is not valid for the other.
+// Proof returns a MAC with which the holder of the key prover demonstrates to the holder of verifier
+// that it knows the secret. It is valid only for this pair of keys. server is true if prover accepted
+// the connection; a proof for one role is not valid for the other.
 func (m *MeshSecret) Proof(prover, verifier Key, server bool) (proof [ProofSize]byte) {
 	purpose := "proof of the client"
 	if server {
@@ -56,7 +56,7 @@ func (m *MeshSecret) Proof(prover, verifier Key, server bool) (proof [ProofSize]
 	return proof
 }
 
-// Proves reports, in constant time, whether proof is what Proof returns.
+// Proves reports whether proof equals the result of Proof. It compares in constant time.
 func (m *MeshSecret) Proves(proof []byte, prover, verifier Key, server bool) bool {
 	want := m.Proof(prover, verifier, server)
 	return subtle.ConstantTimeCompare(proof, want[:]) == 1
@@ -74,8 +74,8 @@ func keyedHash(dst, key []byte, parts ...[]byte) {
 	h.Sum(dst)
 }
 
-// String returns a fixed text, which does not show the secret.
+// String returns a placeholder that does not reveal the secret.
 func (m *MeshSecret) String() string { return "mesh secret" }
 
-// Format writes what String returns for every verb.
+// Format implements fmt.Formatter. It prints the result of String for every verb.
 func (m *MeshSecret) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, m.String()) }

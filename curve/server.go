@@ -7,8 +7,8 @@ import (
 	"io"
 )
 
-// Server is the accepting side of one handshake: Welcome, Initiate, Ready, in
-// this order and each once. A failed one ends the handshake.
+// Server is the accepting side of one handshake. Call Welcome, Initiate and Ready once each, in that
+// order. Any error aborts the handshake.
 type Server struct {
 	own  *Cert
 	rand io.Reader
@@ -16,14 +16,14 @@ type Server struct {
 	client        Key        // C'
 	public        Key        // S'
 	secret        *secretKey // s'
-	cookie        sharedKey  // K, of this connection's cookie only
+	cookie        sharedKey  // K, used only for this connection's cookie
 	clientCounter uint64     // the client's last counter
-	out           *Session   // from Initiate on
+	out           *Session   // set by Initiate
 	next          step
 }
 
-// NewServer begins a handshake with an unknown client. own needs its secret key, and rand has to be
-// secure.
+// NewServer starts a handshake with a client that is not yet known. own must include its secret key, and
+// rand must be cryptographically secure.
 func NewServer(own *Cert, rand io.Reader) (*Server, error) {
 	if !own.HasSecret() {
 		return nil, fmt.Errorf("%w: without a secret key it cannot accept", ErrCert)
@@ -31,8 +31,8 @@ func NewServer(own *Cert, rand io.Reader) (*Server, error) {
 	return &Server{own: own, rand: rand}, nil
 }
 
-// Welcome takes HELLO and appends WELCOME. A client that does not know our
-// public key gets none. For the forms see Client.
+// Welcome processes HELLO and appends WELCOME to dst. It fails if the client does not know the server's
+// public key. The methods of [Client] show the command layouts.
 //
 //	cookie:  long nonce (16)  secretbox of C' (32)  s' (32) under K
 func (s *Server) Welcome(dst, hello []byte) ([]byte, error) {
@@ -83,9 +83,9 @@ func (s *Server) makeCookie(dst, long []byte) []byte {
 	return s.cookie.seal(append(dst, long...), plain[:], &n)
 }
 
-// Initiate takes INITIATE, and returns the key that the client has proved to own. Every client that
-// has our public key gets this far, so the caller decides whether this one may connect, and calls
-// Ready or sends ERROR. The caller owns the metadata.
+// Initiate processes INITIATE, and returns the client's authenticated key and its metadata, which the
+// caller owns. Any client that knows the server's public key can get this far, so the caller must
+// authorize the key, and then either call Ready or send ERROR.
 func (s *Server) Initiate(initiate []byte) (client Key, metadata []byte, err error) {
 	if err := s.next.advance(second); err != nil {
 		return Key{}, nil, err
@@ -151,8 +151,8 @@ func (s *Server) checkVouch(client *Key, long, vouch []byte) error {
 	return nil
 }
 
-// Ready appends READY, with metadata that only the client can read, and returns the session that
-// follows.
+// Ready appends READY to dst, with metadata that only the client can read, and returns the established
+// session.
 func (s *Server) Ready(dst, metadata []byte) ([]byte, *Session, error) {
 	if err := s.next.advance(third); err != nil {
 		return dst, nil, err

@@ -7,8 +7,8 @@ import (
 	"fmt"
 )
 
-// The flags of a record, its first byte. RFC 26, "The MESSAGE Command"; that
-// COMMAND is 02 here and not 04, as libzmq has it.
+// The flags in the first byte of a record. RFC 26, "The MESSAGE Command". As in libzmq, COMMAND is 0x02
+// here, not 0x04 as in a ZMTP frame.
 const (
 	FlagMore    = 0x01 // another frame of the same message follows
 	FlagCommand = 0x02 // the data is a ZMTP command
@@ -17,14 +17,14 @@ const (
 // messageName is what the body of a MESSAGE begins with.
 const messageName = "\x07MESSAGE"
 
-// SealedOverhead is the size of a MESSAGE's body without the record in it, in bytes. A record is one
-// byte of flags, and data.
+// SealedOverhead is the number of bytes that Seal adds to a record. A record is one byte of flags,
+// followed by data.
 const SealedOverhead = len(messageName) + shortNonce + boxOverhead
 
-// Session encrypts and decrypts the traffic after the handshake. One goroutine at a time may call
-// Seal, and one Open.
+// Session encrypts and decrypts the traffic after the handshake. Seal and Open may run concurrently with
+// each other, but each must be called by only one goroutine at a time.
 type Session struct {
-	key *sharedKey // of the keys of this connection
+	key *sharedKey // derived from this connection's ephemeral keys
 
 	sent    uint64 // the counter sent last
 	sendKey recordKey
@@ -52,10 +52,10 @@ func (s *Session) DeriveKey(info string) [32]byte {
 	return [keySize]byte(key)
 }
 
-// Seal appends the body of the MESSAGE that carries record, which needs at
-// least its flags. It does not keep record, which must not overlap dst. It
-// allocates nothing if dst has room for len(record) + SealedOverhead. Records
-// have to reach the peer in the order in which they were sealed.
+// Seal encrypts record, and appends the resulting MESSAGE body to dst. record must contain at least its
+// flags, must not overlap dst, and is not retained. Seal does not allocate if dst has capacity for
+// len(record) + SealedOverhead more bytes. Records must reach the peer in the order in which they were
+// sealed.
 func (s *Session) Seal(dst, record []byte) []byte {
 	s.sent++
 	dst = append(dst, messageName...)
@@ -63,13 +63,13 @@ func (s *Session) Seal(dst, record []byte) []byte {
 	return s.sendKey.seal(dst, record, s.sent)
 }
 
-// Open takes the body of a MESSAGE and appends the record that it carries, len(body)
-// - SealedOverhead bytes. It does not keep body, which must not overlap dst.
-// The error matches ErrRecord; nothing after it can be trusted.
+// Open decrypts a MESSAGE body, and appends its record of len(body) - SealedOverhead bytes to dst. body
+// must not overlap dst, and is not retained. The error matches [ErrRecord]; after an error, the
+// connection must not be trusted.
 //
-// RFC 26 lets a counter skip numbers. An attacker between the peers could then remove a record, and
-// with it one frame of a message, or its end. No implementation skips numbers, so Open demands the
-// next one.
+// RFC 26 allows gaps in the nonce counter, which would let an on-path attacker remove a record, and with
+// it a frame or the end of a message. No implementation leaves gaps, so Open requires consecutive
+// values.
 func (s *Session) Open(dst, body []byte) ([]byte, error) {
 	if len(body) <= SealedOverhead || string(body[:len(messageName)]) != messageName {
 		return dst, fmt.Errorf("%w: not a MESSAGE", ErrRecord)

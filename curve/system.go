@@ -17,28 +17,26 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// This file has all uses of the operating system: randomness, files, the log, memory and
-// the processor.
+// This file contains everything that depends on the host: randomness, files, logging, memory and the CPU
+// type.
 
 // secretSuffix is what CZMQ appends to a certificate's name for the file that
 // has the secret key.
 const secretSuffix = "_secret"
 
-// fastSalsa reports whether x/crypto computes four blocks of Salsa20 on this processor
-// in the time of one.
+// fastSalsa reports whether x/crypto computes four Salsa20 blocks as fast as one on this CPU.
 const fastSalsa = runtime.GOARCH == "amd64"
 
-// releaseMemory returns unused memory to the operating system. A process at rest would keep it
+// releaseMemory returns unused memory to the operating system. An idle process would otherwise keep it
 // for minutes.
 func releaseMemory() { debug.FreeOSMemory() }
 
-// Generate makes a key pair with the randomness of the operating system.
+// Generate creates a key pair, using the operating system's random source.
 func Generate() (*Cert, error) { return New(rand.Reader) }
 
-// Load reads a certificate file: path with _secret appended if there is such a
-// file, and path itself otherwise, as CZMQ does. The error matches ErrCert if the
-// content is no certificate or if other users may read a secret key, and
-// fs.ErrNotExist if there is no file.
+// Load reads a certificate file. Like CZMQ, it reads path + "_secret" if that exists, and path
+// otherwise. The error matches [ErrCert] if the file is not a valid certificate, or if it contains a
+// secret key and other users can read it. It matches fs.ErrNotExist if neither file exists.
 func Load(path string) (*Cert, error) {
 	c, err := loadFile(path + secretSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -73,10 +71,9 @@ func loadFile(path string) (*Cert, error) {
 	return c, nil
 }
 
-// Save writes the certificate as CZMQ does: the public half to path, and all of
-// it to path with _secret appended, which only the owner may read. It replaces
-// nothing: if one of the files is there the error matches fs.ErrExist, and
-// neither is written.
+// Save writes the certificate as CZMQ does: the public part to path, and the whole certificate to path +
+// "_secret", which only its owner can read. It never overwrites a file: if either exists, neither is
+// written, and the error matches fs.ErrExist.
 func (c *Cert) Save(path string) error {
 	secret, err := c.AppendSecret(nil)
 	if err != nil {
@@ -92,10 +89,10 @@ func (c *Cert) Save(path string) error {
 	return nil
 }
 
-// SavePublic writes the public half to path, replacing nothing, as Save.
+// SavePublic writes the public part of the certificate to path. Like Save, it never overwrites a file.
 func (c *Cert) SavePublic(path string) error { return writeNew(path, c.AppendPublic(nil), 0o644) }
 
-// writeNew writes a file that must not be there yet, or leaves none behind.
+// writeNew creates a file that must not exist yet. On error, it leaves no file behind.
 func writeNew(path string, text []byte, mode fs.FileMode) error {
 	if err := savefile.Create(path, mode, text); err != nil {
 		return fmt.Errorf("curve: %w", err)
@@ -103,14 +100,13 @@ func writeNew(path string, text []byte, mode fs.FileMode) error {
 	return nil
 }
 
-// LogValue returns the public key, so that a certificate can be logged.
+// LogValue implements slog.LogValuer. It returns only the public key.
 func (c *Cert) LogValue() slog.Value { return slog.StringValue(c.String()) }
 
-// LoadKeys reads the public keys of a file, see ParseKeys, or of all files in a
-// folder for which IsKeyFile is true. It does not look into folders in that folder.
-// A key without a name has that of its file. The error matches ErrKey or ErrCert and
-// names the file if one of them is no list, or if everybody may write to it or to the
-// folder.
+// LoadKeys reads public keys, in the format of [ParseKeys], from a file or from each file in a directory
+// for which [IsKeyFile] is true. It skips subdirectories. In a directory, a key without a name is named
+// after its file. If a file is not a key list, or if it or the directory is world-writable, the error
+// identifies it, and matches [ErrKey] or [ErrCert].
 func LoadKeys(path string) ([]Listed, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -145,14 +141,14 @@ func LoadKeys(path string) ([]Listed, error) {
 	return all, nil
 }
 
-// IsKeyFile reports whether LoadKeys reads a file of this name in a folder of keys. It
-// leaves out hidden files, secret keys, and what editors and systems put there: a
-// backup such as team~ still has the keys that were taken out of team.
+// IsKeyFile reports whether LoadKeys reads a file with this name in a key directory. It excludes hidden
+// files, secret keys, and files that editors and operating systems leave behind: a backup such as team~
+// would still contain the keys that were removed from team.
 func IsKeyFile(name string) bool {
 	return !textfile.IsLeftover(name) && !strings.HasSuffix(name, secretSuffix)
 }
 
-// maxKeys bounds the text of a list of keys in bytes.
+// maxKeys is the maximum size of a key list file, in bytes.
 const maxKeys = 8 << 20
 
 func loadKeys(path string) ([]Listed, error) {
@@ -170,5 +166,5 @@ func loadKeys(path string) ([]Listed, error) {
 	return list, nil
 }
 
-// LogValue returns a fixed text, which does not show the secret.
+// LogValue implements slog.LogValuer. It returns a placeholder that does not reveal the secret.
 func (m *MeshSecret) LogValue() slog.Value { return slog.StringValue(m.String()) }

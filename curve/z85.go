@@ -10,7 +10,7 @@ const z85Digits = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXY
 
 const (
 	z85Base  = 85
-	z85Bytes = 4 // become
+	z85Bytes = 4 // bytes per group of z85Chars characters
 	z85Chars = 5
 	noDigit  = 0xff
 )
@@ -25,8 +25,8 @@ var z85Values = func() (values [256]byte) {
 	return values
 }()
 
-// AppendZ85 appends b as Z85, 5 characters for 4 bytes. If the length of b is
-// no multiple of 4 the error matches ErrZ85.
+// AppendZ85 appends the Z85 encoding of b to dst, 5 characters for every 4 bytes. The error matches
+// [ErrZ85] if the length of b is not a multiple of 4.
 func AppendZ85(dst, b []byte) ([]byte, error) {
 	if len(b)%z85Bytes != 0 {
 		return dst, fmt.Errorf("%w: %d bytes are not a multiple of %d", ErrZ85, len(b), z85Bytes)
@@ -43,9 +43,9 @@ func AppendZ85(dst, b []byte) ([]byte, error) {
 	return dst, nil
 }
 
-// DecodeZ85 appends the bytes that s stands for. The error matches ErrZ85 if
-// the length of s is no multiple of 5, a character is none of Z85, or five of
-// them stand for more than 32 bits; it does not quote s, which may be a secret.
+// DecodeZ85 decodes s, and appends the result to dst. The error matches [ErrZ85] if the length of s is
+// not a multiple of 5, if s contains an invalid character, or if a group of five overflows 32 bits. The
+// error does not quote s, which may be a secret.
 func DecodeZ85(dst []byte, s string) ([]byte, error) {
 	if len(s)%z85Chars != 0 {
 		return dst, fmt.Errorf("%w: %d characters are not a multiple of %d", ErrZ85, len(s), z85Chars)

@@ -1,9 +1,9 @@
-// Command chat is a chat for everybody on the local network, as small as it
-// gets: what you type is shouted to the group CHAT, what others type is shown.
+// Command chat is a minimal chat for the local network. It shouts each line that you type to the group
+// CHAT, and prints what others type.
 //
 //	go run ./examples/chat alice
 //
-// ZYRE_INTERFACE=lo keeps it on this computer. "zyre chat" is the grown-up one.
+// Set ZYRE_INTERFACE=lo to keep it on this machine. For a full-featured chat, use "zyre chat".
 package main
 
 import (
@@ -37,7 +37,7 @@ func main() {
 	}
 }
 
-// chat talks until ctx or the input ends, and leaves the mesh.
+// chat sends and prints messages until ctx or the input ends, and then leaves the mesh.
 func chat(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) error {
 	fmt.Fprintf(out, "You are %s. Ctrl-C leaves.\n", node.Name())
 
@@ -59,7 +59,7 @@ func chat(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) err
 	return goodbye(node)
 }
 
-// show prints one event. %q keeps foreign text from steering the terminal.
+// show prints one event. %q escapes control characters in untrusted text.
 func show(out io.Writer, ev zyre.Event) {
 	switch ev.Kind {
 	case zyre.Join:
@@ -75,7 +75,7 @@ func show(out io.Writer, ev zyre.Event) {
 	}
 }
 
-// goodbye flushes what was typed last and tells the others.
+// goodbye flushes the queued messages, and tells the peers that this node is leaving.
 func goodbye(node *zyre.Node) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()

@@ -1,5 +1,5 @@
-// Command echo answers every whisper with the same text. Run it, and whisper to it
-// from a second terminal:
+// Command echo replies to every whisper with the same text. Run it, and whisper to it from a second
+// terminal:
 //
 //	go run ./examples/echo
 //	go run ./cmd/zyre whisper echo hello

@@ -1,7 +1,7 @@
-// Command jobs is a job queue without a server. Start as many workers as you like, and give
-// them jobs from anywhere:
+// Command jobs is a job queue without a server. Start any number of workers, and submit jobs from any
+// machine on the network:
 //
-//	go run ./examples/jobs worker       # in several terminals, or on several computers
+//	go run ./examples/jobs worker       # in several terminals, or on several machines
 //	go run ./examples/jobs 20           # 20 jobs
 package main
 
@@ -20,7 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// job is what a worker is to do. Any type that JSON can hold will do.
+// job is the request sent to a worker. It can be any type that encodes as JSON.
 type job struct{ Number int }
 
 func main() {
@@ -32,7 +32,7 @@ func main() {
 }
 
 func run(ctx context.Context, args []string, stdout io.Writer) error {
-	out := log.New(stdout, "", 0) // jobs print at the same time
+	out := log.New(stdout, "", 0) // safe for jobs that print concurrently
 	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func run(ctx context.Context, args []string, stdout io.Writer) error {
 	return give(ctx, m, count, out)
 }
 
-// work does two jobs at a time until ctx ends.
+// work runs up to two jobs at a time until ctx ends.
 func work(ctx context.Context, m *service.Mesh, out *log.Logger) error {
 	_, err := m.Serve("square", service.Func(func(ctx context.Context, j job) (int, error) {
 		out.Println("job", j.Number)
@@ -68,8 +68,8 @@ func work(ctx context.Context, m *service.Mesh, out *log.Logger) error {
 	return nil
 }
 
-// give sends all jobs at once. Those for which no worker is free wait, and a job whose
-// worker vanishes goes to another.
+// give submits all jobs concurrently. A job waits until a worker is free, and is retried on another
+// worker if its worker disconnects.
 func give(ctx context.Context, m *service.Mesh, count int, out *log.Logger) error {
 	var jobs sync.WaitGroup
 	for n := range count {

@@ -1,10 +1,10 @@
-// Command listener is a program of the Guide of ZeroMQ, in Go: it says which files the
-// nodes of the local network have published, once they have arrived in a folder.
+// Command listener receives the files that nodes on the local network publish, saves them in a
+// directory, and reports each one. It is a Go counterpart of the listener in the ZeroMQ Guide.
 //
 //	go run ./examples/listener inbox
 //
-// ZYRE_INTERFACE=lo keeps it on this computer. The other end is examples/sender;
-// "zyre receive" is the grown-up one.
+// Set ZYRE_INTERFACE=lo to keep it on this machine. Use examples/sender to publish a file. For a
+// full-featured receiver, use "zyre receive".
 package main
 
 import (
@@ -33,7 +33,7 @@ func main() {
 	}
 }
 
-// listen receives files in the folder inbox until ctx ends.
+// listen receives files into the directory inbox until ctx ends.
 func listen(ctx context.Context, cfg zyre.Config, inbox string, out io.Writer) error {
 	if err := os.MkdirAll(inbox, 0o777); err != nil {
 		return err
@@ -43,7 +43,7 @@ func listen(ctx context.Context, cfg zyre.Config, inbox string, out io.Writer) e
 		return err
 	}
 	defer node.Shutdown(ctx)
-	show := log.New(out, "", 0) // several peers' files arrive at a time
+	show := log.New(out, "", 0) // safe for concurrent calls of Notify
 	_, err = content.Attach(node, content.Options{
 		Inbox: inbox,
 		Notify: func(ev content.Event) {
@@ -56,7 +56,7 @@ func listen(ctx context.Context, cfg zyre.Config, inbox string, out io.Writer) e
 		return err
 	}
 	show.Printf("%s listens", node.Name())
-	// A program has to receive the events of its node.
+	// A program must read its node's events, or set Config.Discard.
 	for ev, err := range node.Events(ctx) {
 		if err != nil {
 			break // ctx has ended
@@ -65,10 +65,10 @@ func listen(ctx context.Context, cfg zyre.Config, inbox string, out io.Writer) e
 			show.Printf("%q is here", ev.Name)
 		}
 	}
-	return node.Shutdown(ctx) // ends the transfers in progress, and says goodbye to all peers
+	return node.Shutdown(ctx) // stops the transfers in progress, and notifies all peers
 }
 
-// describe says what has happened. %q keeps foreign text from steering the terminal.
+// describe formats an event. %q escapes control characters in untrusted text.
 func describe(ev content.Event) string {
 	switch ev.Kind {
 	case content.Delivered:

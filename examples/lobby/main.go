@@ -1,5 +1,6 @@
-// Command lobby shows who is in a room and what is on its board. Start it in several
-// terminals, or on several computers, and type:
+// Command lobby uses a shared map to show who is in a room and what is on its message board. Start it in
+// several terminals, or on several machines. Type a key and a text to post an entry, or only the key to
+// remove it:
 //
 //	go run ./examples/lobby ann
 //	topic lunch at one
@@ -48,7 +49,7 @@ func enter(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) er
 		return err
 	}
 
-	// The entry is there for as long as this node is.
+	// A bound entry is removed when this node leaves.
 	if err := lobby.Set(ctx, "people/"+node.ID().String(), []byte(node.Name()), shared.Bound()); err != nil {
 		return err
 	}
@@ -75,7 +76,7 @@ func enter(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) er
 	return nil
 }
 
-// write puts "KEY TEXT" on the board, and wipes off what "KEY" alone names.
+// write reads lines from in. "KEY TEXT" sets an entry on the board, and "KEY" alone deletes it.
 func write(ctx context.Context, lobby *shared.Map, in io.Reader) {
 	for lines := bufio.NewScanner(in); lines.Scan(); {
 		key, text, more := strings.Cut(strings.TrimSpace(lines.Text()), " ")

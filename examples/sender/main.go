@@ -1,10 +1,10 @@
-// Command sender is a program of the Guide of ZeroMQ, in Go: it publishes a file to all
-// nodes of the local network, those that come later too, until Ctrl-C.
+// Command sender publishes a file to all nodes on the local network, including those that join later,
+// until you press Ctrl-C. It is a Go counterpart of the sender in the ZeroMQ Guide.
 //
 //	go run ./examples/sender holiday.mp4 films/holiday.mp4
 //
-// ZYRE_INTERFACE=lo keeps it on this computer. The other end is examples/listener;
-// "zyre publish" is the grown-up one.
+// Set ZYRE_INTERFACE=lo to keep it on this machine. Use examples/listener to receive the file. For a
+// full-featured publisher, use "zyre publish".
 package main
 
 import (
@@ -47,7 +47,7 @@ func send(ctx context.Context, cfg zyre.Config, file, name string, out io.Writer
 		return err
 	}
 	fmt.Fprintf(out, "%s publishes %q\n", node.Name(), name)
-	// A program has to receive the events of its node.
+	// A program must read its node's events, or set Config.Discard.
 	for ev, err := range node.Events(ctx) {
 		if err != nil {
 			break // ctx has ended
@@ -56,5 +56,5 @@ func send(ctx context.Context, cfg zyre.Config, file, name string, out io.Writer
 			fmt.Fprintf(out, "%q is here\n", ev.Name)
 		}
 	}
-	return node.Shutdown(ctx) // ends the transfers in progress, and says goodbye to all peers
+	return node.Shutdown(ctx) // stops the transfers in progress, and notifies all peers
 }

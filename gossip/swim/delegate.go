@@ -10,11 +10,11 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxMembers is the maximum number of members that others can make memberlist store.
+// maxMembers limits the members that remote nodes can make memberlist store.
 const maxMembers = 8192
 
-// delegate has the callbacks of memberlist, which holds a lock during a call. So they
-// must not call memberlist.
+// delegate implements memberlist's callbacks. They must not call memberlist, which holds a lock while
+// they run.
 type delegate struct{ s *swim }
 
 // NodeMeta returns the metadata of this node.
@@ -123,10 +123,10 @@ func (s *swim) repeatMembers() {
 	}
 }
 
-// logFilter receives the log of memberlist, line by line.
+// logFilter receives memberlist's log output, one line at a time.
 type logFilter struct{ s *swim }
 
-// Write passes on important lines. It drops those that memberlist marks as DEBUG or INFO.
+// Write forwards warnings and errors, and drops DEBUG and INFO lines.
 func (c logFilter) Write(line []byte) (int, error) {
 	text := strings.TrimSpace(string(line))
 	for _, level := range []string{"[WARN] ", "[ERR] "} {

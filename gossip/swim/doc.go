@@ -1,16 +1,15 @@
-// Package swim finds Zyre nodes by SWIM, the gossip protocol of hashicorp/memberlist. A
-// member that knows the address of one other member learns of all, across subnets and
-// data centers, without a hub.
+// Package swim discovers nodes with the SWIM gossip protocol, using hashicorp/memberlist. A node that
+// knows the address of one member discovers all others, across subnets and data centers, without a hub.
 //
 //	cfg := zyre.Config{Swim: &zyre.SwimConfig{Driver: swim.Driver, Seeds: []string{"10.0.0.5:7946"}}}
 //
-// The metadata of a member is a hint where to dial its node. A peer enters after HELLO. A
-// failed member is a hint too: the peer gets a PING, and exits if it does not answer,
-// seconds before Config.Expired.
+// SWIM supplies only hints. A member's metadata tells the node where to dial, and the peer enters only
+// after the usual HELLO. When SWIM reports a member as failed, the node sends the peer a PING, and
+// removes it if there is no reply. This detects failures seconds before Config.Expired would.
 //
 // # Metadata
 //
-// The metadata of a member is a MessagePack map:
+// A member's metadata is a MessagePack map:
 //
 //	v   1
 //	id  the node's ID, 16 bytes
@@ -18,13 +17,11 @@
 //	key its public key in Z85, absent without CURVE
 //	cl  its cluster, absent if it has none
 //
-// The name of a member is the ID of its node and a random text, so that a restarted node
-// is not confused with the failed one. Nodes of other clusters, and members without valid
-// metadata, are not dialed.
+// A member's name is its node ID plus a random suffix, so that a restarted node is not confused with the
+// failed one. Nodes of other clusters, and members without valid metadata, are not dialed.
 //
 // # Goroutines
 //
-// There is one goroutine that joins and rejoins, and those of memberlist. A probe of
-// memberlist may still run when the node is closed. It has no effect, and ends within
-// seconds.
+// The driver runs one goroutine that joins and rejoins, in addition to those of memberlist. A memberlist
+// probe may still be running after the node is closed. It has no effect, and exits within seconds.
 package swim

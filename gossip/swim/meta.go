@@ -31,8 +31,8 @@ type meta struct {
 
 var errMeta = errors.New("swim: metadata is not a node's")
 
-// handle returns the settings of MessagePack, which distinguish bytes and texts.
-// MaxInitLen limits what is allocated for a claimed length.
+// handle returns MessagePack settings that distinguish binary data from strings. MaxInitLen limits the
+// memory allocated for an untrusted length.
 func handle() *codec.MsgpackHandle {
 	h := &codec.MsgpackHandle{}
 	h.RawToString, h.WriteExt, h.MaxInitLen = true, true, maxEndpoints

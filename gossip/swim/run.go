@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// timers has the deadlines of the goroutine.
+// timers holds the deadlines of the run loop.
 type timers struct {
 	joinAt   time.Time
 	backoff  time.Duration
@@ -44,7 +44,7 @@ func (s *swim) run() {
 	}
 }
 
-// step does what is due, and returns how long to wait.
+// step performs the work that is due, and returns the time until the next deadline.
 func (s *swim) step(p *timers, now time.Time) time.Duration {
 	s.mu.Lock()
 	self, changed, lost := s.self, s.changed, s.memberLost
@@ -136,7 +136,7 @@ func (s *swim) join(p *timers) {
 	p.joinAt = time.Now().Add(gap - rand.N(gap/4+1))
 }
 
-// quit tells other members that this node leaves, unless it has to leave at once.
+// quit announces that this node is leaving, unless it must stop immediately.
 func (s *swim) quit() {
 	defer s.cancel()
 	list := s.current()
@@ -147,7 +147,7 @@ func (s *swim) quit() {
 		left := make(chan struct{})
 		go func() {
 			defer close(left)
-			_ = list.Leave(leaveTimeout) // an error only means that the time is over
+			_ = list.Leave(leaveTimeout) // the only error is a timeout
 		}()
 		select {
 		case <-left:

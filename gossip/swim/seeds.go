@@ -73,8 +73,8 @@ func (s *swim) askSeeds(list *memberlist.Memberlist) {
 	asked.Wait()
 }
 
-// askSeed joins through one seed. It resolves the name each time itself, because a lookup
-// of memberlist can't be canceled.
+// askSeed joins through one seed. It resolves the name itself, because memberlist's lookup cannot be
+// canceled.
 func (s *swim) askSeed(list *memberlist.Memberlist, d *seed) error {
 	addrs, err := s.lookup(d.host)
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Driver is the value for zyre.SwimConfig.Driver.
+// Driver enables SWIM discovery. Assign it to zyre.SwimConfig.Driver.
 var Driver zyre.SwimDriver = driver{}
 
 type driver struct{}
@@ -29,18 +29,18 @@ const (
 	defaultPort = 7946 // the default of memberlist
 	anyAddress  = "0.0.0.0"
 
-	// Seeds are tried again soon while this node is alone or has lost a member, because
-	// the network may return. They are also tried now and then in any case, because the
-	// halves of a divided mesh do not look for each other.
+	// Seeds are retried quickly while this node is alone or has lost a member, because the network may
+	// recover. They are also retried periodically in any case, because the sides of a partition do not
+	// search for each other.
 	firstRetry   = 500 * time.Millisecond
 	lastRetry    = 5 * time.Second
 	idleRetry    = 30 * time.Second
 	rejoinWindow = 5 * time.Minute
-	// repeatEvery is the time between two reports of all members to the node.
+	// repeatEvery is the interval at which all members are reported to the node again.
 	repeatEvery = time.Minute
 
-	leaveTimeout  = 500 * time.Millisecond // time to send the farewell
-	updateTimeout = time.Second            // time to send other changes
+	leaveTimeout  = 500 * time.Millisecond // timeout for announcing a leave
+	updateTimeout = time.Second            // timeout for announcing other changes
 )
 
 // swim is the membership of one node.
@@ -51,7 +51,7 @@ type swim struct {
 	seeds []*seed
 	h     zyre.SwimHandler
 
-	ctx         context.Context // ends when the node has left, or has to leave at once
+	ctx         context.Context // ends when the node has left, or must stop immediately
 	cancel      context.CancelFunc
 	dials       context.Context // ends when the node starts to leave, which cancels dials
 	cancelDials context.CancelFunc
@@ -71,7 +71,7 @@ type swim struct {
 	listenAddr netip.AddrPort
 }
 
-// CheckSwim returns a ConfigError for an address in cfg that is wrong.
+// CheckSwim returns a ConfigError if cfg contains an invalid address.
 func (driver) CheckSwim(cfg *zyre.SwimConfig) error { return (&swim{cfg: *cfg}).parse() }
 
 // StartSwim starts to listen, and joins in the background. Without a network, it waits
@@ -197,8 +197,8 @@ func (s *swim) open(self zyre.SwimSelf) error {
 	return nil
 }
 
-// rename returns a new name for this member, because others refuse a known name with
-// another address.
+// rename returns a new name for this member, because other members reject a known name with a different
+// address.
 func (s *swim) rename() string {
 	var random [4]byte
 	rand.Read(random[:]) // never fails
@@ -215,7 +215,7 @@ func (s *swim) isOurs(name string) bool {
 	return name == s.name
 }
 
-// Update tells members that the node has changed.
+// Update announces a change of the node's metadata.
 func (s *swim) Update(self zyre.SwimSelf) {
 	s.mu.Lock()
 	s.self, s.changed = self, true
@@ -255,7 +255,7 @@ func (s *swim) Stats() zyre.SwimStats {
 	return s.stats
 }
 
-// Leave starts to leave.
+// Leave starts leaving the group, without waiting.
 func (s *swim) Leave(atOnce bool) {
 	s.mu.Lock()
 	first := !s.leaving
@@ -270,5 +270,5 @@ func (s *swim) Leave(atOnce bool) {
 	}
 }
 
-// Wait waits until everything has ended.
+// Wait blocks until the run loop has exited.
 func (s *swim) Wait() { <-s.done }

@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// transport is that of memberlist, except that its connections end with ctx. Otherwise,
-// memberlist waits for a full timeout.
+// transport wraps memberlist's transport so that its connections close when ctx ends. Otherwise,
+// memberlist would wait for a full timeout.
 type transport struct {
 	*memberlist.NetTransport
 	ctx context.Context

@@ -2,7 +2,7 @@ package metrics
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// gauges has all series that are read from the node.
+// gauges lists the series that are read from the node at scrape time.
 var gauges []*prometheus.Desc
 
 func desc(name, help string, labels ...string) *prometheus.Desc {

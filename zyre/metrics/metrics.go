@@ -1,14 +1,14 @@
-// Package metrics exports the figures of a node to Prometheus.
+// Package metrics exports a node's metrics to Prometheus.
 //
 //	m := metrics.New(node, metrics.Options{})
 //	defer m.Close()
 //	prometheus.MustRegister(m)
 //
-// If a process has several nodes, add a label to each:
+// If a process runs several nodes, register each with its own label:
 //
 //	prometheus.WrapRegistererWith(prometheus.Labels{"node": name}, registry)
 //
-// docs/guide/logging.md explains the figures, and has a dashboard for them.
+// docs/guide/logging.md describes the metrics, and provides a dashboard.
 package metrics
 
 import (
@@ -29,19 +29,18 @@ import (
 // DefaultPeers is the default of Options.Peers.
 const DefaultPeers = 100
 
-// Options choose what is measured. The zero value works.
+// Options select the metrics to collect. The zero value selects the defaults.
 type Options struct {
-	// Messages counts whispers and shouts, and the bytes of their content. This makes
-	// messages a little slower.
+	// Messages enables counters for whispers and shouts and for their content bytes. It adds a small
+	// cost to each message.
 	Messages bool
-	// Peers is the largest number of peers that have series of their own, for round trip,
-	// queue and silence. If there are more, no peer has. If zero, it is DefaultPeers; if
-	// negative, no peer ever has.
+	// Peers limits the cardinality of the per-peer series for round-trip time, queue length and idle
+	// time. While the node has more peers than this, none of these series are exported. The default is
+	// DefaultPeers. A negative value disables them.
 	Peers int
 }
 
-// Metrics collects the figures of a node. It implements prometheus.Collector. All methods
-// are safe for concurrent use.
+// Metrics is a prometheus.Collector for one node. It is safe for concurrent use.
 type Metrics struct {
 	node  *zyre.Node
 	opts  Options
@@ -58,7 +57,7 @@ type Metrics struct {
 
 var _ prometheus.Collector = (*Metrics)(nil)
 
-// New starts to count what node does, until Close or the end of the node.
+// New starts collecting the metrics of node, until Close is called or the node is closed.
 func New(node *zyre.Node, o Options) *Metrics {
 	o.Peers = cmp.Or(o.Peers, DefaultPeers)
 	m := &Metrics{
@@ -87,14 +86,14 @@ func counters(name, help string, labels ...string) *prometheus.CounterVec {
 	return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 }
 
-// Close stops counting. The figures can still be collected. Closing again does nothing.
-// [zyre.Node.Shutdown] calls Close.
+// Close stops counting. The metrics can still be scraped. Further calls do nothing. [zyre.Node.Shutdown]
+// calls Close.
 func (m *Metrics) Close() {
 	m.ending.Do(m.stop)
 	hooks.LayersOf(m.node).Remove(m.layer)
 }
 
-// event counts an event. The node waits for it.
+// event counts an event. It blocks the node while it runs.
 func (m *Metrics) event(ev *zyre.Event) {
 	m.events.WithLabelValues(ev.Kind.String()).Inc()
 	if ev.Kind == zyre.Exit {
@@ -103,7 +102,7 @@ func (m *Metrics) event(ev *zyre.Event) {
 	}
 }
 
-// message counts a message. The node waits for it.
+// message counts a message. It blocks the node while it runs.
 func (m *Metrics) message(msg zyre.Message) {
 	direction := "received"
 	if msg.Sent {
@@ -140,7 +139,7 @@ func (m *Metrics) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// stats sends the figures of the node as a whole.
+// stats sends the node-wide metrics.
 func (m *Metrics) stats(to chan<- prometheus.Metric) {
 	s := m.node.Stats()
 	gauge(to, info, 1, m.node.ID().String(), m.node.Name())
@@ -161,7 +160,7 @@ func (m *Metrics) stats(to chan<- prometheus.Metric) {
 	gauge(to, swimMembers, float64(s.SwimMembers))
 }
 
-// peers sends the figures of all peers together, and of each peer if there are few.
+// peers sends the aggregate peer metrics and, within Options.Peers, the per-peer ones.
 func (m *Metrics) peers(to chan<- prometheus.Metric, peers []zyre.Peer, now time.Time) {
 	states := map[zyre.PeerState]int{zyre.Ready: 0, zyre.Evasive: 0, zyre.Silent: 0}
 	queued, longest := 0, 0
@@ -200,8 +199,7 @@ func (m *Metrics) peers(to chan<- prometheus.Metric, peers []zyre.Peer, now time
 	}
 }
 
-// fit makes labels valid: Prometheus refuses names that are not UTF-8, and with them the
-// whole answer.
+// fit converts labels to valid UTF-8, because one invalid label would fail the whole scrape.
 func fit(labels []string) []string {
 	for i := range labels {
 		labels[i] = safetext.UTF8(labels[i])

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -90,6 +91,9 @@ func TestInvitationErrors(t *testing.T) {
 		if err := <-invite(lan, mesh, "typo", malformed).done; err == nil {
 			t.Error("Invite accepts a malformed endpoint")
 		}
+		if in := invite(lan, mesh, "wrong", zyre.Config{Listen: "no address"}); <-in.done == nil || in.Code != "" {
+			t.Error("Invite accepts a malformed address to listen on")
+		}
 		in := invite(lan, mesh, "owner", zyre.Config{})
 		if err := <-join(lan, mesh, "a", "s1", in.Code[1:], zyre.Config{}); !errors.Is(err, roster.ErrCode) {
 			t.Errorf("a mistyped code: %v", err)
@@ -99,11 +103,12 @@ func TestInvitationErrors(t *testing.T) {
 		}
 		// The name is taken while the invitation waits, so the owner cannot sign.
 		must(t, roster.Add(mesh.Dir("owner"), mesh.Dir("other"), "s1"))
+		start := time.Now()
 		if err := <-join(lan, mesh, "c", "s1", in.Code, zyre.Config{}); err == nil {
 			t.Error("the device has joined")
 		}
-		if err := <-in.done; err == nil || !strings.Contains(err.Error(), "s1") {
-			t.Errorf("the invitation ends with %v", err)
+		if err := <-in.done; err == nil || !strings.Contains(err.Error(), "s1") || time.Since(start) > time.Minute {
+			t.Errorf("after %v, the invitation ends with %v", time.Since(start), err)
 		}
 	})
 }
@@ -118,4 +123,23 @@ func TestALoneNodeWaitsTwoSecondsForANewerRoster(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A device that was killed before it confirmed its invitation does so by joining the mesh.
+func TestEnteringTheMeshConfirmsAnInvitation(t *testing.T) {
+	mesh := rostertest.New(t, "")
+	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // makes Join fail before it confirms
+	must(t, os.MkdirAll(obstacle, 0o700))
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		in := invite(lan, mesh, "owner", zyre.Config{})
+		if <-join(lan, mesh, "first", "s1", in.Code, zyre.Config{}) == nil {
+			t.Fatal("the first attempt has succeeded")
+		}
+		must(t, os.Remove(obstacle))
+		r, err := rosterfile.Folder(mesh.Dir("owner")).Load()
+		must(t, err)
+		must(t, rosterfile.Folder(mesh.Dir("s1")).Enter(r))
+		addDevice(lan, "s1", mesh.Config("s1"))
+		must(t, <-in.done)
+	})
 }

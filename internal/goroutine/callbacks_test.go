@@ -33,3 +33,13 @@ func TestRun(t *testing.T) {
 		}
 	}
 }
+
+func TestRunForgetsItsGoroutine(t *testing.T) {
+	var c Callbacks
+	if err := c.Run(func() {}); err != nil {
+		t.Fatal(err)
+	}
+	for id := range c.inside.Range {
+		t.Errorf("goroutine %v is still registered", id)
+	}
+}

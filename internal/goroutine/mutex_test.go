@@ -1,6 +1,7 @@
 package goroutine
 
 import (
+	"io"
 	"runtime"
 	"slices"
 	"strings"
@@ -166,4 +167,50 @@ func TestCallDoesNotAllocate(t *testing.T) {
 	if allocs := testing.AllocsPerRun(100, func() { r.run(func() { count++ }) }); allocs != 0 {
 		t.Errorf("%v allocations, want none", allocs)
 	}
+}
+
+func TestAnIdleWatchdogIsNotRescheduled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRecorder(t)
+		r.run(func() {})
+		<-time.After(10 * blockedAfter)
+		if r.watching.Load() || r.InCallback() {
+			t.Error("the mutex behaves as if a callback were running")
+		}
+		r.want(t, "")
+	})
+}
+
+func TestAStoppedWatchdogStaysStopped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		unused, r := newRecorder(t), newRecorder(t)
+		unused.StopWatchdog()
+		unused.run(func() {})
+		r.run(func() {
+			r.StopWatchdog()
+			r.checkBlocked() // as if the timer had fired just before
+		})
+		if unused.watchdog != nil || r.watchdog.Stop() {
+			t.Error("a timer is running")
+		}
+		r.want(t, "")
+	})
+}
+
+func TestAPanicWithAnErrorIsReported(t *testing.T) {
+	r := newRecorder(t)
+	r.run(func() { panic(io.EOF) })
+	r.want(t, "EOF", Panicked)
+}
+
+func TestAnotherGoroutineIsNotInTheCallback(t *testing.T) {
+	r := newRecorder(t)
+	r.StopWatchdog()
+	r.run(func() {
+		inside := make(chan bool)
+		go func() { inside <- r.InCallback() }()
+		if <-inside {
+			t.Error("InCallback is true outside the callback")
+		}
+	})
 }

@@ -74,10 +74,10 @@ func TestOutputWaitsForCredit(t *testing.T) {
 	wantEqual(t, "woken", len(wantHeads(t, e, "PART c 20B, DONE c 30B").Wake), 1)
 
 	// A failure waits behind the output.
-	r = begin(t, e, 0, "c", creditHeader, "1")
+	r = begin(t, e, second, "c", creditHeader, "1")
 	e.Output(0, r, []byte(xs(10)))
 	e.Output(0, r, []byte(xs(20)))
-	e.Finish(3*second, r, &engine.Failure{Code: 500, Text: "jam"})
+	e.Finish(4*second, r, &engine.Failure{Code: 500, Text: "jam"})
 	wantHeads(t, e, "PART c 10B")
 	more(10)
 	wantEqual(t, "woken", len(wantHeads(t, e, "PART c 20B, FAIL c 500").Wake), 0)

@@ -204,3 +204,24 @@ func TestStopsWaitForTheLinkUpToALimit(t *testing.T) {
 		wantHeads(t, e, want)
 	}
 }
+
+func TestCallsOfAnEndpoint(t *testing.T) {
+	e := importer()
+	describe(e, Description{ID: "X", Endpoints: []Endpoint{{Name: "color", Subject: "shared"}}})
+	c := e.Call(0, Request{Name: "print.color"}, nil)
+	e.Abandon(0, c)
+	var subjects []string
+	for _, m := range e.Effects().Publish {
+		subjects = append(subjects, m.Subject)
+	}
+	wantEqual(t, "subjects of CALL and STOP", subjects, []string{"shared", "zyre.-.ctl.print"})
+}
+
+func TestAKeyIsRememberedFromTheEndOfItsCall(t *testing.T) {
+	for _, head := range []string{"DONE c", "FAIL c"} {
+		e := importer("X")
+		code := map[string]string{"FAIL c": "500"}[head]
+		e.Receive(60*second, message(call(e, 0, aKey).id, head, "", codeHeader, code))
+		wantEqual(t, head, e.keySites.queue[0].at, 60*second)
+	}
+}

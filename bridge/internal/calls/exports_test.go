@@ -114,3 +114,48 @@ func TestKeeperDoesNotDependOnTheOrder(t *testing.T) {
 	slices.Reverse(candidates)
 	wantEqual(t, "keeper", keeper(aKey, candidates, name), first)
 }
+
+// recordingCodec keeps the last description that it has encoded.
+type recordingCodec struct {
+	jsonCodec
+	last Description
+}
+
+func (c *recordingCodec) Encode(_ string, d Description) []byte {
+	c.last = d
+	return nil
+}
+
+func TestDescription(t *testing.T) {
+	e := exporter()
+	codec := new(recordingCodec)
+	e.cfg.Codec = codec
+	e.Inspected("print", []string{"print.color"})
+	e.Receive(0, message("$SRV.INFO.print", "", ""))
+	id := e.cfg.ID.String()
+	wantEqual(t, "description", codec.last, Description{Name: "print", ID: id, Site: "here", Direct: "zyre.-.call.print.$" + id, Endpoints: []Endpoint{
+		{Name: "default", Subject: "zyre.-.call.print"}, {Name: "color", Subject: "zyre.-.call.print.color"},
+	}})
+}
+
+func TestAKeyIsRememberedForItsEndpointFromTheStartOfItsCall(t *testing.T) {
+	e := exporter()
+	e.Inspected("print", []string{"print.color"})
+	e.Offers(zoe, "@print", true)
+	for i := range 8 {
+		key := aKey + strconv.Itoa(i)
+		e.Receive(second, message("zyre.-.call.print.color", "", "", keyHeader, key))
+		want := keeper(key, []zre.ID{ann, zoe}, func(id zre.ID) []byte { return id[:] })
+		name := keyName{"print.color", key}
+		wantEqual(t, "use", e.keyInstances.latest[name], &keyUse[zre.ID]{name, want, second})
+	}
+}
+
+func TestASecondCloseDoesNotExtendTheDrain(t *testing.T) {
+	e := exporter()
+	begin(t, e, 0, "c")
+	e.Close(0)
+	e.Close(20 * second)
+	e.Tick(30 * second)
+	wantEqual(t, "idle", e.Idle(), true)
+}

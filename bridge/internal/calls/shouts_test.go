@@ -129,3 +129,17 @@ func TestMissedShoutsAreRequestedOnceTheDriverHasCaughtUp(t *testing.T) {
 		wantEqual(t, "asks", len(e.Effects().Publish) > 0, !behind)
 	}
 }
+
+func TestNoticesAndSubscriptionsCarryTheirFlags(t *testing.T) {
+	e := linked(Config{})
+	e.Member(0, ann, "@bridge/far", true)
+	e.losses.add(engine.Loss{Count: 1})
+	e.losses.add(engine.Loss{Count: 2})
+	wantEqual(t, "lost", e.losses.unsaid[0].Count, 3)
+	e.sayLosses(0)
+	e.subscribeShouts()
+	fx := e.Effects()
+	wantEqual(t, "level", fx.Notices[0].Level, Error)
+	wantEqual(t, "vital", [2]bool{fx.Notices[0].Vital, fx.Notices[1].Vital}, [2]bool{false, true})
+	wantEqual(t, "subscriptions", fx.Subscribe, []Subscription{{Subject: "zyre.-.ask.*", Shouts: true}})
+}

@@ -10,7 +10,7 @@ import (
 )
 
 func TestTheMostDistantPeerCounts(t *testing.T) {
-	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+	zyretest.Simulate(t, 2, func(t *testing.T, lan *zyretest.LAN) {
 		var node *zyre.Node
 		run := func(ctx context.Context, _ string) error {
 			n, err := zyre.Start(ctx, zyre.Config{Discard: true})
@@ -34,6 +34,7 @@ func TestTheMostDistantPeerCounts(t *testing.T) {
 		}{
 			{"far", time.Second, time.Second, 8 * time.Second},
 			{"near", 100 * time.Millisecond, time.Second, 8 * time.Second},
+			{"nearer", 0, time.Second, 8 * time.Second},
 			{"late", 3 * time.Second, 3 * time.Second, 16 * time.Second},
 		} {
 			peer := lan.Host(c.peer, run)

@@ -44,3 +44,27 @@ func TestReportsBackOffToOneAMinute(t *testing.T) {
 		}
 	}
 }
+
+func TestAReasonNamesTheHolderOfAMajority(t *testing.T) {
+	holder := zre.ID{9}
+	c := NewCandidate(zre.ID{1}, []zre.ID{{1}, {2}, {3}, {4}}, 1)
+	for i := range c.views {
+		c.views[i].asked = true
+	}
+	for i, text := range []string{"some voters have promised it to ", "some voters have promised it to ", "it is held by "} {
+		c.views[i].promised = true
+		c.views[i].holder = holder
+		if got, want := c.Reason(), (Reason{Text: text + holder.String(), Holder: holder}); got != want {
+			t.Errorf("with %d of 4 promises: got %+v, want %+v", i+1, got, want)
+		}
+	}
+}
+
+func TestEachStrangerIsReportedOnce(t *testing.T) {
+	c := NewCandidate(zre.ID{1}, []zre.ID{{1}}, 1)
+	for i, want := range []int{1, 1, 0, 0} {
+		if got := c.Voting(0, []zre.ID{{2, byte(i % 2)}}).Strangers; len(got) != want {
+			t.Errorf("step %d: %v", i, got)
+		}
+	}
+}

@@ -234,3 +234,29 @@ func TestUnsavedReceiptsAreWrittenOldestFirst(t *testing.T) {
 	}
 	wantEqual(t, "receipts", e.LastChore(0, 0).Receipts, want)
 }
+
+func TestASendCarriesItsDoubts(t *testing.T) {
+	e := New(Config{})
+	e.Joined(0, ann, "print")
+	e.Head(0, "a", &Letter{Seq: 1, Key: "k", Service: "print"}, ann)
+	wantEqual(t, "doubts", e.Effects(0).Send[0].Doubts, []zre.ID{ann})
+	e.Answered(1, nil, engine.ErrBusy)
+	wantEqual(t, "reports", e.Effects(0).Reports, []Report{{Kind: TryFailed, Key: "k", Service: "print", Peer: ann, Text: engine.ErrBusy.Error()}})
+}
+
+func TestANewEngineContinuesWhereTheFileIs(t *testing.T) {
+	view := View{Newest: 5, Added: 2, Cancels: 3}
+	e := New(Config{View: view, LastUsed: 70})
+	view.Wall = 60_000
+	c := look(t, e, 0, view)
+	wantEqual(t, "scans everything, and moves", fmt.Sprint(c.Scan, c.After, c.Known), "true 0 5")
+	wantEqual(t, "time of a receipt", e.Handled(0, Receipt{}, 1, nil).Used, 71)
+}
+
+func TestASlowChoreIsNotAJumpOfTheClock(t *testing.T) {
+	e := New(Config{})
+	e.Did(30*second, look(t, e, 10*second, View{Newest: 7}), Done{Written: true, Scanned: true})
+	wantEqual(t, "chore", look(t, e, 30*second, View{Newest: 7}), nil)
+	wantEqual(t, "next look and next tidying", [2]mono.Time{e.Next(), e.upkeep.nextTidy}, [2]mono.Time{31 * second, 3630 * second})
+	wantEqual(t, "letters to move", look(t, e, 31*second, View{Newest: 9, Wall: 60_000}).Known, 7)
+}

@@ -28,7 +28,10 @@ func (m fakeMembers) NameOf(key curve.Key) string {
 }
 
 func (m fakeMembers) HasName(key curve.Key, member string) bool { return m.NameOf(key) == member }
-func (m fakeMembers) MayServe(key curve.Key, _ string) bool     { return m[m.NameOf(key)] }
+
+func (m fakeMembers) MayServe(key curve.Key, service string) bool {
+	return service == "print" && m[m.NameOf(key)]
+}
 
 func (m fakeMembers) IsProved(name string) bool {
 	_, listed := m[name]
@@ -239,5 +242,16 @@ func TestNamesAreTrimmedOnlyAboveTheLimit(t *testing.T) {
 	}
 	n.learn(Name{Name: "last"})
 	n.trim()
+	wantEqual(t, "the oldest and the newest are known", [2]bool{n.known["1000"] != nil, n.known["1001"] != nil}, [2]bool{false, true})
 	wantEqual(t, "names and unsaved changes", [2]int{len(n.known), len(n.unsaved)}, [2]int{9000, 2 * maxNames})
+}
+
+func TestChangedNamesAreSorted(t *testing.T) {
+	e := New(Config{})
+	var want []Name
+	for i := range byte(20) {
+		want = append(want, Name{Name: string('a' + i), Peer: zre.ID{1, i}})
+		e.Entered(want[i].Peer, want[i].Name)
+	}
+	wantEqual(t, "names", flushNames(e, 0), want)
 }

@@ -182,3 +182,11 @@ func TestAWaitingLetterIsReportedWhenItsLastInstanceHasLeft(t *testing.T) {
 	o.Joined(0, bob, "print")
 	wantReady(t, o, 0, "[1:bob]")
 }
+
+func TestTheLeastBusyInstanceIsChosenAmongFailedOnes(t *testing.T) {
+	o := printOutbox(1, ann)
+	o.busy[route{ann, "print"}] = 3
+	wantEqual(t, "cost", o.cost(&Chain{Letter: Letter{Service: "print"}, failed: []zre.ID{ann}}, ann), Parallel+3)
+	o.busy[route{peer: ann}] = 1
+	wantEqual(t, "cost of a large letter", o.cost(&Chain{Letter: Letter{Service: "print", Size: large + 1}}, ann), 2*Parallel+3)
+}

@@ -141,3 +141,18 @@ func TestDeadlines(t *testing.T) {
 		wantNext(e, want)
 	}
 }
+
+func TestTimesAreCountedFromTheStartAndFromEachRequest(t *testing.T) {
+	const start = mono.Time(time.Hour)
+	e := New(start, readVersion("1a"), 0)
+	e.Entered(start, zre.ID{1}, curve.Key{1})
+	if got := e.Next().Sub(start); got != 10*time.Second {
+		t.Errorf("the version of a peer is awaited for %v", got)
+	}
+	e.Entered(start, zre.ID{2}, curve.Key{2})
+	e.Have(start, zre.ID{1}, readVersion("2a"), false)
+	e.Have(start, zre.ID{2}, readVersion("2a"), false)
+	if got := e.Next().Sub(start); got != 250*time.Millisecond {
+		t.Errorf("the second peer is asked after %v", got)
+	}
+}

@@ -147,13 +147,35 @@ func TestTheStalestMessageIsEvicted(t *testing.T) {
 		return receive(e, now, fmt.Sprintf("SOME 1 %d 0 99\n\nZSV1 DONE c%d\n\n", number, number))
 	}
 	for number := range maxPartials {
-		begin(second+mono.Time(number), number)
+		begin(second+mono.Time(number), number+1)
 	}
 	wantEqual(t, "without a stale one", firstLines(begin(61*second, 900)), "FAIL c900 500")
 	e.Effects()
 	wantEqual(t, "with stale ones", begin(62*second, 901), nil)
 	failures := e.Effects().Failures
-	if len(failures) != 1 || firstLines(failures[0].Data) != "FAIL c0 500" {
-		t.Errorf("the engine gets %q", failures)
+	if len(failures) != 1 || failures[0].Peer != bob || firstLines(failures[0].Data) != "FAIL c1 500" {
+		t.Errorf("the engine gets %v", failures)
 	}
+}
+
+func TestAnExitFreesOnlyThatPeersMemory(t *testing.T) {
+	e, _ := withPeer(takesPieces)
+	e.Entered(zre.ID{2})
+	receive(e, 0, "SOME 1 1 0 9\n\nx")
+	e.Exited(zre.ID{2})
+	wantEqual(t, "held", e.held, 8)
+}
+
+func TestTheRateComesFromThePeersClock(t *testing.T) {
+	e, p := withPeer(takesPieces)
+	p.window.mark(0)
+	receive(e, second, "SEEN 1 7000000\n\n")
+	wantEqual(t, "arrival", p.window.arrived, 7*second)
+}
+
+func TestGrowthReplacesTheOldMemory(t *testing.T) {
+	e, p := withPeer(takesPieces)
+	receive(e, 0, "SOME 1 1 0 9000\n\nx")
+	receive(e, 0, "SOME 2 1 1 9000\n\n"+strings.Repeat("x", 9))
+	wantEqual(t, "held", [2]int64{e.held, p.held}, [2]int64{80, 80})
 }

@@ -59,6 +59,7 @@ func wantEffects(t *testing.T, e *Pacer, replies string, woken ...*Transfer) {
 	fx := e.Effects()
 	var data [][]byte
 	for _, m := range fx.Replies {
+		wantEqual(t, "receiver", m.Peer, bob)
 		data = append(data, m.Data)
 	}
 	wantEqual(t, "replies", firstLines(data...), replies)
@@ -117,7 +118,7 @@ func TestAdmit(t *testing.T) {
 	e, p := withPeer(takesPieces)
 	p.spare = 1000
 	wantEqual(t, "above the spare bytes", e.Admit(0, bob, 1001), false)
-	wantEqual(t, "the spare bytes", e.Admit(0, bob, 1000), true)
+	wantEqual(t, "the spare bytes", e.Admit(0, bob, 400) && e.Admit(0, bob, 600), true)
 	wantEqual(t, "spare and in flight", [2]int{p.spare, p.window.flight}, [2]int{0, 1000})
 	p.spare = 5000
 	wantEqual(t, "a mark is due", e.Admit(0, bob, 1048), false)
@@ -254,4 +255,11 @@ func TestTheLastConfirmationWakesAWaitingTransfer(t *testing.T) {
 	receive(e, ms, "SEEN 1 1000\n\n")
 	wantEffects(t, e, "", tr)
 	wantEqual(t, "base after a slower mark", p.window.base, 0)
+}
+
+func TestWaitsForAProbeAreCountedFromTheRequest(t *testing.T) {
+	e, _ := withPeer(unknown)
+	for size, want := range map[int]mono.Time{10_000: 60*second + 200*ms, 500_000: 63 * second} {
+		wantEqual(t, "deadline", wantNext(t, e, 60*second, send(e, "CALL c s", size), ""), want)
+	}
 }

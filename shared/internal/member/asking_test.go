@@ -215,3 +215,37 @@ func TestAnAnswerByOtherRulesDoesNotDelayATrustedNewcomer(t *testing.T) {
 func TestTheCallersOwnAnswerDoesNotKeepItWaiting(t *testing.T) {
 	wantEqual(t, "state", play(t, "start | joins ANN | sends ANN a=v").m.stateFor(ann), stateNew)
 }
+
+func TestADistantMemberMayBeSilentForFourMoreRoundTrips(t *testing.T) {
+	s := opened(t, "joins ANN")
+	c := s.call("sync", "ANN")
+	for _, now := range []mono.Time{8 * second, 8*second + 1} {
+		s.m.judge(now, c, Peer{RTT: time.Second})
+		wantEqual(t, "silent", c.silent, now > 8*second)
+	}
+}
+
+func TestOnlyANewcomerLooksAtDiscovery(t *testing.T) {
+	for want, s := range map[bool]*script{true: play(t, "start"), false: opened(t, "joins ANN")} {
+		wantEqual(t, "discovery", s.m.Effects(s.now+second).Look.Discovery, want)
+	}
+}
+
+func TestARecheckIsADeadline(t *testing.T) {
+	s := opened(t, "rules ANN write m/a; BOB keep m | joins ANN | withholds ANN ANN write m/b | done sync ANN | wait 100ms | joins BOB")
+	wantEqual(t, "deadline", s.m.Next(), s.m.recheckAt)
+}
+
+func TestTheWaitAfterACutIsCountedFromTheCut(t *testing.T) {
+	s := play(t, "start | wait 1s | joins ANN")
+	s.run("tells-cut ANN 1m")
+	wantEqual(t, "time of the cut", s.m.cutAt, -59*second)
+	s = play(t, "start | joins ANN | tells-cut ANN 1h")
+	wantEqual(t, "time of an old cut", s.m.cutAt, -300*second)
+	wantEqual(t, "phase before Start", play(t, "wait 1m | effects").m.explained, false)
+}
+
+func TestAShunnedMemberIsAskedAgainAfterAnHour(t *testing.T) {
+	s := opened(t, "quiet | rules ANN write m/a | joins ANN | sends ANN b=v,bound | done sync ANN")
+	wantEqual(t, "end", s.m.members[ann].shunnedUntil, 3602*second)
+}

@@ -163,3 +163,20 @@ func TestAClosingMapFlushesOnce(t *testing.T) {
 	s.want("close | effects", "")
 	wantEqual(t, "deadline", s.m.Next(), mono.Never)
 }
+
+func TestAFailedAppendKeepsTheOrderOfEntries(t *testing.T) {
+	s := withFile(t, "set a v | set b v")
+	s.m.Written(s.now, s.size, errDisk)
+	wantEqual(t, "queue", s.show(s.m.disk.queue...), "a=v@2s b=v@2s")
+}
+
+func TestALoadedFileIsCheckedAfterASecondAndRewrittenIfItIsLarge(t *testing.T) {
+	s := newScript(t)
+	record := s.message(self, "a"+overdueRecord)
+	s.m.Load(second, File{Messages: [][]byte{record}, Size: 2 * rewriteAbove})
+	wantEqual(t, "deadline", s.m.Next(), 2*second)
+	if w := s.m.Effects(second).Write; w == nil || !w.Whole {
+		t.Fatalf("the write is %+v", w)
+	}
+	wantEqual(t, "overdue records in the new file", s.m.disk.write.Kept, [][]byte{record})
+}

@@ -109,3 +109,8 @@ func TestAWriterWaitsOnlyForLongQueuesThatMove(t *testing.T) {
 	s.want("queue ANN 16385 | wait 100ms | queue ANN 16385", "the writer waits 1ms | the writer waits 1ms")
 	s.want("wait 1ms | queue ANN 16385", "the writer waits 0s")
 }
+
+func TestALinkCountsAsFastFromTheStartOfThePut(t *testing.T) {
+	s := opened(t, takesPuts+" | set a x*500000 | wait 5ms | done put ANN")
+	wantEqual(t, "prefers put", [2]bool{s.m.prefersPut(3*second - 1), s.m.prefersPut(3 * second)}, [2]bool{false, true})
+}

@@ -238,3 +238,20 @@ func TestAnEndedEntryIsSentWithOneMillisecondLeft(t *testing.T) {
 	_, left, _ := cutLeft(s.m.Moment(60 * second).Message(s.m.Get("a")))
 	wantEqual(t, "left", left, remainder{1, epoch + 60_000})
 }
+
+func TestWarningsNameTheirPeer(t *testing.T) {
+	s := play(t, "start | joins ANN | wait 3s")
+	s.m.Left(s.now, ann, true)
+	wantEqual(t, "error", s.m.Receive(s.now, sender(bob), []byte("junk")), nil)
+	var peers []zre.ID
+	for _, n := range s.m.Effects(s.now).Notes {
+		peers = append(peers, n.Peer)
+	}
+	wantEqual(t, "peers", peers, []zre.ID{ann, bob})
+}
+
+func TestTheClockInAnAnswerCounts(t *testing.T) {
+	s := opened(t, "rules ANN keep m; SELF write m | joins ANN")
+	s.m.Piece(s.now, s.call("sync", "ANN"), state{word: stateComplete, clock: epoch + 3_600_000}.encode())
+	s.want("set a v", "change: a=v@1h0m0s | shout a=v@1h0m0s")
+}

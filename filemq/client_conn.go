@@ -21,7 +21,7 @@ type clientConn struct {
 	conn   *link.Conn         // nil during the dial
 	cancel context.CancelFunc // ends the dial
 	closed bool               // the engine no longer needs the link
-	moved  int64              // bytes that conn had moved at its last progress
+	moved  int64              // bytes that conn had transferred at the last progress check
 
 	msgs []wire.Msg // used only by Receive, to avoid allocations
 }
@@ -73,8 +73,8 @@ func (ln *clientConn) close(cl *engine.Close) {
 	}
 }
 
-// Receive handles the messages of one read. It returns when the inboxes have stored them,
-// which makes the server wait.
+// Receive handles the messages of one read. It returns only once the inboxes have stored them, which
+// applies backpressure to the server.
 func (ln *clientConn) Receive(conn *link.Conn, b *link.Batch) {
 	if b.Take() {
 		defer b.Free() // so that its memory is reused

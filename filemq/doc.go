@@ -1,18 +1,18 @@
-// Package filemq publishes and receives files by FILEMQ (RFC 35), as the C implementation
-// does. A server sends its clients every file below the paths that they subscribe to, and
-// every change. docs/guide/filemq.md has the guarantees, and docs/protocols/filemq.md the
+// Package filemq publishes and receives files with the FILEMQ protocol (RFC 35), and is compatible with
+// the C implementation. A server sends each client every file under the paths that it subscribes to, and
+// every later change. docs/guide/filemq.md describes the guarantees, and docs/protocols/filemq.md the
 // protocol.
 //
-// A server publishes a Source, and a client delivers to a Store. Both have files by name,
-// with digests, a feed of changes, and recent deletions. Package filemq/engine has the
-// protocol as state machines. This package drives them over TCP.
+// A [Server] publishes a [Source], and a [Client] delivers files to a [Store]. Both interfaces provide
+// files by name, with digests, a change feed, and recent deletions. Package filemq/dirstore implements
+// them for a directory. Package filemq/engine implements the protocol as state machines, which this
+// package drives over TCP.
 //
 // # Goroutines
 //
-// A Server has one goroutine for each mount, which waits for changes; those of its
-// listener and connections (package link); and one for each client that it is reading a
-// file for. A Client has those of its connection, one for a dial, one while it lists an
-// inbox, and one for each file that is being committed, up to 128. The goroutine that
-// reads from the network also writes the files, so that a slow inbox makes the server
-// wait. When Close returns, all goroutines have ended.
+// A Server runs one goroutine per mount to watch for changes, one per client for which it is reading a
+// file, and those of its listener and connections (see package link). A Client runs those of its
+// connection, one while it dials, one while it lists an inbox, and one per file being committed, up to
+// 128. The goroutine that reads from the network also writes the files, so a slow inbox applies
+// backpressure to the server. All goroutines have exited when Close returns.
 package filemq

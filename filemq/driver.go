@@ -23,8 +23,8 @@ type stateMachine interface {
 	Next() mono.Time
 }
 
-// driver has what a server and a client need to drive their engines: a mutex, a timer,
-// and work that is left until the mutex is unlocked.
+// driver is the state that Server and Client share for driving an engine: a mutex, a timer, and work
+// that is deferred until the mutex is released.
 type driver struct {
 	engine        stateMachine
 	perform       func()      // performs fx except events and notes; the caller must hold mu
@@ -38,13 +38,13 @@ type driver struct {
 	ctx           context.Context // ends with Close
 	cancel        context.CancelFunc
 
-	// done is closed when everything has ended. work counts goroutines, open connections
-	// and pending alarms.
+	// done is closed when shutdown is complete. work counts goroutines, open connections and pending
+	// alarms.
 	done chan struct{}
 	work sync.WaitGroup
 
-	// mu guards the fields below. It is locked for a call of the engine and its effects,
-	// and never while anything blocks.
+	// mu guards the fields below. It is held while the engine runs and its effects are queued, and never
+	// across a blocking call.
 	mu        sync.Mutex
 	stopped   bool
 	fx        engine.Effects // empty between calls
@@ -86,8 +86,8 @@ func (c *driver) performEffects() {
 	c.alarm.Set(c.clock.Now(), c.engine.Next())
 }
 
-// event queues an event for Notify. Of consecutive Progress events of one file, it keeps
-// the last. The caller must hold mu.
+// event queues an event for Notify, coalescing consecutive Progress events of one file. The caller must
+// hold mu.
 func (c *driver) event(ev *engine.Event) {
 	if c.notify == nil {
 		return
@@ -168,11 +168,10 @@ func (c *driver) unlockAndWait() {
 	c.mu.Unlock()
 }
 
-// logInterval is the least time between two log lines of the same text.
+// logInterval is the minimum interval between log lines with the same text.
 const logInterval = 10 * time.Second
 
-// note logs a note, unless its text is too frequent. Only one goroutine calls it at a
-// time.
+// note logs a note, with rate limiting. It is never called concurrently.
 func (c *driver) note(n *engine.Note) {
 	if _, ok := c.logLimit.Allow(n.Text, time.Now()); !ok {
 		return
@@ -191,8 +190,8 @@ func (c *driver) queue(conn *link.Conn, frame []byte) {
 	c.flush = append(c.flush, conn)
 }
 
-// await waits until everything has ended. If ctx ends before, it calls hurry, and returns
-// the error of ctx in the end. Within Notify, it does not wait.
+// await waits for shutdown to complete. If ctx ends first, it calls hurry, keeps waiting, and returns
+// ctx.Err(). When called from Notify, it does not wait.
 func (c *driver) await(ctx context.Context, hurry func()) error {
 	if c.callbacks.Inside() {
 		return nil
@@ -201,9 +200,9 @@ func (c *driver) await(ctx context.Context, hurry func()) error {
 }
 
 const (
-	// flushPatience is how long a server that closes waits for a client that accepts nothing.
+	// flushPatience is the idle timeout for flushing to a client when the server closes.
 	flushPatience = 3 * time.Second
-	// goodbyeTimeout is how long a client that closes waits for its server to close too. The
-	// system still sends the few last bytes after that.
+	// goodbyeTimeout is how long a closing client waits for the server to close its side. The OS still
+	// sends any remaining bytes after that.
 	goodbyeTimeout = time.Second
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// EventKind says what happened: see package engine.
+// EventKind is the type of an [Event]. Package engine describes each kind.
 type EventKind = engine.EventKind
 
 // The kinds of events.
@@ -23,29 +23,29 @@ const (
 	Disconnected = engine.Disconnected
 )
 
-// Event is something that happened at a server to one of its clients, or at a client.
+// Event reports a change in a connection or a file transfer, at a server or at a client.
 type Event struct {
 	Kind EventKind
 	// Remote is the address of the other end, if it is connected.
 	Remote netip.AddrPort
-	// Key is the public key that the other end has proved; zero without CURVE.
+	// Key is the authenticated public key of the other end, or zero without CURVE.
 	Key curve.Key
-	// Client is the ClientConfig.Name of a server's client. It is not proved.
+	// Client is, at a server, the client's ClientConfig.Name. It is not authenticated.
 	Client string
-	// Path is the virtual path of the file, or of the folder subscribed to.
+	// Path is the virtual path of the file, or of the subscribed directory.
 	Path string
-	// Entry is the file. For Progress and Failed, some fields may be missing. At a
-	// client, its Path is the name in the inbox.
+	// Entry describes the file. For Progress and Failed, some fields may be unset. At a client, its Path
+	// is the name in the inbox.
 	Entry Entry
-	// Offset is, for Progress, the number of bytes sent or received so far; for Sent and
-	// Delivered, the number of bytes that the receiver had before.
+	// Offset is, for Progress, the number of bytes transferred so far. For Sent and Delivered, it is the
+	// number of bytes that the receiver already had.
 	Offset int64
 	// Files is the number of files that a new subscriber already has. It is set for
 	// Subscribed at a server.
 	Files int
-	// Reason is the reason of Failed, Refused and Disconnected.
+	// Reason explains a Failed, Refused or Disconnected event.
 	Reason string
 }
 
-// maxEvents is how many events may wait for a slow Notify. Then connections wait too.
+// maxEvents limits the events queued for a slow Notify. Beyond it, connections block.
 const maxEvents = 1024

@@ -9,55 +9,53 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// Fetcher is a Store that can get large files in pieces by itself: see
-// ServerConfig.Pieces.
+// Fetcher is a Store that can download large files in pieces itself. See ServerConfig.Pieces.
 type Fetcher interface {
 	Store
-	// Fetch gets an announced file and gives it its name, as Create, WriteAt and Commit
-	// do. It returns the entry, and how many bytes had arrived before. It calls progress
-	// with the number of bytes so far, from one goroutine at a time. The error matches
-	// ErrPieces if the server has to send the file itself. If ctx ends, the store keeps
-	// the incomplete file, unless the cause of ctx is ErrRetracted.
+	// Fetch downloads and commits an announced file, replacing the calls of Create, WriteAt and Commit.
+	// It returns the entry, and the number of bytes that were already present. It calls progress, never
+	// concurrently, with the number of bytes so far. The error matches ErrPieces if the server must send
+	// the file itself. If ctx ends, the store keeps the partial file, unless the context's cause is
+	// ErrRetracted.
 	Fetch(ctx context.Context, want Entry, from Origin, progress func(there int64)) (got Entry, had int64, err error)
 }
 
-// EarlyFetcher is a Fetcher that can begin to get a file before its digest is known.
+// EarlyFetcher is a Fetcher that can start a download before the file's digest is known.
 type EarlyFetcher interface {
 	Fetcher
-	// FetchEarly begins to get a file that the server is still reading for its digest. In
-	// its place, SHA256 has an id by which to ask for the pieces. FetchEarly returns at
-	// once. A Fetch of the same name will follow, with the digest that verifies the file.
-	// If it does not, the store keeps the incomplete file.
+	// FetchEarly starts to download a file that the server is still hashing, and returns immediately.
+	// Instead of the digest, want.SHA256 holds an id with which to request the pieces. A Fetch of the
+	// same name follows, with the digest that verifies the file. If it does not, the store keeps the
+	// partial file.
 	FetchEarly(want Entry, from Origin)
 }
 
-// deltaFetcher is a Fetcher that takes what it can of a changed file from the old version. It gets
-// changed files in pieces even if they are smaller than ServerConfig.PiecesFrom.
+// deltaFetcher is a Fetcher that supports delta updates. It downloads changed files in pieces even if
+// they are smaller than ServerConfig.PiecesFrom.
 type deltaFetcher interface {
 	Fetcher
 	ReusesOldVersions()
 }
 
-// Origin is the first peer to ask for pieces.
+// Origin is the first peer from which to request pieces.
 type Origin struct {
 	Addr netip.AddrPort
 	Key  curve.Key // zero without CURVE
 }
 
 var (
-	// ErrPieces means that no peer sends the file in pieces.
+	// ErrPieces means that no peer provides the file in pieces.
 	ErrPieces = errors.New("filemq: pieces are not available")
-	// ErrRetracted is the cause of the context of a Fetch whose file was deleted at the
-	// server.
+	// ErrRetracted is the cause with which a Fetch is canceled when the server deletes its file.
 	ErrRetracted = errors.New("filemq: the file was retracted")
-	// errReplaced is the cause of the context of a Fetch that is replaced by the next.
+	// errReplaced is the cause with which a Fetch is canceled when a newer one replaces it.
 	errReplaced = errors.New("filemq: the file has changed, or is announced again")
 )
 
-// maxFetches is how many fetches may run or wait at a time. Then the server has to wait.
+// maxFetches limits the running and queued fetches. Beyond it, the client applies backpressure.
 const maxFetches = 64
 
-// fetch is a file that the inbox gets by itself.
+// fetch is a file that the inbox downloads itself.
 type fetch struct {
 	k      *inboxWriter
 	op     engine.Keep

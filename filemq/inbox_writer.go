@@ -9,13 +9,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
-// maxCommits is how many files are committed at a time. They share the flushes of the
-// disk, so more of them mean fewer flushes.
+// maxCommits limits the concurrent commits. They share disk flushes, so more concurrency means fewer
+// flushes.
 const maxCommits = 128
 
-// smallFile is the size, in bytes, up to which a file that is being committed may be lost
-// in a kill: recording its progress would cost too much. So the small files that are
-// being committed have at most twice as many bytes as may be on their way.
+// smallFile is the size, in bytes, up to which a file that is being committed may be lost if the process
+// is killed, because recording its progress would cost too much. To limit that loss, such files may
+// total at most twice the bytes allowed in flight.
 const smallFile = 64 << 10
 
 // inboxWriter performs the Keeps of the engine, in order and without the mutex. Several
@@ -70,8 +70,8 @@ func (k *inboxWriter) activeCommits() (serials []uint64) {
 	return serials
 }
 
-// write returns when all queued keeps are done, by this goroutine or another. Their data
-// is in memory of the caller.
+// write returns once this or another goroutine has performed all queued keeps. It must wait, because
+// their data is in the caller's buffers.
 func (c *Client) write() {
 	k := &c.writer
 	c.mu.Lock()
@@ -160,7 +160,7 @@ func (k *inboxWriter) carryOut(op *engine.Keep) {
 	}
 }
 
-// isFinal reports whether a file would fail in the same way if it came again.
+// isFinal reports whether an error is permanent, so that a retry would fail the same way.
 func isFinal(err error) bool { return errors.Is(err, engine.ErrName) || errors.Is(err, ErrDeclined) }
 
 // report tells the engine the result of a Keep. The caller must hold mu.

@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// loader reads files for one client. It has a goroutine while there is something to read,
-// and at most one open file.
+// loader reads files for one client. It runs a goroutine only while there is data to read, and keeps at
+// most one file open.
 type loader struct {
 	// Guarded by the server's mu.
 	next    *engine.Load // the next read
@@ -33,10 +33,10 @@ type loader struct {
 	packed  []byte // memory for compressed chunks
 }
 
-// headRoom is the free space before the content of a file, for the header of the message.
+// headRoom is the space reserved before the file data for the message header.
 const headRoom = 2 * wire.MaxPath
 
-// buffers has buffers to read files into.
+// buffers is a pool of file read buffers.
 var buffers = sync.Pool{New: func() any { return new([]byte) }}
 
 // requestLoad starts a read. The caller must hold the server's mu.

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/transport/packing"
 )
 
-// pack returns the compressed form of loaded bytes, or nil if they are to be sent as they are.
+// pack compresses loaded data. It returns nil if the data should be sent uncompressed.
 func (ln *serverConn) pack(l *engine.Load, data []byte) []byte {
 	if !l.Pack {
 		return nil
@@ -25,13 +25,13 @@ func (ln *serverConn) pack(l *engine.Load, data []byte) []byte {
 	return packed
 }
 
-// unpackRoom has the unpacked chunks of a connection until the inboxes have stored them.
+// unpackRoom holds a connection's decompressed chunks until the inboxes have stored them.
 type unpackRoom [packing.MaxPlain]byte
 
 var unpackRooms = sync.Pool{New: func() any { return new(unpackRoom) }}
 
-// unpackAndDeliver delivers the messages of one read. If their chunks do not fit one unpackRoom,
-// it does so in several steps, so that a small read can't take much memory.
+// unpackAndDeliver delivers the messages of one read. If their chunks exceed one unpackRoom, it delivers
+// them in several steps, so that a small read cannot expand into a large allocation.
 func (ln *clientConn) unpackAndDeliver(msgs []wire.Msg) error {
 	var room *unpackRoom
 	var used, delivered, next int

@@ -5,13 +5,13 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// The engines see whole messages. On a slow link, one chunk or one list of files takes longer
-// than their timeouts, so the drivers tell them that bytes move.
+// The engines see only whole messages. On a slow link, one chunk or file list can take longer than their
+// timeouts, so the drivers also report progress within a message.
 
 // minProgress is how many bytes count as progress. Heartbeats alone stay below it.
 const minProgress = 1 << 10
 
-// busy reports whether the server has a reason to seem silent. The caller must hold mu.
+// busy reports whether a transfer in progress explains the server's silence. The caller must hold mu.
 func (c *Client) busy() bool {
 	if ln := c.conn; ln != nil && ln.conn != nil {
 		if in, out := ln.conn.Moved(); in+out >= ln.moved+minProgress {
@@ -22,8 +22,8 @@ func (c *Client) busy() bool {
 	return c.writer.working()
 }
 
-// Moved returns the bytes that the latest connection has received and sent. Unlike Stats and
-// events, it shows progress within a message.
+// Moved returns the number of bytes received and sent on the latest connection. Unlike Stats and events,
+// it shows progress within a single message.
 func (c *Client) Moved() (in, out int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,11 +9,10 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// sourceRetry is the time until a store is asked again after an error.
+// sourceRetry is the delay before a Source is queried again after an error.
 const sourceRetry = 1 * time.Second
 
-// watchSource tells the engine the files of a store, and their changes, until the server
-// is closed.
+// watchSource reports a Source's files and their changes to the engine until the server closes.
 func (s *Server) watchSource(mount int) {
 	source := s.cfg.Mounts[mount].Source
 	known := false
@@ -66,8 +65,8 @@ func (s *Server) publish(mount int, st *State, all bool) {
 	}
 }
 
-// deletionsFirst returns the entries with the deletions in front. A deletion may free the name
-// of another entry: a folder's, or one that differs only in case.
+// deletionsFirst moves the deletions to the front. A deletion may free a name that another entry needs:
+// that of a directory, or one that differs only in case.
 func deletionsFirst(entries []Entry) []Entry {
 	sorted := make([]Entry, 0, len(entries))
 	for _, deleted := range []bool{true, false} {

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// Server publishes files of stores. Its methods are safe for concurrent use.
+// Server publishes the files of one or more Sources. It is safe for concurrent use.
 type Server struct {
 	driver
 	cfg      ServerConfig
@@ -20,8 +20,8 @@ type Server struct {
 	last     engine.Link                 // guarded by mu
 }
 
-// Serve starts a server. ctx bounds only this call. The error matches engine.ErrName or
-// engine.ErrOverlap for a wrong mount, or says why the server can't listen.
+// Serve starts a server. ctx limits only this call. It returns an error if the server cannot listen, or
+// one that matches engine.ErrName or engine.ErrOverlap if a mount is invalid.
 func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
@@ -45,21 +45,21 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 // Addr returns the address of the listener.
 func (s *Server) Addr() netip.AddrPort { return s.listener.Addr() }
 
-// Stats returns the counters of the engine.
+// Stats returns the server's counters.
 func (s *Server) Stats() engine.ServerStats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.server.Stats()
 }
 
-// AnnounceEarly announces a large file that its Source is still reading for its digest, to
-// clients whose inboxes are EarlyFetchers. path is virtual. They ask for its pieces with id
-// in place of the digest. Call EndEarly when the file is published, or can't be.
+// AnnounceEarly announces a large file that its Source is still hashing, to clients whose inboxes
+// implement [EarlyFetcher]. path is a virtual path. The clients request pieces by id instead of by
+// digest. Call EndEarly once the file has been published, or has failed.
 func (s *Server) AnnounceEarly(path string, size int64, modTime time.Time, id SHA256) {
 	s.early(&engine.Early{Entry: Entry{Path: path, Size: size, ModTime: modTime, SHA256: id}})
 }
 
-// EndEarly ends what AnnounceEarly began.
+// EndEarly withdraws an announcement made by AnnounceEarly.
 func (s *Server) EndEarly(path string) {
 	s.early(&engine.Early{Entry: Entry{Path: path}, Ended: true})
 }
@@ -72,10 +72,10 @@ func (s *Server) early(in *engine.Early) {
 	}
 }
 
-// Close sends what is queued and ends the server. Clients that accept no data are
-// disconnected after 3 s, or when ctx ends; Close then returns ctx.Err(). It waits
-// for calls of Sources and Notify. It may be called more than once. If Notify calls it, it
-// returns at once, and the server ends in the background.
+// Close flushes the queued data and stops the server. Clients that accept no data are disconnected after
+// 3 s. If ctx ends first, Close disconnects them then, and returns ctx.Err(). It waits for running calls
+// of Sources and Notify, and may be called more than once. When called from Notify, it returns
+// immediately, and the server stops in the background.
 func (s *Server) Close(ctx context.Context) error {
 	s.mu.Lock()
 	if !s.stopped {
@@ -97,7 +97,7 @@ func (s *Server) Close(ctx context.Context) error {
 	})
 }
 
-// finish waits until everything has ended.
+// finish closes the listener, waits for all goroutines, and marks the server as done.
 func (s *Server) finish() {
 	_ = s.listener.Close()
 	s.work.Wait()

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// AddSpan adds s to spans, which are sorted and have gaps between them. It may change
-// spans.
+// AddSpan merges s into spans, and returns the result. spans must be sorted, and must neither overlap
+// nor touch. AddSpan may modify spans.
 func AddSpan(spans []Span, s Span) []Span {
 	if s.Start >= s.End {
 		return spans
@@ -20,8 +20,8 @@ func AddSpan(spans []Span, s Span) []Span {
 	return slices.Replace(spans, i, k, s)
 }
 
-// Within returns how many bytes from off on are there without a gap. spans are sorted and
-// have gaps between them.
+// Within returns the number of contiguous bytes that spans cover, starting at off. spans must be sorted,
+// and must neither overlap nor touch.
 func Within(spans []Span, off int64) int64 {
 	i, _ := slices.BinarySearchFunc(spans, off, func(a Span, at int64) int { return cmp.Compare(a.End, at+1) })
 	if i < len(spans) && spans[i].Start <= off {

@@ -12,7 +12,7 @@ import (
 // Entry describes a file, or its deletion. It has these fields:
 //
 //	Path    string    // with a leading slash in messages, and without one in a store
-//	Deleted bool      // ModTime is then when that was noticed, and size and digests are zero
+//	Deleted bool      // if true, ModTime is when the deletion was detected; size and digests are zero
 //	Size    int64     // in bytes
 //	ModTime time.Time // when the content last changed; zero if unknown
 //	SHA1    SHA1      // digest of the content; zero if unknown
@@ -21,45 +21,43 @@ type Entry = engine.Entry
 
 // Digests of a file's content.
 type (
-	// SHA1 is the digest in the cache that a client sends.
+	// SHA1 is the digest with which a client lists the files that it already has.
 	SHA1 = engine.SHA1
 	// SHA256 is the digest that verifies a file.
 	SHA256 = engine.SHA256
 )
 
-// Unknown is the Size of a file if the server did not send it.
+// Unknown is the Size of a file whose size the server did not send.
 const Unknown = engine.Unknown
 
-// Revision numbers the states of a store since it was opened. It grows with each change.
-// Do not compare revisions of different stores, or of a store that was opened again.
+// Revision identifies a state of a store, and increases with each change. Revisions are not comparable
+// between stores, or after a store is reopened.
 type Revision uint64
 
-// State has files and deletions at a revision.
+// State lists files and deletions as of a revision.
 type State struct {
-	// Entries has one entry for each Path. SHA1 may be zero: a server computes it when a
-	// client asks for it. The slice belongs to the caller.
+	// Entries contains one entry per Path. SHA1 may be zero, because a server computes it on demand. The
+	// caller owns the slice.
 	Entries  []Entry
 	Revision Revision
 }
 
-// Source is a store whose files can be published.
+// Source is a collection of files that can be published.
 //
-// A file appears in it once it is complete, and not while it is being written. All
-// methods may be called from any goroutine. All names satisfy engine.CheckName.
+// A file appears in it only once it is complete, never while it is being written. All methods must be
+// safe for concurrent use. All names satisfy engine.CheckName.
 type Source interface {
-	// Snapshot returns all files and the remembered deletions, sorted by Path. The store
-	// remembers a limited number of deletions, also after a restart, until there is a
-	// file of that name again. So a client that was away learns of them when it returns.
+	// Snapshot returns all files and tombstones (remembered deletions), sorted by Path. The store keeps
+	// a limited number of tombstones, even across restarts, each until its name is used again. This lets
+	// a client that was offline learn of deletions when it reconnects.
 	Snapshot(ctx context.Context) (State, error)
 
-	// Changes waits for changes after a revision and returns them in order, each path
-	// once with its present state. The error matches ErrRevision if the store no longer
-	// knows the changes since then: call Snapshot again. If ctx ends, the error is
-	// ctx.Err().
+	// Changes waits for changes after a revision, and returns them in order. Each path appears once, in
+	// its current state. The error matches ErrRevision if the store no longer has the history since that
+	// revision; call Snapshot again in that case. If ctx ends, the error is ctx.Err().
 	Changes(ctx context.Context, after Revision) (State, error)
 
-	// Open opens the present content of a file. The error matches fs.ErrNotExist or
-	// engine.ErrName.
+	// Open opens the current content of a file. The error matches fs.ErrNotExist or engine.ErrName.
 	Open(ctx context.Context, path string) (Content, error)
 }
 
@@ -67,86 +65,87 @@ type Source interface {
 type Content interface {
 	// Entry returns the entry of this content. It never changes.
 	Entry() Entry
-	// ReadAt returns an error that matches ErrChanged if the store notices that the file
-	// was changed since it was opened. It may not notice, so the receiver checks the
-	// digest.
+	// ReadAt returns an error that matches ErrChanged if the store detects that the file has changed
+	// since it was opened. Detection is best effort, so the receiver verifies the digest.
 	io.ReaderAt
 	io.Closer
 }
 
-// Store is a Source that can also receive files. A file gets its name when it is complete
-// and verified. Before, it is a Partial, which is kept after a restart. A call that fails
-// does not change the store.
+// Store is a Source that can also receive files. A file appears under its name only once it is complete
+// and verified. Until then it is a [Partial], which survives a restart. A call that fails leaves the
+// store unchanged.
 type Store interface {
 	Source
 
-	// Create starts or continues a file. It continues an earlier Partial of the same Path
-	// if Size and SHA256 are known and equal, and drops it otherwise. Size may be
-	// Unknown, and digests may be zero. The error matches engine.ErrName, or ErrBusy
-	// while a Partial of that name is open, or says why the store refuses the file.
+	// Create starts or resumes a file. It resumes an earlier Partial with the same Path if Size and
+	// SHA256 are known and equal, and otherwise discards it. Size may be Unknown, and digests may be
+	// zero. The error matches engine.ErrName, or ErrBusy while a Partial with that name is open, or else
+	// explains why the store rejects the file.
 	Create(ctx context.Context, want Entry) (Partial, error)
 
-	// Partials returns the files that Create would continue, sorted by Path.
+	// Partials returns the files that Create could resume, sorted by Path.
 	Partials(ctx context.Context) ([]Begun, error)
 
-	// Delete removes a file, and folders that are then empty. The store remembers the
-	// deletion. Delete does nothing if there is no such file.
+	// Delete removes a file, and any directories that become empty, and records a tombstone. It does
+	// nothing if the file does not exist.
 	Delete(ctx context.Context, path string, at time.Time) error
 }
 
-// Span is a range of bytes in a file, from Start up to but not including End.
+// Span is the half-open byte range [Start, End) of a file.
 type Span struct{ Start, End int64 }
 
-// Begun is a file that has arrived in part, with the ranges that are there.
+// Begun describes a partially received file, and the ranges that are present.
 type Begun struct {
 	Entry Entry
 	Have  []Span
 }
 
-// Partial is a file that arrives. End it with Commit, Close or Discard. Later calls of
-// these three have no effect, and other calls are not allowed. Only one goroutine may
-// call them and WriteAt. ReadAt may be called at the same time.
+// Partial is a file that is being received. Finish it with Commit, Close or Discard. After that, further
+// calls of these three have no effect, and no other method may be called. These three and WriteAt must
+// be called from a single goroutine. ReadAt may be called concurrently.
 type Partial interface {
-	// Have returns the ranges that were written, also by the Partial that this one
-	// continues, sorted and without overlaps. After a crash, some may be missing or have
-	// wrong bytes: Commit verifies all. The slice belongs to the caller.
+	// Have returns the ranges written so far, including those of a resumed Partial, sorted and without
+	// overlaps. After a crash, ranges may be missing or corrupt, so Commit verifies all data. The caller
+	// owns the slice.
 	Have() []Span
 
-	// WriteAt writes at any offset up to engine.MaxSize. It does not keep p.
+	// WriteAt writes at any offset up to engine.MaxSize. It does not retain p.
 	io.WriterAt
 
-	// ReadAt reads bytes that were written. In a gap, the error is io.ErrUnexpectedEOF.
+	// ReadAt reads data that has been written. In a gap, it returns io.ErrUnexpectedEOF.
 	io.ReaderAt
 
-	// Commit verifies the content, flushes it and gives it its name in one step. It
-	// replaces a file of the same name. is has what was not known at Create. Its Path
-	// must be the same, and so must all fields that both have. The file gets the ModTime
-	// of is, if that is set. Commit returns the entry with all digests. The error matches
-	// ErrContent if the size, the ranges or the SHA-256 are wrong: the content is then
-	// dropped. After any other error, it is kept, as with Close.
+	// Commit verifies and flushes the content, and atomically gives the file its name, replacing any
+	// existing file. It returns the entry with all digests.
+	//
+	// The argument is supplies the fields that were unknown at Create. Its Path, and every field that
+	// both entries set, must be the same. If is.ModTime is set, the file gets that time.
+	//
+	// If the size, ranges or SHA-256 are wrong, the content is discarded, and the error matches
+	// ErrContent. After any other error, the content is kept, as with Close.
 	Commit(ctx context.Context, is Entry) (Entry, error)
 
-	// Close keeps what was written for a later Create. It drops a file without size or
-	// digest, which can't be recognized later.
+	// Close keeps the data, so that a later Create can resume the file. It discards a file whose size or
+	// digest is unknown, because that could not be identified later.
 	Close() error
 
-	// Discard drops what was written.
+	// Discard removes the data written so far.
 	Discard() error
 }
 
-// The errors of stores, for errors.Is.
+// Errors returned by stores and clients. Test for them with errors.Is.
 var (
-	// ErrRevision means that the store does not know what changed after that revision.
+	// ErrRevision means that the store no longer has the changes since the given revision.
 	ErrRevision = errors.New("filemq: revision not remembered: take a snapshot")
 	// ErrChanged means that the file has changed since it was opened.
 	ErrChanged = errors.New("filemq: file changed while it was read")
 	// ErrContent means that the content differs from what was announced.
 	ErrContent = errors.New("filemq: content is not what was announced")
-	// ErrBusy means that the same file is already arriving.
+	// ErrBusy means that the same file is already being received.
 	ErrBusy = errors.New("filemq: file is being written")
-	// ErrFull means that the store has no room.
+	// ErrFull means that the store is out of space.
 	ErrFull = errors.New("filemq: no room in the store")
-	// ErrDeclined means that the store does not want the file, so it need not come again.
+	// ErrDeclined means that the store rejects the file, and that it should not be retried.
 	ErrDeclined = errors.New("filemq: declined")
 	// ErrClosed means that the client was closed.
 	ErrClosed = errors.New("filemq: closed")

@@ -16,29 +16,29 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Lines of calls. See docs/protocols/maps.md.
+// Header lines of the calls between members. See docs/protocols/maps.md.
 const (
-	clockLine  = "clock"  // sync: the caller's milliseconds since 1970
-	putLine    = "put"    // sync: the caller has the endpoint put
+	clockLine  = "clock"  // sync: the caller's clock, in Unix milliseconds
+	putLine    = "put"    // sync: the caller serves the endpoint put
 	stateLine  = "state"  // sync: the caller understands STATE
 	fileLine   = "file"   // sync: the caller has a file
 	rulesLine  = "rules"  // sync: the caller has a roster
-	saveLine   = "save"   // put: answer when the entries are on the disk
-	exactLine  = "exact"  // read: the request is a whole key
-	followLine = "follow" // read: continue with the changes
+	saveLine   = "save"   // put: respond only once the entries are flushed to disk
+	exactLine  = "exact"  // read: the request is an exact key, not a prefix
+	followLine = "follow" // read: keep streaming changes
 )
 
 const (
-	// answerTime is how long an answer may stand still. A member that sends no pieces needs
-	// over two minutes for a value of 1 MiB at 64 kbit/s.
+	// answerTime is the idle timeout of a sync response. It is long because a member that does not split
+	// large messages needs over two minutes to send a 1 MiB value at 64 kbit/s.
 	answerTime = 10 * time.Minute
-	putTime    = 10 * time.Second // time without progress after which a put has stalled
-	lengthSize = 4                // bytes before each entry of a put
+	putTime    = 10 * time.Second // idle timeout of a put
+	lengthSize = 4                // size of the length prefix of each entry in a put
 )
 
 func (sm *Map) endpoint(name string) string { return naming.MapService + sm.name + "." + name }
 
-// call makes a call of the machine.
+// call performs a call that the machine requested, and reports its result.
 func (sm *Map) call(ctx context.Context, c *member.Call) {
 	var err error
 	switch c.Verb {
@@ -53,7 +53,7 @@ func (sm *Map) call(ctx context.Context, c *member.Call) {
 		sm.halt() // The mesh was closed before the map.
 	}
 	if err != nil {
-		// This waits for the node's lock, so an exit that has ended the call is known afterwards.
+		// Wait for the node's lock, so that the machine has seen any exit that caused this error.
 		sm.node.Peer(c.To)
 	}
 	sm.input(func(now mono.Time) {
@@ -76,7 +76,7 @@ func resultOf(err error) member.Result {
 	return member.Broken
 }
 
-// fetch calls sync.
+// fetch calls sync, and passes each piece of the response to the machine.
 func (sm *Map) fetch(ctx context.Context, c *member.Call) error {
 	options := []service.CallOption{
 		service.To(c.To),
@@ -114,8 +114,8 @@ func encodePut(entries []*engine.Entry) []byte {
 	return request
 }
 
-// saveElsewhere has an entry saved by the members that have a file. It succeeds if one of them
-// does, or if there is none.
+// saveElsewhere asks the members that have a file to save an entry. It succeeds if any of them does, or
+// if there are none.
 func (sm *Map) saveElsewhere(ctx context.Context, keepers []zyre.ID, e *engine.Entry) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -137,7 +137,7 @@ func (sm *Map) saveElsewhere(ctx context.Context, keepers []zyre.ID, e *engine.E
 	return err
 }
 
-// notSaved returns the failure for a writer if a member with a file has answered with an error.
+// notSaved converts a keeper's error into the failure that is returned to the writer.
 func notSaved(keeper zyre.ID, err error) error {
 	if err == nil {
 		return nil

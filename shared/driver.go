@@ -14,18 +14,19 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// now returns the steady time. The caller must hold mu.
+// now returns the monotonic time, including time spent suspended. The caller must hold mu.
 func (sm *Map) now() mono.Time { return sm.clock.Now().Add(sm.slept) }
 
-// steady returns the steady time of an instant. The caller must hold mu.
+// steady converts t to the time scale of now. The caller must hold mu.
 func (sm *Map) steady(t time.Time) mono.Time { return sm.clock.At(t).Add(sm.slept) }
 
-// readWall tells the machine the wall clock. The caller must hold mu.
+// readWall passes the wall clock to the machine. The caller must hold mu.
 func (sm *Map) readWall(now mono.Time) {
 	sm.machine.Clock(now, virtual.Now(sm.node.Network()).UnixMilli())
 }
 
-// countSleep lets a TTL pass while the computer sleeps. The caller must hold mu.
+// countSleep updates slept, so that TTLs keep running while the host is suspended. The caller must hold
+// mu.
 func (sm *Map) countSleep() {
 	slept := bootclock.Now() - sm.booted - time.Duration(sm.clock.Now())
 	if slept > sm.slept+time.Second {
@@ -33,7 +34,8 @@ func (sm *Map) countSleep() {
 	}
 }
 
-// input calls f with mu, and performs the effects. It does not call the node.
+// input calls f with mu held, and performs the effects. It does not call the node, so it is safe in the
+// node's callbacks.
 func (sm *Map) input(f func(now mono.Time)) {
 	sm.mu.Lock()
 	now := sm.now()
@@ -48,9 +50,9 @@ func (sm *Map) input(f func(now mono.Time)) {
 	sm.logNotes(notes)
 }
 
-// perform performs the effects of the machine, except that it only queues shouts and returns
-// the notes. If the caller waits until its entry is written, perform also returns a quick write
-// for the caller to do. The caller must hold mu.
+// perform carries out the machine's effects, except that it only queues shouts, and returns the notes
+// instead of logging them. If the caller will wait for its entry to be written anyway, perform also
+// returns a quick write for the caller to do itself. The caller must hold mu.
 func (sm *Map) perform(now mono.Time, how saving) (notes []member.Note, quick *member.Write) {
 	fx := sm.machine.Effects(now)
 	if len(sm.watchers) > 0 {
@@ -60,7 +62,7 @@ func (sm *Map) perform(now mono.Time, how saving) (notes []member.Note, quick *m
 			}
 		}
 	}
-	clear(fx.Changes) // Their memory is shared with later changes, and must not keep large values.
+	clear(fx.Changes) // The slice is reused, and must not keep large values alive.
 	for i, e := range fx.Shouts {
 		sm.shouts = append(sm.shouts, e)
 		fx.Shouts[i] = nil
@@ -100,7 +102,7 @@ func (sm *Map) perform(now mono.Time, how saving) (notes []member.Note, quick *m
 	return fx.Notes, quick
 }
 
-// reach wakes those that wait for a phase, or for an earlier one. The caller must hold mu.
+// reach advances to phase, and wakes the waiters of every phase up to it. The caller must hold mu.
 func (sm *Map) reach(phase member.Phase) {
 	for sm.phase < phase {
 		sm.phase++
@@ -137,7 +139,7 @@ func (sm *Map) ring() {
 // receive handles a message of the node, and must not call the node.
 func (sm *Map) receive(from zyre.ID, message []byte) {
 	sender := sm.sender(from)
-	sm.input(func(now mono.Time) { _ = sm.machine.Receive(now, sender, message) }) // A shout has no answer.
+	sm.input(func(now mono.Time) { _ = sm.machine.Receive(now, sender, message) }) // There is no way to reply to a shout.
 }
 
 // event handles an event of the node, and must not call the node.
@@ -156,7 +158,7 @@ func (sm *Map) event(ev *zyre.Event) {
 	}
 }
 
-// look tells the machine what the node knows.
+// look gives the machine the discovery and peer state that it requested.
 func (sm *Map) look(l *member.Look) {
 	var v member.View
 	if l.Discovery {
@@ -187,7 +189,7 @@ func (sm *Map) flushFile() {
 	sm.input(func(now mono.Time) { sm.machine.Flushed(now, moved, err) })
 }
 
-// closeFile is the last that a map does.
+// closeFile is the final step of closing a map.
 func (sm *Map) closeFile() {
 	if sm.file != nil {
 		sm.file.close()

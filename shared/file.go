@@ -19,19 +19,19 @@ import (
 	"github.com/zyremesh/go-zyre/shared/internal/member"
 )
 
-// The first line of a file has the version of the format and the name of the map. Frames of
-// package crcframe follow. Each has a message: an entry as members send it in answers of sync.
-// The newest of a key counts.
+// The first line of a file contains the format version and the map's name. It is followed by frames of
+// package crcframe, each holding one entry in the format of a sync response. The newest entry for a key
+// wins.
 const (
 	fileVersion   = 1
 	fileForm      = "zyre map 1 "
 	recordStart   = engine.Magic + " "
 	maxFirstLine  = 100
-	maxBuffer     = 64 << 10 // bytes of records whose memory is used again
+	maxBuffer     = 64 << 10 // maximum size of a write buffer that is reused
 	damagedSuffix = ".damaged"
 )
 
-// handle is the part of an *os.File that is used after the start.
+// handle is the subset of *os.File that is used once the file is open.
 type handle interface {
 	io.ReaderAt
 	io.WriterAt
@@ -41,20 +41,20 @@ type handle interface {
 	Stat() (fs.FileInfo, error)
 }
 
-// file keeps a map on disk. The machine decides what is written when. It lets a flush overlap
-// with a write that appends, and with nothing else.
+// file persists a map. The machine decides what to write and when. It lets a flush run concurrently with
+// an append, but with no other operation.
 type file struct {
 	path    string
 	head    []byte
-	lock    *os.File // beside the file: Windows neither reads a locked file nor replaces an open one
+	lock    *os.File // a separate file: Windows cannot read a locked file or replace an open one
 	f       handle
 	info    fs.FileInfo // describes f as it was opened
 	size    int64
 	buf     []byte
-	damaged bool        // the file is to be copied before it is rewritten
+	damaged bool        // the file must be backed up before it is rewritten
 	dirty   atomic.Bool // something was written since the last flush
 
-	appending sync.Mutex // keeps a flush from looking at seal during a write
+	appending sync.Mutex // keeps a flush from reading seal during a write
 	seal      seal
 }
 
@@ -96,13 +96,13 @@ func (s *file) open(flag int) (*os.File, error) {
 	return f, nil
 }
 
-// read returns the records. It reads only the beginning of another kind of file.
+// read returns the stored records. If the file has another format, it reads only the beginning.
 func (s *file) read(f *os.File) (member.File, error) {
 	first, err := io.ReadAll(io.LimitReader(f, maxFirstLine))
 	switch {
 	case err != nil:
 		return member.File{}, err
-	case len(first) < len(s.head) && bytes.HasPrefix(s.head, first): // It is new, or was cut off at once.
+	case len(first) < len(s.head) && bytes.HasPrefix(s.head, first): // The file is new, or was truncated in its first line.
 		return member.File{}, nil
 	case !bytes.HasPrefix(first, s.head):
 		return member.File{}, s.foreign(first)
@@ -144,7 +144,7 @@ func appendRecord(b, message []byte) []byte {
 	return crcframe.Append(b, func(b []byte) []byte { return append(b, message...) })
 }
 
-// keepDamaged copies a damaged file, unless that has been done.
+// keepDamaged makes a backup of a damaged file, unless one was already made.
 func (s *file) keepDamaged() error {
 	if !s.damaged {
 		return nil
@@ -172,7 +172,7 @@ func (s *file) write(w *member.Write) (size int64, err error) {
 	return s.size, err
 }
 
-// append adds all records or none.
+// append appends all of the records, or none.
 func (s *file) append(w *member.Write) error {
 	s.appending.Lock()
 	defer s.appending.Unlock()
@@ -192,7 +192,7 @@ func (s *file) append(w *member.Write) error {
 	_, err := s.f.WriteAt(data, s.size)
 	s.dirty.Store(true)
 	if err != nil {
-		_ = s.f.Truncate(s.size) // If this fails too, the next write covers the remains.
+		_ = s.f.Truncate(s.size) // If this fails too, the next write overwrites the partial data.
 	}
 	if !s.seal.hasMark(s.f) {
 		return member.ErrOverwritten
@@ -210,7 +210,7 @@ func (s *file) append(w *member.Write) error {
 	return nil
 }
 
-// rewrite replaces the content. After an error, the old content is still there.
+// rewrite atomically replaces the file's content. After an error, the old content is intact.
 func (s *file) rewrite(w *member.Write) error {
 	info, err := os.Stat(s.path)
 	exists := err == nil
@@ -223,7 +223,7 @@ func (s *file) rewrite(w *member.Write) error {
 			return err
 		}
 	}
-	_ = s.f.Close() // w has all that the file may lack.
+	_ = s.f.Close() // The error does not matter: w contains every entry.
 	var fresh seal
 	err = savefile.Write(s.path, 0o600, func(to io.Writer) error { return s.encode(io.MultiWriter(to, &fresh), w) })
 	if _, failed := s.open(0); failed != nil {
@@ -250,20 +250,19 @@ func (s *file) encode(to io.Writer, w *member.Write) error {
 	return buffered.Flush()
 }
 
-// flush puts the records on the disk itself, and reports whether the file was moved, removed or
-// overwritten.
+// flush syncs the file to disk, and reports whether it was moved, removed or overwritten.
 func (s *file) flush() (moved bool, err error) {
 	if s.dirty.Swap(false) {
 		err = s.f.Sync()
 	}
-	if s.appending.TryLock() { // A write under way looks for itself.
+	if s.appending.TryLock() { // A write in progress performs this check itself.
 		moved = s.seal.isBroken(s.f)
 		s.appending.Unlock()
 	}
 	return moved || savefile.Moved(s.path, s.info), err
 }
 
-// close releases the file. The last flush has reported what closing could.
+// close releases the file. It ignores errors, because the last flush has already reported them.
 func (s *file) close() {
 	_ = s.f.Close()
 	_ = s.lock.Close()

@@ -75,7 +75,7 @@ type Map struct {
 	endOpen  context.CancelFunc
 	stop     []func()
 	services []*service.Service
-	reached  [member.Closed + 1]chan struct{} // each is closed when the machine has come to that phase
+	reached  [member.Closed + 1]chan struct{} // each is closed when the machine reaches that phase
 	file     *file
 	done     sync.WaitGroup
 	closing  atomic.Bool // Close was called
@@ -85,21 +85,21 @@ type Map struct {
 	hasRoster bool
 	key       curve.Key // key of this member
 
-	writing  virtual.Mutex // keeps shouts in the order of their stamps; comes before the node's lock
-	scanning virtual.Mutex // lets the node wait for one pass over all keys at most; comes before mu
+	writing  virtual.Mutex // keeps shouts in timestamp order; locked before the node's lock
+	scanning virtual.Mutex // makes the node wait for at most one full scan; locked before mu
 
-	mu        sync.Mutex // comes after the node's lock
+	mu        sync.Mutex // locked after the node's lock
 	machine   *member.Machine
-	policy    *access.Policy // the policy that the machine has
+	policy    *access.Policy // the policy last given to the machine
 	phase     member.Phase
 	alarm     *alarm.Alarm
-	slept     time.Duration // sleep of the computer, which Go's monotonic clock does not count
+	slept     time.Duration // time spent suspended, which Go's monotonic clock omits
 	shouts    []*engine.Entry
-	spare     []*engine.Entry // the memory of earlier shouts
-	paces     bool            // the next write looks at the members' queues
+	spare     []*engine.Entry // reusable backing array for shouts
+	paces     bool            // the next write must check the members' send queues
 	watchers  map[*watcher]bool
 	calls     map[*member.Call]context.CancelFunc
-	questions map[*member.Question]chan struct{} // questions that the machine holds back
+	questions map[*member.Question]chan struct{} // sync requests that the machine is delaying
 	waits     map[*member.Wait]chan struct{}
 }
 
@@ -143,7 +143,7 @@ func (sm *Map) All(prefix string) iter.Seq2[string, Entry] {
 	}
 }
 
-// scan calls f with mu, for work whose time grows with the map.
+// scan calls f with mu held. Use it for work that is proportional to the size of the map.
 func (sm *Map) scan(f func()) {
 	sm.scanning.Lock()
 	defer sm.scanning.Unlock()

@@ -18,7 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// graceTime is how long a healthy disk may take to finish after a context has ended.
+// graceTime is the time that a healthy disk gets to finish after a context has ended.
 const graceTime = 250 * time.Millisecond
 
 // Open joins the named map, and returns once it has synchronized with the other members. If no member
@@ -185,11 +185,11 @@ func (sm *Map) Close(ctx context.Context) error {
 	return err
 }
 
-// leave ends the services, and the connection with the node.
+// leave closes the services, and detaches the map from the node.
 func (sm *Map) leave(ctx context.Context) error {
 	var err error
 	for i := range sm.services {
-		// The endpoint sync is the last, so that the node leaves the group before it waits for answers.
+		// Close the endpoint sync last, so that the node leaves the group before it waits for responses.
 		if failed := sm.services[len(sm.services)-1-i].Close(ctx); failed != nil {
 			err = failed
 		}
@@ -200,7 +200,7 @@ func (sm *Map) leave(ctx context.Context) error {
 		grace, cancel := context.WithTimeout(context.Background(), graceTime)
 		defer cancel()
 		for _, s := range sm.services {
-			_ = s.Close(grace) // err has the reason
+			_ = s.Close(grace) // err already reports the failure
 		}
 	}
 	for _, stop := range sm.stop {
@@ -209,7 +209,7 @@ func (sm *Map) leave(ctx context.Context) error {
 	return err
 }
 
-// halt ends all calls and handlers, and completes the file. It does not call the node.
+// halt cancels all calls and handlers, and finishes writing the file. It does not call the node.
 func (sm *Map) halt() {
 	sm.end()
 	sm.input(func(now mono.Time) {
@@ -218,7 +218,7 @@ func (sm *Map) halt() {
 	})
 }
 
-// awaitDisk waits until done is closed, or until ctx has ended graceTime ago.
+// awaitDisk waits until done is closed, or until graceTime after ctx ends.
 func awaitDisk(ctx context.Context, done <-chan struct{}) error {
 	select {
 	case <-done:

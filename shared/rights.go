@@ -14,8 +14,8 @@ import (
 // codeDenied is the code of a write that the rules do not allow.
 const codeDenied = 403
 
-// readRules gives the machine the node's roster, if that has changed. It precedes each input, so
-// no entry is judged by an older one. The caller must hold mu.
+// readRules passes the node's roster to the machine if it has changed. It runs before each input, so
+// that no entry is checked against outdated rules. The caller must hold mu.
 func (sm *Map) readRules(now mono.Time) {
 	policy := sm.guard.Policy()
 	if policy == sm.policy || !policy.IsRoster() {
@@ -32,16 +32,17 @@ func (sm *Map) sender(id zyre.ID) member.Sender {
 
 func callerOf(r *service.Request) member.Sender { return member.Sender{ID: r.Caller, Key: r.CallerKey} }
 
-// awaitRoster lets a node that would refuse its own write catch up with the roster of its peers.
+// awaitRoster waits for the node to catch up with its peers' roster if the current rules would deny the
+// write.
 func (sm *Map) awaitRoster(ctx context.Context, key string) {
 	if sm.hasRoster && !sm.guard.Policy().OnMap(sm.key, sm.name).Writes(key) {
-		_ = sm.guard.CheckOwn(ctx, access.Write, sm.name+"/"+key) // The machine decides.
+		_ = sm.guard.CheckOwn(ctx, access.Write, sm.name+"/"+key) // The machine makes the actual decision.
 	}
 }
 
-// logRefusals writes to the log of the node, which never blocks.
+// logRefusals logs denied writes to the node's logger, which never blocks.
 func (sm *Map) logRefusals(refusals []member.Refusal) {
 	for _, r := range refusals {
-		_ = sm.guard.Check(r.From, access.Write, sm.name+"/"+r.Key) // The machine has refused it.
+		_ = sm.guard.Check(r.From, access.Write, sm.name+"/"+r.Key) // Called only to log the denial.
 	}
 }

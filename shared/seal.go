@@ -10,10 +10,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
 )
 
-// markSize is how many bytes of a write identify it: the length and checksum of its first record.
+// markSize is the number of bytes that identify a write: the length and checksum of its first record.
 const markSize = crcframe.HeadSize
 
-// A seal shows whether another program has written to an open file.
+// A seal detects whether another program has written to an open file.
 type seal struct {
 	size     int64
 	modified time.Time
@@ -23,7 +23,7 @@ type seal struct {
 	markAt   int64
 }
 
-// Write notes bytes that this program has added to the file. It never fails.
+// Write records bytes that this program has appended to the file. It never fails.
 func (s *seal) Write(data []byte) (int, error) {
 	s.mark = append(s.mark[:0], data[:min(len(data), markSize)]...)
 	s.markAt = s.summed
@@ -32,14 +32,14 @@ func (s *seal) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
-// renew accepts the present size and time of the file.
+// renew records the file's current size and modification time as expected.
 func (s *seal) renew(info fs.FileInfo) {
 	s.size = info.Size()
 	s.modified = info.ModTime()
 }
 
-// isBroken reports whether f has another content. It reads f only if nothing but its time has
-// changed. A file that cannot be examined is left to the next write, which reports the error.
+// isBroken reports whether the content of f has changed. It reads f only if the time has changed but the
+// size has not. If f cannot be examined, it reports false, and the next write reports the error.
 func (s *seal) isBroken(f handle) bool {
 	info, err := f.Stat()
 	switch {
@@ -61,10 +61,10 @@ func (s *seal) isBroken(f handle) bool {
 	return false
 }
 
-// hasMark reports whether the last write is still in f. A file that is cut just before the
-// next write has the right size after it, and a hole here.
+// hasMark reports whether the last write is still in f. If the file is truncated just before a write, it
+// has the expected size afterwards, but a hole in place of the mark.
 func (s *seal) hasMark(f handle) bool {
 	found := make([]byte, len(s.mark))
-	n, _ := f.ReadAt(found, s.markAt) // After an error, bytes are missing.
+	n, _ := f.ReadAt(found, s.markAt) // An error causes a short read, so the comparison fails.
 	return bytes.Equal(found[:n], s.mark)
 }

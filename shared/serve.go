@@ -17,18 +17,20 @@ import (
 )
 
 const (
-	// maxCalls is how many calls of an endpoint run at once. Most of them only wait for their
-	// callers or for the disk, and a few stuck ones must not hold up the others.
+	// maxCalls limits the concurrent calls per endpoint. It is high because most calls only wait for
+	// their caller or the disk, and a few stuck ones must not block the others.
 	maxCalls = 1024
 	// batchSize is how many pieces are sent together.
 	batchSize = 64
 	// codeNotSaved is the code of a write that is in the map, but not in its file.
 	codeNotSaved = 507
-	// codeNotReady tells a reader to ask again. BUSY would not: a peer that only listens says that too.
+	// codeNotReady tells a reader to retry. BUSY would be ambiguous, because a peer that only listens
+	// also returns it.
 	codeNotReady = 503
 )
 
-// serve offers the endpoints. The first one joins the group, and peers then call sync and read at once.
+// serve offers the endpoints. Offering the first one joins the group, after which peers call sync and
+// read immediately, so those two are offered together.
 func (sm *Map) serve() error {
 	endpoints := []struct {
 		name    string
@@ -84,7 +86,7 @@ func (sm *Map) serveContent(ctx context.Context, r *service.Request) ([]byte, er
 	return nil, err
 }
 
-// serveSync answers with all entries that the caller lacks, and perhaps some more.
+// serveSync responds with all entries that the caller lacks, and possibly some that it has.
 func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *member.Question) error {
 	var first []byte
 	var held bool
@@ -149,7 +151,7 @@ func (sm *Map) sendEntries(ctx context.Context, r *service.Request, entries []*e
 	return nil
 }
 
-// serveRead sends what this member reads to a peer that is no member.
+// serveRead streams this member's entries to a peer that is not a member.
 func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 	if !sm.isOpen() {
 		return service.Fail(codeNotReady, "this member does not have the whole map")
@@ -193,8 +195,8 @@ func (sm *Map) serveGet(_ context.Context, r *service.Request) ([]byte, error) {
 	return e.Value, nil
 }
 
-// serveWrite writes an entry for a peer that is no member. It answers when the entry is on the
-// disk of this member or, if that has no file or cannot save it, of another one.
+// serveWrite writes an entry on behalf of a peer that is not a member. It responds once the entry is on
+// this member's disk or, if this member has no file or cannot save it, on another member's.
 func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, error) {
 	var entry *engine.Entry
 	var keepers []zyre.ID
@@ -229,7 +231,7 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 	return nil, err
 }
 
-// servePut takes entries as if the caller had shouted them.
+// servePut accepts entries as if the caller had shouted them.
 func (sm *Map) servePut(ctx context.Context, r *service.Request) ([]byte, error) {
 	caller := callerOf(r)
 	var refused error

@@ -49,7 +49,7 @@ func (t Typed[T]) Get(key string) (TypedEntry[T], bool) {
 	return TypedEntry[T]{}, false
 }
 
-// decode returns nil for an entry that is not there, or not of type T.
+// decode returns nil if e is nil, or cannot be decoded as T.
 func decode[T any](e *Entry) *TypedEntry[T] {
 	if e == nil {
 		return nil

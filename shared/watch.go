@@ -55,14 +55,14 @@ type selection struct {
 	exact  bool // prefix is the whole key
 }
 
-// watcher holds what a loop of Watch or a call of read has not seen yet: one change for each key
-// at most. The Map's mu guards it.
+// watcher holds the changes that a Watch loop or a read call has not seen yet, at most one per key. The
+// Map's mu guards it.
 type watcher struct {
 	selection
-	first []string // the keys that were there at the start and are still to be told, sorted
-	ready bool     // the end of first was told
+	first []string // initial keys that have not been reported yet, sorted
+	ready bool     // the end of the initial keys has been reported
 
-	order   list.List // has *content.Change
+	order   list.List // of *engine.Change
 	pending map[string]*list.Element
 	batch   []engine.Change
 	wake    chan struct{}
@@ -90,8 +90,8 @@ func (sm *Map) endWatcher(w *watcher) {
 	delete(sm.watchers, w)
 }
 
-// nextChanges waits for up to limit changes, which are valid until the next call. Once, it
-// reports instead that all existing keys were told.
+// nextChanges waits for up to limit changes, which are valid until the next call. After the initial
+// keys, it returns once with ready set instead.
 func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes []engine.Change, ready bool, err error) {
 	for {
 		if err := cmp.Or(ctx.Err(), sm.closed()); err != nil {
@@ -111,7 +111,7 @@ func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes 
 	}
 }
 
-// add adds a change. A key that came and went unseen takes no room.
+// add records a change. A key that is created and deleted before the watcher sees it uses no memory.
 func (w *watcher) add(c engine.Change) {
 	if !strings.HasPrefix(c.Key, w.prefix) || w.exact && c.Key != w.prefix {
 		return

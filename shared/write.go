@@ -21,7 +21,8 @@ type setOptions struct {
 	bound bool
 }
 
-// with applies options. It is apart from Set since o is on the heap here.
+// with applies options. It is separate from Set because o escapes to the heap here, which would cost
+// every Set an allocation.
 func (o setOptions) with(opts []SetOption) setOptions {
 	for _, opt := range opts {
 		opt(&o)
@@ -64,16 +65,16 @@ func (sm *Map) Delete(ctx context.Context, key string) error {
 	return sm.write(ctx, written, func(now mono.Time) error { return sm.machine.Delete(now, key) })
 }
 
-// saving says what a write waits for, if the map has a file.
+// saving is the durability that a write waits for, if the map has a file.
 type saving int
 
 const (
 	unsaved saving = iota
-	written        // the entry survives the program
-	flushed        // the entry survives a loss of power
+	written        // the entry survives a process crash
+	flushed        // the entry survives a power failure
 )
 
-// write calls do with mu, sends the shouts, and waits for the file.
+// write calls do with mu held, sends the shouts, and waits for the file.
 func (sm *Map) write(ctx context.Context, how saving, do func(now mono.Time) error) error {
 	if err := errors.Join(ctx.Err(), sm.closed()); err != nil {
 		return err
@@ -122,7 +123,7 @@ type fileWait struct {
 	over chan struct{}
 }
 
-// newFileWait begins to wait for all entries up to now. The caller must hold mu.
+// newFileWait starts a wait for all entries written so far. The caller must hold mu.
 func (sm *Map) newFileWait(how saving) (w fileWait) {
 	w.Wait = sm.machine.AwaitFile(how == flushed)
 	if w.Wait != nil {
@@ -160,8 +161,8 @@ func (sm *Map) takeShouts() []*engine.Entry {
 	return shouts
 }
 
-// shout tells all members. A member whose queue is full misses an entry, and gets it by sync.
-// The caller must hold writing.
+// shout sends entries to all members. A member whose queue is full misses the entry, and recovers it by
+// sync. The caller must hold writing.
 func (sm *Map) shout(entries []*engine.Entry) (failed error) {
 	for _, e := range entries {
 		err := sm.node.ShoutLatest(sm.group, member.Slot(e), e.Message())
@@ -173,7 +174,7 @@ func (sm *Map) shout(entries []*engine.Entry) (failed error) {
 	return failed
 }
 
-// sendShouts sends the shouts that no write has caused.
+// sendShouts sends the shouts that were queued outside of a write.
 func (sm *Map) sendShouts() {
 	sm.writing.Lock()
 	defer sm.writing.Unlock()
@@ -185,7 +186,7 @@ func (sm *Map) sendShouts() {
 	}
 }
 
-// pace lets a fast writer wait for members that fall behind.
+// pace applies backpressure to a fast writer while members are falling behind.
 func (sm *Map) pace(ctx context.Context) {
 	for ctx.Err() == nil && sm.closed() == nil {
 		var peers []member.Peer

@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	// lastChance is the time that canceled handlers get to return, and then writes to finish,
-	// after the context of Close has ended.
+	// lastChance is the grace period, after the context of Close has ended, for canceled handlers to
+	// return. Pending writes then get the same period to finish.
 	lastChance = 250 * time.Millisecond
-	// diskChance is how long Close then waits for a disk that does not answer.
+	// diskChance is how long Close waits for an unresponsive disk after its context has ended.
 	diskChance = 3 * time.Second
 )
 
-// errInTransaction refuses a write that would wait for its own caller.
+// errInTransaction rejects a write that would deadlock on its caller's own transaction.
 var errInTransaction = errors.New("the handler has called Delivery.Begin, so the box can write nothing else until it returns: " +
 	"call this before Begin")
 
@@ -66,7 +66,7 @@ func (b *Box) Close(ctx context.Context) error {
 	return b.closeErr
 }
 
-// shutDown frees everything.
+// shutDown stops the handlers and senders, writes pending receipts, and closes the file.
 func (b *Box) shutDown() {
 	defer close(b.closed)
 	defer hooks.LayersOf(b.mesh.Node()).Remove(b.layer)
@@ -77,7 +77,7 @@ func (b *Box) shutDown() {
 	closeFile := sync.OnceValue(b.file.Close)
 	late, stop := b.afterAbort()
 	defer stop()
-	context.AfterFunc(late, func() { _ = closeFile() }) // fails the writes that wait
+	context.AfterFunc(late, func() { _ = closeFile() }) // makes blocked writes fail
 	b.work.Wait()
 	var last *box.Chore
 	b.do(func(now mono.Time) { last = b.engine.LastChore(now, b.wall().UnixMilli()) })
@@ -90,9 +90,9 @@ func (b *Box) shutDown() {
 	b.closeErr = errors.Join(handlersErr, receiptsErr, closeFile(), b.lock.Close())
 }
 
-// stopSending ends the letters under way and the calls of Answer. The caller must hold mu.
+// stopSending cancels the letters in flight and the calls of Answer. The caller must hold mu.
 func (b *Box) stopSending(mono.Time) {
-	b.end(zyre.ErrClosed) // With this cause, receivers finish the letters under way.
+	b.end(zyre.ErrClosed) // With this cause, receivers still finish the letters in flight.
 	b.engine.Close()
 	b.alarm.Stop()
 }
@@ -124,7 +124,7 @@ func (b *Box) afterAbort() (context.Context, func()) {
 	}
 }
 
-// closeServices ends all services at once, and waits for their handlers.
+// closeServices closes all services concurrently, and waits for their handlers.
 func (b *Box) closeServices() error {
 	b.mu.Lock()
 	services := b.services
@@ -140,7 +140,8 @@ func (b *Box) closeServices() error {
 	return errors.Join(errs...)
 }
 
-// keep has Close end a service. It reports false if that is too late. The caller must hold mu.
+// keep registers a service for Close to stop. It reports false if Close has already begun. The caller
+// must hold mu.
 func (b *Box) keep(s *service.Service) bool {
 	if !b.closing {
 		b.services = append(b.services, s)
@@ -148,11 +149,11 @@ func (b *Box) keep(s *service.Service) bool {
 	return !b.closing
 }
 
-// deliveryKey finds the Delivery in the context of its handler.
+// deliveryKey is the context key for a handler's Delivery.
 type deliveryKey struct{}
 
-// caller returns the running handler on whose goroutine or with whose context a method of the box
-// was called, or nil. The caller must hold mu.
+// caller returns the Delivery of the handler that is calling the box, identified by its goroutine or its
+// context, or nil. The caller must hold mu.
 func (b *Box) caller(ctx context.Context) *Delivery {
 	if len(b.running) == 0 {
 		return nil
@@ -166,7 +167,7 @@ func (b *Box) caller(ctx context.Context) *Delivery {
 	return nil
 }
 
-// purpose says what a method needs the file for.
+// purpose is the kind of file access that a method needs.
 type purpose int
 
 const (
@@ -174,7 +175,7 @@ const (
 	forWriting         // The method waits for a transaction.
 )
 
-// usable returns an error if a method of the box must not begin.
+// usable returns an error if the box is closed to the caller, or if the call would deadlock.
 func (b *Box) usable(ctx context.Context, need purpose) error {
 	if hooks.Of(b.mesh).Ended.Err() != nil {
 		return zyre.ErrClosed
@@ -195,7 +196,7 @@ func (b *Box) usable(ctx context.Context, need purpose) error {
 	return ctx.Err()
 }
 
-// explain replaces an error that the closing of the file has caused.
+// explain converts an error caused by closing the file into zyre.ErrClosed.
 func (b *Box) explain(err error) error {
 	isAnswer := errors.Is(err, boxfile.ErrUnknown) || errors.Is(err, boxfile.ErrSettled)
 	if err != nil && !isAnswer && b.ctx.Err() != nil {

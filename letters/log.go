@@ -16,13 +16,13 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// logBurst is the number of similar lines after which the log repeats them only now and then.
+// logBurst is the number of similar log lines allowed before rate limiting starts.
 const logBurst = 10
 
-// answerLost is the line of both sides about an answer that is too long.
+// answerLost is the message that both sides log when a response exceeds the size limit.
 const answerLost = "a letter was handled, but its answer is too long"
 
-// A logger words what happens in a box.
+// A logger formats and rate-limits the log messages of a box.
 type logger struct {
 	*slog.Logger
 	failing atomic.Bool // the last line about the file was an error
@@ -32,7 +32,7 @@ type logger struct {
 	fileErrors loglimit.Limiter[string]
 }
 
-// Lines of one kind are similar.
+// lineKind groups similar lines for rate limiting.
 type lineKind struct {
 	message string
 	peer    zyre.ID
@@ -43,7 +43,7 @@ func newLogger(log *slog.Logger, path string) *logger {
 	return &logger{Logger: log.With("file", path), limiter: loglimit.Limiter[lineKind]{Burst: logBurst}}
 }
 
-// line returns a function that writes a line, or nil if there have been too many of its kind.
+// line returns a function that logs a line, or nil if the line is disabled or rate-limited.
 func (l *logger) line(level slog.Level, kind lineKind, args ...any) func() {
 	if !l.Enabled(context.Background(), level) {
 		return nil
@@ -66,7 +66,7 @@ func (l *logger) line(level slog.Level, kind lineKind, args ...any) func() {
 	return func() { l.Log(context.Background(), level, kind.message, args...) }
 }
 
-// warn writes a warning, and reports false if there have been too many of its kind.
+// warn logs a warning, and reports false if it was suppressed.
 func (l *logger) warn(kind lineKind, args ...any) bool {
 	write := l.line(slog.LevelWarn, kind, args...)
 	if write != nil {
@@ -99,7 +99,7 @@ func (l *logger) report(r box.Report) func() {
 		"name", r.Text, "holder", r.Former)
 }
 
-// expired names the letters that have expired, or counts them if they are many.
+// expired logs each expired letter, and only a count of those beyond the rate limit.
 func (l *logger) expired(all []boxfile.Ended) {
 	unnamed := 0
 	for _, letter := range all {
@@ -140,7 +140,7 @@ func (l *logger) fileError(err error) {
 	}
 }
 
-// fileResult logs the result of a transaction, if it is news.
+// fileResult logs a failed transaction, and the first success after a failure.
 func (l *logger) fileResult(err error) {
 	l.fileError(err)
 	if err == nil && l.failing.Load() && l.failing.Swap(false) {

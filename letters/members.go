@@ -13,13 +13,13 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// members implements engine.Members. The box's mu guards it.
+// members implements box.Members. The box's mu guards it.
 type members struct {
 	guard   *access.Guard
 	checker *servicerules.Checker
 }
 
-// membersOf returns nil in an open mesh.
+// membersOf returns nil without security.
 func membersOf(g *access.Guard) box.Members {
 	if g == nil {
 		return nil
@@ -36,13 +36,13 @@ func (m members) HasName(key curve.Key, name string) bool { return m.guard.Polic
 
 func (m members) IsProved(name string) bool { return m.guard.Policy().IsProved(name) }
 
-// MayServe leaves the reserved services to the call, since there the body of a letter decides.
+// MayServe defers the check of reserved services to the call, because it depends on the letter's body.
 func (m members) MayServe(key curve.Key, name string) bool {
 	return servicerules.IsReserved(name) || m.checker.Allows(key, access.Serve, name, nil)
 }
 
-// loadOwners returns the owners of IDs. A name that was stored before it was proved gives its ID
-// to that member.
+// loadOwners returns the member that owns each ID. If a name was stored before it became an
+// authenticated member name, its ID is assigned to that member.
 func (b *Box) loadOwners(names []boxfile.Name) (map[zyre.ID]string, error) {
 	stored, err := b.file.Owners()
 	if err != nil {
@@ -75,7 +75,7 @@ func (b *Box) loadOwners(names []boxfile.Name) (map[zyre.ID]string, error) {
 	return owners, nil
 }
 
-// checkPost returns an error if this node may not post a letter, or knows no such member.
+// checkPost returns an error if this node may not post the letter, or if its Member is unknown.
 func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
 	if err := servicerules.CheckOwn(ctx, b.guard, access.Call, name, l.Body); err != nil {
 		return refused(err)
@@ -83,7 +83,7 @@ func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
 	isKnown := func() bool { return l.Member == "" || b.guard.Policy().IsCurrent(l.Member) }
 	if !isKnown() && b.guard != nil {
 		select {
-		case <-b.guard.Settled(): // The member may have joined while this node was away.
+		case <-b.guard.Settled(): // The member may have joined while this node was offline.
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -94,10 +94,10 @@ func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
 	return nil
 }
 
-// refused returns a refusal by the rules in the form that it has in an answer.
+// refused converts a permission error into the form that it has in a response.
 func refused(refusal error) error { return service.Fail(servicerules.Code, refusal.Error()) }
 
-// whyBarred returns why a peer that offers the service of a letter does not get it.
+// whyBarred explains why a peer that offers a letter's service may not receive the letter.
 func (b *Box) whyBarred(r box.Report) string {
 	policy := b.guard.Policy()
 	key := b.guard.Key(r.Peer)

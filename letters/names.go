@@ -37,7 +37,7 @@ func nodeID(path string, open func(context.Context, string, func(error)) (*boxfi
 	return id, errors.Join(err, f.Close())
 }
 
-// lockBox takes the lock of a box, which goes with the file that it returns.
+// lockBox locks a box. Closing the returned file releases the lock.
 func lockBox(path string) (*os.File, error) {
 	path, err := savefile.Store(path)
 	if err != nil {

@@ -49,16 +49,16 @@ var (
 	ErrSettled = boxfile.ErrSettled
 )
 
-// A posting is a letter on its way into a file.
+// A posting is a letter that is about to be inserted into the file.
 type posting struct {
 	draft   box.Draft
 	member  string
 	host    virtual.Network
 	row     boxfile.Letter
-	refusal error // why the box has not taken the letter
+	refusal error // why the box rejected the letter
 }
 
-// newPosting checks a letter. host leads to the wall clock.
+// newPosting validates a letter. host provides the wall clock.
 func newPosting(l *Letter, host virtual.Network) (*posting, error) {
 	name := cmp.Or(l.Service, box.Inbox)
 	if err := boxfile.CheckService(name); err != nil {
@@ -77,8 +77,8 @@ func newPosting(l *Letter, host virtual.Network) (*posting, error) {
 	return p, p.draft.Check()
 }
 
-// insert adds the letter, or sets refusal. A refusal is no error of the transaction, which other
-// letters share.
+// insert adds the letter, or sets refusal. A refusal must not fail the transaction, which other letters
+// share.
 func (p *posting) insert(tx *boxfile.Tx, load boxfile.Load, limits box.Limits, numbers *box.Numbers) error {
 	p.refusal = limits.Room(load.Letters, load.Bytes, p.draft.Size)
 	if p.refusal != nil {

@@ -37,7 +37,7 @@ type Delivery struct {
 
 	box       *Box
 	goroutine goroutine.ID   // the handler runs on it
-	beginning *virtual.Mutex // lets one call of Begin run at a time
+	beginning *virtual.Mutex // serializes calls of Begin
 
 	// The box's mu guards these.
 	held      *boxfile.Held
@@ -49,7 +49,7 @@ var (
 	errOwed         = service.Fail(box.CodeInDoubt, "the letter was handled, but the receiver cannot write the receipt to its box yet")
 )
 
-// errNoStorage answers a letter whose handler is not called.
+// errNoStorage is the response when the handler is not called because the box is unusable.
 func errNoStorage(why error) error {
 	return service.Fail(box.CodeNoStorage, "the receiver cannot use its box: "+why.Error())
 }
@@ -205,10 +205,11 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	return box.Reply(answer)
 }
 
-// readmit checks a letter again that has waited for its turn. Its error is the answer to the sender.
+// readmit rechecks a letter's permissions after it has waited for its turn. The error is sent to the
+// sender.
 func (b *Box) readmit(r *service.Request) error {
 	if b.guard.Key(r.Caller) != r.CallerKey {
-		return service.ErrBusy // The sender has left, and the handler would take another peer for it.
+		return service.ErrBusy // The sender has left, and the handler could mistake another peer for it.
 	}
 	if err := servicerules.Admit(b.guard, r.CallerKey, r.Name, r.Body); err != nil {
 		return refused(err)
@@ -216,8 +217,9 @@ func (b *Box) readmit(r *service.Request) error {
 	return nil
 }
 
-// lastReceipt reads the receipt of a lane of one member, so that no other can use up its numbers.
-// A lane may have begun before its sender was listed. The error is the answer to the sender.
+// lastReceipt reads a lane's receipt. Receipts are scoped per member, so that no other member can use up
+// a lane's sequence numbers. It also checks the unscoped receipt, because the lane may have started
+// before its sender was listed. The error is sent to the sender.
 func (b *Box) lastReceipt(lane, scope string, number int64) (box.Receipt, error) {
 	own, err := b.readReceipt(lane + scope)
 	if err != nil || own.Number > 0 || scope == "" {
@@ -249,7 +251,7 @@ func (b *Box) readReceipt(lane string) (box.Receipt, error) {
 	return box.Receipt(last), nil
 }
 
-// admit records that a handler runs. Its error is the answer to the sender.
+// admit registers a running handler. The error is sent to the sender.
 func (b *Box) admit(d *Delivery) (err error) {
 	b.do(func(mono.Time) {
 		switch {
@@ -279,13 +281,13 @@ func (b *Box) handle(ctx context.Context, d *Delivery, h Handler) (answer []byte
 			held.Rollback()
 		}
 	}()
-	err = errors.New("the handler called runtime.Goexit") // unless it returns
+	err = errors.New("the handler called runtime.Goexit") // overwritten if the handler returns
 	answer, err = h(context.WithValue(ctx, deliveryKey{}, d), d)
 	return answer, nil, goroutine.ExplainNil(err)
 }
 
-// acknowledge writes the receipt for a letter that has been handled, in the handler's transaction
-// if there is one. Its error is the answer to the sender.
+// acknowledge writes the receipt for a handled letter, in the handler's transaction if there is one. The
+// error is sent to the sender.
 func (b *Box) acknowledge(held *boxfile.Held, last box.Receipt, number int64, answer []byte) error {
 	var receipt box.Receipt
 	b.do(func(mono.Time) { receipt = b.engine.Handled(b.wall().UnixMilli(), last, number, answer) })
@@ -304,5 +306,5 @@ func (b *Box) acknowledge(held *boxfile.Held, last box.Receipt, number int64, an
 	return nil
 }
 
-// keysPerMember is a service.ServeOption that keeps the idempotency keys of members apart.
+// keysPerMember is a service.ServeOption that gives each member its own idempotency keys.
 func keysPerMember(s *service.Service) { hooks.Of(s).KeysPerMember = true }

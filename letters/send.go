@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// readHeads tells the engine the heads of chains.
+// readHeads reads the first pending letter of each chain, and passes it to the engine.
 func (b *Box) readHeads(chains []string) {
 	for _, chain := range chains {
 		if b.ctx.Err() != nil {
@@ -33,7 +33,7 @@ func (b *Box) readHeads(chains []string) {
 	}
 }
 
-// send sends a letter once.
+// send makes one delivery attempt.
 func (b *Box) send(ctx context.Context, s box.Send) {
 	report := b.try(ctx, s)
 	b.do(func(now mono.Time) {
@@ -50,7 +50,7 @@ func (b *Box) stopFlight(seq int64) {
 	}
 }
 
-// try records that a letter is sent, and sends it. It returns the input for the engine.
+// try marks a letter as sent, and sends it. It returns the engine input that reports the result.
 func (b *Box) try(ctx context.Context, s box.Send) func(mono.Time) {
 	gone := func(mono.Time) { b.engine.Gone(s.Seq) }
 	unsent := func(now mono.Time) { b.engine.Unsent(now, s.Seq) }
@@ -73,7 +73,7 @@ func (b *Box) try(ctx context.Context, s box.Send) func(mono.Time) {
 	if !waits {
 		return gone
 	}
-	toKey := service.ToKey(s.PeerKey) // The ID may have passed to another key meanwhile.
+	toKey := service.ToKey(s.PeerKey) // Another key may have taken over the ID since.
 	answer, err := b.mesh.Call(ctx, s.Service, l.Body,
 		service.Key(l.Key), service.To(s.Peer), toKey, service.NoWait(), service.Patience(box.AnswerTime))
 	return func(mono.Time) { b.engine.Answered(s.Seq, answer, err) }
@@ -84,7 +84,7 @@ func (b *Box) noteCrowded(seqs []int64) {
 	_ = b.file.Commit(b.ctx, func(tx *boxfile.Tx) error { return tx.NoteCrowded(seqs) })
 }
 
-// save writes the result of a try.
+// save writes the result of a delivery attempt.
 func (b *Box) save(r box.Result) {
 	var ended []boxfile.Ended
 	var marked int64

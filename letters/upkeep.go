@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/letters/internal/box"
 )
 
-// look shows the engine the file and the wall clock.
+// look polls the file and the wall clock, and passes both to the engine.
 func (b *Box) look() {
 	view, err := b.file.View()
 	b.log.fileError(err)
@@ -26,7 +26,7 @@ func (b *Box) viewNow(v boxfile.View) box.View {
 	return box.View{Newest: v.Newest, Added: v.Added, Cancels: v.Cancels, Due: v.Due, Wall: b.wall().UnixMilli()}
 }
 
-// written is what the transaction of a chore has done.
+// written is the result of a chore's transaction.
 type written struct {
 	newest  int64
 	redated int
@@ -55,7 +55,7 @@ func (b *Box) doChore(c *box.Chore) {
 	})
 }
 
-// ended reports a letter that has ended without an answer. The caller must hold mu.
+// ended reports a letter that was settled without a response. The caller must hold mu.
 func (b *Box) ended(l boxfile.Ended) {
 	b.engine.Changed(l.Chain)
 	b.answered(l.Key)
@@ -111,7 +111,7 @@ func store(tx *boxfile.Tx, c *box.Chore) error {
 	return nil
 }
 
-// age performs the steps of a chore that concern the times of letters.
+// age performs the steps of a chore that adjust timestamps, and expire or delete letters.
 func (b *Box) age(tx *boxfile.Tx, c *box.Chore) (w written, err error) {
 	if c.Jump != 0 {
 		w.newest, err = tx.Shift(c.Wall, c.Jump, c.Known)

@@ -32,7 +32,7 @@ type candidate struct {
 	ctx    context.Context // ends with the last Lease
 	end    context.CancelFunc
 	unlink func() bool    // cancels the call of meshEnded
-	work   sync.WaitGroup // counts requests and rings of the alarm
+	work   sync.WaitGroup // counts requests and alarm callbacks
 
 	mu      sync.Mutex // guards the fields below, and those of Lease and Term that say so
 	engine  *machine.Candidate
@@ -42,7 +42,7 @@ type candidate struct {
 	waits   map[machine.Ticket]*wait
 	term    *Term // nil unless a term has begun and is not closed
 	seats   machine.Seats
-	counted *access.Policy // the policy that mayVote is of
+	counted *access.Policy // the policy for which mayVote was computed
 	mayVote int            // how many members may vote
 }
 
@@ -51,20 +51,20 @@ type candidateKey struct {
 	name string
 }
 
-// A wait is a call of Hold.
+// A wait is a pending call of Hold.
 type wait struct {
 	lease   *Lease
-	term    chan *Term // gets the term, or nil if the Lease or its Mesh is closed
-	refusal error      // set before term gets nil, if the rules have ended the wait
+	term    chan *Term // receives the term, or nil if the Lease or its Mesh is closed
+	refusal error      // set before term receives nil, if the rules denied the wait
 }
 
-// candidates has the candidates with open Leases. Its lock comes before that of a candidate.
+// candidates holds the candidates that have open Leases. Lock it before any candidate's mu.
 var candidates = struct {
 	sync.Mutex
 	of map[candidateKey]*candidate
 }{of: map[candidateKey]*candidate{}}
 
-// join gives a new Lease its candidate. voters must be sorted.
+// join attaches a new Lease to its candidate, creating one if necessary. voters must be sorted.
 func join(l *Lease, key candidateKey, voters []zyre.ID) error {
 	candidates.Lock()
 	defer candidates.Unlock()
@@ -112,7 +112,7 @@ func (c *candidate) meshEnded() {
 	c.perform(c.engine.GiveUp(bootclock.Mono(), tickets...), nil)
 }
 
-// leave ends the waits and the term of a Lease, and the candidate with its last Lease.
+// leave ends the waits and the term of a Lease. The last Lease also stops the candidate.
 func (c *candidate) leave(l *Lease) {
 	candidates.Lock()
 	defer candidates.Unlock()
@@ -151,8 +151,8 @@ func (c *candidate) ring() {
 	c.perform(c.engine.Tick(bootclock.Mono()), nil)
 }
 
-// perform performs effects. If frees is not nil, it counts the requests that give the lease
-// back. The caller must hold mu.
+// perform carries out the engine's effects. If frees is not nil, it counts the release requests. The
+// caller must hold mu.
 func (c *candidate) perform(fx machine.CandidateEffects, frees *sync.WaitGroup) {
 	if fx.Lost {
 		c.term.end(ErrLost)
@@ -180,7 +180,7 @@ func (c *candidate) endWait(ticket machine.Ticket, t *Term) {
 	delete(c.waits, ticket)
 }
 
-// release ends the term and gives the lease back. The caller must hold mu.
+// release ends the term, and releases the lease. The caller must hold mu.
 func (c *candidate) release() {
 	t := c.term
 	t.until = c.engine.Until()
@@ -201,9 +201,9 @@ func (c *candidate) start(a machine.Ask, frees *sync.WaitGroup) {
 		t := c.term
 		c.spawn(frees, func() {
 			if t != nil && t.epoch == a.Epoch {
-				t.keeps.Wait() // they are canceled; one that came after free would renew the promise
+				t.keeps.Wait() // they are canceled, but one arriving after free would renew the promise
 			}
-			c.ask(context.Background(), a) // the last Lease gives the lease back as it closes
+			c.ask(context.Background(), a) // not c.ctx, which ends when the last Lease closes
 		})
 	default:
 		c.work.Go(func() { c.ask(c.ctx, a) })
@@ -246,7 +246,7 @@ func (c *candidate) ask(parent context.Context, a machine.Ask) {
 	c.perform(c.engine.Voting(bootclock.Mono(), voting), nil)
 }
 
-// resultOf describes the end of a call for the engine.
+// resultOf converts the outcome of a call into an engine result.
 func (c *candidate) resultOf(voter zyre.ID, answer []byte, err error) machine.Result {
 	var failure *service.Failure
 	switch {

@@ -15,8 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// applyRules ends the waits and the term if this node may not hold the lease. The promises stay
-// until the term is closed, because its work may still run. The caller must hold mu.
+// applyRules ends the waits and the term if this node is not allowed to hold the lease. The promises
+// remain until the term is closed, because its work may still be running. The caller must hold mu.
 func (c *candidate) applyRules() {
 	refusal := c.guard.OwnRefusal(access.Hold, c.name)
 	if refusal == nil {
@@ -33,8 +33,8 @@ func (c *candidate) applyRules() {
 	c.perform(c.engine.GiveUp(bootclock.Mono(), tickets...), nil)
 }
 
-// count returns the result of a request as it counts by the rules. asked is the key that the
-// voter's ID had when the request was sent. The caller must hold mu.
+// count adjusts a voter's result according to the roster's rules. asked is the key that the voter's ID
+// had when the request was sent. The caller must hold mu.
 func (c *candidate) count(voter zyre.ID, asked curve.Key, result machine.Result) machine.Result {
 	policy := c.guard.Policy()
 	hasAnswered := result.Outcome == machine.Replied || result.Outcome == machine.Failed
@@ -43,7 +43,7 @@ func (c *candidate) count(voter zyre.ID, asked curve.Key, result machine.Result)
 	}
 	key := c.guard.Key(voter)
 	if key != asked {
-		return machine.Result{Outcome: machine.Absent} // it is not known who has answered
+		return machine.Result{Outcome: machine.Absent} // the key changed, so the responder is unknown
 	}
 	if err := c.guard.Check(key, access.Vote, c.name); err != nil {
 		return machine.Result{Outcome: machine.Uncounted, Text: err.Error()}
@@ -60,7 +60,7 @@ func (c *candidate) count(voter zyre.ID, asked curve.Key, result machine.Result)
 	return result
 }
 
-// seatsOfEach returns for how many voters one member counts. The caller must hold mu.
+// seatsOfEach returns the maximum number of voters that count per member. The caller must hold mu.
 func (c *candidate) seatsOfEach(policy *access.Policy) int {
 	if c.counted != policy {
 		c.counted = policy
@@ -77,7 +77,7 @@ func (v *Voter) callerKey(r *service.Request) curve.Key {
 	return r.CallerKey
 }
 
-// refusal returns why the rules do not allow a request of key, or "". The caller must hold mu.
+// refusal returns why the rules deny a request from key, or "". The caller must hold mu.
 func (v *Voter) refusal(key curve.Key, verb engine.Verb) string {
 	err := v.guard.OwnRefusal(access.Vote, v.name)
 	switch {
@@ -85,7 +85,7 @@ func (v *Voter) refusal(key curve.Key, verb engine.Verb) string {
 		v.warn("the voter gives no promise", "error", err)
 	case verb == engine.Show:
 	case verb == engine.Free && !v.guard.Allows(key, access.Hold, v.name):
-		return "only its holder may give the lease back" // no warning, since that may be the caller
+		return "only its holder may give the lease back" // no warning, since the caller may be the holder
 	default:
 		err = v.guard.Check(key, access.Hold, v.name)
 	}

@@ -25,8 +25,8 @@ type Term struct {
 	epoch uint64
 	ctx   context.Context
 	end   context.CancelCauseFunc
-	keeps sync.WaitGroup // counts the requests that renew the term
-	frees sync.WaitGroup // counts the requests that give the lease back
+	keeps sync.WaitGroup // counts the renewal requests
+	frees sync.WaitGroup // counts the release requests
 	until mono.Time      // set when the term is closed; guarded by the candidate's mu
 }
 
@@ -56,7 +56,8 @@ func (t *Term) Until() time.Duration {
 // has no deadline, because the term is renewed every second.
 func (t *Term) Context() context.Context { return termContext{t.ctx, t} }
 
-// termContext notices the end of a term even if no goroutine has run since.
+// termContext checks the term's deadline in Err, so that it detects expiry even if the timer has not run
+// yet.
 type termContext struct {
 	context.Context
 	term *Term

@@ -14,13 +14,13 @@ import (
 	"github.com/zyremesh/go-zyre/lease/engine"
 )
 
-// maxFileSize is how many bytes of a voter's file are read. Its line has at most 65.
+// maxFileSize limits how much of a voter's file is read. A valid line has at most 65 bytes.
 const maxFileSize = 4096
 
-// errEmpty is the cause of the damage of a file without content.
+// errEmpty is the reason reported for an empty voter file.
 var errEmpty = errors.New("it is empty")
 
-// A voterFile is the locked file of a voter. It is not for concurrent use.
+// A voterFile is the locked file of a voter. It is not safe for concurrent use.
 type voterFile struct {
 	path string
 	lock *os.File
@@ -34,7 +34,7 @@ func openVoterFile(path string) (*voterFile, error) {
 		return nil, err
 	}
 	f := &voterFile{path: path}
-	// A file of another kind is refused before it gets a lock beside it.
+	// Reject a file of another format before creating a lock file next to it.
 	if _, err := f.read(); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func openVoterFile(path string) (*voterFile, error) {
 	return f, nil
 }
 
-// takeLock takes the lock, unless the one that f holds is still beside the file.
+// takeLock acquires the lock, unless f already holds it and the lock file is still in place.
 func (f *voterFile) takeLock() error {
 	if f.lock != nil {
 		info, err := f.lock.Stat()
@@ -84,7 +84,7 @@ func (f *voterFile) read() (engine.Kept, error) {
 	if err != nil {
 		return engine.Kept{}, err
 	}
-	text, _ := textfile.Decode(data) // people copy the file between voters; it is "" after an error
+	text, _ := textfile.Decode(data) // users copy the file between voters; text is "" after an error
 	state, err := engine.ParseState(text + " 0")
 	switch {
 	case len(data) == 0:
@@ -108,8 +108,8 @@ func (f *voterFile) write(kept engine.Kept) error {
 	return err
 }
 
-// save makes the file contain kept. It reports whether it has restored a file that a user had
-// moved or changed. It does not overwrite a file of another kind.
+// save writes kept to the file. It reports whether it restored a file that a user had moved or changed.
+// It does not overwrite a file of another format.
 func (f *voterFile) save(kept engine.Kept) (restored bool, err error) {
 	if err := f.takeLock(); err != nil {
 		return false, err

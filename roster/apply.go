@@ -4,8 +4,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
 
-// look applies a newer roster of the folder, and repairs a folder that is behind. It returns the
-// error of the repair.
+// look applies a newer roster from the directory, or rewrites the directory's roster if that is
+// outdated. It returns the error of that write.
 func (x *exchanger) look() error {
 	policy, err := x.Reload()
 	if err != nil {
@@ -23,7 +23,7 @@ func (x *exchanger) look() error {
 	return err
 }
 
-// takeTexts checks the rosters that peers have sent, and applies those that are newer.
+// takeTexts verifies the rosters that peers have sent, and applies those that are newer.
 func (x *exchanger) takeTexts() {
 	x.mu.Lock()
 	texts := x.texts
@@ -39,7 +39,7 @@ func (x *exchanger) takeTexts() {
 			x.warn("a peer has sent a false roster", "peer", x.memberOf(a.from), "error", err)
 		}
 		if taken {
-			_ = x.apply() // is logged, and tried again
+			_ = x.apply() // the error is logged, and saving is retried
 			continue
 		}
 		x.mu.Lock()
@@ -48,8 +48,7 @@ func (x *exchanger) takeTexts() {
 	}
 }
 
-// apply makes the node obey the newest roster, saves it, and then tells the peers. It returns
-// the error of saving.
+// apply enforces the newest roster, saves it, and then announces it. It returns the error of saving.
 func (x *exchanger) apply() error {
 	r := x.newest
 	x.guard.SetPolicy(r.Policy)
@@ -70,7 +69,7 @@ func (x *exchanger) apply() error {
 	return err
 }
 
-// announce tells the engine and the peers the newest roster. The caller must hold mu.
+// announce reports the newest roster to the engine and the peers. The caller must hold mu.
 func (x *exchanger) announce(saveError error) {
 	x.current = x.newest
 	x.inMemory = saveError != nil
@@ -85,8 +84,8 @@ func (x *exchanger) saveOrWarn() error {
 	return err
 }
 
-// confirmMet records in the owner's folder that the members which have entered have their roster.
-// So a later invitation cannot replace one whose own confirmation was lost.
+// confirmMet marks the members that have connected as confirmed, in the owner's directory. This keeps a
+// later invitation from replacing a member whose own confirmation was lost.
 func (x *exchanger) confirmMet() {
 	x.mu.Lock()
 	met := x.met

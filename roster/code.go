@@ -16,11 +16,11 @@ const (
 	// alphabet is Crockford's base 32, which lacks I, L, O and U.
 	alphabet    = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 	secretChars = 20 // 100 bits
-	checkChars  = 4  // one mistake in a million passes
+	checkChars  = 4  // misses one typo in a million
 	groupChars  = 4
 )
 
-// newCode returns a code for people, and the passphrase that it stands for.
+// newCode returns a human-readable code, and the passphrase that it encodes.
 func newCode() (code, secret string) {
 	random := make([]byte, secretChars)
 	rand.Read(random) // never fails
@@ -46,8 +46,8 @@ func checkOf(secret string) string {
 	return encode(sum[:checkChars])
 }
 
-// parseCode returns the passphrase of a code as people type or paste it. Errors don't repeat the
-// code, which is almost the secret.
+// parseCode returns the passphrase of a typed or pasted code. Errors do not quote the code, because even
+// a mistyped one reveals most of the secret.
 func parseCode(code string) (secret string, err error) {
 	clean := strings.Map(func(r rune) rune {
 		switch r = unicode.ToUpper(r); {

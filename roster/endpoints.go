@@ -20,7 +20,7 @@ func invitationEndpoints(node *zyre.Node) []string {
 	if err != nil || node.Network() != nil {
 		return endpoints
 	}
-	interfaces, _ := netif.List() // the node's own endpoints are enough on a host that forbids this
+	interfaces, _ := netif.List() // if the host forbids this, the node's own endpoints suffice
 	return addEndpoints(endpoints, inbox, interfaces, node.Serves)
 }
 

@@ -18,10 +18,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// exchanger keeps the roster of one node equal to that of its folder and its peers. It drives
-// the engine.
+// exchanger synchronizes one node's roster with its directory and its peers. It drives the engine.
 type exchanger struct {
-	store // used by run alone
+	store // used only by run
 
 	// Set by Attach.
 	node    *zyre.Node
@@ -29,23 +28,23 @@ type exchanger struct {
 	log     *slog.Logger
 	clock   alarm.Clock
 	wake    chan struct{}
-	looks   chan chan<- error // Sync asks run to look at the folder, and gets the error of saving
+	looks   chan chan<- error // Sync asks run to check the directory, and receives the save error
 	ctx     context.Context   // ends with the node
 	senders sync.WaitGroup
 
-	// mu guards the fields below. The node locks it under its own lock.
+	// mu guards the fields below. It is locked after the node's lock.
 	mu       sync.Mutex
 	engine   *exchange.Engine
-	current  *rosterfile.Roster // what the engine knows as the node's
+	current  *rosterfile.Roster // the roster last reported to the engine
 	inMemory bool               // current could not be saved
-	met      []curve.Key        // the keys that have entered since run has looked
+	met      []curve.Key        // keys that have connected since the last confirmMet
 	texts    []arrival          // at most one for each request
 	outboxes map[zyre.ID]*outbox
 	changed  chan struct{} // closed and replaced after each input
 	warnings loglimit.Limiter[string]
 }
 
-// arrival is a roster that a peer has sent, and that is not checked yet.
+// arrival is a roster received from a peer, and not yet verified.
 type arrival struct {
 	from zyre.ID
 	text []byte
@@ -85,7 +84,7 @@ func (x *exchanger) Attach(ref hooks.Ref[zyre.Node], guard *access.Guard) (func(
 	}, nil
 }
 
-// observe handles the events of the node, which waits.
+// observe handles a node event. It blocks the node while it runs.
 func (x *exchanger) observe(ev *zyre.Event) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -100,7 +99,7 @@ func (x *exchanger) observe(ev *zyre.Event) {
 	}
 }
 
-// receive handles a message, while the node waits. It ignores what it does not know.
+// receive handles a roster message, and ignores unknown ones. It blocks the node while it runs.
 func (x *exchanger) receive(ev *zyre.Event) {
 	if ev.Kind != zyre.Whisper || len(ev.Frames) < 2 {
 		return
@@ -120,14 +119,14 @@ func (x *exchanger) receive(ev *zyre.Event) {
 			return
 		}
 		if len(body) > rosterfile.MaxSize {
-			body = nil // is rejected like any other text that is no roster
+			body = nil // rejected later, like any other invalid roster
 		}
 		x.texts = append(x.texts, arrival{ev.Peer, body})
 		x.perform(exchange.Effects{})
 	}
 }
 
-// perform performs effects without waiting. The caller must hold mu.
+// perform carries out effects without blocking. The caller must hold mu.
 func (x *exchanger) perform(fx exchange.Effects) {
 	for _, id := range fx.Tell {
 		x.outbox(id).tell = true
@@ -149,22 +148,22 @@ func (x *exchanger) perform(fx exchange.Effects) {
 	alarm.Wake(x.wake)
 }
 
-// run does all that takes time, until stop is closed: it checks signatures, applies and saves
-// rosters, and looks at the folder.
+// run does all slow work until stop is closed: it verifies signatures, applies and saves rosters, and
+// polls the directory.
 func (x *exchanger) run(stop <-chan struct{}) {
-	poll := hooks.Of(x.node).NewPulse() // other programs may write the folder
+	poll := hooks.Of(x.node).NewPulse() // other programs may write to the directory
 	deadline := time.NewTimer(0)
 	defer deadline.Stop()
 	for {
 		select {
 		case <-stop:
-			x.takeTexts() // a brief command leaves its folder up to date
+			x.takeTexts() // so that a short-lived command leaves its directory up to date
 			x.confirmMet()
 			return
 		case <-x.wake:
 		case <-deadline.C:
 		case <-poll:
-			_ = x.look() // is logged
+			_ = x.look() // the error is logged
 		case result := <-x.looks:
 			result <- x.look()
 		}
@@ -180,7 +179,7 @@ func (x *exchanger) run(stop <-chan struct{}) {
 	}
 }
 
-// tick gives the engine its deadline, if that has come.
+// tick calls the engine if its deadline has passed.
 func (x *exchanger) tick() {
 	x.mu.Lock()
 	isDue := x.clock.Now() >= x.engine.Next()
@@ -194,7 +193,7 @@ func (x *exchanger) tick() {
 	x.perform(x.engine.Tick(x.clock.Now(), meeting))
 }
 
-// isMeeting reports whether a peer is likely to enter soon.
+// isMeeting reports whether a peer is likely to connect soon.
 func isMeeting(r zyre.Report) bool {
 	isDialing := func(d zyre.DialReport) bool { return d.Dialling > 0 && d.Error == "" }
 	isHalfMet := func(p zyre.PeerReport) bool { return p.Reached != p.ReachesUs || isDialing(p.DialReport) }
@@ -207,13 +206,13 @@ func (x *exchanger) memberOf(id zyre.ID) string {
 	return m.String()
 }
 
-// warnConflict needs mu.
+// warnConflict logs that two different rosters have the same serial number. The caller must hold mu.
 func (x *exchanger) warnConflict(args ...any) {
 	const text = "two rosters have the same serial number, and the changes of one are lost: check zyre roster list and zyre roster rules"
 	x.warnLocked(text, append(args, "serial", x.current.Serial)...)
 }
 
-// warn logs each text at a bounded rate.
+// warn logs a warning, with rate limiting per text.
 func (x *exchanger) warn(text string, args ...any) {
 	x.mu.Lock()
 	defer x.mu.Unlock()

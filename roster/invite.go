@@ -19,10 +19,10 @@ import (
 const (
 	// InviteTime is the maximum time for which an invitation code is valid.
 	InviteTime = 10 * time.Minute
-	// spreadTime is how long an invitation waits for members that don't answer, before and after it
-	// signs. They get the roster later.
+	// spreadTime is how long an invitation waits for unresponsive members, both before and after
+	// signing. They receive the roster later.
 	spreadTime = 1500 * time.Millisecond
-	// closeTime bounds the goodbye of the nodes of an invitation.
+	// closeTime is the timeout for shutting down an invitation's nodes.
 	closeTime = 3 * time.Second
 )
 
@@ -33,7 +33,7 @@ const (
 	confirm     = "confirm"
 )
 
-// The codes of the failures of a request.
+// The failure codes of these requests.
 const (
 	codeUsed      = 409
 	codeNotSigned = 507
@@ -76,7 +76,7 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 		return nil, err
 	}
 	defer closeNode(in.node)
-	// A device that was killed before it confirmed does so by joining the mesh.
+	// If the device was killed before it confirmed, joining the mesh counts as confirmation.
 	in.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) { in.confirmed(hooks.Guard(in.node).Key(ev.Peer)) }})
 	if _, err := mesh.Serve(joinService, in.handle, service.Parallel(1)); err != nil {
 		return nil, err
@@ -92,14 +92,14 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 	return in.await(ctx, withdraw)
 }
 
-// inviter has the state of one invitation.
+// inviter holds the state of one invitation.
 type inviter struct {
 	folder    rosterfile.Folder
 	name      string
 	roles     []string
-	node      *zyre.Node    // the owner's
-	codeGuard *access.Guard // of the node that has the code
-	joined    chan struct{} // gets a value when the device has its roster
+	node      *zyre.Node    // the owner's node
+	codeGuard *access.Guard // guard of the node that accepts the code
+	joined    chan struct{} // signaled when the device has its roster
 
 	mu      sync.Mutex
 	device  curve.Key // the key that has used the code; guarded by mu
@@ -129,7 +129,7 @@ func (in *inviter) handle(ctx context.Context, r *service.Request) ([]byte, erro
 	return newest.Text, nil
 }
 
-// admit adds key to the newest roster of the members that are there.
+// admit synchronizes with the connected members, and adds key to the newest roster.
 func (in *inviter) admit(ctx context.Context, key curve.Key) error {
 	select {
 	case <-hooks.Guard(in.node).Settled():
@@ -152,7 +152,7 @@ func (in *inviter) admit(ctx context.Context, key curve.Key) error {
 func (in *inviter) sync(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, spreadTime)
 	defer cancel()
-	members, _ := Sync(ctx, in.node) // the result leaves out who has not answered, and signing reports a full disk
+	members, _ := Sync(ctx, in.node) // the result omits unresponsive members, and signing reports a full disk
 	return members
 }
 
@@ -201,7 +201,7 @@ func (in *inviter) await(ctx context.Context, withdraw func()) ([]string, error)
 	return slices.Compact(members), in.folder.Confirm(device)
 }
 
-// startOwner starts the owner's node beside the one that has the code, which has taken cfg.Listen.
+// startOwner starts the owner's node alongside the node for the code, which already uses cfg.Listen.
 func startOwner(ctx context.Context, dir string, cfg zyre.Config) (*zyre.Node, error) {
 	cfg.Discard = true
 	node, err := Start(ctx, dir, cfg) // works if Listen is empty or a range

@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// lookTime is how long Join looks for the inviter. It allows for a round trip of one second.
+	// lookTime is how long Join searches for the inviter. It allows for a round-trip time of one second.
 	lookTime = 12 * time.Second
-	// joinPatience is how long the inviter may be silent during a request.
+	// joinPatience is the idle timeout of a request to the inviter.
 	joinPatience = 30 * time.Second
 )
 
@@ -58,12 +58,12 @@ func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity
 	if err := folder.Enter(r); err != nil {
 		return zyre.Identity{}, fmt.Errorf("the roster cannot be saved: %w; join again while the invitation waits", err)
 	}
-	// If this is lost, the inviter learns the same when the first node of this member enters.
+	// If this is lost, the member's first connection to the owner serves as confirmation.
 	_, _ = mesh.Call(ctx, joinService, []byte(confirm), service.NoWait(), service.Patience(closeTime))
 	return zyre.Identity(self), nil
 }
 
-// ask finds the inviter, and returns its answer.
+// ask finds the inviter, and requests the roster.
 func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
 	looking, cancel := context.WithTimeout(ctx, lookTime)
 	defer cancel()
@@ -91,8 +91,8 @@ func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
 	return r, nil
 }
 
-// startWithCode starts a node that meets only those who know a code. It takes the settings of the
-// network from cfg.
+// startWithCode starts a node that accepts only peers that know a code. It copies the network settings
+// from cfg.
 func startWithCode(ctx context.Context, cfg zyre.Config, security *zyre.Security) (*zyre.Node, *service.Mesh, error) {
 	node, err := zyre.Start(ctx, zyre.Config{
 		Interface: cfg.Interface, Multicast: cfg.Multicast, BeaconPort: cfg.BeaconPort, Network: cfg.Network,
@@ -110,7 +110,8 @@ func startWithCode(ctx context.Context, cfg zyre.Config, security *zyre.Security
 	return node, mesh, nil
 }
 
-// closeNode ends a node whose results are known, and its layers, so errors are only logged.
+// closeNode shuts down a node and its layers. The operation's result is already known, so the error is
+// ignored.
 func closeNode(node *zyre.Node) {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
 	defer cancel()

@@ -7,14 +7,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// outbox has what waits to be sent to one peer. Each has its own goroutine, so that a peer with a
-// full queue holds up no other. Guarded by exchange.mu.
+// outbox holds the pending messages for one peer. Each outbox has its own goroutine, so that a peer with
+// a full queue does not block the others. The exchanger's mu guards it.
 type outbox struct {
 	tell, ask, give bool
-	sending         bool // its goroutine runs
+	sending         bool // its goroutine is running
 }
 
-// outbox needs mu.
+// outbox returns a peer's outbox, creating it if necessary. The caller must hold mu.
 func (x *exchanger) outbox(id zyre.ID) *outbox {
 	if x.outboxes[id] == nil {
 		x.outboxes[id] = &outbox{}
@@ -22,7 +22,7 @@ func (x *exchanger) outbox(id zyre.ID) *outbox {
 	return x.outboxes[id]
 }
 
-// startSenders needs mu.
+// startSenders starts a goroutine for each outbox that has none. The caller must hold mu.
 func (x *exchanger) startSenders() {
 	for id, box := range x.outboxes {
 		if !box.sending {
@@ -38,7 +38,8 @@ func (x *exchanger) send(id zyre.ID, box *outbox) {
 		if frames == nil {
 			return
 		}
-		// If the peer has left, its next entry begins with a new comparison.
+		// Other errors do not matter: if the peer has left, versions are compared again when it
+		// reconnects.
 		if err := x.node.Whisper(x.ctx, id, frames...); errors.Is(err, zyre.ErrTooLarge) {
 			x.warn("the roster is larger than a peer accepts: raise Limits.Message", "peer", x.memberOf(id), "error", err)
 		}

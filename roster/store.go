@@ -9,13 +9,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
 
-// store has the newest roster that a node knows, and keeps its folder at least that new. One
-// goroutine uses it at a time.
+// store holds the newest roster that a node knows, and keeps its directory at least as new. It is not
+// safe for concurrent use.
 type store struct {
 	folder  rosterfile.Folder
 	newest  *rosterfile.Roster
 	seen    fs.FileInfo // the file that was read last
-	unsaved bool        // the folder is damaged, or older than newest
+	unsaved bool        // the directory's roster is damaged, or older than newest
 }
 
 var errOtherOwner = errors.New("it has another owner")
@@ -64,7 +64,7 @@ func (s *store) take(r *rosterfile.Roster) (bool, error) {
 	return true, nil
 }
 
-// save brings the folder up to date, if it is not.
+// save writes the newest roster to the directory, if that is outdated.
 func (s *store) save() error {
 	if !s.unsaved {
 		return nil

@@ -51,7 +51,7 @@ func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
 	}
 }
 
-// lookNow makes run look at the folder, and returns the error of saving.
+// lookNow makes run check the directory, and returns the error of saving.
 func (x *exchanger) lookNow(ctx context.Context) error {
 	result := make(chan error, 1)
 	select {

@@ -223,3 +223,15 @@ func TestPruningKeepsOwnAndRecentFiles(t *testing.T) {
 		wantEqual(t, "files", strings.Join(names, " "), want)
 	}
 }
+
+func TestAGuestIsIdleFromWhenItsLastPageCloses(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	_, stop := mia.Watch()
+	f.advance(48 * time.Hour)
+	stop()
+	f.advance(24 * time.Hour)
+	wantEqual(t, "idle after a day", f.longestIdleGuest(), nil)
+	f.advance(time.Second)
+	wantEqual(t, "idle after more than a day", f.longestIdleGuest(), mia)
+}

@@ -137,3 +137,19 @@ func FuzzHistory(f *testing.F) {
 		}
 	})
 }
+
+func TestADroppedEntryIsNotDroppedAgainForItsSignature(t *testing.T) {
+	ann := keyOf("ann")
+	r := newRoom()
+	forged := longEntry("ann", ann, 0)
+	forged.Signature = make([]byte, ed25519.SignatureSize)
+	r.add(forged)
+	last := longEntry("ann", ann, 1)
+	r.add(last)
+	r.drop(forged) // as when it expires
+
+	r.bytes += maxRoomBytes // makes trim verify signatures
+	if dropped := r.trim(last); len(dropped) != 1 || dropped[0] != last {
+		t.Errorf("dropped %d entries, want only the remaining one", len(dropped))
+	}
+}

@@ -205,3 +205,15 @@ func TestNested404IsNotRetried(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyFailureCodesFrom400To599AreKept(t *testing.T) {
+	withPair(t, func(t *testing.T, caller, instance *service.Mesh) {
+		serve(t, instance, "fail", service.Func(func(_ context.Context, code int) (int, error) {
+			return 0, &service.Failure{Code: code, Text: "no"}
+		}))
+		for code, want := range map[int]int{399: 500, 400: 400, 599: 599, 600: 500} {
+			_, err := service.Do[int](t.Context(), caller, "fail", code)
+			wantFailure(t, err, want, "no")
+		}
+	})
+}

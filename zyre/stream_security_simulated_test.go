@@ -151,3 +151,25 @@ func TestAuthorizeDecidesAboutEachStream(t *testing.T) {
 		}
 	})
 }
+
+func TestWhoIsIgnoresAnotherKeyWithTheSameID(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		config := func(id zyre.ID) zyre.Config {
+			return zyre.Config{ID: id, Security: &zyre.Security{Allow: zyre.AllowAny}}
+		}
+		ann := addStation(lan, "ann", config(zyre.ID{1}))
+		bob := addStation(lan, "bob", config(zyre.ID{2}))
+		_, accepted := dialPair(t, ann.Node, bob.Node)
+		ann.Close(context.Background())
+		time.Sleep(time.Minute)
+		addStation(lan, "carol", config(ann.ID()))
+		time.Sleep(5 * time.Second)
+		if current, _ := bob.Peer(ann.ID()); current.Name != "carol" {
+			t.Fatalf("the ID belongs to %q, want carol", current.Name)
+		}
+		peer, identity, ok := bob.WhoIs(accepted.RemoteAddr().String())
+		if !ok || peer.Name != "ann" || peer.Headers != nil || identity.Key != ann.Curve().Cert.PublicKey() {
+			t.Errorf("WhoIs = %+v, %+v, %t", peer, identity, ok)
+		}
+	})
+}

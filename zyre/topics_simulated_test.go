@@ -326,3 +326,19 @@ func TestWaitSubscribersCountsNodes(t *testing.T) {
 		}
 	})
 }
+
+func TestPublishResumesWhenTheBlockingPeerExits(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		pub := addTopicHost(lan, "pub", zyre.Config{})
+		mute := addTopicHost(lan, "mute", zyre.Config{Groups: []string{naming.TopicGroup}})
+		pub.publish(t, "a", strings.Repeat("x", 1<<20)) // fills the outbox for mute, which never sends its filters
+		time.AfterFunc(time.Second, func() { mute.Close(t.Context()) })
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		start := time.Now()
+		err := pub.Publish(ctx, "a", nil)
+		if took := time.Since(start); err != nil || took.Truncate(time.Second) != time.Second {
+			t.Errorf("Publish returned %v after %v, want nil after 1 s", err, took)
+		}
+	})
+}

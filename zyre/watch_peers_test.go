@@ -27,3 +27,14 @@ func TestAWatcherThatLagsSkipsOnlyWholeVisits(t *testing.T) {
 		t.Errorf("present: %v", present)
 	}
 }
+
+func TestAWatcherOwnsTheHeadersOfItsEvents(t *testing.T) {
+	w := peerWatch{ready: make(chan struct{}, 1)}
+	shared := map[string]string{"role": "db"}
+	w.add(&Event{Kind: Enter, Headers: shared})
+	ev, _ := w.pop()
+	ev.Headers["role"] += " changed"
+	if shared["role"] != "db" || ev.Headers["role"] != "db changed" {
+		t.Errorf("other receivers have %v, and the watcher has %v", shared, ev.Headers)
+	}
+}

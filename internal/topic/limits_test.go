@@ -127,6 +127,23 @@ func TestASharedRecordIsNotRecycled(t *testing.T) {
 	}
 }
 
+// Otherwise, every peer that answers would get its own copy of each large message that was held for it.
+func TestAHeldRecordStaysShared(t *testing.T) {
+	var e Engine[int]
+	e.Joined(bob, "bob", 1<<20)
+	m := Message{Topic: "a", Payload: make([]byte, batchSize)}
+	m.Encode()
+	route, _ := e.Route(m.Topic)
+	if err := e.Publish(route, &m); err != nil {
+		t.Fatal(err)
+	}
+	e.Sent(0, &e.Outgoing(nil)[0])
+	receive(&e, Filters, "+a\n.\n")
+	if w := e.Outgoing(nil)[0]; len(w.Body) != len(m.record) || &w.Body[0] != &m.record[0] {
+		t.Errorf("%s with %d bytes is not the shared record", w.Kind, len(w.Body))
+	}
+}
+
 func FuzzReceive(f *testing.F) {
 	f.Add([]byte("+a/#\n.\n-a/#\n"), appendRecord(appendRecord(nil, "a/b", []byte("1")), "", nil))
 	f.Fuzz(func(t *testing.T, filters, records []byte) {

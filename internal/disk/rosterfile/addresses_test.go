@@ -158,3 +158,11 @@ func TestLeaveRemovesAddresses(t *testing.T) {
 		t.Error("an earlier release would refuse to join in a directory with this file")
 	}
 }
+
+func TestADirectoryInPlaceOfTheAddressesIsReported(t *testing.T) {
+	f := founded(t)
+	must(t, os.Mkdir(f.path(addressFile), 0o700))
+	if _, err := f.Addresses(); err == nil || err.Error() != f.path(addressFile)+" is not a regular file: delete it" {
+		t.Errorf("got %v", err)
+	}
+}

@@ -173,3 +173,17 @@ func TestWhichSecurityACommandHas(t *testing.T) {
 		})
 	}
 }
+
+func TestWarningsAboutRulesAreLimited(t *testing.T) {
+	t.Parallel()
+	n := network{t, clitest.Port(t)}
+	office := rostertest.New(t, "").Dir("owner")
+	for count, wantRest := range map[int]string{5: "", 6: "zyre: and 1 more such rules\n"} {
+		rules := strings.Repeat("owner keep a/b\n", count)
+		code, _, stderr := clitest.Execute(t, rules, n.args(office, "rules", "-", "--wait", "50ms")...)
+		rest := regexp.MustCompile(`zyre: and .*\n`).FindString(stderr)
+		if code != cli.ExitOK || strings.Count(stderr, "allows nothing") != 5 || rest != wantRest {
+			t.Errorf("%d rules: exit code %d:\n%s", count, code, stderr)
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package memnet
+
+import (
+	"errors"
+	"io"
+	"net"
+	"os"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func TestACutDropsDatagramsInFlight(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := New(1)
+		a := n.Add("a")
+		b := n.Add("b")
+		n.SetLink(a, b, Link{Delay: time.Second})
+		sender := must(a.Boot().ListenPacket("udp", ":1"))
+		receiver := must(b.Boot().ListenPacket("udp", ":1"))
+		for _, want := range []error{nil, os.ErrDeadlineExceeded} {
+			must(sender.WriteTo([]byte("x"), receiver.LocalAddr()))
+			if want != nil {
+				n.Cut(a, b)
+			}
+			receiver.SetReadDeadline(time.Now().Add(2 * time.Second))
+			if _, _, err := receiver.ReadFrom(make([]byte, 1)); !errors.Is(err, want) {
+				t.Errorf("got %v, want %v", err, want)
+			}
+		}
+	})
+}
+
+func TestHowThePeerSeesAClose(t *testing.T) {
+	for _, tt := range []struct {
+		name    string
+		prepare func(closer, peer net.Conn)
+		want    error
+	}{
+		{"orderly", func(_, _ net.Conn) {}, io.EOF},
+		{"without linger", func(closer, _ net.Conn) { closer.(*conn).SetLinger(0) }, syscall.ECONNRESET},
+		{"with unread data", func(_, peer net.Conn) { must(peer.Write([]byte("x"))) }, syscall.ECONNRESET},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := New(1)
+			l := must(n.Add("b").Boot().Listen("tcp", ":1"))
+			closer := must(n.Add("a").Boot().Dial(t.Context(), "tcp", "b:1"))
+			peer := must(l.Accept())
+			defer peer.Close()
+			tt.prepare(closer, peer)
+			time.Sleep(time.Second)
+			closer.Close()
+			if _, err := peer.Read(make([]byte, 1)); !errors.Is(err, tt.want) {
+				t.Errorf("%s: got %v, want %v", tt.name, err, tt.want)
+			}
+		})
+	}
+}

@@ -21,9 +21,9 @@ const firstEventTime = 10 * time.Millisecond
 
 // Author identifies the original sender of a shout that a bridge forwarded.
 type Author struct {
-	Site string
+	Site string  // the site where the shout originated
 	Peer zyre.ID // zero if the sender is not a node, such as a plain NATS client
-	Name string
+	Name string  // the sender's name
 }
 
 // Origin returns the original sender of a shout that a bridge forwarded. It reports false if the shout

@@ -179,7 +179,7 @@ func (c *serverConn) take(spare []byte) []byte {
 
 // Close ends the connection, and drops what is unsent.
 func (c *serverConn) Close() error {
-	_ = c.fail(net.ErrClosed) // an earlier reason is no failure of Close
+	_ = c.fail(net.ErrClosed) // an earlier error does not make Close fail
 	return nil
 }
 

@@ -44,7 +44,7 @@ func (b *inbox) name(path string) (string, error) {
 // owns reports whether the sender may replace or delete the file of that name.
 func (b *inbox) owns(name string) bool { return b.rights.owns(name, b.sender) }
 
-// localName removes the folder from a name of the whole store.
+// localName removes the directory from a name of the whole store.
 func (b *inbox) localName(name string) (path string, ok bool) {
 	if b.folder == "" {
 		return name, isPublicName(name)

@@ -90,7 +90,7 @@ func endpointOf(p *zyre.Peer, endpoint string) string {
 	return "tcp://" + net.JoinHostPort(ep.Host, port)
 }
 
-// groupOf returns the group that a folder belongs to.
+// groupOf returns the group that a directory belongs to.
 func groupOf(folder string) string {
 	var b []byte
 	for s := strings.TrimPrefix(folder, "@"); s != ""; {

@@ -98,7 +98,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	defer c.working.Done()
 
 	in := c.inboxOf(c.rightsOf(&p))
-	in.folder = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the folder
+	in.folder = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the directory
 	in.offered = o.File
 	if c.incoming.isContested(o.File, want.SHA256) {
 		in.clear(ctx, o.File)

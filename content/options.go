@@ -83,6 +83,7 @@ const (
 	Failed                    // receiving, storing or sending failed; with File.Deleted, removal failed
 )
 
+// String returns the upper-case name of the kind.
 func (k Kind) String() string {
 	switch k {
 	case Progress:

@@ -18,11 +18,11 @@ import (
 type outbox struct {
 	mu    sync.Mutex
 	store *dirstore.Store // guarded by mu; nil before the first file
-	temp  string          // guarded by mu; a folder that close removes, or ""
+	temp  string          // guarded by mu; a directory that close removes, or ""
 }
 
 // openOutbox returns the store of published files. Without Options.Outbox, it tries a
-// temporary folder for them.
+// temporary directory for them.
 func (c *Content) openOutbox() (*dirstore.Store, error) {
 	o := &c.outbox
 	o.mu.Lock()
@@ -46,7 +46,7 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 	return o.store, nil
 }
 
-// openTemp opens the store in a temporary folder, or without a folder if none can be written to.
+// openTemp opens the store in a temporary directory, or without a directory if none can be written to.
 // The caller must hold mu.
 func (o *outbox) openTemp(cfg dirstore.Config) error {
 	dir, err := makeTempOutbox(cfg.Logger)

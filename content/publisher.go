@@ -117,7 +117,7 @@ func (c *Content) disconnect(ctx context.Context, id publisherID) {
 	})
 }
 
-// receive starts to receive from a server, or subscribes to more of its folders.
+// receive starts to receive from a server, or subscribes to more of its directories.
 func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 	s := c.publishers[id]
 	if s == nil {

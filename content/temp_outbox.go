@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 )
 
-// tempOutboxPrefix begins the names of temporary folders for nodes without
+// tempOutboxPrefix begins the names of temporary directories for nodes without
 // Options.Outbox.
 const tempOutboxPrefix = "zyre-outbox-"
 

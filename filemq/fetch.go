@@ -39,8 +39,8 @@ type deltaFetcher interface {
 
 // Origin is the first peer from which to request pieces.
 type Origin struct {
-	Addr netip.AddrPort
-	Key  curve.Key // zero without CURVE
+	Addr netip.AddrPort // the address at which it serves pieces
+	Key  curve.Key      // zero without CURVE
 }
 
 var (

@@ -38,7 +38,8 @@ type Revision uint64
 type State struct {
 	// Entries contains one entry per Path. SHA1 may be zero, because a server computes it on demand. The
 	// caller owns the slice.
-	Entries  []Entry
+	Entries []Entry
+	// Revision is the value to pass to Changes for later changes.
 	Revision Revision
 }
 
@@ -96,8 +97,8 @@ type Span struct{ Start, End int64 }
 
 // Begun describes a partially received file, and the ranges that are present.
 type Begun struct {
-	Entry Entry
-	Have  []Span
+	Entry Entry  // the file being received
+	Have  []Span // the ranges written so far
 }
 
 // Partial is a file that is being received. Finish it with Commit, Close or Discard. After that, further

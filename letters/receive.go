@@ -26,9 +26,9 @@ type Handler = func(ctx context.Context, d *Delivery) ([]byte, error)
 
 // Delivery is a received letter.
 type Delivery struct {
-	Body []byte // must not be modified
-	From zyre.ID
-	Key  string // the same in every retry; use it as an idempotency key
+	Body []byte  // must not be modified
+	From zyre.ID // the sender's node ID
+	Key  string  // the same in every retry; use it as an idempotency key
 
 	// FromKey is the sender's authenticated public key at the time the letter arrived. It is zero in a
 	// mesh without security. From and Key are not authenticated. [zyre.Node.Identity] returns the

@@ -27,14 +27,14 @@ const (
 
 // Status describes a letter that was posted to the box.
 type Status struct {
-	Key             string
-	State           State
-	Reason          string // why the letter is pending or has failed, or why its outcome is uncertain
-	To              zyre.ID
-	Service         string
-	Posted, Expires time.Time
-	Size            int
-	Member          string // see Letter.Member
+	Key             string    // the key that Post or Add returned
+	State           State     // the delivery state
+	Reason          string    // why the letter is pending or has failed, or why its outcome is uncertain
+	To              zyre.ID   // the receiver; see Letter.To
+	Service         string    // the service that receives the letter
+	Posted, Expires time.Time // when the letter was posted, and when it expires
+	Size            int       // size of the body in bytes
+	Member          string    // see Letter.Member
 }
 
 // Letters iterates over the letters posted to this box, oldest first. A settled letter remains listed

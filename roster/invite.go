@@ -41,6 +41,7 @@ const (
 
 // Invitation contains what a new device needs in order to call [Join].
 type Invitation struct {
+	// Code is the single-use secret to pass to Join.
 	Code string
 	// Peers lists the inviter's endpoints in the format of zyre.Config.Peers. A device that beacons
 	// cannot reach passes one or more of them to Join. The list starts with the endpoints in

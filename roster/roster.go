@@ -52,7 +52,7 @@ type List struct {
 	Serial  uint64          // increases with each change
 	Self    string          // the name of the member whose directory was read
 	Members []zyre.Identity // the owner first, then in order of admission
-	Rules   string
+	Rules   string          // the access rules, in the format of SetRules
 }
 
 // Read returns the roster stored in a member's directory.

@@ -44,6 +44,7 @@ type Limits = engine.Limits
 
 // Options configure a map. The zero value is an in-memory map with the default limits.
 type Options struct {
+	// Limits restrict the size of the map, and must be the same on all members.
 	Limits Limits
 	// File is the path of a file that persists the map, so that it survives when all members have
 	// stopped. Entries written with [Bound] are not saved.

@@ -13,7 +13,7 @@ import (
 
 // Change describes an update or deletion of a key.
 type Change struct {
-	Key string
+	Key string // the key that changed
 	Old *Entry // nil if the key did not exist
 	New *Entry // nil if the key no longer exists
 	// Overruled reports a write conflict: this node wrote Old, and the writer of New had not seen it.

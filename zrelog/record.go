@@ -32,8 +32,8 @@ type Record struct {
 
 	// Peer is the node that the record refers to, or zero.
 	Peer  zre.ID
-	Level Level
-	Event Event
+	Level Level // the severity
+	Event Event // the type of the record
 	// Group is the group that the record refers to, up to MaxGroup bytes, or empty.
 	Group string
 	// Text is the application's log line, up to MaxText bytes. For Send and Recv, it is WHISPER or

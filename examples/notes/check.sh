@@ -1,6 +1,6 @@
 #!/bin/sh
-# Passes if each host has the 40 notes of every host. "zyre tester app" runs it in the folder
-# that has those of the hosts.
+# Passes if each host has the 40 notes of every host. "zyre tester app" runs it in the parent
+# directory of the hosts' directories.
 want=$((40 * ZYRE_TESTER_HOSTS))
 status=0
 for host in host-*; do

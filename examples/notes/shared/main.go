@@ -1,5 +1,5 @@
-// Command shared posts 40 notes, and writes those of all hosts to notes.txt. It keeps them in
-// a shared map, so it passes "zyre tester app" with all faults, unlike command shouted. See
+// Command shared posts 40 notes, and writes the notes of all hosts to notes.txt. It stores them in
+// a shared map, so unlike command shouted, it passes "zyre tester app" with all faults enabled. See
 // docs/guide/tester-app.md.
 package main
 
@@ -33,7 +33,7 @@ func main() {
 }
 
 func run(ctx context.Context, name, dir string) error {
-	// By default, a node bridges 30 s of silence. Two seconds keep the test short.
+	// By default, a silent peer expires after 30 s. Two seconds keep the test short.
 	node, err := zyre.Start(ctx, zyre.Config{Name: name, Discard: true, Evasive: time.Second, Expired: 2 * time.Second})
 	if err != nil {
 		return err

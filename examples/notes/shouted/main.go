@@ -1,6 +1,6 @@
-// Command shouted posts 40 notes, and writes those of all hosts to notes.txt. It has a flaw
-// that "zyre tester app" finds: a shout reaches only the peers of that moment, so a split of
-// the network loses notes. Command shared does it right. See docs/guide/tester-app.md.
+// Command shouted posts 40 notes, and writes the notes of all hosts to notes.txt. It has a bug that
+// "zyre tester app" finds: a shout reaches only the peers that are currently connected, so a network
+// partition loses notes. Command shared is the correct version. See docs/guide/tester-app.md.
 package main
 
 import (
@@ -42,7 +42,7 @@ func run(ctx context.Context, name string, hosts int, dir string) error {
 		return err
 	}
 	defer file.Close()
-	// By default, a node bridges 30 s of silence. Two seconds keep the test short.
+	// By default, a silent peer expires after 30 s. Two seconds keep the test short.
 	node, err := zyre.Start(ctx, zyre.Config{Name: name, Groups: []string{group}, Evasive: time.Second, Expired: 2 * time.Second})
 	if err != nil {
 		return err

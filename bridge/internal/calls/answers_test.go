@@ -217,3 +217,27 @@ func TestANATSProgramGetsOneMessageWhateverItsCredit(t *testing.T) {
 		t.Errorf("published %+v", fx.Publish)
 	}
 }
+
+func TestTheTimesOfAnEndpointsCallsAddUp(t *testing.T) {
+	e := exporter()
+	for range 2 {
+		e.Finish(second, begin(t, e, 0, "c"), nil)
+	}
+	wantEqual(t, "time", e.exports[0].endpoints[0].Time, 2*time.Second)
+}
+
+func TestALastPieceAboveThePartSizeWaitsForCredit(t *testing.T) {
+	e := exporter()
+	e.Limit(2 << 20)
+	r := begin(t, e, 0, "c", creditHeader, "1")
+	e.Output(0, r, []byte("x"))
+	e.Output(0, r, make([]byte, partSize+1))
+	e.Finish(0, r, nil)
+	wantHeads(t, e, "PART c 1B")
+}
+
+func TestTheLimitOfAServiceCoversItsEndpoints(t *testing.T) {
+	rs := newRuns()
+	rs.byService["print"] = MaxCalls / 2
+	wantEqual(t, "room", rs.hasRoom(&Run{Name: "print.color", service: "print"}), false)
+}

@@ -225,3 +225,14 @@ func TestAKeyIsRememberedFromTheEndOfItsCall(t *testing.T) {
 		wantEqual(t, head, e.keySites.queue[0].at, 60*second)
 	}
 }
+
+func TestOffsetsAndCreditAddUp(t *testing.T) {
+	e := importer("X")
+	c := call(e, 0, "")
+	for _, offset := range []string{"0", "2", "4"} {
+		e.Receive(0, message(c.id, "PART c", "xx", offsetHeader, offset))
+	}
+	e.Taken(0, c, 2)
+	wantEqual(t, "state", stateOf(c), "3 pieces")
+	wantEqual(t, "credit", c.credit, Credit-4)
+}

@@ -190,3 +190,9 @@ func TestTheLeastBusyInstanceIsChosenAmongFailedOnes(t *testing.T) {
 	o.busy[route{peer: ann}] = 1
 	wantEqual(t, "cost of a large letter", o.cost(&Chain{Letter: Letter{Service: "print", Size: large + 1}}, ann), 2*Parallel+3)
 }
+
+func TestALetterGoesToTheLatestPeerThatMayHaveHandledIt(t *testing.T) {
+	o := printOutbox(1, ann, bob)
+	post(o, 0, Letter{Seq: 1, Doubts: []zre.ID{ann, bob, cat}})
+	wantReady(t, o, 0, "[1:bob]")
+}

@@ -82,6 +82,8 @@ func TestAHandlerCannotImitateTheBox(t *testing.T) {
 	}
 	for _, err := range []error{errors.New(serviceEnded), &engine.Failure{Code: CodeInDoubt}, &engine.Failure{Code: CodeNoStorage}} {
 		wantEqual(t, err.Error(), verdictOf(HandlerError(err)), HandlerFailed)
+		f, _ := errors.AsType[*engine.Failure](HandlerError(err))
+		wantEqual(t, "code", f.Code, 500)
 		wantEqual(t, "the text is kept", strings.Contains(HandlerError(err).Error(), err.Error()), true)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -135,6 +136,7 @@ func TestMemoryGrowsOnlyWhenItIsFull(t *testing.T) {
 	wantEqual(t, "held", e.held, 0)
 
 	// The limits give way to a larger maximum for one message.
+	wantEqual(t, "largest message", e.maxMessage, 100_000+wire.MaxHead)
 	e.maxMessage = New(1, math.MaxInt).maxMessage
 	e.held = maxHeld
 	p.held = maxPeerHeld

@@ -263,3 +263,28 @@ func TestWaitsForAProbeAreCountedFromTheRequest(t *testing.T) {
 		wantEqual(t, "deadline", wantNext(t, e, 60*second, send(e, "CALL c s", size), ""), want)
 	}
 }
+
+func TestARestAboveAQuarterPieceIsSentSeparately(t *testing.T) {
+	e, p := withPeer(takesPieces)
+	a, b := send(e, "DONE a", 2561), send(e, "DONE b", 3000)
+	wantNext(t, e, 0, a, "SOME 1 1 0 2561")
+	wantEqual(t, "sent", a.offset, 2048)
+	a.dequeue()
+	wantNext(t, e, 0, b, "SOME 2 2 0 3000")
+	wantEqual(t, "open bytes", p.openBytes, 5561)
+}
+
+func TestAllMessagesOfATransferCountAgainstTheSpareBytes(t *testing.T) {
+	e, p := withPeer(takesPieces)
+	p.spare = 1000
+	wantNext(t, e, 0, send(e, "PART c", 300, 400), "PART c, PART c")
+	wantEqual(t, "spare", p.spare, 300)
+}
+
+func TestARequestWaitsAQuarterOfItsTimeoutForAProbe(t *testing.T) {
+	e, _ := withPeer(unknown)
+	tr := send(e, "CALL c s\ntimeout: 600", 500_000)
+	wantEqual(t, "deadline", wantNext(t, e, 0, tr, ""), 150*ms)
+	receive(e, 3*second-150*ms, "DONE other\n\n")
+	wantEqual(t, "end of the probe", tr.peer.probeEnd, 3*second-50*ms)
+}

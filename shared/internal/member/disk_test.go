@@ -180,3 +180,16 @@ func TestALoadedFileIsCheckedAfterASecondAndRewrittenIfItIsLarge(t *testing.T) {
 	}
 	wantEqual(t, "overdue records in the new file", s.m.disk.write.Kept, [][]byte{record})
 }
+
+func TestAWriterCausesARetryAfterTenTimesTheFailedWrite(t *testing.T) {
+	s := withFile(t, "set a v | wait 100ms | written disk full")
+	s.want("wait 999ms | await written", "not saved: disk full")
+	s.want("wait 1ms | await written", "rewrite with a=v@2s")
+}
+
+func TestDiskDeadlines(t *testing.T) {
+	s := withFile(t, "flushes by-script | set a v")
+	wantEqual(t, "a write is slow at", s.m.disk.slowAt, 7*second)
+	s.want("written | wait 1s | flushed", "flush")
+	wantEqual(t, "next flush", s.m.Next(), 4*second)
+}

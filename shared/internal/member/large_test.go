@@ -114,3 +114,10 @@ func TestALinkCountsAsFastFromTheStartOfThePut(t *testing.T) {
 	s := opened(t, takesPuts+" | set a x*500000 | wait 5ms | done put ANN")
 	wantEqual(t, "prefers put", [2]bool{s.m.prefersPut(3*second - 1), s.m.prefersPut(3 * second)}, [2]bool{false, true})
 }
+
+func TestAPutCarriesUpToAMebibyte(t *testing.T) {
+	s := opened(t, takesPuts+" | set a x*20000 | set b x*200000 | set c x*200000 | set d x*700000")
+	s.want("done put ANN", "call put ANN: b=x*200000@2s c=x*200000@2s")
+	s.run("done put ANN")
+	wantEqual(t, "prefers put after a fast one of two entries", s.m.prefersPut(s.now), false)
+}

@@ -239,6 +239,13 @@ func TestAnEndedEntryIsSentWithOneMillisecondLeft(t *testing.T) {
 	wantEqual(t, "left", left, remainder{1, epoch + 60_000})
 }
 
+func TestAWriterCannotUseUpTheStampsOfAKey(t *testing.T) {
+	s := opened(t, "quiet | rules ANN write m/a | joins ANN")
+	s.want("shouts-last ANN a 4000000000000000", "taken: true")
+	s.want("shouts-last ANN a 4000000001000000", "taken: true")
+	wantEqual(t, "a larger step", s.run("shouts-last ANN a 4000000002000001")[:12], "taken: false")
+}
+
 func TestWarningsNameTheirPeer(t *testing.T) {
 	s := play(t, "start | joins ANN | wait 3s")
 	s.m.Left(s.now, ann, true)

@@ -20,11 +20,20 @@ func (m *Map) Receive(now int64, from zre.ID, data []byte) error {
 	}
 	_, isMember := m.clocks[from]
 	if !isMember && m.isAhead(now, e.Stamp.Time) {
-		ahead := time.Duration(e.Stamp.Millis()-m.time(now)) * time.Millisecond
 		return fmt.Errorf("an entry written by %s is %v ahead of the clocks of most members: set the clock of that computer",
-			e.Stamp.Writer, ahead.Round(time.Second))
+			e.Stamp.Writer, describeLead(e.Stamp.Millis()-m.time(now)))
 	}
 	return m.merge(now, from, e, e.ends-m.time(now))
+}
+
+// describeLead formats how far a stamp is ahead. A time.Duration overflows at 292 years, and stamps
+// reach much further.
+func describeLead(millis int64) string {
+	const year = 365 * 24 * time.Hour
+	if years := millis / year.Milliseconds(); years >= 100 {
+		return fmt.Sprintf("%d years", years)
+	}
+	return (time.Duration(millis) * time.Millisecond).Round(time.Second).String()
 }
 
 // Take is like Receive for an entry that a member holds, and believes its stamp. left is how

@@ -30,6 +30,8 @@ func TestRefusals(t *testing.T) {
 	}{
 		{2, from(0, "a", 1, false), ""},
 		{2, from(5*365*24*time.Hour, "b", 1, false), "43800h0m0s ahead of the clocks of most members"},
+		{2, from(100*365*24*time.Hour, "b", 1, false), " 100 years ahead"},
+		{2, []byte("ZKV1 SET b\nstamp: 4000000000000000-02000000000000000000000000000000\n\nv"), " 2174 years ahead"},
 		{2, from(0, "large", 101, false), "101 bytes, and at most 100"},
 		{3, from(0, "bound", 1, true), "bound to another member"},
 		{2, from(0, "second", 1, false), ""},

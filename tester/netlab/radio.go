@@ -10,8 +10,6 @@ import (
 	"os"
 	"sync"
 	"time"
-
-	"github.com/zyremesh/go-zyre/tester/internal/air"
 )
 
 // maxFrame is more than the size of an Ethernet frame.
@@ -33,7 +31,7 @@ func (l *Lab) Radio(quality Radio) (*Bridge, error) {
 		return nil, fmt.Errorf("netlab: a rate of %d bit/s: want more than 0", quality.Rate)
 	}
 	r := &relay{
-		medium: air.New(air.Quality(quality), rand.Uint64()),
+		medium: newMedium(quality, rand.Uint64()),
 		sent:   make(chan struct{}, 1),
 		closed: make(chan struct{}),
 		ports:  map[hardwareAddr]string{},
@@ -66,7 +64,7 @@ type relay struct {
 	work   sync.WaitGroup
 
 	mu     sync.Mutex
-	medium *air.Medium             // guarded by mu
+	medium *medium                 // guarded by mu
 	taps   []*os.File              // guarded by mu
 	ports  map[hardwareAddr]string // guarded by mu; the port from which each address has sent
 	faults faults                  // guarded by mu

@@ -1,6 +1,4 @@
-// Package air is the model of a shared medium, such as WiFi: one frame is on the air at a
-// time, and stations take turns. It has no sockets and no clock.
-package air
+package netlab
 
 import (
 	"math/rand/v2"
@@ -15,26 +13,19 @@ const (
 	headerSize = 14
 )
 
-// Quality describes a medium.
-type Quality struct {
-	Rate          int           // bits a second, of all stations together
-	Delay         time.Duration // in one direction
-	Loss          float64       // share of lost unicast frames
-	BroadcastLoss float64       // share of UDP broadcasts and multicasts that each station misses
-}
-
-// A Medium carries Ethernet frames between stations. It is not safe for concurrent use.
-type Medium struct {
-	quality  Quality
+// medium is the model behind a Radio. It carries Ethernet frames between stations, which take turns.
+// It has no sockets and no clock, and is not safe for concurrent use.
+type medium struct {
+	quality  Radio
 	rng      *rand.Rand
-	stations []*station
+	stations []*mediumStation
 	turn     int       // the station that sent last
 	freeAt   time.Time // when the frame on the air ends
 	flying   []frame   // in the order of arrival; rate times delay is the bound
 	carried  int64
 }
 
-type station struct {
+type mediumStation struct {
 	receive func([]byte)
 	address [6]byte // the source of its last frame
 	queue   []frame
@@ -43,26 +34,26 @@ type station struct {
 
 type frame struct {
 	data []byte
-	from *station
+	from *mediumStation
 	at   time.Time // in a queue, when it was sent; afterwards, when it arrives
 }
 
-// New returns a medium without stations.
-func New(q Quality, seed uint64) *Medium {
-	return &Medium{quality: q, rng: rand.New(rand.NewPCG(seed, 0))}
+// newMedium returns a medium without stations.
+func newMedium(q Radio, seed uint64) *medium {
+	return &medium{quality: q, rng: rand.New(rand.NewPCG(seed, 0))}
 }
 
 // Add adds a station and returns its number. Advance calls receive for each frame to it.
-func (m *Medium) Add(receive func(frame []byte)) int {
-	m.stations = append(m.stations, &station{receive: receive})
+func (m *medium) Add(receive func(frame []byte)) int {
+	m.stations = append(m.stations, &mediumStation{receive: receive})
 	return len(m.stations) - 1
 }
 
 // Carried returns the bytes of all frames that were on the air, including lost ones.
-func (m *Medium) Carried() int64 { return m.carried }
+func (m *medium) Carried() int64 { return m.carried }
 
 // Send queues a frame, or drops it if the station's queue is full. It keeps data.
-func (m *Medium) Send(now time.Time, from int, data []byte) {
+func (m *medium) Send(now time.Time, from int, data []byte) {
 	m.transmit(now)
 	s := m.stations[from]
 	if len(data) < headerSize || s.queued > minQueue && m.airTime(s.queued) > queueTime {
@@ -75,7 +66,7 @@ func (m *Medium) Send(now time.Time, from int, data []byte) {
 
 // Advance delivers the frames that have arrived by now. It returns when the next one
 // arrives, or false if the medium is idle.
-func (m *Medium) Advance(now time.Time) (next time.Time, busy bool) {
+func (m *medium) Advance(now time.Time) (next time.Time, busy bool) {
 	m.transmit(now)
 	for len(m.flying) > 0 {
 		f := m.flying[0]
@@ -88,12 +79,12 @@ func (m *Medium) Advance(now time.Time) (next time.Time, busy bool) {
 	return time.Time{}, false
 }
 
-func (m *Medium) airTime(bytes int) time.Duration {
+func (m *medium) airTime(bytes int) time.Duration {
 	return time.Duration(bytes) * 8 * time.Second / time.Duration(m.quality.Rate)
 }
 
 // transmit puts frames on the air whose turn has come by now. A late call loses no air time.
-func (m *Medium) transmit(now time.Time) {
+func (m *medium) transmit(now time.Time) {
 	for idle := 0; idle < len(m.stations) && !m.freeAt.After(now); {
 		m.turn = (m.turn + 1) % len(m.stations)
 		s := m.stations[m.turn]
@@ -115,7 +106,7 @@ func (m *Medium) transmit(now time.Time) {
 	}
 }
 
-func (m *Medium) deliver(f frame) {
+func (m *medium) deliver(f frame) {
 	to := [6]byte(f.data)
 	toAll := to[0]&1 != 0
 	loss := m.quality.Loss

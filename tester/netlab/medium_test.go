@@ -1,4 +1,4 @@
-package air
+package netlab
 
 import (
 	"testing"
@@ -13,7 +13,7 @@ func datagram(from byte) []byte {
 }
 
 func TestStationsShareTheRate(t *testing.T) {
-	m := New(Quality{Rate: 1e6, Delay: 200 * time.Millisecond}, 1)
+	m := newMedium(Radio{Rate: 1e6, Delay: 200 * time.Millisecond}, 1)
 	var got [2]int
 	for i := range got {
 		m.Add(func([]byte) { got[i]++ })
@@ -34,7 +34,7 @@ func TestStationsShareTheRate(t *testing.T) {
 }
 
 func TestBroadcastsGetLost(t *testing.T) {
-	m := New(Quality{Rate: 1e9, BroadcastLoss: 0.3}, 1)
+	m := newMedium(Radio{Rate: 1e9, BroadcastLoss: 0.3}, 1)
 	got := 0
 	m.Add(func([]byte) { t.Error("the sender hears itself") })
 	m.Add(func([]byte) { got++ })

@@ -86,3 +86,18 @@ func TestOnlyATemporaryStoreIsDeleted(t *testing.T) {
 		wantEqual(t, "deleted", errors.Is(err, os.ErrNotExist), isDeleted)
 	}
 }
+
+func TestAttachmentsAreLimitedInSize(t *testing.T) {
+	s := newFileStore(t.TempDir())
+	wantEqual(t, "limit", s.maxFile, 4<<30)
+	s.maxFile = 3
+	if _, err := s.add(t.Context(), strings.NewReader("abcd")); err == nil || !strings.Contains(err.Error(), "limited to 4 GiB") {
+		t.Errorf("over the limit: %v", err)
+	}
+	if left, _ := os.ReadDir(s.path("")); len(left) > 0 {
+		t.Errorf("files are left: %v", left)
+	}
+	if file, err := s.add(t.Context(), strings.NewReader("abc")); err != nil || file.Size != 3 {
+		t.Errorf("at the limit: %+v, %v", file, err)
+	}
+}

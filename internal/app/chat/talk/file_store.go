@@ -29,6 +29,8 @@ const (
 
 // A fileStore stores attachments in files that are named after their digests.
 type fileStore struct {
+	maxFile int64 // MaxFile, except in tests
+
 	mu        sync.Mutex
 	dir       string // empty until a temporary directory is needed
 	temporary bool
@@ -38,7 +40,7 @@ type fileStore struct {
 
 // newFileStore returns a store in a state directory, or a temporary store if stateDir is empty.
 func newFileStore(stateDir string) *fileStore {
-	s := &fileStore{temporary: stateDir == "", busy: map[string]chan struct{}{}}
+	s := &fileStore{maxFile: MaxFile, temporary: stateDir == "", busy: map[string]chan struct{}{}}
 	if !s.temporary {
 		s.dir = filepath.Join(stateDir, "files")
 	}
@@ -81,14 +83,14 @@ func (s *fileStore) add(ctx context.Context, content io.Reader) (File, error) {
 	}
 	defer os.Remove(part.Name())
 	hash := sha256.New()
-	size, err := io.Copy(io.MultiWriter(part, hash), io.LimitReader(contextReader{ctx, content}, MaxFile+1))
+	size, err := io.Copy(io.MultiWriter(part, hash), io.LimitReader(contextReader{ctx, content}, s.maxFile+1))
 	if err == nil {
 		err = part.Sync()
 	}
 	if err := errors.Join(err, part.Close()); err != nil {
 		return File{}, err
 	}
-	if size > MaxFile {
+	if size > s.maxFile {
 		return File{}, fmt.Errorf("attachments are limited to %d GiB: send larger files with zyre publish", MaxFile>>30)
 	}
 	file := File{Size: size, SHA256: hex.EncodeToString(hash.Sum(nil))}

@@ -3,11 +3,14 @@ package service_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -200,4 +203,33 @@ func TestOnlyAPatientMeshWaitsForALongHandler(t *testing.T) {
 			time.Sleep(time.Second)
 		})
 	}
+}
+
+// A handler may use whatever was opened before its service, although the Mesh is older still.
+func TestShutdownDrainsAServiceBeforeOlderLayers(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+		node := bob.Mesh.Node()
+		var isStoreClosed atomic.Bool
+		node.OnShutdown("store", func(context.Context) error {
+			isStoreClosed.Store(true)
+			return nil
+		})
+		newest := hooks.LayersOf(node).Top()
+		servicetest.Must(bob.Mesh.Serve("closed", reverse)).Close(t.Context())
+		if top := hooks.LayersOf(node).Top(); top != newest {
+			t.Errorf("%s is still registered", top.Name)
+		}
+		serve(t, bob.Mesh, "job", func(context.Context, *service.Request) ([]byte, error) {
+			time.Sleep(10 * time.Second)
+			return fmt.Append(nil, isStoreClosed.Load()), nil
+		})
+		shutdown := make(chan error, 1)
+		time.AfterFunc(time.Second, func() { shutdown <- node.Shutdown(t.Context()) })
+		if answer, err := ann.Mesh.Call(t.Context(), "job", nil); string(answer) != "false" {
+			t.Errorf("the store was closed: %s, %v", answer, err)
+		}
+		if err := <-shutdown; err != nil || !isStoreClosed.Load() {
+			t.Errorf("Shutdown: %v", err)
+		}
+	})
 }

@@ -99,6 +99,7 @@ type Service struct {
 	offer             *engine.Offer
 	group             *group
 	figures           figures
+	layer             *hooks.Layer // nil for $ping, $info and $stats
 }
 
 // group is a service of this node, with all its endpoints.
@@ -149,6 +150,10 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 		return nil, fmt.Errorf("service %q is offered by this node already", name)
 	}
 	g.own = append(g.own, s)
+	// The Mesh is older than the maps and boxes that a handler uses, so Shutdown must not leave the
+	// service to it.
+	s.layer = &hooks.Layer{Name: fmt.Sprintf("service %q", name), Close: s.Close}
+	hooks.LayersOf(m.node).Add(s.layer)
 	first := m.services[service] == nil
 	if first {
 		m.services[service] = g

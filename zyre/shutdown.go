@@ -6,15 +6,18 @@ import (
 	"fmt"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 const (
 	// cancelGrace is how long the layers may take, together, after the context of Shutdown is
-	// canceled. It covers the release of a lease, which waits up to 1.8 s for its voters.
+	// canceled. It covers the release of a lease, which waits up to 1.8 s for its voters. It is granted
+	// a second time, so that one slow layer does not make all the others fail.
 	cancelGrace = 2 * time.Second
 	// abandonTimeout is how long Shutdown waits for a layer whose context has ended. Layers use that
 	// time to notify peers and close files.
@@ -53,7 +56,8 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 //
 // When the deadline of ctx passes, the remaining layers abort their work. If ctx is canceled, before
 // or during the call, the layers still get two seconds and the node one more, so you can pass the
-// context of signal.NotifyContext. A layer that does not return within a second after its time is
+// context of signal.NotifyContext. If one layer is still closing then, it is aborted, and the rest get
+// another two seconds. A layer that does not return within a second after its time is
 // up is left running, and reported in the error.
 //
 // Shutdown may be called repeatedly, concurrently, and after Close. Every call waits for the end
@@ -83,8 +87,9 @@ func (n *Node) Shutdown(ctx context.Context) error {
 
 // teardown is the state of Node.Shutdown.
 type teardown struct {
-	once    sync.Once
-	closers goroutine.Callbacks // the goroutines that close layers
+	once         sync.Once
+	closers      goroutine.Callbacks                     // the goroutines that close layers
+	abortCurrent atomic.Pointer[context.CancelCauseFunc] // of the layer that is being closed
 
 	// Set by start.
 	abortLayers context.CancelCauseFunc
@@ -128,13 +133,25 @@ func (s *teardown) enforce(ctx context.Context, first bool) {
 		return // The layers have the same deadline, and should see DeadlineExceeded.
 	}
 	s.hurryNode()
-	if canceled {
-		select {
-		case <-s.done:
-		case <-time.After(cancelGrace):
-		}
+	if !canceled {
+		s.abortLayers(ctx.Err())
+		return
 	}
-	s.abortLayers(ctx.Err())
+	s.awaitGrace()
+	if abort := s.abortCurrent.Load(); abort != nil {
+		(*abort)(errGraceOver)
+	}
+	s.awaitGrace()
+	s.abortLayers(errGraceOver)
+}
+
+var errGraceOver = errtext.New("the grace period after cancellation has ended; pass a context with a deadline to allow more time", context.Canceled)
+
+func (s *teardown) awaitGrace() {
+	select {
+	case <-s.done:
+	case <-time.After(cancelGrace):
+	}
 }
 
 // closeLayers closes all layers, including those that are registered meanwhile.
@@ -143,9 +160,15 @@ func (s *teardown) closeLayers(ctx context.Context, n *Node) error {
 	timeout := abandonTimeout
 	var errs []error
 	for l := layers.Top(); l != nil; l = layers.Top() {
+		layerCtx, abort := context.WithCancelCause(ctx)
+		s.abortCurrent.Store(&abort)
 		result := make(chan error, 1)
-		go s.closeLayer(ctx, l, n, result)
-		returned, err := awaitLayer(ctx, result, timeout)
+		go s.closeLayer(layerCtx, l, n, result)
+		returned, err := awaitLayer(layerCtx, result, timeout)
+		if returned && errors.Is(err, context.Canceled) && context.Cause(layerCtx) == errGraceOver {
+			err = fmt.Errorf("%w: %w", err, errGraceOver)
+		}
+		abort(nil)
 		if !returned {
 			timeout = nextAbandonTimeout
 		}

@@ -143,11 +143,30 @@ func TestShutdownAbandonsLayersThatHang(t *testing.T) {
 		n.OnShutdown("a", hang)
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		wantShutdown(t, n, n.Shutdown(ctx), "zyre: closing a: still running 1s after its context ended: context canceled\n"+
-			"zyre: closing b: still running 250ms after its context ended: context canceled")
-		if want := 3250 * time.Millisecond; reached != want {
+		wantShutdown(t, n, n.Shutdown(ctx), "zyre: closing a: still running 1s after its context ended: "+errGraceOver.Error()+"\n"+
+			"zyre: closing b: still running 250ms after its context ended: "+errGraceOver.Error())
+		if want := 4250 * time.Millisecond; reached != want {
 			t.Errorf("the last layer was closed after %v, want %v", reached, want)
 		}
+	})
+}
+
+func TestOneSlowLayerDoesNotAbortTheOthers(t *testing.T) {
+	withNode(t, func(t *testing.T, n *Node) {
+		n.OnShutdown("lease", func(ctx context.Context) error {
+			select {
+			case <-time.After(1800 * time.Millisecond):
+			case <-ctx.Done():
+			}
+			return ctx.Err()
+		})
+		n.OnShutdown("HTTP", func(ctx context.Context) error {
+			<-ctx.Done()
+			return ctx.Err()
+		})
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		wantShutdown(t, n, n.Shutdown(ctx), "zyre: closing HTTP: context canceled: "+errGraceOver.Error())
 	})
 }
 

@@ -56,6 +56,17 @@ func (s *Layers) Top() *Layer {
 	return s.stack[len(s.stack)-1]
 }
 
+// Names returns the names of all layers, oldest first.
+func (s *Layers) Names() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	names := make([]string, len(s.stack))
+	for i, l := range s.stack {
+		names[i] = l.Name
+	}
+	return names
+}
+
 // InCallback reports whether the calling goroutine runs a handler of any layer.
 func (s *Layers) InCallback() bool {
 	s.mu.Lock()

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,10 +24,11 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// isRegistered reports whether the instance is the first layer that Shutdown would close.
+// isRegistered reports whether Shutdown would close the instance.
 func (tr *trial) isRegistered() bool {
-	top := hooks.LayersOf(tr.node).Top()
-	return top != nil && strings.HasPrefix(top.Name, tr.layer)
+	return slices.ContainsFunc(hooks.LayersOf(tr.node).Names(), func(name string) bool {
+		return strings.HasPrefix(name, tr.layer)
+	})
 }
 
 // shutDown closes the instance through its node.

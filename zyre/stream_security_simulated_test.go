@@ -60,6 +60,27 @@ func TestStreamsObeyRules(t *testing.T) {
 	})
 }
 
+// Commands such as zyre peers run as further nodes of a member, under its name.
+func TestDialFindsTheNodeOfAMemberThatListens(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		mesh := rostertest.New(t, "", "web", "ann")
+		web := []*station{addStation(lan, "web", mesh.Config("web")), addStation(lan, "web2", mesh.Config("web"))}
+		ann := addStation(lan, "ann", mesh.Config("ann"))
+		time.Sleep(time.Second)
+		for _, listening := range web {
+			l, _ := listening.Listen("tcp", ":80")
+			conn, err := ann.Dial(t.Context(), "tcp", "web:80")
+			if err != nil || conn.RemoteAddr().String() != l.Addr().String() {
+				t.Fatalf("Dial: %v", err)
+			}
+			l.Close()
+		}
+		if _, err := ann.Dial(t.Context(), "tcp", "web:80"); !errors.Is(err, syscall.ECONNREFUSED) {
+			t.Errorf("without a listener: %v", err)
+		}
+	})
+}
+
 func TestStreamsCloseWhenAPermissionIsLost(t *testing.T) {
 	for _, rules := range []string{"web serve port:*\n", "staff call port:*\n"} {
 		// The node that knows no rules shows that the other end enforces them alone.

@@ -46,10 +46,26 @@ func (h *Host) dial(ctx context.Context, network, address string) (*Conn, error)
 	if err := h.cfg.Guard.CheckOwn(ctx, access.Call, access.Port(port)); err != nil {
 		return nil, err
 	}
-	peer, err := h.resolve(ctx, host)
+	nodes, err := h.resolve(ctx, host)
 	if err != nil {
 		return nil, err
 	}
+	// A member can run several nodes under its name, such as a server and a command of the CLI.
+	var tried []zre.ID
+	for {
+		c, err := h.dialPeer(ctx, nodes[0], port)
+		isWrongNode := errors.Is(err, errNoListener) || errors.Is(err, errUnsupported)
+		if !isWrongNode {
+			return c, err
+		}
+		tried = append(tried, nodes[0].ID)
+		if nodes = h.siblings(ctx, host, nodes[0].Key, tried); len(nodes) == 0 {
+			return nil, err
+		}
+	}
+}
+
+func (h *Host) dialPeer(ctx context.Context, peer Peer, port uint16) (*Conn, error) {
 	s := &slot{peer: peer, port: port}
 	if err := h.reserve(ctx, s); err != nil {
 		return nil, err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -34,7 +35,7 @@ func TestHostNames(t *testing.T) {
 			zre.ID{99}.String(): nil, "10.0.0.1": nil,
 		} {
 			got, err := ann.resolve(t.Context(), host)
-			if want == nil && !errors.Is(err, node.ErrUnknownPeer) || want != nil && got != want.cfg.Self {
+			if want == nil && !errors.Is(err, node.ErrUnknownPeer) || want != nil && !slices.Equal(got, []Peer{want.cfg.Self}) {
 				t.Errorf("%q is %+v, %v", host, got, err)
 			}
 		}

@@ -7,7 +7,9 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -16,8 +18,12 @@ import (
 // while the node is connecting to some peer, which takes longer on a slow link.
 const maxResolveRounds = 3
 
-// resolve returns the node that host names, and waits for it to enter if necessary.
-func (h *Host) resolve(ctx context.Context, host string) (Peer, error) {
+// siblingPoll is how often siblings checks whether the node is still connecting, which causes no event.
+const siblingPoll = 50 * time.Millisecond
+
+// resolve returns the node that host names, and waits for it to enter if necessary. It returns several
+// nodes only if they have authenticated with the same key.
+func (h *Host) resolve(ctx context.Context, host string) ([]Peer, error) {
 	var found []Peer
 	for round := 1; ; round++ {
 		err := h.waitFor(ctx, func() bool {
@@ -25,16 +31,47 @@ func (h *Host) resolve(ctx context.Context, host string) (Peer, error) {
 			return len(found) > 0
 		})
 		switch {
-		case len(found) == 1:
-			return found[0], nil
+		case len(found) == 1, len(found) > 1 && haveOneKey(found):
+			return found, nil
 		case len(found) > 1:
-			return Peer{}, h.ambiguous(host, found)
+			return nil, h.ambiguous(host, found)
 		case errors.Is(err, node.ErrClosed):
-			return Peer{}, errNodeClosed
+			return nil, errNodeClosed
 		case ctx.Err() != nil:
-			return Peer{}, describe(fmt.Sprintf("no peer %q has entered: %v", host, ctx.Err()), node.ErrUnknownPeer, ctx.Err())
+			return nil, describe(fmt.Sprintf("no peer %q has entered: %v", host, ctx.Err()), node.ErrUnknownPeer, ctx.Err())
 		case round == maxResolveRounds || !h.cfg.Mesh.IsConnecting():
-			return Peer{}, fmt.Errorf("%w: no peer has the name or ID %q; use WaitPeer to wait for it", node.ErrUnknownPeer, host)
+			return nil, fmt.Errorf("%w: no peer has the name or ID %q; Peers lists those that have entered, and WaitPeer waits for one", node.ErrUnknownPeer, host)
+		}
+	}
+}
+
+func haveOneKey(nodes []Peer) bool {
+	key := nodes[0].Key
+	return !key.IsZero() && !slices.ContainsFunc(nodes, func(p Peer) bool { return p.Key != key })
+}
+
+// siblings returns the nodes with key that host can stand for, except for those that were tried. The
+// name of a member stands for all its nodes, which may include peers that are still connecting.
+func (h *Host) siblings(ctx context.Context, host string, key curve.Key, tried []zre.ID) []Peer {
+	if key.IsZero() {
+		return nil
+	}
+	isMemberName := h.cfg.Guard.Policy().IsProved(host)
+	giveUp := time.Now().Add(h.cfg.Timeout)
+	for {
+		mayGetMore := isMemberName && h.cfg.Mesh.IsConnecting() && !hasPassed(giveUp)
+		nodes := h.find(host)
+		if isMemberName {
+			nodes = append(h.cfg.Mesh.Peers(), h.cfg.Self)
+		}
+		nodes = slices.DeleteFunc(nodes, func(p Peer) bool { return p.Key != key || slices.Contains(tried, p.ID) })
+		if len(nodes) > 0 || !mayGetMore {
+			return nodes
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(siblingPoll):
 		}
 	}
 }

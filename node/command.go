@@ -26,6 +26,9 @@ type LeaveGroup struct{ Group string }
 type WhisperTo struct {
 	Peer    zre.ID
 	Content [][]byte
+	// DelaysOthers means that messages for other peers wait while this one is refused. The peer then
+	// has only Config.SlowPeer to make room, as for a shout.
+	DelaysOthers bool
 }
 
 // ShoutTo sends Content to every peer in Group or, if Do returns an error, to none. The engine

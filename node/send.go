@@ -82,6 +82,9 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 		return err
 	}
 	if !p.takesMessages() || !p.box.room(size, &e.cfg.Limits) {
+		if c.DelaysOthers {
+			e.awaitRoom(now, []*peer{p}, size)
+		}
 		return ErrSlowPeer
 	}
 	e.scratch = zre.Msg{Kind: zre.KindWhisper, Content: content}

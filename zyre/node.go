@@ -10,6 +10,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -125,7 +127,12 @@ func (n *Node) Join(group string) error {
 
 // Leave removes the node from group and notifies all peers. It has no effect if the
 // node is not a member. The error matches ErrInvalidGroup or ErrClosed.
+//
+// A node that uses topics cannot leave the group "@topics/#", on which its subscriptions depend.
 func (n *Node) Leave(group string) error {
+	if group == naming.TopicGroup && n.topics.driver.Load() != nil {
+		return errtext.New("zyre: cannot leave "+group+", which carries the subscriptions: close those instead", ErrInvalidGroup)
+	}
 	return n.changeGroup(&node.LeaveGroup{Group: group}, Leave, group)
 }
 

@@ -67,7 +67,7 @@ func (n *Node) WaitSubscribers(ctx context.Context, topic string, count int) err
 		select {
 		case <-progress:
 		case <-ctx.Done():
-			return ctx.Err()
+			return fmt.Errorf("zyre: %d of %d nodes subscribe to %q: %w", nodes, count, topic, ctx.Err())
 		}
 	}
 }

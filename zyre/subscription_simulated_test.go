@@ -95,6 +95,7 @@ func TestTopicErrors(t *testing.T) {
 		want(pub.WaitSubscribers(ctx, "", 0), zyre.ErrInvalidTopic, "empty")
 		_, err := pub.Subscribe("a#")
 		want(err, zyre.ErrInvalidTopic, "whole level")
+		want(small.Leave("@topics/#"), zyre.ErrInvalidGroup, "subscriptions")
 		if err := pub.PublishJSON(ctx, "a", func() {}); err == nil {
 			t.Error("PublishJSON accepts a function")
 		}

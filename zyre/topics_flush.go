@@ -144,7 +144,7 @@ func (t *topicDriver) flush() (result flushResult) {
 func (t *topicDriver) whisper(w *topic.Whisper) error {
 	n := t.n
 	t.kindFrame = append(t.kindFrame[:0], w.Kind...)
-	n.whisper = node.WhisperTo{Peer: w.To, Content: n.content([][]byte{t.kindFrame, w.Body})}
+	n.whisper = node.WhisperTo{Peer: w.To, Content: n.content([][]byte{t.kindFrame, w.Body}), DelaysOthers: w.Kind == topic.Pub}
 	defer n.release()
 	err := n.request(&n.whisper)
 	if err == nil && n.observesMessages {

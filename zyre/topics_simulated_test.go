@@ -231,6 +231,25 @@ func TestPublishOverASlowLink(t *testing.T) {
 	})
 }
 
+func TestAVanishedSubscriberDelaysOthersOnlyForSlowPeer(t *testing.T) {
+	cfg := zyre.Config{SlowPeer: 3 * time.Second, Limits: zyre.Limits{QueueBytes: 64 << 10}}
+	withTopicHosts(t, cfg, func(t *testing.T, lan *zyretest.LAN, pub, sub *topicHost) {
+		gone := addTopicHost(lan, "gone", cfg)
+		gone.subscribe(t, "a")
+		s := sub.subscribe(t, "a")
+		pub.WaitSubscribers(t.Context(), "a", 2)
+		gone.host.PowerOff()
+		start := time.Now()
+		pub.publish(t, "a", slices.Repeat([]string{strings.Repeat("x", 10_000)}, 200)...)
+		if took := time.Since(start); took < cfg.SlowPeer || took > 2*cfg.SlowPeer {
+			t.Errorf("publishing took %v", took)
+		}
+		if got := len(readAll(s)); got != 200 {
+			t.Errorf("%d messages arrived", got)
+		}
+	})
+}
+
 func TestTheFirstMessageSurvivesAnImmediateClose(t *testing.T) {
 	withTopicHosts(t, zyre.Config{}, func(t *testing.T, _ *zyretest.LAN, pub, sub *topicHost) {
 		s := sub.subscribe(t, "a")

@@ -3,6 +3,8 @@ package pubcmd
 
 import (
 	"context"
+	"io"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -41,6 +43,9 @@ is empty. To distribute files, use "zyre publish".`,
 			if err != nil {
 				return err
 			}
+			if len(args) == 1 && isPiped(cmd.InOrStdin()) {
+				cmd.PrintErrln(`zyre: sending an empty message; pass "-" as TEXT to send standard input`)
+			}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				if err := lookup.AwaitSubscribers(ctx, node, out, name, wait); err != nil {
 					return err
@@ -57,6 +62,16 @@ is empty. To distribute files, use "zyre publish".`,
 	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for the first subscriber")
 	flags.Add(cmd)
 	return cmd
+}
+
+// isPiped reports whether stdin is a pipe or a file, rather than a terminal or the null device.
+func isPiped(stdin io.Reader) bool {
+	file, ok := stdin.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := file.Stat()
+	return err == nil && info.Mode()&os.ModeCharDevice == 0
 }
 
 // jsonSent is the line of --json for the published message.

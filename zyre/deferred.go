@@ -1,8 +1,8 @@
 package zyre
 
 import (
-	"runtime"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -20,13 +20,11 @@ type deferredWork struct {
 	finish bool
 	gossip bool            // pass queued commands to the relay
 	large  link.LargeWrite // a large whisper
-	// yield lets other goroutines run. Otherwise, a goroutine that reads a burst from the network can
-	// overflow a subscription whose reader is fast enough, but has no CPU.
-	yield bool
+	pause  bool            // a subscription is falling behind: see readerPause
 }
 
 func (a *deferredWork) isEmpty() bool {
-	hasFlag := a.beacons || a.wake || a.finish || a.gossip || a.yield
+	hasFlag := a.beacons || a.wake || a.finish || a.gossip || a.pause
 	return !hasFlag && len(a.flush) == 0 && len(a.notes) == 0 && a.large == (link.LargeWrite{})
 }
 
@@ -89,8 +87,8 @@ func (n *Node) unlock() {
 		n.logLimiter.write(&a.notes[i])
 	}
 	a.large.Flush()
-	if a.yield {
-		runtime.Gosched()
+	if a.pause {
+		time.Sleep(readerPause)
 	}
 	clear(a.flush)
 	clear(a.notes)

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"runtime"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/topic"
@@ -101,9 +101,9 @@ func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) 
 				return err
 			}
 		}
-		shouldYield, room, err := t.tryPublish(&m, policy)
-		if shouldYield {
-			runtime.Gosched() // see deferredWork.yield
+		needsPause, room, err := t.tryPublish(&m, policy)
+		if needsPause {
+			time.Sleep(readerPause)
 		}
 		if room == nil {
 			return err
@@ -128,8 +128,8 @@ func (t *topicDriver) checkOwn(ctx context.Context, name string) error {
 }
 
 // tryPublish queues m for all receivers. If one of them has no room, it returns a channel that is
-// closed when another attempt is worthwhile. shouldYield reports that a local reader lags.
-func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (shouldYield bool, room <-chan struct{}, err error) {
+// closed when another attempt is worthwhile. needsPause reports that a local reader lags.
+func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (needsPause bool, room <-chan struct{}, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.isClosed {
@@ -150,7 +150,7 @@ func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (shoul
 }
 
 // deliverLocally queues m for this node's own subscriptions. The caller must hold mu.
-func (t *topicDriver) deliverLocally(route *topic.Route[*Subscription], m *topic.Message, policy *access.Policy) (shouldYield bool) {
+func (t *topicDriver) deliverLocally(route *topic.Route[*Subscription], m *topic.Message, policy *access.Policy) (needsPause bool) {
 	run, isShared := m.Copy()
 	from := origin{
 		topic:    route.Topic,
@@ -165,8 +165,8 @@ func (t *topicDriver) deliverLocally(route *topic.Route[*Subscription], m *topic
 	}
 	for _, s := range route.Local {
 		if s.push(run, t.ownOrigin) {
-			shouldYield = true
+			needsPause = true
 		}
 	}
-	return shouldYield
+	return needsPause
 }

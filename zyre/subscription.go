@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"iter"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -14,6 +15,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/topic"
 )
+
+// readerPause is how long a producer gives way to a reader that is falling behind. It has to sleep:
+// after runtime.Gosched, its thread would not take over a reader that waits for another thread.
+const readerPause = time.Millisecond
 
 // A Publication is a message that was published to a topic.
 type Publication struct {
@@ -42,7 +47,6 @@ type Subscription struct {
 	mu      sync.Mutex
 	queue   topic.Queue[*origin]
 	readers int   // those that wait for ready
-	hasRead bool  // a message was read since needsCPU last returned true
 	err     error // why no more messages will be queued
 }
 
@@ -222,6 +226,7 @@ func (s *Subscription) pop(ctx context.Context) (payload []byte, from *origin, d
 		if err := ctx.Err(); err != nil {
 			return nil, nil, 0, err
 		}
+		s.queue.CaughtUp()
 		s.readers++
 		s.mu.Unlock()
 		select {
@@ -233,7 +238,6 @@ func (s *Subscription) pop(ctx context.Context) (payload []byte, from *origin, d
 		s.readers--
 	}
 	payload, from, dropped = s.queue.Pop()
-	s.hasRead = true
 	s.wakeReader()
 	return payload, from, dropped, nil
 }
@@ -245,22 +249,11 @@ func (s *Subscription) wakeReader() {
 	}
 }
 
-// needsCPU reports whether the queue is backing up although it has an active reader. The producer should
-// then yield. A subscription that nobody reads must not slow it down. The caller must hold mu.
-func (s *Subscription) needsCPU() bool {
-	isActive := s.hasRead || s.readers > 0
-	if !isActive || !s.queue.IsBackedUp() {
-		return false
-	}
-	s.hasRead = false
-	return true
-}
-
-// push queues messages, and reports whether the caller should yield: see needsCPU.
+// push queues messages, and reports whether the caller should sleep for readerPause.
 func (s *Subscription) push(run topic.Run, from *origin) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.queue.Push(run, from)
 	s.wakeReader()
-	return s.needsCPU()
+	return s.queue.NeedsPause()
 }

@@ -145,8 +145,8 @@ func (t *topicDriver) deliverRun(ev *Event, route *topic.Route[*Subscription], r
 		run.Records = bytes.Clone(run.Records)
 	}
 	for _, s := range route.Local {
-		if shouldYield := s.push(run, from); shouldYield {
-			t.n.deferred.yield = true
+		if needsPause := s.push(run, from); needsPause {
+			t.n.deferred.pause = true
 		}
 	}
 }

@@ -5,6 +5,8 @@ const (
 	minRing = 8
 	// maxIdleRing is the largest capacity that an empty Queue keeps.
 	maxIdleRing = 2048
+	// pauseStep is how many messages a backlog may grow between two pauses: see NeedsPause.
+	pauseStep = 1024
 )
 
 // A Queue is the bounded queue of one subscription. When it is full, it drops its oldest messages and
@@ -20,6 +22,9 @@ type Queue[O any] struct {
 	msgs    int
 	bytes   int
 	dropped int // since the last Pop
+	// pauseAt is the length at which NeedsPause next returns true. It is zero unless the reader has
+	// emptied the queue since the last drop.
+	pauseAt int
 }
 
 type entry[O any] struct {
@@ -30,8 +35,20 @@ type entry[O any] struct {
 // Len returns the number of queued messages.
 func (q *Queue[O]) Len() int { return q.msgs }
 
-// IsBackedUp reports whether the queue is more than a quarter full.
-func (q *Queue[O]) IsBackedUp() bool { return q.msgs > q.MaxMsgs/4 || q.bytes > q.MaxBytes/4 }
+// CaughtUp records that a reader has found the queue empty.
+func (q *Queue[O]) CaughtUp() { q.pauseAt = max(q.MaxMsgs/4, pauseStep) }
+
+// NeedsPause reports whether the producer should pause for a moment, because a reader that has been
+// keeping up is falling behind. At ten million messages a second, a reader would otherwise lose messages
+// whenever it has to wait a few milliseconds for a CPU. A reader that is really too slow causes one
+// pause for each pauseStep messages that fit in the queue, and none after the first drop.
+func (q *Queue[O]) NeedsPause() bool {
+	if q.pauseAt == 0 || q.msgs < q.pauseAt {
+		return false
+	}
+	q.pauseAt = q.msgs + pauseStep
+	return true
+}
 
 // Push appends the messages of a run that is not empty. The queue keeps its memory.
 func (q *Queue[O]) Push(run Run, origin O) {
@@ -55,6 +72,7 @@ func (q *Queue[O]) isOverfull() bool { return q.msgs > q.MaxMsgs || q.bytes > q.
 func (q *Queue[O]) drop() {
 	q.removeOldest()
 	q.dropped++
+	q.pauseAt = 0
 }
 
 // Pop removes the oldest message, and returns it with the number of messages that were dropped just
@@ -65,6 +83,9 @@ func (q *Queue[O]) Pop() (payload []byte, origin O, dropped int) {
 	q.dropped = 0
 	if q.msgs == 0 && len(q.ring) > maxIdleRing {
 		q.Clear()
+	}
+	if q.msgs == 0 {
+		q.CaughtUp()
 	}
 	return payload, origin, dropped
 }

@@ -3,6 +3,7 @@ package topic
 import (
 	"bytes"
 	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
@@ -52,10 +53,39 @@ func TestQueueAgreesWithReference(t *testing.T) {
 			want = want[1:]
 			dropped++
 		}
-		if q.Len() != len(want) || q.IsBackedUp() != (len(want) > 5 || size() > 25) {
-			t.Fatalf("step %d: length %d, backed up %v, with %d messages of %d bytes", step, q.Len(), q.IsBackedUp(), len(want), size())
+		if q.Len() != len(want) {
+			t.Fatalf("step %d: length %d, with %d messages of %d bytes", step, q.Len(), len(want), size())
 		}
 	}
+}
+
+func TestOnlyAReaderThatWasKeepingUpCausesPauses(t *testing.T) {
+	q := Queue[int]{MaxMsgs: 8 * pauseStep, MaxBytes: 1}
+	wantPauses := func(reader string, want ...int) {
+		t.Helper()
+		var got []int
+		for range 2 * q.MaxMsgs {
+			q.Push(runOf(nil), 0)
+			if q.NeedsPause() {
+				got = append(got, q.Len()/pauseStep)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("a reader that %s: pauses at %v steps, want %v", reader, got, want)
+		}
+	}
+	wantPauses("has never read")
+	for q.Len() > 0 {
+		q.Pop()
+	}
+	wantPauses("has caught up", 2, 3, 4, 5, 6, 7, 8)
+	for q.Len() > 1 {
+		q.Pop()
+	}
+	wantPauses("is still behind")
+	q = Queue[int]{MaxMsgs: pauseStep - 1, MaxBytes: 1}
+	q.CaughtUp()
+	wantPauses("has a short queue")
 }
 
 func TestQueueFreesItsMemory(t *testing.T) {

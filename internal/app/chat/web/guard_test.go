@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 )
@@ -38,6 +39,20 @@ func TestForeignHostIsRefused(t *testing.T) {
 	for _, host := range []string{"chat.example.:8080", "localhost", "[::1]:8080", "192.0.2.7"} {
 		b.do("GET", pathOfLink(s), "", "Host", host).want(http.StatusOK, "<title>")
 	}
+}
+
+func TestSystemHostNamesAreAccepted(t *testing.T) {
+	full, err := os.Hostname()
+	if err != nil {
+		t.Skipf("the system has no host name: %v", err)
+	}
+	short, _, _ := strings.Cut(full, ".")
+	s := startServer(t)
+	b := newBrowser(t, s)
+	for _, host := range []string{full, short, short + ".local"} {
+		b.do("GET", pathOfLink(s), "", "Host", host).want(http.StatusOK, "<title>")
+	}
+	b.do("GET", pathOfLink(s), "", "Host", short+".local.example").want(http.StatusForbidden, "--web-host")
 }
 
 func TestForeignOriginIsRefused(t *testing.T) {

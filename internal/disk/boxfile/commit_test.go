@@ -43,6 +43,21 @@ func TestABadOrCanceledChangeDoesNotAffectItsBatch(t *testing.T) {
 	})
 }
 
+func TestABadChangeDoesNotAffectABatchOfTwo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBox(t)
+		held := must(b.Hold(t.Context()))
+		first := b.commitLater(t.Context(), insert("first")) // occupies the writer, so that the rest share a batch
+		good := b.commitLater(t.Context(), insert("good"))
+		errBad := errors.New("bad")
+		bad := b.commitLater(t.Context(), func(tx *Tx) error { return errors.Join(insert("bad")(tx), errBad) })
+		expect(t, held.Commit(insert("held")), nil)
+		expect(t, errors.Join(<-first, <-good), nil)
+		expect(t, errors.Is(<-bad, errBad), true)
+		expect(t, b.list(), []string{"held 0-0", "first 0-0", "good 0-0"})
+	})
+}
+
 func TestACommitThatHasBegunIgnoresCancellation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBox(t)

@@ -41,6 +41,22 @@ func TestARemovedNameIsFreeForTheOwnerAlone(t *testing.T) {
 	}
 }
 
+func TestAKeyThatIsAddedAgainIsNoLongerAFormerMember(t *testing.T) {
+	c := sample(t).Draft()
+	must(t, c.Remove("k\u00fcche"))
+	must(t, c.Add(curve.Key{3}, "old", nil))
+	r, err := c.Sign(signing)
+	must(t, err)
+	if len(r.Former) != 1 || r.Former[0].Key != (curve.Key{2}) {
+		t.Errorf("former members: got %v, want only k\u00fcche", r.Former)
+	}
+	next, err := r.Draft().Sign(signing)
+	must(t, err)
+	if back, _ := next.Undoes(r); len(back) != 0 {
+		t.Errorf("the next roster is reported to undo the removal of %q", back)
+	}
+}
+
 func TestRulesAsEditorsSaveThem(t *testing.T) {
 	const rules = "# for k\u00fcche\nk\u00fcche call x\n\nretired call y\n"
 	for how, data := range asSaved(rules) {

@@ -143,3 +143,19 @@ func TestEnteringTheMeshConfirmsAnInvitation(t *testing.T) {
 		must(t, <-in.done)
 	})
 }
+
+func TestAnotherMemberDoesNotConfirmAnInvitation(t *testing.T) {
+	mesh := rostertest.New(t, "", "gw")
+	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // makes Join fail before it confirms
+	must(t, os.MkdirAll(obstacle, 0o700))
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		in := invite(lan, mesh, "owner", zyre.Config{})
+		if <-join(lan, mesh, "first", "s1", in.Code, zyre.Config{}) == nil {
+			t.Fatal("Join succeeded although it cannot save the roster")
+		}
+		addDevice(lan, "gw", mesh.Config("gw"))
+		if err := <-in.done; !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "has not confirmed") {
+			t.Errorf("got %v, want the invitation to expire unconfirmed", err)
+		}
+	})
+}

@@ -28,7 +28,7 @@ func TestLongOutputLeavesMemory(t *testing.T) {
 		t.Errorf("%d bytes, want %d; %v", got.Len(), want.Len(), err)
 	}
 	excerpt, err := o.Excerpt(Stderr, 12)
-	if text := string(excerpt); err != nil || !strings.HasPrefix(text, "2\n5\n8\n\n[") || !strings.HasSuffix(text, "omitted]\n49997\n") {
+	if text := string(excerpt); err != nil || !strings.HasPrefix(text, "2\n5\n8\n\n[") || !strings.HasSuffix(text, "left out]\n49997\n") {
 		t.Errorf("%q, %v", excerpt, err)
 	}
 }

@@ -24,7 +24,7 @@ func NewPub() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pub TOPIC [TEXT...|-]",
 		Short: "Publish one message to a topic",
-		Long: `Wait for a subscriber, publish one message to all subscribers of TOPIC, and exit.
+		Long: `Wait for a subscriber, send one message to all subscribers of TOPIC, and exit.
 The command fails if no subscriber appears within --wait. The words of TEXT are
 joined by spaces; "-" sends standard input unchanged. Without TEXT, the message
 is empty. To distribute files, use "zyre publish".`,

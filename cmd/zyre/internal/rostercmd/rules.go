@@ -36,7 +36,7 @@ is refused, also to the owner. Every member can always read, whisper and shout.
 
 Who is a name, a role or *. {name} is the member's own name; * is any text.
 
-  call, serve   a service, also of letters; or port:80 for the streams to that port
+  call, serve   a service, including its letters; or port:80 for streams
   write         map/key, or topic:TOPIC with everything below it
   keep          a map: to pass on what others have written
   publish       the name of a file

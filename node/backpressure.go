@@ -27,26 +27,32 @@ func (e *Engine) consumed(now mono.Time, in *Consumed, fx *Effects) {
 	}
 	p := l.peer
 	isDue := now.Sub(p.link.reportedAt) >= readingReportInterval
-	if p.recv.box != 0 && isDue && !l.reportQueued {
+	if p.recv.box != 0 && isDue && l.queuedReports == 0 {
 		p.link.reportedAt = now
-		l.reportQueued = true
+		l.queuedReports++
 		fx.Sends = append(fx.Sends, Send{Link: l.link, Msg: &readingMsg})
 	}
 	e.acknowledgeProgress(now, p, fx) // for peers that do not understand the report
 }
 
 // readMailbox handles messages that arrive on a mailbox. Everything but a report is ignored.
-func (e *Engine) readMailbox(now mono.Time, in *Read) {
+func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
 	d := e.outs[in.Link]
-	if d == nil || d.peer == nil || d.peer.box != d.box || !d.peer.visible() {
+	if d == nil || d.peer == nil {
 		return
 	}
+	isCurrent := d.peer.box == d.box && d.peer.visible()
 	for i := range in.Msgs {
-		if m := &in.Msgs[i]; m.Kind == readingMsg.Kind && m.Group == readingMsg.Group && m.Node == readingMsg.Node {
+		m := &in.Msgs[i]
+		isReport := m.Kind == readingMsg.Kind && m.Group == readingMsg.Group
+		if isReport && d.box.credit.update(m.Node) && isCurrent {
 			d.box.readingAt = now
 			d.box.confirmedAt = now
 			e.recordAlive(now, d.peer)
 		}
+	}
+	if isCurrent && d.peer.held != nil {
+		e.releaseHeld(now, d.peer, fx)
 	}
 }
 

@@ -59,6 +59,10 @@ type Config struct {
 	// and Expired 60 s. If Evasive is zero, a peer at rest may be silent for up to 30 s.
 	LowPower bool
 
+	// IsLayer reports whether a message belongs to a protocol whose receiver handles it immediately,
+	// so that it needs no Credit. If nil, all whispers and shouts need credit.
+	IsLayer func(content [][]byte) bool
+
 	Limits Limits
 	Seed   uint64 // seed of the random number generator
 }

@@ -212,6 +212,8 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 		e.paused(now, in, fx)
 	case *Consumed:
 		e.consumed(now, in, fx)
+	case *Credit:
+		e.sendCredit(in, fx)
 	case *Addrs:
 		e.addrsChanged(now, in, fx)
 	case *Found:

@@ -21,7 +21,8 @@ type inbound struct {
 	closed bool // closed or lost, so no longer in Engine.ins
 
 	resumeDeclined bool // its HELLO asked to resume a session, in vain
-	reportQueued   bool // the network has not accepted the last readingMsg yet
+	limited        bool // the peer was told to wait for credit
+	queuedReports  int  // reports and grants that the network has not accepted yet
 }
 
 // awaitedHello is a connection that has to carry a HELLO before the deadline.

@@ -117,6 +117,16 @@ type Paused struct {
 // reports that to the peer, which then keeps waiting instead of closing the connection.
 type Consumed struct{ Link Link }
 
+// Credit lets the peer behind an inbound link send Msgs more whispers and shouts with Bytes of
+// content. From the first Credit until one with Unlimited, the peer sends no others, except those of
+// its layers (see Config.IsLayer). A grant also reports progress, like Consumed. The engine ignores
+// it unless the peer's Route has Preambles.
+type Credit struct {
+	Link        Link
+	Msgs, Bytes int
+	Unlimited   bool
+}
+
 // Addrs is this host's addresses on the chosen interfaces. It comes once at the start, and
 // whenever they change.
 type Addrs struct{ Own []netip.Prefix }
@@ -152,6 +162,7 @@ func (*Wrote) input()     {}
 func (*Drained) input()   {}
 func (*Paused) input()    {}
 func (*Consumed) input()  {}
+func (*Credit) input()    {}
 func (*Addrs) input()     {}
 func (*Found) input()     {}
 func (*Tick) input()      {}
@@ -225,6 +236,13 @@ func (i *Wrote) String() string {
 func (i *Drained) String() string { return "drained " + i.Link.String() }
 
 func (i *Consumed) String() string { return "consumed " + i.Link.String() }
+
+func (i *Credit) String() string {
+	if i.Unlimited {
+		return fmt.Sprintf("credit %s unlimited", i.Link)
+	}
+	return fmt.Sprintf("credit %s msgs %d bytes %d", i.Link, i.Msgs, i.Bytes)
+}
 
 func (i *Paused) String() string {
 	if i.On {

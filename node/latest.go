@@ -78,7 +78,7 @@ func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
 	var held *zre.Msg // one copy serves all members
 	ready := e.ready[:0]
 	for _, p := range e.groups[c.Group] {
-		if p.held == nil && e.takeWindow(p, shoutSize(&e.scratch)) {
+		if p.held == nil && e.takeWindow(p, &e.scratch) {
 			ready = append(ready, p)
 			continue
 		}
@@ -120,7 +120,7 @@ func (e *Engine) releaseHeld(now mono.Time, p *peer, fx *Effects) {
 		k := h.order[0]
 		m := h.byKey[k]
 		if _, member := slices.BinarySearch(p.profile.groups, k.group); member {
-			if !e.takeWindow(p, shoutSize(m)) {
+			if !e.takeWindow(p, m) {
 				break
 			}
 			e.sendShout(now, []*peer{p}, m, fx)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
@@ -25,12 +26,13 @@ type window struct {
 	least    time.Duration // the shortest time of such a PING lately
 }
 
-// takeWindow counts a message of size bytes as on its way to p, if there is room for it.
-func (e *Engine) takeWindow(p *peer, size int) bool {
-	if !p.canSend() {
+// takeWindow counts m as on its way to p, if there is room and credit for it.
+func (e *Engine) takeWindow(p *peer, m *zre.Msg) bool {
+	if !p.canSend() || e.lacksCredit(p.box, m.Content) {
 		return false
 	}
 	b := p.box
+	size := shoutSize(m)
 	if b.window == nil {
 		b.window = &window{size: firstWindow, least: p.link.lag}
 	}

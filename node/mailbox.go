@@ -48,6 +48,8 @@ type mailbox struct {
 	excusedAt   mono.Time // see excuseOutage
 	window      *window   // nil before the first ShoutLatest
 
+	credit credit
+
 	sendState
 	pingsSent int // PINGs sent by this mailbox
 
@@ -72,7 +74,7 @@ type sendState struct {
 
 func newMailbox(now mono.Time, link Link, eps []zre.Endpoint) *mailbox {
 	return &mailbox{
-		link: link, eps: eps, since: now, fullAt: mono.Never,
+		link: link, eps: eps, since: now, fullAt: mono.Never, credit: noLimit,
 		askedAt: longAgo, bulkAt: longAgo, confirmedAt: longAgo, readingAt: longAgo, excusedAt: longAgo,
 	}
 }
@@ -161,16 +163,20 @@ func (b *mailbox) pingQueued(now mono.Time, grace time.Duration) bool {
 
 // overflowAt returns when to close the mailbox unless it makes progress. A report from a slow
 // application restarts SlowPeer. An acknowledgment that bytes arrive extends it up to Expired, and
-// so does an outage, unless the peer blocks a shout.
+// so does an outage, unless the peer blocks a shout. Lack of credit counts like a full queue.
 func (b *mailbox) overflowAt(cfg *Config) mono.Time {
 	at := mono.Never
 	limit := b.progressAt.Add(cfg.Expired)
 	if b.fullAt != mono.Never {
 		at = max(b.fullAt.Add(b.fullTimeout), b.confirmedAt.Add(b.fullTimeout).Min(limit))
 	}
+	stalledAt := b.credit.refusedAt
 	if b.msgs > 0 {
-		extended := max(b.confirmedAt, b.excusedAt).Add(cfg.SlowPeer).Min(limit)
-		at = at.Min(max(b.progressAt.Add(cfg.SlowPeer), extended))
+		stalledAt = stalledAt.Min(b.progressAt)
 	}
-	return max(at, b.readingAt.Add(cfg.SlowPeer))
+	if stalledAt != mono.Never {
+		extended := max(b.confirmedAt, b.excusedAt).Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
+		at = at.Min(max(stalledAt.Add(cfg.SlowPeer), extended))
+	}
+	return max(at.Min(b.credit.shoutDeadline), b.readingAt.Add(cfg.SlowPeer))
 }

@@ -13,7 +13,7 @@ import (
 func (e *Engine) read(now mono.Time, in *Read, fx *Effects) {
 	l := e.ins[in.Link]
 	if l == nil {
-		e.readMailbox(now, in)
+		e.readMailbox(now, in, fx)
 		return
 	}
 	for i := range in.Msgs {

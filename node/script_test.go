@@ -17,7 +17,7 @@ import (
 //	config KEY VALUE…     before start: id, seed, name, group, contest, header,
 //	                      cluster, incarnation, port, static, advertise,
 //	                      interval, evasive, expired, lowpower, slowpeer, queuemsgs, queuebytes, groups, peers,
-//	                      nobeacon, key, noreverse, relay, remembered
+//	                      nobeacon, key, noreverse, relay, remembered, layer
 //	uuid ID FORM          the rest of ID: v4, or swapped as .NET writes it
 //	start                 at time 0
 //	run 5s                tick whenever Next says so, until 5s
@@ -233,6 +233,9 @@ func (s *script) config(l *golden.Line) {
 	switch l.Word() {
 	case "id":
 		s.cfg.ID = s.parseID(l)
+	case "layer":
+		prefix := l.Rest()
+		s.cfg.IsLayer = func(content [][]byte) bool { return strings.HasPrefix(string(content[0]), prefix) }
 	case "seed":
 		s.cfg.Seed = l.Uint64()
 	case "name":

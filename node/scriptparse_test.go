@@ -89,12 +89,10 @@ func (s *script) parseInput(l *golden.Line) Input {
 		return &Paused{Link: parseLink(l), On: word == "paused"}
 	case "consumed":
 		return &Consumed{Link: parseLink(l)}
+	case "credit":
+		return parseCredit(l)
 	case "addrs":
-		a := &Addrs{}
-		for l.More() {
-			a.Own = append(a.Own, netip.MustParsePrefix(l.Text()))
-		}
-		return a
+		return parseAddrs(l)
 	case "found":
 		f := &Found{ID: s.parseID(l)}
 		f.Source = l.After("by").Text()
@@ -112,6 +110,23 @@ func (s *script) parseInput(l *golden.Line) Input {
 	}
 	l.Fail("no such input")
 	return nil
+}
+
+func parseCredit(l *golden.Line) *Credit {
+	c := &Credit{Link: parseLink(l), Unlimited: l.Accept("unlimited")}
+	if !c.Unlimited {
+		c.Msgs = l.After("msgs").Number()
+		c.Bytes = l.After("bytes").Number()
+	}
+	return c
+}
+
+func parseAddrs(l *golden.Line) *Addrs {
+	a := &Addrs{}
+	for l.More() {
+		a.Own = append(a.Own, netip.MustParsePrefix(l.Text()))
+	}
+	return a
 }
 
 func (s *script) parseAccepted(l *golden.Line) *Accepted {

@@ -17,7 +17,7 @@ const shortContent = 255
 // others, it calls Append or Do.
 func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.takesMessages() || p.profile.limits.bytes < shortContent {
+	if p == nil || !p.visible() || e.closing() || !p.takesMessages() || p.box.credit.limited || p.profile.limits.bytes < shortContent {
 		return 0, 0, 0
 	}
 	b := p.box
@@ -83,10 +83,17 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	}
 	if !p.takesMessages() || !p.box.room(size, &e.cfg.Limits) {
 		if c.DelaysOthers {
-			e.awaitRoom(now, []*peer{p}, size)
+			e.awaitRoom(now, []*peer{p}, content, size)
 		}
 		return ErrSlowPeer
 	}
+	if e.refuseWithoutCredit(now, p, content) {
+		if c.DelaysOthers {
+			e.blockShout(now, p)
+		}
+		return ErrSlowPeer
+	}
+	e.spendCredit(p.box, content)
 	e.scratch = zre.Msg{Kind: zre.KindWhisper, Content: content}
 	e.keepCopy(p, content)
 	e.send(now, p, &e.scratch, fx)
@@ -109,7 +116,7 @@ func (e *Engine) keepCopy(p *peer, content [][]byte) {
 // false, Append has done nothing, and the caller uses Do.
 func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.takesMessages() {
+	if p == nil || !p.visible() || e.closing() || !p.takesMessages() || p.box.credit.limited {
 		return 0, 0, false
 	}
 	b, l := p.box, &e.cfg.Limits
@@ -142,10 +149,10 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 	err = checkMembers(members, len(content), bytes)
 	switch {
 	case c.Partial:
-		members = e.able(members, len(content), bytes, size, fx)
+		members = e.able(now, members, content, size, fx)
 	case err != nil:
 		return err
-	case e.awaitRoom(now, members, size):
+	case e.awaitRoom(now, members, content, size):
 		return ErrSlowPeer
 	}
 	e.scratch = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
@@ -161,6 +168,7 @@ func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effec
 	}
 	for _, p := range members {
 		p.box.sent++
+		e.spendCredit(p.box, m.Content)
 		if kept && p.keepsCopies() {
 			p.box.copies.add(p.box.sent, at)
 		}
@@ -168,10 +176,10 @@ func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effec
 	}
 }
 
-// awaitRoom reports whether a member has no room for size bytes. That member is closed after
+// awaitRoom reports whether a member has no room for size bytes, or no credit. That member is closed after
 // SlowPeer without progress, or earlier if it has overflowed before (see slowPeers), so that it no
 // longer blocks the others.
-func (e *Engine) awaitRoom(now mono.Time, members []*peer, size int) (full bool) {
+func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, size int) (full bool) {
 	for _, p := range members {
 		if !p.takesMessages() {
 			full = true // it is reconnecting or changing its path, which has its own timeout
@@ -183,6 +191,9 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, size int) (full bool)
 				b.fullTimeout = e.slow.patience(now, p.id, &e.cfg)
 				e.markActive(p, b.overflowAt(&e.cfg))
 			}
+		} else if e.refuseWithoutCredit(now, p, content) {
+			full = true
+			e.blockShout(now, p)
 		}
 	}
 	return full
@@ -190,9 +201,11 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, size int) (full bool)
 
 // able returns the members that accept a message and have room for size bytes, its header
 // included. The others miss the message.
-func (e *Engine) able(members []*peer, frames, bytes, size int, fx *Effects) []*peer {
+func (e *Engine) able(now mono.Time, members []*peer, content [][]byte, size int, fx *Effects) []*peer {
+	bytes := contentSize(content)
 	misses := func(p *peer) bool {
-		return !p.canSend() || !p.box.room(size, &e.cfg.Limits) || p.profile.limits.check("", frames, bytes) != nil
+		return !p.canSend() || !p.box.room(size, &e.cfg.Limits) || p.profile.limits.check("", len(content), bytes) != nil ||
+			e.refuseWithoutCredit(now, p, content)
 	}
 	if !slices.ContainsFunc(members, misses) {
 		return members
@@ -270,7 +283,7 @@ func (e *Engine) wrote(now mono.Time, in *Wrote, fx *Effects) {
 		if d.peer != nil && d.peer.held != nil {
 			e.releaseHeld(now, d.peer, fx)
 		}
-	} else if l := e.ins[in.Link]; l != nil && in.Msgs > 0 {
-		l.reportQueued = false
+	} else if l := e.ins[in.Link]; l != nil {
+		l.queuedReports = max(0, l.queuedReports-in.Msgs)
 	}
 }

@@ -94,7 +94,7 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 	}
 	activeAt := time.Now()
 	progressed := w.throttle.advance(&q.progress, activeAt)
-	if w.throttle.spend(q, msgs, bytes) {
+	if w.throttle.spend(q, msgs, bytes) || w.readOnCredit(msgs, bytes, false) {
 		return
 	}
 	n.mu.Lock()
@@ -118,6 +118,9 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 			return
 		}
 		progressed = w.throttle.advance(&q.progress, time.Now())
+		if w.readOnCredit(msgs, bytes, progressed) {
+			return
+		}
 		q.reopen()
 	}
 }
@@ -179,5 +182,6 @@ func (q *eventQueue) resumeReaders() {
 func (q *eventQueue) hasReserve(msgs, bytes int) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.msgs+msgs-q.maxMsgs <= q.maxMsgs/quietShare && q.bytes+bytes-q.maxBytes <= q.maxBytes/quietShare
+	maxMsgs, maxBytes := q.configuredLimits()
+	return q.msgs+msgs-q.maxMsgs <= maxMsgs/quietShare && q.bytes+bytes-q.maxBytes <= maxBytes/quietShare
 }

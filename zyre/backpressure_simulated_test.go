@@ -1,6 +1,7 @@
 package zyre_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -51,15 +52,17 @@ type consumer struct {
 	delay    atomic.Int64 // time per message
 	received atomic.Int64
 	exits    chan zyre.Event
+
+	minBacklog int // a larger backlog shows that backpressure was applied
 }
 
 // smallQueues makes backpressure begin after few messages.
 var smallQueues = zyre.Limits{QueueMsgs: 16, EventMsgs: 1000, EventBytes: 1 << 20}
 
 func addConsumer(t *testing.T, lan *zyretest.LAN, name string, cfg zyre.Config, loop receiveLoop) *consumer {
-	c := &consumer{exits: make(chan zyre.Event, 1000)}
+	c := &consumer{exits: make(chan zyre.Event, 1000), minBacklog: smallQueues.QueueMsgs}
 	cfg.Name = name
-	cfg.Limits = smallQueues
+	cfg.Limits = cmp.Or(cfg.Limits, smallQueues)
 	c.host = lan.Host(name, func(ctx context.Context, _ string) error {
 		node, err := zyre.Start(ctx, cfg)
 		if err != nil {
@@ -128,7 +131,7 @@ func (c *consumer) slowDown(t *testing.T, delay time.Duration) {
 // wantAll lets c catch up, and checks that it has received all messages in one session.
 func (c *consumer) wantAll(t *testing.T, sent int64) {
 	t.Helper()
-	if backlog := sent - c.received.Load(); backlog <= int64(smallQueues.QueueMsgs) {
+	if backlog := sent - c.received.Load(); backlog <= int64(c.minBacklog) {
 		t.Errorf("the backlog is only %d messages", backlog)
 	}
 	c.delay.Store(0)
@@ -162,7 +165,7 @@ func TestSteadyReaderAppliesBackpressure(t *testing.T) {
 		{8 * time.Second, 1000, 2, withEvents, "relay", nil},
 		{50 * time.Millisecond, 1000, 1, withEvents, "relay", secure},
 	} {
-		t.Run(fmt.Sprintf("%v/%dB/%dsenders/%s", c.delay, c.size, c.senders, c.path), func(t *testing.T) {
+		run := func(t *testing.T, withLayer bool) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				cfg := zyre.Config{Security: c.security}
 				reader := addConsumer(t, lan, "reader", cfg, c.loop)
@@ -178,6 +181,11 @@ func TestSteadyReaderAppliesBackpressure(t *testing.T) {
 					addStation(lan, "relay", cfg)
 				}
 				<-time.After(5 * time.Second)
+				if withLayer {
+					reader.serveEcho(t)
+					// On credit, the whole backlog is in the reader's queue, which stays half full.
+					reader.minBacklog = min(reader.minBacklog, smallQueues.EventBytes/c.size/2)
+				}
 				reader.slowDown(t, c.delay)
 				var stops []func() int64
 				for _, sender := range senders {
@@ -193,7 +201,10 @@ func TestSteadyReaderAppliesBackpressure(t *testing.T) {
 				}
 				reader.wantAll(t, sent)
 			})
-		})
+		}
+		name := fmt.Sprintf("%v/%dB/%dsenders/%s", c.delay, c.size, c.senders, c.path)
+		t.Run(name+"/pause", func(t *testing.T) { run(t, false) })
+		t.Run(name+"/credit", func(t *testing.T) { run(t, true) })
 	}
 }
 

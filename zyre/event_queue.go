@@ -51,7 +51,7 @@ func (c *chunk) free() {
 // node holds no memory. The whispers and shouts of one read become events only when they
 // are received: see messageRun.
 type eventQueue struct {
-	maxMsgs, maxBytes int
+	maxMsgs, maxBytes int  // guarded by mu; raised while the reserve is in use: see borrow
 	discard           bool // see Config.Discard
 	discarded         atomic.Uint64
 
@@ -70,6 +70,9 @@ type eventQueue struct {
 	cancelAt    int           // number of events other than messages at which cancel runs
 	room        chan struct{} // closed when full ends; nil if nobody waits
 	closed      bool
+
+	msgCredit, byteCredit creditAccount
+	reserveExhausted      bool // borrow has failed since the last grant
 
 	directRead
 
@@ -334,6 +337,8 @@ func (q *eventQueue) finishRun(c *chunk) {
 // subtract removes returned events from the counts. The caller must hold q.mu.
 func (q *eventQueue) subtract(events, msgs, bytes int) {
 	q.events, q.msgs, q.bytes = q.events-events, q.msgs-msgs, q.bytes-bytes
+	q.msgCredit.consumed += msgs
+	q.byteCredit.consumed += bytes
 	if q.full.Load() && q.msgs <= q.maxMsgs/2 && q.bytes <= q.maxBytes/2 {
 		q.resumeReaders()
 	}

@@ -36,6 +36,10 @@ type Limits struct {
 	// network. What it has already read is still delivered: up to 64 KiB per peer, or
 	// one larger message. While the application keeps receiving, peers that send little
 	// may exceed the limits by a quarter, so that a busy peer does not block them.
+	//
+	// A node with layers (see Handle) and a slow application also reads the messages
+	// that are in flight, so that they do not block calls and leases. For those, it
+	// uses a reserve of up to 16 times EventMsgs and twice EventBytes.
 	EventMsgs  int // 65 536
 	EventBytes int // 64 MiB
 

@@ -74,6 +74,7 @@ type Node struct {
 	waiters
 	diagnostics
 	readTracker
+	creditors
 	observerList
 	flusher
 	sendScratch

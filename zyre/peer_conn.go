@@ -28,6 +28,7 @@ type peerConn struct {
 	done        chan struct{}      // closed with the link; nil until ended is called
 	closed      bool               // the engine no longer needs the link
 	flushQueued bool               // in n.deferred.flush
+	limited     bool               // in n.limitedConns
 	inFlusher   bool               // in n.unflushed
 
 	// Used only by the goroutine that reads, which may be a receiver: see directRead.

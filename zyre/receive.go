@@ -184,6 +184,9 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 		n.read, n.reader = node.Read{Link: w.link, Msgs: msgs}, w
 		n.stepLocked(&n.read)
 		n.read, n.reader = node.Read{}, nil
+		if w.link.Dialled() {
+			n.signalRoom() // the peer may have granted credit
+		}
 		if borrowed != nil {
 			*borrowed = n.fx.Events
 			burstEvents.Put(borrowed)

@@ -32,8 +32,8 @@ type sendScratch struct {
 // messages that may have been lost.
 //
 // Whisper applies backpressure: while the peer's queue is full (see Limits.QueueMsgs
-// and Limits.QueueBytes), it blocks until there is room, ctx is done, or the peer
-// exits.
+// and Limits.QueueBytes) or the peer has asked this node to slow down, it blocks until
+// there is room, ctx is done, or the peer exits.
 //
 // The error matches ErrUnknownPeer, ErrTooLarge, ErrClosed, or ctx.Err(). It also
 // matches ErrSlowPeer if ctx was done while the queue was full. After an error, the
@@ -129,10 +129,10 @@ func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error 
 }
 
 // TryShout is like Shout, but never blocks. It skips the members whose queue is full
-// (see Limits.QueueMsgs and Limits.QueueBytes) or that are reconnecting, and returns
-// their IDs, sorted. They miss this message, and receive later ones once they have
-// room, so a slow member does not delay the others. A member that makes no progress for
-// Config.SlowPeer is still disconnected.
+// (see Limits.QueueMsgs and Limits.QueueBytes), that have asked this node to slow down, or
+// that are reconnecting, and returns their IDs, sorted. They miss this message, and
+// receive later ones once they have room, so a slow member does not delay the others. A
+// member that makes no progress for Config.SlowPeer is still disconnected.
 //
 // The caller may reuse the frames after the call. The error matches ErrInvalidGroup,
 // ErrTooLarge or ErrClosed, and means that the message was not sent to any member.

@@ -1,0 +1,119 @@
+package node
+
+import (
+	"fmt"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Pausing a connection also blocks the calls and lease renewals on it. A receiver whose application
+// is slow can keep reading instead, and limit the sender's application messages with credit. Those
+// then wait in Whisper and Shout. Credit belongs to one connection and is sent on its reverse
+// direction, so it is never lost, and a new connection starts without a limit.
+
+const (
+	creditFormat = "credit,%d,%d" // messages, and bytes of content
+	noLimitText  = "unlimited"
+
+	// maxQueuedReports limits the reports that wait for a peer that does not read them.
+	maxQueuedReports = 4
+)
+
+// credit is what the application may still send on a mailbox.
+type credit struct {
+	limited bool // false until the peer grants credit, and after it lifts the limit
+	msgs    int
+	bytes   int // negative after a message that was larger than the rest of the credit
+
+	// Both are mono.Never unless a message was refused since the peer's last report.
+	refusedAt     mono.Time
+	shoutDeadline mono.Time // when to close the mailbox because it blocks a shout
+}
+
+var noLimit = credit{refusedAt: mono.Never, shoutDeadline: mono.Never}
+
+// sendCredit sends a grant to the peer behind an inbound link. Peers that accept preambles
+// understand it.
+func (e *Engine) sendCredit(in *Credit, fx *Effects) {
+	l := e.ins[in.Link]
+	if l == nil {
+		return
+	}
+	text := noLimitText
+	if in.Unlimited {
+		if !l.limited {
+			return
+		}
+	} else {
+		understands := l.limited || (l.peer != nil && l.peer.route().Preambles)
+		if !understands || l.queuedReports >= maxQueuedReports {
+			return
+		}
+		text = fmt.Sprintf(creditFormat, in.Msgs, in.Bytes)
+	}
+	l.limited = !in.Unlimited
+	l.queuedReports++
+	fx.Sends = append(fx.Sends, Send{Link: l.link, Msg: &zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: text}})
+}
+
+// update applies a report, and returns whether it shows that the peer's application makes progress.
+// Grants do not accumulate, so an idle sender cannot save up for a burst.
+func (c *credit) update(text string) (progress bool) {
+	if text == noLimitText {
+		*c = noLimit
+		return false
+	}
+	if text != readingMsg.Node {
+		var msgs, bytes int
+		if _, err := fmt.Sscanf(text, creditFormat, &msgs, &bytes); err != nil || msgs < 0 || bytes < 0 {
+			return false
+		}
+		c.limited = true
+		c.msgs = max(c.msgs, msgs)
+		c.bytes = max(c.bytes, bytes+min(c.bytes, 0))
+	}
+	c.refusedAt = mono.Never
+	c.shoutDeadline = mono.Never
+	return true
+}
+
+// needsCredit reports whether a message on b counts against its credit. When the node closes, held
+// messages of ShoutLatest are sent without credit.
+func (e *Engine) needsCredit(b *mailbox, content [][]byte) bool {
+	if !b.credit.limited || e.closing() {
+		return false
+	}
+	return e.cfg.IsLayer == nil || !e.cfg.IsLayer(content)
+}
+
+// lacksCredit reports whether a message has to wait for credit. Any rest of credit admits one
+// message of any size.
+func (e *Engine) lacksCredit(b *mailbox, content [][]byte) bool {
+	return e.needsCredit(b, content) && (b.credit.msgs <= 0 || b.credit.bytes <= 0)
+}
+
+// spendCredit accounts for a message that is sent.
+func (e *Engine) spendCredit(b *mailbox, content [][]byte) {
+	if e.needsCredit(b, content) {
+		b.credit.msgs = max(b.credit.msgs-1, 0)
+		b.credit.bytes -= contentSize(content)
+	}
+}
+
+// refuseWithoutCredit is like lacksCredit, and starts the timeout of a full queue if it returns true.
+func (e *Engine) refuseWithoutCredit(now mono.Time, p *peer, content [][]byte) bool {
+	if !e.lacksCredit(p.box, content) {
+		return false
+	}
+	p.box.credit.refusedAt = p.box.credit.refusedAt.Min(now)
+	e.markActive(p, p.box.overflowAt(&e.cfg))
+	return true
+}
+
+// blockShout starts the timeout for a peer whose lack of credit delays other peers.
+func (e *Engine) blockShout(now mono.Time, p *peer) {
+	timeout := e.slow.patience(now, p.id, &e.cfg)
+	p.box.credit.shoutDeadline = p.box.credit.shoutDeadline.Min(now.Add(timeout))
+	e.markActive(p, p.box.overflowAt(&e.cfg))
+}

@@ -241,6 +241,9 @@ func (c *candidate) ask(parent context.Context, a machine.Ask) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.applyRules()
+	if result.Outcome == machine.Detached && c.term != nil {
+		c.term.end(errDetached) // a Mesh refuses calls for a while before it has ended
+	}
 	result = c.count(a.Voter, key, result)
 	c.perform(c.engine.Answered(bootclock.Mono(), a, result), nil)
 	c.perform(c.engine.Voting(bootclock.Mono(), voting), nil)

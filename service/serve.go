@@ -125,9 +125,6 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 	if err := CheckName(name); err != nil {
 		return nil, err
 	}
-	if h == nil {
-		return nil, fmt.Errorf("service %q: the handler is nil", name)
-	}
 	service, _, _ := engine.Split(name)
 	s := &Service{mesh: m, name: name, version: "0.0.0", handler: h}
 	for _, opt := range opts {
@@ -135,6 +132,9 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 	}
 	if err := m.checkServe(s); err != nil {
 		return nil, err
+	}
+	if h == nil {
+		return nil, fmt.Errorf("service %q: the handler is nil", name)
 	}
 	m.mu.Lock()
 	if !m.isOpen() {

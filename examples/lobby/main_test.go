@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"testing"
@@ -49,7 +50,7 @@ func newGuest(ctx context.Context, t *testing.T, node *zyre.Node) *guest {
 	go func() {
 		err := enter(ctx, node, in, out)
 		out.Close()
-		g.ended <- err
+		g.ended <- errors.Join(err, node.Shutdown(ctx))
 	}()
 	return g
 }

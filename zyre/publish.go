@@ -22,9 +22,9 @@ import (
 // in the order in which they were published, across all topics.
 //
 // A nil error means that the message is queued for all subscribers; after an error, it was sent to
-// none. A slow subscription never delays Publish, but a slow network does: while the send queue of a
-// receiving node is full, Publish applies backpressure as [Node.Shout] does. [Node.Close] flushes the
-// queues.
+// none. Publish does not wait for room in a subscription, which drops messages instead: see
+// [Node.Subscribe]. While the send queue of a receiving node is full, it applies backpressure as
+// [Node.Shout] does. [Node.Close] flushes the queues.
 //
 // The error matches ErrInvalidTopic, ErrTooLarge, ErrClosed, roster.ErrDenied or ctx.Err(). It also
 // matches ErrSlowPeer if ctx ended while a queue was full.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/topic"
@@ -65,9 +66,10 @@ type origin struct {
 // matches "home/kitchen/temperature", and "home/#" matches "home" and everything below it.
 //
 // Each subscription has its own queue, limited by Limits.SubscriptionMsgs and SubscriptionBytes. When
-// it is full, the oldest message is dropped and counted in [Publication.Dropped]; publishers and other
-// subscriptions are not delayed. Topic messages never appear in [Node.Recv] or [Node.Events], which a
-// program that uses only topics does not have to call.
+// it is full, the oldest message is dropped and counted in [Publication.Dropped]. Publishers and other
+// subscriptions do not wait for it, except that a large burst is slowed down by about 50 ms, with the
+// default limits, to let a reader that was keeping up catch up. Topic messages never appear in
+// [Node.Recv] or [Node.Events], which a program that uses only topics does not have to call.
 //
 // Publishers learn of the subscription within a round trip. If this node sends a peer a request after
 // Subscribe has returned, it receives the reply that the peer publishes.
@@ -245,7 +247,7 @@ func (s *Subscription) pop(ctx context.Context) (payload []byte, from *origin, d
 // wakeReader wakes one waiting reader if there is a message for it. The caller must hold mu.
 func (s *Subscription) wakeReader() {
 	if s.readers > 0 && s.queue.Len() > 0 {
-		notify(s.ready)
+		alarm.Wake(s.ready)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/node"
@@ -31,7 +32,7 @@ func (t *topicDriver) wakeFlusher() {
 	t.isKicked = true
 	switch {
 	case t.isFlushing:
-		notify(t.kick)
+		alarm.Wake(t.kick)
 	case !t.isStopped:
 		t.isFlushing = true
 		t.n.work.Go(t.runFlusher)
@@ -186,13 +187,5 @@ func (t *topicDriver) drain(ctx context.Context) error {
 		case <-t.n.stopping: // another call of Close has given up
 		}
 		return fmt.Errorf("%w: published messages were not sent to %.200s", ErrUnconfirmed, strings.Join(names, ", "))
-	}
-}
-
-// notify leaves a signal in a channel with a buffer of one.
-func notify(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 )
 
 // maxWatchedEvents is the length from which the queue of WatchPeers drops pairs of Enter and Exit.
@@ -59,7 +61,7 @@ func (w *peerWatch) add(ev *Event) {
 		return
 	}
 	w.events = append(w.events, *ev)
-	notify(w.ready)
+	alarm.Wake(w.ready)
 }
 
 // cancelEnter removes the queued Enter event of a peer's current session, and reports whether there

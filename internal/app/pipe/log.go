@@ -24,7 +24,7 @@ func (s *session) log(p logParams) (task, error) {
 		return task{}, errorf(codeParams, "level %v", err)
 	}
 	if !s.reporter.On() {
-		return task{}, errorf(codeFailed, "logging is disabled by --report=false: remove that flag")
+		return task{}, errorf(codeFailed, "--report=false keeps lines from the collectors: remove that flag")
 	}
 	convertAttrs(p.Attrs)
 	return task{lane: "log", run: func(context.Context) (any, error) {

@@ -105,7 +105,7 @@ func (s *session) mapGet(p keyParams) (task, error) {
 		case ok:
 			return value{newBody(e.Value), e.By.String(), console.JSONTime(e.Time)}, nil
 		case m.Members() == 0: // With no replica to ask, "not found" could be wrong.
-			return nil, errorf(codeNoReceiver, "this node has no key %q, and no other member of the map is connected", p.Key)
+			return nil, errorf(codeNoReceiver, "this node has no key %q, and no other node with the map is here", p.Key)
 		}
 		return nil, nil
 	})

@@ -18,7 +18,7 @@ import (
 const filePiece = 64 << 10
 
 // ErrNotHere means that no online chat has the attachment.
-var ErrNotHere = errors.New("nobody who is online has the file")
+var ErrNotHere = errors.New("nobody who is here has the file")
 
 var errWrongContent = errors.New("the received file does not match the announced checksum")
 

@@ -47,7 +47,7 @@ func (c *Chat) addEntry(e *entry) bool {
 	case wasOverfull:
 		c.noticeOnce("full "+e.Room, "The history of %s is full. New messages replace older ones of their author, or are not kept.", roomTitle(e.Room))
 	case len(dropped) > 0 && e.FromAuthor:
-		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has exceeded the per-person history limit of %s. Their oldest messages are deleted.",
+		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has written more than the history of %s keeps of one person. Their oldest messages are deleted.",
 			e.Name, roomTitle(e.Room))
 	}
 	if r.byID[e.ID] == nil {

@@ -152,7 +152,7 @@ func findMember(people []Person, name string, owners []zyre.Identity) ([]Person,
 		return hasKey && p.Guest == "" && readsWhispers
 	}))
 	if len(found) == 0 {
-		return nil, fmt.Errorf("the member %q has no chat that is online or was seen before", name)
+		return nil, fmt.Errorf("no chat of the member %q is here or has been here", name)
 	}
 	return found, nil
 }

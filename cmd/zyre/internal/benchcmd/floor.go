@@ -17,8 +17,8 @@ func newBenchFloor() *cobra.Command {
 		Short: "Measure bare loopback TCP with the same frames",
 		Long: `Move messages of the same two frames, the 6-byte header of a WHISPER and a body
 of SIZE, between two processes over loopback TCP. One encodes each message into
-batched writes, the other decodes it and checks its header. There is no mesh, no
-queue, no event and no other goroutine. The figures have the same names as those
+batched writes, the other decodes it and checks its header. No mesh, queue,
+event or further goroutine is involved. The figures have the same names as those
 of sink and rtt. With --tls, the connection is encrypted by crypto/tls.`,
 		Example: `  zyre bench floor rate 1000000 64
   zyre bench floor rtt 10000 64`,

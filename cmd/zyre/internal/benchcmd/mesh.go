@@ -83,8 +83,8 @@ func newBenchMesh() *cobra.Command {
 		Use:   "mesh NODES SECONDS",
 		Short: "Start many nodes here; measure start, memory and idle cost",
 		Long: `Start NODES nodes in this process, on loopback and a port of their own. Print
-how long it takes until all have met. Then leave them idle for SECONDS, and
-print the memory and the processor time that they use. With --secure, each node
+how long it takes until all are connected. Then leave them idle for SECONDS, and
+print their memory use and CPU time. With --secure, each node
 has a key pair, and all connections are encrypted.
 
 With --processes, the nodes are divided among several processes, because the

@@ -34,8 +34,9 @@ a COMMAND, each letter is printed. Otherwise, COMMAND gets the letters on
 standard input, one after the other, and prints the answer. Exit code 0
 acknowledges the letter. After another exit code, both sides log the failure,
 and the letter is sent again. ZYRE_PEER and ZYRE_PEER_NAME are the sender, and
-ZYRE_KEY is the key of the letter, which stays the same if it is repeated. What
-the sender has proved is in ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
+ZYRE_KEY is the key of the letter, which stays the same if it is repeated.
+ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the sender's
+authenticated identity.
 
 A command that prints more than 64 KiB is stopped, and its letter is refused.
 At Ctrl-C or SIGTERM, zyre waits for the running command. A second signal stops

@@ -35,8 +35,8 @@ has ZYRE_TYPE, ZYRE_PEER, ZYRE_PEER_NAME, ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON
 and ZYRE_TEXT, which is up to 64 KiB of a message's first frame, without zero
 bytes. Standard input has that frame byte for byte.
 
-ZYRE_PEER and ZYRE_PEER_NAME are claims. ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and
-ZYRE_PEER_ROLES have what the peer has proved, and are otherwise empty.`,
+ZYRE_PEER and ZYRE_PEER_NAME are not verified. ZYRE_PEER_KEY, ZYRE_PEER_MEMBER
+and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 		Example: `  zyre listen --group CHAT
   zyre listen --for 5s --json
   zyre listen --group ALARM --count 1   # wait for one event

@@ -34,7 +34,7 @@ In folders, it leaves out hidden files, backups, links to folders, devices, and
 what it cannot read or name, and lists them on standard error.
 
 Each file keeps its name. For another name, which may have slashes, use --as, or
-give it as the second argument: if there is no such file, it is a name.
+pass it as the second argument, which is used as a name unless that file exists.
 
 The command ends when every receiver has the files. With --stay it continues:
 receivers that come later get them too, and all get the changes and deletions
@@ -42,7 +42,7 @@ of these files. New names in a folder are left out, so a renamed file is only
 deleted. To follow a whole folder, use zyre filemq server.
 
 The exit code is 1 if no receiver comes within --wait, if nobody got a file, or
-if a file was left out because it is unreadable, its name cannot travel, or no
+if a file was left out because it is unreadable, its name is unsupported, or no
 rule of the roster lets this member publish it.
 
 With --expect, it also waits for the named devices, or for all members that have

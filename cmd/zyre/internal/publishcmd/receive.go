@@ -32,7 +32,8 @@ moved, removed or replaced, the command continues in a folder of that name.
 COMMAND runs for each verified file, one after the other, and has the file on
 standard input. ZYRE_FILE is its path; ZYRE_FILE_NAME, ZYRE_FILE_GROUP and
 ZYRE_FILE_SHA256 describe it. ZYRE_PEER and ZYRE_PEER_NAME are the publisher.
-What that has proved is in ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
+ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain its authenticated
+identity.
 
 zyre publish waits for COMMAND, and gets its exit code and last line of standard
 error. After a failure, publishing the file again repeats COMMAND; after a

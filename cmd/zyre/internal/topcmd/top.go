@@ -31,8 +31,8 @@ Keys: arrows choose a peer, Enter shows all of it; s chooses what to sort by, r
 reverses; / filters by name, member, role, ID, endpoint, path, group or header;
 space stops the picture; q leaves.
 
-When standard output is no terminal, or with --json, a table or an object a
-peer is printed each --every, --count times.`,
+If standard output is not a terminal, top prints a table at the interval set by
+--every, --count times. With --json, it prints one object for each peer instead.`,
 		Example: `  zyre top
   zyre top --group CHAT --every 500ms
   zyre top --json --count 1 | jq -r 'select(.rtt_us > 9000).name'`,

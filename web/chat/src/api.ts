@@ -1,4 +1,5 @@
 // What the server sends (see views.go and socket.go), and the requests that go beside the WebSocket.
+import { linkURL, requestURL } from "./auth";
 
 export type Seat = { guest: string; seated: boolean; host: string };
 
@@ -88,7 +89,7 @@ export function reasonOf(error: unknown): string {
 const mayPass = (status: number) => [429, 502, 503, 504].includes(status);
 
 async function call(path: string, init: RequestInit): Promise<Response> {
-  const response = await fetch(path, init);
+  const response = await fetch(requestURL(path), init);
   if (!response.ok) {
     throw new Refusal(await response.text(), mayPass(response.status));
   }
@@ -103,11 +104,11 @@ export async function takeSeat(name: string): Promise<Seat> {
   return (await call("api/seat", { method: "POST", body: JSON.stringify({ name }) })).json();
 }
 
-export const fileAddress = (message: Message) => `api/files/${message.id}`;
+export const fileAddress = (message: Message) => linkURL(`api/files/${message.id}`);
 
 /** fetchToHost resolves when the host's computer has the attachment of a message. */
 export async function fetchToHost(message: Message, onProgress: (bytes: number) => void): Promise<void> {
-  const response = await call(fileAddress(message), { method: "POST" });
+  const response = await call(`api/files/${message.id}`, { method: "POST" });
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
   for (;;) {
@@ -157,7 +158,7 @@ export function upload({ conversation, key, file, signal }: Upload, onProgress: 
         reject(new Refusal(request.responseText, mayPass(request.status)));
       }
     };
-    request.open("POST", `api/files?${new URLSearchParams({ conversation, key, name: file.name })}`);
+    request.open("POST", requestURL(`api/files?${new URLSearchParams({ conversation, key, name: file.name })}`));
     request.send(file);
   });
 }

@@ -3,22 +3,20 @@
 // order. run.sh runs them and sets ZYRE and CHROMIUM. These are optional:
 //
 //   OFFLINE      the seconds for which the phone has no network
-//   SCREENSHOTS  a folder for screenshots
+//   SCREENSHOTS  a directory for screenshots
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, afterEach, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { chromium } from "playwright-core";
-import { drawings, Network, patience, picture, Terminal, until } from "./office.mjs";
+import { drawings, Network, picture, Terminal, until } from "./office.mjs";
+import { button, complaints, desktop, field, go, host, join, launch, phone, row, say, sees, shoot, showMenu, visit } from "./visitor.mjs";
 
-const { ZYRE, CHROMIUM, SCREENSHOTS, OFFLINE = "2" } = process.env;
+const { ZYRE, OFFLINE = "2" } = process.env;
 const dir = mkdtempSync(path.join(tmpdir(), "zyre-chat-"));
-const host = "office.test"; // unlike loopback, no secure context
 const wifi = new Network();
 const cable = new Network();
-const complaints = [];
 let browser, ann, mia, bob, token;
 
 async function startChat() {
@@ -32,51 +30,8 @@ async function startChat() {
 
 const linkOver = (network) => `http://${host}:${network.port}/?token=${token}`;
 
-// open opens the link. Any error or warning fails the test, except those of a network that is down.
-async function open(network, options) {
-  const context = await browser.newContext({ locale: "en-GB", ...options });
-  context.setDefaultTimeout(patience);
-  const page = await context.newPage();
-  page.on("pageerror", (error) => complaints.push(error.message));
-  page.on("dialog", (dialog) => complaints.push(dialog.message()));
-  page.on("console", (message) => {
-    const isOfNetwork = /^(Failed to load resource: (net::|.*status of (403|422|503))|WebSocket connection to)/.test(message.text());
-    if (["error", "warning"].includes(message.type()) && !isOfNetwork) complaints.push(message.text());
-  });
-  await page.goto(linkOver(network));
-  return page;
-}
-
-async function shoot(page, name) {
-  for (const colorScheme of SCREENSHOTS ? ["dark", "light"] : []) {
-    await page.emulateMedia({ colorScheme });
-    await page.screenshot({ path: path.join(SCREENSHOTS, `chat-${name}-${page.viewportSize().width}-${colorScheme}.png`), animations: "disabled" });
-  }
-}
-
-const button = (page, name) => page.getByRole("button", { name });
-const field = (page) => page.getByRole("textbox", { name: "Message" });
-const row = (page, text) => page.locator(".row:not(.unsent)", { hasText: text });
-const sees = (page, text) => row(page, text).waitFor();
-
-async function join(page, name) {
-  await page.getByLabel("Your name").fill(name);
-  await button(page, "Join").click();
-}
-
-async function say(page, text) {
-  await field(page).fill(text);
-  await field(page).press("Enter");
-}
-
-async function go(page, name) {
-  if (page === mia) await button(page, "Rooms and people").click();
-  await page.getByRole("navigation").getByRole("button", { name: new RegExp(`^${name}`) }).click();
-  await page.getByRole("heading", { level: 1, name }).waitFor();
-}
-
 async function rename(page, name) {
-  if (page === mia) await button(page, "Rooms and people").click();
+  await showMenu(page);
   await button(page, "Change your name").click();
   await page.getByLabel("Your name", { exact: true }).fill(name);
   await button(page, "Save").click();
@@ -93,15 +48,13 @@ const showsPicture = (page, name) =>
   until(() => page.getByAltText(name).evaluate((img) => img.complete && img.naturalWidth === 900), () => name);
 
 before(async () => {
-  if (SCREENSHOTS) mkdirSync(SCREENSHOTS, { recursive: true });
   await wifi.listen();
   await cable.listen();
   ann = new Terminal(dir);
   token = await startChat();
-  const args = ["--no-sandbox", "--no-proxy-server", `--host-resolver-rules=MAP ${host} 127.0.0.1`];
-  browser = await chromium.launch({ executablePath: CHROMIUM, args });
-  mia = await open(wifi, { viewport: { width: 360, height: 640 }, isMobile: true, hasTouch: true, deviceScaleFactor: SCREENSHOTS ? 2 : 1 });
-  bob = await open(cable, { viewport: { width: 1440, height: 900 } });
+  browser = await launch();
+  mia = await visit(browser, linkOver(wifi), phone);
+  bob = await visit(browser, linkOver(cable), desktop);
 });
 
 afterEach(() => assert.deepEqual(complaints.splice(0), []));

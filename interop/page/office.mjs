@@ -1,16 +1,16 @@
-// The parts of an office for chat.test.mjs: a chat in a terminal, a network that can fail, and pictures.
+// The parts of an office for the chat tests: a chat in a terminal, a network that can fail, and pictures.
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import net from "node:net";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-// patience bounds every wait, in milliseconds. Only a failing test uses it up: PATIENCE has other seconds.
-export const patience = Number(process.env.PATIENCE ?? 120) * 1000;
+// timeout limits every wait, in milliseconds. Only a failing test reaches it. TIMEOUT overrides it, in seconds.
+export const timeout = Number(process.env.TIMEOUT ?? 120) * 1000;
 
 // until returns the first true result of look, for states that send no event.
 export async function until(look, describe) {
-  const deadline = Date.now() + patience;
+  const deadline = Date.now() + timeout;
   while (Date.now() < deadline) {
     const found = await look();
     if (found) return found;
@@ -123,7 +123,7 @@ export const drawings = {
 export async function picture(browser, drawing, type) {
   const page = await browser.newPage({ viewport: { width: 900, height: 600 } });
   await page.setContent(`<body style="margin: 0"><svg width="900" height="600" display="block">${drawing}</svg>`);
-  const bytes = await page.screenshot({ type, timeout: patience });
+  const bytes = await page.screenshot({ type, timeout });
   await page.close();
   return bytes;
 }

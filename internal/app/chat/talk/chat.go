@@ -59,6 +59,7 @@ type Chat struct {
 	signer      ed25519.PrivateKey // nil without a persistent identity
 	history     History
 	cluster     string
+	isEncrypted bool
 	serviceName string // differs between clusters
 	now         func() time.Time
 	host        *Seat
@@ -95,6 +96,7 @@ type Chat struct {
 // the rooms of its last run or FirstRoom. A problem with opt.Dir is reported as a Notice, not as an error.
 func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c := newChat(cfg.Cluster, opt)
+	c.isEncrypted = cfg.Security != nil
 	c.joined = slices.Clone(cfg.Groups)
 	if opt.Dir != "" {
 		c.openState(&cfg, opt)

@@ -131,6 +131,7 @@ func (s *Seat) view(e *entry) Message {
 		Text: e.Text, File: e.File,
 		Own: s.wrote(e), PassedOn: !e.FromAuthor, Plain: e.Plain || e.Occurrence > 0,
 	}
+	m.FromDevice = e.isFromDevice()
 	m.Unread = e.Unread && s.guest == "" && !m.Own
 	if e.Room == Whispers {
 		m.To = s.chat.forDisplay(e.Receiver)

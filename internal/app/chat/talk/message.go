@@ -22,6 +22,8 @@ type Message struct {
 	Unread   bool // the host has not read it; always false for guests
 	PassedOn bool // a third chat relayed it, so nothing in From is authenticated
 	Plain    bool // it is plain text from a program other than the chat
+	// FromDevice means that a host wrote it on a linked device, which does not have the host's permissions.
+	FromDevice bool
 
 	State  State  // only set for a whisper that this seat wrote
 	Reason string // why the whisper failed

@@ -54,8 +54,10 @@ func (s *Seat) say(ctx context.Context, r record) error {
 	if err != nil {
 		return err
 	}
-	// Other programs get the host's own files from package content.
-	if r.File == (File{}) || s.guest != "" {
+	switch {
+	case !s.ReachesPrograms():
+		c.noticeWithheld(r.Room)
+	case r.File == (File{}) || s.guest != "": // programs get the host's own files from package content
 		if err := c.node.Shout(ctx, r.Room, plainText(&e.record)); err != nil {
 			return err
 		}
@@ -87,6 +89,9 @@ func (s *Seat) compose(r record) (*entry, error) {
 	r.From = self.Address
 	r.Name = self.Name
 	r.Host = self.Host
+	if s.isDevice {
+		r.Host = self.Name // see isFromDevice
+	}
 	r.Time = c.now().UnixMilli()
 	r.Order = c.room(r.Room).nextOrder(c.now())
 	r.sign(c.signer)

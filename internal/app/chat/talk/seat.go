@@ -22,6 +22,8 @@ var ErrDismissed = errors.New("you are no longer a guest of this chat")
 type Seat struct {
 	chat  *Chat
 	guest string // the ID of a guest
+	// isDevice marks a DeviceSeat.
+	isDevice bool
 
 	// Guarded by the chat's mu.
 	name     string
@@ -33,6 +35,9 @@ func (s *Seat) address() Address { return Address{Node: s.chat.node.ID(), Guest:
 
 // who returns the seat's person. The caller must hold mu.
 func (s *Seat) who() Who {
+	if s.isDevice {
+		return s.chat.host.who()
+	}
 	own, _ := s.chat.node.Identity(s.chat.node.ID())
 	w := Who{Address: s.address(), Name: s.name, Member: own.Name}
 	if s.guest != "" {

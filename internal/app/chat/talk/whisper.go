@@ -36,7 +36,8 @@ func (c *Chat) WhisperRaw(ctx context.Context, to Who, text string) (raw bool, e
 	return true, c.node.Whisper(ctx, to.Node, []byte(text))
 }
 
-// receiver looks up a person, and fails if another key has taken over their ID.
+// receiver looks up a person. It fails if another key has taken over their ID, or if the seat may not write
+// to them.
 func (s *Seat) receiver(to Who) (Person, error) {
 	people := s.People()
 	i := slices.IndexFunc(people, func(p Person) bool { return p.Address == to.Address })
@@ -45,6 +46,8 @@ func (s *Seat) receiver(to Who) (Person, error) {
 		return Person{}, errors.New("that person has left, and cannot come back under the same ID")
 	case to.Member != "" && people[i].Member != to.Member:
 		return Person{}, fmt.Errorf("%s has left, and another key has their ID", to.Member)
+	case people[i].Plain && !s.ReachesPrograms():
+		return Person{}, ErrProgram
 	}
 	return people[i], nil
 }

@@ -75,7 +75,7 @@ func (j *jsonLines) print(kind string, m talk.Message, proof console.Proof) {
 	case m.From.Guest != "":
 		// A script must not give a guest the rights of the host, so there is no proof.
 		line.Guest = &jsonGuest{ID: m.From.Guest, Host: m.From.Host}
-	case m.PassedOn:
+	case m.PassedOn, m.FromDevice:
 	case proof.Member == m.From.Member:
 		line.Proof = proof
 	default:

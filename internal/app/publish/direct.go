@@ -228,7 +228,7 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 			err = errors.Join(err, fmt.Errorf("%s does not take %s: %w", d.label(&peer), console.Escape(d.files[i].name), refused))
 		}
 	}
-	if err == nil && peer.Headers[rollout.Header] == rollout.Runs {
+	if err == nil && rollout.PartOf(&peer) == rollout.Runs {
 		again, err = d.awaitCommand(ctx, here, &peer)
 	}
 	return peer, again, err

@@ -31,7 +31,7 @@ func (p *Job) unreached(node *zyre.Node) (sentences []string) {
 	}
 	var absent []string
 	for _, peer := range node.Peers() {
-		part := peer.Headers[rollout.Header]
+		part := rollout.PartOf(&peer)
 		takesAll := (part == rollout.Stores || part == rollout.Runs) && peer.Headers[transfer.SelectiveHeader] == ""
 		if takesAll && p.isAudience(peer.Groups) && !p.tracker.HasConnected(&peer) {
 			absent = append(absent, console.NameWithID(peer.Name, peer.ID))

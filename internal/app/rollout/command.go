@@ -33,6 +33,10 @@ type Command struct {
 	Supervisor *execute.Supervisor
 	Stdout     io.Writer
 	Stderr     io.Writer
+
+	// Execute, if not nil, handles each file instead of Supervisor.Run. It returns execute.ErrStopped
+	// if it was interrupted, so that the file is handled again after a restart.
+	Execute func(context.Context, *execute.Command) error
 }
 
 // Outcome describes how a command ended.

@@ -68,6 +68,9 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 	if command != nil {
 		r.command = command
 		r.execute = command.Supervisor.Run
+		if command.Execute != nil {
+			r.execute = command.Execute
+		}
 		r.queued = make(chan struct{}, 1)
 		r.runDone = make(chan struct{})
 		if err := r.openJournal(command.Inbox); err != nil {

@@ -214,7 +214,7 @@ func (t *Tracker) peers() (all []tally.Peer) {
 // describe returns what the engine needs to know about a peer.
 func (t *Tracker) describe(p *zyre.Peer) tally.Peer {
 	kind := tally.Other
-	switch p.Headers[Header] {
+	switch PartOf(p) {
 	case "":
 		kind = tally.Legacy
 	case Stores:

@@ -44,10 +44,13 @@ func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
 		return nil, errors.Join(err, store.Close())
 	}
 	c := &trackedCopy{store, receipts, log}
+	receipts.Damage().Report(log, "local changes to copies whose receipts were lost are not protected")
+	var known []fileguard.Receipt
 	for name, digest := range first {
-		if err := c.record(name, digest); err != nil {
-			return nil, errors.Join(err, c.Close())
-		}
+		known = append(known, receiptOf(name, digest))
+	}
+	if err := receipts.Put(known...); err != nil {
+		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
 }
@@ -55,8 +58,8 @@ func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
 // Close closes the store and the receipts.
 func (c *trackedCopy) Close() error { return errors.Join(c.Store.Close(), c.receipts.Close()) }
 
-func (c *trackedCopy) record(name string, digest filemq.SHA256) error {
-	return c.receipts.Put(fileguard.Receipt{Name: name, SHA256: digest.String()})
+func receiptOf(name string, digest filemq.SHA256) fileguard.Receipt {
+	return fileguard.Receipt{Name: name, SHA256: digest.String()}
 }
 
 // adopt gives receipts to the files that are the same in src, since they will not be copied.
@@ -75,6 +78,7 @@ func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source, dir string) 
 		digests[e.Path] = e.SHA256
 	}
 	var orphans []string
+	var adopted []fileguard.Receipt
 	for _, e := range ours.Entries {
 		_, isKnown := digests[e.Path]
 		if !isKnown && !e.Deleted && c.isOrphan(e.Path, dir) {
@@ -83,14 +87,12 @@ func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source, dir string) 
 		if e.Deleted || e.SHA256 != digests[e.Path] {
 			continue
 		}
-		if err := c.record(e.Path, e.SHA256); err != nil {
-			return err
-		}
+		adopted = append(adopted, receiptOf(e.Path, e.SHA256))
 	}
 	if len(orphans) > 0 {
 		c.log.Warn("copies stay although the source lacks them, because it has no record of their deletion", "files", transfer.ShortList(orphans))
 	}
-	return nil
+	return c.receipts.Put(adopted...)
 }
 
 // isOrphan reports whether a file was copied, and is not in the folder dir.
@@ -148,7 +150,7 @@ func (c *trackedCopy) setAside(name string) error {
 			continue
 		}
 		if errors.Is(err, fs.ErrNotExist) {
-			err = c.record(aside, filemq.SHA256{}) // so that no file of SRC replaces it
+			err = c.receipts.Put(receiptOf(aside, filemq.SHA256{})) // so that no file of SRC replaces it
 		}
 		if err == nil {
 			err = root.Rename(filepath.FromSlash(name), filepath.FromSlash(aside))

@@ -104,7 +104,8 @@ func (s *Receipts) Commit(ctx context.Context, p filemq.Partial, is filemq.Entry
 		if err != nil {
 			return err
 		}
-		// Record the file before it gets its name, so that a crash leaves none without a receipt.
+		// Flush the receipt before the file gets its name, so that a power cut leaves no file
+		// without one.
 		before = s.Get(is.Path)
 		after = Receipt{Name: is.Path, Sender: sender, SHA256: next.String()}
 		during := after
@@ -117,6 +118,6 @@ func (s *Receipts) Commit(ctx context.Context, p filemq.Partial, is filemq.Entry
 	if err != nil && got.Path == "" {
 		return filemq.Entry{}, errors.Join(err, s.Put(before))
 	}
-	_ = s.Put(after) // the receipt that the guard has stored covers the file too
+	_ = s.log.Put(after) // needs no flush: the receipt that the guard stored covers the file too
 	return got, err
 }

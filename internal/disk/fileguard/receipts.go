@@ -75,13 +75,22 @@ func (s *Receipts) Get(name string) Receipt {
 // All returns the receipts, sorted by name.
 func (s *Receipts) All() []Receipt { return s.log.All() }
 
-// Put stores a receipt, without flushing it. A receipt with only a name frees that name.
-func (s *Receipts) Put(r Receipt) error {
-	if err := s.log.Put(r); err != nil {
+// Put stores receipts, and returns once they would survive a power cut. Concurrent calls share one
+// flush. A receipt with only a name frees that name.
+func (s *Receipts) Put(receipts ...Receipt) error {
+	for _, r := range receipts {
+		if err := s.log.Put(r); err != nil {
+			return fmt.Errorf("the sender cannot be recorded: %w", err)
+		}
+	}
+	if err := s.log.Sync(); err != nil {
 		return fmt.Errorf("the sender cannot be recorded: %w", err)
 	}
 	return nil
 }
+
+// Damage returns the damage that Open found and repaired.
+func (s *Receipts) Damage() jsonlog.Damage { return s.log.Damage() }
 
 // Close closes the file and the directory.
 func (s *Receipts) Close() error { return s.log.Close() }

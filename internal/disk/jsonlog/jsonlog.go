@@ -1,9 +1,9 @@
 // Package jsonlog stores a small table in an append-only file of JSON lines.
 //
 // Each line is one record, and the last line with a given key wins. The whole table is also kept
-// in memory. Lines that are not valid JSON are skipped, so a crash or a full disk loses at most
-// the records that were being written. The file is compacted when it is opened, and whenever
-// outdated lines dominate it.
+// in memory. Torn lines and runs of zeros are skipped and reported as Damage, so a crash or a full
+// disk loses at most the records that were not flushed yet. The file is compacted when it is
+// opened, and whenever outdated lines dominate it. Compaction is atomic and durable.
 //
 // Put does not flush. Call Sync before relying on a record to survive a power cut.
 package jsonlog
@@ -13,13 +13,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
-	"syscall"
+
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
 // compactionSlack is how many lines may be appended between two compactions, in addition to two
@@ -38,14 +38,25 @@ type Record interface {
 // A Log is a table of records and the file that stores it. It is safe for concurrent use, but
 // the caller must ensure that no other Log has the same file open.
 type Log[R Record] struct {
-	root *os.Root
-	name string // of the file, relative to root
+	root   *os.Root
+	name   string // of the file, relative to root
+	damage Damage
+	flush  func(*os.File) error // durable.Flush, except in tests
+
+	// fileMu is held while the file is flushed, replaced or closed. It is locked before mu, so that
+	// Get and Put do not wait for a flush.
+	fileMu sync.Mutex
 
 	mu        sync.Mutex
 	records   map[string]R // guarded by mu; by key, without tombstones
-	file      *os.File     // guarded by mu
+	file      *os.File     // guarded by mu; replaced only with fileMu held too
 	appended  int          // guarded by mu; lines since the last compaction
 	mayBeTorn bool         // guarded by mu; the file may end in the middle of a line
+	written   uint64       // guarded by mu; number of writes since Open
+	flushed   uint64       // guarded by mu; how many of them are durable
+	// mustRewrite is set after a failed flush, and guarded by mu. The kernel may have dropped the
+	// data, so a second flush could succeed without storing it.
+	mustRewrite bool
 }
 
 // Open reads and compacts the file with the given name in dir, or creates it. If upgrade is not
@@ -55,7 +66,7 @@ func Open[R Record](dir, name string, upgrade func(R) R) (*Log[R], error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Log[R]{root: root, name: name, records: map[string]R{}}
+	l := &Log[R]{root: root, name: name, flush: durable.Flush, records: map[string]R{}}
 	if err := l.load(upgrade); err != nil {
 		_ = l.file.Close() // it is usually nil
 		return nil, errors.Join(fmt.Errorf("%s in %s: %w", name, dir, err), root.Close())
@@ -77,41 +88,13 @@ func (l *Log[R]) load(upgrade func(R) R) error {
 		// There may be no room for a second copy. Continue the old file, so that a program can
 		// start on a full disk and free some space.
 		l.mayBeTorn = true
+		l.written++ // an earlier process may not have flushed its records
 		l.file, err = l.root.OpenFile(l.name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
+		if err == nil {
+			err = l.flushDir()
+		}
 	}
 	return err
-}
-
-// read applies all intact lines of the file, including a last one without a newline.
-func (l *Log[R]) read() error {
-	info, err := l.root.Lstat(l.name)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return nil
-	case err != nil:
-		return err
-	case !info.Mode().IsRegular():
-		return fmt.Errorf("the name belongs to something that is not a file: %w", fs.ErrExist)
-	}
-	file, err := l.root.Open(l.name)
-	if err != nil {
-		return err
-	}
-	defer file.Close() // it was only read
-	lines := bufio.NewReader(file)
-	for {
-		line, err := lines.ReadBytes('\n')
-		var r R
-		if json.Unmarshal(line, &r) == nil {
-			l.apply(r)
-		}
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-	}
 }
 
 func (l *Log[R]) apply(r R) {
@@ -123,7 +106,7 @@ func (l *Log[R]) apply(r R) {
 }
 
 // compact replaces the file with one that has a line for each live record, and appends to the new
-// file from then on.
+// file from then on. The caller must hold fileMu and mu, except during Open.
 func (l *Log[R]) compact() error {
 	temp := l.name + ".new"
 	file, err := l.root.Create(temp)
@@ -135,15 +118,26 @@ func (l *Log[R]) compact() error {
 	for _, r := range l.sorted() {
 		_ = enc.Encode(r) // Flush returns the error of a failed write
 	}
-	if err := errors.Join(w.Flush(), flush(file), file.Close()); err != nil {
+	if err := errors.Join(w.Flush(), l.flush(file), file.Close()); err != nil {
 		_ = l.root.Remove(temp) // if this fails, the next compaction overwrites it
 		return err
 	}
 	_ = l.file.Close() // Windows cannot replace an open file; it is nil during Open
 	renameErr := l.root.Rename(temp, l.name)
 	l.file, err = l.root.OpenFile(l.name, os.O_WRONLY|os.O_APPEND, 0)
-	return errors.Join(renameErr, err)
+	if err := errors.Join(renameErr, err); err != nil {
+		return err
+	}
+	// Until the name is flushed, a power cut may bring back the old file without later records.
+	err = l.flushDir()
+	l.mustRewrite = err != nil
+	if err == nil {
+		l.flushed = l.written
+	}
+	return err
 }
+
+func (l *Log[R]) flushDir() error { return durable.FlushDirIn(l.root, filepath.Dir(l.name)) }
 
 func (l *Log[R]) sorted() []R {
 	all := make([]R, 0, len(l.records))
@@ -174,16 +168,26 @@ func (l *Log[R]) All() []R {
 // Put appends a record, unless it would change nothing. After an error the table is unchanged,
 // and the Log remains usable.
 func (l *Log[R]) Put(r R) error {
+	mustCompact, err := l.append(r)
+	if mustCompact {
+		l.fileMu.Lock()
+		defer l.fileMu.Unlock()
+		_ = l.rewrite() // the old file contains the record too
+	}
+	return err
+}
+
+func (l *Log[R]) append(r R) (mustCompact bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	old, exists := l.records[r.Key()]
 	deletesNothing := !exists && r.IsTombstone()
 	if old == r || deletesNothing {
-		return nil
+		return false, nil
 	}
 	line, err := json.Marshal(r)
 	if err != nil {
-		return err
+		return false, err
 	}
 	if l.mayBeTorn {
 		line = append([]byte{'\n'}, line...) // otherwise the fragment would corrupt this line too
@@ -191,36 +195,61 @@ func (l *Log[R]) Put(r R) error {
 	_, err = l.file.Write(append(line, '\n'))
 	l.mayBeTorn = err != nil
 	if err != nil {
-		return err
+		return false, err
 	}
 	l.apply(r)
+	l.written++
 	l.appended++
-	if l.appended > 2*len(l.records)+compactionSlack {
-		l.appended = 0
-		_ = l.compact() // the old file contains the record too
+	if l.appended <= 2*len(l.records)+compactionSlack {
+		return false, nil
 	}
-	return nil
+	l.appended = 0
+	return true, nil
 }
 
-// Sync flushes the records to stable storage.
-func (l *Log[R]) Sync() error {
+// rewrite compacts the file. The caller must hold fileMu.
+func (l *Log[R]) rewrite() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return flush(l.file)
+	return l.compact()
 }
 
-// flush is like file.Sync, but succeeds on file systems that do not support it.
-func flush(file *os.File) error {
-	err := file.Sync()
-	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) {
+// Sync returns once every record that was put before the call is on stable storage. Concurrent
+// calls share one flush, and a call with nothing to flush does no I/O. After an error, the
+// records stay in the table, and the next call tries again by rewriting the file.
+func (l *Log[R]) Sync() error {
+	l.mu.Lock()
+	needed := l.written
+	l.mu.Unlock()
+
+	l.fileMu.Lock()
+	defer l.fileMu.Unlock()
+	l.mu.Lock()
+	isDone, mustRewrite, covered := l.flushed >= needed, l.mustRewrite, l.written
+	l.mu.Unlock()
+	if mustRewrite {
+		return l.rewrite()
+	}
+	if isDone {
 		return nil
+	}
+	err := l.flush(l.file)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.mustRewrite = err != nil
+	if err == nil {
+		l.flushed = covered
 	}
 	return err
 }
 
-// Close closes the file and its directory, without flushing.
+// Close flushes the records, and closes the file and its directory.
 func (l *Log[R]) Close() error {
+	err := l.Sync()
+	l.fileMu.Lock()
+	defer l.fileMu.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return errors.Join(l.file.Close(), l.root.Close())
+	l.mustRewrite = true // makes Sync fail from now on
+	return errors.Join(err, l.file.Close(), l.root.Close())
 }

@@ -54,7 +54,7 @@ func (c *Session) onSaid(m talk.Message) {
 	if m.Own && m.File != (talk.File{}) {
 		c.files.untaken[m.ID] = m
 	}
-	isForUser := m.Room == talk.Whispers || ui.Mentions(m.Text, c.seat.Self().Name)
+	isForUser := m.IsFor(c.seat.Self().Name)
 	if isForUser && !m.Own && time.Since(c.lastBell) >= bellGap {
 		c.lastBell = time.Now()
 		c.screen.Bell()

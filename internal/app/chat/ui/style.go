@@ -163,7 +163,7 @@ func (s *Style) state(m talk.Message) string {
 
 // stamp returns the time of a message. It is highlighted if the message mentions the user.
 func (s *Style) stamp(m talk.Message, layout string) string {
-	if !m.Own && Mentions(m.Text, s.seat.Self().Name) {
+	if !m.Own && talk.Mentions(m.Text, s.seat.Self().Name) {
 		return s.Strong(s.Alarm(m.Time.Format(layout)))
 	}
 	return s.Faint(m.Time.Format(layout))

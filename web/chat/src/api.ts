@@ -45,7 +45,8 @@ export type Message = {
   reason?: string;
 };
 
-export type Summary = { last: number; unread: number; with?: Who };
+/** A Summary describes a conversation. alert is its newest unread whisper or mention. */
+export type Summary = { last: number; unread: number; with?: Who; alert?: Message };
 
 /** A Place in a conversation is a message, or the end of all messages of an order. */
 export type Place = { order: number; message?: string };

@@ -35,8 +35,10 @@ function Seated({ guest }: { guest: string }) {
     chat.onChange = throttled(() => setVersion((version) => version + 1));
     // The token stays in the address until now, because some scanners hand the address to another browser.
     history.replaceState(null, "", location.pathname);
-    document.addEventListener("visibilitychange", chat.onChange);
-    return () => document.removeEventListener("visibilitychange", chat.onChange);
+    const listening = new AbortController();
+    document.addEventListener("visibilitychange", chat.onChange, { signal: listening.signal });
+    addEventListener("focus", chat.onChange, { signal: listening.signal });
+    return () => listening.abort();
   }, [chat]);
   useLayoutEffect(() => {
     const unread = chat.ending ? 0 : chat.allUnread;

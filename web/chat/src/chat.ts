@@ -1,6 +1,9 @@
 import { type Frame, isWhisper, type Message, type Person, type Presence, type Summary } from "./api";
 import { Connection, type Ending } from "./connection";
+import { Marks } from "./marks";
+import { mentionOf } from "./markup";
 import { Memory } from "./memory";
+import { Notifier } from "./notifier";
 import { Outbox } from "./outbox";
 import { pause } from "./time";
 import { Timeline } from "./timeline";
@@ -23,16 +26,24 @@ export class Chat {
   readonly memory: Memory;
   readonly connection: Connection;
   readonly outbox: Outbox;
+  readonly notifier: Notifier;
   /** read has the order up to which the guest has read each conversation. */
-  private read: Record<string, number>;
+  private readonly read: Marks;
   private drafts = new Map<string, string>();
   private hasBeenAway = true;
+  private hasSummaries = false;
   private needsRefresh = false;
   private isRefreshing = false;
 
   constructor(guest: string) {
     this.memory = new Memory(guest);
-    this.read = this.memory.get("read") ?? {};
+    this.read = new Marks(this.memory, "read");
+    this.memory.watch("read", () => this.followOtherTab());
+    this.notifier = new Notifier(this.memory, {
+      isWatching: (conversation) => document.hasFocus() && this.isAtEndOf(conversation),
+      onOpen: (conversation) => this.open(conversation),
+      onChange: () => this.onChange(),
+    });
     this.connection = new Connection({
       onFrame: (frame) => this.receive(frame),
       onOpen: () => {
@@ -115,15 +126,34 @@ export class Chat {
   markRead() {
     const { timeline } = this;
     const summary = timeline && this.summaries[timeline.conversation];
-    if (!summary || document.hidden || !timeline.isFollowing || timeline.isStale || timeline.hasNewer) {
+    if (!summary || timeline.isStale || !this.isAtEndOf(timeline.conversation)) {
       return;
     }
-    if (summary.unread > 0 || this.read[timeline.conversation] !== summary.last) {
+    if (document.hasFocus()) {
+      this.notifier.dismiss(timeline.conversation);
+    }
+    if (this.read.raise(timeline.conversation, summary.last) || summary.unread > 0) {
       summary.unread = 0;
-      this.read[timeline.conversation] = summary.last;
-      this.memory.set("read", this.read);
       this.onChange();
     }
+  }
+
+  /** isAtEndOf reports whether the page is visible and shows new messages of a conversation as they arrive. */
+  private isAtEndOf(conversation: string): boolean {
+    const { timeline } = this;
+    return !document.hidden && timeline?.conversation === conversation && timeline.isFollowing && !timeline.hasNewer;
+  }
+
+  /** followOtherTab clears the counts of the conversations that another tab has read. */
+  private followOtherTab() {
+    const read = this.read.all();
+    for (const [conversation, summary] of Object.entries(this.summaries)) {
+      if (summary.unread > 0 && (read[conversation] ?? 0) >= summary.last) {
+        summary.unread = 0;
+        this.notifier.dismiss(conversation);
+      }
+    }
+    this.onChange();
   }
 
   private send(content: { text: string; file?: File; failure?: string }) {
@@ -185,15 +215,24 @@ export class Chat {
     if (order <= summary.last) {
       return;
     }
-    const isFirstUnread = !own && summary.unread === 0;
+    const isUnread = !own && order > (this.read.get(conversation) ?? 0);
+    const isFirstUnread = isUnread && summary.unread === 0;
     if (isFirstUnread && document.hidden && this.timeline?.conversation === conversation) {
       this.timeline.unreadAfter = summary.last;
     }
     this.summaries[conversation] = {
       last: order,
-      unread: summary.unread + (own ? 0 : 1),
+      unread: summary.unread + (isUnread ? 1 : 0),
       with: message.to && (own ? message.to : message.from),
     };
+    if (!own && this.isForMe(message)) {
+      this.notifier.announce(message);
+    }
+  }
+
+  private isForMe({ conversation, text }: Message): boolean {
+    const name = this.presence?.self.name;
+    return isWhisper(conversation) || (name !== undefined && mentionOf(name).test(text));
   }
 
   /** refresh reads the counts and the open conversation again. Calls that come meanwhile cause one more round. */
@@ -222,13 +261,26 @@ export class Chat {
   }
 
   private async summarize() {
-    const reply = await this.connection.ask({ do: "summarize", read: this.read });
+    const read = { ...this.read.all() };
+    const reply = await this.connection.ask({ do: "summarize", read });
     this.summaries = reply.summaries ?? {};
     for (const { conversation } of this.presence?.rooms ?? []) {
-      this.read[conversation] ??= this.summaries[conversation]?.last ?? 0;
+      // A mark beyond the last message is from a history that the host no longer has.
+      const last = this.summaries[conversation]?.last ?? 0;
+      if ((read[conversation] ?? Number.POSITIVE_INFINITY) > last) {
+        this.read.set(conversation, last);
+      }
     }
-    this.memory.set("read", this.read);
-    this.onChange();
+    // Messages that arrived in a burst or during an outage are announced, but not those from before the page opened.
+    for (const alert of Object.values(this.summaries).flatMap((summary) => summary.alert ?? [])) {
+      if (this.hasSummaries) {
+        this.notifier.announce(alert);
+      } else {
+        this.notifier.skip(alert);
+      }
+    }
+    this.hasSummaries = true;
+    this.followOtherTab();
   }
 
   private async reload() {
@@ -242,7 +294,7 @@ export class Chat {
     } else if (!timeline.isFollowing) {
       await timeline.showVisible();
     } else if (isArriving && this.unread(timeline.conversation) > 0) {
-      await timeline.showUnread(this.read[timeline.conversation] ?? 0);
+      await timeline.showUnread(this.read.get(timeline.conversation) ?? 0);
     } else {
       await timeline.showEnd();
     }

@@ -2,10 +2,24 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { isWhisper, type Presence } from "./api";
 import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
+import { useMedia } from "./hooks";
 import { Icon, IconButton } from "./icon";
 import { escaped, isWhisperCommand, size } from "./words";
 
 const bytesOf = (text: string) => new TextEncoder().encode(text).length;
+
+/** imeKeyCode is the code of a key that an input method has handled. */
+const imeKeyCode = 229;
+
+/** isSendKey reports whether a key press sends the message. Touch keyboards have no Shift+Enter for a line break. */
+function isSendKey(event: KeyboardEvent, isTouch: boolean): boolean {
+  // Safari ends the composition before it reports the Enter that confirmed it.
+  const isComposing = event.isComposing || event.keyCode === imeKeyCode;
+  if (event.key !== "Enter" || isComposing || event.shiftKey) {
+    return false;
+  }
+  return !isTouch || event.ctrlKey || event.metaKey;
+}
 
 /** useDraft is like useState for the text of a conversation. */
 function useDraft({ chat, conversation }: Props) {
@@ -25,6 +39,7 @@ export function Composer(props: Props) {
   const [pasted, setPasted] = useState<File[]>([]);
   const [longPaste, setLongPaste] = useState("");
   const area = useRef<HTMLTextAreaElement>(null);
+  const isTouch = useMedia("(pointer: coarse)");
   const isTooLong = bytesOf(text) > presence.maxText;
   const isCommand = isWhisperCommand(text);
   const canSend = text.trim() !== "" && !isTooLong && !isCommand;
@@ -62,12 +77,12 @@ export function Composer(props: Props) {
           ref={area}
           rows={1}
           dir="auto"
-          enterkeyhint="send"
+          enterkeyhint={isTouch ? "enter" : "send"}
           aria-label="Message"
           placeholder={isWhisper(conversation) ? "Whisper a message" : "Write a message"}
           value={text}
           onInput={(event) => setText(event.currentTarget.value)}
-          onKeyDown={(event) => event.key === "Enter" && !event.shiftKey && !event.isComposing && send(event)}
+          onKeyDown={(event) => isSendKey(event, isTouch) && send(event)}
           onPaste={onPaste}
         />
         <button

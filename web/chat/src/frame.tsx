@@ -1,5 +1,6 @@
 import { useCallback, useState } from "preact/hooks";
 import { isWhisper, type Presence } from "./api";
+import { Bell, NotificationOffer } from "./bell";
 import type { Chat } from "./chat";
 import { Composer } from "./composer";
 import { Dialog } from "./dialog";
@@ -46,11 +47,13 @@ export function Frame({ chat, presence }: Props) {
             </button>
           )}
           <Title chat={chat} presence={presence} />
+          <Bell notifier={chat.notifier} />
           <IconButton icon="search" label="Search" onClick={() => setDialog("search")} />
         </header>
         <p class="outage" role="status">
           {statusOf(chat)}
         </p>
+        <NotificationOffer notifier={chat.notifier} />
         {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} />}
         {timeline && (
           <Composer key={timeline.conversation} chat={chat} presence={presence} conversation={timeline.conversation} />

@@ -43,7 +43,7 @@ export function useSwipe(onSwipe: () => void) {
   return {
     onTouchStart({ touches, target }: TouchEvent) {
       const isZoomed = (visualViewport?.scale ?? 1) > 1;
-      const hasOwnGestures = (target as Element).closest("textarea, dialog") !== null;
+      const hasOwnGestures = (target as Element).closest("textarea, dialog, pre") !== null;
       start.current = touches.length === 1 && !isZoomed && !hasOwnGestures ? touches[0] : undefined;
     },
     onTouchEnd({ changedTouches }: TouchEvent) {

@@ -27,6 +27,11 @@ export class Memory {
     }
   }
 
+  /** watch calls onChange whenever another tab changes a value. */
+  watch(name: string, onChange: () => void) {
+    addEventListener("storage", (event) => event.key === this.prefix + name && onChange());
+  }
+
   /** all returns the values whose names begin with start. */
   all<T>(start: string): T[] {
     try {

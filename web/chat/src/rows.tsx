@@ -2,16 +2,16 @@ import { useMemo } from "preact/hooks";
 import type { Message, WhisperState } from "./api";
 import { Attachment, FileLabel } from "./attachment";
 import type { Chat } from "./chat";
+import { mentionOf } from "./markup";
 import type { Unsent } from "./outbox";
+import { Text } from "./text";
 import { clock, day, isSameDay } from "./time";
 import type { Timeline } from "./timeline";
 import { Author, Avatar } from "./who";
-import { escaped, flattened, mentionOf, size } from "./words";
+import { escaped, size } from "./words";
 
 /** runTime is the longest pause between messages that share one name line, in milliseconds. */
 const runTime = 5 * 60_000;
-
-const address = /(https?:\/\/[^\s<>"\\]*[^\s<>"\\.,;:!?)\]'])/;
 
 /** rightToLeft finds the scripts whose lines need a block of their own to be aligned. */
 const rightToLeft = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
@@ -85,22 +85,6 @@ function Row({ message, mention, startsRun, isFound }: RowProps) {
       </article>
     );
   }, [message, mention, startsRun, isFound]);
-}
-
-/** Text shows a text with links for web addresses, and highlights the guest's name. */
-function Text({ text, mention }: { text: string; mention?: RegExp }) {
-  const highlight = (part: string) =>
-    mention ? part.split(mention).map((piece, i) => (i % 3 === 2 ? <mark key={i}>{piece}</mark> : piece)) : part;
-  const link = (part: string) => (
-    <a href={part} target="_blank" rel="noopener noreferrer" dir="ltr">
-      {flattened(part)}
-    </a>
-  );
-  return (
-    <p class="text" dir="auto">
-      {text.split(address).map((part, i) => (i % 2 === 1 ? link(part) : highlight(flattened(part))))}
-    </p>
-  );
 }
 
 export function UnsentRow({ chat, item }: { chat: Chat; item: Unsent }) {

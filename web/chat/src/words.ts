@@ -13,12 +13,6 @@ export function escaped(text: string): string {
   return text.replace(/[^\P{Cc}\n\t]|[\u202a-\u202e\u2066-\u2069]/gu, asEscape);
 }
 
-/** mentionOf returns a pattern for a name as a whole word. Its groups are the gap before, and the name. */
-export function mentionOf(name: string): RegExp {
-  const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
-  return new RegExp(`(^|[^\\p{L}\\p{N}@])(@?${literal})(?![\\p{L}\\p{N}])`, "iu");
-}
-
 /** flattened cuts piles of accents, which no language has and which would cover other lines. */
 export const flattened = (text: string) => text.replace(/(\p{M}{2})\p{M}{5,}/gu, "$1");
 

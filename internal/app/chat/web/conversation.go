@@ -92,12 +92,17 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 // the guest has read each one. A room that is missing from read counts as fully read.
 func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map[conversation]summaryView {
 	all := map[conversation]summaryView{}
+	name := seat.Self().Name
+	alerts := map[conversation]talk.Message{}
 	count := func(m talk.Message, readUpTo int64) {
 		c := conversationOf(m)
 		summary := all[c]
 		summary.Last = m.Order
 		if !m.Own && m.Order > readUpTo {
 			summary.Unread++
+			if m.IsFor(name) {
+				alerts[c] = m
+			}
 		}
 		if m.Room == "" {
 			summary.With = new(viewWho(partnerOf(m)))
@@ -115,6 +120,11 @@ func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map
 	}
 	for _, m := range seat.Messages("", -1) {
 		count(m, read[conversationOf(m)])
+	}
+	for c, m := range alerts {
+		summary := all[c]
+		summary.Alert = new(viewAlert(m))
+		all[c] = summary
 	}
 	return all
 }

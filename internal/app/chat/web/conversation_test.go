@@ -2,6 +2,7 @@ package web
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 )
 
@@ -35,5 +36,25 @@ func TestHistoryIsReadAroundAnyPlace(t *testing.T) {
 	read := map[conversation]int64{office: all[count-4].Order}
 	if got := mia.ask(request{Do: "summarize", Read: read}).Summaries[office]; got.Unread != 3 || got.Last != all[count-1].Order {
 		t.Errorf("summary: %+v", got)
+	}
+}
+
+func TestASummaryHasTheNewestUnreadMention(t *testing.T) {
+	s := startServer(t)
+	mia := joined(t, s, "Mia").open()
+	long := "Mia, " + strings.Repeat("ü", maxAlert)
+	for _, text := range []string{"Mia, first", long, "Miami"} {
+		s.chat.Host().Say(t.Context(), "office", text)
+	}
+	mia.say(office, "This is Mia")
+	all := s.chat.Host().Messages("office", -1)
+	alertAfter := func(order int64) *messageView {
+		return mia.ask(request{Do: "summarize", Read: map[conversation]int64{office: order}}).Summaries[office].Alert
+	}
+	if got := alertAfter(0); got == nil || got.Text != string([]rune(long)[:maxAlert]) {
+		t.Errorf("alert = %+v, want the start of the second message", got)
+	}
+	if got := alertAfter(all[1].Order); got != nil {
+		t.Errorf("alert = %+v, want none after the last mention was read", got)
 	}
 }

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
@@ -117,8 +118,19 @@ func viewMessage(m talk.Message) messageView {
 	return v
 }
 
+// maxAlert is the number of characters of a message that a notification shows.
+const maxAlert = 200
+
+func viewAlert(m talk.Message) messageView {
+	m.Text = fmt.Sprintf("%.*s", maxAlert, m.Text)
+	return viewMessage(m)
+}
+
 type summaryView struct {
 	Last   int64    `json:"last"` // the Order of the last message
 	Unread int      `json:"unread"`
 	With   *whoView `json:"with,omitempty"`
+	// Alert is the newest unread whisper or mention. With it, a page can announce messages that it was not
+	// sent one by one.
+	Alert *messageView `json:"alert,omitempty"`
 }

@@ -60,6 +60,8 @@ linters:
             - github.com/zyremesh/go-zyre/service$
             - github.com/zyremesh/go-zyre/letters$
             - github.com/zyremesh/go-zyre/bridge/engine$
+            - github.com/zyremesh/go-zyre/internal/app/chat/photo$
+            - github.com/zyremesh/go-zyre/internal/disk/diskfree$
             - github.com/zyremesh/go-zyre/internal/disk/filelock$
             - github.com/zyremesh/go-zyre/internal/names/naming$
             - github.com/zyremesh/go-zyre/internal/disk/savefile$

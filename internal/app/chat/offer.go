@@ -44,7 +44,7 @@ func (c *Session) file(ctx context.Context, path string) {
 	var attachErr error
 	inboxName := name
 	c.copyFile(name, size, func() error {
-		attachErr = withFile(path, func(f io.Reader) error { return c.seat.Attach(ctx, room, name, f) })
+		attachErr = withFile(path, func(f talk.SizedReader) error { return c.seat.Attach(ctx, room, name, f) })
 		if attachErr == nil {
 			inboxName = nameInInbox(c.seat.Messages(room, -1), name)
 		}
@@ -106,7 +106,7 @@ func (c *Session) send(ctx context.Context, rest string) {
 	}
 	c.copyFile(name, size, func() (err error) {
 		for _, p := range to {
-			err = errors.Join(err, withFile(path, func(f io.Reader) error { return c.seat.AttachFor(ctx, p.Who, name, f) }))
+			err = errors.Join(err, withFile(path, func(f talk.SizedReader) error { return c.seat.AttachFor(ctx, p.Who, name, f) }))
 		}
 		return err
 	}, func(err error) {
@@ -131,13 +131,17 @@ func (c *Session) copyFile(name string, size int64, job func() error, done func(
 	}
 }
 
-func withFile(path string, use func(io.Reader) error) error {
+func withFile(path string, use func(talk.SizedReader) error) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer f.Close() // it is only read
-	return use(f)
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	return use(io.NewSectionReader(f, 0, info.Size()))
 }
 
 // onTaken tells the user that somebody has fetched a file of theirs.

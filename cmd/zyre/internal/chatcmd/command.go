@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/units"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -52,6 +53,8 @@ type settings struct {
 	lines     bool
 	state     string
 	noHistory bool
+	maxUpload string
+	limits    talk.Limits
 	web       web.Options
 	content   content.Options
 	bounds    publishcmd.InboxFlags
@@ -83,6 +86,7 @@ func New() *cobra.Command {
 	cli.PathVar(fs, &s.web.CertFile, "web-cert", "serve the page over HTTPS, with the certificate in this\nPEM `file`")
 	cli.PathVar(fs, &s.web.KeyFile, "web-key", "PEM `file` with the key of --web-cert")
 	fs.StringArrayVar(&s.web.Hosts, "web-host", nil, "host `name` by which guests reach the page; may be\nrepeated")
+	fs.StringVar(&s.maxUpload, "max-upload", "4GiB", "refuse files from guests above this `size`")
 	fs.BoolVar(&s.lines, "lines", false, "show lines and a prompt instead of a full-screen\nwindow")
 	cli.PathVar(fs, &s.content.Inbox, "inbox", "receive files in this `directory`, created if needed\n(default: only those that you /get)")
 	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for a peer before piped lines are\nsent")
@@ -104,13 +108,31 @@ func (s *settings) check(cmd *cobra.Command) error {
 	}
 	s.content.Quiet = -1
 	hooks.Of(&s.content).AcceptAttachments = true
-	return s.bounds.Apply(&s.content)
+	return s.applyLimits()
+}
+
+// applyLimits parses the limits on files, which apply to both the inbox and the store of attachments.
+func (s *settings) applyLimits() error {
+	if err := s.bounds.Apply(&s.content); err != nil {
+		return err
+	}
+	upload, err := units.Size(s.maxUpload)
+	switch {
+	case err != nil:
+		return console.Usagef("--max-upload: %w", err)
+	case upload == 0:
+		return console.Usagef("--max-upload %s: the size must be greater than 0", s.maxUpload)
+	}
+	room := s.content.Room
+	s.limits = talk.Limits{Reserve: room.Reserve, File: room.File, Inbox: room.Folder, Upload: upload}
+	return nil
 }
 
 // talkOptions decides what the chat stores. A script stores nothing unless it passes --state.
 func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt talk.Options, err error) {
 	isPerson := ui.IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
 	opt.Dir = s.state
+	opt.Files = s.limits
 	if isPerson && !cmd.Flags().Changed("state") {
 		opt.Dir = cli.DefaultChatState()
 	}

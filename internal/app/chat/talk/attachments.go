@@ -1,11 +1,14 @@
 package talk
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,171 +20,246 @@ import (
 // filePiece is the size of the chunks in which an attachment is sent, in bytes.
 const filePiece = 64 << 10
 
-// ErrNotHere means that no online chat has the attachment.
-var ErrNotHere = errors.New("nobody who is here has the file")
+// Errors of downloads.
+var (
+	// ErrNotHere means that no online chat has the attachment.
+	ErrNotHere = errors.New("nobody who is here has the file")
+	// ErrInterrupted means that a download has stopped. The next attempt continues where it ended.
+	ErrInterrupted = errors.New("the transfer was interrupted: try again to resume it")
 
-var errWrongContent = errors.New("the received file does not match the announced checksum")
+	errWrongContent = errors.New("the received file does not match the announced checksum")
+)
 
-// A fileRequest requests an attachment from an offset. The digest acts as a capability: only those who
-// received the message know it.
+// A fileRequest requests an attachment from an offset, or its preview. The digest acts as a capability: only
+// those who received the message know it.
+//
+// Previews and offers share the endpoint for files, because released nodes exempt only a fixed list of the
+// chat's endpoints from the roster's rules. Only chats with flagFiles are sent the optional fields.
 type fileRequest struct {
 	SHA256 string `json:"sha256"`
 	Offset int64  `json:"offset"`
+
+	Inbox   bool           `json:"inbox,omitempty"` // an inbox requests the file, not a person
+	Preview bool           `json:"preview,omitempty"`
+	Offers  *offersRequest `json:"offers,omitempty"` // if set, the other fields are not used
 }
 
-// Attach copies content into the file store, and offers it to a room under a name.
-func (s *Seat) Attach(ctx context.Context, room, name string, content io.Reader) error {
-	s.chat.mu.Lock()
-	err := s.chat.checkAudience(room)
-	s.chat.mu.Unlock()
-	if err != nil {
-		return err
+// attachment returns the message with an ID, if the seat may see it and it has a file.
+func (s *Seat) attachment(id string) (Message, error) {
+	m, ok := s.Message(id)
+	if !ok || m.File == (File{}) {
+		return Message{}, errors.New("there is no such attachment")
 	}
-	return s.attach(ctx, name, content, func(file File) error { return s.say(ctx, record{Room: room, File: file}) })
-}
-
-// AttachFor is like Attach, but whispers the offer to one person. They can fetch the file while this chat
-// is running.
-func (s *Seat) AttachFor(ctx context.Context, to Who, name string, content io.Reader) error {
-	p, err := s.receiver(to)
-	if err != nil {
-		return err
-	}
-	if p.Plain {
-		return fmt.Errorf("%s runs a program that does not support attachments: try zyre publish --to", p.Name)
-	}
-	return s.attach(ctx, name, content, func(file File) error { return s.whisper(ctx, to, record{File: file}) })
-}
-
-func (s *Seat) attach(ctx context.Context, name string, content io.Reader, send func(File) error) error {
-	file, err := s.chat.files.add(ctx, content)
-	if err != nil {
-		return err
-	}
-	defer s.chat.pruneFiles()
-	file.Name = validName(name)
-	return send(file)
-}
-
-// pruneFiles deletes unreferenced attachments, and enforces the size limit of the store.
-func (c *Chat) pruneFiles() {
-	isOwn := map[string]bool{}
-	c.mu.Lock()
-	for _, r := range c.rooms {
-		for _, e := range r.entries {
-			if sum := e.File.SHA256; sum != "" {
-				isOwn[sum] = isOwn[sum] || c.host.wrote(e)
-			}
-		}
-	}
-	c.mu.Unlock()
-	c.files.prune(isOwn, maxStoreBytes)
+	return m, nil
 }
 
 // Fetch opens the attachment of the message with an ID. The caller must close it. If the file is not
 // stored locally, Fetch downloads it from its sender or from another chat in the room, resuming any
 // partial download. It calls progress, unless that is nil, with the number of bytes received so far.
+// The error matches ErrTooLarge or ErrNoSpace if a limit rejects the download.
 func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) (*os.File, error) {
 	c := s.chat
-	m, ok := s.Message(id)
-	if !ok || m.File == (File{}) {
-		return nil, errors.New("there is no such attachment")
-	}
-	dir, err := c.files.ensureDir()
+	m, err := s.attachment(id)
 	if err != nil {
 		return nil, err
 	}
-	release, err := c.files.claim(ctx, m.File.SHA256)
+	path, err := c.ensureStored(ctx, m, progress)
 	if err != nil {
 		return nil, err
 	}
-	defer release()
-	path := filepath.Join(dir, m.File.SHA256)
-	if !hasContent(path, m.File) {
-		defer c.pruneFiles()
-		if err := c.fetchFile(ctx, m, path, progress); err != nil {
-			return nil, err
-		}
-	} else if s.guest != "" {
-		c.reportFetched(m.File.SHA256, s.Self())
+	if s.guest != "" {
+		c.reportFetchedByGuest(m, s.Self())
 	}
 	return os.Open(path)
 }
 
-// fetchFile tries each chat that may have an attachment, starting with its sender.
-func (c *Chat) fetchFile(ctx context.Context, m Message, path string, progress func(int64)) error {
-	sources := []zyre.ID{m.From.Node}
+// ensureStored downloads an attachment into the store unless it is there, and returns its path.
+func (c *Chat) ensureStored(ctx context.Context, m Message, progress func(int64)) (string, error) {
+	store := c.files
+	dir, err := store.ensureDir()
+	if err != nil {
+		return "", err
+	}
+	release, err := store.claim(ctx, m.File.SHA256)
+	if err != nil {
+		return "", err
+	}
+	defer release()
+	path := filepath.Join(dir, m.File.SHA256)
+	if store.has(ctx, m.File) {
+		return path, nil
+	}
+	if err := cmp.Or(store.limits.checkFile(m.File.Size), ctx.Err()); err != nil {
+		return "", err
+	}
+	if len(c.sources(m)) == 0 {
+		return "", senderOffline(m) // before reserve evicts anything
+	}
+	if err := store.downloads.acquire(ctx); err != nil {
+		return "", err
+	}
+	defer store.downloads.release()
+	defer store.pruneIfFull()
+	space, err := store.reserve(path+partSuffix, m.File.Size, true)
+	if err != nil {
+		return "", err
+	}
+	defer space.release()
+	if err := c.fetchFile(ctx, &download{Message: m, space: space, progress: progress}); err != nil {
+		return "", err
+	}
+	return path, store.commit(space.path, m.File)
+}
+
+// Export writes a verified copy of an attachment to path, outside the store. It copies the stored file if
+// there is one. Otherwise it downloads the file for an inbox, without storing a second copy, and resumes
+// from what path already contains.
+func (c *Chat) Export(ctx context.Context, m Message, path string) error {
+	store := c.files
+	stored, err := store.open(ctx, m.File)
+	if err != nil {
+		return err
+	}
+	if stored != nil {
+		defer stored.Close()
+		if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return err
+		}
+	} else if err := store.limits.checkFile(m.File.Size); err != nil {
+		return err
+	}
+	space, err := store.reserve(path, m.File.Size, false)
+	if err != nil {
+		return err
+	}
+	defer space.release()
+	if stored == nil {
+		return c.fetchFile(ctx, &download{Message: m, space: space, forInbox: true})
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(reservedWriter{space, file, io.Discard}, contextReader{ctx, stored})
+	return cmp.Or(err, file.Sync(), file.Close())
+}
+
+// open opens a stored attachment. It returns nil if the store does not have it.
+func (s *fileStore) open(ctx context.Context, f File) (*os.File, error) {
+	release, err := s.claim(ctx, f.SHA256)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	if !s.has(ctx, f) {
+		return nil, ctx.Err()
+	}
+	return os.Open(s.path(f.SHA256))
+}
+
+// A download is the transfer of an attachment to the file of a reservation.
+type download struct {
+	Message
+	space    *reservation
+	progress func(int64) // may be nil
+	forInbox bool
+}
+
+// sources returns the online chats that may have an attachment, starting with its sender.
+func (c *Chat) sources(m Message) []zyre.ID {
+	ids := []zyre.ID{m.From.Node}
 	if m.Room != Whispers {
 		for _, p := range c.node.PeersByGroup(m.Room) {
-			sources = append(sources, p.ID)
+			if p.ID != m.From.Node {
+				ids = append(ids, p.ID)
+			}
 		}
 	}
-	failure := fmt.Errorf("%w: try again when %s is back", ErrNotHere, m.From.Name)
-	for i, id := range sources {
+	return slices.DeleteFunc(ids, func(id zyre.ID) bool {
 		p, isOnline := c.node.Peer(id)
-		wasTried := slices.Index(sources, id) < i
-		if !isOnline || !c.isChat(p.Headers) || wasTried {
-			continue
-		}
-		err := c.download(ctx, id, m.File, path+partSuffix, progress)
+		return !isOnline || !c.isChat(p.Headers)
+	})
+}
+
+func senderOffline(m Message) error {
+	return fmt.Errorf("%w: try again when %s is back", ErrNotHere, m.From.Name)
+}
+
+// fetchFile tries each source of an attachment.
+func (c *Chat) fetchFile(ctx context.Context, d *download) error {
+	failure := senderOffline(d.Message)
+	for _, id := range c.sources(d.Message) {
+		err := c.downloadFrom(ctx, id, d)
 		var diskErr *os.PathError
 		switch {
 		case err == nil:
-			return os.Rename(path+partSuffix, path)
-		case errors.As(err, &diskErr):
-			os.Remove(path + partSuffix)
+			return nil
+		case errors.As(err, &diskErr), errors.Is(err, ErrNoSpace):
+			_ = os.Remove(d.space.path) // frees the disk; err is what the user needs to know
 			return err
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case errors.Is(err, errWrongContent):
-			failure = err
+		case errors.Is(err, errWrongContent), errors.Is(err, ErrTooLarge):
+			if err := os.Remove(d.space.path); err != nil {
+				return err
+			}
+			failure = errWrongContent
 		case !isRefusal(err):
-			failure = errors.New("the transfer was interrupted: try again to resume it")
-		case id == m.From.Node:
-			failure = fmt.Errorf("%w: ask %s to send it again", ErrNotHere, m.From.Name)
+			failure = ErrInterrupted
+		case id == d.From.Node:
+			failure = fmt.Errorf("%w: ask %s to send it again", ErrNotHere, d.From.Name)
 		}
 	}
 	return failure
 }
 
-// download appends the missing part of a file from one peer to path, and verifies the result.
-func (c *Chat) download(ctx context.Context, from zyre.ID, want File, path string, progress func(int64)) error {
-	part, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
+// downloadFrom appends the missing part of a file from one peer, and verifies the result.
+func (c *Chat) downloadFrom(ctx context.Context, from zyre.ID, d *download) error {
+	var mode os.FileMode = 0o600
+	if d.forInbox {
+		mode = 0o666
+	}
+	part, err := os.OpenFile(d.space.path, os.O_RDWR|os.O_CREATE, mode)
 	if err != nil {
 		return err
 	}
 	defer part.Close()
-	have, err := part.Seek(0, io.SeekEnd)
+	sum := sha256.New()
+	have, err := io.Copy(sum, contextReader{ctx, part})
 	if err != nil {
 		return err
 	}
-	if progress != nil && have > 0 {
-		progress(min(have, want.Size))
+	if have > d.File.Size {
+		return errWrongContent
 	}
-	request := encode(fileRequest{SHA256: want.SHA256, Offset: have})
-	for piece, err := range c.mesh.Stream(ctx, c.serviceName+".file", request, service.To(from), service.Patience(idleTimeout)) {
+	d.space.written.Store(have)
+	d.report()
+	w := reservedWriter{d.space, part, sum}
+	request := fileRequest{SHA256: d.File.SHA256, Offset: have, Inbox: d.forInbox && c.SupportsOffers(from)}
+	for piece, err := range c.requestFile(ctx, from, request) {
 		if err != nil {
 			return err
 		}
-		if _, err := part.Write(piece); err != nil {
+		if _, err := w.Write(piece); err != nil {
 			return err
 		}
-		have += int64(len(piece))
-		if have > want.Size {
-			break // the peer could otherwise fill the disk; the check below fails
-		}
-		if progress != nil {
-			progress(have)
-		}
+		d.report()
 	}
-	if err := part.Close(); err != nil {
-		return err
-	}
-	if !hasContent(path, want) {
-		os.Remove(path)
+	if d.space.written.Load() != d.File.Size || hexSum(sum) != d.File.SHA256 {
 		return errWrongContent
 	}
-	return nil
+	return cmp.Or(part.Sync(), part.Close())
+}
+
+func (d *download) report() {
+	if have := d.space.written.Load(); d.progress != nil && have > 0 {
+		d.progress(have)
+	}
+}
+
+// requestFile sends a request to another chat, and yields the pieces of its response.
+func (c *Chat) requestFile(ctx context.Context, to zyre.ID, request fileRequest) iter.Seq2[[]byte, error] {
+	return c.mesh.Stream(ctx, c.serviceName+".file", encode(request), service.To(to), service.Patience(idleTimeout))
 }
 
 // isRefusal reports whether a peer has answered a call with a definite error, so that a retry is useless.
@@ -195,8 +273,14 @@ func (c *Chat) IsSendingFile() bool { return c.serving.Load() > 0 }
 
 func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, error) {
 	var request fileRequest
-	if json.Unmarshal(call.Body, &request) != nil || !isHex(request.SHA256, sumDigits) || request.Offset < 0 {
+	isJSON := json.Unmarshal(call.Body, &request) == nil
+	switch {
+	case isJSON && request.Offers != nil:
+		return c.serveOffers(call.Caller, *request.Offers)
+	case !isJSON || !isHex(request.SHA256, sumDigits) || request.Offset < 0:
 		return nil, service.Fail(400, "malformed file request")
+	case request.Preview:
+		return c.servePreview(ctx, request.SHA256)
 	}
 	file, err := os.Open(c.files.path(request.SHA256))
 	if err != nil {
@@ -212,7 +296,7 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 	for offset := request.Offset; ; offset += filePiece {
 		n, err := file.ReadAt(piece, offset)
 		if err == io.EOF {
-			c.reportFetchedByPeer(request.SHA256, call.Caller)
+			c.reportFetchedByPeer(request, call.Caller)
 			return piece[:n], nil
 		}
 		if err == nil {
@@ -224,30 +308,42 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 	}
 }
 
-func (c *Chat) reportFetchedByPeer(sum string, id zyre.ID) {
+func (c *Chat) reportFetchedByPeer(request fileRequest, id zyre.ID) {
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	var who Who
 	if p := c.peers[id]; p != nil {
 		who = c.forDisplay(p.who())
 	}
-	c.mu.Unlock()
-	c.reportFetched(sum, who)
-}
-
-// reportFetched tells the host, once per person, that somebody has fetched one of the host's files.
-func (c *Chat) reportFetched(sum string, by Who) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	for _, r := range c.rooms {
 		for _, e := range r.entries {
-			isHostsOffer := e.File.SHA256 == sum && c.host.wrote(e)
-			if !isHostsOffer || slices.Contains(e.fetchedBy, by.Address) || len(e.fetchedBy) >= maxFetchReports {
-				continue
+			if e.File.SHA256 == request.SHA256 {
+				c.reportFetched(e, who, request.Inbox)
 			}
-			e.fetchedBy = append(e.fetchedBy, by.Address)
-			c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by})
 		}
 	}
+}
+
+func (c *Chat) reportFetchedByGuest(m Message, guest Who) {
+	var id digest
+	if id.UnmarshalText([]byte(m.ID)) != nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.room(m.Room).byID[id]; e != nil {
+		c.reportFetched(e, guest, false)
+	}
+}
+
+// reportFetched tells the host, once per person, that somebody has fetched one of the host's files. The
+// caller must hold mu.
+func (c *Chat) reportFetched(e *entry, by Who, toInbox bool) {
+	if !c.host.wrote(e) || slices.Contains(e.fetchedBy, by.Address) || len(e.fetchedBy) >= maxFetchReports {
+		return
+	}
+	e.fetchedBy = append(e.fetchedBy, by.Address)
+	c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by, ToInbox: toInbox})
 }
 
 // maxFetchReports limits the Taken events for one attachment.

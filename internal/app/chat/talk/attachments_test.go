@@ -20,11 +20,11 @@ func TestFileRequestsAreValidated(t *testing.T) {
 		code    int
 		body    string
 	}{
-		{fileRequest{sum, 0}, 0, "content"},
-		{fileRequest{sum, 3}, 0, "tent"},
-		{fileRequest{sum, -1}, 400, ""},
-		{fileRequest{"../files/" + sum, 0}, 400, ""},
-		{fileRequest{miaID + tomID, 0}, 404, ""},
+		{fileRequest{SHA256: sum, Offset: 0}, 0, "content"},
+		{fileRequest{SHA256: sum, Offset: 3}, 0, "tent"},
+		{fileRequest{SHA256: sum, Offset: -1}, 400, ""},
+		{fileRequest{SHA256: "../files/" + sum, Offset: 0}, 400, ""},
+		{fileRequest{SHA256: miaID + tomID, Offset: 0}, 404, ""},
 	} {
 		body, err := f.serveFile(t.Context(), &service.Request{Caller: bobID, Body: encode(tt.request)})
 		if codeOf(err) != tt.code || string(body) != tt.body {
@@ -52,19 +52,8 @@ func TestTheHostIsToldOnlyOfItsOwnFiles(t *testing.T) {
 	}
 }
 
-func TestAStoredFileMustMatchItsAnnouncement(t *testing.T) {
-	f := newFixture(t)
-	file, err := f.files.add(t.Context(), strings.NewReader("abc"))
-	f.must(err)
-	path := f.files.path(file.SHA256)
-	wantEqual(t, "original", hasContent(path, file), true)
-	wantEqual(t, "other size", hasContent(path, File{Size: 4, SHA256: file.SHA256}), false)
-	f.must(os.WriteFile(path, []byte("abd"), 0o600))
-	wantEqual(t, "other content", hasContent(path, file), false)
-}
-
 func TestOneDownloadAtATime(t *testing.T) {
-	s := newFileStore("")
+	s := newFileStore("", Limits{}, nil)
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
 	release, _ := s.claim(t.Context(), "a")
@@ -77,27 +66,12 @@ func TestOneDownloadAtATime(t *testing.T) {
 
 func TestOnlyATemporaryStoreIsDeleted(t *testing.T) {
 	for stateDir, isDeleted := range map[string]bool{"": true, t.TempDir(): false} {
-		s := newFileStore(stateDir)
+		s := newFileStore(stateDir, Limits{}, nil)
 		dir, err := s.ensureDir()
 		wantEqual(t, "error", errors.Join(err, s.close()), nil)
-		_, err = s.add(t.Context(), strings.NewReader("late"))
+		_, err = s.ensureDir()
 		wantEqual(t, "refuses files", err != nil, true)
 		_, err = os.Stat(dir)
 		wantEqual(t, "deleted", errors.Is(err, os.ErrNotExist), isDeleted)
-	}
-}
-
-func TestAttachmentsAreLimitedInSize(t *testing.T) {
-	s := newFileStore(t.TempDir())
-	wantEqual(t, "limit", s.maxFile, 4<<30)
-	s.maxFile = 3
-	if _, err := s.add(t.Context(), strings.NewReader("abcd")); err == nil || !strings.Contains(err.Error(), "limited to 4 GiB") {
-		t.Errorf("over the limit: %v", err)
-	}
-	if left, _ := os.ReadDir(s.path("")); len(left) > 0 {
-		t.Errorf("files are left: %v", left)
-	}
-	if file, err := s.add(t.Context(), strings.NewReader("abc")); err != nil || file.Size != 3 {
-		t.Errorf("at the limit: %+v, %v", file, err)
 	}
 }

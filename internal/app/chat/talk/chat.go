@@ -47,6 +47,7 @@ type Options struct {
 	History     History
 	DefaultName string           // if neither the node's Config nor Dir has a name
 	Now         func() time.Time // the wall clock; if nil, time.Now
+	Files       Limits
 }
 
 // A Chat is one node's part in the conversation.
@@ -85,6 +86,9 @@ type Chat struct {
 	syncing   bool // a task has left syncQueue, and may still be running
 	outbox    outbox
 	noticed   map[string]bool // topics of noticeOnce
+	offers    []offer
+	// lastBatchTime is the Time of the records in the latest batch that this chat has sent.
+	lastBatchTime int64
 	// recentWhispers detects repeated deliveries across restarts when there is no history file.
 	recentWhispers []digest
 	// hasAuthenticatedNames is set once any key in this mesh is known to have a name. From then on,
@@ -108,7 +112,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c.joined = unique(append(c.joined, cfg.Contest...))
 	cfg.Name = cmp.Or(cfg.Name, opt.DefaultName)
 	cfg.Headers = c.headers(cfg.Headers)
-	c.files = newFileStore(c.historyDir())
+	c.files = newFileStore(c.historyDir(), opt.Files, c.fileOwners)
 
 	var err error
 	if c.node, err = zyre.Start(ctx, cfg); err != nil {
@@ -158,7 +162,7 @@ func unique(names []string) (once []string) {
 
 // headers returns a copy of the user's headers with Header added.
 func (c *Chat) headers(own map[string]string) map[string]string {
-	words := []string{version}
+	words := []string{version, flagFiles}
 	if c.state != nil {
 		words = append(words, flagPersistent)
 	}

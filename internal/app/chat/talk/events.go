@@ -39,6 +39,7 @@ type Event struct {
 	Text     string
 	Who      Who
 	Node     *zyre.Event
+	ToInbox  bool // for Taken: their inbox has fetched it
 }
 
 // maxQueued is the capacity of a Watcher. When it is reached, the host's watcher applies backpressure, and

@@ -1,46 +1,71 @@
 package talk
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
-	"fmt"
+	"hash"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 )
 
+// Suffixes of the files in the store. A complete attachment has none.
 const (
-	// maxStoreBytes limits the total size of the stored attachments.
-	maxStoreBytes = 8 << 30
-	// partSuffix marks a file that is incomplete.
-	partSuffix = ".part"
-	// orphanGrace is how long a file is kept if no message refers to it. An attachment is stored before its
-	// message is created.
-	orphanGrace = time.Hour
+	partSuffix    = ".part"    // an incomplete download
+	uploadSuffix  = ".upload"  // a staged file
+	previewSuffix = ".preview" // a cached preview
 )
+
+// maxDownloads limits the concurrent downloads into the store. Further ones wait.
+const maxDownloads = 16
+
+var errEnded = errors.New("the chat has ended")
 
 // A fileStore stores attachments in files that are named after their digests.
 type fileStore struct {
-	maxFile int64 // MaxFile, except in tests
+	limits    Limits
+	quota     int64
+	owners    func() map[string]owner        // by digest, for every file that a message refers to
+	freeSpace func(dir string) (int64, bool) // diskFree, except in tests
+	downloads semaphore
+
+	// accounting serializes decisions about space. It is held while the directory is read, so only
+	// operations that add or delete files take it.
+	accounting sync.Mutex
 
 	mu        sync.Mutex
 	dir       string // empty until a temporary directory is needed
 	temporary bool
 	closed    bool
-	busy      map[string]chan struct{} // by digest: closed when its fetch has ended
+	used      int64                    // upper estimate of the stored bytes
+	busy      map[string]chan struct{} // by name: closed when its claim is released
+	verified  map[string]fs.FileInfo   // by digest: the file as it was when its digest last matched
+	pinned    map[string]bool          // by digest: never deleted in this run
+	reserved  map[*reservation]bool
+	staging   map[string]*staging // by Seat.guest
 }
 
 // newFileStore returns a store in a state directory, or a temporary store if stateDir is empty.
-func newFileStore(stateDir string) *fileStore {
-	s := &fileStore{maxFile: MaxFile, temporary: stateDir == "", busy: map[string]chan struct{}{}}
+func newFileStore(stateDir string, limits Limits, owners func() map[string]owner) *fileStore {
+	limits = limits.withDefaults()
+	s := &fileStore{
+		limits:    limits,
+		quota:     limits.storeQuota(),
+		owners:    owners,
+		freeSpace: diskFree,
+		downloads: make(semaphore, maxDownloads),
+		temporary: stateDir == "",
+		busy:      map[string]chan struct{}{},
+		verified:  map[string]fs.FileInfo{},
+		pinned:    map[string]bool{},
+		reserved:  map[*reservation]bool{},
+		staging:   map[string]*staging{},
+	}
 	if !s.temporary {
 		s.dir = filepath.Join(stateDir, "files")
 	}
@@ -52,7 +77,7 @@ func (s *fileStore) ensureDir() (dir string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
-		return "", errors.New("the chat has ended")
+		return "", errEnded
 	}
 	if s.dir == "" {
 		s.dir, err = os.MkdirTemp("", "zyre-chat-")
@@ -71,36 +96,68 @@ func (s *fileStore) path(name string) string {
 	return filepath.Join(s.dir, name)
 }
 
-// add copies content into the store, and returns its size and digest.
-func (s *fileStore) add(ctx context.Context, content io.Reader) (File, error) {
-	dir, err := s.ensureDir()
+// has reports whether the store contains an attachment. It reads the file only on first use in a run, and
+// after its size or modification time has changed. The caller should have claimed the digest, so that
+// concurrent requests do not all read it.
+func (s *fileStore) has(ctx context.Context, want File) bool {
+	path := s.path(want.SHA256)
+	info, err := os.Stat(path)
+	if err != nil || info.Size() != want.Size {
+		return false
+	}
+	s.mu.Lock()
+	known := s.verified[want.SHA256]
+	s.mu.Unlock()
+	if known != nil && known.Size() == info.Size() && known.ModTime().Equal(info.ModTime()) {
+		return true
+	}
+	file, err := os.Open(path)
 	if err != nil {
-		return File{}, err
+		return false
 	}
-	part, err := os.CreateTemp(dir, "*"+partSuffix)
-	if err != nil {
-		return File{}, err
+	defer file.Close()
+	if !want.Matches(ctx, file) {
+		return false
 	}
-	defer os.Remove(part.Name())
-	hash := sha256.New()
-	size, err := io.Copy(io.MultiWriter(part, hash), io.LimitReader(contextReader{ctx, content}, s.maxFile+1))
-	if err == nil {
-		err = part.Sync()
-	}
-	if err := errors.Join(err, part.Close()); err != nil {
-		return File{}, err
-	}
-	if size > s.maxFile {
-		return File{}, fmt.Errorf("attachments are limited to %d GiB: send larger files with zyre publish", MaxFile>>30)
-	}
-	file := File{Size: size, SHA256: hex.EncodeToString(hash.Sum(nil))}
-	path := filepath.Join(dir, file.SHA256)
-	// Windows cannot replace an open file, which is harmless if that file has the same content.
-	if err := os.Rename(part.Name(), path); err != nil && !hasContent(path, file) {
-		return File{}, err
-	}
-	return file, nil
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.verified[want.SHA256] = info
+	return true
 }
+
+// commit moves a file whose digest the caller has computed into the store.
+func (s *fileStore) commit(from string, file File) error {
+	// The modification time orders evictions, and starts the grace period of an unreferenced file.
+	if err := os.Chtimes(from, time.Time{}, time.Now()); err != nil {
+		return err
+	}
+	path := s.path(file.SHA256)
+	if err := os.Rename(from, path); err != nil {
+		// Windows cannot replace an open file, which is harmless if that file has the same content.
+		if !s.has(context.Background(), file) {
+			return err
+		}
+		return os.Remove(from)
+	}
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.verified[file.SHA256] = info
+	s.used += file.Size
+	return nil
+}
+
+// Matches reads content, and reports whether it has the size and digest of f.
+func (f File) Matches(ctx context.Context, content io.Reader) bool {
+	sum := sha256.New()
+	size, err := io.Copy(sum, contextReader{ctx, content})
+	return err == nil && size == f.Size && hexSum(sum) == f.SHA256
+}
+
+func hexSum(h hash.Hash) string { return hex.EncodeToString(h.Sum(nil)) }
 
 // A contextReader stops reading when its context ends.
 type contextReader struct {
@@ -115,23 +172,25 @@ func (r contextReader) Read(b []byte) (int, error) {
 	return r.Reader.Read(b)
 }
 
-// hasContent reports whether the file at path has the size and digest of an attachment.
-func hasContent(path string, want File) bool {
-	file, err := os.Open(path)
-	if err != nil {
-		return false
+// A semaphore limits concurrency to its capacity.
+type semaphore chan struct{}
+
+func (s semaphore) acquire(ctx context.Context) error {
+	select {
+	case s <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
 	}
-	defer file.Close()
-	hash := sha256.New()
-	size, err := io.Copy(hash, file)
-	return err == nil && size == want.Size && hex.EncodeToString(hash.Sum(nil)) == want.SHA256
 }
 
-// claim locks a digest, so that only one goroutine at a time downloads that file.
-func (s *fileStore) claim(ctx context.Context, sum string) (release func(), err error) {
+func (s semaphore) release() { <-s }
+
+// claim locks a name, so that only one goroutine at a time downloads or verifies that file.
+func (s *fileStore) claim(ctx context.Context, name string) (release func(), err error) {
 	for {
 		s.mu.Lock()
-		other := s.busy[sum]
+		other := s.busy[name]
 		if other == nil {
 			break
 		}
@@ -144,55 +203,30 @@ func (s *fileStore) claim(ctx context.Context, sum string) (release func(), err 
 	}
 	defer s.mu.Unlock()
 	done := make(chan struct{})
-	s.busy[sum] = done
+	s.busy[name] = done
 	return func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		delete(s.busy, sum)
+		delete(s.busy, name)
 		close(done)
 	}, nil
 }
 
-// prune deletes unreferenced files, and then the oldest files until the rest fit in limit bytes. isOwn
-// contains the digest of every referenced file. It is true for the host's own files, which are deleted
-// last because no other copy may exist.
-func (s *fileStore) prune(isOwn map[string]bool, limit int64) {
-	dir := s.path("")
-	entries, _ := os.ReadDir(dir) // the directory may not exist yet
-	var files []fs.FileInfo
-	var total int64
-	for _, entry := range entries {
-		info, err := entry.Info()
-		if err != nil {
-			continue
-		}
-		_, isReferenced := isOwn[strings.TrimSuffix(info.Name(), partSuffix)]
-		if !isReferenced && time.Since(info.ModTime()) > orphanGrace {
-			os.Remove(filepath.Join(dir, info.Name()))
-			continue
-		}
-		files = append(files, info)
-		total += info.Size()
-	}
-	slices.SortFunc(files, func(a, b fs.FileInfo) int {
-		return cmp.Or(trueFirst(!isOwn[a.Name()], !isOwn[b.Name()]), a.ModTime().Compare(b.ModTime()))
-	})
-	for _, info := range files {
-		if total <= limit {
-			break
-		}
-		os.Remove(filepath.Join(dir, info.Name()))
-		total -= info.Size()
-	}
-}
-
-// close removes a temporary store.
+// close discards staged files, and removes a temporary store.
 func (s *fileStore) close() error {
 	s.mu.Lock()
-	defer s.mu.Unlock()
 	s.closed = true
-	if !s.temporary || s.dir == "" {
+	dir := s.dir
+	var staged []*Upload
+	for _, st := range s.staging {
+		staged = append(staged, st.all()...)
+	}
+	s.mu.Unlock()
+	for _, u := range staged {
+		u.Discard()
+	}
+	if !s.temporary || dir == "" {
 		return nil
 	}
-	return os.RemoveAll(s.dir)
+	return os.RemoveAll(dir)
 }

@@ -38,7 +38,7 @@ func newFixture(t *testing.T) *fixture {
 	f.ctx, f.cancel = context.WithCancel(t.Context())
 	f.host.name = "ann"
 	f.joined = []string{FirstRoom}
-	f.files = newFileStore(t.TempDir())
+	f.files = newFileStore(t.TempDir(), Limits{}, f.fileOwners)
 	t.Cleanup(func() { f.must(errors.Join(f.Close(context.Background()), f.node.Close(context.Background()))) })
 	return f
 }

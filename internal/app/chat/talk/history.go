@@ -132,6 +132,9 @@ func (s *Seat) view(e *entry) Message {
 		Own: s.wrote(e), PassedOn: !e.FromAuthor, Plain: e.Plain || e.Occurrence > 0,
 	}
 	m.FromDevice = e.isFromDevice()
+	if m.Batch = e.batch(); m.Batch != (Batch{}) {
+		m.Text = ""
+	}
 	m.Unread = e.Unread && s.guest == "" && !m.Own
 	if e.Room == Whispers {
 		m.To = s.chat.forDisplay(e.Receiver)

@@ -127,7 +127,7 @@ func (e *entry) isConsistent() bool {
 func (c *Chat) saveLoop() {
 	tidy := time.NewTicker(cleanupInterval)
 	defer tidy.Stop()
-	c.pruneFiles()
+	c.files.prune()
 	for {
 		select {
 		case <-c.ctx.Done():
@@ -136,7 +136,7 @@ func (c *Chat) saveLoop() {
 			c.mu.Lock()
 			c.cleanUp()
 			c.mu.Unlock()
-			c.pruneFiles()
+			c.files.prune()
 		case <-c.saveDue:
 			if c.save() != nil {
 				c.pause(saveRetry)

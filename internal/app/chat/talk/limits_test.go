@@ -206,6 +206,9 @@ func TestPruningKeepsOwnAndRecentFiles(t *testing.T) {
 		f.must(os.Truncate(path, size))
 		f.must(os.Chtimes(path, time.Time{}, time.Now().Add(-age)))
 	}
+	f.files.owners = func() map[string]owner {
+		return map[string]owner{"own": ownedByHost, "oldest": ownedByPeer, "newer": ownedByPeer}
+	}
 	const size = 100
 	create("own", 9*time.Hour, size)
 	create("oldest", 8*time.Hour, size)
@@ -213,7 +216,8 @@ func TestPruningKeepsOwnAndRecentFiles(t *testing.T) {
 	create("orphan", 61*time.Minute, size)
 	create("unannounced", 50*time.Minute, size)
 	for _, want := range []string{"newer.part oldest own unannounced", "newer.part own unannounced", "own unannounced", "own"} {
-		f.files.prune(map[string]bool{"own": true, "oldest": false, "newer": false}, int64(size*len(strings.Fields(want))))
+		f.files.quota = int64(size * len(strings.Fields(want)))
+		f.files.prune()
 		entries, err := os.ReadDir(dir)
 		f.must(err)
 		var names []string

@@ -16,7 +16,8 @@ type Message struct {
 	From  Who
 	To    Who // only set for a whisper
 	Text  string
-	File  File // zero without an attachment
+	File  File  // zero without an attachment
+	Batch Batch // zero unless File was sent together with other files
 
 	Own      bool // this seat wrote it
 	Unread   bool // the host has not read it; always false for guests
@@ -36,7 +37,7 @@ func (m Message) Compare(other Message) int {
 
 // A File describes an attachment.
 type File struct {
-	Name   string `json:"name"` // chosen by the sender: not safe to use in a path
+	Name   string `json:"name"` // a relative path chosen by the sender: see SafePath
 	Size   int64  `json:"size"`
 	SHA256 string `json:"sha256"`
 }

@@ -19,6 +19,7 @@ const (
 	version        = "1"
 	flagPersistent = "lasting" // the node keeps its ID across restarts
 	flagHistory    = "history" // the chat stores and relays history
+	flagFiles      = "files"   // the chat serves previews and offers
 
 	clusterHeader = "X-ZYRE-CLUSTER"
 	// commandHeader names a short-lived zyre command, such as ping, that is not a person.

@@ -202,11 +202,11 @@ func TestAChatWithoutHistoryNeedsAnAudience(t *testing.T) {
 	f := newFixture(t)
 	f.history = Live
 	wantEqual(t, "Say", f.host.Say(t.Context(), FirstRoom, "alone"), ErrAlone)
-	wantEqual(t, "Attach", f.host.Attach(t.Context(), FirstRoom, "a", strings.NewReader("")), ErrAlone)
+	wantEqual(t, "Attach", f.host.Attach(t.Context(), FirstRoom, "a", strings.NewReader("")), nil) // an inbox may join later
 	f.admit(miaID, "Mia")
 	f.must(f.host.Say(t.Context(), FirstRoom, "hello"))
 	wantEqual(t, "another room", f.host.Say(t.Context(), "TEA", "hello") != nil, true)
 	f.cancel()
 	wantEqual(t, "after Close", f.host.Say(t.Context(), FirstRoom, "late") != nil, true)
-	f.want(FirstRoom, "hello")
+	f.want(FirstRoom, "", "hello")
 }

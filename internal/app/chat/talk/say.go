@@ -1,6 +1,7 @@
 package talk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,6 +67,9 @@ func (s *Seat) say(ctx context.Context, r record) error {
 	if c.room(e.Room).byID[e.ID] == nil {
 		c.addEntry(e)
 	}
+	if r.File != (File{}) {
+		c.addOffer(e.record)
+	}
 	c.emitMessage(Said, e)
 	c.mu.Unlock()
 	return c.pushRecord(ctx, &e.record)
@@ -80,7 +84,7 @@ func (s *Seat) compose(r record) (*entry, error) {
 		return nil, err
 	}
 	if r.To == (Address{}) {
-		if err := c.checkAudience(r.Room); err != nil {
+		if err := c.checkAudience(&r); err != nil {
 			return nil, err
 		}
 		r.Ephemeral = c.history == Private
@@ -92,7 +96,7 @@ func (s *Seat) compose(r record) (*entry, error) {
 	if s.isDevice {
 		r.Host = self.Name // see isFromDevice
 	}
-	r.Time = c.now().UnixMilli()
+	r.Time = cmp.Or(r.Time, c.now().UnixMilli()) // the records of a batch share one
 	r.Order = c.room(r.Room).nextOrder(c.now())
 	r.sign(c.signer)
 	e := c.newEntry(r, 0)
@@ -102,13 +106,23 @@ func (s *Seat) compose(r record) (*entry, error) {
 	return e, nil
 }
 
-// checkAudience returns an error if nobody could ever see a message in a room. The caller must hold mu.
-func (c *Chat) checkAudience(room string) error {
-	switch {
-	case !slices.Contains(c.joined, room):
-		return fmt.Errorf("this chat is not in the room %s", room)
-	case !c.hasHistory() && len(c.guests) == 0 && len(c.node.PeersByGroup(room)) == 0:
+// checkAudience returns an error if nobody could ever see a record in its room. An inbox that joins later still
+// gets a file. The caller must hold mu.
+func (c *Chat) checkAudience(r *record) error {
+	if err := c.checkJoined(r.Room); err != nil {
+		return err
+	}
+	reachesLatecomers := c.hasHistory() || r.File != File{}
+	if !reachesLatecomers && len(c.guests) == 0 && len(c.node.PeersByGroup(r.Room)) == 0 {
 		return ErrAlone
+	}
+	return nil
+}
+
+// checkJoined returns an error unless the chat is in a room. The caller must hold mu.
+func (c *Chat) checkJoined(room string) error {
+	if !slices.Contains(c.joined, room) {
+		return fmt.Errorf("this chat is not in the room %s", room)
 	}
 	return nil
 }

@@ -160,6 +160,7 @@ func (c *Chat) dismiss(s *Seat) {
 	delete(c.guests, s.guest)
 	s.emit(Event{Kind: Dismissed})
 	c.releaseHeld(s, Failed)
+	c.files.expireAfter(s.guest, 0)
 	c.presenceChanged()
 }
 

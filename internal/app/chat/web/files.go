@@ -40,7 +40,7 @@ func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, g *guest) e
 			return retryLater("you have sent many files, so this one is delayed")
 		}
 		body := idleTimeoutReader{body: r.Body, control: http.NewResponseController(w)}
-		if err := g.attach(s.ctx, conversation(query.Get("conversation")), baseName(query.Get("name")), body); err != nil {
+		if err := g.attach(s.ctx, conversation(query.Get("conversation")), baseName(query.Get("name")), sizedBody{body, r.ContentLength}); err != nil {
 			_, _ = io.Copy(io.Discard, body) // browsers read the response only after they have sent the whole body
 			return err
 		}
@@ -48,6 +48,14 @@ func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, g *guest) e
 		return nil
 	})
 }
+
+// A sizedBody is the body of a request with its Content-Length.
+type sizedBody struct {
+	io.Reader
+	size int64
+}
+
+func (b sizedBody) Size() int64 { return b.size }
 
 // attachment returns the message whose file a request asks for, if the guest sees it.
 func (g *guest) attachment(r *http.Request) (talk.Message, error) {

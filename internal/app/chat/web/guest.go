@@ -169,7 +169,7 @@ func (g *guest) say(ctx context.Context, to conversation, text string) error {
 }
 
 // attach sends a file to a conversation.
-func (g *guest) attach(ctx context.Context, to conversation, name string, content io.Reader) error {
+func (g *guest) attach(ctx context.Context, to conversation, name string, content talk.SizedReader) error {
 	if room, ok := to.room(); ok {
 		return g.seat.Attach(ctx, room, name, content)
 	}

@@ -1,0 +1,154 @@
+package talk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// MaxBatch limits the files that are sent together, and the files that one seat may have staged.
+const MaxBatch = 1000
+
+// A Batch identifies the position of a file among those that were sent together, such as an album or a
+// directory. Each file is a message of its own.
+type Batch struct {
+	ID    string `json:"id"`    // the same in all chats; another author cannot add files to it
+	Index int    `json:"index"` // from 0
+	Count int    `json:"count"`
+}
+
+// batchCaption returns the text of a record in a batch, such as "3/30".
+//
+// A batch adds no field to a record, because older chats drop unknown fields when they store or relay it.
+// Instead, its records have this caption and share one Time. Both are covered by the ID.
+func batchCaption(index, count int) string { return fmt.Sprintf("%d/%d", index+1, count) }
+
+// batch returns the batch of a record, or zero if it is not part of one.
+func (r *record) batch() Batch {
+	if r.File == (File{}) {
+		return Batch{}
+	}
+	first, second, _ := strings.Cut(r.Text, "/")
+	number, _ := strconv.Atoi(first) // the comparison below rejects malformed numbers
+	count, _ := strconv.Atoi(second)
+	isInRange := number >= 1 && number <= count && count >= 2 && count <= MaxBatch
+	if !isInRange || r.Text != batchCaption(number-1, count) {
+		return Batch{}
+	}
+	id := hashOf([]string{r.Room, r.To.ID(), string(r.From.Node[:]), r.From.Guest, string(r.Signer)}, r.Time, int64(count))
+	return Batch{ID: id.String(), Index: number - 1, Count: count}
+}
+
+// Send offers complete uploads to a room, as a batch if there are several. If the room or one of the uploads
+// is invalid, they all remain staged.
+func (s *Seat) Send(ctx context.Context, room string, uploads ...*Upload) error {
+	s.chat.mu.Lock()
+	err := s.chat.checkJoined(room)
+	s.chat.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	return s.sendBatch(ctx, uploads, func(r record) error {
+		r.Room = room
+		return s.say(ctx, r)
+	})
+}
+
+// SendTo is like Send, but whispers the offer to one person. They can fetch the files while this chat is
+// running.
+func (s *Seat) SendTo(ctx context.Context, to Who, uploads ...*Upload) error {
+	p, err := s.receiver(to)
+	if err != nil {
+		return err
+	}
+	if p.Plain {
+		return fmt.Errorf("%s runs a program that does not support attachments: try zyre publish --to", p.Name)
+	}
+	return s.sendBatch(ctx, uploads, func(r record) error { return s.whisper(ctx, to, r) })
+}
+
+func (s *Seat) sendBatch(ctx context.Context, uploads []*Upload, send func(record) error) error {
+	if err := s.checkBatch(uploads); err != nil {
+		return err
+	}
+	defer s.chat.files.pruneIfFull()
+	records := make([]record, len(uploads))
+	for i, u := range uploads {
+		var err error
+		if records[i].File, err = u.commit(ctx); err != nil {
+			return err
+		}
+	}
+	if len(records) == 1 {
+		return send(records[0])
+	}
+	at := s.chat.nextBatchTime()
+	for i, r := range records {
+		r.Text = batchCaption(i, len(records))
+		r.Time = at
+		if err := send(r); err != nil {
+			return fmt.Errorf("file %d of %d: %w", i+1, len(records), err)
+		}
+	}
+	return nil
+}
+
+func (s *Seat) checkBatch(uploads []*Upload) error {
+	if len(uploads) == 0 {
+		return errors.New("there are no files to send")
+	}
+	for i, u := range uploads {
+		if u.seat.guest != s.guest || slices.Index(uploads, u) < i {
+			return errors.New("an upload is listed twice, or belongs to somebody else")
+		}
+		if err := u.checkComplete(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// nextBatchTime returns the Time for the records of a new batch. It differs from that of the previous batch,
+// so that the two have different IDs.
+func (c *Chat) nextBatchTime() int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	at := c.now().UnixMilli()
+	if behind := c.lastBatchTime - at; behind >= 0 && behind < clockTolerance.Milliseconds() {
+		at = c.lastBatchTime + 1
+	}
+	c.lastBatchTime = at
+	return at
+}
+
+// A SizedReader is content of a known size, such as a strings.Reader.
+type SizedReader interface {
+	io.Reader
+	Size() int64
+}
+
+// Attach stages one file and offers it to a room.
+func (s *Seat) Attach(ctx context.Context, room, name string, content SizedReader) error {
+	return s.attach(ctx, name, content, func(u *Upload) error { return s.Send(ctx, room, u) })
+}
+
+// AttachFor is like Attach, but whispers the offer to one person.
+func (s *Seat) AttachFor(ctx context.Context, to Who, name string, content SizedReader) error {
+	return s.attach(ctx, name, content, func(u *Upload) error { return s.SendTo(ctx, to, u) })
+}
+
+func (s *Seat) attach(ctx context.Context, name string, content SizedReader, send func(*Upload) error) error {
+	u, err := s.Stage(name, content.Size())
+	if err != nil {
+		return err
+	}
+	defer u.Discard()
+	if _, err := u.Append(ctx, 0, content); err != nil {
+		return err
+	}
+	return send(u)
+}

@@ -1,0 +1,76 @@
+package talk
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// Limits for the name of a saved file, in bytes. They leave room for a number.
+const (
+	maxStem      = 200
+	maxExtension = 20
+)
+
+// deviceName matches the names that Windows reserves for devices.
+var deviceName = regexp.MustCompile(`(?i)^(CON|PRN|AUX|NUL|CONIN\$|CONOUT\$|(COM|LPT)[0-9¹²³]) *(\.|$)`)
+
+// pathElements splits a path at the given separators, and drops empty elements, "." and "..". It returns at
+// least one element.
+func pathElements(name, separators string) []string {
+	elements := strings.FieldsFunc(name, func(r rune) bool { return strings.ContainsRune(separators, r) })
+	elements = slices.DeleteFunc(elements, func(e string) bool { return e == "." || e == ".." })
+	if len(elements) == 0 {
+		return []string{"file"}
+	}
+	return elements
+}
+
+// cleanPath returns the File.Name for a relative path. If the path is too long, it drops the innermost
+// directories first, and then shortens the name but keeps its extension.
+func cleanPath(name string) string {
+	elements := pathElements(strings.ToValidUTF8(name, "\uFFFD"), "/")
+	for len(elements) > 1 && len(path.Join(elements...)) > maxNameBytes {
+		elements = slices.Delete(elements, len(elements)-2, len(elements)-1)
+	}
+	if name = path.Join(elements...); len(name) > maxNameBytes {
+		return shortName(name)
+	}
+	return name
+}
+
+func shortName(name string) string {
+	extension := path.Ext(name)
+	if len(extension) > maxExtension {
+		extension = ""
+	}
+	return truncate(strings.TrimSuffix(name, extension), maxStem) + extension
+}
+
+// SafePath converts a File.Name to a slash-separated relative path that stays inside its directory, and
+// names an ordinary, visible file on every system.
+func SafePath(name string) string {
+	elements := pathElements(name, `/\`)
+	for i, element := range elements {
+		elements[i] = safeElement(element)
+	}
+	return path.Join(elements...)
+}
+
+func safeElement(name string) string {
+	name = strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) || strings.ContainsRune(`<>:"|?*`, r) {
+			return '_'
+		}
+		return r
+	}, name)
+	name = shortName(strings.TrimLeft(name, ". -")) // a dash would make it a flag of other commands
+	name = cmp.Or(strings.TrimRight(name, ". "), "file")
+	if deviceName.MatchString(name) {
+		return "_" + name
+	}
+	return name
+}

@@ -1,0 +1,308 @@
+package talk
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+)
+
+const (
+	// minStoreQuota is the size to which the store is pruned, unless Limits.Upload requires more.
+	minStoreQuota = 8 << 30
+	// minGuestQuota is how many bytes one guest may have staged, unless Limits.Upload requires more.
+	minGuestQuota = 1 << 30
+	// orphanGrace is how long a file is kept if no message refers to it. An attachment is stored before its
+	// message is created.
+	orphanGrace = time.Hour
+	// recheckBytes is how much is written between checks of the free space, which other programs use too.
+	recheckBytes = 16 << 20
+)
+
+// Errors of the limits on files. Their texts contain no paths, so guests may see them.
+var (
+	ErrTooLarge = errors.New("the file is too large")
+	ErrNoSpace  = errors.New("not enough space")
+)
+
+// Limits restrict the disk space that files may use, in bytes. A zero field sets no limit.
+type Limits struct {
+	Reserve int64 // free space that must remain on the disk
+	File    int64 // size of one uploaded or downloaded file
+	Inbox   int64 // total size of the stored files, not counting those that the host has sent
+	Upload  int64 // size of one file from a guest; if zero, MaxFile
+}
+
+func (l Limits) withDefaults() Limits {
+	const largest = 1 << 50 // keeps the quotas from overflowing
+	l.Upload = min(cmp.Or(l.Upload, MaxFile), largest)
+	return l
+}
+
+func (l Limits) storeQuota() int64 { return max(minStoreQuota, 4*l.Upload) }
+func (l Limits) guestQuota() int64 { return max(minGuestQuota, 2*l.Upload) }
+
+// checkFile returns an error if a file exceeds Limits.File.
+func (l Limits) checkFile(size int64) error {
+	if l.File > 0 && size > l.File {
+		return fmt.Errorf("%w: this chat accepts up to %s (--max-file)", ErrTooLarge, sizeText(l.File))
+	}
+	return nil
+}
+
+// sizeText formats a size in the binary units that the flags use.
+func sizeText(n int64) string {
+	for i, unit := range []string{"TiB", "GiB", "MiB", "KiB"} {
+		if scale := int64(1) << (40 - 10*i); n >= scale {
+			return fmt.Sprintf("%.4g %s", float64(n)/float64(scale), unit)
+		}
+	}
+	return fmt.Sprintf("%d bytes", n)
+}
+
+// An owner is who has sent a stored file. Files are evicted in this order.
+type owner int
+
+const (
+	ownedByPeer  owner = iota // a cached copy, which can be downloaded again
+	ownedByGuest              // possibly the only copy
+	ownedByHost
+)
+
+// A reservation is disk space that is promised to a file while it is being written.
+type reservation struct {
+	store   *fileStore
+	path    string
+	size    int64
+	counted bool // it counts towards Limits.Inbox
+	written atomic.Int64
+}
+
+// reserve reserves space for a file at path, which may be partly written already. If space is short and
+// the file is for the store, it evicts cached copies. The caller must release the reservation.
+func (s *fileStore) reserve(path string, size int64, counted bool) (*reservation, error) {
+	r := &reservation{store: s, path: path, size: size, counted: counted}
+	if info, err := os.Stat(path); err == nil {
+		r.written.Store(min(info.Size(), size))
+	}
+	s.accounting.Lock()
+	defer s.accounting.Unlock()
+	s.mu.Lock()
+	s.reserved[r] = true
+	s.mu.Unlock()
+	if err := s.makeSpace(r); err != nil {
+		r.release()
+		return nil, err
+	}
+	return r, nil
+}
+
+func (r *reservation) release() {
+	r.store.mu.Lock()
+	defer r.store.mu.Unlock()
+	delete(r.store.reserved, r)
+}
+
+// makeSpace returns an error unless all reservations, including r, fit within the limits. The caller must
+// hold accounting.
+func (s *fileStore) makeSpace(r *reservation) error {
+	var unwritten, counted int64
+	s.mu.Lock()
+	for other := range s.reserved {
+		unwritten += other.size - other.written.Load()
+		if other.counted {
+			counted += other.size
+		}
+	}
+	s.mu.Unlock()
+	var lacking int64
+	if free, ok := s.freeSpace(filepath.Dir(r.path)); ok {
+		lacking = unwritten + s.limits.Reserve - free
+	}
+	failure := s.diskFull(r.size)
+	hasInboxLimit := r.counted && s.limits.Inbox > 0
+	if lacking <= 0 && !hasInboxLimit {
+		return nil
+	}
+	if filepath.Dir(r.path) != s.path("") {
+		return failure // the store may be on another disk, so evicting might not help
+	}
+	files := s.list()
+	for _, f := range files {
+		if f.owner != ownedByHost {
+			counted += f.Size()
+		}
+	}
+	if excess := counted - s.limits.Inbox; hasInboxLimit && excess > lacking {
+		lacking = excess
+		failure = fmt.Errorf("%w for %s: this chat stores up to %s (--max-inbox)", ErrNoSpace, sizeText(r.size), sizeText(s.limits.Inbox))
+	}
+	cached := slices.DeleteFunc(files, func(f storedFile) bool { return f.owner != ownedByPeer })
+	if totalSize(cached) < lacking || s.evict(cached, lacking) < lacking {
+		return failure
+	}
+	return nil
+}
+
+func (s *fileStore) diskFull(size int64) error {
+	return fmt.Errorf("%w for %s: %s of the disk must stay free (--reserve)", ErrNoSpace, sizeText(size), sizeText(s.limits.Reserve))
+}
+
+func diskFree(dir string) (free int64, ok bool) {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return 0, false
+	}
+	defer root.Close()
+	return diskfree.Bytes(root)
+}
+
+// A reservedWriter writes a file within its reservation, and keeps a running hash of it.
+type reservedWriter struct {
+	*reservation
+	file io.Writer
+	sum  io.Writer
+}
+
+func (w reservedWriter) Write(b []byte) (int, error) {
+	before := w.written.Load()
+	after := before + int64(len(b))
+	if after > w.size {
+		return 0, fmt.Errorf("%w: it exceeds its announced size of %d bytes", ErrTooLarge, w.size)
+	}
+	if before/recheckBytes != after/recheckBytes {
+		if free, ok := w.store.freeSpace(filepath.Dir(w.path)); ok && free < w.store.limits.Reserve {
+			return 0, w.store.diskFull(w.size)
+		}
+	}
+	n, err := w.file.Write(b)
+	_, _ = w.sum.Write(b[:n]) // a hash never fails
+	w.written.Add(int64(n))
+	return n, err
+}
+
+// A storedFile is a file in the store that may be deleted.
+type storedFile struct {
+	fs.FileInfo
+	owner    owner
+	isOrphan bool // no message refers to it, and none will
+}
+
+func totalSize(files []storedFile) (total int64) {
+	for _, f := range files {
+		total += f.Size()
+	}
+	return total
+}
+
+// list returns the files that are neither being written nor pinned, in the order of eviction.
+func (s *fileStore) list() (files []storedFile) {
+	entries, _ := os.ReadDir(s.path("")) // the directory may not exist yet
+	owners := s.owners()
+	inUse := map[string]bool{}
+	s.mu.Lock()
+	for r := range s.reserved {
+		inUse[filepath.Base(r.path)] = true
+	}
+	for sum := range s.pinned {
+		inUse[sum] = true
+	}
+	s.mu.Unlock()
+	for _, entry := range entries {
+		info, err := entry.Info()
+		if err != nil || inUse[entry.Name()] {
+			continue
+		}
+		sum, _, hasSuffix := strings.Cut(entry.Name(), ".")
+		who, isReferenced := owners[sum]
+		f := storedFile{FileInfo: info, owner: who}
+		switch {
+		case strings.HasSuffix(entry.Name(), uploadSuffix):
+			f.isOrphan = true // an earlier run has left it
+		case !isReferenced && time.Since(info.ModTime()) > orphanGrace:
+			f.isOrphan = true
+		case !isReferenced:
+			f.owner = ownedByGuest // its message may be about to be sent
+		case hasSuffix:
+			f.owner = ownedByPeer
+		}
+		files = append(files, f)
+	}
+	slices.SortFunc(files, func(a, b storedFile) int {
+		return cmp.Or(trueFirst(a.isOrphan, b.isOrphan), cmp.Compare(a.owner, b.owner), a.ModTime().Compare(b.ModTime()))
+	})
+	return files
+}
+
+// evict deletes orphans, and then further files until it has freed enough bytes. It returns the bytes freed.
+func (s *fileStore) evict(files []storedFile, enough int64) (freed int64) {
+	for _, f := range files {
+		if freed >= enough && !f.isOrphan {
+			break
+		}
+		// Windows cannot delete an open file. The next one is deleted instead.
+		if os.Remove(s.path(f.Name())) == nil {
+			freed += f.Size()
+			s.mu.Lock()
+			delete(s.verified, f.Name())
+			s.mu.Unlock()
+		}
+	}
+	return freed
+}
+
+// prune deletes unreferenced files, and then the oldest files until the rest fit in the quota.
+func (s *fileStore) prune() {
+	s.accounting.Lock()
+	defer s.accounting.Unlock()
+	files := s.list()
+	total := totalSize(files)
+	total -= s.evict(files, total-s.quota)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.used = total
+}
+
+// pruneIfFull is like prune, but does not read the directory unless the quota may be exceeded.
+func (s *fileStore) pruneIfFull() {
+	s.mu.Lock()
+	isFull := s.used > s.quota
+	s.mu.Unlock()
+	if isFull {
+		s.prune()
+	}
+}
+
+// fileOwners returns the owner of every file that a message refers to, by digest.
+func (c *Chat) fileOwners() map[string]owner {
+	owners := map[string]owner{}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, r := range c.rooms {
+		for _, e := range r.entries {
+			sum := e.File.SHA256
+			switch {
+			case sum == "":
+			case c.host.wrote(e):
+				owners[sum] = ownedByHost
+			case e.Outgoing:
+				owners[sum] = max(owners[sum], ownedByGuest)
+			default:
+				owners[sum] = max(owners[sum], ownedByPeer)
+			}
+		}
+	}
+	return owners
+}
+
+// Limits returns Options.Files with its defaults.
+func (c *Chat) Limits() Limits { return c.files.limits }

@@ -48,6 +48,13 @@ func askHelp(t *testing.T, args []string) (text, command string) {
 	if usage == nil {
 		return string(out), ""
 	}
+	if strings.Contains(string(out), "zyre help flags") {
+		more, err := exec.Command(filepath.Join(zyreFolder(t), "zyre"), "help", "flags").Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		out = append(out, more...)
+	}
 	return string(out), strings.TrimSpace(usage[1])
 }
 

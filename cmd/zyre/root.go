@@ -24,12 +24,12 @@ func newRoot() *cobra.Command {
 		Tester: testercmd.New(),
 		Man:    newMan(),
 	})
-	root.Long = `zyre is a node of a Zyre mesh: programs on one network that find each other
-without a server, whisper to one peer, shout to a group, and notice who leaves.`
-	root.Example = `  zyre demo                         # see a mesh at work; needs no network
+	root.Long = `zyre runs a node in a peer-to-peer mesh. Nodes on a local network discover each
+other without a server, and exchange messages, calls, files and shared state.`
+	root.Example = `  zyre demo                         # run a demo mesh; needs no network
   zyre chat                         # chat with everybody on this network
-  zyre chat --interface lo          # the same among terminals of this computer
-  zyre peers                        # who is there?
-  zyre shout CHAT "lunch is ready"  # one message to a group`
+  zyre chat --interface lo          # chat between terminals on this host
+  zyre peers                        # list the nodes on this network
+  zyre shout CHAT "lunch is ready"  # send one message to a group`
 	return root
 }

@@ -25,9 +25,9 @@ var wrongUsage = []struct {
 	{"listen --frobnicate", "unknown flag"},
 	{"listen extra", "takes no arguments"},
 	{"listen --for soon", `--for "soon": want a time such as 10s`},
-	{"listen --port soon", `--port "soon": want a number`},
+	{"listen --port soon", `--port "soon": expected a number`},
 	{"shoot CHAT hello --wait 3s", `did you mean "shout"?`},
-	{"whisper bob -x", "put -- before a text"},
+	{"whisper bob -x", "put -- before text"},
 	{"listen --interface lo --port -1 --swim nowhere", `--swim is "nowhere": want host:port`},
 	{"listen --interface lo --port -1 --swim 127.0.0.1:0 --swim-join a:b:c", `--swim-join is "a:b:c": want host:port or host`},
 	{"listen --count -1", "must not be negative"},
@@ -35,9 +35,9 @@ var wrongUsage = []struct {
 	{"listen --port 0", "--port is 0"},
 	{"listen --interval 1ms", "--interval is 1ms: want 10ms or more"},
 	{"listen --evasive 9s --expired 8s", "--expired is 8s: want more than Evasive, which is 9s"},
-	{"listen --evasive 0s", "over 0"},
-	{"listen --header novalue", "want key=value"},
-	{"listen --header =x", "want key=value"},
+	{"listen --evasive 0s", "greater than 0"},
+	{"listen --header novalue", "expected key=value"},
+	{"listen --header =x", "expected key=value"},
 	{"listen --group=", "1 to 255 bytes"},
 	{"listen --interface [", "--interface"},
 	{"listen --listen 70000", "--listen"},
@@ -47,9 +47,9 @@ var wrongUsage = []struct {
 	{"listen --peer tcp://localhost:0", "want tcp://host:port"},
 	{"listen --log-level loud", "debug, info, warn, error or off"},
 	{"ping --every 1ms", "--every"},
-	{"whisper bob", "wants PEER TEXT..."},
+	{"whisper bob", "expects PEER TEXT..."},
 	{"whisper bob hello --wait -1s", "--wait"},
-	{"shout CHAT", "wants GROUP TEXT..."},
+	{"shout CHAT", "expects GROUP TEXT..."},
 	{"peers --wait -1s", "--wait"},
 	{"chat --wait -1s", "--wait"},
 	{"demo --pace 1m", "--pace"},
@@ -57,10 +57,10 @@ var wrongUsage = []struct {
 	{"version extra", "takes no arguments"},
 	{"bench", "wants one of all, sink, flood"},
 	{"bench frobnicate", "has no command"},
-	{"bench sink", "wants COUNT"},
+	{"bench sink", "expects COUNT"},
 	{"bench sink 1", "from 2 to"},
 	{"bench sink many", "from 2 to"},
-	{"bench flood 10", "wants COUNT SIZE"},
+	{"bench flood 10", "expects COUNT SIZE"},
 	{"bench flood 10 99999999999", "SIZE"},
 	{"bench flood 0 10", "COUNT"},
 	{"bench rtt 10 -1", "unknown shorthand flag"},
@@ -136,10 +136,11 @@ func TestHelpIsInOrder(t *testing.T) {
 		line  string
 		parts []string
 	}{
-		{"--help", []string{"Usage:", "Examples:", "Talk to nodes:", "  chat ", "Share files", "  publish ", "Look at", "  peers ", "Secure", "Develop", "  bench ", "Other commands:", "  version "}},
-		{"map set --help", []string{"Usage:", "Flags:", "--ttl", "--help", "Flags of all commands", "-n, --name", "-j, --json"}},
+		{"--help", []string{"Usage:", "Examples:", "Send and receive messages:", "  chat ", "Share files", "  publish ", "Inspect", "  peers ", "Secure", "Develop", "  bench ", "Other commands:", "  version "}},
+		{"map set --help", []string{"Usage:", "Flags:", "--ttl", "--help", "Common flags", "-n, --name", "-j, --json", "zyre help flags"}},
+		{"help flags", []string{"-n, --name", "--gossip-connect", "--swim", "--roster", "--log-level"}},
 		{"bench --help", []string{"Usage:", "Commands:", "  flood ", "Flags:"}},
-		{"bench rtt --help", []string{"Flags of all commands", "--json", "Global flags:", "--cpu-profile"}},
+		{"bench rtt --help", []string{"Common flags", "--json", "Global flags:", "--cpu-profile"}},
 	} {
 		_, help, _ := clitest.Execute(t, "", strings.Fields(c.line)...)
 		rest := help
@@ -151,6 +152,15 @@ func TestHelpIsInOrder(t *testing.T) {
 			}
 			rest = after
 		}
+	}
+}
+
+func TestHelpOmitsRareFlagsUnlessItMentionsThem(t *testing.T) {
+	if _, help, _ := clitest.Execute(t, "", "shout", "--help"); strings.Contains(help, "--swim") {
+		t.Errorf("the help of shout lists --swim:\n%s", help)
+	}
+	if _, help, _ := clitest.Execute(t, "", "listen", "--help"); !strings.Contains(help, "-g, --group") {
+		t.Errorf("the help of listen does not list --group, which its examples use:\n%s", help)
 	}
 }
 

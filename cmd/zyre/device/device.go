@@ -8,11 +8,11 @@ import (
 // Main runs the program.
 func Main() int {
 	root := menu.New("zyre-device", menu.Large{})
-	root.Long = `zyre-device is zyre for small computers: the same commands, without chat, top,
-the collector of logs, bridges, benchmarks and testers. Examples say "zyre" for
+	root.Long = `zyre-device is a smaller build of zyre for embedded devices. It omits chat, top,
+the log collector, bridges, benchmarks and testers. Examples use "zyre" for
 both programs.`
 	root.Example = `  zyre-device pipe --low-power                 # a node for your own program
-  zyre-device receive firmware -- ./install.sh  # take updates
+  zyre-device receive firmware -- ./install.sh  # install updates
   zyre-device log write "pump started"`
 	return menu.Main(root)
 }

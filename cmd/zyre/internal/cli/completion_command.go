@@ -23,9 +23,9 @@ __zyre_init_completion()
 
 // adaptCompletion adapts cobra's command "completion".
 func adaptCompletion(cmd *cobra.Command) {
-	cmd.Short = "Print a script for a shell: Tab completes commands and peers"
-	cmd.Long = `Print a script for a shell. With it, Tab completes commands and flags, and the
-peers, groups, services and maps of the mesh.`
+	cmd.Short = "Print a shell completion script"
+	cmd.Long = `Print a shell completion script. It completes commands and flags, and also the
+names of peers, groups, services and maps in the mesh.`
 	cmd.Args = NoSuchCommand
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 	for _, shell := range cmd.Commands() {
@@ -33,8 +33,8 @@ peers, groups, services and maps of the mesh.`
 		if shell.Name() != "bash" {
 			continue
 		}
-		shell.Long = `Print the script for bash. This line loads it, and in ~/.bashrc loads it in every
-new shell:
+		shell.Long = `Print the completion script for bash. To load it in every shell, add this line
+to ~/.bashrc:
 
 	source <(zyre completion bash)`
 		script := shell.RunE

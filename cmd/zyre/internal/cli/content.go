@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// maxStdin bounds what "-" reads: the default limit of a message.
+// maxStdin limits what "-" reads: the default limit of a message.
 const maxStdin = 64 << 20
 
-// Content returns the message that the words of a command line ask for: they are joined
-// by blanks, and "-" alone means all of standard input.
+// Content returns the message given on a command line: its words are joined
+// with spaces, and "-" alone means all of standard input.
 func Content(cmd *cobra.Command, words []string) ([]byte, error) {
 	if len(words) != 1 || words[0] != "-" {
 		return []byte(strings.Join(words, " ")), nil
@@ -22,7 +22,7 @@ func Content(cmd *cobra.Command, words []string) ([]byte, error) {
 		return nil, err
 	}
 	if len(b) > maxStdin {
-		return nil, fmt.Errorf("standard input holds more than %d MiB: send it in parts", maxStdin>>20)
+		return nil, fmt.Errorf("standard input is larger than %d MiB: send it in parts", maxStdin>>20)
 	}
 	return b, nil
 }

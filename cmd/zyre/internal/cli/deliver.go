@@ -28,7 +28,7 @@ func Deliver(cmd *cobra.Command, node *zyre.Node, mtu *pathmtu.Watch) error {
 	for slow := time.After(quietLeave); ; {
 		select {
 		case <-slow:
-			fmt.Fprintln(cmd.ErrOrStderr(), "zyre: waiting until the messages have arrived; Ctrl-C gives up")
+			fmt.Fprintln(cmd.ErrOrStderr(), "zyre: waiting until the messages have arrived; press Ctrl-C to cancel")
 			mtu.Suspect(node.Peers()...)
 		case err := <-closed:
 			if errors.Is(err, context.Canceled) {

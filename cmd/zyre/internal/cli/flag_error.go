@@ -21,7 +21,7 @@ func flagError(cmd *cobra.Command, err error) error {
 		return NoSuchCommand(cmd, cmd.Flags().Args()) // its flags are unknown too
 	}
 	if unknown := (*pflag.NotExistError)(nil); errors.As(err, &unknown) && takesText(cmd) {
-		return console.Usagef("%w; put -- before a text that begins with a dash", err)
+		return console.Usagef("%w; put -- before text that begins with a dash", err)
 	}
 	return &console.UsageError{Err: err}
 }
@@ -30,11 +30,11 @@ func flagError(cmd *cobra.Command, err error) error {
 func badValue(value string, err error) error {
 	quoted := strconv.Quote(value) + ": "
 	if number := (*strconv.NumError)(nil); errors.As(err, &number) {
-		want := "want a number"
+		expected := "expected a number"
 		if number.Func == "ParseBool" {
-			want = "want true or false (1 or 0)"
+			expected = "expected true or false (1 or 0)"
 		}
-		return errors.New(quoted + want)
+		return errors.New(quoted + expected)
 	}
 	return errors.New(quoted + strings.TrimPrefix(err.Error(), quoted))
 }

@@ -103,5 +103,5 @@ func cleanEndpoints(list []string) []string {
 
 // DrainVar adds --drain, which limits how long running commands delay the shutdown.
 func DrainVar(fs *pflag.FlagSet, to *time.Duration) {
-	DurationVar(fs, to, "drain", 0, "at the end, stop commands that still run after this\n`time` (default: never)")
+	DurationVar(fs, to, "drain", 0, "on exit, stop commands that are still running\nafter this `time` (default: never)")
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Bounds that zyre.Config documents.
+// Limits that zyre.Config documents.
 const (
 	MaxString = 255
 	MaxPort   = math.MaxUint16
@@ -81,46 +81,48 @@ func (f *MeshFlags) DefaultIDFile(path string) {
 func (f *MeshFlags) Add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	f.flags, f.command = fs, cmd.Name()
+	f.flags = fs
+	f.command = cmd.Name()
 	own := map[string]bool{}
 	fs.VisitAll(func(flag *pflag.Flag) { own[flag.Name] = true })
-	fs.StringVarP(&f.Name, "name", "n", "", "`name` of this node; if empty, the first 6 digits of its\nID")
-	PathVar(fs, &f.idFile, "id-file", "`file` that keeps the ID of this node; created if missing\n(default: a new ID at every start)")
-	fs.StringVarP(&f.Interface, "interface", "i", "", "use these `interfaces`: names, addresses, subnets,\nglobs, lo, *; !name excludes one\n(default: $ZYRE_INTERFACE, or every suitable one)")
+	fs.StringVarP(&f.Name, "name", "n", "", "`name` of this node (default: the first 6\ndigits of its ID)")
+	PathVar(fs, &f.idFile, "id-file", "store this node's ID in `file`, creating it if\nneeded (default: a new ID on every start)")
+	fs.StringVarP(&f.Interface, "interface", "i", "", "network `interfaces` to use: names, addresses,\nsubnets, globs, lo or *; !name excludes one\n(default: $ZYRE_INTERFACE, or all suitable)")
 	fs.IntVarP(&f.Port, "port", "p", 5670, "UDP `port` for beacons; -1 disables them")
 	fs.VarP((*listValue)(&f.Groups), "group", "g", "join this `group`; may be repeated")
-	fs.Var((*listValue)(&f.contest), "contest", "join this `group` and take part in the election of its\nleader; may be repeated")
-	fs.Var((*listValue)(&f.headers), "header", "header `key=value` that peers see; may be repeated")
-	fs.StringVar(&f.cluster, "cluster", "", "connect only to nodes with the same cluster `name`")
+	fs.Var((*listValue)(&f.contest), "contest", "join this `group` and take part in its leader\nelection; may be repeated")
+	fs.Var((*listValue)(&f.headers), "header", "announce the header `key=value`; may be repeated")
+	fs.StringVar(&f.cluster, "cluster", "", "connect only to nodes with the same cluster\n`name`")
 	DurationVar(fs, &f.interval, "interval", time.Second, "`time` between beacons")
-	DurationVar(fs, &f.evasive, "evasive", 5*time.Second, "`time` of silence after which a peer gets a PING")
-	DurationVar(fs, &f.expired, "expired", 30*time.Second, "`time` of silence after which a peer counts as gone")
-	fs.BoolVar(&f.lowPower, "low-power", false, "wake up less often at rest, and notice silent peers\nlater")
-	fs.StringVar(&f.listen, "listen", "", "inbox `address`: host:port, a port, or a range\n41000-41010 (default: any free port)")
-	fs.Var((*listValue)(&f.peers), "peer", "keep a connection to this `endpoint`, tcp://host:port;\nmay be repeated")
+	DurationVar(fs, &f.evasive, "evasive", 5*time.Second, "ping a peer that has been silent for this\n`time`")
+	DurationVar(fs, &f.expired, "expired", 30*time.Second, "disconnect a peer that has been silent for this\n`time`")
+	fs.BoolVar(&f.lowPower, "low-power", false, "wake up less often when idle, and detect failed\npeers later")
+	fs.StringVar(&f.listen, "listen", "", "accept peers at this `address`: host:port, a port,\nor a range such as 41000-41010 (default: any\nfree port)")
+	fs.Var((*listValue)(&f.peers), "peer", "connect directly to this `endpoint`,\ntcp://host:port; may be repeated")
 	f.paths.Add(cmd)
-	fs.Var((*listValue)(&f.gossipTo), "gossip-connect", "find peers by the gossip hub at this `endpoint`;\nmay be repeated")
+	fs.Var((*listValue)(&f.gossipTo), "gossip-connect", "discover peers through the gossip hub at this\n`endpoint`; may be repeated")
 	fs.Var((*listValue)(&f.gossipAt), "gossip-bind", "run a gossip hub at this `endpoint`, tcp://*:port;\nmay be repeated")
 	f.swim.add(fs)
 	f.security.Add(cmd)
-	fs.BoolVar(&f.report, "report", true, "report to the collectors of the mesh; see zyre log")
-	fs.StringVar(&f.LogLevel, "log-level", "warn", "`level` of the log on standard error: debug, info,\nwarn, error or off")
+	fs.BoolVar(&f.report, "report", true, "send events to the mesh's log collectors; see\nzyre log")
+	fs.StringVar(&f.LogLevel, "log-level", "warn", "log `level` for standard error: debug, info, warn,\nerror or off")
 	fs.BoolVarP(&f.JSON, "json", "j", false, "print one JSON object per line")
 	BindVariables(cmd, "name", "port", "cluster", "low-power")
 	f.completeFlags(cmd)
 	fs.VisitAll(func(flag *pflag.Flag) {
 		if !own[flag.Name] {
-			_ = fs.SetAnnotation(flag.Name, ofMesh, nil) // fails for unknown flags only
+			_ = fs.SetAnnotation(flag.Name, meshAnnotation, nil) // fails for unknown flags only
 		}
 	})
 }
 
-// Config checks the flags and makes a node's configuration of them. Logs go to logs.
+// Config validates the flags and returns the node configuration. Logs go to logs.
 func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	cfg := zyre.Config{
 		Name: f.Name, Groups: f.Groups, Contest: f.contest, Cluster: f.cluster, Interface: f.Interface,
 		BeaconPort: f.Port, Interval: f.interval, Evasive: f.evasive, Expired: f.expired,
-		Listen: CleanAddress(f.listen), Peers: cleanEndpoints(f.peers), GossipConnect: cleanEndpoints(f.gossipTo), GossipBind: cleanEndpoints(f.gossipAt), Headers: map[string]string{},
+		Listen: CleanAddress(f.listen), Peers: cleanEndpoints(f.peers),
+		GossipConnect: cleanEndpoints(f.gossipTo), GossipBind: cleanEndpoints(f.gossipAt), Headers: map[string]string{},
 		ID: f.ID, Discard: f.Discard, Limits: f.Limits, LowPower: f.lowPower,
 	}
 	err := f.paths.Apply(&cfg)
@@ -137,16 +139,16 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	for _, h := range f.headers {
 		key, value, ok := strings.Cut(h, "=")
 		if !ok || key == "" {
-			return zyre.Config{}, console.Usagef("--header %q: want key=value", h)
+			return zyre.Config{}, console.Usagef("--header %q: expected key=value", h)
 		}
 		cfg.Headers[key] = value
 	}
 	// 0 stands for the default in a Config, and for a mistake on the command line.
 	switch {
 	case f.Port == 0:
-		return zyre.Config{}, console.Usagef("%s is 0: want 1 to %d, or -1 for no beacons", Source(f.flags, "port"), MaxPort)
+		return zyre.Config{}, console.Usagef("%s is 0: use 1 to %d, or -1 to disable beacons", Source(f.flags, "port"), MaxPort)
 	case f.interval == 0 || f.evasive == 0 || f.expired == 0:
-		return zyre.Config{}, console.Usagef("--interval, --evasive and --expired: want times over 0")
+		return zyre.Config{}, console.Usagef("--interval, --evasive and --expired must be greater than 0")
 	}
 	f.leaveTimesToLowPower(&cfg)
 	if err := cfg.Check(); err != nil {
@@ -191,11 +193,11 @@ func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
 	}
 	secret := cfg.Security.Secret
 	if textfile.IsLegacy(secret) {
-		cfg.Logger.Warn("the passphrase is not in UTF-8 and is read as Windows-1252: save the file as UTF-8", "file", f.security.secret)
+		cfg.Logger.Warn("the passphrase is not UTF-8, so it is read as Windows-1252: save the file as UTF-8", "file", f.security.secret)
 	}
 	// The key of SWIM comes from the bytes, as in released nodes.
 	if cfg.Swim != nil && len(cfg.Swim.Key) == 0 && secret != textfile.Passphrase(secret) {
-		cfg.Logger.Warn("SWIM finds only nodes whose passphrase has the same bytes: save the file as UTF-8 without a mark or extra blanks, or use --swim-key-file",
+		cfg.Logger.Warn("SWIM finds only nodes whose passphrase has the same bytes: save the file as UTF-8 without a byte-order mark or extra whitespace, or use --swim-key-file",
 			"file", f.security.secret)
 	}
 }
@@ -216,7 +218,7 @@ func (f *MeshFlags) WarnOpen(w io.Writer) {
 	}
 }
 
-// WarnOpenCommand says on standard error that the peers of node may run a program, unless node is
+// WarnOpenCommand warns on standard error that the peers of node may run a program, unless node is
 // secure.
 func WarnOpenCommand(cmd *cobra.Command, node *zyre.Node, program string) {
 	if node.Curve() == nil {
@@ -232,7 +234,7 @@ func NewLogger(w io.Writer, level string) (*slog.Logger, error) {
 	}
 	var l slog.Level
 	if err := l.UnmarshalText([]byte(level)); err != nil {
-		return nil, console.Usagef("--log-level %q: want debug, info, warn, error or off", level)
+		return nil, console.Usagef("--log-level %q: expected debug, info, warn, error or off", level)
 	}
 	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: l})), nil
 }

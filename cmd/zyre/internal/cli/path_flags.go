@@ -23,9 +23,9 @@ var PathFlagNames = []string{"advertise", "relay", "no-reverse"}
 // Add registers the flags with cmd.
 func (f *PathFlags) Add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.Var((*listValue)(&f.advertise), "advertise", "`address` that peers should dial: host:port, or a host\nwith the port of the inbox; may be repeated")
+	fs.Var((*listValue)(&f.advertise), "advertise", "`address` that peers should dial: host:port, or a\nhost to keep the listening port; may be repeated")
 	fs.BoolVar(&f.relay, "relay", false, "introduce peers to each other, and relay between\nthose that cannot connect")
-	fs.BoolVar(&f.noReverse, "no-reverse", false, "never open reverse connections to peers that cannot\ndial this node")
+	fs.BoolVar(&f.noReverse, "no-reverse", false, "never open reverse connections to peers that\ncannot dial this node")
 	BindVariables(cmd, "relay", "no-reverse")
 }
 
@@ -36,7 +36,7 @@ func (f *PathFlags) Apply(cfg *zyre.Config) error {
 	for _, address := range f.advertise {
 		endpoint := advertisedEndpoint(address)
 		if (zyre.Config{Advertise: []string{endpoint}}).Check() != nil {
-			return console.Usagef("--advertise %q: want a host or host:port that peers can dial, such as 192.0.2.7:41000", address)
+			return console.Usagef("--advertise %q: expected a host or host:port that peers can dial, such as 192.0.2.7:41000", address)
 		}
 		cfg.Advertise = append(cfg.Advertise, endpoint)
 	}

@@ -21,14 +21,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// RosterUse says what a command does with the folder of a roster.
+// RosterUse says what a command does with the directory of a roster.
 type RosterUse int
 
-// The uses of a roster's folder.
+// The uses of a roster's directory.
 const (
 	RosterIfAny RosterUse = iota // the command is secure by the roster, or as other flags say
 	RosterOnly                   // the command is about the roster, which must exist
-	RosterNew                    // the command makes or deletes the folder, and does not open it
+	RosterNew                    // the command makes or deletes the directory, and does not open it
 )
 
 // catchUpTime bounds AwaitNewestRoster. On a LAN, a member answers within a tenth of it.
@@ -40,8 +40,8 @@ var otherSecurity = []string{"cert", "allow", "secret-file"}
 // ownMeshes are the commands that make meshes of their own, and ignore the default roster.
 var ownMeshes = []string{"demo", "bench", "tester"}
 
-// DefaultRoster returns the folder that applies without --roster, or "" if the user has no folder
-// for configuration. Tests replace the function, so that they ignore the developer's roster.
+// DefaultRoster returns the directory that applies without --roster, or "" if the user has no configuration
+// directory. Tests replace the function, so that they ignore the developer's roster.
 var DefaultRoster = func() string {
 	dir, err := os.UserConfigDir()
 	if err != nil {
@@ -53,7 +53,7 @@ var DefaultRoster = func() string {
 	return filepath.Join(dir, "zyre", "roster")
 }
 
-// configWithoutHome returns the folder for configuration of a service that has no $HOME, or "".
+// configWithoutHome returns the configuration directory of a service that has no $HOME, or "".
 // Such a service must not leave the secure mesh of its user.
 func configWithoutHome() string {
 	me, err := user.Current()
@@ -69,9 +69,9 @@ func configWithoutHome() string {
 }
 
 func (f *SecurityFlags) addRoster(cmd *cobra.Command) {
-	usage := "`folder` of this member's roster, or --roster= for none\n(default: zyre/roster in your configuration)\n"
+	usage := "roster `directory`, or --roster= for none (default:\nzyre/roster in your configuration directory)\n"
 	if f.Use != RosterIfAny {
-		usage = "`folder` of this member's roster\n(default: zyre/roster in your configuration)\n"
+		usage = "roster `directory` (default: zyre/roster in your\nconfiguration directory)\n"
 	}
 	PathVar(cmd.Flags(), &f.roster, "roster", usage)
 	BindVariables(cmd, "roster")
@@ -79,20 +79,20 @@ func (f *SecurityFlags) addRoster(cmd *cobra.Command) {
 	flag.Usage = strings.Replace(flag.Usage, "\n (", "\n(", 1)
 }
 
-// RosterDir returns the folder that a command about the roster works on.
+// RosterDir returns the directory that a command about the roster works on.
 func (f *SecurityFlags) RosterDir() (string, error) {
 	switch {
 	case f.roster != "":
 		return f.roster, nil
 	case f.cmd.Flags().Changed("roster"):
-		return "", console.Usagef("--roster is empty: want a folder")
+		return "", console.Usagef("--roster is empty: pass a directory")
 	case DefaultRoster() == "":
-		return "", console.Usagef("this user has no folder for configuration: name one with --roster or ZYRE_ROSTER")
+		return "", console.Usagef("this user has no configuration directory: pass --roster or set ZYRE_ROSTER")
 	}
 	return DefaultRoster(), nil
 }
 
-// chooseRoster returns the folder whose roster secures the command, or "". If flags turn off the
+// chooseRoster returns the directory whose roster secures the command, or "". If flags turn off the
 // user's roster, it says so on standard error.
 func (f *SecurityFlags) chooseRoster() (string, error) {
 	if f.Use != RosterIfAny {
@@ -173,7 +173,7 @@ func AwaitNewestRoster(ctx context.Context, node *zyre.Node) {
 	}
 }
 
-// UsedRoster returns the folder that Security has opened, or "".
+// UsedRoster returns the directory that Security has opened, or "".
 func (f *SecurityFlags) UsedRoster() string { return f.usedRoster }
 
 // AddForRoster is like Add for a command about the roster, which has no other flags of security.
@@ -182,15 +182,15 @@ func (f *MeshFlags) AddForRoster(cmd *cobra.Command, use RosterUse) {
 	f.Add(cmd)
 }
 
-// RosterDir returns the folder that a command about the roster works on.
+// RosterDir returns the directory that a command about the roster works on.
 func (f *MeshFlags) RosterDir() (string, error) { return f.security.RosterDir() }
 
 // HideMeshFlags hides the flags of the network in the help of a command that uses none. Scripts
 // can still pass the same flags to all commands.
 func HideMeshFlags(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-		if _, isOfMesh := flag.Annotations[ofMesh]; isOfMesh {
-			delete(flag.Annotations, ofMesh)
+		if _, isMeshFlag := flag.Annotations[meshAnnotation]; isMeshFlag {
+			delete(flag.Annotations, meshAnnotation)
 			flag.Hidden = flag.Name != "roster" && flag.Name != "json"
 		}
 	})

@@ -75,7 +75,8 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 // it with the general help and exit code 0 otherwise. Their output must be set
 // before.
 func strict(root *cobra.Command) {
-	root.SilenceErrors, root.SilenceUsage = true, true
+	root.SilenceErrors = true
+	root.SilenceUsage = true
 	root.Args = NoSuchCommand
 	if root.RunE == nil {
 		root.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
@@ -126,8 +127,18 @@ func Wants(least, most int, form string) cobra.PositionalArgs {
 		if form == "" {
 			return console.Usagef("%s takes no arguments, but got %q", cmd.CommandPath(), args)
 		}
-		return console.Usagef("%s wants %s, but got %d of them", cmd.CommandPath(), form, len(args))
+		return console.Usagef("%s expects %s, but got %s", cmd.CommandPath(), form, countArguments(len(args)))
 	}
+}
+
+func countArguments(n int) string {
+	switch n {
+	case 0:
+		return "no arguments"
+	case 1:
+		return "1 argument"
+	}
+	return fmt.Sprintf("%d arguments", n)
 }
 
 // escapeKeyArgs makes sure that a key on the command line of keyring is not taken for

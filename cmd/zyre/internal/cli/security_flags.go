@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxSecret bounds a passphrase in bytes.
+// maxSecret limits a passphrase in bytes.
 const maxSecret = 4 << 10
 
 // SecurityFlags are the flags that make a node secure.
@@ -24,7 +24,7 @@ type SecurityFlags struct {
 	allow      string
 	known      string // file
 	secret     string // its file
-	roster     string // its folder
+	roster     string // its directory
 	usedRoster string
 	cmd        *cobra.Command
 	flags      *pflag.FlagSet
@@ -39,9 +39,9 @@ func (f *SecurityFlags) Add(cmd *cobra.Command) {
 	if f.Use != RosterIfAny {
 		return
 	}
-	PathVar(fs, &f.cert, "cert", "certificate `file` of this node: see zyre keygen")
-	PathVar(fs, &f.allow, "allow", "encrypt, and accept only these peers: a `file` or folder\nof public keys, or any")
-	PathVar(fs, &f.known, "known", "encrypt, and keep in this `file` the key that each ID\nused first: the ID is refused with another key")
+	PathVar(fs, &f.cert, "cert", "this node's certificate `file`; see zyre keygen")
+	PathVar(fs, &f.allow, "allow", "encrypt, and accept only these peers: a `file` or\ndirectory of public keys, or \"any\"")
+	PathVar(fs, &f.known, "known", "encrypt, and pin each peer's key in this `file`\n(trust on first use)")
 	PathVar(fs, &f.secret, "secret-file", "encrypt, and accept only peers that know the\npassphrase in this `file`")
 	BindVariables(cmd, "cert", "allow", "secret-file")
 }
@@ -70,7 +70,7 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 			return nil, console.Usagef("%s: %w", Source(f.flags, "cert"), err)
 		}
 		if !s.Cert.HasSecret() {
-			return nil, console.Usagef("%s %s: want a certificate with its secret key", Source(f.flags, "cert"), f.cert)
+			return nil, console.Usagef("%s %s: the certificate has no secret key", Source(f.flags, "cert"), f.cert)
 		}
 	}
 	if f.allow != "" && f.allow != zyre.AllowAny {
@@ -86,8 +86,8 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 	return s, nil
 }
 
-// readSecret reads the passphrase in a file: all bytes but the line end, from which
-// package zyre makes the words.
+// readSecret reads the passphrase in a file: all bytes except the line ending.
+// Package zyre normalizes them.
 func readSecret(path string) (string, error) {
 	text, err := textfile.Bytes(path, maxSecret, textfile.OwnerReads)
 	if err != nil {

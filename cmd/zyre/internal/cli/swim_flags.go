@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/pflag"
@@ -12,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// swimFlags are the flags by which a node finds others by SWIM.
+// swimFlags are the flags for discovery with SWIM.
 type swimFlags struct {
 	at   string   // where to listen
 	join []string // seeds
@@ -20,9 +21,9 @@ type swimFlags struct {
 }
 
 func (f *swimFlags) add(fs *pflag.FlagSet) {
-	fs.StringVar(&f.at, "swim", "", "find peers by SWIM, and listen for it at this\n`address`, host:port or a port (default with\n--swim-join: 7946)")
-	fs.Var((*listValue)(&f.join), "swim-join", "find peers by SWIM, and join it by the member at this\n`address`, host:port or host; may be repeated")
-	PathVar(fs, &f.key, "swim-key-file", "encrypt SWIM with the key in this `file`: 16, 24 or 32\nbytes in base64 (default: derived from the passphrase)")
+	fs.StringVar(&f.at, "swim", "", "discover peers with SWIM, listening at this\n`address`: host:port or a port (default with\n--swim-join: 7946)")
+	fs.Var((*listValue)(&f.join), "swim-join", "discover peers with SWIM, through the seed at this\n`address`: host:port or host; may be repeated")
+	PathVar(fs, &f.key, "swim-key-file", "encrypt SWIM with the key in this `file`: 16, 24\nor 32 bytes in base64 (default: derived from\nthe passphrase)")
 }
 
 // config returns nil if no flag asks for SWIM.
@@ -59,8 +60,8 @@ func readSwimKey(path string) ([]byte, error) {
 		return nil, err
 	}
 	key, err := base64.StdEncoding.DecodeString(textfile.Passphrase(text))
-	if n := len(key); err != nil || n != 16 && n != 24 && n != 32 {
-		return nil, fmt.Errorf("%s: want 16, 24 or 32 bytes in base64, as head -c 32 /dev/urandom | base64 prints", path)
+	if err != nil || !slices.Contains([]int{16, 24, 32}, len(key)) {
+		return nil, fmt.Errorf("%s: expected 16, 24 or 32 bytes in base64; create a key with: head -c 32 /dev/urandom | base64", path)
 	}
 	return key, nil
 }

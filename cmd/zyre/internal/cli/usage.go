@@ -2,15 +2,32 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// ofMesh marks the flags that every command that joins a mesh has. The help lists them
-// after the command's own.
-const ofMesh = "mesh"
+// meshAnnotation marks the flags that MeshFlags adds to a command.
+const meshAnnotation = "mesh"
+
+// commonFlags are the mesh flags that appear in the help of every command. "zyre help flags" lists the rest.
+var commonFlags = []string{"name", "interface", "peer", "roster", "secret-file", "json"}
+
+// NewFlagsTopic returns the help topic that lists all mesh flags.
+func NewFlagsTopic() *cobra.Command {
+	topic := &cobra.Command{Use: "flags", Short: "Flags of all commands that join a mesh", Hidden: true}
+	topic.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
+		var example cobra.Command
+		new(MeshFlags).Add(&example)
+		_, _ = fmt.Fprintf(cmd.OutOrStdout(), "%s:\n%s", cmd.Short, listFlags(example.Flags()))
+	})
+	return topic
+}
 
 // usage writes the usage, examples, subcommands and flags of a command.
 func usage(cmd *cobra.Command) error {
@@ -36,18 +53,21 @@ func usage(cmd *cobra.Command) error {
 		ungrouped = "Other commands"
 	}
 	section(ungrouped, listCommands(cmd, ""))
-	own, mesh := splitFlags(cmd.LocalFlags())
-	section("Flags", own.FlagUsages())
-	section("Flags of all commands that join a mesh", mesh.FlagUsages())
-	section("Global flags", cmd.InheritedFlags().FlagUsages())
+	own, common := splitFlags(cmd)
+	section("Flags", listFlags(own))
+	section("Common flags", listFlags(common))
+	section("Global flags", listFlags(cmd.InheritedFlags()))
+	if common.HasFlags() {
+		fmt.Fprintf(&b, "\nRun '%s help flags' for more flags: discovery, security, timeouts and logs.\n", cmd.Root().Name())
+	}
 	if cmd.HasAvailableSubCommands() {
-		fmt.Fprintf(&b, "\n'%s COMMAND --help' explains a command.\n", cmd.CommandPath())
+		fmt.Fprintf(&b, "\nRun '%s COMMAND --help' for details.\n", cmd.CommandPath())
 	}
 	_, err := fmt.Fprint(cmd.OutOrStderr(), b.String())
 	return err
 }
 
-// listCommands lists the subcommands of a group, one a line.
+// listCommands lists the subcommands of a group, one per line.
 func listCommands(cmd *cobra.Command, group string) string {
 	var b strings.Builder
 	for _, sub := range cmd.Commands() {
@@ -58,16 +78,27 @@ func listCommands(cmd *cobra.Command, group string) string {
 	return b.String()
 }
 
-// splitFlags separates a command's own flags from those of the mesh.
-func splitFlags(all *pflag.FlagSet) (own, mesh *pflag.FlagSet) {
-	own, mesh = pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
-	own.SortFlags, mesh.SortFlags = false, false
-	all.VisitAll(func(f *pflag.Flag) {
-		if _, ok := f.Annotations[ofMesh]; ok {
-			mesh.AddFlag(f)
-		} else {
+// listFlags lists flags with their descriptions wrapped to the page, ignoring line breaks in the source.
+func listFlags(flags *pflag.FlagSet) string {
+	flags.VisitAll(func(f *pflag.Flag) { f.Usage = strings.Join(strings.Fields(f.Usage), " ") })
+	return flags.FlagUsagesWrapped(console.PageWidth)
+}
+
+// splitFlags returns a command's own flags, and the mesh flags that are common or that its help mentions.
+func splitFlags(cmd *cobra.Command) (own, common *pflag.FlagSet) {
+	own = pflag.NewFlagSet("", pflag.ContinueOnError)
+	own.SortFlags = false
+	common = pflag.NewFlagSet("", pflag.ContinueOnError)
+	common.SortFlags = false
+	words := strings.FieldsFunc(cmd.Long+" "+cmd.Example, func(r rune) bool { return r != '-' && !unicode.IsLetter(r) })
+	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		_, isMeshFlag := f.Annotations[meshAnnotation]
+		switch {
+		case !isMeshFlag:
 			own.AddFlag(f)
+		case slices.Contains(commonFlags, f.Name), slices.Contains(words, "--"+f.Name):
+			common.AddFlag(f)
 		}
 	})
-	return own, mesh
+	return own, common
 }

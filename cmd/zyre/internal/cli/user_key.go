@@ -26,8 +26,8 @@ func usePublisherKey(cmd *cobra.Command, s *zyre.Security) {
 	}
 	cert, err := publisherKey()
 	if err != nil {
-		cmd.PrintErrf("zyre: this run has a key of its own, so receivers will not let it replace a file of another run, "+
-			"nor a later run replace its files: %s; use --cert, or set XDG_CONFIG_HOME or HOME to a writable folder\n", console.Escape(err.Error()))
+		cmd.PrintErrf("zyre: using a temporary key, so receivers will not let this run replace the files of other runs, "+
+			"or later runs replace its files: %s; use --cert, or set XDG_CONFIG_HOME or HOME to a writable directory\n", console.Escape(err.Error()))
 		return
 	}
 	s.Cert = cert

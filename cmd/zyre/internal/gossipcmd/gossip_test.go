@@ -84,7 +84,7 @@ func TestWrongUsageOfGossip(t *testing.T) {
 		{"gossip serve --bind here", "--bind"},
 		{"gossip serve --connect here", "--connect"},
 		{"gossip serve --for -1s", "must not be negative"},
-		{"gossip show", "wants ENDPOINT..."},
+		{"gossip show", "expects ENDPOINT..."},
 		{"gossip show localhost", "want tcp://host:port"},
 		{"gossip show tcp://localhost:1 --wait 0s", "--wait"},
 	} {

@@ -206,7 +206,7 @@ func TestLogOfNothingIsAnError(t *testing.T) {
 		{"export --db " + db + " --node dave", cli.ExitFailure, `no node in the log is called "dave"`},
 		{"trace alice dave --db " + db, cli.ExitFailure, `"dave"`},
 		{"trace alice A1 --db " + db, cli.ExitUsage, "are one node"},
-		{"trace alice --db " + db, cli.ExitUsage, "wants the two nodes"},
+		{"trace alice --db " + db, cli.ExitUsage, "expects the two nodes"},
 		{"query", cli.ExitUsage, "want --db FILE"},
 		{"query --db a --dsn b", cli.ExitUsage, "not both"},
 		{"query --since yesterday --db " + db, cli.ExitUsage, "want a span"},

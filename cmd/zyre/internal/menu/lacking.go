@@ -14,7 +14,7 @@ import (
 func lacking(name string) *cobra.Command {
 	why := func(cmd *cobra.Command) string {
 		program, path, _ := strings.Cut(cmd.CommandPath(), " ")
-		return fmt.Sprintf("%s has no command %q: run \"zyre %s\" of the full program, on any computer of the mesh", program, path, path)
+		return fmt.Sprintf("%s has no command %q: run \"zyre %s\" from the full program, on any host in the mesh", program, path, path)
 	}
 	cmd := &cobra.Command{
 		Use:                name,
@@ -33,8 +33,8 @@ func lacking(name string) *cobra.Command {
 func writingLog() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "log",
-		Short:   "Write to the log of the mesh",
-		Long:    "Send lines to the collectors of the mesh. The full program collects and reads\nthem.",
+		Short:   "Write to the mesh log",
+		Long:    "Send lines to the mesh's log collectors. To collect or read them, use the full\nzyre program.",
 		Example: `  zyre log write "pump started"`,
 		Args:    cli.NoSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },

@@ -26,7 +26,7 @@ func TestALackingCommandNamesTheFullProgram(t *testing.T) {
 		}
 	}
 	for _, name := range commands {
-		want := fmt.Sprintf(`run "zyre %s" of the full program`, name)
+		want := fmt.Sprintf(`run "zyre %s" from the full program`, name)
 		if code, out := runSmall(t, name+" all --db x"); code != cli.ExitUsage || !strings.Contains(out, want) {
 			t.Errorf("%s: exit code %d, %q", name, code, out)
 		}

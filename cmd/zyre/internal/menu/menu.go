@@ -33,9 +33,9 @@ type Large struct {
 
 // New returns the root command of the program with that name.
 func New(name string, large Large) *cobra.Command {
-	root := &cobra.Command{Use: name, Short: "Talk to the Zyre nodes of your network"}
+	root := &cobra.Command{Use: name, Short: "Communicate with Zyre nodes on your network"}
 	cli.AddVersionFlag(root)
-	group(root, "talk", "Talk to nodes",
+	group(root, "talk", "Send and receive messages",
 		cmp.Or(large.Chat, lacking("chat")),
 		suggest(peerscmd.NewWhisper(), "send", "msg", "tell"),
 		suggest(peerscmd.NewShout(), "send", "broadcast"),
@@ -48,7 +48,7 @@ func New(name string, large Large) *cobra.Command {
 		suggest(publishcmd.NewReceive(), "download"),
 		trackcmd.New(), filemqcmd.New(), mapcmd.New(),
 		suggest(leasecmd.New(), "lock"))
-	group(root, "look", "Look at the mesh, and find nodes",
+	group(root, "look", "Inspect and connect the mesh",
 		suggest(peerscmd.NewPeers(), "members", "nodes", "who"),
 		suggest(cmp.Or(large.Top, lacking("top")), "status", "monitor"),
 		peerscmd.NewListen(), peerscmd.NewPing(), callcmd.NewServices(),
@@ -61,7 +61,7 @@ func New(name string, large Large) *cobra.Command {
 		cmp.Or(large.Demo, lacking("demo")),
 		cmp.Or(large.Bench, lacking("bench")),
 		suggest(cmp.Or(large.Tester, lacking("tester")), "test"))
-	root.AddCommand(cli.NewVersion(), cmp.Or(large.Man, lacking("man")))
+	root.AddCommand(cli.NewVersion(), cli.NewFlagsTopic(), cmp.Or(large.Man, lacking("man")))
 	return root
 }
 

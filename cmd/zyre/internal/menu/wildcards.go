@@ -63,7 +63,7 @@ func expandPaths(args []string, n int) ([]string, error) {
 			return nil, err
 		}
 		if len(matches) > 1 && n != allArguments {
-			return nil, console.Usagef("%s matches %d names, such as %s and %s: want one", arg, len(matches), matches[0], matches[1])
+			return nil, console.Usagef("%s matches %d names, such as %s and %s, but only one is allowed", arg, len(matches), matches[0], matches[1])
 		}
 		expanded = append(expanded, matches...)
 	}

@@ -31,7 +31,7 @@ func TestWildcardsAreExpandedInPathsOnly(t *testing.T) {
 		"publish a.jpg name":        "[a.jpg name]",
 		"publish a.jpg *.gif":       "no file matches *.gif",
 		"tester show a*":            "[a.jpg]",
-		"track *.jpg copy":          "*.jpg matches 2 names, such as a.jpg and b.jpg: want one",
+		"track *.jpg copy":          "*.jpg matches 2 names, such as a.jpg and b.jpg, but only one is allowed",
 		"keyring allow ring a* b*":  "[ring a.jpg b*]",
 		"keyring allow ring " + key: "[ring " + key + "]",
 		"log export a*":             "[a*]",

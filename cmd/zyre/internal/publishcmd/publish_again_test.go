@@ -38,7 +38,7 @@ func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
 	}
 	other := publish("3", "--stay")
 	other.Want("has not stored it")
-	if !strings.Contains(other.Stderr.String(), "this run has a key of its own") {
+	if !strings.Contains(other.Stderr.String(), "using a temporary key") {
 		t.Errorf("standard error has:\n%s", other.Stderr)
 	}
 	clitest.WantFile(t, filepath.Join(in, "fw"), "2")

@@ -154,7 +154,7 @@ func TestPublishRefuses(t *testing.T) {
 		{[]string{file, ".hidden"}, cli.ExitUsage, "publish as"},
 		{[]string{file, "--wait", "-1s"}, cli.ExitUsage, "must not be negative"},
 		{[]string{file, "--wait", "100ms"}, cli.ExitFailure, "waited 100ms: nobody receives files here"},
-		{[]string{}, cli.ExitUsage, "wants FILE..., or FILE NAME"},
+		{[]string{}, cli.ExitUsage, "expects FILE..., or FILE NAME"},
 	} {
 		code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, append([]string{"publish"}, tt.args...)...)...)
 		if code != tt.code || !strings.Contains(stderr, tt.says) || stdout != "" {
@@ -205,7 +205,7 @@ func TestReceiveRefuses(t *testing.T) {
 	}{
 		{[]string{file}, cli.ExitFailure, "inbox: "},
 		{[]string{t.TempDir(), "--count", "-1"}, cli.ExitUsage, "must not be negative"},
-		{[]string{}, cli.ExitUsage, "wants DIR"},
+		{[]string{}, cli.ExitUsage, "expects DIR"},
 	} {
 		code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, append([]string{"receive"}, tt.args...)...)...)
 		if code != tt.code || !strings.Contains(stderr, tt.says) {

@@ -144,7 +144,7 @@ func TestTrackRefuses(t *testing.T) {
 		{[]string{dir, inner}, cli.ExitUsage, "must not be inside each other"},
 		{[]string{inner, dir}, cli.ExitUsage, "must not be inside each other"},
 		{[]string{dir, dir}, cli.ExitUsage, "must not be inside each other"},
-		{[]string{dir}, cli.ExitUsage, "wants SRC DST"},
+		{[]string{dir}, cli.ExitUsage, "expects SRC DST"},
 		{[]string{dir, t.TempDir(), "--for", "-1s"}, cli.ExitUsage, "must not be negative"},
 	} {
 		code, _, stderr := clitest.Execute(t, "", append([]string{"track"}, tt.args...)...)

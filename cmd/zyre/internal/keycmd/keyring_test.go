@@ -158,7 +158,7 @@ func TestKeyMistakes(t *testing.T) {
 		{cli.ExitFailure, "line 1", []string{"keyring", "allow", writeFile(t, "junk", 0o600), alice}},
 		{cli.ExitUsage, "--allow, --secret-file or --known", []string{"peers", "--cert", alice}},
 		{cli.ExitUsage, "--cert", []string{"peers", "--cert", filepath.Join(dir, "none"), "--allow", "any"}},
-		{cli.ExitUsage, "its secret key", []string{"peers", "--cert", publicOnly(t, alice), "--allow", "any"}},
+		{cli.ExitUsage, "has no secret key", []string{"peers", "--cert", publicOnly(t, alice), "--allow", "any"}},
 		{cli.ExitUsage, "--allow", []string{"peers", "--allow", filepath.Join(dir, "none")}},
 		{cli.ExitUsage, "--secret-file", []string{"peers", "--secret-file", filepath.Join(dir, "none")}},
 		{cli.ExitUsage, "is empty", []string{"peers", "--secret-file", writeFile(t, "\n", 0o600)}},

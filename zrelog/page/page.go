@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/zyremesh/go-zyre/internal/transport/connlimit"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -85,7 +86,7 @@ func New(opt Options) *Page {
 	mux.HandleFunc("GET /api/v1/live", p.feed.serve)
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	mux.Handle("GET /", http.FileServerFS(files))
-	p.handler = (&guard{opt.Token, opt.Hosts, mux}).handler()
+	p.handler = (&guard{opt.Token, opt.Hosts, connlimit.Admit(mux)}).handler()
 	p.end = sync.OnceFunc(p.feed.stop)
 	return p
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/transport/connlimit"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -80,6 +81,9 @@ func readToken(file string) (string, error) {
 	return token, nil
 }
 
+// pageLimits leave most of the usual 1024 file descriptors to the collector's peers and database.
+var pageLimits = connlimit.Limits{Anonymous: 128, Admitted: 256, PerAddress: 128}
+
 // pageServer is the live page while it is served.
 type pageServer struct {
 	page   *page.Page
@@ -124,6 +128,7 @@ func servePage(ctx context.Context, addr string, opt page.Options) (*pageServer,
 			ErrorLog: slog.NewLogLogger(opt.Log.Handler(), slog.LevelDebug),
 		},
 	}
+	connlimit.Install(s.server, pageLimits)
 	go func() {
 		defer close(s.done)
 		if err := s.server.Serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {

@@ -54,6 +54,7 @@ linters:
           allow:
             - $gostd
             - golang.org/x/text
+            - github.com/mtibben/confusables
             - github.com/zyremesh/go-zyre/zre$
             - github.com/zyremesh/go-zyre/curve$
             - github.com/zyremesh/go-zyre/zyre$

@@ -37,8 +37,6 @@ func (c *Session) handleEvent(ev *talk.Event) {
 		c.onStateChange(ev.Message)
 	case talk.Recalled:
 		c.onRecalled(ev.Room, ev.Messages)
-	case talk.PeopleChanged:
-		c.style.PeopleChanged()
 	case talk.Notice:
 		c.note("%s", console.Escape(ev.Text))
 	case talk.Taken:

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -18,7 +19,7 @@ func (c *Session) peers() {
 		lines = append(lines, "Nobody else is here.")
 	}
 	for _, p := range people {
-		lines = append(lines, fmt.Sprintf("%s %s, %s", c.style.Name(console.Escape(p.String())), ui.ShortID(p.Address), c.whereabouts(p)))
+		lines = append(lines, fmt.Sprintf("%s %s, %s", c.style.Name(console.Escape(p.String())), cmp.Or(p.Tag, ui.ShortID(p.Address)), c.whereabouts(p)))
 	}
 	c.display.List(lines)
 }

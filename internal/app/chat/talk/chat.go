@@ -72,6 +72,8 @@ type Chat struct {
 	closing sync.Once
 	serving atomic.Int32 // number of attachments that peers are downloading
 
+	guestSearching sync.Mutex // see Seat.Search
+
 	// Each signal wakes the loop of the same name.
 	saveDue, draftDue, syncDue, presenceDue signal
 
@@ -81,6 +83,7 @@ type Chat struct {
 	peers     map[zyre.ID]*peer
 	contacts  map[zyre.ID]*contact
 	guests    map[string]*Seat
+	namesakes namesakes
 	drafts    []draft
 	syncQueue []syncTask
 	syncing   bool // a task has left syncQueue, and may still be running
@@ -141,6 +144,7 @@ func newChat(cluster string, opt Options) *Chat {
 		peers:       map[zyre.ID]*peer{},
 		contacts:    map[zyre.ID]*contact{},
 		guests:      map[string]*Seat{},
+		namesakes:   namesakes{isStale: true},
 		outbox:      newOutbox(),
 		noticed:     map[string]bool{},
 	}

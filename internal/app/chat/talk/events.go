@@ -147,6 +147,9 @@ func (c *Chat) emitToHost(ev Event) { c.events.add(ev) }
 
 // emit sends an event to all seats.
 func (c *Chat) emit(ev Event) {
+	if ev.Kind == PeopleChanged {
+		c.namesakes.isStale = true
+	}
 	c.emitToHost(ev)
 	for _, guest := range c.guests {
 		guest.emit(ev)

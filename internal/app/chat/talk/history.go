@@ -2,7 +2,6 @@ package talk
 
 import (
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -24,9 +23,11 @@ func (c *Chat) room(name string) *room {
 // newEntry returns an unread entry for a record that was written age ago. The caller must hold mu.
 func (c *Chat) newEntry(r record, age time.Duration) *entry {
 	now := c.now()
-	e := &entry{ID: r.id(), record: r, LocalTime: now.Add(-age).UnixMilli(), SortKey: r.Order, Unread: true}
+	e := &entry{ID: r.id(), record: r, LocalTime: now.Add(-age).UnixMilli(), Unread: true}
 	if r.Room == Whispers {
 		e.SortKey = c.room(Whispers).nextOrder(now)
+	} else {
+		e.SortKey = c.room(r.Room).sortKey(r.Order, e.LocalTime, now)
 	}
 	return e
 }
@@ -48,7 +49,7 @@ func (c *Chat) addEntry(e *entry) bool {
 		c.noticeOnce("full "+e.Room, "The history of %s is full. New messages replace older ones of their author, or are not kept.", roomTitle(e.Room))
 	case len(dropped) > 0 && e.FromAuthor:
 		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has written more than the history of %s keeps of one person. Their oldest messages are deleted.",
-			e.Name, roomTitle(e.Room))
+			QuoteName(e.Name), roomTitle(e.Room))
 	}
 	if r.byID[e.ID] == nil {
 		return false
@@ -67,8 +68,7 @@ func roomTitle(name string) string {
 // store schedules a new or changed entry to be written to the history file. The caller must hold mu.
 func (c *Chat) store(e *entry) {
 	if e.isShared() && c.room(e.Room).byID[e.ID] == e {
-		saved := *e
-		c.appendJournal(journalRecord{Entry: &saved})
+		c.appendJournal(journalRecord{Entry: e.forJournal()})
 	}
 }
 
@@ -207,24 +207,6 @@ func (s *Seat) Message(id string) (Message, bool) {
 		}
 	}
 	return Message{}, false
-}
-
-// Search returns the last n messages in the seat's rooms and whispers that contain all the words in their
-// text, author or file name, oldest first. It ignores case.
-func (s *Seat) Search(words string, n int) []Message {
-	wanted := strings.Fields(fold(words))
-	matches := func(e *entry) bool {
-		text := fold(e.Name + " " + e.Text + " " + e.File.Name)
-		return !slices.ContainsFunc(wanted, func(word string) bool { return !strings.Contains(text, word) })
-	}
-	s.chat.mu.Lock()
-	defer s.chat.mu.Unlock()
-	var found []Message
-	for _, r := range s.chat.rooms {
-		found = append(found, s.newest(r.entries, n, matches)...)
-	}
-	slices.SortStableFunc(found, func(a, b Message) int { return a.Time.Compare(b.Time) })
-	return found[max(0, len(found)-n):]
 }
 
 // isUnread reports whether an entry counts as unread for the host. The caller must hold mu.

@@ -49,6 +49,16 @@ func (c *Chat) appendJournal(l journalRecord) {
 	c.saveDue.raise()
 }
 
+// forJournal returns a copy of an entry to store. A room's entry is stored under its Order, as the format
+// requires, even if that is implausible; placeImplausible moves it again after loading.
+func (e *entry) forJournal() *entry {
+	saved := *e
+	if e.Room != Whispers {
+		saved.SortKey = e.Order
+	}
+	return &saved
+}
+
 // trimBOM removes the byte-order mark that some editors write.
 func trimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\ufeff")) }
 
@@ -77,6 +87,11 @@ func (c *Chat) readHistory(st *state) error {
 		}
 		st.lines++
 		st.rewrite = st.rewrite || !isWhole
+	}
+	for name, r := range c.rooms {
+		if name != Whispers {
+			r.placeImplausible(c.now())
+		}
 	}
 	st.rewrite = st.rewrite || damaged > 0 || st.lines == 0
 	if damaged > 0 {
@@ -212,8 +227,8 @@ func (c *Chat) takeChanges() (profileText []byte, lines []journalRecord, whole b
 	lines = []journalRecord{{Version: stateVersion}}
 	for _, r := range c.rooms {
 		for _, e := range r.entries {
-			if saved := *e; e.isShared() {
-				lines = append(lines, journalRecord{Entry: &saved})
+			if e.isShared() {
+				lines = append(lines, journalRecord{Entry: e.forJournal()})
 			}
 		}
 	}

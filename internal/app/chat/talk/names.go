@@ -38,29 +38,40 @@ type Who struct {
 	Member string `json:"member,omitempty"`
 	// Doubtful means that Name is not authenticated, but could be mistaken for a name that is.
 	Doubtful bool `json:"-"`
+	// Tag is a prefix of the ID, set if somebody else has a name that looks the same. Show it after the name.
+	Tag string `json:"-"`
 }
 
 // String returns the name with ✓ before authenticated parts and ~ before doubtful ones, as in "✓ann",
-// "~laptop (✓ann)" and "~Mia (guest of ✓ann)".
+// "~laptop (✓ann)" and "~Mia (guest of ✓ann)". Claimed names pass through QuoteName.
 func (w Who) String() string {
-	name := w.Name
+	if w.IsAuthenticated() {
+		return "✓" + w.Member
+	}
+	name := QuoteName(w.Name)
 	if w.Doubtful {
 		name = "~" + name
 	}
+	if note := w.Note(); note != "" {
+		return name + " (" + note + ")"
+	}
+	return name
+}
+
+// Note returns the part of String that is in parentheses, such as "guest of ✓ann", or "".
+func (w Who) Note() string {
 	isHostDoubtful := w.Doubtful || hasCheckMark(w.Host)
 	switch {
 	case w.Guest != "" && w.Member != "":
-		return name + " (guest of ✓" + w.Member + ")"
+		return "guest of ✓" + w.Member
 	case w.Guest != "" && isHostDoubtful:
-		return name + " (guest of ~" + w.Host + ")"
+		return "guest of ~" + QuoteName(w.Host)
 	case w.Guest != "":
-		return name + " (guest of " + w.Host + ")"
-	case w.IsAuthenticated():
+		return "guest of " + QuoteName(w.Host)
+	case w.Member != "" && !w.IsAuthenticated():
 		return "✓" + w.Member
-	case w.Member != "":
-		return name + " (✓" + w.Member + ")"
 	}
-	return name
+	return ""
 }
 
 // IsAuthenticated reports whether Name is the name of the node's key.
@@ -68,9 +79,17 @@ func (w Who) IsAuthenticated() bool {
 	return w.Guest == "" && w.Member != "" && fold(w.Name) == fold(w.Member)
 }
 
-// forDisplay sets Doubtful, and replaces a name that a member has taken from another member. The caller
-// must hold mu.
+// forDisplay returns a person as seats see them. The caller must hold mu.
 func (c *Chat) forDisplay(w Who) Who {
+	w.Tag = ""
+	w = c.withMarks(w)
+	w.Tag = c.tag(w)
+	return w
+}
+
+// withMarks sets Doubtful, and replaces a name that a member has taken from another member. The caller
+// must hold mu.
+func (c *Chat) withMarks(w Who) Who {
 	isOtherMember := w.Guest == "" && w.Member != "" && w.Node != c.node.ID()
 	if isOtherMember && !w.IsAuthenticated() && c.isReserved(w.Name) {
 		w.Name = w.Member // as the node does with a peer that claims the name of another key
@@ -81,7 +100,9 @@ func (c *Chat) forDisplay(w Who) Who {
 }
 
 // hasCheckMark reports whether a name contains a character that could pass for the mark of authentication.
-func hasCheckMark(name string) bool { return strings.ContainsAny(name, "✓✔✅☑√🗸🗹") }
+func hasCheckMark(name string) bool {
+	return strings.ContainsAny(name, "✓✔✅☑√🗸🗹⎷⍻🮱")
+}
 
 // fold normalizes text for comparisons that ignore case, outer spaces and Unicode compatibility forms.
 func fold(s string) string { return strings.ToLower(norm.NFKC.String(strings.TrimSpace(s))) }
@@ -90,17 +111,11 @@ func fold(s string) string { return strings.ToLower(norm.NFKC.String(strings.Tri
 // the punctuation that Who.String uses, so that a name cannot imitate a mark.
 func cleanName(name string) (string, error) {
 	name = norm.NFC.String(strings.Join(strings.Fields(name), " "))
-	isUnfit := func(r rune) bool {
-		const joiner = '\u200d' // part of many emoji and Persian names, like the next
-		const nonJoiner = '\u200c'
-		isVisible := unicode.IsPrint(r) || r == joiner || r == nonJoiner
-		return !isVisible || strings.ContainsRune(`()[]"~:`, r)
-	}
 	isLetter := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 	switch {
 	case utf8.RuneCountInString(name) > MaxName:
 		return "", fmt.Errorf("the name is too long: use up to %d characters", MaxName)
-	case !utf8.ValidString(name) || strings.ContainsFunc(name, isUnfit) || hasCheckMark(name):
+	case !utf8.ValidString(name) || hasHidden(name) || strings.ContainsAny(name, markPunctuation) || hasCheckMark(name):
 		return "", errors.New(`a name cannot contain check marks, invisible characters, or any of ( ) [ ] " ~ and the colon`)
 	case !strings.ContainsFunc(name, isLetter):
 		return "", errors.New("a name needs a letter or a digit")

@@ -159,7 +159,8 @@ func TestAPeerOnlyAdvancesTheTimeOfARoom(t *testing.T) {
 	f.enter(bobID, "bob", version)
 	now := f.clock.UnixMicro()
 	for _, tt := range []struct{ claimed, want int64 }{
-		{0, now}, {-5, now}, {maxOrder + 1, now}, {1000, 1001}, {500, 1001}, {2000, 2001}, {maxOrder, maxOrder},
+		{0, now}, {-5, now}, {maxOrder + 1, now}, {1000, 1001}, {500, 1001}, {2000, 2001}, {maxOrder, 2001},
+		{orderLimit(f.clock) + 1, 2001}, {orderLimit(f.clock), orderLimit(f.clock)},
 	} {
 		f.receive(bobID, packet{Presence: &presence{Rooms: map[string]int64{FirstRoom: tt.claimed, "TEA": 1}}})
 		wantEqual(t, fmt.Sprint("time after ", tt.claimed), f.room(FirstRoom).nextOrder(f.clock), tt.want)

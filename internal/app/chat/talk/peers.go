@@ -83,6 +83,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	}
 	c.hasAuthenticatedNames = c.hasAuthenticatedNames || p.member != ""
 	c.peers[p.id] = p
+	c.namesakes.isStale = true
 	c.remember(p)
 	c.presenceDue.raise()
 	return p
@@ -122,7 +123,7 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 		p.nick = name
 	}
 	if now := p.who().Name; fold(now) != fold(before) {
-		c.notice("%s is now called %s.", before, now)
+		c.notice("%s is now called %s.", QuoteName(before), QuoteName(now))
 	}
 	p.guests = nil
 	for _, guest := range in.Guests[:min(len(in.Guests), MaxGuests)] {
@@ -133,7 +134,7 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 	if theirs := time.UnixMilli(in.Time); theirs.Sub(c.now()).Abs() > clockWarningSkew {
 		const layout = "2006-01-02 15:04"
 		c.noticeOnce("clock "+p.id.String(), "The clock of %s says %s, and yours %s. Times are shown according to your clock.",
-			p.who().Name, theirs.Format(layout), c.now().Format(layout))
+			QuoteName(p.who().Name), theirs.Format(layout), c.now().Format(layout))
 	}
 	for _, name := range c.joined {
 		c.room(name).learnTime(in.Rooms[name], c.now())

@@ -119,16 +119,23 @@ func (s *Seat) Find(name string) ([]Person, error) {
 		hasNodeName := name != "" && fold(p.nodeName) == fold(name)
 		return hasNodeName || fold(p.Name) == fold(name)
 	}
+	hasPrefix := func(p Person) bool { return len(digits) >= minPrefix && strings.HasPrefix(fold(p.ID()), digits) }
 	// The first rule with a match decides. Hosts come first, so that a guest cannot intercept whispers
 	// by choosing a host's name.
 	for _, matches := range []func(Person) bool{
+		func(p Person) bool { return p.Guest == "" && strings.EqualFold(p.ID(), digits) },
 		func(p Person) bool { return strings.EqualFold(p.ID(), digits) },
 		func(p Person) bool { return p.Guest == "" && p.Here && p.Command == "" && p.Name == name },
 		func(p Person) bool { return p.Guest == "" && p.Command == "" && isCalled(p) },
 		isCalled,
-		func(p Person) bool { return len(digits) >= minPrefix && strings.HasPrefix(fold(p.ID()), digits) },
+		hasPrefix,
 	} {
 		found := nearest(filter(people, matches))
+		if len(found) == 1 && !strings.EqualFold(found[0].ID(), digits) {
+			// A name that spells the start of another person's ID must not intercept their whispers.
+			isRival := func(p Person) bool { return p.Here && p.Address != found[0].Address && hasPrefix(p) }
+			found = append(found, filter(people, isRival)...)
+		}
 		if len(found) > 1 {
 			return nil, fmt.Errorf("%q matches %d peers: use one of their IDs: %s", name, len(found), listIDs(found))
 		}

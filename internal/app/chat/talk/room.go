@@ -24,7 +24,7 @@ type entry struct {
 	ID         digest `json:"id"`
 	record     `json:"record"`
 	LocalTime  int64  `json:"at"`               // when it was written, in Unix milliseconds by the local clock
-	SortKey    int64  `json:"place"`            // Order in a room; the time of arrival for a whisper
+	SortKey    int64  `json:"place"`            // see room.sortKey; the time of arrival for a whisper
 	FromAuthor bool   `json:"direct,omitempty"` // it was received from its author, not only relayed
 	Member     string `json:"member,omitempty"` // the author's authenticated name at that time
 	Unread     bool   `json:"unread,omitempty"`

@@ -1,19 +1,42 @@
 package talk
 
-import "time"
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+)
 
 // Each room has a logical clock, the time of the room, that orders its messages. It starts at the first
 // author's wall clock, and each chat advances it by the time that has elapsed since the latest message.
 // A wrong wall clock therefore cannot put an answer before its question, and after a network partition
 // the messages from both sides interleave in the order in which they were written.
+//
+// Orders are finite, so a peer that moved the time of a room to its end would leave all later messages
+// unordered. An order above orderLimit is therefore implausible: it does not advance the time of the room,
+// and its message is sorted by when it was written instead.
 
 const (
+	// yearLength is in units of record.Order.
+	yearLength = 365 * dayLength
+	// baseOrderLimit is the highest order that every chat accepts, even one whose clock says 1970.
+	baseOrderLimit = 100 * yearLength
+	// topOrderLimit leaves space for further messages at a chat whose clock is far ahead.
+	topOrderLimit = maxOrder - 10*yearLength
+
 	// maxPause limits how far one message advances the time of a room, so that a clock that jumps ahead does
 	// not make the other messages expire.
 	maxPause = 7 * 24 * time.Hour
 	// maxCatchUp is the largest lag behind the wall clock that nextOrder corrects.
 	maxCatchUp = time.Second
 )
+
+// orderLimit returns the highest plausible order. It rises faster than the time of a room, so that a room
+// that a peer has moved to one chat's limit is soon below the limits of chats with slower clocks too.
+func orderLimit(now time.Time) int64 {
+	clock := min(max(0, now.UnixMicro()), maxOrder)
+	return min(baseOrderLimit+clock+clock/2, topOrderLimit)
+}
 
 // A timeSample is the time of a room at one moment.
 type timeSample struct {
@@ -32,28 +55,80 @@ func (r *room) hasTime() bool { return len(r.entries) > 0 || r.peerTime != timeS
 
 // nextOrder returns the order of a message that is said now.
 func (r *room) nextOrder(now time.Time) int64 {
-	clock := min(max(0, now.UnixMicro()), maxOrder)
+	clock := now.UnixMicro()
 	if !r.hasTime() {
-		return clock
+		return firstOrder(now)
 	}
-	var order int64
+	var order, last int64
 	if r.peerTime != (timeSample{}) {
 		order = r.peerTime.advance(now)
 	}
 	if n := len(r.entries); n > 0 {
-		order = max(order, timeSample{r.entries[n-1].SortKey, r.entries[n-1].LocalTime}.advance(now))
+		last = r.entries[n-1].SortKey
+		order = max(order, r.entries[n-1].sample().advance(now))
 	}
 	// The time of a room falls behind by the latency of each message, which would add up.
 	if clock > order && clock-order < maxCatchUp.Microseconds() {
 		order = clock
 	}
-	return min(order, maxOrder)
+	order = min(order, orderLimit(now))
+	return min(max(order, last+1), maxOrder)
+}
+
+// firstOrder returns the order that starts the time of a room. It is plausible for every chat.
+func firstOrder(now time.Time) int64 { return min(max(0, now.UnixMicro()), baseOrderLimit) }
+
+func (e *entry) sample() timeSample { return timeSample{e.SortKey, e.LocalTime} }
+
+// sortKey returns the position of a message in the room: its order if that is plausible, and otherwise the
+// time of the room when it was written. written is an entry.LocalTime.
+func (r *room) sortKey(order, written int64, now time.Time) int64 {
+	switch {
+	case order <= orderLimit(now):
+		return order
+	case written >= now.UnixMilli():
+		return r.nextOrder(now)
+	}
+	return min(r.timeAt(written), orderLimit(now))
+}
+
+// timeAt estimates the time of the room at an earlier entry.LocalTime, from the messages around it.
+func (r *room) timeAt(written int64) int64 {
+	before := func(later timeSample) int64 { return max(0, later.order-max(1, (later.localTime-written)*1000)) }
+	next := sort.Search(len(r.entries), func(i int) bool { return r.entries[i].LocalTime > written })
+	switch {
+	case !r.hasTime():
+		return firstOrder(time.UnixMilli(written))
+	case len(r.entries) == 0:
+		return before(r.peerTime)
+	case next == 0:
+		return before(r.entries[0].sample())
+	}
+	previous := r.entries[next-1]
+	order := previous.sample().advance(time.UnixMilli(written))
+	if next < len(r.entries) && order >= r.entries[next].SortKey {
+		return (previous.SortKey + r.entries[next].SortKey) / 2
+	}
+	return order
+}
+
+// placeImplausible moves loaded entries with an implausible order to their sortKey.
+func (r *room) placeImplausible(now time.Time) {
+	moved := slices.Clone(r.entries[r.firstFrom(orderLimit(now)+1):])
+	for _, e := range slices.Backward(moved) {
+		r.drop(e)
+	}
+	slices.SortStableFunc(moved, func(a, b *entry) int { return cmp.Compare(a.LocalTime, b.LocalTime) })
+	for _, e := range moved {
+		e.SortKey = r.sortKey(e.Order, e.LocalTime, now)
+		r.put(e)
+	}
 }
 
 // learnTime adopts a peer's time of the room if it is ahead, so that messages that are written before the
 // history has arrived still sort after it.
 func (r *room) learnTime(order int64, now time.Time) {
-	if order <= 0 || order > maxOrder {
+	if order <= 0 || order > orderLimit(now) {
 		return
 	}
 	if !r.hasTime() || order > r.nextOrder(now) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -24,6 +25,8 @@ type Seat struct {
 	guest string // the ID of a guest
 	// isDevice marks a DeviceSeat.
 	isDevice bool
+
+	searching sync.Mutex // see Search
 
 	// Guarded by the chat's mu.
 	name     string
@@ -83,7 +86,7 @@ func (s *Seat) rename(name string) error {
 	if err != nil {
 		return err
 	}
-	isNamesake := func(p Person) bool { return fold(p.Name) == fold(name) }
+	isNamesake := func(p Person) bool { return looksLike(p.Name, name) }
 	isTakenByOther := s.guest != "" && slices.ContainsFunc(s.people(), isNamesake) // hosts may share a name
 	switch member := s.who().Member; {
 	case s.guest == "" && member != "":

@@ -253,7 +253,9 @@ func (c *Chat) mergeAll(w syncTask, records []agedRecord) (gained []*entry) {
 	room := c.room(w.room)
 	for _, r := range records {
 		age := min(max(0, r.Age), maxAge)
-		if room.hasExpired(&entry{SortKey: r.Order, LocalTime: c.now().UnixMilli() - age}, c.now()) {
+		now := c.now()
+		written := now.UnixMilli() - age
+		if room.hasExpired(&entry{SortKey: room.sortKey(r.Order, written, now), LocalTime: written}, now) {
 			continue
 		}
 		if e, isNew := c.merge(w.peer, r.record, time.Duration(age)*time.Millisecond); isNew {

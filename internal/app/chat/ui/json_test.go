@@ -18,6 +18,7 @@ func TestOnlyAnAuthorHasProof(t *testing.T) {
 	}{
 		{talk.Message{From: ann}, `"key":"k","member":"ann","time":"0001-01-01T00:00:00Z"}`},
 		{talk.Message{From: ann, PassedOn: true}, `[""],"time":"0001-01-01T00:00:00Z"}`},
+		{talk.Message{From: ann, FromDevice: true}, `[""],"time":"0001-01-01T00:00:00Z"}`},
 		{talk.Message{From: talk.Who{Name: "ann"}}, `[""],"time":"0001-01-01T00:00:00Z"}`},
 		{talk.Message{From: guest}, `[""],"time":"0001-01-01T00:00:00Z","guest":{"id":"1234","host":"ann"}}`},
 	} {

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -28,9 +27,8 @@ type Style struct {
 	seat *talk.Seat
 
 	mu      sync.Mutex
-	here    map[string][]talk.Address // by name with marks; nil if it has to be read again
-	numbers recentMap[string, int]    // of attachments, by message ID
-	ids     recentMap[int, string]    // the reverse
+	numbers recentMap[string, int] // of attachments, by message ID
+	ids     recentMap[int, string] // the reverse
 	count   int
 }
 
@@ -39,36 +37,13 @@ func NewStyle(colors console.Palette, seat *talk.Seat) *Style {
 	return &Style{Palette: colors, seat: seat}
 }
 
-// PeopleChanged invalidates the cached names of the people who are online.
-func (s *Style) PeopleChanged() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.here = nil
-}
-
-// hasNamesake reports whether another person who is here has the same name and marks.
-func (s *Style) hasNamesake(w talk.Who) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.here == nil {
-		self := s.seat.Self()
-		s.here = map[string][]talk.Address{self.String(): {self.Address}}
-		for _, p := range s.seat.People() {
-			if p.Here {
-				s.here[p.String()] = append(s.here[p.String()], p.Address)
-			}
-		}
-	}
-	return slices.ContainsFunc(s.here[w.String()], func(a talk.Address) bool { return a != w.Address })
-}
-
 // ShortID returns the first digits of a person's ID.
 func ShortID(a talk.Address) string { return strings.ToUpper(a.ID()[:6]) }
 
 // label returns a name with its marks, and with a short ID if the name is ambiguous.
 func (s *Style) label(w talk.Who) string {
-	if !w.IsAuthenticated() && s.hasNamesake(w) {
-		return console.Escape(w.String()) + " " + ShortID(w.Address)
+	if w.Tag != "" {
+		return console.Escape(w.String()) + " " + w.Tag
 	}
 	return console.Escape(w.String())
 }

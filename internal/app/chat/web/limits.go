@@ -2,14 +2,13 @@ package web
 
 import (
 	"io"
-	"net"
 	"net/http"
-	"sync"
 	"time"
 
 	"golang.org/x/time/rate"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/transport/connlimit"
 )
 
 // Limits of sizes, in bytes.
@@ -20,12 +19,14 @@ const (
 	maxUpload  = 256 << 20
 )
 
-// Limits of connections. WebSockets count only as pages.
-const (
-	maxConnections = 1000
-	maxPerAddress  = 100
-	maxPages       = 8 // of one guest
-)
+// maxSearchWords limits the words of a search, each of which costs a pass over the history.
+const maxSearchWords = 32
+
+// connectionLimits apply to the whole server.
+var connectionLimits = connlimit.Limits{Anonymous: 256, Admitted: 1000, PerAddress: 100}
+
+// maxPages limits the WebSockets of one guest.
+const maxPages = 8
 
 const (
 	// headerTimeout limits the time to read a request's header.
@@ -59,44 +60,6 @@ var (
 	uploadRate  = rateLimit{30, 5 * time.Second}
 	volumeRate  = rateLimit{1024, 3 * time.Second} // MiB of uploads
 )
-
-// connections counts the open connections of a server.
-type connections struct {
-	mu        sync.Mutex
-	total     int
-	byAddress map[string]int
-}
-
-func newConnections() *connections { return &connections{byAddress: map[string]int{}} }
-
-// track is the ConnState of an http.Server. It closes a new connection that is over a limit.
-func (c *connections) track(conn net.Conn, state http.ConnState) {
-	address := hostName(conn.RemoteAddr().String())
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch state {
-	case http.StateNew:
-		c.total++
-		c.byAddress[address]++
-		if c.total > maxConnections || c.byAddress[address] > maxPerAddress {
-			refuseConnection(conn)
-		}
-	case http.StateHijacked, http.StateClosed:
-		c.total--
-		c.byAddress[address]--
-		if c.byAddress[address] == 0 {
-			delete(c.byAddress, address)
-		}
-	}
-}
-
-// refuseConnection closes a new connection. It sends a reason unless that would require a TLS handshake.
-func refuseConnection(conn net.Conn) {
-	if plain, ok := conn.(*net.TCPConn); ok {
-		_, _ = io.WriteString(plain, "HTTP/1.0 503 Service Unavailable\r\n\r\nThis chat has too many connections. Try again soon.\n")
-	}
-	conn.Close()
-}
 
 // An idleTimeoutWriter renews the deadline for each write, so that a slow response continues and only a
 // stalled one is cut off. If the deadline cannot be set, the connection is already closed and the write

@@ -87,25 +87,27 @@ func TestPagesOfOneGuestAreLimited(t *testing.T) {
 	}
 }
 
-func TestConnectionsOfOneAddressAreLimited(t *testing.T) {
-	listener := must(net.Listen("tcp", "127.0.0.1:0"))
-	defer listener.Close()
-	client := must(net.Dial("tcp", listener.Addr().String()))
-	defer client.Close()
-	conn := must(listener.Accept())
-	defer conn.Close()
+func TestStrangersCannotLockOutGuests(t *testing.T) {
+	s := startServer(t)
+	mia := joined(t, s, "Mia").open()
+	var strangers []net.Conn
+	for range connectionLimits.Anonymous + 1 {
+		conn := must(net.Dial("tcp", s.address.String()))
+		defer conn.Close()
+		strangers = append(strangers, conn)
+	}
+	strangers[0].SetReadDeadline(time.Now().Add(headerTimeout / 2))
+	if _, err := io.ReadAll(strangers[0]); err != nil {
+		t.Errorf("the oldest anonymous connection was not closed: %v", err)
+	}
+	joined(t, s, "Tom").open()
+	wantEqual(t, "error on the earlier page", mia.ask(request{Do: "read"}).Error, "")
+}
 
-	open := newConnections()
-	for range maxPerAddress {
-		open.track(conn, http.StateNew)
-	}
-	open.track(conn, http.StateClosed)
-	open.track(conn, http.StateNew)
-	io.WriteString(conn, "still open\n")
-	open.track(conn, http.StateNew)
-	if got := string(must(io.ReadAll(client))); !strings.HasPrefix(got, "still open\nHTTP/1.0 503") {
-		t.Errorf("the client reads %q", got)
-	}
+func TestWordsOfASearchAreLimited(t *testing.T) {
+	mia := joined(t, startServer(t), "Mia").open()
+	wantEqual(t, "at the limit", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 32)}).Error, "")
+	wantEqual(t, "above it", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 33)}).Error, "Search for fewer words.")
 }
 
 // A fakeConn records whether it was closed.
@@ -122,25 +124,6 @@ func (c *fakeConn) RemoteAddr() net.Addr {
 func (c *fakeConn) Close() error {
 	c.isClosed = true
 	return nil
-}
-
-func TestConnectionsOfAllAddressesAreLimited(t *testing.T) {
-	open := newConnections()
-	accepts := func(host int) bool {
-		conn := &fakeConn{host: host}
-		open.track(conn, http.StateNew)
-		if conn.isClosed {
-			open.track(conn, http.StateClosed)
-		}
-		return !conn.isClosed
-	}
-	for host := range 1000 {
-		wantEqual(t, "within the limit", accepts(host), true)
-	}
-	wantEqual(t, "over the limit", accepts(1000), false)
-	open.track(&fakeConn{}, http.StateHijacked)
-	wantEqual(t, "after one became a WebSocket", accepts(1000), true)
-	wantEqual(t, "addresses", len(open.byAddress), 1000)
 }
 
 // A deadlineRecorder counts the deadlines that are at least half of idleTimeout away.

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/transport/connlimit"
 )
 
 // Options are the settings of a Server.
@@ -63,9 +64,8 @@ func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
 	s.loadToken()
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	s.http = &http.Server{
-		Handler:           s.guard(s.routes()),
+		Handler:           s.guard(connlimit.Admit(s.routes())),
 		BaseContext:       func(net.Listener) context.Context { return s.ctx },
-		ConnState:         newConnections().track,
 		ErrorLog:          log.New(io.Discard, "", 0), // strangers could fill the host's window
 		ReadHeaderTimeout: headerTimeout,
 		ReadTimeout:       idleTimeout,
@@ -73,6 +73,7 @@ func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeader,
 	}
+	connlimit.Install(s.http, connectionLimits)
 	s.running.Go(func() {
 		if err := s.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 			s.notice("The page for guests has stopped: %v.", err)

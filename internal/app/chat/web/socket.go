@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
 
@@ -249,7 +250,7 @@ func (c *socket) act(r request) error {
 	case "rename":
 		return g.rename(r.Text)
 	case "search":
-		if len(r.Text) > maxSearch {
+		if len(r.Text) > maxSearch || len(strings.Fields(r.Text)) > maxSearchWords {
 			return errors.New("search for fewer words")
 		}
 		if !g.searches.Allow() {

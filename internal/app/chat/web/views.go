@@ -27,12 +27,11 @@ type whoView struct {
 }
 
 func viewWho(who talk.Who) whoView {
-	v := whoView{Conversation: conversationWith(who), ID: who.ID(), Name: safetext.Line(who.Name), Authenticated: who.IsAuthenticated(), Doubtful: who.Doubtful}
-	// The note is taken from the name in the terminal, so that both have the same marks.
-	if _, note, ok := strings.Cut(who.String(), who.Name+" ("); ok && !v.Authenticated {
-		v.Note = safetext.Line(strings.TrimSuffix(note, ")"))
+	note := strings.TrimSpace(who.Note() + " " + who.Tag)
+	return whoView{
+		Conversation: conversationWith(who), ID: who.ID(), Name: safetext.Line(talk.QuoteName(who.Name)), Note: safetext.Line(note),
+		Authenticated: who.IsAuthenticated(), Doubtful: who.Doubtful,
 	}
-	return v
 }
 
 type personView struct {
@@ -70,6 +69,7 @@ func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 		Self: viewWho(seat.Self()), Host: safetext.Line(chat.Host().Self().Name),
 		Rooms: []roomView{}, People: []personView{}, MaxText: talk.MaxText, MaxFile: maxUpload,
 	}
+	v.Self.Name = safetext.Line(seat.Self().Name) // without quotes, because the page edits it and looks for mentions of it
 	if chat.History() == talk.Shared {
 		v.Days = talk.Days
 	}

@@ -53,3 +53,11 @@ func TestPresenceIdentifiesTheHost(t *testing.T) {
 		t.Errorf("presence: %+v", v)
 	}
 }
+
+func TestImitationsAreQuotedAndTagged(t *testing.T) {
+	v := viewWho(talk.Who{Name: "x (✓ann)", Member: "eve", Tag: "3F2A1B"})
+	wantEqual(t, "name", v.Name, `"x (✓ann)"`)
+	wantEqual(t, "note", v.Note, "✓eve 3F2A1B")
+	s := startServer(t)
+	wantEqual(t, "own name", viewPresence(s.chat, must(s.chat.Admit(strings.Repeat("a", 32), "Mia in HR"))).Self.Name, "Mia in HR")
+}

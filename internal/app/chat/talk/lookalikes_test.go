@@ -1,0 +1,111 @@
+package talk
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestOrdinaryNamesAreAcceptedAndShownUnchanged(t *testing.T) {
+	for _, name := range []string{
+		"Ana Cabello", "O'Brien", "O’Brien", "Zoë", "Иван", "Σοφία", "田中 太郎", "김민수", "דנה", "نگار\u200cها", "दुःख", "ශ්\u200dරී", "สมชาย",
+		"葛\U000e0100城", "Mia 👩\u200d💻", "Mia ❤\ufe0f\u200d🔥", "Tom 1\ufe0f\u20e3", "3F2A1B", "to", "ann 3F2A1", "a * b", `a\b`,
+	} {
+		cleaned, err := cleanName(name)
+		if cleaned != name || err != nil || QuoteName(name) != name {
+			t.Errorf("%q is cleaned to %q, %v, and shown as %s", name, cleaned, err, QuoteName(name))
+		}
+	}
+}
+
+func TestInvisibleCharactersAreRejectedAndEscaped(t *testing.T) {
+	for name, want := range map[string]string{
+		"Mia\u200d": `Mia\u200d`, "M\u200cia": `M\u200cia`, "Mia\ufe0f": `Mia\ufe0f`, "Mia\u034f": `Mia\u034f`, "\u200d田": `\u200d田`,
+		"Mia\u3164": `Mia\u3164`, "Mia\u2800": `Mia\u2800`, "Ян\u200d": `Ян\u200d`, "Mia\ue000": `Mia\ue000`,
+	} {
+		_, err := cleanName(name)
+		wantEqual(t, want+" is rejected", err != nil, true)
+		wantEqual(t, "shown", QuoteName(name), want)
+	}
+}
+
+func TestNamesThatImitateTheTranscriptAreQuoted(t *testing.T) {
+	for name, want := range map[string]string{
+		"laptop (✓ann): ship it": "", "ann：hi": "", "ann꞉ hi": "", "annः hi": "", "Mia （guest of ann）": "", "∼ann": "",
+		"ann whispers": "", "ann whisрers": "", "ann in HR": "", "ann to bob": "", "ann offers x": "", "ann 3F0A1B": "",
+		"* bob": "", "» ann": "", " ann": "", "ann ": "", "a  b": "", "": "",
+		`a" (✓ann): \`: `a\" (✓ann): \\`, "a” (b": `a\u201d (b`,
+	} {
+		wantEqual(t, "shown", QuoteName(name), `"`+cmp.Or(want, name)+`"`)
+	}
+	guest := Who{Address: Address{Guest: miaID}, Name: "a:", Host: "b): hi"}
+	wantEqual(t, "guest", guest.String(), `"a:" (guest of "b): hi")`)
+	guest.Doubtful = true
+	wantEqual(t, "doubtful guest", guest.String(), `~"a:" (guest of ~"b): hi")`)
+}
+
+func TestAGuestCannotTakeALookalikeName(t *testing.T) {
+	f := newFixture(t)
+	f.admit(miaID, "Ian")
+	f.admit(fmt.Sprintf("%032x", 1), "نگار")
+	tom := f.admit(tomID, "Tom")
+	for name, isFree := range map[string]bool{
+		"ian": false, "lan": false, "Іan": false, "аnn": false, "ＡＮＮ": false, "نگار\u200c": false,
+		"Jan": true, "Iän": true, "anne": true, "TOM": true,
+	} {
+		wantEqual(t, name+" is free", tom.Rename(name) == nil, isFree)
+	}
+}
+
+func TestLookalikesGetDistinctTags(t *testing.T) {
+	f := newFixture(t)
+	tags := func() string {
+		var all []string
+		for _, id := range []zyre.ID{bobID, {0xb0, 0, 0, 0x01}, carolID} {
+			if p := f.peers[id]; p != nil {
+				all = append(all, f.forDisplay(p.who()).Tag)
+			}
+		}
+		return strings.Join(all, ",")
+	}
+	f.enter(bobID, "bob")
+	wantEqual(t, "alone", tags(), "")
+	f.enter(carolID, "bоb")
+	wantEqual(t, "Cyrillic twin", tags(), "B00000,CA0000")
+	f.enter(zyre.ID{0xb0, 0, 0, 0x01}, "Bob")
+	wantEqual(t, "similar ID", tags(), "B0000000,B0000001,CA0000")
+	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: bobID})
+	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: carolID})
+	wantEqual(t, "alone again", tags(), "")
+	wantEqual(t, "namesake of the host", f.forDisplay(Who{Address: Address{Node: bobID}, Name: "ann"}).Tag, "B00000")
+	for i := range maxCachedTags {
+		f.forDisplay(Who{Name: fmt.Sprint(i)})
+	}
+	wantEqual(t, "cached tags", len(f.namesakes.tags), 2)
+}
+
+func TestACopiedGuestIsToldApartByItsNode(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	f.enter(bobID, "ann", version)
+	f.receive(bobID, packet{Presence: &presence{Name: "ann", Guests: []guestInfo{{ID: miaID, Name: "Mia"}}}})
+	wantEqual(t, "tag", mia.Self().Tag, strings.ToUpper(miaID)+"@C")
+}
+
+func TestANameOrGuestCannotInterceptWhispersToAnID(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	mia.Watch()
+	f.admit(tomID, "AAAAAA").Watch()
+	if _, err := f.host.Find("AAAAAA"); err == nil || !strings.Contains(err.Error(), miaID) {
+		t.Errorf("a name that spells an ID: %v", err)
+	}
+	id := f.node.ID().String()
+	f.admit(strings.ToLower(id), "Eve").Watch()
+	if found, err := mia.Find(id); err != nil || found[0].Name != "ann" {
+		t.Errorf("a guest with the ID of a node: %v, %v", found, err)
+	}
+}

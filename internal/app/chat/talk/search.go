@@ -1,0 +1,82 @@
+package talk
+
+import (
+	"bytes"
+	"slices"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// maxSearchedBytes limits the normalized text of one message that a search examines. Ordinary text stays
+// far below it, but normalization makes some ligatures eleven times as long.
+const maxSearchedBytes = 2 * maxRecordText
+
+// Search returns the last n messages in the seat's rooms and whispers that contain all the words in their
+// text, author or file name, oldest first. It ignores case.
+//
+// The chat continues while a search runs. Guests search one at a time, so that together they use at most
+// one CPU, and each guest has only one place in that queue.
+func (s *Seat) Search(words string, n int) []Message {
+	c := s.chat
+	if s.guest != "" {
+		s.searching.Lock()
+		defer s.searching.Unlock()
+		c.guestSearching.Lock()
+		defer c.guestSearching.Unlock()
+	}
+	q := newQuery(words)
+	var found []Message
+	for _, entries := range s.searchable() {
+		limit := len(found) + n
+		for _, e := range slices.Backward(entries) {
+			if len(found) == limit || c.ctx.Err() != nil {
+				break
+			}
+			if q.matches(&e.record) { // safe without mu: a record never changes
+				found = s.appendIfShown(found, e)
+			}
+		}
+	}
+	slices.Reverse(found) // keeps the order of a room among messages with the same time
+	slices.SortStableFunc(found, func(a, b Message) int { return a.Time.Compare(b.Time) })
+	return found[max(0, len(found)-n):]
+}
+
+// searchable returns a copy of the list of entries that the seat sees, for each room.
+func (s *Seat) searchable() (rooms [][]*entry) {
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, name := range c.joined {
+		rooms = append(rooms, slices.Clone(c.room(name).entries))
+	}
+	whispers := slices.Clone(c.room(Whispers).entries)
+	return append(rooms, slices.DeleteFunc(whispers, func(e *entry) bool { return !s.sees(e) }))
+}
+
+// appendIfShown appends an entry's message, unless it is a duplicate or was dropped during the search.
+func (s *Seat) appendIfShown(found []Message, e *entry) []Message {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	if !s.sees(e) || s.chat.room(e.Room).shown(e.shownID()) != e {
+		return found
+	}
+	return append(found, s.view(e))
+}
+
+// A query matches records against words. It is not safe for concurrent use.
+type query struct {
+	words      [][]byte
+	normalized []byte // a buffer of maxSearchedBytes
+}
+
+func newQuery(words string) *query {
+	return &query{words: bytes.Fields([]byte(fold(words))), normalized: make([]byte, maxSearchedBytes)}
+}
+
+func (q *query) matches(r *record) bool {
+	// The only possible error is a full buffer, which is the intended limit.
+	n, _, _ := norm.NFKC.Transform(q.normalized, []byte(r.Name+" "+r.File.Name+" "+r.Text), true)
+	text := bytes.ToLower(q.normalized[:n])
+	return !slices.ContainsFunc(q.words, func(word []byte) bool { return !bytes.Contains(text, word) })
+}

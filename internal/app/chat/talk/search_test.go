@@ -1,0 +1,42 @@
+package talk
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestSearch(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	tom := f.admit(tomID, "Tom")
+	f.must(f.Join("HR"))
+	f.must(f.host.Say(t.Context(), "HR", "tea in a room that was left"))
+	f.must(f.Leave("HR"))
+	for _, text := range []string{"green tea", "coffee", "ＴＥＡ time", "more tea"} {
+		f.must(f.host.Say(t.Context(), FirstRoom, text))
+	}
+	f.advance(time.Second)
+	f.must(tom.Whisper(t.Context(), f.host.Self(), "secret tea"))
+	search := func(s *Seat, words string, n int) string { return strings.Join(texts(s.Search(words, n)), "|") }
+	wantEqual(t, "guest", search(mia, "Tea", 9), "green tea|ＴＥＡ time|more tea")
+	wantEqual(t, "latest", search(f.host, "tea", 2), "more tea|secret tea")
+	wantEqual(t, "all words", search(f.host, "tea tom", 9), "secret tea")
+
+	dropped := f.room(FirstRoom).entries[0]
+	f.room(FirstRoom).drop(dropped)
+	wantEqual(t, "dropped during a search", len(mia.appendIfShown(nil, dropped)), 0)
+
+	f.guestSearching.Lock()
+	wantEqual(t, "host during a guest's search", search(f.host, "coffee", 1), "coffee")
+	f.guestSearching.Unlock()
+	f.cancel()
+	wantEqual(t, "after the chat has closed", search(mia, "tea", 9), "")
+}
+
+func TestASearchLimitsTheExpansionOfAText(t *testing.T) {
+	q := newQuery("end")
+	wantEqual(t, "longest ordinary text", q.matches(&record{Text: strings.Repeat("½", MaxText/3) + "end"}), true)
+	wantEqual(t, "after ligatures", q.matches(&record{Text: strings.Repeat("\ufdfa", MaxText/4) + "end"}), false)
+	wantEqual(t, "file name", q.matches(&record{File: File{Name: "END.txt"}}), true)
+}

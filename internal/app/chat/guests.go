@@ -25,6 +25,7 @@ func (c *Session) startPage(ctx context.Context) (err error) {
 // showLink shows what guests need, and what their host should know.
 func (c *Session) showLink() {
 	urls := c.server.URLs()
+	c.linkWatch.shown = urls[0]
 	for _, warning := range c.server.Warnings() {
 		c.note("%s", console.Escape(warning))
 	}

@@ -57,6 +57,7 @@ func (c *Session) join(room string) {
 		return
 	}
 	room = c.knownRoom(room)
+	isNew := !c.hasRoom(room)
 	if err := c.talk.Join(room); err != nil {
 		c.notSent("Not joined: %s", console.Escape(err.Error()))
 		if c.isPiped {
@@ -77,6 +78,9 @@ func (c *Session) join(room string) {
 		names = []string{"nobody yet"}
 	}
 	c.note("You are in %s now, with %s.", console.Escape(room), strings.Join(names, ", "))
+	if isNew {
+		c.warnOfGuests(room)
+	}
 }
 
 func (c *Session) leave(room string) {

@@ -29,6 +29,7 @@ type Session struct {
 	style      *ui.Style
 	out        *console.Printer // for --json
 	server     *web.Server      // nil without --web
+	linkWatch  linkWatch
 	files      *transfers
 	crowdSince time.Time // when peers last began to connect all at once
 	isPiped    bool      // input comes from a script, and the exit code reports whether it was sent
@@ -109,6 +110,7 @@ func (c *Session) begin(ctx context.Context) error {
 	if c.server != nil {
 		c.showLink()
 	}
+	c.watchLink()
 	c.takeEvents()
 	c.screen.Start(c.talk, c.style, c.complete)
 	return nil

@@ -110,22 +110,6 @@ func TestWordsOfASearchAreLimited(t *testing.T) {
 	wantEqual(t, "above it", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 33)}).Error, "Search for fewer words.")
 }
 
-// A fakeConn records whether it was closed.
-type fakeConn struct {
-	net.Conn
-	host     int
-	isClosed bool
-}
-
-func (c *fakeConn) RemoteAddr() net.Addr {
-	return &net.TCPAddr{IP: net.IPv4(127, 0, byte(c.host>>8), byte(c.host))}
-}
-
-func (c *fakeConn) Close() error {
-	c.isClosed = true
-	return nil
-}
-
 // A deadlineRecorder counts the deadlines that are at least half of idleTimeout away.
 type deadlineRecorder struct {
 	*httptest.ResponseRecorder

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 // listenAddress returns Options.Address as HOST:PORT.
@@ -22,7 +24,7 @@ func listenAddress(address string) (string, error) {
 	_, port, splitErr := net.SplitHostPort(full)
 	_, portErr := strconv.ParseUint(port, 10, 16)
 	if splitErr != nil || portErr != nil {
-		return "", fmt.Errorf("--web %q: want a port up to 65535 or an address with one, such as :8080 or 192.168.1.20:8080", address)
+		return "", fmt.Errorf("--web %q is invalid: use a port up to 65535, or an address with a port, such as :8080 or 192.168.1.20:8080", address)
 	}
 	return full, nil
 }
@@ -44,9 +46,12 @@ func ownNames(opt Options) ([]string, error) {
 		name := hostName(host)
 		isHost := dnsName.MatchString(name) || isAddress(name)
 		if !isHost || strings.Contains(host, "/") {
-			return nil, fmt.Errorf("--web-host %q: want a name such as chat.example.org", host)
+			return nil, fmt.Errorf("--web-host %q is invalid: use a host name, such as chat.example.org", host)
 		}
 		names = append(names, name)
+	}
+	if typed, _, _ := net.SplitHostPort(opt.Address); typed != "" {
+		names = append(names, hostName(typed))
 	}
 	if name, err := os.Hostname(); err == nil {
 		short, _, _ := strings.Cut(hostName(name), ".")
@@ -66,7 +71,7 @@ func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(ho
 // can point its own name at this server, but the browser then sends that name.
 func (s *Server) isOwnHost(host string) bool {
 	name := hostName(host)
-	return isAddress(name) || slices.Contains(s.names, name) || s.isCertified(name) || slices.Contains(s.linkHosts(), name)
+	return isAddress(name) || slices.Contains(s.names, name) || s.isCertified(name)
 }
 
 func (s *Server) isCertified(host string) bool {
@@ -97,16 +102,19 @@ func (s *Server) linkHosts() []string {
 		hosts = append(hosts, hostName(typed))
 	}
 	if s.address.IP.IsUnspecified() {
-		hosts = append(hosts, s.reachableHosts()...)
+		interfaces, _ := netif.List() // Warnings reports that there is no address
+		hosts = append(hosts, reachableHosts(s.chat.Node().Endpoints(), interfaces, defaultSources())...)
 	} else {
 		hosts = append(hosts, s.address.IP.String())
 	}
 	if s.address.IP.IsLoopback() {
 		return hosts
 	}
+	var named []string // these come first, because they survive a change of address
 	for _, name := range s.opt.Hosts {
-		hosts = append(hosts, hostName(name))
+		named = append(named, hostName(name))
 	}
+	hosts = append(named, hosts...)
 	if s.cert != nil {
 		hosts = append(hosts, slices.DeleteFunc(slices.Clone(s.cert.DNSNames), func(name string) bool { return !dnsName.MatchString(name) })...)
 	}
@@ -121,38 +129,53 @@ func (s *Server) rank(host string) int {
 		return 3
 	case s.isCertified(host):
 		return 0
-	case strings.Contains(host, ":"):
+	case strings.Contains(host, ":") && !slices.Contains(s.names, host):
 		return 2 // an IPv6 address is long, and often temporary
 	}
 	return 1
 }
 
-// reachableHosts returns the node's addresses that a browser on another machine can use. It falls back to
-// the addresses of all interfaces, and then to loopback.
-func (s *Server) reachableHosts() []string {
-	var hosts []string
-	add := func(host string) {
+// defaultSources returns the local addresses of the default routes. It only consults the routing table: the
+// destinations are reserved for documentation, and nothing is sent to them.
+func defaultSources() []netip.Addr {
+	return []netip.Addr{netif.SourceFor(netip.MustParseAddr("203.0.113.1")), netif.SourceFor(netip.MustParseAddr("2001:db8::1"))}
+}
+
+// reachableHosts returns the addresses among a node's endpoints that a browser on another machine can use. It
+// falls back to the addresses of all interfaces, and then to loopback. The interface of a default route comes
+// first, except that VPNs and container bridges come last, because phones are rarely on those.
+func reachableHosts(endpoints []string, interfaces []netif.Interface, defaults []netip.Addr) []string {
+	var ofNode, ofInterfaces []string
+	for _, endpoint := range endpoints {
+		ofNode = append(ofNode, hostName(strings.TrimPrefix(endpoint, "tcp://")))
+	}
+	rank := map[string]int{}
+	for _, i := range interfaces {
+		isDefault := slices.ContainsFunc(i.Addrs, func(p netip.Prefix) bool { return slices.Contains(defaults, p.Addr()) })
+		for _, prefix := range i.Addrs {
+			host := prefix.Addr().String()
+			if i.Flags&net.FlagUp != 0 {
+				ofInterfaces = append(ofInterfaces, host)
+			}
+			switch {
+			case netif.Virtual(i.Name) != "":
+				rank[host] = 1
+			case isDefault:
+				rank[host] = -1
+			}
+		}
+	}
+	isUnusable := func(host string) bool {
 		needsZone := strings.HasPrefix(host, "fe80:") // browsers do not support IPv6 zones
-		if host != "" && !isLoopback(host) && !needsZone {
-			hosts = append(hosts, host)
+		return host == "" || isLoopback(host) || needsZone
+	}
+	for _, hosts := range [][]string{ofNode, ofInterfaces} {
+		if hosts = slices.DeleteFunc(hosts, isUnusable); len(hosts) > 0 {
+			slices.SortStableFunc(hosts, func(a, b string) int { return cmp.Compare(rank[a], rank[b]) })
+			return hosts
 		}
 	}
-	for _, endpoint := range s.chat.Node().Endpoints() {
-		add(hostName(strings.TrimPrefix(endpoint, "tcp://")))
-	}
-	if len(hosts) > 0 {
-		return hosts
-	}
-	addresses, _ := net.InterfaceAddrs() // Warnings reports that there are none
-	for _, address := range addresses {
-		if network, ok := address.(*net.IPNet); ok {
-			add(network.IP.String())
-		}
-	}
-	if len(hosts) == 0 {
-		return []string{"127.0.0.1"}
-	}
-	return hosts
+	return []string{"127.0.0.1"}
 }
 
 // Warnings returns what the host should know about the link, in whole sentences.

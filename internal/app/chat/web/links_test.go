@@ -3,8 +3,11 @@ package web
 import (
 	"crypto/x509"
 	"net"
+	"net/netip"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 func TestLinksAndWarnings(t *testing.T) {
@@ -42,4 +45,38 @@ func TestLinkForAllAddressesNamesOne(t *testing.T) {
 	if ip := net.ParseIP(s.linkHosts()[0]); ip == nil || ip.IsUnspecified() {
 		t.Errorf("links: %q", s.URLs())
 	}
+}
+
+func TestWebHostComesFirst(t *testing.T) {
+	s := &Server{address: &net.TCPAddr{IP: net.ParseIP("192.0.2.7"), Port: 8080}, opt: Options{Hosts: []string{"Chat.lan", "b.lan"}}}
+	wantEqual(t, "hosts", strings.Join(s.linkHosts(), " "), "chat.lan b.lan 192.0.2.7")
+	s.cert = &x509.Certificate{DNSNames: []string{"a.lan", "b.lan"}}
+	wantEqual(t, "with a certificate", s.linkHosts()[0], "b.lan")
+}
+
+func TestTheNameInTheAddressIsAllowed(t *testing.T) {
+	s := &Server{names: must(ownNames(Options{Address: "Chat.lan:80"}))}
+	wantEqual(t, "that name", s.isOwnHost("chat.lan:80"), true)
+	wantEqual(t, "another", s.isOwnHost("other.lan:80"), false)
+}
+
+func TestTheDefaultRouteComesFirst(t *testing.T) {
+	up := func(name, prefix string) netif.Interface {
+		return netif.Interface{Name: name, Flags: net.FlagUp, Addrs: []netip.Prefix{netip.MustParsePrefix(prefix)}}
+	}
+	down := up("eth9", "10.0.9.1/24")
+	down.Flags = 0
+	interfaces := []netif.Interface{
+		up("lo", "127.0.0.1/8"), up("wg0", "10.0.1.1/24"), up("eth0", "10.0.2.1/24"), up("wlan0", "10.0.3.1/24"), up("eth1", "fe80::1/64"), down,
+	}
+	for _, c := range []struct{ endpoints, route, want string }{
+		{"tcp://10.0.2.1:5 tcp://10.0.3.1:5", "10.0.3.1", "10.0.3.1 10.0.2.1"},
+		{"tcp://10.0.2.1:5", "10.0.3.1", "10.0.2.1"},
+		{"tcp://127.0.0.1:5", "10.0.3.1", "10.0.3.1 10.0.2.1 10.0.1.1"},
+		{"", "10.0.1.1", "10.0.2.1 10.0.3.1 10.0.1.1"},
+	} {
+		got := reachableHosts(strings.Fields(c.endpoints), interfaces, []netip.Addr{netip.MustParseAddr(c.route)})
+		wantEqual(t, c.endpoints+" via "+c.route, strings.Join(got, " "), c.want)
+	}
+	wantEqual(t, "no network", reachableHosts(nil, nil, nil)[0], "127.0.0.1")
 }

@@ -23,7 +23,7 @@ func TestBadOptionsAreExplained(t *testing.T) {
 		"another address":        {Address: s.address.String()},
 		"give both":              {Address: "127.0.0.1:0", CertFile: "cert.pem"},
 		"cannot use the certifi": {Address: "127.0.0.1:0", CertFile: "cert.pem", KeyFile: "key.pem"},
-		"use a host name":            {Address: "127.0.0.1:0", Hosts: []string{"https://chat.example"}},
+		"use a host name":        {Address: "127.0.0.1:0", Hosts: []string{"https://chat.example"}},
 	} {
 		if _, err := Start(t.Context(), s.chat, opt); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %q", opt, err, want)

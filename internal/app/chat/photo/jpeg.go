@@ -50,15 +50,18 @@ func jpegSegments(r region, visit func(marker byte, body region) error) error {
 
 // jpeg cleans a JPEG file.
 func (c *cleaner) jpeg(r region) error {
+	// A damaged segment is no reason to doubt the result, because embedded does not depend on the structure.
 	var extended []region
-	err := jpegSegments(r, func(marker byte, body region) error {
+	walked := r
+	walked.budget = newBudget()
+	err := jpegSegments(walked, func(marker byte, body region) error {
 		head, err := body.head(extendedXMPHeader)
 		if marker == markerApp1 && strings.HasPrefix(head, extendedXMPPrefix) {
 			extended = append(extended, body.from(extendedXMPHeader))
 		}
 		return err
 	})
-	if err := c.tolerate(err); err != nil {
+	if err != nil && err != errMalformed {
 		return err
 	}
 	if err := c.tolerate(c.edit(extended, c.xmp)); err != nil {

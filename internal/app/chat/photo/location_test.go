@@ -91,6 +91,7 @@ func TestFilesWithoutLocation(t *testing.T) {
 		"only GPS version": tiffWith(tagGPS, 1, 26, 0) + tiffWith(tagGPSVersion, 4, 0x02020000, 0)[8:],
 		"stray signatures": jpegWith() + "some text: ftyp, " + exifPrefix + locatedEXIF,
 		"JPEG padding":     "\xff\xd8\xff\xff" + jpegWith()[2:],
+		"damaged JPEG":     "\xff\xd8\xff" + zeros(maxReads+10),
 		"PNG comment":      pngWith("tEXt", "Comment\x00"+locatedXMP),
 		"PNG trailer":      pngWith("zTXt", "XML:com.adobe.xmp\x00\x00"+deflated(zeros(maxInflated))) + "trailing data",
 		"box to the end":   videoWith() + be32(0) + "mdat frames",

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -66,18 +67,28 @@ type excerpt struct {
 }
 
 // around returns up to before messages that end at place, and up to after messages that follow it. Only
-// the Order and ID of place are used. Without an ID, it sorts after all messages with its Order.
-func (c conversation) around(seat *talk.Seat, place talk.Message, before, after int) excerpt {
+// the Order and ID of place are used. Without an ID, it sorts after all messages with its Order. With folds, a
+// batch counts as one message.
+func (c conversation) around(seat *talk.Seat, place talk.Message, before, after int, folds bool) excerpt {
 	before = min(max(before, 0), maxExcerpt)
 	after = min(max(after, 0), maxExcerpt)
+	folded := func(messages []talk.Message) []talk.Message {
+		if folds {
+			return fold(messages)
+		}
+		return messages
+	}
 	var all []talk.Message
 	if room, ok := c.room(); ok {
 		all = seat.Messages(room, recentMessages)
-		if len(all) >= recentMessages && all[before].Order >= place.Order {
-			all = seat.Messages(room, -1)
+		hasMore := len(all) >= recentMessages
+		all = folded(all)
+		reachesPlace := before < len(all) && all[before].Order < place.Order
+		if hasMore && !reachesPlace {
+			all = folded(seat.Messages(room, -1))
 		}
 	} else {
-		all = slices.DeleteFunc(seat.Messages("", -1), func(m talk.Message) bool { return conversationOf(m) != c })
+		all = folded(slices.DeleteFunc(seat.Messages("", -1), func(m talk.Message) bool { return conversationOf(m) != c }))
 	}
 	if place.ID == "" {
 		place.Order++
@@ -98,6 +109,7 @@ func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map
 		c := conversationOf(m)
 		summary := all[c]
 		summary.Last = m.Order
+		summary.Batch = cmp.Or(m.Batch.ID, summary.Batch)
 		if !m.Own && m.Order > readUpTo {
 			summary.Unread++
 			if m.IsFor(name) {
@@ -114,11 +126,11 @@ func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map
 		if !ok {
 			readUpTo = math.MaxInt64
 		}
-		for _, m := range seat.Messages(room, maxUnread) {
+		for _, m := range latestRows(seat, room) {
 			count(m, readUpTo)
 		}
 	}
-	for _, m := range seat.Messages("", -1) {
+	for _, m := range fold(seat.Messages("", -1)) {
 		count(m, read[conversationOf(m)])
 	}
 	for c, m := range alerts {

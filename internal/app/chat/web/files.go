@@ -1,9 +1,9 @@
 package web
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"io"
 	"mime"
 	"net/http"
@@ -19,48 +19,37 @@ import (
 const (
 	// filePolicy keeps an attachment from running or loading anything, should a browser ever show it.
 	filePolicy = "sandbox; default-src 'none'; frame-ancestors 'none'"
+	// fileCaching lets a browser keep a file, whose URL never gets other content.
+	fileCaching = "private, max-age=86400, immutable"
 	// progressInterval is the minimum interval between progress reports.
 	progressInterval = 200 * time.Millisecond
 )
 
+// fileRoutes registers the routes that upload and download files.
+func (s *Server) fileRoutes(mux *http.ServeMux) {
+	mux.HandleFunc("POST /api/files", s.seated(s.serveUpload))
+	mux.HandleFunc("POST /api/files/{id}", s.seated(s.serveFetch))
+	mux.HandleFunc("GET /api/files/{id}", s.seated(s.serveFile))
+	mux.HandleFunc("GET /api/files/{id}/preview", s.seated(s.servePreview))
+	mux.HandleFunc("GET /api/batches/{id}", s.seated(s.serveBatch))
+	mux.HandleFunc("POST /api/batches/{id}", s.seated(s.serveFetchBatch))
+	mux.HandleFunc("GET /api/batches/{id}/zip", s.seated(s.serveArchive))
+	mux.HandleFunc("PUT /api/uploads/{key}", s.seated(s.serveStart))
+	mux.HandleFunc("GET /api/uploads/{key}", s.seated(s.serveOffsets))
+	mux.HandleFunc("PATCH /api/uploads/{key}/{index}", s.seated(s.serveAppend))
+	mux.HandleFunc("POST /api/uploads/{key}/send", s.seated(s.serveSend))
+	mux.HandleFunc("DELETE /api/uploads/{key}", s.seated(s.serveCancel))
+}
+
 // pictureTypes are the only content types that are served inline. None of them can contain a script.
 var pictureTypes = []string{"image/png", "image/jpeg", "image/gif", "image/webp"}
 
-// serveUpload attaches the body of a request to a conversation.
-func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, g *guest) error {
-	switch {
-	case r.ContentLength < 0:
-		return refusal{http.StatusLengthRequired, "an upload must state its length"}
-	case r.ContentLength > maxUpload:
-		return refusal{http.StatusRequestEntityTooLarge, fmt.Sprintf("a guest can send files of up to %d MiB", maxUpload>>20)}
-	}
-	query := r.URL.Query()
-	return g.once(query.Get("key"), func() error {
-		if !g.uploads.Allow() || !g.volume.AllowN(time.Now(), int(r.ContentLength>>20)) {
-			return retryLater("you have sent many files, so this one is delayed")
-		}
-		body := idleTimeoutReader{body: r.Body, control: http.NewResponseController(w)}
-		if err := g.attach(s.ctx, conversation(query.Get("conversation")), baseName(query.Get("name")), sizedBody{body, r.ContentLength}); err != nil {
-			_, _ = io.Copy(io.Discard, body) // browsers read the response only after they have sent the whole body
-			return err
-		}
-		w.WriteHeader(http.StatusOK)
-		return nil
-	})
-}
-
-// A sizedBody is the body of a request with its Content-Length.
-type sizedBody struct {
-	io.Reader
-	size int64
-}
-
-func (b sizedBody) Size() int64 { return b.size }
+var errManyFetches = retryLater("you have asked for many files: try again in a moment")
 
 // attachment returns the message whose file a request asks for, if the guest sees it.
 func (g *guest) attachment(r *http.Request) (talk.Message, error) {
 	if !g.fetches.Allow() {
-		return talk.Message{}, retryLater("you have asked for many files: try again in a moment")
+		return talk.Message{}, errManyFetches
 	}
 	m, ok := g.seat.Message(r.PathValue("id"))
 	if !ok || m.File == (talk.File{}) {
@@ -83,6 +72,12 @@ func (s *Server) serveFetch(w http.ResponseWriter, r *http.Request, g *guest) er
 	if err != nil {
 		return err
 	}
+	s.fetch(w, r, g, []talk.Message{m})
+	return nil
+}
+
+// fetch downloads attachments to this host, and reports the progress of all together.
+func (s *Server) fetch(w http.ResponseWriter, r *http.Request, g *guest, messages []talk.Message) {
 	w.Header().Set("Content-Type", "application/x-ndjson")
 	var reported time.Time
 	report := func(v progressView) {
@@ -91,18 +86,21 @@ func (s *Server) serveFetch(w http.ResponseWriter, r *http.Request, g *guest) er
 			_ = http.NewResponseController(w).Flush() // a broken connection ends the request's context
 		}
 	}
-	file, err := g.seat.Fetch(r.Context(), m.ID, func(have int64) {
-		if time.Since(reported) >= progressInterval {
-			report(progressView{Have: have})
+	var complete int64
+	for _, m := range messages {
+		file, err := g.seat.Fetch(r.Context(), m.ID, func(have int64) {
+			if time.Since(reported) >= progressInterval {
+				report(progressView{Have: complete + have})
+			}
+		})
+		if err != nil {
+			report(progressView{Error: s.explain(err).reason})
+			return
 		}
-	})
-	if err != nil {
-		report(progressView{Error: s.explain(err).reason})
-		return nil
+		file.Close()
+		complete += m.File.Size
 	}
-	file.Close()
 	report(progressView{Done: true})
-	return nil
 }
 
 // serveFile returns an attachment as a picture or as a download, and never as a page.
@@ -125,14 +123,33 @@ func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, g *guest) err
 		contentType = "application/octet-stream"
 		disposition = "attachment"
 	}
-	h := w.Header()
-	h.Set("Content-Type", contentType)
-	h.Set("Content-Disposition", mime.FormatMediaType(disposition, map[string]string{"filename": fileName(m.File)}))
-	h.Set("Content-Security-Policy", filePolicy)
-	h.Set("Cache-Control", "private, max-age=86400, immutable")
-	h.Set("ETag", `"`+m.File.SHA256+`"`)
+	setFileHeaders(w.Header(), contentType, disposition, fileName(m.File))
+	w.Header().Set("Cache-Control", fileCaching)
+	w.Header().Set("ETag", `"`+m.File.SHA256+`"`)
 	http.ServeContent(w, r, "", time.Time{}, file)
 	return nil
+}
+
+// servePreview returns the thumbnail of an attachment.
+func (s *Server) servePreview(w http.ResponseWriter, r *http.Request, g *guest) error {
+	m, err := g.attachment(r)
+	if err != nil {
+		return err
+	}
+	preview, err := g.seat.Preview(r.Context(), m.ID)
+	if err != nil {
+		return err
+	}
+	setFileHeaders(w.Header(), "image/jpeg", "inline", "preview.jpg")
+	w.Header().Set("Cache-Control", fileCaching)
+	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(preview))
+	return nil
+}
+
+func setFileHeaders(h http.Header, contentType, disposition, name string) {
+	h.Set("Content-Type", contentType)
+	h.Set("Content-Disposition", mime.FormatMediaType(disposition, map[string]string{"filename": name}))
+	h.Set("Content-Security-Policy", filePolicy)
 }
 
 // sniff returns the type of a file by its first bytes.

@@ -29,6 +29,9 @@ type guest struct {
 
 	renames, messages, newPages, queries, searches, fetches, uploads, volume *rate.Limiter
 
+	files, archives *rate.Limiter
+	transfers       transfers
+
 	mu      sync.Mutex
 	sending map[string]bool // keys of messages in progress
 	sent    []string        // keys of the latest sent messages
@@ -40,6 +43,7 @@ func newGuest(seat *talk.Seat) *guest {
 		renames: renameRate.limiter(), messages: messageRate.limiter(), newPages: pageRate.limiter(),
 		queries: queryRate.limiter(), searches: searchRate.limiter(), fetches: fetchRate.limiter(),
 		uploads: uploadRate.limiter(), volume: volumeRate.limiter(),
+		files: fileRate.limiter(), archives: archiveRate.limiter(), transfers: transfers{byKey: map[string]*transfer{}},
 	}
 }
 
@@ -166,18 +170,6 @@ func (g *guest) say(ctx context.Context, to conversation, text string) error {
 		return err
 	}
 	return g.seat.Whisper(ctx, who, text)
-}
-
-// attach sends a file to a conversation.
-func (g *guest) attach(ctx context.Context, to conversation, name string, content talk.SizedReader) error {
-	if room, ok := to.room(); ok {
-		return g.seat.Attach(ctx, room, name, content)
-	}
-	who, err := to.partner(g.seat)
-	if err != nil {
-		return err
-	}
-	return g.seat.AttachFor(ctx, who, name, content)
 }
 
 func (g *guest) rename(name string) error {

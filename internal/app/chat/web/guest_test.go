@@ -79,9 +79,11 @@ func TestRateLimitsOfAGuest(t *testing.T) {
 		{g.newPages, 30, time.Second},
 		{g.queries, 100, 100 * time.Millisecond},
 		{g.searches, 20, time.Second},
-		{g.fetches, 300, 100 * time.Millisecond},
-		{g.uploads, 30, 5 * time.Second},
-		{g.volume, 1024, 3 * time.Second},
+		{g.archives, 20, 5 * time.Second},
+		{g.files, 2000, 500 * time.Millisecond},
+		{g.fetches, 1200, 50 * time.Millisecond},
+		{g.uploads, 60, 2 * time.Second},
+		{g.volume, 4 << 20, time.Millisecond},
 	} {
 		if tt.limiter.Burst() != tt.burst || tt.limiter.Limit() != rate.Every(tt.interval) {
 			t.Errorf("limiter %d allows %d, and then %v per second", i, tt.limiter.Burst(), tt.limiter.Limit())
@@ -93,9 +95,10 @@ func TestRateLimitsApplyAcrossPagesAndRequests(t *testing.T) {
 	s := startServer(t)
 	b := joined(t, s, "Mia")
 	g := onlyGuest(s)
-	for _, l := range []*rate.Limiter{g.newPages, g.fetches, g.volume, g.messages, g.queries} {
+	for _, l := range []*rate.Limiter{g.newPages, g.fetches, g.messages, g.queries} {
 		allowOnly(l, 1)
 	}
+	allowOnly(g.volume, 256) // 1 MiB
 	mia := b.open()
 	conn, _, _ := b.dial(b.origin)
 	if _, _, err := conn.Read(t.Context()); err == nil || !strings.Contains(err.Error(), "connects too often") {
@@ -122,11 +125,12 @@ func uploadRequest(length int64) *http.Request {
 
 func TestAnUploadMustStateAnAllowedLength(t *testing.T) {
 	s := startServer(t)
-	g := newGuest(nil)
+	joined(t, s, "Mia")
+	g := onlyGuest(s)
 	allowOnly(g.uploads, 0) // stops an allowed upload after the check of its length
 	for length, want := range map[int64]int{
 		-1: http.StatusLengthRequired, 0: http.StatusTooManyRequests,
-		256 << 20: http.StatusTooManyRequests, 256<<20 + 1: http.StatusRequestEntityTooLarge,
+		4 << 30: http.StatusTooManyRequests, 4<<30 + 1: http.StatusRequestEntityTooLarge,
 	} {
 		wantEqual(t, fmt.Sprint(length), s.explain(s.serveUpload(nil, uploadRequest(length), g)).status, want)
 	}

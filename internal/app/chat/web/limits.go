@@ -16,7 +16,6 @@ const (
 	maxHeader  = 64 << 10
 	maxRequest = 8 * talk.MaxText // JSON needs up to six bytes for one of a text
 	maxSearch  = 1000
-	maxUpload  = 256 << 20
 )
 
 // maxSearchWords limits the words of a search, each of which costs a pass over the history.
@@ -56,9 +55,11 @@ var (
 	pageRate    = rateLimit{30, time.Second}             // new WebSockets
 	queryRate   = rateLimit{100, 100 * time.Millisecond} // history and unread counts
 	searchRate  = rateLimit{20, time.Second}
-	fetchRate   = rateLimit{300, 100 * time.Millisecond}
-	uploadRate  = rateLimit{30, 5 * time.Second}
-	volumeRate  = rateLimit{1024, 3 * time.Second} // MiB of uploads
+	fetchRate   = rateLimit{talk.MaxBatch + 200, 50 * time.Millisecond} // files and thumbnails
+	archiveRate = rateLimit{20, 5 * time.Second}                        // requests for all files of a batch
+	uploadRate  = rateLimit{60, 2 * time.Second}                        // transfers, each with any number of files
+	fileRate    = rateLimit{2 * talk.MaxBatch, 500 * time.Millisecond}  // uploaded files
+	volumeRate  = rateLimit{4 * volumeUnits, time.Millisecond}          // four of the largest uploads, renewed in 70 minutes
 )
 
 // An idleTimeoutWriter renews the deadline for each write, so that a slow response continues and only a

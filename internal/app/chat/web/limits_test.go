@@ -70,7 +70,7 @@ func TestSizesAreLimited(t *testing.T) {
 	defer conn.Close()
 	cookie := b.client.Jar.Cookies(must(url.Parse(b.origin)))[0]
 	fmt.Fprintf(conn, "POST /api/files HTTP/1.1\r\nHost: %s\r\nOrigin: %s\r\nCookie: %s\r\nContent-Length: %d\r\n\r\n",
-		s.address, b.origin, cookie, maxUpload+1)
+		s.address, b.origin, cookie, s.chat.Limits().Upload+1)
 	if status := must(http.ReadResponse(bufio.NewReader(conn), nil)).StatusCode; status != http.StatusRequestEntityTooLarge {
 		t.Errorf("a large upload gets %d", status)
 	}

@@ -46,8 +46,12 @@ func (s *Server) explain(err error) refusal {
 		return refusal{http.StatusInsufficientStorage, "The host's computer cannot store this. Its disk may be full."}
 	case errors.Is(err, talk.ErrDismissed):
 		status = http.StatusForbidden
-	case errors.Is(err, talk.ErrNotHere):
+	case errors.Is(err, talk.ErrNotHere), errors.Is(err, talk.ErrNoPreview):
 		status = http.StatusNotFound
+	case errors.Is(err, talk.ErrTooLarge):
+		status = http.StatusRequestEntityTooLarge
+	case errors.Is(err, talk.ErrNoSpace):
+		status = http.StatusInsufficientStorage
 	}
 	return refusal{status, safetext.Line(sentence(err))}
 }

@@ -118,9 +118,7 @@ func (s *Server) routes() http.Handler {
 	mux.HandleFunc("GET /api/seat", s.serveSeat)
 	mux.HandleFunc("POST /api/seat", s.serveJoin)
 	mux.HandleFunc("GET /api/socket", s.seated(s.serveSocket))
-	mux.HandleFunc("POST /api/files", s.seated(s.serveUpload))
-	mux.HandleFunc("POST /api/files/{id}", s.seated(s.serveFetch))
-	mux.HandleFunc("GET /api/files/{id}", s.seated(s.serveFile))
+	s.fileRoutes(mux)
 	return mux
 }
 

@@ -41,6 +41,7 @@ type request struct {
 	Message      string                 `json:"message"`
 	Before       int                    `json:"before"`
 	After        int                    `json:"after"`
+	Fold         bool                   `json:"fold"` // return one message for each batch
 	Read         map[conversation]int64 `json:"read"`
 }
 
@@ -228,7 +229,7 @@ func (c *socket) answer(ctx context.Context, r request) error {
 		reply.Error = refused.reason
 		reply.Retry = refused.status == http.StatusTooManyRequests
 	case r.Do == "read":
-		part := r.Conversation.around(seat, talk.Message{Order: r.Order, ID: r.Message}, r.Before, r.After)
+		part := r.Conversation.around(seat, talk.Message{Order: r.Order, ID: r.Message}, r.Before, r.After, r.Fold)
 		messages = part.messages
 		reply.HasOlder = part.hasOlder
 		reply.HasNewer = part.hasNewer

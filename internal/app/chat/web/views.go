@@ -61,13 +61,13 @@ type presenceView struct {
 	People  []personView `json:"people"`
 	Days    int          `json:"days"` // of history; 0 if the host keeps none
 	MaxText int          `json:"maxText"`
-	MaxFile int          `json:"maxFile"`
+	MaxFile int64        `json:"maxFile"`
 }
 
 func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 	v := &presenceView{
 		Self: viewWho(seat.Self()), Host: safetext.Line(chat.Host().Self().Name),
-		Rooms: []roomView{}, People: []personView{}, MaxText: talk.MaxText, MaxFile: maxUpload,
+		Rooms: []roomView{}, People: []personView{}, MaxText: talk.MaxText, MaxFile: seat.MaxUpload(),
 	}
 	v.Self.Name = safetext.Line(seat.Self().Name) // without quotes, because the page edits it and looks for mentions of it
 	if chat.History() == talk.Shared {
@@ -98,6 +98,7 @@ type messageView struct {
 	To           whoView      `json:"to,omitzero"`
 	Text         string       `json:"text"`
 	File         fileView     `json:"file,omitzero"`
+	Batch        batchView    `json:"batch,omitzero"`
 	Own          bool         `json:"own,omitempty"`
 	PassedOn     bool         `json:"passedOn,omitempty"`
 	State        talk.State   `json:"state,omitempty"`
@@ -114,6 +115,7 @@ func viewMessage(m talk.Message) messageView {
 	}
 	if m.File != (talk.File{}) {
 		v.File = fileView{Name: fileName(m.File), Size: m.File.Size}
+		v.Batch = batchView{ID: m.Batch.ID, Count: m.Batch.Count}
 	}
 	return v
 }
@@ -127,7 +129,8 @@ func viewAlert(m talk.Message) messageView {
 }
 
 type summaryView struct {
-	Last   int64    `json:"last"` // the Order of the last message
+	Last   int64    `json:"last"`            // the Order of the last message
+	Batch  string   `json:"batch,omitempty"` // the ID of the last batch, which the page must not count again
 	Unread int      `json:"unread"`
 	With   *whoView `json:"with,omitempty"`
 	// Alert is the newest unread whisper or mention. With it, a page can announce messages that it was not

@@ -1,5 +1,5 @@
 // What the server sends (see views.go and socket.go), and the requests that go beside the WebSocket.
-import { linkURL, requestURL } from "./auth";
+import { requestURL } from "./auth";
 
 export type Seat = { guest: string; seated: boolean; host: string };
 
@@ -28,6 +28,8 @@ export type Presence = {
 };
 
 export type Attached = { name: string; size: number };
+/** A Batch marks a message as one of several files that were sent together. */
+export type Batch = { id: string; count: number };
 export type WhisperState = "waiting" | "held" | "delivered" | "sent" | "failed";
 
 export type Message = {
@@ -39,6 +41,7 @@ export type Message = {
   to?: Who;
   text: string;
   file?: Attached;
+  batch?: Batch;
   own?: boolean;
   passedOn?: boolean;
   state?: WhisperState;
@@ -46,7 +49,10 @@ export type Message = {
 };
 
 /** A Summary describes a conversation. alert is its newest unread whisper or mention. */
-export type Summary = { last: number; unread: number; with?: Who; alert?: Message };
+/** rowKey is the same for all messages of a batch, which share one row. */
+export const rowKey = (message: Message) => message.batch?.id ?? message.id;
+
+export type Summary = { last: number; unread: number; batch?: string; with?: Who; alert?: Message };
 
 /** A Place in a conversation is a message, or the end of all messages of an order. */
 export type Place = { order: number; message?: string };
@@ -54,7 +60,7 @@ export type Place = { order: number; message?: string };
 export type Request =
   | { do: "say"; conversation: string; key: string; text: string }
   | { do: "rename" | "search"; text: string }
-  | ({ do: "read"; conversation: string; before: number; after: number } & Place)
+  | ({ do: "read"; conversation: string; before: number; after: number; fold: boolean } & Place)
   | { do: "summarize"; read: Record<string, number> };
 
 export type Frame = {
@@ -89,10 +95,12 @@ export function reasonOf(error: unknown): string {
 /** mayPass reports whether the same request could succeed later. A proxy answers 502 to 504 for a chat that is off. */
 const mayPass = (status: number) => [429, 502, 503, 504].includes(status);
 
-async function call(path: string, init: RequestInit): Promise<Response> {
+export const refusalOf = (status: number, reason: string) => new Refusal(reason, mayPass(status));
+
+export async function call(path: string, init: RequestInit): Promise<Response> {
   const response = await fetch(requestURL(path), init);
   if (!response.ok) {
-    throw new Refusal(await response.text(), mayPass(response.status));
+    throw refusalOf(response.status, await response.text());
   }
   return response;
 }
@@ -105,11 +113,9 @@ export async function takeSeat(name: string): Promise<Seat> {
   return (await call("api/seat", { method: "POST", body: JSON.stringify({ name }) })).json();
 }
 
-export const fileAddress = (message: Message) => linkURL(`api/files/${message.id}`);
-
-/** fetchToHost resolves when the host's computer has the attachment of a message. */
-export async function fetchToHost(message: Message, onProgress: (bytes: number) => void): Promise<void> {
-  const response = await call(`api/files/${message.id}`, { method: "POST" });
+/** fetchToHost resolves when the host has the file or batch at a path. */
+export async function fetchToHost(path: string, onProgress: (bytes: number) => void): Promise<void> {
+  const response = await call(path, { method: "POST" });
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
   for (;;) {
@@ -130,36 +136,4 @@ export async function fetchToHost(message: Message, onProgress: (bytes: number) 
       onProgress(progress.have ?? 0);
     }
   }
-}
-
-/** stallTime is how long an upload may move nothing, in milliseconds. */
-const stallTime = 45_000;
-
-type Upload = { conversation: string; key: string; file: File; signal: AbortSignal };
-
-/** upload sends a file. It uses XMLHttpRequest, because fetch reports no progress. */
-export function upload({ conversation, key, file, signal }: Upload, onProgress: (bytes: number) => void) {
-  return new Promise<void>((resolve, reject) => {
-    const request = new XMLHttpRequest();
-    const abort = () => request.abort();
-    let stall = setTimeout(abort, stallTime);
-    signal.addEventListener("abort", abort);
-    request.upload.onprogress = (event) => {
-      clearTimeout(stall);
-      stall = setTimeout(abort, stallTime);
-      onProgress(event.loaded);
-    };
-    request.onloadend = () => {
-      clearTimeout(stall);
-      if (request.status === 200) {
-        resolve();
-      } else if (request.status === 0) {
-        reject(new Error("the upload has broken off"));
-      } else {
-        reject(new Refusal(request.responseText, mayPass(request.status)));
-      }
-    };
-    request.open("POST", requestURL(`api/files?${new URLSearchParams({ conversation, key, name: file.name })}`));
-    request.send(file);
-  });
 }

@@ -1,126 +1,67 @@
 import { useState } from "preact/hooks";
-import { type Attached, fetchToHost, fileAddress, type Message, reasonOf } from "./api";
-import { Dialog } from "./dialog";
+import { DownloadStatus, fileURL, previewURL, type Remote, useFileDownload } from "./downloads";
 import { Icon, type IconName } from "./icon";
-import { looksLikePicture, originalOf } from "./originals";
+import { originalOf } from "./originals";
+import { looksLikePicture } from "./summary";
+import { Viewer } from "./viewer";
 import { size } from "./words";
 
-/** maxAutomatic is the size up to which a picture loads by itself, in bytes. */
-const maxAutomatic = 10 << 20;
+// Up to these sizes in bytes, a single picture is shown as it is. A thumbnail would blur a screenshot, and stop a GIF.
+const maxOriginal = 300 << 10;
+const maxAnimation = 10 << 20;
 
-/** maxAttempts is how often a picture is loaded before the guest has to ask for it. */
-const maxAttempts = 3;
+/** maxAttempts is how often a thumbnail is requested before the file is shown without one. */
+export const maxAttempts = 3;
 
-type Props = { message: Message; file: Attached };
-
-/** Attachment shows a picture. Any other file, and a picture that is large or does not load, waits for a tap. */
-export function Attachment({ message, file }: Props) {
-  const [isWanted, setWanted] = useState(looksLikePicture(file) && file.size <= maxAutomatic);
+/** Attachment shows one file: as a picture if it has one, and otherwise as a link that saves it. */
+export function Attachment({ file, isOwn }: { file: Remote; isOwn?: boolean }) {
   const [failures, setFailures] = useState(0);
-  const [isFetched, setFetched] = useState(false);
-  const hasFailed = failures >= maxAttempts;
-  if (isWanted && !hasFailed) {
-    const source = (message.own && failures === 0 && originalOf(file)) || fileAddress(message);
-    return (
-      <Picture key={failures} message={message} file={file} source={source} onError={() => setFailures(failures + 1)} />
-    );
-  }
-  const isWorthShowing = looksLikePicture(file) && !isFetched;
-  const onFetched = () => {
-    setFetched(true);
-    if (isWorthShowing) {
-      setWanted(true);
-      setFailures(0);
-    } else {
-      save(message, file);
-    }
-  };
-  return (
-    <FileLink
-      message={message}
-      file={file}
-      action={isWorthShowing ? "Show" : "Save"}
-      note={hasFailed ? "The picture has not arrived, or is damaged." : ""}
-      onFetched={onFetched}
-    />
-  );
-}
-
-function save(message: Message, file: Attached) {
-  const link = document.createElement("a");
-  link.href = fileAddress(message);
-  link.download = file.name;
-  link.click();
-}
-
-function Picture({ message, file, source, onError }: Props & { source: string; onError(): void }) {
   const [isLoaded, setLoaded] = useState(false);
   const [isOpen, setOpen] = useState(false);
+  if (!looksLikePicture(file.name)) {
+    return <FileLink file={file} name={file.name} />;
+  }
+  if (failures >= maxAttempts) {
+    return (
+      <>
+        <FileLink file={file} name={file.name} />
+        <small class="note">No preview is available.</small>
+      </>
+    );
+  }
+  const isSmall = file.size <= (/\.gif$/i.test(file.name) ? maxAnimation : maxOriginal);
+  const local = isOwn && failures === 0 && originalOf(file);
   return (
     <>
       <button type="button" class="picture" title={file.name} onClick={() => setOpen(true)}>
-        {!isLoaded && <small>Loading {size(file.size)}…</small>}
+        {!isLoaded && <small>Loading…</small>}
         <img
+          key={failures}
           loading="lazy"
           decoding="async"
-          src={source}
+          src={local || (isSmall ? fileURL(file.id) : previewURL(file.id))}
           alt={file.name}
           onLoad={() => setLoaded(true)}
-          onError={onError}
+          onError={() => setFailures(failures + 1)}
         />
       </button>
       <bdi class="caption">{file.name}</bdi>
-      {isOpen && (
-        <Dialog kind="viewer" title={file.name} onClose={() => setOpen(false)}>
-          <img src={source} alt={file.name} />
-          <a class="button" href={fileAddress(message)} download={file.name}>
-            <Icon name="download" /> Save ({size(file.size)})
-          </a>
-        </Dialog>
-      )}
+      {isOpen && <Viewer photos={[file]} first={0} isOwn={isOwn} onClose={() => setOpen(false)} />}
     </>
   );
 }
 
-function FileLink({
-  message,
-  file,
-  action,
-  note,
-  onFetched,
-}: Props & { action: string; note: string; onFetched(): void }) {
-  const [have, setHave] = useState<number>();
-  const [failure, setFailure] = useState("");
-  const isFetching = have !== undefined;
-  const fetchFile = async (event: Event) => {
-    event.preventDefault();
-    if (isFetching) {
-      return;
-    }
-    setFailure("");
-    setHave(0);
-    try {
-      await fetchToHost(message, setHave);
-      onFetched();
-    } catch (error) {
-      setFailure(reasonOf(error));
-    }
-    setHave(undefined);
-  };
-  const detail = isFetching ? `${size(have)} of ${size(file.size)}` : size(file.size);
+export function FileLink({ file, name }: { file: Remote; name: string }) {
+  const download = useFileDownload(file);
+  const { have } = download;
+  const detail = have === undefined ? size(file.size) : `${size(have)} of ${size(file.size)}`;
   return (
     <>
-      <a class="file" href={fileAddress(message)} download={file.name} onClick={fetchFile}>
-        <FileLabel icon="download" name={file.name} detail={detail} />
-        {!isFetching && <strong class="action">{action}</strong>}
+      <a class="file" {...download.link}>
+        <FileLabel icon="download" name={name} detail={detail} />
+        {have === undefined && <strong class="action">Save</strong>}
       </a>
-      {note && !isFetching && !failure && <small class="note">{note}</small>}
-      {isFetching && <progress aria-label="Fetched" max={file.size || 1} value={have} />}
-      {failure && (
-        <p class="failure" role="alert">
-          {failure}
-        </p>
-      )}
+      <DownloadStatus download={download} />
     </>
   );
 }

@@ -5,9 +5,11 @@ import { mentionOf } from "./markup";
 import { Memory } from "./memory";
 import { Notifier } from "./notifier";
 import { Outbox } from "./outbox";
+import type { Selection } from "./picking";
+import { objectionTo } from "./summary";
 import { pause } from "./time";
 import { Timeline } from "./timeline";
-import { escaped, isWhisperCommand, size } from "./words";
+import { escaped, isWhisperCommand } from "./words";
 
 /** refreshTime is the least time between two refreshes, in milliseconds. */
 const refreshTime = 300;
@@ -111,14 +113,17 @@ export class Chat {
   }
 
   say(text: string) {
-    this.send({ text });
+    const conversation = this.prepareToSend();
+    if (conversation) {
+      this.outbox.add({ conversation, text });
+    }
   }
 
-  attach(files: Iterable<File>) {
-    const limit = this.presence?.maxFile ?? 0;
-    for (const file of files) {
-      const failure = file.size > limit ? `A guest can send files of up to ${size(limit)}.` : undefined;
-      this.send({ text: "", file, failure });
+  /** attach sends the files of one action together. */
+  attach(selection: Selection) {
+    const conversation = this.prepareToSend();
+    if (conversation) {
+      this.outbox.addFiles(conversation, selection.files, objectionTo(selection, this.presence?.maxFile ?? 0));
     }
   }
 
@@ -156,13 +161,14 @@ export class Chat {
     this.onChange();
   }
 
-  private send(content: { text: string; file?: File; failure?: string }) {
+  /** prepareToSend scrolls to the end of the open conversation, and returns it. */
+  private prepareToSend(): string | undefined {
     if (this.timeline) {
       this.leftRoom = undefined;
       this.timeline.unreadAfter = undefined;
       this.timeline.follow();
-      this.outbox.add({ ...content, conversation: this.timeline.conversation });
     }
+    return this.timeline?.conversation;
   }
 
   private receive({ presence, stale, messages = [] }: Frame) {
@@ -215,17 +221,19 @@ export class Chat {
     if (order <= summary.last) {
       return;
     }
-    const isUnread = !own && order > (this.read.get(conversation) ?? 0);
+    const isNews = !own && (!message.batch || message.batch.id !== summary.batch); // a batch counts once
+    const isUnread = isNews && order > (this.read.get(conversation) ?? 0);
     const isFirstUnread = isUnread && summary.unread === 0;
     if (isFirstUnread && document.hidden && this.timeline?.conversation === conversation) {
       this.timeline.unreadAfter = summary.last;
     }
     this.summaries[conversation] = {
       last: order,
+      batch: message.batch?.id ?? summary.batch,
       unread: summary.unread + (isUnread ? 1 : 0),
       with: message.to && (own ? message.to : message.from),
     };
-    if (!own && this.isForMe(message)) {
+    if (isNews && this.isForMe(message)) {
       this.notifier.announce(message);
     }
   }

@@ -1,10 +1,11 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { isWhisper, type Presence } from "./api";
 import type { Chat } from "./chat";
-import { Dialog } from "./dialog";
 import { useMedia } from "./hooks";
-import { Icon, IconButton } from "./icon";
-import { escaped, isWhisperCommand, size } from "./words";
+import { Icon } from "./icon";
+import { FilePicker, LocationNotice, Pasted } from "./picker";
+import { readSelection, type Selection, selectionOf } from "./picking";
+import { isWhisperCommand } from "./words";
 
 const bytesOf = (text: string) => new TextEncoder().encode(text).length;
 
@@ -36,7 +37,7 @@ type Props = { chat: Chat; presence: Presence; conversation: string };
 export function Composer(props: Props) {
   const { chat, presence, conversation } = props;
   const [text, setText] = useDraft(props);
-  const [pasted, setPasted] = useState<File[]>([]);
+  const [pasted, setPasted] = useState<Selection>();
   const [longPaste, setLongPaste] = useState("");
   const area = useRef<HTMLTextAreaElement>(null);
   const isTouch = useMedia("(pointer: coarse)");
@@ -61,9 +62,9 @@ export function Composer(props: Props) {
     if (bytesOf(pastedText) > presence.maxText) {
       event.preventDefault(); // a text area takes long to lay out megabytes
       setLongPaste(pastedText);
-    } else if (pastedText === "") {
+    } else if (pastedText === "" && event.clipboardData?.types.includes("Files")) {
       // The text wins, because a spreadsheet copies its cells also as a picture.
-      setPasted([...(event.clipboardData?.files ?? [])]);
+      readSelection(event.clipboardData).then(setPasted);
     }
   };
   return (
@@ -71,6 +72,7 @@ export function Composer(props: Props) {
       {isCommand && <NoCommands />}
       {isTooLong && <TooLong {...props} text={text} onDone={() => setText("")} />}
       {longPaste !== "" && <TooLong {...props} text={longPaste} onDone={() => setLongPaste("")} />}
+      <LocationNotice chat={chat} />
       <form onSubmit={send}>
         <FilePicker chat={chat} />
         <textarea
@@ -95,7 +97,7 @@ export function Composer(props: Props) {
           <Icon name="up" />
         </button>
       </form>
-      {pasted.length > 0 && <Pasted chat={chat} files={pasted} onClose={() => setPasted([])} />}
+      {pasted && <Pasted chat={chat} selection={pasted} onClose={() => setPasted(undefined)} />}
     </div>
   );
 }
@@ -115,28 +117,9 @@ function NoCommands() {
   );
 }
 
-function FilePicker({ chat }: { chat: Chat }) {
-  const input = useRef<HTMLInputElement>(null);
-  return (
-    <>
-      <IconButton icon="plus" label="Attach a photo or file" onClick={() => input.current?.click()} />
-      <input
-        ref={input}
-        type="file"
-        multiple
-        hidden
-        onChange={({ currentTarget }) => {
-          chat.attach([...(currentTarget.files ?? [])]);
-          currentTarget.value = "";
-        }}
-      />
-    </>
-  );
-}
-
 function TooLong({ chat, presence, text, onDone }: Props & { text: string; onDone(): void }) {
   const sendAsFile = () => {
-    chat.attach([new File([text], "message.txt")]);
+    chat.attach(selectionOf([new File([text], "message.txt")]));
     onDone();
   };
   return (
@@ -154,25 +137,5 @@ function TooLong({ chat, presence, text, onDone }: Props & { text: string; onDon
         Discard
       </button>
     </div>
-  );
-}
-
-/** Pasted asks before it sends files, because people forget what their clipboard has. */
-function Pasted({ chat, files, onClose }: { chat: Chat; files: File[]; onClose(): void }) {
-  const send = () => {
-    chat.attach(files);
-    onClose();
-  };
-  return (
-    <Dialog title="Send what you have pasted?" onClose={onClose}>
-      {files.map((file) => (
-        <p key={file.name}>
-          <bdi>{escaped(file.name)}</bdi> <small>{size(file.size)}</small>
-        </p>
-      ))}
-      <button type="button" class="button solid" onClick={send}>
-        Send
-      </button>
-    </Dialog>
   );
 }

@@ -5,6 +5,7 @@ import { reasonOf, type Seat, takeSeat } from "./api";
 import type { Ending } from "./connection";
 import { Brand, Icon } from "./icon";
 import type { Unsent } from "./outbox";
+import { labelOf } from "./sending";
 import { escaped } from "./words";
 
 /** longestName is far above what the server takes, so that the server's reason is shown for a long name. */
@@ -116,7 +117,7 @@ export function Ended({ ending, unsent }: { ending: Ending; unsent: Unsent[] }) 
       {unsent.length > 0 && <h2>Not sent</h2>}
       {unsent.map((item) => (
         <p key={item.key} class="bubble text" dir="auto">
-          {escaped(item.file?.name ?? item.text)}
+          {item.transfer ? labelOf(item.transfer).name : escaped(item.text)}
         </p>
       ))}
     </Card>

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
+import { readSelection, type Selection } from "./picking";
 
 export function useMedia(query: string): boolean {
   const [matches, setMatches] = useState(matchMedia(query).matches);
@@ -11,8 +12,8 @@ export function useMedia(query: string): boolean {
   return matches;
 }
 
-/** useDrop gives onDrop the files that are dropped on the page, and reports whether some are above it. */
-export function useDrop(onDrop: (files: FileList) => void): boolean {
+/** useDrop gives onDrop the files and folders that are dropped on the page, and reports whether some are above it. */
+export function useDrop(onDrop: (selection: Selection) => void): boolean {
   const [isAbove, setAbove] = useState(false);
   useEffect(() => {
     const handle = (event: DragEvent) => {
@@ -22,7 +23,7 @@ export function useDrop(onDrop: (files: FileList) => void): boolean {
       event.preventDefault();
       setAbove(event.type === "dragover" || event.relatedTarget !== null);
       if (event.type === "drop") {
-        onDrop(event.dataTransfer.files);
+        readSelection(event.dataTransfer).then(onDrop);
       }
     };
     const listening = new AbortController();

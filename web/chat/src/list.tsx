@@ -14,7 +14,7 @@ const aboveTarget = 72;
 type Props = { chat: Chat; presence: Presence; timeline: Timeline };
 
 /** An Anchor is a message on the screen, and its distance from the top of the list. */
-type Anchor = { id: string; order: number; offset: number };
+type Anchor = { id: string; message: string; order: number; offset: number };
 
 /**
  * MessageList scrolls a timeline. It stays at the end while the reader is there, and otherwise keeps the
@@ -48,7 +48,8 @@ export class MessageList extends Component<Props> {
     const top = this.list.current?.scrollTop ?? 0;
     const rows = [...(this.list.current?.querySelectorAll<HTMLElement>("[data-id]") ?? [])];
     const row = rows.find((r) => r.offsetTop >= top) ?? rows.at(-1);
-    return row && { id: row.dataset.id ?? "", order: Number(row.dataset.order), offset: row.offsetTop - top };
+    const { id = "", message = "", order } = row?.dataset ?? {};
+    return row && { id, message, order: Number(order), offset: row.offsetTop - top };
   }
 
   private find(target: Exclude<Target, "end">) {
@@ -93,7 +94,7 @@ export class MessageList extends Component<Props> {
     timeline.isFollowing = (below < nearEnd && !timeline.hasNewer) || (wasFollowing && !hasScrolledUp);
     if (!timeline.isFollowing) {
       const anchor = this.anchor();
-      timeline.visible = anchor ? { order: anchor.order, message: anchor.id } : timeline.visible;
+      timeline.visible = anchor ? { order: anchor.order, message: anchor.message } : timeline.visible;
       if ((timeline.hasOlder && list.scrollTop < nearEdge) || (timeline.hasNewer && below < nearEdge)) {
         timeline.extend();
       }

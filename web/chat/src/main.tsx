@@ -2,6 +2,7 @@ import { mount } from "../../common/mount";
 import "./base.css";
 import "./frame.css";
 import "./messages.css";
+import "./files.css";
 import { App } from "./app";
 
 /** fitKeyboard keeps the page above the keyboard of an iPhone, which covers a page and does not resize it. */

@@ -1,5 +1,6 @@
 // The pictures that this page has sent, which it shows without downloading them.
 import type { Attached } from "./api";
+import { looksLikePicture } from "./summary";
 
 const maxKept = 30;
 
@@ -8,12 +9,10 @@ const addresses = new Map<string, string>();
 
 const keyOf = ({ name, size }: Attached) => `${size}/${name}`;
 
-export const looksLikePicture = ({ name }: Attached) => /\.(png|jpe?g|gif|webp)$/i.test(name);
-
 export const originalOf = (file: Attached) => addresses.get(keyOf(file));
 
 export function keepOriginal(file: File) {
-  if (!looksLikePicture(file)) {
+  if (!looksLikePicture(file.name)) {
     return;
   }
   const key = keyOf(file);

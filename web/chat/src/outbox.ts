@@ -1,38 +1,41 @@
-import { Refusal, upload } from "./api";
+import { Refusal } from "./api";
 import type { Connection } from "./connection";
 import type { Memory } from "./memory";
 import { keepOriginal } from "./originals";
+import type { Picked } from "./picking";
 import { pause } from "./time";
+import { newKey, Transfer } from "./transfer";
 
-/** maxBreaks is how often an upload may break off before the guest has to ask for another try. */
-const maxBreaks = 5;
+// Delays before the next attempt, in milliseconds.
+const textRetryDelay = 500;
+const fileRetryDelay = 3000;
 
-/** An Unsent is a text or file that the server has not confirmed. By its key, the server takes it only once. */
+/** An Unsent is a text or a set of files that the server has not confirmed. Its key makes sending it idempotent. */
 export type Unsent = {
   key: string;
   serial: number;
   conversation: string;
   text: string;
-  file?: File;
-  sentBytes?: number;
-  breaks?: number;
-  /** delay says why a file waits, and failure why a text or file is not tried again. */
+  transfer?: Transfer;
+  /** delay says why files are waiting, and failure why a text or files are not retried. */
   delay?: string;
   failure?: string;
-  abort?: AbortController;
+  /** isHopeless means that another attempt would fail in the same way. */
+  isHopeless?: boolean;
+  isInterrupted?: boolean;
 };
 
-type Lane = "texts" | "files";
-
-/** newKey does without crypto.randomUUID, which plain HTTP lacks. */
-const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join("-");
-
-/** An Outbox sends texts in their order, and files in theirs. Texts outlast the page. */
+/** An Outbox sends texts in their order, and files in theirs. Texts survive a reload. */
 export class Outbox {
   items: Unsent[];
-  /** textDelay says why the texts wait, until all are sent. */
+  /** textDelay says why the texts are waiting, until all are sent. */
   textDelay?: string;
-  private busy = new Set<Lane>();
+  /** keepsLocation is deliberately forgotten with the page, so that nobody leaves it on by mistake. */
+  keepsLocation = false;
+  private isSendingTexts = false;
+  private isSendingFiles = false;
+  /** wake ends the delay before the next attempt to send files. */
+  private wake = () => {};
 
   constructor(
     private connection: Connection,
@@ -40,99 +43,142 @@ export class Outbox {
     private onChange: () => void,
   ) {
     this.items = memory.all<Unsent>("unsent/").sort((a, b) => a.serial - b.serial);
+    addEventListener("online", () => this.wake());
     addEventListener("beforeunload", (event) => {
-      if (this.items.some((item) => item.file && !item.failure)) {
+      if (this.nextFiles()) {
         event.preventDefault();
       }
     });
   }
 
-  add(content: Pick<Unsent, "conversation" | "text" | "file" | "failure">) {
+  add(content: Pick<Unsent, "conversation" | "text" | "transfer" | "failure" | "isHopeless">) {
     const serial = Math.max(Date.now(), (this.items.at(-1)?.serial ?? 0) + 1);
     const item = { ...content, key: newKey(), serial };
     this.items.push(item);
-    if (item.file) {
-      keepOriginal(item.file);
-    }
     this.store(item);
     this.flush();
   }
 
-  remove(item: Unsent) {
-    this.items = this.items.filter((other) => other !== item);
-    this.memory.set(`unsent/${item.key}`, undefined);
-    item.abort?.abort();
+  /** addFiles queues files that are sent together. With an objection, it only shows why they are not sent. */
+  addFiles(conversation: string, files: Picked[], objection?: string) {
+    for (const { file } of files) {
+      keepOriginal(file);
+    }
+    const onProgress = () => {
+      const item = this.items.find((other) => other.transfer === transfer);
+      Object.assign(item ?? {}, { delay: undefined, isInterrupted: false });
+      this.onChange();
+    };
+    const transfer = new Transfer(files, this.keepsLocation ? "keep" : "remove", this.memory, onProgress);
+    this.add({ conversation, text: "", transfer, failure: objection, isHopeless: objection !== undefined });
+  }
+
+  /** keepLocation sets whether photos keep their location. Turning it off also applies to those not yet sent. */
+  keepLocation(keeps: boolean) {
+    this.keepsLocation = keeps;
+    for (const { transfer } of this.items) {
+      if (!keeps && transfer?.location === "keep") {
+        transfer.location = "remove";
+      }
+    }
     this.onChange();
+  }
+
+  /** remove discards an item, and cancels its upload. */
+  remove(item: Unsent) {
+    item.transfer?.cancel();
+    this.forget(item);
+    this.wake();
   }
 
   tryAgain(item: Unsent) {
     item.failure = undefined;
-    item.breaks = 0;
     this.store(item);
     this.flush();
   }
 
-  /** flush sends what waits, for as long as the connection is open. */
+  /** flush sends what is waiting. */
   flush() {
-    this.drain("texts");
-    this.drain("files");
+    this.wake();
+    this.sendTexts();
+    this.sendFiles();
+  }
+
+  private forget(item: Unsent) {
+    this.items = this.items.filter((other) => other !== item);
+    this.memory.set(`unsent/${item.key}`, undefined);
+    this.onChange();
   }
 
   private store(item: Unsent) {
-    if (!item.file && this.items.includes(item)) {
+    if (!item.transfer && this.items.includes(item)) {
       this.memory.set(`unsent/${item.key}`, item);
     }
     this.onChange();
   }
 
-  private async drain(lane: Lane) {
-    if (this.busy.has(lane)) {
+  private async sendTexts() {
+    if (this.isSendingTexts) {
       return;
     }
-    this.busy.add(lane);
+    this.isSendingTexts = true;
     while (this.connection.isOpen) {
-      const next = this.items.find((item) => !item.failure && (item.file ? "files" : "texts") === lane);
-      if (!next) {
+      const item = this.items.find(({ failure, transfer }) => !failure && !transfer);
+      if (!item) {
         break;
       }
       try {
-        await this.send(next);
-        this.remove(next);
+        await this.connection.ask({ do: "say", conversation: item.conversation, key: item.key, text: item.text });
+        this.forget(item);
       } catch (error) {
-        this.noteError(next, error);
-        await pause(next.failure ? 0 : next.file ? 3000 : 500);
+        if (error instanceof Refusal && error.retry) {
+          this.textDelay = error.message;
+        } else if (error instanceof Refusal) {
+          item.failure = error.message;
+        }
+        this.store(item);
+        await pause(item.failure ? 0 : textRetryDelay);
       }
     }
-    this.busy.delete(lane);
-    if (lane === "texts") {
-      this.textDelay = undefined;
-      this.onChange();
-    }
+    this.isSendingTexts = false;
+    this.textDelay = undefined;
+    this.onChange();
   }
 
-  private async send(item: Unsent) {
-    const { conversation, key, text, file } = item;
-    if (!file) {
-      await this.connection.ask({ do: "say", conversation, key, text });
+  private nextFiles(): Unsent | undefined {
+    return this.items.find(({ failure, transfer }) => !failure && transfer);
+  }
+
+  /** sendFiles does not wait for the WebSocket, which a phone closes while the page is hidden. */
+  private async sendFiles() {
+    if (this.isSendingFiles || !this.nextFiles()) {
       return;
     }
-    item.abort = new AbortController();
-    await upload({ conversation, key, file, signal: item.abort.signal }, (bytes) => {
-      item.sentBytes = bytes;
-      this.onChange();
-    });
+    this.isSendingFiles = true;
+    for (let item = this.nextFiles(); item?.transfer; item = this.nextFiles()) {
+      try {
+        await item.transfer.run(item.conversation);
+        this.forget(item);
+      } catch (error) {
+        await this.afterError(item, item.transfer, error);
+      }
+    }
+    this.isSendingFiles = false;
   }
 
-  private noteError(item: Unsent, error: unknown) {
-    item.sentBytes = 0;
-    if (error instanceof Refusal && error.retry && !item.file) {
-      this.textDelay = error.message;
-    } else if (error instanceof Refusal) {
+  private async afterError(item: Unsent, transfer: Transfer, error: unknown) {
+    item.isInterrupted = !(error instanceof Refusal);
+    if (error instanceof Refusal) {
       item[error.retry ? "delay" : "failure"] = error.message;
-    } else if (item.file) {
-      item.breaks = (item.breaks ?? 0) + 1;
-      item.failure = item.breaks >= maxBreaks ? "The upload keeps breaking off." : undefined;
     }
-    this.store(item);
+    this.onChange();
+    // A hidden tab may fire a timer only once a minute, so an upload that was making progress continues at once.
+    const canContinue = item.isInterrupted && transfer.hasAdvanced;
+    if (!item.failure && !canContinue && this.items.includes(item)) {
+      await new Promise<void>((resolve) => {
+        this.wake = resolve;
+        setTimeout(resolve, fileRetryDelay);
+      });
+    }
   }
 }

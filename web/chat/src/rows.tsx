@@ -1,14 +1,16 @@
 import { useMemo } from "preact/hooks";
-import type { Message, WhisperState } from "./api";
-import { Attachment, FileLabel } from "./attachment";
+import { type Message, rowKey, type WhisperState } from "./api";
+import { Attachment } from "./attachment";
+import { BatchCard } from "./batch";
 import type { Chat } from "./chat";
 import { mentionOf } from "./markup";
 import type { Unsent } from "./outbox";
+import { SendingRow } from "./sending";
 import { Text } from "./text";
 import { clock, day, isSameDay } from "./time";
 import type { Timeline } from "./timeline";
 import { Author, Avatar } from "./who";
-import { escaped, size } from "./words";
+import { escaped } from "./words";
 
 /** runTime is the longest pause between messages that share one name line, in milliseconds. */
 const runTime = 5 * 60_000;
@@ -50,11 +52,11 @@ export function Rows({ timeline, name }: { timeline: Timeline; name: string }) {
         </h2>
       ),
       <Row
-        key={message.id}
+        key={rowKey(message)}
         message={message}
         mention={mention}
         startsRun={startsRun}
-        isFound={message.id === timeline.found?.id}
+        isFound={timeline.found !== undefined && rowKey(message) === rowKey(timeline.found)}
       />,
     ];
   });
@@ -66,15 +68,21 @@ type RowProps = { message: Message; mention: RegExp; startsRun: boolean; isFound
 function Row({ message, mention, startsRun, isFound }: RowProps) {
   // Preact skips an element that it has seen before, so a new message costs only its own row.
   return useMemo(() => {
-    const { from, own, file, state } = message;
+    const { from, own, file, batch, state } = message;
     const isMention = !own && mention.test(message.text);
     const classes = ["row", own && "own", startsRun && "first", isMention && "mention", isFound && "sought"];
     return (
-      <article class={classes.filter(Boolean).join(" ")} data-id={message.id} data-order={message.order}>
+      <article
+        class={classes.filter(Boolean).join(" ")}
+        data-id={rowKey(message)}
+        data-message={message.id}
+        data-order={message.order}
+      >
         {startsRun && (own ? <p class="unseen">You</p> : <Author message={message} />)}
         {startsRun && !own && <Avatar who={from} />}
         <div class={file || rightToLeft.test(message.text) ? "bubble" : "bubble spoken"}>
-          {file && <Attachment message={message} file={file} />}
+          {batch && <BatchCard message={message} batch={batch} />}
+          {file && !batch && <Attachment file={{ ...file, id: message.id }} isOwn={own} />}
           {message.text !== "" && <Text text={message.text} mention={isMention ? mention : undefined} />}
           <p class="meta">
             <time dateTime={new Date(message.time).toISOString()}>{clock(message.time)}</time>
@@ -88,43 +96,32 @@ function Row({ message, mention, startsRun, isFound }: RowProps) {
 }
 
 export function UnsentRow({ chat, item }: { chat: Chat; item: Unsent }) {
-  const { file, failure, sentBytes = 0 } = item;
+  const { transfer, failure } = item;
+  if (transfer) {
+    return <SendingRow chat={chat} item={item} transfer={transfer} />;
+  }
   const isOffline = chat.outage !== undefined;
-  const isSending = !failure && !isOffline;
   const whyGone = chat.whyGone(item.conversation);
-  const isTooLarge = file !== undefined && file.size > (chat.presence?.maxFile ?? 0);
   return (
     <article class="row own unsent">
       <div class="bubble">
-        {file ? (
-          <div class="file">
-            <FileLabel
-              icon="file"
-              name={escaped(file.name)}
-              detail={sentBytes > 0 ? `${size(sentBytes)} of ${size(file.size)}` : size(file.size)}
-            />
-          </div>
-        ) : (
-          <Text text={escaped(item.text)} />
-        )}
-        {file && !failure && <progress aria-label="Sent" max={file.size || 1} value={sentBytes} />}
+        <Text text={escaped(item.text)} />
         <p class="meta">{failure ? "not sent" : isOffline ? "waiting for the connection" : "sending…"}</p>
       </div>
-      {isSending && item.delay && sentBytes === 0 && <small>{item.delay}</small>}
       {failure && (
         <p class="failure" role="alert">
           {whyGone ?? failure}
         </p>
       )}
-      {(failure || file) && (
+      {failure && (
         <p class="actions">
-          {failure && !isTooLarge && !whyGone && (
+          {!whyGone && (
             <button type="button" onClick={() => chat.outbox.tryAgain(item)}>
               Try again
             </button>
           )}
           <button type="button" onClick={() => chat.outbox.remove(item)}>
-            {failure ? "Discard" : "Cancel"}
+            Discard
           </button>
         </p>
       )}

@@ -1,4 +1,4 @@
-import type { Message, Place } from "./api";
+import { type Message, type Place, rowKey } from "./api";
 import type { Connection } from "./connection";
 
 /** maxShown bounds the messages in the page, however long a conversation is. */
@@ -7,10 +7,10 @@ const maxShown = 500;
 const step = 100;
 const theEnd = Number.MAX_SAFE_INTEGER;
 
-/** A Target is what the list should scroll to: its end, the mark of the first unread, or a message. */
+/** A Target is what the list should scroll to: its end, the mark of the first unread, or a row by its key. */
 export type Target = "end" | "unread" | { id: string };
 
-const compare = (a: Message, b: Message) => a.order - b.order || (a.id < b.id ? -1 : 1);
+const compare = (a: Message, b: Message) => a.order - b.order || Number(a.id > b.id) - Number(a.id < b.id);
 
 /** A Timeline is the part of one conversation that is in the page. It has no gaps. */
 export class Timeline {
@@ -48,7 +48,7 @@ export class Timeline {
   }
 
   showMessage(message: Message) {
-    return this.read({ order: message.order, message: message.id }, step, { id: message.id });
+    return this.read({ order: message.order, message: message.id }, step, { id: rowKey(message) });
   }
 
   /** showVisible reads the messages around those on the screen, which stay in their place. */
@@ -81,8 +81,9 @@ export class Timeline {
     const first = this.hasOlder ? (this.messages[0]?.order ?? 0) : -1;
     const last = this.hasNewer ? (this.messages.at(-1)?.order ?? 0) : theEnd;
     const fitting = messages.filter((m) => m.order >= first && m.order <= last);
-    const byID = new Map([...this.messages, ...fitting].map((m) => [m.id, m]));
-    const all = [...byID.values()].sort(compare);
+    // The last message of a batch stands for all of it.
+    const rows = new Map([...this.messages, ...fitting].sort(compare).map((m) => [rowKey(m), m]));
+    const all = [...rows.values()].sort(compare);
     const isOverfull = all.length > maxShown;
     if (this.isFollowing) {
       this.messages = all.slice(-maxShown);
@@ -97,7 +98,7 @@ export class Timeline {
     this.reads++;
     try {
       const { conversation } = this;
-      const reply = await this.connection.ask({ do: "read", conversation, ...place, before: step, after });
+      const reply = await this.connection.ask({ do: "read", conversation, ...place, before: step, after, fold: true });
       this.messages = reply.messages ?? [];
       this.hasOlder = reply.hasOlder ?? false;
       this.hasNewer = reply.hasNewer ?? false;

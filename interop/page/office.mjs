@@ -71,6 +71,9 @@ export class Terminal {
 // which requests arrive and their answers are lost.
 export class Network {
   state = "up";
+  sent = 0; // bytes from the browser
+  received = 0;
+  cutAfter = Infinity; // the network goes down when sent reaches this
   #sockets = new Set();
   #server = net.createServer((near) => this.#forward(near));
 
@@ -83,7 +86,14 @@ export class Network {
     if (this.state === "down") return near.destroy();
     const far = net.connect(this.target, "127.0.0.1");
     near.pipe(far);
-    far.on("data", (data) => this.state === "up" && near.write(data));
+    near.on("data", (data) => {
+      this.sent += data.length;
+      if (this.sent >= this.cutAfter) this.cut();
+    });
+    far.on("data", (data) => {
+      this.received += data.length;
+      if (this.state === "up") near.write(data);
+    });
     for (const socket of [near, far]) {
       this.#sockets.add(socket);
       socket.on("error", () => {}); // close follows
@@ -95,6 +105,7 @@ export class Network {
 
   cut() {
     this.state = "down";
+    this.cutAfter = Infinity;
     for (const socket of this.#sockets) socket.destroy();
   }
 

@@ -29,6 +29,7 @@ if [[ -z $CHROMIUM ]]; then
 	CHROMIUM=$(command -v chromium)
 fi
 command -v tmux >/dev/null || install tmux || fail "tmux is missing: install it first"
+command -v unzip >/dev/null || install unzip || fail "unzip is missing: install it first"
 [[ node_modules/.package-lock.json -nt package-lock.json ]] || npm ci --no-progress --loglevel=error
 
 bin=$(mktemp -d)
@@ -36,6 +37,7 @@ trap 'rm -r "$bin"' EXIT
 go build -o "$bin/zyre" ../../cmd/zyre
 export ZYRE=$bin/zyre SCENE=$bin/scene CHROMIUM
 node --test --test-concurrency=2 --test-timeout=900000 chat.test.mjs reading.test.mjs
+node --test --test-timeout=900000 files.test.mjs
 (($# == 0)) || exit 0
 
 go test -c -o "$bin/scene" ../../zrelog/page

@@ -13,7 +13,7 @@ import (
 
 const (
 	// markPunctuation is the punctuation that separates a name from its marks and from its message.
-	markPunctuation = `()[]"~:`
+	markPunctuation = `()"~:`
 	// linePrefixes start lines that are not live messages, such as notices and relayed history.
 	linePrefixes = "*»─●○"
 	// minTag is the minimum number of digits in Who.Tag.

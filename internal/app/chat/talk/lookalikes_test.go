@@ -21,10 +21,11 @@ func TestOrdinaryNamesAreAcceptedAndShownUnchanged(t *testing.T) {
 	}
 }
 
-func TestInvisibleCharactersAreRejectedAndEscaped(t *testing.T) {
+func TestNamesThatAreRejectedButNeedNoQuotes(t *testing.T) {
 	for name, want := range map[string]string{
 		"Mia\u200d": `Mia\u200d`, "M\u200cia": `M\u200cia`, "Mia\ufe0f": `Mia\ufe0f`, "Mia\u034f": `Mia\u034f`, "\u200d田": `\u200d田`,
 		"Mia\u3164": `Mia\u3164`, "Mia\u2800": `Mia\u2800`, "Ян\u200d": `Ян\u200d`, "Mia\ue000": `Mia\ue000`,
+		"a[1]": "a[1]",
 	} {
 		_, err := cleanName(name)
 		wantEqual(t, want+" is rejected", err != nil, true)

@@ -115,7 +115,7 @@ func cleanName(name string) (string, error) {
 	switch {
 	case utf8.RuneCountInString(name) > MaxName:
 		return "", fmt.Errorf("the name is too long: use up to %d characters", MaxName)
-	case !utf8.ValidString(name) || hasHidden(name) || strings.ContainsAny(name, markPunctuation) || hasCheckMark(name):
+	case !utf8.ValidString(name) || hasHidden(name) || strings.ContainsAny(name, markPunctuation+"[]") || hasCheckMark(name):
 		return "", errors.New(`a name cannot contain check marks, invisible characters, or any of ( ) [ ] " ~ and the colon`)
 	case !strings.ContainsFunc(name, isLetter):
 		return "", errors.New("a name needs a letter or a digit")

@@ -1,0 +1,147 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	// MaxFilters limits each list of a Profile.
+	MaxFilters = 256
+	// maxDeparted is how many bridges are remembered after they have left the mesh. Their messages
+	// may still be queued at this node or at the broker.
+	maxDeparted = 256
+	// maxOnline is how many bridges of all meshes are tracked at the broker.
+	maxOnline = 4096
+)
+
+// Profile is what a bridge announces to its mesh.
+type Profile struct {
+	// Started orders the bridges: the one with the lowest value is the oldest. All bridges compare
+	// the same values, so a wrong clock only changes which of them forwards.
+	Started int64
+	Export  []string // filters
+	Import  []string // filters
+	Maps    []string // names
+}
+
+// Header returns the profile as the value of a node header.
+func (p Profile) Header() string {
+	lines := []string{"started " + strconv.FormatInt(p.Started, 10)}
+	for _, filter := range p.Export {
+		lines = append(lines, "export "+filter)
+	}
+	for _, filter := range p.Import {
+		lines = append(lines, "import "+filter)
+	}
+	for _, name := range p.Maps {
+		lines = append(lines, "map "+name)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// parseProfile reads the result of Header. It skips unknown lines, so that the format can be extended.
+func parseProfile(header string) Profile {
+	var p Profile
+	lists := map[string]*[]string{"export": &p.Export, "import": &p.Import, "map": &p.Maps}
+	for line := range strings.SplitSeq(header, "\n") {
+		key, value, _ := strings.Cut(line, " ")
+		if list := lists[key]; list != nil && len(*list) < MaxFilters {
+			*list = append(*list, value)
+		}
+		if started, err := strconv.ParseInt(value, 10, 64); key == "started" && err == nil {
+			p.Started = started
+		}
+	}
+	return p
+}
+
+// bridge is another MQTT bridge of this mesh.
+type bridge struct {
+	Profile
+	id   string
+	name string
+	// sharesBroker is set once the bridge's status has been seen at this broker. Comparing URLs would
+	// not do: one broker has many, and any member could claim one to silence this bridge.
+	sharesBroker bool
+}
+
+// bridges is what the engine knows about other bridges.
+type bridges struct {
+	known    map[string]*bridge // by ID: those of this mesh, including departed ones
+	seniors  []*bridge          // those that are on the mesh and older than this one
+	departed []string           // IDs, oldest first
+	online   map[string]bool    // by ID: those that are connected to the broker
+}
+
+// Entered records that a node has entered the mesh. header is its Profile.Header, or "" if it is not
+// a bridge. The driver must call Entered before it passes on any message of that node.
+func (e *Engine) Entered(id, name, header string) {
+	e.countNode(name, 1)
+	if header == "" {
+		return
+	}
+	b := &bridge{Profile: parseProfile(header), id: id, name: name}
+	old := e.bridges.known[id]
+	wasConfirmed := old != nil && old.sharesBroker
+	b.sharesBroker = wasConfirmed || e.bridges.online[id]
+	e.bridges.known[id] = b
+	e.bridges.departed = slices.DeleteFunc(e.bridges.departed, func(other string) bool { return other == id })
+	if cmp.Or(cmp.Compare(b.Started, e.cfg.Started), cmp.Compare(id, e.cfg.ID)) < 0 {
+		e.bridges.seniors = append(e.bridges.seniors, b)
+	}
+}
+
+// Exited records that a node has left the mesh.
+func (e *Engine) Exited(id, name string) {
+	e.countNode(name, -1)
+	b := e.bridges.known[id]
+	if b == nil {
+		return
+	}
+	e.bridges.departed = append(e.bridges.departed, id)
+	if len(e.bridges.departed) > maxDeparted {
+		delete(e.bridges.known, e.bridges.departed[0])
+		e.bridges.departed = e.bridges.departed[1:]
+	}
+	if i := slices.Index(e.bridges.seniors, b); i >= 0 {
+		e.bridges.seniors = slices.Delete(e.bridges.seniors, i, i+1)
+		if b.sharesBroker {
+			e.republish()
+		}
+	}
+}
+
+// observeStatus records the status topic of another bridge.
+func (e *Engine) observeStatus(in Incoming) {
+	if b := e.bridges.known[in.Bridge]; b != nil {
+		b.sharesBroker = true
+	}
+	if string(in.Payload) != online {
+		delete(e.bridges.online, in.Bridge)
+	} else if len(e.bridges.online) < maxOnline {
+		e.bridges.online[in.Bridge] = true
+	}
+}
+
+// hasSenior reports whether an older bridge between this mesh and this broker does a job.
+func (e *Engine) hasSenior(does func(*Profile) bool) bool {
+	return slices.ContainsFunc(e.bridges.seniors, func(b *bridge) bool { return b.sharesBroker && does(&b.Profile) })
+}
+
+func (e *Engine) hasUnconfirmedSenior() bool {
+	return slices.ContainsFunc(e.bridges.seniors, func(b *bridge) bool { return !b.sharesBroker })
+}
+
+// Senior returns the name of an older bridge between this mesh and this broker, or "" if there is
+// none. This bridge forwards only what no older one does.
+func (e *Engine) Senior() string {
+	for _, b := range e.bridges.seniors {
+		if b.sharesBroker {
+			return b.name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,133 @@
+package engine
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+)
+
+const (
+	// Window is the most messages that the broker has not acknowledged yet. It limits the duplicates
+	// that one lost connection can cause.
+	Window = 64
+	// windowBytes is the size from which no further message is sent before an acknowledgment.
+	windowBytes = 1 << 20
+	// maxFailures is how many connections may end on the same message before it is dropped. Some
+	// brokers close the connection instead of refusing a message.
+	maxFailures = 5
+)
+
+// outbox contains the messages that have been sent to the broker at least once.
+type outbox struct {
+	inFlight  []queued // sent on this connection, oldest first
+	bytes     int      // of inFlight
+	retries   []queued // not acknowledged on an earlier connection
+	isRetry   bool     // inFlight is one message of retries
+	maxPacket int
+	// isStateTurn alternates between retained topics and messages, so that neither starves the other.
+	isStateTurn bool
+}
+
+// NextExport returns the next message to publish to the broker. The driver must call Acknowledged
+// for each one, in the same order, until it calls Disconnected.
+func (e *Engine) NextExport() (Message, bool) {
+	o := &e.outbox
+	// Retries are sent one at a time, to find out which of them makes the broker disconnect.
+	for e.isConnected && !o.isRetry && len(o.inFlight) < Window && o.bytes < windowBytes {
+		isRetry := len(o.retries) > 0
+		m, ok := e.takeExport()
+		if !ok {
+			break
+		}
+		if e.packetSize(m.Message) > o.maxPacket {
+			e.Drop(Export, m.Topic, fmt.Sprintf("the broker's maximum packet size is %d bytes", o.maxPacket), 1)
+			// A subscriber must not take an earlier value for the current one.
+			m.Payload = nil
+			if !m.Retain || e.packetSize(m.Message) > o.maxPacket {
+				continue
+			}
+		}
+		o.isRetry = isRetry
+		o.inFlight = append(o.inFlight, m)
+		o.bytes += m.size()
+		return m.Message, true
+	}
+	return Message{}, false
+}
+
+func (e *Engine) takeExport() (queued, bool) {
+	o := &e.outbox
+	if len(o.retries) > 0 {
+		m := o.retries[0]
+		o.retries = slices.Delete(o.retries, 0, 1)
+		return m, true
+	}
+	hasMessage := e.isStarted && len(e.exports.items) > 0
+	o.isStateTurn = !o.isStateTurn
+	if o.isStateTurn || !hasMessage {
+		if m, ok := e.nextRetained(); ok {
+			return queued{Message: m}, true
+		}
+	}
+	if hasMessage {
+		return e.exports.pop(), true
+	}
+	return queued{}, false
+}
+
+// Acknowledged records the broker's answer to the oldest message in flight. refusal is the reason
+// why the broker has refused it, or "".
+func (e *Engine) Acknowledged(refusal string) {
+	o := &e.outbox
+	m := o.inFlight[0]
+	o.inFlight = slices.Delete(o.inFlight, 0, 1)
+	o.bytes -= m.size()
+	o.isRetry = false
+	if refusal != "" {
+		e.Drop(Export, m.Topic, "the broker refused it: "+refusal, 1)
+	}
+}
+
+// requeueUnacknowledged makes the next connection begin with the messages in flight.
+func (e *Engine) requeueUnacknowledged() {
+	o := &e.outbox
+	unacknowledged := o.inFlight
+	o.inFlight = nil
+	o.bytes = 0
+	o.isRetry = false
+	if len(unacknowledged) == 0 {
+		return
+	}
+	unacknowledged[0].failures++
+	if m := unacknowledged[0]; m.failures == maxFailures {
+		e.Drop(Export, m.Topic, fmt.Sprintf("the connection ended %d times before the broker acknowledged it", maxFailures), 1)
+		unacknowledged = unacknowledged[1:]
+		if wanted := e.retained.wanted[m.Topic]; m.Retain && wanted != nil && bytes.Equal(wanted.value, m.Payload) {
+			wanted.isAbandoned = true
+		}
+	}
+	o.retries = append(unacknowledged, o.retries...)
+}
+
+// packetSize returns the size of the MQTT 5 PUBLISH packet for m, with QoS 1 and the user properties.
+func (e *Engine) packetSize(m Message) int {
+	const (
+		lengthSize   = 2 // before each string
+		packetIDSize = 2
+		propertySize = 1 + 2*lengthSize
+	)
+	properties := propertySize + len(BridgeProperty) + len(e.cfg.ID)
+	if m.Retain {
+		properties += propertySize + len(StateProperty) + len(e.cfg.Prefix)
+	}
+	body := lengthSize + len(m.Topic) + packetIDSize + varintSize(properties) + properties + len(m.Payload)
+	return 1 + varintSize(body) + body
+}
+
+func varintSize(n int) int {
+	size := 1
+	for ; n >= 128; n /= 128 {
+		size++
+	}
+	return size
+}

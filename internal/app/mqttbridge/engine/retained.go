@@ -1,0 +1,252 @@
+package engine
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+)
+
+// The payloads of the presence and status topics.
+const (
+	online  = "online"
+	offline = "offline"
+)
+
+// maxTopics limits the retained topics that are tracked at the broker, and the removals that wait for it.
+const maxTopics = 1 << 20
+
+// entry is the value that a retained topic should have.
+type entry struct {
+	value       []byte
+	isAbandoned bool // the broker disconnects on this value, so it is not sent again
+	isAltered   bool // another client has overwritten it
+}
+
+// storedTopic is a retained topic at the broker that a bridge with the same prefix has written.
+type storedTopic struct {
+	writer string
+	// isSwept limits corrections to one per connection, so that two bridges that disagree cannot
+	// keep overwriting each other.
+	isSwept bool
+}
+
+// retained is the state of the retained topics. Changes are not buffered: only the latest value of
+// each topic is published, so an outage of any length loses no key.
+type retained struct {
+	wanted     map[string]*entry      // the status, the nodes that are online, and the keys of the maps
+	stored     map[string]storedTopic // as seen on this connection
+	dirty      []string               // topics to publish, oldest first
+	isDirty    map[string]bool
+	altered    []string        // topics to restore at the next tick
+	needsSweep bool            // stored may contain stale topics
+	nodes      map[string]int  // by name: how many nodes have it
+	complete   map[string]bool // by name: maps of which a missing key is known to be deleted
+}
+
+func (e *Engine) nodesRoot() string   { return e.cfg.Prefix + "/nodes/" }
+func (e *Engine) bridgesRoot() string { return e.cfg.Prefix + "/bridges/" }
+
+// statusTopic returns the retained topic that is online while the bridge is connected.
+func (e *Engine) statusTopic() string { return e.bridgesRoot() + escapeLevel(e.cfg.Name) }
+
+// LastWill returns the message that the broker is to publish when the connection ends.
+func (e *Engine) LastWill() Message {
+	will := Message{Topic: e.statusTopic(), Retain: true}
+	if !isGenerated(e.cfg.Name) {
+		will.Payload = []byte(offline)
+	}
+	return will
+}
+
+// isGenerated reports whether name is one that a node without a name derives from its ID. Such a name
+// does not come back, so its topic must not stay at the broker forever.
+func isGenerated(name string) bool {
+	return len(name) == 6 && strings.Trim(name, "0123456789ABCDEF") == ""
+}
+
+// countNode updates the presence of a name, which several nodes can have.
+func (e *Engine) countNode(name string, change int) {
+	r := &e.retained
+	topic := e.nodesRoot() + escapeLevel(name)
+	r.nodes[name] += change
+	if r.nodes[name] > 0 {
+		e.want(topic, []byte(online))
+		return
+	}
+	delete(r.nodes, name)
+	e.remove(topic)
+}
+
+// SetKey records the value of a key in a map. The engine keeps the value.
+func (e *Engine) SetKey(name, key string, value []byte) {
+	topic := name + "/" + key
+	if err := CheckTopic(topic); err != nil {
+		e.Drop(Export, topic, err.Error(), 1)
+		return
+	}
+	e.want(topic, value)
+}
+
+// DeleteKey records that a key of a map no longer exists.
+func (e *Engine) DeleteKey(name, key string) { e.remove(name + "/" + key) }
+
+// MapComplete records that SetKey has been called for every key of a map. Only then are retained
+// topics of other keys cleared.
+func (e *Engine) MapComplete(name string) {
+	e.retained.complete[name] = true
+	e.retained.needsSweep = true
+}
+
+func (e *Engine) want(topic string, value []byte) {
+	if old := e.retained.wanted[topic]; old != nil && bytes.Equal(old.value, value) {
+		return
+	}
+	e.retained.wanted[topic] = &entry{value: value}
+	e.markDirty(topic)
+}
+
+func (e *Engine) remove(topic string) {
+	if e.retained.wanted[topic] != nil {
+		delete(e.retained.wanted, topic)
+		e.markDirty(topic)
+	}
+}
+
+func (e *Engine) markDirty(topic string) {
+	r := &e.retained
+	isFull := len(r.dirty) >= maxTopics && r.wanted[topic] == nil
+	switch {
+	case r.isDirty[topic]:
+	case isFull:
+		e.Drop(Export, topic, "too many retained topics wait for the broker", 1)
+	default:
+		r.isDirty[topic] = true
+		r.dirty = append(r.dirty, topic)
+	}
+}
+
+// republish publishes all retained topics again, and looks for stale ones.
+func (e *Engine) republish() {
+	for _, topic := range sortedKeys(e.retained.wanted) {
+		e.markDirty(topic)
+	}
+	e.retained.needsSweep = true
+}
+
+// maintains reports whether it is this bridge's job to publish a retained topic.
+func (e *Engine) maintains(topic string) bool {
+	if topic == e.statusTopic() {
+		return true
+	}
+	if strings.HasPrefix(topic, e.nodesRoot()) {
+		return e.isStarted && e.Senior() == ""
+	}
+	name, _, _ := strings.Cut(topic, "/")
+	return e.isStarted && !e.hasSenior(func(p *Profile) bool { return slices.Contains(p.Maps, name) })
+}
+
+// payloadOf returns what a retained topic should contain. An empty payload clears the topic.
+func (e *Engine) payloadOf(topic string) []byte {
+	if wanted := e.retained.wanted[topic]; wanted != nil {
+		return wanted.value
+	}
+	if name, isNode := strings.CutPrefix(topic, e.nodesRoot()); isNode && !isGenerated(name) {
+		return []byte(offline)
+	}
+	return nil
+}
+
+// nextRetained removes and returns the next retained message to publish.
+func (e *Engine) nextRetained() (Message, bool) {
+	r := &e.retained
+	for len(r.dirty) > 0 {
+		topic := r.dirty[0]
+		if !e.isStarted && topic != e.statusTopic() {
+			break
+		}
+		r.dirty = r.dirty[1:]
+		isAbandoned := r.wanted[topic] != nil && r.wanted[topic].isAbandoned
+		isDue := r.isDirty[topic] && !isAbandoned && e.maintains(topic)
+		delete(r.isDirty, topic)
+		if isDue {
+			if !r.stored[topic].isSwept {
+				delete(r.stored, topic)
+			}
+			return Message{Topic: topic, Payload: e.payloadOf(topic), Retain: true}, true
+		}
+	}
+	return Message{}, false
+}
+
+// observe handles a retained message, whether the broker has stored it or a client has just sent it.
+func (e *Engine) observe(in Incoming) {
+	r := &e.retained
+	isOurs := in.State == e.cfg.Prefix
+	isStatus := strings.HasPrefix(in.Topic, e.bridgesRoot())
+	if isOurs && isStatus {
+		e.observeStatus(in)
+	}
+	// A key that another bridge has written is left alone, because that bridge would restore it too.
+	// Presence is safe to restore, because no bridge insists on offline.
+	wanted := r.wanted[in.Topic]
+	mayRestore := in.Bridge == "" || e.isReserved(in.Topic)
+	if wanted != nil && mayRestore && !wanted.isAltered && !bytes.Equal(wanted.value, in.Payload) {
+		wanted.isAltered = true
+		r.altered = append(r.altered, in.Topic)
+		if in.Bridge == "" && e.maintains(in.Topic) {
+			e.Drop(Import, in.Topic, "the topic mirrors the mesh and is read-only, so its value is restored", 1)
+		}
+	}
+	isOffline := string(in.Payload) == offline && e.isReserved(in.Topic)
+	switch {
+	case r.stored[in.Topic].isSwept:
+	case !isOurs || isStatus || isOffline || len(in.Payload) == 0:
+		delete(r.stored, in.Topic)
+	case len(r.stored) < maxTopics:
+		r.stored[in.Topic] = storedTopic{writer: in.Bridge}
+		r.needsSweep = r.needsSweep || wanted == nil
+	}
+}
+
+// correct restores the topics that others have overwritten, and removes stale ones.
+func (e *Engine) correct() {
+	r := &e.retained
+	for _, topic := range r.altered {
+		if wanted := r.wanted[topic]; wanted != nil {
+			wanted.isAltered = false
+			e.markDirty(topic)
+		}
+	}
+	r.altered = nil
+	if !r.needsSweep {
+		return
+	}
+	r.needsSweep = false
+	for _, topic := range sortedKeys(r.stored) {
+		if e.isStale(topic) {
+			r.stored[topic] = storedTopic{isSwept: true}
+			e.markDirty(topic)
+		}
+	}
+}
+
+// isStale reports whether a stored topic describes a node or key that no longer exists.
+func (e *Engine) isStale(topic string) bool {
+	r := &e.retained
+	writer := r.stored[topic].writer
+	isOfOtherMesh := writer != e.cfg.ID && e.bridges.online[writer] && e.bridges.known[writer] == nil
+	if r.stored[topic].isSwept || r.wanted[topic] != nil || isOfOtherMesh || !e.maintains(topic) {
+		return false
+	}
+	name, _, _ := strings.Cut(topic, "/")
+	return r.complete[name] || strings.HasPrefix(topic, e.nodesRoot())
+}
+
+func sortedKeys[V any](m map[string]V) []string {
+	keys := make([]string, 0, len(m))
+	for key := range m { // in any order
+		keys = append(keys, key)
+	}
+	slices.Sort(keys)
+	return keys
+}

@@ -83,6 +83,9 @@ linters:
         bridges:
           files: ["!**/cmd/**", "!**/internal/app/**", "!**/bridge/*.go", "!$test"]
           deny: [{pkg: github.com/nats-io, desc: use package bridge}]
+        mqtt:
+          files: ["!**/internal/app/mqttbridge/*.go", "!$test"]
+          deny: [{pkg: github.com/eclipse/paho.golang, desc: use internal/app/mqttbridge}]
         metrics:
           files: ["!**/zyre/metrics/*.go", "!**/zrelog/page/*.go", "!$test"]
           deny: [{pkg: github.com/prometheus, desc: use zyre/metrics}]
@@ -102,6 +105,7 @@ linters:
         - {pattern: '^(os\.Exit|log\.(Fatal|Panic).*)$', msg: a library returns an error}
         - {pattern: ^panic$, msg: "only for a bug of ours, with \"invariant: …\""}
     funlen: {lines: 70, statements: -1}
+    misspell: {ignore-rules: [mosquitto]} # the MQTT broker
     revive:
       rules:
         - {name: exported}

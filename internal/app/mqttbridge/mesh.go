@@ -1,0 +1,145 @@
+package mqttbridge
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/mqttbridge/engine"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/shared"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// mapSyncTime is how long a map that opened without a complete source is given to synchronize with
+// the first one that appears.
+const mapSyncTime = 2 * time.Second
+
+// observe runs under the node's mutex.
+func (b *bridge) observe(ev *zyre.Event) {
+	switch ev.Kind {
+	case zyre.Enter:
+		b.update(func(e *engine.Engine) { e.Entered(ev.Peer.String(), ev.Name, ev.Headers[Header]) })
+	case zyre.Exit:
+		b.update(func(e *engine.Engine) { e.Exited(ev.Peer.String(), ev.Name) })
+	}
+}
+
+// subscribe returns one subscription for all export filters, so that a message arrives once even if
+// several match. It returns nil if there are none.
+func (b *bridge) subscribe() (*zyre.Subscription, error) {
+	if len(b.cfg.Export) == 0 {
+		return nil, nil
+	}
+	sub, err := b.node.Subscribe(b.cfg.Export[0])
+	if err != nil {
+		return nil, err
+	}
+	for _, filter := range b.cfg.Export[1:] {
+		if err := sub.Add(filter); err != nil {
+			return nil, errors.Join(err, sub.Close())
+		}
+	}
+	return sub, nil
+}
+
+// readTopics passes the messages of the mesh to the engine, until ctx is done or the node closes.
+func (b *bridge) readTopics(ctx context.Context, sub *zyre.Subscription) error {
+	for p, err := range sub.Messages(ctx) {
+		if err != nil {
+			return err
+		}
+		// The payload shares memory with others, which the buffer's limit would not count.
+		m := engine.Message{Topic: p.Topic, Payload: bytes.Clone(p.Payload)}
+		b.update(func(e *engine.Engine) {
+			if p.Dropped > 0 {
+				e.Drop(engine.Export, "", "the mesh publishes faster than the bridge can read", p.Dropped)
+			}
+			e.FromMesh(p.Peer.String(), m)
+		})
+	}
+	return nil
+}
+
+// publishImports publishes the broker's messages as this node, and so with its permissions.
+func (b *bridge) publishImports(ctx context.Context) {
+	for {
+		m, ok := b.next(ctx, b.importReady, (*engine.Engine).NextImport)
+		if !ok {
+			return
+		}
+		if err := b.node.Publish(ctx, m.Topic, m.Payload); err != nil {
+			b.update(func(e *engine.Engine) { e.Drop(engine.Import, m.Topic, importFailure(err), 1) })
+		}
+	}
+}
+
+// importFailure returns the reason for an error of Publish, without the topic that its text contains.
+func importFailure(err error) string {
+	switch {
+	case errors.Is(err, access.ErrDenied):
+		return `the roster's rules do not allow the bridge to publish it; add a "write topic:" rule`
+	case errors.Is(err, zyre.ErrInvalidTopic):
+		return "a topic of the mesh has at most 1024 bytes and 32 levels, and no control characters"
+	case errors.Is(err, zyre.ErrTooLarge):
+		return "the message is too large for a node of the mesh"
+	}
+	return "the bridge has stopped"
+}
+
+// readMap joins a map, and passes its content to the engine until ctx is done or the node closes.
+func (b *bridge) readMap(ctx context.Context, name string) (err error) {
+	m, err := shared.Open(ctx, b.mesh, name, shared.Options{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, lifecycle.CloseInTime(m)) }()
+	isSynchronized := b.hasSource(name)
+	ctx, cancel := context.WithCancel(ctx)
+	var waiter sync.WaitGroup
+	defer waiter.Wait()
+	defer cancel()
+	for change, err := range m.Watch(ctx, "") {
+		switch {
+		case err != nil:
+			return err
+		case change.Ready:
+			waiter.Go(func() { b.completeMap(ctx, name, isSynchronized) })
+		case change.New == nil:
+			b.update(func(e *engine.Engine) { e.DeleteKey(name, change.Key) })
+		default:
+			b.update(func(e *engine.Engine) { e.SetKey(name, change.Key, change.New.Value) })
+		}
+	}
+	return nil
+}
+
+// completeMap tells the engine once it has all keys of a map. A bridge that starts before the map's
+// keeper has an empty replica, and must not clear the broker's topics because of that.
+func (b *bridge) completeMap(ctx context.Context, name string, isSynchronized bool) {
+	for !isSynchronized {
+		hadSource := b.hasSource(name)
+		if lifecycle.Pause(ctx, mapSyncTime) != nil {
+			return
+		}
+		isSynchronized = hadSource && b.hasSource(name)
+	}
+	b.update(func(e *engine.Engine) { e.MapComplete(name) })
+}
+
+// hasSource reports whether a peer that may supply all keys of a map is a member of it. Other bridges
+// do not count, because their replicas may be just as empty.
+func (b *bridge) hasSource(name string) bool {
+	guard := hooks.Guard(b.node)
+	for _, p := range b.node.PeersByGroup(naming.MapGroup + name) {
+		if p.Headers[Header] == "" && guard.Policy().OnMap(guard.Key(p.ID), name).Keeps() {
+			return true
+		}
+	}
+	return false
+}

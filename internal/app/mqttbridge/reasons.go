@@ -1,0 +1,75 @@
+package mqttbridge
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/eclipse/paho.golang/packets"
+)
+
+// firstFailureCode is the lowest MQTT reason code that means failure.
+const firstFailureCode = 0x80
+
+// refusal is an error that another attempt will not fix. It terminates a bridge that has never been
+// connected. Later it is retried, because the broker's configuration may be changing.
+type refusal struct{ error }
+
+func (r refusal) Unwrap() error { return r.error }
+
+// reasonText shortens Paho's description of a reason code, such as "Not authorized - The Client is …".
+func reasonText(code byte, description string) string {
+	name, _, _ := strings.Cut(description, " - ")
+	if name == "" {
+		return fmt.Sprintf("reason code 0x%02X", code)
+	}
+	return strings.ToLower(name)
+}
+
+// connackError returns the error for the reason code of a CONNACK.
+func connackError(code byte) error {
+	err := fmt.Errorf("the broker refused the connection: %s", reasonText(code, (&packets.Connack{ReasonCode: code}).Reason()))
+	temporary := []byte{
+		packets.ConnackUnspecifiedError, packets.ConnackServerUnavailable, packets.ConnackServerBusy,
+		packets.ConnackQuotaExceeded, packets.ConnackConnectionRateExceeded,
+	}
+	switch {
+	case slices.Contains(temporary, code):
+		return err
+	case code == packets.ConnackBadUsernameOrPassword || code == packets.ConnackNotAuthorized:
+		return refusal{fmt.Errorf("%w; check --user and the password, and that the user may publish below --prefix", err)}
+	}
+	return refusal{err}
+}
+
+// connectError explains an error that has occurred before the broker's CONNACK.
+func connectError(err error) error {
+	network, _ := errors.AsType[*net.OpError](err)
+	isAlert := network != nil && network.Op == "remote error"
+	isReadError := network != nil && network.Op == "read"
+	switch {
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		return refusal{fmt.Errorf("%w; pass the broker's certificate authority with --tlsca", err)}
+	case errors.As(err, new(x509.HostnameError)):
+		return refusal{fmt.Errorf("%w; use a name from the broker's certificate in --broker", err)}
+	case errors.As(err, new(tls.RecordHeaderError)):
+		return refusal{errors.New("the broker does not use TLS on this port: check the scheme and port of --broker")}
+	case isAlert:
+		return refusal{fmt.Errorf("%w; check that the broker accepts --tlscert and --tlskey", err)}
+	case errors.Is(err, io.EOF) || isReadError:
+		return fmt.Errorf("the broker did not answer (%w); check that it supports MQTT 5, and whether it needs mqtts:// or a client certificate", err)
+	}
+	// This includes a certificate that is not valid yet, because devices often start with a wrong clock.
+	return err
+}
+
+// pubackReason describes the reason code of a PUBACK. Paho has short names only for CONNACK, whose
+// failure codes include those of PUBACK.
+func pubackReason(code byte) string {
+	return reasonText(code, (&packets.Connack{ReasonCode: code}).Reason())
+}

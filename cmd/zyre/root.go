@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/democmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/menu"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mqttcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/testercmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/topcmd"
 )
@@ -19,6 +20,7 @@ func newRoot() *cobra.Command {
 		Top:    topcmd.New(),
 		Log:    logcmd.New(),
 		Bridge: bridgecmd.New(),
+		MQTT:   mqttcmd.New(),
 		Demo:   democmd.New(),
 		Bench:  benchcmd.New(),
 		Tester: testercmd.New(),

@@ -19,7 +19,7 @@ func runSmall(t *testing.T, line string) (code int, output string) {
 }
 
 func TestALackingCommandNamesTheFullProgram(t *testing.T) {
-	commands := []string{"chat", "top", "bridge", "demo", "bench", "tester", "man"}
+	commands := []string{"chat", "top", "bridge", "mqtt", "demo", "bench", "tester", "man"}
 	for _, cmd := range logcmd.New().Commands() {
 		if cmd.Name() != "write" {
 			commands = append(commands, "log "+cmd.Name())

@@ -28,7 +28,7 @@ import (
 // Large has the commands that would make the program for devices too large. In the place of a nil
 // one, there is a command that names the full program.
 type Large struct {
-	Chat, Top, Log, Bridge, Demo, Bench, Tester, Man *cobra.Command
+	Chat, Top, Log, Bridge, MQTT, Demo, Bench, Tester, Man *cobra.Command
 }
 
 // New returns the root command of the program with that name.
@@ -54,7 +54,8 @@ func New(name string, large Large) *cobra.Command {
 		peerscmd.NewListen(), peerscmd.NewPing(), callcmd.NewServices(),
 		suggest(doctorcmd.New(), "status", "diagnose"),
 		cmp.Or(large.Log, writingLog()), gossipcmd.New(),
-		suggest(cmp.Or(large.Bridge, lacking("bridge")), "join", "site", "nats"))
+		suggest(cmp.Or(large.Bridge, lacking("bridge")), "join", "site", "nats"),
+		suggest(cmp.Or(large.MQTT, lacking("mqtt")), "broker", "mosquitto"))
 	group(root, "secure", "Secure a mesh",
 		suggest(rostercmd.New(), "invite", "join", "init"), keycmd.NewKeygen(), keycmd.NewKeyring())
 	group(root, "develop", "Develop and test",

@@ -12,7 +12,7 @@ import (
 
 func TestEveryCommandIsInItsGroup(t *testing.T) {
 	full := func(name string) *cobra.Command { return &cobra.Command{Use: name} }
-	root := New("zyre", Large{full("chat"), full("top"), full("log"), full("bridge"), full("demo"), full("bench"), full("tester"), full("man")})
+	root := New("zyre", Large{full("chat"), full("top"), full("log"), full("bridge"), full("mqtt"), full("demo"), full("bench"), full("tester"), full("man")})
 	groups := map[string]string{}
 	for _, cmd := range root.Commands() {
 		if !cmd.Hidden {
@@ -22,7 +22,7 @@ func TestEveryCommandIsInItsGroup(t *testing.T) {
 	for group, names := range map[string]string{
 		"talk":    "chat whisper shout post inbox letters serve call pipe",
 		"share":   "publish receive track filemq map lease",
-		"look":    "peers top listen ping services doctor log gossip bridge",
+		"look":    "peers top listen ping services doctor log gossip bridge mqtt",
 		"secure":  "roster keygen keyring",
 		"develop": "demo bench tester",
 		"":        "version man",

@@ -34,7 +34,7 @@ licenses() {
 		echo "Go $(go env GOROOT)"
 		go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' "./cmd/$1" | sort -u
 	} | while read -r module dir; do
-		find "$dir" -maxdepth 1 -type f \( -iname 'licen[sc]e*' -o -iname 'copying*' -o -iname 'notice*' \) | sort >"$work/found"
+		find "$dir" -maxdepth 1 -type f \( -iname 'licen[sc]e*' -o -iname 'copying*' -o -iname 'notice*' -o -name 'edl-v10' \) | sort >"$work/found"
 		[[ -s $work/found ]] || { echo "$module has no license" >&2 && return 1; }
 		printf '\n==== %s\n\n' "$module"
 		xargs -d '\n' cat <"$work/found"

@@ -84,11 +84,13 @@ func (f *voterFile) read() (engine.Kept, error) {
 	if err != nil {
 		return engine.Kept{}, err
 	}
-	text, _ := textfile.Decode(data) // users copy the file between voters; text is "" after an error
+	text, decodeErr := textfile.Decode(data) // users copy the file between voters; text is "" after an error
 	state, err := engine.ParseState(text + " 0")
 	switch {
 	case len(data) == 0:
 		return engine.Kept{}, f.damaged(errEmpty)
+	case errors.Is(decodeErr, textfile.ErrZeros):
+		return engine.Kept{}, f.damaged(errors.New("it contains zeros, as after a power cut"))
 	case err != nil, len(data) > maxFileSize, len(strings.Fields(text)) != 3:
 		return engine.Kept{}, f.damaged(errors.New("want a line with two numbers and an ID"))
 	}

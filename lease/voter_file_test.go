@@ -33,6 +33,22 @@ func TestALargeOtherFileIsNotRead(t *testing.T) {
 	}
 }
 
+func TestADamagedFileFailsClosedAtEveryStart(t *testing.T) {
+	zeros := strings.Repeat("\x00", 37)
+	for text, reason := range map[string]string{"": "it is empty", zeros: "it contains zeros", "7 7 " + zeros: "it contains zeros"} {
+		path := filepath.Join(t.TempDir(), "voter")
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for range 2 {
+			_, err := openVoterFile(path)
+			if err == nil || !strings.Contains(err.Error(), reason) || !strings.Contains(err.Error(), "To repair it") {
+				t.Errorf("%q: %v", text, err)
+			}
+		}
+	}
+}
+
 func TestAFileThatIsChangedWhileItsVoterRuns(t *testing.T) {
 	kept := engine.Kept{Highest: 7, Epoch: 7, Holder: [16]byte{1}}
 	write := func(text string) func(string) error {

@@ -1,6 +1,7 @@
 package zyre
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"unicode"
@@ -48,6 +49,9 @@ func writeKnown(path, text string) error { return savefile.Bytes(path, 0o600, []
 // readKnown reads a file of known peers.
 func readKnown(path string) (text string, peers map[ID]knownPeer, err error) {
 	text, err = textfile.Read(path, maxKnownFile, textfile.OwnerWrites)
+	if errors.Is(err, textfile.ErrZeros) {
+		return "", nil, fmt.Errorf("%w, or remove it to trust the next key of each peer", err)
+	}
 	if err != nil {
 		return "", nil, err
 	}

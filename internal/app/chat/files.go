@@ -3,7 +3,6 @@ package chat
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
 // transfers are the files that are sent with package content instead of as attachments: those to and from
@@ -62,7 +62,7 @@ func (f *transfers) attach() error {
 	}
 	hasInbox := f.options.Inbox != ""
 	if hasInbox {
-		if err := os.MkdirAll(f.options.Inbox, 0o777); err != nil {
+		if err := durable.MkdirAll(f.options.Inbox, 0o777); err != nil {
 			return fmt.Errorf("inbox: %w", err)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"unicode"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 )
 
 // Limits for the name of a saved file, in bytes. They leave room for a number.
@@ -83,7 +84,7 @@ func saveNew(dir, name string, content io.Reader) (string, error) {
 	if err := os.Rename(part.Name(), path); err != nil {
 		return "", errors.Join(err, os.Remove(path))
 	}
-	return path, nil
+	return path, savefile.FlushName(path)
 }
 
 // reserve makes an empty file with the first free name of "plan.txt", "plan (2).txt" and so on.

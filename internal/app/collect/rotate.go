@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -105,5 +107,8 @@ func moveClosedLog(ctx context.Context, db, to string) error {
 	if err := checkNewName(db, to); err != nil { // a file may have appeared during the wait
 		return err
 	}
-	return os.Rename(db, to)
+	if err := os.Rename(db, to); err != nil {
+		return err
+	}
+	return errors.Join(durable.FlushDir(filepath.Dir(to)), durable.FlushDir(filepath.Dir(db)))
 }

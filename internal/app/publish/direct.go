@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -97,7 +98,7 @@ func freeBox() (string, error) {
 		return "", err
 	}
 	dir = filepath.Join(dir, "zyre")
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := durable.MkdirAll(dir, 0o700); err != nil {
 		return "", err
 	}
 	for i := 1; ; i++ {

@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -42,7 +43,7 @@ func (t *Mirror) check() error {
 	if !info.IsDir() {
 		return fmt.Errorf("%s is not a folder", t.Source)
 	}
-	if err := os.MkdirAll(t.Dest, 0o777); err != nil {
+	if err := durable.MkdirAll(t.Dest, 0o777); err != nil {
 		return err
 	}
 	src, err := realPath(t.Source)

@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zre"
@@ -82,6 +83,10 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 	f.ctx, f.end = context.WithCancelCause(context.Background())
 	if err := f.open(ctx, path); err != nil {
 		f.end(ErrClosed)
+		isNoDatabase := errors.Is(err, errNotBox) || sqlitefile.Code(err) == sqlitefile.NotDatabase
+		if isNoDatabase && durable.StartsWithZeros(f.path) {
+			err = errZeroed
+		}
 		if sqlitefile.Code(err) == sqlitefile.IOFailure {
 			err = fmt.Errorf("%w: the disk may be full", err)
 		}

@@ -13,8 +13,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
-// Damaged reports whether an error says that pages of a file can't be read.
-func Damaged(err error) bool { return sqlitefile.Code(err) == sqlitefile.Corrupt }
+// errZeroed means that a power cut has replaced the beginning of the file with zeros.
+var errZeroed = errors.New("the file is damaged: it begins with zeros, as after a power cut")
+
+// Damaged reports whether an error means that pages of a file cannot be read.
+func Damaged(err error) bool {
+	return sqlitefile.Code(err) == sqlitefile.Corrupt || errors.Is(err, errZeroed)
+}
 
 // readAll reads every table and index, without the content of letters.
 const readAll = "SELECT (SELECT count(size) FROM letters NOT INDEXED)" +
@@ -70,7 +75,10 @@ func rescueFile(ctx context.Context, path string) error {
 			return err
 		}
 	}
-	return os.Rename(fresh, path)
+	if err := os.Rename(fresh, path); err != nil {
+		return err
+	}
+	return savefile.FlushName(path)
 }
 
 // chunk is how many letters are copied together. If one of them cannot be read, each is

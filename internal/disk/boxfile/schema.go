@@ -61,6 +61,8 @@ CREATE TABLE IF NOT EXISTS names_ranks(
 ) WITHOUT ROWID;
 `
 
+var errNotBox = errors.New("this is not a box of letters: choose another file")
+
 // unsettled selects letters that are still to be sent, or may be under way.
 const unsettled = "state IN ('waiting', 'sent')"
 
@@ -74,7 +76,7 @@ func missing(row *sql.Row) (string, error) {
 	err := row.Scan(&id, &found, &tables, &sides)
 	switch {
 	case sqlitefile.Code(err) == sqlitefile.NotDatabase:
-		return "", errors.New("this is not a box of letters: choose another file")
+		return "", errNotBox
 	case err != nil:
 		return "", err
 	case tables == 0:

@@ -15,8 +15,9 @@ import (
 )
 
 // Flush is like file.Sync, but succeeds on file systems that do not support flushing.
-func Flush(file *os.File) error {
-	err := file.Sync()
+func Flush(file *os.File) error { return unlessUnsupported(file.Sync()) }
+
+func unlessUnsupported(err error) error {
 	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -49,7 +50,7 @@ func (f Folder) Prepare() (cert *curve.Cert, err error) {
 	if err := f.CheckVacant(); err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(string(f), 0o700); err != nil {
+	if err := durable.MkdirAll(string(f), 0o700); err != nil {
 		return nil, err
 	}
 	_ = os.Chmod(string(f), 0o700) // some file systems have no modes; the secret files are checked themselves
@@ -141,7 +142,7 @@ func (f Folder) remove(files ...string) error {
 			return err
 		}
 	}
-	return nil
+	return durable.FlushDir(string(f))
 }
 
 // PreparedKey returns the key that an earlier Prepare has made, or the zero key.

@@ -13,6 +13,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
+
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
 // tempPrefix begins the name of the file that becomes the new content. Programs that
@@ -84,8 +87,7 @@ func Create(path string, perm fs.FileMode, content []byte) error {
 		return &fs.PathError{Op: "create", Path: path, Err: fs.ErrExist}
 	}
 	if err == nil {
-		syncFolder(filepath.Dir(target))
-		return nil
+		return FlushName(target)
 	}
 	// A file system without hard links. A rename would replace a file that another
 	// process has created meanwhile.
@@ -96,7 +98,7 @@ func Create(path string, perm fs.FileMode, content []byte) error {
 	if err := finish(f, content); err != nil {
 		return errors.Join(err, os.Remove(target))
 	}
-	return nil
+	return FlushName(target)
 }
 
 // finish gives a new file its content and closes it.
@@ -187,8 +189,7 @@ func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Write
 		return errors.Join(named(err, temp.Name(), path), os.Remove(temp.Name()))
 	}
 	if beside && like(temp.Name(), old) == nil && os.Rename(temp.Name(), path) == nil {
-		syncFolder(filepath.Dir(path))
-		return nil
+		return FlushName(path)
 	}
 	return copyInto(path, temp.Name())
 }
@@ -252,10 +253,11 @@ func copyInto(path, temp string) error {
 	return os.Remove(temp)
 }
 
-// syncFolder makes a rename outlast a power failure where the system allows it.
-func syncFolder(dir string) {
-	if f, err := os.Open(dir); err == nil {
-		_ = f.Sync() // some file systems can't
-		_ = f.Close()
+// FlushName makes the name of a file survive a power cut. It reports only a failing disk, because
+// network and FUSE file systems reject the flush of a directory with all kinds of errors.
+func FlushName(path string) error {
+	if err := durable.FlushDir(filepath.Dir(path)); errors.Is(err, syscall.EIO) {
+		return fmt.Errorf("%s was written, but may be lost in a power cut: %w", path, err)
 	}
+	return nil
 }

@@ -8,10 +8,15 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // ErrEncoding is returned for bytes that are not text in UTF-8 or UTF-16.
 var ErrEncoding = errors.New("not a text file in UTF-8")
+
+// ErrZeros is returned for a file that a power cut has filled with zeros. It matches ErrEncoding.
+var ErrZeros = errtext.New("the file is damaged (it contains zeros, as after a power cut): restore it from a backup", ErrEncoding)
 
 // mark is the byte-order mark. It says nothing about the text, wherever it is:
 // joining two files leaves one in the middle.
@@ -30,7 +35,22 @@ func Decode(data []byte) (string, error) {
 	return strings.ReplaceAll(text, mark, ""), nil
 }
 
+// minZeros is the shortest run of zeros that counts as damage in a file with other content. Text
+// in UTF-16 or UTF-32 has shorter runs.
+const minZeros = 8
+
+// HasZeroEnd reports whether data begins or ends with a run of zeros, as a file does whose size
+// was stored before a power cut while its blocks were not.
+func HasZeroEnd(data []byte) bool {
+	zeros := make([]byte, min(len(data), minZeros))
+	hasRun := bytes.HasPrefix(data, zeros) || bytes.HasSuffix(data, zeros)
+	return len(data) > 0 && hasRun
+}
+
 func toUTF8(data []byte) (string, error) {
+	if HasZeroEnd(data) {
+		return "", ErrZeros
+	}
 	if order := utf16Order(data); order != nil {
 		return fromUTF16(data, order)
 	}

@@ -3,12 +3,16 @@ package sqlite
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"os"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // moved reports whether the path no longer names the open file, because a user has moved
@@ -69,4 +73,42 @@ func setAside(path string, log *slog.Logger) error {
 		log.Warn("the log was moved, and its collector killed: to add the last records to the moved file, run mv "+aside+" MOVED-wal", "moved", path)
 	}
 	return nil
+}
+
+// newWriterAfterCrash is like newWriter, but sets aside a log that zeros keep from opening, and
+// starts a new one. A file of another program is left alone.
+func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, error) {
+	w, err := newWriter(ctx, path, o)
+	hasZeroHead := sqlitefile.Code(err) == sqlitefile.NotDatabase && durable.StartsWithZeros(path)
+	hasZeroTail := sqlitefile.Code(err) == sqlitefile.Corrupt && durable.EndsWithZeros(path)
+	isZeroed := hasZeroHead || hasZeroTail
+	if !isZeroed || o.Existing {
+		return w, err
+	}
+	aside, err := renameDamaged(path)
+	if err != nil {
+		return nil, fmt.Errorf("%w, and cannot be set aside: %w", store.ErrCorrupt, err)
+	}
+	if o.Logger != nil {
+		o.Logger.Warn("the log is damaged, as after a power cut: it was set aside, and a new one was started", "file", path, "copy", aside)
+	}
+	return newWriter(ctx, path, o)
+}
+
+// renameDamaged moves a database and the files next to it to an unused name, which it returns.
+func renameDamaged(path string) (string, error) {
+	path, err := savefile.Store(path)
+	if err != nil {
+		return "", err
+	}
+	aside, err := durable.AsideName(path)
+	if err != nil {
+		return "", err
+	}
+	for _, suffix := range []string{"-shm", "-wal", ""} {
+		if err := os.Rename(path+suffix, aside+suffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return "", err
+		}
+	}
+	return aside, savefile.FlushName(path)
 }

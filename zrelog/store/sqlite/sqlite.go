@@ -80,7 +80,7 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 		if err := setAside(path, o.Logger); err != nil {
 			return nil, err
 		}
-		if s.w, err = newWriter(ctx, path, o); err != nil {
+		if s.w, err = newWriterAfterCrash(ctx, path, o); err != nil {
 			return nil, s.wrapError(err)
 		}
 	}

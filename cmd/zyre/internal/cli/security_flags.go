@@ -94,6 +94,9 @@ func readSecret(path string) (string, error) {
 		return "", err
 	}
 	defer clear(text)
+	if textfile.HasZeroEnd(text) { // anybody could guess that passphrase
+		return "", fmt.Errorf("%s: %w", path, textfile.ErrZeros)
+	}
 	secret := strings.TrimRight(string(text), "\r\n")
 	if textfile.Passphrase(secret) == "" {
 		return "", fmt.Errorf("%s is empty", path)

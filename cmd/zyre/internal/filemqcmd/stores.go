@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
 // splitPublish reads DIR:/ALIAS, or DIR alone, which is published as /. The slash may be
@@ -55,7 +56,7 @@ func (f *folders) published(dir string, cfg dirstore.Config) (*dirstore.Store, e
 
 // inbox opens a folder to deliver to, and creates it if necessary.
 func (f *folders) inbox(dir string) (*dirstore.Store, error) {
-	if err := os.MkdirAll(dir, 0o777); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := durable.MkdirAll(dir, 0o777); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}
 	// Only this program writes there, so changes are complete at once.

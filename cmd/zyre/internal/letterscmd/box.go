@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/letters"
@@ -80,7 +81,7 @@ func boxFile(path string) (string, error) {
 		return "", console.Usagef("want --box FILE: %w", err)
 	}
 	dir = filepath.Join(dir, "zyre")
-	return filepath.Join(dir, "letters.db"), os.MkdirAll(dir, 0o700)
+	return filepath.Join(dir, "letters.db"), durable.MkdirAll(dir, 0o700)
 }
 
 // withBox starts a node with the ID of the box, and opens the box.

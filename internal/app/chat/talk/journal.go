@@ -74,6 +74,9 @@ func (c *Chat) readHistory(st *state) error {
 		return err
 	}
 	damaged := 0
+	if len(text) == 0 {
+		damaged++ // the line with the version is missing
+	}
 	for text := range bytes.Lines(trimBOM(text)) {
 		var l journalRecord
 		err := json.Unmarshal(text, &l)
@@ -82,7 +85,7 @@ func (c *Chat) readHistory(st *state) error {
 		case st.lines == 0 && l.Version > stateVersion:
 			return fmt.Errorf("%s: %w", path, errNewer)
 		case err == nil && c.replay(l):
-		case isWhole && len(bytes.TrimSpace(text)) > 0:
+		case bytes.IndexByte(text, 0) >= 0, isWhole && len(bytes.TrimSpace(text)) > 0:
 			damaged++
 		}
 		st.lines++
@@ -95,11 +98,7 @@ func (c *Chat) readHistory(st *state) error {
 	}
 	st.rewrite = st.rewrite || damaged > 0 || st.lines == 0
 	if damaged > 0 {
-		kept := "The file is kept as " + historyFile + ".damaged."
-		if err := savefile.Bytes(path+".damaged", 0o600, text); err != nil {
-			kept = "No copy could be made: " + err.Error() + "."
-		}
-		c.notice("Damaged lines in %s: %d. Room messages will be fetched again from other chats. %s", path, damaged, kept)
+		c.notice("Damaged lines in %s: %d. Room messages will be fetched again from other chats. %s", path, damaged, keepDamaged(path, text))
 	}
 	return nil
 }

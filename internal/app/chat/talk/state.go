@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -87,7 +88,7 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) {
 }
 
 func (c *Chat) loadState(st *state, cfg *zyre.Config) (err error) {
-	if err := os.MkdirAll(st.dir, 0o700); err != nil {
+	if err := durable.MkdirAll(st.dir, 0o700); err != nil {
 		return err
 	}
 	if st.lock, err = filelock.Beside(filepath.Join(st.dir, identityFile)); err != nil {
@@ -118,13 +119,21 @@ func (c *Chat) readIdentity(path string) ([]byte, error) {
 		if secret, err := hex.DecodeString(strings.TrimSpace(string(text))); err == nil && len(secret) == sha256.Size {
 			return secret, nil
 		}
-		c.notice("%s is damaged. You have a new ID, so whispers that are waiting for the old one will not arrive.", path)
+		c.notice("%s is damaged. You have a new ID, so whispers that are waiting for the old one will not arrive. %s", path, keepDamaged(path, text))
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	secret := make([]byte, sha256.Size)
 	_, _ = rand.Read(secret) // never fails
 	return secret, savefile.Bytes(path, 0o600, []byte(hex.EncodeToString(secret)+"\n"))
+}
+
+// keepDamaged saves a copy of a damaged file, and returns a sentence that reports the result.
+func keepDamaged(path string, content []byte) string {
+	if err := savefile.Bytes(path+".damaged", 0o600, content); err != nil {
+		return "No copy could be made: " + err.Error() + "."
+	}
+	return "The file is kept as " + filepath.Base(path) + ".damaged."
 }
 
 // applyIdentity derives the node's ID and key from the secret, unless cfg already sets them.
@@ -161,7 +170,7 @@ func (c *Chat) readProfile(path string) (profile, error) {
 		return profile{}, fmt.Errorf("%s: %w", path, errNewer)
 	}
 	if err != nil {
-		c.notice("%s is damaged. The chat has forgotten your name, your rooms and who is away.", path)
+		c.notice("%s is damaged. The chat has forgotten your name, your rooms and who is away. %s", path, keepDamaged(path, text))
 		return profile{}, nil
 	}
 	return p, nil

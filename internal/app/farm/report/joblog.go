@@ -43,6 +43,8 @@ var finalVerdicts = []farm.Verdict{farm.OK, farm.Failed, farm.InDoubt}
 // A jobLog is a tab-separated file with one line for each finished job.
 type jobLog struct {
 	file       *os.File
+	flusher    *flusher // nil for a pipe or a device
+	hasZeros   bool     // a power cut has damaged some lines
 	service    string
 	startsOver bool       // begin truncates the file instead of appending
 	earlier    []logEntry // sorted by key and rank
@@ -83,7 +85,7 @@ func unquote(text string) string {
 	return strings.ReplaceAll(text[1:len(text)-1], `""`, `"`)
 }
 
-func openLog(path, service string, resume bool) (*jobLog, error) {
+func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		if resume {
 			return nil, fmt.Errorf("%s is not a regular file, so --resume cannot read it", path)
@@ -91,19 +93,27 @@ func openLog(path, service string, resume bool) (*jobLog, error) {
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
 		return &jobLog{file: file, service: service, startsOver: true}, err
 	}
+	if err := setAsideIfZeroed(path, notes); err != nil {
+		return nil, err
+	}
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o666)
 	if err != nil {
 		return nil, err
 	}
-	l := &jobLog{file: file, service: service, startsOver: true}
+	l := &jobLog{file: file, flusher: newFlusher(file), service: service, startsOver: true}
 	if err = filelock.Lock(file); !errors.Is(err, filelock.ErrInUse) { // Some file systems have no locks.
 		err = l.read(resume)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), file.Close())
 	}
+	if l.hasZeros {
+		fmt.Fprintf(notes, "zyre: %s contains zeros, as after a power cut: the jobs whose lines were lost will run again\n", path)
+	}
 	return l, nil
 }
+
+func (l *jobLog) close() error { return errors.Join(l.flusher.finish(), l.file.Close()) }
 
 // read checks that the file is empty or a job log, so that no other file is overwritten. If resume is
 // true, it loads the entries.
@@ -111,6 +121,10 @@ func (l *jobLog) read(resume bool) error {
 	isFirst := true
 	isForeign := false
 	err := console.Lines(l.file, maxLogLine, func(line []byte, _ bool) bool {
+		if lastZero := bytes.LastIndexByte(line, 0); lastZero >= 0 && !isFirst {
+			l.hasZeros = true
+			line = line[lastZero+1:] // what precedes the zeros is a part of another line
+		}
 		fields := strings.Split(string(line), "\t")
 		for i := range fields {
 			fields[i] = unquote(fields[i])
@@ -215,7 +229,8 @@ func (l *jobLog) add(result *farm.Result, tree string) error {
 }
 
 func (l *jobLog) write(line string) error {
-	if _, err := l.file.WriteString(line + "\n"); err != nil {
+	_, err := l.file.WriteString(line + "\n")
+	if err := cmp.Or(err, l.flusher.schedule()); err != nil {
 		return fmt.Errorf("--joblog: %w", err)
 	}
 	return nil

@@ -58,7 +58,7 @@ type Report struct {
 func Open(cfg Config) (_ *Report, err error) {
 	r := &Report{cfg: cfg, verdicts: map[farm.Verdict]int{}, bar: newBar(cfg.Stderr)}
 	if cfg.Log != "" {
-		if r.log, err = openLog(cfg.Log, cfg.Service, cfg.Resume); err != nil {
+		if r.log, err = openLog(cfg.Log, cfg.Service, cfg.Resume, cfg.Stderr); err != nil {
 			return nil, fmt.Errorf("--joblog: %w", err)
 		}
 	}
@@ -76,7 +76,7 @@ func (r *Report) Close() (err error) {
 		err = r.junit.cases.Close()
 	}
 	if r.log != nil {
-		err = errors.Join(err, r.log.file.Close())
+		err = errors.Join(err, r.log.close())
 	}
 	return err
 }

@@ -1,0 +1,30 @@
+package talk
+
+import (
+	"errors"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+func TestFilesOfZerosAreSetAside(t *testing.T) {
+	zeros := strings.Repeat("\x00", 100)
+	for _, text := range []string{"", zeros, `{"version":1}` + "\n" + zeros} {
+		f := newFixture(t)
+		st := &state{dir: t.TempDir()}
+		files := []string{historyFile, profileFile, identityFile}
+		for _, name := range files {
+			testfiles.Write(t, filepath.Join(st.dir, name), text)
+		}
+		_, profileErr := f.readProfile(filepath.Join(st.dir, profileFile))
+		_, identityErr := f.readIdentity(filepath.Join(st.dir, identityFile))
+		if err := errors.Join(profileErr, identityErr, f.readHistory(st)); err != nil || !st.rewrite {
+			t.Errorf("%q: rewrite is %v; error %v", text, st.rewrite, err)
+		}
+		for _, name := range files {
+			testfiles.Await(t, filepath.Join(st.dir, name+".damaged"), text)
+		}
+	}
+}

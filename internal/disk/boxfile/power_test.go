@@ -1,0 +1,31 @@
+package boxfile
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+func TestABoxOfZerosIsSetAside(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "box")
+	zeros := strings.Repeat("\x00", 8192)
+	testfiles.Write(t, path, "text"+zeros)
+	if _, err := OpenWhole(t.Context(), path, nil); err == nil || Damaged(err) {
+		t.Errorf("a file of another program: %v", err)
+	}
+	testfiles.Write(t, path, zeros)
+	if _, err := Open(t.Context(), path, nil); !Damaged(err) {
+		t.Errorf("without the lock: %v", err)
+	}
+	f, err := OpenWhole(t.Context(), path, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	if lost, rescued, err := f.TakeLost(t.Context()); lost == 0 || !rescued || err != nil {
+		t.Errorf("got %d, %v, %v", lost, rescued, err)
+	}
+	testfiles.Await(t, path+".damaged", zeros)
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
@@ -26,7 +27,7 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 			return err
 		}
 	}
-	if err := flushed(p.file.Sync()); err != nil {
+	if err := durable.Flush(p.file); err != nil {
 		return err
 	}
 	recheck, err := s.askGuard(ctx, entry.Path, entry.SHA256)
@@ -99,13 +100,10 @@ func (s *Store) nameConflict(name string) error {
 	return s.files.nameConflict(name, func(part string) bool { return s.caseExact[part] || s.index.has(part) })
 }
 
-// settleNames flushes a new name, and the folders made for it, so that they are still
-// there after a crash.
-func (s *Store) settleNames(name string, made []string) error {
-	dirs := []string{path.Dir(name)}
-	for _, dir := range made {
-		dirs = append(dirs, path.Dir(dir))
-	}
+// settleNames flushes the directory of a new file, and the directories that gained a subdirectory
+// for it, so that the file survives a power cut.
+func (s *Store) settleNames(name string, changed []string) error {
+	dirs := append([]string{path.Dir(name)}, changed...)
 	for _, dir := range sortUnique(dirs) {
 		if err := s.folderSyncs.do(s.files, dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err

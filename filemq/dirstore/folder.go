@@ -8,10 +8,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
-	"syscall"
+
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
 // folder has the files below a root. No access leaves the root, even if links on the way
@@ -142,26 +142,8 @@ func (f folder) prune(name string) (removed []string) {
 	return removed
 }
 
-// sync flushes a folder, so that new names in it are still there after a crash of the
-// system. Windows and shared folders of VirtualBox can't do this.
-func (f folder) sync(name string) error {
-	if runtime.GOOS == "windows" {
-		return nil
-	}
-	dir, err := f.root.Open(filepath.FromSlash(name))
-	if err != nil {
-		return err
-	}
-	return errors.Join(flushed(dir.Sync()), dir.Close())
-}
-
-// flushed drops an error of Sync which means that the file system can't flush at all.
-func flushed(err error) error {
-	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) {
-		return nil
-	}
-	return err
-}
+// sync flushes a directory, so that its names survive a power cut.
+func (f folder) sync(name string) error { return durable.FlushDirIn(f.root, filepath.FromSlash(name)) }
 
 // errSpelling means that the file system takes a name for another one that exists.
 var errSpelling = fmt.Errorf("exists in another spelling, which is the same name to this file system: %w", fs.ErrExist)

@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
 // The store's own folder and its files.
@@ -144,7 +145,7 @@ func (j *journal) rewrite(all map[string]*record) error {
 		_, err = w.Write(j.buf)
 		size += int64(len(j.buf))
 	}
-	if err = errors.Join(err, w.Flush(), flushed(file.Sync()), file.Close()); err != nil {
+	if err = errors.Join(err, w.Flush(), durable.Flush(file), file.Close()); err != nil {
 		return errors.Join(err, j.in.root.Remove(filepath.FromSlash(journalTemp)))
 	}
 	_ = j.file.Close() // the new file has all its records
@@ -166,5 +167,5 @@ func (j *journal) close(all map[string]*record) error {
 	if j.missed > 0 {
 		err = j.rewrite(all)
 	}
-	return errors.Join(err, flushed(j.file.Sync()), j.file.Close())
+	return errors.Join(err, durable.Flush(j.file), j.file.Close())
 }

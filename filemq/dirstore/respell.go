@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path"
 	"path/filepath"
 	"strings"
 	"time"
@@ -81,7 +82,7 @@ func (s *Store) respell(cause, from, to string, before func(hooks.Rename) error)
 		s.index.put(&record{entry: filemq.Entry{Path: oldName, Deleted: true, ModTime: time.Now()}})
 		s.index.put(moved)
 	}
-	return nil
+	return s.files.sync(path.Dir(to))
 }
 
 // nameCacheTime bounds how long a system believes in a spelling of a folder that was renamed by

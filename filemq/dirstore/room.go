@@ -11,9 +11,25 @@ import (
 
 // Room limits what others can deliver to a folder, in bytes. A zero field sets no limit.
 type Room struct {
-	File    int64 // size of one file
-	Folder  int64 // size of all files of the folder, including incomplete ones
-	Reserve int64 // free space that must remain on the disk
+	File   int64 // size of one file
+	Folder int64 // size of all files of the folder, including incomplete ones
+	// Reserve is the free space that must remain on the disk. If negative, it is 5% of the disk, but
+	// at most 100 MiB. Open logs a warning if the disk has no free space beyond it.
+	Reserve int64
+}
+
+// applyReserve resolves an automatic reserve, and warns if the reserve leaves no space for files.
+// That is not an error, because space may be freed while the store is open.
+func (s *Store) applyReserve() {
+	room := &s.cfg.Room
+	if room.Reserve < 0 {
+		room.Reserve = diskfree.DefaultReserve(s.files.root)
+	}
+	free, ok := diskfree.Bytes(s.files.root)
+	if ok && room.Reserve > 0 && free <= room.Reserve {
+		s.log.Warn("no file can be received, because the free disk space is below the reserve: free some space, or lower the reserve",
+			"free", free, "reserve", room.Reserve)
+	}
 }
 
 // minSpaceCheck is the size, in bytes, up to which a file is accepted without checking

@@ -134,7 +134,11 @@ func (s *Store) load() error {
 		if !s.files.isFolder(dir) {
 			return fmt.Errorf("%s is in the way: %w", dir, fs.ErrExist)
 		}
+		if err == nil {
+			_ = s.files.sync(path.Dir(dir)) // a failing disk is reported by the first delivery
+		}
 	}
+	s.applyReserve()
 	if s.partDir.root, err = s.files.root.OpenRoot(filepath.FromSlash(partFolder)); err != nil {
 		return err
 	}

@@ -1,22 +1,11 @@
 package dirstore
 
 import (
-	"io/fs"
 	"runtime"
 	"strings"
 	"syscall"
 	"testing"
 )
-
-// A shared folder that can't be flushed still accepts files. A disk that fails does not.
-func TestFlushedIgnoresWhatASystemCannotDo(t *testing.T) {
-	for errno, ignored := range map[syscall.Errno]bool{syscall.EINVAL: true, syscall.ENOTSUP: true, syscall.EIO: false, syscall.ENOSPC: false} {
-		err := error(&fs.PathError{Op: "sync", Path: "folder", Err: errno})
-		if got := flushed(err); (got == nil) != ignored {
-			t.Errorf("%v: %v", errno, got)
-		}
-	}
-}
 
 func TestLimitsOfInotifyAreNamed(t *testing.T) {
 	if runtime.GOOS != "linux" {

@@ -4,6 +4,5 @@ package diskfree
 
 import "os"
 
-// Bytes returns false on this system: a file that is too large fails when the disk is
-// full.
-func Bytes(*os.Root) (free int64, ok bool) { return 0, false }
+// space returns false on this system, so a file that is too large fails when the disk is full.
+func space(*os.Root) (free, total int64, ok bool) { return 0, 0, false }

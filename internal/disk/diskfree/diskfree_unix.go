@@ -8,17 +8,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Bytes returns the free space of a folder's disk for this user. ok is false if it is
-// not known.
-func Bytes(root *os.Root) (free int64, ok bool) {
+// space returns the bytes that this user can still use on the disk of root, and its size.
+func space(root *os.Root) (free, total int64, ok bool) {
 	dir, err := root.Open(".")
 	if err != nil {
-		return 0, false
+		return 0, 0, false
 	}
 	defer dir.Close() // it was only queried
 	var st unix.Statfs_t
 	if err := unix.Fstatfs(int(dir.Fd()), &st); err != nil || st.Blocks == 0 {
-		return 0, false
+		return 0, 0, false
 	}
-	return int64(min(uint64(st.Bavail), 1<<40)) * int64(st.Bsize), true
+	bytes := func(blocks uint64) int64 { return int64(min(blocks, 1<<40)) * int64(st.Bsize) }
+	return bytes(uint64(st.Bavail)), bytes(st.Blocks), true
 }

@@ -1,2 +1,2 @@
-// Package diskfree tells how much room a disk has left.
+// Package diskfree reports the free space of a disk, and how much of it should stay free.
 package diskfree

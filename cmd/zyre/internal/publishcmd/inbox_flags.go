@@ -5,6 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
@@ -21,11 +22,12 @@ func (f *InboxFlags) Add(fs *pflag.FlagSet) {
 	fs.StringArrayVar(&f.from, "from", nil, "receive from this `peer` only; may be repeated: a member\nor role of the roster, or a name in --allow; otherwise a\nname or an ID, which anybody can claim")
 	fs.StringVar(&f.file, "max-file", "", "refuse files above this `size`, such as 500M")
 	fs.StringVar(&f.folder, "max-inbox", "", "refuse files that would make the inbox larger than this\n`size`, such as 20G")
-	fs.StringVar(&f.reserve, "reserve", "100M", "keep this `size` of the disk free")
+	fs.StringVar(&f.reserve, "reserve", "", "keep this `size` of the disk free (default: 5% of the\ndisk, but at most 100M)")
 }
 
 // Apply sets the limits in opt.
 func (f *InboxFlags) Apply(opt *content.Options) error {
+	opt.Room.Reserve = diskfree.AutoReserve
 	for _, size := range []struct {
 		flag, text string
 		to         *int64
@@ -38,7 +40,7 @@ func (f *InboxFlags) Apply(opt *content.Options) error {
 			return console.Usagef("--%s: %w", size.flag, err)
 		}
 		if *size.to = n; n == 0 && size.flag != "reserve" {
-			return console.Usagef("--%s %s: want a size over 0", size.flag, size.text)
+			return console.Usagef("--%s %s: the size must be greater than 0", size.flag, size.text)
 		}
 	}
 	opt.From = f.from

@@ -8,6 +8,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
@@ -46,6 +48,16 @@ func TestATildeIsTheHomeFolder(t *testing.T) {
 	for _, name := range []string{"in", "copy", "served"} {
 		if _, err := os.Stat(filepath.Join(home, name)); err != nil {
 			t.Error(err)
+		}
+	}
+}
+
+func TestTheReserveScalesUnlessItIsGiven(t *testing.T) {
+	for text, want := range map[string]int64{"": diskfree.AutoReserve, "0": 0, "2k": 2048} {
+		var opt content.Options
+		flags := InboxFlags{reserve: text}
+		if err := flags.Apply(&opt); err != nil || opt.Room.Reserve != want {
+			t.Errorf("--reserve %q: got %d, %v, want %d", text, opt.Room.Reserve, err, want)
 		}
 	}
 }

@@ -10,10 +10,26 @@ import (
 // because it begins with a dot.
 const sendersName = ".senders"
 
+// resultsName is the file in the inbox in which "zyre receive" records the results of its command.
+const resultsName = ".results-1"
+
+// recoverReceipts reports damaged receipts, and rebuilds those that it can. A failure is only logged,
+// because an inbox on a full disk must still open.
+func (c *Content) recoverReceipts(receipts *fileguard.Receipts) {
+	receipts.Damage().Report(c.log, "if it held the only receipt of a file, that file is not replaced until you remove it")
+	names, err := receipts.Recover(c.ctx, resultsName)
+	if err != nil {
+		c.log.Warn("cannot recover lost file receipts", "inbox", c.opt.Inbox, "error", err)
+	} else if len(names) > 0 {
+		c.log.Warn("recovered file receipts that were lost in a power cut", "inbox", c.opt.Inbox, "files", len(names), "first", names[0])
+	}
+}
+
 // senders records which sender delivered each file in an inbox, and decides who may change it.
 type senders struct {
 	*fileguard.Receipts
-	secure bool // a sender is a key, which no other node can use
+	secure    bool // a sender is a key, which no other node can use
+	overwrite bool // Options.Overwrite
 
 	mu      sync.Mutex
 	present map[string]bool // guarded by mu; senders that are connected
@@ -27,9 +43,13 @@ func (s *senders) setPresent(present map[string]bool) {
 }
 
 // owns reports whether sender may change a file. Without security, a node's name may change on restart,
-// so any sender may take over a file whose original sender is not connected.
+// so any sender may take over a file whose original sender is not connected. With security, a
+// file whose sender was lost in a power cut can be taken over only with Options.Overwrite.
 func (s *senders) owns(name, sender string) bool {
 	owner := s.Get(name).Sender
+	if owner == fileguard.UnknownSender && s.overwrite {
+		return true
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return owner == sender || owner != "" && !s.secure && !s.present[owner]

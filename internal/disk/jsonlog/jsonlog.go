@@ -75,7 +75,7 @@ func Open[R Record](dir, name string, upgrade func(R) R) (*Log[R], error) {
 }
 
 func (l *Log[R]) load(upgrade func(R) R) error {
-	if err := l.read(); err != nil {
+	if err := l.read(l.noteDamage); err != nil {
 		return err
 	}
 	if upgrade != nil {

@@ -35,8 +35,16 @@ func (d Damage) Report(log *slog.Logger, consequence string) {
 // Damage returns the damage that Open found. Open repairs the file, so the next one finds none.
 func (l *Log[R]) Damage() Damage { return l.damage }
 
+// Read returns the live records of the file with the given name in root, sorted by key. It skips
+// damage, and writes nothing. A missing file has no records.
+func Read[R Record](root *os.Root, name string) ([]R, error) {
+	l := &Log[R]{root: root, name: name, records: map[string]R{}}
+	err := l.read(func(*os.File, int64) {})
+	return l.sorted(), err
+}
+
 // read applies all intact lines of the file, including a last one without a newline.
-func (l *Log[R]) read() error {
+func (l *Log[R]) read(onDamage func(file *os.File, skipped int64)) error {
 	info, err := l.root.Lstat(l.name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -62,7 +70,7 @@ func (l *Log[R]) read() error {
 		return err
 	}
 	if skipped > 0 {
-		l.noteDamage(file, skipped)
+		onDamage(file, skipped)
 	}
 	return nil
 }

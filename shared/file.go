@@ -28,6 +28,7 @@ const (
 	recordStart   = engine.Magic + " "
 	maxFirstLine  = 100
 	maxBuffer     = 64 << 10 // maximum size of a write buffer that is reused
+	maxZeroedFile = 32 << 20 // maximum size of a file that is searched for entries if its first line is lost
 	damagedSuffix = ".damaged"
 )
 
@@ -53,6 +54,8 @@ type file struct {
 	buf     []byte
 	damaged bool        // the file must be backed up before it is rewritten
 	dirty   atomic.Bool // something was written since the last flush
+
+	isNameFlushed bool // used only by flush
 
 	appending sync.Mutex // keeps a flush from reading seal during a write
 	seal      seal
@@ -104,7 +107,7 @@ func (s *file) read(f *os.File) (member.File, error) {
 		return member.File{}, err
 	case len(first) < len(s.head) && bytes.HasPrefix(s.head, first): // The file is new, or was truncated in its first line.
 		return member.File{}, nil
-	case !bytes.HasPrefix(first, s.head):
+	case !bytes.HasPrefix(first, s.head) && !s.mayHaveLostHead(first):
 		return member.File{}, s.foreign(first)
 	}
 	data, err := os.ReadFile(s.path)
@@ -113,7 +116,32 @@ func (s *file) read(f *os.File) (member.File, error) {
 	}
 	s.size = int64(len(data))
 	_, _ = s.seal.Write(data)
-	stored := member.File{Size: s.size}
+	stored := s.parse(data)
+	if bytes.HasPrefix(data, s.head) {
+		return stored, nil
+	}
+	// Many formats begin with zeros. The file is ours if it has entries, or nothing else.
+	if len(stored.Messages) == 0 && !s.isZeroedHead(data) {
+		return member.File{}, s.foreign(first)
+	}
+	stored.Damaged = true
+	return stored, nil
+}
+
+// mayHaveLostHead reports whether a file that begins with first is worth reading in full, to find
+// out if it is this map's file after a power cut.
+func (s *file) mayHaveLostHead(first []byte) bool {
+	return s.isZeroedHead(first) && s.info.Size() <= maxZeroedFile
+}
+
+// isZeroedHead reports whether data is a prefix of the first line, followed only by zeros.
+func (s *file) isZeroedHead(data []byte) bool {
+	return bytes.HasPrefix(s.head, bytes.TrimRight(data, "\x00"))
+}
+
+// parse returns the intact records that follow the first line.
+func (s *file) parse(data []byte) member.File {
+	stored := member.File{Size: int64(len(data))}
 	for at := len(s.head); at < len(data); {
 		if message, ok := crcframe.Parse(data[at:]); ok && len(message) > 0 { // Zeros look like an empty frame.
 			stored.Messages = append(stored.Messages, message)
@@ -127,12 +155,15 @@ func (s *file) read(f *os.File) (member.File, error) {
 		}
 		at += next + 1
 	}
-	return stored, nil
+	return stored
 }
 
 // foreign returns an error that says why a file does not belong to this map.
 func (s *file) foreign(data []byte) error {
 	first, _, _ := bytes.Cut(data, []byte("\n"))
+	if s.isZeroedHead(data) {
+		return fmt.Errorf("%s begins with zeros: if it is this map's file after a power cut, move it away, and otherwise choose another file", s.path)
+	}
 	version := 0
 	if _, err := fmt.Sscanf(string(first), "zyre map %d ", &version); err == nil && version > fileVersion {
 		return fmt.Errorf("%s has version %d, and this program knows up to %d: use a newer go-zyre", s.path, version, fileVersion)
@@ -253,13 +284,23 @@ func (s *file) encode(to io.Writer, w *member.Write) error {
 // flush syncs the file to disk, and reports whether it was moved, removed or overwritten.
 func (s *file) flush() (moved bool, err error) {
 	if s.dirty.Swap(false) {
-		err = s.f.Sync()
+		err = cmp.Or(s.f.Sync(), s.flushName())
 	}
 	if s.appending.TryLock() { // A write in progress performs this check itself.
 		moved = s.seal.isBroken(s.f)
 		s.appending.Unlock()
 	}
 	return moved || savefile.Moved(s.path, s.info), err
+}
+
+// flushName flushes the directory once, because the file may be new.
+func (s *file) flushName() error {
+	if s.isNameFlushed {
+		return nil
+	}
+	err := savefile.FlushName(s.path)
+	s.isNameFlushed = err == nil
+	return err
 }
 
 // close releases the file. It ignores errors, because the last flush has already reported them.

@@ -49,6 +49,11 @@ type Options struct {
 	// File is the path of a file that persists the map, so that it survives when all members have
 	// stopped. Entries written with [Bound] are not saved.
 	File string
+	// FlushInterval reduces the wear of flash storage. Entries from other members stay in memory for up
+	// to this long, and only the latest one of each key is then written to File. A crash loses them
+	// unless another member still has them. Set, Delete, Close and "zyre map set" do not wait for the
+	// interval, and keep their guarantees. If zero, every entry is written immediately.
+	FlushInterval time.Duration
 	// Logger receives file errors, rejected entries, and the reason why Open is slow. Its handler must
 	// not call the map or the node. The default is the node's logger.
 	Logger *slog.Logger

@@ -21,6 +21,9 @@ import (
 // graceTime is the time that a healthy disk gets to finish after a context has ended.
 const graceTime = 250 * time.Millisecond
 
+// maxFlushInterval keeps the deadline of a batch from overflowing.
+const maxFlushInterval = 365 * 24 * time.Hour
+
 // Open joins the named map, and returns once it has synchronized with the other members. If no member
 // has a complete copy yet, that takes two seconds, or longer while the node is still connecting to
 // peers. Open returns an error rather than a partial copy. The name consists of 1 to 64 letters, digits,
@@ -35,7 +38,7 @@ func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map
 	sm := newMap(m, name, opts)
 	err := ctx.Err()
 	if err == nil {
-		err = sm.join(opts.File)
+		err = sm.join(opts)
 	}
 	if err == nil {
 		err = sm.awaitContent(ctx)
@@ -82,9 +85,9 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 }
 
 // join reads the file, if there is one, and joins the group.
-func (sm *Map) join(path string) error {
-	if path != "" {
-		if err := sm.load(path); err != nil {
+func (sm *Map) join(opts Options) error {
+	if opts.File != "" {
+		if err := sm.load(opts.File, opts.FlushInterval); err != nil {
 			return err
 		}
 	}
@@ -105,12 +108,13 @@ func (sm *Map) join(path string) error {
 	return nil
 }
 
-func (sm *Map) load(path string) error {
+func (sm *Map) load(path string, batchTime time.Duration) error {
 	f, stored, err := openFile(path, sm.name)
 	if err != nil {
 		return err
 	}
 	sm.file = f
+	stored.BatchTime = min(batchTime, maxFlushInterval)
 	invalid := sm.machine.Load(sm.now(), stored)
 	if !stored.Damaged && invalid == 0 {
 		return nil

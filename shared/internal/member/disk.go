@@ -55,6 +55,9 @@ type disk struct {
 	size  int64
 	waits []*Wait
 
+	batchTime time.Duration // how long queued entries may wait for more; see holdsBatch
+	batchEnd  mono.Time
+
 	// These count entries: all that there were, those in the file, and those on the disk itself.
 	queued, written, flushed int64
 
@@ -151,6 +154,7 @@ func (d *disk) lack() error {
 func (m *Machine) tickDisk(now mono.Time) {
 	d := m.disk
 	m.queueStored()
+	d.timeBatch(now)
 	m.endWaits(nil)
 	live := m.content.Bytes() + m.overdue.bytes
 	d.wantsRewrite = d.wantsRewrite || d.size-live >= rewriteAbove+live
@@ -165,8 +169,8 @@ func (m *Machine) tickDisk(now mono.Time) {
 		d.needsRewrite = false
 		d.wantsRewrite = false
 		d.rewriteAt = now.Add(retryTime)
-	case len(d.queue) > 0:
-		m.beginWrite(now, &Write{Entries: d.queue, Quick: d.quick})
+	case len(d.queue) > 0 && !m.holdsBatch(now):
+		m.beginWrite(now, &Write{Entries: d.batch(), Quick: d.quick})
 	}
 	if d.mayFlush() && d.isFlushDue(now) {
 		m.beginFlush(now)
@@ -180,6 +184,7 @@ func (m *Machine) beginWrite(now mono.Time, w *Write) {
 	w.upTo = d.queued
 	w.queue = d.takeQueue()
 	w.began = now
+	d.batchEnd = mono.Never
 	d.write = w
 	d.slowAt = now.Add(slowTime)
 	m.fx.Write = w
@@ -331,6 +336,9 @@ func (d *disk) next() mono.Time {
 		next = next.Min(d.retryAt)
 	} else if d.isIdle() && d.wantsRewrite {
 		next = next.Min(d.rewriteAt)
+	}
+	if len(d.queue) > 0 && d.write == nil && d.err == nil {
+		next = next.Min(d.batchEnd)
 	}
 	if d.mayFlush() {
 		next = next.Min(d.flushAt)

@@ -1,6 +1,8 @@
 package member
 
 import (
+	"time"
+
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -14,11 +16,13 @@ type File struct {
 	Messages [][]byte // oldest first
 	Size     int64
 	Damaged  bool
+	// BatchTime is how long entries that no writer waits for may stay in memory before they are written.
+	BatchTime time.Duration
 }
 
 // Load gives the member a file, before any other input. It returns how many messages are no entries.
 func (m *Machine) Load(now mono.Time, f File) (invalid int) {
-	m.disk = &disk{size: f.Size, flushAt: now.Add(flushTime), slowAt: mono.Never}
+	m.disk = &disk{size: f.Size, flushAt: now.Add(flushTime), slowAt: mono.Never, batchTime: f.BatchTime, batchEnd: mono.Never}
 	for _, message := range f.Messages {
 		if len(m.overdue.keys) > 0 {
 			m.overdue.remove(keyOf(message))

@@ -214,14 +214,22 @@ func newKeep() *cobra.Command {
 		Use:   "keep MAP",
 		Short: "Stay as a member, and remember the map",
 		Args:  cli.Wants(1, 1, "MAP"),
-		Long: `Stay as a member of a map, so that it lasts while all others are away. With
---file it also outlives this command. If the roster has rules, this member needs
-the right "keep": without it, others get only the keys that it may write.`,
-		Example: "  zyre map keep lobby --file lobby.map",
+		Long: `Run a replica of a map, so that the map persists while all other members are
+offline. With --file it also survives a restart, and --flush batches the writes
+to that file, which spares an SD card. If the roster has rules, this member
+needs the permission "keep": without it, others get only the keys that it may
+write.`,
+		Example: "  zyre map keep lobby --file lobby.map\n  zyre map keep readings --file readings.map --flush 5m",
 	}
 	c.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if err := checkMap(args[0]); err != nil {
 			return err
+		}
+		if opts.FlushInterval < 0 {
+			return console.Usagef("--flush %v: the time must not be negative", opts.FlushInterval)
+		}
+		if opts.FlushInterval > 0 && opts.File == "" {
+			cmd.PrintErrln("zyre: --flush has no effect without --file: this map is kept only in memory")
 		}
 		opts.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 		if err != nil {
@@ -233,6 +241,8 @@ the right "keep": without it, others get only the keys that it may write.`,
 		})
 	}
 	cli.PathVar(c.Flags(), &opts.File, "file", "keep the map in this `file`")
+	cli.DurationVar(c.Flags(), &opts.FlushInterval, "flush", 0,
+		"write members' changes to the file at most once in\nthis `time`; \"map set\" is still saved immediately")
 	flags.Add(c)
 	flags.CompleteFirst(c, cli.MapNames)
 	return c

@@ -26,8 +26,9 @@ func TestMap(t *testing.T) {
 	if text := run(cli.ExitFailure, "set", "lobby", "color", "blue"); !strings.Contains(text, "no node has this map") {
 		t.Errorf("an unknown map: %s", text)
 	}
-	keep := clitest.Start(t, nil, clitest.OnLoopback(port, "map", "keep", "lobby", "--file", file)...)
+	keep := clitest.Start(t, nil, clitest.OnLoopback(port, "map", "keep", "lobby", "--file", file, "--flush", "1h")...)
 	keep.Want("keeps the map")
+	run(cli.ExitUsage, "keep", "lobby", "--file", file, "--flush=-1s")
 	run(cli.ExitUsage, "set", "lobby", "color", "red", "--ttl=-5s")
 	run(cli.ExitUsage, "set", "lobby", "color", "red", "--ttl", "100us")
 	run(cli.ExitOK, "set", "lobby", "color", "light", "blue")

@@ -1,6 +1,6 @@
 # Short names for frequent tasks. .ci/run has most of the commands.
 
-.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wifi bench-paths bench-release page page-test releases interop windows postgres chaos networks kills demo demo-svg dist ci
+.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-release page page-test releases interop windows postgres chaos networks powercut kills demo demo-svg dist ci
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -51,6 +51,10 @@ bench-files: ## processor time of publish, receive and track for 1 000 and 10 00
 bench-rest: ## size, memory and wake-ups of nodes at rest, and what their collector writes (13 minutes; Linux)
 	interop/bench-rest.sh
 
+bench-wear: ## what map keepers write to an SD card, with and without --flush (eleven minutes; root, Linux)
+	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
+		go test -count=1 -timeout 15m -v ./internal/suite/powercut -run Wear -program "$$dir/zyre" -wear 10m
+
 bench-wifi: ## messages, calls and files on emulated WiFi, or only ROWS (six minutes; root, Linux)
 	go run ./tester/internal/cmd/benchwifi $(ROWS)
 
@@ -84,6 +88,10 @@ chaos: ## test many nodes, tampered connections and hosts without a network (roo
 
 networks: ## test the program behind firewalls, NAT and VPNs, in network namespaces (root, Linux)
 	.ci/run networks
+
+powercut: ## test what survives a power cut, on file system images (root, Linux)
+	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
+		go test -vet=off -count=1 -parallel 16 ./internal/suite/powercut -program "$$dir/zyre"
 
 kills: ## kill zyre publish, track and filemq 200 times each, or KILLS times (root, Linux)
 	.ci/run kills

@@ -1,0 +1,87 @@
+package powercut
+
+import (
+	"bytes"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// A file that establishes trust is never replaced or set aside, so every start fails the same way.
+func TestDamagedCredentialsFailClosed(t *testing.T) {
+	dir := t.TempDir()
+	path := func(name string) string { return filepath.Join(dir, name) }
+	folder := rosterfile.Folder(path("member"))
+	check(t, folder.Found("owner"))
+	cert, err := curve.Generate()
+	check(t, err)
+	check(t, cert.Save(path("key")))
+	_, err = zyre.LoadID(path("id"))
+	check(t, err)
+	testfiles.Write(t, path("keyring"), cert.PublicKey().String()+" ann\n")
+	testfiles.Write(t, path("known"), strings.Repeat("A", 32)+" "+cert.PublicKey().String()+" ann\n")
+
+	openMember := func() error { _, _, err := folder.Open(); return err }
+	for _, c := range []struct {
+		file, advice string
+		mayBeEmpty   bool // users and earlier releases create it empty
+		open         func() error
+	}{
+		{"id", "remove it", false, func() error { _, err := zyre.LoadID(path("id")); return err }},
+		{"key_secret", "restore it", false, func() error { _, err := curve.Load(path("key_secret")); return err }},
+		{"keyring", "restore it", true, func() error { _, err := curve.LoadKeys(path("keyring")); return err }},
+		{"known", "or remove it", true, func() error { return startWithKnown(t, path("known")) }},
+		{"member/roster", "another member", false, openMember},
+		{"member/owner", "restore it", false, openMember},
+		{"member/key_secret", "restore it", false, openMember},
+		{"member/signing.key", "restore it", false, func() error {
+			_, err := folder.Try(func(*rosterfile.Content) error { return nil })
+			return err
+		}},
+	} {
+		intact, err := os.ReadFile(path(c.file))
+		check(t, err)
+		half := len(intact) / 2
+		zeroTail := append(bytes.Clone(intact[:half]), make([]byte, len(intact)-half)...)
+		for _, damaged := range [][]byte{make([]byte, len(intact)), zeroTail, nil} {
+			if damaged == nil && c.mayBeEmpty {
+				continue
+			}
+			testfiles.Write(t, path(c.file), string(damaged))
+			for range 2 {
+				err := c.open()
+				if err == nil || damaged != nil && !strings.Contains(err.Error(), c.advice) {
+					t.Errorf("%s with %.20q: got %v, want an error with %q", c.file, damaged, err, c.advice)
+				}
+			}
+			testfiles.Await(t, path(c.file), string(damaged))
+		}
+		testfiles.Write(t, path(c.file), string(intact))
+		check(t, c.open())
+	}
+}
+
+func startWithKnown(t *testing.T, path string) error {
+	node, err := zyre.Start(t.Context(), zyre.Config{
+		Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
+		Security: &zyre.Security{Known: path},
+	})
+	if err != nil {
+		return err
+	}
+	return node.Close(t.Context())
+}

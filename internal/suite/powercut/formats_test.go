@@ -114,7 +114,7 @@ func TestKeysAndRostersAreSaved(t *testing.T) {
 			t.Errorf("after %s, %s contains %.100q, want %.100q", step.command, step.file, after, before)
 		}
 	}
-	c.expect("zyre letters --box card/box", "012345")
+	c.expect("zyre letters ls --box card/box", "012345")
 }
 
 func TestAVoterRemembersItsPromises(t *testing.T) {

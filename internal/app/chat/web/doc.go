@@ -7,9 +7,24 @@
 //	GET  /api/seat        tells whether the browser has a seat, or may ask for one
 //	POST /api/seat        takes a seat under a name
 //	GET  /api/socket      is a WebSocket for messages, people and history
-//	POST /api/files       attaches a file
-//	POST /api/files/{id}  makes the host fetch an attachment, and reports the progress
-//	GET  /api/files/{id}  returns an attachment
+//
+// A transfer uploads files that are sent together. The page chooses its key.
+//
+//	PUT    /api/uploads/{key}          announces the files, reserves their space, and returns their offsets
+//	GET    /api/uploads/{key}          returns the offsets
+//	PATCH  /api/uploads/{key}/{index}  appends to a file at ?offset=
+//	POST   /api/uploads/{key}/send     sends the files to ?conversation=
+//	DELETE /api/uploads/{key}          cancels the transfer
+//	POST   /api/files                  uploads and sends one file in one request
+//
+// Files are downloaded by the ID of their message, and a batch by that of its last message.
+//
+//	POST /api/files/{id}          makes the host fetch a file, and reports the progress
+//	GET  /api/files/{id}          returns the file
+//	GET  /api/files/{id}/preview  returns its thumbnail
+//	GET  /api/batches/{id}        lists the files of a batch
+//	POST /api/batches/{id}        makes the host fetch all of them
+//	GET  /api/batches/{id}/zip    returns them as an archive
 //
 // These requests are not a public API: the page and the server are always built together.
 //

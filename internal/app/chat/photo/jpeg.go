@@ -31,7 +31,7 @@ func jpegSegments(r region, visit func(marker byte, body region) error) error {
 		switch {
 		case err != nil:
 			return err
-		case header[0] != 0xff || header[1] == 0xff: // decoders skip padding between segments
+		case header[0] != 0xff || !startsSegment(header[1]):
 			offset++
 			continue
 		case header[1] == markerScan || header[1] == markerEnd:
@@ -46,6 +46,13 @@ func jpegSegments(r region, visit func(marker byte, body region) error) error {
 		}
 		offset += 4 + body.size
 	}
+}
+
+// startsSegment reports whether a marker is not padding or a restart, which decoders skip. The memory limit
+// for thumbnails relies on seeing the same segments as the decoder.
+func startsSegment(marker byte) bool {
+	isRestart := 0xd0 <= marker && marker <= 0xd7
+	return marker != 0 && marker != 0xff && !isRestart
 }
 
 // jpeg cleans a JPEG file.

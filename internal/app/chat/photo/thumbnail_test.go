@@ -97,6 +97,7 @@ func TestNoThumbnail(t *testing.T) {
 		{jpegHeader(markerBaseline, 16385), "memory limit"},
 		{jpegHeader(markerProgressive, 3276), "SOS"},
 		{jpegHeader(markerProgressive, 3277), "memory limit"},
+		{"\xff\xd8\xff\x00\xff\xd0\xff\xff\xd7" + jpegHeader(markerBaseline, 16384)[2:], "SOS"},
 		{progressive, "more than 200 scans"},
 	} {
 		_, err := Thumbnail(t.Context(), strings.NewReader(c.file), int64(len(c.file)))

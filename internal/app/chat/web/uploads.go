@@ -170,6 +170,9 @@ func (s *Server) serveSend(w http.ResponseWriter, r *http.Request, g *guest) err
 	policy := locationPolicy(query.Get("location"))
 	var view sentView
 	err := g.once(key, func() error {
+		if !g.messages.Allow() { // each attempt reads the metadata of all files
+			return errManyFiles
+		}
 		return g.transfers.use(g.seat, key, func(t *transfer) (err error) {
 			if slices.ContainsFunc(t.uploads, func(u *talk.Upload) bool { return u.Offset() < u.Size() }) {
 				return refusal{http.StatusConflict, "the upload is incomplete"}

@@ -167,6 +167,9 @@ func TestUploadRateLimits(t *testing.T) {
 	b.appendTo("k", 0, 8192, "x").want(http.StatusTooManyRequests, "many files")
 	b.announce("one more", fileSpec{"a", 1}).want(http.StatusTooManyRequests, "many files")
 
+	allowOnly(g.messages, 0)
+	b.finish("k", office, "").want(http.StatusTooManyRequests, "many files")
+
 	host := newGuest(s.chat.Host())
 	allowOnly(host.uploads, 0)
 	allowOnly(host.volume, 0)

@@ -208,3 +208,20 @@ func TestOversizedAppendIsRejectedBeforeItsBody(t *testing.T) {
 	response := must(http.ReadResponse(bufio.NewReader(b.startAppend(s, "k", 1<<20+1, "")), nil))
 	wantEqual(t, string(must(io.ReadAll(response.Body))), response.StatusCode, http.StatusRequestEntityTooLarge)
 }
+
+func TestRetriesDoNotRestartATransfer(t *testing.T) {
+	s := startServer(t)
+	b := joined(t, s, "Mia")
+	g := onlyGuest(s)
+	b.stageAll("k", "a", "content")
+	wantEqual(t, "error of a concurrent start", g.transfers.start(g.seat, "k", []fileSpec{{"a", 7}}), nil)
+	b.do("GET", "/api/uploads/k", "").want(http.StatusOK, "[7]")
+	g.once("k", func() error {
+		b.announce("k", fileSpec{"a", 7}).want(http.StatusTooManyRequests, "still being sent")
+		return errLocated
+	})
+	allowOnly(g.queries, 0)
+	b.announce("k", fileSpec{"a", 7}).want(http.StatusTooManyRequests, "many files")
+	b.do("GET", "/api/uploads/k", "").want(http.StatusTooManyRequests, "many files")
+	b.do("GET", "/api/batches/0", "").want(http.StatusTooManyRequests, "many files")
+}

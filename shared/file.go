@@ -284,7 +284,8 @@ func (s *file) encode(to io.Writer, w *member.Write) error {
 // flush syncs the file to disk, and reports whether it was moved, removed or overwritten.
 func (s *file) flush() (moved bool, err error) {
 	if s.dirty.Swap(false) {
-		err = cmp.Or(s.f.Sync(), s.flushName())
+		err = s.f.Sync()
+		err = cmp.Or(err, s.flushName())
 	}
 	if s.appending.TryLock() { // A write in progress performs this check itself.
 		moved = s.seal.isBroken(s.f)

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -50,15 +51,15 @@ func TestAJobLogWithZeros(t *testing.T) {
 
 func TestTheJobLogIsFlushedOnceASecondAndAtTheEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		flushes := 0
+		var flushes atomic.Int32
 		errDisk := errors.New("disk error")
-		f := &flusher{flush: func() error { flushes++; return errDisk }}
-		expect := func(after time.Duration, want int) {
+		f := &flusher{flush: func() error { flushes.Add(1); return errDisk }}
+		expect := func(after time.Duration, want int32) {
 			t.Helper()
 			<-time.After(after)
 			synctest.Wait()
-			if flushes != want {
-				t.Fatalf("%d flushes, want %d", flushes, want)
+			if flushes.Load() != want {
+				t.Fatalf("%d flushes, want %d", flushes.Load(), want)
 			}
 		}
 		if err := errors.Join(f.schedule(), f.schedule()); err != nil {

@@ -41,6 +41,8 @@ type Options struct {
 	// Dir is the state directory for the identity, history and waiting whispers. If it is empty, in use or not
 	// writable, the chat gets a new ID and stores nothing.
 	Dir string
+	// Exclusive makes Start fail with an *InUseError if another chat is using Dir.
+	Exclusive bool
 	// Mesh identifies a secure mesh, and is empty for an open one. Each mesh and cluster gets its own
 	// subdirectory of Dir, so that history never leaks from one to another.
 	Mesh        string
@@ -84,6 +86,7 @@ type Chat struct {
 	contacts  map[zyre.ID]*contact
 	guests    map[string]*Seat
 	namesakes namesakes
+	devices   []*linkedDevice // of all seats, oldest first
 	drafts    []draft
 	syncQueue []syncTask
 	syncing   bool // a task has left syncQueue, and may still be running
@@ -100,13 +103,16 @@ type Chat struct {
 }
 
 // Start starts a node with cfg, and a chat on that node. The chat joins cfg.Groups or, if that is empty,
-// the rooms of its last run or FirstRoom. A problem with opt.Dir is reported as a Notice, not as an error.
+// the rooms of its last run or FirstRoom. A problem with opt.Dir is reported as a Notice, not as an error,
+// except as described for opt.Exclusive.
 func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c := newChat(cfg.Cluster, opt)
 	c.isEncrypted = cfg.Security != nil
 	c.joined = slices.Clone(cfg.Groups)
 	if opt.Dir != "" {
-		c.openState(&cfg, opt)
+		if err := c.openState(&cfg, opt); err != nil {
+			return nil, err
+		}
 	}
 	if len(c.joined) == 0 {
 		c.joined = []string{FirstRoom}

@@ -19,11 +19,14 @@ const (
 	Merged                    // Room has gained earlier messages, or their order has changed: read it again.
 	PeopleChanged             // The result of Rooms, People or Self has changed.
 
-	// Only guests get these.
+	// Only the watchers from Watch get these.
 	Behind    // The watcher was too slow, and events were dropped: read everything again.
 	Dismissed // The guest has lost their seat.
 
-	// Only the host gets these.
+	// Only the host's watchers get this.
+	Read // The host has read messages of Room.
+
+	// Only the watcher from Events gets these.
 	Recalled // Messages of Room, oldest first, are history that was loaded or fetched.
 	Notice   // Text is one or more sentences for the user. It may contain text from peers.
 	Taken    // The person in Who has fetched the attachment of the host's Message.
@@ -111,7 +114,7 @@ func (w *Watcher) add(ev Event) {
 
 // repeatsLast reports whether ev only asks for a reload that the last queued event already asks for.
 func (w *Watcher) repeatsLast(ev Event) bool {
-	asksForReload := ev.Kind == Merged || ev.Kind == PeopleChanged
+	asksForReload := ev.Kind == Merged || ev.Kind == PeopleChanged || ev.Kind == Read
 	if !asksForReload || len(w.events) == 0 {
 		return false
 	}
@@ -150,7 +153,7 @@ func (c *Chat) emit(ev Event) {
 	if ev.Kind == PeopleChanged {
 		c.namesakes.isStale = true
 	}
-	c.emitToHost(ev)
+	c.host.emit(ev)
 	for _, guest := range c.guests {
 		guest.emit(ev)
 	}

@@ -232,6 +232,7 @@ func (c *Chat) MarkRead(room string) {
 	defer c.mu.Unlock()
 	if c.room(room).markRead() {
 		c.appendJournal(journalRecord{Room: room, Read: true})
+		c.host.emit(Event{Kind: Read, Room: room})
 	}
 }
 

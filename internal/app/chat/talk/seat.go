@@ -104,7 +104,7 @@ func (s *Seat) rename(name string) error {
 func (c *Chat) Admit(id, name string) (*Seat, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !isHex(id, guestDigits) || c.guests[id] != nil {
+	if !isHex(id, guestDigits) || c.guests[id] != nil || c.device(id) != nil {
 		return nil, errors.New("the ID of the guest is invalid or in use")
 	}
 	idlest := c.longestIdleGuest()
@@ -120,6 +120,7 @@ func (c *Chat) Admit(id, name string) (*Seat, error) {
 		c.dismiss(idlest)
 	}
 	c.guests[id] = s
+	c.link(Device{ID: id, Guest: id, Added: c.now()})
 	c.notice("%s has joined as your guest.", s.name)
 	return s, nil
 }
@@ -161,21 +162,29 @@ func (c *Chat) Dismiss(id string) bool {
 // dismiss is like Dismiss, but the caller must hold mu.
 func (c *Chat) dismiss(s *Seat) {
 	delete(c.guests, s.guest)
+	c.unlink(func(d Device) bool { return d.Guest == s.guest }, ErrDismissed)
 	s.emit(Event{Kind: Dismissed})
 	c.releaseHeld(s, Failed)
 	c.files.expireAfter(s.guest, 0)
 	c.presenceChanged()
 }
 
-// Watch subscribes to a guest's events. The guest counts as online until stop is called. Whispers that
-// were held for the guest are marked as delivered; read them with Messages.
+// Refresh sends PeopleChanged to the seat's watchers, for a change that the chat itself does not see.
+func (s *Seat) Refresh() {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	s.emit(Event{Kind: PeopleChanged})
+}
+
+// Watch subscribes to a seat's events for a page. A guest counts as online until stop is called. Whispers
+// that were held for the guest are marked as delivered; read them with Messages.
 func (s *Seat) Watch() (w *Watcher, stop func()) {
 	c := s.chat
 	w = newWatcher(true)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s.watchers = append(s.watchers, w)
-	if c.guests[s.guest] != s {
+	if c.seatOf(s.guest) != s {
 		w.add(Event{Kind: Dismissed})
 	}
 	c.releaseHeld(s, Delivered)

@@ -40,6 +40,13 @@ const (
 
 var errNewer = errors.New("written by a newer version of zyre")
 
+// An InUseError means that another chat has locked the state directory.
+type InUseError struct {
+	Dir string // the Dir of that chat
+}
+
+func (e *InUseError) Error() string { return "another chat is using " + e.Dir }
+
 // A state is the state directory of one mesh, locked by this chat.
 type state struct {
 	dir  string
@@ -62,12 +69,13 @@ type profile struct {
 	Rooms          []string    `json:"rooms"`
 	Contacts       []*contact  `json:"known,omitempty"`
 	Guests         []guestInfo `json:"guests,omitempty"`
+	Devices        []Device    `json:"devices,omitempty"`
 	RecentWhispers []digest    `json:"seen,omitempty"`
 }
 
 // openState loads the state directory into the chat and cfg. If that fails, it notifies the user, and the
-// chat runs without storing anything.
-func (c *Chat) openState(cfg *zyre.Config, opt Options) {
+// chat runs without storing anything. The only error is an *InUseError.
+func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	name := "open"
 	if opt.Mesh != "" || cfg.Cluster != "" {
 		name = hashOf([]string{opt.Mesh, cfg.Cluster}).String()
@@ -76,15 +84,20 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) {
 	err := c.loadState(st, cfg)
 	if err == nil {
 		c.state = st
-		return
+		return nil
 	}
 	_ = st.close() // it has at most a lock
 	clear(c.rooms)
-	if errors.Is(err, filelock.ErrInUse) {
+	isInUse := errors.Is(err, filelock.ErrInUse)
+	switch {
+	case isInUse && opt.Exclusive:
+		return &InUseError{Dir: st.dir}
+	case isInUse:
 		c.notice("Another chat is using %s. This one has a new ID and stores nothing; use --state to give it its own directory.", opt.Dir)
-	} else {
+	default:
 		c.notice("This chat has a new ID and stores nothing: %v. Fix that, or choose another directory with --state.", err)
 	}
+	return nil
 }
 
 func (c *Chat) loadState(st *state, cfg *zyre.Config) (err error) {
@@ -192,6 +205,7 @@ func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 			c.guests[g.ID] = &Seat{chat: c, guest: g.ID, name: validName(g.Name), lastSeen: g.Seen}
 		}
 	}
+	c.restoreDevices(p.Devices)
 	c.recentWhispers = p.RecentWhispers
 }
 
@@ -212,6 +226,9 @@ func (c *Chat) currentProfile() []byte {
 			s.lastSeen = c.now()
 		}
 		p.Guests = append(p.Guests, guestInfo{ID: s.guest, Name: s.name, Seen: s.lastSeen})
+	}
+	for _, d := range c.devices {
+		p.Devices = append(p.Devices, d.Device)
 	}
 	return append(encode(p), '\n')
 }

@@ -1,0 +1,98 @@
+package talk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func deviceID(n int) string { return fmt.Sprintf("%032x", n) }
+
+func TestASeatHasALimitedNumberOfDevices(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	for n := range MaxDevices - 1 {
+		f.must(mia.AddDevice(deviceID(n), strings.Repeat("x", maxLabelBytes+1)))
+	}
+	wantEqual(t, "one too many", mia.AddDevice(deviceID(99), ""), ErrTooManyDevices)
+	wantEqual(t, "label", len(mia.Devices()[1].Label), maxLabelBytes)
+	for _, id := range []string{"short", deviceID(0), miaID} {
+		wantEqual(t, "the host adds "+id, f.host.AddDevice(id, "") != nil, true)
+	}
+	_, err := f.Admit(deviceID(0), "Tom")
+	wantEqual(t, "a device joins as a new guest", err != nil, true)
+
+	f.events.Take()
+	f.must(f.host.AddDevice(deviceID(99), "Safari on iPhone"))
+	wantEqual(t, "notice", f.take(Notice)[0].Text, "A new device can now chat as you: Safari on iPhone.")
+}
+
+func TestOnlyItsOwnSeatRevokesADevice(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	f.must(mia.AddDevice(deviceID(1), "laptop"))
+	f.must(f.host.AddDevice(deviceID(2), "phone"))
+	_, first := f.SeatOfDevice(miaID)
+	seat, laptop := f.SeatOfDevice(deviceID(1))
+	wantEqual(t, "seat of the laptop", seat, mia)
+	wantEqual(t, "Mia revokes the host's phone", mia.RevokeDevice(deviceID(2)) != nil, true)
+
+	f.must(mia.RevokeDevice(miaID))
+	wantEqual(t, "access of the first browser", context.Cause(first), ErrRevoked)
+	wantEqual(t, "access of the laptop", laptop.Err(), nil)
+	wantEqual(t, "Mia revokes her last device", mia.RevokeDevice(deviceID(1)) != nil, true)
+
+	f.Dismiss(miaID)
+	wantEqual(t, "access after the dismissal", context.Cause(laptop), ErrDismissed)
+	wantEqual(t, "adding after the dismissal", mia.AddDevice(deviceID(3), ""), ErrDismissed)
+	wantEqual(t, "devices that remain", len(f.devices), 1)
+	f.must(f.host.RevokeDevice(deviceID(2)))
+}
+
+// startIn starts a chat with a state directory, and returns a function that closes it.
+func startIn(t *testing.T, opt Options) (*Chat, func()) {
+	t.Helper()
+	c, err := Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, opt)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stop := func() { _ = errors.Join(c.Close(context.Background()), c.node.Close(context.Background())) }
+	t.Cleanup(stop)
+	return c, stop
+}
+
+func TestDevicesAndRevocationsSurviveARestart(t *testing.T) {
+	dir := t.TempDir()
+	c, stop := startIn(t, Options{Dir: dir})
+	mia, err := c.Admit(miaID, "Mia")
+	wantEqual(t, "setup", errors.Join(err, mia.AddDevice(deviceID(1), "laptop"), c.host.AddDevice(deviceID(2), "phone"), mia.RevokeDevice(miaID)), nil)
+	saved, err := os.ReadFile(filepath.Join(c.Dir(), profileFile))
+	wantEqual(t, "saved before RevokeDevice returned", err == nil && strings.Count(string(saved), `"label"`) == 2, true)
+
+	_, err = Start(t.Context(), zyre.Config{}, Options{Dir: dir, Exclusive: true})
+	inUse, ok := errors.AsType[*InUseError](err)
+	wantEqual(t, "a second exclusive chat fails", ok && inUse.Dir == c.Dir(), true)
+	stop()
+
+	c, _ = startIn(t, Options{Dir: dir, Exclusive: true})
+	for id, want := range map[string]*Seat{miaID: nil, deviceID(1): c.guests[miaID], deviceID(2): c.host} {
+		seat, _ := c.SeatOfDevice(id)
+		wantEqual(t, "seat of "+id, seat, want)
+	}
+	wantEqual(t, "label", c.host.Devices()[0].Label, "phone")
+}
+
+func TestAGuestOfAnEarlierReleaseKeepsTheirBrowser(t *testing.T) {
+	f := newFixture(t)
+	invalid := []Device{{ID: "short"}, {ID: deviceID(1), Guest: tomID}}
+	f.applyProfile(profile{Guests: []guestInfo{{ID: miaID, Name: "Mia"}}, Devices: invalid}, &zyre.Config{})
+	seat, _ := f.SeatOfDevice(miaID)
+	wantEqual(t, "seat", seat.Self().Name, "Mia")
+	wantEqual(t, "devices", len(f.devices), 1)
+}

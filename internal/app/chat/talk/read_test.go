@@ -1,0 +1,49 @@
+package talk
+
+import (
+	"errors"
+	"testing"
+)
+
+func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
+	dir := t.TempDir()
+	c, stop := startIn(t, Options{Dir: dir})
+	mia, _ := c.Admit(miaID, "Mia")
+	tom, _ := c.Admit(tomID, "Tom")
+	ctx := t.Context()
+	for _, s := range []*Seat{mia, tom, mia} {
+		wantEqual(t, "sending", errors.Join(s.Say(ctx, FirstRoom, "hello"), s.Whisper(ctx, c.host.Self(), "psst")), nil)
+	}
+	page, unwatch := c.host.Watch()
+	defer unwatch()
+	page.Take()
+
+	room := c.host.Messages(FirstRoom, -1)
+	c.MarkReadUpTo(FirstRoom, Who{}, room[0].Order-1)
+	c.MarkReadUpTo("elsewhere", Who{}, maxOrder)
+	hasRead := func() (found bool) {
+		for _, ev := range page.Take() {
+			found = found || ev.Kind == Read
+		}
+		return found
+	}
+	wantEqual(t, "event without a change", hasRead(), false)
+	c.MarkReadUpTo(FirstRoom, Who{}, room[1].Order)
+	wantEqual(t, "event", hasRead(), true)
+	c.MarkReadUpTo(Whispers, Who{Address: tom.address(), Member: "another key"}, maxOrder)
+	c.MarkReadUpTo(Whispers, mia.Self(), maxOrder)
+	stop()
+
+	c, stop = startIn(t, Options{Dir: dir})
+	wantEqual(t, "unread in the room", c.Unread(FirstRoom), 1)
+	wantEqual(t, "unread whispers", c.Unread(Whispers), 1)
+	c.MarkReadUpTo(FirstRoom, Who{}, room[2].Order)
+	stop()
+
+	c, _ = startIn(t, Options{Dir: dir})
+	wantEqual(t, "unread in the room at last", c.Unread(FirstRoom), 0)
+	page, unwatch = c.host.Watch()
+	defer unwatch()
+	c.MarkRead(Whispers)
+	wantEqual(t, "event from the terminal", hasRead(), true)
+}

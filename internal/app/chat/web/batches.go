@@ -1,7 +1,6 @@
 package web
 
 import (
-	"encoding/json"
 	"net/http"
 	"slices"
 
@@ -98,9 +97,4 @@ func (s *Server) serveFetchBatch(w http.ResponseWriter, r *http.Request, g *gues
 	}
 	s.fetch(w, r, g, members)
 	return nil
-}
-
-func writeJSON(w http.ResponseWriter, v any) {
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(v) // the page reports a broken connection
 }

@@ -60,6 +60,20 @@ func (c conversation) partner(seat *talk.Seat) (talk.Who, error) {
 	return talk.Who{}, errors.New("that person has left the chat")
 }
 
+// markRead records that the host has read the conversation up to an Order.
+func (c conversation) markRead(chat *talk.Chat, order int64) {
+	if room, ok := c.room(); ok {
+		chat.MarkReadUpTo(room, talk.Who{}, order)
+		return
+	}
+	for _, m := range chat.Host().Messages(talk.Whispers, -1) {
+		if m.Unread && conversationOf(m) == c {
+			chat.MarkReadUpTo(talk.Whispers, m.From, order)
+			return
+		}
+	}
+}
+
 // An excerpt is a part of a conversation without gaps.
 type excerpt struct {
 	messages           []talk.Message
@@ -100,8 +114,10 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 }
 
 // summarize returns a summary of each conversation that has messages. read contains the Order up to which
-// the guest has read each one. A room that is missing from read counts as fully read.
+// the guest has read each one. A room that is missing from read counts as fully read. For the host, read is
+// ignored: the chat stores their unread marks, which the terminal also uses.
 func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map[conversation]summaryView {
+	isHost := seat.Self().Guest == ""
 	all := map[conversation]summaryView{}
 	name := seat.Self().Name
 	alerts := map[conversation]talk.Message{}
@@ -110,7 +126,17 @@ func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map
 		summary := all[c]
 		summary.Last = m.Order
 		summary.Batch = cmp.Or(m.Batch.ID, summary.Batch)
-		if !m.Own && m.Order > readUpTo {
+		isUnread := !m.Own && m.Order > readUpTo
+		if isHost {
+			isUnread = m.Unread
+		}
+		if isHost && summary.Unread == 0 {
+			summary.Read = new(m.Order)
+			if isUnread {
+				*summary.Read--
+			}
+		}
+		if isUnread {
 			summary.Unread++
 			if m.IsFor(name) {
 				alerts[c] = m

@@ -26,6 +26,13 @@
 //	POST /api/batches/{id}        makes the host fetch all of them
 //	GET  /api/batches/{id}/zip    returns them as an archive
 //
+// POST /api/device redeems a one-time device link, which adds the browser to an existing seat.
+//
+// A [Window] serves the same page and routes to the host, on a separate loopback listener and without
+// cookies. POST /api/window exchanges the code of its one-time URL for keys, one of which every request must
+// carry. POST /api/reopen returns a new code to a process that can read the state directory. Only the
+// window's WebSocket accepts requests that manage rooms and guests.
+//
 // These requests are not a public API: the page and the server are always built together.
 //
 // The source of the page is in web/chat at the root of the repository. Run make page to build it into dist.

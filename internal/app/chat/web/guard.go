@@ -30,6 +30,8 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")
 		h.Set("Cache-Control", "no-store")
 		switch {
+		case s.window != nil:
+			s.window.guard(next, idleTimeoutWriter{w}, r)
 		case !s.isOwnHost(r.Host):
 			http.Error(w, fmt.Sprintf("This chat is not served as %.80q. Open it by its address, or ask the host to allow the name with --web-host.", r.Host),
 				http.StatusForbidden)
@@ -37,6 +39,8 @@ func (s *Server) guard(next http.Handler) http.Handler {
 			http.Error(w, "This chat accepts requests only from its own page.", http.StatusForbidden)
 		case s.admit(w, r):
 			next.ServeHTTP(idleTimeoutWriter{w}, r)
+		case r.URL.Query().Has(deviceParameter), r.URL.Path == "/api/device":
+			refuseVisit(w, r, deviceLinkGone)
 		case r.URL.Query().Has(tokenParameter):
 			refuseVisit(w, r, "This link is outdated or incomplete. Ask the host of the chat for the current link or QR code.")
 		default:
@@ -61,11 +65,16 @@ func (s *Server) socketSource(host string) string {
 func hasOwnOrigin(r *http.Request) bool {
 	origin := r.Header.Get("Origin")
 	if origin == "" {
-		onlyReads := r.Method == http.MethodGet || r.Method == http.MethodHead
-		return onlyReads && r.Header.Get("Upgrade") == ""
+		return onlyReads(r)
 	}
 	u, err := url.Parse(origin)
 	return err == nil && strings.EqualFold(u.Host, r.Host)
+}
+
+// onlyReads reports whether a request is a GET or HEAD that does not open a WebSocket.
+func onlyReads(r *http.Request) bool {
+	isGet := r.Method == http.MethodGet || r.Method == http.MethodHead
+	return isGet && r.Header.Get("Upgrade") == ""
 }
 
 // refusalPage wraps an error in HTML, because phones show plain text in a tiny font.

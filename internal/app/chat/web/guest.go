@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -22,10 +21,13 @@ const (
 	maxKeySize = 64  // bytes
 )
 
-// A guest is a seat together with the rate limits that all its pages share.
+// A guest is a seat together with the rate limits that all its pages share. The seat may be the host's.
 type guest struct {
-	seat  *talk.Seat
-	pages chan struct{} // has a value for each open page
+	role          role
+	seat          *talk.Seat // sends and reads
+	watched       *talk.Seat // has the events; differs from seat only for the host's linked devices
+	deviceChanges *rate.Limiter
+	pages         chan struct{} // has a value for each open page
 
 	renames, messages, newPages, queries, searches, fetches, uploads, volume *rate.Limiter
 
@@ -39,6 +41,7 @@ type guest struct {
 
 func newGuest(seat *talk.Seat) *guest {
 	return &guest{
+		role: roleGuest, watched: seat, deviceChanges: deviceRate.limiter(),
 		seat: seat, pages: make(chan struct{}, maxPages), sending: map[string]bool{},
 		renames: renameRate.limiter(), messages: messageRate.limiter(), newPages: pageRate.limiter(),
 		queries: queryRate.limiter(), searches: searchRate.limiter(), fetches: fetchRate.limiter(),
@@ -47,57 +50,41 @@ func newGuest(seat *talk.Seat) *guest {
 	}
 }
 
-// guestOf returns the guest who has sent a request, or nil.
-func (s *Server) guestOf(r *http.Request) *guest {
-	id := s.passOf(r).guestID()
-	seat, ok := s.chat.Guest(id)
-	if !ok {
-		return nil
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if g := s.guests[id]; g != nil && g.seat == seat {
-		return g
-	}
-	maps.DeleteFunc(s.guests, func(id string, _ *guest) bool {
-		_, isSeated := s.chat.Guest(id)
-		return !isSeated
-	})
-	s.guests[id] = newGuest(seat)
-	return s.guests[id]
-}
-
-// seated wraps a handler so that only guests with a seat reach it, and sends its error as the response.
-func (s *Server) seated(serve func(http.ResponseWriter, *http.Request, *guest) error) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		g := s.guestOf(r)
-		if g == nil {
-			s.refuse(w, refusal{http.StatusForbidden, "you are not a guest of this chat: open its link and pick a name"})
-			return
-		}
-		if err := serve(w, r, g); err != nil {
-			s.refuse(w, err)
-		}
-	}
-}
-
-// serveSeat tells a browser whose chat this is, and whether it has a seat.
+// serveSeat tells a browser whose chat this is, whether it has a seat, and whether it was offered one.
 func (s *Server) serveSeat(w http.ResponseWriter, r *http.Request) {
+	p := s.passOf(r)
+	l, isSeated := s.loginOf(r)
+	v := seatView{Guest: p.deviceID(), Host: safetext.Line(s.chat.Host().Self().Name)}
+	if isSeated {
+		v = s.viewSeat(l.guest)
+	}
+	if link, ok := s.tickets.find(openedBy(p)); ok {
+		if !isSeated || link.seat != l.watched {
+			v.Offer = safetext.Line(link.seat.Self().Name)
+		}
+	}
+	writeJSON(w, v)
+}
+
+func (s *Server) viewSeat(g *guest) seatView {
+	self := g.seat.Self()
+	return seatView{Guest: self.ID(), Seated: true, Role: g.role, Host: safetext.Line(s.chat.Host().Self().Name)}
+}
+
+func writeJSON(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(seatView{ // the page asks again if this is lost
-		Guest:  s.passOf(r).guestID(),
-		Seated: s.guestOf(r) != nil,
-		Host:   safetext.Line(s.chat.Host().Self().Name),
-	})
+	_ = json.NewEncoder(w).Encode(v) // the page reports a broken connection
 }
 
 // serveJoin gives a browser a seat, unless it has one.
 func (s *Server) serveJoin(w http.ResponseWriter, r *http.Request) {
-	if err := s.join(r); err != nil {
-		s.refuse(w, err)
-		return
+	if _, isSeated := s.loginOf(r); !isSeated {
+		if err := s.join(r); err != nil {
+			s.refuse(w, err)
+			return
+		}
+		s.setPass(w, pass{secret: s.passOf(r).secret}) // without the stamp, a dismissed guest needs the link again
 	}
-	s.setPass(w, pass{secret: s.passOf(r).secret}) // without the stamp, a dismissed guest needs the link again
 	s.serveSeat(w, r)
 }
 
@@ -105,27 +92,40 @@ func (s *Server) join(r *http.Request) error {
 	var form struct {
 		Name string `json:"name"`
 	}
+	p := s.passOf(r)
 	switch {
-	case s.guestOf(r) != nil:
-		return nil
+	case !s.isInvited(p):
+		return refusal{http.StatusForbidden, "this link does not admit new guests: ask the host for the guest link"}
 	case json.NewDecoder(io.LimitReader(r.Body, maxRequest)).Decode(&form) != nil:
 		return errUnreadable
 	case !s.joins.Allow():
 		return retryLater("too many people are joining: try again in a few seconds")
 	}
-	_, err := s.chat.Admit(s.passOf(r).guestID(), form.Name)
-	if err != nil && s.hasAbsentGuest(form.Name) {
-		return fmt.Errorf("%w. If that guest was you, the host can free the name with /kick", err)
+	if _, err := s.chat.Admit(p.deviceID(), form.Name); err != nil {
+		return s.withNameHint(err, strings.TrimSpace(form.Name))
 	}
-	return err
+	s.chat.LabelDevice(p.deviceID(), deviceLabel(r.UserAgent()))
+	return nil
 }
 
-// hasAbsentGuest reports whether an offline guest of this chat has a name.
-func (s *Server) hasAbsentGuest(name string) bool {
-	return slices.ContainsFunc(s.chat.Host().People(), func(p talk.Person) bool {
+// withNameHint extends the refusal of a name, in case the person who asks already has it.
+func (s *Server) withNameHint(err error, name string) error {
+	if strings.EqualFold(s.chat.Host().Self().Name, name) {
+		return fmt.Errorf("%w. If you are the host, this link is for your guests: run zyre chat --open for your own window, "+
+			"and choose Devices there to add a phone", err)
+	}
+	for _, p := range s.chat.Host().People() {
 		isOwnGuest := p.Guest != "" && p.Node == s.chat.Node().ID()
-		return isOwnGuest && !p.Here && strings.EqualFold(p.Name, strings.TrimSpace(name))
-	})
+		switch {
+		case !isOwnGuest || !strings.EqualFold(p.Name, name):
+		case p.Here:
+			return fmt.Errorf("%w. If that guest is you, choose Devices in your other browser to add this one", err)
+		default:
+			return fmt.Errorf("%w. If that guest was you, the host can free the name with /kick. "+
+				"If you still have the other browser, choose Devices there to add this one", err)
+		}
+	}
+	return err
 }
 
 // once calls send, unless a message with the same key was already sent. A page retries until it gets a
@@ -173,6 +173,9 @@ func (g *guest) say(ctx context.Context, to conversation, text string) error {
 }
 
 func (g *guest) rename(name string) error {
+	if g.role == roleDevice {
+		return errOwnerOnly
+	}
 	if !g.renames.Allow() {
 		return refusal{http.StatusForbidden, "you have tried too many names: wait a minute"}
 	}

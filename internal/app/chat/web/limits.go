@@ -51,6 +51,7 @@ var (
 	joinRate    = rateLimit{2 * talk.MaxGuests, 2 * time.Second}
 	noticeRate  = rateLimit{5, time.Minute}
 	renameRate  = rateLimit{5, time.Minute}
+	deviceRate  = rateLimit{20, 3 * time.Second} // new device links and revocations
 	messageRate = rateLimit{60, 500 * time.Millisecond}
 	pageRate    = rateLimit{30, time.Second}             // new WebSockets
 	queryRate   = rateLimit{100, 100 * time.Millisecond} // history and unread counts

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"fmt"
 	"strings"
 
 	"rsc.io/qr"
@@ -49,4 +50,27 @@ func lightBlock(upper, lower bool) rune {
 		return '▄'
 	}
 	return ' '
+}
+
+// A codeView is a QR code for the page, without its quiet zone.
+type codeView struct {
+	Size int    `json:"size"` // in modules
+	Path string `json:"path"` // SVG path data that fills the dark modules
+}
+
+// viewCode returns text as a QR code, which is empty if text is too long.
+func viewCode(text string) codeView {
+	code, err := qr.Encode(text, qr.M)
+	if err != nil {
+		return codeView{}
+	}
+	var path strings.Builder
+	for y := range code.Size {
+		for x := range code.Size {
+			if code.Black(x, y) {
+				fmt.Fprintf(&path, "M%d %dh1v1h-1z", x, y)
+			}
+		}
+	}
+	return codeView{Size: code.Size, Path: path.String()}
 }

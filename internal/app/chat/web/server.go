@@ -27,7 +27,7 @@ type Options struct {
 	Notice func(text string)
 }
 
-// A Server serves the page of one chat to its guests.
+// A Server serves the page of one chat to its guests, and to the host's linked devices.
 type Server struct {
 	chat    *talk.Chat
 	opt     Options
@@ -37,6 +37,8 @@ type Server struct {
 	names   []string          // of this computer, in the form of hostName
 	joins   *rate.Limiter
 	notices *rate.Limiter
+	tickets tickets
+	window  *Window // nil unless this server belongs to the host's own window
 
 	ctx     context.Context // ends with Close
 	cancel  context.CancelFunc
@@ -49,10 +51,7 @@ type Server struct {
 
 // Start serves the page of a chat until Close is called. ctx applies only to starting.
 func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
-	s := &Server{
-		chat: chat, opt: opt, guests: map[string]*guest{},
-		joins: joinRate.limiter(), notices: noticeRate.limiter(),
-	}
+	s := newServer(chat, opt)
 	var err error
 	if s.names, err = ownNames(opt); err != nil {
 		return nil, err
@@ -62,10 +61,27 @@ func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
 		return nil, err
 	}
 	s.loadToken()
+	s.serve(ctx, listener)
+	return s, nil
+}
+
+func newServer(chat *talk.Chat, opt Options) *Server {
+	return &Server{
+		chat: chat, opt: opt, guests: map[string]*guest{},
+		joins: joinRate.limiter(), notices: noticeRate.limiter(),
+	}
+}
+
+// Port returns the port on which the server listens.
+func (s *Server) Port() int { return s.address.Port }
+
+// serve serves a listener in the background.
+func (s *Server) serve(ctx context.Context, listener net.Listener) {
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	s.http = &http.Server{
 		Handler:           s.guard(connlimit.Admit(s.routes())),
 		BaseContext:       func(net.Listener) context.Context { return s.ctx },
+		ConnContext:       withConn,
 		ErrorLog:          log.New(io.Discard, "", 0), // strangers could fill the host's window
 		ReadHeaderTimeout: headerTimeout,
 		ReadTimeout:       idleTimeout,
@@ -76,10 +92,9 @@ func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
 	connlimit.Install(s.http, connectionLimits)
 	s.running.Go(func() {
 		if err := s.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
-			s.notice("The page for guests has stopped: %v.", err)
+			s.notice("The page at %s has stopped: %v.", s.address, err)
 		}
 	})
-	return s, nil
 }
 
 // listen opens the listener. It offers only HTTP/1, so that the connection limit also limits concurrent
@@ -117,7 +132,8 @@ func (s *Server) routes() http.Handler {
 	mux.HandleFunc("GET /", servePage)
 	mux.HandleFunc("GET /api/seat", s.serveSeat)
 	mux.HandleFunc("POST /api/seat", s.serveJoin)
-	mux.HandleFunc("GET /api/socket", s.seated(s.serveSocket))
+	mux.HandleFunc("POST /api/device", s.serveLinkDevice)
+	mux.HandleFunc("GET /api/socket", s.loggedIn(s.serveSocket))
 	s.fileRoutes(mux)
 	return mux
 }

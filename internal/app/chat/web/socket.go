@@ -50,6 +50,8 @@ type frame struct {
 	Presence  *presenceView `json:"presence,omitempty"`
 	Messages  []messageView `json:"messages,omitempty"` // new or changed, unless they belong to a reply
 	Stale     bool          `json:"stale,omitempty"`    // the page must read its messages again
+	Recount   bool          `json:"recount,omitempty"`  // the page must read its unread counts again
+	Revoked   bool          `json:"revoked,omitempty"`
 	Dismissed bool          `json:"dismissed,omitempty"`
 	Stopped   bool          `json:"stopped,omitempty"` // the server closes
 
@@ -60,12 +62,15 @@ type frame struct {
 	HasOlder  bool                         `json:"hasOlder,omitempty"`
 	HasNewer  bool                         `json:"hasNewer,omitempty"`
 	Summaries map[conversation]summaryView `json:"summaries,omitempty"`
+	Rooms     []roomView                   `json:"rooms,omitempty"`
+	Link      *linkView                    `json:"link,omitempty"`
 }
 
 // A socket connects one open page with the seat of its guest.
 type socket struct {
+	login
 	server *Server
-	guest  *guest
+	origin string // of the page
 	conn   *websocket.Conn
 	events *talk.Watcher
 
@@ -75,7 +80,8 @@ type socket struct {
 }
 
 // serveSocket serves a page until it disconnects or times out. Meanwhile its guest counts as online.
-func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, g *guest) error {
+func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, l login) error {
+	g := l.guest
 	conn, err := websocket.Accept(w, r, nil)
 	if err != nil {
 		return nil // Accept has answered
@@ -93,18 +99,19 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, g *guest) e
 		return nil
 	}
 	conn.SetReadLimit(maxRequest)
-	events, stop := g.seat.Watch()
+	events, stop := g.watched.Watch()
 	defer stop()
 
-	c := &socket{server: s, guest: g, conn: conn, events: events}
+	c := &socket{login: l, server: s, origin: r.Header.Get("Origin"), conn: conn, events: events}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(s.ctx))
 	defer cancel()
-	forget := context.AfterFunc(s.ctx, func() {
+	leave := func() {
 		defer cancel()
 		c.writeFarewell(ctx)
-	})
-	defer forget()
-	if c.write(ctx, frame{Presence: viewPresence(s.chat, g.seat), Stale: true}) != nil {
+	}
+	defer context.AfterFunc(s.ctx, leave)()
+	defer context.AfterFunc(l.access, leave)()
+	if c.write(ctx, frame{Presence: c.presence(), Stale: true}) != nil {
 		return nil
 	}
 	var pushing sync.WaitGroup
@@ -118,11 +125,23 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, g *guest) e
 	return nil
 }
 
-// writeFarewell lets a page tell a chat that has stopped from a network that is down.
+func (c *socket) presence() *presenceView {
+	v := viewPresence(c.server.chat, c.guest.seat)
+	v.Role = c.guest.role
+	v.Devices = c.viewDevices()
+	if c.guest.role == roleOwner {
+		v.Owner = c.server.window.view()
+	}
+	return v
+}
+
+// writeFarewell tells a page why its connection ends, so that it does not blame the network.
 func (c *socket) writeFarewell(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, farewellTimeout)
 	defer cancel()
-	_ = c.write(ctx, frame{Stopped: true}) // if this is lost, the page reports both possible causes
+	cause := context.Cause(c.access)
+	f := frame{Stopped: cause == nil, Dismissed: errors.Is(cause, talk.ErrDismissed), Revoked: errors.Is(cause, talk.ErrRevoked)}
+	_ = c.write(ctx, f) // if this is lost, the page reports all possible causes
 }
 
 // pushEvents writes events and heartbeats until the connection ends.
@@ -166,6 +185,8 @@ func (c *socket) writeEvents(ctx context.Context) error {
 			messages = append(messages, ev.Message)
 		case talk.Merged:
 			f.Stale = true
+		case talk.Read:
+			f.Recount = true
 		case talk.PeopleChanged:
 			hasNewPeople = true
 		case talk.Behind:
@@ -173,24 +194,18 @@ func (c *socket) writeEvents(ctx context.Context) error {
 			hasNewPeople = true
 		}
 	}
-	if !c.isSeated() {
-		_ = c.write(ctx, frame{Dismissed: true}) // otherwise, the page learns it when it connects again
-		return talk.ErrDismissed
+	if err := context.Cause(c.access); err != nil {
+		c.writeFarewell(ctx)
+		return err
 	}
 	if len(messages) > maxBatch {
 		messages = nil
 		f.Stale = true
 	}
 	if hasNewPeople {
-		f.Presence = viewPresence(c.server.chat, c.guest.seat)
+		f.Presence = c.presence()
 	}
 	return c.writeWith(ctx, f, messages)
-}
-
-// isSeated asks the chat itself, because a watcher that is behind may have lost the event Dismissed.
-func (c *socket) isSeated() bool {
-	seat, _ := c.server.chat.Guest(c.guest.seat.Self().Guest)
-	return seat == c.guest.seat
 }
 
 // readRequests answers requests in their order, until the connection ends or is silent.
@@ -215,13 +230,13 @@ func (c *socket) readRequests(ctx context.Context) {
 
 // answer does what a page asks for. The reply follows the events that the request has caused.
 func (c *socket) answer(ctx context.Context, r request) error {
-	err := c.act(r)
+	reply := frame{Reply: r.ID}
+	err := c.act(r, &reply)
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	if err := c.writeEvents(ctx); err != nil {
 		return err
 	}
-	reply := frame{Reply: r.ID}
 	var messages []talk.Message
 	switch seat := c.guest.seat; {
 	case err != nil:
@@ -242,7 +257,10 @@ func (c *socket) answer(ctx context.Context, r request) error {
 }
 
 // act performs a request that changes something, and only checks one that reads.
-func (c *socket) act(r request) error {
+func (c *socket) act(r request, reply *frame) error {
+	if err := context.Cause(c.access); err != nil {
+		return err
+	}
 	g := c.guest
 	switch r.Do {
 	case "say":
@@ -250,6 +268,8 @@ func (c *socket) act(r request) error {
 		return g.once(r.Key, func() error { return g.say(c.server.ctx, r.Conversation, r.Text) })
 	case "rename":
 		return g.rename(r.Text)
+	case "deviceLink", "revoke":
+		return c.manageDevices(r, reply)
 	case "search":
 		if len(r.Text) > maxSearch || len(strings.Fields(r.Text)) > maxSearchWords {
 			return errors.New("search for fewer words")
@@ -258,13 +278,16 @@ func (c *socket) act(r request) error {
 			return retryLater("you are searching too fast: try again in a moment")
 		}
 		return nil
-	case "read", "summarize":
+	case "read", "summarize", "seen":
 		if !g.queries.Allow() {
 			return retryLater("this page asks too often")
 		}
+		if r.Do == "seen" && g.role != roleGuest {
+			r.Conversation.markRead(c.server.chat, r.Order)
+		}
 		return nil
 	}
-	return errUnreadable
+	return c.actAsOwner(r, reply)
 }
 
 // writeWith writes f with messages. Messages that do not fit are sent first, in additional frames.

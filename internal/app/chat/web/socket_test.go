@@ -150,7 +150,7 @@ func connect(t *testing.T, s *Server) (*socket, *page) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &socket{server: s, guest: newGuest(seat), conn: <-accepted, events: events}
+	c := &socket{server: s, login: login{guest: newGuest(seat), access: t.Context()}, conn: <-accepted, events: events}
 	t.Cleanup(func() { c.conn.CloseNow() })
 	return c, &page{t: t, conn: conn}
 }

@@ -79,15 +79,17 @@ func stamped(secret, token string) pass {
 	return pass{secret: secret, stamp: hex.EncodeToString(mac.Sum(nil)[:16])}
 }
 
-// guestID returns the public ID of the browser's guest.
-func (p pass) guestID() string {
+// deviceID returns the public ID of the browser. A guest has the ID of their first browser.
+func (p pass) deviceID() string {
 	sum := sha256.Sum256([]byte(p.secret))
 	return hex.EncodeToString(sum[:16])
 }
 
 // isInvited reports whether the browser has opened the current link.
-func (s *Server) isInvited(p pass) bool {
-	return hmac.Equal([]byte(p.stamp), []byte(stamped(p.secret, s.currentToken()).stamp))
+func (s *Server) isInvited(p pass) bool { return p.isStampedWith(s.currentToken()) }
+
+func (p pass) isStampedWith(token string) bool {
+	return hmac.Equal([]byte(p.stamp), []byte(stamped(p.secret, token).stamp))
 }
 
 // cookieName differs between chats, because a browser sends its cookies to all ports of a host.
@@ -103,24 +105,41 @@ func (s *Server) passOf(r *http.Request) pass {
 	return pass{secret: secret, stamp: stamp}
 }
 
-// admit reports whether a request has the token, or the pass of a browser that has a seat or may request
+// admit reports whether a request has a valid link, or the pass of a browser that has a seat or may request
 // one. A request for the page itself also gets a new or renewed pass.
 func (s *Server) admit(w http.ResponseWriter, r *http.Request) bool {
 	p := s.passOf(r)
-	_, isSeated := s.chat.Guest(p.guestID())
-	isKnown := isSeated || s.isInvited(p)
+	seat, _ := s.chat.SeatOfDevice(p.deviceID())
+	isKnown := seat != nil || s.isInvited(p)
 	if r.URL.Path != "/" {
-		return isKnown
+		return isKnown || s.hasDeviceLink(p)
 	}
-	if !isKnown {
-		token := s.currentToken()
-		if !hmac.Equal([]byte(r.URL.Query().Get(tokenParameter)), []byte(token)) {
-			return false
-		}
+	query := r.URL.Query()
+	token := s.currentToken()
+	link, isDeviceLink := s.tickets.find(withCode(query.Get(deviceParameter)))
+	switch {
+	case isDeviceLink && seat != nil:
+		p = stamped(p.secret, link.code) // the browser keeps its seat until the user confirms
+	case isDeviceLink:
+		p = stamped(rand.Text(), link.code)
+	case seat != nil:
+		p.stamp = "" // forgets a device link that the user has declined
+	case query.Has(deviceParameter):
+		return false
+	case isKnown:
+	case hmac.Equal([]byte(query.Get(tokenParameter)), []byte(token)):
 		p = stamped(rand.Text(), token)
+	default:
+		return false
 	}
 	s.setPass(w, p)
 	return true
+}
+
+// hasDeviceLink reports whether the browser has opened a device link that is still valid.
+func (s *Server) hasDeviceLink(p pass) bool {
+	_, ok := s.tickets.find(openedBy(p))
+	return ok
 }
 
 func (s *Server) setPass(w http.ResponseWriter, p pass) {

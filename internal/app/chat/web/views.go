@@ -15,6 +15,8 @@ type seatView struct {
 	Guest  string `json:"guest"` // the public ID, also before it has a seat
 	Seated bool   `json:"seated"`
 	Host   string `json:"host"`
+	Role   role   `json:"role,omitempty"`
+	Offer  string `json:"offer,omitempty"` // the name on the seat whose device link the browser has opened
 }
 
 type whoView struct {
@@ -36,13 +38,15 @@ func viewWho(who talk.Who) whoView {
 
 type personView struct {
 	whoView
-	Here   bool           `json:"here"`
-	IsHost bool           `json:"isHost,omitempty"` // of this page
-	Rooms  []conversation `json:"rooms,omitempty"`
+	Here    bool           `json:"here"`
+	IsHost  bool           `json:"isHost,omitempty"`  // of this page
+	IsGuest bool           `json:"isGuest,omitempty"` // of this page's host
+	Rooms   []conversation `json:"rooms,omitempty"`
 }
 
 func viewPerson(p talk.Person, chat *talk.Chat) personView {
 	v := personView{whoView: viewWho(p.Who), Here: p.Here, IsHost: p.Address == talk.Address{Node: chat.Node().ID()}}
+	v.IsGuest = p.Guest != "" && p.Node == chat.Node().ID()
 	for _, room := range p.Rooms {
 		v.Rooms = append(v.Rooms, inRoom(room))
 	}
@@ -54,7 +58,14 @@ type roomView struct {
 	Name         string       `json:"name"`
 }
 
+func viewRoom(name string) roomView {
+	return roomView{Conversation: inRoom(name), Name: safetext.Line(name)}
+}
+
 type presenceView struct {
+	Role    role         `json:"role"`
+	Devices []deviceView `json:"devices,omitempty"`
+	Owner   *ownerView   `json:"owner,omitempty"`
 	Self    whoView      `json:"self"`
 	Host    string       `json:"host"`
 	Rooms   []roomView   `json:"rooms"`
@@ -74,7 +85,7 @@ func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 		v.Days = talk.Days
 	}
 	for _, room := range chat.Rooms() {
-		v.Rooms = append(v.Rooms, roomView{Conversation: inRoom(room), Name: safetext.Line(room)})
+		v.Rooms = append(v.Rooms, viewRoom(room))
 	}
 	for _, p := range seat.People() {
 		if p.Command == "" {
@@ -132,6 +143,7 @@ type summaryView struct {
 	Last   int64    `json:"last"`            // the Order of the last message
 	Batch  string   `json:"batch,omitempty"` // the ID of the last batch, which the page must not count again
 	Unread int      `json:"unread"`
+	Read   *int64   `json:"read,omitempty"` // for the host, the Order before the first unread message
 	With   *whoView `json:"with,omitempty"`
 	// Alert is the newest unread whisper or mention. With it, a page can announce messages that it was not
 	// sent one by one.

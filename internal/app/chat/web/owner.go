@@ -1,0 +1,114 @@
+package web
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+)
+
+var errOwnerOnly = refusal{http.StatusForbidden, "only the host can do that, in their own window"}
+
+// ownerActions are the requests that only the own window may make. Each may fill in the reply.
+var ownerActions = map[string]func(w *Window, text string, reply *frame) error{
+	"otherRooms": func(w *Window, _ string, reply *frame) error {
+		for _, room := range w.controls.OtherRooms() {
+			reply.Rooms = append(reply.Rooms, viewRoom(room))
+		}
+		return nil
+	},
+	"join":        (*Window).join,
+	"leave":       func(w *Window, room string, _ *frame) error { return w.controls.Leave(room) },
+	"startGuests": func(w *Window, _ string, _ *frame) error { return w.controls.SetGuestPage(true) },
+	"stopGuests":  func(w *Window, _ string, _ *frame) error { return w.controls.SetGuestPage(false) },
+	"guestLink":   (*Window).guestLink,
+	"renewLink":   (*Window).renewLink,
+	"kick":        (*Window).dismiss,
+	"dismissNotice": func(w *Window, text string, _ *frame) error {
+		w.notices.remove(text)
+		w.Refresh()
+		return nil
+	},
+	"quit": func(w *Window, _ string, _ *frame) error {
+		w.controls.Quit()
+		return nil
+	},
+}
+
+// actAsOwner performs one of ownerActions.
+func (c *socket) actAsOwner(r request, reply *frame) error {
+	action, ok := ownerActions[r.Do]
+	switch {
+	case !ok:
+		return errUnreadable
+	case c.guest.role != roleOwner:
+		return errOwnerOnly
+	}
+	return action(c.server.window, r.Text, reply)
+}
+
+func (w *Window) join(room string, reply *frame) error {
+	if strings.TrimSpace(room) == "" {
+		return errors.New("enter the name of a room")
+	}
+	room, err := w.controls.Join(room)
+	if err != nil {
+		return err
+	}
+	reply.Rooms = []roomView{viewRoom(room)}
+	return nil
+}
+
+func (w *Window) guestLink(_ string, reply *frame) error {
+	page := w.controls.GuestPage()
+	if page == nil {
+		return ErrNoGuestPage
+	}
+	reply.Link = page.viewLink(page.URLs())
+	return nil
+}
+
+func (w *Window) renewLink(string, *frame) error {
+	if err := w.controls.RenewLink(); err != nil {
+		return refusal{http.StatusUnprocessableEntity, err.Error()} // the host may see paths, unlike guests
+	}
+	return nil
+}
+
+func (w *Window) dismiss(guest string, _ *frame) error {
+	if !w.server.chat.Dismiss(strings.ToLower(guest)) {
+		return errors.New("that person is not one of your guests")
+	}
+	return nil
+}
+
+// An ownerView is the part of the presence that only the own window gets.
+type ownerView struct {
+	GuestLink string   `json:"guestLink,omitempty"` // empty while the guest page is not running
+	Notices   []string `json:"notices,omitempty"`
+}
+
+func (w *Window) view() *ownerView {
+	v := &ownerView{Notices: w.notices.list()}
+	if page := w.controls.GuestPage(); page != nil {
+		v.GuestLink = page.URLs()[0]
+	}
+	return v
+}
+
+// A linkView is a link for another browser.
+type linkView struct {
+	URLs     []string `json:"urls"` // the best one first
+	Code     codeView `json:"code"` // of the first URL
+	Warnings []string `json:"warnings,omitempty"`
+	Seconds  int      `json:"seconds,omitempty"` // until it expires
+}
+
+func (s *Server) viewLink(urls []string) *linkView {
+	v := &linkView{URLs: urls, Code: viewCode(urls[0])}
+	for _, warning := range s.Warnings() {
+		v.Warnings = append(v.Warnings, safetext.Line(warning))
+	}
+	return v
+}

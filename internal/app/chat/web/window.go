@@ -1,0 +1,159 @@
+package web
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+)
+
+const (
+	openParameter = "open" // carries the code of the window's one-time URL
+	keyParameter  = "auth" // carries one of the window's keys
+)
+
+// Controls are the parts of a running chat that only the host's own window may use. The methods are called
+// concurrently.
+type Controls interface {
+	// Join joins a room, and returns its exact name.
+	Join(room string) (string, error)
+	// Leave leaves a room.
+	Leave(room string) error
+	// OtherRooms returns the rooms that peers are in, and this chat is not.
+	OtherRooms() []string
+	// GuestPage returns the server for guests and linked devices, or nil if it is not running.
+	GuestPage() *Server
+	// SetGuestPage starts or stops that server.
+	SetGuestPage(on bool) error
+	// RenewLink replaces that server's link.
+	RenewLink() error
+	// Quit ends the chat. It does not wait.
+	Quit()
+}
+
+// windowKeys authenticate the requests of the own window during one run of the chat. The page keeps them in
+// its origin's storage. A cookie would also be sent to every other port on loopback.
+type windowKeys struct {
+	Request string `json:"request"`
+	Link    string `json:"link"` // only reads, because it is part of URLs that users can copy
+}
+
+// A Window serves the page to the host, on loopback.
+type Window struct {
+	server    *Server
+	controls  Controls
+	owner     *guest
+	keys      windowKeys
+	reopenKey string // lets a process that can read the state directory ask for a URL
+
+	saving sync.Mutex
+	stored windowState // guarded by saving
+
+	notices noticeLog
+}
+
+// StartWindow serves the host's own window until Close is called. It prefers the port of the last run,
+// because browsers keep drafts and permissions per origin. ctx applies only to starting. notice is as in
+// Options.
+func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice func(string)) (*Window, error) {
+	w := &Window{
+		controls: controls, owner: newGuest(chat.Host()),
+		keys: windowKeys{Request: rand.Text(), Link: rand.Text()}, reopenKey: rand.Text(),
+	}
+	w.owner.role = roleOwner
+	w.stored, _ = readWindowState(chat.Dir()) // it only holds preferences, so a missing or damaged one is replaced
+	listener, err := listenOnLoopback(ctx, w.stored.Port)
+	if err != nil {
+		listener, err = listenOnLoopback(ctx, 0)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot serve the chat window: %w", err)
+	}
+	w.server = newServer(chat, Options{Notice: notice})
+	w.server.window = w
+	w.server.address = listener.Addr().(*net.TCPAddr)
+	w.server.serve(ctx, listener)
+	w.store(func(st *windowState) {
+		st.Port = w.server.address.Port
+		st.Key = w.reopenKey
+	})
+	return w, nil
+}
+
+func listenOnLoopback(ctx context.Context, port int) (net.Listener, error) {
+	return new(net.ListenConfig).Listen(ctx, "tcp", windowHost(port))
+}
+
+func windowHost(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
+
+func windowURL(port int, code string) string {
+	return "http://" + windowHost(port) + "/?" + openParameter + "=" + code
+}
+
+// URL returns a new URL that opens the window once. Other users can see it in the arguments of the browser,
+// so it is worthless after that.
+func (w *Window) URL() string {
+	return windowURL(w.server.address.Port, w.newCode())
+}
+
+func (w *Window) newCode() string { return w.server.tickets.issue(w.server.ctx, w.owner.seat) }
+
+// Close disconnects the window, as Server.Close does for guests.
+func (w *Window) Close(ctx context.Context) error {
+	w.store(func(st *windowState) { st.Key = "" })
+	return w.server.Close(ctx)
+}
+
+// guard checks the Host, the Origin and the key of a request. The files of the page are public, because a
+// reload sends no key.
+func (w *Window) guard(next http.Handler, rw http.ResponseWriter, r *http.Request) {
+	host := windowHost(w.server.address.Port)
+	origin := r.Header.Get("Origin")
+	hasForeignOrigin := origin != "" && origin != "http://"+host
+	isPost := r.Method == http.MethodPost
+	switch {
+	case r.Host != host:
+		http.Error(rw, "This window is served only as "+host+".", http.StatusForbidden)
+	case hasForeignOrigin || !hasOwnOrigin(r):
+		http.Error(rw, "This chat accepts requests only from its own page.", http.StatusForbidden)
+	case onlyReads(r) && !strings.HasPrefix(r.URL.Path, "/api/"):
+		servePage(rw, r)
+	case isPost && r.URL.Path == "/api/window":
+		w.serveKeys(rw, r)
+	case isPost && r.URL.Path == reopenPath && hasKey(r, w.reopenKey):
+		_, _ = io.WriteString(rw, w.newCode()) // the caller reports a broken connection
+	case hasKey(r, w.keys.Request), onlyReads(r) && hasKey(r, w.keys.Link):
+		next.ServeHTTP(rw, r)
+	default:
+		http.Error(rw, "This window is not signed in. Run zyre chat --open to open a new one.", http.StatusForbidden)
+	}
+}
+
+func hasKey(r *http.Request, key string) bool {
+	return hmac.Equal([]byte(r.URL.Query().Get(keyParameter)), []byte(key))
+}
+
+// serveKeys exchanges the code of a one-time URL for the keys.
+func (w *Window) serveKeys(rw http.ResponseWriter, r *http.Request) {
+	var form struct {
+		Code string `json:"code"`
+	}
+	if json.NewDecoder(io.LimitReader(r.Body, maxRequest)).Decode(&form) != nil {
+		w.server.refuse(rw, errUnreadable)
+		return
+	}
+	if _, ok := w.server.tickets.redeem(withCode(form.Code)); !ok {
+		http.Error(rw, "This link has expired or was already used. Run zyre chat --open to get a new one.", http.StatusForbidden)
+		return
+	}
+	writeJSON(rw, w.keys)
+}

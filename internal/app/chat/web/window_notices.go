@@ -1,0 +1,46 @@
+package web
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+)
+
+// maxNotices limits the notices that wait in the own window. The terminal or standard output has all of them.
+const maxNotices = 3
+
+// A noticeLog holds the notices that the host has not dismissed, oldest first.
+type noticeLog struct {
+	mu    sync.Mutex
+	texts []string
+}
+
+func (l *noticeLog) list() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.texts)
+}
+
+func (l *noticeLog) add(text string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !slices.Contains(l.texts, text) {
+		l.texts = append(l.texts[max(0, len(l.texts)+1-maxNotices):], text)
+	}
+}
+
+func (l *noticeLog) remove(text string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.texts = slices.DeleteFunc(l.texts, func(other string) bool { return other == text })
+}
+
+// Notify shows a notice in the window until the host dismisses it.
+func (w *Window) Notify(text string) {
+	w.notices.add(safetext.Line(text))
+	w.Refresh()
+}
+
+// Refresh updates the open tabs after a change to the guest page.
+func (w *Window) Refresh() { w.owner.seat.Refresh() }

@@ -1,0 +1,109 @@
+package web
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+)
+
+const (
+	windowFile    = "window.json"
+	windowVersion = 1
+	reopenPath    = "/api/reopen"
+	// maxCode limits the response to a request for a new code, in bytes.
+	maxCode = 128
+)
+
+// windowState is the content of windowFile.
+type windowState struct {
+	Version   int    `json:"version"`
+	Port      int    `json:"port"`
+	Key       string `json:"key,omitempty"`       // the reopenKey, while the chat runs
+	GuestPort int    `json:"guestPort,omitempty"` // of the guest page that was last started from the window
+	GuestsOn  bool   `json:"guestsOn,omitempty"`  // the host has not stopped that page
+}
+
+func readWindowState(dir string) (windowState, error) {
+	if dir == "" {
+		return windowState{}, nil
+	}
+	text, err := os.ReadFile(filepath.Join(dir, windowFile))
+	if err != nil {
+		return windowState{}, err
+	}
+	var st windowState
+	if json.Unmarshal(text, &st) != nil || st.Version != windowVersion {
+		return windowState{}, fmt.Errorf("%s is damaged, or from another version of zyre", windowFile)
+	}
+	return st, nil
+}
+
+// store changes the state and saves it. A failure only causes a notice.
+func (w *Window) store(change func(*windowState)) {
+	w.saving.Lock()
+	defer w.saving.Unlock()
+	change(&w.stored)
+	w.stored.Version = windowVersion
+	dir := w.server.chat.Dir()
+	if dir == "" {
+		return
+	}
+	text, _ := json.Marshal(w.stored) // cannot fail for this type
+	if err := savefile.Bytes(filepath.Join(dir, windowFile), 0o600, append(text, '\n')); err != nil {
+		w.server.notice("The settings of the window cannot be saved, so zyre chat --open may not find this chat: %v.", err)
+	}
+}
+
+// GuestPort returns what SetGuestPort has recorded, in this run or an earlier one.
+func (w *Window) GuestPort() (port int, isOn bool) {
+	w.saving.Lock()
+	defer w.saving.Unlock()
+	return w.stored.GuestPort, w.stored.GuestsOn
+}
+
+// SetGuestPort records the port of a guest page that was started from the window, and whether it is running.
+// Links and linked devices keep working only if the next run serves the same port.
+func (w *Window) SetGuestPort(port int, isOn bool) {
+	w.store(func(st *windowState) {
+		st.GuestPort = port
+		st.GuestsOn = isOn
+	})
+}
+
+// Reopen asks the chat that is running in a state directory for a new URL of its window.
+func Reopen(ctx context.Context, dir string) (string, error) {
+	st, err := readWindowState(dir)
+	if err != nil {
+		return "", err
+	}
+	if !randomText.MatchString(st.Key) {
+		return "", errors.New("it does not serve a window")
+	}
+	origin := "http://" + windowHost(st.Port)
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, origin+reopenPath+"?"+keyParameter+"="+st.Key, nil)
+	if err != nil {
+		return "", err
+	}
+	r.Header.Set("Origin", origin)
+	// A bare transport uses no proxy, follows no redirect, and keeps the URL with its key out of errors.
+	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(r)
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	code, err := io.ReadAll(io.LimitReader(response.Body, maxCode))
+	if err != nil {
+		return "", err
+	}
+	if !randomText.Match(code) {
+		return "", fmt.Errorf("unexpected response from port %d (HTTP status %d)", st.Port, response.StatusCode)
+	}
+	return windowURL(st.Port, string(code)), nil
+}

@@ -1,7 +1,14 @@
 // What the server sends (see views.go and socket.go), and the requests that go beside the WebSocket.
-import { requestURL } from "./auth";
+import { requestURL, setKeys } from "./auth";
 
-export type Seat = { guest: string; seated: boolean; host: string };
+/** A Role is "owner" in the host's own window, and "device" on a linked device of the host. */
+export type Role = "guest" | "device" | "owner";
+
+/** offer is the name on another seat, if this browser has opened a link that adds it to that seat. */
+export type Seat = { guest: string; seated: boolean; host: string; role?: Role; offer?: string };
+
+export type Device = { id: string; label: string; added?: number; current?: boolean };
+export type Link = { urls: string[]; code: { size: number; path: string }; warnings?: string[]; seconds?: number };
 
 export type Who = {
   conversation: string;
@@ -12,12 +19,15 @@ export type Who = {
   doubtful?: boolean;
 };
 
-export type Person = Who & { here: boolean; isHost?: boolean; rooms?: string[] };
+export type Person = Who & { here: boolean; isHost?: boolean; isGuest?: boolean; rooms?: string[] };
 export type Room = { conversation: string; name: string };
 
 export const isWhisper = (conversation: string) => conversation.startsWith("@");
 
 export type Presence = {
+  role: Role;
+  devices?: Device[];
+  owner?: { guestLink?: string; notices?: string[] };
   self: Who;
   host: string;
   rooms: Room[];
@@ -48,11 +58,11 @@ export type Message = {
   reason?: string;
 };
 
-/** A Summary describes a conversation. alert is its newest unread whisper or mention. */
 /** rowKey is the same for all messages of a batch, which share one row. */
 export const rowKey = (message: Message) => message.batch?.id ?? message.id;
 
-export type Summary = { last: number; unread: number; batch?: string; with?: Who; alert?: Message };
+/** A Summary describes a conversation. alert is its newest unread whisper or mention. */
+export type Summary = { last: number; unread: number; read?: number; batch?: string; with?: Who; alert?: Message };
 
 /** A Place in a conversation is a message, or the end of all messages of an order. */
 export type Place = { order: number; message?: string };
@@ -61,13 +71,18 @@ export type Request =
   | { do: "say"; conversation: string; key: string; text: string }
   | { do: "rename" | "search"; text: string }
   | ({ do: "read"; conversation: string; before: number; after: number; fold: boolean } & Place)
+  | { do: "seen"; conversation: string; order: number }
+  | { do: "deviceLink" | "revoke" | "otherRooms" | "join" | "leave" | "dismissNotice" | "quit"; text?: string }
+  | { do: "startGuests" | "stopGuests" | "guestLink" | "renewLink" | "kick"; text?: string }
   | { do: "summarize"; read: Record<string, number> };
 
 export type Frame = {
   presence?: Presence;
   messages?: Message[];
   stale?: boolean;
+  recount?: boolean;
   dismissed?: boolean;
+  revoked?: boolean;
   stopped?: boolean;
   reply?: number;
   more?: boolean;
@@ -76,6 +91,8 @@ export type Frame = {
   hasOlder?: boolean;
   hasNewer?: boolean;
   summaries?: Record<string, Summary>;
+  rooms?: Room[];
+  link?: Link;
 };
 
 /** A Refusal is the server's answer. Any other error means that no answer has come. */
@@ -107,6 +124,26 @@ export async function call(path: string, init: RequestInit): Promise<Response> {
 
 export async function getSeat(signal?: AbortSignal): Promise<Seat> {
   return (await call("api/seat", { signal })).json();
+}
+
+/** signIn returns the seat of this browser. In the own window, it first redeems the one-time code in the URL. */
+export async function signIn(): Promise<Seat> {
+  const code = new URLSearchParams(location.search).get("open");
+  if (code === null) {
+    return getSeat();
+  }
+  try {
+    setKeys(await (await call("api/window", { method: "POST", body: JSON.stringify({ code }) })).json());
+  } catch (error) {
+    // A used link is harmless if this browser still has the keys.
+    return getSeat().catch(() => Promise.reject(error));
+  }
+  return getSeat();
+}
+
+/** acceptOffer adds this browser to the seat whose device link it has opened. */
+export async function acceptOffer(): Promise<Seat> {
+  return (await call("api/device", { method: "POST" })).json();
 }
 
 export async function takeSeat(name: string): Promise<Seat> {

@@ -1,7 +1,7 @@
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
-import { getSeat, reasonOf, type Seat } from "./api";
+import { type Role, reasonOf, type Seat, signIn } from "./api";
 import { Chat } from "./chat";
-import { Card, Ended, Join } from "./entrance";
+import { Card, Ended, Join, Offer } from "./entrance";
 import { Frame } from "./frame";
 import { throttled } from "./time";
 import { count } from "./words";
@@ -10,7 +10,7 @@ export function App() {
   const [seat, setSeat] = useState<Seat>();
   const [failure, setFailure] = useState("");
   useEffect(() => {
-    getSeat().then(setSeat, (error) => setFailure(reasonOf(error)));
+    signIn().then(setSeat, (error) => setFailure(reasonOf(error)));
   }, []);
   if (failure) {
     return (
@@ -25,11 +25,14 @@ export function App() {
   if (!seat) {
     return null;
   }
-  return seat.seated ? <Seated guest={seat.guest} /> : <Join host={seat.host} onJoin={setSeat} />;
+  if (seat.offer) {
+    return <Offer seat={seat} onAccept={setSeat} />;
+  }
+  return seat.role ? <Seated guest={seat.guest} role={seat.role} /> : <Join host={seat.host} onJoin={setSeat} />;
 }
 
-function Seated({ guest }: { guest: string }) {
-  const chat = useMemo(() => new Chat(guest), [guest]);
+function Seated({ guest, role }: { guest: string; role: Role }) {
+  const chat = useMemo(() => new Chat(guest, role), [guest, role]);
   const [, setVersion] = useState(0);
   useLayoutEffect(() => {
     chat.onChange = throttled(() => setVersion((version) => version + 1));
@@ -45,7 +48,7 @@ function Seated({ guest }: { guest: string }) {
     document.title = unread > 0 ? `(${count(unread)}) zyre chat` : "zyre chat";
   });
   if (chat.ending) {
-    return <Ended ending={chat.ending} unsent={chat.outbox.items} />;
+    return <Ended role={role} ending={chat.ending} unsent={chat.outbox.items} />;
   }
   if (chat.presence) {
     return <Frame chat={chat} presence={chat.presence} />;

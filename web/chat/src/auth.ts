@@ -1,13 +1,19 @@
 // Authentication of requests. Guests and linked devices have a cookie. The own window has none, because browsers send
 // cookies to every port of a host; it keeps its keys in the storage of its origin, and adds one to each URL.
+import { Memory } from "./memory";
 
 /** Keys mirrors windowKeys in window.go. */
 export type Keys = { request: string; link: string };
 
-let keys: Keys | undefined;
+const memory = new Memory("window");
+let keys = memory.get<Keys>("keys");
 
-export function setKeys(value: Keys | undefined) {
+// The keys change when the chat restarts. The tab that receives them signs the other tabs in again.
+memory.watch("keys", () => location.reload());
+
+export function setKeys(value: Keys) {
   keys = value;
+  memory.set("keys", value);
 }
 
 function withKey(path: string, key: string | undefined): string {

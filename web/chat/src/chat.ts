@@ -1,4 +1,4 @@
-import { type Frame, isWhisper, type Message, type Person, type Presence, type Summary } from "./api";
+import { type Frame, isWhisper, type Message, type Person, type Presence, type Role, type Summary } from "./api";
 import { Connection, type Ending } from "./connection";
 import { Marks } from "./marks";
 import { mentionOf } from "./markup";
@@ -6,6 +6,7 @@ import { Memory } from "./memory";
 import { Notifier } from "./notifier";
 import { Outbox } from "./outbox";
 import type { Selection } from "./picking";
+import { Receipts } from "./receipts";
 import { objectionTo } from "./summary";
 import { pause } from "./time";
 import { Timeline } from "./timeline";
@@ -31,13 +32,17 @@ export class Chat {
   readonly notifier: Notifier;
   /** read has the order up to which the guest has read each conversation. */
   private readonly read: Marks;
+  private readonly receipts: Receipts;
   private drafts = new Map<string, string>();
   private hasBeenAway = true;
   private hasSummaries = false;
   private needsRefresh = false;
   private isRefreshing = false;
 
-  constructor(guest: string) {
+  constructor(
+    guest: string,
+    readonly role: Role,
+  ) {
     this.memory = new Memory(guest);
     this.read = new Marks(this.memory, "read");
     this.memory.watch("read", () => this.followOtherTab());
@@ -46,12 +51,13 @@ export class Chat {
       onOpen: (conversation) => this.open(conversation),
       onChange: () => this.onChange(),
     });
-    this.connection = new Connection({
+    this.connection = new Connection(role, {
       onFrame: (frame) => this.receive(frame),
       onOpen: () => {
         this.outage = undefined;
         this.hasBeenAway = true;
         this.outbox.flush();
+        this.receipts.flush();
       },
       onLost: (reason) => {
         this.outage = reason;
@@ -63,6 +69,7 @@ export class Chat {
       },
     });
     this.outbox = new Outbox(this.connection, this.memory, () => this.onChange());
+    this.receipts = new Receipts(this.connection);
     this.connection.connect();
   }
 
@@ -98,7 +105,8 @@ export class Chat {
   /** whyGone returns a sentence for a room that the host has left, and otherwise nothing. */
   whyGone(conversation: string): string | undefined {
     const isThere = isWhisper(conversation) || this.presence?.rooms.some((room) => room.conversation === conversation);
-    return isThere ? undefined : `The host has left the room ${escaped(conversation.slice(1))}.`;
+    const who = this.role === "guest" ? "The host has" : "You have";
+    return isThere ? undefined : `${who} left the room ${escaped(conversation.slice(1))}.`;
   }
 
   draft(conversation: string): string {
@@ -139,6 +147,9 @@ export class Chat {
     }
     if (this.read.raise(timeline.conversation, summary.last) || summary.unread > 0) {
       summary.unread = 0;
+      if (this.role !== "guest") {
+        this.receipts.add(timeline.conversation, summary.last);
+      }
       this.onChange();
     }
   }
@@ -161,6 +172,20 @@ export class Chat {
     this.onChange();
   }
 
+  /** followChat adopts the marks that the chat stores for the host, who may also read in the terminal or on a phone. */
+  private followChat() {
+    for (const [conversation, { read, unread }] of Object.entries(this.summaries)) {
+      const previous = this.read.get(conversation) ?? 0;
+      if (read === undefined || this.receipts.isPending(conversation)) {
+        continue;
+      }
+      this.read.set(conversation, read);
+      if (unread === 0 && read > previous) {
+        this.notifier.dismiss(conversation);
+      }
+    }
+  }
+
   /** prepareToSend scrolls to the end of the open conversation, and returns it. */
   private prepareToSend(): string | undefined {
     if (this.timeline) {
@@ -171,12 +196,14 @@ export class Chat {
     return this.timeline?.conversation;
   }
 
-  private receive({ presence, stale, messages = [] }: Frame) {
+  private receive({ presence, stale, recount, messages = [] }: Frame) {
     if (presence) {
       this.setPresence(presence);
     }
     if (stale) {
       this.refresh();
+    } else if (recount) {
+      this.summarize().catch(() => this.refresh());
     }
     for (const message of messages) {
       this.count(message);
@@ -211,7 +238,11 @@ export class Chat {
     this.leftRoom = conversation;
     if (text.trim() !== "" && !isWhisperCommand(text)) {
       this.setDraft(conversation, "");
-      this.outbox.add({ conversation, text, failure: "The host had left the room." });
+      this.outbox.add({
+        conversation,
+        text,
+        failure: `${this.role === "guest" ? "The host" : "You"} had left the room.`,
+      });
     }
   }
 
@@ -279,6 +310,7 @@ export class Chat {
         this.read.set(conversation, last);
       }
     }
+    this.followChat();
     // Messages that arrived in a burst or during an outage are announced, but not those from before the page opened.
     for (const alert of Object.values(this.summaries).flatMap((summary) => summary.alert ?? [])) {
       if (this.hasSummaries) {

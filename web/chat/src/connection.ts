@@ -1,4 +1,5 @@
-import { type Frame, getSeat, type Message, Refusal, type Request } from "./api";
+import { type Frame, getSeat, type Message, Refusal, type Request, type Role } from "./api";
+import { requestURL } from "./auth";
 
 // Times in milliseconds. The server sends a frame at least every eight seconds.
 const silenceTime = 20_000;
@@ -11,8 +12,9 @@ const longestDelay = 3_000;
 const tryAgainLater = 1013;
 
 const stopped = "The host’s chat has ended or is restarting. What you write is sent when it is back.";
+const ownStopped = "The chat is not running. Start it with zyre chat --open; what you write is sent then.";
 
-export type Ending = "dismissed" | "outdated";
+export type Ending = "dismissed" | "revoked" | "outdated" | "quit";
 
 type Listener = {
   /** onOpen is called before the first frame of each WebSocket. */
@@ -38,10 +40,14 @@ export class Connection {
   private questions = new Map<number, Question>();
   private hasEnded = false;
   private hasServerStopped = false;
+  private isQuitting = false;
 
-  constructor(private listener: Listener) {
+  constructor(
+    private role: Role,
+    private listener: Listener,
+  ) {
     addEventListener("online", () => this.connect());
-    addEventListener("offline", () => this.retry());
+    addEventListener("offline", () => role !== "owner" && this.retry()); // loopback needs no network
     addEventListener("pagehide", () => this.drop());
     addEventListener("pageshow", (event) => event.persisted && this.wake());
     document.addEventListener("freeze", () => this.drop());
@@ -90,9 +96,22 @@ export class Connection {
     });
   }
 
+  /** quit ends the chat itself. The connection may close before the reply arrives. */
+  async quit() {
+    this.isQuitting = this.isOpen;
+    try {
+      await this.ask({ do: "quit" });
+    } catch (error) {
+      if (error instanceof Refusal || !this.isQuitting) {
+        this.isQuitting = false;
+        throw error;
+      }
+    }
+  }
+
   private open(signal: AbortSignal) {
     signal.throwIfAborted();
-    const socket = new WebSocket(new URL("api/socket", location.href).href.replace(/^http/, "ws"));
+    const socket = new WebSocket(new URL(requestURL("api/socket"), location.href).href.replace(/^http/, "ws"));
     socket.addEventListener("message", () => this.listener.onOpen(), { signal, once: true });
     socket.addEventListener("message", (event) => this.receive(JSON.parse(event.data)), { signal });
     socket.addEventListener("close", (event) => this.retry(event.code === tryAgainLater ? event.reason : ""), {
@@ -116,6 +135,10 @@ export class Connection {
     }
     if (frame.dismissed) {
       this.end("dismissed");
+    } else if (frame.revoked) {
+      this.end("revoked");
+    } else if (frame.stopped && this.isQuitting) {
+      this.end("quit");
     } else if (frame.stopped) {
       this.retry();
     } else if (frame.reply) {
@@ -159,7 +182,8 @@ export class Connection {
 
   private retry(reason = "") {
     this.drop();
-    this.listener.onLost(reason || (this.hasServerStopped ? stopped : ""));
+    const guess = this.hasServerStopped ? stopped : "";
+    this.listener.onLost(reason || (this.role === "owner" ? ownStopped : guess));
     this.schedule(this.delay, () => this.connect());
     this.delay = Math.min(2 * this.delay, longestDelay);
   }

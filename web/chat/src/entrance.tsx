@@ -1,7 +1,7 @@
 // The screens before and after the chat, and the form for a name.
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { reasonOf, type Seat, takeSeat } from "./api";
+import { acceptOffer, type Role, reasonOf, type Seat, takeSeat } from "./api";
 import type { Ending } from "./connection";
 import { Brand, Icon } from "./icon";
 import type { Unsent } from "./outbox";
@@ -39,8 +39,42 @@ export function Join({ host, onJoin }: { host: string; onJoin(seat: Seat): void 
   );
 }
 
-/** Cautions says who else can read along. */
-export function Cautions({ host }: { host: string }) {
+/** Offer asks before a device link is used, so that nobody is put on another person's seat unawares. */
+export function Offer({ seat, onAccept }: { seat: Seat; onAccept(seat: Seat): void }) {
+  const [failure, setFailure] = useState("");
+  const accept = () => acceptOffer().then(onAccept, (error) => setFailure(reasonOf(error)));
+  return (
+    <Card
+      title={
+        <>
+          Continue as <bdi>{seat.offer}</bdi>?
+        </>
+      }
+    >
+      <p class="soft">
+        This browser will share the name, rooms and whispers of your other device.
+        {seat.seated && " It will no longer have its current name in this chat."}
+      </p>
+      {failure && (
+        <p class="failure" role="alert">
+          {failure}
+        </p>
+      )}
+      <button type="button" class="button solid" onClick={accept}>
+        Add this device
+      </button>
+      {seat.seated && (
+        <a class="button" href="./">
+          Keep my current name
+        </a>
+      )}
+      <Cautions />
+    </Card>
+  );
+}
+
+/** Cautions says who else can read along. host is missing if the reader is the host. */
+export function Cautions({ host }: { host?: string }) {
   return (
     <ul class="cautions">
       {location.protocol === "http:" && (
@@ -49,12 +83,14 @@ export function Cautions({ host }: { host: string }) {
           <span>Not encrypted: plain HTTP can be read by others on this network.</span>
         </li>
       )}
-      <li>
-        <Icon name="computer" />
-        <span>
-          Whispers pass through <bdi>{host}</bdi>’s computer.
-        </span>
-      </li>
+      {host !== undefined && (
+        <li>
+          <Icon name="computer" />
+          <span>
+            Whispers pass through <bdi>{host}</bdi>’s computer.
+          </span>
+        </li>
+      )}
     </ul>
   );
 }
@@ -102,18 +138,31 @@ export function NameForm({ action, initial = "", submit }: NameFormProps) {
   );
 }
 
-const endings: Record<Ending, { title: string; text: string }> = {
-  dismissed: { title: "You are no longer a guest", text: "The host has dismissed you." },
+type Farewell = { title: string; text: string };
+
+const askForLink = "To come back, ask for the current link or QR code.";
+
+const endings: Record<Ending, Farewell> = {
+  dismissed: { title: "You are no longer a guest", text: `The host has dismissed you. ${askForLink}` },
+  revoked: { title: "This device was removed", text: "To add it again, choose Devices in your other browser." },
+  quit: { title: "The chat has ended", text: "You can close this window. To start again, run zyre chat --open." },
   outdated: {
     title: "This link is outdated",
-    text: "The host has started the chat with a new link, or has dismissed you.",
+    text: `The host has started the chat with a new link or has dismissed you, or this device was removed. ${askForLink}`,
   },
 };
 
-export function Ended({ ending, unsent }: { ending: Ending; unsent: Unsent[] }) {
+const outdated: Record<Role, Farewell> = {
+  guest: endings.outdated,
+  device: endings.revoked,
+  owner: { title: "The chat has restarted", text: "Run zyre chat --open to sign this window in again." },
+};
+
+export function Ended({ role, ending, unsent }: { role: Role; ending: Ending; unsent: Unsent[] }) {
+  const { title, text } = ending === "outdated" ? outdated[role] : endings[ending];
   return (
-    <Card title={endings[ending].title}>
-      <p role="alert">{endings[ending].text} To come back, ask for the current link or QR code.</p>
+    <Card title={title}>
+      <p role="alert">{text}</p>
       {unsent.length > 0 && <h2>Not sent</h2>}
       {unsent.map((item) => (
         <p key={item.key} class="bubble text" dir="auto">

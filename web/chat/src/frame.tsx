@@ -3,14 +3,18 @@ import { isWhisper, type Presence } from "./api";
 import { Bell, NotificationOffer } from "./bell";
 import type { Chat } from "./chat";
 import { Composer } from "./composer";
+import { Devices } from "./devices";
 import { Dialog } from "./dialog";
 import { NameForm } from "./entrance";
+import { Guests } from "./guests";
 import { useDrop, useMedia, useSwipe } from "./hooks";
 import { Brand, Icon, IconButton } from "./icon";
 import { MessageList } from "./list";
+import { Notices, Quit } from "./owner";
+import { Rooms } from "./rooms";
 import { UnsentRow } from "./rows";
 import { Search } from "./search";
-import { Badge, Sidebar } from "./sidebar";
+import { Badge, Sidebar, type Tool } from "./sidebar";
 import { Name, Note } from "./who";
 
 type Props = { chat: Chat; presence: Presence };
@@ -18,13 +22,13 @@ type Props = { chat: Chat; presence: Presence };
 /** Frame lays out the chat. On a narrow screen, rooms and people are in a drawer. */
 export function Frame({ chat, presence }: Props) {
   const isWide = useMedia("(min-width: 760px)");
-  const [dialog, setDialog] = useState<"menu" | "search" | "rename">();
+  const [dialog, setDialog] = useState<"menu" | "search" | Tool>();
   const isDropping = useDrop(useCallback((files) => chat.attach(files), [chat]));
   const swipe = useSwipe(() => !isWide && setDialog("menu"));
   const close = () => setDialog(undefined);
   const { timeline } = chat;
   const elsewhere = chat.allUnread - chat.unread(timeline?.conversation ?? "");
-  const sidebar = <Sidebar chat={chat} presence={presence} onOpen={close} onRename={() => setDialog("rename")} />;
+  const sidebar = <Sidebar chat={chat} presence={presence} onOpen={close} onTool={setDialog} />;
   const rename = async (text: string) => {
     await chat.connection.ask({ do: "rename", text });
     close();
@@ -53,6 +57,7 @@ export function Frame({ chat, presence }: Props) {
         <p class="outage" role="status">
           {statusOf(chat)}
         </p>
+        {presence.owner && <Notices chat={chat} presence={presence} />}
         <NotificationOffer notifier={chat.notifier} />
         {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} />}
         {timeline && (
@@ -67,6 +72,10 @@ export function Frame({ chat, presence }: Props) {
         </Dialog>
       )}
       {dialog === "search" && <Search chat={chat} presence={presence} onClose={close} />}
+      {dialog === "devices" && <Devices chat={chat} presence={presence} onClose={close} />}
+      {dialog === "guests" && <Guests chat={chat} presence={presence} onClose={close} />}
+      {dialog === "rooms" && <Rooms chat={chat} presence={presence} onClose={close} />}
+      {dialog === "quit" && <Quit chat={chat} onClose={close} />}
       {dialog === "rename" && (
         <Dialog key="rename" title="Change your name" onClose={close}>
           <NameForm action="Save" initial={presence.self.name} submit={rename} />
@@ -87,7 +96,9 @@ function NoRoom({ chat }: { chat: Chat }) {
   return (
     <div class="list">
       <div class="column">
-        <p class="beginning">The host is in no room. You can still whisper to people.</p>
+        <p class="beginning">
+          {chat.role === "guest" ? "The host is" : "You are"} in no room. You can still whisper to people.
+        </p>
         {chat.outbox.items.map((item) => (
           <UnsentRow key={item.key} chat={chat} item={item} />
         ))}

@@ -18,6 +18,9 @@ const paths = {
   unlocked: "M5 11h14v9H5zM8 11V7a4 4 0 0 1 7.7-1.5",
   bell: "M4 17h16l-2-3V10a6 6 0 0 0-12 0v4zM10 20.5h4",
   muted: "M4 17h13M6 10v4l-2 3M18 13v-3a6 6 0 0 0-9.5-4.9M10 20.5h4M4 4l16 16",
+  phone: "M7 3h10v18H7zM11 18h2",
+  guests: "M13 8a3.5 3.5 0 1 1-7 0 3.5 3.5 0 0 1 7 0M3 20a6.5 6.5 0 0 1 13 0M19 8v6M16 11h6",
+  power: "M12 3v8M7 6.5a8 8 0 1 0 10 0",
   computer: "M5 6h14v10H5zM2 19h20",
 };
 

@@ -146,6 +146,9 @@ function Beginning({ chat, presence, timeline }: Props) {
     return <p class="beginning">{chat.outage === undefined ? "Loading…" : "More is shown when the chat is back."}</p>;
   }
   const host = <bdi>{presence.host}</bdi>;
+  if (isWhisper(timeline.conversation) && chat.role !== "guest") {
+    return <p class="beginning">Whispers are shown only to the two of you.</p>;
+  }
   if (isWhisper(timeline.conversation)) {
     return <p class="beginning">Whispers are shown only to the two of you. They pass through {host}’s computer.</p>;
   }

@@ -1,6 +1,7 @@
 import { mount } from "../../common/mount";
 import "./base.css";
 import "./frame.css";
+import "./manage.css";
 import "./messages.css";
 import "./files.css";
 import { App } from "./app";

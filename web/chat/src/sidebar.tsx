@@ -2,7 +2,7 @@ import type { ComponentChildren } from "preact";
 import type { Person, Presence } from "./api";
 import type { Chat } from "./chat";
 import { Cautions } from "./entrance";
-import { Icon, IconButton } from "./icon";
+import { Icon, IconButton, type IconName } from "./icon";
 import { Avatar, Legend, Name, Note } from "./who";
 import { count } from "./words";
 
@@ -18,9 +18,13 @@ export function Badge({ unread }: { unread: number }) {
   );
 }
 
-type Props = { chat: Chat; presence: Presence; onOpen(): void; onRename(): void };
+/** A Tool is a dialog that the sidebar opens. */
+export type Tool = "rename" | "devices" | "guests" | "rooms" | "quit";
 
-export function Sidebar({ chat, presence, onOpen, onRename }: Props) {
+type Props = { chat: Chat; presence: Presence; onOpen(): void; onTool(tool: Tool): void };
+
+export function Sidebar({ chat, presence, onOpen, onTool }: Props) {
+  const { role, self } = presence;
   const hasUnread = (person: Person) => Number(chat.unread(person.conversation) > 0);
   const people = chat.people.sort((a, b) => hasUnread(b) - hasUnread(a));
   const rooms = [...presence.rooms].sort((a, b) => a.name.localeCompare(b.name));
@@ -43,27 +47,50 @@ export function Sidebar({ chat, presence, onOpen, onRename }: Props) {
       </button>
     </li>
   );
+  const tool = (name: Tool, icon: IconName, label: string) => (
+    <button type="button" class="entry" onClick={() => onTool(name)}>
+      <Icon name={icon} />
+      {label}
+    </button>
+  );
   return (
     <>
       <nav aria-label="Rooms and people">
         <h3>Rooms</h3>
         <ul>{rooms.map((room) => entry(room.conversation, <RoomLabel name={room.name} />))}</ul>
+        {role === "owner" && (
+          <button type="button" class="entry more" onClick={() => onTool("rooms")}>
+            <Icon name="plus" />
+            <span class="label">Join or leave rooms</span>
+          </button>
+        )}
         <h3>People</h3>
-        <ul>{people.map((person) => entry(person.conversation, <PersonLabel person={person} all={people} />))}</ul>
+        {people.length === 0 && <p class="entry hint">Nobody else is here yet.</p>}
+        <ul>{people.map((person) => entry(person.conversation, <PersonLabel person={person} />))}</ul>
       </nav>
       <footer>
         <Legend people={[presence.self, ...people]} />
-        <Cautions host={presence.host} />
+        {role !== "owner" && <Cautions host={role === "guest" ? presence.host : undefined} />}
         <div class="self">
           <Avatar who={presence.self} here={chat.outage === undefined} />
           <span class="label">
             <Name who={presence.self} />
             <small>
-              you · <Note who={presence.self} />
+              you{self.note && " · "}
+              <Note who={presence.self} />
             </small>
           </span>
-          <IconButton icon="pencil" label="Change your name" onClick={onRename} />
+          {role !== "device" && !self.proved && (
+            <IconButton icon="pencil" label="Change your name" onClick={() => onTool("rename")} />
+          )}
         </div>
+        {role !== "device" && (
+          <div class="tools">
+            {role === "owner" && tool("guests", "guests", "Guests")}
+            {tool("devices", "phone", "Devices")}
+            {role === "owner" && tool("quit", "power", "Quit")}
+          </div>
+        )}
       </footer>
     </>
   );
@@ -80,9 +107,8 @@ function RoomLabel({ name }: { name: string }) {
   );
 }
 
-function PersonLabel({ person, all }: { person: Person; all: Person[] }) {
-  const hasNamesake = all.some((other) => other !== person && other.name === person.name);
-  const details = [person.here ? "here" : "away", hasNamesake && person.id.slice(0, 6), person.isHost && "your host"];
+function PersonLabel({ person }: { person: Person }) {
+  const details = [person.here ? "here" : "away", person.isHost && "your host"];
   return (
     <>
       <Avatar who={person} here={person.here} />

@@ -1,0 +1,47 @@
+// Parts of the page that only the host's own window has.
+import { useState } from "preact/hooks";
+import { type Presence, reasonOf } from "./api";
+import type { Chat } from "./chat";
+import { Dialog } from "./dialog";
+import { IconButton } from "./icon";
+
+/** Notices shows what the terminal would, until the host dismisses it. */
+export function Notices({ chat, presence }: { chat: Chat; presence: Presence }) {
+  // Without a connection, the notice stays and the page already shows the outage.
+  const dismiss = (text: string) => chat.connection.ask({ do: "dismissNotice", text }).catch(() => {});
+  return (
+    <ul class="notices" aria-label="Notices" aria-live="polite">
+      {presence.owner?.notices?.map((text) => (
+        <li key={text}>
+          <span>{text}</span>
+          <IconButton icon="close" label="Hide this notice" onClick={() => dismiss(text)} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+export function Quit({ chat, onClose }: { chat: Chat; onClose(): void }) {
+  const [failure, setFailure] = useState("");
+  return (
+    <Dialog title="Quit the chat?" onClose={onClose}>
+      <div class="manage">
+        <p class="hint">
+          You go offline, and so do your guests and devices. If you only close this window, the chat keeps running.
+        </p>
+        {failure && (
+          <p class="failure" role="alert">
+            {failure}
+          </p>
+        )}
+        <button
+          type="button"
+          class="button solid"
+          onClick={() => chat.connection.quit().catch((error) => setFailure(reasonOf(error)))}
+        >
+          Quit
+        </button>
+      </div>
+    </Dialog>
+  );
+}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
-	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -38,7 +37,7 @@ func (c *Session) handleEvent(ev *talk.Event) {
 	case talk.Recalled:
 		c.onRecalled(ev.Room, ev.Messages)
 	case talk.Notice:
-		c.note("%s", console.Escape(ev.Text))
+		c.notify(ev.Text)
 	case talk.Taken:
 		c.onTaken(ev.Message, ev.Who)
 	case talk.OfNode:

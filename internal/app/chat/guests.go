@@ -12,13 +12,22 @@ import (
 )
 
 // startPage serves the page for guests, if the user wants one.
-func (c *Session) startPage(ctx context.Context) (err error) {
+func (c *Session) startPage(ctx context.Context) error {
 	if c.opt.Web.Address == "" {
 		return nil
 	}
+	return c.servePage(ctx, c.opt.Web.Address)
+}
+
+// servePage serves the page for guests at an address.
+func (c *Session) servePage(ctx context.Context, address string) (err error) {
 	opt := c.opt.Web
-	opt.Notice = func(text string) { c.display.Note(console.Escape(text)) }
+	opt.Address = address
+	opt.Notice = c.notify
 	c.server, err = web.Start(ctx, c.talk, opt)
+	if c.controls != nil {
+		c.controls.page.Store(c.server)
+	}
 	return err
 }
 
@@ -26,6 +35,7 @@ func (c *Session) startPage(ctx context.Context) (err error) {
 func (c *Session) showLink() {
 	urls := c.server.URLs()
 	c.linkWatch.shown = urls[0]
+	c.seat.Refresh() // the own window shows the link too
 	for _, warning := range c.server.Warnings() {
 		c.note("%s", console.Escape(warning))
 	}

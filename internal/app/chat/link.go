@@ -36,7 +36,7 @@ func (c *Session) checkLink() {
 	if c.server == nil || !c.linkWatch.isNew(c.server.URLs()[0]) {
 		return
 	}
-	c.note("This machine's address has changed, so guests need the new link. With --web-host NAME, the link stays the same.")
+	c.notify("This machine's address has changed, so guests need the new link. With --web-host NAME, the link stays the same.")
 	c.showLink()
 }
 

@@ -20,6 +20,13 @@ type Options struct {
 	Wait time.Duration
 	// Web configures the page for guests. There is no page if its Address is empty.
 	Web web.Options
+	// Open shows the user's own window in the browser. The end of piped input then does not end the session.
+	Open bool
+	// HasNoInput means that nobody can type, as after a start from a desktop menu. With Open, the session then
+	// prints no messages, because its output would end up in the system log.
+	HasNoInput bool
+	// GuestHost is where a guest page listens that is started from the window; "" means all interfaces.
+	GuestHost string
 	// Content configures transfers to and from inboxes. The session sets Notify.
 	Content content.Options
 	// Warning is shown after the welcome message, unless it is empty.

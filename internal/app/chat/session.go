@@ -28,8 +28,10 @@ type Session struct {
 	display    ui.Display
 	style      *ui.Style
 	out        *console.Printer // for --json
-	server     *web.Server      // nil without --web
 	linkWatch  linkWatch
+	server     *web.Server // nil while there is no page for guests
+	window     *web.Window // nil without --open and a state directory
+	controls   *controls
 	files      *transfers
 	crowdSince time.Time // when peers last began to connect all at once
 	isPiped    bool      // input comes from a script, and the exit code reports whether it was sent
@@ -47,6 +49,7 @@ type Session struct {
 
 	calls   chan func()   // functions for the event loop to run
 	ended   chan struct{} // closed when the event loop has exited
+	stop    func()        // makes the event loop exit
 	running sync.WaitGroup
 	jobs    int  // running background jobs
 	busy    bool // the next line has to wait for a job
@@ -74,6 +77,9 @@ func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 	}
 	c.out.TrackKeys(c.node)
 	c.display = ui.NewDisplay(screen, c.style, c.out, opt.Stderr)
+	if opt.Open && opt.HasNoInput && !opt.JSON {
+		c.display = ui.NoticesOnly(c.display)
+	}
 	return c
 }
 
@@ -98,6 +104,9 @@ func (c *Session) begin(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := c.startWindow(ctx); err != nil {
+		return err
+	}
 	if err := c.startPage(ctx); err != nil {
 		return err
 	}
@@ -111,6 +120,9 @@ func (c *Session) begin(ctx context.Context) error {
 		c.showLink()
 	}
 	c.watchLink()
+	if c.opt.Open {
+		c.openWindow()
+	}
 	c.takeEvents()
 	c.screen.Start(c.talk, c.style, c.complete)
 	return nil
@@ -138,6 +150,8 @@ func (c *Session) loop(ctx context.Context) error {
 	defer c.running.Wait()
 	defer close(c.ended)
 	defer cancel()
+	c.stop = cancel
+	isService := c.opt.Open || c.server != nil
 
 	lines := make(chan ui.Input)
 	room := c.room
@@ -152,7 +166,7 @@ func (c *Session) loop(ctx context.Context) error {
 		in, ok := c.step(ctx, lines)
 		switch {
 		case !ok:
-		case in.Err != nil && c.server != nil && c.isPiped:
+		case in.Err != nil && isService && c.isPiped:
 			// A service has no input, and runs until it gets a signal.
 			if !errors.Is(in.Err, io.EOF) {
 				c.note("No more lines are read: %s", console.Escape(in.Err.Error()))
@@ -262,8 +276,11 @@ func readLines(ctx context.Context, scr ui.Screen, lines chan<- ui.Input) {
 func (c *Session) close(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lifecycle.CloseTimeout)
 	defer cancel()
+	if c.window != nil {
+		err = c.window.Close(ctx)
+	}
 	if c.server != nil {
-		err = c.server.Close(ctx)
+		err = errors.Join(err, c.server.Close(ctx))
 	}
 	return errors.Join(err, c.files.close(ctx), c.talk.Close(ctx))
 }

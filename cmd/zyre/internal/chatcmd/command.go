@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/publishcmd"
 	"github.com/zyremesh/go-zyre/content"
@@ -38,19 +39,24 @@ files for the room CHAT are saved automatically in the inbox, under @CHAT.
 ✓ann is a name that a roster or keyring authenticates, and ~ann is unverified.
 » marks history that was relayed by someone other than its author.
 
+--open also shows the chat in your browser, and needs no terminal. If the chat
+is already running, it opens another window. With --json it prints the window's
+one-time URL instead.
+
 --web prints a link and a QR code that let guests join from a browser.
 
 If standard input is not a terminal, the chat waits up to --wait for a peer and
 then handles each line as if it were typed. It exits at the end of the input,
-once its whispers and files are delivered; with --web it keeps running. The exit
-code is 1 if a line or a file was not sent. With piped input or --json, nothing
-is stored or replayed unless you pass --state.`
+once its whispers and files are delivered; with --web or --open it keeps running.
+The exit code is 1 if a line or a file was not sent. With piped input or --json,
+nothing is stored or replayed unless you pass --state or --open.`
 
 // settings are the flags of the command.
 type settings struct {
 	mesh      cli.MeshFlags
 	wait      time.Duration
 	lines     bool
+	open      bool
 	state     string
 	noHistory bool
 	maxUpload string
@@ -65,9 +71,10 @@ func New() *cobra.Command {
 	var s settings
 	cmd := &cobra.Command{
 		Use:   "chat",
-		Short: "Chat in the terminal",
+		Short: "Chat in the terminal or the browser",
 		Long:  fmt.Sprintf(longHelp, talk.Days, talk.PerPerson),
 		Example: `  zyre chat
+  zyre chat --open                    # in your browser
   zyre chat --web :8080               # with guests on phones
   zyre chat --interface lo            # between terminals on this machine
   zyre chat --group TEA --group WORK  # /join WORK makes it the current one`,
@@ -80,8 +87,9 @@ func New() *cobra.Command {
 		},
 	}
 	fs := cmd.Flags()
-	cli.PathVar(fs, &s.state, "state", "`directory` for your ID, history and waiting whispers, or\n--state= for none (default on a terminal: zyre/chat\nin your configuration)")
+	cli.PathVar(fs, &s.state, "state", "`directory` for your ID, history and waiting whispers, or\n--state= for none (default on a terminal or with\n--open: zyre/chat in your configuration)")
 	fs.BoolVar(&s.noHistory, "no-history", false, "keep no history, and leave your messages out of the\nhistory of others")
+	fs.BoolVar(&s.open, "open", false, "open your own chat window in the browser ($BROWSER),\nor that of the chat that is already running")
 	fs.StringVar(&s.web.Address, "web", "", "serve a page for guests at this `address`: host:port,\nor :port for all interfaces")
 	cli.PathVar(fs, &s.web.CertFile, "web-cert", "serve the page over HTTPS, with the certificate in this\nPEM `file`")
 	cli.PathVar(fs, &s.web.KeyFile, "web-key", "PEM `file` with the key of --web-cert")
@@ -130,7 +138,8 @@ func (s *settings) applyLimits() error {
 
 // talkOptions decides what the chat stores. A script stores nothing unless it passes --state.
 func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt talk.Options, err error) {
-	isPerson := ui.IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
+	isTyping := ui.IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
+	isPerson := isTyping || s.open
 	opt.Dir = s.state
 	opt.Files = s.limits
 	if isPerson && !cmd.Flags().Changed("state") {
@@ -177,9 +186,19 @@ func (s *settings) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	core, err := talk.Start(ctx, cfg, opt)
+	var core *talk.Chat
+	var url string
+	if s.open {
+		core, url, err = chat.StartOrReopen(ctx, cfg, opt)
+	} else {
+		core, err = talk.Start(ctx, cfg, opt)
+	}
 	if err != nil {
 		return err
+	}
+	if core == nil {
+		scr.Close()
+		return chat.ShowWindow(url, s.sessionOptions(cmd))
 	}
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
 	defer report.Close()
@@ -201,9 +220,14 @@ func (s *settings) sessionOptions(cmd *cobra.Command) chat.Options {
 		JSON:        s.mesh.JSON,
 		Wait:        s.wait,
 		Web:         s.web,
+		Open:        s.open,
+		HasNoInput:  ui.IsNullDevice(cmd.InOrStdin()),
 		Content:     s.content,
 		MTU:         s.mesh.MTU(),
 		AwaitRoster: cli.AwaitNewestRoster,
+	}
+	if cmp.Or(s.mesh.Interface, beacon.DefaultSelector()) == "lo" {
+		opt.GuestHost = "127.0.0.1"
 	}
 	if s.mesh.IsOpen() {
 		opt.Warning = cli.OpenMesh

@@ -42,3 +42,12 @@ func NewDisplay(screen Screen, st *Style, out *console.Printer, errs io.Writer) 
 	}
 	return newTranscript(screen.(lineScreen), st, IsPiped(screen))
 }
+
+// NoticesOnly returns a display that omits the conversation.
+func NoticesOnly(d Display) Display { return noticesOnly{d} }
+
+type noticesOnly struct{ Display }
+
+func (noticesOnly) Said(talk.Message)               {}
+func (noticesOnly) Recalled(string, []talk.Message) {}
+func (noticesOnly) StateOf(talk.Message)            {}

@@ -52,6 +52,16 @@ func IsKeyboard(in io.Reader) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
+// IsNullDevice reports whether the input is the null device, which also replaces a closed standard input.
+func IsNullDevice(in io.Reader) bool {
+	f, ok := in.(*os.File)
+	if !ok || IsKeyboard(in) {
+		return false
+	}
+	info, err := f.Stat()
+	return err != nil || info.Mode()&os.ModeCharDevice != 0
+}
+
 // OpenScreen returns a full-screen window if in and out are terminals, or a prompt if lines is also set.
 // Otherwise, it returns a screen that reads and writes plain lines.
 func OpenScreen(in io.Reader, out, errs io.Writer, lines bool) (Screen, error) {

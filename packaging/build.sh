@@ -81,7 +81,7 @@ for target in "${targets[@]}"; do
 	suffix=${VERSION}_${GOOS}_${GOARCH/%arm/armv6}
 	name=zyre_$suffix
 	cp -r "$common" "$work/$name"
-	[[ $GOOS != linux ]] || cp -r packaging/systemd "$work/$name"
+	[[ $GOOS != linux ]] || cp -r packaging/systemd packaging/desktop "$work/$name"
 	archive zyre "$name"
 	[[ $GOOS == linux ]] || continue
 	install -D -m 644 LICENSE "$work/zyre-device_$suffix/LICENSE"

@@ -23,10 +23,15 @@ contents:
   - { src: dist/build/package/THIRD_PARTY_LICENSES, dst: /usr/share/doc/zyre/THIRD_PARTY_LICENSES }
   - { src: dist/build/package/systemd/, dst: /usr/lib/systemd/system/, type: tree, packager: deb }
   - { src: dist/build/package/systemd/, dst: /usr/lib/systemd/system/, type: tree, packager: rpm }
-  # rpm removes only the folders that a package lists.
+  - { src: dist/build/package/desktop/zyre-chat.desktop, dst: /usr/share/applications/zyre-chat.desktop }
+  - { src: dist/build/package/desktop/zyre-chat.svg, dst: /usr/share/icons/hicolor/scalable/apps/zyre-chat.svg }
+  # rpm removes only the directories that a package lists.
   - { dst: /usr/share/doc/zyre, type: dir, packager: rpm }
   - { dst: /usr/share/fish, type: dir, packager: rpm }
   - { dst: /usr/share/fish/vendor_completions.d, type: dir, packager: rpm }
+  - { dst: /usr/share/icons/hicolor, type: dir, packager: rpm }
+  - { dst: /usr/share/icons/hicolor/scalable, type: dir, packager: rpm }
+  - { dst: /usr/share/icons/hicolor/scalable/apps, type: dir, packager: rpm }
   - { dst: /usr/share/zsh, type: dir, packager: rpm }
   - { dst: /usr/share/zsh/site-functions, type: dir, packager: rpm }
 

@@ -21,7 +21,15 @@ func (c *Content) Publish(path, name string) error { return c.PublishTo("", path
 // PublishTo is like [Content.Publish], but publishes only to the current and future members of a group.
 // This is not access control: any peer that knows the group's name can join it.
 func (c *Content) PublishTo(group, path, name string) error {
-	full, err := c.ownName(group, name)
+	if _, err := c.ownName(group, name); err != nil {
+		return err
+	}
+	return c.publishInPlace(group, path, name)
+}
+
+// publishInPlace implements hooks.Content.PublishInPlace.
+func (c *Content) publishInPlace(group, path, name string) error {
+	full, err := storeName(group, name)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,9 @@ type Content struct {
 	// and deletions have no effect on peers. ctx cancels the copying. The error matches
 	// filemq.ErrChanged if the file changes while it is copied, unless it only grows, as a log does.
 	PublishCopy func(ctx context.Context, group, path, name string) error
+	// PublishInPlace is like PublishTo, but does not require permission to publish the name, as chats
+	// accept attachments without one. The file is not copied, and must stay until the Content is closed.
+	PublishInPlace func(group, path, name string) error
 	// Published yields all published files once they have been hashed, and again after each change.
 	// The sequence ends when ctx is done or the Content is closed.
 	Published func(ctx context.Context) iter.Seq[[]File]

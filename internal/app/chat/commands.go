@@ -17,9 +17,10 @@ const chatHelp = `/w NAME TEXT   whisper; it waits if they are offline
 /peers         list who is here, and who is away
 /nick NAME     change your name
 /search WORDS  search your rooms and whispers
-/file PATH     offer a file to the room
-/send WHO PATH offer a file to one person
-/get [N|NAME]  save a file, by default the latest
+/file PATH…    offer files, globs or folders to the room
+/send WHO PATH offer them to one person
+/get [WHICH]   save the latest, or 3, 3-7, NAME or all
+/files [WHICH] list what /get would save
 /link [new]    show or renew the link for guests
 /kick GUEST    dismiss a guest of yours
 /quit          leave; Ctrl-C does the same
@@ -70,6 +71,8 @@ func (c *Session) runLine(ctx context.Context, in ui.Input) bool {
 		c.send(ctx, rest)
 	case "/get":
 		c.get(ctx, rest)
+	case "/files":
+		c.listFiles(rest)
 	case "/link":
 		c.link(rest)
 	case "/kick":

@@ -1,6 +1,9 @@
 package chat
 
 import (
+	"cmp"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -9,7 +12,7 @@ import (
 )
 
 // commands are what Tab completes after a slash.
-var commands = []string{"/w ", "/join ", "/leave ", "/peers", "/nick ", "/search ", "/file ", "/send ", "/get ", "/link", "/kick ", "/help", "/quit"}
+var commands = []string{"/w ", "/join ", "/leave ", "/peers", "/nick ", "/search ", "/file ", "/send ", "/get ", "/files", "/link", "/kick ", "/help", "/quit"}
 
 // complete completes a command, its name or room argument, or a name after @. It runs on the screen's
 // goroutine, so it must only use what is safe for concurrent use.
@@ -18,6 +21,10 @@ func (c *Session) complete(line string) string {
 	switch {
 	case !hasArgument && strings.HasPrefix(line, "/"):
 		return commonCompletion(commands, line)
+	case command == "/file", command == "/send" && hasReceiver(stem):
+		return command + " " + completePath(stem)
+	case command == "/get" || command == "/files":
+		return command + " " + commonCompletion(c.offerNames(), stem)
 	case slices.Contains([]string{"/w", "/whisper", "/msg", "/send", "/kick"}, command):
 		return command + " " + completeName(c.names(), stem)
 	case command == "/join":
@@ -29,6 +36,60 @@ func (c *Session) complete(line string) string {
 		return line[:at+1] + commonCompletion(c.names(), line[at+1:])
 	}
 	return line
+}
+
+// hasReceiver reports whether the arguments of /send continue after the name.
+func hasReceiver(arguments string) bool {
+	_, _, err := nameAndRest("/send", "PATH", arguments)
+	return err == nil
+}
+
+// offerNames returns the arguments that Tab completes for /get.
+func (c *Session) offerNames() []string {
+	names := []string{"all"}
+	for _, m := range c.offers() {
+		names = append(names, m.File.Name)
+	}
+	return names
+}
+
+// completePath completes the last path in the arguments of a command. It tries the longest ending first,
+// because a path may contain spaces.
+func completePath(arguments string) string {
+	for start := 0; ; {
+		typed := strings.TrimLeft(arguments[start:], `"'`)
+		dir, stem := filepath.Split(strings.ReplaceAll(typed, `\ `, " "))
+		if rest, ok := completeEntry(console.ExpandHome(cmp.Or(dir, ".")), stem); ok {
+			isQuoted := len(typed) < len(arguments[start:])
+			if !isQuoted && filepath.Separator == '/' {
+				rest = strings.ReplaceAll(rest, " ", `\ `)
+			}
+			return arguments + rest
+		}
+		space := strings.IndexByte(arguments[start:], ' ')
+		if space < 0 {
+			return arguments
+		}
+		start += space + 1
+	}
+}
+
+// completeEntry returns what all the names in dir that start with stem have in common after it.
+func completeEntry(dir, stem string) (rest string, ok bool) {
+	entries, _ := os.ReadDir(dir) // a directory that cannot be read has no completions
+	var names []string
+	for _, entry := range entries {
+		name := entry.Name()
+		isHidden := stem == "" && strings.HasPrefix(name, ".")
+		if isHidden || !strings.HasPrefix(name, stem) {
+			continue
+		}
+		if entry.IsDir() {
+			name += string(filepath.Separator)
+		}
+		names = append(names, name)
+	}
+	return strings.TrimPrefix(commonCompletion(names, stem), stem), len(names) > 0
 }
 
 func (c *Session) names() (names []string) {

@@ -84,11 +84,12 @@ func (c *Session) inputEnded() error {
 // awaitFiles keeps a piped session running until its files have been delivered. Receivers have
 // Options.Wait to request them.
 func (c *Session) awaitFiles(ctx context.Context) error {
-	if c.files.stats().Files == 0 && len(c.files.untaken) == 0 && len(c.files.inboxOnly) == 0 {
+	if c.files.stats().Files == 0 && len(c.files.untaken) == 0 && len(c.files.inboxOnly) == 0 && c.files.taken == 0 {
 		return nil
 	}
 	c.note("Waiting until the files have arrived.")
 	var last content.Stats
+	taken := c.files.taken
 	stall := c.opt.MTU.NewStall(c.node.Peers)
 	for changed := time.Now(); ; {
 		if !c.poll(ctx) {
@@ -98,8 +99,10 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 		if hole := stall.Check(&st); hole != nil {
 			return hole
 		}
-		if st != last || st.Behind > 0 || c.talk.IsSendingFile() {
+		hasProgressed := st != last || taken != c.files.taken
+		if hasProgressed || st.Behind > 0 || c.talk.IsSendingFile() || c.files.isPublishing {
 			last = st
+			taken = c.files.taken
 			changed = time.Now()
 		}
 		quiet := time.Since(changed) - peerwait.ConnectTime(c.node) - lookup.QuietTime

@@ -24,7 +24,9 @@ func (c *Session) takeEvents() {
 	}
 	for i := range events {
 		c.handleEvent(&events[i])
+		c.feedInbox(&events[i])
 	}
+	c.publishAttachments()
 	c.display.Refresh()
 }
 
@@ -39,7 +41,7 @@ func (c *Session) handleEvent(ev *talk.Event) {
 	case talk.Notice:
 		c.notify(ev.Text)
 	case talk.Taken:
-		c.onTaken(ev.Message, ev.Who)
+		c.onTaken(ev)
 	case talk.OfNode:
 		c.onNodeEvent(ev.Node, ev.Who)
 	}
@@ -49,7 +51,7 @@ func (c *Session) onSaid(m talk.Message) {
 	c.style.Number(m)
 	c.display.Said(m)
 	if m.Own && m.File != (talk.File{}) {
-		c.files.untaken[m.ID] = m
+		c.onOwnAttachment(m)
 	}
 	isForUser := m.IsFor(c.seat.Self().Name)
 	if isForUser && !m.Own && time.Since(c.lastBell) >= bellGap {

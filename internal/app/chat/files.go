@@ -2,46 +2,71 @@ package chat
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
-	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// transfers are the files that are sent with package content instead of as attachments: those to and from
-// an --inbox, and those of older chats.
+// transfers is the session's state for files. Chats exchange files as attachments, which /get and the inbox
+// save. Package content is used only for peers that cannot do that, and for files above talk.MaxFile.
 type transfers struct {
-	talk       *talk.Chat
+	talk     *talk.Chat
+	saver    *saver
+	inbox    *inbox // nil without --inbox
+	arrivals chan arrival
+	closed   chan struct{} // closed when nobody reads events any more
+
 	options    content.Options
 	events     chan content.Event
-	closed     chan struct{}    // closed when nobody reads events any more
 	content    *content.Content // nil until it is needed
+	attached   chan struct{}    // closed once content is set
 	stopOffers func()           // nil without an inbox
 
 	// The files that the user has offered in this run.
-	arrived   map[string]bool         // by name: the last transfer to an inbox has succeeded
-	inboxName map[string]string       // by attachment name: the name under which it was last published
-	untaken   map[string]talk.Message // by message ID: attachments that nobody has fetched
-	inboxOnly map[string]bool         // by name: files that were published but not attached
+	untaken      map[string]talk.Message   // by message ID: attachments that nobody has fetched
+	taken        int                       // how often one was fetched
+	unpublished  map[string][]talk.Message // by room: attachments that are not published with content
+	isPublishing bool
+	published    map[string]talk.Message // by published name
+	arrived      map[string]bool         // by published name: the last transfer has succeeded
+	inboxOnly    map[string]bool         // by name: files that were published but not attached
+
+	getting map[string]bool // by message ID: /get is fetching its file
+	tallies map[tally]int
+
+	directoriesMu sync.Mutex
+	directories   map[string]string // by batch and name: the directories that /get has created
 }
 
 func newTransfers(core *talk.Chat, opt Options) *transfers {
 	f := &transfers{
-		talk:      core,
-		options:   opt.Content,
-		events:    make(chan content.Event, maxTransferEvents),
-		closed:    make(chan struct{}),
-		arrived:   map[string]bool{},
-		inboxName: map[string]string{},
-		untaken:   map[string]talk.Message{},
-		inboxOnly: map[string]bool{},
+		talk:        core,
+		saver:       newSaver(core, opt.Content.Inbox),
+		arrivals:    make(chan arrival, maxTransferEvents),
+		closed:      make(chan struct{}),
+		options:     opt.Content,
+		events:      make(chan content.Event, maxTransferEvents),
+		attached:    make(chan struct{}),
+		untaken:     map[string]talk.Message{},
+		unpublished: map[string][]talk.Message{},
+		published:   map[string]talk.Message{},
+		arrived:     map[string]bool{},
+		inboxOnly:   map[string]bool{},
+		getting:     map[string]bool{},
+		tallies:     map[tally]int{},
+		directories: map[string]string{},
 	}
 	f.options.Notify = f.notify
+	f.options.Ask = f.wantsPublished
 	return f
 }
 
@@ -67,16 +92,70 @@ func (f *transfers) attach() error {
 		}
 	}
 	var err error
-	if f.content, err = content.Attach(f.talk.Node(), f.options); err != nil || !hasInbox {
+	if f.content, err = content.Attach(f.talk.Node(), f.options); err != nil {
 		return err
+	}
+	close(f.attached)
+	if !hasInbox {
+		return nil
+	}
+	if err := f.openInbox(); err != nil {
+		return fmt.Errorf("inbox: %w", err)
 	}
 	f.stopOffers, err = transfer.TakeOffers(f.talk.Mesh(), f.content)
 	return err
 }
 
+// openInbox starts saving attachments. Package content has locked the directory.
+func (f *transfers) openInbox() error {
+	received, err := openReceipts(f.options.Inbox)
+	if err := errors.Join(err, removeStaleParts(f.options.Inbox)); err != nil {
+		return err
+	}
+	f.inbox = &inbox{
+		talk:     f.talk,
+		saver:    f.saver,
+		rules:    hooks.Of(f.content).Inbox,
+		hasFrom:  len(f.options.From) > 0,
+		received: received,
+		senders:  map[zyre.ID]*sender{},
+		report: func(a arrival) {
+			select {
+			case f.arrivals <- a:
+			case <-f.closed:
+			}
+		},
+	}
+	f.inbox.ctx, f.inbox.cancel = context.WithCancel(context.Background())
+	return nil
+}
+
+// feedInbox passes an event of the chat to the inbox, if there is one.
+func (c *Session) feedInbox(ev *talk.Event) {
+	b := c.files.inbox
+	switch {
+	case b == nil:
+	case ev.Kind == talk.Said:
+		if err := b.onMessage(ev.Message, true); err != nil {
+			c.onArrival(arrival{Message: ev.Message, err: err})
+		}
+	case ev.Kind == talk.Recalled:
+		for _, m := range ev.Messages {
+			_ = b.onMessage(m, false) // only a live message can be dropped
+		}
+	case ev.Kind == talk.PeopleChanged:
+		b.onPeopleChanged()
+	case ev.Kind == talk.OfNode && ev.Node.Kind == zyre.Exit:
+		b.onExit(ev.Node.Peer)
+	}
+}
+
 // close ends publishing and receiving. The user gets no more notices about files.
 func (f *transfers) close(ctx context.Context) error {
 	close(f.closed)
+	if f.inbox != nil {
+		f.inbox.close()
+	}
 	if f.content == nil {
 		return nil
 	}
@@ -93,16 +172,14 @@ func (f *transfers) stats() content.Stats {
 	return f.content.Stats()
 }
 
-// offered records that a file is about to be published to inboxes.
-func (f *transfers) offered(name, inboxName string) {
-	f.inboxName[name] = inboxName
-	f.arrived[inboxName] = false
-}
-
 // missing returns the number of offered files that no receiver is known to have.
 func (f *transfers) missing() (count int) {
+	hasArrived := map[string]bool{} // by digest
+	for name, m := range f.published {
+		hasArrived[m.File.SHA256] = hasArrived[m.File.SHA256] || f.arrived[name]
+	}
 	for _, m := range f.untaken {
-		if m.Room == talk.Whispers || !f.arrived[f.inboxName[m.File.Name]] {
+		if m.Room == talk.Whispers || !hasArrived[m.File.SHA256] {
 			count++
 		}
 	}
@@ -112,33 +189,6 @@ func (f *transfers) missing() (count int) {
 		}
 	}
 	return count
-}
-
-// onTransfer tells the user what has happened to a file.
-func (c *Session) onTransfer(ev *content.Event) {
-	if c.out.JSON {
-		c.out.Object(transfer.JSONOf(ev))
-		_ = c.out.Flush() // a closed pipe ends the process by signal
-	}
-	name := console.Escape(ev.File.Path)
-	switch ev.Kind {
-	case content.Delivered:
-		c.note("%s sends %s (%s): it is in %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name, console.SizeText(ev.File.Size), console.Escape(ev.Path))
-	case content.Retracted:
-		c.note("%s has taken back %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name)
-	case content.Sent:
-		c.files.arrived[ev.File.Path] = true
-		c.note("sent %s", transfer.Describe(ev))
-	case content.Failed:
-		what := "received"
-		if ev.Remote.IsValid() {
-			what = "sent"
-			c.files.arrived[ev.File.Path] = false
-		} else if ev.File.Deleted {
-			what = "removed"
-		}
-		c.note("not %s: %s", what, transfer.Describe(ev))
-	}
 }
 
 // suggestInbox tells a user without an inbox, once per peer, that a peer in a shared room publishes files.

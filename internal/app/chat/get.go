@@ -2,103 +2,151 @@ package chat
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/app/lookup"
 )
 
-// A download is an attachment that /get is fetching.
+// A download is the attachments that one /get fetches, one after another.
 type download struct {
-	talk.Message
-	have atomic.Int64 // bytes
+	files []talk.Message
+	size  int64
+	have  atomic.Int64 // bytes
+
+	// Only the event loop uses these.
+	saved, failed int
+	savedBytes    int64
 }
 
-// get saves an attachment in the background.
+// get saves attachments in the background.
 func (c *Session) get(ctx context.Context, which string) {
-	m, ok := c.findAttachment(which)
-	name := console.Escape(m.File.Name)
-	switch {
-	case !ok && which == "":
-		c.notSent("Nobody has offered you a file.")
-		return
-	case !ok:
-		c.notSent("No file has the number or name “%s”. The number is shown with the offer; /search finds old offers.", console.Escape(which))
-		return
-	case slices.ContainsFunc(c.downloads, func(d *download) bool { return d.ID == m.ID }):
-		c.note("%s is already being downloaded.", name)
+	files, err := c.findAttachments(which)
+	if errors.Is(err, errAllSaved) {
+		c.note("%v", err)
 		return
 	}
-	d := &download{Message: m}
+	if err != nil {
+		c.notSent("%s", console.Escape(err.Error()))
+		return
+	}
+	d := &download{files: slices.DeleteFunc(slices.Clone(files), func(m talk.Message) bool { return c.files.getting[m.ID] })}
+	if len(d.files) == 0 {
+		c.note("%s is already being downloaded.", console.Escape(files[0].File.Name))
+		return
+	}
+	for _, m := range d.files {
+		c.files.getting[m.ID] = true
+		c.saved[m.ID] = true
+		d.size += m.File.Size
+	}
 	c.downloads = append(c.downloads, d)
-	c.saved[m.ID] = true
 	c.showProgress(d)
-	var path string
 	c.inBackground(func() error {
-		file, err := c.seat.Fetch(ctx, m.ID, d.have.Store)
-		if err != nil {
-			return err
+		var finished int64
+		for _, m := range d.files {
+			path, err := c.files.get(ctx, m, func(have int64) { d.have.Store(finished + have) })
+			finished += m.File.Size
+			d.have.Store(finished)
+			c.post(func() { c.onSaved(d, m, path, err) })
 		}
-		defer file.Close() // it is only read
-		defer context.AfterFunc(ctx, func() { _ = file.Close() })()
-		path, err = saveNew(downloadDir(c.opt.Content.Inbox), safeName(m.File.Name), file)
-		return err
-	}, func(err error) {
+		return nil
+	}, func(error) {
 		c.downloads = slices.DeleteFunc(c.downloads, func(other *download) bool { return other == d })
 		c.showProgress(d)
-		if err != nil {
-			c.failedTransfers++
-			delete(c.saved, m.ID)
-			c.note("%s is not saved: %s", name, console.Escape(err.Error()))
-			return
+		if len(d.files) > 1 {
+			c.summarizeDownload(d)
 		}
-		c.note("Saved %s (100 %% of %s) as %s", name, console.SizeText(m.File.Size), console.Escape(path))
 	})
+}
+
+// get fetches an attachment into the store, from where others can fetch it too, and saves a copy.
+func (f *transfers) get(ctx context.Context, m talk.Message, progress func(int64)) (path string, err error) {
+	if err := f.saver.checkSpace(m.File.Size); err != nil {
+		return "", err
+	}
+	stored, err := f.talk.Host().Fetch(ctx, m.ID, progress)
+	if err != nil {
+		return "", err
+	}
+	stored.Close() // the saver opens it again
+	path, _, err = f.saver.save(ctx, m, func() (string, error) { return f.nameForGet(m) })
+	return path, err
+}
+
+// nameForGet returns the path under which /get saves a file. Each directory of a batch becomes a new directory,
+// so that a sender cannot put files into the user's existing ones.
+func (f *transfers) nameForGet(m talk.Message) (string, error) {
+	name := talk.SafePath(m.File.Name)
+	top, rest, isInDirectory := strings.Cut(name, "/")
+	if !isInDirectory {
+		return name, nil
+	}
+	key := m.ID
+	if m.Batch.ID != "" {
+		key = m.Batch.ID + "/" + top
+	}
+	f.directoriesMu.Lock()
+	defer f.directoriesMu.Unlock()
+	if f.directories[key] == "" {
+		dir, err := f.saver.newDirectory(top)
+		if err != nil {
+			return "", err
+		}
+		f.directories[key] = dir
+	}
+	return f.directories[key] + "/" + rest, nil
+}
+
+func (c *Session) onSaved(d *download, m talk.Message, path string, err error) {
+	delete(c.files.getting, m.ID)
+	name := console.Escape(m.File.Name)
+	ev := fileEvent("SAVED", m, m.From)
+	if err != nil {
+		c.failedTransfers++
+		delete(c.saved, m.ID)
+		ev.Type = "NOT_SAVED"
+		ev.Reason = err.Error()
+		if d.failed++; c.isPiped || d.failed <= ui.MaxListed {
+			c.note("%s is not saved: %s", name, console.Escape(ev.Reason))
+		}
+	} else {
+		ev.Path = path
+		d.saved++
+		d.savedBytes += m.File.Size
+		if c.isPiped || len(d.files) <= ui.MaxListed || d.saved == 1 {
+			c.note("Saved %s (100 %% of %s) as %s", name, console.SizeText(m.File.Size), console.Escape(path))
+		}
+	}
+	c.printJSON(ev)
+}
+
+func (c *Session) summarizeDownload(d *download) {
+	if d.saved > 0 {
+		c.note("Saved %s (%s) in %s", console.Count(d.saved, "file"), console.SizeText(d.savedBytes), console.Escape(c.files.saver.dir))
+	}
+	if d.failed > 0 {
+		c.note("Files that are not saved: %d of %d. /files lists them, and /get all tries again.", d.failed, len(d.files))
+	}
 }
 
 // showProgress shows how far the downloads are, and repeats that as long as d is among them.
 func (c *Session) showProgress(d *download) {
 	var parts []string
 	for _, d := range c.downloads {
-		percent := 100 * d.have.Load() / max(1, d.File.Size)
-		parts = append(parts, fmt.Sprintf("Getting %d %% of %s: %s", percent, console.SizeText(d.File.Size), console.Escape(d.File.Name)))
+		title := console.Escape(d.files[0].File.Name)
+		if len(d.files) > 1 {
+			title = console.Count(len(d.files), "file")
+		}
+		parts = append(parts, fmt.Sprintf("Getting %d %% of %s: %s", 100*d.have.Load()/max(1, d.size), console.SizeText(d.size), title))
 	}
 	c.display.Progress(strings.Join(parts, "; "))
 	if slices.Contains(c.downloads, d) {
 		c.after(pollInterval, func() { c.showProgress(d) })
 	}
-}
-
-// findAttachment resolves the argument of /get. Among files with the same name, it prefers the latest one
-// that has not been saved yet.
-func (c *Session) findAttachment(which string) (talk.Message, bool) {
-	if n, err := strconv.Atoi(which); err == nil {
-		if m, ok := c.style.Numbered(n); ok {
-			return m, true
-		}
-	}
-	var offers []talk.Message
-	for _, room := range append(c.talk.Rooms(), talk.Whispers) {
-		for _, m := range c.seat.Messages(room, -1) {
-			isMeant := which == "" || m.File.Name == which || lookup.SameName(m.File.Name, unquoted(which))
-			if m.File != (talk.File{}) && !m.Own && isMeant {
-				offers = append(offers, m)
-			}
-		}
-	}
-	if len(offers) == 0 {
-		return talk.Message{}, false
-	}
-	slices.SortStableFunc(offers, func(a, b talk.Message) int { return a.Time.Compare(b.Time) })
-	for _, m := range slices.Backward(offers) {
-		if which == "" || !c.saved[m.ID] {
-			return m, true
-		}
-	}
-	return offers[len(offers)-1], true
 }

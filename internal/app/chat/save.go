@@ -1,26 +1,25 @@
 package chat
 
 import (
-	"cmp"
-	"crypto/rand"
+	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
-	"unicode"
+	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
-// Limits for the name of a saved file, in bytes. They leave room for a number.
+// The name of an incomplete file is hidden, and contains its digest, so that the next attempt finds it.
 const (
-	maxStem      = 200
-	maxExtension = 20
+	partPrefix = ".zyre-"
+	partSuffix = ".part"
 )
 
 // downloadDir returns where /get saves files.
@@ -36,69 +35,211 @@ func downloadDir(inbox string) string {
 	return "."
 }
 
-// deviceName matches the names that Windows keeps for devices.
-var deviceName = regexp.MustCompile(`(?i)^(CON|PRN|AUX|NUL|CONIN\$|CONOUT\$|(COM|LPT)[0-9¹²³]) *(\.|$)`)
+// A saver writes attachments to a directory, for both /get and the inbox. It never overwrites a file, and
+// never follows a link. It is safe for concurrent use.
+type saver struct {
+	talk     *talk.Chat
+	dir      string
+	maxBytes int64 // of all files in dir; 0 for no limit
 
-// safeName converts a name that a sender has chosen to that of an ordinary, visible file on every system.
-func safeName(name string) string {
-	name = name[strings.LastIndexAny(name, `/\`)+1:]
-	name = strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) || strings.ContainsRune(`<>:"|?*`, r) {
-			return '_'
-		}
-		return r
-	}, name)
-	name = strings.TrimLeft(name, ". -") // a dash would make it a flag of other commands
-	extension := filepath.Ext(name)
-	if len(extension) > maxExtension {
-		extension = ""
-	}
-	name = string(console.Truncate([]byte(strings.TrimSuffix(name, extension)), maxStem)) + extension
-	name = cmp.Or(strings.TrimRight(name, ". "), "file")
-	if deviceName.MatchString(name) {
-		return "_" + name
-	}
-	return name
+	mu     sync.Mutex
+	active map[string]*activePart // by file name
 }
 
-// saveNew atomically saves content as a new file in dir, and returns its absolute path. It adds a number
-// if the name is taken.
-func saveNew(dir, name string, content io.Reader) (string, error) {
-	dir, err := filepath.Abs(dir)
-	if err != nil {
-		return "", err
-	}
-	part, err := createNew(filepath.Join(dir, ".zyre-"+rand.Text()))
-	if err != nil {
-		return "", err
-	}
-	defer os.Remove(part.Name()) // it is gone if all went well
-	_, err = io.Copy(part, content)
-	if err := cmp.Or(err, part.Sync(), part.Close()); err != nil {
-		return "", err
-	}
-	path, err := reserve(dir, name)
-	if err != nil {
-		return "", err
-	}
-	if err := os.Rename(part.Name(), path); err != nil {
-		return "", errors.Join(err, os.Remove(path))
-	}
-	return path, savefile.FlushName(path)
+// An activePart is a file that is being written.
+type activePart struct {
+	size int64
+	done chan struct{}
 }
 
-// reserve makes an empty file with the first free name of "plan.txt", "plan (2).txt" and so on.
-func reserve(dir, name string) (string, error) {
-	for n := 1; ; n++ {
-		path := filepath.Join(dir, numbered(name, n))
-		f, err := createNew(path)
-		if err == nil {
-			return path, f.Close()
+func newSaver(core *talk.Chat, inbox string) *saver {
+	s := &saver{talk: core, dir: downloadDir(inbox), active: map[string]*activePart{}}
+	if abs, err := filepath.Abs(s.dir); err == nil { // otherwise, notices show the relative path
+		s.dir = abs
+	}
+	if inbox != "" {
+		s.maxBytes = core.Limits().Inbox
+	}
+	return s
+}
+
+// save atomically saves an attachment as a new file, and returns its path. Once the content is complete, it
+// calls name for a safe, slash-separated path. downloaded is false if the store had the file.
+func (s *saver) save(ctx context.Context, m talk.Message, name func() (string, error)) (saved string, downloaded bool, err error) {
+	part := partPrefix + m.File.SHA256 + partSuffix
+	release, err := s.claim(ctx, part, m.File.Size)
+	if err != nil {
+		return "", false, err
+	}
+	defer release()
+	if err := s.checkSpace(0); err != nil {
+		return "", false, err
+	}
+	if downloaded, err = s.talk.Export(ctx, m, filepath.Join(s.dir, part)); err != nil {
+		return "", false, err
+	}
+	target, err := name()
+	if err == nil {
+		saved, err = s.place(part, target)
+	}
+	if err != nil {
+		return "", false, errors.Join(err, os.Remove(filepath.Join(s.dir, part)))
+	}
+	return saved, downloaded, nil
+}
+
+// claim waits until nobody else writes a part, and counts its final size towards the limit.
+func (s *saver) claim(ctx context.Context, part string, size int64) (release func(), err error) {
+	own := &activePart{size: size, done: make(chan struct{})}
+	for {
+		s.mu.Lock()
+		other := s.active[part]
+		if other == nil {
+			s.active[part] = own
 		}
-		if _, statErr := os.Lstat(path); !errors.Is(err, fs.ErrExist) && statErr != nil {
+		s.mu.Unlock()
+		if other == nil {
+			break
+		}
+		select {
+		case <-other.done:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.active, part)
+		close(own.done)
+	}, nil
+}
+
+// checkSpace returns an error if the directory, the files being written and extra bytes exceed the limit.
+func (s *saver) checkSpace(extra int64) error {
+	if s.maxBytes == 0 {
+		return nil
+	}
+	total := extra
+	isActive := map[string]bool{}
+	s.mu.Lock()
+	for name, part := range s.active {
+		isActive[name] = true
+		total += part.size
+	}
+	s.mu.Unlock()
+	// The callback skips what cannot be read, so the walk does not fail.
+	_ = fs.WalkDir(os.DirFS(s.dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		isBookkeeping := strings.HasPrefix(name, ".") && !strings.HasPrefix(name, partPrefix)
+		if err == nil && !isBookkeeping && !isActive[name] && entry.Type().IsRegular() {
+			if info, err := entry.Info(); err == nil {
+				total += info.Size()
+			}
+		}
+		return nil
+	})
+	if total > s.maxBytes {
+		return fmt.Errorf("%w: the inbox would grow to %s (--max-inbox)", talk.ErrNoSpace, console.SizeText(total))
+	}
+	return nil
+}
+
+// place renames a complete part to the first free name of "plan.txt", "plan (2).txt" and so on.
+func (s *saver) place(part, name string) (string, error) {
+	root, err := os.OpenRoot(s.dir)
+	if err != nil {
+		return "", err
+	}
+	defer root.Close()
+	elements := strings.Split(name, "/")
+	dir := "."
+	for _, element := range elements[:len(elements)-1] {
+		dir, err = firstFree(root, dir, element, func(name string) error {
+			err := root.Mkdir(name, 0o777)
+			if info, statErr := root.Lstat(name); err != nil && statErr == nil && info.IsDir() {
+				return nil
+			}
+			return err
+		})
+		if err != nil {
 			return "", err
 		}
 	}
+	// An empty file reserves the name, because Rename would replace a file that appears meanwhile.
+	name, err = firstFree(root, dir, path.Base(name), func(name string) error {
+		f, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+		if err != nil {
+			return err
+		}
+		return f.Close()
+	})
+	if err != nil {
+		return "", err
+	}
+	if err := root.Rename(part, name); err != nil {
+		return "", errors.Join(err, root.Remove(name))
+	}
+	return filepath.Join(s.dir, name), flushParents(root, name)
+}
+
+// flushParents makes the name of a file, and of any new directories above it, survive a power cut.
+func flushParents(root *os.Root, name string) error {
+	for name != "." {
+		name = path.Dir(name)
+		if err := durable.FlushDirIn(root, name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// newDirectory creates a directory with the first free name, and returns that name.
+func (s *saver) newDirectory(name string) (string, error) {
+	root, err := os.OpenRoot(s.dir)
+	if err != nil {
+		return "", err
+	}
+	defer root.Close()
+	return firstFree(root, ".", name, func(name string) error { return root.Mkdir(name, 0o777) })
+}
+
+// firstFree calls create with numbered names in dir until one is not taken, and returns its path.
+func firstFree(root *os.Root, dir, name string, create func(path string) error) (string, error) {
+	for n := 1; ; n++ {
+		candidate := path.Join(dir, numbered(name, n))
+		err := create(candidate)
+		if err == nil {
+			return candidate, nil
+		}
+		// Windows reports other errors than ErrExist for some names that are taken.
+		if _, statErr := root.Lstat(candidate); !errors.Is(err, fs.ErrExist) && statErr != nil {
+			return "", err
+		}
+	}
+}
+
+// find returns the path of a file with the content of an attachment, under name or a numbered form of it.
+func (s *saver) find(ctx context.Context, name string, want talk.File) (found string, ok bool) {
+	dir, base := path.Split(name)
+	for n := 1; ; n++ {
+		candidate := filepath.Join(s.dir, dir, numbered(base, n))
+		info, err := os.Lstat(candidate)
+		if err != nil {
+			return "", false
+		}
+		if info.Mode().IsRegular() && info.Size() == want.Size && hasContent(ctx, candidate, want) {
+			return candidate, true
+		}
+	}
+}
+
+func hasContent(ctx context.Context, path string, want talk.File) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close() // it is only read
+	return want.Matches(ctx, f)
 }
 
 // numbered returns the name of the nth file of one name.
@@ -108,8 +249,4 @@ func numbered(name string, n int) string {
 	}
 	extension := filepath.Ext(name)
 	return fmt.Sprintf("%s (%d)%s", strings.TrimSuffix(name, extension), n, extension)
-}
-
-func createNew(path string) (*os.File, error) {
-	return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 }

@@ -195,6 +195,9 @@ func (c *Session) step(ctx context.Context, lines <-chan ui.Input) (in ui.Input,
 	case ev := <-c.files.events:
 		c.takeEvents() // so that the offer of a file comes before its arrival
 		c.onTransfer(&ev)
+	case a := <-c.files.arrivals:
+		c.takeEvents()
+		c.onArrival(a)
 	case call := <-c.calls:
 		c.takeEvents() // so that what a job has caused comes before its result
 		call()

@@ -56,7 +56,7 @@ func TestChatCommandsExplainThemselves(t *testing.T) {
 		{"/help", "* /w NAME TEXT   whisper; "},
 		{"/file", "* Which file? /file PATH"},
 		{"/file no\x1bne.txt", `* Not sent: `},
-		{"/file .", "* Not sent: "},
+		{"/file " + t.TempDir(), "contains no files"},
 		{"/peers", "* Nobody else is here."},
 		{"/w", "* write /w NAME TEXT"},
 		{"/w bob", "* write /w NAME TEXT"},

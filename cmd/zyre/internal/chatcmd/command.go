@@ -33,8 +33,10 @@ commands; /help lists them. Press Ctrl-C or enter /quit to leave.
 
 Rooms keep history for %d days, up to %d messages per person. You receive
 what was said while you were offline, and a whisper waits until its receiver
-reconnects. /file and /send offer a file, and /get downloads it. With --inbox,
-files for the room CHAT are saved automatically in the inbox, under @CHAT.
+reconnects. /file and /send offer files, globs and directories, and /get
+downloads them: /get 3, /get 3-7 or /get all. With --inbox, files for the room
+CHAT are saved automatically in the inbox, under @CHAT. --reserve, --max-file
+and --max-inbox limit downloads and uploads too.
 
 ✓ann is a name that a roster or keyring authenticates, and ~ann is unverified.
 » marks history that was relayed by someone other than its author.

@@ -115,10 +115,11 @@ func TestASentFileStays(t *testing.T) {
 	dave := clitest.StartChat(t, port, "dave") // it has no history, and does not know that the name is taken
 	dave.Want("* bob is here")
 	dave.Type("/file " + clitest.WriteFile(t, "plan", "another plan"))
-	bob.Want("* not received: plan from dave")
-	dave.Want("* not sent: plan to bob")
+	bob.Want("* dave sends plan (3)")
+	dave.Want("* sent plan 12 bytes to bob")
 	alice.Interrupt()
 	clitest.WantFile(t, edited, "an hour of work")
 	clitest.WantFile(t, edited+" (2)", "second draft")
+	clitest.WantFile(t, edited+" (3)", "another plan")
 	clitest.WantFile(t, filepath.Join(inbox, "@CHAT", "notes"), "first")
 }

@@ -114,34 +114,46 @@ func (c *Chat) ensureStored(ctx context.Context, m Message, progress func(int64)
 // Export writes a verified copy of an attachment to path, outside the store. It copies the stored file if
 // there is one. Otherwise it downloads the file for an inbox, without storing a second copy, and resumes
 // from what path already contains.
-func (c *Chat) Export(ctx context.Context, m Message, path string) error {
+func (c *Chat) Export(ctx context.Context, m Message, path string) (downloaded bool, err error) {
 	store := c.files
 	stored, err := store.open(ctx, m.File)
 	if err != nil {
-		return err
+		return false, err
 	}
 	if stored != nil {
 		defer stored.Close()
-		if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
-			return err
-		}
-	} else if err := store.limits.checkFile(m.File.Size); err != nil {
-		return err
+		return false, store.copyOut(contextReader{ctx, stored}, m.File.Size, path)
+	}
+	if err := store.limits.checkFile(m.File.Size); err != nil {
+		return false, err
 	}
 	space, err := store.reserve(path, m.File.Size, false)
+	if err != nil {
+		return false, err
+	}
+	defer space.release()
+	return true, c.fetchFile(ctx, &download{Message: m, space: space, forInbox: true})
+}
+
+// copyOut replaces path with a copy of content, and removes it again if that fails.
+func (s *fileStore) copyOut(content io.Reader, size int64, path string) error {
+	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	space, err := s.reserve(path, size, false)
 	if err != nil {
 		return err
 	}
 	defer space.release()
-	if stored == nil {
-		return c.fetchFile(ctx, &download{Message: m, space: space, forInbox: true})
-	}
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(reservedWriter{space, file, io.Discard}, contextReader{ctx, stored})
-	return cmp.Or(err, file.Sync(), file.Close())
+	_, err = io.Copy(reservedWriter{space, file, io.Discard}, content)
+	if err := cmp.Or(err, file.Sync(), file.Close()); err != nil {
+		return errors.Join(err, os.Remove(path))
+	}
+	return nil
 }
 
 // open opens a stored attachment. It returns nil if the store does not have it.

@@ -16,6 +16,13 @@
 // other programs have no record, so one of the chats creates it (plain.go). Whispers are service calls,
 // carried by package letters when the chat has a state directory (whisper.go, outbox.go).
 //
+// # Files
+//
+// Attachments are stored under their digests (file_store.go), within limits that are checked before any
+// byte is written (file_space.go). A file is first staged (upload.go), and then sent alone or in a batch
+// (batch.go). Receivers download it on demand (attachments.go), or only its thumbnail (preview.go). An
+// inbox lists the files of each online chat (offers.go).
+//
 // # Trust
 //
 // Everything in a record is a claim. A chat accepts a live record or a whisper only from the node that it

@@ -36,7 +36,7 @@ var (
 
 // Limits restrict the disk space that files may use, in bytes. A zero field sets no limit.
 type Limits struct {
-	Reserve int64 // free space that must remain on the disk
+	Reserve int64 // free space that must remain on the disk; if negative, a default for its size
 	File    int64 // size of one uploaded or downloaded file
 	Inbox   int64 // total size of the stored files, not counting those that the host has sent
 	Upload  int64 // size of one file from a guest; if zero, MaxFile
@@ -125,10 +125,11 @@ func (s *fileStore) makeSpace(r *reservation) error {
 	}
 	s.mu.Unlock()
 	var lacking int64
-	if free, ok := s.freeSpace(filepath.Dir(r.path)); ok {
-		lacking = unwritten + s.limits.Reserve - free
+	spare, reserve, isKnown := s.spareSpace(r.path)
+	if isKnown {
+		lacking = unwritten - spare
 	}
-	failure := s.diskFull(r.size)
+	failure := diskFull(r.size, reserve)
 	hasInboxLimit := r.counted && s.limits.Inbox > 0
 	if lacking <= 0 && !hasInboxLimit {
 		return nil
@@ -153,17 +154,27 @@ func (s *fileStore) makeSpace(r *reservation) error {
 	return nil
 }
 
-func (s *fileStore) diskFull(size int64) error {
-	return fmt.Errorf("%w for %s: %s of the disk must stay free (--reserve)", ErrNoSpace, sizeText(size), sizeText(s.limits.Reserve))
+func diskFull(size, reserve int64) error {
+	return fmt.Errorf("%w for %s: %s of the disk must stay free (--reserve)", ErrNoSpace, sizeText(size), sizeText(reserve))
 }
 
-func diskFree(dir string) (free int64, ok bool) {
+// spareSpace returns how much of the free space on the disk of a file exceeds the reserve.
+func (s *fileStore) spareSpace(path string) (spare, reserve int64, isKnown bool) {
+	free, reserve, isKnown := s.freeSpace(filepath.Dir(path))
+	if s.limits.Reserve >= 0 {
+		reserve = s.limits.Reserve
+	}
+	return free - reserve, reserve, isKnown
+}
+
+func diskFree(dir string) (free, defaultReserve int64, isKnown bool) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return 0, false
+		return 0, 0, false
 	}
 	defer root.Close()
-	return diskfree.Bytes(root)
+	free, isKnown = diskfree.Bytes(root)
+	return free, diskfree.DefaultReserve(root), isKnown
 }
 
 // A reservedWriter writes a file within its reservation, and keeps a running hash of it.
@@ -180,8 +191,8 @@ func (w reservedWriter) Write(b []byte) (int, error) {
 		return 0, fmt.Errorf("%w: it exceeds its announced size of %d bytes", ErrTooLarge, w.size)
 	}
 	if before/recheckBytes != after/recheckBytes {
-		if free, ok := w.store.freeSpace(filepath.Dir(w.path)); ok && free < w.store.limits.Reserve {
-			return 0, w.store.diskFull(w.size)
+		if spare, reserve, isKnown := w.store.spareSpace(w.path); isKnown && spare < 0 {
+			return 0, diskFull(w.size, reserve)
 		}
 	}
 	n, err := w.file.Write(b)

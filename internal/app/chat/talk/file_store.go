@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 )
 
 // Suffixes of the files in the store. A complete attachment has none.
@@ -30,8 +32,8 @@ var errEnded = errors.New("the chat has ended")
 type fileStore struct {
 	limits    Limits
 	quota     int64
-	owners    func() map[string]owner        // by digest, for every file that a message refers to
-	freeSpace func(dir string) (int64, bool) // diskFree, except in tests
+	owners    func() map[string]owner                                     // by digest, for every file that a message refers to
+	freeSpace func(dir string) (free, defaultReserve int64, isKnown bool) // diskFree, except in tests
 	downloads semaphore
 
 	// accounting serializes decisions about space. It is held while the directory is read, so only
@@ -140,7 +142,7 @@ func (s *fileStore) commit(from string, file File) error {
 		return os.Remove(from)
 	}
 	info, err := os.Stat(path)
-	if err != nil {
+	if err := errors.Join(err, savefile.FlushName(path)); err != nil {
 		return err
 	}
 	s.mu.Lock()

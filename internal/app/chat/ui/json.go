@@ -23,7 +23,8 @@ type jsonGuest struct {
 
 type jsonFile struct {
 	talk.File
-	Number int `json:"number"` // for /get
+	Number int        `json:"number"` // for /get
+	Batch  talk.Batch `json:"batch,omitzero"`
 }
 
 type jsonPage struct {
@@ -82,7 +83,7 @@ func (j *jsonLines) print(kind string, m talk.Message, proof console.Proof) {
 		line.Member = m.From.Member
 	}
 	if n := j.style.Number(m); n > 0 {
-		line.File = &jsonFile{m.File, n}
+		line.File = &jsonFile{m.File, n, m.Batch}
 	}
 	j.out.Object(line)
 }

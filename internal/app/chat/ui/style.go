@@ -29,6 +29,7 @@ type Style struct {
 	mu      sync.Mutex
 	numbers recentMap[string, int] // of attachments, by message ID
 	ids     recentMap[int, string] // the reverse
+	batches recentMap[string, int] // the number of the first file, by batch ID
 	count   int
 }
 
@@ -66,9 +67,27 @@ func (s *Style) Number(m talk.Message) int {
 	if n, ok := s.numbers.get(m.ID); ok {
 		return n
 	}
+	n := s.freeNumber(m.Batch)
+	s.numbers.put(m.ID, n)
+	s.ids.put(n, m.ID)
+	return n
+}
+
+// freeNumber returns an unused number. The files of a batch get consecutive numbers, in whatever order they
+// arrive, so that one range covers them. The caller must hold mu.
+func (s *Style) freeNumber(batch talk.Batch) int {
+	if batch.ID != "" {
+		first, ok := s.batches.get(batch.ID)
+		if !ok {
+			first = s.count + 1
+			s.count += batch.Count
+			s.batches.put(batch.ID, first)
+		}
+		if _, isTaken := s.ids.get(first + batch.Index); !isTaken {
+			return first + batch.Index
+		}
+	}
 	s.count++
-	s.numbers.put(m.ID, s.count)
-	s.ids.put(s.count, m.ID)
 	return s.count
 }
 
@@ -112,6 +131,9 @@ func (s *Style) message(m talk.Message, current string) []string {
 // offer returns what follows the name of a person who offers a file.
 func (s *Style) offer(m talk.Message) string {
 	text := fmt.Sprintf(" offers %s (%s)", s.Strong(console.Escape(m.File.Name)), console.SizeText(m.File.Size))
+	if IsCollapsed(m) {
+		text += " and " + s.Strong(fmt.Sprintf("%d more files", m.Batch.Count-1))
+	}
 	switch {
 	case m.Own && m.Room == talk.Whispers:
 		return text + s.Alarm(" to ") + s.Who(m.To)
@@ -119,6 +141,10 @@ func (s *Style) offer(m talk.Message) string {
 		return text
 	case m.Room == talk.Whispers:
 		text += s.Alarm(" only to you")
+	}
+	if IsCollapsed(m) {
+		first := s.Number(m) - m.Batch.Index
+		return fmt.Sprintf("%s: /get %d-%d", text, first, first+m.Batch.Count-1)
 	}
 	return fmt.Sprintf("%s: /get %d", text, s.Number(m))
 }

@@ -53,17 +53,29 @@ func (t *transcript) isNew(m talk.Message) bool {
 	return !wasShown
 }
 
+// repeats reports whether a line about a file is left out, because one line stands for its whole batch.
+// Scripts get every line.
+func (t *transcript) repeats(what string, m talk.Message) bool {
+	if t.isPiped || !IsCollapsed(m) {
+		return false
+	}
+	_, wasShown := t.shown.get(what + m.Batch.ID)
+	t.shown.put(what+m.Batch.ID, true)
+	return wasShown
+}
+
 func (t *transcript) Said(m talk.Message) {
 	t.isNew(m)
 	switch {
 	case m.Own: // the typed line stays
+	case t.repeats("offer", m):
 	case !t.isPiped:
 		t.screen.print(t.timed(m)...)
 	case m.Plain || !strings.Contains(m.Text, "\n"):
 		m.Text = console.Escape(m.Text) // scripts get each frame of other programs on one line
 		fallthrough
 	default:
-		t.screen.print(t.lines("", m)...)
+		t.screen.print(t.lines("", t.style.individually(m))...)
 	}
 }
 
@@ -71,7 +83,7 @@ func (t *transcript) Recalled(room string, messages []talk.Message) {
 	if t.isPiped && room == talk.Whispers {
 		return
 	}
-	messages = slices.DeleteFunc(slices.Clone(messages), func(m talk.Message) bool { return !t.isNew(m) })
+	messages = slices.DeleteFunc(slices.Clone(messages), func(m talk.Message) bool { return !t.isNew(m) || t.repeats("offer", m) })
 	if t.isPiped {
 		t.Found(messages)
 		return
@@ -98,7 +110,7 @@ func (t *transcript) Recalled(room string, messages []talk.Message) {
 
 func (t *transcript) Found(messages []talk.Message) {
 	for _, m := range messages {
-		t.screen.print(t.lines(t.style.Faint(m.Time.Format(DateAndTime))+" ", m)...)
+		t.screen.print(t.lines(t.style.Faint(m.Time.Format(DateAndTime))+" ", t.style.individually(m))...)
 	}
 }
 
@@ -124,6 +136,9 @@ func (t *transcript) lines(stamp string, m talk.Message) []string {
 }
 
 func (t *transcript) StateOf(m talk.Message) {
+	if t.repeats(string(m.State), m) {
+		return
+	}
 	t.Note(fmt.Sprintf("Your whisper of %s to %s: %s", m.Time.Format(time.TimeOnly), t.style.Who(m.To), t.style.state(m)))
 }
 

@@ -92,6 +92,9 @@ func (l layout) rows(it item) (rows []string) {
 
 func (l layout) messageRows(it item) []string {
 	m := *it.message
+	if it.kind == foundItem {
+		m = l.style.individually(m)
+	}
 	lines := l.style.message(m, l.room)
 	if m.State != "" {
 		lines[len(lines)-1] += l.style.Faint(" · ") + l.style.state(m)

@@ -75,7 +75,7 @@ func (c *conversation) load(n snapshot) {
 			others = append(others, it)
 		}
 	}
-	c.items = interleave(room, others, c.isComplete)
+	c.items = interleave(collapse(room), collapse(others), c.isComplete)
 	c.isComplete = c.isComplete && len(recent) < c.depth
 }
 

@@ -1,0 +1,190 @@
+package talk
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"image"
+	"image/jpeg"
+	"image/png"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func (d *desk) attach(name, content string) Message {
+	d.t.Helper()
+	d.must(d.seat().Attach(d.t.Context(), FirstRoom, name, strings.NewReader(content)))
+	time.Sleep(time.Second)
+	return d.seat().Messages(FirstRoom, 1)[0]
+}
+
+func (d *desk) wantPreview(m Message, width int) {
+	d.t.Helper()
+	preview, err := d.seat().Preview(d.t.Context(), m.ID)
+	d.must(err)
+	config, err := jpeg.DecodeConfig(bytes.NewReader(preview))
+	d.must(err)
+	wantEqual(d.t, "width", config.Width, width)
+}
+
+func pngOf(width int) string {
+	var b strings.Builder
+	_ = png.Encode(&b, image.NewGray(image.Rect(0, 0, width, 8))) // a Builder never fails
+	return b.String()
+}
+
+func TestPreviewsAvoidDownloadingTheOriginal(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		carol := addDesk(t, lan, "carol")
+		photo := ann.attach("a.png", pngOf(40))
+		text := ann.attach("b.png", "not an image")
+		bob.wantPreview(photo, 40)
+		_, err := bob.seat().Preview(t.Context(), text.ID)
+		wantEqual(t, "text", err, ErrNoPreview)
+		store := bob.current().files
+		wantEqual(t, "has an original", store.exists(photo.File.SHA256) || store.exists(text.File.SHA256), false)
+		wantEqual(t, "Taken events", len(ann.shown(Taken)), 0)
+
+		second := ann.attach("c.png", pngOf(24))
+		bob.wantFile(second, pngOf(24))
+		ann.Stop()
+		time.Sleep(time.Second)
+		bob.wantPreview(photo, 40) // cached
+		_, err = bob.seat().Preview(t.Context(), text.ID)
+		wantEqual(t, "text, cached", err, ErrNoPreview)
+		carol.wantPreview(second, 24) // made from bob's copy of the original
+		_, err = carol.seat().Preview(t.Context(), photo.ID)
+		wantEqual(t, "nobody has it", errors.Is(err, ErrNotHere), true)
+	})
+}
+
+func TestUnfitPreviewsAreRejected(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		largest := padded(jpegMagic[:3:3], MaxPreview)
+		for i, c := range []struct {
+			preview []byte
+			want    error
+		}{{largest, nil}, {append(largest, 0), ErrNoPreview}, {[]byte("<html>"), ErrNoPreview}} {
+			m := ann.attach("a.jpg", fmt.Sprint(i))
+			ann.must(ann.current().files.savePreview(previewName(m.File, m.From.Node), c.preview))
+			_, err := bob.seat().Preview(t.Context(), m.ID)
+			wantEqual(t, "error", err, c.want)
+		}
+	})
+}
+
+func TestALargeOriginalIsNotFetchedForAPreview(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version)
+	for size, want := range map[int64]error{maxFetchForPreview: ErrNotHere, maxFetchForPreview + 1: ErrNoPreview} {
+		r := f.roomRecord("")
+		r.File = File{Name: "a.jpg", Size: size, SHA256: miaID + tomID}
+		f.receive(bobID, packet{Record: &r})
+		if _, err := f.host.Preview(t.Context(), r.id().String()); !errors.Is(err, want) {
+			t.Errorf("%d bytes: got %v, want %v", size, err, want)
+		}
+	}
+}
+
+func TestDownloadsAreLimitedBeforeTheyStart(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		for i, c := range []struct {
+			limits        Limits
+			fetch, export error
+		}{
+			{Limits{File: 5, Inbox: 5}, nil, nil},
+			{Limits{File: 4}, ErrTooLarge, ErrTooLarge},
+			{Limits{Inbox: 4}, ErrNoSpace, nil}, // the caller limits its own directory
+			{Limits{Reserve: 100}, ErrNoSpace, ErrNoSpace},
+		} {
+			bob := addDesk(t, lan, fmt.Sprint("bob", i), func(d *desk) { d.opt.Files = c.limits })
+			bob.current().files.freeSpace = func(string) (int64, int64, bool) { return 104, 0, true }
+			m := ann.attach("a", "12345")
+			_, exportErr := bob.current().Export(t.Context(), m, filepath.Join(t.TempDir(), "a"))
+			_, fetchErr := fetch(t.Context(), bob.seat(), m, nil)
+			if !errors.Is(fetchErr, c.fetch) || !errors.Is(exportErr, c.export) {
+				t.Errorf("%+v: Fetch returns %v, and Export %v", c.limits, fetchErr, exportErr)
+			}
+		}
+	})
+}
+
+func TestExportResumesWithoutASecondCopy(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		m := ann.attach("a", "abcdef")
+		path := filepath.Join(t.TempDir(), "part")
+		export := func(part string, wantDownloaded bool, wantErr error) {
+			t.Helper()
+			bob.must(os.WriteFile(path, []byte(part), 0o600))
+			downloaded, err := bob.current().Export(t.Context(), m, path)
+			got, _ := os.ReadFile(path)
+			if downloaded != wantDownloaded || !errors.Is(err, wantErr) || (string(got) == "abcdef") != (err == nil) {
+				t.Errorf("from %q: got %q, %v, %v", part, got, downloaded, err)
+			}
+		}
+		export("abX", true, errWrongContent)
+		export("abcdefg", true, errWrongContent)
+		export("abc", true, nil)
+		wantEqual(t, "stored", bob.current().files.exists(m.File.SHA256), false)
+		bob.wantFile(m, "abcdef")
+		export("other", false, nil)
+	})
+}
+
+func TestOffersListTheFilesOfThisRun(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		ann.attach("earlier", "")
+		ann.restart()
+		ann.must(ann.current().Join("TEA"))
+		ann.must(ann.seat().Attach(t.Context(), "TEA", "elsewhere", strings.NewReader("")))
+		ann.say("text")
+		for i := range offersPerPage + 1 {
+			ann.attach(fmt.Sprint(i), "")
+		}
+		bob := addDesk(t, lan, "bob")
+		id := ann.current().node.ID()
+		var cursor int64
+		for _, want := range []int{offersPerPage, 1, 0} {
+			page, next, err := bob.current().Offers(t.Context(), id, FirstRoom, cursor)
+			bob.must(err)
+			wantEqual(t, "page", len(page), want)
+			if want == 1 {
+				wantEqual(t, "last", page[0].ID, ann.seat().Messages(FirstRoom, 1)[0].ID)
+			}
+			cursor = next
+		}
+		_, _, err := bob.current().Offers(t.Context(), id, "TEA", 0)
+		wantEqual(t, "a room that bob is not in", codeOf(err), 403)
+
+		c := ann.current()
+		c.mu.Lock()
+		forged := c.offers[1].Record
+		forged.From.Node = carolID
+		c.addOffer(forged)
+		c.mu.Unlock()
+		_, _, err = bob.current().Offers(t.Context(), id, FirstRoom, cursor)
+		wantEqual(t, "an offer in another's name", err != nil, true)
+	})
+}
+
+func TestOnlyTheLatestOffersAreRemembered(t *testing.T) {
+	c := newChat("", Options{})
+	for range maxOffers + 1 {
+		c.addOffer(record{})
+	}
+	wantEqual(t, "offers", len(c.offers), maxOffers)
+	wantEqual(t, "first", c.offers[0].Number, 2)
+}

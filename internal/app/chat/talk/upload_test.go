@@ -1,0 +1,279 @@
+package talk
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/iotest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// limit gives the fixture a new store on a disk of diskSize bytes that contains nothing else.
+func (f *fixture) limit(limits Limits, diskSize int64) {
+	f.files = newFileStore(f.t.TempDir(), limits, f.fileOwners)
+	f.files.freeSpace = func(dir string) (int64, int64, bool) {
+		free := diskSize
+		entries, _ := os.ReadDir(dir)
+		for _, entry := range entries {
+			info, _ := entry.Info()
+			free -= info.Size()
+		}
+		return free, 30, true
+	}
+}
+
+func (f *fixture) staged(s *Seat, name, content string) *Upload {
+	f.t.Helper()
+	u, err := s.Stage(name, int64(len(content)))
+	f.must(err)
+	_, err = u.Append(f.t.Context(), 0, strings.NewReader(content))
+	f.must(err)
+	return u
+}
+
+// wantLargest checks that size is exactly the largest file that a seat can stage, and why.
+func (f *fixture) wantLargest(s *Seat, size int64, want error, reason string) {
+	f.t.Helper()
+	if _, err := s.Stage("a", size+1); !errors.Is(err, want) || !strings.Contains(err.Error(), reason) {
+		f.t.Errorf("%d bytes: got %v, want %q", size+1, err, reason)
+	}
+	u, err := s.Stage("a", size)
+	f.must(err)
+	u.Discard()
+}
+
+func (f *fixture) storedNames() (names []string) {
+	entries, _ := os.ReadDir(f.files.path(""))
+	for _, entry := range entries {
+		names = append(names, entry.Name())
+	}
+	return names
+}
+
+func TestUploadResumesAtItsOffset(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	u, err := mia.Stage("dir/a.txt", 6)
+	f.must(err)
+	broken := errors.New("broken")
+	for _, step := range []struct {
+		offset  int64
+		content io.Reader
+		want    int64
+		err     error
+	}{
+		{0, io.MultiReader(strings.NewReader("abc"), iotest.ErrReader(broken)), 3, broken},
+		{2, strings.NewReader("cdef"), 3, ErrOffset},
+		{4, strings.NewReader("ef"), 3, ErrOffset},
+		{3, strings.NewReader("defg"), 3, ErrTooLarge},
+		{3, strings.NewReader("de"), 5, nil},
+	} {
+		if got, err := u.Append(t.Context(), step.offset, step.content); got != step.want || !errors.Is(err, step.err) {
+			t.Errorf("at %d: got %d, %v; want %d, %v", step.offset, got, err, step.want, step.err)
+		}
+	}
+	complete := f.staged(mia, "b", "b")
+	wantEqual(t, "incomplete", mia.Send(t.Context(), FirstRoom, complete, u) != nil, true)
+	_, err = u.Append(t.Context(), 5, strings.NewReader("f"))
+	f.must(err)
+	wantEqual(t, "by another seat", f.host.Send(t.Context(), FirstRoom, u) != nil, true)
+	wantEqual(t, "to another room", mia.Send(t.Context(), "TEA", u) != nil, true)
+	wantEqual(t, "twice in a batch", mia.Send(t.Context(), FirstRoom, u, u) != nil, true)
+	wantEqual(t, "nothing", mia.Send(t.Context(), FirstRoom) != nil, true)
+	wantEqual(t, "still staged", u.isStaged() && complete.isStaged(), true)
+	_, isVisible := f.host.Upload(u.ID())
+	wantEqual(t, "visible to another seat", isVisible, false)
+
+	complete.Discard()
+	f.must(mia.Send(t.Context(), FirstRoom, u))
+	m := f.want(FirstRoom, "")[0]
+	wantEqual(t, "name", m.File.Name, "dir/a.txt")
+	wantEqual(t, "batch", m.Batch, Batch{})
+	wantEqual(t, "digest", m.File.Matches(t.Context(), strings.NewReader("abcdef")), true)
+	wantEqual(t, "files", strings.Join(f.storedNames(), " "), m.File.SHA256)
+	wantEqual(t, "sent again", mia.Send(t.Context(), FirstRoom, u), errUploadGone)
+	_, err = u.Append(t.Context(), 6, strings.NewReader(""))
+	wantEqual(t, "append after sending", err, errUploadGone)
+	wantEqual(t, "reservations", len(f.files.reserved), 0)
+}
+
+func TestEditHashesAgain(t *testing.T) {
+	f := newFixture(t)
+	u := f.staged(f.host, "a", "secret")
+	f.must(u.Edit(t.Context(), func(file *os.File) (bool, error) { return true, file.Truncate(3) }))
+	f.must(f.host.Send(t.Context(), FirstRoom, u))
+	wantEqual(t, "digest", f.want(FirstRoom, "")[0].File.Matches(t.Context(), strings.NewReader("sec")), true)
+
+	u = f.staged(f.host, "b", "secret")
+	err := u.Edit(t.Context(), func(file *os.File) (bool, error) { return true, file.Truncate(7) })
+	wantEqual(t, "grown", errors.Is(err, ErrTooLarge), true)
+	wantEqual(t, "staged", u.isStaged(), false)
+}
+
+func TestSizeLimitsOfUploads(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	f.limit(Limits{}, 1<<50)
+	f.wantLargest(f.host, MaxFile, ErrTooLarge, "limited to 4 GiB")
+	f.wantLargest(mia, MaxFile, ErrTooLarge, "4 GiB (--max-upload)")
+	_, err := mia.Stage("a", -1)
+	wantEqual(t, "negative size", err != nil, true)
+
+	f.limit(Limits{Upload: 100, File: 1536}, 1<<50)
+	f.wantLargest(mia, 100, ErrTooLarge, "100 bytes (--max-upload)")
+	f.wantLargest(f.host, 1536, ErrTooLarge, "1.5 KiB (--max-file)")
+	wantEqual(t, "guest's maximum", mia.MaxUpload(), 100)
+	wantEqual(t, "host's maximum", f.host.MaxUpload(), 1536)
+	_, err = f.StageLocal("a", 2000)
+	wantEqual(t, "local file", err, nil)
+}
+
+func TestReserveCountsConcurrentUploads(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	f.limit(Limits{Reserve: -1}, 100)
+	f.wantLargest(mia, 70, ErrNoSpace, "30 bytes of the disk must stay free")
+
+	f.limit(Limits{Reserve: 20}, 100)
+	u, err := mia.Stage("a", 50)
+	f.must(err)
+	f.wantLargest(f.host, 30, ErrNoSpace, "--reserve")
+	_, err = u.Append(t.Context(), 0, strings.NewReader("0123456789"))
+	f.must(err)
+	f.wantLargest(f.host, 30, ErrNoSpace, "--reserve") // written bytes do not count twice
+	u.Discard()
+	f.wantLargest(f.host, 80, ErrNoSpace, "--reserve")
+}
+
+func TestAWriteStopsWhenAnotherProgramFillsTheDisk(t *testing.T) {
+	f := newFixture(t)
+	f.limit(Limits{Reserve: 20}, 0)
+	w := reservedWriter{&reservation{store: f.files, path: filepath.Join(t.TempDir(), "a"), size: 2 * recheckBytes}, io.Discard, io.Discard}
+	w.written.Store(recheckBytes - 2)
+	_, err := w.Write([]byte("a"))
+	wantEqual(t, "before the check", err, nil)
+	_, err = w.Write([]byte("a"))
+	wantEqual(t, "at the check", errors.Is(err, ErrNoSpace), true)
+}
+
+func TestInboxLimitEvictsOnlyCachedCopies(t *testing.T) {
+	f := newFixture(t)
+	mia := f.admit(miaID, "Mia")
+	f.limit(Limits{Inbox: 100}, 1<<50)
+	f.must(f.host.Attach(t.Context(), FirstRoom, "host's", strings.NewReader(strings.Repeat("h", 90))))
+	f.must(mia.Attach(t.Context(), FirstRoom, "guest's", strings.NewReader(strings.Repeat("g", 40))))
+	f.enter(bobID, "bob", version)
+	r := f.roomRecord("")
+	r.File = File{Name: "cached", Size: 25, SHA256: miaID + tomID}
+	f.receive(bobID, packet{Record: &r})
+	f.must(os.WriteFile(f.files.path(r.File.SHA256), make([]byte, 25), 0o600))
+	_, err := mia.Stage("pending", 10)
+	f.must(err)
+
+	_, err = mia.Stage("a", 51)
+	wantEqual(t, "too large", errors.Is(err, ErrNoSpace), true)
+	u, err := mia.Stage("a", 25)
+	f.must(err)
+	u.Discard()
+	wantEqual(t, "evicted needlessly", f.files.exists(r.File.SHA256), true)
+	f.wantLargest(mia, 50, ErrNoSpace, "100 bytes (--max-inbox)")
+	wantEqual(t, "cached", f.files.exists(r.File.SHA256), false)
+	wantEqual(t, "files", len(f.storedNames()), 3)
+}
+
+func TestQuotasGrowWithTheUploadLimit(t *testing.T) {
+	for upload, want := range map[int64][2]int64{1: {8 << 30, 1 << 30}, 0: {16 << 30, 8 << 30}, 5 << 30: {20 << 30, 10 << 30}} {
+		limits := Limits{Upload: upload}.withDefaults()
+		wantEqual(t, "quotas", [2]int64{limits.storeQuota(), limits.guestQuota()}, want)
+	}
+	f := newFixture(t)
+	f.limit(Limits{}, 1<<50)
+	mia := f.admit(miaID, "Mia")
+	tom := f.admit(tomID, "Tom")
+	for _, s := range []*Seat{mia, mia, tom, tom, f.host, f.host, f.host} {
+		_, err := s.Stage("video", MaxFile)
+		f.must(err)
+	}
+	f.wantLargest(mia, 0, ErrNoSpace, "a guest can upload up to 8 GiB")
+	f.wantLargest(f.admit(strings.Repeat("c", guestDigits), "Kim"), 0, ErrNoSpace, "other guests")
+}
+
+func TestStagedFilesAreLimitedInNumber(t *testing.T) {
+	f := newFixture(t)
+	for range MaxBatch {
+		_, err := f.host.Stage("a", 0)
+		f.must(err)
+	}
+	_, err := f.host.Stage("a", 0)
+	wantEqual(t, "refused", errors.Is(err, ErrNoSpace), true)
+	f.must(f.files.close())
+	wantEqual(t, "files after closing", len(f.storedNames()), 0)
+}
+
+func TestAbandonedUploadsExpire(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		mia := ann.admit("Mia")
+		first, err := mia.Stage("first", 0)
+		ann.must(err)
+		second, err := mia.Stage("second", 2)
+		ann.must(err)
+		time.Sleep(time.Minute)
+		_, err = second.Append(t.Context(), 0, strings.NewReader("a"))
+		ann.must(err)
+		time.Sleep(uploadIdleTimeout - time.Second)
+		wantEqual(t, "staged before the timeout", first.isStaged(), true)
+		time.Sleep(2 * time.Second)
+		wantEqual(t, "staged after the timeout", first.isStaged() || second.isStaged(), false)
+
+		last, err := mia.Stage("last", 1)
+		ann.must(err)
+		ann.current().Dismiss(mia.guest)
+		time.Sleep(time.Second)
+		wantEqual(t, "staged after a dismissal", last.isStaged(), false)
+		_, err = mia.Stage("late", 1)
+		wantEqual(t, "staging after a dismissal", err, ErrDismissed)
+	})
+}
+
+func TestAStoredFileIsVerifiedOnce(t *testing.T) {
+	f := newFixture(t)
+	f.must(f.host.Attach(t.Context(), FirstRoom, "a", strings.NewReader("abc")))
+	file := f.want(FirstRoom, "")[0].File
+	path := f.files.path(file.SHA256)
+	at := time.Now().Add(-time.Minute)
+	write := func(content string, at time.Time) {
+		f.must(errors.Join(os.WriteFile(path, []byte(content), 0o600), os.Chtimes(path, at, at)))
+	}
+	write("abc", at)
+	wantEqual(t, "touched", f.files.has(t.Context(), file), true)
+	wantEqual(t, "other size", f.files.has(t.Context(), File{Size: 4, SHA256: file.SHA256}), false)
+	write("abd", at)
+	wantEqual(t, "not read again", f.files.has(t.Context(), file), true)
+	write("abd", at.Add(2*time.Second))
+	wantEqual(t, "modified", f.files.has(t.Context(), file), false)
+}
+
+func TestPruningSparesPinnedAndStagedFiles(t *testing.T) {
+	f := newFixture(t)
+	f.must(f.host.Attach(t.Context(), FirstRoom, "pinned", strings.NewReader("a")))
+	pinned := f.want(FirstRoom, "")[0].File
+	_, err := f.Pin(pinned)
+	f.must(err)
+	u := f.staged(f.host, "staged", "b")
+	f.must(os.WriteFile(f.files.path("left"+uploadSuffix), nil, 0o600))
+	f.files.prune()
+	wantEqual(t, "upload of an earlier run", f.files.exists("left"+uploadSuffix), false)
+
+	f.files.quota = 0
+	f.must(f.host.Attach(t.Context(), FirstRoom, "evicted", strings.NewReader("c")))
+	wantEqual(t, "files", len(f.storedNames()), 2)
+	wantEqual(t, "kept", f.files.exists(pinned.SHA256) && f.files.exists(u.ID()+uploadSuffix), true)
+	_, err = f.Pin(f.want(FirstRoom, "", "")[1].File)
+	wantEqual(t, "pinning an evicted file", errors.Is(err, os.ErrNotExist), true)
+}

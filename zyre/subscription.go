@@ -6,12 +6,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"iter"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/topic"
@@ -41,6 +43,8 @@ func (p Publication) Decode(v any) error {
 // A Subscription receives the messages whose topics match its filter. Its methods are safe for
 // concurrent use.
 type Subscription struct {
+	subscriptionHooks
+
 	driver *topicDriver
 	ready  chan struct{} // has a signal if a waiting reader should look at the queue
 	ended  chan struct{} // closed when err is set
@@ -50,6 +54,8 @@ type Subscription struct {
 	readers int   // those that wait for ready
 	err     error // why no more messages will be queued
 }
+
+type subscriptionHooks = hooks.Slot[hooks.Filters]
 
 // origin is what consecutive messages of one publisher and topic have in common. It never changes.
 type origin struct {
@@ -90,6 +96,7 @@ func (n *Node) Subscribe(filter string) (*Subscription, error) {
 		ended:  make(chan struct{}),
 		queue:  topic.Queue[*origin]{MaxMsgs: n.limits.SubscriptionMsgs, MaxBytes: n.limits.SubscriptionBytes},
 	}
+	hooks.Of(s).Remove = s.removeFilter
 	if err := t.add(s, filter); err != nil {
 		return nil, err
 	}
@@ -134,6 +141,20 @@ func (t *topicDriver) add(s *Subscription, filter string) error {
 	t.subscriptions[s] = append(t.subscriptions[s], filter)
 	t.signalProgress()
 	return nil
+}
+
+// removeFilter implements hooks.Filters.Remove.
+func (s *Subscription) removeFilter(filter string) {
+	t := s.driver
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	i := slices.Index(t.subscriptions[s], filter)
+	if i < 0 {
+		return
+	}
+	t.subscriptions[s] = slices.Delete(t.subscriptions[s], i, i+1)
+	t.engine.Unsubscribe(filter, s)
+	t.kickFlusher()
 }
 
 // remove ends a subscription, and withdraws its filters.

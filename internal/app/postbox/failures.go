@@ -1,4 +1,4 @@
-package letterscmd
+package postbox
 
 import (
 	"fmt"
@@ -7,15 +7,16 @@ import (
 )
 
 const (
-	// maxFailing bounds the letters whose failures are counted.
+	// maxFailing limits the letters whose failures are counted.
 	maxFailing = 10_000
-	// codeGivenUp refuses a letter for which the command has failed too often.
+	// codeGivenUp rejects a letter whose handler has failed too often.
 	codeGivenUp = 422
 )
 
-// failures counts how often a command has failed for each letter, since the inbox was started.
-type failures struct {
-	limit int // 0 for none
+// Failures counts the failed attempts for each letter since the program started. It is not safe for
+// concurrent use.
+type Failures struct {
+	Limit int // attempts per letter; 0 for no limit
 	byKey map[string]failure
 	keys  []string // the oldest first
 }
@@ -25,18 +26,18 @@ type failure struct {
 	last  error
 }
 
-// add counts a failure, and returns the answer for the sender.
-func (f *failures) add(key string, err error) error {
-	if f.limit > 0 {
+// Add counts a failure, and returns the response for the sender.
+func (f *Failures) Add(key string, err error) error {
+	if f.Limit > 0 {
 		f.count(key, err)
 	}
-	if refusal := f.refusal(key); refusal != nil {
+	if refusal := f.Refusal(key); refusal != nil {
 		return refusal
 	}
 	return service.Fail(500, err.Error())
 }
 
-func (f *failures) count(key string, err error) {
+func (f *Failures) count(key string, err error) {
 	if f.byKey == nil {
 		f.byKey = map[string]failure{}
 	}
@@ -50,10 +51,10 @@ func (f *failures) count(key string, err error) {
 	}
 }
 
-// refusal returns the answer for a letter that has had all its tries, or nil.
-func (f *failures) refusal(key string) error {
+// Refusal returns the response to a letter that has used all its attempts, or nil.
+func (f *Failures) Refusal(key string) error {
 	had := f.byKey[key]
-	if f.limit == 0 || had.count < f.limit {
+	if f.Limit == 0 || had.count < f.Limit {
 		return nil
 	}
 	return service.Fail(codeGivenUp, fmt.Sprintf("refused after try %d: %v", had.count, had.last))

@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/farm"
 	"github.com/zyremesh/go-zyre/internal/app/farm/workspace"
-	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/text/units"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -117,7 +116,7 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	defer commands.Close()
 	f.mesh.Discard = true
 	return f.mesh.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-		if err := lookup.CheckOwnService(m.Node(), name); err != nil {
+		if err := f.mesh.AwaitServeRule(ctx, cmd, m.Node(), name); err != nil {
 			return err
 		}
 		f.warn(cmd, m.Node(), name, args[1])

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 )
@@ -44,9 +45,9 @@ func (p *poster) follow(ctx context.Context, stays bool) (*os.File, error) {
 		if p.key != "" && head == nil {
 			return nil, p.tell(unacknowledged)
 		}
-		turn, err := takeTurn(p.path)
+		turn, err := postbox.TakeTurn(p.path)
 		stays = errors.Is(err, letters.ErrInUse)
-		if !stays && !errors.Is(err, errPosting) {
+		if !stays && !errors.Is(err, postbox.ErrPosting) {
 			return turn, err
 		}
 		// Another post may close the box at any time, so a letter that moves is not left to it.
@@ -54,7 +55,7 @@ func (p *poster) follow(ctx context.Context, stays bool) (*os.File, error) {
 			ahead = head.Seq
 			p.moved = time.Now()
 		}
-		if time.Since(p.moved) < p.patience(stays) && lifecycle.Pause(ctx, pollTime) == nil {
+		if time.Since(p.moved) < p.patience(stays) && lifecycle.Pause(ctx, postbox.PollTime) == nil {
 			continue
 		}
 		if p.key == "" {

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
-	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -72,11 +72,11 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	if err := in.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
 		return err
 	}
-	path, err := boxFile(in.box)
+	path, err := postbox.Path(in.box)
 	if err != nil {
 		return err
 	}
-	turn, err := awaitTurn(cmd, path)
+	turn, err := postbox.AwaitTurn(cmd.Context(), path, cmd.ErrOrStderr())
 	if err != nil {
 		return err
 	}
@@ -85,14 +85,14 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	defer commands.Close()
 	return withBox(cmd, &in.flags, path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
 		_ = turn.Close() // Posts see from this that the box stays open.
-		if err := lookup.CheckOwnService(m.Node(), in.service); err != nil {
+		if err := in.flags.AwaitServeRule(ctx, cmd, m.Node(), in.service); err != nil {
 			return err
 		}
 		if len(args) > 0 {
 			cli.WarnOpenCommand(cmd, m.Node(), args[0])
 		}
 		r := &reader{node: m.Node(), service: in.service, out: out, stderr: cmd.ErrOrStderr(), commands: commands, args: args, open: ctx}
-		r.failures.limit = in.tries
+		r.failures.Limit = in.tries
 		if err := b.Receive(in.service, r.take); err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -41,7 +42,7 @@ func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *console.Printer, 
 	var box string
 	var asJSON bool
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		path, err := boxFile(box)
+		path, err := postbox.Path(box)
 		if err != nil {
 			return err
 		}

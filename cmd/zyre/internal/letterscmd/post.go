@@ -14,16 +14,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
-	// maxName is the length of the longest name of a node, in bytes.
-	maxName = 255
 	// noticeTime is how long a program that has a box open may take to notice a new letter.
 	noticeTime = time.Second
 	// leastWait is how long a post waits at least when it takes over a box, unless --wait is less.
@@ -52,13 +50,14 @@ this command waits for the answer only with --wait.`,
 		Args: cli.Wants(2, -1, "PEER|@SERVICE TEXT..."),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			p.cmd = cmd
-			if err := p.parseReceiver(args[0]); err != nil {
+			p.typed = args[0]
+			if p.name, err = postbox.Address(&p.letter, p.typed); err != nil {
 				return err
 			}
 			if p.letter.Body, err = cli.Content(cmd, args[1:]); err != nil {
 				return err
 			}
-			if p.path, err = boxFile(box); err != nil {
+			if p.path, err = postbox.Path(box); err != nil {
 				return err
 			}
 			return p.run(cmd.Context())
@@ -90,29 +89,6 @@ type poster struct {
 	open *letters.Box // nil while another program has the box open
 }
 
-// parseReceiver refuses a receiver that no letter can have.
-func (p *poster) parseReceiver(to string) error {
-	p.typed = to
-	name, isService := strings.CutPrefix(to, "@")
-	id, notID := zyre.ParseID(to)
-	switch {
-	case to == "@inbox":
-		return console.Usagef("@inbox would be anybody: want the name or ID of the receiver")
-	case isService:
-		p.letter.Service = name
-		if err := boxfile.CheckService(name); err != nil {
-			return &console.UsageError{Err: err}
-		}
-	case notID == nil && !id.IsZero():
-		p.letter.To = id
-	case notID == nil || to == "" || len(to) > maxName:
-		return console.Usagef("no node can be called %q: want a name of 1 to %d bytes, an ID, or @SERVICE", to, maxName)
-	default:
-		p.name = to
-	}
-	return nil
-}
-
 func (p *poster) addressed() bool {
 	return p.letter.Service != "" || p.letter.Member != "" || !p.letter.To.IsZero()
 }
@@ -125,7 +101,7 @@ func (p *poster) run(ctx context.Context) error {
 	}
 	p.moved = time.Now()
 	for {
-		turn, err := takeTurn(p.path)
+		turn, err := postbox.TakeTurn(p.path)
 		if stays := errors.Is(err, letters.ErrInUse); err != nil {
 			err = boxfile.Use(ctx, p.path, func(f *boxfile.File) (err error) {
 				p.file = f

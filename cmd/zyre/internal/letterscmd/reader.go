@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters"
@@ -32,7 +33,7 @@ type reader struct {
 	open     context.Context // ends when no further command may begin
 
 	mu       sync.Mutex // one letter at a time
-	failures failures
+	failures postbox.Failures
 }
 
 // letter is a letter as --json prints it.
@@ -85,7 +86,7 @@ var (
 // run gives a letter to the command, and returns its output.
 func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([]byte, error) {
 	counted := d.Key + servicerules.Scope(hooks.Guard(r.node).Policy(), d.FromKey)
-	if refusal := r.failures.refusal(counted); refusal != nil {
+	if refusal := r.failures.Refusal(counted); refusal != nil {
 		return nil, refusal // The sender has missed it.
 	}
 	if r.open.Err() != nil {
@@ -114,5 +115,5 @@ func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([
 	if line := stderr.String(); line != "" {
 		err = fmt.Errorf("%w: %s", err, line)
 	}
-	return nil, r.failures.add(counted, err)
+	return nil, r.failures.Add(counted, err)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
@@ -47,7 +48,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 	}
 	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isThere() || s.hasNamesake() }) // The letter waits in any case.
 	for began := time.Now(); !s.isThere() && s.hasNamesake() && time.Since(began) < renameTime; {
-		if lifecycle.Pause(ctx, pollTime) != nil {
+		if lifecycle.Pause(ctx, postbox.PollTime) != nil {
 			break
 		}
 		if err := s.followName(ctx); err != nil {

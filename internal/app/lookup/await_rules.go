@@ -1,0 +1,31 @@
+package lookup
+
+import (
+	"context"
+
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// AwaitServeRule waits until the roster's rules allow node to serve name. It fails only if ctx ends.
+func AwaitServeRule(ctx context.Context, node *zyre.Node, name string) error {
+	guard := hooks.Guard(node)
+	changed := make(chan struct{}, 1)
+	stop := guard.OnChange(func() {
+		select {
+		case changed <- struct{}{}:
+		default:
+		}
+	})
+	defer stop()
+	for !servicerules.Allows(guard.Policy(), guard.Self().Key, access.Serve, name, nil) {
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}

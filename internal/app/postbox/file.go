@@ -1,0 +1,78 @@
+package postbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/letters"
+)
+
+// PollTime is the polling interval for a box that another program has open.
+const PollTime = 20 * time.Millisecond
+
+// ErrPosting means that a "zyre post" has the box open, and will close it soon.
+var ErrPosting = errors.New("another post has the box open")
+
+// Path returns path, or if that is empty the default box, whose directory it creates.
+func Path(path string) (string, error) {
+	if path != "" {
+		return path, nil
+	}
+	dir, err := os.UserConfigDir()
+	if err != nil {
+		return "", console.Usagef("want --box FILE: %w", err)
+	}
+	dir = filepath.Join(dir, "zyre")
+	return filepath.Join(dir, "letters.db"), durable.MkdirAll(dir, 0o700)
+}
+
+// TakeTurn acquires the lock that ensures that only one node at a time has the ID of a box. A post
+// holds it while its node runs, and a long-running program until it has opened the box. The error is
+// ErrPosting, or matches letters.ErrInUse if a long-running program has the box open.
+func TakeTurn(path string) (*os.File, error) {
+	target, err := savefile.Store(path)
+	if err != nil {
+		return nil, err
+	}
+	turn, err := filelock.Beside(target + ".post")
+	if errors.Is(err, filelock.ErrInUse) {
+		return nil, ErrPosting
+	}
+	if err != nil {
+		return nil, err
+	}
+	inUse, err := letters.InUse(path)
+	if inUse {
+		err = fmt.Errorf("%s: %w", path, letters.ErrInUse)
+	}
+	if err != nil {
+		return nil, errors.Join(err, turn.Close())
+	}
+	return turn, nil
+}
+
+// AwaitTurn is like TakeTurn, but waits for posts. After a second, it reports that to stderr.
+func AwaitTurn(ctx context.Context, path string, stderr io.Writer) (*os.File, error) {
+	for polls := 1; ; polls++ {
+		turn, err := TakeTurn(path)
+		if !errors.Is(err, ErrPosting) {
+			return turn, err
+		}
+		if polls == int(time.Second/PollTime) {
+			fmt.Fprintf(stderr, "waiting for a \"zyre post\" that has %s open\n", path)
+		}
+		if lifecycle.Pause(ctx, PollTime) != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+	}
+}

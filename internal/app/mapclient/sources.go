@@ -116,6 +116,15 @@ func (r *Client) whyNobody() error {
 	return noSource(fmt.Sprintf(form, what, r.Name, r.Name))
 }
 
+// CheckSource returns the error that a read gets while no other member may provide the keys, or nil
+// if there is such a member. It does not wait.
+func (r *Client) CheckSource() error {
+	if r.hasMember() {
+		return nil
+	}
+	return r.whyNobody()
+}
+
 // gather reads all writers, which stand in for a member that may keep the map.
 func (r *Client) gather(ctx context.Context, patience time.Duration) (snapshot, error) {
 	if r.Exact || !slices.ContainsFunc(r.members(), func(p source) bool { return !p.keeps() }) {
@@ -149,6 +158,13 @@ func (r *Client) gather(ctx context.Context, patience time.Duration) (snapshot, 
 		return snapshot{}, errNoMember
 	}
 	return s, nil
+}
+
+// WarnWithoutKeeper writes a warning to Notes if rules apply, and no other member may keep the map.
+func (r *Client) WarnWithoutKeeper() {
+	if r.guard().Policy().HasRules() && !r.hasKeeper() {
+		r.noteWriters()
+	}
 }
 
 func (r *Client) noteWriters() {

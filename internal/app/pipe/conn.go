@@ -3,8 +3,12 @@ package pipe
 import (
 	"context"
 	"io"
+	"os"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/postbox"
+	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -14,18 +18,46 @@ import (
 // even a slow client drains it quickly and the node never stops reading from its peers for long.
 func NodeLimits() zyre.Limits { return zyre.Limits{EventMsgs: 256, EventBytes: minProgressBytes / 2} }
 
+// Headers returns the headers for the node that a Conn serves.
+func Headers() map[string]string { return map[string]string{rollout.Header: rollout.Undecided} }
+
 // A Conn is the connection to one client program. It outlives the node: the caller runs Serve,
 // closes the node, and then calls Close, so a slow client does not delay the node's goodbye.
 type Conn struct {
+	// HasStableID means that the node keeps its ID across restarts. UseBox sets it.
+	HasStableID bool
+
 	in     io.Reader
 	out    *output
 	stderr *console.Printer
+
+	rawStderr io.Writer
+	box       string   // from UseBox
+	boxTurn   *os.File // from UseBox; see postbox.TakeTurn
 }
 
 // NewConn returns a connection that reads requests from in and writes responses and notifications
 // to out. Warnings that no response can carry go to stderr.
 func NewConn(in io.Reader, out, stderr io.Writer) *Conn {
-	return &Conn{in: in, out: newOutput(out), stderr: console.NewPrinter(stderr, false)}
+	return &Conn{in: in, out: newOutput(out), stderr: console.NewPrinter(stderr, false), rawStderr: stderr}
+}
+
+// UseBox makes Serve open the letter box at path when it starts, and returns the ID that the node
+// must have so that letters reach it after a restart. It creates the box if necessary.
+func (c *Conn) UseBox(ctx context.Context, path string) (id zyre.ID, err error) {
+	if c.boxTurn, err = postbox.AwaitTurn(ctx, path, c.rawStderr); err != nil {
+		return id, err
+	}
+	c.box = path
+	c.HasStableID = true
+	return letters.NodeID(path)
+}
+
+func (c *Conn) releaseBox() {
+	if c.boxTurn != nil {
+		_ = c.boxTurn.Close() // Nothing was written to it.
+		c.boxTurn = nil
+	}
 }
 
 // Serve handles requests until the input ends, ctx is canceled, or the output fails. It consumes
@@ -34,7 +66,13 @@ func NewConn(in io.Reader, out, stderr io.Writer) *Conn {
 // hasSent reports whether the client sent a message or wrote to a map. If so, the caller should
 // wait for delivery when it closes the node.
 func (c *Conn) Serve(ctx context.Context, m *service.Mesh, reporter *zrelog.Reporter, keys *console.Printer) (hasSent bool, _ error) {
-	s := newSession(m, reporter, c.out, c.stderr)
+	s := newSession(m, reporter, c)
+	if c.box != "" {
+		if err := s.mail.open(m, c.box); err != nil {
+			return false, err
+		}
+		c.releaseBox()
+	}
 	err := s.run(ctx, c.in, keys)
 	return s.hasSent.Load(), err
 }
@@ -42,5 +80,6 @@ func (c *Conn) Serve(ctx context.Context, m *service.Mesh, reporter *zrelog.Repo
 // Close flushes the remaining output for as long as the client keeps reading. It returns serveErr,
 // joined with another error if a write failed or responses were left unread.
 func (c *Conn) Close(ctx context.Context, serveErr error) error {
+	c.releaseBox()
 	return c.out.close(ctx, serveErr, c.stderr)
 }

@@ -7,7 +7,7 @@
 // their parameters (params.go). Each valid request becomes a task that runs in its own goroutine.
 // Tasks that act on the same thing, such as one map, share a lane and run in input order (lanes.go).
 // Calls have no lane and run concurrently. The methods are in messaging.go, call.go, serve.go,
-// maps.go and log.go.
+// maps.go, topics.go, post.go, inbox.go, receive.go and log.go.
 //
 // # Backpressure
 //
@@ -19,6 +19,7 @@
 //
 // # Shutdown
 //
-// At the end of the input, the session finishes the pending requests, closes its maps and flushes
-// its log records. The caller then closes the node, and finally the Conn.
+// At the end of the input, the session finishes the pending requests, sends the letters that it can,
+// stops receiving, closes its box and its maps, and flushes its log records.
+// The caller then closes the node, and finally the Conn.
 package pipe

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -55,6 +56,14 @@ func (e *rpcError) Error() string { return e.Message }
 
 func errorf(code int, format string, args ...any) *rpcError {
 	return &rpcError{Code: code, Message: fmt.Sprintf(format, args...)}
+}
+
+// invalidParams converts the error of a validation function. It returns nil for nil.
+func invalidParams(err error) error {
+	if err == nil {
+		return nil
+	}
+	return errorf(codeParams, "%s", console.Message(err))
 }
 
 // null is the ID in the response to a line that has no valid one.
@@ -162,9 +171,9 @@ func toRPCError(err error) *rpcError {
 		code = codeDenied
 	case errors.Is(err, service.ErrNoInstance), errors.Is(err, zyre.ErrUnknownPeer), errors.Is(err, lookup.ErrNoPeer):
 		code = codeNoReceiver
-	case errors.Is(err, service.ErrBusy), errors.Is(err, zyre.ErrSlowPeer):
+	case errors.Is(err, service.ErrBusy), errors.Is(err, zyre.ErrSlowPeer), errors.Is(err, letters.ErrFull):
 		code = codeBusy
-	case errors.Is(err, zyre.ErrTooLarge), errors.Is(err, shared.ErrTooLarge):
+	case errors.Is(err, zyre.ErrTooLarge), errors.Is(err, shared.ErrTooLarge), errors.Is(err, letters.ErrTooLarge):
 		code = codeTooLarge
 	case errors.Is(err, zyre.ErrInvalidGroup):
 		code = codeParams

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/mapclient"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
@@ -31,10 +32,12 @@ type openMaps struct {
 type openMap struct {
 	*shared.Map                 // nil if opening failed; the next request retries
 	watched     map[string]bool // prefixes
+	file        string          // where it is saved; empty if it is only in memory
+	isKept      bool            // map.keep has succeeded
 }
 
 // open returns a map, and joins it if needed. It must be called from that map's lane.
-func (o *openMaps) open(ctx context.Context, mesh *service.Mesh, name string) (*openMap, error) {
+func (o *openMaps) open(ctx context.Context, mesh *service.Mesh, name string, opts shared.Options) (*openMap, error) {
 	o.mu.Lock()
 	m, isOpen := o.byName[name]
 	isFull := len(o.byName) == maxMaps
@@ -48,7 +51,8 @@ func (o *openMaps) open(ctx context.Context, mesh *service.Mesh, name string) (*
 	}
 	var err error
 	if m.Map == nil {
-		m.Map, err = shared.Open(ctx, mesh, name, shared.Options{})
+		m.Map, err = shared.Open(ctx, mesh, name, opts)
+		m.file = opts.File
 	}
 	return m, err
 }
@@ -66,11 +70,16 @@ func (o *openMaps) Close(ctx context.Context) error {
 
 // onMap returns a task that works on a map.
 func (s *session) onMap(name string, work func(context.Context, *openMap) (any, error)) (task, error) {
+	return s.onMapWith(name, shared.Options{}, work)
+}
+
+// onMapWith is like onMap, with the options to use if the map is not open yet.
+func (s *session) onMapWith(name string, opts shared.Options, work func(context.Context, *openMap) (any, error)) (task, error) {
 	if service.CheckName(naming.MapService+name+".sync") != nil {
 		return task{}, errorf(codeParams, "map %.80q: want 1 to 64 letters, digits, - and _", name)
 	}
 	return task{lane: "map/" + name, run: func(ctx context.Context) (any, error) {
-		m, err := s.maps.open(ctx, s.mesh, name)
+		m, err := s.maps.open(ctx, s.mesh, name, opts)
 		if err != nil {
 			return nil, err
 		}
@@ -106,6 +115,11 @@ func (s *session) mapGet(p keyParams) (task, error) {
 			return value{newBody(e.Value), e.By.String(), console.JSONTime(e.Time)}, nil
 		case m.Members() == 0: // With no replica to ask, "not found" could be wrong.
 			return nil, errorf(codeNoReceiver, "this node has no key %q, and no other node with the map is here", p.Key)
+		}
+		// Under rules, the other replicas may all lack the permission to pass on this key.
+		reader := mapclient.Client{Mesh: s.mesh, Name: p.Map, Prefix: p.Key, Exact: true}
+		if err := reader.CheckSource(); err != nil {
+			return nil, errorf(codeNoReceiver, "%s", err)
 		}
 		return nil, nil
 	})
@@ -149,6 +163,28 @@ func (s *session) mapDelete(p keyParams) (task, error) {
 	})
 }
 
+type keepParams struct {
+	Map  string `json:"map" required:"true"`
+	File string `json:"file" required:"true"`
+}
+
+// mapKeep opens a map as a persistent replica.
+func (s *session) mapKeep(p keepParams) (task, error) {
+	return s.onMapWith(p.Map, shared.Options{File: p.File}, func(_ context.Context, m *openMap) (any, error) {
+		if m.file != p.File {
+			return nil, errorf(codeFailed, "map %s is already open without this file: send map.keep before any other request for it", p.Map)
+		}
+		if !m.isKept {
+			m.isKept = true
+			s.workers.Go(func() {
+				defer mapclient.WarnUnlessKeeper(s.node, p.Map, s.rawStderr)()
+				<-s.inputOpen.Done()
+			})
+		}
+		return emptyResult{}, nil
+	})
+}
+
 type watchParams struct {
 	Map    string `json:"map" required:"true"`
 	Prefix string `json:"prefix"`
@@ -165,6 +201,10 @@ func (s *session) mapWatch(p watchParams) (task, error) {
 			return nil, errorf(codeFailed, "a program may watch at most %d prefixes of a map: watch a shorter prefix", maxWatches)
 		}
 		m.watched[p.Prefix] = true
+		if !m.isKept {
+			reader := mapclient.Client{Mesh: s.mesh, Name: p.Map, Prefix: p.Prefix, Notes: s.rawStderr}
+			reader.WarnWithoutKeeper()
+		}
 		begin = func() { s.watch(ctx, m, p) }
 		return emptyResult{}, nil
 	})

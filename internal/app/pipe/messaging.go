@@ -17,7 +17,7 @@ const (
 	// defaultWait is how long a call waits for its service. Other requests wait for their peers only
 	// during the first defaultWait of the session, while discovery may be incomplete.
 	defaultWait = 3 * time.Second
-	// meshLane keeps joins, leaves and messages in order.
+	// meshLane keeps joins, leaves, subscriptions and messages in order.
 	meshLane = "mesh"
 )
 
@@ -25,16 +25,26 @@ const (
 // time it succeeds, it also lets initial discovery finish, so that an early shout reaches every member
 // and not only the first one discovered.
 func (s *session) awaitPeers(ctx context.Context, wait *seconds, isFound func() bool) error {
-	limit := defaultWait - time.Since(s.began)
-	if wait != nil {
-		limit = time.Duration(*wait)
-	}
+	limit := s.waitLimit(wait)
 	if limit <= 0 {
 		return nil
 	}
 	if err := lookup.AwaitFirst(ctx, s.node, limit, isFound); err != nil || !isFound() {
 		return errors.Join(err, ctx.Err())
 	}
+	return s.awaitDiscovery(ctx, limit)
+}
+
+// waitLimit returns how long a request with that "wait" parameter waits for its receiver.
+func (s *session) waitLimit(wait *seconds) time.Duration {
+	if wait != nil {
+		return time.Duration(*wait)
+	}
+	return defaultWait - time.Since(s.began)
+}
+
+// awaitDiscovery waits for the initial discovery to finish, once per session.
+func (s *session) awaitDiscovery(ctx context.Context, limit time.Duration) error {
 	s.settled.Do(func() {
 		_ = lifecycle.Pause(ctx, lookup.QuietTime-time.Since(s.began)) // The error is returned below.
 		lookup.AwaitOthers(ctx, s.node, limit)

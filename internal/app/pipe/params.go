@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
 // maxSeconds limits the durations in requests to ten years, well within the range of time.Duration.
@@ -61,6 +62,39 @@ func (s *seconds) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
+// A byteSize is a number of bytes, or a string such as "500M".
+type byteSize struct {
+	bytes int64
+	isSet bool
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (b *byteSize) UnmarshalJSON(text []byte) (err error) {
+	if string(text) == "null" {
+		return nil
+	}
+	if b.bytes, err = units.Size(strings.Trim(string(text), `"`)); err != nil {
+		return fmt.Errorf(`%.40s is not a size: pass a number of bytes, or a string such as "500M"`, text)
+	}
+	b.isSet = true
+	return nil
+}
+
+// isZero reports whether the size was explicitly set to 0.
+func (b *byteSize) isZero() bool { return b.isSet && b.bytes == 0 }
+
+// names is an array of strings, or a single string.
+type names []string
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (n *names) UnmarshalJSON(text []byte) error {
+	if text[0] == '"' {
+		*n = make(names, 1)
+		return json.Unmarshal(text, &(*n)[0])
+	}
+	return json.Unmarshal(text, (*[]string)(n))
+}
+
 // decode fills the struct that params points to. It rejects unknown fields, which are probably
 // misspelled, and requires a nonzero value in fields that have the tag "required".
 func decode(text json.RawMessage, params any) error {
@@ -76,7 +110,7 @@ func decode(text json.RawMessage, params any) error {
 		}
 	}
 	known := "the fields are " + strings.Join(names, ", ")
-	if text != nil {
+	if text != nil && !isEmptyArray(text) {
 		decoder := json.NewDecoder(bytes.NewReader(text))
 		decoder.DisallowUnknownFields()
 		decoder.UseNumber()
@@ -92,6 +126,12 @@ func decode(text json.RawMessage, params any) error {
 	return nil
 }
 
+// isEmptyArray reports whether a JSON value is [], which some client libraries send for no parameters.
+func isEmptyArray(value json.RawMessage) bool {
+	rest, isArray := bytes.CutPrefix(value, []byte("["))
+	return isArray && string(bytes.TrimSpace(rest)) == "]"
+}
+
 // describeJSONError rewords an error from encoding/json without Go type names.
 func describeJSONError(err error) string {
 	typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err)
@@ -104,6 +144,8 @@ func describeJSONError(err error) string {
 		want = "a string"
 	case reflect.Bool:
 		want = "true or false"
+	case reflect.Slice:
+		want = "an array"
 	case reflect.Int:
 		want = "a whole number"
 	}

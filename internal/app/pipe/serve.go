@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"strconv"
-	"strings"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
@@ -31,8 +30,8 @@ type server struct {
 	ended chan struct{} // closed when the input has ended, so no more responses can arrive
 
 	mu      sync.Mutex
-	serving bool // the client has sent a valid "serve" request
-	names   map[string]bool
+	serving bool // the client has sent a request after which it must answer ours
+	names   map[string]*offer
 	waiting map[uint64]chan reply // by the ID of our request
 	lastID  uint64
 }
@@ -63,7 +62,7 @@ func (s *session) serve(p serveParams) (task, error) {
 	}
 	s.served.markServing()
 	return task{lane: serveLane, run: func(context.Context) (any, error) {
-		return emptyResult{}, s.served.add(p.Service, func() error {
+		return emptyResult{}, s.addOffer(p.Service, callOffer, func() error {
 			_, err := s.mesh.Serve(p.Service, s.forwardCall, options...) // Closing the mesh closes the service.
 			return err
 		})
@@ -81,17 +80,22 @@ type request struct {
 
 // forwardCall sends an incoming call to the client, and waits for its response.
 func (s *session) forwardCall(ctx context.Context, r *service.Request) ([]byte, error) {
-	id, replies, forget := s.served.addPending()
-	defer forget()
-	line := encodeRequest(id, "call", request{
-		Service: r.Name, body: newBody(r.Body),
-		Peer: r.Caller.String(), Name: lookup.CallerName(s.node, r.Caller, r.CallerKey), Proof: console.ProofOf(s.node, r.CallerKey),
-	})
 	if s.served.hasEnded() && r.Caller == s.node.ID() {
 		return nil, errClientExited // ErrBusy would make the call retry, and the session's shutdown waits for it.
 	}
-	if s.served.hasEnded() || s.out.offer(ctx, line) != nil {
-		return nil, service.ErrBusy // The client has not seen the call, so another instance can take it.
+	return s.askClient(ctx, "call", s.out.offer, request{
+		Service: r.Name, body: newBody(r.Body),
+		Peer: r.Caller.String(), Name: lookup.CallerName(s.node, r.Caller, r.CallerKey), Proof: console.ProofOf(s.node, r.CallerKey),
+	})
+}
+
+// askClient queues a request for the client with send, and waits for its response. The error is
+// service.ErrBusy if the client has not seen the request, and errClientExited if it never answered.
+func (s *session) askClient(ctx context.Context, method string, send func(context.Context, []byte) error, params any) ([]byte, error) {
+	id, replies, forget := s.served.addPending()
+	defer forget()
+	if s.served.hasEnded() || send(ctx, encodeRequest(id, method, params)) != nil {
+		return nil, service.ErrBusy // Another instance can take it.
 	}
 	select {
 	case a := <-replies:
@@ -118,39 +122,6 @@ func (srv *server) isServing() bool {
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
 	return srv.serving
-}
-
-// add starts a service unless it is already registered. serveLane ensures that calls do not overlap.
-func (srv *server) add(name string, start func() error) error {
-	srv.mu.Lock()
-	isKnown := srv.names[name]
-	count := len(srv.names)
-	srv.mu.Unlock()
-	if isKnown {
-		return nil
-	}
-	if count == maxServed {
-		return errorf(codeFailed, "a program may serve at most %d names", maxServed)
-	}
-	if err := start(); err != nil {
-		return err
-	}
-	srv.mu.Lock()
-	defer srv.mu.Unlock()
-	srv.names[name] = true
-	return nil
-}
-
-// offers reports whether the client serves a name, or an endpoint of it.
-func (srv *server) offers(name string) bool {
-	srv.mu.Lock()
-	defer srv.mu.Unlock()
-	for served := range srv.names {
-		if served == name || strings.HasPrefix(served, name+".") {
-			return true
-		}
-	}
-	return false
 }
 
 // addPending allocates the ID for a request to the client, and the channel for its response.

@@ -44,6 +44,8 @@ type task struct {
 	// for calls, which run concurrently.
 	lane string
 	run  func(ctx context.Context) (result any, err error)
+	// finish, if not nil, is called after a successful run, once the lane is free. It replaces the result.
+	finish func(ctx context.Context) (result any, err error)
 	// afterResponse, if not nil, is called after a successful response has been queued.
 	afterResponse func()
 }
@@ -66,28 +68,43 @@ func newMethod[P any](prepare func(*session, P) (task, error)) method {
 }
 
 var methods = map[string]method{
-	"peers":     newMethod((*session).peers),
-	"join":      newMethod((*session).join),
-	"leave":     newMethod((*session).leave),
-	"whisper":   newMethod((*session).whisper),
-	"shout":     newMethod((*session).shout),
-	"call":      newMethod((*session).call),
-	"serve":     newMethod((*session).serve),
-	"map.get":   newMethod((*session).mapGet),
-	"map.set":   newMethod((*session).mapSet),
-	"map.del":   newMethod((*session).mapDelete),
-	"map.watch": newMethod((*session).mapWatch),
-	"log":       newMethod((*session).log),
+	"peers":       newMethod((*session).peers),
+	"join":        newMethod((*session).join),
+	"leave":       newMethod((*session).leave),
+	"whisper":     newMethod((*session).whisper),
+	"shout":       newMethod((*session).shout),
+	"call":        newMethod((*session).call),
+	"serve":       newMethod((*session).serve),
+	"map.get":     newMethod((*session).mapGet),
+	"map.set":     newMethod((*session).mapSet),
+	"map.del":     newMethod((*session).mapDelete),
+	"map.watch":   newMethod((*session).mapWatch),
+	"map.keep":    newMethod((*session).mapKeep),
+	"publish":     newMethod((*session).publish),
+	"subscribe":   newMethod((*session).subscribe),
+	"unsubscribe": newMethod((*session).unsubscribe),
+	"post":        newMethod((*session).post),
+	"inbox":       newMethod((*session).inbox),
+	"receive":     newMethod((*session).receive),
+	"log":         newMethod((*session).log),
 }
 
 // A session serves one client, from the start of its input to the end.
 type session struct {
-	node     *zyre.Node
-	mesh     *service.Mesh
-	reporter *zrelog.Reporter
-	out      *output
-	stderr   *console.Printer // for warnings
-	began    time.Time
+	node        *zyre.Node
+	mesh        *service.Mesh
+	reporter    *zrelog.Reporter
+	out         *output
+	stderr      *console.Printer // for warnings
+	rawStderr   io.Writer        // for commands, and for packages that format their own warnings
+	hasStableID bool
+	began       time.Time
+	abort       context.CancelCauseFunc // ends the session with an error
+
+	// inputOpen is canceled when the input has ended and its requests have finished. That stops the
+	// goroutines that requests have started, which workers counts.
+	inputOpen context.Context
+	workers   sync.WaitGroup
 
 	hasSent   atomic.Bool // a message or map write must be delivered before the node closes
 	hasLogged atomic.Bool
@@ -100,18 +117,22 @@ type session struct {
 	tasks       sync.WaitGroup
 	served      server
 	maps        openMaps
+	topics      topics
+	mail        mailbox
+	files       fileReceiver
 	lanes       lanes
 }
 
-func newSession(m *service.Mesh, reporter *zrelog.Reporter, out *output, stderr *console.Printer) *session {
+func newSession(m *service.Mesh, reporter *zrelog.Reporter, c *Conn) *session {
 	reporter.SetLevel(zrelog.Debug) // The client does its own filtering.
 	return &session{
-		node: m.Node(), mesh: m, reporter: reporter, out: out, stderr: stderr, began: time.Now(),
+		node: m.Node(), mesh: m, reporter: reporter, out: c.out, stderr: c.stderr, rawStderr: c.rawStderr,
+		hasStableID: c.HasStableID, began: time.Now(),
 		losses:      &lossTracker{receivers: map[zyre.ID]bool{}},
 		callBudget:  newBudget(maxCallBytes),
 		otherBudget: newBudget(maxOtherBytes),
 		running:     make(chan struct{}, maxRunningCalls),
-		served:      server{ended: make(chan struct{}), waiting: map[uint64]chan reply{}, names: map[string]bool{}},
+		served:      server{ended: make(chan struct{}), waiting: map[uint64]chan reply{}, names: map[string]*offer{}},
 		maps:        openMaps{byName: map[string]*openMap{}},
 		lanes:       lanes{last: map[string]chan struct{}{}},
 	}
@@ -121,6 +142,9 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, out *output, stderr 
 func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	s.abort = stop
+	var stopWorkers func()
+	s.inputOpen, stopWorkers = context.WithCancel(ctx)
 	_ = s.out.notify(ctx, encodeRequest(nil, "event", console.JSONReady(s.node))) // This cannot block or fail: the queue is empty.
 	defer s.losses.watch(s.node)()
 	var background sync.WaitGroup
@@ -142,7 +166,10 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 	s.tasks.Wait()
 	slow.Stop()
 
-	err = errors.Join(err, lifecycle.CloseInTime(&s.maps))
+	s.flushLetters(ctx)
+	stopWorkers()
+	s.workers.Wait()
+	err = errors.Join(err, s.files.err, s.mail.close(), lifecycle.CloseInTime(&s.maps))
 	if ctx.Err() == nil {
 		s.flushLog(ctx)
 		err = errors.Join(err, s.losses.err())
@@ -235,8 +262,13 @@ func (s *session) start(ctx context.Context, m *message, size int) error {
 	s.tasks.Go(func() {
 		defer release()
 		awaitTurn()
+		endTurn := sync.OnceFunc(endTurn)
 		defer endTurn()
 		result, err := t.run(ctx)
+		if err == nil && t.finish != nil {
+			endTurn()
+			result, err = t.finish(ctx)
+		}
 		s.reply(ctx, m, result, err)
 		if err == nil && t.afterResponse != nil {
 			t.afterResponse()

@@ -35,6 +35,14 @@ func (t *Queue) Notify(ev content.Event) {
 // WithContent attaches a content.Content to node while work runs, and passes its events to work. It
 // discards the events of the node itself.
 func WithContent(ctx context.Context, node *zyre.Node, opt content.Options, work func(context.Context, *content.Content, <-chan content.Event) error) error {
+	return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		defer lifecycle.DropEvents(node)()
+		return work(ctx, c, events)
+	})
+}
+
+// withContent is like WithContent, but leaves the events of the node to the caller.
+func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work func(context.Context, *content.Content, <-chan content.Event) error) error {
 	t := NewQueue()
 	opt.Notify = t.Notify
 	c, err := content.Attach(node, opt)
@@ -42,10 +50,8 @@ func WithContent(ctx context.Context, node *zyre.Node, opt content.Options, work
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	stopDropping := lifecycle.DropEvents(node)
 	err = work(ctx, c, t.Events)
 	cancel()
-	stopDropping()
 	close(t.Ended)
 	closeErr := lifecycle.CloseInTime(c)
 	if errors.Is(closeErr, context.DeadlineExceeded) {

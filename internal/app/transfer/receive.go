@@ -22,6 +22,9 @@ type Receiver struct {
 	Asker    *Asker           // if not nil, its open question is redrawn after each line of output
 	Command  *rollout.Command // runs for each file; may be nil
 	Drain    execute.Drain    // how long a running Command may take after Run is canceled
+	// Embedded, if not nil, is called whenever the inbox is ready. The caller then consumes the events
+	// of the node itself.
+	Embedded func()
 
 	results  *rollout.Receiver // of the open inbox
 	outcomes chan rollout.Outcome
@@ -68,7 +71,11 @@ func (r *Receiver) receive(ctx context.Context, m *service.Mesh, opt content.Opt
 
 // receiveOnce opens the inbox, and receives in it.
 func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
-	return WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+	attach := WithContent
+	if r.Embedded != nil {
+		attach = withContent
+	}
+	return attach(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		end, err := TakeOffers(m, c)
 		if err != nil {
 			return err

@@ -28,6 +28,9 @@ func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.
 	}
 	out.Linef("%s %-9s %s receives in %s", out.Clock(), "READY", console.NameWithID(m.Node().Name(), m.Node().ID()), r.Dir)
 	err = out.Flush()
+	if r.Embedded != nil {
+		r.Embedded()
+	}
 	running, stop := context.WithCancel(ctx)
 	outcomes := make(chan rollout.Outcome, 1)
 	r.results = results

@@ -18,7 +18,8 @@ import (
 
 // New returns the command "pipe".
 func New() *cobra.Command {
-	flags := cli.MeshFlags{Limits: pipe.NodeLimits()}
+	flags := cli.MeshFlags{Limits: pipe.NodeLimits(), ExtraHeaders: pipe.Headers()}
+	var box string
 	cmd := &cobra.Command{
 		Use:   "pipe",
 		Short: "Run a node controlled by JSON-RPC on stdin and stdout",
@@ -26,27 +27,37 @@ func New() *cobra.Command {
 command and exchanges JSON-RPC 2.0 messages with it, one per line. At the end of
 the input, the node leaves the mesh. BODY is "text", or "body64" for base64.
 
-  METHOD     PARAMS                                RESULT
-  peers      [group]                               peers
-  join       group
-  leave      group
-  whisper    peer, BODY, [wait]
-  shout      group, BODY, [latest, wait]           members
-  call       service, BODY, [to, idempotent,       BODY
-             wait, timeout]
-  serve      service, [parallel]
-  map.get    map, key                              BODY, by, time; or null
-  map.set    map, key, BODY, [ttl, bound]          members
-  map.del    map, key                              members
-  map.watch  map, [prefix]
-  log        text, [level, attrs]                  collectors
+  METHOD       PARAMS                              RESULT
+  peers        [group]                             peers
+  join, leave  group
+  whisper      peer, BODY, [wait]
+  shout        group, BODY, [latest, wait]         members
+  publish      topic, BODY, [wait]
+  subscribe    filter
+  unsubscribe  filter
+  call         service, BODY, [to, idempotent,     BODY
+               wait, timeout]
+  serve        service, [parallel]
+  post         peer or service, BODY, [expires,    key, state, BODY
+               wait, box]
+  inbox        [service, tries, box]
+  receive      dir, [command or confirm, drain,
+               overwrite, from, max_file,
+               max_inbox, reserve]
+  map.get      map, key                            BODY, by, time; or null
+  map.set      map, key, BODY, [ttl, bound]        members
+  map.del      map, key                            members
+  map.watch    map, [prefix]
+  map.keep     map, file
+  log          text, [level, attrs]                collectors
 
-Durations are in seconds. The program receives the notifications "event" and
-"change", with the fields of "listen --json" and "map watch --json". A call to
-a served name arrives as the request "call": respond with a BODY or an error. If
-the program reads too slowly, events are dropped and DROPPED reports how many.`,
+Durations are in seconds. The program receives the notifications "event",
+"message", "change" and "file", with the fields that --json prints for listen,
+sub, map watch and receive. It must answer the requests "call", "letter" and
+"install" with a BODY or an error. If the program reads too slowly, events are
+dropped and DROPPED reports how many.`,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"peers"}' | zyre pipe
-  zyre pipe --name pump --group ALARM --low-power`,
+  zyre pipe --name pump --box pump.db --low-power`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			// If the client dies, writes must fail instead of killing the process, so that the node
@@ -57,6 +68,13 @@ the program reads too slowly, events are dropped and DROPPED reports how many.`,
 
 			flags.JSON = false // The first line of --json output is not a JSON-RPC message.
 			conn := pipe.NewConn(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
+			conn.HasStableID = cmd.Flags().Changed("id-file")
+			if box != "" {
+				var err error
+				if flags.ID, err = conn.UseBox(cmd.Context(), box); err != nil {
+					return conn.Close(cmd.Context(), err)
+				}
+			}
 			stopDropping := func() {}
 			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {
 				hasSent, err := conn.Serve(ctx, m, flags.Reporter(), events)
@@ -68,6 +86,7 @@ the program reads too slowly, events are dropped and DROPPED reports how many.`,
 			return conn.Close(cmd.Context(), err)
 		},
 	}
+	cli.PathVar(cmd.Flags(), &box, "box", "`file` that stores letters and this node's ID")
 	flags.Add(cmd)
 	return cmd
 }

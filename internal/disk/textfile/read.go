@@ -86,10 +86,14 @@ func IsLeftover(name string) bool {
 }
 
 // Check returns an error that matches ErrMode if the mode of a regular file or a
-// folder allows others more than access does. Windows has no such modes.
+// folder allows others more than access does. Windows has no such modes. It accepts the credentials
+// of a systemd service.
 func Check(path string, info fs.FileInfo, access Access) error {
 	open := info.Mode().Perm() & fs.FileMode(access)
 	if open == 0 || !info.Mode().IsRegular() && !info.IsDir() || runtime.GOOS == "windows" {
+		return nil
+	}
+	if open == aclRead && isCredential(path) {
 		return nil
 	}
 	verb, remedy := "write to", "600"

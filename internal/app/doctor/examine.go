@@ -74,5 +74,6 @@ func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait t
 		told.conclude(&report, gaps)
 	}
 	told.detectOwnNAT(&report)
+	checkKeys(node, &report)
 	return &report, nil
 }

@@ -117,14 +117,22 @@ func warn(r *zyre.Report, code, text, relay string, facts []gapFacts) {
 		inLAN = inLAN && f.inLAN
 	}
 	slices.Sort(gaps)
-	if more := len(gaps) - maxNamed; more > 0 {
-		gaps = append(gaps[:maxNamed], fmt.Sprintf("%d more", more))
+	addWarning(r, zyre.Finding{Severity: zyre.Warning, Code: code, Text: text + ": " + joinLimited(gaps) + ".", Advice: gapAdvice(inLAN, relay)})
+}
+
+// joinLimited joins the first maxNamed items, and counts the others.
+func joinLimited(items []string) string {
+	if more := len(items) - maxNamed; more > 0 {
+		items = append(items[:maxNamed:maxNamed], fmt.Sprintf("%d more", more))
 	}
+	return strings.Join(items, "; ")
+}
+
+// addWarning inserts a finding before the remarks.
+func addWarning(r *zyre.Report, warning zyre.Finding) {
 	at := slices.IndexFunc(r.Findings, func(f zyre.Finding) bool { return f.Severity == zyre.Remark })
 	if at < 0 {
 		at = len(r.Findings)
 	}
-	r.Findings = slices.Insert(r.Findings, at, zyre.Finding{
-		Severity: zyre.Warning, Code: code, Text: text + ": " + strings.Join(gaps, "; ") + ".", Advice: gapAdvice(inLAN, relay),
-	})
+	r.Findings = slices.Insert(r.Findings, at, warning)
 }

@@ -23,7 +23,7 @@ func (f Folder) Try(edit Edit) (*Roster, error) {
 	}
 	seed, err := f.readKey(signingFile, textfile.OwnerReads)
 	if errors.Is(err, fs.ErrNotExist) && f.PreparedKey() == r.Members[0].Key {
-		return nil, fmt.Errorf("%s is missing, which signs the roster: restore it from a backup", f.path(signingFile))
+		return nil, fmt.Errorf("%s is missing, which signs the roster: restore it from a backup, or connect the drive that stores it", f.path(signingFile))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("only the owner can change the roster: run this on the computer of %q", r.Members[0].Name)

@@ -3,10 +3,10 @@ package rostercmd
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/roster"
 )
 
@@ -47,7 +47,7 @@ func doubts(list *roster.List) []string {
 			all = append(all, fmt.Sprintf("line %d of the rules names %q, a name or role that no member has; it applies to the next member that gets it", rule.Line, rule.Who))
 		}
 		for _, object := range rule.Objects {
-			if why := doubtAbout(rule.Verb, object); why != "" {
+			if why := access.Ineffective(rule.Verb, object); why != "" {
 				all = append(all, fmt.Sprintf("line %d of the rules: %s allows nothing, because %s", rule.Line, object, why))
 			}
 		}
@@ -55,23 +55,28 @@ func doubts(list *roster.List) []string {
 	return all
 }
 
-func doubtAbout(verb access.Verb, object string) string {
-	name, _, hasSlash := strings.Cut(object, "/")
-	isNameAlone := verb == access.Keep || verb == access.Hold || verb == access.Vote
-	isTopic := strings.HasPrefix(object, access.TopicPrefix)
-	switch {
-	case isTopic && verb != access.Write && verb != access.Any:
-		return "the verb for topics is write"
-	case isTopic && strings.ContainsAny(object, "+#"):
-		return "the wildcard in rules is *, and a topic already includes everything below it"
-	case strings.ContainsAny(object[:1], `"'`):
-		return "quotes count as part of the name"
-	case strings.HasPrefix(object, access.PortPrefix) && (verb == access.Call || verb == access.Serve) && !access.CanMatchPort(object):
-		return "a port is a number from 1 to 65535 without leading zeros, and only * is a wildcard"
-	case hasSlash && isNameAlone:
-		return fmt.Sprintf("%s takes a name without a slash", verb)
-	case verb != access.Publish && verb != access.Any && strings.ContainsAny(name, ";|?[]"):
-		return "only commas separate names, and only * is a wildcard"
+// checkNewRules rejects a rules file that has a malformed object. It accepts one that the current rules
+// already contain, so that they can still be edited. Syntax errors are left to roster.SetRules.
+func checkNewRules(current, file string) error {
+	type grant struct {
+		verb   access.Verb
+		object string
 	}
-	return ""
+	known := map[grant]bool{}
+	old, _ := access.ParseRules(current) // those of a roster are valid
+	for _, rule := range old {
+		for _, object := range rule.Objects {
+			known[grant{rule.Verb, object}] = true
+		}
+	}
+	text, _ := textfile.Decode([]byte(file))
+	rules, _ := access.ParseRules(text)
+	for _, rule := range rules {
+		for _, object := range rule.Objects {
+			if why := access.Malformed(rule.Verb, object); why != "" && !known[grant{rule.Verb, object}] {
+				return fmt.Errorf("line %d: %s allows nothing, because %s", rule.Line, console.Escape(object), why)
+			}
+		}
+	}
+	return nil
 }

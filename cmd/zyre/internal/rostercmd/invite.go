@@ -137,14 +137,21 @@ func withoutContext(err error) error {
 func newJoin() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{
-		Use:   "join CODE",
+		Use:   "join [CODE|-]",
 		Short: "Join a mesh with the code of an invitation",
-		Long: `Make this computer a member of the mesh whose owner runs zyre roster invite.
-Case, blanks and hyphens in the code don't matter.`,
-		Example: "  zyre roster join 7GQ2-M4XD-9KWB-T1RE-5HZN-8CVA",
-		Args:    cli.Wants(1, -1, "the CODE that zyre roster invite prints"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return join(cmd, &flags, strings.Join(args, " "))
+		Long: `Make this host a member of the mesh whose owner runs zyre roster invite. Case,
+spaces and hyphens in the code are ignored. Without CODE, or with -, the code is
+read from standard input, which keeps it out of the process list.`,
+		Example: "  zyre roster join 7GQ2-M4XD-9KWB-T1RE-5HZN-8CVA\n  zyre roster join - < code.txt",
+		Args:    cli.Wants(0, -1, "the CODE that zyre roster invite prints"),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			code := strings.Join(args, " ")
+			if len(args) == 0 || code == "-" {
+				if code, err = readCode(cmd); err != nil {
+					return err
+				}
+			}
+			return join(cmd, &flags, code)
 		},
 	}
 	flags.AddForRoster(cmd, cli.RosterNew)

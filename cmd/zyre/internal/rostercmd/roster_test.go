@@ -95,6 +95,40 @@ func TestRulesGoThereAndBack(t *testing.T) {
 	n.want(cli.ExitOK, "^# mine\nowner\tcall a\n$", office, "rules")
 }
 
+func TestBadRulesFilesChangeNothing(t *testing.T) {
+	t.Parallel()
+	n := network{t, clitest.Port(t)}
+	const released = "owner write \"a/*\"\n" // Earlier releases accepted this line.
+	office := rostertest.New(t, released).Dir("owner")
+	for text, pattern := range map[string]string{
+		"":                               "rules is empty",
+		"\ufeff \r\n":                    "rules is empty",
+		released + "owner write \"b\"\n": `rules: line 2: "b" allows nothing, because quotes`,
+		"owner publish \"a/*\"\n":        "rules: line 1: ",
+	} {
+		n.want(cli.ExitFailure, pattern, office, "rules", clitest.WriteFile(t, "rules", text))
+	}
+	n.want(cli.ExitOK, `^owner write "a/."\n$`, office, "rules")
+	n.want(cli.ExitOK, `line 2 of the rules: "a/." allows nothing`, office, "rules", clitest.WriteFile(t, "rules", "owner call b\n"+released))
+	n.want(cli.ExitOK, "There are no rules", office, "rules", clitest.WriteFile(t, "rules", "# none\n"))
+}
+
+func TestJoinReadsItsCodeFromStandardInput(t *testing.T) {
+	t.Parallel()
+	n := network{t, clitest.Port(t)}
+	gw := t.TempDir()
+	inviter := clitest.Start(t, nil, n.args(rostertest.New(t, "").Dir("owner"), "invite", "gw", "--json")...)
+	inviter.Want("}\n")
+	var in jsonInvite
+	if err := json.Unmarshal([]byte(inviter.Stdout.String()), &in); err != nil {
+		t.Fatal(err)
+	}
+	n.want(cli.ExitUsage, "standard input is empty", gw, "join")
+	if code, stdout, stderr := clitest.Execute(t, "\ufeff\r\n"+in.Code+"\r\nmore", n.args(gw, "join", "-")...); code != cli.ExitOK {
+		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
+	}
+}
+
 func TestAnOwnerFromABackupSignsTheNewestRoster(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}

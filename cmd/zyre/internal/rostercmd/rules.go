@@ -2,7 +2,6 @@ package rostercmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/roster"
 )
 
@@ -71,13 +71,28 @@ func readRules(cmd *cobra.Command, path string) (string, error) {
 		in = f
 	}
 	text, err := io.ReadAll(io.LimitReader(in, 2*rosterfile.MaxSize+1))
-	if err == nil && path == "-" && len(text) == 0 { // the program before the pipe has failed
-		return "", errors.New("standard input is empty: to remove all rules, give a comment such as \"# none\"")
+	// An empty file usually means that the program that should have written it has failed.
+	if decoded, notText := textfile.Decode(text); err == nil && notText == nil && strings.TrimSpace(decoded) == "" {
+		return "", fmt.Errorf(`%s is empty: to remove all rules, and so allow everything, give a comment such as "# none"`, sourceName(path))
 	}
 	return string(text), err
 }
 
+func sourceName(path string) string {
+	if path == "-" {
+		return "standard input"
+	}
+	return path
+}
+
 func setRules(ctx context.Context, s *session, path, text string) error {
+	current, err := roster.Read(s.dir)
+	if err != nil {
+		return err
+	}
+	if err := checkNewRules(current.Rules, text); err != nil {
+		return fmt.Errorf("%s: %w", sourceName(path), err)
+	}
 	if err := roster.SetRules(s.dir, text); err != nil {
 		if strings.HasPrefix(err.Error(), "line ") {
 			return fmt.Errorf("%s: %w", path, err)

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -70,7 +71,7 @@ func TestGuideOfDevices(t *testing.T) {
 		case "sh":
 			script.WriteString(b.text)
 		case "python":
-			if err := os.WriteFile(filepath.Join(dir, "sensor.py"), []byte(b.text), 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(dir, filepath.Base(b.copyOf)), []byte(b.text), 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -78,7 +79,22 @@ func TestGuideOfDevices(t *testing.T) {
 	script.WriteString("until zyre log query --db mesh.db --event text | grep 'new settings'; do sleep 1; done\n")
 	wantAll(t, runTour(t, dir, script.String()),
 		`s1/load = \d+\.\d\d`, `s2/load = `, `(?m)^the LED is on`, `s\d .*: the LED is off`, `a sensor may give no commands`,
-		`s1 .*the battery is low`, `confirmed by 2 devices`, `new settings every=2`)
+		`s1 .*the battery is low`, `confirmed by 2 devices`, `new settings every=2`, `MESSAGE .* live/s\d/load`, `delivered: the LED is on`)
+	history, err := os.ReadFile(filepath.Join(dir, "history.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	last := 0
+	for _, match := range regexp.MustCompile(`(?m)^s1 (\d+) `).FindAllSubmatch(history, -1) {
+		number, _ := strconv.Atoi(string(match[1]))
+		if number != last && number != last+1 { // The gateway may have stopped before its response.
+			t.Errorf("reading %d follows %d", number, last)
+		}
+		last = number
+	}
+	if last < 3 {
+		t.Errorf("the gateway has recorded %d readings of s1", last)
+	}
 }
 
 // TestDeviceInNode runs the example for Node in a mesh with a passphrase.
@@ -94,11 +110,15 @@ umask 077
 echo "four long random words" > secret
 export ZYRE_SECRET_FILE=secret
 zyre log tail > log &
-node '`+example+`' --name n1 &
+node '`+example+`' --name n1 --box n1.db &
 until zyre map get readings n1/load; do sleep 0.1; done
 until zyre map set settings every 2; do sleep 0.1; done
 zyre call led on --wait 1m
 zyre call led blink --wait 1m || true
+zyre post n1 off --wait 1m
+echo v2 > firmware
+zyre publish firmware --expect n1
+cmp firmware n1.installed
 until grep 'new settings' log; do sleep 0.1; done
-`), `(?m)^\d+\.\d\d$`, `the LED is on`, `want on or off`, `n1 .*new settings every=2`)
+`), `(?m)^\d+\.\d\d$`, `the LED is on`, `want on or off`, `delivered: the LED is off`, `n1 .*new settings every=2`)
 }

@@ -35,6 +35,7 @@ type client struct {
 
 func startClient(t *testing.T, lan *zyretest.LAN, name string, cfg zyre.Config) *client {
 	cfg.Name = name
+	cfg.Headers = Headers()
 	cfg.Limits = NodeLimits()
 	stdin, in := io.Pipe()
 	out, stdout := io.Pipe()

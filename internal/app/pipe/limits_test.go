@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 )
@@ -67,23 +68,28 @@ func TestLanes(t *testing.T) {
 }
 
 func TestRegisteringServices(t *testing.T) {
-	srv := server{names: map[string]bool{}}
+	s := &session{served: server{names: map[string]*offer{}}}
+	srv := &s.served
+	add := func(name string, start func() error) error { return s.addOffer(name, callOffer, start) }
 	starts := 0
 	start := func() error {
 		starts++
 		return nil
 	}
-	if err := srv.add("failed", func() error { return io.EOF }); err != io.EOF || srv.offers("failed") {
+	if err := add("failed", func() error { return io.EOF }); err != io.EOF || srv.offers("failed") {
 		t.Errorf("a service that did not start: %v", err)
 	}
 	for i := range 256 {
 		name := fmt.Sprintf("s%d.get", i)
-		if err := errors.Join(srv.add(name, start), srv.add(name, start)); err != nil {
+		if err := errors.Join(add(name, start), add(name, start)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := srv.add("more", start); err == nil || starts != 256 {
+	if err := add("more", start); err == nil || starts != 256 {
 		t.Errorf("%d starts, %v", starts, err)
+	}
+	if err := s.addOffer("s1.get", letterOffer, start); err == nil || !strings.Contains(err.Error(), "already serves calls") {
+		t.Errorf("letters under the name of a service: %v", err)
 	}
 	if !srv.offers("s1") || !srv.offers("s1.get") || srv.offers("s") {
 		t.Error("offers does not match whole names")

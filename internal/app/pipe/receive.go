@@ -24,7 +24,7 @@ const (
 	// receiveLane serializes the requests to receive files.
 	receiveLane = "receive"
 	// defaultReserve is the default of "zyre receive --reserve".
-	defaultReserve = 100_000_000
+	defaultReserve = 100 << 20
 )
 
 // fileReceiver is the state of the method "receive".

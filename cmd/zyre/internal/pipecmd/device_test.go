@@ -118,7 +118,9 @@ func TestServeWaitsForNewerRulesWhileItIsAlone(t *testing.T) {
 	}
 	args := clitest.OnLoopback(clitest.Port(t), "serve", "led", "--roster", r.Dir("s1"))
 	server := clitest.Start(t, nil, append(args, "--", self)...)
-	server.WantErr("waiting for rules that allow it")
+	if !server.Stderr.Await("waiting for rules that allow it") {
+		t.Fatalf("no warning: %s", server.Stderr)
+	}
 	r.SetRules("s1 serve led")
 	server.Want("offers led")
 }

@@ -133,6 +133,13 @@ func TestALetterIsAcknowledgedOnlyAfterTheResponse(t *testing.T) {
 		}
 		ann.want(`"id":3,"error":{"code":422`, "after try 2: broken")
 		bob.wantNone(`"old"`)
+
+		// The box remembers the name of a node that has left.
+		if err := bob.finish(); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Minute)
+		ann.ask("post", `"peer":"bob"`, `"state":"waiting"`)
 	})
 }
 

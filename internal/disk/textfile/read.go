@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -108,4 +109,23 @@ func Check(path string, info fs.FileInfo, access Access) error {
 		text += ", or mount its disk with umask=077 if that has no modes, as FAT and exFAT"
 	}
 	return errtext.New(text, ErrMode)
+}
+
+// aclRead is the mode bit that an access control list sets when it lets a named user read a file.
+const aclRead fs.FileMode = 0o040
+
+// isCredential reports whether systemd has provided a file to this service with LoadCredential.
+// Such a file belongs to root, and has an access control list for the service's user, so its mode
+// looks as if a group could read it.
+func isCredential(path string) bool {
+	credentials, err := os.Stat(os.Getenv("CREDENTIALS_DIRECTORY"))
+	if err != nil {
+		return false
+	}
+	target, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return false
+	}
+	parent, err := os.Stat(filepath.Dir(target))
+	return err == nil && os.SameFile(parent, credentials)
 }

@@ -16,7 +16,7 @@ def send(**message: object) -> None:
     zyre.stdin.flush()
 
 
-send(method="map.keep", params={"map": "readings", "file": "readings.map"})
+send(method="map.keep", params={"map": "readings", "file": "readings.map", "flush": 300})
 send(method="map.keep", params={"map": "settings", "file": "settings.map"})
 send(method="inbox", params={"service": "history"})
 with open("history.txt", "a", encoding="utf-8") as history:

@@ -3,6 +3,7 @@ package pipe
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -224,7 +225,8 @@ func TestADeviceStartsWhenNewerRulesAllowIt(t *testing.T) {
 func TestAMissingKeyIsNullOnlyIfAMemberMayProvideIt(t *testing.T) {
 	t.Parallel()
 	roster := rostertest.New(t, "gw keep m\ns2 write m/s2", "gw", "s1", "s2")
-	file := pathParam(t, "file")
+	path := filepath.Join(t.TempDir(), "file")
+	file := fmt.Sprintf(`"file":%q`, path)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		s1 := startClient(t, lan, "s1", roster.Config("s1"))
 		defer s1.end()
@@ -238,8 +240,13 @@ func TestAMissingKeyIsNullOnlyIfAMemberMayProvideIt(t *testing.T) {
 
 		gateway := startClient(t, lan, "gw", roster.Config("gw"))
 		defer gateway.end()
-		gateway.ask("map.keep", `"map":"m",`+file, `"result":{}`)
+		gateway.ask("map.keep", `"map":"m","flush":300,`+file, `"result":{}`)
 		s1.ask("map.get", `"map":"m","key":"limit"`, `"result":null`)
+		s2.ask("map.set", `"map":"m","key":"s2","text":"batched"`, `"members":2`)
+		time.Sleep(time.Minute)
+		if saved, err := os.ReadFile(path); err != nil || strings.Contains(string(saved), "batched") {
+			t.Errorf("the entry was not held back: %q, %v", saved, err)
+		}
 		gateway.ask("map.set", `"map":"m","key":"limit","text":"80"`, `"members":2`)
 		for _, c := range []*client{gateway, s1, s2} {
 			if err := c.finish(); err != nil {

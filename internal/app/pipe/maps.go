@@ -164,13 +164,15 @@ func (s *session) mapDelete(p keyParams) (task, error) {
 }
 
 type keepParams struct {
-	Map  string `json:"map" required:"true"`
-	File string `json:"file" required:"true"`
+	Map   string  `json:"map" required:"true"`
+	File  string  `json:"file" required:"true"`
+	Flush seconds `json:"flush"`
 }
 
 // mapKeep opens a map as a persistent replica.
 func (s *session) mapKeep(p keepParams) (task, error) {
-	return s.onMapWith(p.Map, shared.Options{File: p.File}, func(_ context.Context, m *openMap) (any, error) {
+	opts := shared.Options{File: p.File, FlushInterval: time.Duration(p.Flush)}
+	return s.onMapWith(p.Map, opts, func(_ context.Context, m *openMap) (any, error) {
 		if m.file != p.File {
 			return nil, errorf(codeFailed, "map %s is already open without this file: send map.keep before any other request for it", p.Map)
 		}

@@ -17,15 +17,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 	"github.com/zyremesh/go-zyre/service"
 )
 
-const (
-	// receiveLane serializes the requests to receive files.
-	receiveLane = "receive"
-	// defaultReserve is the default of "zyre receive --reserve".
-	defaultReserve = 100 << 20
-)
+// receiveLane serializes the requests to receive files.
+const receiveLane = "receive"
 
 // fileReceiver is the state of the method "receive".
 type fileReceiver struct {
@@ -65,7 +62,7 @@ func (p *receiveParams) options() content.Options {
 	opt := content.Options{Inbox: p.Dir, Overwrite: p.Overwrite, From: p.From}
 	opt.Room.File = p.MaxFile.bytes
 	opt.Room.Folder = p.MaxInbox.bytes
-	opt.Room.Reserve = defaultReserve
+	opt.Room.Reserve = diskfree.AutoReserve
 	if p.Reserve.isSet {
 		opt.Room.Reserve = p.Reserve.bytes
 	}

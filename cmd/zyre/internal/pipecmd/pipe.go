@@ -48,7 +48,7 @@ the input, the node leaves the mesh. BODY is "text", or "body64" for base64.
   map.set      map, key, BODY, [ttl, bound]        members
   map.del      map, key                            members
   map.watch    map, [prefix]
-  map.keep     map, file
+  map.keep     map, file, [flush]
   log          text, [level, attrs]                collectors
 
 Durations are in seconds. The program receives the notifications "event",

@@ -49,9 +49,9 @@ one-time URL instead.
 
 If standard input is not a terminal, the chat waits up to --wait for a peer and
 then handles each line as if it were typed. It exits at the end of the input,
-once its whispers and files are delivered; with --web or --open it keeps running.
-The exit code is 1 if a line or a file was not sent. With piped input or --json,
-nothing is stored or replayed unless you pass --state or --open.`
+once its whispers and files are delivered; with --web or --open it keeps
+running. The exit code is 1 if a line or a file was not sent. With piped input
+or --json, nothing is stored or replayed unless you pass --state or --open.`
 
 // settings are the flags of the command.
 type settings struct {

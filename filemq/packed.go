@@ -56,6 +56,11 @@ func (ln *clientConn) unpackAndDeliver(msgs []wire.Msg) error {
 	}
 	var err error
 	for ; next < len(msgs); next++ {
+		if msgs[next].Kind == wire.HUGZ && next > delivered {
+			// The answer confirms the files before it, so the inbox must have accepted them by then.
+			ln.deliver(&engine.Read{Link: ln.link, Msgs: msgs[delivered:next]})
+			delivered = next
+		}
 		if err = engine.Unpack(&msgs[next], unpack); err != nil {
 			break
 		}

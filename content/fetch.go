@@ -30,6 +30,10 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 		if err := b.rights.check(name); err != nil {
 			return got, 0, err
 		}
+		if err := b.admit(ctx, name, want.SHA256); err != nil {
+			b.stopEarly(name)
+			return got, 0, err
+		}
 		a, news := b.incoming.find(b, name, &want, from, false)
 		mine := a.in.sender == b.sender
 		same, known := a.is(&want, mine)

@@ -1,6 +1,7 @@
 package content
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -112,6 +113,9 @@ func (b *inbox) Partials(ctx context.Context) ([]filemq.Begun, error) {
 // Create implements filemq.Store.
 func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
 	if name, err := b.name(want.Path); err == nil {
+		if err := b.admit(ctx, name, want.SHA256); err != nil {
+			return nil, err
+		}
 		b.clear(ctx, name)
 	}
 	return b.create(ctx, want, b.Store.Create)
@@ -195,7 +199,12 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	path := is.Path
 	is.Path = b.folder + path
 	got, err := b.senders.Commit(ctx, p.Partial, is, b.sender, func(next filemq.SHA256) (filemq.SHA256, error) {
-		return b.lastCheck(ctx, is.Path, next)
+		present, err := b.lastCheck(ctx, is.Path, next)
+		if err != nil {
+			return present, err
+		}
+		err = b.askGate(ctx, is.Path, next, true)
+		return present, cmp.Or(b.rights.check(is.Path), err) // the gate may have taken a while
 	})
 	if got.Path != "" {
 		got.Path = path

@@ -100,6 +100,11 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	in := c.inboxOf(c.rightsOf(&p))
 	in.folder = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the directory
 	in.offered = o.File
+	if err := in.admit(ctx, o.File, want.SHA256); errors.Is(err, filemq.ErrDeclined) {
+		return fmt.Errorf("%w: %s", ErrNotTaken, strings.TrimPrefix(err.Error(), "content: "))
+	} else if err != nil {
+		return err
+	}
 	if c.incoming.isContested(o.File, want.SHA256) {
 		in.clear(ctx, o.File)
 	}

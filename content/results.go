@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -67,17 +68,50 @@ func (v inboxView) Path(f hooks.File) string {
 
 func (v inboxView) Receipts() (all []hooks.Receipt) {
 	for _, stored := range v.c.senders.All() {
-		r := hooks.Receipt{File: hooks.File{SHA256: stored.SHA256}}
-		r.Group, r.Name = splitPath(stored.Name)
-		kind, sender, _ := strings.Cut(stored.Sender, " ")
-		if kind == "key" {
-			r.Key, _ = curve.ParseKey(sender) // a malformed key stays zero, which matches no peer
-		} else {
-			r.Peer = sender
-		}
-		all = append(all, r)
+		all = append(all, receiptOf(stored))
 	}
 	return all
+}
+
+func (v inboxView) Receipt(f hooks.File) hooks.Receipt { return receiptOf(v.c.senders.Get(v.Path(f))) }
+
+func receiptOf(stored fileguard.Receipt) hooks.Receipt {
+	r := hooks.Receipt{File: hooks.File{SHA256: stored.SHA256}}
+	r.Group, r.Name = splitPath(stored.Name)
+	kind, sender, _ := strings.Cut(stored.Sender, " ")
+	if kind == "key" {
+		r.Key, _ = curve.ParseKey(sender) // a malformed key stays zero, which matches no peer
+	} else {
+		r.Peer = sender
+	}
+	return r
+}
+
+func (v inboxView) Dir() string { return v.c.opt.Inbox }
+
+func (v inboxView) SetGate(admit hooks.Gate) { v.c.gate.set(admit) }
+
+func (v inboxView) MayReplace(from zyre.ID, f hooks.File) bool {
+	p, there := v.c.node.Peer(from)
+	return there && v.c.inboxOf(v.c.rightsOf(&p)).mayReplace(v.Path(f))
+}
+
+func (v inboxView) Allows(from zyre.ID, r hooks.Receipt) error {
+	policy := v.c.guard.Policy()
+	if policy == nil {
+		return nil // without a roster or a keyring, permissions cannot change
+	}
+	if _, isListed := policy.Member(r.Key); !isListed {
+		return errors.New("the key of its publisher is no longer in the roster or keyring")
+	}
+	sender := rights{c: v.c, peer: zyre.Peer{ID: from, Name: r.Peer}, key: r.Key}
+	return sender.refusal(v.Path(r.File))
+}
+
+func (v inboxView) Shows(to zyre.ID, key curve.Key, f hooks.File) bool {
+	p, there := v.c.node.Peer(to)
+	isAccepted := there && v.c.keyOf(&p) == key && v.c.accepts(&p)
+	return isAccepted && v.c.guard.Allows(key, access.Publish, f.Name)
 }
 
 func (v inboxView) Expects(from zyre.ID, key curve.Key, f hooks.File) error {

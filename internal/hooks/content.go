@@ -35,6 +35,23 @@ type ContentOptions struct {
 	ServeOnly func(curve.Key) bool
 	// OnSubscription is called when a peer subscribes to files or disconnects. It may be nil.
 	OnSubscription func(Subscription)
+	// HasGate makes the inbox store only the files that pass its Gate. They wait for Inbox.SetGate.
+	HasGate bool
+}
+
+// A Gate returns nil if a file may be received. It is called before the transfer if the digest is
+// known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
+// final, and any other is retried.
+type Gate func(context.Context, *Arrival) error
+
+// Arrival describes a file that a peer is sending.
+type Arrival struct {
+	File     File
+	Peer     zre.ID
+	PeerName string
+	Key      curve.Key         // zero without security
+	Headers  map[string]string // of the peer; must not be modified
+	IsCommit bool              // the file is complete
 }
 
 // File identifies one version of a published file.
@@ -64,6 +81,18 @@ type Inbox interface {
 	Has(ctx context.Context, from zre.ID, f File) (bool, error)
 	// CheckLatest returns an error if another version has replaced f or is being received.
 	CheckLatest(f File) error
+	// Dir returns the directory of the inbox.
+	Dir() string
+	// SetGate sets the Gate that ContentOptions.HasGate announces. Later calls have no effect.
+	SetGate(Gate)
+	// Receipt returns the receipt for the path of f, which may be for another version, or empty.
+	Receipt(f File) Receipt
+	// MayReplace reports whether a version of f from a peer would currently take its name.
+	MayReplace(from zre.ID, f File) bool
+	// Allows returns nil if the sender of a file, who may have left, is still allowed to publish it.
+	Allows(from zre.ID, r Receipt) error
+	// Shows reports whether a peer would be allowed to publish f. It logs no denial.
+	Shows(to zre.ID, key curve.Key, f File) bool
 }
 
 // Subscription is a change in the set of files that a peer requests from a publisher.

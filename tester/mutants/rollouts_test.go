@@ -10,6 +10,6 @@ var rolloutMutants = []scripted{
 		`j.starts >= maxStarts`, `false`, "internal/app/rollout/queue.TestScripts",
 	}, {
 		"rollout-hidden-failure", "a restart does not hide a failure", "internal/app/rollout/tally/receiver.isReplacedBy",
-		`r.isSettled() && !next.isComplete()`, `false`, "internal/app/rollout/tally.TestScripts",
+		`r.isSettled() && !next.isSettled()`, `false`, "internal/app/rollout/tally.TestScripts",
 	},
 }

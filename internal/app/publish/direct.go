@@ -42,7 +42,7 @@ type direct struct {
 	log           *slog.Logger
 	last          zyre.ID                   // the peer that got the last offers
 	key           atomic.Pointer[curve.Key] // of that peer, which alone may fetch the files
-	authenticated atomic.Bool               // the roster or the keyring has had the name in --to
+	authenticated atomic.Bool               // the roster or the keyring has listed the name in --to
 }
 
 // Outbox is the database in which RunTo queues its offers.
@@ -56,7 +56,7 @@ type Outbox struct {
 func FindOutbox() (Outbox, error) {
 	path, err := freeBox()
 	if err != nil {
-		return Outbox{}, fmt.Errorf("--to: no file for its letters: %w; set XDG_CONFIG_HOME or HOME to a writable folder", err)
+		return Outbox{}, fmt.Errorf("--to: cannot create the outbox database: %w; set XDG_CONFIG_HOME or HOME to a writable directory", err)
 	}
 	id, err := letters.NodeID(path)
 	return Outbox{path: path, NodeID: id}, err
@@ -77,10 +77,15 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pa
 	opt := content.Options{Quiet: -1, Unlisted: true, Logger: log}
 	d := &direct{Job: p, node: m.Node(), box: box, out: out, log: log}
 	d.lines = make(chan func())
-	d.results = rollout.NewOne(m)
 	d.authenticated.Store(hooks.Guard(d.node).Policy().IsProved(p.To))
 	hooks.Of(&opt).ServeOnly = d.isReceiver
 	err = transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		publisher, err := p.newPublisher(m, c)
+		if err != nil {
+			return err
+		}
+		defer publisher.Close()
+		d.results = rollout.NewOne(m, publisher)
 		if err := p.publish(c, p.Stderr, log); err != nil {
 			return err
 		}
@@ -177,8 +182,8 @@ type jsonArrival struct {
 	File   string `json:"file"`
 	Peer   string `json:"peer"`
 	Name   string `json:"name"`
-	Member string `json:"member,omitempty"` // the proved name
-	// LeftOut is how many files and folders were left out of the published folders.
+	Member string `json:"member,omitempty"` // the authenticated name
+	// LeftOut is how many files and directories were left out of the published directories.
 	LeftOut int `json:"left_out,omitempty"`
 }
 
@@ -193,7 +198,7 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 		return peer, false, err
 	}
 	if !d.last.IsZero() && d.last != peer.ID {
-		d.log.Warn("the receiver has another ID than before", "name", peer.Name, "id", peer.ID, "before", d.last)
+		d.log.Warn("the receiver's ID has changed", "name", peer.Name, "id", peer.ID, "before", d.last)
 	}
 	d.last = peer.ID
 	d.key.Store(new(d.keyOf(&peer)))

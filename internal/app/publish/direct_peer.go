@@ -100,12 +100,12 @@ func (d *direct) whyNobody() error {
 	return err
 }
 
-// warnOfNamesake tells the user if a node has the name and does not receive.
+// warnOfNamesake warns if a node has the name and does not receive.
 func (d *direct) warnOfNamesake(ctx context.Context) {
 	if d.node.WaitFor(ctx, func() bool { return d.meant(d.node.Peers()) }) != nil {
 		return
 	}
-	// A receiver meets its peers a moment before it offers its service.
+	// A receiver connects to its peers a moment before it offers its service.
 	if lifecycle.Pause(ctx, transfer.AnswerTimeout) == nil && !d.receives() {
 		d.log.Warn("the peer is here, but does not receive yet: start zyre receive there", "peer", d.To)
 	}
@@ -125,9 +125,9 @@ func (d *direct) isGone(receiver *zyre.Peer) bool {
 func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) (again bool, err error) {
 	name := cmp.Or(d.member(peer), peer.Name)
 	d.show(ctx, func() { printWaiting(d.out, []string{name}) })
-	reports, err := d.results.Await(here, d.content, peer)
+	reports, err := d.results.Await(here, peer)
 	if err != nil {
-		d.log.Info("the receiver has not told the result of its command", "peer", name, "error", err)
+		d.log.Info("the receiver has not reported the result of its command", "peer", name, "error", err)
 		err := lifecycle.Pause(ctx, transfer.AnswerTimeout)
 		return err == nil, err
 	}

@@ -108,9 +108,10 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 	if err != nil || isWaiting || p.Stay {
 		return err
 	}
-	// The verdict on expected devices takes the place of that on whoever has happened to come.
+	// The verdict on expected devices replaces the verdict on whichever receivers connected.
 	isQuiet := !s.connecting && now.Sub(s.since) >= lookup.QuietTime+s.connectTime
-	if len(p.Expect) > 0 && isQuiet {
+	expectsDevices := len(p.Expect) > 0 || p.Role != ""
+	if expectsDevices && isQuiet {
 		transfers = console.ErrEnough
 	}
 	if transfers == nil {

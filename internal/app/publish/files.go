@@ -40,18 +40,18 @@ func (p *Job) collectFiles(args []string) error {
 	name := p.As
 	switch {
 	case name != "" && len(args) > 1:
-		return console.Usagef("--as %q names one file or folder, but got %d of them", name, len(args))
+		return console.Usagef("--as %q names one file or directory, but %d were given", name, len(args))
 	case len(args) == 2:
 		info, err := os.Stat(console.ExpandHome(args[1]))
 		switch {
 		case err != nil && !strings.HasSuffix(args[1], "/"):
 			name, args = args[1], args[:1]
 		case err == nil && info.IsDir() && !strings.HasSuffix(args[1], "/"):
-			return console.Usagef("%q is a folder here: write %[1]s/ to publish it too, or --as %[1]s to name the file so", args[1])
+			return console.Usagef("%q is a directory: write %[1]s/ to publish it too, or --as %[1]s to use it as the name", args[1])
 		}
 	}
 	if strings.HasPrefix(name, "/") {
-		return console.Usagef("publish as %q: the name is a path in the inboxes of others, and must not begin with a slash", name)
+		return console.Usagef("publish as %q: the name is relative to each receiver's inbox, and must not begin with a slash", name)
 	}
 	for _, arg := range args {
 		if err := p.add(console.ExpandHome(arg), name); err != nil {
@@ -68,7 +68,7 @@ func (p *Job) collectFiles(args []string) error {
 	return nil
 }
 
-// add adds a file, or the files in a folder, under name or its own name.
+// add adds a file, or the files in a directory, under name or its own name.
 func (p *Job) add(source, name string) error {
 	if name == "" {
 		whole, err := filepath.Abs(source) // "." has a name too
@@ -84,7 +84,7 @@ func (p *Job) add(source, name string) error {
 	}
 	name = path.Clean(name)
 	if engine.CheckName(name) != nil || strings.Contains("/"+name, "/.") {
-		return console.Usagef("publish as %q: receivers take no folder of that name: give it another one with --as", name)
+		return console.Usagef("publish as %q: receivers do not accept this directory name: choose another with --as", name)
 	}
 	entries, err := os.ReadDir(source)
 	if err != nil {
@@ -104,12 +104,12 @@ func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 	var kept []publishedFile
 	for _, f := range p.files {
 		err := p.publishFile(c, f)
-		isOwnFault := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError)) || errors.Is(err, access.ErrDenied)
+		isFileError := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError)) || errors.Is(err, access.ErrDenied)
 		switch {
 		case err == nil:
 			kept = append(kept, f)
 			p.size += f.size
-		case f.inDir && isOwnFault:
+		case f.inDir && isFileError:
 			p.left.addError(f.path, err)
 		case errors.Is(err, engine.ErrName):
 			return console.Usagef("publish as %q: %w", f.name, err)

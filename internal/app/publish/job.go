@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/netip"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -27,6 +28,8 @@ type Options struct {
 	As        string        // name of the file or directory at the receivers; empty keeps the name
 	Groups    []string      // groups to publish to; empty means all peers
 	Stay      bool          // keep publishing changes until the context is done
+	Force     bool          // with Stay, make a new publication even if the content is unchanged
+	Role      string        // if not empty, publish only to the members with this role, and expect them all
 	Wait      time.Duration // how long to wait for the first receiver, and for expected ones
 	Expect    []string      // names and roles of the devices that must confirm the files
 	To        string        // name or ID of the receiver of RunTo
@@ -69,24 +72,45 @@ func (p *Job) Omitted() error { return p.left.failure() }
 // runs until ctx is done. It consumes the events of the node.
 func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out *transfer.Printer) (err error) {
 	node := m.Node()
-	p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{Expect: p.Expect, Wait: p.Wait, Stay: p.Stay})
+	p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{Expect: p.Expect, Role: p.Role, Wait: p.Wait, Stay: p.Stay, Logger: p.Logger})
 	if err != nil {
 		return err
 	}
 	opt := content.Options{Quiet: -1, Logger: p.Logger}
 	p.tracker.Watch(&opt)
 	return transfer.WithContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		publisher, err := p.newPublisher(m, c)
+		if err != nil {
+			return err
+		}
+		defer publisher.Close()
 		if err := p.publish(c, p.Stderr, p.Logger); err != nil {
 			return err
 		}
-		p.tracker.Start(ctx, c)
+		p.tracker.Start(ctx, publisher)
 		defer p.tracker.Stop()
-		err := p.guard(ctx, mtu, node, func(ctx context.Context) error { return p.run(ctx, node, c, events, out) })
+		err = p.guard(ctx, mtu, node, func(ctx context.Context) error { return p.run(ctx, node, c, events, out) })
 		if !p.Stay {
 			err = p.reportUnreached(node, err)
 		}
 		return p.explain(node, err)
 	})
+}
+
+// newPublisher returns the publisher that numbers the files of c.
+func (p *Job) newPublisher(m *service.Mesh, c *content.Content) (*rollout.Publisher, error) {
+	how := rollout.Publishing{Stay: p.Stay, Force: p.Force, Role: p.Role, Logger: p.Logger}
+	if p.Stay {
+		how.Sources = map[string]string{}
+		for _, f := range p.files {
+			source, err := filepath.Abs(f.path)
+			if err != nil {
+				return nil, err
+			}
+			how.Sources[f.name] = source
+		}
+	}
+	return rollout.NewPublisher(m, c, how)
 }
 
 // The intervals between progress checks: during transfers, and while idle.
@@ -96,8 +120,8 @@ const (
 )
 
 // checkIntervalOf returns the time until the next progress check.
-func checkIntervalOf(resting bool) time.Duration {
-	if resting {
+func checkIntervalOf(isIdle bool) time.Duration {
+	if isIdle {
 		return idleCheckInterval
 	}
 	return publishCheckInterval
@@ -105,12 +129,12 @@ func checkIntervalOf(resting bool) time.Duration {
 
 // run waits until all receivers have the files.
 func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transfer.Printer) error {
-	meetings, met := context.WithCancel(ctx)
-	defer met()
+	discovery, discovered := context.WithCancel(ctx)
+	defer discovered()
 	go func() {
-		defer met()
-		_ = lookup.AwaitFirst(meetings, node, p.Wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports that nobody came
-		lookup.AwaitIntroduced(meetings, node, p.Wait)
+		defer discovered()
+		_ = lookup.AwaitFirst(discovery, node, p.Wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports that nobody came
+		lookup.AwaitIntroduced(discovery, node, p.Wait)
 	}()
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
@@ -135,7 +159,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 			st := c.Stats()
 			tick.Reset(checkIntervalOf(p.Stay && st == state.last && st.Behind == 0))
 			state.notePeers(node)
-			state.connecting = meetings.Err() == nil
+			state.connecting = discovery.Err() == nil
 			if err := p.progress(out, &st); err != nil {
 				return err
 			}
@@ -164,11 +188,11 @@ type publicationState struct {
 	since       time.Time     // the last change, or the start while there are no receivers
 	last        content.Stats // then
 	connectTime time.Duration // how long the most distant peer may take to subscribe
-	connecting  bool          // the first peers are still being met
+	connecting  bool          // the first peers are still connecting
 	warned      bool          // see warnWhileStaying
 	settled     bool          // the node has compared its roster with those of its peers
 	mostPeers   int           // the largest number of peers so far
-	checked     int           // how many looks checkPresent has taken
+	checked     int           // how many files checkPresent has examined
 	mostClients int           // the largest number of receivers so far
 	caughtUp    bool          // some receiver has been offered all files
 	sentEvents  uint64        // how many files note has seen sent

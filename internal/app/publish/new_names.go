@@ -26,9 +26,9 @@ const (
 // publish it.
 type newNames struct {
 	to   io.Writer
-	dirs []knownDir // empty once it has been said
-	next int        // the folder whose turn it is
-	last time.Time  // of the last look
+	dirs []knownDir // empty once the warning was printed
+	next int        // index of the next directory to check
+	last time.Time  // of the last check
 }
 
 // knownDir is a directory as it was when the job started.
@@ -38,7 +38,7 @@ type knownDir struct {
 	checked time.Time // its modification time when it had no other names
 }
 
-// add remembers a folder with its sorted entries.
+// add remembers a directory with its sorted entries.
 func (n *newNames) add(dir string, entries []fs.DirEntry) {
 	f := knownDir{path: dir}
 	for _, entry := range entries {
@@ -63,7 +63,7 @@ func (n *newNames) check(now time.Time, out *transfer.Printer) {
 		out.Clear()
 		_ = out.Flush() // the error sticks to the printer
 		const text = "%s is left out, like all new names: --stay follows the files that were there at its start. " +
-			"Start it again, or serve the whole folder with zyre filemq server.\n"
+			"Start it again, or serve the whole directory with zyre filemq server.\n"
 		_, _ = fmt.Fprintf(n.to, text, console.Escape(path)) // there is no other place to report to
 		return
 	}

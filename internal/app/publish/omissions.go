@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// A reason says why something in a folder is not published.
+// A reason says why something in a directory is not published.
 type reason int
 
 // The reasons from badName on make the command fail, after it has sent the rest.
@@ -33,11 +33,11 @@ const (
 var reasonTexts = [reasonCount]string{
 	hiddenName:  "hidden",
 	backupName:  "backup or temporary file",
-	dirLink:     "link to a folder",
-	brokenLink:  "link that leads nowhere",
+	dirLink:     "link to a directory",
+	brokenLink:  "broken link",
 	specialFile: "device, pipe or socket",
-	emptyDir:    "empty folder",
-	badName:     "name that cannot travel",
+	emptyDir:    "empty directory",
+	badName:     "unsupported file name",
 	unreadable:  "unreadable",
 	denied:      "not allowed by the roster",
 }
@@ -47,7 +47,7 @@ const maxNamed = 10
 
 // An omission is a file or directory that is not published.
 type omission struct {
-	path string // ends in a separator for a folder
+	path string // ends in a separator for a directory
 	err  error  // nil if the reason says it all
 }
 
@@ -93,7 +93,7 @@ func (l *omissions) report(w io.Writer, log *slog.Logger) {
 			fmt.Fprintf(&text, "  %s\n", console.Escape(o.String()))
 		}
 		if len(all) > maxNamed {
-			fmt.Fprintf(&text, "  and %d more, which --log-level info names\n", len(all)-maxNamed)
+			fmt.Fprintf(&text, "  and %d more; --log-level info lists them\n", len(all)-maxNamed)
 		}
 		_, _ = io.WriteString(w, text.String()) // there is no other place to report to
 		for i := maxNamed; log != nil && i < len(all); i++ {
@@ -115,7 +115,7 @@ func (l *omissions) failure() error {
 	if n == 0 {
 		return l.refusal()
 	}
-	err := fmt.Errorf("not everything was sent: rename or make readable what was left out for that reason (%d in all)", n)
+	err := fmt.Errorf("not everything was sent: rename the unsupported files and make the others readable (%d in all)", n)
 	return errors.Join(err, l.refusal())
 }
 

@@ -19,7 +19,7 @@ type jsonPublication struct {
 	SentBytes uint64 `json:"sent_bytes"`
 	// SharedBytes is how many bytes receivers got from each other.
 	SharedBytes uint64 `json:"shared_bytes,omitempty"`
-	// LeftOut is how many files and folders were left out of the published folders.
+	// LeftOut is how many files and directories were left out of the published directories.
 	LeftOut int `json:"left_out,omitempty"`
 }
 

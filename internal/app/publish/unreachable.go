@@ -33,7 +33,8 @@ func (p *Job) unreached(node *zyre.Node) (sentences []string) {
 	for _, peer := range node.Peers() {
 		part := rollout.PartOf(&peer)
 		takesAll := (part == rollout.Stores || part == rollout.Runs) && peer.Headers[transfer.SelectiveHeader] == ""
-		if takesAll && p.isAudience(peer.Groups) && !p.tracker.HasConnected(&peer) {
+		isMeant := p.isAudience(peer.Groups) && p.tracker.IsFor(&peer)
+		if takesAll && isMeant && !p.tracker.HasConnected(&peer) {
 			absent = append(absent, console.NameWithID(peer.Name, peer.ID))
 		}
 	}

@@ -21,12 +21,15 @@ import (
 func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byte, error) {
 	req, err := parseRequest(call.Body)
 	if err != nil {
-		return nil, service.Fail(400, err.Error())
+		return nil, service.Fail(codeMalformed, err.Error())
+	}
+	if req.Inventory {
+		return r.serveInventory(ctx, call)
 	}
 	updated := make(chan struct{}, 1)
 	q, err := r.openQuery(call, req, updated)
 	if err != nil {
-		return nil, service.Fail(400, err.Error())
+		return nil, service.Fail(codeMalformed, err.Error())
 	}
 	defer r.closeQuery(q)
 	for i := range req.Files {
@@ -39,6 +42,7 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 	}
 	for isClosing := false; ; {
 		updates, isComplete := r.takeUpdates(q)
+		r.persistOrWarn()
 		piece, err := json.Marshal(updates)
 		if err != nil || isComplete || isClosing {
 			return piece, err
@@ -64,12 +68,16 @@ func (r *Receiver) openQuery(call *service.Request, req request, updated chan st
 		asked[i].File = file
 		if err := r.inbox.Expects(call.Caller, call.CallerKey, hooks.File(file)); err != nil {
 			asked[i].Declined = console.WithoutPackages(err.Error())
+		} else if len(req.Offers) > 0 && r.inbox.MayReplace(call.Caller, hooks.File(file)) {
+			asked[i].Offer = req.Offers[i]
 		}
 	}
 	sender := queue.Sender{ID: call.Caller, Name: lookup.CallerName(r.node, call.Caller, call.CallerKey), Key: call.CallerKey}
+	sender.IsNumbered = len(req.Offers) > 0
 	r.apply(func() {
 		q, err = r.engine.Open(req.Run, sender, asked)
 		if err == nil {
+			q.OrderOnly = req.OrderOnly
 			r.updated[q] = updated
 		}
 	})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/queue"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -45,7 +46,7 @@ func ask(ctx context.Context, from *host, to *device, body string) (string, erro
 }
 
 func queryBody(run string, files ...status.File) string {
-	body, _ := json.Marshal(request{run, files})
+	body, _ := json.Marshal(request{Run: run, Files: files})
 	return string(body)
 }
 
@@ -76,6 +77,9 @@ func TestQueryLimits(t *testing.T) {
 			"most files":       {queryBody("r", declined[:256]...), true},
 			"too many files":   {queryBody("r", declined...), false},
 			"duplicate file":   {queryBody("r", fileWith("fw", "v1"), fileWith("fw", "v2")), false},
+			"valid offer":      {`{"run":"r","files":[{"group":"red"}],"offers":[{"publication":"a:1"}]}`, true},
+			"malformed offer":  {`{"run":"r","files":[{"group":"red"}],"offers":[{"publication":"a"}]}`, false},
+			"too many offers":  {`{"run":"r","files":[{"group":"red"}],"offers":[null,null]}`, false},
 			"wrong field type": {`{"run":"r","files":1}`, false},
 		} {
 			_, err := ask(t.Context(), probe, lamp, tc.body)
@@ -161,7 +165,7 @@ func TestCloseLingersForPublishersThatHaveNotAsked(t *testing.T) {
 				if took := time.Since(start); took >= time.Second != tc.lingers || took >= 2*time.Second {
 					t.Errorf("stopping took %v", took)
 				}
-				if tc.hasCommand && lamp.receiver.journal.Sync() == nil {
+				if tc.hasCommand && lamp.receiver.journal.Put(queue.Entry{Path: "x", Stage: queue.Due}) == nil {
 					t.Error("the journal is still open")
 				}
 			})

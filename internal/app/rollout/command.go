@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -24,6 +25,7 @@ import (
 var (
 	errFileRemoved = errors.New("the file was removed before its command had ended")
 	errFileChanged = errors.New("the file was changed before its command ran")
+	errNotStarted  = errors.New("the command was not started")
 )
 
 // Command is what a receiver runs for each file.
@@ -54,42 +56,85 @@ func (r *Receiver) Run(ctx context.Context, report func(Outcome) bool) {
 		return
 	}
 	defer close(r.runDone)
-	defer r.flushJournal()
+	defer r.persistOrWarn()
+	r.awaitRoster(ctx)
 	for ctx.Err() == nil {
 		var job *queue.Job
 		r.apply(func() { job = r.engine.Next() })
 		if job == nil {
-			r.flushJournal() // the last outcome; the start of the next job flushes all others
+			r.persistOrWarn()
 			select {
 			case <-r.queued:
 			case <-ctx.Done():
 			}
 			continue
 		}
-		if outcome, ok := r.attempt(ctx, job); ok && !report(outcome) {
+		outcome, ok := r.attempt(ctx, job)
+		r.persistOrWarn()
+		if ok && !report(outcome) {
 			return
 		}
 	}
 }
 
-func (r *Receiver) flushJournal() { r.logJournalError(r.flush()) }
+// awaitRoster waits until the node has compared its roster with those of its peers, because a
+// publisher may have been removed while the device was off.
+func (r *Receiver) awaitRoster(ctx context.Context) {
+	if guard := hooks.Guard(r.node); guard.Policy().IsRoster() {
+		select {
+		case <-guard.Settled():
+		case <-ctx.Done():
+		}
+	}
+}
+
+// start counts an attempt and flushes it, because the command may cut the power. It then checks the
+// permissions, as the last step before the command. After errNotStarted, the job needs no outcome.
+func (r *Receiver) start(job *queue.Job) (attempt int, err error) {
+	r.apply(func() { attempt, err = r.engine.Start(job) })
+	if errors.Is(err, queue.ErrReplaced) {
+		return 0, errNotStarted
+	}
+	if err != nil {
+		return 0, err
+	}
+	if err = r.persist(); err != nil {
+		err = fmt.Errorf("the command was not started, because the attempt cannot be recorded: %w", err)
+	} else if err = r.inbox.Allows(job.Sender.ID, receiptOf(job)); err != nil {
+		err = fmt.Errorf("the command was not started: %w", err)
+	} else {
+		return attempt, nil
+	}
+	r.warnUnusable(job, err)
+	r.apply(func() { r.engine.Unstart(job, err.Error()) })
+	return 0, errNotStarted
+}
+
+func receiptOf(job *queue.Job) hooks.Receipt {
+	return hooks.Receipt{File: hooks.File(job.File), Key: job.Sender.Key, Peer: job.Sender.Name}
+}
+
+func (r *Receiver) warnUnusable(job *queue.Job, reason error) {
+	r.log.Warn("the command will not run until the file is published again", "file", job.File.Name, "reason", reason)
+}
 
 // attempt runs the command for a job, and records its outcome. ok is false if there is none,
-// because the file is unusable or the receiver is shutting down.
+// because the command cannot start or the receiver is shutting down.
 func (r *Receiver) attempt(ctx context.Context, job *queue.Job) (outcome Outcome, ok bool) {
 	file, err := r.openVerified(job.File)
 	if err != nil {
-		r.log.Warn("the command will not run until the file is published again", "file", job.File.Name, "reason", err)
+		r.warnUnusable(job, err)
 		r.apply(func() { r.engine.Unusable(job, err.Error()) })
 		return Outcome{}, false
 	}
 	defer file.Close() // it was only read
 
 	stderr := &execute.LastLine{W: r.command.Stderr}
-	var number int
-	r.apply(func() { number, err = r.engine.Start(job) })
+	number, err := r.start(job)
+	if errors.Is(err, errNotStarted) {
+		return Outcome{}, false
+	}
 	if err == nil {
-		r.flushJournal() // the attempt must count even if the command cuts the power
 		err = r.execute(context.WithoutCancel(ctx), &execute.Command{
 			Args: r.command.Args, Env: r.environment(job, number), Stdin: file, Stdout: r.command.Stdout, Stderr: stderr,
 		})
@@ -155,7 +200,7 @@ func (r *Receiver) openVerified(f status.File) (*os.File, error) {
 // environment returns the variables that describe a job to its command.
 func (r *Receiver) environment(job *queue.Job, attempt int) []string {
 	id := ""
-	if !job.Sender.ID.IsZero() {
+	if !job.IsRestored && !job.Sender.ID.IsZero() {
 		id = job.Sender.ID.String()
 	}
 	member, _ := hooks.Guard(r.node).Policy().Member(job.Sender.Key)

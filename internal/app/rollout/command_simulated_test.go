@@ -229,7 +229,7 @@ func TestACommandThatRebootsTheDeviceStartsTenTimes(t *testing.T) {
 		for range 11 {
 			lamp.Stop()
 			lamp.Start()
-			time.Sleep(time.Second)
+			time.Sleep(10 * time.Second) // it first waits for a newer roster
 		}
 		lamp.Stop()
 		lamp.expectRuns(t, "v1"+strings.Repeat(" v1", 9))

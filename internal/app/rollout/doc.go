@@ -11,16 +11,19 @@
 //
 // The publisher pulls the results: it calls a service on each receiver, which keeps the call open
 // and streams every change until no file is pending. A lost connection or a restart on either side
-// therefore needs no recovery other than another query. Each query carries a random run ID, by
-// which the receiver tells a publisher that asks again from a new publication, which retries a
-// failed command.
+// therefore needs no recovery other than another query.
 //
-// The rules are in two pure engines with scripts, and this package only drives them:
+// Each version that is published has a number from the publisher's ledger. It comes with the query,
+// and a receiver asks for it if the file comes first. The receiver stores a file only if its
+// publication is newer than the present one, and runs a failed command again only for a new one.
 //
-//   - [Receiver] drives package queue. It owns the service, the journal and the command.
+// The rules are in three pure packages with scripts, and this package only drives them:
+//
+//   - [Receiver] drives package queue. It owns the service, the stored state and the command.
+//   - [Publisher] drives the ledger of package order, which compares publications.
 //   - [Tracker] drives package tally. It resolves the expected devices and polls the receivers.
-//   - [One] is a simpler publisher for "zyre publish --to", which has a single receiver.
+//   - [One] replaces the Tracker for "zyre publish --to", which has a single receiver.
 //
 // Package status defines the results that both sides exchange. docs/protocols/rollout.md specifies
-// the messages and the journal.
+// the messages and the stored files.
 package rollout

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/tally"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -27,7 +28,8 @@ func SplitExpected(values []string) (words []string, err error) {
 }
 
 // resolve returns the devices that names and roles stand for under a policy, without duplicates.
-func resolve(policy *access.Policy, words []string) (devices []tally.Device, err error) {
+// role, unless it is empty, adds its members, of which there may be none yet.
+func resolve(policy *access.Policy, words []string, role string) (devices []tally.Device, err error) {
 	add := func(d tally.Device) {
 		if !slices.ContainsFunc(devices, func(other tally.Device) bool { return other.Name == d.Name }) {
 			devices = append(devices, d)
@@ -54,7 +56,30 @@ func resolve(policy *access.Policy, words []string) (devices []tally.Device, err
 			add(deviceByKey(word, keys...))
 		}
 	}
+	for _, m := range policy.WithRole(role) {
+		add(deviceByKey(m.Name, m.Key))
+	}
 	return devices, nil
+}
+
+// checkRole returns an error if the role of a plan cannot get the files. A standing offer may wait
+// for the first member.
+func checkRole(policy *access.Policy, plan Plan) error {
+	switch {
+	case !policy.IsRoster():
+		return console.Usagef("--role needs a roster, which assigns the roles: pass --roster, or use --group")
+	case len(policy.WithRole(plan.Role)) > 0:
+	case !plan.Stay:
+		return console.Usagef("--role %q: no member of the roster has this role: see zyre roster list", plan.Role)
+	case plan.Logger != nil:
+		plan.Logger.Warn("no member of the roster has this role yet: see zyre roster list", "role", plan.Role)
+	}
+	return nil
+}
+
+// hasRole reports whether the owner of key currently has the role. Every key has the empty role.
+func hasRole(node *zyre.Node, key curve.Key, role string) bool {
+	return role == "" || hooks.Guard(node).Policy().HasRole(key, role)
 }
 
 // deviceByKey returns a device whose nodes authenticate with one of the keys.

@@ -27,7 +27,7 @@ func TestSplitExpected(t *testing.T) {
 
 func TestANameInAKeyringMeansItsKeys(t *testing.T) {
 	policy := access.OfKeyring([]curve.Listed{{Key: curve.Key{1}, Name: "lamp"}, {Key: curve.Key{2}, Name: "lamp"}, {Key: curve.Key{3}}})
-	devices, err := resolve(policy, []string{"lamp", "lamp"})
+	devices, err := resolve(policy, []string{"lamp", "lamp"}, "")
 	if err != nil || len(devices) != 1 {
 		t.Fatalf("got %v, %v", devices, err)
 	}
@@ -38,7 +38,7 @@ func TestANameInAKeyringMeansItsKeys(t *testing.T) {
 			}
 		}
 	}
-	if _, err := resolve(policy, []string{"door"}); err == nil {
+	if _, err := resolve(policy, []string{"door"}, ""); err == nil {
 		t.Error("a name without a key is accepted")
 	}
 }

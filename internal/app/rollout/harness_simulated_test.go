@@ -41,8 +41,9 @@ func simulate(t *testing.T, test func(t *testing.T, lan *zyretest.LAN)) {
 // host is a simulated machine with a node and its services.
 type host struct {
 	*zyretest.Host
-	mesh *service.Mesh
-	dir  string
+	mesh  *service.Mesh
+	dir   string
+	order string // the value of OrderHeader, if any
 }
 
 // start runs main on a new host, and returns when its node has discovered the others.
@@ -50,6 +51,9 @@ func (h *host) start(lan *zyretest.LAN, cfg zyre.Config, role string, main func(
 	cfg.Discard = true
 	if role != "" {
 		cfg.Headers = map[string]string{Header: role}
+		if h.order != "" {
+			cfg.Headers[OrderHeader] = h.order
+		}
 	}
 	// Nodes may share a name, but hosts may not. No two of them start at the same virtual time.
 	h.Host = lan.Host(cfg.Name+time.Now().Format("-0405"), func(ctx context.Context, dir string) error {
@@ -108,6 +112,7 @@ func (d *device) start(lan *zyretest.LAN) *device {
 	if d.command != nil {
 		role = Runs
 	}
+	d.order = Orders
 	d.host.start(lan, d.cfg, role, d.main)
 	return d
 }
@@ -121,6 +126,7 @@ func (d *device) main(ctx context.Context) error {
 	events := make(chan content.Event, 4096)
 	opt := d.options
 	opt.Inbox = d.dir
+	Prepare(&opt)
 	opt.Notify = func(ev content.Event) { events <- ev }
 	c, err := content.Attach(d.mesh.Node(), opt)
 	if err != nil {
@@ -187,12 +193,19 @@ type publisher struct {
 	host
 	content *content.Content
 	tracker *Tracker
+	numbers *Publisher
+	how     Publishing // for the next start
 	events  chan content.Event
 	news    []Report
 }
 
 func startPublisher(lan *zyretest.LAN, cfg zyre.Config, plan Plan) *publisher {
 	p := &publisher{events: make(chan content.Event, 4096)}
+	p.order = Numbers
+	p.how = Publishing{Stay: plan.Stay, Role: plan.Role}
+	if plan.Stay {
+		p.how.Sources = map[string]string{"fw": "/fw"}
+	}
 	role := AsksCommands
 	if len(plan.Expect) > 0 {
 		role = AsksAll
@@ -212,7 +225,12 @@ func startPublisher(lan *zyretest.LAN, cfg zyre.Config, plan Plan) *publisher {
 			return err
 		}
 		defer p.content.Close(context.Background())
-		p.tracker.Start(ctx, p.content)
+		p.how.Dir = filepath.Join(p.dir, "config")
+		if p.numbers, err = NewPublisher(p.mesh, p.content, p.how); err != nil {
+			return err
+		}
+		defer p.numbers.Close()
+		p.tracker.Start(ctx, p.numbers)
 		defer p.tracker.Stop()
 		<-ctx.Done()
 		return nil

@@ -2,17 +2,22 @@ package rollout
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/queue"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -24,8 +29,20 @@ func sample(t *testing.T, name string) string {
 	return string(text)
 }
 
+// released returns the table that a release reads from a journal.
+func released(t *testing.T, journal string) string {
+	t.Helper()
+	table := map[string]string{}
+	for line := range strings.Lines(journal) {
+		var entry queue.Entry
+		check(t, json.Unmarshal([]byte(line), &entry))
+		table[entry.Path] = fmt.Sprintln(entry.Path, entry.Stage, withDigest(entry).SHA256, entry.Starts)
+	}
+	return strings.Join(slices.Sorted(maps.Values(table)), "")
+}
+
 // This repeats the history of the sample, which testdata/README.md describes.
-func TestTheJournalHasTheBytesOfTheRelease(t *testing.T) {
+func TestTheJournalHasTheStatesOfTheRelease(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := new(device).start(lan)
 		gw := startPublisher(lan, zyre.Config{}, Plan{})
@@ -41,7 +58,7 @@ func TestTheJournalHasTheBytesOfTheRelease(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		lamp.expectRuns(t, "ok failed due")
-		if got, want := lamp.journal(t), sample(t, "inbox-1/.results-1"); got != want {
+		if got, want := released(t, lamp.journal(t)), released(t, sample(t, "inbox-1/.results-1")); got != want {
 			t.Errorf("got\n%swant\n%s", got, want)
 		}
 	})
@@ -56,27 +73,55 @@ func TestAReleasedJournalWithATornLineIsContinuedAsTheReleaseDoes(t *testing.T) 
 			return os.WriteFile(filepath.Join(dir, JournalName), []byte(sample(t, "inbox-1/.results-1")+`{"file":"due","sta`), 0o600)
 		}}
 		lamp.start(lan).expectRuns(t, "due")
-		want := slices.Collect(strings.Lines(sample(t, "continued.results-1")))
-		slices.Sort(want[:5]) // the release wrote a compacted journal in random order
-		if got := lamp.journal(t); got != strings.Join(want, "") {
-			t.Errorf("got\n%swant\n%s", got, strings.Join(want, ""))
+		if got, want := released(t, lamp.journal(t)), released(t, sample(t, "continued.results-1")); got != want {
+			t.Errorf("got\n%swant\n%s", got, want)
 		}
 	})
 }
 
-func TestCommandsRunEvenIfTheJournalFails(t *testing.T) {
+func TestNoCommandStartsWhileItsAttemptCannotBeRecorded(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		lamp := new(device)
-		lamp.command = func(context.Context, *execute.Command) error { return lamp.receiver.journal.Close() }
+		var isBroken atomic.Bool
+		lamp := &device{command: succeed, flush: func() error {
+			if isBroken.Load() {
+				return errors.New("read-only")
+			}
+			return nil
+		}}
 		lamp.start(lan)
 		gw := startPublisher(lan, zyre.Config{}, Plan{})
 		gw.publish(t, "fw", "v1")
 		gw.expectVerdicts(t, "CONFIRMED lamp")
+		isBroken.Store(true)
+		gw.publish(t, "fw", "v2")
+		gw.run(5 * time.Second)
+		lamp.expectRuns(t, "v1")
+		isBroken.Store(false)
+		gw.run(time.Minute)
+		gw.expectVerdicts(t, "CONFIRMED lamp")
+		lamp.expectRuns(t, "v1 v2")
+	})
+}
+
+func TestAnAttemptThatCannotBeFlushedDoesNotCount(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := &device{command: succeed}
+		var failures atomic.Int32
+		lamp.flush = func() error {
+			if entry, _ := lamp.receiver.journal.Get("fw"); entry.Starts > 0 && failures.Add(1) == 1 {
+				return errors.New("read-only")
+			}
+			return nil
+		}
+		lamp.start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{})
+		gw.publish(t, "fw", "v1")
+		time.Sleep(5 * time.Second)
+		lamp.expectRuns(t, "")
+		gw.expectVerdicts(t, "CONFIRMED lamp")
 		lamp.Stop()
-		// One failure is the entry of the success. The others are flushes: when idle, and at the end.
-		log := lamp.logged.String()
-		if strings.Count(log, JournalName+": write") != 1 || strings.Count(log, "cannot store a result") < 3 {
-			t.Errorf("the log is %s", log)
+		if !slices.Contains(lamp.env, "ZYRE_ATTEMPT=1") || !strings.Contains(lamp.logged.String(), "the attempt cannot be recorded") {
+			t.Errorf("the environment is %q, and the log is %s", lamp.env, &lamp.logged)
 		}
 	})
 }
@@ -118,8 +163,8 @@ func TestTheJournalIsFlushedBeforeAndAfterACommand(t *testing.T) {
 		gw.publish(t, "fw", "v1")
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 		lamp.Stop()
-		// The first flush is that of the baseline, and the last that of the shutdown.
-		if want := []string{"flush /0", "flush due/1", "run", "flush ok/0", "flush ok/0"}; !slices.Equal(steps, want) {
+		steps = slices.Compact(steps) // a flush without changes costs nothing
+		if want := []string{"flush /0", "flush due/1", "run", "flush ok/0"}; !slices.Equal(steps, want) {
 			t.Errorf("got %q", steps)
 		}
 	})

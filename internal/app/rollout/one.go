@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/service"
@@ -16,17 +15,18 @@ import (
 type One struct{ client }
 
 // NewOne returns a One for one run of a publisher.
-func NewOne(m *service.Mesh) One { return One{newClient(m)} }
+func NewOne(m *service.Mesh, p *Publisher) One {
+	o := One{newClient(m)}
+	o.publisher = p
+	return o
+}
 
-// Await waits until the peer's command has ended for all files of c. It returns the failures, or a
+// Await waits until the peer's command has ended for all published files. It returns the failures, or a
 // single confirmation if there are none. An error means that some results are unknown.
-func (o One) Await(ctx context.Context, c *content.Content, p *zyre.Peer) ([]Report, error) {
-	var all []status.File
-	for all = range publishedFiles(ctx, c) {
-		break // only the current set is of interest
-	}
+func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
+	all, err := o.publisher.refresh(ctx)
 	if len(all) == 0 {
-		return nil, errors.Join(errors.New("no file is published anymore"), ctx.Err())
+		return nil, errors.Join(errors.New("no file is published anymore"), err)
 	}
 	confirmation := Report{Type: Confirmed, Command: true, Files: len(all)}
 	var failures []Report
@@ -55,7 +55,7 @@ func (o One) collect(ctx context.Context, p *zyre.Peer, files []status.File) (ma
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	results := map[status.File]status.Result{}
-	err := o.query(ctx, o.identify(p), files, func(f status.File, result status.Result) {
+	err := o.query(ctx, identify(o.mesh.Node(), p), request{Files: files}, func(f status.File, result status.Result) {
 		results[f] = result
 		if result.State == status.Absent {
 			cancel() // waiting is pointless, because only another offer would bring the file

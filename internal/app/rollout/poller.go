@@ -77,7 +77,8 @@ func (p *poller) record(ctx context.Context, file status.File, result status.Res
 // query sends one query, and records its results.
 func (p *poller) query(ctx context.Context, files []status.File) error {
 	p.apply(ctx, func(e *tally.Engine) { e.QuerySent(p.poll) })
-	err := p.tracker.query(ctx, p.poll.Peer, files, func(file status.File, result status.Result) {
+	req := request{Files: files, OrderOnly: p.poll.OrderOnly}
+	err := p.tracker.query(ctx, p.poll.Peer, req, func(file status.File, result status.Result) {
 		p.record(ctx, file, result)
 	})
 	p.apply(ctx, func(e *tally.Engine) { e.QueryEnded(time.Now(), p.poll, files) })

@@ -4,11 +4,14 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/tally"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -28,6 +31,35 @@ const (
 	AsksCommands = "commands" // a publisher that queries only receivers with a command
 )
 
+// OrderHeader is the name of the header by which a node announces that it orders publications.
+const OrderHeader = "X-PUBLICATIONS"
+
+// The values of OrderHeader.
+const (
+	Numbers = "numbers" // a publisher that numbers its publications
+	Orders  = "orders"  // a receiver that accepts files by these numbers, and has an inventory
+)
+
+// PublisherHeaders returns the headers of a node with a Publisher. part is a value of Header.
+func PublisherHeaders(part string) map[string]string {
+	return map[string]string{Header: part, OrderHeader: Numbers}
+}
+
+// ReceiverHeaders returns the headers of a node with a Receiver. part is a value of Header.
+func ReceiverHeaders(part string) map[string]string {
+	return map[string]string{Header: part, OrderHeader: Orders}
+}
+
+// KeepsOrder reports whether a peer has announced Orders.
+func KeepsOrder(p *zyre.Peer) bool { return p.Headers[OrderHeader] == Orders }
+
+// The codes of failed calls.
+const (
+	codeMalformed = 400
+	codeForbidden = 403
+	codeNotFound  = 404
+)
+
 // maxRunID is the length limit of a run ID, in bytes.
 const maxRunID = 64
 
@@ -36,22 +68,34 @@ const maxRunID = 64
 type request struct {
 	Run   string        `json:"run"`
 	Files []status.File `json:"files"`
+
+	// The remaining fields are sent only to receivers that announce Orders.
+
+	Offers    []*order.Offer `json:"offers,omitempty"`     // parallel to Files
+	OrderOnly bool           `json:"order_only,omitempty"` // see queue.Query.OrderOnly
+	Inventory bool           `json:"inventory,omitempty"`  // list the inbox instead; the other fields are ignored
 }
 
 func parseRequest(body []byte) (req request, err error) {
-	if err := json.Unmarshal(body, &req); err != nil {
+	if err := json.Unmarshal(body, &req); err != nil || req.Inventory {
 		return req, err
 	}
 	if len(req.Files) > status.MaxFiles || req.Run == "" || len(req.Run) > maxRunID {
 		return req, fmt.Errorf("a query needs at most %d files, and a run ID of 1 to %d bytes", status.MaxFiles, maxRunID)
+	}
+	isMalformed := func(o *order.Offer) bool { return o != nil && !o.IsValid() }
+	hasWrongLength := len(req.Offers) > 0 && len(req.Offers) != len(req.Files)
+	if hasWrongLength || slices.ContainsFunc(req.Offers, isMalformed) {
+		return req, errors.New("a query needs a valid offer for each file, or none")
 	}
 	return req, nil
 }
 
 // client sends the queries of one run of a publisher.
 type client struct {
-	mesh  *service.Mesh
-	runID string
+	mesh      *service.Mesh
+	runID     string
+	publisher *Publisher
 }
 
 func newClient(m *service.Mesh) client { return client{mesh: m, runID: rand.Text()} }
@@ -61,8 +105,13 @@ type resultFunc func(status.File, status.Result)
 
 // query asks a peer about at most status.MaxFiles files, and passes each result to onResult. It
 // returns when no file is pending anymore, or when the receiver shuts down.
-func (c client) query(ctx context.Context, peer tally.Identity, files []status.File, onResult resultFunc) error {
-	body, err := json.Marshal(request{Run: c.runID, Files: files})
+func (c client) query(ctx context.Context, peer tally.Identity, req request, onResult resultFunc) error {
+	files := req.Files
+	req.Run = c.runID
+	if p, isConnected := c.mesh.Node().Peer(peer.ID); isConnected && KeepsOrder(&p) {
+		req.Offers = c.publisher.offers(files)
+	}
+	body, err := json.Marshal(req)
 	if err != nil {
 		return err
 	}
@@ -81,6 +130,7 @@ func (c client) query(ctx context.Context, peer tally.Identity, files []status.F
 			if u.Index < 0 || u.Index >= len(files) {
 				return fmt.Errorf("malformed response: file index %d is out of range", u.Index)
 			}
+			c.publisher.learn(files[u.Index], &u)
 			onResult(files[u.Index], u.Sanitized())
 		}
 	}
@@ -88,8 +138,8 @@ func (c client) query(ctx context.Context, peer tally.Identity, files []status.F
 }
 
 // identify returns the identity of a peer.
-func (c client) identify(p *zyre.Peer) tally.Identity {
-	return tally.Identity{ID: p.ID, Key: console.KeyOf(c.mesh.Node(), p.Headers)}
+func identify(node *zyre.Node, p *zyre.Peer) tally.Identity {
+	return tally.Identity{ID: p.ID, Key: console.KeyOf(node, p.Headers)}
 }
 
 // onlyTo returns the options of a call that no other peer and no other key can answer.

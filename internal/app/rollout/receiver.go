@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/queue"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
@@ -35,10 +36,13 @@ const (
 // Receiver answers the queries of publishers about one inbox, and runs its command.
 type Receiver struct {
 	node    *zyre.Node
+	mesh    *service.Mesh
 	inbox   hooks.Inbox
 	log     *slog.Logger
 	service *service.Service
 	closing chan struct{} // closed when open queries must end
+	records *jsonlog.Log[order.Record]
+	writing sync.Mutex // held by persist while it writes; locked before mu
 
 	// These are nil without a command.
 	command *Command
@@ -51,14 +55,19 @@ type Receiver struct {
 	mu      sync.Mutex
 	engine  *queue.Engine                  // guarded by mu; see apply
 	updated map[*queue.Query]chan struct{} // guarded by mu; signaled when an open query has updates
+
+	unsavedRecords unsaved[order.Record] // guarded by mu
+	unsavedEntries unsaved[queue.Entry]  // guarded by mu
 }
 
-// NewReceiver serves the results of the inbox of c. command may be nil. The caller must pass all
-// events of c to Note, start Run, and call Close before it closes c.
+// NewReceiver serves the results of the inbox of c. command may be nil. The caller must call
+// Prepare on the options of c, pass all events of c to Note,
+// start Run, and call Close before it closes c.
 func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slog.Logger) (*Receiver, error) {
 	inbox := hooks.Of(c).Inbox
 	r := &Receiver{
 		node:    m.Node(),
+		mesh:    m,
 		inbox:   inbox,
 		log:     log,
 		closing: make(chan struct{}),
@@ -73,15 +82,15 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		}
 		r.queued = make(chan struct{}, 1)
 		r.runDone = make(chan struct{})
-		if err := r.openJournal(command.Inbox); err != nil {
-			return nil, err
-		}
 	}
-	var err error
-	r.service, err = m.Serve(servicerules.Results, r.serveQuery, service.Parallel(maxQueries), service.Waiting(0))
+	err := r.restore()
+	if err == nil {
+		r.service, err = m.Serve(servicerules.Results, r.serveQuery, service.Parallel(maxQueries), service.Waiting(0))
+	}
 	if err != nil {
-		return nil, errors.Join(err, r.closeJournal())
+		return nil, errors.Join(err, r.closeFiles())
 	}
+	inbox.SetGate(r.admit)
 	return r, nil
 }
 
@@ -90,17 +99,17 @@ type engineInbox struct{ inbox hooks.Inbox }
 
 func (in engineInbox) Path(f status.File) string       { return in.inbox.Path(hooks.File(f)) }
 func (in engineInbox) CheckLatest(f status.File) error { return in.inbox.CheckLatest(hooks.File(f)) }
+func (engineInbox) Now() int64                         { return time.Now().Unix() }
 
-// apply calls input, which may use the engine, and performs the effects. Journal entries are
-// appended under the lock, to keep them in order and ahead of the updates; only Run flushes them.
+// apply calls input, which may use the engine, and performs the effects. It does not touch the
+// disk: whoever acts on a decision calls persist first.
 func (r *Receiver) apply(input func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	input()
 	effects := r.engine.TakeEffects()
-	for _, entry := range effects.Store {
-		r.logJournalError(r.store(entry))
-	}
+	r.unsavedRecords.add(effects.Records)
+	r.unsavedEntries.add(effects.Store)
 	for _, q := range effects.Updated {
 		signal(r.updated[q])
 	}
@@ -112,18 +121,35 @@ func (r *Receiver) apply(input func()) {
 // Note records an event of the inbox.
 func (r *Receiver) Note(ev *content.Event) {
 	file := fileOf(ev)
+	var sender queue.Sender
+	switch ev.Kind {
+	case content.Delivered:
+		sender = r.senderOf(ev)
+	case content.Retracted:
+		defer r.persistOrWarn() // otherwise, the old result could be taken for that of a new delivery
+	default:
+	}
 	r.apply(func() {
 		switch {
 		case ev.Kind == content.Failed && !ev.File.Deleted:
 			r.engine.TransferFailed(file, ev.Peer, console.WithoutPackages(ev.Reason))
 		case ev.Kind == content.Delivered:
-			r.engine.Delivered(file, queue.Sender{ID: ev.Peer, Name: ev.Name, Key: hooks.Guard(r.node).Key(ev.Peer)})
+			r.engine.Delivered(file, sender)
 		case ev.Kind == content.Retracted:
 			r.engine.Retracted(file)
 		default:
 			r.engine.Progressed(file)
 		}
 	})
+}
+
+// senderOf returns the publisher of a delivered file. Its receipt has the key even if it has left.
+func (r *Receiver) senderOf(ev *content.Event) queue.Sender {
+	p, isConnected := r.node.Peer(ev.Peer)
+	return queue.Sender{
+		ID: ev.Peer, Name: ev.Name, Key: r.inbox.Receipt(hooks.File(fileOf(ev))).Key,
+		IsNumbered: !isConnected || p.Headers[OrderHeader] == Numbers, // in doubt, a failure is not retried
+	}
 }
 
 // WithAdvice appends a hint about --overwrite if reason says that a file was modified locally.
@@ -149,14 +175,8 @@ func (r *Receiver) Close(ctx context.Context) error {
 	closeCtx, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
 	defer cancel()
 	_ = r.service.Close(closeCtx) // a publisher that misses its answer reports that itself
-	return r.closeJournal()
-}
-
-func (r *Receiver) closeJournal() error {
-	if r.journal == nil {
-		return nil
-	}
-	return r.journal.Close()
+	r.persistOrWarn()
+	return r.closeFiles()
 }
 
 // expectsQuery reports whether a connected publisher has not fetched its results yet.

@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -27,13 +28,16 @@ type Plan struct {
 	Expect []string      // names and roles
 	Wait   time.Duration // for a device that is offline
 	Stay   bool          // the publisher runs until it is interrupted
+	// Role, if not empty, restricts the roll-out to the members with that role, and expects them all.
+	Role   string
+	Logger *slog.Logger // may be nil
 }
 
 // Tracker collects the results of the published files from the expected devices, and from all
 // receivers that have a command. Its methods must be called from a single goroutine.
 type Tracker struct {
 	client
-	expect  []string
+	plan    Plan
 	node    *zyre.Node
 	content *content.Content
 	ctx     context.Context // done after Stop
@@ -51,15 +55,19 @@ type Tracker struct {
 
 // NewTracker returns a tracker, or an error if the plan names a device that cannot exist.
 func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, error) {
-	t := &Tracker{client: newClient(m), expect: plan.Expect, node: m.Node(), pollers: map[*tally.Poll]*poller{}}
+	t := &Tracker{client: newClient(m), plan: plan, node: m.Node(), pollers: map[*tally.Poll]*poller{}}
 	t.engine = tally.New(tally.Config{Wait: plan.Wait, Stay: plan.Stay, QuietTime: lookup.QuietTime, MemberName: t.memberName})
 	err := t.resolveDevices()
-	if guard := hooks.Guard(t.node); err != nil && guard.Policy().IsRoster() {
+	isUnknown := err != nil || plan.Role != "" && !t.policy.IsRole(plan.Role)
+	if guard := hooks.Guard(t.node); isUnknown && guard.Policy().IsRoster() {
 		select { // a peer may have a newer roster
 		case <-guard.Settled():
 		case <-ctx.Done():
 		}
 		err = t.resolveDevices()
+	}
+	if err == nil && plan.Role != "" {
+		err = checkRole(t.policy, plan)
 	}
 	return t, err
 }
@@ -72,7 +80,7 @@ func (t *Tracker) memberName(key curve.Key) string {
 // resolveDevices applies the current roster or keyring. After an error, the devices are unchanged.
 func (t *Tracker) resolveDevices() error {
 	t.policy = hooks.Guard(t.node).Policy()
-	devices, err := resolve(t.policy, t.expect)
+	devices, err := resolve(t.policy, t.plan.Expect, t.plan.Role)
 	if err == nil {
 		t.apply(func() { t.engine.SetDevices(devices) })
 	}
@@ -98,8 +106,12 @@ func (t *Tracker) apply(input func()) {
 	t.news = append(t.news, newReports(effects.Reports)...)
 }
 
-// Watch makes a Content that is created with these options report its subscribers to t.
+// Watch makes a Content that is created with these options report its subscribers to t, and serve
+// only the members with the role of the plan.
 func (t *Tracker) Watch(opt *content.Options) {
+	if t.plan.Role != "" {
+		hooks.Of(opt).ServeOnly = func(key curve.Key) bool { return hasRole(t.node, key, t.plan.Role) }
+	}
 	hooks.Of(opt).OnSubscription = func(s hooks.Subscription) {
 		if s.Ended {
 			t.apply(func() { t.engine.Unsubscribed(s.Peer) })
@@ -113,13 +125,18 @@ func (t *Tracker) Watch(opt *content.Options) {
 	}
 }
 
-// Start begins to track the files that c publishes. The caller must call Stop.
-func (t *Tracker) Start(ctx context.Context, c *content.Content) {
-	t.content = c
+// Start begins to track the files of a publisher. The caller must call Stop.
+func (t *Tracker) Start(ctx context.Context, p *Publisher) {
+	t.publisher = p
+	t.content = p.content
 	t.ctx, t.stop = context.WithCancel(ctx)
 	t.apply(func() { t.engine.Begin(time.Now()) })
 	t.work.Go(func() {
-		for files := range publishedFiles(t.ctx, c) {
+		for range publishedFiles(t.ctx, t.content) {
+			files, err := p.refresh(t.ctx)
+			if err != nil {
+				return // the publisher is shutting down
+			}
 			t.apply(func() { t.engine.SetFiles(files) })
 		}
 	})
@@ -165,13 +182,15 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	return news
 }
 
+func (t *Tracker) expectsDevices() bool { return len(t.plan.Expect) > 0 || t.plan.Role != "" }
+
 func (t *Tracker) hasStalePolicy() bool {
-	return len(t.expect) > 0 && hooks.Guard(t.node).Policy() != t.policy
+	return t.expectsDevices() && hooks.Guard(t.node).Policy() != t.policy
 }
 
 // IsReady reports whether the tracker knows the files, and the members of the expected roles.
 func (t *Tracker) IsReady() (isReady bool) {
-	if guard := hooks.Guard(t.node); guard != nil && len(t.expect) > 0 {
+	if guard := hooks.Guard(t.node); guard != nil && t.expectsDevices() {
 		select {
 		case <-guard.Settled():
 		default:
@@ -192,7 +211,7 @@ func (t *Tracker) Waiting(now time.Time) (names []string) {
 
 // HasConnected reports whether a peer has subscribed to files, or has been sent one.
 func (t *Tracker) HasConnected(p *zyre.Peer) (hasConnected bool) {
-	peer := t.identify(p)
+	peer := identify(t.node, p)
 	t.apply(func() { hasConnected = t.engine.HasConnected(peer) })
 	return hasConnected
 }
@@ -204,9 +223,16 @@ func (t *Tracker) Verdicts() (all []Report) {
 	return all
 }
 
+// IsFor reports whether the files are meant for a peer.
+func (t *Tracker) IsFor(p *zyre.Peer) bool {
+	return hasRole(t.node, identify(t.node, p).Key, t.plan.Role)
+}
+
 func (t *Tracker) peers() (all []tally.Peer) {
 	for _, p := range t.node.Peers() {
-		all = append(all, t.describe(&p))
+		if t.IsFor(&p) {
+			all = append(all, t.describe(&p))
+		}
 	}
 	return all
 }
@@ -223,11 +249,12 @@ func (t *Tracker) describe(p *zyre.Peer) tally.Peer {
 		kind = tally.Runs
 	}
 	return tally.Peer{
-		Identity:    t.identify(p),
+		Identity:    identify(t.node, p),
 		Name:        p.Name,
 		Kind:        kind,
 		Groups:      p.Groups,
 		TakesOffers: slices.Contains(p.Groups, OffersGroup),
 		IsReady:     p.State == zyre.Ready,
+		KeepsOrder:  KeepsOrder(p),
 	}
 }

@@ -223,7 +223,7 @@ func TestALegacyReceiverIsNotConfirmedDuringItsTransfer(t *testing.T) {
 
 func await(t *testing.T, gw *publisher, lamp *host) ([]Report, error) {
 	peer, _ := gw.mesh.Node().Peer(lamp.mesh.Node().ID())
-	return NewOne(gw.mesh).Await(t.Context(), gw.content, &peer)
+	return NewOne(gw.mesh, gw.numbers).Await(t.Context(), &peer)
 }
 
 func TestAwait(t *testing.T) {
@@ -277,7 +277,10 @@ func TestAwaitDoesNotWaitForAnAbsentFile(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		peer, _ := gw.mesh.Node().Peer(lamp.mesh.Node().ID())
-		if _, err := NewOne(gw.mesh).Await(ctx, c, &peer); err == nil || ctx.Err() != nil {
+		numbers, err := NewPublisher(gw.mesh, c, Publishing{Dir: gw.dir})
+		check(t, err)
+		defer numbers.Close()
+		if _, err := NewOne(gw.mesh, numbers).Await(ctx, &peer); err == nil || ctx.Err() != nil {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -71,6 +71,7 @@ func (r *Receiver) receive(ctx context.Context, m *service.Mesh, opt content.Opt
 
 // receiveOnce opens the inbox, and receives in it.
 func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
+	rollout.Prepare(&opt)
 	attach := WithContent
 	if r.Embedded != nil {
 		attach = withContent

@@ -69,5 +69,15 @@ func TestRollOutBetweenReleases(t *testing.T) {
 		m.write("fw.bin", []byte("version 2;"))
 		m.start(a, publish...).Finish(fields{"type": "RESULTS", "ok": true})
 		m.expectFile("installed", "version 1;version 2;")
+
+		// An explicit rollback works in both directions.
+		m.write("fw.bin", []byte("version 1;"))
+		m.start(a, publish...).Finish(fields{"type": "RESULTS", "ok": true})
+		m.expectFile("installed", "version 1;version 2;version 1;")
+
+		// So does a standing offer with changed content.
+		m.write("fw.bin", []byte("version 3;"))
+		m.start(a, append(publish, "--stay")...)
+		m.expectFile("installed", "version 1;version 2;version 1;version 3;")
 	})
 }

@@ -18,6 +18,7 @@ var pure = map[string][]string{
 	"curve":                       {"system.go"}, // makes and loads keys in one line
 	"gossip":                      nil,
 	"internal/access/denial":      nil,
+	"internal/app/rollout/order":  nil,
 	"internal/app/rollout/queue":  nil,
 	"internal/app/rollout/status": nil,
 	"internal/app/rollout/tally":  nil,

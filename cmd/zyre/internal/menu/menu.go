@@ -46,6 +46,7 @@ func New(name string, large Large) *cobra.Command {
 	group(root, "share", "Share files, state and jobs",
 		suggest(publishcmd.NewPublish(), "send", "upload", "share"),
 		suggest(publishcmd.NewReceive(), "download"),
+		publishcmd.NewInventory(),
 		trackcmd.New(), filemqcmd.New(), mapcmd.New(),
 		suggest(leasecmd.New(), "lock"))
 	group(root, "look", "Inspect and connect the mesh",

@@ -21,7 +21,7 @@ func TestEveryCommandIsInItsGroup(t *testing.T) {
 	}
 	for group, names := range map[string]string{
 		"talk":    "chat whisper shout post inbox letters serve call pipe",
-		"share":   "publish receive track filemq map lease",
+		"share":   "publish receive inventory track filemq map lease",
 		"look":    "peers top listen ping services doctor log gossip bridge mqtt",
 		"secure":  "roster keygen keyring",
 		"develop": "demo bench tester",

@@ -1,4 +1,4 @@
-// Package publishcmd defines the command "publish" and its counterpart "receive".
+// Package publishcmd defines the command "publish", its counterpart "receive", and "inventory".
 package publishcmd
 
 import (
@@ -28,39 +28,48 @@ func NewPublish() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "publish FILE... | FILE NAME",
 		Short: "Send files to everybody who receives",
-		Long: `Send files, and the files in folders, to all peers that receive (zyre receive,
-and programs with package content), or with --group to the members of groups.
-In folders, it leaves out hidden files, backups, links to folders, devices, and
-what it cannot read or name, and lists them on standard error.
+		Long: `Send files and directories to all receivers (zyre receive, and programs that use
+package content), or with --group to the members of groups. In directories, it
+skips hidden files, backups, links to directories, devices, unreadable files and
+unsupported names, and lists them on standard error.
 
 Each file keeps its name. For another name, which may have slashes, use --as, or
 pass it as the second argument, which is used as a name unless that file exists.
 
-The command ends when every receiver has the files. With --stay it continues:
-receivers that come later get them too, and all get the changes and deletions
-of these files. New names in a folder are left out, so a renamed file is only
-deleted. To follow a whole folder, use zyre filemq server.
+The command exits when every receiver has the files. With --stay it continues:
+receivers that connect later get them too, and all get the changes and deletions
+of these files. New names in a directory are skipped, so a renamed file is only
+deleted. To follow a whole directory, use zyre filemq server.
 
-The exit code is 1 if no receiver comes within --wait, if nobody got a file, or
-if a file was left out because it is unreadable, its name is unsupported, or no
-rule of the roster lets this member publish it.
+The exit code is 1 if no receiver connects within --wait, if nobody got a file,
+or if a file was skipped because it is unreadable, its name is unsupported, or
+no rule of the roster lets this member publish it.
 
 With --expect, it also waits for the named devices, or for all members that have
 a role, and exits with 1 unless each has confirmed the files. It waits --wait
-for a device that is away, and as long as a transfer or command goes on. With
---stay, the exit code tells how things stood at the interruption.
+for a device that is offline, and as long as a transfer or command runs. With
+--stay, the exit code reflects the state at the interruption.
 
-If a receiver has a command (zyre receive DIR -- COMMAND), publish waits for its
-end, and exits with 1 if it fails. Give all versions of firmware one name with
---as: updates then send little, and to roll back, you publish the old version.
+If a receiver has a command (zyre receive DIR -- COMMAND), publish waits for it,
+and exits with 1 if it fails. Give all versions of firmware one name with --as:
+this enables delta updates, and you roll back by publishing the old version.
 Under a name of its own, a version that was installed once is not run again.
+
+A publish without --stay, with --force, or with changed content is a new
+publication: it replaces what receivers have, and retries a failed command.
+Restarting --stay is not: a receiver that has a newer version, or one that may
+be newer, keeps it and reports a conflict. The counter that orders publications
+is stored in your configuration directory.
+
+With --role and --stay, the members with that role stay on this version,
+including those that join later. zyre inventory shows what each device has.
 
 With --to, only that peer gets the files. The command waits until the peer is
 there and receives, and ends when it has them. If the command was interrupted,
 start it again. A name that the roster or --allow has means only its key.
 
 With a passphrase and no --cert, the command keeps a key in your configuration
-folder, by which receivers know that a new version is yours.
+directory, by which receivers recognize a new version as yours.
 
 An interrupted transfer resumes when you start it again. Receivers may also
 complete it from each other: to withdraw it, publish another version.`,
@@ -69,16 +78,19 @@ complete it from each other: to withdraw it, publish another version.`,
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # and its changes
   zyre publish holiday.mp4 --to ann     # when she is back
-  zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m`,
+  zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m
+  zyre publish fw.bin --role sensor --stay`,
 		Args:        cli.Wants(1, -1, "FILE..., or FILE NAME"),
 		Annotations: map[string]string{cli.PublishesFiles: ""},
 		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
 	}
-	cmd.Flags().StringVar(&p.As, "as", "", "`name` for the file or folder at the receivers")
+	cmd.Flags().StringVar(&p.As, "as", "", "`name` for the file or directory at the receivers")
 	cmd.Flags().StringVar(&p.To, "to", "", "send to this `peer` only, a name or an ID, and wait until it\nis there")
 	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device`, or all with this role, confirm;\nmay be repeated, or a list with commas")
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "continue until interrupted")
-	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first receiver; unless given, 30s\nwith --expect, and as long as it takes with --to")
+	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and expect\nall of them")
+	cmd.Flags().BoolVar(&p.Force, "force", false, "with --stay, count as a new publication even if the\nfiles are unchanged")
+	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first receiver; unless given, 30s\nwith --expect or --role, and unlimited with --to")
 	flags.Add(cmd)
 	return cmd
 }
@@ -92,7 +104,7 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publish.Options, a
 	if err != nil {
 		return err
 	}
-	flags.ExtraHeaders = map[string]string{rollout.Header: role}
+	flags.ExtraHeaders = rollout.PublisherHeaders(role)
 	opt.Stderr = cmd.ErrOrStderr()
 	opt.Groups = flags.Groups
 	opt.ToTimeout = publish.Forever
@@ -118,12 +130,18 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publish.Options, a
 	return cmp.Or(err, job.Omitted())
 }
 
-// checkExpect checks --expect, and returns the node's role in roll-outs.
+// checkExpect checks --expect and --role, and returns the node's role in roll-outs.
 func checkExpect(cmd *cobra.Command, opt *publish.Options) (role string, err error) {
 	opt.Expect, err = rollout.SplitExpected(opt.Expect)
 	switch {
-	case err != nil || len(opt.Expect) == 0:
-		return rollout.AsksCommands, err
+	case err != nil:
+		return "", err
+	case opt.Role == "" && cmd.Flags().Changed("role"):
+		return "", console.Usagef("--role is empty: pass a role from zyre roster list")
+	case opt.Role != "" && opt.To != "":
+		return "", console.Usagef("--to sends to one peer, so it cannot be combined with --role")
+	case opt.Role == "" && len(opt.Expect) == 0:
+		return rollout.AsksCommands, nil
 	case opt.To != "":
 		return "", console.Usagef("--to waits for its one peer already: it does not go with --expect, which sends to everybody")
 	case !cmd.Flags().Changed("wait"):

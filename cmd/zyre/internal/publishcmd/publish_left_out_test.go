@@ -22,7 +22,7 @@ func TestPublishNamesWhatItLeavesOut(t *testing.T) {
 	}
 	for _, want := range []string{
 		"1 left out (hidden):", ".hidden", "2 left out (backup or temporary file):", "a.jpg~", "Thumbs.db",
-		"1 left out (name that cannot travel):", "short.ln: ", "not everything was sent",
+		"1 left out (unsupported file name):", "short.ln: ", "not everything was sent",
 	} {
 		if !strings.Contains(stderr, want) {
 			t.Errorf("no %q in %q", want, stderr)

@@ -36,10 +36,10 @@ ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain its authenticated
 identity.
 
 zyre publish waits for COMMAND, and gets its exit code and last line of standard
-error. After a failure, publishing the file again repeats COMMAND; after a
-success, it does not. If COMMAND is interrupted, as by a reboot, it runs again
-at the next start, and ZYRE_ATTEMPT counts up from 1. At Ctrl-C or SIGTERM, zyre
-waits for it. With --count, a failure of COMMAND gives exit code 1.`
+error. After a failure, only a new publication repeats COMMAND; after a success,
+nothing does. If COMMAND is interrupted, as by a reboot, it runs again at the
+next start, and ZYRE_ATTEMPT counts up from 1. At Ctrl-C or SIGTERM, zyre waits
+for it. With --count, a failure of COMMAND gives exit code 1.`
 
 // NewReceive returns the command "receive".
 func NewReceive() *cobra.Command {
@@ -69,7 +69,7 @@ func NewReceive() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			flags.ExtraHeaders = map[string]string{rollout.Header: part}
+			flags.ExtraHeaders = rollout.ReceiverHeaders(part)
 			if len(bounds.from) > 0 {
 				flags.ExtraHeaders[transfer.SelectiveHeader] = "1"
 			}

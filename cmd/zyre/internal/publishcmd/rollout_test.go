@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -219,11 +220,39 @@ func TestTheResultsOfVersion1StillOpen(t *testing.T) {
 	wantRuns(t, r, 2) // not for "ok", nor for "older", which came before the first command
 }
 
+func TestARestartedStandingOfferReportsAConflict(t *testing.T) {
+	t.Parallel()
+	r := rostertest.New(t, "gw publish *", "gw", "s1 sensor", "eve")
+	port := clitest.Port(t)
+	s1 := installer(t, port, t.TempDir(), "s1", "echo ran", "--roster", r.Dir("s1"))
+	eve := installer(t, port, t.TempDir(), "eve", "echo ran", "--roster", r.Dir("eve"))
+	args := []string{"--as", "standing.bin", "--roster", r.Dir("gw"), "--role", "sensor"}
+	stay := append([]string{"publish", clitest.WriteFile(t, "old", "v1"), "--stay"}, args...)
+	offer := func(want string, code int, more ...string) {
+		t.Helper()
+		p := clitest.Start(t, nil, clitest.OnLoopback(port, slices.Concat(stay, more)...)...)
+		p.Want(want)
+		wantEnd(t, p, p.Interrupt(), code)
+	}
+	offer("CONFIRMED s1 ", cli.ExitOK)
+	wantPublish(t, port, append(args, clitest.WriteFile(t, "new", "v2")), cli.ExitOK, "confirmed by 1 device")
+	offer("conflict: the receiver has a newer publication", cli.ExitFailure)
+	wantRuns(t, s1, 2)
+	offer("CONFIRMED s1 ", cli.ExitOK, "--force")
+	wantRuns(t, s1, 3)
+	wantRuns(t, eve, 0)
+	wantPublish(t, port, append(args, stay[1], "--role", "sensors"), cli.ExitUsage, "no member of the roster has this role")
+	wantPublish(t, clitest.Port(t), []string{stay[1], "--role", "sensor"}, cli.ExitUsage, "--role needs a roster")
+}
+
 func TestRollOutsRefuseBadArguments(t *testing.T) {
 	file := clitest.WriteFile(t, "fw", "v1")
 	for text, args := range map[string][]string{
 		"a name is empty":         {"publish", file, "--expect", "a,"},
 		"not go with --expect":    {"publish", file, "--expect", "a", "--to", "a"},
+		"--role is empty":         {"publish", file, "--role", ""},
+		"combined with --role":    {"publish", file, "--role", "a", "--to", "a"},
+		"must not be negative":    {"inventory", "--wait", "-1s"},
 		"want a command after --": {"receive", t.TempDir(), "--"},
 		"file not found":          {"receive", t.TempDir(), "--", "no-such-program"},
 		"--drain needs a command": {"receive", t.TempDir(), "--drain", "1s"},

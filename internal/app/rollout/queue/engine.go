@@ -5,9 +5,10 @@
 // queries of publishers and the outcomes of commands, and performs the [Effects] after each input.
 // The scripts in testdata show every rule.
 //
-// Each path in the inbox has at most one [Job], for the version that arrived last:
+// Each path in the inbox has an order.Record, which decides the version that may be received, and
+// at most one [Job], for the version that arrived last:
 //
-//	              delivered, or queried by a new run
+//	               delivered, or published again
 //	   ┌──────────────────────────────────────────────────┐
 //	   ▼                                                  │
 //	waiting (Due) ──┬── the command fails ─────────► failed (Held)
@@ -15,12 +16,14 @@
 //	                └── the command succeeds ──────► ok (Succeeded)
 //
 // The lower-case word is the state that publishers see, and the other is the [Stage] in the
-// journal. A refused job is retried like a failed one. A new version replaces the job in any
+// journal. Every state survives a restart. Only a new publication retries a failed job, whereas any
+// offer retries a refused one, whose command has not run. A new version replaces the job in any
 // state, but a running command is never stopped: its outcome is discarded.
 package queue
 
 import (
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -31,19 +34,26 @@ type Inbox interface {
 	Path(f status.File) string
 	// CheckLatest returns an error if another version has replaced f or is being received.
 	CheckLatest(f status.File) error
+	// Now returns the Unix time, which is only displayed and may be wrong.
+	Now() int64
 }
 
-// Sender is the publisher of a file. After a restart, only its name or its key is known.
+// Sender is the publisher of a file.
 type Sender struct {
 	ID   zre.ID
 	Name string
 	Key  curve.Key
+	// IsNumbered means that it numbers its publications, as older releases do not.
+	IsNumbered bool
 }
 
 // Effects are what the driver must do after an input.
 type Effects struct {
-	// Store lists the entries to append to the journal, in order. The driver must write them before
-	// it calls TakeUpdates, so that no publisher hears of a result that a crash would forget.
+	// Records lists the publications to store. The driver must flush them before it writes Store, so
+	// that no job survives a crash without its publication.
+	Records []order.Record
+	// Store lists the entries to append to the journal, in order. The driver must flush them before
+	// it sends updates, so that no publisher hears of a result that a crash would forget.
 	Store []Entry
 	// Updated lists the queries that have new updates. It may contain duplicates.
 	Updated []*Query
@@ -56,6 +66,9 @@ type Engine struct {
 	inbox      Inbox
 	hasCommand bool
 	effects    Effects
+
+	// records has one record for each name that a publisher was allowed to use.
+	records map[string]order.Record // by path
 
 	// There is one job for each file of the inbox, and the queue contains each path at most once,
 	// so the limits of the inbox also apply to these three.
@@ -73,6 +86,7 @@ func New(inbox Inbox, hasCommand bool) *Engine {
 	return &Engine{
 		inbox:      inbox,
 		hasCommand: hasCommand,
+		records:    map[string]order.Record{},
 		jobs:       map[string]*Job{},
 		isQueued:   map[string]bool{},
 		refusals:   map[string]refusal{},

@@ -25,27 +25,41 @@ func (e *Engine) Examine(q *Query, i int) *Check {
 	if q.results[i].State == status.Declined {
 		return nil
 	}
-	f := q.files[i]
-	j := e.jobs[e.inbox.Path(f)]
-	if !j.isFor(f) || !j.canAnswer(q) {
-		return &Check{File: f, query: q, index: i, job: j}
+	f := q.asked[i].File
+	if q.OrderOnly && q.conflicts[i] == nil {
+		e.set(q, i, status.Result{State: status.OK})
+		return nil
 	}
-	e.answer(q, i, j.result)
-	j.claim(q)
+	j := e.jobs[e.inbox.Path(f)]
+	switch {
+	case !j.isFor(f) || !e.canAnswer(j, q, i):
+		return &Check{File: f, query: q, index: i, job: j}
+	case j.isHeld():
+		e.set(q, i, status.Result{State: status.Failed, Reason: heldReason})
+	default:
+		e.answer(q, i, j.result)
+	}
+	e.claim(j, q, i)
 	return nil
 }
 
-// canAnswer reports whether the job's result is valid for a query. A final result is valid only for
-// the run that owns it. Any other run is a new publication: a failed command is retried for it,
-// and after a success the file is checked again, because it may have been modified since.
-func (j *Job) canAnswer(q *Query) bool {
-	if !j.result.State.IsFinal() {
-		return j.result.State == status.Waiting
+// heldReason answers a standing offer of a held file.
+const heldReason = "the receiver has this file, but no record of running its command; " +
+	"to run it, publish again without --stay, or with --force"
+
+// canAnswer reports whether the job's result is valid for file i of a query. A failure is valid until
+// the file is published again. After a success, each new run has the file checked, because it may
+// have been modified since.
+func (e *Engine) canAnswer(j *Job, q *Query, i int) bool {
+	switch j.result.State {
+	case status.Waiting:
+		return true
+	case status.OK:
+		return j.owners.hasRun(q)
+	case status.Refused:
+		return false
 	}
-	if j.ownerRun == "" {
-		return j.Sender.ID == q.sender.ID
-	}
-	return j.ownerRun == q.run
+	return !e.isRepublished(j, q, i)
 }
 
 // Checked completes Examine with what the driver found. If no rule applies, the file stays Absent.
@@ -63,12 +77,11 @@ func (e *Engine) Checked(c *Check, found Finding) {
 		e.answer(q, c.index, status.Result{State: status.OK})
 	case hasSucceeded && isUnmodified:
 		e.answer(q, c.index, status.Result{State: status.OK, Earlier: true})
+	case q.conflicts[c.index] != nil:
+		e.set(q, c.index, status.Result{State: status.Conflict, Reason: q.conflicts[c.index].Error()})
 	case found.Intact:
 		// The inbox has the file, so there will be no transfer: the query itself starts the command.
-		j := e.newJob(c.File, q.sender)
-		j.ownerRun = q.run
-		j.awaitsDelivery = !c.job.isFor(c.File)
-		e.replace(j)
+		e.replace(e.newJob(c.File, q.sender))
 	case found.Problem != "":
 		e.set(q, c.index, status.Result{State: status.Refused, Reason: found.Problem})
 	case wasRefused && refusal.sender == q.sender.ID:

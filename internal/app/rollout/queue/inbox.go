@@ -18,8 +18,8 @@ type refusal struct {
 // failure of an earlier transfer obsolete.
 func (e *Engine) Progressed(f status.File) { delete(e.refusals, e.inbox.Path(f)) }
 
-// Delivered records that a file has arrived. It queues the command, unless that has already
-// succeeded or is pending for this version.
+// Delivered records that a file has arrived. It queues the command, unless that is pending, has
+// succeeded for this version, or has failed for this publication.
 func (e *Engine) Delivered(f status.File, from Sender) {
 	e.Progressed(f)
 	if !e.hasCommand {
@@ -27,25 +27,35 @@ func (e *Engine) Delivered(f status.File, from Sender) {
 		return
 	}
 	j := e.jobs[e.inbox.Path(f)]
-	if !j.isFor(f) {
-		e.replace(e.newJob(f, from))
-		return
-	}
-	failedForThisDelivery := j.result.State == status.Failed && j.awaitsDelivery
-	j.awaitsDelivery = false
 	switch {
+	case !j.isFor(f), j.result.State == status.Refused:
+		e.replace(e.newJob(f, from))
 	case j.result.State == status.OK:
-		e.broadcast(f, status.Result{State: status.OK, Earlier: j.Sender.ID != from.ID})
+		e.broadcast(f, status.Result{State: status.OK, Earlier: !j.owners.hasProcess(from)})
 	case j.result.State == status.Waiting:
+		j.owners = j.owners.withProcess(from)
 		e.broadcast(f, j.result)
-	case !failedForThisDelivery:
+	case e.isRedelivered(j, from):
 		e.replace(e.newJob(f, from))
 	}
+}
+
+// isRedelivered reports whether another delivery of the file of j is a new publication. A standing
+// offer delivers it after each restart if the command has moved it.
+func (e *Engine) isRedelivered(j *Job, from Sender) bool {
+	for _, q := range e.queries {
+		i, isAsked := q.index[j.path]
+		if isAsked && q.asked[i].File == j.File && q.results[i].State == status.Absent && e.isRepublished(j, q, i) {
+			return true
+		}
+	}
+	return !from.IsNumbered && !j.owners.hasProcess(from)
 }
 
 // Retracted records that a publisher has deleted a file from the inbox.
 func (e *Engine) Retracted(f status.File) {
 	e.Progressed(f)
+	e.dropRecord(f)
 	if e.hasCommand {
 		e.forget(e.inbox.Path(f))
 	}

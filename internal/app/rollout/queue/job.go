@@ -1,8 +1,10 @@
 package queue
 
 import (
+	"errors"
 	"fmt"
 
+	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 )
 
@@ -10,25 +12,36 @@ import (
 // It keeps a command that reboots the device from doing so forever.
 const maxStarts = 10
 
+// ErrReplaced means that another version has replaced a job since Next returned it.
+var ErrReplaced = errors.New("the job was replaced")
+
 // A Job is the execution of the command for one version of a file. Its exported fields never change.
 type Job struct {
 	File   status.File
 	Sender Sender
+	// IsRestored means that the job dates from before the last restart.
+	IsRestored bool
 
 	path   string
-	result status.Result // Absent for a job that was restored as Held
+	result status.Result // Absent for a held job whose result is unknown
+	time   int64         // when result last changed
 	starts int           // attempts since the command last ran to completion
-	// ownerRun is the ID of the publish run that owns the result; any other run retries a failure.
-	// It is empty until the sender has queried the file.
-	ownerRun string
-	// awaitsDelivery means that a query found the file before its Delivered event was processed.
-	// That event is then not a new publication.
-	awaitsDelivery bool
+	// The result answers this publication and these publishers; any other retries a failure.
+	publication order.Stamp
+	owners      owners
 }
 
 func (e *Engine) newJob(f status.File, from Sender) *Job {
-	return &Job{File: f, Sender: from, path: e.inbox.Path(f), result: status.Result{State: status.Absent}}
+	j := &Job{File: f, Sender: from, path: e.inbox.Path(f), result: status.Result{State: status.Absent}}
+	if e.IsAdmitted(f) { // otherwise a newer publication has been accepted since the file arrived
+		j.publication = e.recordOf(f).Stamp
+	}
+	return j
 }
+
+// isHeld reports whether the file predates the command or the journal. The command may have failed
+// for it, so it runs only for a new publication.
+func (j *Job) isHeld() bool { return j.result.State == status.Absent }
 
 // isFor reports whether j is the job of exactly this version. j may be nil.
 func (j *Job) isFor(f status.File) bool { return j != nil && j.File == f }
@@ -38,9 +51,11 @@ func (e *Engine) replace(next *Job) {
 	old := e.jobs[next.path]
 	if old.isFor(next.File) {
 		next.starts = old.starts // publishing the same version again does not reset maxStarts
+		next.owners = old.owners
 	} else {
 		e.abandon(old, "another version replaced it before its command had ended")
 	}
+	next.owners = next.owners.withProcess(next.Sender)
 	e.enqueue(next)
 }
 
@@ -61,7 +76,7 @@ func (e *Engine) abandon(j *Job, reason string) {
 // enqueue makes j the job of its path. If the path is already queued, j takes over its position.
 func (e *Engine) enqueue(j *Job) {
 	e.jobs[j.path] = j
-	e.record(j, Due, status.Result{State: status.Waiting})
+	e.record(j, status.Result{State: status.Waiting})
 	if !e.isQueued[j.path] {
 		e.isQueued[j.path] = true
 		e.queue = append(e.queue, j.path)
@@ -70,14 +85,15 @@ func (e *Engine) enqueue(j *Job) {
 }
 
 // record stores the state of a job and reports it to the publishers.
-func (e *Engine) record(j *Job, stage Stage, result status.Result) {
+func (e *Engine) record(j *Job, result status.Result) {
 	if e.jobs[j.path] != j {
 		// The file was replaced or deleted while the command ran. The entry would overwrite that
 		// of the new version, and the publishers have already been told.
 		return
 	}
-	e.effects.Store = append(e.effects.Store, Entry{Path: j.path, Stage: stage, SHA256: j.File.SHA256, Starts: j.starts})
-	j.result = result
+	j.result = result.Sanitized()
+	j.time = e.inbox.Now()
+	e.effects.Store = append(e.effects.Store, j.entry())
 	e.broadcast(j.File, result)
 }
 
@@ -95,34 +111,44 @@ func (e *Engine) Next() *Job {
 	return nil
 }
 
-// Unusable records that the file of a job is missing or modified, so its command cannot run.
+// Unusable records that the command of a job cannot start: its file is missing or modified, its
+// publisher has lost the permission, or the journal cannot be written.
 func (e *Engine) Unusable(j *Job, reason string) {
-	e.record(j, Held, status.Result{State: status.Refused, Reason: reason})
+	e.record(j, status.Result{State: status.Refused, Reason: reason})
 }
 
 // Start counts an attempt and returns its number, starting at 1. The driver must flush the journal
-// before it runs the command, which may cut the power. If Start returns an error, the driver
-// passes it to Fail instead of running the command.
+// before it runs the command, which may cut the power. If Start returns an error, the command
+// must not run, and the driver passes any error but ErrReplaced to Fail.
 //
 // The attempt ends with Succeed or Fail. If it is interrupted, the driver calls neither, and the
 // command runs again after the restart.
 func (e *Engine) Start(j *Job) (attempt int, err error) {
+	if e.jobs[j.path] != j {
+		return 0, ErrReplaced
+	}
 	if j.starts >= maxStarts {
 		return 0, fmt.Errorf("the command was interrupted %d times", j.starts)
 	}
 	j.starts++
-	e.record(j, Due, status.Result{State: status.Waiting})
+	e.record(j, status.Result{State: status.Waiting})
 	return j.starts, nil
+}
+
+// Unstart withdraws an attempt whose command was not started after all, and calls Unusable.
+func (e *Engine) Unstart(j *Job, reason string) {
+	j.starts--
+	e.Unusable(j, reason)
 }
 
 // Succeed records that the command of a job succeeded.
 func (e *Engine) Succeed(j *Job) {
 	j.starts = 0
-	e.record(j, Succeeded, status.Result{State: status.OK})
+	e.record(j, status.Result{State: status.OK})
 }
 
 // Fail records that the command of a job failed. exit is zero if there is no exit code.
 func (e *Engine) Fail(j *Job, exit int, reason string) {
 	j.starts = 0
-	e.record(j, Held, status.Result{State: status.Failed, Exit: exit, Reason: reason})
+	e.record(j, status.Result{State: status.Failed, Exit: exit, Reason: reason})
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -11,14 +12,22 @@ import (
 // A Query is a publisher's request for the results of some files. It stays open, and receives
 // updates, until none of them is pending.
 type Query struct {
-	run    string // identifies one run of the publisher, across all its queries
+	// OrderOnly asks only for conflicts. All other files are OK, whether or not they have arrived.
+	// The driver may set it before it calls Examine.
+	OrderOnly bool
+
+	owner  string // identifies one run of the publisher, across all its queries
 	sender Sender
-	files  []status.File
-	// index maps a path to its position in files. Declined files are left out, so that the sender
+	asked  []Asked
+	// index maps a path to its position in asked. Declined files are left out, so that the sender
 	// can neither learn about them nor start their command.
-	index   map[string]int
-	results []status.Result // parallel to files
-	unsent  []bool          // parallel to files
+	index map[string]int
+
+	// These are parallel to asked.
+	results   []status.Result
+	unsent    []bool
+	conflicts []error         // why the file would not be received
+	seen      []order.History // for the publisher of a fresh offer to learn from
 }
 
 // Asked is a file of a new query.
@@ -26,12 +35,14 @@ type Asked struct {
 	File status.File
 	// Declined is the reason why the sender may not publish the file here, or empty if it may.
 	Declined string
+	// Offer is nil if the sender does not number its publications, or may not replace the file.
+	Offer *order.Offer
 }
 
 // Open registers a query, or returns an error if it is invalid. The driver then calls Examine for
 // each file, and finally Close.
 func (e *Engine) Open(run string, from Sender, files []Asked) (*Query, error) {
-	q := &Query{run: run, sender: from, index: map[string]int{}}
+	q := &Query{owner: ownerOf(run, from), sender: from, asked: files, index: map[string]int{}}
 	for i, asked := range files {
 		result := status.Result{State: status.Declined, Reason: asked.Declined}
 		if asked.Declined == "" {
@@ -42,9 +53,19 @@ func (e *Engine) Open(run string, from Sender, files []Asked) (*Query, error) {
 			q.index[path] = i
 			result = status.Result{State: status.Absent}
 		}
-		q.files = append(q.files, asked.File)
 		q.results = append(q.results, result.Sanitized())
 		q.unsent = append(q.unsent, true)
+	}
+	q.conflicts = make([]error, len(files))
+	q.seen = make([]order.History, len(files))
+	for i := range files {
+		if files[i].Declined != "" {
+			continue
+		}
+		q.conflicts[i] = e.judge(from, &files[i])
+		if e.isNewest(&files[i]) && files[i].Offer.Fresh {
+			q.seen[i] = e.recordOf(files[i].File).Seen
+		}
 	}
 	e.queries = append(e.queries, q)
 	delete(e.isServed, from.ID)
@@ -58,20 +79,21 @@ func (q *Query) TakeUpdates() (updates []status.Update, isComplete bool) {
 	isComplete = true
 	for i, result := range q.results {
 		if q.unsent[i] {
-			updates = append(updates, status.Update{Index: i, Result: result})
+			updates = append(updates, status.Update{Index: i, Result: result, Seen: string(q.seen[i])})
 		}
 		if result.State.IsPending() {
 			isComplete = false
 		}
 	}
 	clear(q.unsent)
+	clear(q.seen)
 	return updates, isComplete
 }
 
 // Close ends a query. connected lists the current peers; all other publishers are forgotten.
 func (e *Engine) Close(q *Query, connected []zre.ID) {
 	e.queries = slices.DeleteFunc(e.queries, func(other *Query) bool { return other == q })
-	e.isServed[q.sender.ID] = len(q.files) < status.MaxFiles // another query may follow a full one
+	e.isServed[q.sender.ID] = len(q.asked) < status.MaxFiles // another query may follow a full one
 	wasServed := e.isServed
 	e.isServed = map[zre.ID]bool{}
 	for _, id := range connected {
@@ -95,9 +117,11 @@ func (e *Engine) set(q *Query, i int, result status.Result) {
 func (e *Engine) broadcast(f status.File, result status.Result) {
 	path := e.inbox.Path(f)
 	for _, q := range e.queries {
-		if i, isAsked := q.index[path]; isAsked && q.files[i] == f {
+		if i, isAsked := q.index[path]; isAsked && q.asked[i].File == f {
 			e.answer(q, i, result)
-			e.jobs[path].claim(q)
+			if j := e.jobs[path]; j.isFor(f) && result.State == status.Waiting {
+				e.claim(j, q, i)
+			}
 		}
 	}
 }
@@ -105,17 +129,9 @@ func (e *Engine) broadcast(f status.File, result status.Result) {
 // answer is like set, but never confirms a version that another one is replacing.
 func (e *Engine) answer(q *Query, i int, result status.Result) {
 	if result.State == status.OK {
-		if err := e.inbox.CheckLatest(q.files[i]); err != nil {
+		if err := e.inbox.CheckLatest(q.asked[i].File); err != nil {
 			result = status.Result{State: status.Refused, Reason: err.Error()}
 		}
 	}
 	e.set(q, i, result)
-}
-
-// claim makes the run of q the owner of the job, if it is the first of the job's sender to ask.
-// A delivery does not say which run it belongs to. j may be nil.
-func (j *Job) claim(q *Query) {
-	if j != nil && j.ownerRun == "" && j.Sender.ID == q.sender.ID {
-		j.ownerRun = q.run
-	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/internal/testing/golden"
 	"github.com/zyremesh/go-zyre/zre"
@@ -17,7 +18,7 @@ import (
 // TestScripts runs the scripts in testdata, whose README.md lists the commands.
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
-		s := &script{journal: map[string]Entry{}, outdated: map[status.File]bool{}}
+		s := &script{journal: map[string]Entry{}, records: map[string]order.Record{}, outdated: map[status.File]bool{}}
 		s.reset(true)
 		return func(command string) string {
 			s.out.Reset()
@@ -32,6 +33,7 @@ func TestScripts(t *testing.T) {
 type script struct {
 	engine   *Engine
 	journal  map[string]Entry
+	records  map[string]order.Record
 	outdated map[status.File]bool
 	queries  map[string]*Query
 	checks   map[string][]*Check // by the name of the query; oldest first
@@ -40,6 +42,8 @@ type script struct {
 }
 
 func (s *script) Path(f status.File) string { return f.Name }
+
+func (s *script) Now() int64 { return 1000 }
 
 func (s *script) CheckLatest(f status.File) error {
 	if s.outdated[f] {
@@ -66,7 +70,15 @@ func formatFile(f status.File) string { return f.Name + "@" + f.SHA256 }
 
 func readSender(l *golden.Line) Sender {
 	name := l.After("from").Word()
-	return Sender{ID: golden.ID(name), Name: name}
+	return Sender{ID: golden.ID(name), Name: name, IsNumbered: l.Accept("numbered")}
+}
+
+// readOffer reads "as STAMP [fresh]", or returns nil.
+func readOffer(l *golden.Line) *order.Offer {
+	if !l.Accept("as") {
+		return nil
+	}
+	return &order.Offer{Stamp: order.Stamp(l.Word()), Fresh: l.Accept("fresh")}
 }
 
 func (s *script) do(l *golden.Line) {
@@ -80,6 +92,17 @@ func (s *script) do(l *golden.Line) {
 		s.store(Entry{Path: f.Name, SHA256: f.SHA256, Stage: Stage(l.Word()), Starts: l.Number()})
 	case "outdated":
 		s.outdated[parseFile(l.Word())] = true
+	case "lose-journal":
+		clear(s.journal)
+	case "lose-records":
+		clear(s.records)
+	case "describe":
+		item := s.engine.Describe(parseFile(l.Word()))
+		s.printf("%s time=%d exit=%d %q", item.State, item.Time, item.Exit, item.Reason)
+	case "admit":
+		if err := s.engine.Admit(parseFile(l.Word()), readSender(l), readOffer(l)); err != nil {
+			s.printf("error: %v", err)
+		}
 	case "delivered":
 		s.engine.Delivered(parseFile(l.Word()), readSender(l))
 	case "retracted":
@@ -123,6 +146,8 @@ func (s *script) runCommand(verb string, l *golden.Line) {
 		s.engine.Succeed(s.job)
 	case "fail":
 		s.engine.Fail(s.job, l.Number(), l.Text())
+	case "unstart":
+		s.engine.Unstart(s.job, l.Text())
 	case "unusable":
 		s.engine.Unusable(s.job, l.Text())
 	default:
@@ -132,11 +157,13 @@ func (s *script) runCommand(verb string, l *golden.Line) {
 
 func (s *script) restart(l *golden.Line) {
 	s.reset(true)
+	isDamaged := l.Accept("damaged")
 	var inbox []Delivery
 	for l.More() {
 		inbox = append(inbox, Delivery{File: parseFile(l.Word()), Sender: Sender{Name: "(receipt)"}})
 	}
-	for _, entry := range s.engine.Baseline(inbox, s.entries()) {
+	s.engine.RestoreRecords(inbox, slices.Collect(maps.Values(s.records)))
+	for _, entry := range s.engine.Baseline(inbox, s.entries(), isDamaged) {
 		s.store(entry)
 	}
 	s.engine.Restore(inbox, s.entries())
@@ -146,16 +173,20 @@ func (s *script) query(l *golden.Line) {
 	name := l.Word()
 	from := readSender(l)
 	run := l.After("run").Word()
+	offer := readOffer(l)
+	from.IsNumbered = from.IsNumbered || offer != nil
+	isOrderOnly := l.Accept("order-only")
 	var files []Asked
 	for l.More() {
 		file, declined, _ := strings.Cut(l.Word(), "!")
-		files = append(files, Asked{File: parseFile(file), Declined: declined})
+		files = append(files, Asked{File: parseFile(file), Declined: declined, Offer: offer})
 	}
 	q, err := s.engine.Open(run, from, files)
 	if err != nil {
 		s.printf("error: %v", err)
 		return
 	}
+	q.OrderOnly = isOrderOnly
 	s.queries[name] = q
 	s.printUpdates(name)
 	for i := range files {
@@ -188,12 +219,27 @@ func (s *script) store(entry Entry) {
 		s.printf("store %s deleted", entry.Path)
 		return
 	}
+	old := s.journal[entry.Key()]
 	s.journal[entry.Key()] = entry
-	s.printf("store %s@%s %s starts=%d", entry.Path, entry.SHA256, entry.Stage, entry.Starts)
+	if hasNewOwner := old.Owners != entry.Owners; hasNewOwner {
+		if old.Owners = entry.Owners; old == entry {
+			s.printf("store %s@%s owners=%d", entry.Path, entry.SHA256, len(strings.Fields(entry.Owners)))
+			return
+		}
+	}
+	text := fmt.Sprintf("store %s@%s %s starts=%d", entry.Path, entry.SHA256, entry.Stage, entry.Starts)
+	s.printf("%s", strings.Join(strings.Fields(text+" "+string(entry.Result)+" "+string(entry.Publication)), " "))
 }
 
 func (s *script) printEffects() {
 	effects := s.engine.TakeEffects()
+	for _, r := range effects.Records {
+		s.records[r.Path] = r
+		if r.IsTombstone() {
+			delete(s.records, r.Path)
+		}
+		s.printf("%s", strings.TrimSpace(fmt.Sprintf("record %s@%s %s", r.Path, r.SHA256, r.Stamp)))
+	}
 	for _, entry := range effects.Store {
 		s.store(entry)
 	}
@@ -215,13 +261,16 @@ func (s *script) printUpdates(name string) {
 		if u.Earlier {
 			text += " earlier"
 		}
+		if u.Seen != "" {
+			text += " seen=" + strconv.Quote(u.Seen)
+		}
 		if u.Exit != 0 {
 			text += " exit=" + strconv.Itoa(u.Exit)
 		}
 		if u.Reason != "" {
 			text += " " + strconv.Quote(u.Reason)
 		}
-		s.printf("%s <- %s %s", name, formatFile(q.files[u.Index]), text)
+		s.printf("%s <- %s %s", name, formatFile(q.asked[u.Index].File), text)
 	}
 	if isComplete {
 		s.printf("%s is complete", name)

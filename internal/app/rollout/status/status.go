@@ -25,11 +25,15 @@ const (
 	Refused  State = "refused"  // the file could not be stored or used; a retry may succeed
 	Waiting  State = "waiting"  // the command is queued or running
 	Failed   State = "failed"   // the command failed
+	Conflict State = "conflict" // the receiver keeps a version that is newer, or may be
 	OK       State = "ok"       // the file is stored, and the command, if any, succeeded
 )
 
+// Stored is the state, in an inventory, of a file for which no command has run.
+const Stored State = "stored"
+
 // IsFinal reports whether a publisher stops asking about the file.
-func (s State) IsFinal() bool { return s == OK || s == Failed }
+func (s State) IsFinal() bool { return s == OK || s == Failed || s == Conflict }
 
 // IsPending reports whether the receiver expects the state to change, and so keeps a query open.
 func (s State) IsPending() bool { return s == Absent || s == Waiting }
@@ -47,7 +51,7 @@ type Result struct {
 // release may send, becomes Refused: that is neither a success nor final.
 func (r Result) Sanitized() Result {
 	switch r.State {
-	case Absent, Declined, Refused, Waiting, Failed, OK:
+	case Absent, Declined, Refused, Waiting, Failed, Conflict, OK:
 	default:
 		r.State = Refused
 	}
@@ -59,4 +63,16 @@ func (r Result) Sanitized() Result {
 type Update struct {
 	Index int `json:"index"` // of the file in the query
 	Result
+	// Seen is the receiver's order.History of the file, if it has accepted a fresh publication.
+	Seen string `json:"seen,omitempty"`
+}
+
+// Item is a file in the inventory of a receiver.
+type Item struct {
+	File
+	// Time is when the state last changed, in Unix seconds by the receiver's clock, or 0 if unknown.
+	Time   int64  `json:"time,omitempty"`
+	State  State  `json:"state"`
+	Exit   int    `json:"exit,omitempty"`
+	Reason string `json:"reason,omitempty"`
 }

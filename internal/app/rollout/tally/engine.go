@@ -59,6 +59,7 @@ type Peer struct {
 	Groups      []string
 	TakesOffers bool // it provides the service that accepts offers of single files
 	IsReady     bool // it is responsive
+	KeepsOrder  bool // it accepts publications by their numbers, and reports conflicts
 }
 
 // Device is a receiver that the user expects.
@@ -155,11 +156,13 @@ func (e *Engine) Look(now time.Time, view View) {
 	e.pruneClients(now, connected)
 }
 
-// discover begins to track a peer, if it is new and either has a command or is an expected receiver.
+// discover begins to track a peer, if it is new and has a command, is an expected receiver, or
+// may report a conflict.
 func (e *Engine) discover(now time.Time, p *Peer) {
 	receivesFiles := p.Kind == Stores || p.TakesOffers || e.clients[p.Identity].isSubscribed()
 	isExpectedReceiver := receivesFiles && e.isExpected(p)
-	if p.Kind != Runs && !isExpectedReceiver {
+	mayConflict := p.Kind == Stores && p.KeepsOrder
+	if p.Kind != Runs && !isExpectedReceiver && !mayConflict {
 		return
 	}
 	if slices.ContainsFunc(e.receivers, func(r *receiver) bool { return r.is(p) }) {
@@ -184,6 +187,11 @@ func (e *Engine) update(now time.Time, r *receiver, p *Peer) {
 	if isOnline != r.isOnline {
 		r.isOnline = isOnline
 		r.lastChange = now
+	}
+	if isBystander := r.peer.Kind == Stores && r.peer.KeepsOrder && !e.isExpected(&r.peer); isBystander != r.isBystander {
+		r.isBystander = isBystander
+		r.results = nil // a bystander's results do not say whether it has the files
+		r.version = 0
 	}
 	mayJoinGroup := isOnline && len(r.files) == 0
 	if r.version != e.version || mayJoinGroup {

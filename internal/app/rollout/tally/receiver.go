@@ -15,7 +15,9 @@ type receiver struct {
 	isOnline bool
 	// isInvolved means that it has received a file, or has tried to.
 	isInvolved bool
-	poll       *Poll // nil if it is not being polled
+	// isBystander means that it has no command and is not expected, so only its conflicts matter.
+	isBystander bool
+	poll        *Poll // nil if it is not being polled
 
 	discovered time.Time
 	lastAnswer time.Time // when it last sent a result, changed or not
@@ -38,7 +40,7 @@ func (r *receiver) isComplete() bool { return len(r.files) > 0 && r.counts[statu
 
 // isSettled reports whether all its results are final.
 func (r *receiver) isSettled() bool {
-	return len(r.files) > 0 && r.counts[status.OK]+r.counts[status.Failed] == len(r.files)
+	return len(r.files) > 0 && r.counts[status.OK]+r.counts[status.Failed]+r.counts[status.Conflict] == len(r.files)
 }
 
 // acceptsFiles reports whether there is a file that the receiver has not declined.
@@ -52,8 +54,8 @@ func (r *receiver) isReplacedBy(next *receiver) bool {
 	isGone := !r.isOnline || !r.peer.IsReady
 	// If r answered after next had appeared, they are two nodes with the same name.
 	cameLater := next.discovered.After(r.discovered) && next.discovered.After(r.lastAnswer)
-	// Final results give way only to a full confirmation, so that a restart cannot hide a failure.
-	wouldLoseResult := r.isSettled() && !next.isComplete()
+	// Final results give way only to other final results, so that a restart cannot hide a failure.
+	wouldLoseResult := r.isSettled() && !next.isSettled()
 	return hasSameName && !lostCommand && isGone && cameLater && next.isOnline && !wouldLoseResult
 }
 
@@ -91,9 +93,9 @@ func (e *Engine) set(now time.Time, r *receiver, file status.File, result status
 		r.isInvolved = true
 	}
 	switch {
-	case result.State == status.Failed:
+	case result.State == status.Failed, result.State == status.Conflict:
 		e.effects.Reports = append(e.effects.Reports, r.report(Failed, file, result))
-	case r.isComplete():
+	case r.isComplete() && !r.isBystander:
 		e.effects.Reports = append(e.effects.Reports, r.confirmation())
 	}
 }

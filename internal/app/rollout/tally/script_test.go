@@ -181,6 +181,7 @@ func (s *script) addPeer(l *golden.Line) {
 	p.Name = strings.TrimRight(golden.Name(p.ID), "0123456789")
 	p.Kind = map[string]Kind{"legacy": Legacy, "stores": Stores, "runs": Runs, "other": Other}[l.Word()]
 	p.TakesOffers = l.Accept("offers")
+	p.KeepsOrder = l.Accept("orders")
 	p.IsReady = !l.Accept("silent")
 	if l.More() {
 		p.Groups = strings.Fields(l.After("in").Rest())
@@ -198,6 +199,9 @@ func (s *script) printEffects() {
 	for _, poll := range effects.Start {
 		s.polls = append(s.polls, poll)
 		how := map[bool]string{false: "queries", true: "offers"}[poll.ByOffers]
+		if poll.OrderOnly {
+			how = "order-only queries"
+		}
 		s.printf("start poll%d: %s to %s", len(s.polls), how, golden.Name(poll.Peer.ID))
 	}
 	for _, poll := range effects.Wake {

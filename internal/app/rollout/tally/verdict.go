@@ -19,7 +19,7 @@ const (
 // The types of reports.
 const (
 	Confirmed = "CONFIRMED" // the receiver has all files, and its command, if any, succeeded
-	Failed    = "FAILED"    // it could not store a file, or its command failed
+	Failed    = "FAILED"    // it could not store a file, keeps another version, or its command failed
 	Missing   = "MISSING"   // it gave no result
 )
 
@@ -67,7 +67,7 @@ type subject struct {
 }
 
 // subjects returns each expected device with its best receiver, followed by the other receivers
-// that have a command and take part in this roll-out.
+// that have a command and take part in this roll-out, or have reported a conflict.
 func (e *Engine) subjects() (all []subject) {
 	isCounted := map[*receiver]bool{}
 	for i := range e.devices {
@@ -77,7 +77,9 @@ func (e *Engine) subjects() (all []subject) {
 	}
 	for _, r := range e.receivers {
 		wasReached := r.isOnline || r.isInvolved
-		if r.peer.Kind == Runs && r.acceptsFiles() && wasReached && !isCounted[r] {
+		runsCommand := r.peer.Kind == Runs && r.acceptsFiles() && wasReached
+		needsVerdict := runsCommand || r.counts[status.Conflict] > 0
+		if needsVerdict && !isCounted[r] {
 			all = append(all, subject{receiver: r})
 		}
 	}
@@ -98,9 +100,10 @@ func (e *Engine) bestReceiver(d *Device) (best *receiver) {
 }
 
 // rank orders the receivers of one device. Each merit outweighs all later ones, so a node that
-// merely stores the files cannot confirm them on behalf of one that has a command.
+// merely stores the files cannot confirm them on behalf of one that has a command, even if that
+// one declines them.
 func (r *receiver) rank() (rank int) {
-	for _, merit := range []bool{r.acceptsFiles(), r.peer.Kind == Runs, r.isComplete(), r.isOnline} {
+	for _, merit := range []bool{len(r.files) > 0, r.peer.Kind == Runs, r.acceptsFiles(), r.isComplete(), r.isOnline} {
 		rank *= 2
 		if merit {
 			rank++
@@ -167,7 +170,7 @@ func (e *Engine) Verdicts(peers []Peer) (all []Report) {
 }
 
 // worstFirst orders the states by how much they tell the user about a problem.
-var worstFirst = []status.State{status.Failed, status.Refused, status.Declined, status.Waiting, status.Absent, status.OK}
+var worstFirst = []status.State{status.Failed, status.Conflict, status.Refused, status.Declined, status.Waiting, status.Absent, status.OK}
 
 // verdict returns a confirmation, or a report on the receiver's worst result.
 func (r *receiver) verdict() Report {

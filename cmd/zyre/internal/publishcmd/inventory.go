@@ -1,0 +1,45 @@
+package publishcmd
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/inventory"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// NewInventory returns the command "inventory".
+func NewInventory() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true}
+	var wait time.Duration
+	cmd := &cobra.Command{
+		Use:   "inventory",
+		Short: "List the files that each receiver has",
+		Long: `List the files of each receiver that is online, with the SHA-256 digest, the
+time of the last change by the receiver's clock, and the result of its command:
+ok, failed, waiting, refused (it could not start), or stored (it has not run).
+
+A receiver lists only the files that you are allowed to publish to it. Receivers
+of older releases are listed without files. The exit code is 1 if there is no
+receiver, or if one does not answer.`,
+		Example: `  zyre inventory
+  zyre inventory --json`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if wait < 0 {
+				return console.Usagef("--wait %v: must not be negative", wait)
+			}
+			flags.Discard = true
+			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+				return inventory.Run(ctx, m, wait, out)
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &wait, "wait", 2*time.Second, "`time` to wait for receivers")
+	flags.Add(cmd)
+	return cmd
+}

@@ -1,0 +1,72 @@
+package content
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// gate holds the hooks.Gate of an inbox, which can only be set after Attach.
+type gate struct {
+	once  sync.Once
+	isSet chan struct{}
+	admit hooks.Gate // set before isSet is closed
+}
+
+func (g *gate) set(admit hooks.Gate) {
+	g.once.Do(func() {
+		g.admit = admit
+		close(g.isSet)
+	})
+}
+
+// admit asks the gate before a transfer, so that a rejected version cannot overtake a download. If the
+// sender may not replace the file, the gate is not asked, and the transfer fails for that reason.
+func (b *inbox) admit(ctx context.Context, name string, digest filemq.SHA256) error {
+	if !b.isGated() || digest.IsZero() || !b.mayReplace(name) {
+		return nil
+	}
+	return b.askGate(ctx, name, digest, false)
+}
+
+func (b *inbox) isGated() bool { return hooks.Of(&b.rights.c.opt).HasGate }
+
+// mayReplace reports whether a version from the sender would currently take the name.
+func (b *inbox) mayReplace(name string) bool {
+	isFree := b.senders.Missing(name) && b.incoming.get(name) == nil
+	return b.mayOvertake(name) || isFree && b.rights.refusal(name) == nil
+}
+
+// askGate returns the gate's objection to a version of a file, if there is a gate.
+func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, isCommit bool) error {
+	if !b.isGated() {
+		return nil
+	}
+	c := b.rights.c
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(c.ctx, cancel)()
+	select {
+	case <-c.gate.isSet:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	peer := &b.rights.peer
+	arrival := hooks.Arrival{Peer: peer.ID, PeerName: peer.Name, Key: b.rights.key, Headers: peer.Headers, IsCommit: isCommit}
+	arrival.File.SHA256 = digest.String()
+	arrival.File.Group, arrival.File.Name = splitPath(name)
+	if err := c.gate.admit(ctx, &arrival); err != nil {
+		return fmt.Errorf("content: %w", err)
+	}
+	return nil
+}
+
+// stopEarly stops the sender's download of a file whose digest was not known when it began.
+func (b *inbox) stopEarly(name string) {
+	if a := b.incoming.get(name); a != nil && a.in.sender == b.sender && a.isEarly() {
+		a.stop(errNotWanted)
+	}
+}

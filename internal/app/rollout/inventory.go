@@ -1,0 +1,72 @@
+package rollout
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// maxInventory is the number of files that are read from the inventory of one receiver.
+const maxInventory = 100_000
+
+// Inventory lists files of a receiver. It is also the form of each piece of the response.
+type Inventory struct {
+	Files  []status.Item `json:"files"`
+	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there
+}
+
+// serveInventory lists the delivered files that the caller would be allowed to replace.
+func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([]byte, error) {
+	for receipts := range slices.Chunk(r.inbox.Receipts(), status.MaxFiles) {
+		var piece Inventory
+		for _, receipt := range receipts {
+			if !r.inbox.Shows(call.Caller, call.CallerKey, receipt.File) {
+				piece.Hidden++
+				continue
+			}
+			r.apply(func() { piece.Files = append(piece.Files, r.engine.Describe(status.File(receipt.File))) })
+		}
+		body, err := json.Marshal(piece)
+		if err != nil {
+			return nil, err
+		}
+		if err := call.Send(ctx, body); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// FetchInventory asks a receiver for its files. KeepsOrder must be true for it. progressed is called
+// for each piece of the response.
+func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progressed func()) (all Inventory, err error) {
+	body, err := json.Marshal(request{Inventory: true})
+	if err != nil {
+		return all, err
+	}
+	for body, err := range m.Stream(ctx, servicerules.Results, body, onlyTo(identify(m.Node(), p))...) {
+		if err != nil {
+			return all, err
+		}
+		if len(body) == 0 {
+			continue
+		}
+		var piece Inventory
+		if err := json.Unmarshal(body, &piece); err != nil {
+			return all, fmt.Errorf("malformed response: %w", err)
+		}
+		if len(all.Files)+len(piece.Files) > maxInventory {
+			return all, fmt.Errorf("it has more than %d files", maxInventory)
+		}
+		all.Files = append(all.Files, piece.Files...)
+		all.Hidden += piece.Hidden
+		progressed()
+	}
+	return all, nil
+}

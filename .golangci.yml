@@ -63,6 +63,7 @@ linters:
             - github.com/zyremesh/go-zyre/bridge/engine$
             - github.com/zyremesh/go-zyre/internal/app/chat/photo$
             - github.com/zyremesh/go-zyre/internal/disk/diskfree$
+            - github.com/zyremesh/go-zyre/internal/disk/durable$
             - github.com/zyremesh/go-zyre/internal/disk/filelock$
             - github.com/zyremesh/go-zyre/internal/names/naming$
             - github.com/zyremesh/go-zyre/internal/disk/savefile$

@@ -90,8 +90,7 @@ networks: ## test the program behind firewalls, NAT and VPNs, in network namespa
 	.ci/run networks
 
 powercut: ## test what survives a power cut, on file system images (root, Linux)
-	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
-		go test -vet=off -count=1 -parallel 16 ./internal/suite/powercut -program "$$dir/zyre"
+	.ci/run powercut
 
 kills: ## kill zyre publish, track and filemq 200 times each, or KILLS times (root, Linux)
 	.ci/run kills

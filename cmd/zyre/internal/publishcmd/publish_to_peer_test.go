@@ -61,7 +61,7 @@ func TestPublishToSaysThatTheIDHasChanged(t *testing.T) {
 	_ = first.Close(context.Background()) // the offer gets no answer
 	receiver(t, port, t.TempDir(), "ann")
 	code := p.Exit()
-	if stderr := p.Stderr.String(); code != cli.ExitOK || !strings.Contains(stderr, "another ID") || !strings.Contains(stderr, first.ID().String()) {
+	if stderr := p.Stderr.String(); code != cli.ExitOK || !strings.Contains(stderr, "ID has changed") || !strings.Contains(stderr, first.ID().String()) {
 		t.Errorf("exit code %d, stderr %q", code, stderr)
 	}
 }

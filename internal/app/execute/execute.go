@@ -64,9 +64,21 @@ func (e *FailedError) Error() string {
 	return fmt.Sprintf("the command ended with exit code %d", e.Code)
 }
 
-// IsFromOutside reports whether the command was killed by SIGTERM or SIGKILL, the signals that users
-// and service managers send to stop a program.
-func (e *FailedError) IsFromOutside() bool { return e.Signal == "SIGTERM" || e.Signal == "SIGKILL" }
+// The exit codes with which a shell reports SIGKILL and SIGTERM.
+const (
+	exitKilled     = 128 + 9
+	exitTerminated = 128 + 15
+)
+
+// IsFromOutside reports whether the command was ended by SIGTERM or SIGKILL, the signals that users
+// and service managers send to stop a program. A script that traps the signal, or whose child gets it
+// first, is not killed itself, but exits with the signal's code.
+func (e *FailedError) IsFromOutside() bool {
+	if e.Signal == "" {
+		return e.Code == exitTerminated || e.Code == exitKilled
+	}
+	return e.Signal == "SIGTERM" || e.Signal == "SIGKILL"
+}
 
 var (
 	// ErrStopped means that a command was stopped because zyre is shutting down.

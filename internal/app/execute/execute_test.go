@@ -46,6 +46,11 @@ func TestIsFromOutside(t *testing.T) {
 			t.Errorf("%q: want %v", signal, want)
 		}
 	}
+	for code, want := range map[int]bool{143: true, 137: true, 139: false, 15: false, 1: false} {
+		if (&FailedError{Code: code}).IsFromOutside() != want {
+			t.Errorf("exit code %d: want %v", code, want)
+		}
+	}
 }
 
 func TestDeadline(t *testing.T) {

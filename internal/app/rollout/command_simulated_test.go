@@ -184,6 +184,8 @@ func TestShutdownDuringACommand(t *testing.T) {
 		"signaled after us":       {terminated, time.Second, "v1 v1"},
 		"signaled just before us": {terminated, 10*time.Second + 150*time.Millisecond, "v1 v1"},
 		"signaled on its own":     {terminated, 10*time.Second + 250*time.Millisecond, "v1"},
+		"traps the signal":        {&execute.FailedError{Code: 143}, time.Second, "v1 v1"},
+		"exits with 143 alone":    {&execute.FailedError{Code: 143}, 11 * time.Second, "v1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {

@@ -123,6 +123,10 @@ func (e *Engine) FromMesh(publisher string, m Message) {
 		e.Drop(Export, m.Topic, "the topic is reserved for presence", 1)
 		return
 	}
+	if e.isMirrored(m.Topic) {
+		e.Drop(Export, m.Topic, "the topic mirrors a key of a map, so write the key instead", 1)
+		return
+	}
 	if err := CheckTopic(m.Topic); err != nil {
 		e.Drop(Export, m.Topic, err.Error(), 1)
 		return
@@ -136,9 +140,14 @@ func (e *Engine) FromBroker(in Incoming) {
 		e.observe(in)
 	}
 	m := queued{Message: Message{Topic: in.Topic, Payload: in.Payload}, exporter: in.Bridge}
-	if in.IsImport && in.State == "" && e.isImported(m) {
-		e.enqueue(&e.imports, Import, m)
+	if !in.IsImport || in.State != "" || !e.isImported(m) {
+		return
 	}
+	if e.isMirrored(m.Topic) {
+		e.Drop(Import, m.Topic, reasonReadOnly, 1)
+		return
+	}
+	e.enqueue(&e.imports, Import, m)
 }
 
 func (e *Engine) isExported(topic string) bool {
@@ -156,6 +165,10 @@ func (e *Engine) isImported(m queued) bool {
 func (e *Engine) isReserved(topic string) bool {
 	return strings.HasPrefix(topic, e.nodesRoot()) || strings.HasPrefix(topic, e.bridgesRoot())
 }
+
+// isMirrored reports whether the bridge publishes a value at topic. Subscribers at the broker could
+// not tell an exported message from that value, so it would bypass the permissions of a map's key.
+func (e *Engine) isMirrored(topic string) bool { return e.retained.wanted[topic] != nil }
 
 // NextImport removes and returns the next message to publish on the mesh.
 func (e *Engine) NextImport() (Message, bool) {

@@ -12,6 +12,9 @@ const (
 	offline = "offline"
 )
 
+// reasonReadOnly explains why a client's message to a topic that the bridge maintains has no effect.
+const reasonReadOnly = "the topic mirrors the mesh and is read-only"
+
 // maxTopics limits the retained topics that are tracked at the broker, and the removals that wait for it.
 const maxTopics = 1 << 20
 
@@ -193,8 +196,9 @@ func (e *Engine) observe(in Incoming) {
 	if wanted != nil && mayRestore && !wanted.isAltered && !bytes.Equal(wanted.value, in.Payload) {
 		wanted.isAltered = true
 		r.altered = append(r.altered, in.Topic)
-		if in.Bridge == "" && e.maintains(in.Topic) {
-			e.Drop(Import, in.Topic, "the topic mirrors the mesh and is read-only, so its value is restored", 1)
+		isReportedAsImport := matchesAny(e.cfg.Import, in.Topic)
+		if in.Bridge == "" && e.maintains(in.Topic) && !isReportedAsImport {
+			e.Drop(Import, in.Topic, reasonReadOnly+", so its value is restored", 1)
 		}
 	}
 	isOffline := string(in.Payload) == offline && e.isReserved(in.Topic)

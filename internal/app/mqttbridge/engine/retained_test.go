@@ -85,6 +85,28 @@ func TestOverwrittenTopicsAreRestored(t *testing.T) {
 	}
 }
 
+func TestMessagesDoNotCrossOnTheTopicOfAKey(t *testing.T) {
+	h := started(t)
+	h.SetKey("m", "x", []byte("1"))
+	h.wantExports("!m/x=1")
+	h.mesh("m/x=forged", "m/other=2")
+	h.wantExports("m/other=2")
+	h.wantDrops("export 1 m/x: the topic mirrors a key of a map, so write the key instead")
+
+	h.broker("!m/x=retained", "m/x=not retained")
+	h.wantImports()
+	h.wantDrops("import 2 m/x: the topic mirrors the mesh and is read-only")
+	h.pass(0)
+	h.wantExports("!m/x=1")
+
+	h.DeleteKey("m", "x")
+	h.wantExports("!m/x=")
+	h.mesh("m/x=3")
+	h.broker("m/x=4")
+	h.wantExports("m/x=3")
+	h.wantImports("m/x=4")
+}
+
 func TestPendingRemovalsAreLimited(t *testing.T) {
 	h := started(t)
 	h.SetKey("m", "a", nil)

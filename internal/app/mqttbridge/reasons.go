@@ -47,11 +47,25 @@ func connackError(code byte) error {
 	return refusal{err}
 }
 
+// isHangUp reports whether the broker has closed the connection without a response.
+func isHangUp(err error) bool {
+	network, _ := errors.AsType[*net.OpError](err)
+	isReadError := network != nil && network.Op == "read"
+	return isReadError || errors.Is(err, io.EOF)
+}
+
+// dialError explains an error of Broker.dial, which reads only during a TLS handshake.
+func dialError(err error) error {
+	if isHangUp(err) {
+		return fmt.Errorf("the broker did not complete the TLS handshake (%w); check that it uses TLS on this port", err)
+	}
+	return connectError(err)
+}
+
 // connectError explains an error that has occurred before the broker's CONNACK.
 func connectError(err error) error {
 	network, _ := errors.AsType[*net.OpError](err)
 	isAlert := network != nil && network.Op == "remote error"
-	isReadError := network != nil && network.Op == "read"
 	switch {
 	case errors.As(err, new(x509.UnknownAuthorityError)):
 		return refusal{fmt.Errorf("%w; pass the broker's certificate authority with --tlsca", err)}
@@ -61,7 +75,7 @@ func connectError(err error) error {
 		return refusal{errors.New("the broker does not use TLS on this port: check the scheme and port of --broker")}
 	case isAlert:
 		return refusal{fmt.Errorf("%w; check that the broker accepts --tlscert and --tlskey", err)}
-	case errors.Is(err, io.EOF) || isReadError:
+	case isHangUp(err):
 		return fmt.Errorf("the broker did not answer (%w); check that it supports MQTT 5, and whether it needs mqtts:// or a client certificate", err)
 	}
 	// This includes a certificate that is not valid yet, because devices often start with a wrong clock.

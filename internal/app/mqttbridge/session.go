@@ -72,7 +72,7 @@ func (b *bridge) openSession(ctx context.Context, wantsNew bool) (*session, erro
 	}
 	conn, err := b.cfg.Broker.dial(ctx)
 	if err != nil {
-		return nil, connectError(err)
+		return nil, dialError(err)
 	}
 	// The engine resends what is unacknowledged, even if the broker has lost the session. Paho
 	// would not, so its state is not kept between connections.

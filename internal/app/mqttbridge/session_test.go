@@ -177,6 +177,8 @@ func TestErrorsAreExplained(t *testing.T) {
 		t.Error("a wrong clock terminates the bridge")
 	}
 	wantError(t, connectError(io.EOF), "supports MQTT 5")
+	wantError(t, dialError(io.EOF), "uses TLS on this port")
+	wantError(t, dialError(x509.UnknownAuthorityError{}), "--tlsca")
 	equal(t, []string{pubackReason(0xFE), importFailure(zyre.ErrTooLarge), importFailure(zyre.ErrClosed)},
 		"reason code 0xFE", "the message is too large for a node of the mesh", "the bridge has stopped")
 }

@@ -68,7 +68,7 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 	if !s.makeRoom(want.Path, size-(free-room.Reserve), (*part).presentBytes) {
 		reserve := ""
 		if room.Reserve > 0 {
-			reserve = fmt.Sprintf(", of which %d stay free", room.Reserve)
+			reserve = fmt.Sprintf(", of which %d must stay free as a reserve", room.Reserve)
 		}
 		return fmt.Errorf("dirstore: %w: the disk has %d bytes%s, and the file takes %d", filemq.ErrFull, free, reserve, size)
 	}

@@ -48,7 +48,7 @@ func TestRoomKeepsAReserve(t *testing.T) {
 	if _, ok := diskfree.Bytes(s.files.root); !ok {
 		t.Skip("the system does not say how much is free")
 	}
-	if _, err := s.Create(t.Context(), filemq.Entry{Path: "small", Size: 1}); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "stay free") {
+	if _, err := s.Create(t.Context(), filemq.Entry{Path: "small", Size: 1}); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "must stay free as a reserve") {
 		t.Errorf("%v", err)
 	}
 }

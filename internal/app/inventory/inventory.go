@@ -140,8 +140,10 @@ func report(out *console.Printer, devices []device) error {
 		switch {
 		case d.Error != "":
 			out.Linef("  %s", console.Escape(d.Error))
-		case d.Hidden > 0:
-			out.Linef("  %s hidden: you are not allowed to publish them to this receiver", console.Count(d.Hidden, "file"))
+		case d.Hidden == 1:
+			out.Linef("  1 file hidden: you are not allowed to publish it to this receiver")
+		case d.Hidden > 1:
+			out.Linef("  %d files hidden: you are not allowed to publish them to this receiver", d.Hidden)
 		case len(d.Files) == 0:
 			out.Linef("  no files")
 		}

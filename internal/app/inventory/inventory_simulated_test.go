@@ -78,6 +78,7 @@ func TestRun(t *testing.T) {
 		}
 
 		start(lan, "empty", rollout.ReceiverHeaders(rollout.Stores), "{}")
+		start(lan, "secret", rollout.ReceiverHeaders(rollout.Stores), `{"hidden":1}`)
 		start(lan, "stuck", rollout.ReceiverHeaders(rollout.Stores), "")
 		const want = `empty ID
   no files
@@ -87,6 +88,8 @@ lamp ID
   2 files hidden: you are not allowed to publish them to this receiver
 old ID
   cannot list its files: it is an older release of zyre, or another program
+secret ID
+  1 file hidden: you are not allowed to publish it to this receiver
 stuck ID
   cannot list its files: it stopped responding
 `

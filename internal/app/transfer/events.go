@@ -65,7 +65,7 @@ type JSONEvent struct {
 	Type   string `json:"type"`
 	Peer   string `json:"peer,omitempty"`
 	Name   string `json:"name,omitempty"`
-	Member string `json:"member,omitempty"` // the proved name
+	Member string `json:"member,omitempty"` // the authenticated name
 	Remote string `json:"remote,omitempty"`
 	Group  string `json:"group,omitempty"`
 	File   string `json:"file"`

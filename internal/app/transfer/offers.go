@@ -28,7 +28,7 @@ func Publishable(file string) (size int64, err error) {
 	case err != nil:
 		return 0, err
 	case info.IsDir():
-		return 0, fmt.Errorf("%s is a folder: want a file", file)
+		return 0, fmt.Errorf("%s is a directory, not a file", file)
 	case !info.Mode().IsRegular():
 		return 0, fmt.Errorf("%s is not a regular file", file)
 	}

@@ -16,18 +16,18 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-const receiveHelp = `Receive what is published on the mesh (zyre publish, and programs with package
-content) in a folder, which is created if missing. A file appears under its name
-when it is complete and verified. Files for a group that --group joins go to the
-folder @GROUP in it. A file that its publisher takes back is deleted.
+const receiveHelp = `Receive the files that peers publish into the directory DIR, which is created if
+missing. A file appears under its name when it is complete and verified. Files
+for a group that --group joins go to the subdirectory @GROUP. A file that its
+publisher retracts is deleted.
 
 A name belongs to the peer that used it first; with a roster, to all members
-that may publish it. Your own files in the folder, and received ones that you
-have changed, are never replaced or deleted. With --overwrite, changes to
-received files are lost instead, which suits a device that nobody attends.
+that may publish it. Your own files in DIR, and received ones that you have
+modified, are never replaced or deleted. With --overwrite, modifications of
+received files are lost instead, which suits an unattended device.
 
 An interrupted transfer resumes when you start the command again. If DIR is
-moved, removed or replaced, the command continues in a folder of that name.
+moved, removed or replaced, the command continues in a directory of that name.
 
 COMMAND runs for each verified file, one after the other, and has the file on
 standard input. ZYRE_FILE is its path; ZYRE_FILE_NAME, ZYRE_FILE_GROUP and
@@ -108,7 +108,7 @@ func NewReceive() *cobra.Command {
 // checkReceiveArgs checks the arguments DIR [-- COMMAND...].
 func checkReceiveArgs(cmd *cobra.Command, args []string) error {
 	dash := cmd.ArgsLenAtDash()
-	if dash < 1 { // "receive -- DIR" names a folder that begins with a dash
+	if dash < 1 { // "receive -- DIR" names a directory that begins with a dash
 		return cli.Paths(1, 1, "DIR, or DIR -- COMMAND...")(cmd, args)
 	}
 	if err := cli.Paths(1, 1, "one DIR before --")(cmd, args[:dash]); err != nil {

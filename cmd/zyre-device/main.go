@@ -1,5 +1,5 @@
-// Command zyre-device is zyre for small computers. It has the same commands, without those that
-// need NATS, PostgreSQL or a window: chat, top, the collector of logs, bridges, benchmarks and testers.
+// Command zyre-device is zyre for small devices. It omits chat, top, the log collector, the NATS and
+// MQTT bridges, the demo, benchmarks and testers.
 package main
 
 import (

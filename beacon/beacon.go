@@ -249,7 +249,7 @@ func (b *Beacon) update(ifaces []netif.Interface, err error, now time.Time) (cha
 	}
 	if b.scanErr = err; err != nil {
 		// Keep the known paths: old paths are better than none.
-		b.note(logEntry{slog.LevelWarn, "interfaces cannot be listed", "", err.Error()}, now)
+		b.note(logEntry{slog.LevelWarn, "cannot list interfaces", "", err.Error()}, now)
 		return false
 	}
 	first := b.scanned.IsZero()
@@ -318,7 +318,7 @@ func (b *Beacon) noteChange(before, after []Path, now time.Time) {
 func (b *Beacon) receiveFailed(err error, now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.note(logEntry{slog.LevelWarn, "beacons cannot be heard", "", err.Error()}, now)
+	b.note(logEntry{slog.LevelWarn, "cannot receive beacons", "", err.Error()}, now)
 }
 
 // logEntry is a line for the log.

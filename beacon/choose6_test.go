@@ -19,8 +19,8 @@ func choose6Cases() []chooseCase {
 		{"IPv6 alone", "", []netif.Interface{ifc("eth0", ethernet, "fd00::2/64")}, []string{"+eth0 fd00::2/64 > ff02::1%eth0"}},
 		{"dual stack: one voice over IPv6, that of the link", "", []netif.Interface{dual}, []string{
 			"+eth0 192.168.1.5/24 > 192.168.1.255",
-			"-eth0 2001:db8::5/64: same link as fe80::5, which speaks for both",
-			"-eth0 fd00::5/64: same link as fe80::5, which speaks for both",
+			"-eth0 2001:db8::5/64: same link as fe80::5, which sends beacons for both",
+			"-eth0 fd00::5/64: same link as fe80::5, which sends beacons for both",
 			"+eth0 fe80::5/64 > ff02::1%eth0"}},
 		{"the same link-local address on two links", "", []netif.Interface{
 			ifc("eth0", ethernet, "fe80::5/64"), ifc("eth1", ethernet, "fe80::5/64")}, []string{
@@ -35,21 +35,21 @@ func choose6Cases() []chooseCase {
 		{"IPv4 left out", "!0.0.0.0/0", []netif.Interface{ifc("eth0", ethernet, "192.168.1.5/24", "fe80::5/64")}, []string{
 			`-eth0 192.168.1.5/24: excluded by "!0.0.0.0/0"`, "+eth0 fe80::5/64 > ff02::1%eth0"}},
 		{"loopback without multicast", "", []netif.Interface{ifc("lo", loFlags, "127.0.0.1/8", "::1/128")}, []string{
-			"+lo 127.0.0.1/8 > 127.255.255.255", "-lo ::1/128: carries no multicast, by which IPv6 beacons go"}},
+			"+lo 127.0.0.1/8 > 127.255.255.255", "-lo ::1/128: does not support multicast, which IPv6 beacons require"}},
 		{"loopback with multicast", "", []netif.Interface{macLo}, []string{
 			"+lo0 127.0.0.1/8 > 127.255.255.255",
-			"-lo0 ::1/128: same link as 127.0.0.1, which speaks for both",
-			"-lo0 fe80::1/64: same link as 127.0.0.1, which speaks for both"}},
+			"-lo0 ::1/128: same link as 127.0.0.1, which sends beacons for both",
+			"-lo0 fe80::1/64: same link as 127.0.0.1, which sends beacons for both"}},
 		{"loopback over IPv6 by name", "::1", []netif.Interface{macLo}, []string{
 			"-lo0 127.0.0.1/8: not among the chosen interfaces", "+lo0 ::1/128 > ff02::1%lo0",
 			"-lo0 fe80::1/64: not among the chosen interfaces"}},
 		{"a link of two ends", "wg0", []netif.Interface{ifc("wg0", p2pFlags, "10.9.0.2/24", "fe80::9/64")}, []string{
-			"-wg0 10.9.0.2/24: point-to-point: carries no broadcast; name peers or use gossip instead",
+			"-wg0 10.9.0.2/24: point-to-point: does not support broadcast; use static peers or gossip instead",
 			"+wg0 fe80::9/64 > ff02::1%wg0"}},
 		{"Docker", "", []netif.Interface{ifc("docker0", ethernet, "fe80::2/64")}, []string{
 			"-docker0 fe80::2/64: left out by default: Docker bridge; name it to use it"}},
 		{"no host's address", "", []netif.Interface{ifc("eth0", ethernet, "::/64", "ff02::7/64")}, []string{
-			"-eth0 ::/64: not the address of a host in a subnet", "-eth0 ff02::7/64: not the address of a host in a subnet"}},
+			"-eth0 ::/64: not a host address in a subnet", "-eth0 ff02::7/64: not a host address in a subnet"}},
 	}
 }
 

@@ -111,7 +111,7 @@ func ParseMulticast(s string) (netip.Addr, error) {
 	}
 	a, err := netip.ParseAddr(s)
 	if err != nil || !isGroup(a) {
-		return netip.Addr{}, fmt.Errorf("%s%w: %.100q; want one such as %s, without a zone", source, ErrMulticast, s, DefaultMulticast)
+		return netip.Addr{}, fmt.Errorf("%s%w: %.100q; expected an address such as %s, without a zone", source, ErrMulticast, s, DefaultMulticast)
 	}
 	return a, nil
 }

@@ -103,7 +103,7 @@ func isPath(ifc netif.Interface, p netip.Prefix, sel Selector) (bool, string) {
 		return true, fmt.Sprintf("named by %q", term)
 	}
 	if why := netif.Virtual(ifc.Name); why != "" {
-		return false, fmt.Sprintf("left out by default: %s; name it to use it", why)
+		return false, fmt.Sprintf("excluded by default: %s; select it by name to use it", why)
 	}
 	if loopback {
 		return true, "loopback, for nodes on this host"
@@ -122,19 +122,19 @@ func unusableBecause(ifc netif.Interface, p netip.Prefix) string {
 	case !p.IsValid():
 		return "no address"
 	case a.IsUnspecified() || a.IsMulticast() || a == limitedBroadcast || p.Bits() == 0:
-		return "not the address of a host in a subnet"
+		return "not a host address in a subnet"
 	case a.Is6():
 		if ifc.Flags&net.FlagMulticast == 0 {
-			return "carries no multicast, by which IPv6 beacons go"
+			return "does not support multicast, which IPv6 beacons require"
 		}
 	case ifc.Loopback():
 		if !loopbackNet.Contains(a) {
 			return "on the loopback interface, but not in 127.0.0.0/8"
 		}
 	case ifc.Flags&net.FlagPointToPoint != 0:
-		return "point-to-point: carries no broadcast; name peers or use gossip instead"
+		return "point-to-point: does not support broadcast; use static peers or gossip instead"
 	case ifc.Flags&net.FlagBroadcast == 0:
-		return "carries no broadcast; name peers or use gossip instead"
+		return "does not support broadcast; use static peers or gossip instead"
 	}
 	return ""
 }
@@ -145,7 +145,7 @@ func mergeAlias(d decision, earlier []decision) decision {
 	for _, e := range earlier {
 		if e.Chosen && e.Path.Prefix.Masked() == d.Path.Prefix.Masked() {
 			d.Chosen = false
-			d.Why = fmt.Sprintf("same subnet as %s, which speaks for both", e.Path.Prefix.Addr())
+			d.Why = fmt.Sprintf("same subnet as %s, which sends beacons for both", e.Path.Prefix.Addr())
 			break
 		}
 	}
@@ -167,7 +167,7 @@ func onePathPerLink(ds []decision) {
 		d := &ds[i]
 		if d.Chosen && d.Path.Prefix.Addr().Is6() && i != speaker {
 			d.Chosen = false
-			d.Why = fmt.Sprintf("same link as %s, which speaks for both", ds[speaker].Path.Prefix.Addr())
+			d.Why = fmt.Sprintf("same link as %s, which sends beacons for both", ds[speaker].Path.Prefix.Addr())
 		}
 	}
 }

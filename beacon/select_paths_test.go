@@ -90,14 +90,14 @@ func chooseCases() []chooseCase {
 			"+eth0 192.168.1.5/24 > 192.168.1.255", "+wlan0 192.168.1.6/24 > 192.168.1.255"}},
 		{"Docker and VPN", "", []netif.Interface{docker, ifc("wg0", p2pFlags, "10.9.0.2/24"), ifc("zt7nnig", ethernet, "10.147.1.1/24")}, []string{
 			"-docker0 172.17.0.1/16: left out by default: Docker bridge; name it to use it",
-			"-wg0 10.9.0.2/24: point-to-point: carries no broadcast; name peers or use gossip instead",
+			"-wg0 10.9.0.2/24: point-to-point: does not support broadcast; use static peers or gossip instead",
 			"-zt7nnig 10.147.1.1/24: left out by default: ZeroTier VPN; name it to use it"}},
 		{"Docker by name", "docker0", []netif.Interface{lo, docker, eth0}, []string{
 			"-lo 127.0.0.1/8: not among the chosen interfaces", "+docker0 172.17.0.1/16 > 172.17.255.255",
 			"-eth0 192.168.1.5/24: not among the chosen interfaces"}},
 		{"everything", "*", []netif.Interface{lo, docker, ifc("wg0", p2pFlags, "10.9.0.2/24")}, []string{
 			"+lo 127.0.0.1/8 > 127.255.255.255", "+docker0 172.17.0.1/16 > 172.17.255.255",
-			"-wg0 10.9.0.2/24: point-to-point: carries no broadcast; name peers or use gossip instead"}},
+			"-wg0 10.9.0.2/24: point-to-point: does not support broadcast; use static peers or gossip instead"}},
 		{"everything but", "*,!docker*,!lo", []netif.Interface{lo, docker, eth0}, []string{
 			`-lo 127.0.0.1/8: excluded by "!lo"`, `-docker0 172.17.0.1/16: excluded by "!docker*"`,
 			"+eth0 192.168.1.5/24 > 192.168.1.255"}},
@@ -105,7 +105,7 @@ func chooseCases() []chooseCase {
 			"+lo 127.0.0.1/8 > 127.255.255.255", "-eth0 192.168.1.5/24: not among the chosen interfaces"}},
 		{"alias in the same subnet", "", []netif.Interface{ifc("eth0", ethernet, "192.168.1.5/24", "192.168.1.201/24")}, []string{
 			"+eth0 192.168.1.5/24 > 192.168.1.255",
-			"-eth0 192.168.1.201/24: same subnet as 192.168.1.5, which speaks for both"}},
+			"-eth0 192.168.1.201/24: same subnet as 192.168.1.5, which sends beacons for both"}},
 		{"alias by address", "192.168.1.201", []netif.Interface{ifc("eth0", ethernet, "192.168.1.5/24", "192.168.1.201/24")}, []string{
 			"-eth0 192.168.1.5/24: not among the chosen interfaces", "+eth0 192.168.1.201/24 > 192.168.1.255"}},
 		{"alias in another subnet", "", []netif.Interface{ifc("eth0", ethernet, "192.168.1.5/24", "10.0.0.5/8")}, []string{
@@ -116,12 +116,12 @@ func chooseCases() []chooseCase {
 		{"bond slave", "", []netif.Interface{slave}, []string{"-eth7 192.168.9.9/24: member of a bond, which has the address"}},
 		{"bond slave by name", "eth7", []netif.Interface{slave}, []string{"-eth7 192.168.9.9/24: member of a bond, which has the address"}},
 		{"no broadcast", "", []netif.Interface{ifc("ib0", net.FlagUp, "10.0.0.1/24")}, []string{
-			"-ib0 10.0.0.1/24: carries no broadcast; name peers or use gossip instead"}},
+			"-ib0 10.0.0.1/24: does not support broadcast; use static peers or gossip instead"}},
 		{"subnets of two and of one", "", []netif.Interface{ifc("eth0", ethernet, "10.0.0.1/30", "10.0.1.0/31", "10.0.2.7/32")}, []string{
 			"+eth0 10.0.0.1/30 > 10.0.0.3", "+eth0 10.0.1.0/31 > 255.255.255.255", "+eth0 10.0.2.7/32 > 255.255.255.255"}},
 		{"no host's address", "", []netif.Interface{ifc("eth0", ethernet, "0.0.0.0/8", "10.0.0.1/0", "224.0.0.5/24")}, []string{
-			"-eth0 0.0.0.0/8: not the address of a host in a subnet", "-eth0 10.0.0.1/0: not the address of a host in a subnet",
-			"-eth0 224.0.0.5/24: not the address of a host in a subnet"}},
+			"-eth0 0.0.0.0/8: not a host address in a subnet", "-eth0 10.0.0.1/0: not a host address in a subnet",
+			"-eth0 224.0.0.5/24: not a host address in a subnet"}},
 		{"service address on loopback", "", []netif.Interface{ifc("lo", loFlags, "127.0.0.1/8", "10.96.0.10/32")}, []string{
 			"+lo 127.0.0.1/8 > 127.255.255.255", "-lo 10.96.0.10/32: on the loopback interface, but not in 127.0.0.0/8"}},
 		{"link-local", "", []netif.Interface{ifc("eth0", ethernet, "169.254.7.7/16")}, []string{"+eth0 169.254.7.7/16 > 169.254.255.255"}},

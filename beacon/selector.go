@@ -65,9 +65,9 @@ func (e *SelectorError) Error() string {
 	if e.Term != e.Selector {
 		term = strconv.Quote(e.Term) + ": "
 	}
-	return fmt.Sprintf("interface selector %q: %s%s; want, separated by commas, "+
+	return fmt.Sprintf("interface selector %q: %s%s; expected a comma-separated list in which each term is "+
 		"a name (eth0), a glob (eth*), an address (192.168.1.5, fd00::5), a subnet (192.168.1.0/24, fd00::/8), "+
-		"an interface index (2), lo, *, or one of these after ! to leave it out", e.Selector, term, e.Problem)
+		"an interface index (2), lo, *, or one of these prefixed with ! to exclude it", e.Selector, term, e.Problem)
 }
 
 // ParseSelector parses the text form. The error is a *SelectorError. The name of a
@@ -95,7 +95,7 @@ func ParseSelector(s string) (Selector, error) {
 		case problem != "":
 			return fail(text, problem)
 		case not && t.kind == anyTerm:
-			return fail(text, "leaves out every interface; to send no beacons, say so with the port")
+			return fail(text, "excludes every interface; to disable beacons, use the beacon port setting")
 		case not:
 			sel.exclude = append(sel.exclude, t)
 		default:
@@ -176,7 +176,7 @@ func parseTerm(s string) (t term, problem string) {
 	case strings.Trim(s, "0123456789") == "":
 		i, err := strconv.ParseInt(s, 10, 32)
 		if err != nil || i == 0 {
-			return t, "an interface index is 1 to 2147483647"
+			return t, "an interface index must be 1 to 2147483647"
 		}
 		return term{kind: indexTerm, index: int(i)}, ""
 	case strings.Trim(s, "0123456789.") == "":
@@ -189,9 +189,9 @@ func parseTerm(s string) (t term, problem string) {
 	if a, err := netip.ParseAddr(s); err == nil {
 		switch {
 		case a.Zone() != "":
-			return t, "an address goes without a zone here: name the interface instead"
+			return t, "an address must not have a zone: use the interface name instead"
 		case a.Is4In6():
-			return t, "an IPv4 address goes without ::ffff: here"
+			return t, "an IPv4 address must not have the ::ffff: prefix"
 		}
 		return term{kind: prefixTerm, prefix: netip.PrefixFrom(a, a.BitLen())}, ""
 	}
@@ -207,7 +207,7 @@ func parseSubnet(s string) (t term, problem string) {
 		return t, "not a subnet in CIDR form"
 	}
 	if p.Addr().Is4In6() {
-		return t, "an IPv4 subnet goes without ::ffff: here"
+		return t, "an IPv4 subnet must not have the ::ffff: prefix"
 	}
 	return term{kind: prefixTerm, prefix: p.Masked()}, ""
 }

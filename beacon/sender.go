@@ -24,7 +24,7 @@ const (
 )
 
 // errPayload is the error in Report for a payload that Send has refused.
-var errPayload = errors.New("a payload has 1 to 512 bytes")
+var errPayload = errors.New("the payload must be 1 to 512 bytes")
 
 // senderKey identifies a sending socket. It has the index because an address may move to
 // another interface.

@@ -86,7 +86,7 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 	retried := o.ReconnectErrCB
 	o.ReconnectErrCB = func(nc *nats.Conn, err error) {
 		if errors.Is(err, nats.ErrTLS) {
-			b.noticeRetry("the NATS server is still lost", err)
+			b.noticeRetry("still disconnected from the NATS server", err)
 		}
 		if retried != nil {
 			retried(nc, err)
@@ -115,7 +115,7 @@ func (b *Bridge) noticeRetry(text string, err error) {
 
 func (b *Bridge) clientError(err error) {
 	if isRefusal(err) {
-		b.noticeRetry("the NATS server refuses this user or password: the bridge keeps trying", err)
+		b.noticeRetry("the NATS server rejected the user name or password: the bridge keeps retrying", err)
 		return
 	}
 	b.notice(calls.Warn, "NATS reports an error", "err", err)
@@ -148,11 +148,11 @@ func (b *Bridge) watchClient() {
 			b.endSession(s)
 		}
 		if nc.IsClosed() {
-			b.notice(calls.Warn, "the NATS client has closed its connection: the bridge makes a new one", "err", nc.LastError())
+			b.notice(calls.Warn, "the NATS client closed its connection: opening a new one", "err", nc.LastError())
 			nc = b.replaceClient()
 		}
 		if nc != nil && b.beginSession(nc) {
-			b.notice(calls.Info, "the NATS server is back")
+			b.notice(calls.Info, "reconnected to the NATS server")
 		}
 	}
 }
@@ -162,7 +162,7 @@ func (b *Bridge) replaceClient() *nats.Conn {
 	for sleep(b.ctx, redialTime) {
 		nc, err := b.newClient()
 		if err != nil {
-			b.noticeRetry("the NATS server is still lost", err)
+			b.noticeRetry("still disconnected from the NATS server", err)
 			continue
 		}
 		b.mu.Lock()
@@ -193,5 +193,5 @@ func (b *Bridge) endSession(s *session) {
 		b.session = nil
 		b.engine.LinkDown(now)
 	})
-	b.notice(calls.Warn, "the NATS server is lost: reconnecting", "err", cmp.Or(s.failed(), nats.ErrDisconnected))
+	b.notice(calls.Warn, "disconnected from the NATS server: reconnecting", "err", cmp.Or(s.failed(), nats.ErrDisconnected))
 }

@@ -163,7 +163,7 @@ func (b *Bridge) flush(ctx context.Context) error {
 	var broken error
 	err := b.await(ctx, func() bool {
 		if b.confirmed <= earlier && b.session != s {
-			broken = fmt.Errorf("bridge: the link broke while the last messages were under way: %w", nats.ErrConnectionClosed)
+			broken = fmt.Errorf("bridge: the connection was lost while the last messages were in flight: %w", nats.ErrConnectionClosed)
 		}
 		return b.confirmed > earlier || broken != nil
 	})

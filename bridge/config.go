@@ -31,19 +31,19 @@ type Config struct {
 // Check returns an error if the configuration is invalid.
 func (c *Config) Check() error {
 	if c.Site == "" || len(c.Site) > maxSite {
-		return fmt.Errorf("site %q: want a name of 1 to %d bytes", c.Site, maxSite)
+		return fmt.Errorf("site %q: expected a name of 1 to %d bytes", c.Site, maxSite)
 	}
 	if len(c.Groups)+len(c.Export)+len(c.Import) == 0 {
-		return errors.New("nothing to bridge: name a group, or a service to export or import")
+		return errors.New("nothing to bridge: specify a group, or a service to export or import")
 	}
 	for _, g := range c.Groups {
 		if g == "" || len(g) > 255 || strings.HasPrefix(g, naming.ServiceGroup) {
-			return fmt.Errorf("group %q: want 1 to 255 bytes that do not begin with @", g)
+			return fmt.Errorf("group %q: expected 1 to 255 bytes that do not begin with @", g)
 		}
 	}
 	for _, name := range slices.Concat(c.Export, c.Import) {
 		if err := service.CheckName(name); err != nil || strings.ContainsAny(name, "./") {
-			return fmt.Errorf("service %q: want 1 to 64 letters, digits, - and _; shared maps and leases stay in their mesh", name)
+			return fmt.Errorf("service %q: expected 1 to 64 letters, digits, - and _; shared maps and leases cannot be bridged", name)
 		}
 	}
 	return nil

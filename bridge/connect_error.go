@@ -21,9 +21,9 @@ func connectError(servers natsurl.Servers, err error) error {
 	case errors.Is(err, nats.ErrNoServers):
 		return fmt.Errorf("no NATS server answers at %s: start it, or correct the URL: %w", cmp.Or(servers.Hosts, nats.DefaultURL), err)
 	case isRefusal(err) && servers.HasUser:
-		return fmt.Errorf("%s refuses this user or password: %w", server, err)
+		return fmt.Errorf("%s rejected the user name or password: %w", server, err)
 	case isRefusal(err):
-		return fmt.Errorf("%s refuses this user: its credentials are wrong, missing or expired: %w", server, err)
+		return fmt.Errorf("%s rejected the user: the credentials are wrong, missing or expired: %w", server, err)
 	}
 	return fmt.Errorf("connect to %s: %w", server, withoutAddress(err))
 }

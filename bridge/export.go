@@ -37,7 +37,7 @@ func (b *Bridge) begin(r *calls.Run) {
 		err := b.run(ctx, r, w)
 		if errors.Is(err, access.ErrDenied) {
 			name, _, _ := strings.Cut(r.Name, ".")
-			b.notice(calls.Warn, "the rules of the roster refuse a call of another site", "service", name, "from", r.Site, "err", err)
+			b.notice(calls.Warn, "the roster rules denied a call from another site", "service", name, "from", r.Site, "err", err)
 		}
 		b.do(func(now mono.Time) { b.engine.Finish(now, r, err) })
 	})

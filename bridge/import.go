@@ -51,10 +51,10 @@ func (b *Bridge) reportOffer(name string, err error) {
 	switch {
 	case isDenied && !b.barred[name]:
 		b.barred[name] = true
-		b.notice(calls.Warn, "an import waits until the rules of the roster let the bridge serve it", "service", name, "err", err)
+		b.notice(calls.Warn, "import is on hold until the roster rules allow the bridge to serve it", "service", name, "err", err)
 	case err == nil && b.barred[name]:
 		delete(b.barred, name)
-		b.notice(calls.Info, "the rules of the roster let the bridge serve an import", "service", name)
+		b.notice(calls.Info, "the roster rules now allow the bridge to serve an import", "service", name)
 	case !isDenied && !errors.Is(err, zyre.ErrClosed):
 		b.report("import "+name, err)
 	}

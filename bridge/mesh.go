@@ -58,7 +58,7 @@ func (b *Bridge) enterMesh() (err error) {
 	defer cancel()
 	err = b.readEvents(ctx, make([]zyre.Event, 1))
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) && len(b.cfg.Groups) > 0 {
-		return fmt.Errorf("a bridge has to receive the shouts of its node: %w", err)
+		return fmt.Errorf("a bridge must be able to receive its node's shouts: %w", err)
 	}
 	for _, group := range append([]string{calls.BusyGroup}, b.cfg.Groups...) {
 		if err := b.node.Join(group); err != nil {

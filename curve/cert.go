@@ -67,7 +67,7 @@ func (c *Cert) WithMetadata(name, value string) (*Cert, error) {
 		}
 	}
 	if len(with.meta) == maxMetadata {
-		return nil, fmt.Errorf("%w: more than %d entries of metadata", ErrCert, maxMetadata)
+		return nil, fmt.Errorf("%w: more than %d metadata entries", ErrCert, maxMetadata)
 	}
 	with.meta = append(with.meta, entry{name, value})
 	return &with, nil
@@ -76,7 +76,7 @@ func (c *Cert) WithMetadata(name, value string) (*Cert, error) {
 func checkEntry(name, value string) error {
 	switch {
 	case name == "" || len(name) > maxName || strings.ContainsFunc(name, notOfName):
-		return fmt.Errorf("%w: metadata name %.40q: want 1 to %d letters, digits or $-_@.&+/", ErrCert, name, maxName)
+		return fmt.Errorf("%w: metadata name %.40q: expected 1 to %d letters, digits or $-_@.&+/", ErrCert, name, maxName)
 	case len(value) > maxName:
 		return fmt.Errorf("%w: metadata %s has %d bytes, limit %d", ErrCert, name, len(value), maxName)
 	case strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r == 0x7f }),

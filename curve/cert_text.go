@@ -40,7 +40,7 @@ func (c *Cert) AppendPublic(dst []byte) []byte { return c.appendText(dst, public
 // is none.
 func (c *Cert) AppendSecret(dst []byte) ([]byte, error) {
 	if !c.HasSecret() {
-		return dst, fmt.Errorf("%w: it has no secret key to write", ErrCert)
+		return dst, fmt.Errorf("%w: the certificate has no secret key to write", ErrCert)
 	}
 	return c.appendText(dst, secretNotice, true), nil
 }
@@ -72,7 +72,7 @@ func appendEntry(dst []byte, name, value string) []byte {
 // a value.
 func ParseCert(text []byte) (*Cert, error) {
 	if len(text) > maxCert {
-		return nil, fmt.Errorf("%w: want a text file of up to %d bytes", ErrCert, maxCert)
+		return nil, fmt.Errorf("%w: expected a text file of up to %d bytes", ErrCert, maxCert)
 	}
 	decoded, err := textfile.Decode(text)
 	if err != nil {
@@ -140,11 +140,11 @@ func (p *certParser) entry(name, value string) error {
 		return err
 	}
 	if len(p.meta) == maxMetadata {
-		return fmt.Errorf("more than %d entries of metadata", maxMetadata)
+		return fmt.Errorf("more than %d metadata entries", maxMetadata)
 	}
 	for _, e := range p.meta {
 		if e.name == name {
-			return fmt.Errorf("metadata %s is there twice", name)
+			return fmt.Errorf("duplicate metadata entry %s", name)
 		}
 	}
 	p.meta = append(p.meta, entry{name, value})
@@ -153,10 +153,10 @@ func (p *certParser) entry(name, value string) error {
 
 func setOnce(key *string, value string) error {
 	if *key != "" {
-		return errors.New("a key is there twice")
+		return errors.New("duplicate key")
 	}
 	if value = strings.TrimSpace(value); len(value) != keyChars {
-		return fmt.Errorf("a key has %d characters, want %d of Z85", len(value), keyChars)
+		return fmt.Errorf("a key has %d characters, expected %d of Z85", len(value), keyChars)
 	}
 	*key = value
 	return nil
@@ -170,21 +170,21 @@ func cutEntry(line string) (name, value string, err error) {
 		return line, "", nil
 	}
 	if end == 0 {
-		return "", "", errors.New("no name in front")
+		return "", "", errors.New("the line does not start with a name")
 	}
 	name, rest := line[:end], strings.TrimLeftFunc(line[end:], unicode.IsSpace)
 	rest, assigned := strings.CutPrefix(rest, "=")
 	rest = strings.TrimSpace(rest)
 	if !assigned {
 		if rest != "" && rest[0] != '#' {
-			return "", "", fmt.Errorf("want = after %.40q", name)
+			return "", "", fmt.Errorf("expected = after %.40q", name)
 		}
 		return name, "", nil
 	}
 	if rest != "" && (rest[0] == '"' || rest[0] == '\'') {
 		value, after, closed := strings.Cut(rest[1:], rest[:1])
 		if after = strings.TrimSpace(after); !closed || after != "" && after[0] != '#' {
-			return "", "", fmt.Errorf("the value of %.40q is not quoted to its end", name)
+			return "", "", fmt.Errorf("the value of %.40q has no closing quote", name)
 		}
 		return name, value, nil
 	}
@@ -211,7 +211,7 @@ func (p *certParser) cert() (*Cert, error) {
 	}
 	s := newSecretKey(secret)
 	if s.public() != public {
-		return nil, fmt.Errorf("%w: its keys do not belong together", ErrCert)
+		return nil, fmt.Errorf("%w: the public key does not match the secret key", ErrCert)
 	}
 	c.secret = s
 	return c, nil

@@ -44,10 +44,10 @@ func (s *step) advance(from step) error {
 // secret key. rand, which Hello and Initiate read, must be cryptographically secure.
 func NewClient(own *Cert, server Key, rand io.Reader) (*Client, error) {
 	if !own.HasSecret() {
-		return nil, fmt.Errorf("%w: without a secret key it cannot connect", ErrCert)
+		return nil, fmt.Errorf("%w: a secret key is required to connect", ErrCert)
 	}
 	if server.IsZero() {
-		return nil, fmt.Errorf("%w: no key of the server to connect to", ErrKey)
+		return nil, fmt.Errorf("%w: the server's public key is missing", ErrKey)
 	}
 	return &Client{own: own, server: server, rand: rand}, nil
 }
@@ -128,7 +128,7 @@ func (c *Client) vouch(server *Key) ([]byte, error) {
 	defer clear(k[:])
 	out := make([]byte, longNonce, longNonce+vouchSize)
 	if _, err := io.ReadFull(c.rand, out); err != nil {
-		return nil, fmt.Errorf("curve: no randomness for a nonce: %w", err)
+		return nil, fmt.Errorf("curve: cannot read random bytes for a nonce: %w", err)
 	}
 	n := randomNonce(nonceVouch, out)
 	var plain [2 * keySize]byte

@@ -20,7 +20,7 @@ type Key [keySize]byte
 // ParseKey parses a key in the format of [Key.String]. The error matches [ErrKey].
 func ParseKey(s string) (k Key, err error) {
 	if len(s) != keyChars {
-		return k, fmt.Errorf("%w: %d characters, want %d of Z85", ErrKey, len(s), keyChars)
+		return k, fmt.Errorf("%w: %d characters, expected %d of Z85", ErrKey, len(s), keyChars)
 	}
 	b, err := DecodeZ85(k[:0], s)
 	if err != nil {
@@ -59,7 +59,7 @@ type secretKey struct {
 func newSecretKey(b [keySize]byte) *secretKey {
 	pair, err := ecdh.X25519().NewPrivateKey(b[:])
 	if err != nil {
-		panic("invariant: curve: 32 bytes are a secret key")
+		panic("invariant: curve: a 32-byte secret key was rejected")
 	}
 	return &secretKey{bytes: b, pair: pair}
 }
@@ -76,7 +76,7 @@ func drawPair(rand io.Reader) (public Key, secret *secretKey, err error) {
 	defer clear(b[:])
 	for b[0] == 0 || public[0] == 0 {
 		if _, err := io.ReadFull(rand, b[:]); err != nil {
-			return Key{}, nil, fmt.Errorf("curve: no randomness for a key: %w", err)
+			return Key{}, nil, fmt.Errorf("curve: cannot read random bytes for a key: %w", err)
 		}
 		secret = newSecretKey(b)
 		public = secret.public()
@@ -89,14 +89,14 @@ func drawPair(rand io.Reader) (public Key, secret *secretKey, err error) {
 type sharedKey [keySize]byte
 
 // errLowOrder is returned for public keys that give every secret key the same sharedKey.
-var errLowOrder = errors.New("public key of low order")
+var errLowOrder = errors.New("low-order public key")
 
 // share computes the sharedKey of secret and public, as crypto_box does: X25519, then HSalsa20. It
 // returns errLowOrder for the few public keys that are not safe.
 func share(secret *secretKey, public *Key) (*sharedKey, error) {
 	other, err := ecdh.X25519().NewPublicKey(public[:])
 	if err != nil {
-		panic("invariant: curve: 32 bytes are a public key")
+		panic("invariant: curve: a 32-byte public key was rejected")
 	}
 	common, err := secret.pair.ECDH(other)
 	if err != nil {

@@ -26,7 +26,7 @@ type Server struct {
 // rand must be cryptographically secure.
 func NewServer(own *Cert, rand io.Reader) (*Server, error) {
 	if !own.HasSecret() {
-		return nil, fmt.Errorf("%w: without a secret key it cannot accept", ErrCert)
+		return nil, fmt.Errorf("%w: a secret key is required to accept connections", ErrCert)
 	}
 	return &Server{own: own, rand: rand}, nil
 }
@@ -62,7 +62,7 @@ func (s *Server) Welcome(dst, hello []byte) ([]byte, error) {
 	}
 	var random [keySize + 2*longNonce]byte
 	if _, err := io.ReadFull(s.rand, random[:]); err != nil {
-		return dst, fmt.Errorf("curve: no randomness for a cookie: %w", err)
+		return dst, fmt.Errorf("curve: cannot read random bytes for a cookie: %w", err)
 	}
 	copy(s.cookie[:], random[:])
 	long := random[keySize : keySize+longNonce]
@@ -94,11 +94,11 @@ func (s *Server) Initiate(initiate []byte) (client Key, metadata []byte, err err
 		return Key{}, nil, handshakeErr(CmdInitiate, wrongSize)
 	}
 	if !s.checkCookie(cut(&initiate, cookieSize)) {
-		return Key{}, nil, handshakeErr(CmdInitiate, "the cookie is not ours")
+		return Key{}, nil, handshakeErr(CmdInitiate, "the cookie was not issued by this server")
 	}
 	counter := cutCounter(&initiate)
 	if counter <= s.clientCounter {
-		return Key{}, nil, handshakeErr(CmdInitiate, "its nonce does not increase")
+		return Key{}, nil, handshakeErr(CmdInitiate, "the nonce did not increase")
 	}
 	both, err := share(s.secret, &s.client)
 	if err != nil {

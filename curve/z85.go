@@ -60,7 +60,7 @@ func DecodeZ85(dst []byte, s string) ([]byte, error) {
 			v = v*z85Base + uint64(digit)
 		}
 		if v>>32 != 0 {
-			return dst, fmt.Errorf("%w: characters %d to %d stand for more than 32 bits", ErrZ85, at+1, at+z85Chars)
+			return dst, fmt.Errorf("%w: characters %d to %d encode more than 32 bits", ErrZ85, at+1, at+z85Chars)
 		}
 		dst = binary.BigEndian.AppendUint32(dst, uint32(v))
 	}

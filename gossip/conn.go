@@ -34,7 +34,7 @@ func (e *Engine) send(now mono.Time, ln *conn, m Msg, fx *Effects) {
 	fx.Sends = append(fx.Sends, Send{Link: ln.link, Msg: m})
 	e.stats.Sent++
 	if ln.queued += m.Size(); ln.queued > e.cfg.Limits.QueueBytes {
-		e.note("closed: it accepts no data", ln.name(), fx)
+		e.note("closed: the other end is not reading data", ln.name(), fx)
 		e.close(now, ln, "takes nothing", fx)
 	}
 }

@@ -11,7 +11,7 @@ var (
 	// drops it and keeps the connection.
 	ErrMalformed = errors.New("gossip: not a ZGOSSIP message")
 	// ErrTuple means that a tuple has no endpoint of a node.
-	ErrTuple = errors.New("gossip: not a node's tuple")
+	ErrTuple = errors.New("gossip: invalid node tuple")
 	// ErrStopped means that the engine has stopped.
 	ErrStopped = errors.New("gossip: stopped")
 )
@@ -20,7 +20,7 @@ var (
 var (
 	errHead    = fmt.Errorf("%w: does not start with AA A0, an id and 01", ErrMalformed)
 	errUnknown = fmt.Errorf("%w: unknown id", ErrMalformed)
-	errCut     = fmt.Errorf("%w: PUBLISH is cut short", ErrMalformed)
-	errNUL     = fmt.Errorf("%w: PUBLISH with a NUL in a text", ErrMalformed)
+	errCut     = fmt.Errorf("%w: PUBLISH is truncated", ErrMalformed)
+	errNUL     = fmt.Errorf("%w: PUBLISH has a NUL byte in a string", ErrMalformed)
 	errNoKey   = fmt.Errorf("%w: PUBLISH with an empty key", ErrMalformed)
 )

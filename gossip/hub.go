@@ -84,7 +84,7 @@ func (e *Engine) tickHub(now mono.Time, h *hub, fx *Effects) {
 func (e *Engine) keepAlive(now mono.Time, h *hub, fx *Effects) {
 	ln := h.conn
 	if now >= h.silentAt() {
-		e.note("gossip hub is silent", h.ep.String(), fx)
+		e.note("gossip hub is not responding", h.ep.String(), fx)
 		e.close(now, ln, "silent", fx)
 		return
 	}
@@ -145,7 +145,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	ln := &conn{link: in.Link, hub: h, since: now, local: in.Local}
 	e.conns[in.Link], h.conn = ln, ln
 	if in.Own {
-		e.note("gossip hub is our own", h.ep.String(), fx)
+		e.note("gossip hub is this node itself", h.ep.String(), fx)
 		e.close(now, ln, ownHub, fx)
 		h.dialAt = now.Add(ownHubRetry)
 		return

@@ -84,7 +84,7 @@ func (e *Engine) addTuple(now mono.Time, ln *conn, t *tuple, value string, id zr
 	e.setSource(now, ln, t, fx)
 	e.emitFind(t, false, fx)
 	if isNode && !t.isHint {
-		e.note("tuple of a node without an endpoint", ln.name(), fx)
+		e.note("node tuple has no endpoint", ln.name(), fx)
 	}
 }
 

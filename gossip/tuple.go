@@ -42,7 +42,7 @@ func ParseHint(key, value string) (Hint, error) {
 	case err != nil:
 		return Hint{}, fmt.Errorf("%w: %w", ErrTuple, err)
 	case ep.Host == "*":
-		return Hint{}, fmt.Errorf("%w: endpoint %s names no host", ErrTuple, ep)
+		return Hint{}, fmt.Errorf("%w: endpoint %s has no host", ErrTuple, ep)
 	case bar && !isZ85(z85):
 		return Hint{}, fmt.Errorf("%w: %.50q is not a public key of %d Z85 digits", ErrTuple, z85, z85Bytes)
 	}

@@ -74,7 +74,7 @@ func join(l *Lease, key candidateKey, voters []zyre.ID) error {
 		candidates.of[key] = c
 	}
 	if !slices.Equal(c.voters, voters) {
-		return fmt.Errorf("lease %q is open in this node with the voters %v: want the same list", key.name, c.voters)
+		return fmt.Errorf("lease %q is already open in this node with the voters %v: pass the same list", key.name, c.voters)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -300,13 +300,13 @@ func (c *candidate) report(logs []*slog.Logger, fx machine.CandidateEffects) {
 		switch reason := fx.Waiting; {
 		case reason == nil:
 		case reason.Trouble:
-			log.Warn("the lease cannot be taken", "lease", c.name, "error", c.describe(*reason))
+			log.Warn("cannot acquire the lease", "lease", c.name, "error", c.describe(*reason))
 		default:
 			log.Info("waiting for the lease", "lease", c.name, "reason", c.describe(*reason))
 		}
 		for _, id := range fx.Strangers {
 			p, _ := c.mesh.Node().Peer(id) // a peer that has just left has no name
-			log.Warn("a node votes for a lease and is not on the list of voters: all nodes must have the same list",
+			log.Warn("a node that is not in the voter list is voting on the lease: all nodes must use the same list",
 				"lease", c.name, "peer", id, "name", p.Name)
 		}
 	}

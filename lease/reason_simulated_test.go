@@ -58,12 +58,12 @@ func TestHoldSaysWhyItWaits(t *testing.T) {
 		dan := servicetest.AddHost(lan, "dan")
 		wantReason(t, dan, "job", []zyre.ID{{1}, {2}, {3}}, "3 of 3 voters are not connected")
 		wantReason(t, dan, "job", []zyre.ID{hosts[0].ID(), {2}, {3}}, "it needs 2 of its voters, and 2 of 3 voters are not connected")
-		wantReason(t, dan, "jbo", opts.Voters, "3 of 3 voters vote on another name: job")
+		wantReason(t, dan, "jbo", opts.Voters, "3 of 3 voters vote on a different lease name: job")
 		wantReason(t, dan, "job", []zyre.ID{dan.ID()}, "is connected but does not vote")
 
 		term := servicetest.Must(openJob(t, hosts[1], opts).Hold(t.Context()))
 		wantReason(t, dan, "job", opts.Voters, "it is held by "+hosts[1].ID().String()+" (bob)")
-		wantReason(t, hosts[1], "job", opts.Voters, "another term of this node has not been closed")
+		wantReason(t, hosts[1], "job", opts.Voters, "this node has not closed its previous term")
 		servicetest.Must(term, term.Close(t.Context()))
 
 		for _, h := range hosts[:2] {

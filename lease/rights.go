@@ -82,10 +82,10 @@ func (v *Voter) refusal(key curve.Key, verb engine.Verb) string {
 	err := v.guard.OwnRefusal(access.Vote, v.name)
 	switch {
 	case err != nil:
-		v.warn("the voter gives no promise", "error", err)
+		v.warn("the voter is not granting promises", "error", err)
 	case verb == engine.Show:
 	case verb == engine.Free && !v.guard.Allows(key, access.Hold, v.name):
-		return "only its holder may give the lease back" // no warning, since the caller may be the holder
+		return "only the holder may release the lease" // no warning, since the caller may be the holder
 	default:
 		err = v.guard.Check(key, access.Hold, v.name)
 	}

@@ -15,7 +15,7 @@ import (
 // ErrLost is the cause of a term's context (see context.Cause) when a quorum did not renew the term. If
 // the roster's rules end the term, the cause matches both ErrLost and roster.ErrDenied. If the Mesh or
 // its node is closed during the term, it matches both ErrLost and zyre.ErrClosed.
-var ErrLost = errors.New("the lease was lost: no majority of its voters has answered in time")
+var ErrLost = errors.New("the lease was lost: a quorum of its voters did not answer in time")
 
 var errDetached = errtext.New("the lease was lost: its Mesh or node was closed", ErrLost, zyre.ErrClosed)
 

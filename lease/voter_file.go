@@ -92,14 +92,14 @@ func (f *voterFile) read() (engine.Kept, error) {
 	case errors.Is(decodeErr, textfile.ErrZeros):
 		return engine.Kept{}, f.damaged(errors.New("it contains zeros, as after a power cut"))
 	case err != nil, len(data) > maxFileSize, len(strings.Fields(text)) != 3:
-		return engine.Kept{}, f.damaged(errors.New("want a line with two numbers and an ID"))
+		return engine.Kept{}, f.damaged(errors.New("expected a line with two numbers and an ID"))
 	}
 	return state.Kept, nil
 }
 
 func (f *voterFile) damaged(cause error) error {
-	return fmt.Errorf("%s is damaged, or is not the file of a voter: %w. To repair it, stop all voters and candidates, "+
-		"and copy the file with the greatest first number among the other voters", f.path, cause)
+	return fmt.Errorf("%s is damaged, or is not a voter state file: %w. To repair it, stop all voters and candidates, "+
+		"and copy the state file of the other voter whose first number is highest", f.path, cause)
 }
 
 func (f *voterFile) write(kept engine.Kept) error {

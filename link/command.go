@@ -24,7 +24,7 @@ const ttlUnit = 100 * time.Millisecond
 //	name length (1)  name  data
 func cutCommand(body []byte) (name, data []byte, err error) {
 	if len(body) == 0 || len(body)-1 < int(body[0]) {
-		return nil, nil, fmt.Errorf("%w: command name cut short", ErrProtocol)
+		return nil, nil, fmt.Errorf("%w: truncated command name", ErrProtocol)
 	}
 	end := 1 + int(body[0])
 	return body[1:end], body[end:], nil
@@ -34,7 +34,7 @@ func cutCommand(body []byte) (name, data []byte, err error) {
 // the context that PONG has to echo. RFC 37, "Connection Heartbeating".
 func parsePing(data []byte) (ttl time.Duration, context []byte, err error) {
 	if len(data) < 2 {
-		return 0, nil, fmt.Errorf("%w: PING without its time to live", ErrProtocol)
+		return 0, nil, fmt.Errorf("%w: PING has no TTL", ErrProtocol)
 	}
 	ttl = time.Duration(binary.BigEndian.Uint16(data)) * ttlUnit
 	context = data[2:]

@@ -150,7 +150,7 @@ func (c *Conn) Start(h Handler) {
 	c.mu.Lock()
 	if c.handler != nil {
 		c.mu.Unlock()
-		panic("invariant: link: a Conn is started once")
+		panic("invariant: link: a Conn was started twice")
 	}
 	c.handler = h
 	write := len(c.out.segs) > 0 && !c.writing.Load() && c.state.Load() == stateOpen

@@ -236,7 +236,7 @@ func TestCloseInACallback(t *testing.T) {
 func TestStartIsCalledOnce(t *testing.T) {
 	e := connect(t, tcp, dealer, router)
 	defer func() {
-		if fmt.Sprint(recover()) != "invariant: link: a Conn is started once" {
+		if fmt.Sprint(recover()) != "invariant: link: a Conn was started twice" {
 			t.Error("a second Start was let through")
 		}
 	}()

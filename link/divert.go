@@ -38,7 +38,7 @@ func (g *handshakeConn) startsWithPreamble(b []byte) bool {
 func (g *handshakeConn) readPreamble() error {
 	b, err := g.need(preamble.Size)
 	if err == nil && g.w-g.r > preamble.Size {
-		err = fmt.Errorf("%w: bytes follow the preamble before its answer", ErrProtocol)
+		err = fmt.Errorf("%w: received data before the preamble was answered", ErrProtocol)
 	}
 	if err == nil {
 		err = g.flush()

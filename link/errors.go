@@ -11,16 +11,16 @@ import (
 // none of them comes from the network: a reset, an unreachable host.
 var (
 	// ErrProtocol: the peer sent what ZMTP does not allow.
-	ErrProtocol = errors.New("link: peer broke ZMTP")
+	ErrProtocol = errors.New("link: ZMTP protocol violation")
 	// ErrTooLarge: a frame, message, command or frame count above Limits.
-	ErrTooLarge = errors.New("link: above the limit")
+	ErrTooLarge = errors.New("link: limit exceeded")
 	// ErrTimeout: no handshake within Limits.Handshake.
-	ErrTimeout = errors.New("link: no handshake in time")
+	ErrTimeout = errors.New("link: handshake timed out")
 	// ErrGreeting: the other end does not speak ZMTP, or not in a version that this
 	// end takes.
 	ErrGreeting = errors.New("link: not a ZMTP 3 greeting")
 	// ErrMechanism: the peer uses another security mechanism.
-	ErrMechanism = errors.New("link: another security mechanism")
+	ErrMechanism = errors.New("link: security mechanism mismatch")
 	// ErrMetadata: READY is malformed or lacks the socket type.
 	ErrMetadata = errors.New("link: malformed READY")
 	// ErrSocketType: the peer's socket type does not go with ours.
@@ -34,7 +34,7 @@ var (
 	ErrUnauthorized = errors.New("link: peer not authorized")
 	// ErrSilent: the peer announced in a PING how soon it would send again,
 	// and did not.
-	ErrSilent = errors.New("link: peer fell silent")
+	ErrSilent = errors.New("link: peer stopped responding")
 	// ErrUnfinished: the messages that had arrived in part took more memory than
 	// Config.Unfinished allows, and this connection's made the least progress.
 	ErrUnfinished = errors.New("link: too much memory in unfinished messages")
@@ -47,7 +47,7 @@ type PeerError struct {
 	Reason string // as sent, up to 255 bytes, not necessarily UTF-8
 }
 
-func (e *PeerError) Error() string { return fmt.Sprintf("link: peer refuses us: %q", e.Reason) }
+func (e *PeerError) Error() string { return fmt.Sprintf("link: peer refused the connection: %q", e.Reason) }
 
 // tooLarge says what was above which limit.
 func tooLarge(what string, size, limit uint64) error {
@@ -60,7 +60,7 @@ func handshakeError(err error, limits Limits) error {
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return fmt.Errorf("%w: %v", ErrTimeout, limits.Handshake)
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return fmt.Errorf("link: peer hung up in the handshake: %w", io.ErrUnexpectedEOF)
+		return fmt.Errorf("link: peer closed the connection during the handshake: %w", io.ErrUnexpectedEOF)
 	}
 	return err
 }

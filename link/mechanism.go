@@ -85,7 +85,7 @@ func receiveCommand(conn *zmq4.Conn, want string) ([]byte, error) {
 	cmd, err := conn.RecvCmd()
 	switch {
 	case errors.Is(err, zmq4.ErrBadCmd):
-		return nil, fmt.Errorf("%w: command name cut short", ErrProtocol)
+		return nil, fmt.Errorf("%w: truncated command name", ErrProtocol)
 	case err != nil:
 		return nil, err
 	case cmd.Name == want:
@@ -93,7 +93,7 @@ func receiveCommand(conn *zmq4.Conn, want string) ([]byte, error) {
 	case cmd.Name == zmq4.CmdError:
 		return nil, peerError(cmd.Body)
 	}
-	return nil, fmt.Errorf("%w: command %q where %s belongs", ErrProtocol, cmd.Name, want)
+	return nil, fmt.Errorf("%w: got command %q, expected %s", ErrProtocol, cmd.Name, want)
 }
 
 // plainCommands makes zmq4 pass handshake commands through unchanged. The sessions do the work

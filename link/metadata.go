@@ -83,7 +83,7 @@ func cutProperty(b []byte) (name string, value, rest []byte, err error) {
 		return "", nil, nil, fmt.Errorf("%w: property without a name", ErrMetadata)
 	}
 	if len(b) < n+4 {
-		return "", nil, nil, fmt.Errorf("%w: cut short in a property name", ErrMetadata)
+		return "", nil, nil, fmt.Errorf("%w: truncated property name", ErrMetadata)
 	}
 	name = string(b[:n])
 	size := binary.BigEndian.Uint32(b[n:])

@@ -107,7 +107,7 @@ func TestHandshakeRefusals(t *testing.T) {
 		"READY with MORE":            {greet + "\x05\x06\x05READY", ErrProtocol},
 		"reserved flag":              {greet + "\x0c\x06\x05READY", ErrProtocol},
 		"empty command":              {greet + "\x04\x00", ErrProtocol},
-		"command name cut short":     {greet + "\x04\x03\x05RE", ErrProtocol},
+		"truncated command name":     {greet + "\x04\x03\x05RE", ErrProtocol},
 		"another command":            {greet + "\x04\x06\x05HELLO", ErrProtocol},
 		"lower-case command":         {greet + "\x04\x06\x05ready", ErrProtocol},
 		"READY without properties":   {greet + ready(""), ErrMetadata},

@@ -60,7 +60,7 @@ func (s *sealedRecords) advance(n int) (payload int) {
 	for s.counted < s.written {
 		h, err := record.ParseHeader(s.buf[s.counted:])
 		if err != nil {
-			panic("invariant: link: a record that we have sealed has a valid header")
+			panic("invariant: link: a record that was just sealed has an invalid header")
 		}
 		if s.counted+h.RecordSize() > s.written {
 			break

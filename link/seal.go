@@ -101,7 +101,7 @@ func (s *frameWalker) record() []byte {
 	}
 	flags, size, _, err := parseHeader(header[:have])
 	if err != nil {
-		panic("invariant: link: what we have encoded can be decoded")
+		panic("invariant: link: cannot decode data that was just encoded")
 	}
 	flags &^= flagLong
 	n := int(size)

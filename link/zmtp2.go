@@ -138,7 +138,7 @@ func (g *handshakeConn) readZMTP2() (peer, error) {
 		case err != nil:
 			return p, err
 		case flags&^flagLong != 0:
-			return p, fmt.Errorf("%w: frame flags %#02x where the identity belongs", ErrProtocol, flags)
+			return p, fmt.Errorf("%w: frame flags %#02x in place of the identity", ErrProtocol, flags)
 		case length == 0:
 			continue
 		case size > maxIdentity:

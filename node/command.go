@@ -126,10 +126,10 @@ var (
 	// ErrUnknownPeer means that no peer with this ID has entered, or that it has exited.
 	ErrUnknownPeer = errors.New("zyre: unknown peer")
 	// ErrInvalidGroup means that the name of a group does not have 1 to 255 bytes.
-	ErrInvalidGroup = errors.New("zyre: invalid group name: want 1 to 255 bytes")
+	ErrInvalidGroup = errors.New("zyre: invalid group name: must be 1 to 255 bytes")
 	// ErrTooLarge means that a message or field exceeds Config.Limits, or the limits of a
 	// peer.
-	ErrTooLarge = errors.New("zyre: message is over the limit")
+	ErrTooLarge = errors.New("zyre: message exceeds the limit")
 	// ErrKey means that an endpoint has no key, which a secure node needs, or that it has a
 	// key at a node without security.
 	ErrKey = errors.New("zyre: endpoint and security do not match")

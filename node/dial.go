@@ -36,7 +36,7 @@ func (p *peer) requestDial(now mono.Time) {
 func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 	to, ok := e.redialTarget(now, p)
 	if ok && now >= p.dial.last.Add(p.dial.backoff) && !e.keepsMailbox(now, p, to) {
-		why := "the peer's beacon has another endpoint: dialing that"
+		why := "the peer's beacon announces a different endpoint: dialing that endpoint"
 		if to == p.box.remote {
 			why = "the peer sends beacons but does not answer: dialing it again"
 		}
@@ -131,7 +131,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		e.greetAgain(now, p, in.Local, fx)
 		return
 	case p.newBox == d.box && (e.migrationObsolete(p) || p.profile.sameLib && e.keepsMailbox(now, p, p.newAddr())):
-		e.dropMailbox(p.newBox, "the connection in use works again", fx)
+		e.dropMailbox(p.newBox, "the current connection has recovered", fx)
 		p.newBox = nil
 		return
 	case p.newBox == d.box:
@@ -182,7 +182,7 @@ func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx 
 		e.exit(now, p, ReasonReplaced, fx)
 		return
 	}
-	e.dropMailbox(b, "another node answers there", fx)
+	e.dropMailbox(b, "a different node answered at that endpoint", fx)
 	p.forgetAddr(b.remote)
 	p.dropHintsAt(b)
 	for _, s := range e.statics {
@@ -241,7 +241,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	broken := p.box
 	if !p.visible() {
-		e.cancelRepeat(p, "the first connection has ended", fx)
+		e.cancelRepeat(p, "the first connection was closed", fx)
 		p.box = nil
 		e.scheduleDial(now, p)
 		return

@@ -118,7 +118,7 @@ func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key cu
 		if q.id == except || !q.mayBeAt(addr) || e.secure() && (!q.bound || q.key != key) {
 			continue
 		}
-		e.note(q.id, "another node has this peer's endpoint", addr.String(), fx)
+		e.note(q.id, "another node is using this peer's endpoint", addr.String(), fx)
 		if q.canSend() && !q.recv.helloed && !q.profile.sameLib && q.box.remote == addr {
 			e.dropMailbox(greeted, "greeted twice", fx)
 			greeted, q.box = q.box, nil
@@ -134,7 +134,7 @@ func (e *Engine) adoptGreeted(now mono.Time, p *peer, b *mailbox, fx *Effects) {
 	switch {
 	case b == nil:
 	case p.box != nil:
-		e.dropMailbox(b, "peer has another mailbox", fx)
+		e.dropMailbox(b, "peer's mailbox endpoint has changed", fx)
 	default:
 		p.box, p.hello.last = b, now
 		e.outs[b.link].peer = p

@@ -256,7 +256,7 @@ func (e *Engine) vote(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	}
 	id, err := zre.ParseID(m.Node)
 	if err != nil || id.IsZero() {
-		e.note(p.id, "peer names a leader that is not a node", m.Kind.String(), fx)
+		e.note(p.id, "peer announced a leader that is not a valid node ID", m.Kind.String(), fx)
 		return
 	}
 	if len(e.elections.sorted) >= maxElections && e.elections.get(m.Group) == nil && !e.isOwnGroup(m.Group) {

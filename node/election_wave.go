@@ -120,7 +120,7 @@ func (e *Engine) heardElect(now mono.Time, p *peer, el *election, id zre.ID, fx 
 	v.elect = id
 	switch {
 	case !e.plausible(el, id):
-		e.note(p.id, "peer stands for a node that is not a member of the group", id.String(), fx)
+		e.note(p.id, "peer nominated a node that is not a member of the group", id.String(), fx)
 		return
 	case !e.isLowest(el, id):
 		if e.shouldStartWave(el) {

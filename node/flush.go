@@ -127,6 +127,6 @@ func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effect
 func (e *Engine) noteUnconfirmed(p *peer, messages int, fx *Effects) {
 	if e.flush.on && messages > 0 {
 		e.flush.unconfirmed = append(e.flush.unconfirmed, Unconfirmed{p.id, p.profile.name, messages})
-		e.note(p.id, "the node stops before the peer has confirmed all messages", strconv.Itoa(messages), fx)
+		e.note(p.id, "the node stopped before the peer confirmed all messages", strconv.Itoa(messages), fx)
 	}
 }

@@ -34,7 +34,7 @@ func (gs groups) remove(name string, p *peer) {
 // checkGroup checks the length of a group name, which is one byte in JOIN, LEAVE and SHOUT.
 func checkGroup(name string) error {
 	if len(name) == 0 || len(name) > 255 {
-		return fmt.Errorf("%w, this has %d", ErrInvalidGroup, len(name))
+		return fmt.Errorf("%w, got %d", ErrInvalidGroup, len(name))
 	}
 	return nil
 }

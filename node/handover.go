@@ -72,8 +72,8 @@ func (e *Engine) tickHandover(now mono.Time, p *peer, fx *Effects) {
 	case now < p.handoverDue():
 		e.continueHandover(now, p, fx)
 	case p.isHandingOver():
-		e.note(p.id, "the session stays on its path: the peer has not confirmed its messages in time", "", fx)
-		e.cancelHandover(p, "the handover takes too long", fx)
+		e.note(p.id, "session handover abandoned: the peer did not confirm its messages in time", "", fx)
+		e.cancelHandover(p, "the handover timed out", fx)
 		p.scheduleProbe(now)
 		e.ping(now, p, fx) // when it is written, the driver wakes the senders that were held back
 	default:
@@ -90,7 +90,7 @@ func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 	h := &p.extra().handover
 	if in.Peer != p.id {
 		// Several hosts behind one NAT share an address, and may share a port.
-		e.probeFailed(now, p, &Lost{Why: "another node answers there"}, fx)
+		e.probeFailed(now, p, &Lost{Why: "a different node answered at that endpoint"}, fx)
 		return
 	}
 	if h.next.path == Direct {

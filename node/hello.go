@@ -65,17 +65,17 @@ func (e *Engine) helloMsg(ep zre.Endpoint, extra []zre.Header) *zre.Msg {
 // hello handles a HELLO, which starts a session in which the peer sends to us.
 func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	if l.id == e.cfg.ID || l.id.IsZero() {
-		e.refuse(now, l, "HELLO with our own ID or none", l.remote.String(), fx)
+		e.refuse(now, l, "HELLO has no ID or this node's own ID", l.remote.String(), fx)
 		return
 	}
 	if m.Seq != 1 {
-		e.refuse(now, l, "HELLO whose sequence is not 1", l.remote.String(), fx)
+		e.refuse(now, l, "HELLO sequence number is not 1", l.remote.String(), fx)
 		return
 	}
 	// Containers on different hosts can have the same address and port, so the source decides.
 	isFromThisHost := l.remote.IsLoopback() || e.ownsAddr(l.remote.WithZone(""))
 	if ep, err := zre.ParseEndpoint(m.Hello.Endpoint); err == nil && isFromThisHost && e.isOwnInbox(addrOf(ep)) {
-		e.refuse(now, l, "HELLO naming our own endpoint", l.remote.String(), fx)
+		e.refuse(now, l, "HELLO announces this node's own endpoint", l.remote.String(), fx)
 		return
 	}
 	if why := e.checkSender(l, m); why != "" {
@@ -93,7 +93,7 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	}
 	p := e.peers.get(l.id)
 	if p != nil && p.recv.helloed && p.recv.link > l.link {
-		e.closeInbound(l.link, "another connection has its identity", fx)
+		e.closeInbound(l.link, "another connection uses the same routing identity", fx)
 		return
 	}
 	if len(said) > 0 {
@@ -146,7 +146,7 @@ func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, sa
 		box := p.box
 		switch {
 		case p.canSend() && !answer:
-			e.dropMailbox(p.box, "peer starts a new session", fx)
+			e.dropMailbox(p.box, "peer started a new session", fx)
 			p.box, p.newBox = p.newBox, nil
 		case p.hello.unanswered == 0:
 			p.hello.unconfirmed = p.canSend()
@@ -159,7 +159,7 @@ func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, sa
 	}
 	p.hello.unanswered = max(0, p.hello.unanswered-1)
 	if p.recv.link != 0 && p.recv.link != l.link {
-		e.closeInbound(p.recv.link, "peer starts a new session", fx)
+		e.closeInbound(p.recv.link, "peer started a new session", fx)
 	}
 	p.phase, p.recv.helloed = phaseKnown, true
 	e.inboundOpened(p, l)
@@ -178,7 +178,7 @@ func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, sa
 	}
 	if p.box == nil && !e.adoptStatic(now, p, fx) {
 		if !e.canDial(p) {
-			e.note(p.id, "HELLO without an endpoint that can be dialed", m.Hello.Endpoint, fx)
+			e.note(p.id, "HELLO has no dialable endpoint", m.Hello.Endpoint, fx)
 		}
 		e.scheduleDial(now, p)
 		if e.awaitingStatic() {
@@ -260,7 +260,7 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 	e.otherClusters++
 	p := e.peers.get(l.id)
 	if p == nil || p.phase != phaseOtherCluster {
-		e.note(l.id, "peer of another cluster refused", cluster, fx)
+		e.note(l.id, "refused a peer from a different cluster", cluster, fx)
 	}
 	if p == nil {
 		p = e.discover(now, l.id, fx)

@@ -48,7 +48,7 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 	}
 	if p == nil {
 		if !e.roomForHint(now, fx) {
-			e.note(in.ID, "hint ignored: half of Limits.Peers are known by hints alone, and none of them has failed", eps[0].String(), fx)
+			e.note(in.ID, "hint ignored: peers known only from hints already fill half of Limits.Peers, and none of them has failed", eps[0].String(), fx)
 			fx.Lapses = append(fx.Lapses, HintExpired{in.ID, true})
 			return
 		}

@@ -62,7 +62,7 @@ func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Eff
 	case isKnown:
 		relay.extra().intros[i] = in
 	case len(relay.introductions()) >= e.cfg.Limits.Peers || e.intros >= maxIntroductions:
-		e.note(relay.id, "introduction ignored: too many peers are introduced", "", fx)
+		e.note(relay.id, "introduction ignored: too many introduced peers", "", fx)
 		return
 	default:
 		relay.extra().intros = slices.Insert(relay.introductions(), i, in)

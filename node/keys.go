@@ -24,9 +24,9 @@ func (e *Engine) secure() bool { return !e.cfg.Key.IsZero() }
 func (c *Config) checkTarget(to Target) error {
 	switch {
 	case to.Key.IsZero() && !c.Key.IsZero():
-		return fmt.Errorf("%w: %s needs the key of who is there: want tcp://host:port|key", ErrKey, to.Endpoint)
+		return fmt.Errorf("%w: %s requires the peer's public key: expected tcp://host:port|key", ErrKey, to.Endpoint)
 	case !to.Key.IsZero() && c.Key.IsZero():
-		return fmt.Errorf("%w: %s has a key, and this node has no security", ErrKey, to.Endpoint)
+		return fmt.Errorf("%w: %s includes a key, but security is not enabled on this node", ErrKey, to.Endpoint)
 	}
 	return nil
 }
@@ -45,7 +45,7 @@ func (e *Engine) credible(now mono.Time, p *peer, b *zre.Beacon, from string, fx
 		e.note(b.ID, NotePlainBeacon, from, fx)
 		return false
 	case p != nil && p.ownsID() && p.key != b.Key:
-		e.note(b.ID, "beacon with another key than the peer has ignored", from, fx)
+		e.note(b.ID, "ignored a beacon whose key differs from the peer's key", from, fx)
 		return false
 	case b.Port == 0:
 		if p != nil && p.visible() && p.canSend() && p.live.openPings == 0 {
@@ -69,9 +69,9 @@ func (e *Engine) checkSender(l *inbound, m *zre.Msg) string {
 	case !ok || err != nil:
 		return "HELLO without a valid " + zre.KeyHeader
 	case key != l.key:
-		return "HELLO with another key than its connection has"
+		return "HELLO key differs from the key of its connection"
 	case p != nil && p.ownsID() && p.key != l.key:
-		return "HELLO in the name of a peer that has another key"
+		return "HELLO uses the ID of a peer that has a different key"
 	}
 	return ""
 }
@@ -87,7 +87,7 @@ func (e *Engine) bind(p *peer, key curve.Key, fx *Effects) {
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return h.key != key })
 	for _, b := range []**mailbox{&p.box, &p.newBox} {
 		if *b != nil && (*b).key != key {
-			e.dropMailbox(*b, "peer has another key", fx)
+			e.dropMailbox(*b, "peer has a different key", fx)
 			*b = nil
 		}
 	}
@@ -98,9 +98,9 @@ func (e *Engine) checkHint(p *peer, in *Found) string {
 	switch {
 	case !e.secure():
 	case in.Key.IsZero():
-		return "hint without a key ignored: this node talks to secure nodes only"
+		return "hint without a key ignored: this node connects only to secure nodes"
 	case p != nil && p.ownsID() && p.key != in.Key:
-		return "hint with another key than the peer has ignored"
+		return "ignored a hint whose key differs from the peer's key"
 	}
 	return ""
 }

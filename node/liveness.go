@@ -22,7 +22,7 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 		if now >= p.box.fullAt.Add(p.box.fullTimeout) {
 			limit = p.box.fullTimeout
 		}
-		e.note(p.id, "peer accepts no data", limit.String(), fx)
+		e.note(p.id, "peer is not reading data", limit.String(), fx)
 		e.slow.overflowed(now, p.id, &e.cfg)
 		e.exit(now, p, ReasonOverflow, fx)
 	case p.canSend() && p.box.futile.exhausted:
@@ -32,7 +32,7 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 		// The peer closed its connection to us and did not return: it has forgotten this
 		// node, or is about to end. Start over.
 		box := p.box
-		e.dropMailbox(p.box, "peer no longer sends", fx)
+		e.dropMailbox(p.box, "peer has stopped sending", fx)
 		p.box = nil
 		e.endSession(now, p, ReasonClosed, box, fx)
 		p.requestDial(now)

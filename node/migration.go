@@ -54,7 +54,7 @@ func (e *Engine) addDialEndpoint(now mono.Time, p *peer, ep zre.Endpoint, fx *Ef
 		return
 	}
 	eps := append([]zre.Endpoint{ep}, b.eps...)
-	e.redial(now, p, b, eps, "peer is elsewhere", fx)
+	e.redial(now, p, b, eps, "peer has moved to another endpoint", fx)
 }
 
 // redial restarts b, a dial of p under way, with the endpoints eps.

@@ -43,7 +43,7 @@ func (e *Engine) keepPending(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 }
 
 func (e *Engine) closeUnreachable(now mono.Time, p *peer, fx *Effects) {
-	e.note(p.id, "peer sends although we cannot reach it", "", fx)
+	e.note(p.id, "peer is sending messages, but this node cannot connect to it", "", fx)
 	e.exit(now, p, ReasonProtocol, fx)
 }
 

@@ -42,10 +42,10 @@ func (e *Engine) senderOf(now mono.Time, l *inbound, fx *Effects) *peer {
 	case p.recv.link == l.link:
 		return p
 	case e.secure() && p.key != l.key:
-		e.refuse(now, l, "messages in the name of a peer that has another key", l.remote.String(), fx)
+		e.refuse(now, l, "received messages that use the ID of a peer with a different key", l.remote.String(), fx)
 		return nil
 	case p.recv.link > l.link, l.resumeDeclined:
-		e.closeInbound(l.link, "another connection has its identity", fx)
+		e.closeInbound(l.link, "another connection uses the same routing identity", fx)
 		return nil
 	case p.recv.link != 0:
 		// A DEALER that reconnects continues its sequence on the new link.
@@ -61,7 +61,7 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	if m.Seq != want {
 		// RFC 36, "ZRE Commands": a message is missing, so the ones that follow may be out
 		// of order.
-		e.note(p.id, "messages from the peer were lost", fmt.Sprintf("%s has sequence %d, want %d", m.Kind, m.Seq, want), fx)
+		e.note(p.id, "messages from the peer were lost", fmt.Sprintf("%s has sequence %d, expected %d", m.Kind, m.Seq, want), fx)
 		e.exit(now, p, ReasonSequence, fx)
 		return
 	}
@@ -163,14 +163,14 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 func (e *Engine) membership(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	p.profile.status++
 	if p.profile.status != m.Status {
-		e.note(p.id, "wrong group status from peer", fmt.Sprintf("got %d, want %d", m.Status, p.profile.status), fx)
+		e.note(p.id, "wrong group status from peer", fmt.Sprintf("got %d, expected %d", m.Status, p.profile.status), fx)
 		p.profile.status = m.Status
 	}
 	switch {
 	case m.Kind == zre.KindLeave:
 		e.removeFromGroup(p, m.Group, fx)
 	case !e.addToGroup(p, m.Group, fx):
-		e.note(p.id, "peer joins more groups than Limits.Groups allows", "", fx)
+		e.note(p.id, "peer joined more groups than Limits.Groups allows", "", fx)
 		e.exit(now, p, ReasonProtocol, fx)
 	}
 }

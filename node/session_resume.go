@@ -111,7 +111,7 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, l *inbound, m *zre.Msg, t 
 	if !p.visible() || p.recv.token != t.token || !whole || !mine {
 		reason := ReasonReplaced
 		if p.visible() && p.recv.token == t.token && !whole {
-			e.note(p.id, "messages from the peer were lost", fmt.Sprintf("%d sent, %d of them again, %d read", t.sent, t.resent, p.recv.count), fx)
+			e.note(p.id, "messages from the peer were lost", fmt.Sprintf("%d sent, %d of them resent, %d read", t.sent, t.resent, p.recv.count), fx)
 			reason = ReasonSequence
 		}
 		l.resumeDeclined = true
@@ -196,7 +196,7 @@ func (e *Engine) checkReturnPath(now mono.Time, p *peer, l *inbound, unheard boo
 	}
 	if p.reconnecting() {
 		if broken := p.box; !overlap(to, broken.eps) && !p.isReversing() {
-			e.dropMailbox(broken, "peer is elsewhere", fx)
+			e.dropMailbox(broken, "peer has moved to another endpoint", fx)
 			e.reconnect(now, p, broken, to, fx)
 		}
 		return
@@ -204,7 +204,7 @@ func (e *Engine) checkReturnPath(now mono.Time, p *peer, l *inbound, unheard boo
 	if p.newBox != nil && overlap(to, p.newBox.eps) {
 		return
 	}
-	e.dropMailbox(p.newBox, "peer is elsewhere", fx)
+	e.dropMailbox(p.newBox, "peer has moved to another endpoint", fx)
 	e.recordDial(now, p)
 	p.newBox = e.dialLink(now, to, &outbound{peer: p}, fx)
 }

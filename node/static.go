@@ -103,7 +103,7 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 	case in.Peer == e.cfg.ID:
 		why := ownEndpoint
 		if e.ledToThisNode(s, in) {
-			e.note(zre.ID{}, "static endpoint is that of this node", s.ep.String(), fx)
+			e.note(zre.ID{}, "static endpoint is this node's own endpoint", s.ep.String(), fx)
 		} else {
 			why = NoteOwnID
 			e.noteOwnID(s.ep, fx)
@@ -150,13 +150,13 @@ func (e *Engine) giveStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up, f
 	s.box, s.peer, s.backoff = nil, p, dialBackoff
 	s.attempt = Attempt{}
 	if p.canSend() || p.reconnecting() || p.phase == phaseOtherCluster {
-		e.dropMailbox(box, "peer is connected already", fx)
+		e.dropMailbox(box, "peer is already connected", fx)
 		e.probeSoon(now, p)
 		return
 	}
 	if p.ownsID() && p.key != box.key {
-		e.note(p.id, "static endpoint is of a peer that has another key", s.ep.String(), fx)
-		e.dropMailbox(box, "peer has another key", fx)
+		e.note(p.id, "static endpoint belongs to a peer with a different key", s.ep.String(), fx)
+		e.dropMailbox(box, "peer has a different key", fx)
 		s.peer = nil
 		e.retry(now, s)
 		return

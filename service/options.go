@@ -63,7 +63,7 @@ func Key(key string) CallOption {
 	return func(o *callOptions) {
 		o.req.Key = key
 		if len(key) < 16 || len(key) > 128 || !wire.IsWord(key) {
-			o.err = fmt.Errorf("key %q: want a word of 16 to 128 bytes", key)
+			o.err = fmt.Errorf("key %q: expected a word of 16 to 128 bytes", key)
 		}
 	}
 }

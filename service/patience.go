@@ -40,7 +40,7 @@ type watchdog struct {
 // stalledError is the error of a call that has run out of patience.
 type stalledError struct{ patience time.Duration }
 
-func (e stalledError) Error() string { return fmt.Sprintf("nothing has moved for %v", e.patience) }
+func (e stalledError) Error() string { return fmt.Sprintf("no progress for %v", e.patience) }
 func (stalledError) Unwrap() error   { return context.DeadlineExceeded }
 
 // watch gives a call a watchdog. The caller must hold mu.

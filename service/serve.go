@@ -113,7 +113,7 @@ type group struct {
 // CheckName returns an error if name is not a valid name for Serve.
 func CheckName(name string) error {
 	if _, endpoint, ok := engine.Split(name); !ok || endpoint != "" && endpoint[0] == '$' {
-		return fmt.Errorf("service name %q: want 1 to 64 letters, digits, - and _, and perhaps a dot and an endpoint of the same kind", name)
+		return fmt.Errorf("service name %q: expected 1 to 64 letters, digits, - and _, optionally followed by a dot and an endpoint name of the same form", name)
 	}
 	return nil
 }
@@ -147,7 +147,7 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 	}
 	if !m.offer(g, s) {
 		m.mu.Unlock()
-		return nil, fmt.Errorf("service %q is offered by this node already", name)
+		return nil, fmt.Errorf("service %q is already offered by this node", name)
 	}
 	g.own = append(g.own, s)
 	// The Mesh is older than the maps and boxes that a handler uses, so Shutdown must not leave the

@@ -16,7 +16,7 @@ func Func[In, Out any](f func(context.Context, In) (Out, error)) Handler {
 	return func(ctx context.Context, r *Request) ([]byte, error) {
 		var in In
 		if err := json.Unmarshal(r.Body, &in); err != nil {
-			return nil, Fail(400, fmt.Sprintf("want JSON of type %T: %v", in, err))
+			return nil, Fail(400, fmt.Sprintf("expected JSON of type %T: %v", in, err))
 		}
 		out, err := f(ctx, in)
 		if err != nil {
@@ -38,7 +38,7 @@ func Do[Out any](ctx context.Context, m *Mesh, name string, in any, opts ...Call
 		return out, err
 	}
 	if err := json.Unmarshal(answer, &out); err != nil {
-		return out, fmt.Errorf("answer of %q: want JSON of type %T: %w", name, out, err)
+		return out, fmt.Errorf("answer of %q: expected JSON of type %T: %w", name, out, err)
 	}
 	return out, nil
 }

@@ -37,11 +37,11 @@ func ParseEndpoint(s string) (Endpoint, error) {
 	}
 	colon := strings.LastIndexByte(rest, ':')
 	if colon < 0 || strings.HasSuffix(rest, "]") {
-		return Endpoint{}, fmt.Errorf("%w: %q: no port: want tcp://host:port", ErrEndpoint, s)
+		return Endpoint{}, fmt.Errorf("%w: %q: no port: expected tcp://host:port", ErrEndpoint, s)
 	}
 	port, err := strconv.ParseUint(rest[colon+1:], 10, 16)
 	if err != nil || port == 0 {
-		return Endpoint{}, fmt.Errorf("%w: %q: want tcp://host:port, with a port from 1 to 65535", ErrEndpoint, s)
+		return Endpoint{}, fmt.Errorf("%w: %q: expected tcp://host:port, with a port from 1 to 65535", ErrEndpoint, s)
 	}
 	host, problem := parseHost(rest[:colon])
 	if problem != "" {
@@ -53,9 +53,9 @@ func ParseEndpoint(s string) (Endpoint, error) {
 func schemeError(s string) error {
 	scheme, _, ok := strings.Cut(s, "://")
 	if !ok {
-		return fmt.Errorf("%w: %q: want tcp://host:port", ErrEndpoint, s)
+		return fmt.Errorf("%w: %q: expected tcp://host:port", ErrEndpoint, s)
 	}
-	return fmt.Errorf("%w: %q: transport %q is not supported: want tcp://host:port", ErrEndpoint, s, scheme)
+	return fmt.Errorf("%w: %q: transport %q is not supported: expected tcp://host:port", ErrEndpoint, s, scheme)
 }
 
 // parseHost returns the one spelling of a host, or what is wrong with it.
@@ -65,7 +65,7 @@ func parseHost(s string) (host, problem string) {
 		inner, bracketed = strings.CutSuffix(inner, "]")
 		addr, err := netip.ParseAddr(inner)
 		if !bracketed || err != nil || !addr.Is6() || !plain(addr.Zone()) {
-			return "", "want an IPv6 address between the brackets"
+			return "", "expected an IPv6 address between the brackets"
 		}
 		if !addr.IsLinkLocalUnicast() && !addr.IsMulticast() {
 			addr = addr.WithZone("") // says nothing, and hides what address it is
@@ -78,7 +78,7 @@ func parseHost(s string) (host, problem string) {
 	case strings.Contains(s, ":"):
 		return "", "an IPv6 address needs brackets: tcp://[" + s + "]"
 	case s != "*" && !plain(s):
-		return "", "a host name has letters, digits, dots, dashes and underscores"
+		return "", "a host name may contain only letters, digits, dots, dashes and underscores"
 	}
 	return strings.ToLower(s), ""
 }

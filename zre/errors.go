@@ -35,7 +35,7 @@ var (
 	errVersion   = fmt.Errorf("%w: version is not 2", ErrForeign)
 	errHeadCut   = fmt.Errorf("%w: header frame ends before the sequence", ErrMalformed)
 
-	errBeaconSize    = fmt.Errorf("%w: want 22 or 54 bytes", ErrNotBeacon)
+	errBeaconSize    = fmt.Errorf("%w: expected 22 or 54 bytes", ErrNotBeacon)
 	errBeaconPrefix  = fmt.Errorf("%w: does not start with ZRE", ErrNotBeacon)
 	errBeaconVersion = fmt.Errorf("%w: version is not 1, or 3 with a key", ErrNotBeacon)
 )

@@ -21,7 +21,7 @@ const (
 func ParseID(s string) (ID, error) {
 	u, err := uuid.Parse(s)
 	if err != nil || (len(s) == bracedBytes && (s[0] != '{' || s[bracedBytes-1] != '}')) {
-		return ID{}, fmt.Errorf("zre: %.64q is not a node ID: want 32 hex digits, dashes and braces allowed", s)
+		return ID{}, fmt.Errorf("zre: %.64q is not a node ID: expected 32 hex digits, with optional dashes and braces", s)
 	}
 	return ID(u), nil
 }

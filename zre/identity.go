@@ -4,7 +4,7 @@ import "fmt"
 
 const identityBytes = 17
 
-var errIdentitySize = fmt.Errorf("%w: want 17 bytes", ErrIdentity)
+var errIdentitySize = fmt.Errorf("%w: expected 17 bytes", ErrIdentity)
 
 // AppendIdentity appends the routing identity that id's DEALER sockets
 // announce: a 1, because ZeroMQ keeps identities that start with 0 to itself,

@@ -49,7 +49,7 @@ func validateFields(m *Msg, limits Limits) error {
 	case KindWhisper, KindPing, KindPingOK, KindGoodbye:
 		return nil
 	}
-	return errors.New("there is no such message")
+	return errors.New("unknown message type")
 }
 
 func validateHello(h *Hello, limits Limits) error {

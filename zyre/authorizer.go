@@ -77,7 +77,7 @@ func (g *authorizer) authorize(c link.Candidate) error {
 	if err != nil {
 		text := "peer refused: not authorized"
 		if errors.Is(err, errOtherKey) {
-			text = "peer refused: known with another key" // its own text, so that other refusals don't suppress it
+			text = "peer refused: its ID is known with a different key" // its own text, so that other refusals don't suppress it
 		}
 		g.refuse(node.Note{
 			Peer: who.ID, Text: text, Info: fmt.Sprintf("%s at %s: %v", c.Key, c.Remote, err),

@@ -129,8 +129,8 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 func (n *Node) noteUnread() {
 	events, _ := n.events.size()
 	n.logLimiter.writeAt(slog.LevelWarn, &node.Note{
-		Text: "the node has stopped reading from peers, because the application does not receive its events",
-		Info: fmt.Sprintf("%d events wait: call Recv more often, or set Config.Discard if the program needs none", events),
+		Text: "the node has stopped reading from peers, because the application is not receiving its events",
+		Info: fmt.Sprintf("%d events are queued: call Recv more often, or set Config.Discard if the program needs none", events),
 	})
 }
 

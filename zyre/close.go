@@ -105,7 +105,7 @@ func (n *Node) unconfirmed() error {
 	if len(all) > maxNamed {
 		parts = append(parts, fmt.Sprintf("and some to %d more peers", len(all)-maxNamed))
 	}
-	return fmt.Errorf("%w: %s: the peer has left, does not read, or cannot be reached", ErrUnconfirmed, strings.Join(parts, ", "))
+	return fmt.Errorf("%w: %s: the peer has left, is not reading, or is unreachable", ErrUnconfirmed, strings.Join(parts, ", "))
 }
 
 // flushed waits until the node has ended, and reports false if ctx ended before. A

@@ -21,7 +21,7 @@ func (e *ConfigError) Unwrap() error { return e.Err }
 
 // configError returns the error for a field that has a wrong value.
 func configError(field string, value any, want string) error {
-	return &ConfigError{field, fmt.Errorf("is %v: want %s", value, want)}
+	return &ConfigError{field, fmt.Errorf("is %v: expected %s", value, want)}
 }
 
 // refused returns the error of another package for a value, in words that follow the name

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-const noteOtherMechanism = "the peer uses another security mechanism"
+const noteOtherMechanism = "the peer uses a different security mechanism"
 
 // setup describes the security of the node.
 func (n *Node) setup() mismatch.Setup {
@@ -97,7 +97,7 @@ func (r *Report) mismatchOf(peer ID, d *DialReport) mismatch.Kind {
 func (r *Report) unauthorized(p *PeerReport, host string) {
 	kind := r.mismatchOf(p.ID, &p.DialReport)
 	f := Finding{Code: findUnauthorized, Peer: p.ID, Advice: r.setup.Advice(kind)}
-	f.Text = fmt.Sprintf("%s at %s does not meet this node: %s.", p.title(), host, r.setup.Reason(kind))
+	f.Text = fmt.Sprintf("%s at %s cannot connect to this node: %s.", p.title(), host, r.setup.Reason(kind))
 	severity := Problem
 	hasPeers := slices.ContainsFunc(r.Peers, func(p PeerReport) bool { return p.ReachesUs && p.Reached })
 	if r.setup.Roster && hasPeers && kind == mismatch.TheirPassphrase {

@@ -13,7 +13,7 @@ func (r *Report) checkInterfaces() {
 	b := &r.Beacon
 	if b.Port <= 0 {
 		r.add(Remark, Finding{Code: findNoBeacon,
-			Text:   "Beacons are switched off, so this node only meets named peers and those that gossip or SWIM finds.",
+			Text:   "Beacons are disabled, so this node connects only to static peers and to peers found by gossip or SWIM.",
 			Advice: ""})
 		return
 	}
@@ -21,7 +21,7 @@ func (r *Report) checkInterfaces() {
 		r.add(Problem, Finding{Code: findNoList,
 			Text: fmt.Sprintf("The interfaces of this host cannot be listed: %s. Interfaces found earlier: %s.", b.ScanError, r.interfaceNames()),
 			Advice: "Allow the program to open sockets of the families AF_NETLINK and AF_INET. A systemd unit restricts them with RestrictAddressFamilies=. " +
-				"Without beacons, name the peers: Config.Peers (--peer)."})
+				"Without beacons, configure static peers: Config.Peers (--peer)."})
 		if len(r.Interfaces) == 0 {
 			return
 		}
@@ -40,8 +40,8 @@ func (r *Report) checkInterfaces() {
 	}
 	if !used {
 		r.add(Problem, Finding{Code: findNoInterface,
-			Text:   "The node uses no interface, so it neither sends nor hears beacons: " + r.whyUnused() + ".",
-			Advice: "Connect a network, or choose an interface: Config.Interface (--interface, ZYRE_INTERFACE). Without beacons, name the peers: Config.Peers (--peer)."})
+			Text:   "The node uses no interface, so it neither sends nor receives beacons: " + r.whyUnused() + ".",
+			Advice: "Connect a network, or choose an interface: Config.Interface (--interface, ZYRE_INTERFACE). Without beacons, configure static peers: Config.Peers (--peer)."})
 	}
 }
 
@@ -51,13 +51,13 @@ func (r *Report) checkAddress(i *InterfaceReport, a *AddressReport) {
 	case a.Used && a.Failed > 0 && a.ErrorAt.After(a.LastSent):
 		r.add(Problem, Finding{Code: findCannotSend, Interface: i.Name,
 			Text:   fmt.Sprintf("Beacons cannot be sent on %s (%s): %s.", i.Name, a.Address, a.Error),
-			Advice: "A firewall on this host forbids it, or the interface has no network. The node tries again with every beacon."})
+			Advice: "A firewall on this host blocks them, or the interface has no network. The node tries again with every beacon."})
 	case a.Used && a.Sent >= 3 && a.Heard == 0:
 		r.ownBeaconsUnheard(i, a)
 	case !a.Own && a.Heard > 0:
 		r.add(Warning, Finding{Code: findElsewhere, Interface: i.Name,
-			Text:   fmt.Sprintf("%d beacons were heard on %s (%s) and ignored: %s.", a.Heard, i.Name, a.Address, a.Why),
-			Advice: fmt.Sprintf("To meet the nodes there, choose the interface: Config.Interface, --interface or ZYRE_INTERFACE %q.", i.Name)})
+			Text:   fmt.Sprintf("%d beacons were received on %s (%s) and ignored: %s.", a.Heard, i.Name, a.Address, a.Why),
+			Advice: fmt.Sprintf("To connect to the nodes there, select the interface: Config.Interface, --interface or ZYRE_INTERFACE %q.", i.Name)})
 	}
 }
 
@@ -65,7 +65,7 @@ func (r *Report) checkAddress(i *InterfaceReport, a *AddressReport) {
 // firewall works, so it gets only a remark.
 func (r *Report) ownBeaconsUnheard(i *InterfaceReport, a *AddressReport) {
 	f := Finding{Code: findOwnUnheard, Interface: i.Name}
-	f.Text = fmt.Sprintf("%d beacons were sent on %s (%s), and none is heard there, not even this node's own: a firewall on this host drops UDP port %d.",
+	f.Text = fmt.Sprintf("%d beacons were sent on %s (%s), but none was received there, not even this node's own: a firewall on this host drops UDP port %d.",
 		a.Sent, i.Name, a.Address, r.Beacon.Port)
 	if slices.ContainsFunc(r.Peers, func(p PeerReport) bool { return p.isIndirect() }) {
 		f.Text += " This node finds only the peers that it is told about, by --peer, gossip or a relay."
@@ -74,7 +74,7 @@ func (r *Report) ownBeaconsUnheard(i *InterfaceReport, a *AddressReport) {
 		return
 	}
 	f.Advice = "To let beacons and connections in, " + r.openHere() +
-		"\n\nAlternatively, name one node with --peer tcp://HOST:PORT. If that node runs with --relay, it introduces the others."
+		"\n\nAlternatively, specify one node with --peer tcp://HOST:PORT. If that node runs with --relay, it introduces the others."
 	r.add(Problem, f)
 }
 
@@ -108,12 +108,12 @@ func (r *Report) checkListening() {
 	if b.Port > 0 && !b.Listening && (b.ScanError == "" || b.Error != b.ScanError) {
 		r.add(Problem, Finding{Code: findCannotListen,
 			Text:   fmt.Sprintf("The node cannot listen on UDP port %d: %s.", b.Port, b.Error),
-			Advice: "Another program may use the port and not share it: end that program, or give all nodes another port (Config.BeaconPort, --port)."})
+			Advice: "Another program may have bound the port exclusively: stop that program, or give all nodes a different port (Config.BeaconPort, --port)."})
 	}
 	for _, f := range b.Foreign {
 		r.add(Remark, Finding{Code: findForeign,
 			Text:   fmt.Sprintf("%d datagrams on UDP port %d are not beacons of a known version (%s), the last from %s.", f.Count, b.Port, f.What, f.LastFrom),
-			Advice: "Another program uses the port, or a node with another version of ZRE."})
+			Advice: "The port is also used by another program, or by a node with a different version of ZRE."})
 	}
 }
 
@@ -124,8 +124,8 @@ func (r *Report) checkNobodyHeard() {
 		return
 	}
 	r.add(Warning, Finding{Code: findNobody,
-		Text: fmt.Sprintf("No beacon of another node was heard on UDP port %d in %s.", b.Port, r.Uptime.Round(slowAnswer/10)),
-		Advice: "If other nodes run, they may use another port or interface, a firewall may drop UDP, or the network may carry no broadcasts, " +
-			"as is usual for VPNs, clouds, containers and isolating access points. Then name a peer (Config.Peers, --peer), or use gossip. " +
+		Text: fmt.Sprintf("No beacon from another node was received on UDP port %d in %s.", b.Port, r.Uptime.Round(slowAnswer/10)),
+		Advice: "If other nodes are running, they may use a different port or interface, a firewall may drop UDP, or the network may not support broadcast, " +
+			"as is usual for VPNs, clouds, containers and isolating access points. In that case, configure a static peer (Config.Peers, --peer), or use gossip. " +
 			"If an access point isolates its clients, run a node with --relay on a wired host."})
 }

@@ -63,11 +63,11 @@ func (p *PeerReport) knownBy() string {
 	case p.Reached:
 		return ""
 	case len(p.Heard) > 0:
-		return ", although its beacon is heard"
+		return ", although its beacons are received"
 	case p.ReachesUs:
 		return ", although it connects to this node"
 	case len(p.Hinted) > 0:
-		return ", although a relay or gossip names it"
+		return ", although a relay or gossip announces it"
 	}
 	return " any more"
 }
@@ -124,7 +124,7 @@ func (r *Report) obstacleHere(p *PeerReport) obstacle {
 		o.cause += ", or a router or NAT between the subnets does"
 	}
 	if !p.isIndirect() {
-		o.cause += ", or the peer hangs"
+		o.cause += ", or the peer is hung"
 	}
 	return o
 }

@@ -66,7 +66,7 @@ func (r *Report) addFindings() {
 	if r.Clock.Jumps > 0 {
 		r.add(Remark, Finding{Code: findClock,
 			Text:   fmt.Sprintf("The clock jumped %d times, last by %s: the machine slept, or its clock was set.", r.Clock.Jumps, r.Clock.Last),
-			Advice: "The node has checked at once which peers still answer. You need not do anything."})
+			Advice: "The node immediately checked which peers still respond. No action is needed."})
 	}
 	r.checkNobodyHeard()
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
@@ -99,16 +99,16 @@ func (r *Report) checkPeer(p *PeerReport) {
 	switch {
 	case p.State == stateRefused:
 		r.add(Problem, Finding{Code: findCluster, Peer: p.ID,
-			Text:   fmt.Sprintf("%s at %s is in cluster %q, and this node is in %q: they do not meet.", p.title(), host, p.Cluster, r.Cluster),
-			Advice: "To let them meet, give both the same Config.Cluster (--cluster), or none."})
+			Text:   fmt.Sprintf("%s at %s is in cluster %q, and this node is in %q, so they cannot connect.", p.title(), host, p.Cluster, r.Cluster),
+			Advice: "To connect them, give both the same Config.Cluster (--cluster), or none."})
 	case failed && errors.Is(p.cause, link.ErrMechanism):
 		r.add(Problem, Finding{Code: findMechanism, Peer: p.ID,
-			Text:   fmt.Sprintf("%s at %s uses another security mechanism: %s.", p.title(), host, p.Error),
-			Advice: r.adviceOn(mismatch.Plain, "Nodes with and without security never meet. Give both Config.Security (--allow, --secret-file), or none.")})
+			Text:   fmt.Sprintf("%s at %s uses a different security mechanism: %s.", p.title(), host, p.Error),
+			Advice: r.adviceOn(mismatch.Plain, "Secure and insecure nodes cannot connect to each other. Give both Config.Security (--allow, --secret-file), or none.")})
 	case failed && errors.Is(p.cause, errOtherKey):
 		r.add(Problem, Finding{Code: findOtherKey, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s is refused: %s.", p.title(), host, p.Error),
-			Advice: "If the peer has a new key, remove its line from the file of known peers (Security.Known, --known). Otherwise, another node pretends to be this peer."})
+			Advice: "If the peer has a new key, remove its line from the known-peers file (Security.Known, --known). Otherwise, another node is impersonating this peer."})
 	case failed && r.mismatchOf(p.ID, &p.DialReport) != "":
 		r.unauthorized(p, host)
 	case p.isObstructed():
@@ -129,20 +129,20 @@ func (r *Report) checkSecurity() {
 		switch t.Text {
 		case node.NoteSecureBeacon:
 			r.add(Problem, Finding{Code: findSecureBeacon, Peer: t.Peer,
-				Text: fmt.Sprintf("Peer %s at %s uses security (CURVE), and this node does not: they do not meet.",
+				Text: fmt.Sprintf("Peer %s at %s uses security (CURVE), and this node does not, so they cannot connect.",
 					t.Peer.String()[:6], t.Info),
-				Advice: "Join its roster (zyre roster join), or set Config.Security at this node (--cert, --allow, --secret-file), or remove it at the other one."})
+				Advice: "Join its roster (zyre roster join), or set Config.Security on this node (--cert, --allow, --secret-file), or remove it from the other node."})
 		case node.NotePlainBeacon:
 			r.add(Problem, Finding{Code: findPlainBeacon, Peer: t.Peer,
-				Text: fmt.Sprintf("Peer %s at %s uses no security, and this node does (CURVE): they do not meet.",
+				Text: fmt.Sprintf("Peer %s at %s uses no security, and this node does (CURVE), so they cannot connect.",
 					t.Peer.String()[:6], t.Info),
-				Advice: r.adviceOn(mismatch.Plain, "Set Config.Security at the other node (--cert, --allow, --secret-file), or remove it at this one.")})
+				Advice: r.adviceOn(mismatch.Plain, "Set Config.Security on the other node (--cert, --allow, --secret-file), or remove it from this node.")})
 		case noteStaleAllow, noteStaleKnown:
 			if r.Time.Sub(t.Last) > 3*keyringInterval {
 				continue // the file can be read again
 			}
 			r.add(Warning, Finding{Code: findStaleList,
-				Text:   fmt.Sprintf("A file that decides who may join cannot be read, so its old version applies: %s.", t.Info),
+				Text:   fmt.Sprintf("An access control file cannot be read, so its previous version remains in effect: %s.", t.Info),
 				Advice: "Repair the file, or restore it. The node reads it again within a second."})
 		}
 	}
@@ -151,7 +151,7 @@ func (r *Report) checkSecurity() {
 // checkIDs finds an ID that two nodes have used within the last minute.
 func (r *Report) checkIDs() {
 	for _, t := range r.Troubles {
-		text := "Two nodes have the ID %s, %s: they disconnect each other again and again."
+		text := "Two nodes have the ID %s, %s: they repeatedly disconnect each other."
 		switch {
 		case r.Time.Sub(t.Last) > time.Minute:
 			continue
@@ -161,7 +161,7 @@ func (r *Report) checkIDs() {
 			continue
 		}
 		r.add(Problem, Finding{Code: findDuplicateID, Peer: t.Peer, Text: fmt.Sprintf(text, t.Peer.String()[:6], t.Info),
-			Advice: "One of the two is a copy. Give it another ID: delete its ID file (--id-file), or change Config.ID, and restart it."})
+			Advice: "One of the two is a clone. Give it a new ID: delete its ID file (--id-file), or change Config.ID, and restart it."})
 	}
 }
 
@@ -177,7 +177,7 @@ func (r *Report) checkApplication() {
 			whom = "peer " + t.Peer.String()[:6]
 		}
 		r.add(Warning, Finding{Code: findStuck, Peer: t.Peer,
-			Text: fmt.Sprintf("The application waits to send to %s, and %s. If the other side does the same, both wait until one disconnects the other (reason overflow).",
+			Text: fmt.Sprintf("The application is blocked sending to %s, and %s. If the other side does the same, both block until one disconnects the other (reason overflow).",
 				whom, t.Info),
 			Advice: "Send and receive in different goroutines, so that the application always receives."})
 	}
@@ -201,7 +201,7 @@ func (r *Report) checkNames() {
 		if nodes := byName[name]; len(nodes) > 1 {
 			r.add(Warning, Finding{Code: findDuplicateName,
 				Text:   fmt.Sprintf("%d nodes are called %q: %s.", len(nodes), name, strings.Join(nodes, ", ")),
-				Advice: "A search for that name cannot tell them apart. Give each another name, or use IDs."})
+				Advice: "A lookup by that name is ambiguous. Give each node a unique name, or use IDs."})
 		}
 	}
 }
@@ -217,8 +217,8 @@ func (r *Report) checkClusters() {
 	slices.Sort(clusters)
 	if r.Cluster == "" && len(clusters) > 1 {
 		r.add(Warning, Finding{Code: findClusters,
-			Text:   fmt.Sprintf("This node has met nodes of %d clusters, which do not meet each other: %q.", len(clusters), clusters),
-			Advice: "To let them meet, give all of them the same Config.Cluster (--cluster)."})
+			Text:   fmt.Sprintf("This node has seen nodes from %d clusters, which cannot connect to each other: %q.", len(clusters), clusters),
+			Advice: "To connect them, give all of them the same Config.Cluster (--cluster)."})
 	}
 }
 
@@ -233,14 +233,14 @@ func (r *Report) checkStatics() {
 		case cause == "":
 			continue
 		}
-		advice := "Check the host, the port (the TCP port of the inbox, not the UDP port of beacons), that the node runs, and that no firewall blocks it. " +
-			"This node keeps dialing, so you need not restart it."
+		advice := "Check the host, the port (the TCP port of the inbox, not the UDP port of beacons), that the node is running, and that no firewall blocks it. " +
+			"This node keeps dialing, so there is no need to restart it."
 		if kind := r.mismatchOf(ID{}, &s.DialReport); kind != "" {
 			cause = r.setup.Reason(kind)
 			advice = r.setup.Advice(kind)
 		}
 		r.add(Problem, Finding{Code: findStatic, Advice: advice,
-			Text: fmt.Sprintf("No peer is connected at %s, which this node was told to dial: %s.", s.Endpoint, cause)})
+			Text: fmt.Sprintf("No peer is connected at %s, which this node is configured to dial: %s.", s.Endpoint, cause)})
 	}
 }
 
@@ -253,7 +253,7 @@ func (r *Report) checkHubs() {
 		if cause == "" {
 			cause = "no answer for " + r.Uptime.Round(slowAnswer/10).String()
 		}
-		advice := "Check the host, the port, that the hub runs, and that no firewall blocks it. This node keeps dialing, so you need not restart it."
+		advice := "Check the host, the port, that the hub is running, and that no firewall blocks it. This node keeps dialing, so there is no need to restart it."
 		if kind := r.setup.OfDial(cause); kind != "" {
 			cause = r.setup.Reason(kind)
 			advice = r.setup.Advice(kind)
@@ -271,14 +271,14 @@ func (r *Report) checkSeeds() {
 	}
 	severity, known := Problem, "no other member is known"
 	if n := r.Swim.Members; n > 1 {
-		severity, known = Warning, fmt.Sprintf("%d members are known from elsewhere", n)
+		severity, known = Warning, fmt.Sprintf("%d members are known from other sources", n)
 	}
 	for _, s := range r.Swim.Seeds {
 		if s.Error != "" {
 			r.add(severity, Finding{Code: findSeed,
 				Text: fmt.Sprintf("The SWIM seed %s does not answer, and %s: %s.", s.Seed, known, s.Error),
-				Advice: "Check the host, the port (TCP and UDP, 7946 by default), that the seed runs, that no firewall blocks it, and that all members have the same key. " +
-					"This node keeps trying, so you need not restart it."})
+				Advice: "Check the host, the port (TCP and UDP, 7946 by default), that the seed is running, that no firewall blocks it, and that all members have the same key. " +
+					"This node keeps trying, so there is no need to restart it."})
 		}
 	}
 }
@@ -287,17 +287,17 @@ func (r *Report) checkInbox() {
 	in := &r.Inbox
 	if in.Mechanism > 0 && !r.has(findMechanism) {
 		r.add(Warning, Finding{Code: findMechanism,
-			Text:   fmt.Sprintf("This node refused %d connections that used another security mechanism.", in.Mechanism),
-			Advice: r.adviceOn(mismatch.Plain, "Nodes with and without security never meet. Set Config.Security at all of them, or at none.")})
+			Text:   fmt.Sprintf("This node refused %d connections that used a different security mechanism.", in.Mechanism),
+			Advice: r.adviceOn(mismatch.Plain, "Secure and insecure nodes cannot connect to each other. Set Config.Security on all of them, or on none.")})
 	}
 	if in.Full > 0 || in.AcceptErrors > 0 {
 		r.add(Warning, Finding{Code: findFull,
 			Text:   fmt.Sprintf("This node refused %d connections because it had too many, and %d because the system had no resources.", in.Full, in.AcceptErrors),
-			Advice: "Raise Limits.Conns and Limits.HalfOpen, and the number of files that the process may open: 2 for each peer."})
+			Advice: "Raise Limits.Conns and Limits.HalfOpen, and the process's open file limit: each peer needs 2 descriptors."})
 	}
 	if in.Interface > 0 {
 		r.add(Remark, Finding{Code: findInterface,
 			Text:   fmt.Sprintf("This node refused %d connections to addresses that the interface selection %q excludes.", in.Interface, r.Beacon.Selector),
-			Advice: "If peers made them, choose that interface too."})
+			Advice: "If they came from peers, select that interface too."})
 	}
 }

@@ -211,7 +211,7 @@ func peerFindings() []findingCase {
 			r.Troubles = []Trouble{{Peer: r.ID, Text: node.NoteOwnID, Last: r.Time.Add(-2 * time.Minute)}}
 		}, nil},
 		{findStuck, Warning, func(r *Report) {
-			r.Troubles = []Trouble{{Peer: ID{0: 0xC0}, Text: noteStuck, Info: "9 events wait to be received"}, {Text: noteStuck}}
+			r.Troubles = []Trouble{{Peer: ID{0: 0xC0}, Text: noteStuck, Info: "9 events are waiting to be received"}, {Text: noteStuck}}
 		}, []string{"peer C00000", "9 events", "different goroutines"}},
 		{findDuplicateName, Warning, func(r *Report) { r.Peers[0].Name = "alice" }, []string{`"alice"`, "this node, 000000"}},
 		{findClusters, Warning, func(r *Report) {

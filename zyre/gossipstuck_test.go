@@ -40,7 +40,7 @@ func TestGossipHubWhoseFindsNobodyTakes(t *testing.T) {
 	alice, bob := startReal(t, cfg), startReal(t, cfg)
 	meet(t, alice, bob)
 	eventually(t, "a line about it", func() bool {
-		return strings.Contains(log.String(), "the function for finds is too slow: the oldest finds are dropped")
+		return strings.Contains(log.String(), "the discovery callback is too slow: dropping the oldest results")
 	})
 	began := time.Now()
 	send(t, h.Close(context.Background()))

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-const noteFalseName = "a peer claims the name of another key, and is shown with its own"
+const noteFalseName = "a peer claimed a name that belongs to another key, and is shown under its own name"
 
 // Identity is the authenticated identity of a peer. In contrast, its ID and Peer.Name
 // are only claims.

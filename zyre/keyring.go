@@ -19,8 +19,8 @@ const keyringInterval = pulseInterval
 
 // The texts of notes about unreadable files of Security. Diagnose looks for them.
 const (
-	noteStaleAllow = "the list of keys cannot be read: its last content applies"
-	noteStaleKnown = "the file of known peers cannot be read or written: its last content applies, and new peers are remembered until the node stops"
+	noteStaleAllow = "cannot read the key list: using its last valid version"
+	noteStaleKnown = "cannot read or write the known-peers file: using its last valid version, and keeping new peers in memory until the node stops"
 )
 
 // keyring is the list that Security.Allow names.

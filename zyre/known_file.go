@@ -74,7 +74,7 @@ func parseKnown(text string) (map[ID]knownPeer, error) {
 		}
 		id, p, err := parseKnownLine(line)
 		if _, twice := peers[id]; twice && err == nil {
-			err = fmt.Errorf("%s is listed twice: keep the line with its true key", id)
+			err = fmt.Errorf("%s is listed twice: keep only the line with the correct key", id)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", number, err)

@@ -18,8 +18,8 @@ import (
 const maxKnown = 10_000
 
 var (
-	errOtherKey  = errors.New("its ID is registered with another key")
-	errKnownFull = errors.New("it is new, and the file of known peers is full")
+	errOtherKey  = errors.New("its ID is registered with a different key")
+	errKnownFull = errors.New("it is a new peer, and the known-peers file is full")
 )
 
 // knownPeers is the file of Security.Known, with the peers that will be added to it.
@@ -46,7 +46,7 @@ func openKnown(path string) (*knownPeers, error) {
 			return nil, err
 		}
 	case err == nil && info.Mode()&fs.ModeNamedPipe != 0:
-		return nil, fmt.Errorf("%s is a named pipe, which keeps nothing", path)
+		return nil, fmt.Errorf("%s is a named pipe, which cannot store known peers", path)
 	}
 	return k, k.reload()
 }

@@ -119,7 +119,7 @@ func (l Limits) resolve() (Limits, error) {
 		}
 	}
 	if l.Handshake < 0 {
-		return l, configError("Limits.Handshake", l.Handshake, fmt.Sprintf("a time above 0, or 0 for %s", defaultHandshake))
+		return l, configError("Limits.Handshake", l.Handshake, fmt.Sprintf("a positive duration, or 0 for %s", defaultHandshake))
 	}
 	l.Handshake = cmp.Or(l.Handshake, defaultHandshake)
 	return l, nil

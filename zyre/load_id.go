@@ -54,11 +54,11 @@ func readID(file string) (ID, error) {
 	id, err := ParseID(text)
 	switch {
 	case text == "":
-		return ID{}, fmt.Errorf("zyre: %s is empty: want a file with an ID, or the name of a new one", file)
+		return ID{}, fmt.Errorf("zyre: %s is empty: expected a file that contains an ID, or a path that does not exist yet", file)
 	case err != nil:
 		return ID{}, fmt.Errorf("zyre: not an ID file: %s: %w; to create a new ID, remove it", file, err)
 	case id.IsZero():
-		return ID{}, fmt.Errorf("zyre: %s has an ID of zeros only: to create a new ID, remove it", file)
+		return ID{}, fmt.Errorf("zyre: %s contains an all-zero ID: to create a new ID, remove it", file)
 	}
 	return id, nil
 }

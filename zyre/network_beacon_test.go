@@ -30,7 +30,7 @@ type (
 func (c tunnelConn) LocalAddr() net.Addr  { return tunnelAddr{c.Conn.LocalAddr()} }
 func (c tunnelConn) RemoteAddr() net.Addr { return tunnelAddr{c.Conn.RemoteAddr()} }
 
-// Addr names no host, like a listener on all addresses.
+// Addr has no host, like a listener on all addresses.
 func (l tunnelListener) Addr() net.Addr {
 	return tunnelAddr{&net.TCPAddr{Port: l.Listener.Addr().(*net.TCPAddr).Port}}
 }

@@ -70,7 +70,7 @@ func (n *Node) connectInbox(ctx context.Context, peer ID, kind preamble.Kind) (n
 	case route.Path == node.Relayed && endsAtPeer:
 		return n.openRelayed(ctx, route.Relay, peer)
 	case route.Path == node.Relayed:
-		return nil, errors.New("the peer is reached through a relay, and relays do not form chains")
+		return nil, errors.New("the peer is reached through a relay, and relays cannot be chained")
 	}
 	nc, err := n.dialSocket(ctx, route.Remote.String(), kind == preamble.Relay)
 	if err != nil {

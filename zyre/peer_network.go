@@ -135,7 +135,7 @@ func (n *Node) addListener(at netip.AddrPort) (*portListener, error) {
 	n.mu.Lock()
 	defer n.unlock()
 	if at.Port() == 0 || n.listeners[at.Port()] != nil {
-		return nil, fmt.Errorf("zyre: cannot serve port %d through the inbox: want a port that is not 0 and not in use", at.Port())
+		return nil, fmt.Errorf("zyre: cannot serve port %d through the inbox: the port must be non-zero and not in use", at.Port())
 	}
 	if n.listeners == nil {
 		n.listeners = map[uint16]*portListener{}

@@ -36,7 +36,7 @@ type callbackID struct {
 // startCallback opens a connection on behalf of a peer, in the background. The caller must hold mu.
 func (n *Node) startCallback(c node.Callback) {
 	if !n.callbacks.opening.take(c.Peer, maxCallbacks, maxCallbacksPerPeer) {
-		n.deferred.notes = append(n.deferred.notes, node.Note{Peer: c.Peer, Text: "reverse connection not opened: too many are under way"})
+		n.deferred.notes = append(n.deferred.notes, node.Note{Peer: c.Peer, Text: "reverse connection not opened: too many are in progress"})
 		return
 	}
 	n.work.Go(func() {
@@ -108,7 +108,7 @@ func (n *Node) awaitCallback(ctx context.Context, peer ID, route node.Route) (ne
 		}
 		return n.tunnels.Add(nc, peer, ID{}), nil
 	case <-time.After(timeout):
-		err = fmt.Errorf("%w: the peer at %s has opened no reverse connection within %s", link.ErrTimeout, route.Remote.Addr(), timeout)
+		err = fmt.Errorf("%w: the peer at %s did not open a reverse connection within %s", link.ErrTimeout, route.Remote.Addr(), timeout)
 	case <-n.stopped:
 		err = ErrClosed
 	case <-ctx.Done():

@@ -105,9 +105,9 @@ func (s *settings) secure(cfg *Config) (err error) {
 	case sec == nil:
 		return nil
 	case sec.Secret == "" && sec.Allow == "" && sec.Known == "" && sec.Authorize == nil && hooks.Of(sec).OpenRoster == nil:
-		return configError("Security", sec, "Secret, Allow, Known or Authorize, which decide who may join")
+		return configError("Security", sec, "Secret, Allow, Known or Authorize to control which nodes may join")
 	case hooks.Of(sec).OpenRoster != nil && (sec.Secret != "" || sec.Allow != ""):
-		return configError("Security", sec, "no Secret and no Allow beside a roster, which alone admits members")
+		return configError("Security", sec, "no Secret or Allow with a roster, because only the roster admits members")
 	case sec.Cert != nil && !sec.Cert.HasSecret():
 		return configError("Security.Cert", sec.Cert, "a certificate with its secret key, from curve.Generate or curve.Load")
 	}
@@ -119,7 +119,7 @@ func (s *settings) secure(cfg *Config) (err error) {
 	g := &authorizer{cert: sec.Cert, callback: sec.Authorize}
 	if g.cert == nil {
 		if g.cert, err = curve.Generate(); err != nil {
-			return fmt.Errorf("zyre: no key pair for Config.Security: %w", err)
+			return fmt.Errorf("zyre: cannot generate a key pair for Config.Security: %w", err)
 		}
 	}
 	if err := s.openList(g, cfg); err != nil {
@@ -127,7 +127,7 @@ func (s *settings) secure(cfg *Config) (err error) {
 	}
 	if sec.Known != "" {
 		if g.known, err = openKnown(sec.Known); err != nil {
-			return &ConfigError{"Security.Known", fmt.Errorf("wants a file of known peers, or the name of a new one: %w", err)}
+			return &ConfigError{"Security.Known", fmt.Errorf("must be a known-peers file, or a path where one can be created: %w", err)}
 		}
 	}
 	if sec.Secret != "" {
@@ -157,7 +157,7 @@ func (s *settings) openList(g *authorizer, cfg *Config) (err error) {
 	case sec.Allow != "":
 		g.list = &keyring{path: sec.Allow}
 		if policy, err = g.list.Reload(); err != nil {
-			return &ConfigError{"Security.Allow", fmt.Errorf("wants %q, or a file or folder of public keys: %w", AllowAny, err)}
+			return &ConfigError{"Security.Allow", fmt.Errorf("must be %q, or a file or directory of public keys: %w", AllowAny, err)}
 		}
 	}
 	g.guard = access.NewGuard(s.engine.ID, key, policy, roster)

@@ -35,7 +35,7 @@ type Publication struct {
 // Decode parses the payload as JSON into v, as json.Unmarshal does.
 func (p Publication) Decode(v any) error {
 	if err := json.Unmarshal(p.Payload, v); err != nil {
-		return fmt.Errorf("zyre: cannot decode the message of %q on topic %q: %w", p.Name, p.Topic, err)
+		return fmt.Errorf("zyre: cannot decode the message from %q on topic %q: %w", p.Name, p.Topic, err)
 	}
 	return nil
 }

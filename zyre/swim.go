@@ -143,7 +143,7 @@ func (s *settings) checkSwim(cfg *Config) error {
 		return nil
 	}
 	if cfg.Swim.Driver == nil {
-		return errors.New("zyre: Config.Swim.Driver is nil: want swim.Driver of github.com/zyremesh/go-zyre/gossip/swim")
+		return errors.New("zyre: Config.Swim.Driver is nil: expected swim.Driver of github.com/zyremesh/go-zyre/gossip/swim")
 	}
 	if n := len(cfg.Swim.Key); n != 0 && n != 16 && n != 24 && n != 32 {
 		return configError("Swim.Key", fmt.Sprintf("%d bytes long", n), "16, 24 or 32")
@@ -157,7 +157,7 @@ func (s *settings) checkSwim(cfg *Config) error {
 	switch {
 	case len(swim.Key) > 0 || s.gate == nil:
 	case s.gate.secret == nil:
-		return &ConfigError{"Swim.Key", errors.New("is empty, and Security has no Secret to derive it from: want 16, 24 or 32 bytes, the same at all members")}
+		return &ConfigError{"Swim.Key", errors.New("is empty, and Security has no Secret to derive it from: expected 16, 24 or 32 bytes, identical on all members")}
 	default:
 		key := s.gate.secret.exact.Derive(swimPurpose) // the form that released nodes use
 		swim.Key = key[:]

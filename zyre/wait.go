@@ -31,7 +31,7 @@ func (n *Node) WaitPeer(ctx context.Context, name string) (Peer, error) {
 		for i := range found {
 			ids[i] = found[i].ID.String()
 		}
-		return Peer{}, fmt.Errorf("%w: %q is the name of %s: choose one by its ID",
+		return Peer{}, fmt.Errorf("%w: %q matches %s: choose one by its ID",
 			ErrAmbiguousName, name, strings.Join(ids, " and "))
 	}
 	return found[0], nil

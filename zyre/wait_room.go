@@ -15,7 +15,7 @@ const stuckTimeout = 1 * time.Second
 
 // noteStuck is the text of a note about an application that waits to send and does not
 // receive. If its peer does the same, both wait until one disconnects the other.
-const noteStuck = "the application waits to send and does not receive"
+const noteStuck = "the application is blocked sending and is not receiving events"
 
 // retryWhileFull calls ask, under mu, until its error is not ErrSlowPeer or ctx has
 // ended. peer is the receiver, or zero for a group. waited reports whether the call had
@@ -58,7 +58,7 @@ func (n *Node) noteStuck(peer ID) {
 		return
 	}
 	events, _ := n.events.size()
-	note := node.Note{Peer: peer, Text: noteStuck, Info: fmt.Sprintf("%d events wait to be received", events)}
+	note := node.Note{Peer: peer, Text: noteStuck, Info: fmt.Sprintf("%d events are waiting to be received", events)}
 	n.mu.Lock()
 	n.deferred.notes = append(n.deferred.notes, note)
 	n.diag.noted(n.clock.now(), []node.Note{note})
@@ -71,7 +71,7 @@ func (n *Node) explainWait(waited bool, err error) error {
 		return err
 	}
 	events, _ := n.events.size()
-	return fmt.Errorf("%w; %d events wait to be received here: send and receive in different goroutines", err, events)
+	return fmt.Errorf("%w; %d events are waiting to be received here: send and receive in different goroutines", err, events)
 }
 
 // roomSignal returns a channel that is closed when a request refused with err is worth

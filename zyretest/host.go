@@ -35,10 +35,10 @@ func (l *LAN) Host(name string, program Program) *Host {
 	l.t.Helper()
 	taken := slices.ContainsFunc(l.hosts, func(h *Host) bool { return strings.EqualFold(h.name, name) })
 	if name == "" || taken {
-		l.t.Fatalf("zyretest: host %q: want a name that is not empty, and that no other host has", name)
+		l.t.Fatalf("zyretest: host %q: expected a unique, non-empty name", name)
 	}
 	if program == nil {
-		l.t.Fatalf("zyretest: host %s: want a program, not nil", name)
+		l.t.Fatalf("zyretest: host %s: expected a program, not nil", name)
 	}
 	h := &Host{lan: l, name: name, net: l.net.Add(name), program: program, dir: l.newDir()}
 	h.Start()
@@ -49,7 +49,7 @@ func (l *LAN) Host(name string, program Program) *Host {
 func (l *LAN) newDir() string {
 	dir, err := os.MkdirTemp(l.dir, "")
 	if err != nil {
-		l.t.Fatalf("zyretest: no folder for a host: %v", err)
+		l.t.Fatalf("zyretest: cannot create a directory for a host: %v", err)
 	}
 	return dir
 }
@@ -141,7 +141,7 @@ func (h *Host) Isolate(isolated bool) {
 func (h *Host) SetClock(now time.Time) {
 	h.lan.t.Helper()
 	if now.Year() < 1900 || now.Year() > 2200 {
-		h.lan.t.Fatalf("zyretest: clock of host %s: %v: want a year from 1900 to 2200", h, now)
+		h.lan.t.Fatalf("zyretest: clock of host %s: %v: expected a year from 1900 to 2200", h, now)
 	}
 	synctest.Wait()
 	h.lan.note("set the clock of %s to %s", h, now.UTC().Format(time.RFC3339))

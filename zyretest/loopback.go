@@ -48,7 +48,7 @@ func Start(t testing.TB, cfg zyre.Config, peers ...*zyre.Node) *zyre.Node {
 			_, met := node.Peer(p.ID())
 			_, back := p.Peer(node.ID())
 			return met && back
-		}, "%s and %s have not met", node.Name(), p.Name())
+		}, "%s and %s have not connected", node.Name(), p.Name())
 	}
 	return node
 }

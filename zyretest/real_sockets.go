@@ -40,7 +40,7 @@ func init() {
 // cannot return an error, so they cancel the program, and exit the goroutine as t.Fatal does.
 func (r *run) refuseDials(ctx context.Context) context.Context {
 	refuse := func(address string) {
-		r.fail("the program opens a real socket to %s: %s", address, useNetwork)
+		r.fail("the program opened a real socket to %s: %s", address, useNetwork)
 		r.cancel()
 		runtime.Goexit()
 	}

@@ -44,7 +44,7 @@ func startRun(h *Host) *run {
 		defer r.exit()
 		pprof.SetGoroutineLabels(ctx)
 		if err := h.program(r.ctx, r.dir); err != nil && r.ctx.Err() == nil {
-			r.fail("the program returns an error: %v", err)
+			r.fail("the program returned an error: %v", err)
 		}
 	}()
 	return r
@@ -53,7 +53,7 @@ func startRun(h *Host) *run {
 // exit cleans up after the program. It must be deferred.
 func (r *run) exit() {
 	if cause := recover(); cause != nil && !r.crashed.Load() {
-		r.fail("the program panics: %s", describePanic(cause))
+		r.fail("the program panicked: %s", describePanic(cause))
 	}
 	r.process.Exit(r.cancel)
 	if r.crashed.Load() {
@@ -87,7 +87,7 @@ func (r *run) wait() {
 	case <-r.done:
 	case <-time.After(stopTime):
 		r.abandoned = true
-		r.fail("the program still runs %v after its context has ended: return when ctx is done", stopTime)
+		r.fail("the program is still running %v after its context has ended: return when ctx is done", stopTime)
 		r.process.Exit(r.cancel)
 	}
 }

@@ -69,7 +69,7 @@ func (l *LAN) play(t *testing.T, test func(*testing.T, *LAN)) {
 	defer l.stopAll()
 	defer func() {
 		if cause := recover(); cause != nil {
-			t.Errorf("the test panics: %s", describePanic(cause))
+			t.Errorf("the test panicked: %s", describePanic(cause))
 		}
 	}()
 	test(t, l)
@@ -108,7 +108,7 @@ func (l *LAN) checkLeaks() {
 	}
 	if len(left) > 0 {
 		l.leaked.Store(true)
-		l.t.Errorf("goroutines have leaked: they still run %v after the end of all programs. "+
-			"Close each node and its layers, and end goroutines with the context.\n%s", stopTime, describe(left))
+		l.t.Errorf("goroutines have leaked: they are still running %v after all programs have exited. "+
+			"Close each node and its layers, and stop goroutines when the context is done.\n%s", stopTime, describe(left))
 	}
 }

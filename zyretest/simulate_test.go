@@ -29,10 +29,10 @@ var badPrograms = map[string]struct {
 	text string
 	run  func(ctx context.Context) error
 }{
-	"error": {"host culprit, at 0.002 s: the program returns an error: no pump", func(context.Context) error {
+	"error": {"host culprit, at 0.002 s: the program returned an error: no pump", func(context.Context) error {
 		return errors.New("no pump")
 	}},
-	"panic": {"host culprit, at 0.002 s: the program panics: no pump", func(context.Context) error {
+	"panic": {"host culprit, at 0.002 s: the program panicked: no pump", func(context.Context) error {
 		panic("no pump")
 	}},
 	"crash": {`"host": "culprit", "seed": "42"`, func(ctx context.Context) error {

@@ -78,7 +78,7 @@ func (w *watchdog) wait(t *testing.T, ended <-chan struct{}) error {
 		case <-time.After(lookInterval):
 		}
 		if !deadline.IsZero() && time.Until(deadline) < 2*lookInterval {
-			return fmt.Errorf("go test times out at %d s of virtual time: the test waits for something that never "+
+			return fmt.Errorf("go test is about to time out at %d s of virtual time: the test waits for something that never "+
 				"happens, or needs a longer -timeout\n%s", w.beats.Load(), describe(w.goroutines()))
 		}
 		if now := w.beats.Load(); now != beats {
@@ -86,7 +86,7 @@ func (w *watchdog) wait(t *testing.T, ended <-chan struct{}) error {
 				failed++
 			}
 			if failed >= failedLooks {
-				return fmt.Errorf("the test has failed and does not end: giving up at %d s of virtual time", now)
+				return fmt.Errorf("the test has failed but has not returned: giving up at %d s of virtual time", now)
 			}
 			beats = now
 			still = 0
@@ -104,12 +104,12 @@ func (w *watchdog) wait(t *testing.T, ended <-chan struct{}) error {
 		case slices.ContainsFunc(culprits, goroutine.usesSocket):
 			reason = "a goroutine uses a real socket: " + useNetwork
 		case blocked >= blockedLooks:
-			reason = "a goroutine waits for a mutex whose holder waits too, or for something outside the simulation"
+			reason = "a goroutine is blocked on a mutex whose holder is also blocked, or on something outside the simulation"
 		case still >= workingLooks:
-			reason = "a goroutine never waits, or stays in a system call"
+			reason = "a goroutine is in a busy loop or stuck in a system call"
 		default:
 			continue
 		}
-		return fmt.Errorf("virtual time stands still at %d s, because %s\n%s", beats-1, reason, describe(culprits))
+		return fmt.Errorf("virtual time is stuck at %d s, because %s\n%s", beats-1, reason, describe(culprits))
 	}
 }

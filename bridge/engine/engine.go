@@ -209,8 +209,8 @@ func (e *Engine) Tick(now mono.Time) {
 	if e.actor == e.cfg.ID && !e.acting && e.awaitsOthers(now) {
 		e.sayBusy(now) // Otherwise, they would pass over this bridge.
 	}
-	e.dropped(e.out.expire(now, e.serverTime(now)), "they could not leave this site in time, or too many waited")
-	e.dropped(e.in.expire(e.serverTime(now), e.serverTime(now)), "no bridge of this site acted in time")
+	e.dropped(e.out.expire(now, e.serverTime(now)), "they could not be forwarded from this site in time, or the queue was full")
+	e.dropped(e.in.expire(e.serverTime(now), e.serverTime(now)), "no bridge at this site became active in time")
 	e.kept.expire(now)
 	e.report(now)
 }

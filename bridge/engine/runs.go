@@ -255,9 +255,9 @@ func (e *Engine) giveUpGaps(now mono.Time) {
 		switch {
 		case r.site == e.cfg.Site: // They have left this site, so nothing is lost.
 		case r.next > 0:
-			e.lose(r.site, next-r.next, "this site missed them, and their site does not keep them anymore")
+			e.lose(r.site, next-r.next, "this site missed them, and the sending site no longer has them")
 		case len(r.ahead) == 0:
-			e.lose(r.site, 1, "this site missed at least these, and their site does not keep them anymore")
+			e.lose(r.site, 1, "this site missed at least these, and the sending site no longer has them")
 		}
 		r.keeper = zre.ID{}
 		e.skip(now, r, next)

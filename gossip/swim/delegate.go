@@ -69,7 +69,7 @@ func (s *swim) joined(n *memberlist.Node) {
 	case err != nil:
 		s.h.Note("swim member is not a node", n.Address()+": "+err.Error())
 	case other:
-		s.h.Note("swim member of another cluster", n.Address()+": "+m.Cluster)
+		s.h.Note("swim member belongs to a different cluster", n.Address()+": "+m.Cluster)
 	default:
 		s.h.Found(m, false)
 	}

@@ -29,7 +29,7 @@ type meta struct {
 	Cluster   string   `codec:"cl,omitempty"`
 }
 
-var errMeta = errors.New("swim: metadata is not a node's")
+var errMeta = errors.New("swim: invalid node metadata")
 
 // handle returns MessagePack settings that distinguish binary data from strings. MaxInitLen limits the
 // memory allocated for an untrusted length.
@@ -71,7 +71,7 @@ func parseMeta(b []byte) (m zyre.SwimMember, err error) {
 	case len(r.ID) != len(m.ID):
 		return m, fmt.Errorf("%w: an ID of %d bytes", errMeta, len(r.ID))
 	case len(r.Endpoints) > maxEndpoints || len(r.Cluster) > maxText || len(r.Key) > maxText:
-		return m, fmt.Errorf("%w: too much of something", errMeta)
+		return m, fmt.Errorf("%w: a field exceeds its limit", errMeta)
 	}
 	m = zyre.SwimMember{ID: zyre.ID(r.ID), Key: r.Key, Cluster: r.Cluster}
 	if m.ID.IsZero() {

@@ -40,7 +40,7 @@ func parseSeeds(texts []string, port int) ([]*seed, error) {
 			}
 		}
 		if err != nil || host == "" || p == 0 {
-			return nil, &zyre.ConfigError{Field: fmt.Sprintf("Swim.Seeds[%d]", i), Err: fmt.Errorf("is %q: want host:port or host", text)}
+			return nil, &zyre.ConfigError{Field: fmt.Sprintf("Swim.Seeds[%d]", i), Err: fmt.Errorf("is %q: expected host:port or host", text)}
 		}
 		seeds[i] = &seed{host: host, port: p, report: zyre.SeedReport{Seed: text}}
 	}

@@ -103,12 +103,12 @@ func (s *swim) parse() (err error) {
 	s.port = defaultPort
 	if s.cfg.Bind != "" {
 		if s.host, s.port, err = hostPort(s.cfg.Bind); err != nil {
-			return &zyre.ConfigError{Field: "Swim.Bind", Err: fmt.Errorf("is %q: want host:port: %w", s.cfg.Bind, err)}
+			return &zyre.ConfigError{Field: "Swim.Bind", Err: fmt.Errorf("is %q: expected host:port: %w", s.cfg.Bind, err)}
 		}
 	}
 	if s.cfg.Advertise != "" {
 		if _, err := netip.ParseAddrPort(s.cfg.Advertise); err != nil {
-			return &zyre.ConfigError{Field: "Swim.Advertise", Err: fmt.Errorf("is %q: want address:port: %w", s.cfg.Advertise, err)}
+			return &zyre.ConfigError{Field: "Swim.Advertise", Err: fmt.Errorf("is %q: expected address:port: %w", s.cfg.Advertise, err)}
 		}
 	}
 	port := s.port
@@ -117,7 +117,7 @@ func (s *swim) parse() (err error) {
 	return err
 }
 
-var errPort = errors.New("a port is a number up to 65535")
+var errPort = errors.New("the port must be a number from 0 to 65535")
 
 func hostPort(text string) (host string, port int, err error) {
 	host, digits, err := net.SplitHostPort(text)

@@ -48,7 +48,7 @@ func (s State) String() string {
 func ParseState(text string) (s State, err error) {
 	words := strings.Fields(text)
 	if len(words) < 4 {
-		return s, fmt.Errorf("want four words, not %q", text)
+		return s, fmt.Errorf("expected four words, not %q", text)
 	}
 	var errs [4]error
 	s.Highest, errs[0] = strconv.ParseUint(words[0], 10, 50)
@@ -61,7 +61,7 @@ func ParseState(text string) (s State, err error) {
 		return State{}, err
 	}
 	if s.Left > PromiseTime {
-		return State{}, fmt.Errorf("a promise of %v is longer than any", s.Left)
+		return State{}, fmt.Errorf("a promise of %v exceeds the maximum", s.Left)
 	}
 	return s, nil
 }
@@ -90,7 +90,7 @@ func (v *Voter) Show(now mono.Time) State {
 func (v *Voter) CheckEpoch(text string) (uint64, error) {
 	epoch, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || epoch < 1 || epoch > maxEpoch {
-		return 0, fmt.Errorf("epoch %q: want a number from 1 to %d", text, uint64(maxEpoch))
+		return 0, fmt.Errorf("epoch %q: expected a number from 1 to %d", text, uint64(maxEpoch))
 	}
 	if epoch > v.kept.Highest+maxLeap {
 		return 0, fmt.Errorf("epoch %d is more than %d above the highest, %d", epoch, maxLeap, v.kept.Highest)

@@ -136,7 +136,7 @@ func (a *Answer) expired(e *Engine, now mono.Time) {
 		e.timers.set(&a.timer, a.deadline.Min(a.peer.fed.Add(stalledTime)))
 		return
 	}
-	e.giveUp(a, &Failure{CodeTimeout, "the time of the call is up"})
+	e.giveUp(a, &Failure{CodeTimeout, "the call's deadline has passed"})
 }
 
 func (e *Engine) giveUp(a *Answer, f *Failure) {

@@ -89,12 +89,12 @@ func (e *Engine) Call(req Request) (*Call, error) {
 	name, _, ok := Split(req.Name)
 	switch {
 	case !ok:
-		return nil, fmt.Errorf("service name %q: want 1 to 64 letters, digits, - and _, and perhaps a dot and an endpoint", req.Name)
+		return nil, fmt.Errorf("service name %q: expected 1 to 64 letters, digits, - and _, optionally followed by a dot and an endpoint name", req.Name)
 	case len(req.Body) > e.cfg.Limits.Message:
-		const form = "a request has %d bytes, and at most %d are accepted: send large data as a file"
+		const form = "the request has %d bytes, and the limit is %d: send large data as a file"
 		return nil, &Failure{CodeTooLarge, fmt.Sprintf(form, len(req.Body), e.cfg.Limits.Message)}
 	case len(req.Lines) > wire.MaxHead/2:
-		return nil, fmt.Errorf("the lines of a request have %d bytes: want at most %d", len(req.Lines), wire.MaxHead/2)
+		return nil, fmt.Errorf("the lines of a request have %d bytes: expected at most %d", len(req.Lines), wire.MaxHead/2)
 	}
 	c := &Call{req: req, name: name, id: e.newID(), backoff: firstBackoff}
 	c.number = e.calls
@@ -255,7 +255,7 @@ func (e *Engine) end(c *Call, err error) {
 		return
 	}
 	if c.doubt && deniesRun(err) {
-		err = fmt.Errorf("%w; it was not repeated: %v", ErrInDoubt, err)
+		err = fmt.Errorf("%w; the call was not retried: %v", ErrInDoubt, err)
 	}
 	if c.phase == callSent {
 		e.release(c)

@@ -16,7 +16,7 @@ var (
 	// ErrInDoubt means that the call was sent and its answer is unknown: it may have run.
 	ErrInDoubt = errors.New("no answer: the call may have run")
 	// ErrCanceled means that the caller no longer waits for the answer.
-	ErrCanceled = errors.New("the caller has gone or gave up")
+	ErrCanceled = errors.New("the caller disconnected or canceled the call")
 )
 
 // Failure is an answer that says that a call failed.

@@ -11,7 +11,7 @@ import (
 
 var (
 	errOverCredit  = errors.New("the instance sent more than it was allowed to")
-	errOtherAnswer = fmt.Errorf("%w; it was repeated, and the new answer differs from what had arrived", ErrInDoubt)
+	errOtherAnswer = fmt.Errorf("%w; the call was retried, and the new answer differs from the part already received", ErrInDoubt)
 )
 
 // answered takes an answer to a call from the instance that has it.

@@ -66,7 +66,7 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	name := m.Word(1)
 	service, _, ok := Split(name)
 	if !ok {
-		e.fail(from, id, &Failure{CodeNoName, "the call names no service"})
+		e.fail(from, id, &Failure{CodeNoName, "the call does not specify a service"})
 		return
 	}
 	p := e.peer(from)
@@ -94,7 +94,7 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	}
 	key, _ := m.Line("key")
 	if key != "" && (len(key) < 16 || len(key) > 128) {
-		e.fail(from, id, &Failure{CodeNoName, "want a key of 16 to 128 bytes"})
+		e.fail(from, id, &Failure{CodeNoName, "expected a key of 16 to 128 bytes"})
 		return
 	}
 	r := e.keys[e.slotOf(o, name, key, p)]
@@ -158,7 +158,7 @@ func (e *Engine) Part(r *Run, piece []byte) (*Answer, error) {
 	case r.canceled && r.Key == "" || r.phase != running:
 		return nil, ErrCanceled
 	case len(piece) > maxPart:
-		return nil, &Failure{CodeTooLarge, "a piece of an answer has more than 2 MiB"}
+		return nil, &Failure{CodeTooLarge, "a chunk of the answer exceeds 2 MiB"}
 	case r.Key == "" && len(r.answers) == 1 && r.answers[0].streams:
 		a := r.answers[0]
 		a.part = piece

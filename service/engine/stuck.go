@@ -11,7 +11,7 @@ import (
 // stuckTime is how long a caller may take nothing while it occupies a place that others want.
 const stuckTime = 30 * time.Second
 
-var callerStuck = &Failure{CodeTimeout, "the caller has stopped reading the answer, and other callers wait"}
+var callerStuck = &Failure{CodeTimeout, "the caller has stopped reading the answer, and other callers are waiting"}
 
 // crowded notes that a caller has found no free place, and schedules a look for stuck calls.
 func (e *Engine) crowded(now mono.Time, o *Offer, caller zre.ID) {

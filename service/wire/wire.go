@@ -39,7 +39,7 @@ type Message struct {
 
 var (
 	errHead = fmt.Errorf("no empty line within %d bytes", MaxHead)
-	errVerb = errors.New("want 1 to 16 capital letters and at least one word after the magic")
+	errVerb = errors.New("expected 1 to 16 capital letters and at least one word after the magic")
 	errWord = errors.New("a word is empty, too long, or has a control character")
 	errLine = errors.New("a line is not of the form “name: value”")
 )
@@ -97,7 +97,7 @@ func (m *Message) checkLines() error {
 	slices.SortFunc(names, bytes.Compare)
 	for i := 1; i < len(names); i++ {
 		if bytes.Equal(names[i-1], names[i]) {
-			return fmt.Errorf("line %q comes twice", names[i])
+			return fmt.Errorf("duplicate line %q", names[i])
 		}
 	}
 	return nil
@@ -192,7 +192,7 @@ func IsWord[T string | []byte](w T) bool {
 // CheckLine returns an error if a line can't be sent.
 func CheckLine(name, value string) error {
 	if len(name) == 0 || len(name) > maxName || !all([]byte(name), inName) {
-		return fmt.Errorf("line %q: want a name of 1 to %d letters a to z and hyphens", name, maxName)
+		return fmt.Errorf("line %q: expected a name of 1 to %d letters a to z and hyphens", name, maxName)
 	}
 	if !all([]byte(value), inValue) {
 		return fmt.Errorf("line %q: its value has a control character", name)

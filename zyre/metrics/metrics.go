@@ -63,14 +63,14 @@ func New(node *zyre.Node, o Options) *Metrics {
 	m := &Metrics{
 		node: node, opts: o,
 		events: counters("zyre_events_total", "Events other than whispers and shouts, by kind.", "kind"),
-		exits:  counters("zyre_exits_total", "Peers that are gone, by reason.", "reason"),
+		exits:  counters("zyre_exits_total", "Peers that have exited, by reason.", "reason"),
 		lost: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "zyre_lost_messages_total", Help: "Messages of this node that may be lost, according to EXIT events."}),
+			Name: "zyre_lost_messages_total", Help: "Messages sent by this node that may have been lost, according to EXIT events."}),
 	}
 	seen := zyre.Observer{Event: m.event}
 	if o.Messages {
 		m.content = counters("zyre_content_messages_total", "Whispers and shouts, by direction and kind.", "direction", "kind")
-		m.bytes = counters("zyre_content_bytes_total", "Bytes of the content of whispers and shouts, by direction; a shout counts once.", "direction")
+		m.bytes = counters("zyre_content_bytes_total", "Payload bytes of whispers and shouts, by direction; a shout counts once.", "direction")
 		seen.Message = m.message
 	}
 	m.stop = node.Observe(seen)

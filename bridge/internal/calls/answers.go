@@ -27,7 +27,7 @@ func inDoubt(why string) error {
 	return &engine.Failure{Code: codeInDoubt, Text: why + ": the call may have run"}
 }
 
-func timeIsUp() error { return &engine.Failure{Code: engine.CodeTimeout, Text: "the time is up"} }
+func timeIsUp() error { return &engine.Failure{Code: engine.CodeTimeout, Text: "the deadline has passed"} }
 
 func tooLarge(what string, size, most int) error {
 	text := fmt.Sprintf("the %s has %d bytes, and the max_payload of the NATS server leaves %d", what, size, max(most, 0))

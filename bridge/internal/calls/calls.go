@@ -87,7 +87,7 @@ func (e *Engine) Taken(now mono.Time, c *Call, size int) {
 func (e *Engine) Abandon(now mono.Time, c *Call) {
 	if !c.ended {
 		e.stop(c)
-		e.end(now, c, nil, inDoubt("the caller has given up"))
+		e.end(now, c, nil, inDoubt("the caller canceled the call"))
 	}
 }
 
@@ -137,7 +137,7 @@ func (e *Engine) answer(now mono.Time, in *imported, c *Call, m *Message) {
 	case verb != "PART" && (m.get(codeHeader) != "" || m.get(errorHeader) != ""):
 		e.end(now, c, nil, failureOf(m))
 	case !c.continues(m):
-		e.lose(now, c, "a piece of the answer was lost between the sites")
+		e.lose(now, c, "a chunk of the answer was lost between the sites")
 	case verb != "PART":
 		e.end(now, c, m.Data, nil)
 	case c.credit <= 0:

@@ -36,7 +36,7 @@ func TestAnswers(t *testing.T) {
 		{"CHECK c", "", nil, "0 pieces"},
 		{"PART c", "", nil, "0 pieces"},
 		{"PART c", "x", []string{codeHeader, "500"}, "1 pieces"},
-		{"DONE c", "x", []string{offsetHeader, "bad"}, inDoubt("a piece of the answer was lost between the sites").Error()},
+		{"DONE c", "x", []string{offsetHeader, "bad"}, inDoubt("a chunk of the answer was lost between the sites").Error()},
 		{"", "x", []string{statusHeader, "503"}, "done x"},
 		{"", "body", []string{errorHeader, "jam"}, "jam (500)"},
 		{"FAIL c", "", []string{errorHeader, "jam", codeHeader, "399"}, "jam (500)"},

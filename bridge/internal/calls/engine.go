@@ -211,11 +211,11 @@ func (e *Engine) LinkDown(now mono.Time) {
 	e.shouts.Link(now, false)
 	for _, r := range e.runs.sorted() {
 		if r.sent > 0 {
-			e.abort(now, r, inDoubt("the link of the other site broke during the answer"))
+			e.abort(now, r, inDoubt("the other site lost its connection while sending the answer"))
 		}
 	}
 	for _, c := range e.sortedCalls() {
-		e.lose(now, c, "the link to the other site broke")
+		e.lose(now, c, "the connection to the other site was lost")
 	}
 	for _, in := range e.imports {
 		in.forget()
@@ -254,7 +254,7 @@ func (e *Engine) Receive(now mono.Time, m *Message) {
 		e.describe(rest, m.Reply)
 	}
 	if err != nil {
-		e.notice(Warn, "a message of the NATS server is dropped", "subject", m.Subject, "err", err)
+		e.notice(Warn, "dropped a message from the NATS server", "subject", m.Subject, "err", err)
 	}
 }
 
@@ -278,7 +278,7 @@ func (e *Engine) Leave(now mono.Time) (lost int) {
 	e.left = true
 	e.shouts.Link(now, false)
 	if len(e.mesh.bridges) == 0 {
-		lost = e.shouts.Drop("the only bridge was closed before they could leave this site", func(*engine.Shout) bool { return true })
+		lost = e.shouts.Drop("the only bridge was closed before it could forward them", func(*engine.Shout) bool { return true })
 	}
 	e.takeShoutEffects()
 	e.losses.due = now

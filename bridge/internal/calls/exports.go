@@ -102,7 +102,7 @@ func (e *Engine) exportRound(x *export) {
 	}
 	x.absent++
 	if x.absent == patience+1 && e.imported(x.name) == nil {
-		e.notice(Warn, "an export waits for a node of this mesh to offer the service", "service", x.name)
+		e.notice(Warn, "export is waiting for a node in this mesh to offer the service", "service", x.name)
 	}
 }
 
@@ -166,7 +166,7 @@ func (e *Engine) addEndpoint(x *export, endpoint, fullName string) {
 	switch {
 	case x.endpoint(endpoint) != nil:
 	case len(x.endpoints) >= maxEndpoints:
-		e.notice(Error, "only 256 endpoints of a service cross", "service", x.name)
+		e.notice(Error, "only 256 endpoints per service are bridged", "service", x.name)
 	default:
 		p := &Endpoint{Name: endpoint, Subject: e.subject("call", fullName)}
 		x.endpoints = append(x.endpoints, p)

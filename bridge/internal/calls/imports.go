@@ -80,10 +80,10 @@ func (e *Engine) importRound(in *imported) {
 	switch {
 	case in.absent != patience+1:
 	case in.foreign:
-		e.notice(Warn, "an import waits for a site of this cluster to export the service: only other clusters have it",
+		e.notice(Warn, "import is waiting for a site of this cluster to export the service: only other clusters export it",
 			"service", in.name, "cluster", e.cfg.Cluster)
 	default:
-		e.notice(Warn, "an import waits for another site to export the service", "service", in.name)
+		e.notice(Warn, "import is waiting for another site to export the service", "service", in.name)
 	}
 }
 
@@ -108,7 +108,7 @@ func (e *Engine) updateImport(in *imported) {
 	}
 	names = unique(names) // The service comes before its endpoints.
 	if len(names) > maxEndpoints {
-		e.notice(Error, "only 256 endpoints of a service cross", "service", in.name)
+		e.notice(Error, "only 256 endpoints per service are bridged", "service", in.name)
 		names = names[:maxEndpoints]
 	}
 	if len(names)+len(in.served) > 0 {

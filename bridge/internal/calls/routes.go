@@ -70,7 +70,7 @@ func (e *Engine) siteOfKey(c *Call, remotes []*remote) string {
 		return keeper(c.Key, sites, func(site string) []byte { return []byte(site) })
 	}
 	if !slices.Contains(sites, site) {
-		e.notice(Warn, "a repeated call waits for the site that has had its key", "service", c.Name, "other", site)
+		e.notice(Warn, "a retried call is waiting for the site that first received its key", "service", c.Name, "other", site)
 	}
 	return site
 }

@@ -91,7 +91,7 @@ func (e *Engine) request(now mono.Time, name string, m *Message) error {
 	case direct && verb != "CALL":
 		return e.control(now, m)
 	case verb == "CALL" && e.runs.byID[id] != nil:
-		return fmt.Errorf("header %s: the call %.80q is running already", headHeader, id)
+		return fmt.Errorf("header %s: the call %.80q is already running", headHeader, id)
 	}
 	r := &Run{Name: name, Body: m.Data, reply: m.Reply, direct: direct, service: service, began: now, moved: now}
 	if verb == "CALL" {
@@ -132,7 +132,7 @@ func (e *Engine) admit(x *export, r *Run, m *Message) error {
 		return &engine.Failure{Code: engine.CodeNoEndpoint, Text: "no such endpoint"}
 	}
 	if !e.runs.hasRoom(r) {
-		e.notice(Warn, "a call of another site is refused, because too many are running", "service", x.name, "from", r.Site)
+		e.notice(Warn, "refused a call from another site: too many calls are running", "service", x.name, "from", r.Site)
 		return engine.ErrBusy
 	}
 	if r.Key != "" {
@@ -171,12 +171,12 @@ func (r *Run) readHeaders(m *Message) error {
 	r.Streams = r.id != "" && credit > 0
 	r.Site = cmp.Or(m.get(siteHeader), "-")
 	if len(r.Site) > maxSiteWord || wire.CheckLine("site", r.Site) != nil {
-		return fmt.Errorf("header %s: want at most %d bytes without control characters", siteHeader, maxSiteWord)
+		return fmt.Errorf("header %s: expected at most %d bytes without control characters", siteHeader, maxSiteWord)
 	}
 	r.Key = m.get(keyHeader)
 	isKey := len(r.Key) >= minKey && len(r.Key) <= maxKey && wire.IsWord(r.Key)
 	if r.Key != "" && !isKey {
-		return fmt.Errorf("header %s: want a word of %d to %d bytes", keyHeader, minKey, maxKey)
+		return fmt.Errorf("header %s: expected a word of %d to %d bytes", keyHeader, minKey, maxKey)
 	}
 	return nil
 }

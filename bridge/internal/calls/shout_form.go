@@ -217,7 +217,7 @@ func parseSpans(data []byte) (spans []engine.Span, err error) {
 		var first, last, age, idle int64
 		_, err := fmt.Sscan(line, &s.Site, &s.Group, &s.Run, &first, &last, &age, &idle)
 		if err != nil || first < 1 || last < 0 || len(s.Run) != 16 {
-			return nil, fmt.Errorf("line %.80q: want a site, a group, a run and four numbers", line)
+			return nil, fmt.Errorf("line %.80q: expected a site, a group, a run and four numbers", line)
 		}
 		if s.Site, err = decodeName("site", s.Site); err != nil {
 			return nil, err

@@ -51,7 +51,7 @@ func (e *Engine) Member(now mono.Time, peer zre.ID, group string, joined bool) {
 		return
 	}
 	if site != e.cfg.Site && joined {
-		e.notice(Error, "this mesh has bridges of two sites, and none acts: give them the same name", "other", site, "peer", peer)
+		e.notice(Error, "the bridges in this mesh use two different site names, so none is active: give them the same site name", "other", site, "peer", peer)
 	}
 	e.shouts.Member(now, peer, site, joined)
 }
@@ -71,7 +71,7 @@ func (e *Engine) Heard(now mono.Time, s engine.Shout) {
 	case !e.isClosing() && !e.tooLarge(&s), isMarked(&s):
 		e.shouts.Heard(now, s)
 	case !e.isClosing():
-		e.notice(Error, "a shout is too large for the NATS server and does not leave this site",
+		e.notice(Error, "a shout is too large for the NATS server and was not forwarded",
 			"group", s.Group, "peer", s.Peer, "bytes", e.shoutSize(&s), "most", e.maxPayload)
 	}
 }
@@ -85,7 +85,7 @@ func isMarked(s *engine.Shout) bool {
 func (e *Engine) Whispered(now mono.Time, peer zre.ID, data []byte) {
 	h, ok, err := parseHandover(data)
 	if err != nil {
-		e.notice(Warn, "a message of another bridge is dropped", "peer", peer, "err", err)
+		e.notice(Warn, "dropped a message from another bridge", "peer", peer, "err", err)
 	} else if ok {
 		h.Peer = peer
 		e.shouts.HandedOver(now, h)
@@ -171,7 +171,7 @@ func (e *Engine) takeShoutEffects() {
 		e.losses.add(loss)
 	}
 	for _, peer := range fx.Unmet {
-		e.notice(Warn, "this bridge waits up to 15 s to meet another one of its site, which the NATS server has but this mesh has not",
+		e.notice(Warn, "waiting up to 15 s for another bridge of this site, which is connected to the NATS server but not to this mesh",
 			"peer", peer)
 	}
 }

@@ -12,7 +12,7 @@ import (
 func bootTime() time.Duration {
 	var t unix.Timespec
 	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &t); err != nil {
-		panic("invariant: the system has a CLOCK_MONOTONIC: " + err.Error())
+		panic("invariant: cannot read CLOCK_MONOTONIC: " + err.Error())
 	}
 	return time.Duration(t.Nano())
 }

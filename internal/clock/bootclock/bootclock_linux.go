@@ -10,7 +10,7 @@ import (
 func bootTime() time.Duration {
 	var t unix.Timespec
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &t); err != nil {
-		panic("invariant: the system has a CLOCK_BOOTTIME: " + err.Error())
+		panic("invariant: cannot read CLOCK_BOOTTIME: " + err.Error())
 	}
 	return time.Duration(t.Nano())
 }

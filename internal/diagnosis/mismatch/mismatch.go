@@ -20,7 +20,7 @@ const (
 	OtherPassphrase Kind = "peer refused: its passphrase differs"
 	TheirPassphrase Kind = "the peer uses a passphrase, and this node has none"
 	OurPassphrase   Kind = "peer refused: it uses no passphrase"
-	OtherKey        Kind = "peer refused: known with another key"
+	OtherKey        Kind = "peer refused: its ID is known with a different key"
 	Unlisted        Kind = "peer refused: its key is not listed"
 	Refused         Kind = "the peer refuses this node"
 	Secure          Kind = node.NoteSecureBeacon
@@ -78,11 +78,11 @@ func (s Setup) Reason(k Kind) string {
 	case k == OurPassphrase:
 		return "this node uses a passphrase, and the other side does not"
 	case k == OtherKey:
-		return "the ID of the other side is known with another key"
+		return "the other side's ID is known with a different key"
 	case k == Unlisted && s.Roster:
-		return "the key of the other side is not in this node's roster"
+		return "the other side's key is not in this node's roster"
 	case k == Unlisted:
-		return "the key of the other side is not on this node's list"
+		return "the other side's key is not on this node's list"
 	case k == Refused && s.Passphrase:
 		return "the other side refuses this node: its passphrase differs, or it accepts only listed keys"
 	case k == Refused:
@@ -108,7 +108,7 @@ var flagAdvice = map[Kind]string{
 	OtherPassphrase: "Give all nodes a copy of the same file (--secret-file).",
 	TheirPassphrase: "Give this node the same passphrase (--secret-file).",
 	OurPassphrase:   "Give the other side the same passphrase (--secret-file), or use its keys or its roster here.",
-	OtherKey:        "If it has a new key, remove its line from the file of known peers (--known).",
+	OtherKey:        "If it has a new key, remove its line from the known-peers file (--known).",
 	Unlisted:        "To let it join, add its key to the list (zyre keyring allow).",
 	Refused:         "Add this node's key to the list there (zyre keyring allow). If it has a roster, get an invitation (zyre roster join).",
 	Secure:          "Join its roster (zyre roster join), or give this node the same flags (--roster, --secret-file, or --cert and --allow).",
@@ -117,10 +117,10 @@ var flagAdvice = map[Kind]string{
 
 var rosterAdvice = map[Kind]string{
 	TheirPassphrase: "Invite that device (zyre roster invite), or give this node the same passphrase (--secret-file). " +
-		"An invitation under way looks the same, and needs nothing.",
+		"An invitation in progress causes the same warning, and needs no action.",
 	Unlisted: "To let that device join, invite it (zyre roster invite). " +
-		"If it has joined lately, start a member that has the new roster, such as the owner.",
-	Refused: "This member was removed, or the other side has not heard of it yet. " +
+		"If it joined recently, start a member that has the new roster, such as the owner.",
+	Refused: "This member was removed, or the other side has not yet learned that it joined. " +
 		"Start a member that has the new roster, such as the owner, or get a new invitation (zyre roster invite).",
 	Plain: "Invite that device (zyre roster invite), or run this node without its roster (--roster=).",
 }

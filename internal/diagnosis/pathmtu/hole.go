@@ -60,7 +60,7 @@ func (h *Hole) Text() string {
 	case h.Relayed:
 		return fmt.Sprintf("The path through a relay to %s seems to be an MTU black hole: small packets pass, but large ones do not.", h.peer())
 	case h.Inbound:
-		return fmt.Sprintf("The messages of %s have stalled, although it answers new connections. The likely cause is an MTU black hole: "+
+		return fmt.Sprintf("Messages from %s have stalled, although it accepts new connections. The likely cause is an MTU black hole: "+
 			"small packets pass, but large ones from that host do not. Run zyre doctor there to confirm it.", h.peer())
 	}
 	return fmt.Sprintf("The connection with %s keeps stalling, although the peer is running. The likely cause is an MTU black hole: "+
@@ -91,7 +91,7 @@ func (h *Hole) adviceOn(goos string) string {
 	where := "this host's interface"
 	if h.Relayed {
 		where = "the relay's interfaces" // it is an end of both TCP connections
-		sender = "the host that sends into the hole"
+		sender = "the host whose packets are dropped"
 	}
 	mtu := cmp.Or(h.Passes, safeMTU)
 	// TCP derives the segment size of both directions from the smaller MTU of the two hosts.

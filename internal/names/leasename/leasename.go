@@ -13,7 +13,7 @@ import (
 func Check(name string) error {
 	_, endpoint, ok := engine.Split(naming.LeaseService + name)
 	if !ok || endpoint != "" {
-		return fmt.Errorf("lease name %q: want 1 to 64 ASCII letters, digits, - and _", name)
+		return fmt.Errorf("lease name %q: expected 1 to 64 ASCII letters, digits, - and _", name)
 	}
 	return nil
 }

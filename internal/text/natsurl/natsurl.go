@@ -9,7 +9,7 @@ import (
 )
 
 // ErrMalformed is returned for text that is no URL. It quotes nothing, because any part may be a password.
-var ErrMalformed = errors.New("want a URL such as nats://hub:4222 or tls://user:password@hub:4222")
+var ErrMalformed = errors.New("expected a URL such as nats://hub:4222 or tls://user:password@hub:4222")
 
 var (
 	scheme   = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)

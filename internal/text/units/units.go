@@ -27,7 +27,7 @@ var timeUnits = map[string]time.Duration{
 // Duration reads a time such as 10s, 500ms, 1m30s, "1m 30s", 1.5h, 2d or 5sec. A number
 // without a unit is in seconds, and a comma may stand for the decimal point.
 func Duration(text string) (time.Duration, error) {
-	fail := fmt.Errorf("%q: want a time such as 10s, 500ms, 1m30s or 2d", text)
+	fail := fmt.Errorf("%q: expected a duration such as 10s, 500ms, 1m30s or 2d", text)
 	rest, negative := strings.CutPrefix(strings.TrimSpace(text), "-")
 	rest = strings.TrimPrefix(rest, "+")
 	if rest == "" {
@@ -51,7 +51,7 @@ func Duration(text string) (time.Duration, error) {
 		}
 	}
 	if sum > float64(maxDuration) {
-		return 0, fmt.Errorf("%q: want at most a hundred years", text)
+		return 0, fmt.Errorf("%q: must be at most 100 years", text)
 	}
 	if negative {
 		sum = -sum
@@ -71,7 +71,7 @@ func Size(text string) (int64, error) {
 	}
 	n, err := strconv.ParseFloat(strings.Replace(strings.TrimSpace(digits), ",", ".", 1), 64)
 	if err != nil || !(n >= 0) || n*float64(int64(1)<<shift) > 1<<62 {
-		return 0, fmt.Errorf("want a size like 500M or 20GB, not %q", text)
+		return 0, fmt.Errorf("expected a size like 500M or 20GB, not %q", text)
 	}
 	return int64(n * float64(int64(1)<<shift)), nil
 }

@@ -48,7 +48,7 @@ func (l *lent[T]) use(create func() (*T, error), do func(*T)) {
 	if l.value == nil {
 		value, err := create()
 		if err != nil {
-			panic("invariant: packing: zstd refuses our options: " + err.Error())
+			panic("invariant: packing: zstd rejected the options: " + err.Error())
 		}
 		l.value = value
 	}

@@ -23,7 +23,7 @@ const (
 var reasons = [...]string{
 	OK:              "accepted",
 	Malformed:       "malformed preamble",
-	Unauthenticated: "the preamble belongs to no current session, or was replayed",
+	Unauthenticated: "the preamble does not belong to a current session, or was replayed",
 	Unwanted:        "the connection is not needed, or not allowed on this path",
 	NoListener:      "the node has no listener on that port",
 	NoRelay:         "the node is not a relay",

@@ -170,7 +170,7 @@ func (c *Conn) linger() {
 		}
 		if time.Since(progressAt) >= timeout {
 			if isFlushing {
-				c.host.cfg.Log.Warn("stream closed with unsent data: the peer does not read", "peer", c.slot.peer.Name, "port", c.slot.port)
+				c.host.cfg.Log.Warn("stream closed with unsent data: the peer is not reading", "peer", c.slot.peer.Name, "port", c.slot.port)
 			}
 			return
 		}

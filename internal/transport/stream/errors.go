@@ -22,7 +22,7 @@ var (
 	errNotQueued = reset("the listener was closed")
 
 	errTooMany      = errors.New("too many streams")
-	errUnauthorized = errors.New("the peer has refused this node: not authorized")
+	errUnauthorized = errors.New("the peer refused this node: not authorized")
 	errMalformed    = errors.New("malformed stream handshake")
 )
 

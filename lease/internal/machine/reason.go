@@ -71,7 +71,7 @@ func faultOf(ask Ask, result Result) fault {
 	case result.Outcome == NotVoting && result.Text == "":
 		return fault{connected + "vote", areConnected + "vote"}
 	case result.Outcome == NotVoting:
-		return fault{"votes on another name: " + result.Text, "vote on another name: " + result.Text}
+		return fault{"votes on a different lease name: " + result.Text, "vote on a different lease name: " + result.Text}
 	case result.Outcome == TimedOut && ask.Verb == engine.Take:
 		const what = "save a promise in time, because the disk or the link is slow"
 		return fault{connected + what, areConnected + what}
@@ -89,7 +89,7 @@ func faultOf(ask Ask, result Result) fault {
 // Reason returns why the waits have no term.
 func (c *Candidate) Reason() Reason {
 	if c.term != noTerm {
-		return Reason{Text: "another term of this node has not been closed"}
+		return Reason{Text: "this node has not closed its previous term"}
 	}
 	var unasked, able, starting int
 	for _, v := range c.views {
@@ -115,9 +115,9 @@ func (c *Candidate) Reason() Reason {
 	case promises > 0:
 		return Reason{Text: "some voters have promised it to " + holder.String(), Holder: holder}
 	case starting > 0:
-		return Reason{Text: fmt.Sprintf("voters promise nothing in their first %v", engine.PromiseTime)}
+		return Reason{Text: fmt.Sprintf("voters grant no promises during their first %v", engine.PromiseTime)}
 	}
-	return Reason{Text: "no majority of its voters has promised it to this node yet"}
+	return Reason{Text: "a quorum of its voters has not yet promised it to this node"}
 }
 
 // mostPromised returns the other node that has the most running promises, and their number.

@@ -52,7 +52,7 @@ func TestHoldSaysWhyItWaitsAndFailsIfStopped(t *testing.T) {
 	v.Want("\n")
 	_, id, _ := strings.Cut(strings.TrimSpace(v.Stdout.String()), "--voter ")
 	h := clitest.Start(t, nil, holdArgs(t, port, "misspelt", "--voter", id)...)
-	if !h.Stderr.Await("votes on another name: job") {
+	if !h.Stderr.Await("votes on a different lease name: job") {
 		t.Errorf("standard error has:\n%s", h.Stderr)
 	}
 	if code := h.Interrupt(); code != cli.ExitFailure || !strings.Contains(h.Stderr.String(), "before the command has run") {

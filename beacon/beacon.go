@@ -48,9 +48,9 @@ type Config struct {
 	Interface string
 	// Multicast is the IPv6 group of beacons. If zero, it is Multicast6.
 	Multicast netip.Addr
-	// Rescan is the time between two scans of the interfaces, at least 10 ms. If zero or
-	// negative, it is 1 s. The shortest one in the process applies to all its Beacons.
-	// Linux reports changes, so there it is the least time, and scans at rest are rare.
+	// Rescan is the time between two scans of the interfaces, at least 10 ms. If zero or negative,
+	// it is 1 s. The shortest one in the process applies to all its Beacons. Linux reports changes,
+	// so there it is the minimum interval, and an idle host is rarely scanned.
 	Rescan time.Duration
 	// Logger receives paths that come and go, and failures. A repeated line is logged at
 	// most once a minute, and less and less often. If nil, nothing is logged.
@@ -168,9 +168,9 @@ func (b *Beacon) Paths() []Path {
 	return chosenPaths(b.addrs)
 }
 
-// Own returns the addresses of this host on the chosen interfaces, in the system's order.
-// It includes addresses without their own path: those in the subnet of a path, and those
-// that the Selector names although they can't send beacons.
+// Own returns the addresses of this host on the chosen interfaces, in the system's order. It
+// includes addresses without their own path: those in the subnet of a path, and those that the
+// Selector lists although they can't send beacons.
 func (b *Beacon) Own() []netip.Prefix {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -227,7 +227,7 @@ func (b *Beacon) admit(p *Packet, now time.Time) bool {
 	return r.Own
 }
 
-// ifacesChanged handles the result of a scan, and tells the handler about changed paths.
+// ifacesChanged handles the result of a scan, and notifies the handler of changed paths.
 func (b *Beacon) ifacesChanged(ifaces []netif.Interface, err error) {
 	b.handlerMu.Lock()
 	defer b.handlerMu.Unlock()

@@ -16,8 +16,8 @@ var loopbackGroup = netip.AddrFrom4([4]byte{239, 255, 56, 70})
 // doubles the beacons on loopback, as the broadcasts continue.
 const probeTimeout = 100 * time.Millisecond
 
-// loopbackBroadcasts reports whether loopback carries broadcasts. Flags do not tell: Linux
-// delivers them without IFF_BROADCAST.
+// loopbackBroadcasts reports whether loopback carries broadcasts. The interface flags are
+// unreliable: Linux delivers them without IFF_BROADCAST.
 var loopbackBroadcasts = sync.OnceValue(probeLoopback)
 
 // probeLoopback broadcasts a byte to a port of its own, and reports whether it arrives.

@@ -35,7 +35,7 @@ func newPortSockets(port int) *portSockets {
 	return h
 }
 
-// close ends the goroutines and waits for them.
+// close stops the goroutines and waits for them.
 func (h *portSockets) close() {
 	h.mu.Lock()
 	h.closed = true

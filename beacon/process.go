@@ -61,7 +61,7 @@ func socketsOf(port int) *portSockets {
 	return h
 }
 
-// unregister removes b, and ends goroutines that no Beacon needs anymore.
+// unregister removes b, and stops goroutines that no Beacon needs anymore.
 func unregister(b *Beacon) {
 	if watch := leaveWatch(b); watch != nil {
 		watch.close()

@@ -57,7 +57,7 @@ func (r *receiver) start() {
 	go r.run(conn, err)
 }
 
-// close ends the goroutine and waits for it.
+// close stops the goroutine and waits for it.
 func (r *receiver) close() {
 	r.cancel()
 	r.mu.Lock()
@@ -95,7 +95,7 @@ func (r *receiver) open() (*net.UDPConn, error) {
 		return nil, net.ErrClosed
 	}
 	_ = conn.SetReadBuffer(receiveBuffer)
-	// If the system does not report the interface, the source address has to tell it.
+	// If the system does not report the interface, infer it from the source address.
 	if r.network == "udp6" {
 		_ = ipv6.NewPacketConn(conn).SetControlMessage(ipv6.FlagInterface, true)
 	} else {
@@ -248,7 +248,7 @@ func (in *recvBuffer) next(conn *net.UDPConn) (Packet, error) {
 	return p, nil
 }
 
-// wait pauses for d. It reports false if ctx ends first.
+// wait pauses for d. It reports false if ctx is done first.
 func wait(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()

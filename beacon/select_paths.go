@@ -139,8 +139,8 @@ func unusableBecause(ifc netif.Interface, p netip.Prefix) string {
 	return ""
 }
 
-// mergeAlias rejects d if an earlier address of the interface is in the same subnet.
-// Otherwise, hosts there would hear one node with two addresses.
+// mergeAlias rejects d if an earlier address of the interface is in the same subnet. Otherwise,
+// hosts there would see one node with two addresses.
 func mergeAlias(d decision, earlier []decision) decision {
 	for _, e := range earlier {
 		if e.Chosen && e.Path.Prefix.Masked() == d.Path.Prefix.Masked() {

@@ -16,8 +16,8 @@ const (
 	maxSelectorTerms = 128
 )
 
-// Selector chooses interfaces and addresses. The zero Selector chooses what is
-// suitable by default. The text form is a list of terms separated by commas:
+// Selector chooses interfaces and addresses. The zero Selector chooses a suitable default. The text
+// form is a list of terms separated by commas:
 //
 //	eth0              an interface name
 //	eth*, wlan[01]    a glob over interface names, as in path.Match
@@ -28,10 +28,9 @@ const (
 //	*                 every interface, with those left out by default
 //	!TERM             leaves out what TERM names; wins over the others
 //
-// An empty text, or one with exclusions only, keeps the default choice for everything
-// else. Any other text chooses only what it names: "eth0" excludes loopback, and
-// "eth0,lo" has both. A term of one address family does not affect the other: "!::/0"
-// disables IPv6.
+// An empty text, or one with exclusions only, keeps the default choice for everything else. Any
+// other text selects only what it lists: "eth0" excludes loopback, and "eth0,lo" includes both. A
+// term of one address family does not affect the other: "!::/0" disables IPv6.
 type Selector struct {
 	include []term
 	exclude []term
@@ -44,11 +43,11 @@ const (
 	// ByDefault means that the selector does not name the address, and the defaults
 	// decide.
 	ByDefault Verdict = iota
-	// Named means that a term names the address, which is chosen.
+	// Named means that a term matches the address, so it is selected.
 	Named
-	// Excluded means that a term after "!" names the address, which is rejected.
+	// Excluded means that a term after "!" matches the address, so it is rejected.
 	Excluded
-	// NotNamed means that the selector only names others, so the address is rejected.
+	// NotNamed means that the selector matches only other addresses, so the address is rejected.
 	NotNamed
 )
 
@@ -59,7 +58,7 @@ type SelectorError struct {
 	Problem  string
 }
 
-// Error says what is wrong, and lists the valid terms.
+// Error describes the problem and lists the valid terms.
 func (e *SelectorError) Error() string {
 	term := ""
 	if e.Term != e.Selector {
@@ -120,9 +119,8 @@ func (s Selector) String() string {
 	return b.String()
 }
 
-// Match decides about one address of one interface. It returns the term that decided, or
-// "" for ByDefault and NotNamed. An invalid addr stands for an interface without
-// addresses.
+// Match evaluates one address of one interface. It returns the term that decided, or "" for
+// ByDefault and NotNamed. An invalid addr stands for an interface without addresses.
 func (s Selector) Match(name string, index int, addr netip.Addr, loopback bool) (Verdict, string) {
 	for _, t := range s.exclude {
 		if t.matches(name, index, addr, loopback) {
@@ -140,7 +138,7 @@ func (s Selector) Match(name string, index int, addr netip.Addr, loopback bool) 
 	return ByDefault, ""
 }
 
-// termKind says what a term is compared with.
+// termKind selects what a term is compared with.
 type termKind uint8
 
 const (

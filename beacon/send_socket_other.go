@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// sendWithin bounds a send on systems without non-blocking sends. It includes the time in which
-// a busy system does not run the sender.
+// sendWithin is the timeout of a send on systems without non-blocking sends. It includes the time
+// in which a busy system does not run the sender.
 const sendWithin = 100 * time.Millisecond
 
 // sendSocket is a sending socket that waits for at most sendWithin.

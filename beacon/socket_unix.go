@@ -53,7 +53,7 @@ func newSendSocket(conn *net.UDPConn, raw syscall.RawConn, index int) *sendSocke
 	return o
 }
 
-// send passes data to the kernel, or fails at once, also if the socket buffer is full.
+// send passes data to the kernel, or fails immediately. It does not block, even if the socket buffer is full.
 func (o *sendSocket) send(data []byte, to netip.AddrPort) error {
 	o.data = data
 	if to.Addr().Is4() {

@@ -36,7 +36,7 @@ func newWatcher() *watcher {
 	return w
 }
 
-// close ends the goroutine and waits for it.
+// close stops the goroutine and waits for it.
 func (w *watcher) close() {
 	close(w.stop)
 	<-w.done

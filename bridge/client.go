@@ -173,7 +173,7 @@ func (b *Bridge) replaceClient() *nats.Conn {
 	return nil
 }
 
-// beginSession tells the engine of the client's connection, and reports whether it has one.
+// beginSession notifies the engine of the client's connection, and reports whether the client is connected.
 func (b *Bridge) beginSession(nc *nats.Conn) bool {
 	s := &session{nc: nc, reconnects: nc.Stats().Reconnects, conn: b.uplink.current(), maxPayload: int(nc.MaxPayload())}
 	if !s.isAlive() {

@@ -129,8 +129,8 @@ func (b *Bridge) finishCalls(ctx context.Context) error {
 	return b.flush(ctx)
 }
 
-// giveUpCalls cancels the calls in progress, and briefly tries to tell their callers that they are in
-// doubt. Remote callers that miss this find out through their liveness checks.
+// giveUpCalls cancels the calls in progress, and briefly tries to notify their callers that the
+// outcome is unknown. Remote callers that miss this find out through their liveness checks.
 func (b *Bridge) giveUpCalls() {
 	idle := true
 	b.do(func(now mono.Time) {

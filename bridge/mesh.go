@@ -149,7 +149,7 @@ func (b *Bridge) event(now mono.Time, ev *zyre.Event) {
 	}
 }
 
-// measureMesh tells the engine the longest round trip to another bridge.
+// measureMesh reports the highest round-trip latency to any other bridge to the engine.
 func (b *Bridge) measureMesh() {
 	var trip time.Duration
 	for _, p := range b.node.PeersByGroup(calls.BusyGroup) {

@@ -177,7 +177,7 @@ func (c *serverConn) take(spare []byte) []byte {
 	return b
 }
 
-// Close ends the connection, and drops what is unsent.
+// Close closes the connection and drops unsent data.
 func (c *serverConn) Close() error {
 	_ = c.fail(net.ErrClosed) // an earlier error does not make Close fail
 	return nil
@@ -190,7 +190,7 @@ func (c *serverConn) failed() error {
 	return c.err
 }
 
-// fail ends the connection, and returns the first reason that it was given.
+// fail closes the connection, and returns the first reason that it was given.
 func (c *serverConn) fail(err error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -73,7 +73,7 @@ func (s *session) publish(m *calls.Message, maxPayload int) error {
 	return nil
 }
 
-// ping waits until the server has all that was sent, or the connection ends.
+// ping waits until the server has received everything sent so far, or the connection closes.
 func (s *session) ping(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, maxFlushTime)
 	defer cancel()

@@ -60,7 +60,7 @@ func (b *Bridge) activate(sub *subscription) {
 	}
 }
 
-// unsubscribe ends a subscription. Requests that are on their way still get an answer.
+// unsubscribe cancels a subscription. Requests that are in flight still get an answer.
 func (b *Bridge) unsubscribe(subject string) {
 	b.subscriptions.all = slices.DeleteFunc(b.subscriptions.all, func(sub *subscription) bool {
 		if sub.Subject != subject {

@@ -49,9 +49,9 @@ func ParseKeys(text []byte) ([]Listed, error) {
 	return list, nil
 }
 
-// parseListed reads one line. ok is false if the line has no key. No key begins with
-// #, since five digits with # in front stand for more than 32 bits. A key may be in
-// quotes, as people copy it from a command line.
+// parseListed reads one line. ok is false if the line has no key. No key begins with #, since five
+// digits that start with # encode more than 32 bits. A key may be in quotes, as people copy it from
+// a command line.
 func parseListed(line string) (l Listed, ok bool, err error) {
 	line = strings.TrimSpace(line)
 	if line == "" || line[0] == '#' {

@@ -14,7 +14,7 @@ const (
 	FlagCommand = 0x02 // the data is a ZMTP command
 )
 
-// messageName is what the body of a MESSAGE begins with.
+// messageName is the prefix of a MESSAGE body.
 const messageName = "\x07MESSAGE"
 
 // SealedOverhead is the number of bytes that Seal adds to a record. A record is one byte of flags,

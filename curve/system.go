@@ -20,8 +20,7 @@ import (
 // This file contains everything that depends on the host: randomness, files, logging, memory and the CPU
 // type.
 
-// secretSuffix is what CZMQ appends to a certificate's name for the file that
-// has the secret key.
+// secretSuffix is the suffix that CZMQ appends to a certificate's file name for the file with the secret key.
 const secretSuffix = "_secret"
 
 // fastSalsa reports whether x/crypto computes four Salsa20 blocks as fast as one on this CPU.

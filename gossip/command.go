@@ -19,8 +19,8 @@ type Publish struct {
 	Key      string
 }
 
-// Met means that the node is in session with a peer at Endpoint. If the peer does not
-// publish its tuple, the engine does: it may be a peer that only sends beacons.
+// Met means that the node has a session with a peer at Endpoint. If the peer does not publish its
+// tuple, the engine does: it may be a peer that only sends beacons.
 type Met struct {
 	ID       zre.ID
 	Endpoint zre.Endpoint

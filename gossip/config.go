@@ -14,7 +14,7 @@ type Config struct {
 	ID zre.ID
 	// Hubs are the hubs to connect to. They are dialed again and again.
 	Hubs []zre.Endpoint
-	// Secure ignores tuples without a public key, whose nodes a secure node can't meet.
+	// Secure ignores tuples without a public key, because a secure node cannot connect to their nodes.
 	Secure bool
 	// LowPower sends a hub of this library a PING every 10 s instead of 2 s. The hub then
 	// counts as lost after 30 s of silence instead of 16 s.
@@ -36,7 +36,7 @@ const (
 	DefaultDead   = 2 * time.Minute
 )
 
-// Limits limits what others can make an engine store. Zero means the default.
+// Limits restricts the state that others can make an engine store. A zero field selects the default.
 type Limits struct {
 	Tuples     int // known tuples, including dead ones; one leaf may bring half of them
 	Value      int // size of a value in bytes
@@ -98,7 +98,7 @@ const (
 	// helloTimeout is how long a leaf may take to send HELLO.
 	helloTimeout = 30 * time.Second
 
-	// hubTupleGrace is how long a tuple is kept while its hub is away.
+	// hubTupleGrace is how long a tuple is kept while its hub is disconnected.
 	hubTupleGrace = 10 * time.Minute
 
 	// relistInterval is the least time from a HELLO to one that asks for forgotten tuples.
@@ -127,7 +127,7 @@ const (
 	maxTickInterval = 1 * time.Second
 )
 
-// Rate limits: the number allowed at once, and the time until one more is allowed.
+// Rate limits: the burst size, and the time until one more is allowed.
 const (
 	changesAtOnce    = 4 // changes of one tuple
 	changesEvery     = 1 * time.Second

@@ -32,17 +32,16 @@
 // CURVE, a bar and its public key in Z85 follow. A tuple is only a hint where to dial. A
 // peer enters after HELLO (package node).
 //
-// A value without an endpoint, "" or "|key", means that the node has left. C hubs store
-// it in place of the endpoint, so that new leaves do not dial the node, and C nodes log
-// it. A node publishes it when it stops, and for a peer that has said goodbye or whose
-// process has ended.
+// A value without an endpoint, "" or "|key", means that the node has left. C hubs store it in place
+// of the endpoint, so that new leaves do not dial the node, and C nodes log it. A node publishes it
+// when it stops, and for a peer that has sent GOODBYE or whose process has exited.
 //
 // # Observed endpoints
 //
-// A node behind NAT publishes an address that others cannot dial. Its hub then publishes a
-// second tuple, with the key "observed/ID". The value is an endpoint with the source address of
-// the node's connection and the port of the node's tuple; an empty value withdraws it. It is
-// stored with the node's tuple, and ends when that changes or ends.
+// A node behind NAT publishes an address that others cannot dial. Its hub then publishes a second
+// tuple, with the key "observed/ID". The value is an endpoint with the source address of the node's
+// connection and the port of the node's tuple; an empty value withdraws it. It is stored with the
+// node's tuple, and is removed when that tuple changes or is removed.
 //
 // These tuples are sent only on connections whose two ends have announced the extension. A leaf
 // does so if the hub has an ID in READY: its HELLO has the body of a PUBLISH, with the key

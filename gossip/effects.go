@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Effects is what the driver has to do after a call. The caller owns and reuses it, and
-// performs the fields in their order before the next call.
+// Effects lists the actions that the driver must perform after a call. The caller owns and reuses
+// it, and performs the fields in order before the next call.
 type Effects struct {
 	Dials  []Dial
 	Sends  []Send
@@ -38,8 +38,8 @@ type Find struct {
 	Observed zre.Endpoint
 }
 
-// Close requests that Link is closed. If Flush is set, the driver first sends what is
-// queued, for a limited time.
+// Close requests that Link be closed. If Flush is set, the driver first sends the queued messages,
+// for a limited time.
 type Close struct {
 	Link   Link
 	Flush  bool

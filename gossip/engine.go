@@ -164,7 +164,7 @@ func (e *Engine) wakeTable(t mono.Time) {
 	e.wake(t)
 }
 
-// tick does what is due, and sets the time of the next tick.
+// tick handles expired timers and schedules the next tick.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.next = mono.Never
 	switch {

@@ -64,7 +64,7 @@ func (h *hub) connLost(e *Engine, now mono.Time, why string) {
 	e.wake(h.dialAt)
 }
 
-// tickHub does what is due for a hub.
+// tickHub handles the expired timers of a hub.
 func (e *Engine) tickHub(now mono.Time, h *hub, fx *Effects) {
 	switch {
 	case h.link == 0 && now >= h.dialAt:

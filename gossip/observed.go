@@ -28,7 +28,7 @@ type observation struct {
 	changes tokenBucket
 }
 
-// leafClaim is what a leaf says about itself in HELLO. It is zero if the leaf is not a node.
+// leafClaim is the identity that a leaf claims in HELLO. It is zero if the leaf is not a node.
 type leafClaim struct {
 	key   string     // of its own tuple
 	local netip.Addr // its end of the connection, before any translation

@@ -138,8 +138,8 @@ func (e *Engine) refreshTuple(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 	}
 	switch {
 	case ln.hub == nil && !t.shown:
-		// Its leaf is back, or another one has a newer report. It can't be an echo,
-		// because hidden tuples are not sent.
+		// Its leaf has reconnected, or another one has a newer report. It can't be an echo, because
+		// hidden tuples are not sent.
 		t.unreachable, t.retryAt = false, mono.Never
 		e.setSource(now, ln, t, fx)
 		e.emitFind(t, false, fx)
@@ -191,9 +191,9 @@ func (e *Engine) contradictFarewell(now mono.Time, t *tuple, fx *Effects) {
 	}
 }
 
-// reviveTuple handles a value for a dead tuple. A new connection may not know yet that
-// the node has left, so the engine first sends the farewell. If the value is published
-// again, it is right: it comes from the node itself, or was heard later.
+// reviveTuple handles a value for a dead tuple. A new connection may not know yet that the node has
+// left, so the engine first sends the farewell. If the value is published again, it is valid: it
+// comes from the node itself, or is more recent.
 func (e *Engine) reviveTuple(now mono.Time, ln *conn, t *tuple, value string, fx *Effects) {
 	switch {
 	case isFarewell(value):
@@ -213,7 +213,7 @@ func (e *Engine) reviveTuple(now mono.Time, ln *conn, t *tuple, value string, fx
 	e.emitFind(t, false, fx)
 }
 
-// knows reports whether a connection was told that t is dead.
+// knows reports whether a connection has been notified that t is dead.
 func (t *tuple) knows(ln *conn) bool {
 	return ln.open && ln.since <= t.sinceAt || slices.Contains(t.contradicted, ln)
 }

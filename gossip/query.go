@@ -29,7 +29,7 @@ const (
 // String returns "shown", "hidden", "doubted" or "dead".
 func (s State) String() string { return [...]string{"shown", "hidden", "doubted", "dead"}[s&3] }
 
-// Source says where a tuple comes from.
+// Source identifies the origin of a tuple.
 type Source uint8
 
 // The sources of a tuple.

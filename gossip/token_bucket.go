@@ -6,8 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// tokenBucket is a rate limiter. It allows a number of events at once, and one more after
-// each interval.
+// tokenBucket is a rate limiter. It allows a burst of events, and one more after each interval.
 type tokenBucket struct {
 	full mono.Time // when it allows the full number again
 }

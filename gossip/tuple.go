@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Hint says where a node may be.
+// Hint is a possible location of a node.
 type Hint struct {
 	ID       zre.ID
 	Endpoint zre.Endpoint

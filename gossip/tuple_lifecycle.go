@@ -52,7 +52,7 @@ func (e *Engine) markDead(now mono.Time, t *tuple, from *conn, fx *Effects) {
 	e.wakeTable(t.until)
 }
 
-// met handles a new session with a peer. A session counts more than any tuple.
+// met handles a new session with a peer. A session takes precedence over any tuple.
 func (e *Engine) met(now mono.Time, c *Met, fx *Effects) {
 	if c.ID == e.cfg.ID || c.ID.IsZero() || c.Endpoint.Port == 0 {
 		return
@@ -128,7 +128,7 @@ func (e *Engine) gone(now mono.Time, c *Gone, fx *Effects) {
 	e.updateVisibility(now, t, nil, fx)
 }
 
-// tickTable does what is due for tuples, and sets the time of the next check.
+// tickTable handles expired tuple timers, and schedules the next check.
 func (e *Engine) tickTable(now mono.Time, fx *Effects) {
 	if now < e.tableAt {
 		return

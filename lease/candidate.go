@@ -98,7 +98,7 @@ func newCandidate(key candidateKey, voters []zyre.ID) *candidate {
 	return c
 }
 
-// meshEnded ends the term and the waits, because no voter can be reached anymore.
+// meshEnded ends the term and fails pending waits, because no voter can be reached anymore.
 func (c *candidate) meshEnded() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

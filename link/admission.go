@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// handshake is an accepted connection whose handshake has not ended.
+// handshake is an accepted connection whose handshake is in progress.
 type handshake struct {
 	nc      net.Conn
 	accept  func(*Conn)
@@ -18,9 +18,9 @@ type handshake struct {
 	evicted bool // closed to make room; guarded by admission.mu
 }
 
-// admission limits the connections of a Listener, during their handshake and after it. A
-// new connection evicts the oldest handshake when there are too many. Clients that connect
-// and stay silent thus keep nobody out: a good handshake takes two round trips, and none is
+// admission limits the connections of a Listener, during their handshake and after it. A new
+// connection evicts the oldest handshake when there are too many. Clients that connect and stay
+// silent therefore cannot lock others out: a good handshake takes two round trips, and none is
 // evicted before minHandshakeTime.
 type admission struct {
 	limits Limits
@@ -33,8 +33,8 @@ type admission struct {
 	conns       int // sum of connsByAddr
 }
 
-// networkOf returns what an address counts as: itself with IPv4, and its /64 network with
-// IPv6, where one host can take any address of the network.
+// networkOf returns the key under which an address is counted: the address itself for IPv4, and its
+// /64 network for IPv6, where one host can use any address in the network.
 func networkOf(addr netip.Addr) netip.Addr {
 	if !addr.Is6() {
 		return addr
@@ -46,8 +46,8 @@ func networkOf(addr netip.Addr) netip.Addr {
 	return network.Addr().WithZone(addr.Zone())
 }
 
-// admit begins the handshake of v, which ends at once if the Listener is closed. It returns
-// the handshake to close in exchange, or nil. If wait is above zero, nothing has begun yet:
+// admit starts the handshake of v, which fails immediately if the Listener is closed. It returns a
+// handshake that must be closed to make room, or nil. If wait is positive, nothing has started yet:
 // call admit again after that time.
 func (d *admission) admit(v *handshake) (out *handshake, wait time.Duration) {
 	d.mu.Lock()
@@ -129,7 +129,7 @@ func (d *admission) acquire(network netip.Addr) bool {
 	return true
 }
 
-// release takes back acquire.
+// release undoes acquire.
 func (d *admission) release(network netip.Addr) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -150,7 +150,7 @@ func (d *admission) fullLocked(network netip.Addr) bool {
 	return d.conns >= d.limits.Conns || d.connsByAddr[network] >= d.limits.ConnsPerAddr
 }
 
-// close rejects new connections and ends all handshakes.
+// close rejects new connections and aborts all handshakes.
 func (d *admission) close() {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -166,8 +166,8 @@ func (b *Batch) buildFrames() {
 // several reads keeps up to twice its size.
 func (b *Batch) Keep() { b.kept = true }
 
-// Take lets the handler use the batch after Receive, until Free. It reports false if the
-// batch is a small copy of what was read: then Keep costs no more.
+// Take lets the handler use the batch after Receive, until Free. It reports false if the batch is a
+// small copy of the data that was read, in which case Keep costs no more.
 func (b *Batch) Take() bool {
 	if b.taken == nil {
 		return false

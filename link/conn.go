@@ -18,8 +18,8 @@ import (
 // on that of the caller of Flush. The two may overlap, but neither overlaps itself. All
 // methods may call those of the Conn.
 type Handler interface {
-	// Receive takes the messages of one read. While it blocks, nothing more is read,
-	// and after some time the peer cannot send.
+	// Receive handles the messages from one read. While it blocks, nothing more is read, and after
+	// some time the peer cannot send.
 	Receive(c *Conn, b *Batch)
 	// Wrote is called after each write that the kernel took bytes of, without a lock
 	// held. msgs is the number of messages that are now written to their end, and bytes
@@ -91,8 +91,8 @@ type Conn struct {
 	write                 func() // writeLoop: starting a goroutine with a stored func allocates nothing
 }
 
-// newConn makes a Conn of a connection that has finished its handshake.
-// surplus is what was read beyond it.
+// newConn creates a Conn from a connection that has completed its handshake. surplus holds any
+// bytes read past the end of the handshake.
 func newConn(nc net.Conn, cfg *Config, s session, surplus []byte) *Conn {
 	c := &Conn{
 		nc: nc, raw: rawConn(nc), remote: s.peer(), boxes: s.boxes(), surplus: surplus,
@@ -117,7 +117,7 @@ func (c *Conn) PeerIdentity() []byte { return c.remote.identity }
 // PeerSocket returns the socket type that the peer announced.
 func (c *Conn) PeerSocket() SocketType { return c.remote.socket }
 
-// PeerKey returns the public key that the peer has proved to own, zero without Curve.
+// PeerKey returns the peer's authenticated public key, or zero without Curve.
 func (c *Conn) PeerKey() curve.Key { return c.remote.key }
 
 // Cipher returns the name of the cipher that protects the connection: "aes-256-gcm" or
@@ -139,8 +139,8 @@ func (c *Conn) Local() netip.AddrPort { return netif.AddrPort(c.nc.LocalAddr()) 
 // Remote returns the peer's address, the zero AddrPort if the connection is not TCP.
 func (c *Conn) Remote() netip.AddrPort { return netif.AddrPort(c.nc.RemoteAddr()) }
 
-// Start begins to read, and to write what was queued before. Call it once, or call Close
-// instead. It calls no method of h itself, so the caller may hold a lock that h takes. If
+// Start starts reading, and writes any messages that are already queued. Call it once, or call
+// Close instead. It calls no method of h itself, so the caller may hold a lock that h acquires. If
 // Config.Guard is set, the caller must hold it.
 func (c *Conn) Start(h Handler) {
 	if c.queueMu == &c.ownQueueMu {
@@ -166,9 +166,9 @@ func (c *Conn) Start(h Handler) {
 	}
 }
 
-// Queue adds a message of the frames head and content to what is to be written.
-// It copies them, never waits for the peer and never fails; after Close it does
-// nothing. Flush has to follow.
+// Queue adds a message with the frames head and content to the write queue. It copies them, never
+// waits for the peer and never fails; after Close it does nothing. The caller must call Flush
+// afterwards.
 func (c *Conn) Queue(head []byte, content [][]byte) {
 	c.queueMu.Lock()
 	c.QueueLocked(head, content, false)
@@ -192,12 +192,12 @@ func (c *Conn) Queued() (msgs, bytes int) {
 	return c.out.msgs + int(c.takenMsgs.Load()), c.out.bytes + int(c.takenBytes.Load())
 }
 
-// Close closes the connection at once, and drops what is queued. It may be called more than
+// Close closes the connection immediately, and drops queued messages. It may be called more than
 // once, and by a handler. It does not wait for Closed.
 func (c *Conn) Close() { c.closeBy(true) }
 
-// CloseAfterFlush writes what is queued, tells the peer that nothing follows, and closes the
-// connection when the peer has closed its side, or at the deadline. From then on, nothing is
+// CloseAfterFlush writes the queued messages, signals the end of the stream to the peer, and closes
+// the connection when the peer has closed its side, or at the deadline. From then on, nothing is
 // queued and nothing is delivered. It does not wait.
 func (c *Conn) CloseAfterFlush(deadline time.Time) { c.drain(time.Until(deadline), c.Close) }
 
@@ -221,8 +221,8 @@ func (c *Conn) drain(limit time.Duration, expired func()) {
 	}
 }
 
-// releaseAtClose has release called when the connection ends. Conns.Close may have ended it
-// already, and then release is called at once.
+// releaseAtClose arranges for release to be called when the connection closes. If Conns.Close has
+// already closed it, release is called immediately.
 func (c *Conn) releaseAtClose(release func()) {
 	c.mu.Lock()
 	closed := c.state.Load() == stateClosed
@@ -235,7 +235,7 @@ func (c *Conn) releaseAtClose(release func()) {
 	}
 }
 
-// closeBy ends the connection. ours is true if this end wanted that.
+// closeBy closes the connection. ours is true if this end initiated the close.
 func (c *Conn) closeBy(ours bool) {
 	c.mu.Lock()
 	if c.state.Load() == stateClosed {
@@ -259,7 +259,7 @@ func (c *Conn) closeBy(ours bool) {
 	}
 }
 
-// readerEnded closes the connection after its last read, and tells the handler.
+// readerEnded closes the connection after its last read, and notifies the handler.
 func (c *Conn) readerEnded(err error) {
 	if c.state.Load() == stateDraining {
 		// The peer has closed its side first, and may still read.
@@ -279,7 +279,7 @@ func (c *Conn) readerEnded(err error) {
 	c.handler.Closed(c, err)
 }
 
-// dropQueued drops what is queued. Nothing can be queued after it.
+// dropQueued drops the queued messages. Nothing can be queued after it.
 func (c *Conn) dropQueued() {
 	c.queueMu.Lock()
 	c.out.drop()

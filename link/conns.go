@@ -6,9 +6,9 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-// Conns are the connections that an Authorize function decides about, by the keys of their
-// peers: so they can be closed when a key is no longer welcome, whatever protocol they are of.
-// The zero value is ready. It holds no more than the handshakes and connections there are.
+// Conns is a set of connections that an Authorize function has admitted, indexed by peer key, so
+// that they can be closed when a key is revoked, whatever their protocol. The zero value is ready
+// to use. It holds only current handshakes and connections.
 type Conns struct {
 	mu    sync.Mutex
 	byKey map[curve.Key]map[*membership]bool
@@ -22,9 +22,9 @@ type membership struct {
 	revoked bool  // guarded by in.mu
 }
 
-// Add adds the connection of a Candidate, which leaves by itself when it ends. Call it in
-// Authorize, before the decision: then Close misses none that was let in before a change. A
-// connection is in one Conns at most.
+// Add adds the connection of a Candidate. The connection is removed automatically when it closes.
+// Call Add in Authorize, before deciding, so that Close cannot miss a connection that was admitted
+// before a policy change. A connection can belong to at most one Conns.
 func (s *Conns) Add(c *Candidate) {
 	m := c.membership
 	if m == nil || m.in != nil {
@@ -42,8 +42,8 @@ func (s *Conns) Add(c *Candidate) {
 	s.byKey[c.Key][m] = true
 }
 
-// Close closes the connections with the owner of key, and lets no handshake with it succeed
-// that is past Authorize. Handlers are told ErrUnauthorized.
+// Close closes the connections of the peer with the given key, and fails its handshakes that have
+// already passed Authorize. Handlers receive ErrUnauthorized.
 func (s *Conns) Close(key curve.Key) {
 	s.mu.Lock()
 	var open []*Conn
@@ -59,7 +59,7 @@ func (s *Conns) Close(key curve.Key) {
 	}
 }
 
-// opened is told the Conn after the handshake, and reports whether it may stay. m may be nil.
+// opened records the Conn after the handshake, and reports whether it may stay open. m may be nil.
 func (m *membership) opened(c *Conn) bool {
 	if m == nil || m.in == nil {
 		return true

@@ -13,30 +13,28 @@ import (
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
-// Curve is the CURVE mechanism: everything after the greeting is encrypted, and
-// both ends prove that they own their keys. It is never changed and may be
-// shared by any number of connections.
+// Curve is the CURVE mechanism: everything after the greeting is encrypted, and both ends
+// authenticate with their keys. It is immutable and may be shared by any number of connections.
 type Curve struct {
 	// Cert is our key pair.
 	Cert *curve.Cert
-	// Authorize, if set, decides whether a peer that has proved to own its key may
-	// connect, and refuses it with an error. If nil, every peer may: the connection is
-	// private, but with an unknown peer. Several goroutines may call it, and it has to
-	// return within Limits.Handshake.
+	// Authorize, if set, decides whether an authenticated peer may connect, and returns an error to
+	// refuse it. If nil, every peer may: the connection is private, but the peer is unknown.
+	// Several goroutines may call it concurrently, and it must return within Limits.Handshake.
 	Authorize func(Candidate) error
-	// Properties, if set, returns what to tell the peer with this key, in addition to
-	// socket type and identity. Only that peer can read it, but it is sent before
+	// Properties, if set, returns the metadata to send to the peer with this key, in addition to
+	// socket type and identity. Only that peer can read the metadata, but it is sent before
 	// Authorize is called. server is true if the peer connected to us.
 	Properties func(peer curve.Key, server bool) []Property
 }
 
-// Property is one entry of what a peer says about itself.
+// Property is one entry of a peer's handshake metadata.
 type Property struct {
 	Name  string // 1 to 255 bytes; letters, digits and -_.+; case does not count
 	Value string // together with the rest up to the peer's Limits.Command
 }
 
-// Candidate is a peer that has proved to own its key.
+// Candidate is a peer whose key has been authenticated.
 type Candidate struct {
 	Key      curve.Key
 	Remote   netip.AddrPort // zero if the connection is not TCP
@@ -84,8 +82,8 @@ func (*curveSession) Type() zmq4.SecurityType { return zmq4.CurveSecurity }
 func (s *curveSession) peer() peer            { return s.remote }
 func (s *curveSession) boxes() boxes          { return s.standard }
 
-// Handshake is the server's on the side that has accepted the connection. The greeting does
-// not tell: libzmq never says in it that it is a server.
+// Handshake acts as the server on the side that accepted the connection. The greeting cannot be
+// used to decide this, because libzmq never sets its server flag.
 func (s *curveSession) Handshake(conn *zmq4.Conn, server bool) error {
 	step := s.connect
 	if server {

@@ -22,7 +22,7 @@ type decoder struct {
 	slab       []byte // see alloc
 	size       uint64 // size of its frames so far, the unfinished one included
 
-	// The unfinished large frame: what has arrived of it, nil if there is none.
+	// The received part of an unfinished large frame, or nil if there is none.
 	body  []byte
 	want  int // its size
 	flags byte
@@ -231,7 +231,7 @@ func (d *decoder) dropDone() {
 	d.doneFrames, d.doneBytes = d.doneFrames[:0], 0
 }
 
-// kept is how many bytes are kept of the message under way.
+// kept is the number of bytes buffered for the current message.
 func (d *decoder) kept() int64 { return d.doneBytes + int64(min(cap(d.body), d.want)) }
 
 // hold copies the frames of an unfinished message out of the read buffer, except those

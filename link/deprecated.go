@@ -1,6 +1,6 @@
 package link
 
-// Visit takes the reader's role if it is free.
+// Visit acquires the reader role if it is free.
 //
 // Deprecated: use AcquireReader.
 func (c *Conn) Visit() bool { return c.AcquireReader() }
@@ -25,7 +25,7 @@ func (c *Conn) Recall() { c.InterruptRead() }
 // Deprecated: use QueueLocked.
 func (c *Conn) Put(head []byte, content [][]byte, share bool) { c.QueueLocked(head, content, share) }
 
-// Cancel takes back one Subscribe.
+// Cancel undoes one Subscribe.
 //
 // Deprecated: use Unsubscribe.
 func (c *Conn) Cancel(prefix []byte) { c.Unsubscribe(prefix) }
@@ -46,8 +46,8 @@ func (c *Conn) QueueLent(head []byte, content [][]byte) bool {
 	return c.beginWriteLocked(head, content)
 }
 
-// TakeOver makes the caller, who holds Config.Guard, the writer of what is queued. If it
-// reports true, WriteLent has to follow.
+// TakeOver makes the caller, which must hold Config.Guard, responsible for writing the queued
+// messages. If it returns true, the caller must then call WriteLent.
 //
 // Deprecated: use Flush, which decides that itself.
 func (c *Conn) TakeOver() bool { return c.canWriteDirect() && c.becomeWriter(func() {}) }
@@ -62,7 +62,7 @@ func (c *Conn) WriteLent() { c.finishWrite() }
 // Deprecated: use LargeWrite.FlushBlocking.
 func (c *Conn) WriteLentOut() { c.finishWriteBlocking() }
 
-// Settle waits for a fast peer to take what is queued.
+// Settle waits for a fast peer to accept the queued messages.
 //
 // Deprecated: LargeWrite.Flush does that itself.
 func (c *Conn) Settle() { c.waitQueued() }

@@ -12,9 +12,9 @@ const (
 	// directWriteWait is how long a caller that writes waits for the kernel to
 	// take more.
 	directWriteWait = 10 * time.Millisecond
-	// directWriteMinBytes is what the kernel has to take in directWriteWait for
-	// the caller to keep waiting, in bytes: about a gigabyte a second, which only
-	// a peer on the same computer reaches.
+	// directWriteMinBytes is the number of bytes that the kernel must accept within directWriteWait
+	// for the caller to keep waiting. That is about 1 GB/s, which only a peer on the same host
+	// reaches.
 	directWriteMinBytes = 8 << 20
 	// directWriteBackoff is how long callers do not wait for a connection that
 	// was slower than that.
@@ -30,9 +30,9 @@ type LargeWrite struct {
 	wait   bool // after a copy, wait for a fast peer
 }
 
-// QueueLarge is like Queue, but spares the copy of a large message where the
-// connection has nothing else to write. The caller has to flush the result next,
-// holding no lock that Handler.Wrote takes, and must not change content before that.
+// QueueLarge is like Queue, but avoids copying a large message if the connection has nothing else
+// to write. The caller must flush the result next, holding no lock that Handler.Wrote acquires, and
+// must not change content before that.
 func (c *Conn) QueueLarge(head []byte, content [][]byte) LargeWrite {
 	c.queueMu.Lock()
 	defer c.queueMu.Unlock()
@@ -53,9 +53,9 @@ func (c *Conn) QueueLargeLocked(head []byte, content [][]byte) LargeWrite {
 	return LargeWrite{c: c, wait: large}
 }
 
-// Flush writes the message, or leaves it to the connection's writer. It holds up a
-// caller that queues messages faster than a peer on the same computer takes them, and
-// returns at once or within milliseconds where the network is slower.
+// Flush writes the message, or leaves it to the connection's writer. It blocks a caller that queues
+// messages faster than a peer on the same host reads them, and returns immediately or within
+// milliseconds where the network is slower.
 func (w LargeWrite) Flush() {
 	switch {
 	case w.direct:
@@ -108,8 +108,8 @@ func (c *Conn) becomeWriter(add func()) bool {
 	return true
 }
 
-// finishWrite writes what the caller has taken as the writer. What a slow peer does not
-// take is copied and left to the writer goroutine.
+// finishWrite writes the data that the caller took over as the writer. Whatever a slow peer does
+// not accept is copied and left to the writer goroutine.
 func (c *Conn) finishWrite() {
 	err := c.writeReady()
 	if err == nil && len(c.unwritten()) > 0 && c.worthWaiting() {
@@ -145,7 +145,7 @@ func (c *Conn) finishWriteBlocking() {
 	}
 }
 
-// writeReady makes one gathering write of what the kernel takes at once.
+// writeReady makes one gathering write without blocking.
 func (c *Conn) writeReady() error {
 	if c.records != nil {
 		return c.tryRecords()

@@ -2,10 +2,10 @@
 // handshake, and then moves lists of frames both ways, as libzmq's sockets do on the wire. It knows
 // nothing of ZRE.
 //
-// It speaks ZMTP 3.0, and understands 3.1. DEALER and ROUTER without encryption also
-// connect to peers that speak ZMTP 2.0, such as NetMQ 4.0.0. Dial greets every peer
-// with ZMTP 3, and connects a second time to one that is older. A Listener sends what
-// only ZMTP 3 knows once the peer has named its version.
+// It speaks ZMTP 3.0, and understands 3.1. DEALER and ROUTER without encryption also connect to
+// peers that speak ZMTP 2.0, such as NetMQ 4.0.0. Dial greets every peer with ZMTP 3, and connects
+// a second time to one that is older. A Listener sends the parts specific to ZMTP 3 only after the
+// peer has announced its version.
 //
 // zmq4.Open performs the handshake of ZMTP 3, on a connection that checks every length
 // first. The frames after it are this package's own:
@@ -32,17 +32,17 @@
 //
 // # Goroutines
 //
-// A Listener has one goroutine that accepts, and one for each handshake; Limits.HalfOpen
-// bounds them. Dial has one for each candidate that it tries, and all have ended when it
-// returns. A started Conn has one that reads. On Linux, a Conn without anything to read
-// has none, and one goroutine of the process waits for all of these. A second one writes
-// what the caller of Flush could not write at once. A receiver can read the connection
-// itself (Relief), and the sender of a large message can write it (LargeWrite).
+// A Listener has one goroutine that accepts, and one for each handshake; Limits.HalfOpen limits
+// their number. Dial has one for each candidate that it tries, and all have ended when it returns.
+// A started Conn has one that reads. On Linux, a Conn without anything to read has none, and one
+// goroutine of the process waits for all of these. A second one writes what the caller of Flush
+// could not write without blocking. A receiver can read the connection itself (Relief), and the
+// sender of a large message can write it (LargeWrite).
 //
 // # Memory
 //
-// Buffers, and the state of reading and writing, come from pools when they are needed,
-// and go back at once: an idle Conn holds none. Sizes in headers are checked against
-// Limits before anything is allocated. A frame makes a Conn allocate at most four times
-// what has arrived of it, or 256 KiB. An incomplete record takes 65 KiB at most.
+// Buffers, and the state of reading and writing, come from pools when they are needed, and are
+// returned immediately afterwards: an idle Conn holds none. Sizes in headers are checked against
+// Limits before anything is allocated. A frame makes a Conn allocate at most four times the number
+// of its bytes received so far, or 256 KiB. An incomplete record uses at most 65 KiB.
 package link

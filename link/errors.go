@@ -7,17 +7,16 @@ import (
 	"os"
 )
 
-// What ends a connection or a handshake, for errors.Is. An error that matches
-// none of them comes from the network: a reset, an unreachable host.
+// Errors that terminate a connection or a handshake; match them with errors.Is. Any other error
+// comes from the network, such as a reset or an unreachable host.
 var (
-	// ErrProtocol: the peer sent what ZMTP does not allow.
+	// ErrProtocol: the peer sent something that ZMTP does not allow.
 	ErrProtocol = errors.New("link: ZMTP protocol violation")
 	// ErrTooLarge: a frame, message, command or frame count above Limits.
 	ErrTooLarge = errors.New("link: limit exceeded")
 	// ErrTimeout: no handshake within Limits.Handshake.
 	ErrTimeout = errors.New("link: handshake timed out")
-	// ErrGreeting: the other end does not speak ZMTP, or not in a version that this
-	// end takes.
+	// ErrGreeting: the other end does not speak ZMTP, or not in a version that this end supports.
 	ErrGreeting = errors.New("link: not a ZMTP 3 greeting")
 	// ErrMechanism: the peer uses another security mechanism.
 	ErrMechanism = errors.New("link: security mechanism mismatch")
@@ -42,19 +41,21 @@ var (
 	ErrConfig = errors.New("link: bad configuration")
 )
 
-// PeerError is an ERROR command: the peer refuses us and says why.
+// PeerError is an ERROR command, with which the peer refuses the connection and gives a reason.
 type PeerError struct {
 	Reason string // as sent, up to 255 bytes, not necessarily UTF-8
 }
 
-func (e *PeerError) Error() string { return fmt.Sprintf("link: peer refused the connection: %q", e.Reason) }
+func (e *PeerError) Error() string {
+	return fmt.Sprintf("link: peer refused the connection: %q", e.Reason)
+}
 
-// tooLarge says what was above which limit.
+// tooLarge returns an error that describes which limit was exceeded.
 func tooLarge(what string, size, limit uint64) error {
 	return fmt.Errorf("%w: %s of %d, limit %d", ErrTooLarge, what, size, limit)
 }
 
-// handshakeError gives a failed handshake the sentinel that says why.
+// handshakeError wraps the error of a failed handshake in the matching sentinel error.
 func handshakeError(err error, limits Limits) error {
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):

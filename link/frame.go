@@ -28,7 +28,7 @@ func appendHeader(dst []byte, flags byte, n int) []byte {
 	return binary.BigEndian.AppendUint64(dst, uint64(n))
 }
 
-// headerSize is the length of what appendHeader appends.
+// headerSize is the length of the header that appendHeader appends.
 func headerSize(n int) int {
 	if n <= maxShort {
 		return shortHeader

@@ -45,7 +45,7 @@ type handshakeConn struct {
 	out     []byte     // written and not yet sent
 	direct  rawWriter  // to send without blocking, if it can
 	early   bool       // the peer's greeting may have arrived already: see fill
-	sending chan error // result of the write under way, or nil
+	sending chan error // result of the write in progress, or nil
 
 	failure error // the first that Read returned, without what zmq4 adds
 }
@@ -148,10 +148,10 @@ func (g *handshakeConn) admitCommand(b []byte) (int, error) {
 	return length + int(size), nil
 }
 
-// fill reads once. There is always room, because what is unread is shorter than a greeting.
-// Before it waits for the peer, it sends what was written. When a connection is accepted, the
-// peer's greeting has usually arrived: then ours is sent together with READY, and wakes the
-// peer only once.
+// fill reads once. There is always room, because the unread data is shorter than a greeting. Before
+// it waits for the peer, it flushes pending output. When a connection is accepted, the peer's
+// greeting has usually arrived: then ours is sent together with READY, and wakes the peer only
+// once.
 func (g *handshakeConn) fill() error {
 	g.w = copy(g.buf[:], g.buf[g.r:g.w])
 	g.r = 0
@@ -182,16 +182,16 @@ func (g *handshakeConn) nextStep() {
 	_ = g.Conn.SetDeadline(g.end) // fails if the connection is closed, as reading will
 }
 
-// readLate reads, once, what has arrived on an accepted connection while this process was held
-// up. The peer has finished its handshake with those bytes, and may have begun a session.
+// readLate makes one read of the data that arrived on an accepted connection while this process was
+// stalled. The peer has finished its handshake with those bytes, and may have begun a session.
 func (g *handshakeConn) readLate() int {
 	g.lenient = false
 	g.nextStep()
 	return readReady(g.direct.raw, g.buf[g.w:])
 }
 
-// send starts to write what was collected, and does not wait for the end: both peers write
-// first, and over a pipe without a buffer neither write would end.
+// send starts to write the buffered output, and does not wait for completion: both peers write
+// first, and over a pipe without a buffer neither write would finish.
 func (g *handshakeConn) send() error {
 	if len(g.out) == 0 {
 		return nil
@@ -234,7 +234,7 @@ func (g *handshakeConn) flush() error {
 	return g.sent()
 }
 
-// surplus returns a copy of what was read after the handshake.
+// surplus returns a copy of the bytes read after the handshake.
 func (g *handshakeConn) surplus() []byte { return append([]byte(nil), g.buf[g.r:g.w]...) }
 
 var handshakeConns = sync.Pool{New: func() any { return new(handshakeConn) }}

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// race tries n ways to get a T, in order. The next one starts when the latest has failed, or
-// after dialStagger. The first success wins; race cancels the others, and discards what they
-// still return. It returns when all have ended. Without a winner, errs has the error of each
-// try that was started, by number. The method is that of RFC 8305, "Connection Attempts".
+// race tries n ways to get a T, in order. The next one starts when the latest has failed, or after
+// dialStagger. The first success wins; race cancels the others, and discards their results. It
+// returns when all have finished. Without a winner, errs has the error of each try that was
+// started, by number. The method is that of RFC 8305, "Connection Attempts".
 func race[T any](ctx context.Context, n int, try func(ctx context.Context, i int) (T, error), discard func(T)) (winner T, errs []error, won bool) {
 	if n == 1 && ctx.Err() == nil { // the common case, without a goroutine and a timer
 		winner, err := try(ctx, 0)

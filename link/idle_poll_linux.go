@@ -77,7 +77,7 @@ func (l *idlePoller) open() bool {
 	return true
 }
 
-// close ends the goroutine.
+// close stops the goroutine.
 func (l *idlePoller) close() {
 	_ = l.poll.Close() // nothing is lost with it
 	l.poll, l.conns = nil, nil

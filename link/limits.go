@@ -7,12 +7,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/preset"
 )
 
-// Limits bounds what a peer can make this end hold or wait for. If a field is
-// zero, its default is used.
+// Limits restricts the memory and time that a peer can consume. If a field is zero, its default is used.
 type Limits struct {
-	// Handshake is the time for each step from the TCP connection to READY: the
-	// greeting, and one or two commands. Dial bounds the connecting of each
-	// candidate by it too.
+	// Handshake is the timeout for each step from the TCP connection to READY: the greeting, and
+	// one or two commands. Dial also uses it as the connect timeout for each candidate.
 	Handshake time.Duration
 	// Command is the largest command body in bytes, during the handshake and
 	// after.
@@ -21,10 +19,9 @@ type Limits struct {
 	Message int64
 	// Frames is the largest number of frames in a message.
 	Frames int
-	// HalfOpen is how many accepted connections may be in their handshake at
-	// once; one more ends the oldest. HalfOpenPerAddr is the same for connections
-	// from one address. The addresses of an IPv6 /64 network count as one, here and
-	// in ConnsPerAddr.
+	// HalfOpen is the maximum number of accepted connections with a handshake in progress; one more
+	// closes the oldest. HalfOpenPerAddr is the same for connections from one address. The
+	// addresses of an IPv6 /64 network count as one, here and in ConnsPerAddr.
 	HalfOpen, HalfOpenPerAddr int
 	// Conns is how many accepted connections a Listener may have open after their
 	// handshake; one more is closed. ConnsPerAddr is the same for connections from
@@ -45,11 +42,11 @@ const (
 )
 
 const (
-	// maxIdentity is what ZMTP allows: RFC 23, "The Identity Property".
+	// maxIdentity is the longest identity that ZMTP allows: RFC 23, "The Identity Property".
 	maxIdentity = 255
-	// maxProperties bounds READY in number; Command bounds it in bytes.
+	// maxProperties limits the number of properties in READY; Command limits its size.
 	maxProperties = 64
-	// maxReason bounds the text kept of a peer's ERROR.
+	// maxReason limits the length of the text that is kept from a peer's ERROR.
 	maxReason = 255
 	// maxPingContext is the longest context echoed in PONG. RFC 37,
 	// "Connection Heartbeating".
@@ -73,15 +70,15 @@ const (
 	// brokenGrace is how long reading continues after a write has failed: the peer may
 	// have sent something before the connection broke.
 	brokenGrace = 250 * time.Millisecond
-	// keepAliveIdle, keepAliveInterval and keepAliveCount make the kernel end an
-	// accepted connection whose other end has vanished after half a minute.
+	// keepAliveIdle, keepAliveInterval and keepAliveCount make the kernel close an accepted
+	// connection half a minute after its other end has vanished.
 	keepAliveIdle     = 15 * time.Second
 	keepAliveInterval = 5 * time.Second
 	keepAliveCount    = 3
 )
 
 const (
-	// maxRead is the most that one read takes, in bytes.
+	// maxRead is the maximum size of one read, in bytes.
 	maxRead = 64 << 10
 	// maxSpans is how many frames a Batch keeps memory for, 64 KiB: more come in
 	// one read only if they are tiny.

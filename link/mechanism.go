@@ -12,7 +12,7 @@ import (
 // mechanism is a security mechanism as it was configured. One serves any
 // number of connections.
 type mechanism interface {
-	// name is what the greeting says, up to 20 bytes.
+	// name is the mechanism name in the greeting, up to 20 bytes.
 	name() string
 	// session begins the handshake of one connection. remote is the peer's
 	// address.
@@ -24,7 +24,7 @@ type mechanism interface {
 type session interface {
 	zmq4.Security
 	peer() peer
-	// boxes returns nil unless each frame is encrypted by itself.
+	// boxes returns nil unless each frame is encrypted individually.
 	boxes() boxes
 }
 
@@ -42,7 +42,7 @@ type boxes interface {
 	open(dst, body []byte) ([]byte, error)
 }
 
-// nullMechanism is NULL: both sides send READY, and nothing is proved. RFC 23, "The
+// nullMechanism is the NULL mechanism: both sides send READY, without authentication. RFC 23, "The
 // NULL Security Mechanism".
 type nullMechanism struct{}
 
@@ -79,8 +79,7 @@ func (s *nullSession) Handshake(conn *zmq4.Conn, _ bool) error {
 	return nil
 }
 
-// receiveCommand reads the next handshake command, which has to be the named
-// one, and returns what follows its name.
+// receiveCommand reads the next handshake command, which must have the given name, and returns its body.
 func receiveCommand(conn *zmq4.Conn, want string) ([]byte, error) {
 	cmd, err := conn.RecvCmd()
 	switch {

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-// peer is what a peer's READY says that matters here.
+// peer holds the relevant properties of a peer's READY.
 type peer struct {
 	socket     SocketType  // empty: the property is missing
 	identity   []byte      // a copy; nil: the property is missing or empty
@@ -22,8 +22,8 @@ const (
 	identityProperty = "Identity"
 )
 
-// appendMetadata appends our properties. libzmq compares the names with their
-// case, so they are spelled as in the RFC.
+// appendMetadata appends our properties. libzmq compares the names case-sensitively, so they are
+// spelled as in the RFC.
 //
 //	name length (1)  name  value length (4)  value
 //
@@ -46,8 +46,8 @@ func appendProperty(dst []byte, name, value string) []byte {
 	return append(dst, value...)
 }
 
-// parseMetadata reads the properties of a READY. Names are compared without
-// case; unknown ones are skipped; of a repeated one the first counts.
+// parseMetadata reads the properties of a READY. Names are compared case-insensitively; unknown
+// ones are skipped; if one is repeated, the first wins.
 func parseMetadata(b []byte) (peer, error) {
 	var p peer
 	var haveSocket, haveIdentity bool
@@ -74,8 +74,7 @@ func parseMetadata(b []byte) (peer, error) {
 	return p, nil
 }
 
-// cutProperty takes the first property off b. Every length is compared with
-// what is left of b.
+// cutProperty parses the first property in b. Every length is checked against the remaining bytes.
 func cutProperty(b []byte) (name string, value, rest []byte, err error) {
 	n := int(b[0])
 	b = b[1:]

@@ -26,9 +26,9 @@ type outbox struct {
 	bytes int // size of their frames
 	pongs int // PONGs in segs
 
-	// The last messages of a stream are encoded here, and copied to the last segment many
-	// at a time. Another processor has read the memory of that segment last, so small
-	// writes to it, with a lock between them, would be slow.
+	// The last messages of a stream are encoded here, and copied to the last segment many at a
+	// time. Another CPU has read the memory of that segment last, so small writes to it, with a
+	// lock between them, would be slow.
 	coalesced *coalesceBuf // nil when there is no stream
 }
 

@@ -13,11 +13,11 @@ const (
 	receivingBytes    = 1 << 10
 	receivingInterval = 50 * time.Millisecond
 
-	// slowUnsent is how many unsent bytes the kernel keeps for a slow link. What it has cannot be
-	// replaced or counted anymore.
+	// slowUnsent is how many unsent bytes the kernel keeps for a slow link. Data in the kernel can
+	// no longer be replaced or counted.
 	slowUnsent = 16 << 10
 	// A link is slow once a write has blocked for writeStallTimeout. It is fast again when one
-	// write of fastWrite bytes ends in time.
+	// write of fastWrite bytes completes in time.
 	fastWrite = 1 << 20
 )
 
@@ -56,18 +56,18 @@ func (c *Conn) Unconfirmed() (n int) {
 // RoundTrip returns the time of one round trip in the handshake.
 func (c *Conn) RoundTrip() time.Duration { return c.traffic.roundTrip }
 
-// CloseWhenFlushed is like CloseAfterFlush, but gives up only when less than 1 KiB was sent in a
-// period of patience. Three round trips are added to patience.
-func (c *Conn) CloseWhenFlushed(patience time.Duration) {
-	patience += 3 * c.RoundTrip()
+// CloseWhenFlushed is like CloseAfterFlush, but gives up only when less than 1 KiB was sent within
+// idleTimeout plus three round trips.
+func (c *Conn) CloseWhenFlushed(idleTimeout time.Duration) {
+	idleTimeout += 3 * c.RoundTrip()
 	_, before := c.Moved()
-	c.drain(patience, func() {
+	c.drain(idleTimeout, func() {
 		_, sent := c.Moved()
 		c.mu.Lock()
 		moves := sent-before >= receivingBytes && c.state.Load() == stateDraining
 		if moves {
 			before = sent
-			c.timer.Reset(patience)
+			c.timer.Reset(idleTimeout)
 		}
 		c.mu.Unlock()
 		if !moves {
@@ -82,7 +82,7 @@ func (r *reader) countRead(n int) {
 	r.unnoticed = min(r.unnoticed+n, receivingBytes)
 }
 
-// noteReceiving tells a ProgressHandler that a message has arrived in part.
+// noteReceiving notifies a ProgressHandler that part of a message has arrived.
 func (r *reader) noteReceiving() {
 	if r.unnoticed < receivingBytes || !r.midMessage() {
 		return

@@ -16,7 +16,7 @@ type rawReader struct {
 	nc  net.Conn
 	raw syscall.RawConn // nil: read through nc
 
-	// The read under way on raw.
+	// The read in progress on raw.
 	ready func(fd uintptr) bool // onReady
 	dst   [2][]byte             // where to, one after the other; empty for a borrowed buffer
 	carry []byte

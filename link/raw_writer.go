@@ -15,7 +15,7 @@ type rawWriter struct {
 	nc  net.Conn
 	raw syscall.RawConn // nil: no way to write without blocking
 
-	// The write under way on raw.
+	// The write in progress on raw.
 	ready func(fd uintptr) bool // onReady
 	src   []byte
 	vec   [][]byte // in place of src
@@ -23,7 +23,7 @@ type rawWriter struct {
 	err   error
 }
 
-// try writes as much as the kernel takes at once, which may be nothing.
+// try writes as much as the kernel accepts without blocking, which may be nothing.
 func (s *rawWriter) try(b []byte) (int, error) {
 	if s.raw == nil {
 		return 0, nil
@@ -39,10 +39,10 @@ func (s *rawWriter) tryVector(v [][]byte) (int, error) {
 	return n, err
 }
 
-// wait writes v, and blocks for at most patience. It returns the number of bytes written. A
-// timeout is no error.
-func (s *rawWriter) wait(v *net.Buffers, patience time.Duration) (int64, error) {
-	if err := s.nc.SetWriteDeadline(time.Now().Add(patience)); err != nil {
+// wait writes v, and blocks for at most timeout. It returns the number of bytes written. A timeout
+// is not an error.
+func (s *rawWriter) wait(v *net.Buffers, timeout time.Duration) (int64, error) {
+	if err := s.nc.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
 		return 0, err
 	}
 	n, err := v.WriteTo(tunnel.Socket(s.nc))

@@ -83,7 +83,7 @@ func (r *reader) free() {
 	readers.Put(r)
 }
 
-// readLoop is the reader goroutine. With an idle poller, it ends when there is nothing to read,
+// readLoop is the reader goroutine. With an idle poller, it exits when there is nothing to read,
 // and another one starts when there is.
 func (c *Conn) readLoop() { c.readOn(newReader(c)) }
 
@@ -108,13 +108,13 @@ func (c *Conn) readOn(r *reader) {
 	}
 }
 
-// endReading ends a connection that cannot be read any further.
+// endReading closes a connection that cannot be read any further.
 func (c *Conn) endReading(r *reader, err error) {
 	r.free()
 	c.readerEnded(err)
 }
 
-// errNoData ends reading: there is nothing to read now.
+// errNoData stops reading because no data is available.
 var errNoData = errors.New("link: nothing to read")
 
 // read reads until there is nothing to read, another reader continues, or the connection ends.
@@ -226,7 +226,7 @@ func (r *reader) readBody(space []byte) error {
 	return r.take(getReadBuf(), after)
 }
 
-// fillBody notes that n more bytes of a large frame are in place, and delivers the message if it
+// fillBody records that n more bytes of a large frame are in place, and delivers the message if it
 // ends with them.
 func (r *reader) fillBody(n int) error {
 	in := getReadBuf()

@@ -23,13 +23,13 @@ type Relief interface {
 	Vacant()
 }
 
-// errReaderReleased ends reading so that another reader can continue.
+// errReaderReleased stops reading so that another reader can continue.
 var errReaderReleased = errors.New("link: another reader continues")
 
-// errReadInterrupted ends a Read after InterruptRead.
+// errReadInterrupted fails a Read after InterruptRead.
 var errReadInterrupted = errors.New("link: read interrupted")
 
-// releaseReader frees the reader's role, and keeps r with what it has of a message.
+// releaseReader releases the reader role, and keeps r with its partial message.
 func (c *Conn) releaseReader(r *reader) {
 	c.mu.Lock()
 	closed := c.state.Load() == stateClosed
@@ -42,7 +42,7 @@ func (c *Conn) releaseReader(r *reader) {
 	}
 }
 
-// acquireReader takes the reader's role, and returns nil if it is not free.
+// acquireReader acquires the reader role, and returns nil if it is not free.
 func (c *Conn) acquireReader(byReceiver bool) *reader {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -46,15 +46,15 @@ func (s *recordSizer) limit(now time.Duration) int {
 	return int(min(max(s.recent/recordShare, smallRecord), record.MaxPayload))
 }
 
-// sealedRecords holds the records of the beginning of the batch until they are written.
+// sealedRecords holds the first records of the batch until they are written.
 type sealedRecords struct {
 	buf     []byte // from newBody; nil if everything is written
 	written int    // buf[:written] is written
 	counted int    // end of the last record that is written completely
 }
 
-// advance notes that n more bytes are written, and returns the size of the payloads of the
-// records that end in them.
+// advance records that n more bytes were written, and returns the total payload size of the records
+// that they complete.
 func (s *sealedRecords) advance(n int) (payload int) {
 	s.written += n
 	for s.counted < s.written {

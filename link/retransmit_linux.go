@@ -15,16 +15,16 @@ const (
 	// tcpUserTimeout is TCP_USER_TIMEOUT, in milliseconds.
 	tcpUserTimeout = 18
 
-	// maxRetransmitInterval is the longest time between two attempts to deliver what the
-	// peer has not confirmed. That is the least that the kernel lets us say.
+	// maxRetransmitInterval is the maximum time between two retransmissions of unacknowledged data.
+	// It is the lowest value that the kernel accepts.
 	maxRetransmitInterval = time.Second
 	// retransmitTimeout is how long the kernel retransmits, as without these options. With
-	// retryGap alone it would give up after fifteen attempts.
+	// maxRetransmitInterval alone it would give up after fifteen attempts.
 	retransmitTimeout = 15 * time.Minute
 
-	// strandedInterval is retryGap for a connection whose own address is gone. What cannot
-	// even be sent is tried sixteen times and no more, whatever retryFor is: with
-	// retryGap that is over after 16 s, with this after 33.
+	// strandedInterval is the retransmission interval for a connection whose local address is gone.
+	// Data that cannot be sent at all is retried only sixteen times, regardless of the user
+	// timeout. That takes 16 s with maxRetransmitInterval, and 33 s with this interval.
 	strandedInterval = 2500 * time.Millisecond
 )
 
@@ -46,8 +46,8 @@ func setRetransmit(nc net.Conn, connecting time.Duration) {
 	})
 }
 
-// retransmitInterval returns maxRetransmitInterval, or more on a link whose confirmations take
-// about as long: TCP would send everything twice there.
+// retransmitInterval returns maxRetransmitInterval, or more on a link whose acknowledgments take
+// about that long, where TCP would otherwise send everything twice.
 func retransmitInterval(fd int) time.Duration {
 	info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
 	if err != nil {
@@ -64,10 +64,10 @@ func followRoundTrip(fd int) {
 	}
 }
 
-// Stranded tells the connection whether this host has lost the local address that it uses, as
-// when a cable is pulled, or has it again. A dialed connection then survives half a minute
-// without the address, and continues at once when it is back. It has no effect on other
-// systems than Linux.
+// Stranded informs the connection that this host has lost or regained the connection's local
+// address, for example because a cable was unplugged. A dialed connection then survives for half a
+// minute without the address, and resumes as soon as the address returns. Stranded has an effect
+// only on Linux.
 func (c *Conn) Stranded(yes bool) {
 	raw := rawConn(c.nc)
 	if raw == nil {
@@ -79,7 +79,7 @@ func (c *Conn) Stranded(yes bool) {
 			gap = max(gap, strandedInterval)
 		}
 		if syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpRTOMax, int(gap.Milliseconds())) == nil && !yes {
-			// Send what waits now, instead of after the interval.
+			// Send pending data now, instead of after the interval.
 			_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1)
 		}
 	})

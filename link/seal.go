@@ -72,7 +72,7 @@ type frameWalker struct {
 	scratch []byte
 }
 
-// restart continues at the beginning of segs. It frees what is left of the previous list.
+// restart resumes at the beginning of segs. It frees what is left of the previous list.
 func (s *frameWalker) restart(segs []segment) {
 	for i := s.counted; i < len(s.segs); i++ {
 		s.segs[i].free()

@@ -146,9 +146,9 @@ func (d *decoder) maybeSeries(data []byte) bool {
 		d.limits.Frames >= 2 && d.limits.Message >= 2*maxShort
 }
 
-// rewind returns what the next read needs in front: rest, the incomplete frame of an unfinished
-// message. If the complete frames before it are short, rewind returns them as well, so that the next
-// read begins with a message.
+// rewind returns the bytes to prepend to the next read: rest, the incomplete frame of an unfinished
+// message. If the complete frames before it are short, rewind returns them as well, so that the
+// next read begins with a message.
 func (d *decoder) rewind(b *Batch, rest []byte) []byte {
 	first := b.wholeFrames()
 	if d.boxes != nil || first == len(b.spans) || b.spans[first].off&separateBit != 0 {

@@ -6,7 +6,7 @@ import "slices"
 // is going to use the connection.
 type SocketType string
 
-// The socket types this project speaks or meets.
+// The socket types that this project uses or connects to.
 const (
 	Dealer SocketType = "DEALER"
 	Router SocketType = "ROUTER"

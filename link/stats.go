@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 )
 
-// ListenerStats says what became of the connections to a Listener.
+// ListenerStats counts the outcomes of connections to a Listener.
 type ListenerStats struct {
 	HalfOpen int // in their handshake now
 	Conns    int // accepted and open now
@@ -20,7 +20,7 @@ type ListenerStats struct {
 	BadMetadata  uint64 // malformed or oversized commands
 	BadSocket    uint64 // a socket type that is not accepted
 	BadIdentity  uint64 // refused by Config.CheckIdentity
-	BadKey       uint64 // failed to prove its key, or does not know ours
+	BadKey       uint64 // failed to authenticate, or does not know ours
 	Unauthorized uint64 // refused by Curve.Authorize
 	HungUp       uint64 // ended or broken by the peer
 	AcceptErrors uint64 // of the operating system, such as too many open files

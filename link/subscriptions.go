@@ -98,7 +98,7 @@ func (s *Subscriptions) Prefixes() [][]byte {
 // accept.
 func (c *Conn) Subscribe(prefix []byte) { c.Queue(append([]byte{1}, prefix...), nil) }
 
-// Unsubscribe takes back one Subscribe.
+// Unsubscribe undoes one Subscribe.
 func (c *Conn) Unsubscribe(prefix []byte) { c.Queue(append([]byte{0}, prefix...), nil) }
 
 // String returns the prefixes in quotes, for logs.

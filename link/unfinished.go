@@ -11,14 +11,13 @@ import (
 type Opening struct {
 	// Message is the largest message meanwhile, in bytes.
 	Message int64
-	// Ends reports whether a message with this first frame introduces the peer. After
-	// it, Limits.Message holds. If Ends is nil, no message does.
+	// Ends reports whether a message with this first frame introduces the peer. After that message,
+	// Limits.Message applies. If Ends is nil, no message does.
 	Ends func(head []byte) bool
 }
 
-// Budget bounds the memory that unfinished messages take, in all connections that share
-// it. If they need more, the connection is closed whose message has made no progress for
-// the longest time.
+// Budget limits the total memory used by partially received messages on all connections that share
+// it. When it is exceeded, the connection whose message has been stalled the longest is closed.
 type Budget struct {
 	limit int64
 
@@ -66,7 +65,7 @@ func (b *Budget) set(c *Conn, bytes int64) {
 	}
 }
 
-// fail ends the connection because of what the peer did.
+// fail closes the connection because the peer misbehaved.
 func (c *Conn) fail(err error) {
 	c.mu.Lock()
 	if c.failure == nil {
@@ -76,7 +75,7 @@ func (c *Conn) fail(err error) {
 	c.closeBy(false)
 }
 
-// noteUnfinished tells the Budget how much the reader keeps of a message.
+// noteUnfinished reports the size of the reader's partial message to the Budget.
 func (r *reader) noteUnfinished() {
 	budget := r.c.budget
 	if budget == nil {

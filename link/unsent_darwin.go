@@ -8,7 +8,7 @@ func unconfirmed(fd int) int {
 	return n
 }
 
-// limitUnsent bounds the bytes that the kernel has accepted and not sent.
+// limitUnsent limits the bytes that the kernel has accepted and not sent.
 func limitUnsent(fd, limit int) {
 	_ = unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, limit) // the connection works without it
 }

@@ -4,7 +4,7 @@ package link
 
 import "golang.org/x/sys/unix"
 
-// canVector says that one call can read into several buffers, and write from them.
+// canVector reports whether one call can read into several buffers, and write from them.
 const canVector = true
 
 func readvNow(fd uintptr, v [][]byte) (int, error) {

@@ -54,11 +54,11 @@ func (w *writer) free() {
 	writers.Put(w)
 }
 
-// Flush gets the queued messages written. It does not wait for the peer. The caller must
-// hold no lock that Handler.Wrote takes.
+// Flush starts writing the queued messages. It does not wait for the peer. The caller must hold no
+// lock that Handler.Wrote acquires.
 //
-// Flush itself writes what the kernel takes at once, if the connection was idle or many
-// messages are queued. A goroutine writes everything else, until nothing is queued.
+// Flush itself writes as much as the kernel accepts without blocking, if the connection was idle or
+// many messages are queued. A goroutine writes everything else, until nothing is queued.
 func (c *Conn) Flush() {
 	if c.writing.Load() {
 		return // the writer will see what was queued before this
@@ -70,8 +70,8 @@ func (c *Conn) Flush() {
 	go c.write()
 }
 
-// beginWriting makes the caller the writer if there is something to write and nobody does.
-// If direct is true, the caller has also taken the queue and should write at once.
+// beginWriting makes the caller the writer if there is something to write and no other writer. If
+// direct is true, the caller has also taken the queue and should write immediately.
 func (c *Conn) beginWriting() (start, direct bool) {
 	c.queueMu.Lock()
 	defer c.queueMu.Unlock()
@@ -106,8 +106,7 @@ func (c *Conn) unwritten() []segment { return c.w.batch[c.w.next:] }
 // hasMore reports whether the writer has something left to write.
 func (c *Conn) hasMore() bool { return len(c.unwritten()) > 0 || c.sealSome() }
 
-// writeDirect writes what the kernel takes at once, and reports whether that was
-// everything.
+// writeDirect writes as much as the kernel accepts without blocking, and reports whether that was everything.
 func (c *Conn) writeDirect() bool {
 	if !c.hasMore() {
 		return true
@@ -162,8 +161,8 @@ func (c *Conn) stopWriting() bool {
 	return true
 }
 
-// endStream tells the peer that nothing follows. The reader sees the peer's own end;
-// without a reader, the connection closes at once.
+// endStream signals the end of the stream to the peer. The reader detects when the peer closes its
+// side; without a reader, the connection closes immediately.
 func (c *Conn) endStream() {
 	half, ok := c.nc.(interface{ CloseWrite() error })
 	c.mu.Lock()
@@ -191,8 +190,8 @@ func (c *Conn) writeLoop() {
 	}
 }
 
-// writeSome writes the beginning of the batch: what the kernel takes of one chunk at
-// once or, if that is nothing, one gathering write.
+// writeSome writes the beginning of the batch: as much of one chunk as the kernel accepts without
+// blocking or, if that is nothing, one gathering write.
 func (c *Conn) writeSome() error {
 	left := c.unwritten()
 	s := &left[0]
@@ -209,18 +208,18 @@ func (c *Conn) writeSome() error {
 	return c.writeVector(writeStallTimeout)
 }
 
-// writeVector makes one gathering write and blocks for at most patience.
-func (c *Conn) writeVector(patience time.Duration) error {
+// writeVector makes one gathering write and blocks for at most timeout.
+func (c *Conn) writeVector(timeout time.Duration) error {
 	if c.records != nil {
-		n, err := c.writeRecords(patience)
-		if patience == writeStallTimeout && err == nil {
+		n, err := c.writeRecords(timeout)
+		if timeout == writeStallTimeout && err == nil {
 			c.adaptKernel(n, len(c.unwritten()) > 0)
 		}
 		return err
 	}
 	v := c.vector()
-	n, err := c.w.raw.wait(&v, patience)
-	if patience == writeStallTimeout && err == nil {
+	n, err := c.w.raw.wait(&v, timeout)
+	if timeout == writeStallTimeout && err == nil {
 		c.adaptKernel(n, len(v) > 0)
 	}
 	clear(c.w.vector[:cap(c.w.vector)])
@@ -241,8 +240,7 @@ func (c *Conn) vector() net.Buffers {
 	return v
 }
 
-// advance counts n bytes as written, frees segments that are finished, and tells the
-// handler.
+// advance counts n bytes as written, frees segments that are finished, and notifies the handler.
 func (c *Conn) advance(n int) {
 	c.w.moved.Add(int64(n))
 	c.traffic.written.Add(int64(n))

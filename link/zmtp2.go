@@ -19,8 +19,8 @@ const (
 	zmtp2GreetingSize = 12
 )
 
-// signature begins the greeting of ZMTP 2.0 and of later versions. It is followed by the
-// version: firstWords are what peers of any version understand.
+// signature begins the greeting of ZMTP 2.0 and of later versions. It is followed by the version:
+// firstWords are the bytes that peers of any version understand.
 const (
 	signature  = "\xff\x00\x00\x00\x00\x00\x00\x00\x00\x7f"
 	firstWords = signature + "\x03"
@@ -47,8 +47,8 @@ type olderPeerError struct{ error }
 
 func (e olderPeerError) Unwrap() error { return e.error }
 
-// mayBeZMTP2 reports whether a peer that was sent a greeting of ZMTP 3 has named an older
-// version, or has hung up without naming any: libzmq 3.2 may find an error in what follows
+// mayBeZMTP2 reports whether a peer that was sent a greeting of ZMTP 3 has announced an older
+// version, or has disconnected without announcing one: libzmq 3.2 may find an error in what follows
 // the signature before it has answered.
 func (g *handshakeConn) mayBeZMTP2() bool {
 	if g.greeted {
@@ -57,10 +57,10 @@ func (g *handshakeConn) mayBeZMTP2() bool {
 	return g.failure != nil && !errors.Is(g.failure, os.ErrDeadlineExceeded)
 }
 
-// peerSpeaksZMTP2 finds out which version an accepted peer speaks, before it is sent
-// anything that only one of them knows. Peers that send their greeting at once lose no
-// time. Others send the signature and wait for ours, as libzmq and NetMQ do; they then
-// name their version. RFC 37, "Detecting ZMTP 2.0 Peers".
+// peerSpeaksZMTP2 finds out which version an accepted peer speaks, before it is sent anything that
+// only one of them knows. Peers that send their greeting immediately lose no time. Others send the
+// signature and wait for ours, as libzmq and NetMQ do; they then announce their version. RFC 37,
+// "Detecting ZMTP 2.0 Peers".
 //
 // It reports false if the peer does not name one before versionWait has passed, and if
 // reading fails: the handshake of ZMTP 3 will find the same error.

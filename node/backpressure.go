@@ -7,10 +7,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// A sender cannot tell a slow application from a stopped one by watching TCP: the window reopens in
-// steps of hundreds of kilobytes, which may be minutes apart. The receiver therefore reports that
-// its application makes progress. The report is sent on the connection that is paused, whose
-// reverse direction is otherwise unused. On the receiver's own mailbox it could wait behind a
+// A sender cannot distinguish a slow application from a stopped one by watching TCP: the window
+// reopens in steps of hundreds of kilobytes, which may be minutes apart. The receiver therefore
+// reports that its application makes progress. The report is sent on the connection that is paused,
+// whose reverse direction is otherwise unused. On the receiver's own mailbox it could wait behind a
 // backlog, if both applications are slow.
 
 // readingReportInterval is the minimum time between two reports on one connection.
@@ -19,7 +19,7 @@ const readingReportInterval = 200 * time.Millisecond
 // readingMsg is the report. It has no sequence number, and older releases ignore it.
 var readingMsg = zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: "reading"}
 
-// consumed tells the peer behind a paused link that the application is still receiving events.
+// consumed notifies the peer behind a paused link that the application is still receiving events.
 func (e *Engine) consumed(now mono.Time, in *Consumed, fx *Effects) {
 	l := e.ins[in.Link]
 	if l == nil || l.peer == nil || l.peer.recv.link != l.link || !l.peer.visible() {

@@ -32,8 +32,9 @@ func (e *Engine) advertiseSoon(now mono.Time) {
 	e.wake(e.beacons.nextAt)
 }
 
-// beaconSpacing returns the least time between two beacons. It grows with the mesh, as all
-// nodes hear each beacon. A new node is dialed for its own beacon and need not hear ours.
+// beaconSpacing returns the minimum time between two beacons. It grows with the mesh, because all
+// nodes receive every beacon. A new node is dialed in response to its own beacon, and does not need
+// to receive ours.
 func (e *Engine) beaconSpacing() time.Duration {
 	return max(minBeaconInterval, min(minBeaconIntervalPerPeer*time.Duration(len(e.peers.sorted)), e.cfg.Interval))
 }

@@ -15,11 +15,11 @@ type Command interface {
 	command()
 }
 
-// JoinGroup adds this node to Group and tells every peer. It does nothing if the node is in
-// the group.
+// JoinGroup adds this node to Group and notifies every peer. It does nothing if the node is already
+// in the group.
 type JoinGroup struct{ Group string }
 
-// LeaveGroup removes this node from Group and tells every peer.
+// LeaveGroup removes this node from Group and notifies every peer.
 type LeaveGroup struct{ Group string }
 
 // WhisperTo sends Content to one peer. The engine does not keep Content.
@@ -56,13 +56,13 @@ type ConnectTo struct {
 	Key      curve.Key
 }
 
-// StopNode stops the node: it says goodbye to all peers, and every later command fails. The
-// engine has stopped once Stopped reports true, with this call or soon after. Peers that do
-// not know GOODBYE get a moment to read what was sent to them.
+// StopNode stops the node: it notifies all peers, and every later command fails. The engine has
+// stopped once Stopped reports true, with this call or soon after. Peers that do not support
+// GOODBYE get a moment to read what was sent to them.
 type StopNode struct {
 	Now bool // do not wait for those peers
-	// Flush first waits until all peers have confirmed what they were sent, for as long as bytes
-	// move. Engine.Unconfirmed returns the rest.
+	// Flush first waits until all peers have confirmed the messages sent to them, as long as the
+	// transfers make progress. Engine.Unconfirmed returns any that remain.
 	Flush bool
 }
 

@@ -36,16 +36,16 @@ type Config struct {
 	Incarnation uint64
 	Groups      []string // joined before the first HELLO
 	Contest     []string // joined likewise; this node contends for their leadership
-	// Cluster separates meshes: two nodes never meet if both name a cluster, in the header
-	// X-ZYRE-CLUSTER, and the names differ.
+	// Cluster separates meshes: two nodes never connect if both announce a cluster in the header
+	// X-ZYRE-CLUSTER and the names differ.
 	Cluster string
 
-	// Key is this node's public key in a secure mesh. The driver then makes sure that every
-	// connection proves its peer's key. If zero, connections prove nothing.
+	// Key is this node's public key in a secure mesh. The driver then ensures that every connection
+	// authenticates its peer's key. If zero, connections are not authenticated.
 	Key curve.Key
 
 	Port      uint16         // port of the inbox, for beacons and endpoints
-	Advertise []zre.Endpoint // told to peers instead of this host's addresses; other implementations learn only the first
+	Advertise []zre.Endpoint // sent to peers instead of this host's addresses; other implementations learn only the first
 	Static    []Target       // dialed forever
 	Beacon    bool           // send and handle beacons
 	NoReverse bool           // never open reverse connections
@@ -55,8 +55,8 @@ type Config struct {
 	Evasive  time.Duration // silence before PING and EVASIVE; if zero, DefaultEvasive
 	Expired  time.Duration // silence before EXIT; if zero, DefaultExpired
 	SlowPeer time.Duration // time in which a peer accepts nothing before EXIT; if zero, DefaultSlowPeer
-	// LowPower makes a node at rest send fewer beacons and PINGs. If zero, Interval is then 2 s
-	// and Expired 60 s. If Evasive is zero, a peer at rest may be silent for up to 30 s.
+	// LowPower makes an idle node send fewer beacons and PINGs. If zero, Interval is then 2 s and
+	// Expired 60 s. If Evasive is zero, an idle peer may be silent for up to 30 s.
 	LowPower bool
 
 	// IsLayer reports whether a message belongs to a protocol whose receiver handles it immediately,
@@ -67,7 +67,7 @@ type Config struct {
 	Seed   uint64 // seed of the random number generator
 }
 
-// Target is an endpoint and, in a secure mesh, the key that the node there has to prove.
+// Target is an endpoint and, in a secure mesh, the key with which the node at that endpoint must authenticate.
 type Target struct {
 	Endpoint zre.Endpoint
 	Key      curve.Key
@@ -76,8 +76,8 @@ type Target struct {
 	Remembered bool
 }
 
-// Limits bounds what peers and this node's application can make the engine hold. Zero means
-// the default.
+// Limits restricts the state that peers and the local application can make the engine store. Zero
+// means the default.
 type Limits struct {
 	Peers      int // known peers, entered or not
 	Groups     int // groups of one peer

@@ -11,13 +11,13 @@ const (
 	hungDial = 4 * time.Second
 	// congestedPeers is how many peers with such dials indicate a full link.
 	congestedPeers = 3
-	// maxCongestionPause bounds the pause before the next dial.
+	// maxCongestionPause limits the pause before the next dial.
 	maxCongestionPause = 30 * time.Second
 )
 
 // congestionPause returns an extra wait after a dial of p has failed. If the beacons of several
-// peers arrive while dials to them hang, the dials themselves may fill the link. Spreading them lets
-// some through. A HELLO of the peer still causes a dial at once.
+// peers arrive while dials to them hang, the dials themselves may saturate the link. Spreading them
+// lets some through. A HELLO from the peer still triggers an immediate dial.
 func (e *Engine) congestionPause(now mono.Time, p *peer) time.Duration {
 	took := now.Sub(p.box.since)
 	p.hung = took >= hungDial && !p.beaconsMissing(now, took)

@@ -20,7 +20,7 @@ const (
 	maxQueuedReports = 4
 )
 
-// credit is what the application may still send on a mailbox.
+// credit is the amount that the application may still send on a mailbox.
 type credit struct {
 	limited bool // false until the peer grants credit, and after it lifts the limit
 	msgs    int
@@ -113,7 +113,7 @@ func (e *Engine) refuseWithoutCredit(now mono.Time, p *peer, content [][]byte) b
 
 // blockShout starts the timeout for a peer whose lack of credit delays other peers.
 func (e *Engine) blockShout(now mono.Time, p *peer) {
-	timeout := e.slow.patience(now, p.id, &e.cfg)
+	timeout := e.slow.timeout(now, p.id, &e.cfg)
 	p.box.credit.shoutDeadline = p.box.credit.shoutDeadline.Min(now.Add(timeout))
 	e.markActive(p, p.box.overflowAt(&e.cfg))
 }

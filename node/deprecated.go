@@ -1,6 +1,6 @@
 package node
 
-// Lapse says that a hint has led to nothing.
+// Lapse reports that a hint did not lead to a connection.
 //
 // Deprecated: use HintExpired.
 type Lapse = HintExpired

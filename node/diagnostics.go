@@ -9,8 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Known is what the engine knows about a peer, entered or not, for diagnostics. It shares no
-// memory with the engine.
+// Known is a diagnostic snapshot of a peer, whether or not it has entered. It shares no memory with the engine.
 type Known struct {
 	PeerInfo // before HELLO, only ID is set
 	Entered  bool
@@ -39,7 +38,7 @@ type Source struct {
 
 // Attempt is the state of the dials to a peer or a static endpoint.
 type Attempt struct {
-	Dialling bool // a dial is under way
+	Dialling bool // a dial is in progress
 	Since    mono.Time
 	Targets  []string // endpoints of the present dial, or of the last one
 

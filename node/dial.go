@@ -81,7 +81,7 @@ func (e *Engine) redialTarget(now mono.Time, p *peer) (to netip.AddrPort, ok boo
 	return e.redialSuspect(now, p)
 }
 
-// resetBackoff shortens the backoff of a peer whose session lasts.
+// resetBackoff shortens the backoff of a peer whose session is stable.
 func (p *peer) resetBackoff(now mono.Time) {
 	if now.Sub(p.dial.last) > 2*dialBackoffMax {
 		p.dial.backoff = dialBackoff
@@ -149,8 +149,8 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	e.enter(now, p, fx)
 }
 
-// newAddr returns the address of p's new mailbox. A relay says nothing about where p is, so a
-// change to or from one counts as no move.
+// newAddr returns the address of p's new mailbox. A relay does not reveal p's location, so
+// switching to or from a relay does not count as a move.
 func (p *peer) newAddr() netip.AddrPort {
 	if p.canSend() && (p.box.path == Relayed || p.newBox.path == Relayed) {
 		return p.box.remote
@@ -235,9 +235,9 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 	}
 }
 
-// lostMailbox handles the end of a mailbox that worked. This node can no longer send to the
-// peer. A dial tells whether the peer is gone or only the connection; until then its messages
-// are still delivered.
+// lostMailbox handles the loss of a working mailbox. This node can no longer send to the peer. A
+// dial determines whether the peer is gone or only the connection; until then its messages are
+// still delivered.
 func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	broken := p.box
 	if !p.visible() {
@@ -247,7 +247,7 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	p.phase = phaseReconnecting
-	p.due.reconnect = now.Add(p.patience(reconnectTimeout, dialTrips))
+	p.due.reconnect = now.Add(p.scaledTimeout(reconnectTimeout, dialTrips))
 	e.markActive(p, p.due.reconnect)
 	if p.isHandingOver() {
 		broken.up = false
@@ -258,7 +258,8 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	if broken.path == Direct {
 		eps = append(eps, endpointOf(broken.remote))
 	}
-	// In a secure mesh, a false beacon may have led to a proxy, which proves nothing by closing.
+	// In a secure mesh, a false beacon may have led to a proxy, so a closed connection is not
+	// evidence that the peer is gone.
 	if e.secure() || broken.path != Direct {
 		for _, ep := range e.endpoints(p) {
 			if !slices.Contains(eps, ep) {
@@ -273,7 +274,7 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 func (e *Engine) reconnect(now mono.Time, p *peer, broken *mailbox, eps []zre.Endpoint, fx *Effects) {
 	p.dial.last, p.dial.at = now, mono.Never
 	p.box = e.dialLink(now, eps, &outbound{peer: p}, fx)
-	// EXIT has to know what was lost, and a PING-OK may still come.
+	// EXIT must report the lost messages, and a PING-OK may still arrive.
 	p.box.sendState = broken.sendState
 }
 
@@ -295,8 +296,7 @@ func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
 		return
 	}
 	if p.reconnecting() {
-		// A process that ends closes its sockets one by one, so it may accept the first
-		// dial and then close it.
+		// An exiting process closes its sockets one by one, so it may accept the first dial and then close it.
 		p.dial.at = now.Add(dialBackoff)
 		e.markActive(p, p.dial.at)
 		return

@@ -104,11 +104,11 @@ func (e *Engine) leavingBeacon(now mono.Time, p *peer, fx *Effects) {
 	e.markActive(p, p.due.leave)
 }
 
-// evict removes the peers that were at addr before. An endpoint belongs to one node, and the
-// node heard there last is the one that runs. If a mailbox has already sent HELLO to the node
-// that is there now, evict returns it for adoptGreeted: a second HELLO would make that node
-// start over. In a secure mesh, key evicts only peers with the same key; it is zero if no
-// connection has proved one.
+// evict removes the peers that were previously at addr. An endpoint belongs to one node, and the
+// node seen there most recently is the one that is running. If a mailbox has already sent HELLO to
+// the node that is there now, evict returns it for adoptGreeted, because a second HELLO would make
+// that node restart the session. In a secure mesh, only peers with the given key are evicted; key
+// is zero if no connection has authenticated one.
 func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key curve.Key, fx *Effects) (greeted *mailbox) {
 	if !addr.IsValid() || e.ports.free(addr.Port(), except) {
 		return nil
@@ -163,10 +163,10 @@ func (e *Engine) endpointTaken(addr netip.AddrPort, id zre.ID) bool {
 	})
 }
 
-// addrsChanged handles a change of this host's addresses. Beacons go out soon from the new
-// ones. A connection from an address that was replaced fails without a sign, so those
-// mailboxes are dialed again beside the old ones, and dials under way restart. A host left
-// without any address may get its own back, so then nothing happens.
+// addrsChanged handles a change of this host's addresses. Beacons are sent from the new ones
+// shortly. A connection from a replaced address fails silently, so those mailboxes are redialed in
+// parallel with the old ones, and pending dials restart. If the host has no address at all, nothing
+// happens, because it may get its old address back.
 func (e *Engine) addrsChanged(now mono.Time, in *Addrs, fx *Effects) {
 	if slices.Equal(e.addrs, in.Own) {
 		return

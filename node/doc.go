@@ -24,7 +24,7 @@
 // The same configuration and inputs give the same effects, byte for byte: time is an argument,
 // randomness comes from Config.Seed, and no code loops over a map.
 //
-// The sources are RFC 36 (ZRE), RFC 20 where that is silent, and the observed behavior of the
-// C, Python, JavaScript and Go implementations. docs/protocols/zre.md names the function that
-// keeps each SHALL.
+// The sources are RFC 36 (ZRE), RFC 20 where that is silent, and the observed behavior of the C,
+// Python, JavaScript and Go implementations. docs/protocols/zre.md lists the function that
+// implements each SHALL.
 package node

@@ -57,9 +57,10 @@ type ownIDHeard struct {
 	since, last mono.Time
 }
 
-// heardOwnID takes a beacon with this node's own ID. Mostly it is this node's. Another node
-// has the ID if such beacons keep coming from an address that is not ours: a single one
-// may be left from before a restart, or come from an address that is new to this host.
+// heardOwnID handles a beacon with this node's own ID, which is usually this node's own beacon.
+// Another node is using the ID only if such beacons keep coming from an address that is not ours. A
+// single one may be left over from before a restart, or come from an address that is new to this
+// host.
 func (e *Engine) heardOwnID(now mono.Time, from netip.AddrPort, fx *Effects) {
 	if from.Port() == 0 || len(e.addrs) == 0 || e.isOwnInbox(from) {
 		return

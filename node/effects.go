@@ -9,9 +9,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Effects is what the driver has to do after a call. The caller owns and reuses it. It
-// performs the fields in their order, before the next call. Slices and messages are valid
-// until then, except the contents of Events, which belong to the application.
+// Effects lists the actions that the driver must perform after a call. The caller owns and reuses
+// it. It performs the fields in order, before the next call. Slices and messages are valid until
+// then, except the contents of Events, which belong to the application.
 type Effects struct {
 	Dials     []Dial
 	Callbacks []Callback
@@ -59,7 +59,7 @@ type Send struct {
 	Msg  *zre.Msg
 }
 
-// Close requests that Link is closed. If Flush is set, the driver first sends what is queued,
+// Close requests that Link be closed. If Flush is set, the driver first sends the queued messages,
 // for a limited time.
 type Close struct {
 	Link   Link
@@ -67,7 +67,7 @@ type Close struct {
 	Reason string
 }
 
-// Beacon requests a beacon on every path. Port 0 says that this node leaves.
+// Beacon requests a beacon on every path. Port 0 announces that this node is leaving.
 type Beacon struct{ Port uint16 }
 
 // Note is a line for the log: a mistake of a peer, or a refusal. Text is constant, so that the

@@ -7,12 +7,12 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// election is what this node knows about the leadership of one group.
+// election is this node's view of the leadership of one group.
 //
-// The leader is the contender with the lowest ID, as in C Zyre. A contender is a member that
-// has sent us ELECT with its own ID, in its present session and membership. So the leader
-// follows from the membership: nodes that agree on the members agree on the leader, whatever
-// messages were lost or crossed. Nodes of this library tell each other once, when they meet in
+// The leader is the contender with the lowest ID, as in C Zyre. A contender is a member that has
+// sent us ELECT with its own ID, in its current session and membership. So the leader follows from
+// the membership: nodes that agree on the members agree on the leader, whatever messages were lost
+// or crossed. Nodes of this library announce their candidacy to each other once, when both are in
 // the group. Members that run other implementations need a wave.
 type election struct {
 	group    string
@@ -59,8 +59,8 @@ func (es *elections) markDirty(el *election) {
 	}
 }
 
-// prune removes el if it holds nothing. So there are no more elections than groups of entered
-// peers and groups that this node contests.
+// prune removes el if it holds nothing. This limits elections to the groups of entered peers and
+// the groups that this node contests.
 func (es *elections) prune(el *election) {
 	if el.dirty || el.contests || len(el.contenders) > 0 || !el.leader.IsZero() || len(el.wave.voters) > 0 {
 		return
@@ -158,8 +158,8 @@ func (e *Engine) leftOwn(group string) {
 	}
 }
 
-// reviewElections handles changes of members. It runs at the end of each call, since what it
-// sends can end the session of a peer.
+// reviewElections handles membership changes. It runs at the end of each call, because sending can
+// end a peer's session.
 func (e *Engine) reviewElections(now mono.Time, fx *Effects) {
 	es := &e.elections
 	for i := 0; i < len(es.dirty) && !e.stopping; i++ { // sending may add more
@@ -174,7 +174,7 @@ func (e *Engine) reviewElections(now mono.Time, fx *Effects) {
 	es.dirty = es.dirty[:0]
 }
 
-// announceCandidacy tells new members that run this library that this node contends.
+// announceCandidacy informs new go-zyre members that this node is a contender.
 func (e *Engine) announceCandidacy(now mono.Time, el *election, fx *Effects) {
 	unmet := el.newMembers
 	el.newMembers = nil
@@ -234,7 +234,7 @@ func (e *Engine) tickElections(now mono.Time, fx *Effects) {
 	}
 }
 
-// setLeader makes id the leader and tells the application.
+// setLeader makes id the leader and notifies the application.
 func (e *Engine) setLeader(el *election, id zre.ID, fx *Effects) {
 	el.nextLeaderAt = mono.Never
 	if el.leader == id {

@@ -14,14 +14,14 @@ import (
 // contender has it back from all, it sends LEADER, which every member repeats once to all
 // others.
 //
-// This node takes part so that the counts of those members come out right, and to tell them
-// who leads. They are the electorate: members that have sent ELECT or LEADER to us. No other
-// member is sent one, since pyre, zyre.js and NetMQ drop a peer that does. Our own choice of
-// leader needs no wave.
+// This node takes part so that those members' vote counts are correct, and to inform them of the
+// leader. They form the electorate: the members that have sent us ELECT or LEADER. No other member
+// is sent these messages, because pyre, zyre.js and NetMQ drop a peer that sends them. This node
+// needs no wave to choose its own leader.
 //
-// C counts messages and compares the count with the present number of members, so its
-// elections can hang when members come and go. This node remembers what each member has said,
-// checks again whenever the electorate changes, and ends a wave that takes too long.
+// C counts messages and compares the count with the current number of members, so its elections can
+// hang when members come and go. This node remembers each member's messages, checks again whenever
+// the electorate changes, and aborts a wave that takes too long.
 type wave struct {
 	challenger zre.ID // the contender that the wave elects; zero if no wave runs
 	parent     *peer  // the member that brought the wave; nil if it is ours, or if that member has left
@@ -33,7 +33,7 @@ type wave struct {
 	timeoutAt mono.Time // when the wave has taken too long; mono.Never if none runs
 }
 
-// voter is what one member of the electorate has said in a wave, and what it was told.
+// voter records the messages exchanged with one member of the electorate in a wave.
 type voter struct {
 	peer        *peer
 	elect       zre.ID // the ID in its last ELECT; we may not know that node yet
@@ -56,7 +56,7 @@ func (w *wave) voter(p *peer) *voter {
 	return &w.voters[len(w.voters)-1]
 }
 
-// removeMember removes a member. A wave without its challenger ends.
+// removeMember removes a member. The wave ends if that member was its challenger.
 func (w *wave) removeMember(p *peer) {
 	w.voters = slices.DeleteFunc(w.voters, func(v voter) bool { return v.peer == p })
 	if w.parent == p {
@@ -72,7 +72,7 @@ func (w *wave) removeChallenger(id zre.ID) {
 	}
 }
 
-// end ends the wave. Other contenders that members have named may start the next one.
+// end ends the wave. Other contenders that members have nominated may start the next one.
 func (w *wave) end() {
 	over := w.challenger
 	for i := range w.voters {
@@ -136,8 +136,8 @@ func (e *Engine) heardElect(now mono.Time, p *peer, el *election, id zre.ID, fx 
 	e.advance(now, el, fx)
 }
 
-// catchUp sends p the messages of the present wave that it lacks: it was not told yet, or it
-// has restarted its election since then.
+// catchUp sends p the messages of the current wave that it is missing, either because they were not
+// sent yet or because p has restarted its election.
 func (e *Engine) catchUp(now mono.Time, p *peer, el *election, repeats bool, fx *Effects) {
 	w := &el.wave
 	v := w.voter(p)
@@ -160,7 +160,7 @@ func (e *Engine) catchUp(now mono.Time, p *peer, el *election, repeats bool, fx 
 	}
 }
 
-// shouldStartWave reports whether this node should lead, and the present wave, if any, is not
+// shouldStartWave reports whether this node should lead, and the current wave, if any, is not
 // its own.
 func (e *Engine) shouldStartWave(el *election) bool {
 	return e.lowestContender(el) == e.cfg.ID && el.wave.challenger != e.cfg.ID
@@ -217,7 +217,7 @@ func (e *Engine) heardLeader(now mono.Time, p *peer, el *election, id zre.ID, fx
 		e.waveEnded(el, id, fx)
 		return
 	case id.Compare(w.challenger) > 0:
-		return // it belongs to a wave that the present one has ended
+		return // it belongs to a wave that the current one has ended
 	}
 	w.voter(p).leader = id
 	if w.leader != id {
@@ -238,7 +238,7 @@ func (e *Engine) sendLeader(now mono.Time, el *election, id zre.ID, fx *Effects)
 	}
 }
 
-// advance takes the next step of the wave once all of the electorate have said the same.
+// advance moves the wave to its next step once the whole electorate agrees.
 func (e *Engine) advance(now mono.Time, el *election, fx *Effects) {
 	w := &el.wave
 	all := e.electorate(el)
@@ -294,7 +294,7 @@ func (e *Engine) reviewWave(now mono.Time, el *election, fx *Effects) {
 	e.advance(now, el, fx)
 }
 
-// tickWave ends a wave that hangs because a member has lost count. C still expects a LEADER
+// tickWave aborts a wave that is stuck because a member has lost count. C still expects a LEADER
 // from each member, so it is sent one.
 func (e *Engine) tickWave(now mono.Time, el *election, fx *Effects) {
 	w := &el.wave

@@ -47,9 +47,10 @@ func advertised(eps []zre.Endpoint) zre.Header {
 	return zre.Header{Name: endpointsHeader, Value: strings.Join(texts, ",")}
 }
 
-// resolve returns the endpoints to dial for the one that a HELLO names, best first. Nodes that
-// started offline always name 127.0.0.1, C nodes on "*" name their host name, and some name
-// 0.0.0.0. What works then is the address that HELLO came from, with the port that it names.
+// resolve returns the endpoints to dial for the endpoint announced in a HELLO, best first. Nodes
+// that started offline always announce 127.0.0.1, C nodes bound to "*" announce their host name,
+// and some announce 0.0.0.0. In those cases, the source address of the HELLO works, combined with
+// the announced port.
 func resolve(text string, remote netip.Addr) []zre.Endpoint {
 	ep, err := zre.ParseEndpoint(text)
 	from := zre.Endpoint{Host: remote.String(), Port: ep.Port}

@@ -21,7 +21,7 @@ type Engine struct {
 	stopping bool // the node says goodbye
 	stopped  bool // the node has left
 
-	tellsLimits bool // HELLO has room for limitsHeader
+	announcesLimits bool // HELLO has room for limitsHeader
 
 	peers         table
 	ports         portIndex
@@ -60,13 +60,13 @@ type Engine struct {
 	tickedAt mono.Time // when the last tick ran
 	toCheck  []*peer   // the peers of the present tick
 
-	// The dials under way to peers that are known only by hints.
+	// The pending dials to peers that are known only by hints.
 	noHintRoomUntil mono.Time // until then there is no room for another such peer
-	hintDials       int       // dials under way at hintsCountedAt
+	hintDials       int       // dials in progress at hintsCountedAt
 	hintOnlyPeers   int       // such peers at hintsCountedAt
 	hintsCountedAt  mono.Time
 
-	// scratch is reused by every call: what Effects point to is valid until the next one.
+	// scratch is reused by every call, so the data that Effects point to is valid only until the next one.
 	scratch zre.Msg
 	ready   []*peer // the receivers of the present ShoutLatest
 }
@@ -132,7 +132,7 @@ func New(cfg Config) (*Engine, error) {
 		e.elections.getOrCreate(g).contests = true
 	}
 	// Leave the limits out rather than refuse a HELLO that is full.
-	e.tellsLimits = e.checkHelloWith(longestSessionInfo.header(), e.messageLimits().header()) == nil
+	e.announcesLimits = e.checkHelloWith(longestSessionInfo.header(), e.messageLimits().header()) == nil
 	if err := e.checkHello(); err != nil {
 		own := len(e.cfg.Headers) - given + 1 // and sessionHeader
 		return nil, fmt.Errorf("%w: name, groups or headers, %d of which are added by this library: %w", ErrTooLarge, own, err)
@@ -171,7 +171,7 @@ func (e *Engine) Start(now mono.Time, fx *Effects) {
 	e.reviewElections(now, fx)
 }
 
-// Stopped reports whether the node has left after StopNode. It then wants no more calls.
+// Stopped reports whether the node has left after StopNode. The driver must not call the engine after that.
 func (e *Engine) Stopped() bool { return e.stopped }
 
 // Next returns when the engine needs a Tick, unless another call comes before.
@@ -244,8 +244,8 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	}
 }
 
-// Do executes a command. If it returns an error, it has done nothing, except as
-// ShoutLatest says.
+// Do executes a command. If it returns an error, the command had no effect, except as documented
+// for ShoutLatest.
 func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
 	if stop, ok := c.(*StopNode); ok && !e.stopped && (stop.Now || !e.closing()) {
 		if stop.Flush && !stop.Now {
@@ -290,8 +290,8 @@ func (e *Engine) forgetIn(l *inbound) {
 	delete(e.ins, l.link)
 }
 
-// tick does what is due and sets the time of the next tick. Every Step runs it if it is due,
-// so traffic cannot delay it.
+// tick handles expired timers and schedules the next tick. Every Step runs it if it is due, so
+// traffic cannot delay it.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.tickIntroductions(now, fx) // first, because the rest performs what it schedules for now
 	e.tickedAt = now
@@ -306,8 +306,8 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.tickElections(now, fx)
 }
 
-// woke handles the end of a machine's sleep. Peers may have given this node up, so it sends
-// beacons and a PING to each of them at once.
+// woke handles the host resuming from suspend. Peers may have expired this node, so it immediately
+// sends beacons, and a PING to each peer.
 func (e *Engine) woke(now mono.Time, fx *Effects) {
 	e.advertiseSoon(now)
 	e.wake(now)

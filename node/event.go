@@ -51,10 +51,10 @@ const (
 	ReasonClosed   = "closed"   // its connection broke, though its endpoint accepts others
 )
 
-// Event is what the application learns. It shares no memory with the node. Frames may share
+// Event is a notification for the application. It shares no memory with the node. Frames may share
 // one buffer with those of other events that arrived together. They belong to the receiver. A
-// receiver that keeps few of many frames should copy them, so that the buffer can be freed.
-// Copies of an event share Headers: treat it as read-only.
+// receiver that keeps few of many frames should copy them, so that the buffer can be freed. Copies
+// of an event share Headers: treat it as read-only.
 type Event struct {
 	Kind     EventKind
 	Peer     zre.ID

@@ -24,15 +24,16 @@ type Unconfirmed struct {
 	Messages int
 }
 
-// flushState is the time from StopNode with Flush until the goodbye. The engine takes no commands
-// then, but works as before, so that sessions survive and peers can confirm.
+// flushState covers the period from StopNode with Flush until GOODBYE is sent. The engine accepts
+// no commands during it, but otherwise works normally, so that sessions survive and peers can
+// confirm.
 type flushState struct {
 	on          bool
 	since       mono.Time
 	unconfirmed []Unconfirmed
 }
 
-// Unconfirmed returns what peers have not confirmed by the end of StopNode with Flush.
+// Unconfirmed returns the messages that peers had not confirmed when StopNode with Flush finished.
 func (e *Engine) Unconfirmed() []Unconfirmed { return slices.Clone(e.flush.unconfirmed) }
 
 // closing reports whether the engine refuses commands.
@@ -46,8 +47,8 @@ func (p *peer) unconfirmed() int {
 	return p.box.unacked() + p.held.len()
 }
 
-// drained takes the word of TCP for a peer of another implementation that has never answered a
-// PING, as it may not know how.
+// drained accepts TCP's acknowledgment as confirmation from a third-party peer that has never
+// answered a PING, because it may not support PING.
 func (e *Engine) drained(in *Drained) {
 	d := e.outs[in.Link]
 	if d == nil || d.peer == nil || !e.flush.on {
@@ -71,8 +72,8 @@ func (e *Engine) startFlush(now mono.Time, fx *Effects) {
 	e.tickFlush(now, fx)
 }
 
-// tickFlush asks peers to confirm what they were sent, and stops the node when no peer is worth
-// waiting for. A peer answers a PING after it has read what came before.
+// tickFlush asks peers to confirm the messages sent to them, and stops the node when no peer is
+// worth waiting for. A peer answers a PING only after it has read all earlier messages.
 func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 	waits := false
 	for i := len(e.peers.sorted) - 1; i >= 0; i-- { // a PING may remove its peer
@@ -95,12 +96,12 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 func (e *Engine) flushDeadline(p *peer) mono.Time {
 	movedAt := max(e.flush.since, p.box.bulkAt, p.box.confirmedAt, p.link.receivingAt)
 	movedAt = movedAt.Min(e.flush.since.Add(p.due.flushTime))
-	patience := p.patience(min(e.cfg.SlowPeer, e.cfg.Expired), dialTrips)
+	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialTrips)
 	transfers := e.flush.since < p.box.confirmedAt && p.box.confirmedAt <= movedAt
 	if transfers {
-		patience = max(patience, e.cfg.Expired) // an outage or a crowded link may interrupt it
+		timeout = max(timeout, e.cfg.Expired) // an outage or a crowded link may interrupt it
 	}
-	return movedAt.Add(patience)
+	return movedAt.Add(timeout)
 }
 
 // endFlush records the peers that have not confirmed everything.
@@ -113,12 +114,12 @@ func (e *Engine) endFlush(fx *Effects) {
 	e.flush.on = false
 }
 
-// exitDuringFlush records what a peer that exits has lost. Messages that merely cross its goodbye
-// do not count: nodes that are closed together would all fail. Other implementations may leave
-// without a goodbye.
+// exitDuringFlush records the messages that an exiting peer has lost. Messages that merely cross
+// its GOODBYE do not count, or nodes that are closed together would all fail. Other implementations
+// may leave without GOODBYE.
 func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effects) {
 	leaves := exit.Reason == ReasonGoodbye || !p.profile.sameLib
-	crossed := leaves && now.Sub(e.flush.since) < p.patience(stopTimeout, 2)
+	crossed := leaves && now.Sub(e.flush.since) < p.scaledTimeout(stopTimeout, 2)
 	if !crossed {
 		e.noteUnconfirmed(p, exit.Lost, fx)
 	}

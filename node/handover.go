@@ -118,8 +118,8 @@ func (e *Engine) probeFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
 	}
 }
 
-// continueHandover moves p's session to its next mailbox once that loses no message, or the
-// present mailbox has broken. Until then it asks p to confirm what it has read.
+// continueHandover moves p's session to its next mailbox once no message would be lost, or the
+// current mailbox has broken. Until then it asks p to confirm what it has read.
 func (e *Engine) continueHandover(now mono.Time, p *peer, fx *Effects) {
 	if !p.isHandingOver() {
 		return

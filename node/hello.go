@@ -41,7 +41,7 @@ func (e *Engine) sessionHeaders(t *sessionInfo) []zre.Header {
 	switch {
 	case t == nil:
 		return nil
-	case e.tellsLimits:
+	case e.announcesLimits:
 		return []zre.Header{t.header(), e.messageLimits().header()}
 	}
 	return []zre.Header{t.header()}
@@ -134,12 +134,12 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	}
 }
 
-// startSession starts p's session over l. A second HELLO ends the session before it. Our
-// mailbox is closed too, as the peer has forgotten what we sent there, unless its HELLO is the
-// answer to ours. If that is uncertain, a PING tells. A HELLO from a new run of the peer is
-// never an answer: what we sent went to the run before.
+// startSession starts p's session on l. A second HELLO ends the previous session. Our mailbox is
+// closed too, because the peer has forgotten what we sent on it, unless its HELLO is the reply to
+// ours. If that is uncertain, a PING decides. A HELLO from a new run of the peer is never a reply,
+// because our messages went to the previous run.
 func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, said []zre.Endpoint, fx *Effects) {
-	answer := now.Sub(p.hello.last) < p.patience(answerWindow, dialTrips) &&
+	answer := now.Sub(p.hello.last) < p.scaledTimeout(answerWindow, dialTrips) &&
 		!p.restarted(m.Hello) && !(p.canSend() && p.box.resumePending)
 	redialled := p.canSend() && p.newBox != nil
 	if p.recv.helloed {
@@ -222,7 +222,7 @@ func (e *Engine) enterBriefly(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
-// emitEnter reports ENTER to the application, then what p has sent so far.
+// emitEnter reports ENTER to the application, followed by the messages that p has sent so far.
 func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects) {
 	p.phase, p.live.state, p.live.lastHeard = phaseEntered, StateReady, now
 	p.profile.endpoint = endpoint

@@ -12,10 +12,10 @@ func (p *peer) helloDeadline() mono.Time {
 	if !p.canSend() || p.recv.helloed && !p.hello.unconfirmed || p.repeatsHello() {
 		return mono.Never
 	}
-	return p.hello.last.Add(p.patience(p.hello.backoff, dialTrips))
+	return p.hello.last.Add(p.scaledTimeout(p.hello.backoff, dialTrips))
 }
 
-// repeatsHello reports whether the dial of repeatHello is under way.
+// repeatsHello reports whether a dial started by repeatHello is in progress.
 func (p *peer) repeatsHello() bool { return p.newBox != nil && p.newBox.repeatsHello }
 
 // repeatHello dials a peer again that has not answered our HELLO. It may only be held up, and
@@ -52,7 +52,7 @@ func (e *Engine) greetAgain(now mono.Time, p *peer, local netip.AddrPort, fx *Ef
 	e.mailboxOpened(now, p, fx)
 }
 
-// cancelRepeat ends the dial of repeatHello, if there is one.
+// cancelRepeat cancels the dial started by repeatHello, if there is one.
 func (e *Engine) cancelRepeat(p *peer, why string, fx *Effects) {
 	if p.repeatsHello() {
 		e.dropMailbox(p.newBox, why, fx)
@@ -66,8 +66,8 @@ func (p *peer) isRepeat(t *sessionInfo, h *zre.Hello) bool {
 		p.recv.count == 0 && !p.restarted(h)
 }
 
-// missedFirstHello reports whether a HELLO resumes a session of which nothing has arrived here, and
-// of which everything follows again. Then it can begin that session.
+// missedFirstHello reports whether a HELLO resumes a session from which this node has received
+// nothing, and whose messages will all be resent. Such a HELLO can start that session.
 func (p *peer) missedFirstHello(t *sessionInfo) bool {
 	return p.atFirstMeeting() && p.box.token == t.peerToken && t.sent == t.resent
 }

@@ -17,9 +17,8 @@ type hint struct {
 	at     mono.Time
 }
 
-// found handles a hint. A hint says less about the present than a beacon: the peer is dialed
-// until Config.Expired has passed without a message from it, and a connection that works
-// stays.
+// found handles a hint. A hint is weaker evidence than a beacon: the peer is dialed until
+// Config.Expired has passed without a message from it, and a working connection is kept.
 func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 	if in.ID == e.cfg.ID {
 		e.foundOwnID(now, in)
@@ -106,8 +105,8 @@ func (e *Engine) withdrawHint(now mono.Time, p *peer, source string, fx *Effects
 	}
 }
 
-// tickReportedGone decides about a peer that a source has reported gone. If the peer was not
-// heard since, its session ends, and tickReportedGone reports true.
+// tickReportedGone checks a peer that a source has reported gone. If nothing was received from the
+// peer since, its session ends, and tickReportedGone reports true.
 func (e *Engine) tickReportedGone(now mono.Time, p *peer, fx *Effects) bool {
 	p.due.goneCheck = mono.Never
 	if !p.visible() || p.recv.paused || p.live.lastHeard > p.due.reportedGoneAt {
@@ -133,8 +132,8 @@ func (e *Engine) countHintOnly() int {
 	return n
 }
 
-// roomForHint limits the peers that are known only by hints. If there is no room, it says so
-// for a moment without looking at all peers again, so that many hints in a row stay cheap.
+// roomForHint limits the peers that are known only by hints. If there is no room, it caches that
+// result briefly instead of scanning all peers again, so that a burst of hints stays cheap.
 func (e *Engine) roomForHint(now mono.Time, fx *Effects) bool {
 	if now < e.noHintRoomUntil {
 		return false
@@ -167,8 +166,8 @@ func (p *peer) hintOnly() bool {
 	return !p.recv.helloed && len(p.addrs.beacons) == 0 && len(p.addrs.hints) > 0
 }
 
-// mayDialHint limits the dials under way to peers that are known only by hints: false hints
-// must not trigger a thousand dials at once.
+// mayDialHint limits the concurrent dials to peers that are known only by hints: false hints must
+// not trigger a thousand dials at once.
 func (e *Engine) mayDialHint(now mono.Time, p *peer) bool {
 	if !p.hintOnly() {
 		return true
@@ -263,7 +262,7 @@ func (p *peer) dropHintsAt(b *mailbox) {
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return len(h.eps) == 0 })
 }
 
-// hintExpired tells the driver that the hints for a peer have led to nothing.
+// hintExpired notifies the driver that the hints for a peer did not lead to a connection.
 func (e *Engine) hintExpired(id zre.ID, fx *Effects) {
 	fx.Lapses = append(fx.Lapses, HintExpired{Peer: id})
 }

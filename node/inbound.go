@@ -95,10 +95,10 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound) {
 }
 
 // markHelloUnconfirmed makes a PING confirm our HELLO before the peer may enter. The peer's
-// connection ended without a message after we had sent HELLO. It may be left from a run of
-// this node that crashed, with the same ID and port. zyre.js then takes our HELLO for a
-// message out of sequence, and forgets this node and the HELLO. Its next HELLO looks like an
-// answer, and is none.
+// connection ended without a message after we had sent HELLO. The connection may be left over from
+// a run of this node that crashed, with the same ID and port. zyre.js then treats our HELLO as out
+// of sequence, and forgets this node and the HELLO. Its next HELLO looks like a reply, but is not
+// one.
 func (e *Engine) markHelloUnconfirmed(id zre.ID) {
 	if p := e.peers.get(id); p != nil && p.canSend() && !p.recv.helloed {
 		p.hello.unconfirmed = true

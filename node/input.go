@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Link is the number of one connection, from dial to close. The package comment says which
-// numbers the driver assigns.
+// Link identifies one connection, from dial to close. See the package comment for the numbers that
+// the driver assigns.
 type Link uint64
 
 // Dialled reports whether this node dialed the link: it is our DEALER at a peer's inbox.
@@ -71,12 +71,12 @@ type Read struct {
 	Msgs []zre.Msg
 }
 
-// Receiving means that a part of a message has arrived on a link. The driver reports it after
-// 1 KiB at least, so that single bytes are no sign of life.
+// Receiving means that a part of a message has arrived on a link. The driver reports it only after
+// at least 1 KiB, so that single bytes do not count as a sign of life.
 type Receiving struct{ Link Link }
 
-// Malformed means that a link carried what no ZRE implementation sends: a truncated message,
-// or a field that exceeds a limit.
+// Malformed means that a link carried something that no ZRE implementation sends: a truncated
+// message, or a field that exceeds a limit.
 type Malformed struct {
 	Link Link
 	What string
@@ -137,7 +137,7 @@ type Found struct {
 	ID        zre.ID
 	Endpoints []zre.Endpoint
 	Source    string // constant, such as "gossip"; a new hint replaces the last one of the same source
-	// Key is the peer's key, as the source says; zero unless Config.Key is set.
+	// Key is the peer's key according to the source. It is zero unless Config.Key is set.
 	Key curve.Key
 }
 

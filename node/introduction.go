@@ -11,7 +11,8 @@ import (
 )
 
 // introduction is a relay's claim that it has a session with a peer, and forwards to it. Like any
-// hint it proves nothing, but it does not expire: it holds until the relay withdraws it or exits.
+// hint, it is unauthenticated, but it does not expire: it holds until the relay withdraws it or
+// exits.
 type introduction struct {
 	id  zre.ID
 	key curve.Key // zero unless secure
@@ -120,7 +121,7 @@ func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, 
 	}
 }
 
-// forgetIntroductions drops what p has introduced. Sessions with those peers continue.
+// forgetIntroductions drops the introductions that p has made. Sessions with those peers continue.
 func (e *Engine) forgetIntroductions(p *peer) {
 	if x := p.path.extra; x != nil {
 		e.intros -= len(x.intros)

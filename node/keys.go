@@ -11,12 +11,12 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// In a secure mesh (Config.Key), only a connection proves a key: anybody on the network can
-// send a beacon with any ID, key and source address. So a beacon only tells where to dial, and
-// with which key. An ID belongs to the key that first used it over a connection, until that
-// peer is gone: the peer is bound.
+// In a secure mesh (Config.Key), only a connection authenticates a key: anyone on the network can
+// send a beacon with any ID, key and source address. A beacon therefore only suggests where to
+// dial, and with which key. An ID belongs to the first key that uses it on a connection, until that
+// peer is gone. Such a peer is called bound.
 
-// secure reports whether every connection proves its peer's key.
+// secure reports whether every connection authenticates its peer's key.
 func (e *Engine) secure() bool { return !e.cfg.Key.IsZero() }
 
 // checkTarget returns an error if the key of a static endpoint does not fit the security of
@@ -31,12 +31,12 @@ func (c *Config) checkTarget(to Target) error {
 	return nil
 }
 
-// ownsID reports whether p's ID belongs to p.key at present: p is bound, and a session or a
-// mailbox is left of what bound it.
+// ownsID reports whether p's ID currently belongs to p.key: p is bound, and the session or mailbox
+// that bound it still exists.
 func (p *peer) ownsID() bool { return p.bound && (p.recv.helloed || p.visible() || p.canSend()) }
 
-// credible reports whether to act on a beacon. In a secure mesh, a leaving beacon only causes
-// a PING: if the node has left, GOODBYE or the end of its connections will say so.
+// credible reports whether to act on a beacon. In a secure mesh, a leaving beacon only causes a
+// PING: if the node has left, GOODBYE or its closed connections will confirm it.
 func (e *Engine) credible(now mono.Time, p *peer, b *zre.Beacon, from string, fx *Effects) bool {
 	switch {
 	case !e.secure():
@@ -76,8 +76,8 @@ func (e *Engine) checkSender(l *inbound, m *zre.Msg) string {
 	return ""
 }
 
-// bind makes p's ID belong to key, which a connection of p has proved. It drops what other
-// keys have begun.
+// bind assigns p's ID to key, which a connection of p has authenticated. It discards state created
+// for other keys.
 func (e *Engine) bind(p *peer, key curve.Key, fx *Effects) {
 	if !e.secure() || p.ownsID() || p.bound && p.key == key {
 		return
@@ -105,8 +105,8 @@ func (e *Engine) checkHint(p *peer, in *Found) string {
 	return ""
 }
 
-// nextKey chooses the key for the next dial of a peer that is not bound. It takes the keys of
-// beacons and hints in turn, so a false one costs one dial.
+// nextKey chooses the key for the next dial of a peer that is not bound. It rotates through the
+// keys from beacons and hints, so a false key costs only one dial.
 func (p *peer) nextKey() {
 	if p.ownsID() {
 		return
@@ -127,7 +127,7 @@ func (p *peer) nextKey() {
 	}
 }
 
-// revoked ends the sessions of the peers that have a key.
+// revoked ends the sessions of the peers that use the given key.
 func (e *Engine) revoked(now mono.Time, in *Revoked, fx *Effects) {
 	for _, p := range slices.Clone(e.peers.sorted) {
 		if p.bound && p.key == in.Key && e.peers.get(p.id) == p {

@@ -15,9 +15,9 @@ const (
 	windowDelay = 80 * time.Millisecond
 )
 
-// window bounds the bytes of ShoutLatest that are on their way, because those cannot be replaced
-// anymore. A PING tells when they have arrived. That works with every implementation and every
-// system, and also sees the queues of routers.
+// window limits the ShoutLatest bytes in flight, because those can no longer be replaced. A PING
+// confirms their arrival. That works with every implementation and operating system, and also
+// accounts for queues in routers.
 type window struct {
 	size     int
 	flight   int // bytes that were sent and not confirmed
@@ -69,7 +69,7 @@ func (e *Engine) updateWindow(now mono.Time, p *peer) {
 		w.probed = 0
 		w.resize(took, p.held != nil)
 	case p.live.openPings > 0 && answerWaits && took >= grace && p.box.msgs == 0:
-		// The answer is stuck behind the peer's own messages, so it says nothing about ours.
+		// The reply is queued behind the peer's own messages, so its delay does not reflect ours.
 		w.flight = 0
 		w.probed = 0
 		w.probedAt = now

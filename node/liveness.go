@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// tickPeer does what is due for p. It may remove p.
+// tickPeer handles p's expired timers. It may remove p.
 func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	if now >= p.due.goneCheck && e.tickReportedGone(now, p, fx) {
 		return
@@ -106,11 +106,11 @@ func (e *Engine) answerDueSince(p *peer) mono.Time {
 
 // answerGrace returns the time from a PING to SILENT.
 func (e *Engine) answerGrace(p *peer) time.Duration {
-	return min(p.patience(min(silentAfter, e.cfg.Evasive), 3), (e.cfg.Expired-e.cfg.Evasive)/2)
+	return min(p.scaledTimeout(min(silentAfter, e.cfg.Evasive), 3), (e.cfg.Expired-e.cfg.Evasive)/2)
 }
 
-// tickNotEntered handles a peer that has not entered. It sends HELLO again if the peer does
-// not answer, and forgets the peer if nothing is heard of it.
+// tickNotEntered handles a peer that has not entered. It sends HELLO again if the peer does not
+// answer, and forgets the peer if nothing is received from it.
 func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
 	if now >= max(p.live.lastHeard, p.lastSign()).Add(e.cfg.Expired) {
 		e.exit(now, p, ReasonExpired, fx)
@@ -154,8 +154,8 @@ func (e *Engine) silenceDeadline(p *peer) mono.Time {
 		at = at.Min(max(p.live.lastPingAt, since).Add(e.cfg.Evasive))
 	}
 	at = at.Min(e.migrateDeadline(p)).Min(e.leftDeadline(p))
-	if anew := e.redialSuspectAt(p); anew > e.tickedAt {
-		at = at.Min(anew)
+	if redialAt := e.redialSuspectAt(p); redialAt > e.tickedAt {
+		at = at.Min(redialAt)
 	}
 	switch p.live.state {
 	case StateReady:

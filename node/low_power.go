@@ -10,13 +10,14 @@ const (
 	// LowPowerInterval is the time between beacons. It is below the beaconTimeout of an
 	// ordinary node, which therefore sees no break in them.
 	LowPowerInterval = 2 * time.Second
-	// lowPowerQuiet is how long a peer at rest may be silent before it is sent a PING.
+	// lowPowerQuiet is how long an idle peer may be silent before it is sent a PING.
 	lowPowerQuiet = 30 * time.Second
 	// LowPowerExpired leaves a peer as much time to answer that PING as ordinary times do.
 	LowPowerExpired = 60 * time.Second
 )
 
-// savings is what Config.LowPower changes. A time that Config sets is not changed.
+// savings holds the intervals that Config.LowPower changes. A value that is set explicitly in
+// Config is not changed.
 type savings struct {
 	beacons bool // they are sent every LowPowerInterval
 	pings   bool // a peer at rest may be silent for lowPowerQuiet

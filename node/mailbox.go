@@ -29,7 +29,7 @@ type mailbox struct {
 	hasRelays bool // the dial falls back to relays
 	failed    bool // the dial has failed
 
-	// The queue: what the network has not accepted yet.
+	// The queue of messages that the network has not accepted yet.
 	msgs, bytes int
 	progressAt  mono.Time // when the network last accepted something, or the queue began
 	queuedAt    mono.Time // when the last message was queued
@@ -60,10 +60,9 @@ type mailbox struct {
 	repeatsHello  bool // repeatHello has dialed it
 }
 
-// sendState is what this node has sent to a peer in one session. A session that resumes keeps
-// it.
+// sendState tracks the messages sent to a peer in one session. It is preserved when the session resumes.
 type sendState struct {
-	token uint64 // 0 if the peer was told none: see sessionInfo
+	token uint64 // 0 if the peer was not sent one: see sessionInfo
 	// The number of whispers and shouts sent, sent before the unanswered PING, and
 	// confirmed to be read.
 	sent, sentAtPing, acked int64
@@ -99,7 +98,7 @@ func (b *mailbox) overLimit(l *Limits) bool {
 	return b.msgs > controlFactor*l.QueueMsgs || b.bytes > controlFactor*l.QueueBytes+l.Message
 }
 
-// reset forgets what was sent, as the session has ended.
+// reset clears the send state after the session has ended.
 func (f *sendState) reset() {
 	f.acked, f.sentAtPing, f.copies.refs = f.sent, f.sent, nil
 	f.futile = futileResumes{}
@@ -125,7 +124,7 @@ func (b *mailbox) unacked() int {
 	return int(b.sent - b.acked)
 }
 
-// wrote removes from the queue what the network has accepted.
+// wrote removes the messages that the network has accepted from the queue.
 func (b *mailbox) wrote(msgs, bytes int, now mono.Time, l *Limits) {
 	b.msgs = max(0, b.msgs-msgs)
 	b.bytes = max(0, b.bytes-bytes)
@@ -155,8 +154,7 @@ func (b *mailbox) pingSentAt() mono.Time {
 	return b.askedAt
 }
 
-// pingQueued reports whether a PING waits in the queue while the network accepts what is
-// before it.
+// pingQueued reports whether a PING is queued behind data that the network is still accepting.
 func (b *mailbox) pingQueued(now mono.Time, grace time.Duration) bool {
 	return b.queuedBeforePing > 0 && now.Sub(b.progressAt) < grace
 }

@@ -8,12 +8,12 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// limitsHeader tells peers of this library what they may send: Limits.Message and
-// Limits.Frames, with a comma between. A message above them would end the session.
+// limitsHeader announces Limits.Message and Limits.Frames, separated by a comma, to go-zyre peers.
+// A message that exceeds them would end the session.
 const limitsHeader = "X-ZYRE-LIMITS"
 
-// minShoutLimits is what every member of a group has to accept. One that names lower limits
-// is sent such a SHOUT all the same, so that it cannot silence the group.
+// minShoutLimits is the minimum that every member of a group must accept. A member that announces
+// lower limits is sent such a SHOUT anyway, so that it cannot silence the group.
 var minShoutLimits = messageLimits{64 << 10, 64}
 
 // messageLimits is how large a message may be.
@@ -30,7 +30,7 @@ func (l messageLimits) header() zre.Header {
 	return zre.Header{Name: limitsHeader, Value: fmt.Sprintf("%d,%d", l.bytes, l.frames)}
 }
 
-// within returns l, or what a HELLO says where that is less.
+// within returns l, lowered to the limits announced in a HELLO.
 func (l messageLimits) within(h *zre.Hello) messageLimits {
 	text, _ := h.Headers.Get(limitsHeader)
 	bytes, frames, _ := strings.Cut(text, ",")

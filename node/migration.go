@@ -9,18 +9,18 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// considerMigration decides whether a new address of a peer in session is worth a dial beside
-// the present mailbox. Another port belongs to a restarted process. Another host address may
-// be the peer's second interface, or the place to which it has moved: a PING over the
-// connection in use tells, see migrateTo.
+// considerMigration decides whether to dial a new address of a connected peer while keeping the
+// current mailbox open. A different port means a restarted process. A different host address may be
+// the peer's second interface, or the peer may have moved: a PING on the current connection decides
+// which. See migrateTo.
 func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, fx *Effects) {
 	switch {
 	case p.box.path != Direct:
 		e.probeSoon(now, p)
 	case !p.box.remote.IsValid(), p.box.remote == addr:
 	case p.box.remote.Port() != addr.Port() && e.secure() && p.canSend():
-		// Anybody can repeat a beacon with another port, and relay what comes there: ask
-		// over the connection in use first.
+		// Anyone can replay a beacon with a different port and proxy the traffic, so check the
+		// current connection first.
 		if p.live.openPings == 0 {
 			e.ping(now, p, fx)
 		}
@@ -42,9 +42,9 @@ func (e *Engine) addDialAddr(now mono.Time, p *peer, addr netip.AddrPort, fx *Ef
 	}
 }
 
-// addDialEndpoint restarts a dial with one more endpoint, as the peer is heard there. The peer
-// may have left the address that the dial began with, for instance when all hosts of a network
-// get new ones. To wait for that dial to fail takes seconds.
+// addDialEndpoint restarts a dial with an additional endpoint at which the peer has been seen. The
+// peer may have left the original address, for example when all hosts in a network are renumbered,
+// and waiting for that dial to fail would take seconds.
 func (e *Engine) addDialEndpoint(now mono.Time, p *peer, ep zre.Endpoint, fx *Effects) {
 	b := p.newBox
 	if b == nil {
@@ -57,7 +57,7 @@ func (e *Engine) addDialEndpoint(now mono.Time, p *peer, ep zre.Endpoint, fx *Ef
 	e.redial(now, p, b, eps, "peer has moved to another endpoint", fx)
 }
 
-// redial restarts b, a dial of p under way, with the endpoints eps.
+// redial restarts b, a pending dial to p, with the endpoints eps.
 func (e *Engine) redial(now mono.Time, p *peer, b *mailbox, eps []zre.Endpoint, why string, fx *Effects) {
 	e.dropMailbox(b, why, fx)
 	switch {
@@ -71,8 +71,8 @@ func (e *Engine) redial(now mono.Time, p *peer, b *mailbox, eps []zre.Endpoint, 
 	}
 }
 
-// beaconsBack sends a PING to a peer in session whose beacons come from a new address, or
-// again after a break: the connection in use may be broken.
+// beaconsBack sends a PING to a connected peer whose beacons come from a new address, or resume
+// after a gap, because the current connection may be broken.
 func (e *Engine) beaconsBack(now mono.Time, p *peer, fx *Effects) {
 	if p.phase != phaseEntered {
 		return
@@ -88,10 +88,10 @@ func (e *Engine) beaconsBack(now mono.Time, p *peer, fx *Effects) {
 // unanswered while beacons come from there. In a secure mesh, another port needs an
 // unanswered PING too, since anybody can send the beacon.
 //
-// After a short cut TCP recovers by itself and loses nothing, so it gets a moment for that.
-// After a longer cut it retries too rarely. The address in use is dialed again only if its
-// beacons were missing: a peer that merely hangs may still send beacons. A peer that has left
-// the address in use may not receive our messages, even if its own arrive.
+// After a short outage, TCP recovers on its own without loss, so it is given a moment to do so.
+// After a longer outage, it retransmits too rarely. The current address is redialed only if its
+// beacons were missing, because a hung peer may still send beacons. A peer that has left the
+// current address may not receive our messages, even if its own messages arrive.
 func (e *Engine) migrateTo(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if !p.canSend() || p.newBox != nil || len(p.addrs.beacons) == 0 || p.bound != e.secure() {
 		return netip.AddrPort{}, false
@@ -179,16 +179,16 @@ func (e *Engine) leftDeadline(p *peer) mono.Time {
 	return at
 }
 
-// migrationObsolete reports whether a dial to another address of p is no longer needed, as p
-// has answered over the connection in use since. If p runs another library, its inbox has
-// already closed that connection in favor of the new one.
+// migrationObsolete reports whether a dial to another address of p is no longer needed, because p
+// has since answered on the current connection. If p runs another library, its inbox has already
+// closed that connection in favor of the new one.
 func (e *Engine) migrationObsolete(p *peer) bool {
 	return p.profile.sameLib && p.canSend() && p.live.allAnsweredAt > p.dial.last &&
 		(e.secure() || p.newAddr().Port() == p.box.remote.Port())
 }
 
-// migrateDeadline returns when migrateTo has to look at a peer whose beacons have come back,
-// or mono.Never if there is no such time ahead.
+// migrateDeadline returns when migrateTo must check a peer whose beacons have resumed, or
+// mono.Never if no check is pending.
 func (e *Engine) migrateDeadline(p *peer) mono.Time {
 	if p.live.openPings == 0 || len(p.addrs.beacons) == 0 {
 		return mono.Never
@@ -215,7 +215,7 @@ func (e *Engine) leftAddrDeadline(p *peer) mono.Time {
 // recoveryDeadline returns until when TCP has time to recover. The time counts from the return
 // of the beacons, or from the PING if that was later.
 func (e *Engine) recoveryDeadline(p *peer, c *beaconAddr) mono.Time {
-	return max(c.since, p.oldestPingAt()).Add(p.patience(e.recoveryTime(p), 3))
+	return max(c.since, p.oldestPingAt()).Add(p.scaledTimeout(e.recoveryTime(p), 3))
 }
 
 // oldestPingAt returns when the first open PING was sent or, if that is not known, the last
@@ -231,10 +231,10 @@ func (p *peer) oldestPingAt() mono.Time {
 // beacon.
 func (e *Engine) beaconTimeout() time.Duration { return e.cfg.Interval * 5 / 2 }
 
-// recoveryTime is how long TCP has to recover by itself once beacons come again. A node of
-// this library is then back within three intervals. Other implementations get longer: a new
-// connection loses what they had queued, and after a cut that they survived, TCP retries
-// within this time.
+// recoveryTime is how long TCP is given to recover once beacons resume. A go-zyre peer is then
+// reconnected within three intervals. Other implementations get longer, because a new connection
+// loses the messages that they had queued, and TCP retransmits within this time after any outage
+// that they survive.
 func (e *Engine) recoveryTime(p *peer) time.Duration {
 	if !p.profile.sameLib {
 		return e.cfg.Interval * 3

@@ -62,7 +62,7 @@ func (e *Engine) Route(id zre.ID) (Route, bool) {
 	return Route{}, false
 }
 
-// connected records what Up says about the connection of b.
+// connected records the details that Up reports for b's connection.
 func (b *mailbox) connected(in *Up) {
 	b.local = in.Local.Addr().Unmap()
 	b.preambles = in.Preambles && !in.Peer.IsZero()
@@ -115,7 +115,7 @@ func (e *Engine) inboundOpened(p *peer, l *inbound) {
 	e.markActive(p, e.reverseDue(p))
 }
 
-// endPaths forgets what belonged to the session of p that has just ended.
+// endPaths discards the path state of p's session, which has just ended.
 func (e *Engine) endPaths(p *peer, fx *Effects) {
 	e.cancelHandover(p, "the session has ended", fx)
 	e.forgetIntroductions(p)
@@ -125,7 +125,7 @@ func (e *Engine) endPaths(p *peer, fx *Effects) {
 	}
 }
 
-// tickPaths does what is due to connect p, or to connect it better.
+// tickPaths runs the timers that connect p or upgrade its path.
 func (e *Engine) tickPaths(now mono.Time, p *peer, fx *Effects) {
 	e.tickFailover(now, p, fx)
 	e.tickHandover(now, p, fx)
@@ -147,7 +147,7 @@ func (e *Engine) addRelays(d *Dial, p *peer) {
 	case p.visible():
 		d.RelayAfter = failoverRelayDelay
 	default:
-		d.RelayAfter = p.patience(relayDelay, dialTrips)
+		d.RelayAfter = p.scaledTimeout(relayDelay, dialTrips)
 	}
 }
 

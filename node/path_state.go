@@ -5,7 +5,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// pathState is how a peer is connected, and what is under way to connect it better.
+// pathState records how a peer is connected, and any attempt in progress to find a better path.
 type pathState struct {
 	opened  *mailbox // the last mailbox that was open, which may be closed by now; nil before the first
 	token   uint64   // authenticates the peer's preambles: see useToken
@@ -52,7 +52,7 @@ func (p *peer) nextBox() *mailbox {
 	return p.path.extra.handover.next
 }
 
-// introductions returns what p has introduced as a relay, sorted by ID.
+// introductions returns the peers that p has introduced as a relay, sorted by ID.
 func (p *peer) introductions() []introduction {
 	if p.path.extra == nil {
 		return nil

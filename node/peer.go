@@ -11,8 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// State is how well a peer answers: Ready, Evasive or Silent. It has the type of the events
-// with these names.
+// State is a peer's liveness: Ready, Evasive or Silent. It has the same type as the events of those names.
 type State = EventKind
 
 // The states of an entered peer.
@@ -35,9 +34,9 @@ const (
 	phaseRemoved                       // no longer in the table
 )
 
-// peer is another node that this node has heard of. It has two independent halves: the
-// mailbox by which this node sends, and the session in which the peer sends. The peer
-// enters when both are complete: the mailbox is open, and the peer's HELLO has arrived.
+// peer is another node that this node has discovered. It has two independent halves: the mailbox on
+// which this node sends, and the session in which the peer sends. The peer enters when both are
+// complete: the mailbox is open, and the peer's HELLO has arrived.
 type peer struct {
 	id    zre.ID
 	phase peerPhase
@@ -76,7 +75,7 @@ type dialState struct {
 	attempt Attempt   // the last dial that failed
 }
 
-// helloState is what became of the HELLOs that this node sent to a peer.
+// helloState tracks the HELLOs that this node has sent to a peer.
 type helloState struct {
 	unanswered  int // HELLOs without one in answer: see answerWindow
 	last        mono.Time
@@ -104,7 +103,7 @@ type recvState struct {
 	pendingBytes int
 }
 
-// profile is what a peer says about itself, and what its messages tell of its software.
+// profile holds the details that a peer announces, and what its messages reveal about its implementation.
 type profile struct {
 	name         string
 	headers      zre.Headers
@@ -117,7 +116,7 @@ type profile struct {
 	votesInWaves bool          // it runs another library that has elections: it has sent ELECT or LEADER
 }
 
-// liveness is when a peer was heard, and which PINGs it has not answered.
+// liveness records when a peer was last heard from, and which PINGs it has not answered.
 type liveness struct {
 	state       State
 	lastHeard   mono.Time // its last message
@@ -175,21 +174,20 @@ func (p *peer) visible() bool { return p.phase == phaseEntered || p.phase == pha
 // reconnecting reports whether p's mailbox broke and EXIT is pending.
 func (p *peer) reconnecting() bool { return p.phase == phaseReconnecting }
 
-// reconnectsDirectly reports whether p is reconnecting, and the mailbox that broke was direct.
-// Only then does the result of a dial tell whether p still runs.
+// reconnectsDirectly reports whether p is reconnecting, and the mailbox that broke was direct. Only
+// then does the result of a dial show whether p is still running.
 func (p *peer) reconnectsDirectly() bool { return p.reconnecting() && p.route().Path == Direct }
 
 // canSend reports whether our HELLO is sent or queued, so that messages may follow.
 func (p *peer) canSend() bool { return p.box != nil && p.box.up }
 
-// setInLink sets the link that carries p's session, 0 for none. It resets what was known of
-// the link before.
+// setInLink sets the link that carries p's session, 0 for none. It resets the state of the previous link.
 func (p *peer) setInLink(link Link) {
 	p.recv.link, p.recv.lostAt = link, mono.Never
 	p.recv.paused, p.live.keepAliveAt = false, mono.Never
 }
 
-// restarted reports whether h comes from another run of p's process than the present session.
+// restarted reports whether h comes from another run of p's process than the current session.
 // It is false for nodes that get a new ID with each run.
 func (p *peer) restarted(h *zre.Hello) bool {
 	if !p.recv.helloed {
@@ -237,7 +235,7 @@ func (p *peer) latestBeacon() beaconAddr {
 	return best
 }
 
-// beaconAddr returns what is known of addr, or nil if no beacon with that key came from there.
+// beaconAddr returns the record for addr, or nil if no beacon with that key came from that address.
 func (p *peer) beaconAddr(addr netip.AddrPort, key curve.Key) *beaconAddr {
 	for i := range p.addrs.beacons {
 		if p.addrs.beacons[i].addr == addr && p.addrs.beacons[i].key == key {
@@ -247,8 +245,7 @@ func (p *peer) beaconAddr(addr netip.AddrPort, key curve.Key) *beaconAddr {
 	return nil
 }
 
-// addBeaconAddr adds an address. If there are too many, it replaces the one that was not heard
-// for the longest time.
+// addBeaconAddr adds an address. If there are too many, it replaces the one that was least recently seen.
 func (p *peer) addBeaconAddr(addr netip.AddrPort, key curve.Key, now mono.Time) {
 	p.live.lastBeacon = now
 	if len(p.addrs.beacons) == maxBeaconAddrs {

@@ -47,7 +47,7 @@ func (e *Engine) closeUnreachable(now mono.Time, p *peer, fx *Effects) {
 	e.exit(now, p, ReasonProtocol, fx)
 }
 
-// takePending returns what was kept of p, and keeps it no longer.
+// takePending removes and returns the messages buffered for p.
 func (e *Engine) takePending(p *peer) []zre.Msg {
 	msgs := p.recv.pending
 	e.pendingBytes -= p.recv.pendingBytes

@@ -8,17 +8,17 @@ import (
 )
 
 const (
-	// maxLag bounds the round trip that timeouts allow for, so that a peer cannot buy more
-	// patience by answering late.
+	// maxLag caps the round-trip latency that timeouts allow for, so that a peer cannot extend its
+	// timeouts by replying late.
 	maxLag = 2 * time.Second
 	// dialTrips is how many round trips a new connection may take until its HELLO arrives. TCP
 	// and CURVE need four and a half.
 	dialTrips = 7
-	// movingSuffix ends an acknowledgment that reports progress. Older releases ignore it.
+	// movingSuffix is the suffix of an acknowledgment that reports progress. Older releases ignore it.
 	movingSuffix = ",moving"
 )
 
-// linkState is what is known of the way to a peer. It outlasts sessions.
+// linkState holds measurements of the network path to a peer. It is kept across sessions.
 type linkState struct {
 	sample time.Duration // the last round trip
 	// lag is the smaller one of the last two round trips. A single slow answer means that the
@@ -43,27 +43,27 @@ func (l *linkState) connected(rtt time.Duration) {
 	}
 }
 
-// patience returns least, or the time of a number of round trips if that is longer.
-func (p *peer) patience(least time.Duration, trips int) time.Duration {
+// scaledTimeout returns least, or the duration of the given number of round trips if that is longer.
+func (p *peer) scaledTimeout(least time.Duration, trips int) time.Duration {
 	return max(least, time.Duration(trips)*p.link.lag)
 }
 
-// inboundDeadline returns until when a peer whose connection to us has ended may open another.
+// inboundDeadline returns the deadline for a peer to reconnect after its connection to us has closed.
 func (p *peer) inboundDeadline() mono.Time {
 	if p.hello.unconfirmed {
 		return p.recv.lostAt.Add(inboundGrace)
 	}
-	grace := p.patience(inboundGrace, dialTrips)
+	grace := p.scaledTimeout(inboundGrace, dialTrips)
 	if p.path.in == Relayed && p.canSend() && p.box.resumePending {
 		// This node has failed over first. The peer follows when its own PING stays unanswered.
-		grace += p.patience(failoverGrace, dialTrips)
+		grace += p.scaledTimeout(failoverGrace, dialTrips)
 	}
 	return p.recv.lostAt.Add(grace)
 }
 
 // leaveDeadline returns how long to wait for the rest of the stream of a peer that is leaving.
 func (e *Engine) leaveDeadline(now mono.Time, p *peer) mono.Time {
-	return max(now.Add(p.patience(leaveGrace, 2)), p.link.receivingAt.Add(e.cfg.Evasive))
+	return max(now.Add(p.scaledTimeout(leaveGrace, 2)), p.link.receivingAt.Add(e.cfg.Evasive))
 }
 
 // receiving handles a part of a message, which is a sign of life. The peer's PING waits behind
@@ -79,7 +79,7 @@ func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
 	e.acknowledgeProgress(now, p, fx)
 }
 
-// acknowledgeProgress tells p, at a limited rate, that its messages are being received.
+// acknowledgeProgress notifies p, at a limited rate, that its messages are being received.
 func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
 	switch {
 	case !p.visible() || !p.canSend() || p.box.msgs > 0:
@@ -106,9 +106,9 @@ func (e *Engine) excuseOutage(now mono.Time, p *peer) {
 	}
 }
 
-// keepsMailbox reports whether p's mailbox stays although a PING is unanswered, instead of a new
-// one to the address to. The answer may wait behind other bytes. A mailbox whose messages cannot
-// be sent again gets more time, because replacing it ends the session.
+// keepsMailbox reports whether p's mailbox is kept despite an unanswered PING, instead of being
+// replaced by one to the address to. The reply may be queued behind other data. A mailbox whose
+// messages cannot be resent gets more time, because replacing it ends the session.
 func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 	b := p.box
 	if !p.visible() || !p.canSend() || to.Port() != b.remote.Port() || b.localOwned && !e.ownsAddr(b.local) {
@@ -134,7 +134,7 @@ func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 }
 
 // hasMoved reports whether p has left the address of its mailbox for the address to. A second
-// address, whose beacons are lost less often, is no move.
+// address, whose beacons are lost less often, does not count as a move.
 func (e *Engine) hasMoved(now mono.Time, p *peer, to netip.AddrPort) bool {
 	used := p.beaconAddr(p.box.remote, p.key)
 	other := p.beaconAddr(to, p.key)

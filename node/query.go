@@ -56,8 +56,8 @@ func (e *Engine) Leader(group string) (zre.ID, bool) {
 	return zre.ID{}, false
 }
 
-// Endpoints returns where this node says that it can be reached. Global addresses come first,
-// then link-local ones, then loopback.
+// Endpoints returns the endpoints that this node advertises. Global addresses come first, then
+// link-local ones, then loopback.
 func (e *Engine) Endpoints() []zre.Endpoint {
 	if len(e.cfg.Advertise) > 0 {
 		return slices.Clone(e.cfg.Advertise)

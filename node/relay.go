@@ -25,7 +25,7 @@ func (e *Engine) forwards(p *peer) bool {
 	return e.cfg.Relay && p.visible() && p.route().Preambles && p.route().Path != Relayed
 }
 
-// queueIntroduction makes reviewIntroductions look at p, whose session or route has changed.
+// queueIntroduction makes reviewIntroductions check p, whose session or route has changed.
 func (e *Engine) queueIntroduction(p *peer) {
 	if e.cfg.Relay && !slices.Contains(e.toIntroduce, p) {
 		e.toIntroduce = append(e.toIntroduce, p)
@@ -43,8 +43,8 @@ func (e *Engine) reviseIntroduction(p *peer, addr netip.AddrPort) {
 
 func isLinkLocal(addr netip.AddrPort) bool { return addr.Addr().Zone() != "" }
 
-// reviewIntroductions tells peers what has changed. It runs at the end of each call, because what
-// it sends can end the session of a peer.
+// reviewIntroductions sends peers the changes to their introductions. It runs at the end of each
+// call, because sending can end a peer's session.
 func (e *Engine) reviewIntroductions(now mono.Time, fx *Effects) {
 	for len(e.toIntroduce) > 0 && !e.stopping {
 		p := e.toIntroduce[0]
@@ -58,7 +58,7 @@ func (e *Engine) reviewIntroductions(now mono.Time, fx *Effects) {
 	}
 }
 
-// introduce tells p of all other peers, and them of p.
+// introduce introduces p and all other peers to each other.
 func (e *Engine) introduce(now mono.Time, p *peer, fx *Effects) {
 	if p.path.introduced {
 		e.sendPathMsg(now, p, verbReset, fx) // a "gone" may have been lost with its last mailbox
@@ -70,7 +70,7 @@ func (e *Engine) introduce(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
-// withdraw tells the other peers that this node no longer relays to p.
+// withdraw notifies the other peers that this node no longer relays to p.
 func (e *Engine) withdraw(now mono.Time, p *peer, fx *Effects) {
 	p.path.introduced = false
 	if p.visible() {
@@ -94,9 +94,9 @@ func (e *Engine) audience(p *peer) (others []*peer) {
 	return others
 }
 
-// introductionText returns the message that introduces p to the peer to. It names the address at
+// introductionText returns the message that introduces p to the peer to. It lists the address at
 // which this node sees p, and then those that p claims, as far as they fit. A link-local address is
-// useless to others, so those of p's beacons take its place.
+// useless to others, so the source addresses of p's beacons replace it.
 func introductionText(p, to *peer) string {
 	key := noKey
 	if !p.key.IsZero() {

@@ -31,7 +31,7 @@ func (c *Callback) String() string {
 	return fmt.Sprintf("callback %s at %s replaces %d", short(c.Peer), c.Remote, uint64(c.Replaces))
 }
 
-// Reversed is an authenticated connection that a peer offers as our mailbox. The engine takes it
+// Reversed is an authenticated connection that a peer offers as our mailbox. The engine accepts it
 // by returning a Dial with Reverse from the same Step; otherwise the driver closes it.
 type Reversed struct {
 	Peer     zre.ID
@@ -78,9 +78,9 @@ func (e *Engine) reverseDue(p *peer) mono.Time {
 	return max(e.reverseNeededAt(p), r.offeredAt.Add(max(dialBackoff, r.backoff)))
 }
 
-// reverseNeededAt returns from when on p has had enough time to connect by itself.
+// reverseNeededAt returns the time by which p should have connected on its own.
 func (e *Engine) reverseNeededAt(p *peer) mono.Time {
-	delay := p.patience(reverseDelay, dialTrips)
+	delay := p.scaledTimeout(reverseDelay, dialTrips)
 	wasReverse := p.path.in == Reverse
 	wasLost := p.recv.lostAt != mono.Never
 	switch {
@@ -109,11 +109,11 @@ func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
 	}
 	r := &p.path.reverse
 	r.offeredAt = now
-	r.backoff = min(max(2*r.backoff, p.patience(reverseDelay, dialTrips)), reverseBackoffMax)
+	r.backoff = min(max(2*r.backoff, p.scaledTimeout(reverseDelay, dialTrips)), reverseBackoffMax)
 	fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.box.remote, Replaces: p.recv.box})
 }
 
-// reversed takes the connection that a peer offers, unless the present mailbox is as good.
+// reversed accepts the connection that a peer offers, unless the current mailbox is as good.
 func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 	p := e.peers.get(in.Peer)
 	if p == nil || p.phase == phaseOtherCluster {
@@ -169,7 +169,7 @@ func (e *Engine) callbackWanted(now mono.Time, in *CallbackWanted, fx *Effects) 
 	}
 }
 
-// callbackRequested handles what the peer's callbackWanted has sent.
+// callbackRequested handles a request sent by the peer's callbackWanted.
 func (e *Engine) callbackRequested(p *peer, text string, fx *Effects) {
 	nonce, err := strconv.ParseUint(text, 10, 64)
 	if err == nil && nonce != 0 && e.mayCallBack(p) {

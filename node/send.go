@@ -188,7 +188,7 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, siz
 			if b.fullAt == mono.Never {
 				b.fullAt = now
 				b.fullNeed = size
-				b.fullTimeout = e.slow.patience(now, p.id, &e.cfg)
+				b.fullTimeout = e.slow.timeout(now, p.id, &e.cfg)
 				e.markActive(p, b.overflowAt(&e.cfg))
 			}
 		} else if e.refuseWithoutCredit(now, p, content) {
@@ -232,7 +232,7 @@ func orEmptyFrame(content [][]byte) [][]byte {
 	return content
 }
 
-// headerAllowance is what the header frame adds to the size of a message.
+// headerAllowance is the number of bytes that the header frame adds to the size of a message.
 const headerAllowance = 8
 
 // checkContent returns the size of a message with headerAllowance, or ErrTooLarge if the
@@ -276,7 +276,7 @@ func (e *Engine) queue(now mono.Time, b *mailbox, m *zre.Msg, seq uint16, fx *Ef
 	fx.Sends = append(fx.Sends, Send{Link: b.link, Seq: seq, Msg: m})
 }
 
-// wrote removes from a queue what the network has accepted.
+// wrote removes the messages that the network has accepted from a queue.
 func (e *Engine) wrote(now mono.Time, in *Wrote, fx *Effects) {
 	if d := e.outs[in.Link]; d != nil {
 		d.box.wrote(in.Msgs, in.Bytes, now, &e.cfg.Limits)

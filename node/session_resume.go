@@ -67,7 +67,7 @@ func (e *Engine) resumeSession(now mono.Time, p *peer, before *mailbox, local ne
 	}
 }
 
-// sessionInfo returns what the next HELLO to p says about the session.
+// sessionInfo returns the session information for the next HELLO to p.
 func (e *Engine) sessionInfo(p *peer) *sessionInfo {
 	t := &sessionInfo{token: p.box.token, box: p.box.link}
 	if p.recv.token != 0 {
@@ -102,9 +102,9 @@ func (e *Engine) unackedMsgs(b *mailbox) (msgs []*zre.Msg) {
 func (p *peer) keepsCopies() bool { return p.recv.token != 0 && p.canSend() && p.box.token != 0 }
 
 // acceptResume handles a HELLO that asks to resume p's session. If everything that p sent has
-// arrived, or follows again, the session resumes, and the application sees only what has
-// changed. Otherwise the session ends and both sides start a new one: p answers a HELLO that
-// it does not know with its own.
+// arrived, or will be resent, the session resumes, and the application sees only what has changed.
+// Otherwise the session ends and both sides start a new one: p answers a HELLO that it does not
+// know with its own.
 func (e *Engine) acceptResume(now mono.Time, p *peer, l *inbound, m *zre.Msg, t *sessionInfo, said []zre.Endpoint, fx *Effects) {
 	whole := t.sent-t.resent <= p.recv.count && p.recv.count <= t.sent
 	mine := p.box != nil && p.box.token == t.peerToken
@@ -171,10 +171,10 @@ func (e *Engine) syncGroups(p *peer, m *zre.Msg, fx *Effects) {
 	}
 }
 
-// checkReturnPath checks this node's mailbox after the peer has lost its own, as it may be
-// broken too. A PING asks, see redialSuspect. The peer is dialed at once if it receives
-// nothing from us, or if its HELLO came from an address other than the one we dialed. If it
-// has both addresses, it answers the PING, and the dial is dropped, see migrationObsolete.
+// checkReturnPath checks this node's mailbox after the peer has lost its own, as it may be broken
+// too. It checks with a PING: see redialSuspect. The peer is dialed immediately if it receives
+// nothing from us, or if its HELLO came from an address other than the one we dialed. If it has
+// both addresses, it answers the PING, and the dial is dropped, see migrationObsolete.
 func (e *Engine) checkReturnPath(now mono.Time, p *peer, l *inbound, unheard bool, fx *Effects) {
 	if p.canSend() && !p.box.resumePending && p.live.mailboxSuspectAt == mono.Never {
 		p.live.mailboxSuspectAt = now
@@ -232,10 +232,10 @@ func (e *Engine) redialSuspectAt(p *peer) mono.Time {
 	return max(p.live.mailboxSuspectAt, p.box.pingSentAt()).Add(e.answerGrace(p))
 }
 
-// sendAck confirms what this node has read from p: which of p's mailboxes carries the session,
-// how many PINGs came by that one, and how many whispers and shouts in all. The answers to
-// those PINGs may have been lost with a mailbox of ours. The message is a LEADER for a group
-// without members, which other implementations ignore.
+// sendAck acknowledges the messages that this node has read from p: which of p's mailboxes carries
+// the session, how many PINGs arrived on it, and how many whispers and shouts arrived in total. The
+// answers to those PINGs may have been lost with one of our mailboxes. The message is a LEADER for
+// a group without members, which other implementations ignore.
 func (e *Engine) sendAck(now mono.Time, p *peer, fx *Effects) {
 	if p.canSend() && p.recv.box != 0 {
 		e.sendControl(now, p, p.ackMsg(), fx)
@@ -246,7 +246,7 @@ func (p *peer) ackMsg() *zre.Msg {
 	return &zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: fmt.Sprintf("%d,%d,%d", p.recv.box, p.recv.pings, p.recv.count)}
 }
 
-// handleAck handles what the peer's sendAck says.
+// handleAck handles an acknowledgment sent by the peer's sendAck.
 func (e *Engine) handleAck(now mono.Time, p *peer, text string) {
 	var box Link
 	var asked int
@@ -299,8 +299,8 @@ func (t *sessionInfo) header() zre.Header {
 // longestSessionInfo has the longest text of all.
 var longestSessionInfo = sessionInfo{1<<64 - 1, 1<<64 - 1, 1<<64 - 1, 1<<63 - 1, true, 1<<63 - 1, 1<<63 - 1, 1}
 
-// parseSessionInfo returns what a HELLO says about its session. It returns the zero value if
-// there is no header, or none that this library would send.
+// parseSessionInfo returns the session information in a HELLO. It returns the zero value if there
+// is no header, or if the header is not one that this library would send.
 func parseSessionInfo(h *zre.Hello) (t sessionInfo) {
 	text, _ := h.Headers.Get(sessionHeader)
 	words := strings.Split(text, ",")

@@ -8,38 +8,38 @@ import (
 )
 
 const (
-	slowMemory   = 10                     // an overflow is remembered for this many times Config.SlowPeer
-	slowFactor   = 10                     // each overflow divides the patience with the next one by this
-	slowPatience = 100 * time.Millisecond // the least patience
+	slowMemory     = 10                     // an overflow is remembered for this many times Config.SlowPeer
+	slowFactor     = 10                     // each overflow divides the next timeout by this
+	minSlowTimeout = 100 * time.Millisecond // the minimum timeout
 )
 
-// slowPeers holds the peers that were closed because they accepted nothing. They may return at
-// once, and must not hold up shouts for as long again.
+// slowPeers holds the peers that were disconnected because they stopped reading. They may reconnect
+// immediately, and must not block shouts for as long again.
 type slowPeers map[zre.ID]*slowPeer
 
 type slowPeer struct {
-	patience time.Duration // how long a full queue may hold up a shout
-	until    mono.Time     // when the entry is forgotten
+	timeout time.Duration // how long a full queue may hold up a shout
+	until   mono.Time     // when the entry is forgotten
 }
 
-// overflowed records that a peer was closed. If there is no room for another entry, the peer
-// gets the usual patience again.
+// overflowed records that a peer was closed. If there is no room for another entry, the peer gets
+// the default timeout again.
 func (s slowPeers) overflowed(now mono.Time, id zre.ID, cfg *Config) {
-	patience := s.patience(now, id, cfg)
+	timeout := s.timeout(now, id, cfg)
 	for other, p := range s { // in any order
 		if now >= p.until {
 			delete(s, other)
 		}
 	}
 	if _, known := s[id]; known || len(s) < cfg.Limits.Peers {
-		s[id] = &slowPeer{max(patience/slowFactor, min(slowPatience, cfg.SlowPeer)), now.Add(slowMemory * cfg.SlowPeer)}
+		s[id] = &slowPeer{max(timeout/slowFactor, min(minSlowTimeout, cfg.SlowPeer)), now.Add(slowMemory * cfg.SlowPeer)}
 	}
 }
 
-// patience returns how long the queue to a peer may be full while a shout waits.
-func (s slowPeers) patience(now mono.Time, id zre.ID, cfg *Config) time.Duration {
+// timeout returns how long the queue to a peer may be full while a shout waits.
+func (s slowPeers) timeout(now mono.Time, id zre.ID, cfg *Config) time.Duration {
 	if p, ok := s[id]; ok && now < p.until {
-		return p.patience
+		return p.timeout
 	}
 	return cfg.SlowPeer
 }

@@ -14,12 +14,12 @@ func TestSlowPeersAreBoundedAndForgotten(t *testing.T) {
 	for i := range 20 {
 		s.overflowed(0, zre.ID{byte(i)}, &cfg)
 	}
-	if len(s) != 5 || s.patience(0, zre.ID{1}, &cfg) != time.Second || s.patience(0, zre.ID{19}, &cfg) != cfg.SlowPeer {
+	if len(s) != 5 || s.timeout(0, zre.ID{1}, &cfg) != time.Second || s.timeout(0, zre.ID{19}, &cfg) != cfg.SlowPeer {
 		t.Errorf("remembered are %v", s)
 	}
 	later := mono.Time(0).Add(slowMemory * cfg.SlowPeer)
-	if got := s.patience(later, zre.ID{1}, &cfg); got != cfg.SlowPeer {
-		t.Errorf("after %v the patience is %s", later, got)
+	if got := s.timeout(later, zre.ID{1}, &cfg); got != cfg.SlowPeer {
+		t.Errorf("after %v the timeout is %s", later, got)
 	}
 	if s.overflowed(later, zre.ID{30}, &cfg); len(s) != 1 {
 		t.Errorf("remembered are %v in the end", s)

@@ -6,10 +6,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// shiftDeadlines shifts every time that the engine keeps by late, for which this process
-// did not run: silence that it could not hear does not count. Two times are compared as
-// often as one is with the clock, so all of them move together. Only our beacon stays
-// due: peers may have given this node up.
+// shiftDeadlines moves every timestamp in the engine forward by late, the time during which this
+// process did not run, so that a stall is not mistaken for silent peers. Timestamps are compared
+// with each other as well as with the clock, so they all move together. Only our beacon stays due,
+// because peers may have expired this node.
 func (e *Engine) shiftDeadlines(late time.Duration) {
 	for _, p := range e.peers.sorted {
 		p.shift(late)

@@ -15,15 +15,15 @@ import (
 // mailbox belongs to the endpoint, and then to the peer.
 type staticEndpoint struct {
 	ep      zre.Endpoint
-	key     curve.Key // the key that the node there has to prove; zero unless secure
+	key     curve.Key // the key that the node there must authenticate with; zero unless secure
 	dialAt  mono.Time
 	backoff time.Duration
 
-	attempt   Attempt
-	box       *mailbox // a dial, or a connection to a node that has not answered HELLO yet
-	greetedAt mono.Time
-	patience  time.Duration // for the answer to that HELLO
-	peer      *peer         // the node there; the endpoint is dialed again when it has left
+	attempt      Attempt
+	box          *mailbox // a dial, or a connection to a node that has not answered HELLO yet
+	greetedAt    mono.Time
+	replyTimeout time.Duration // for the answer to that HELLO
+	peer         *peer         // the node there; the endpoint is dialed again when it has left
 
 	// hasOwnID is true if no user has named the endpoint, but a hint for this node's ID. It
 	// is dialed for as long as a node with that ID answers.
@@ -35,7 +35,7 @@ func newStaticEndpoint(to Target) *staticEndpoint {
 	return &staticEndpoint{ep: to.Endpoint, key: to.Key, backoff: dialBackoff, remembered: to.Remembered}
 }
 
-// ownEndpoint is the reason why a static endpoint fails at the node that it names.
+// ownEndpoint is the failure reason of a static endpoint that points to this node itself.
 const ownEndpoint = "our own endpoint"
 
 // awaitingHello reports whether s has sent HELLO to a node that has not answered yet.
@@ -71,13 +71,13 @@ func (e *Engine) connect(now mono.Time, to Target) error {
 
 func (e *Engine) tickStatic(now mono.Time, s *staticEndpoint, fx *Effects) {
 	switch {
-	case s.awaitingHello() && now >= s.greetedAt.Add(s.patience):
+	case s.awaitingHello() && now >= s.greetedAt.Add(s.replyTimeout):
 		e.note(zre.ID{}, "static endpoint does not answer HELLO", s.ep.String(), fx)
 		s.attempt.failed(now, s.box, &Lost{Why: "no answer to HELLO"})
 		e.dropMailbox(s.box, "no HELLO", fx)
 		e.retry(now, s)
 	case s.awaitingHello():
-		e.wake(s.greetedAt.Add(s.patience))
+		e.wake(s.greetedAt.Add(s.replyTimeout))
 	case s.box == nil && s.peer == nil && now >= s.dialAt:
 		switch p := e.dialingPeer(s); {
 		case p == nil:
@@ -117,8 +117,8 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 		e.sendHello(now, s.box, in.Local, nil, fx)
 		s.box.seq++
 		e.queue(now, s.box, &pingMsg, s.box.seq, fx) // see adoptAnswered
-		s.patience = max(helloTimeout, dialTrips*min(in.RoundTrip, maxLag))
-		e.wake(now.Add(s.patience))
+		s.replyTimeout = max(helloTimeout, dialTrips*min(in.RoundTrip, maxLag))
+		e.wake(now.Add(s.replyTimeout))
 	case p == nil:
 		if p = e.discover(now, in.Peer, fx); p == nil {
 			e.dropMailbox(s.box, "too many peers", fx)
@@ -173,8 +173,8 @@ func (e *Engine) giveStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up, f
 	e.enter(now, p, fx)
 }
 
-// dialingPeer returns the peer whose mailbox leads, or may lead, to s's endpoint. A second
-// dial there would do harm: if two connections have one identity, the inboxes of other
+// dialingPeer returns the peer whose mailbox leads, or may lead, to s's endpoint. A second dial
+// there would do harm: if two connections have the same identity, the inboxes of other
 // implementations close the older one.
 func (e *Engine) dialingPeer(s *staticEndpoint) *peer {
 	for _, p := range e.peers.sorted {
@@ -211,10 +211,10 @@ func (s *staticEndpoint) connectsTo(ep zre.Endpoint) bool {
 	return ep == s.ep
 }
 
-// adoptAnswered gives p the mailbox of a static endpoint, because p answers a PING that only
-// that mailbox can have sent. So p is found behind address translation, where its HELLO names
-// another endpoint. A HELLO is no proof: it may come from another node at the same moment,
-// which would then get p's messages.
+// adoptAnswered gives p the mailbox of a static endpoint, because p answered a PING that only that
+// mailbox can have sent. This finds p behind NAT, where its HELLO announces a different endpoint. A
+// HELLO alone is not sufficient: it may come from another node at the same moment, which would then
+// receive p's messages.
 func (e *Engine) adoptAnswered(now mono.Time, p *peer, fx *Effects) {
 	var here, any []*staticEndpoint
 	for _, s := range e.statics {
@@ -269,8 +269,9 @@ func (e *Engine) lostStatic(now mono.Time, s *staticEndpoint, in *Lost, fx *Effe
 	e.retry(now, s)
 }
 
-// endpoints returns where p can be dialed, best first: the addresses of its beacons, latest
-// first, then static endpoints that led to it, hints, and what its HELLO said.
+// endpoints returns the endpoints at which p can be dialed, best first: the addresses of its
+// beacons, latest first, then static endpoints that led to it, hints, and the endpoints from its
+// HELLO.
 func (e *Engine) endpoints(p *peer) []zre.Endpoint {
 	eps := p.beaconEndpoints()
 	for _, s := range e.statics {

@@ -7,10 +7,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// stop begins to stop the node. Peers of this library get GOODBYE at once, behind everything
-// that was sent to them. Others learn it from our leaving beacon, which overtakes TCP: zyre.js
-// and C then drop what they have not read. So a PING asks those that still have something to
-// read, for stopTimeout at most. Then the node leaves.
+// stop starts the shutdown of the node. go-zyre peers get GOODBYE immediately, queued behind all
+// earlier messages. Other peers learn of it from our leaving beacon, which can overtake TCP, and
+// zyre.js and C then drop unread messages. So peers that still have messages to read are sent a
+// PING first, and the node waits up to stopTimeout for their replies before it leaves.
 func (e *Engine) stop(now mono.Time, atOnce bool, fx *Effects) {
 	if !e.stopping {
 		e.endFlush(fx)
@@ -87,9 +87,9 @@ func (e *Engine) tickStopping(now mono.Time, fx *Effects) {
 	e.next = mono.Never
 }
 
-// sayGoodbye sends GOODBYE to p, if it was sent HELLO, and closes its mailbox. NetMQ gets
-// none, as it fails on messages that it does not know. Peers of this library first learn what
-// this node has read, so that their EXIT counts only the other messages as lost.
+// sayGoodbye sends GOODBYE to p, if it was sent HELLO, and closes its mailbox. NetMQ gets none, as
+// it fails on messages that it does not recognize. Peers of this library are first sent an
+// acknowledgment, so that their EXIT counts only the other messages as lost.
 func (e *Engine) sayGoodbye(p *peer, fx *Effects) {
 	mayBeNetMQ := !p.profile.sameLib && isSwappedUUID(p.id)
 	if p.canSend() && e.outs[p.box.link] != nil && !mayBeNetMQ {

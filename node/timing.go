@@ -2,13 +2,12 @@ package node
 
 import "time"
 
-// The times that users do not set. Those that wait for a peer grow with its round trip: see
-// peer.patience.
+// Durations that are not configurable. Timeouts that wait for a peer grow with its round-trip
+// latency: see peer.scaledTimeout.
 const (
-	// minBeaconInterval is the least time between two beacons, and the first step of a
-	// burst: a datagram that Wi-Fi lost is repeated soon. minBeaconIntervalPerPeer times
-	// the number of peers is a minimum too, up to Config.Interval. It takes effect from 34
-	// peers on.
+	// minBeaconInterval is the minimum time between two beacons, and the first step of a burst: a
+	// datagram that Wi-Fi lost is repeated soon. minBeaconIntervalPerPeer times the number of peers
+	// is a minimum too, up to Config.Interval. That takes effect at 34 peers or more.
 	minBeaconInterval        = 100 * time.Millisecond
 	minBeaconIntervalPerPeer = 3 * time.Millisecond
 
@@ -16,8 +15,7 @@ const (
 	// peer's TCP stream, which may carry earlier messages.
 	leaveGrace = 75 * time.Millisecond
 
-	// stopTimeout is how long a node that stops waits for peers of other implementations to
-	// read what it has sent.
+	// stopTimeout is how long a stopping node waits for third-party peers to read its messages.
 	stopTimeout = 200 * time.Millisecond
 
 	// reconnectTimeout is how long a peer whose connection broke stays visible while this
@@ -66,8 +64,8 @@ const (
 	reverseProbeMax = 5 * time.Minute
 	relayedProbeMax = 15 * time.Second
 
-	// reintroduceDelay is how long after its exit an introduced peer is dialed again. If it
-	// has left for good, the relay withdraws the introduction meanwhile.
+	// reintroduceDelay is the delay before an introduced peer that has exited is redialed. If it
+	// has left permanently, the relay withdraws the introduction in the meantime.
 	reintroduceDelay = 1 * time.Second
 
 	// staticBackoffMax is the longest time between two dials of a static endpoint.
@@ -77,13 +75,12 @@ const (
 	// answer of a static endpoint.
 	staticAnswerTimeout = 250 * time.Millisecond
 
-	// hintDialDelay is how long a peer known only by hints waits if maxHintDials are under
-	// way.
+	// hintDialDelay is how long a peer known only by hints waits when maxHintDials dials are in progress.
 	hintDialDelay = 50 * time.Millisecond
 
-	// manyHintsBackoff is how long a peer known only by hints waits for its next dial if
-	// there are more than manyHints. The wait ends at a multiple of hintDialDelay, since
-	// each round of dials looks at all peers.
+	// manyHintsBackoff is how long a peer known only by hints waits for its next dial if there are
+	// more than manyHints. The wait ends at a multiple of hintDialDelay, since each round of dials
+	// scans all peers.
 	manyHintsBackoff = 10 * time.Second
 
 	// keepAliveInterval is the time between PINGs to a peer that this node does not read
@@ -109,13 +106,11 @@ const (
 	leaderSettleDelay = 250 * time.Millisecond
 	loneLeaderDelay   = 1 * time.Second
 
-	// waveTimeout is how long a wave of an election may take. A wave that ends needs a few
-	// round trips.
+	// waveTimeout is how long an election wave may take. A successful wave needs a few round trips.
 	waveTimeout = 2 * time.Second
 
-	// maxTickInterval is the longest time between two ticks, so that the engine can tell a
-	// stall of this process from silence of its peers. A tick that is stallSlack late means
-	// a stall.
+	// maxTickInterval is the longest time between two ticks, so that the engine can distinguish a
+	// stall of this process from silent peers. A tick that is stallSlack late means a stall.
 	maxTickInterval = 1 * time.Second
 	stallSlack      = 250 * time.Millisecond
 )
@@ -127,7 +122,7 @@ const (
 	maxElections     = 4096 // of groups that this node has not joined
 	maxStatics       = 1024
 	maxOffered       = 8  // endpoints taken from endpointsHeader
-	maxHintDials     = 64 // dials under way to peers known only by hints
+	maxHintDials     = 64 // dials in progress to peers known only by hints
 	manyHints        = 512
 	maxAwaitingHello = 64      // connections remembered beyond twice the open ones
 	maxListeners     = 32      // ports in verbPorts

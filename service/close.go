@@ -33,7 +33,7 @@ const (
 	phaseClosing        // no new calls
 )
 
-// lifecycle has what a Mesh needs to end. The Mesh's mu guards the fields after the contexts.
+// lifecycle holds the shutdown state of a Mesh. The Mesh's mu guards the fields after the contexts.
 type lifecycle struct {
 	ctx        context.Context // context of handlers and calls
 	cancel     context.CancelFunc
@@ -177,10 +177,10 @@ func (m *Mesh) shutDown() {
 	close(m.done)
 }
 
-// linger waits for calls that were sent before their callers heard of the end of a service. They
-// get BUSY, and go to other instances. Without an answer, they would be in doubt.
+// linger waits for calls that were sent before their callers learned that the service had closed.
+// They get BUSY, and go to other instances. Without an answer, they would be in doubt.
 //
-// Recent callers of this library confirm that they have heard. All others get some round trips.
+// Callers with a recent go-zyre release acknowledge the change. All others are given a few round trips.
 func (m *Mesh) linger() {
 	trips := minLinger + lingerTrips*peerwait.LongestTrip(m.node)
 	m.mu.Lock()
@@ -204,8 +204,7 @@ func (m *Mesh) linger() {
 	}
 }
 
-// hurry cancels what runs, and waits until the Mesh is detached. It reports whether a call was
-// cut off.
+// hurry cancels running calls, and waits until the Mesh is detached. It reports whether a call was aborted.
 func (m *Mesh) hurry() (cut bool) {
 	m.abort(runningHandlers)
 	m.end()
@@ -220,12 +219,12 @@ func (m *Mesh) hurry() (cut bool) {
 	return m.cut
 }
 
-// abortScope says which calls abort fails.
+// abortScope selects which calls abort fails.
 type abortScope int
 
 const (
 	runningHandlers abortScope = iota
-	allCalls                   // also those whose answers are under way
+	allCalls                   // also those whose answers are in progress
 )
 
 // abort fails calls of the services that are closed.
@@ -286,7 +285,7 @@ func (m *Mesh) end() {
 	}
 }
 
-// halt ends all goroutines and the alarm. It does not call the node.
+// halt stops all goroutines and the alarm. It does not call the node.
 func (m *Mesh) halt() {
 	attached.CompareAndDelete(m.node, m)
 	m.end()

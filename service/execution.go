@@ -134,9 +134,9 @@ func (x *execution) take(pieces [][]byte) (n int, a *engine.Answer, batch [][]by
 	return n, a, batch, nil
 }
 
-// answer sends an answer until it is complete or nobody wants it.
+// answer sends an answer until it is complete or no longer needed.
 func (m *Mesh) answer(a *engine.Answer) {
-	_ = m.pull(m.sending, a, func() bool { return true }) // the caller has gone: nobody to tell
+	_ = m.pull(m.sending, a, func() bool { return true }) // the caller has gone: nobody to notify
 }
 
 // pull sends the messages of an answer while more reports true.

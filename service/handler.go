@@ -62,7 +62,7 @@ func (m *Mesh) reportCrash(name string, p any) string {
 	return fmt.Sprintf("the handler panicked: %v", p)
 }
 
-// failureOf returns what the caller is told about the error of a handler.
+// failureOf converts a handler's error to the failure that is reported to the caller.
 func (x *execution) failureOf(err error, text string) *Failure {
 	_, nested := errors.AsType[*callError](err)
 	if errors.Is(err, ErrBusy) && !nested {
@@ -73,7 +73,7 @@ func (x *execution) failureOf(err error, text string) *Failure {
 		return &Failure{Code: engine.CodeTimeout, Text: text}
 	}
 	failure, ok := errors.AsType[*Failure](err)
-	// A refusal by the rules would tell the caller that this handler has not run.
+	// A refusal by the rules would wrongly imply to the caller that this handler has not run.
 	passesRefusal := nested && errors.Is(err, access.ErrDenied)
 	if !ok || passesRefusal || failure.Code < 400 || failure.Code > 599 {
 		return &Failure{Code: engine.CodeFailed, Text: text}

@@ -27,7 +27,7 @@ type detailKey struct {
 	service string
 }
 
-// detailTime is how long Instances waits for what instances say about themselves.
+// detailTime is how long Instances waits for the descriptions of the instances.
 const detailTime = time.Second
 
 // Instances returns the current instances of a service, sorted by name, without those that are not
@@ -48,7 +48,7 @@ func (m *Mesh) Instances(name string) []Instance {
 			continue
 		}
 		wait.Go(func() {
-			ctx, cancel := context.WithTimeout(m.ctx, detailTime+patientTrips*m.roundTrip(in.Peer))
+			ctx, cancel := context.WithTimeout(m.ctx, detailTime+allowanceTrips*m.roundTrip(in.Peer))
 			defer cancel()
 			var said identity
 			answer, err := m.Call(ctx, name+".$ping", nil, To(in.Peer), NoWait())

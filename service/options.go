@@ -20,7 +20,7 @@ type callOptions struct {
 	by  *zyre.ID
 	err error
 
-	patience time.Duration
+	idleTimeout time.Duration
 }
 
 // with applies options. It is separate from newCall because it moves o to the heap.

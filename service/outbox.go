@@ -18,7 +18,7 @@ const (
 	maxParcel = 255
 	// maxParcels is how many of them gather for a peer that does not read.
 	maxParcels = 1024
-	// maxReplies is how many gather with the replies, whose senders cannot wait. Each call of a
+	// maxReplies is the queue limit including replies, whose senders cannot block. Each call of a
 	// peer has at most one.
 	maxReplies = 1 << 17
 	// tryGather is after how many lone messages a sender looks for company again, which
@@ -54,8 +54,8 @@ func (o *outbox) put(msg engine.Message, limit int) (lead, ok bool) {
 	return lead, true
 }
 
-// send whispers a message, or takes it here if it is for this node. A short message may
-// still wait when send returns; the engine is told if its peer has left by then.
+// send whispers a message, or delivers it locally if it is for this node. A short message may still
+// be queued when send returns; the engine is notified if its peer has left by then.
 func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 	if msg.Peer == m.node.ID() {
 		m.do(func(e *engine.Engine, now mono.Time) { e.Receive(now, msg.Peer, msg.Data) })
@@ -93,7 +93,7 @@ func (m *Mesh) reply(msg engine.Message) {
 	}
 }
 
-// flush sends what has gathered. It leaves what comes meanwhile to another goroutine.
+// flush sends the queued messages. Messages that are queued in the meantime are left to another goroutine.
 func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	if o.lone%tryGather == 0 {
 		runtime.Gosched() // goroutines that are ready may have something to send too

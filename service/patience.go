@@ -10,10 +10,11 @@ import (
 )
 
 const (
-	// patientTrips is how many round trips are added to a time to wait.
-	patientTrips = 4
-	// A message that travels whole shows no progress. It gets byteTime for each byte, which
-	// is 64 kbit/s. The next message of an answer is expected to have wholeAnswer bytes.
+	// allowanceTrips is how many round trips are added to a time to wait.
+	allowanceTrips = 4
+	// A message that is sent in one piece shows no progress, so it is allowed byteTime per byte,
+	// which corresponds to 64 kbit/s. The next message of an answer is assumed to have wholeAnswer
+	// bytes.
 	byteTime    = 125 * time.Microsecond
 	wholeAnswer = 64 << 10
 )
@@ -26,32 +27,32 @@ const (
 // does not, nor does time in which other calls saturate the link to the instance. An instance that
 // does not support pieces also gets the time that the request and 64 KiB of the response take at
 // 64 kbit/s.
-func Patience(d time.Duration) CallOption { return func(o *callOptions) { o.patience = d } }
+func Patience(d time.Duration) CallOption { return func(o *callOptions) { o.idleTimeout = d } }
 
-// watchdog ends a call that has run out of patience. The Mesh's mu guards it.
+// watchdog cancels a call whose idle timeout has expired. The Mesh's mu guards it.
 type watchdog struct {
-	patience time.Duration
-	request  int       // bytes
-	since    mono.Time // when the caller began to wait; Never while it handles a piece
-	timer    *time.Timer
-	cancel   context.CancelCauseFunc
+	idleTimeout time.Duration
+	request     int       // bytes
+	since       mono.Time // when the caller began to wait; Never while it handles a piece
+	timer       *time.Timer
+	cancel      context.CancelCauseFunc
 }
 
-// stalledError is the error of a call that has run out of patience.
-type stalledError struct{ patience time.Duration }
+// stalledError is the error of a call whose idle timeout has expired.
+type stalledError struct{ idleTimeout time.Duration }
 
-func (e stalledError) Error() string { return fmt.Sprintf("no progress for %v", e.patience) }
+func (e stalledError) Error() string { return fmt.Sprintf("no progress for %v", e.idleTimeout) }
 func (stalledError) Unwrap() error   { return context.DeadlineExceeded }
 
 // watch gives a call a watchdog. The caller must hold mu.
-func (m *Mesh) watch(c call, patience time.Duration, request int) call {
-	c.dog = &watchdog{patience: patience, request: request, since: m.clock.Now()}
+func (m *Mesh) watch(c call, idleTimeout time.Duration, request int) call {
+	c.dog = &watchdog{idleTimeout: idleTimeout, request: request, since: m.clock.Now()}
 	c.ctx, c.dog.cancel = context.WithCancelCause(c.ctx)
-	c.dog.timer = time.AfterFunc(patience, func() { m.checkProgress(c) })
+	c.dog.timer = time.AfterFunc(idleTimeout, func() { m.checkProgress(c) })
 	return c
 }
 
-// checkProgress ends a call that stands still, or schedules the next check.
+// checkProgress cancels a stalled call, or schedules the next check.
 func (m *Mesh) checkProgress(c call) {
 	m.mu.Lock()
 	instance := c.Instance()
@@ -63,17 +64,17 @@ func (m *Mesh) checkProgress(c call) {
 		return
 	}
 	moved, rtt, paced := m.pacer.Progress(instance)
-	allowance := patientTrips * max(rtt, peer.RTT)
+	allowance := allowanceTrips * max(rtt, peer.RTT)
 	if remote && !paced {
 		allowance += time.Duration(c.dog.request+wholeAnswer) * byteTime
 	}
 	now := m.clock.Now()
 	still := now.Sub(max(moved, c.Moved(), c.dog.since.Min(now)))
-	if still-allowance >= c.dog.patience {
-		c.dog.cancel(stalledError{c.dog.patience})
+	if still-allowance >= c.dog.idleTimeout {
+		c.dog.cancel(stalledError{c.dog.idleTimeout})
 		return
 	}
-	c.dog.timer.Reset(c.dog.patience - max(still-allowance, 0))
+	c.dog.timer.Reset(c.dog.idleTimeout - max(still-allowance, 0))
 }
 
 // roundTrip returns the latest round trip to a peer; zero if none is known.

@@ -61,7 +61,7 @@ func (m *Mesh) transfer(ctx context.Context, to zyre.ID, messages ...[]byte) err
 	return nil
 }
 
-// unsent tells the engine of messages that were not sent. The caller must hold mu.
+// unsent reports unsent messages to the engine. The caller must hold mu.
 func (m *Mesh) unsent(to zyre.ID, messages [][]byte) {
 	for _, data := range messages {
 		m.engine.Unsent(engine.Message{Peer: to, Data: data})

@@ -2,11 +2,10 @@ package service
 
 import "time"
 
-// quietWait is how long a call waits for an instance before the log says so.
+// quietWait is how long a call waits for an instance before the wait is logged.
 const quietWait = 5 * time.Second
 
-// noteWaiting starts the timer that reports a call which no instance takes. The caller must
-// hold mu.
+// noteWaiting starts the timer that reports a call that no instance accepts. The caller must hold mu.
 func (m *Mesh) noteWaiting(c *call) {
 	if c.report != nil || c.Waits() == nil {
 		return

@@ -42,8 +42,8 @@ func (m *Mesh) startWorker() {
 	m.wake <- struct{}{}
 }
 
-// work runs handlers. Each is started while another goroutine is on its way to the next one.
-// So one that takes its time delays no other, and few goroutines run many short ones.
+// work runs handlers. Each is started while another goroutine is on its way to the next one. A slow
+// handler therefore does not delay others, and a few goroutines can run many short handlers.
 func (m *Mesh) work() {
 	id := goroutine.Current()
 	self := new(callback)
@@ -83,7 +83,7 @@ func (m *Mesh) rest() bool {
 	return woken
 }
 
-// dismissWorkers ends the goroutines that wait for work. The caller must hold mu.
+// dismissWorkers stops the idle worker goroutines. The caller must hold mu.
 func (m *Mesh) dismissWorkers() {
 	if !m.dismissed {
 		m.dismissed = true

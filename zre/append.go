@@ -5,10 +5,9 @@ import (
 	"strconv"
 )
 
-// AppendHead appends the header frame of m; Content is not part of it. Of an
-// unknown Kind it writes what all messages have. m must be valid (see
-// Validate): a text that does not fit its length field is a bug of the caller
-// and panics.
+// AppendHead appends the header frame of m; Content is not part of it. For an unknown Kind, it
+// writes only the common fields. m must be valid (see Validate): a string that does not fit its
+// length field is a bug in the caller, and panics.
 func AppendHead(dst []byte, m *Msg) []byte {
 	dst = append(dst, signature>>8, signature&0xff, byte(m.Kind), version)
 	dst = binary.BigEndian.AppendUint16(dst, m.Seq)

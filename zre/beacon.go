@@ -13,9 +13,8 @@ const (
 	beaconVersion = len(beaconPrefix)
 )
 
-// Beacon is what a node broadcasts (RFC 36, "Node Discovery and Presence"; RFC
-// 43 for the key). Where it listens is not in it: that is the address the
-// datagram came from.
+// Beacon is the datagram that a node broadcasts (RFC 36, "Node Discovery and Presence"; RFC 43 for
+// the key). It does not contain the node's address, which is the source address of the datagram.
 type Beacon struct {
 	ID     ID
 	Port   uint16   // of the sender's ROUTER; 0 says that it is leaving

@@ -8,8 +8,8 @@ import (
 
 var errCut = errors.New("cut short")
 
-// cursor takes fields off the front of a frame. After its first failure it
-// yields zero values, so that a body is read in one go and err looked at once.
+// cursor reads fields from the front of a frame. After its first failure it returns zero values, so
+// that the caller can read a whole body and check err once.
 type cursor struct {
 	rest []byte
 	err  error // without ErrMalformed, which the caller adds
@@ -22,7 +22,7 @@ func (c *cursor) fail(field string, err error) {
 	c.rest = nil
 }
 
-// bytes takes n bytes. They alias the frame.
+// bytes reads n bytes. They alias the frame.
 func (c *cursor) bytes(field string, n uint32) []byte {
 	if c.err != nil || uint64(n) > uint64(len(c.rest)) {
 		c.fail(field, errCut)
@@ -47,10 +47,10 @@ func (c *cursor) uint32(field string) uint32 {
 	return 0
 }
 
-// text takes a string: the layout's, with a length of one byte.
+// text reads a string with a one-byte length.
 func (c *cursor) text(field string) []byte { return c.bytes(field, uint32(c.byte(field))) }
 
-// longText takes a longstr of at most limit bytes.
+// longText reads a longstr of at most limit bytes.
 func (c *cursor) longText(field string, limit int) []byte {
 	n := c.uint32(field)
 	if int64(n) > int64(limit) {
@@ -60,9 +60,8 @@ func (c *cursor) longText(field string, limit int) []byte {
 	return c.bytes(field, n)
 }
 
-// count takes the number of elements that follow. Each has at least size
-// bytes, so a count that the frame cannot hold is refused before anything is
-// allocated for it.
+// count reads the number of elements that follow. Each has at least size bytes, so a count that the
+// frame cannot hold is refused before anything is allocated for it.
 func (c *cursor) count(field string, size, limit int) int {
 	n := c.uint32(field)
 	switch {

@@ -16,9 +16,9 @@ const (
 
 var errEmptyGroup = errors.New("empty name")
 
-// Decoder reads messages. Its zero value is ready, with default limits. It
-// remembers a few group names, so that a stream of SHOUTs does not allocate: use
-// one for each connection, not from two goroutines at a time.
+// Decoder reads messages. Its zero value is ready, with default limits. It remembers a few group
+// names, so that a stream of SHOUTs does not allocate: use one for each connection, and do not use
+// it concurrently.
 type Decoder struct {
 	Limits Limits    // of each message
 	groups [8]string // for package namecache
@@ -29,9 +29,9 @@ type Decoder struct {
 // frames; texts are copies. Frames after a message that has no content are
 // ignored.
 //
-// A message with an id that this package does not know is no error: m has
-// Kind and Seq, as it counts in the sequence like any other. An error matches
-// ErrForeign or ErrMalformed and leaves m zero.
+// A message with an id that this package does not know is not an error: m gets Kind and Seq,
+// because the message counts in the sequence like any other. An error matches ErrForeign or
+// ErrMalformed and leaves m zero.
 func (d *Decoder) Decode(frames [][]byte, m *Msg) error {
 	*m = Msg{}
 	if len(frames) == 0 {
@@ -77,8 +77,8 @@ func Parse(frames [][]byte) (Msg, error) {
 	return m, err
 }
 
-// checkHead looks at what all messages have. A frame that is cut before it
-// could show its version is malformed rather than foreign.
+// checkHead validates the fields that all messages share. A frame that is truncated before its
+// version counts as malformed, not as a different protocol.
 func checkHead(head []byte) error {
 	switch {
 	case len(head) < 2 || binary.BigEndian.Uint16(head) != signature:
@@ -91,8 +91,7 @@ func checkHead(head []byte) error {
 	return nil
 }
 
-// IsHello reports whether a header frame is that of a HELLO. What follows the common part
-// may be malformed.
+// IsHello reports whether a header frame belongs to a HELLO. The fields after the common part may be malformed.
 func IsHello(head []byte) bool { return checkHead(head) == nil && Kind(head[2]) == KindHello }
 
 func (d *Decoder) checkSize(frames [][]byte) error {
@@ -114,9 +113,8 @@ func (d *Decoder) checkSums(frames int, size int64) error {
 	return nil
 }
 
-// Data reads the header frame of a WHISPER or SHOUT with that many content
-// frames of size bytes together. For any other message, and a malformed one,
-// kind is 0: Decode tells which.
+// Data reads the header frame of a WHISPER or SHOUT that has the given number of content frames and
+// total size. For any other message, or a malformed one, kind is 0; use Decode to find out which.
 func (d *Decoder) Data(head []byte, frames, size int) (kind Kind, seq uint16, group string) {
 	if checkHead(head) != nil || d.checkSums(frames, int64(len(head)+size)) != nil {
 		return 0, 0, ""

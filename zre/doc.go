@@ -38,11 +38,10 @@
 //	        5A 52 45  version:1  uuid:16  port:2  key:32
 //	        "ZRE"     01 or 03                    version 03 only
 //
-// Encoding appends to a slice and cannot fail: what may be sent is checked
-// once, by Validate, where the application hands it over. Decoding checks
-// everything, allocates no more than a small multiple of the bytes it is given,
-// and a value it returns is valid. Bytes after the last field of a frame are
-// ignored, so that a later version of a message may grow.
+// Encoding appends to a slice and cannot fail: Validate checks a message once, when the application
+// passes it in. Decoding checks everything, allocates no more than a small multiple of the bytes it
+// is given, and returns only valid values. Bytes after the last field of a frame are ignored, so
+// that a later version of a message may grow.
 //
 // Text is bytes. It need not be UTF-8 and may contain NUL; a C node reads it
 // only up to its first NUL.

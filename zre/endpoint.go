@@ -58,7 +58,7 @@ func schemeError(s string) error {
 	return fmt.Errorf("%w: %q: transport %q is not supported: expected tcp://host:port", ErrEndpoint, s, scheme)
 }
 
-// parseHost returns the one spelling of a host, or what is wrong with it.
+// parseHost returns the canonical form of a host, or a description of why it is invalid.
 func parseHost(s string) (host, problem string) {
 	inner, bracketed := strings.CutPrefix(s, "[")
 	if bracketed {
@@ -83,7 +83,7 @@ func parseHost(s string) (host, problem string) {
 	return strings.ToLower(s), ""
 }
 
-// plain reports whether s has only what host names and zones are made of.
+// plain reports whether s contains only characters that are valid in host names and zones.
 func plain(s string) bool {
 	for _, c := range []byte(s) {
 		switch {

@@ -5,22 +5,20 @@ import (
 	"fmt"
 )
 
-// What is wrong; match with errors.Is. The text of an error names the field and
-// its numbers. It quotes endpoints, which are short, and no other input.
+// Errors returned by this package; match them with errors.Is. The error text includes the field and
+// the offending values. It quotes endpoints, which are short, but no other input.
 var (
 	// ErrForeign: not a message of ZRE version 2. The receiver drops it and
 	// keeps the connection. RFC 36, "Protocol Signature" and "Versioning".
 	ErrForeign = errors.New("zre: not a ZRE version 2 message")
-	// ErrMalformed: a ZRE message that is cut short, over a limit, or has an
-	// empty group. As its sequence cannot be trusted either, the receiver ends
-	// the connection.
+	// ErrMalformed: a ZRE message that is truncated, exceeds a limit, or has an empty group. As its
+	// sequence cannot be trusted either, the receiver closes the connection.
 	ErrMalformed = errors.New("zre: malformed message")
 	// ErrInvalid: a message that must not be sent.
 	ErrInvalid = errors.New("zre: invalid message")
 	// ErrNotBeacon: a datagram that is not a beacon of version 1 or 3.
 	ErrNotBeacon = errors.New("zre: not a ZRE beacon")
-	// ErrBeaconKey: a secure beacon whose key starts with a zero byte, which
-	// C nodes take for no key at all.
+	// ErrBeaconKey: a secure beacon whose key starts with a zero byte, which C nodes treat as no key.
 	ErrBeaconKey = errors.New("zre: the key of a secure beacon starts with a zero byte")
 	// ErrIdentity: a routing identity that is not that of a ZRE node.
 	ErrIdentity = errors.New("zre: not the routing identity of a ZRE node")

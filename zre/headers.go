@@ -16,8 +16,8 @@ func AppendHeaders(dst []byte, h Headers) []byte {
 	return dst
 }
 
-// ParseHeaders reads a packed hash and returns what follows it. Pairs keep
-// their order, names may repeat. An error matches ErrMalformed.
+// ParseHeaders reads a packed hash and returns the remaining bytes. Pairs keep their order, and
+// names may repeat. An error matches ErrMalformed.
 func ParseHeaders(b []byte, limits Limits) (h Headers, rest []byte, err error) {
 	c := cursor{rest: b}
 	h = c.headers(limits.WithDefaults())

@@ -45,7 +45,7 @@ func (id ID) Compare(other ID) int { return bytes.Compare(id[:], other[:]) }
 // MarshalText writes the form of String.
 func (id ID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
-// UnmarshalText reads what ParseID reads.
+// UnmarshalText accepts the same forms as ParseID.
 func (id *ID) UnmarshalText(b []byte) (err error) {
 	*id, err = ParseID(string(b))
 	return err

@@ -11,15 +11,14 @@ const (
 	DefaultMessage     = 64 << 20
 )
 
-// maxText is what a length field of one byte can say. It holds for group
-// names everywhere: HELLO could carry longer ones, JOIN could not.
+// maxText is the largest value of a one-byte length field. It applies to group names everywhere:
+// HELLO could carry longer ones, but JOIN could not.
 const maxText = 255
 
-// maxLongText leaves a longstr to the other bounds.
+// maxLongText is large enough that only the other limits restrict a longstr.
 const maxLongText = math.MaxInt
 
-// Limits bound what one message may hold, in either direction. A field that is
-// zero, or less, means its default.
+// Limits restricts the size of one message, in either direction. A zero or negative field selects the default.
 type Limits struct {
 	Groups      int   // groups in one HELLO; if zero, DefaultGroups
 	Headers     int   // headers in one HELLO; if zero, DefaultHeaders
@@ -28,7 +27,7 @@ type Limits struct {
 	Message     int64 // bytes of all frames, header frame included; if zero, DefaultMessage
 }
 
-// WithDefaults returns l with defaults where it says nothing.
+// WithDefaults returns l with its unset fields replaced by the defaults.
 func (l Limits) WithDefaults() Limits {
 	l.Groups = orDefault(l.Groups, DefaultGroups)
 	l.Headers = orDefault(l.Headers, DefaultHeaders)

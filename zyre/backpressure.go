@@ -52,7 +52,7 @@ func (m *progressMeter) sample() uint64 {
 type throttle struct {
 	progress uint64 // the last sample of the progressMeter
 
-	// What the connection may still add to a full queue, and when that was last refilled.
+	// The amount that the connection may still add to a full queue, and when that allowance was last refilled.
 	msgs, bytes int
 	refilledAt  time.Time
 }
@@ -84,8 +84,8 @@ func (t *throttle) spend(q *eventQueue, msgs, bytes int) bool {
 }
 
 // awaitRoom pauses the connection until the application's queue accepts msgs messages with bytes of
-// content. Meanwhile the engine does not consider the peer silent, and tells it about the progress
-// of the application.
+// content. Meanwhile the engine does not consider the peer silent, and reports the application's
+// progress to it.
 func (w *peerConn) awaitRoom(msgs, bytes int) {
 	n := w.n.Get()
 	q := n.events

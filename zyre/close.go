@@ -22,10 +22,10 @@ const (
 	phaseStopped // the engine has stopped
 )
 
-// active reports whether the engine takes inputs and commands.
+// active reports whether the engine accepts inputs and commands.
 func (p phase) active() bool { return p == phaseRunning || p == phaseClosing }
 
-// lifecycle has the phase of a node, and counts what has to end before Close returns.
+// lifecycle holds the phase of a node, and counts the tasks that must finish before Close returns.
 type lifecycle struct {
 	phase    phase         // guarded by Node.mu
 	stopping chan struct{} // closed when Close begins
@@ -136,7 +136,8 @@ func (n *Node) flushed(ctx context.Context) bool {
 	}
 }
 
-// stop makes the engine say goodbye. The engine's STOP ends the node: see engineStopped.
+// stop makes the engine notify peers that the node is leaving. The engine's STOP then shuts the
+// node down: see engineStopped.
 func (n *Node) stop(atOnce bool) {
 	n.mu.Lock()
 	defer n.unlock()
@@ -153,7 +154,7 @@ func (n *Node) stop(atOnce bool) {
 // drainedPoll is the time between two questions to the kernel while the node closes.
 const drainedPoll = 50 * time.Millisecond
 
-// reportDrained tells the engine which mailboxes TCP has delivered, until it has stopped.
+// reportDrained reports to the engine which mailboxes TCP has delivered, until the engine has stopped.
 func (n *Node) reportDrained() {
 	for {
 		select {
@@ -171,8 +172,8 @@ func (n *Node) reportDrained() {
 	}
 }
 
-// engineStopped ends a node whose engine has stopped; the rest happens in the background.
-// The caller must hold mu.
+// engineStopped shuts down a node whose engine has stopped; the rest happens in the background. The
+// caller must hold mu.
 func (n *Node) engineStopped() {
 	n.phase = phaseStopped
 	close(n.stopped)
@@ -181,9 +182,9 @@ func (n *Node) engineStopped() {
 	n.deferred.finish = true
 }
 
-// shutdown waits until peers have read what they were sent, and then ends all parts of
-// the node. Connections to the inbox stay open until then: if they closed first, peers
-// would see a crash before they read GOODBYE.
+// shutdown waits until peers have read the messages sent to them, and then stops all parts of the
+// node. Connections to the inbox stay open until then: if they closed first, peers would see a
+// crash before they read GOODBYE.
 func (n *Node) shutdown() {
 	if n.gossip != nil {
 		n.gossip.relay.Stop() // says farewell
@@ -209,7 +210,7 @@ func (n *Node) shutdown() {
 	close(n.done)
 }
 
-// closeLinks closes every connection at once.
+// closeLinks closes every connection immediately.
 func (n *Node) closeLinks() {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -24,8 +24,8 @@ func configError(field string, value any, want string) error {
 	return &ConfigError{field, fmt.Errorf("is %v: expected %s", value, want)}
 }
 
-// refused returns the error of another package for a value, in words that follow the name
-// of the field. kind is the beginning of its text, which only says what the value should be.
+// refused rewords another package's error so that it can follow the field name. kind is a prefix of
+// the error text that only states the type of value, and is removed.
 func refused(err error, kind string) error {
 	return errtext.New("is "+strings.TrimPrefix(err.Error(), kind), err)
 }

@@ -31,13 +31,14 @@ type creditAccount struct {
 	owed     float64 // the fraction that the last round could not grant to each sender
 }
 
-// canBorrow reports whether the limit may be raised by amount. limit includes what is borrowed.
+// canBorrow reports whether the limit may be raised by amount. limit includes the borrowed amount.
 func (a *creditAccount) canBorrow(amount, limit, factor int) bool {
 	return amount == 0 || (a.borrowed+amount-1)/factor < limit-a.borrowed
 }
 
 // round lowers the limit, and returns the credit for each of the senders. The queue counts
-// consumption in chunks, so atLeast is what the application is known to have received anyway.
+// consumption in chunks, so atLeast is the amount that the application is known to have received
+// anyway.
 func (a *creditAccount) round(size int, limit *int, atLeast, senders int) (grant int) {
 	repaid := min(a.borrowed, (a.consumed+a.odd)/repayShare)
 	a.odd = (a.consumed + a.odd) % repayShare

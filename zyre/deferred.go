@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// deferredWork is what a call leaves to do once it has unlocked mu. Its order does not
-// matter, and all of it takes time or other locks.
+// deferredWork is the work that a call performs after unlocking mu, because it is slow or needs
+// other locks. Its order does not matter.
 type deferredWork struct {
 	flush   []*peerConn
 	notes   []node.Note
@@ -30,7 +30,7 @@ func (a *deferredWork) isEmpty() bool {
 
 var deferredWorks = sync.Pool{New: func() any { return new(deferredWork) }}
 
-// flusher holds what a background goroutine has to send. Guarded by Node.mu.
+// flusher holds the data that a background goroutine must send. Guarded by Node.mu.
 type flusher struct {
 	unflushed []*peerConn
 	flushing  bool     // a goroutine flushes them
@@ -96,8 +96,8 @@ func (n *Node) unlock() {
 	deferredWorks.Put(a)
 }
 
-// flushInBackground gives links to a goroutine that flushes them, and ends when none is
-// left. The caller must hold mu.
+// flushInBackground gives links to a goroutine that flushes them, and exits when none is left. The
+// caller must hold mu.
 func (n *Node) flushInBackground(links []*peerConn) {
 	for _, w := range links {
 		if !w.inFlusher {
@@ -134,8 +134,8 @@ func (n *Node) runFlusher() {
 	}
 }
 
-// sendBeacons broadcasts the queued beacons in order: the one that says goodbye must be
-// the last that peers hear.
+// sendBeacons broadcasts the queued beacons in order: the leaving beacon must be the last one that
+// peers receive.
 func (n *Node) sendBeacons() {
 	n.beaconMu.Lock()
 	defer n.beaconMu.Unlock()

@@ -18,14 +18,14 @@ const (
 	maxInfoBytes = 512
 )
 
-// diagnostics has what Stats and Diagnose report. Guarded by Node.mu.
+// diagnostics holds the data that Stats and Diagnose report. Guarded by Node.mu.
 type diagnostics struct {
 	counts counts
 	diag   diagCounters
 }
 
-// diagCounters has what only Diagnose reports. Its size is bounded, whatever arrives from
-// the network. Guarded by Node.mu.
+// diagCounters holds the data that only Diagnose reports. Its size is limited regardless of network
+// input. Guarded by Node.mu.
 type diagCounters struct {
 	troubles []trouble // the latest last
 	foreign  []foreignPacket
@@ -102,7 +102,7 @@ func (s *diagCounters) beacon(now mono.Time, index int) {
 	s.ifaces[i].last = now
 }
 
-// iface returns what was heard on an interface.
+// iface returns the receive counters of an interface.
 func (s *diagCounters) iface(index int) ifaceBeacons {
 	for _, a := range s.ifaces {
 		if a.index == index {

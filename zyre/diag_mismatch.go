@@ -19,7 +19,7 @@ func (n *Node) setup() mismatch.Setup {
 	return mismatch.SetupOf(n.auth.guardOrNil(), n.auth != nil && n.auth.secret != nil)
 }
 
-// noteMismatch tells Diagnose that security keeps a peer out. The caller must hold mu.
+// noteMismatch records for Diagnose that a security mismatch blocks a peer. The caller must hold mu.
 func (n *Node) noteMismatch(peer ID, kind mismatch.Kind, address string) {
 	n.diag.noted(n.clock.now(), []node.Note{{Peer: peer, Text: string(kind), Info: address}})
 }
@@ -75,7 +75,7 @@ func (n *Node) noteFailedDial(peer ID, eps []zre.Endpoint, err error) {
 	}
 }
 
-// mismatchOf returns the kind that says the most about a peer whose dial has failed, or "".
+// mismatchOf returns the most informative kind for a peer whose dial has failed, or "".
 func (r *Report) mismatchOf(peer ID, d *DialReport) mismatch.Kind {
 	kind := r.setup.OfDial(d.Error)
 	if errors.Is(d.cause, errUnlisted) || errors.Is(d.cause, link.ErrUnauthorized) {
@@ -106,7 +106,7 @@ func (r *Report) unauthorized(p *PeerReport, host string) {
 	r.add(severity, f)
 }
 
-// adviceOn returns what to do about a mismatch with a roster, and otherwise the given advice.
+// adviceOn returns the advice for a mismatch with a roster, and otherwise the given advice.
 func (r *Report) adviceOn(kind mismatch.Kind, withoutRoster string) string {
 	if r.setup.Roster {
 		return r.setup.Advice(kind)

@@ -100,7 +100,7 @@ func (n *Node) reportCounters(r *Report) {
 	}
 }
 
-// beacon copies what concerns all interfaces.
+// beacon copies the data that applies to all interfaces.
 func (r *Report) beacon(air *beacon.Report) {
 	b := &r.Beacon
 	b.Port, b.Selector, b.Multicast = air.Port, air.Selector, air.Multicast.String()
@@ -147,7 +147,7 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 		p.State = k.State.String()
 		p.Path = k.Path.String()
 		p.Relay = k.Relay
-		member, _ := n.auth.guardOrNil().Policy().Member(provedKey(k.Headers))
+		member, _ := n.auth.guardOrNil().Policy().Member(authenticatedKey(k.Headers))
 		p.Member = member.Name
 	case k.Refused:
 		p.State = stateRefused
@@ -168,7 +168,7 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 // slowAnswer is how long an answer may take: a working network needs milliseconds.
 const slowAnswer = time.Second
 
-// answerTrips is how many round trips a peer may need to dial back and say HELLO.
+// answerTrips is how many round trips a peer may need to dial back and send HELLO.
 const answerTrips = 6
 
 // The states of peers that have not entered.

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 )
 
-// checkInterfaces finds what keeps beacons from being sent.
+// checkInterfaces finds problems that prevent beacons from being sent.
 func (r *Report) checkInterfaces() {
 	b := &r.Beacon
 	if b.Port <= 0 {
@@ -45,7 +45,7 @@ func (r *Report) checkInterfaces() {
 	}
 }
 
-// checkAddress checks what was sent and heard at one address.
+// checkAddress checks the beacons sent and received at one address.
 func (r *Report) checkAddress(i *InterfaceReport, a *AddressReport) {
 	switch {
 	case a.Used && a.Failed > 0 && a.ErrorAt.After(a.LastSent):
@@ -117,7 +117,7 @@ func (r *Report) checkListening() {
 	}
 }
 
-// checkNobodyHeard explains why a node has heard of no other node.
+// checkNobodyHeard explains why a node has not discovered any other node.
 func (r *Report) checkNobodyHeard() {
 	b := &r.Beacon
 	if b.Port <= 0 || b.Heard > 0 || len(r.Peers) > 0 || r.has(findNoInterface) || r.has(findNoList) || r.has(findCannotListen) || r.has(reach.VPNRoute) {

@@ -13,13 +13,13 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// An obstacle is what keeps one node from dialing another. Its texts start in lower case.
+// An obstacle is a problem that prevents one node from dialing another. Its texts start in lower case.
 type obstacle struct {
 	code  string
 	iface string
 	cause string // without a final period
 	fix   string // sentences, then commands on lines of their own
-	// bypass is what else would connect the nodes, for a peer that has not entered.
+	// bypass is an alternative way to connect the nodes, for a peer that has not entered.
 	bypass string
 }
 
@@ -138,7 +138,7 @@ func (r *Report) openHere() string {
 		reach.FirewallCommands(reach.SuggestedPorts, r.Beacon.Port)
 }
 
-// natThere detects a peer whose connections come from another address than its own.
+// natThere detects a peer whose connections come from an address other than the one it announces.
 func (r *Report) natThere(p *PeerReport) (obstacle, bool) {
 	_, port := p.address()
 	claimed := firstAddr(p.Offered)
@@ -155,8 +155,8 @@ func (r *Report) natThere(p *PeerReport) (obstacle, bool) {
 	return obstacle{}, false
 }
 
-// isolation detects a peer in a local subnet with which this host cannot exchange any packet.
-// Host firewalls let ARP and outgoing beacons pass, which tells the two apart.
+// isolation detects a peer in a local subnet with which this host cannot exchange any packet. Host
+// firewalls let ARP and outgoing beacons pass, which distinguishes them from client isolation.
 func (r *Report) isolation(p *PeerReport) (obstacle, bool) {
 	addr := p.addr()
 	lan, isLocal := r.subnetOf(addr)

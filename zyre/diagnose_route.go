@@ -153,7 +153,7 @@ func (p *PeerReport) address() (host, port string) {
 	if len(all) == 0 {
 		return unknownHost, unknownPort
 	}
-	// Prefer other addresses to link-local ones, which say less to people.
+	// Prefer other addresses to link-local ones, which are less useful to readers.
 	best := slices.IndexFunc(all, func(a string) bool { return !strings.Contains(a, "[fe80:") })
 	at := strings.TrimPrefix(all[max(best, 0)], "tcp://")
 	if i := strings.LastIndexByte(at, ':'); i >= 0 {

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// The codes of findings; docs/guide/discovery.md says what each means. Package reach has those about paths.
+// The finding codes, which docs/guide/discovery.md explains. The codes for paths are in package reach.
 const (
 	findNoInterface   = "no-interface"
 	findNoList        = "interfaces-unknown"
@@ -83,7 +83,7 @@ func (r *Report) has(code string) bool {
 	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Code == code })
 }
 
-// title returns the text that names a peer in a finding.
+// title returns the text that identifies a peer in a finding.
 func (p *PeerReport) title() string {
 	short := p.ID.String()[:6]
 	if p.Name == "" || p.Name == short {
@@ -123,7 +123,7 @@ func portOf(addr string) string {
 	return "unknown"
 }
 
-// checkSecurity finds peers that can't be met because only one side uses security.
+// checkSecurity finds peers that cannot connect because only one side uses security.
 func (r *Report) checkSecurity() {
 	for _, t := range r.Troubles {
 		switch t.Text {
@@ -183,7 +183,7 @@ func (r *Report) checkApplication() {
 	}
 }
 
-// checkNames finds names that several nodes have.
+// checkNames finds names that several nodes share.
 func (r *Report) checkNames() {
 	byName := map[string][]string{r.Name: {"this node"}}
 	names := []string{r.Name}
@@ -206,7 +206,7 @@ func (r *Report) checkNames() {
 	}
 }
 
-// checkClusters warns a node without a cluster name that it has met several clusters.
+// checkClusters warns a node without a cluster name that it has seen several clusters.
 func (r *Report) checkClusters() {
 	var clusters []string
 	for _, p := range r.Peers {

@@ -19,7 +19,7 @@ const (
 // A doctor is a peer that has asked which peers this node has. Guarded by Node.mu.
 type doctor struct {
 	id   ID
-	told []byte // the last view since it entered
+	sent []byte // the last view since it entered
 }
 
 // noticeDoctor starts to send views to a peer that has entered, if its headers ask for
@@ -30,7 +30,7 @@ func (n *Node) noticeDoctor(enter *Event) {
 	}
 	for _, d := range n.diag.doctors {
 		if d.id == enter.Peer {
-			d.told = nil
+			d.sent = nil
 			return
 		}
 	}
@@ -65,7 +65,7 @@ func (n *Node) sendView(d *doctor) bool {
 		n.diag.doctors = slices.DeleteFunc(n.diag.doctors, func(other *doctor) bool { return other == d })
 		return false
 	}
-	if info.QueuedMsgs > 0 && d.told != nil || n.counts.peers > peerview.MaxPeers {
+	if info.QueuedMsgs > 0 && d.sent != nil || n.counts.peers > peerview.MaxPeers {
 		return true
 	}
 	var peers []peerview.Peer
@@ -73,8 +73,8 @@ func (n *Node) sendView(d *doctor) bool {
 		peers = append(peers, peerview.Peer{ID: p.ID, Ready: p.State == Ready, Name: p.Name, Endpoint: p.Endpoint})
 	}
 	view := peerview.Encode(peers)
-	if !bytes.Equal(view, d.told) && n.request(&node.WhisperTo{Peer: d.id, Content: [][]byte{view}}) == nil {
-		d.told = view
+	if !bytes.Equal(view, d.sent) && n.request(&node.WhisperTo{Peer: d.id, Content: [][]byte{view}}) == nil {
+		d.sent = view
 	}
 	return true
 }

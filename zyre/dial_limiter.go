@@ -6,9 +6,9 @@ import (
 )
 
 const (
-	// maxDials is how many dials all nodes of this process begin at a time. When many
-	// nodes on one computer meet at once, thousands of simultaneous handshakes would all
-	// time out and be repeated.
+	// maxDials limits the concurrent dials of all nodes in this process. Without it, when many
+	// nodes on one host discover each other together, thousands of simultaneous handshakes would
+	// all time out and be retried.
 	maxDials = 32
 	// dialSlotTime is how long a dial can delay the next one: an unresponsive peer delays
 	// no other dial for longer.
@@ -109,8 +109,8 @@ func (t *dialLimiter) startNext() {
 	}
 }
 
-// contact is what the driver knows of another node before their session begins. A dial is
-// urgent if its peer has connected to this node: see dialLimiter.
+// contact is the driver's state for another node before their session begins. A dial is urgent if
+// its peer has connected to this node: see dialLimiter.
 type contact struct {
 	inbound int          // connections to our inbox
 	dial    *dialRequest // this node's dial, if it waits or has just begun

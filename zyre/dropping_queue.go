@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// drainTimeout bounds how long Close waits for the application to take the values that
-// are left.
+// drainTimeout limits how long Close waits for the application to receive the remaining values.
 const drainTimeout = 1 * time.Second
 
 // droppingQueue passes values to the application in order, without blocking the sender.
@@ -24,8 +23,8 @@ type droppingQueue[T any] struct {
 	closed  bool
 }
 
-func newDroppingQueue[T any](limit int, tell func(T)) *droppingQueue[T] {
-	return &droppingQueue[T]{deliver: tell, max: limit}
+func newDroppingQueue[T any](limit int, deliver func(T)) *droppingQueue[T] {
+	return &droppingQueue[T]{deliver: deliver, max: limit}
 }
 
 // put reports whether there was room. If not, it drops the oldest value.

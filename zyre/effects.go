@@ -11,17 +11,17 @@ import (
 )
 
 const (
-	// sharedContent is the size of content, in bytes, from which all receivers of a
-	// message share one copy. Smaller content is copied into the write buffer of each
-	// connection: that is as fast, and the content travels in one piece with its header.
+	// sharedContent is the content size, in bytes, at or above which all receivers of a message
+	// share one copy. Smaller content is copied into the write buffer of each connection: that is
+	// as fast, and the content is sent in one piece with its header.
 	sharedContent = 16 << 10
 
-	// flushTimeout bounds how long Close waits for peers to take the goodbye, and how
-	// long it takes with a canceled context.
+	// flushTimeout limits how long Close waits for peers to read GOODBYE, and how long it takes
+	// with a canceled context.
 	flushTimeout = 1 * time.Second
 )
 
-// engineDriver has the engine and what it needs to run. Guarded by Node.mu.
+// engineDriver holds the engine and the state that it needs to run. Guarded by Node.mu.
 type engineDriver struct {
 	engine   *node.Engine
 	fx       node.Effects // empty between calls

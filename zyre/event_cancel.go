@@ -4,8 +4,7 @@ package zyre
 // more, it removes those that cancel each other.
 const maxNotices = 4096
 
-// unreadPeer is what the unread events say about a peer, since its Enter if that is
-// unread.
+// unreadPeer summarizes the unread events of a peer, starting from its Enter if that is unread.
 type unreadPeer struct {
 	enter           *Event // nil if it was received
 	spoke           bool   // it has sent messages

@@ -43,9 +43,9 @@ func (c *chunk) free() {
 	}
 }
 
-// eventQueue holds the events that Recv has not returned yet. Limits bound its whispers
-// and shouts: readers of connections wait for room before they add more. Other events are
-// always added, and removed again if they are not read and cancel each other: see cancel.
+// eventQueue holds the events that Recv has not returned yet. Limits restricts its whispers and
+// shouts: readers of connections wait for room before they add more. Other events are always added,
+// and removed again if they are not read and cancel each other: see cancel.
 //
 // The queue is a list of chunks, so that a receiver takes many events at once and an idle
 // node holds no memory. The whispers and shouts of one read become events only when they

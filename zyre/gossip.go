@@ -41,7 +41,7 @@ type gossipState struct {
 	tunneled  bool             // local is on an interface without beacons, such as a VPN
 	published zre.Endpoint     // the endpoint published last
 	pending   []gossip.Command // for the relay, in order
-	telling   bool             // a goroutine passes them to the relay
+	reporting bool             // a goroutine passes them to the relay
 }
 
 // openGossip listens for leaves. run dials the hubs later.
@@ -92,10 +92,10 @@ func (t gossipTransport) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.
 	return t.dial(ctx, eps, cfg)
 }
 
-// gossipHandler receives what the relay finds.
+// gossipHandler receives the nodes that the relay discovers.
 type gossipHandler struct{ n hooks.Ref[Node] }
 
-// Found handles a tuple that says where a node is, or that it has left.
+// Found handles a tuple that announces a node's endpoint or its departure.
 func (h gossipHandler) Found(f gossip.Find) {
 	in := node.Found{ID: f.ID, Source: "gossip"}
 	if !f.Gone {
@@ -110,9 +110,9 @@ func (h gossipHandler) Found(f gossip.Find) {
 	h.n.Get().step(&in)
 }
 
-// Connected handles the local address of a connection to a hub or a leaf: other nodes can
-// probably reach this one there. An address on a chosen interface is kept for as long as it
-// exists. That of a VPN is replaced by the next one, because the node is not told when it ends.
+// Connected handles the local address of a connection to a hub or a leaf: other nodes can probably
+// reach this one there. An address on a chosen interface is kept for as long as it exists. A VPN
+// address is replaced by the next one, because the node is not notified when it disappears.
 func (h gossipHandler) Connected(local netip.Addr) {
 	n := h.n.Get()
 	n.mu.Lock()
@@ -150,7 +150,7 @@ func (h gossipHandler) Note(note gossip.Note) {
 	n.logLimiter.write(&noted)
 }
 
-// isOurs reports whether addr is one that peers may be told. The caller must hold mu.
+// isOurs reports whether addr may be advertised to peers. The caller must hold mu.
 func (n *Node) isOurs(addr netip.Addr) bool {
 	return slices.ContainsFunc(n.engine.Endpoints(), func(ep zre.Endpoint) bool { return ep.Host == addr.String() })
 }
@@ -192,8 +192,7 @@ func (n *Node) published() (first zre.Endpoint) {
 	return first
 }
 
-// reportPeers tells the relay which peers have entered and exited. The caller must hold
-// mu.
+// reportPeers informs the relay which peers have entered and exited. The caller must hold mu.
 func (n *Node) reportPeers(events []node.Event) {
 	for i := range events {
 		switch ev := &events[i]; ev.Kind {
@@ -225,19 +224,19 @@ func (n *Node) flushGossip() {
 	g := n.gossip
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if g.telling {
+	if g.reporting {
 		return
 	}
-	for g.telling = true; len(g.pending) > 0; {
-		told := g.pending
+	for g.reporting = true; len(g.pending) > 0; {
+		changes := g.pending
 		g.pending = nil
 		n.mu.Unlock()
-		for _, c := range told {
+		for _, c := range changes {
 			_ = g.relay.Do(c) // fails only if the relay has stopped
 		}
 		n.mu.Lock()
 	}
-	g.telling = false
+	g.reporting = false
 }
 
 // GossipEndpoints returns the endpoints on which this node listens as a gossip hub, as

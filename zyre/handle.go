@@ -77,7 +77,7 @@ func (n *Node) removeLayer(l *layer) {
 	n.layers.Store(&left)
 }
 
-// of returns the layer that takes a message with this content, or nil.
+// of returns the layer that handles a message with this content, or nil.
 func (all *layerList) of(content [][]byte) *layer {
 	if all == nil || len(content) == 0 {
 		return nil
@@ -85,7 +85,7 @@ func (all *layerList) of(content [][]byte) *layer {
 	return all.ofFrame(content[0])
 }
 
-// ofFrame returns the layer that takes a message with this first frame, or nil.
+// ofFrame returns the layer that handles a message with this first frame, or nil.
 func (all *layerList) ofFrame(first []byte) *layer {
 	for _, l := range *all {
 		if n := len(l.prefix); len(first) >= n && string(first[:n]) == l.prefix && !l.stopped.Load() {
@@ -95,7 +95,7 @@ func (all *layerList) ofFrame(first []byte) *layer {
 	return nil
 }
 
-// inSeries reports whether a layer takes any of the n messages of a series.
+// inSeries reports whether a layer handles any of the n messages of a series.
 func (all *layerList) inSeries(b *link.Batch, n int) bool {
 	for i, at := 0, 0; i < n; i++ {
 		body, next := b.SeriesAt(at)

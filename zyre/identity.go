@@ -66,15 +66,15 @@ func (g *authorizer) trackPeer(ev *Event) {
 	switch {
 	case g == nil:
 	case ev.Kind == Enter:
-		g.guard.Entered(ev.Peer, provedKey(ev.Headers))
+		g.guard.Entered(ev.Peer, authenticatedKey(ev.Headers))
 	case ev.Kind == Exit:
 		g.guard.Exited(ev.Peer)
 	}
 }
 
-// provedKey returns the key in the headers of a secure peer. The engine has compared it with
+// authenticatedKey returns the key in the headers of a secure peer. The engine has compared it with
 // that of the connection.
-func provedKey(headers map[string]string) curve.Key {
+func authenticatedKey(headers map[string]string) curve.Key {
 	key, _ := curve.ParseKey(headers[zre.KeyHeader])
 	return key
 }
@@ -98,8 +98,8 @@ func (w *peerConn) correctNames(msgs []zre.Msg) {
 	}
 }
 
-// applyPolicy closes the connections of keys that are no longer listed, and of peers whose
-// name now belongs to another key. The latter come back with their own name.
+// applyPolicy closes the connections of keys that are no longer listed, and of peers whose name now
+// belongs to another key. The latter reconnect under their own name.
 func (n *Node) applyPolicy() {
 	if streams := n.activeStreams(); streams != nil {
 		streams.ApplyPolicy()
@@ -113,7 +113,7 @@ func (n *Node) applyPolicy() {
 	n.mu.Unlock()
 	policy := n.auth.guard.Policy()
 	for _, p := range greeted {
-		key := provedKey(p.Headers)
+		key := authenticatedKey(p.Headers)
 		if !key.IsZero() && policy.ShownName(key, p.Name) != p.Name {
 			n.Revoke(key)
 		}

@@ -23,7 +23,7 @@ const (
 	noteStaleKnown = "cannot read or write the known-peers file: using its last valid version, and keeping new peers in memory until the node stops"
 )
 
-// keyring is the list that Security.Allow names.
+// keyring is the list that Security.Allow refers to.
 type keyring struct {
 	path  string
 	stamp string // fileStamp of the list that Reload has returned
@@ -44,8 +44,8 @@ func (r *keyring) Reload() (*access.Policy, error) {
 	return access.OfKeyring(list), nil
 }
 
-// fileStamp returns a text that changes with the names, sizes, times and modes of a file
-// or of the files in a folder.
+// fileStamp returns a string that changes with the names, sizes, times and modes of a file or of
+// the files in a directory.
 func fileStamp(path string) (string, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -104,9 +104,8 @@ func (n *Node) attachList() (run func(stop <-chan struct{}), err error) {
 	return func(stop <-chan struct{}) { watchList(n.auth, stop, n.newPulse(), n.warnStale) }, nil
 }
 
-// warnStale logs, and tells Diagnose, that a file of Security can't be read. The level is
-// WARN, which most programs show: a key that was removed from the file may still be
-// valid.
+// warnStale logs, and records for Diagnose, that a Security file cannot be read. The level is WARN,
+// which most programs show: a key that was removed from the file may still be valid.
 func (n *Node) warnStale(text string, err error) {
 	note := node.Note{Text: text, Info: strings.ReplaceAll(err.Error(), "\n", "; ")}
 	n.mu.Lock()

@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	// maxKnownFile bounds the file of known peers, in bytes: maxKnown of the longest
+	// maxKnownFile limits the file of known peers, in bytes: maxKnown of the longest
 	// lines, and room for comments.
 	maxKnownFile = 4 << 20
-	// maxKnownName bounds a name in the file, in bytes. Only people read names.
+	// maxKnownName limits the length of a name in the file, in bytes. Names are informational only.
 	maxKnownName = 64
 )
 

@@ -70,7 +70,7 @@ func (k *knownPeers) lookup(id ID) (p knownPeer, ok bool) {
 	return p, ok
 }
 
-// check returns an error if id has another key than this one, or if there is no room to
+// check returns an error if id is registered with a different key, or if there is no room to
 // remember it. k may be nil.
 func (k *knownPeers) check(id ID, key curve.Key) error {
 	if k == nil || id.IsZero() {
@@ -100,11 +100,10 @@ func (k *knownPeers) checkLocked(id ID, key curve.Key) error {
 	return nil
 }
 
-// claim gives id to key until release, or for good if the peer enters. It is called
-// when a connection is made, not when a peer enters: a connection that is older than
-// the peer would otherwise not be checked against it. The inbox of a C node sends no ID
-// and claims none: that node sends it when it connects to us. The error is that of check.
-// k may be nil.
+// claim assigns id to key until release, or permanently if the peer enters. It is called when a
+// connection is made, not when a peer enters: a connection that is older than the peer would
+// otherwise not be checked against it. The inbox of a C node sends no ID and claims none: that node
+// sends it when it connects to us. It returns the error from check. k may be nil.
 func (k *knownPeers) claim(id ID, key curve.Key) error {
 	if k == nil || id.IsZero() {
 		return nil
@@ -122,8 +121,8 @@ func (k *knownPeers) claim(id ID, key curve.Key) error {
 	return nil
 }
 
-// release ends a claim with its connection. An ID whose peer has not entered is free after
-// the last one. k may be nil.
+// release drops a claim when its connection closes. An ID whose peer has not entered is free after
+// its last claim is dropped. k may be nil.
 func (k *knownPeers) release(id ID, key curve.Key) {
 	if k == nil {
 		return

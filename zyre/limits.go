@@ -82,7 +82,7 @@ const (
 	defaultStreamsPeer  = 512
 )
 
-// resolve fills in the defaults. The error names the field that is wrong.
+// resolve fills in the defaults. The error identifies the invalid field.
 func (l Limits) resolve() (Limits, error) {
 	for _, f := range []struct {
 		name  string
@@ -139,8 +139,8 @@ func (l *Limits) hello() int64 {
 	return int64(fixed) + int64(l.Groups)*(4+255) + int64(l.Headers)*5 + int64(l.HeaderBytes)
 }
 
-// codec returns the limits of messages from the network. Unlike Limits.Message, the size
-// includes header frames, of which that of HELLO is the longest.
+// codec returns the limits of messages from the network. Unlike Limits.Message, the size includes
+// header frames, the longest of which is HELLO's.
 func (l *Limits) codec() zre.Limits {
 	return zre.Limits{
 		Groups: l.Groups, Headers: l.Headers, HeaderBytes: l.HeaderBytes,

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
-// maxIDFile bounds an ID file in bytes. Every form of an ID fits, with blanks around
+// maxIDFile limits an ID file in bytes. Every form of an ID fits, with blanks around
 // it and in UTF-16 too.
 const maxIDFile = 256
 

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// noteBurst is how many notes with one text are logged at once.
+// noteBurst is how many notes with the same text are logged in a burst.
 const noteBurst = 3
 
 // logLimiter logs the notes of the engine, each text at a limited rate.

@@ -19,7 +19,7 @@ const (
 	// networkRescan is the time between two calls of Network.Addrs, and before the next read
 	// after one has failed.
 	networkRescan = time.Second
-	// networkSendTime bounds the wait for room in the socket. The next beacon follows anyway.
+	// networkSendTime is the timeout of the wait for room in the socket. The next beacon follows anyway.
 	networkSendTime = 10 * time.Millisecond
 	// A Network appears in reports as one interface.
 	networkIndex = 1

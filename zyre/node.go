@@ -193,7 +193,7 @@ func (n *Node) do(c node.Command) error {
 	return n.request(c)
 }
 
-// dialer has what is needed to dial.
+// dialer holds the settings for outgoing connections.
 type dialer struct {
 	ctx    context.Context // ends with the node
 	cancel context.CancelFunc

@@ -169,8 +169,7 @@ func (n *Node) notifyRun(c *chunk, sizes func(i int) (frames, bytes int)) {
 	}
 }
 
-// changeGroup makes the engine join or leave a group, and tells the observers if that
-// changed anything.
+// changeGroup makes the engine join or leave a group, and notifies the observers if that changed anything.
 func (n *Node) changeGroup(c node.Command, kind EventKind, group string) error {
 	if n.mu.Reentered() {
 		return ErrInCallback

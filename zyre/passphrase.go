@@ -6,17 +6,17 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// The properties by which one end of a connection proves in the handshake that it knows
-// the passphrase. Released nodes send and check the first one only.
+// The properties with which one end of a connection proves in the handshake that it knows the
+// passphrase. Released nodes send and check the first one only.
 const (
 	proofProperty      = "X-ZYRE-PROOF"       // of the passphrase byte by byte
 	wordsProofProperty = "X-ZYRE-PROOF-WORDS" // of textfile.Passphrase, if that differs
 )
 
-// passphrase is what a node derives from Security.Secret. The same words can be saved
-// in different bytes: with a byte-order mark, in UTF-16, with a trailing blank or with
-// decomposed accents. A node proves both, the bytes to released nodes with the same
-// file, and the words to all others.
+// passphrase holds the secrets derived from Security.Secret. The same words can be saved in
+// different bytes: with a byte-order mark, in UTF-16, with a trailing blank or with decomposed
+// accents. A node sends a proof for each form: the exact bytes for released nodes with the same
+// file, and the normalized words for all others.
 type passphrase struct {
 	exact *curve.MeshSecret
 	words *curve.MeshSecret // nil if the bytes are the words
@@ -30,7 +30,7 @@ func newPassphrase(secret string) *passphrase {
 	return p
 }
 
-// prove returns the proofs that the owner of the key prover sends to that of verifier.
+// prove returns the proofs that the owner of the key prover sends to the owner of verifier.
 func (p *passphrase) prove(prover, verifier curve.Key, server bool) []link.Property {
 	proof := p.exact.Proof(prover, verifier, server)
 	list := []link.Property{{Name: proofProperty, Value: string(proof[:])}}
@@ -41,7 +41,7 @@ func (p *passphrase) prove(prover, verifier curve.Key, server bool) []link.Prope
 	return list
 }
 
-// proves reports whether one of the proofs in the handshake of c is right.
+// proves reports whether one of the proofs in the handshake of c is valid.
 func (p *passphrase) proves(c *link.Candidate, verifier curve.Key) bool {
 	for _, name := range []string{proofProperty, wordsProofProperty} {
 		proof, sent := c.Property(name)

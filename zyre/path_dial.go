@@ -90,7 +90,7 @@ func (n *Node) raceRelays(ctx context.Context, d *mailboxDial, cfg link.Config) 
 }
 
 // separateRelayErrors moves the failures of relays from the causes of a link.DialError to its text.
-// What the causes say about the peer, such as link.Refused, must come from direct dials only.
+// Conclusions about the peer, such as link.Refused, must come from direct dials only.
 func separateRelayErrors(err error, byRelay []zre.Endpoint) error {
 	var all *link.DialError
 	if !errors.As(err, &all) || len(byRelay) == 0 {

@@ -139,7 +139,7 @@ func (n *Node) abortMoved(m *node.Move) {
 }
 
 // abortRelayed aborts the relayed connections that depend on a peer which has fallen silent, or is
-// no longer allowed. After other exits they end by themselves, and may still carry last messages.
+// no longer allowed. After other exits they close on their own, and may still carry last messages.
 func (n *Node) abortRelayed(exit *Event) {
 	if exit.Reason == ReasonExpired || exit.Reason == ReasonRevoked {
 		n.tunnels.Abort(func(c tunnel.Ends) bool { return c.Neighbor == exit.Peer && !c.Beyond.IsZero() })

@@ -92,7 +92,7 @@ func (n *Node) startDial(d *node.Dial) {
 	}
 }
 
-// dial waits for a connection and tells the engine the result.
+// dial waits for a connection and reports the result to the engine.
 func (n *Node) dial(w *peerConn, k *dialRequest, d *mailboxDial) {
 	defer n.work.Done()
 	defer n.dialLimiter.done(k)
@@ -225,7 +225,7 @@ func (n *Node) closeLink(c *node.Close) {
 	}
 }
 
-// endDial ends a dial, whether or not it has begun. The caller must hold mu.
+// endDial cancels a dial, whether or not it has begun. The caller must hold mu.
 func (n *Node) endDial(w *peerConn) {
 	switch {
 	case n.dialLimiter.cancel(w.dialReq):
@@ -237,7 +237,7 @@ func (n *Node) endDial(w *peerConn) {
 	}
 }
 
-// endDials ends all dials. No new ones start after it.
+// endDials cancels all dials. No new ones start after it.
 func (n *Node) endDials() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -273,11 +273,10 @@ func (w *peerConn) ended() <-chan struct{} {
 	return w.done
 }
 
-// Receiving tells the engine that a part of a message has arrived.
+// Receiving notifies the engine that a part of a message has arrived.
 func (w *peerConn) Receiving(*link.Conn) { w.n.Get().step(&node.Receiving{Link: w.link}) }
 
-// Wrote tells the engine how much the network has accepted, and wakes callers that wait
-// for room.
+// Wrote reports to the engine how much the network has accepted, and wakes callers that wait for room.
 func (w *peerConn) Wrote(_ *link.Conn, msgs, bytes int) {
 	n := w.n.Get()
 	n.mu.Lock()

@@ -130,7 +130,7 @@ func (n *Node) listen(network, address string) (net.Listener, error) {
 	return l, nil
 }
 
-// addListener makes the inbox serve the port of at, and tells peers.
+// addListener makes the inbox serve the port of at, and notifies peers.
 func (n *Node) addListener(at netip.AddrPort) (*portListener, error) {
 	n.mu.Lock()
 	defer n.unlock()

@@ -201,7 +201,7 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 	return n.engine.ShouldPauseReading(w.link)
 }
 
-// entryTimeout bounds awaitEntry: the peer may have to send more before it can enter.
+// entryTimeout is the timeout of awaitEntry: the peer may have to send more before it can enter.
 const entryTimeout = 2 * time.Second
 
 // awaitEntry stops reading from a peer that sends much before it has entered, until this
@@ -210,8 +210,8 @@ func (w *peerConn) awaitEntry() {
 	n := w.n.Get()
 	n.step(&node.Paused{Link: w.link, On: true})
 	defer n.step(&node.Paused{Link: w.link})
-	patience := time.NewTimer(entryTimeout)
-	defer patience.Stop()
+	timeout := time.NewTimer(entryTimeout)
+	defer timeout.Stop()
 	for {
 		n.mu.Lock()
 		crowded, changed, ended := n.engine.ShouldPauseReading(w.link), n.changeSignal(), w.ended()
@@ -225,7 +225,7 @@ func (w *peerConn) awaitEntry() {
 			return
 		case <-n.stopped:
 			return
-		case <-patience.C:
+		case <-timeout.C:
 			return
 		}
 	}

@@ -145,8 +145,7 @@ func (q *eventQueue) popChunk() *chunk {
 	return c
 }
 
-// returnChunk takes back a borrowed chunk. If it still has events, they are the next
-// ones.
+// returnChunk returns a borrowed chunk to the queue. If it still has events, they are the next ones.
 func (q *eventQueue) returnChunk(c *chunk) {
 	if c.done == c.n {
 		q.finishRun(c)

@@ -15,7 +15,7 @@ import (
 )
 
 // A node with a roster remembers where it has reached other members, and dials them at its next
-// start. So a host that hears no beacons needs Config.Peers only once.
+// start. A host that receives no beacons therefore needs Config.Peers only once.
 
 // recallAddresses adds the remembered addresses to the static endpoints, and announces a fixed
 // port. Call it after secure, checkDiscovery and checkInbox.
@@ -118,7 +118,7 @@ func (n *Node) reachedAddresses() (reached []access.Address) {
 		if !dialed || p.Headers[access.FixedPortHeader] == "" {
 			continue
 		}
-		key := provedKey(p.Headers)
+		key := authenticatedKey(p.Headers)
 		endpoint, err := zre.ParseEndpoint(p.Endpoint)
 		if _, isLiteral := endpoint.Addr(); err == nil && isLiteral && key != n.auth.cert.PublicKey() {
 			reached = append(reached, access.Address{Key: key, BeaconPort: port, Endpoint: endpoint})

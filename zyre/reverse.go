@@ -67,7 +67,7 @@ func (n *Node) callBack(c *node.Callback) error {
 	return nil
 }
 
-// takeReverse offers the engine a connection as its mailbox. If the engine takes it, the dial
+// takeReverse offers the engine a connection as its mailbox. If the engine accepts it, the dial
 // answers the preamble.
 func (n *Node) takeReverse(nc net.Conn, p *preamble.Preamble) preamble.Status {
 	n.mu.Lock()

@@ -83,7 +83,7 @@ func (s Security) Format(f fmt.State, _ rune) {
 	_, _ = fmt.Fprintf(f, "{%v, %s, allow %q, known %q}", s.Cert, secret, s.Allow, s.Known)
 }
 
-// String returns what Format prints.
+// String returns the same text as Format.
 func (s Security) String() string { return fmt.Sprint(s) }
 
 // Candidate describes the authenticated peer of an incoming or outgoing connection, for

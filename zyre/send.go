@@ -178,7 +178,7 @@ func (n *Node) ShoutLatest(group, key string, frames ...[]byte) error {
 	return err
 }
 
-// notifyShout tells observers that the current frames were shouted. The caller must hold mu.
+// notifyShout notifies observers that the current frames were shouted. The caller must hold mu.
 func (n *Node) notifyShout(group string) {
 	if n.observesMessages {
 		n.notifyMessage(Message{Sent: true, Kind: Shout, Group: group, Frames: len(n.frames), Bytes: contentSize(n.frames)})

@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// markStranded tells connections that their local address has disappeared or is back. own
-// has the current addresses. The caller must hold mu.
+// markStranded notifies connections that their local address has disappeared or has returned. own
+// contains the current addresses. The caller must hold mu.
 func (n *Node) markStranded(own []netip.Prefix) {
 	lost, back := addrsOnlyIn(n.recentAddrs, own), addrsOnlyIn(own, n.recentAddrs)
 	n.recentAddrs = slices.Clone(own)

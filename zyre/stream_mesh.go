@@ -81,14 +81,14 @@ func (n *Node) acceptStream(nc net.Conn, from ID) preamble.Status {
 	return preamble.OK
 }
 
-// endStreams ends the streams of a peer that has exited. The caller must hold mu.
+// endStreams closes the streams of a peer that has exited. The caller must hold mu.
 func (n *Node) endStreams(exit *Event) {
 	if n.streams != nil {
 		n.streams.PeerExited(exit.Peer, exit.Reason)
 	}
 }
 
-// stopStreams ends all listeners and streams. Unless atOnce is set, written data is still
+// stopStreams closes all listeners and streams. Unless atOnce is set, written data is still
 // delivered. The caller must hold mu.
 func (n *Node) stopStreams(atOnce bool) {
 	switch {
@@ -106,7 +106,7 @@ func (n *Node) keyOf(headers map[string]string) curve.Key {
 	if n.auth == nil {
 		return curve.Key{}
 	}
-	return provedKey(headers)
+	return authenticatedKey(headers)
 }
 
 // streamMesh implements stream.Mesh.

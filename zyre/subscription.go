@@ -57,7 +57,8 @@ type Subscription struct {
 
 type subscriptionHooks = hooks.Slot[hooks.Filters]
 
-// origin is what consecutive messages of one publisher and topic have in common. It never changes.
+// origin holds the fields that consecutive messages of one publisher and topic have in common. It
+// never changes.
 type origin struct {
 	topic    string
 	peer     ID

@@ -54,7 +54,7 @@ func (c SwimConfig) Format(f fmt.State, _ rune) {
 	_, _ = fmt.Fprintf(f, "{bind %q, advertise %q, seeds %q, %s, WAN %t}", c.Bind, c.Advertise, c.Seeds, key, c.WAN)
 }
 
-// String returns what Format prints.
+// String returns the same text as Format.
 func (c SwimConfig) String() string { return fmt.Sprint(c) }
 
 // LogValue implements slog.LogValuer, with the same text as Format.
@@ -222,7 +222,7 @@ func (n *Node) updateSwim() {
 	}
 }
 
-// swimHandler receives what SWIM finds.
+// swimHandler receives the nodes that SWIM discovers.
 type swimHandler struct{ n hooks.Ref[Node] }
 
 // Found gives the engine a hint about a member.

@@ -10,10 +10,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// transport is what a node needs from the network.
+// transport is the network interface that a node uses.
 type transport interface {
 	listen(ctx context.Context, addr string, cfg link.Config, accept func(*link.Conn)) (listener, error)
-	// dial ends with ctx, or when a step takes longer than Limits.Handshake.
+	// dial fails when ctx is done, or when a step takes longer than Limits.Handshake.
 	dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error)
 	// queue returns the limiter for dials of peers; nil means no limit.
 	queue() *dialLimiter

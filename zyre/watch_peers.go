@@ -16,9 +16,9 @@ const maxWatchedEvents = 4096
 // WatchPeers returns an iterator over the presence of peers. When a loop starts, it yields an Enter
 // event for every current peer, and then Enter and Exit events as they happen.
 //
-// Each loop has its own queue. It takes no events from [Node.Recv] or from other loops, never delays
-// the node, and may call any of its methods. If a loop falls more than 4096 events behind, it is not
-// told of peers that both enter and exit in the meantime.
+// Each loop has its own queue. It takes no events from [Node.Recv] or from other loops, never
+// delays the node, and may call any of its methods. If a loop falls more than 4096 events behind,
+// it is not notified of peers that both enter and exit in the meantime.
 //
 // The iterator ends after it yields an error: ctx.Err(), or ErrClosed once the node is closed.
 func (n *Node) WatchPeers(ctx context.Context) iter.Seq2[Event, error] {

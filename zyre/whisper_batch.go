@@ -10,8 +10,8 @@ import (
 // frames of message i. For many single-frame messages of up to 255 bytes, it needs at
 // most half the CPU time of individual calls to Whisper.
 //
-// It returns the number of messages that were queued. If that is less than
-// len(messages), the error is what Whisper returned for the next one.
+// It returns the number of messages that were queued. If that is less than len(messages), the error
+// is the one that Whisper returned for the next one.
 func (n *Node) WhisperBatch(ctx context.Context, peer ID, messages ...[][]byte) (int, error) {
 	if n.mu.Reentered() {
 		return 0, ErrInCallback

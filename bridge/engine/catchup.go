@@ -14,21 +14,21 @@ const (
 	oldRuns    = 32               // a report names this many of the latest runs even if none of their shouts is kept
 )
 
-// Ask is a question for what a site has missed.
+// Ask requests the shouts that a site has missed.
 type Ask struct {
 	Ago  time.Duration     // how far back the question reaches
 	Have map[string]uint64 // by site, a dot and run: up to which number nothing is missing
 }
 
-// Report tells all sites what one site has sent. It follows the answer to each Ask, also to that
-// of the bridge itself. So a site learns what it has missed even if nobody heard its question.
+// Report announces to all sites what one site has sent. It follows the answer to every Ask,
+// including the bridge's own, so a site learns what it has missed even if its request was lost.
 type Report struct {
 	Bridge zre.ID
 	Member bool   // The bridge is in the group of the bridges.
 	Runs   []Span // Last is the latest number that was sent, and First the first that is kept.
 }
 
-// Span names the numbers from First to Last of a run. It is empty if First is greater.
+// Span is the range of numbers from First to Last of a run. It is empty if First is greater.
 type Span struct {
 	Site, Group, Run string
 	First, Last      uint64
@@ -41,8 +41,8 @@ func (s Span) has(number uint64) bool { return s.First <= number && number <= s.
 
 func haveKey(site, id string) string { return Encode(site) + "." + id }
 
-// ask asks for what this bridge has missed, once it has caught up. For gaps it does not ask
-// too often.
+// ask requests the shouts that this bridge has missed, once it has caught up. Requests for gaps are
+// rate-limited.
 func (e *Engine) ask(now mono.Time) {
 	since := e.gap
 	if e.missed != mono.Never {
@@ -67,9 +67,9 @@ func (e *Engine) ask(now mono.Time) {
 			a.Have[haveKey(r.site, r.id)] = max(r.next, 1) - 1
 		}
 		switch {
-		case r.told > 0 && r.next == 0:
+		case r.reported > 0 && r.next == 0:
 			a.Ago = max(a.Ago, now.Sub(e.firstMiss)+askMargin)
-		case r.told > 0 && r.hasGap():
+		case r.reported > 0 && r.hasGap():
 			a.Ago = max(a.Ago, keepTime+askMargin)
 		}
 	}
@@ -146,8 +146,8 @@ func (e *Engine) Reported(now mono.Time, site string, report Report) {
 		if !r.hasGap() {
 			r.moved(now)
 		}
-		news := span.Last > r.told
-		r.told = max(r.told, span.Last)
+		news := span.Last > r.reported
+		r.reported = max(r.reported, span.Last)
 		if keeps[r] || news && r.hasGap() {
 			e.gap = e.gap.Min(now)
 		}

@@ -25,7 +25,7 @@ const (
 	maxUnderWay = 256 << 10 // bytes of shouts on their way to the server and back
 )
 
-// Config is what an engine needs from its driver.
+// Config holds the settings that the driver passes to an engine.
 type Config struct {
 	ID     zre.ID // this node
 	Site   string
@@ -33,7 +33,7 @@ type Config struct {
 	Seed   uint64 // drawn at random for each run
 }
 
-// Effects is what the driver has to do, in this order.
+// Effects lists the actions that the driver must perform, in this order.
 type Effects struct {
 	Subscribe bool    // to the subjects of the groups, for the first time
 	Leave     bool    // the group of the bridges
@@ -42,13 +42,13 @@ type Effects struct {
 	Publish   []Shout // to the server
 	Again     []Again // publish these to one site
 	Deliver   []Shout // shout these in the mesh, with their marks
-	Busy      bool    // tell the other bridges of the site that shouts are under way
+	Busy      bool    // tell the other bridges of the site that shouts are in progress
 	Ping      bool    // send a PING to the server, and call Confirmed with its answer
 
 	Report    *Report    // publish it, behind Again
 	Handovers []Handover // whisper these, behind Deliver
-	Losses    []Loss     // tell the user
-	Unmet     []zre.ID   // tell the user that this bridge waits to meet these bridges of its site
+	Losses    []Loss     // to report to the user
+	Unmet     []zre.ID   // report that this bridge is waiting for these bridges of its site
 }
 
 // Loss counts shouts that do not cross.
@@ -131,7 +131,7 @@ func (e *Engine) renumber(now mono.Time) {
 	}
 }
 
-// Effects returns what is to be done since the last call of Effects.
+// Effects returns the actions accumulated since its last call.
 func (e *Engine) Effects() Effects {
 	fx := e.fx
 	e.fx = Effects{}
@@ -178,9 +178,8 @@ func (e *Engine) Missed(now mono.Time) {
 	e.ask(now)
 }
 
-// Behind notes whether messages wait that the driver has not passed on yet. What this bridge
-// misses may be among them, so it asks for nothing, and passes nobody over, until it has
-// caught up.
+// Behind records whether the driver has a backlog of messages. Shouts that seem to be missing may
+// be in it, so this bridge requests nothing and bypasses no bridge until it has caught up.
 func (e *Engine) Behind(now mono.Time, behind bool) {
 	e.behind = behind
 	if behind {
@@ -254,7 +253,7 @@ func (e *Engine) awake(now mono.Time) {
 	e.last = now
 }
 
-// Heard handles a shout of the mesh.
+// Heard handles a shout from the local mesh.
 func (e *Engine) Heard(now mono.Time, s Shout) {
 	e.awake(now)
 	e.advance(now)
@@ -292,7 +291,7 @@ func (e *Engine) heardMark(now mono.Time, s Shout) {
 	e.in.handle(now, numberKey(&s))
 }
 
-// doubled ends a time in which two bridges act, because the other one has taken over.
+// doubled ends a period in which two bridges are active, because the other one has taken over.
 func (e *Engine) doubled(now mono.Time) {
 	if now.Sub(e.from) > probation+e.meshTrip && !slices.ContainsFunc(e.members, func(m member) bool { return m.passed }) {
 		e.stepDown(now)

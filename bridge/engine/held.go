@@ -14,11 +14,11 @@ const (
 	// keepTime is how long a shout is kept for sites that missed it. It covers an outage of
 	// the receiving site, and one of the sending site that begins before the first has ended.
 	keepTime = 2 * holdTime
-	// keepBytes bounds the held shouts of each direction, and the kept ones.
+	// keepBytes limits the held shouts of each direction, and the kept ones.
 	keepBytes = 16 << 20
 )
 
-// item is a shout that this bridge has heard and nobody has handled, or the reverse.
+// item is a shout that this bridge has received but no bridge has handled, or the reverse.
 type item struct {
 	shout Shout
 	key   string
@@ -63,7 +63,7 @@ func (h *held) handle(now mono.Time, key string) bool {
 	return false
 }
 
-// match ends the oldest item with a key, if it is of the given kind.
+// match removes the oldest item with a key, if it is of the given kind.
 func (h *held) match(now mono.Time, key string, early bool) bool {
 	all := h.byKey[key]
 	if len(all) == 0 || all[0].early != early {
@@ -92,10 +92,9 @@ func (h *held) end(it *item) {
 	}
 }
 
-// expire drops what has waited too long or is too much. A process that stood still calls it
-// after it has handled what came meanwhile.
-// Early items age up to earlyNow, and the others up to now. It returns the dropped shouts that
-// nobody has handled.
+// expire drops items that are too old or exceed the buffer limits. After a stall, the process calls
+// it only after it has handled the input that arrived in the meantime. Early items age up to
+// earlyNow, and the others up to now. It returns the dropped shouts that no bridge has handled.
 func (h *held) expire(earlyNow, now mono.Time) (dropped []*item) {
 	var transfer time.Duration // for the early shouts so far, which still travel in the mesh
 	h.queue = slices.DeleteFunc(h.queue, func(it *item) bool {
@@ -137,7 +136,7 @@ func (h *held) oldest() *item {
 	return nil
 }
 
-// waiting returns what this bridge has heard and nobody has handled, in order.
+// waiting returns the shouts that this bridge has received and no bridge has handled, in order.
 func (h *held) waiting() []*item {
 	var all []*item
 	for _, it := range h.queue {

@@ -17,19 +17,19 @@ const (
 type member struct {
 	id     zre.ID
 	since  mono.Time
-	busy   mono.Time // when it last said that shouts are under way
+	busy   mono.Time // when it last said that shouts are in progress
 	passed bool      // it did not act when it should have
 	senior bool      // it was in the group before this bridge, and has not yielded since
 }
 
-// sibling is what is known of another bridge of this site, also while it is no member.
+// sibling is the state of another bridge of this site. It is kept even while that bridge is not a member.
 type sibling struct {
 	reports bool // It sends reports, so it also sends handovers.
 	met     bool // It has been a member in this mesh.
 	unmet   bool // It has reported that it is a member, and this bridge has never seen that.
 }
 
-// Handover tells another bridge of this site which shouts of other sites have been delivered.
+// Handover informs another bridge of this site which shouts of other sites have been delivered.
 type Handover struct {
 	Peer   zre.ID // the other bridge
 	Yields bool   // The sender has stopped acting, and the server has all its shouts.
@@ -64,7 +64,7 @@ func (e *Engine) addMember(now mono.Time, id zre.ID) {
 		added.senior = s.unmet
 		s.met = true
 		s.unmet = false
-		// The new member may have received shouts before it could hear their marks.
+		// The new member may have received shouts before it could receive their marks.
 		if runs := e.delivered(now); len(runs) > 0 {
 			e.fx.Handovers = append(e.fx.Handovers, Handover{Peer: id, Runs: runs})
 		}
@@ -82,7 +82,7 @@ func (e *Engine) member(id zre.ID) *member {
 	return &e.members[at]
 }
 
-// sibling returns what is known of a bridge, and makes an entry if nothing is.
+// sibling returns the state of a bridge, and creates it if necessary.
 func (e *Engine) sibling(id zre.ID) *sibling {
 	if s := e.siblings[id]; s != nil {
 		return s
@@ -111,8 +111,8 @@ func (e *Engine) siblingReports(now mono.Time, r *Report) {
 
 func (e *Engine) isNew(now mono.Time) bool { return now < e.heed.Add(meetTime) }
 
-// awaitsUnmet reports whether a bridge of this site may be acting that this one has not met.
-// The wait is bounded, because each part of a split mesh needs a bridge that acts.
+// awaitsUnmet reports whether a bridge of this site that is not yet connected to this one may be
+// active. The wait is limited, because each side of a network partition needs an active bridge.
 func (e *Engine) awaitsUnmet(now mono.Time) bool {
 	if !e.isNew(now) {
 		return false
@@ -125,7 +125,7 @@ func (e *Engine) awaitsUnmet(now mono.Time) bool {
 	return false
 }
 
-// awaitsHandover reports whether a senior member may still be acting. The wait ends when that
+// awaitsHandover reports whether a senior member may still be active. The wait ends when that
 // member yields, or when it neither handles shouts nor is busy.
 func (e *Engine) awaitsHandover(now mono.Time) bool {
 	size := 0
@@ -137,7 +137,7 @@ func (e *Engine) awaitsHandover(now mono.Time) bool {
 	moved := max(e.since, e.busyUntil(), e.out.last, e.in.last)
 	return slices.ContainsFunc(e.members, func(m member) bool {
 		willYield := m.senior && !m.passed && e.sibling(m.id).reports
-		return willYield && !e.reached(now, max(moved, m.since).Add(e.patience(size)))
+		return willYield && !e.reached(now, max(moved, m.since).Add(e.handleTimeout(size)))
 	})
 }
 
@@ -154,7 +154,7 @@ func (e *Engine) stepDown(now mono.Time) {
 	}
 }
 
-// advance finds the bridge that acts, and does what is held if it is this one.
+// advance determines the active bridge, and forwards the buffered shouts if it is this one.
 func (e *Engine) advance(now mono.Time) {
 	actor := zre.ID{}
 	for _, m := range e.members {
@@ -183,7 +183,8 @@ func (e *Engine) advance(now mono.Time) {
 	e.yield(now)
 }
 
-// yield tells the actor that it may act, once the server has all that this bridge has sent.
+// yield signals to the new active bridge that it may take over, once the server has received
+// everything that this bridge has sent.
 func (e *Engine) yield(now mono.Time) {
 	due := !e.yielded && !e.actor.IsZero() && e.actor != e.cfg.ID && e.member(e.cfg.ID) != nil
 	if due && e.reached(now, e.published) {

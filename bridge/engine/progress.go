@@ -20,9 +20,10 @@ func transferTime(size int) time.Duration {
 	return min(time.Duration(size/slowBlock)*time.Second, maxTransfer)
 }
 
-// Confirmed notes that the server has answered a PING of the time sent, and that Received had
-// every message before the answer. From the first call on, a wait for messages of the server
-// ends only when a later PING is confirmed, so it follows the link. Effects.Ping asks for one.
+// Confirmed records that the server has answered the PING sent at the time sent, and that Received
+// was called for every message before the answer. From the first call on, a wait for messages of
+// the server ends only when a later PING is confirmed, so it adapts to the link's latency.
+// Effects.Ping asks for one.
 func (e *Engine) Confirmed(now, sent mono.Time) {
 	e.awake(now)
 	e.confirmed = sent
@@ -48,8 +49,8 @@ func (e *Engine) reached(now, at mono.Time) bool {
 	return false
 }
 
-// Carrying notes that a PING is under way on a link that seems to work. loaded means that data
-// delays the PING, and not only distance. The driver calls it every TickTime while that lasts.
+// Carrying records that a PING is in flight on a link that seems to work. loaded means that queued
+// data is delaying the PING, not just latency. The driver calls it every TickTime while that lasts.
 func (e *Engine) Carrying(now mono.Time, loaded bool) {
 	busy := e.published > e.confirmed || e.actor == e.cfg.ID && loaded
 	if busy {
@@ -81,15 +82,15 @@ func (e *Engine) busyUntil() mono.Time {
 	return last.Add(busyTime + e.meshTrip)
 }
 
-// MeshTrip notes the longest round trip to another bridge of this site. The waits for what
-// that bridge says in the mesh grow with it.
+// MeshTrip records the highest round-trip latency to any other bridge of this site. Timeouts for
+// that bridge's messages in the mesh grow with it.
 func (e *Engine) MeshTrip(trip time.Duration) {
 	e.meshTrip = min(trip, maxTransfer)
 	e.out.earlyTime = stuckTime + e.meshTrip
 }
 
-// patience returns how long another bridge may take to handle a shout of the given size.
-func (e *Engine) patience(size int) time.Duration {
+// handleTimeout returns how long another bridge may take to handle a shout of the given size.
+func (e *Engine) handleTimeout(size int) time.Duration {
 	return stuckTime + 2*e.meshTrip + transferTime(size)
 }
 
@@ -107,7 +108,7 @@ func (e *Engine) catchingUp(now mono.Time) bool {
 	return false
 }
 
-// awaitsOthers reports whether this bridge has to hear from other bridges of its site before it acts.
+// awaitsOthers reports whether this bridge has to hear from other bridges of its site before it becomes active.
 func (e *Engine) awaitsOthers(now mono.Time) bool {
 	return e.awaitsUnmet(now) || e.awaitsHandover(now) || e.catchingUp(now)
 }
@@ -120,7 +121,7 @@ func (e *Engine) mayTakeOver(now mono.Time) bool {
 	return e.reached(now, max(e.from, e.busyUntil())) && now.Sub(max(e.out.last, e.in.last)) >= takeoverTime
 }
 
-// checkProgress passes over the acting bridge if it neither handles what is held nor is busy.
+// checkProgress bypasses the active bridge if it is neither handling the buffered shouts nor busy.
 func (e *Engine) checkProgress(now mono.Time) {
 	if e.actor == e.cfg.ID || e.actor.IsZero() || !e.link || len(e.foreign) > 0 || e.catchingUp(now) {
 		return
@@ -132,7 +133,7 @@ func (e *Engine) checkProgress(now mono.Time) {
 			continue
 		}
 		moved := max(free, h.last, first.at)
-		if e.reached(now, moved.Add(e.patience(first.shout.size()))) {
+		if e.reached(now, moved.Add(e.handleTimeout(first.shout.size()))) {
 			e.member(e.actor).passed = true
 			e.advance(now)
 			return

@@ -18,14 +18,14 @@ const (
 
 type runName struct{ site, id string }
 
-// run is what came of one bridge and group.
+// run tracks the shouts received from one bridge for one group.
 type run struct {
 	runName
-	group string
-	first uint64 // the number from which this bridge follows the run
-	next  uint64 // everything from first up to before it has come; 0 while first is unknown
-	told  uint64 // the highest number that the site has reported
-	ahead map[uint64]Shout
+	group    string
+	first    uint64 // the number from which this bridge follows the run
+	next     uint64 // everything from first up to before it has come; 0 while first is unknown
+	reported uint64 // the highest number that the site has reported
+	ahead    map[uint64]Shout
 
 	known  mono.Time // the earliest time at which the run is known to have existed
 	begun  mono.Time // when number 1 came; Never if this bridge did not see that
@@ -41,7 +41,7 @@ func (r *run) start(number uint64) {
 }
 
 // hasGap reports whether a shout is known to be missing.
-func (r *run) hasGap() bool { return len(r.ahead) > 0 || r.told >= max(r.next, 1) }
+func (r *run) hasGap() bool { return len(r.ahead) > 0 || r.reported >= max(r.next, 1) }
 
 // moved begins the wait for the next shout.
 func (r *run) moved(now mono.Time) {
@@ -141,7 +141,7 @@ func (rs *runs) followsGap(r *run, unsure bool) bool {
 		return true
 	}
 	for _, older := range rs.all { // in any order
-		dated := older.told > 0 || older.next > older.first // Otherwise, it may be the newer one.
+		dated := older.reported > 0 || older.next > older.first // Otherwise, it may be the newer one.
 		if dated && older.known < r.known && older.site == r.site && older.group == r.group && older.hasGap() {
 			return true
 		}
@@ -167,8 +167,9 @@ func (rs *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap 
 	if s.Number == 1 && !s.again {
 		r.begun = now
 	}
-	// Answers come in order, so the first one starts the run, unless a report may tell more.
-	awaitsReport := rs.reporting[s.Site] && r.told == 0
+	// Answers come in order, so the first one starts the run, unless a report may still provide
+	// more information.
+	awaitsReport := rs.reporting[s.Site] && r.reported == 0
 	if r.next == 0 && (s.Number == 1 || s.again && !awaitsReport) {
 		r.start(s.Number)
 	}
@@ -223,7 +224,7 @@ func (e *Engine) overdue(now mono.Time, r *run) bool {
 		return true
 	}
 	wait := gapTime
-	if r.next == 0 && r.told == 0 {
+	if r.next == 0 && r.reported == 0 {
 		wait = firstTime
 	}
 	since := r.gap
@@ -245,7 +246,7 @@ func (e *Engine) giveUpGaps(now mono.Time) {
 		if !r.hasGap() || !e.overdue(now, r) {
 			continue
 		}
-		next := r.told + 1
+		next := r.reported + 1
 		if len(r.ahead) > 0 {
 			next = 1<<64 - 1
 			for n := range r.ahead { // in any order

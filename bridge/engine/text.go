@@ -41,14 +41,14 @@ func (s *Shout) ID() string {
 	return s.Run + "-" + strconv.FormatUint(s.Number, 10)
 }
 
-// ParseID reads what ID returns.
+// ParseID parses the result of ID.
 func ParseID(id string) (run string, number uint64, ok bool) {
 	run, digits, _ := strings.Cut(id, "-")
 	n, isNumber := wire.Number(digits)
 	return run, uint64(n), isNumber && n > 0 && len(run) == 16
 }
 
-// Mark returns the frame that names the origin of a shout.
+// Mark returns the frame that identifies the origin of a shout.
 func (s *Shout) Mark() []byte {
 	b := wire.AppendFirst(make([]byte, 0, 160), Magic, "SHOUT", s.ID())
 	b = wire.AppendLine(b, "site", Encode(s.Site))
@@ -105,7 +105,7 @@ func Encode(name string) string {
 	return b.String()
 }
 
-// Decode reads what Encode returns, and reports whether it is of that form.
+// Decode parses the result of Encode, and reports whether it is well-formed.
 func Decode(word string) (string, bool) {
 	if word == "-" {
 		return "", true

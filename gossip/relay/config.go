@@ -46,7 +46,7 @@ type Handler interface {
 	Note(n gossip.Note)
 }
 
-// Transport is what a relay needs from the network.
+// Transport is the network interface that a relay uses.
 type Transport interface {
 	Listen(ctx context.Context, addr string, cfg link.Config, accept func(*link.Conn)) (Listener, error)
 	Dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error)
@@ -74,15 +74,15 @@ func (tcp) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*link
 	return link.Dial(ctx, eps, cfg)
 }
 
-// Limits of a connection. A tuple above gossip.Limits is ignored, and a message above
-// these limits ends the connection.
+// Limits of a connection. A tuple that exceeds gossip.Limits is ignored, and a message that exceeds
+// these limits closes the connection.
 const (
 	maxMessage = 64 << 10
 	maxFrames  = 8
 )
 
-// hubConfig returns the configuration of the hub's socket. It announces an ID, which
-// tells leaves of this library that the hub will not forget them.
+// hubConfig returns the configuration of the hub's socket. It announces an ID, which signals to
+// go-zyre leaves that the hub will not forget them.
 func (r *Relay) hubConfig() link.Config {
 	return link.Config{
 		Socket: link.Router, Accept: []link.SocketType{link.Dealer},

@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// flushTimeout bounds how long Close waits for hubs and leaves to accept queued messages,
-// beside two round trips. Farewells are only hints, so they are not worth a longer wait.
+// flushTimeout limits how long Close waits for hubs and leaves to accept queued messages, in
+// addition to two round trips. Farewells are only hints, so they are not worth a longer wait.
 const flushTimeout = 1 * time.Second
 
 // relayConn is a link of the engine: a connection, or a dial that may become one. It
@@ -41,7 +41,7 @@ func (r *Relay) dial(d *gossip.Dial) {
 	r.work.Go(func() { r.finishDial(ctx, w, eps) })
 }
 
-// finishDial waits for the connection and tells the engine the result.
+// finishDial waits for the connection and reports the result to the engine.
 func (r *Relay) finishDial(ctx context.Context, w *relayConn, eps []zre.Endpoint) {
 	conn, err := r.transport.Dial(ctx, eps, r.leafConfig())
 	w.cancel()
@@ -63,7 +63,7 @@ func (r *Relay) finishDial(ctx context.Context, w *relayConn, eps []zre.Endpoint
 	}
 }
 
-// dialFailure returns why a hub cannot be reached. The engine's note names the hub.
+// dialFailure returns why a hub cannot be reached. The engine's note identifies the hub.
 func dialFailure(err error) string {
 	if dial := (*link.DialError)(nil); errors.As(err, &dial) && len(dial.Causes) == 1 {
 		err = dial.Causes[0].Err
@@ -133,7 +133,7 @@ func (w *relayConn) Receive(_ *link.Conn, b *link.Batch) {
 	w.msgs = linkdriver.Reuse(msgs)
 }
 
-// Wrote tells the engine how much the network has accepted.
+// Wrote reports to the engine how much the network has accepted.
 func (w *relayConn) Wrote(_ *link.Conn, _, bytes int) {
 	r := w.r
 	r.mu.Lock()
@@ -159,9 +159,9 @@ func (w *relayConn) Closed(_ *link.Conn, err error) {
 	r.step(&gossip.Lost{Link: w.link, Why: why})
 }
 
-// Close publishes that this node leaves, and ends the relay. It waits up to a second for
-// hubs and leaves to accept queued messages. If ctx ends earlier, it returns ctx.Err().
-// It may be called more than once.
+// Close publishes that this node is leaving, and stops the relay. It waits up to a second for hubs
+// and leaves to accept queued messages. If ctx ends earlier, it returns ctx.Err(). It may be called
+// more than once.
 func (r *Relay) Close(ctx context.Context) error {
 	r.Stop()
 	return linkdriver.Await(ctx, r.done, func() {

@@ -46,9 +46,8 @@ type Relay struct {
 	notifying bool // notify is running
 }
 
-// Open listens on the addresses of cfg.Bind. Everything else starts with Run. ctx bounds
-// only this call. The error names the address that can't be used, and nothing is left
-// open then.
+// Open listens on the addresses of cfg.Bind. Everything else starts with Run. ctx applies only to
+// this call. If an address cannot be used, the error includes it, and nothing is left open.
 func Open(ctx context.Context, cfg Config) (*Relay, error) {
 	r := &Relay{
 		cfg: cfg, self: cfg.ID, transport: cfg.Transport, clock: alarm.StartClock(),

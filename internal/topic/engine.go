@@ -26,7 +26,7 @@ type Engine[S comparable] struct {
 	searchCounter uint64
 }
 
-// peer is what the engine knows about another node.
+// peer is the engine's state for another node.
 type peer struct {
 	id       zre.ID
 	name     string
@@ -45,7 +45,7 @@ type peer struct {
 
 	// The peer as a publisher.
 	isWatcher bool
-	changes   []change // of this node's filters, which it has yet to be told
+	changes   []change // of this node's filters, which it has not been sent yet
 }
 
 // A Note is a warning for the log.

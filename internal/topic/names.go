@@ -48,7 +48,7 @@ func CheckFilter(filter string) error {
 	return nil
 }
 
-// checkText returns what is wrong with a topic or filter apart from its wildcards, or "".
+// checkText describes the problem with a topic or filter, ignoring its wildcards, or returns "".
 func checkText(text string) string {
 	levels := strings.Count(text, separator) + 1
 	switch {
@@ -66,7 +66,7 @@ func checkText(text string) string {
 	return ""
 }
 
-// checkWildcards returns what is wrong with the wildcards of a filter, or "".
+// checkWildcards describes the problem with the wildcards of a filter, or returns "".
 func checkWildcards(filter string) string {
 	levels := strings.Split(filter, separator)
 	for i, level := range levels {

@@ -114,8 +114,8 @@ func (e *Engine[S]) filtersChanged(from zre.ID, body []byte) {
 	}
 }
 
-// applyLine applies one line of Filters, and returns what is wrong with it. It ignores unknown kinds
-// of lines.
+// applyLine applies one line of Filters, and returns a note if it is invalid. It ignores unknown
+// kinds of lines.
 func (e *Engine[S]) applyLine(p *peer, line string) Note {
 	if line == "" {
 		return Note{}

@@ -26,7 +26,7 @@ func (e *Engine[S]) Subscribe(filter string, s S) error {
 	e.local.Add(filter, s)
 	e.routes.clear()
 	if !isKnown {
-		e.tellWatchers(change{lineAdd, filter})
+		e.notifyWatchers(change{lineAdd, filter})
 	}
 	return nil
 }
@@ -38,11 +38,11 @@ func (e *Engine[S]) Unsubscribe(filter string, s S) {
 	e.local.Remove(filter, s)
 	e.routes.clear()
 	if _, isStillUsed := slices.BinarySearch(e.filters, filter); !isStillUsed {
-		e.tellWatchers(change{lineRemove, filter})
+		e.notifyWatchers(change{lineRemove, filter})
 	}
 }
 
-func (e *Engine[S]) tellWatchers(c change) {
+func (e *Engine[S]) notifyWatchers(c change) {
 	for _, p := range e.peers {
 		if p.isWatcher {
 			p.addChange(c)

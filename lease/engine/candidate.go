@@ -17,7 +17,7 @@ const (
 	// maxTrip is the longest round trip to a voter that can begin a term. Taking the lease and
 	// renewing it for the first time must both fit into PromiseTime less Margin.
 	maxTrip = 1800 * time.Millisecond
-	// maxLosses bounds how far the pause grows with lost rounds.
+	// maxLosses limits how far the pause grows with lost rounds.
 	maxLosses = 4
 	// Margin is how long before the promises could run out a term ends.
 	Margin = time.Second
@@ -52,7 +52,7 @@ const (
 	ended // the majority was lost; the work may not have stopped yet
 )
 
-// Candidate wants a lease, and holds it.
+// Candidate acquires and holds a lease.
 type Candidate struct {
 	id      zre.ID
 	voters  []zre.ID
@@ -73,7 +73,7 @@ type Candidate struct {
 	backoff float64       // round trips to wait after that round
 }
 
-// NewCandidate returns a candidate that does not want the lease yet.
+// NewCandidate returns a candidate that is not requesting the lease yet.
 func NewCandidate(id zre.ID, voters []zre.ID, seed uint64) *Candidate {
 	return &Candidate{id: id, voters: voters, rng: rand.New(rand.NewPCG(seed, 1)), next: mono.Never}
 }
@@ -93,7 +93,7 @@ func (c *Candidate) all(v Verb, epoch uint64, timeout time.Duration) {
 	}
 }
 
-// Want begins to wait for the lease.
+// Want starts waiting for the lease.
 func (c *Candidate) Want(now mono.Time) {
 	if c.phase == idle {
 		c.phase = looking
@@ -131,7 +131,7 @@ func (c *Candidate) Next() mono.Time {
 	return c.next
 }
 
-// Tick does what is due. After it, a term may have ended: see Epoch.
+// Tick handles expired timers. Afterwards, a term may have ended: see Epoch.
 func (c *Candidate) Tick(now mono.Time) {
 	c.expire(now)
 	if now < c.next {
@@ -151,7 +151,7 @@ func (c *Candidate) Tick(now mono.Time) {
 	}
 }
 
-// expire ends a term that no majority has renewed. Only a new epoch can win the lease back.
+// expire ends a term that a quorum has not renewed. Only a new epoch can win the lease back.
 func (c *Candidate) expire(now mono.Time) {
 	if c.phase == holding && now >= c.Limit().Add(-Margin) {
 		c.phase = ended
@@ -159,8 +159,8 @@ func (c *Candidate) expire(now mono.Time) {
 	}
 }
 
-// Answered takes the answer to an Ask that was sent at the time sent. ok is false if there
-// was none that can be read.
+// Answered handles the answer to an Ask that was sent at the time sent. ok is false if there was no
+// valid answer.
 func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok bool) {
 	c.expire(now)
 	if ok {
@@ -193,15 +193,15 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 			c.losses = 0
 		}
 	case a.Verb == Take && promised && (a.Epoch != c.epoch || c.phase <= looking):
-		c.asks = append(c.asks, Ask{a.Voter, Free, a.Epoch, c.patience()}) // it came too late
+		c.asks = append(c.asks, Ask{a.Voter, Free, a.Epoch, c.roundTimeout()}) // it came too late
 	case (a.Verb == Take || a.Verb == Keep) && promised && c.phase == holding && a.Epoch == c.epoch:
 		c.until[a.Voter] = max(c.until[a.Voter], sent.Add(s.Left))
 	}
 }
 
-// patience returns how long voters have to answer take and free. It grows with lost rounds,
-// because the round trip of show does not tell how long a voter needs to save a promise.
-func (c *Candidate) patience() time.Duration {
+// roundTimeout returns how long voters have to answer take and free. It grows with lost rounds,
+// because the round trip of show does not reveal how long a voter needs to save a promise.
+func (c *Candidate) roundTimeout() time.Duration {
 	return min(time.Duration(1+c.losses)*takeTime+2*c.trip, maxTrip)
 }
 
@@ -209,15 +209,15 @@ func (c *Candidate) take(now mono.Time) {
 	c.highest++
 	c.phase = taking
 	c.epoch = c.highest
-	c.next = now.Add(c.patience())
+	c.next = now.Add(c.roundTimeout())
 	c.refused = map[zre.ID]bool{}
 	c.until = map[zre.ID]mono.Time{}
-	c.all(Take, c.epoch, c.patience())
+	c.all(Take, c.epoch, c.roundTimeout())
 }
 
 // lose gives back the promises of a round that this node has not won.
 func (c *Candidate) lose(now mono.Time) {
-	c.all(Free, c.epoch, c.patience())
+	c.all(Free, c.epoch, c.roundTimeout())
 	c.lost = now
 	c.losses = min(c.losses+1, maxLosses)
 	// Candidates split the votes if they ask within one trip, so far ones spread out more.
@@ -229,7 +229,7 @@ func (c *Candidate) lose(now mono.Time) {
 // Release gives the lease back, or stops waiting for it. The work must have stopped.
 func (c *Candidate) Release(now mono.Time) {
 	if c.phase != idle && c.phase != looking {
-		c.all(Free, c.epoch, c.patience())
+		c.all(Free, c.epoch, c.roundTimeout())
 	}
 	if c.phase == holding || c.phase == ended {
 		c.rest = now.Add(restTime)

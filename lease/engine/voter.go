@@ -5,7 +5,7 @@
 // and under an epoch that only grows. The holder renews its promises each second, and stops
 // one second before those of a majority could have run out.
 //
-// Times are of a clock that does not stand still while the computer sleeps.
+// Times come from a clock that keeps running while the host is suspended.
 package engine
 
 import (
@@ -28,13 +28,13 @@ const (
 	maxLeap  = 1_000_000_000 // an epoch may be this much above the highest
 )
 
-// Kept is what a voter has on disk.
+// Kept is a voter's persistent state.
 type Kept struct {
 	Highest, Epoch uint64
 	Holder         zre.ID
 }
 
-// State is what a voter answers: the highest epoch that it has seen, and its last promise.
+// State is a voter's response: the highest epoch that it has seen, and its last promise.
 type State struct {
 	Kept
 	Left time.Duration // time that the promise still lasts; 0: the lease is free here
@@ -78,7 +78,7 @@ func NewVoter(now mono.Time, kept Kept) *Voter {
 	return &Voter{kept: kept, until: now.Add(PromiseTime)}
 }
 
-// Kept returns what has to be on disk before the last answer is sent.
+// Kept returns the state that must be on disk before the last answer is sent.
 func (v *Voter) Kept() Kept { return v.kept }
 
 // Show returns the state of the voter.
@@ -119,7 +119,7 @@ func (v *Voter) promise(now mono.Time, caller zre.ID, epoch uint64) {
 	v.until = now.Add(PromiseTime)
 }
 
-// Free ends the promise of a caller that does not need it anymore.
+// Free ends the promise of a caller that no longer needs it.
 func (v *Voter) Free(now mono.Time, caller zre.ID, epoch uint64) State {
 	if v.kept.Holder == caller && v.kept.Epoch == epoch {
 		v.until = v.until.Min(now)

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Answer is what one call is to be sent.
+// Answer is the outgoing response to one call.
 type Answer struct {
 	Ref    any // the driver's
 	id     string
@@ -54,9 +54,9 @@ func (a *Answer) finish(r *Run) {
 	a.done = true
 }
 
-// Next returns the next message to send to Peer. If there is none, over says whether
-// the answer is complete; otherwise the driver calls Next again when Effects.Wake has
-// the answer. Of the last message the driver tells Sent.
+// Next returns the next message to send to Peer. If there is none, over reports whether the answer
+// is complete; otherwise the driver calls Next again when Effects.Wake contains the answer. After
+// the last message, the driver calls Sent.
 func (a *Answer) Next() (msg []byte, last, over bool) {
 	switch {
 	case a.over:
@@ -96,10 +96,10 @@ func (a *Answer) Pending() bool { return a.hasPart && !a.over }
 // Peer returns the caller.
 func (a *Answer) Peer() zre.ID { return a.peer.id }
 
-// Sent tells that the last message of an answer has been sent, or cannot be.
+// Sent reports that the last message of an answer has been sent, or cannot be.
 func (e *Engine) Sent(a *Answer) { e.drop(a) }
 
-// callerSays takes MORE and STOP.
+// callerSays handles MORE and STOP.
 func (e *Engine) callerSays(now mono.Time, a *Answer, verb, number string) {
 	if verb == "STOP" {
 		e.drop(a)
@@ -113,8 +113,8 @@ func (e *Engine) callerSays(now mono.Time, a *Answer, verb, number string) {
 	}
 }
 
-// callerExited ends an answer whose caller has exited. A run with a key continues, since the
-// caller may return and repeat the call.
+// callerExited cancels an answer whose caller has exited. A run with a key continues, since the
+// caller may reconnect and retry the call.
 func (e *Engine) callerExited(a *Answer) {
 	if a.run.Key == "" || a.run.phase == finished {
 		e.drop(a)
@@ -130,7 +130,7 @@ func (a *Answer) moving(now mono.Time, d time.Duration) bool {
 	return a.done && now.Sub(a.peer.fed) < d
 }
 
-// expired ends an answer whose caller waits no longer, or takes nothing.
+// expired cancels an answer whose caller has timed out or stopped reading.
 func (a *Answer) expired(e *Engine, now mono.Time) {
 	if now < a.deadline && a.moving(now, stalledTime) {
 		e.timers.set(&a.timer, a.deadline.Min(a.peer.fed.Add(stalledTime)))

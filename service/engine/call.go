@@ -12,13 +12,13 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Request is what a caller asks for.
+// Request describes a call to make.
 type Request struct {
 	Name       string // service or service.endpoint
 	Body       []byte
 	Lines      []byte        // the application's lines, as wire.AppendLine writes them
 	Key        string        // makes repetitions one call
-	Timeout    time.Duration // told to the instance; 0: none
+	Timeout    time.Duration // sent to the instance; 0: none
 	To         zre.ID        // the only instance that will do; zero: any
 	ToKey      curve.Key     // the key that the instance must have proved; zero: any
 	Idempotent bool          // may run twice: it is sent again after an exit
@@ -26,7 +26,7 @@ type Request struct {
 	Stream     bool          // pieces are taken one by one; otherwise the answer is gathered
 }
 
-// Call is a call under way.
+// Call is a call in progress.
 type Call struct {
 	Ref    any // the driver's
 	req    Request
@@ -56,7 +56,7 @@ type Call struct {
 	sentAt     mono.Time // when the last CALL was sent
 	searchEnds mono.Time // when it fails if all instances lack the endpoint; 0 until one does
 
-	window int64 // credit that is under way at most
+	window int64 // credit that is in progress at most
 	share  int64 // the part of the window that counts against Limits.PeerCredit
 	left   int64 // credit that the instance has left
 	taken  int64 // bytes taken since the last MORE
@@ -142,8 +142,8 @@ func (e *Engine) Pull(now mono.Time, c *Call) (m Message, ok bool) {
 	return Message{}, false
 }
 
-// Unsent tells that a message could not be sent. If it begins a call, another instance may
-// have that. If it is a PART, its credit is free again.
+// Unsent reports that a message could not be sent. If it was the first message of a call, the call
+// may go to another instance. If it was a PART, its credit is returned.
 func (e *Engine) Unsent(m Message) {
 	if c := m.Begins; c != nil && c.phase == callSent && c.peer.id == m.Peer {
 		e.refused(c)
@@ -163,7 +163,7 @@ func (e *Engine) refused(c *Call) {
 	e.retry(c)
 }
 
-// retry takes back an attempt that has not run.
+// retry undoes an attempt that has not run.
 func (e *Engine) retry(c *Call) {
 	e.release(c)
 	e.homes.refused(c)
@@ -207,8 +207,8 @@ func (c *Call) Waits() error {
 	return ErrNoInstance
 }
 
-// GiveUp ends a call whose caller does not wait anymore, and says what is known about
-// it. If late is set, its time was up, and other instances are preferred until this one
+// GiveUp cancels a call whose caller has stopped waiting, and reports what is known about its
+// outcome. If late is set, the call timed out, and other instances are preferred until this one
 // answers.
 func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error) {
 	why = c.Waits()
@@ -222,7 +222,7 @@ func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error)
 	return stop, send, c.err
 }
 
-// expired ends a pause after which busy instances are asked again.
+// expired ends the backoff, after which busy instances are retried.
 func (c *Call) expired(e *Engine, _ mono.Time) {
 	c.busy = c.busy[:0]
 	c.lacking = c.lacking[:0]
@@ -237,7 +237,7 @@ func (e *Engine) leaveWaiting(c *Call) {
 	}
 }
 
-// release forgets that a call is under way at its instance.
+// release removes a call from its instance's count of calls in progress.
 func (e *Engine) release(c *Call) {
 	e.timers.set(&c.timer, mono.Never)
 	if c.peer.calls[c.id] != c {
@@ -249,7 +249,7 @@ func (e *Engine) release(c *Call) {
 	c.peer.extra -= c.pace.extra
 }
 
-// end ends a call. After an attempt that may have run, the error does not deny that.
+// end finishes a call. If an earlier attempt may have run, the error does not claim that the call has not run.
 func (e *Engine) end(c *Call, err error) {
 	if c.phase == callEnded {
 		return
@@ -267,7 +267,7 @@ func (e *Engine) end(c *Call, err error) {
 	e.fx.Wake = append(e.fx.Wake, c)
 }
 
-// deniesRun reports whether err tells the caller that its call has not run.
+// deniesRun reports whether err guarantees that the call has not run.
 func deniesRun(err error) bool {
 	return err == ErrBusy || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
 }
@@ -280,7 +280,7 @@ func (e *Engine) instanceExited(_ mono.Time, c *Call) {
 	e.fx.Wake = append(e.fx.Wake, c)
 }
 
-// afterExit repeats an idempotent call whose instance has exited, and ends any other.
+// afterExit retries an idempotent call whose instance has exited, and fails any other call.
 func (e *Engine) afterExit(c *Call) {
 	if !c.req.Idempotent {
 		e.end(c, ErrInDoubt)

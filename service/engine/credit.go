@@ -7,16 +7,16 @@ import (
 )
 
 const (
-	// maxCredit bounds the credit of a call that has grown, in bytes.
+	// maxCredit limits the credit of a call that has grown, in bytes.
 	maxCredit = 8 << 20
-	// maxExtraCredit bounds the growth of all calls to one peer together, in bytes.
+	// maxExtraCredit limits the growth of all calls to one peer together, in bytes.
 	maxExtraCredit = 16 << 20
 	// creditTrips is the number of round trips that credit should last. Half of it is used before
 	// the caller gives more, and the rate may double meanwhile.
 	creditTrips = 4
 )
 
-// pace is what a caller measures of an answer, so that its credit can follow the link.
+// pace holds a caller's measurements of an answer, which adapt its credit to the link.
 type pace struct {
 	sent    mono.Time     // when the CALL was sent
 	moved   mono.Time     // when the last PART arrived
@@ -62,8 +62,8 @@ func (e *Engine) widen(c *Call) int64 {
 	return added
 }
 
-// grant returns the bytes of the next MORE: what the application has taken, and more if the
-// credit holds the answer back.
+// grant returns the bytes of the next MORE: the amount that the application has consumed, plus an
+// increase if the credit is limiting throughput.
 func (e *Engine) grant(now mono.Time, c *Call) int64 {
 	lasts := now.Sub(c.pace.granted).Seconds() * float64(c.window) / float64(max(c.taken, 1))
 	n := c.taken + e.widen(c)

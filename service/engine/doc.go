@@ -12,8 +12,8 @@
 //	          FAIL id code; text         over; the call may have had effects
 //	          BUSY id                    not begun, and never will be
 //
-// The driver tells the engine which peers join, leave and exit, and passes it their
-// messages. What the engine wants done at once is in Effects. Messages that belong to
-// a call or to an answer are pulled by the goroutine that owns it, with Call.Next and
-// Answer.Next, so that nothing gathers behind a peer that does not read.
+// The driver reports to the engine which peers join, leave and exit, and passes it their messages.
+// Immediate actions are returned in Effects. Messages that belong to a call or to an answer are
+// pulled by the goroutine that owns it, with Call.Next and Answer.Next, so that nothing accumulates
+// behind a peer that does not read.
 package engine

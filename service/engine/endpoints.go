@@ -44,7 +44,7 @@ func saysNoEndpoint(verb string, m *wire.Message) bool {
 	return verb == "FAIL" && m.Word(1) == strconv.Itoa(CodeNoEndpoint) && string(m.Body) == noEndpointText
 }
 
-// missedEndpoint handles an answer that says that the endpoint is missing, and the answer to a
+// missedEndpoint handles an answer reporting that the endpoint is missing, and the answer to a
 // probe. It reports false for any other answer.
 func (e *Engine) missedEndpoint(now mono.Time, c *Call, verb string, m *wire.Message) bool {
 	missing := saysNoEndpoint(verb, m)
@@ -83,7 +83,7 @@ func (e *Engine) skipInstance(now mono.Time, c *Call) {
 	e.retry(c)
 }
 
-// awaitEndpoint ends or pauses a call after every instance has reported its endpoint missing.
+// awaitEndpoint fails or delays a call after every instance has reported its endpoint missing.
 func (e *Engine) awaitEndpoint(now mono.Time, c *Call) {
 	switch {
 	case c.req.NoWait || e.stopped || now >= c.searchEnds:

@@ -20,7 +20,7 @@ import (
 // Magic begins every message of this protocol.
 const Magic = "ZSV1"
 
-// Config is what an engine needs from its driver.
+// Config holds the settings that the driver passes to an engine.
 type Config struct {
 	ID     zre.ID // this node
 	Run    uint64 // drawn at random for each run: it makes the ids of calls unique
@@ -31,9 +31,9 @@ type Config struct {
 	Patient bool // Drain sets no limit on the time of running calls
 }
 
-// Limits bound what an engine holds. Zero fields mean the defaults named here. If Credit
-// and PeerCredit are both zero, the credit of a call grows as far as the link needs it: up to
-// 8 MiB, and by 16 MiB for all calls to one peer.
+// Limits restricts the state that an engine stores. Zero fields mean the defaults given here. If
+// Credit and PeerCredit are both zero, the credit of a call grows as far as the link needs it: up
+// to 8 MiB, and by 16 MiB for all calls to one peer.
 type Limits struct {
 	Parallel     int   // calls that run at once, for each endpoint; default 64
 	Waiting      int   // calls that wait, for each endpoint; default 1024
@@ -109,7 +109,7 @@ type peer struct {
 	fed     mono.Time          // when it last gave credit
 }
 
-// Effects is what the driver has to do after a call of the engine.
+// Effects lists the actions that the driver must perform after calling the engine.
 type Effects struct {
 	Begin   []*Run    // start the handler
 	Cancel  []*Run    // cancel the handler's context
@@ -149,15 +149,15 @@ func New(cfg Config) *Engine {
 	return e
 }
 
-// Effects returns what is to be done since the last call of Effects.
+// Effects returns the actions accumulated since its last call.
 func (e *Engine) Effects() Effects {
 	fx := e.fx
 	e.fx = Effects{}
 	return fx
 }
 
-// Reuse takes back the memory of effects that have been performed. The engine must not
-// have been called since Effects returned them.
+// Reuse reclaims the memory of effects that have been performed. The engine must not have been
+// called since Effects returned them.
 func (e *Engine) Reuse(fx Effects) {
 	e.fx.Begin = emptied(fx.Begin)
 	e.fx.Cancel = emptied(fx.Cancel)
@@ -189,7 +189,7 @@ func Split(name string) (service, endpoint string, ok bool) {
 	return service, endpoint, validService(service) && (!dotted || validPart(strings.TrimPrefix(endpoint, "$")))
 }
 
-// validService takes names with one slash too: map/… and lease/… are layers of their own.
+// validService also accepts names with one slash, which the map/… and lease/… layers use.
 func validService(s string) bool {
 	layer, name, slash := strings.Cut(s, "/")
 	return validPart(layer) && (!slash || validPart(name))
@@ -210,7 +210,7 @@ func (e *Engine) peer(id zre.ID) *peer {
 	return p
 }
 
-// Exited ends all that a peer has to do with this node.
+// Exited cleans up all calls and state that involve a peer.
 func (e *Engine) Exited(now mono.Time, id zre.ID) {
 	for _, s := range sorted(e.services, func(s *service) string { return s.name }) {
 		e.Left(id, s.name)
@@ -238,7 +238,7 @@ func sorted[K comparable, T any, O cmp.Ordered](m map[K]T, by func(T) O) []T {
 	return all
 }
 
-// Receive takes a whisper that begins with Magic.
+// Receive handles a whisper that begins with Magic.
 func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 	m, err := wire.Parse(Magic, data)
 	if err != nil || len(m.ID()) > maxID {
@@ -263,8 +263,8 @@ func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 	}
 }
 
-// reply sends a short message that nobody waits for. What a peer does not read does
-// not gather: beyond a bound, replies are left out, and calls run out of time.
+// reply sends a short message without waiting. Replies to a peer that is not reading do not
+// accumulate: beyond a limit they are dropped, and the calls time out.
 func (e *Engine) reply(to zre.ID, verb, text string, words ...string) {
 	if len(e.fx.Replies) < maxReplies {
 		e.fx.Replies = append(e.fx.Replies, Message{Peer: to, Data: encode(verb, []byte(text), words...)})
@@ -284,7 +284,7 @@ func encode(verb string, body []byte, words ...string) []byte {
 	return wire.AppendBody(wire.AppendFirst(b, Magic, verb, words...), body)
 }
 
-// Idle reports whether the engine holds nothing but what is offered and kept for keys.
+// Idle reports whether the engine holds only offers and the answers stored for keys.
 func (e *Engine) Idle() bool {
 	for _, p := range e.peers { // in any order
 		if len(p.answers)+len(p.calls) > 0 || p.credit != 0 || p.extra != 0 {

@@ -19,7 +19,7 @@ var (
 	ErrCanceled = errors.New("the caller disconnected or canceled the call")
 )
 
-// Failure is an answer that says that a call failed.
+// Failure is an answer reporting that a call failed.
 type Failure struct {
 	Code int    // 400 to 599
 	Text string // the reason, for people; at most 1024 bytes
@@ -27,9 +27,9 @@ type Failure struct {
 
 func (f *Failure) Error() string { return fmt.Sprintf("%s (%d)", f.Text, f.Code) }
 
-// Is makes the failure of a call whose time was up match context.DeadlineExceeded. That
-// failure, and one that reports a lost answer, also match ErrInDoubt. A refusal by the rules
-// of a roster matches roster.ErrDenied, and also ErrNoInstance if the instance may not serve.
+// Is makes the failure of a call that timed out match context.DeadlineExceeded. That failure, and
+// one that reports a lost answer, also match ErrInDoubt. A refusal by the rules of a roster matches
+// roster.ErrDenied, and also ErrNoInstance if the instance may not serve.
 func (f *Failure) Is(err error) bool {
 	switch err {
 	case ErrInDoubt:
@@ -51,7 +51,7 @@ func isRefusal(err error) bool {
 // Busy is the result of a handler that refuses a call before it has begun.
 var Busy = &Failure{Text: "busy"}
 
-// busyTooLate takes the place of Busy once a part of the answer has left.
+// busyTooLate replaces Busy once part of the answer has been sent.
 var busyTooLate = &Failure{CodeFailed, "the handler reported that it is busy after it had begun to answer"}
 
 // Codes that the protocol itself answers with.

@@ -63,7 +63,7 @@ func (h *homes) sent(c *Call, limit int) {
 	}
 }
 
-// refused takes back an attempt that has not begun.
+// refused undoes an attempt that has not begun.
 func (h *homes) refused(c *Call) {
 	known := h.of(c)
 	if known == nil || known.instance != c.sentTo {

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// service is what a caller knows of a service.
+// service is a caller's view of a service.
 type service struct {
 	name      string
 	instances []*instance
@@ -21,7 +21,7 @@ type service struct {
 type instance struct {
 	id    zre.ID
 	key   curve.Key
-	calls int  // calls of this node that are under way there
+	calls int  // calls of this node that are in progress there
 	late  bool // a call ran out of time here, and nothing was heard since
 
 	missing map[string]mono.Time // endpoints that it lacked, and until when to avoid it for them
@@ -43,8 +43,8 @@ func (e *Engine) wakeWaiting(s *service) {
 	}
 }
 
-// Stop tells that this node is about to end. From now on, a call for which there is no
-// instance ends with ErrNoInstance.
+// Stop signals that this node is about to stop. From now on, a call for which there is no instance
+// fails with ErrNoInstance.
 func (e *Engine) Stop() {
 	e.stopped = true
 	for _, s := range sorted(e.services, func(s *service) string { return s.name }) {
@@ -66,8 +66,7 @@ func (e *Engine) Left(id zre.ID, name string) {
 	e.forgetService(s)
 }
 
-// Instances returns who offers a service, and how many of our calls are under way at
-// each.
+// Instances returns the peers that offer a service, and the number of this node's calls in progress at each.
 func (e *Engine) Instances(name string) map[zre.ID]int {
 	all := map[zre.ID]int{}
 	if s := e.services[name]; s != nil {

@@ -27,9 +27,9 @@ type Offer struct {
 	turnedAway []zre.ID // up to two callers that have found no free place since the last look
 }
 
-// Serve offers an endpoint, whose name Split accepts. Zero limits are the engine's; a
-// negative number of waiting calls is none. It returns nil if the name is offered
-// already. An offer that drains gives up its name, and finishes its calls.
+// Serve offers an endpoint, whose name Split accepts. Zero limits select the engine's defaults, and
+// a negative number of waiting calls allows none. It returns nil if the name is already offered. A
+// draining offer gives up its name, and finishes its calls.
 func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 	if e.offered(name) {
 		return nil
@@ -46,8 +46,8 @@ func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 	return o
 }
 
-// Also offers an endpoint under another name too: all its names share one queue. It
-// returns false if the name is offered already.
+// Also offers an endpoint under another name too: all its names share one queue. It returns false
+// if the name is already offered.
 func (e *Engine) Also(o *Offer, name string) bool {
 	if e.offered(name) {
 		return false
@@ -61,8 +61,8 @@ func (e *Engine) offered(name string) bool {
 	return o != nil && !o.draining
 }
 
-// Drain ends an offer: calls that wait or still come are refused, running ones have
-// half a minute unless Config.Patient is set. Effects.Drained tells when none is left.
+// Drain withdraws an offer. Queued and newly arriving calls are refused, and running calls get 30 s
+// to finish unless Config.Patient is set. Effects.Drained reports when none is left.
 func (e *Engine) Drain(now mono.Time, o *Offer) {
 	if o.draining {
 		return
@@ -78,8 +78,8 @@ func (e *Engine) Drain(now mono.Time, o *Offer) {
 	e.checkDrained(o)
 }
 
-// expired cancels what runs on after the end of the service. Finished answers continue while
-// they move.
+// expired cancels handlers that are still running after the service has closed. Finished answers
+// are still sent as long as they make progress.
 func (o *Offer) expired(e *Engine, now mono.Time) {
 	if !o.draining {
 		e.evictStuck(now, o)
@@ -97,7 +97,7 @@ func (o *Offer) expired(e *Engine, now mono.Time) {
 	}
 }
 
-// serviceEnded says that a handler was cut off. Package letters recognizes its text.
+// serviceEnded reports that a handler was canceled. Package letters recognizes its text.
 var serviceEnded = &Failure{CodeFailed, "the service has ended"}
 
 // Abort fails the calls of a draining offer whose handlers still run, and cancels the handlers.

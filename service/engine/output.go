@@ -6,8 +6,9 @@ import (
 	"hash"
 )
 
-// output describes what the application has taken of a streamed answer. If the call is repeated,
-// the new answer has to begin with the same bytes. Digests compare them in constant memory.
+// output describes the part of a streamed answer that the application has consumed. If the call is
+// retried, the new answer has to begin with the same bytes. Digests compare them in constant
+// memory.
 type output struct {
 	taken hash.Hash
 	size  int64

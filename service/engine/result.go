@@ -14,7 +14,7 @@ var (
 	errOtherAnswer = fmt.Errorf("%w; the call was retried, and the new answer differs from the part already received", ErrInDoubt)
 )
 
-// answered takes an answer to a call from the instance that has it.
+// answered handles an answer to a call from the instance that has it.
 func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, size int) {
 	if verb != "BUSY" && e.distrust(c) {
 		return
@@ -63,7 +63,7 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 	}
 }
 
-// reject ends a call whose answer is of no use, and tells its instance.
+// reject fails a call whose answer is unusable, and notifies its instance.
 func (e *Engine) reject(c *Call, err error) {
 	c.stop = true
 	e.end(c, err)

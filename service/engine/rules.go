@@ -11,13 +11,14 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// barredTime is how long a call waits while all instances are such as may not serve it. Without
-// a wait, one of them could fail every call that is made before the true instance is met.
+// barredTime is how long a call waits when none of the instances is allowed to serve it. Without
+// this wait, one such instance could fail every call that is made before a legitimate instance
+// connects.
 const barredTime = 3 * time.Second
 
-// Rules say who may call and serve in a secure mesh. Package service implements them.
+// Rules decide who may call and serve in a secure mesh. Package service implements them.
 type Rules interface {
-	// Key returns the key that a peer, or this node, has proved.
+	// Key returns the authenticated key of a peer or of this node.
 	Key(peer zre.ID) curve.Key
 	// Scope returns the suffix for the keys of a member's calls: see Offer.KeysPerMember.
 	Scope(key curve.Key) string
@@ -127,7 +128,7 @@ func (c *Call) accepts(in *instance) bool {
 	return (c.req.To.IsZero() || c.req.To == in.id) && (c.req.ToKey.IsZero() || c.req.ToKey == in.key)
 }
 
-// bar notes why a waiting call uses none of the instances that are there, and ends the call
+// bar records why a waiting call cannot use any of the available instances, and fails the call
 // after barredTime. It reports whether the rules are the reason.
 func (e *Engine) bar(now mono.Time, c *Call) bool {
 	wasBarred := c.barred != nil

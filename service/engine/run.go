@@ -60,7 +60,7 @@ func (r *Run) Deadline() mono.Time {
 	return r.answers[0].deadline
 }
 
-// called takes a CALL.
+// called handles a CALL.
 func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	id := string(m.ID())
 	name := m.Word(1)
@@ -124,7 +124,7 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	}
 }
 
-// hasPlaceFor reports whether an offer takes another call. One caller gets a quarter of the places.
+// hasPlaceFor reports whether an offer can accept another call. One caller may use a quarter of the slots.
 func (o *Offer) hasPlaceFor(caller zre.ID) bool {
 	taken := max(len(o.answers), o.running+len(o.queue))
 	return taken < o.places && o.callers[caller] < max(1, o.places/4)
@@ -150,9 +150,9 @@ func (e *Engine) newRun(o *Offer, name string, from *peer, key string, m *wire.M
 	return r
 }
 
-// Part takes a piece of the answer from the handler. The caller pulls it with Next of
-// the answer that Part returns, until Next has sent it. Without credit, or with a key,
-// pieces are gathered and there is nothing to pull.
+// Part accepts a chunk of the answer from the handler. The caller pulls it with Next of the answer
+// that Part returns, until Next has sent it. Without credit, or with a key, chunks are buffered and
+// there is nothing to pull.
 func (e *Engine) Part(r *Run, piece []byte) (*Answer, error) {
 	switch {
 	case r.canceled && r.Key == "" || r.phase != running:
@@ -174,8 +174,7 @@ func (e *Engine) Part(r *Run, piece []byte) (*Answer, error) {
 
 var tooLarge = &Failure{CodeTooLarge, "the answer is too large"}
 
-// Finish takes the result of a handler that has returned, and returns the answers that
-// are to be sent now.
+// Finish accepts the result of a handler that has returned, and returns the answers that are to be sent now.
 func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []*Answer {
 	failure = r.verdict(failure, len(r.result)+len(body) > e.cfg.Limits.Message)
 	switch {
@@ -205,7 +204,7 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 	if len(r.answers) > 0 {
 		e.unsentBytes += int64(len(r.result))
 	}
-	// The place is free at once, unless too much waits to be sent already.
+	// The slot is freed immediately, unless too much data is already queued.
 	r.holds = len(r.answers) > 0 && e.unsentBytes > e.cfg.Limits.WaitingBytes
 	if !r.holds {
 		e.leavePlace(r)
@@ -213,7 +212,7 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 	return slices.DeleteFunc(answers, func(a *Answer) bool { return a.gone })
 }
 
-// verdict returns the failure that callers are told, given that of the handler.
+// verdict converts a handler's failure to the failure that is reported to callers.
 func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 	switch {
 	case failure == nil && oversized:
@@ -238,7 +237,7 @@ func (e *Engine) leavePlace(r *Run) {
 	e.checkDrained(r.Offer)
 }
 
-// cancel ends a run whose answer nobody wants. A handler that runs may still succeed, so it
+// cancel cancels a run whose answer is no longer needed. A running handler may still succeed, so it
 // keeps its key.
 func (e *Engine) cancel(r *Run) {
 	r.canceled = true
@@ -254,7 +253,7 @@ func (e *Engine) cancel(r *Run) {
 	}
 }
 
-// timeoutOf is the end of a call that may take ms, as its head says.
+// timeoutOf returns the deadline of a call whose head specifies a timeout of ms milliseconds.
 func timeoutOf(now mono.Time, m *wire.Message) mono.Time {
 	ms, ok := m.Number("timeout")
 	if !ok || ms > int64(365*24*time.Hour/time.Millisecond) {

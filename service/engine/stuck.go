@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// stuckTime is how long a caller may take nothing while it occupies a place that others want.
+// stuckTime is how long a caller may stop reading while it occupies a slot that other callers need.
 const stuckTime = 30 * time.Second
 
 var callerStuck = &Failure{CodeTimeout, "the caller has stopped reading the answer, and other callers are waiting"}
@@ -26,7 +26,7 @@ func (e *Engine) crowded(now mono.Time, o *Offer, caller zre.ID) {
 	}
 }
 
-// relieved ends the looks for stuck calls once nothing runs.
+// relieved stops checking for stuck calls once no call is running.
 func (e *Engine) relieved(o *Offer) {
 	if o.running == 0 {
 		o.turnedAway = o.turnedAway[:0]
@@ -34,8 +34,8 @@ func (e *Engine) relieved(o *Offer) {
 	}
 }
 
-// evictStuck fails the calls that have waited for credit since the last look, if their callers
-// take nothing at all and others want their places.
+// evictStuck fails the calls that have waited for credit since the last check, if their callers are
+// not reading at all and other callers need their slots.
 func (e *Engine) evictStuck(now mono.Time, o *Offer) {
 	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
 		blocked := a.credit <= 0 && (a.hasPart || a.run.holds)

@@ -42,7 +42,7 @@ func (e *Engine) Next() mono.Time {
 	return mono.Never
 }
 
-// Tick does what is due.
+// Tick handles expired timers.
 func (e *Engine) Tick(now mono.Time) {
 	for t := e.timers.First(); t != nil && t.at <= now; t = e.timers.First() {
 		e.timers.Remove(t)

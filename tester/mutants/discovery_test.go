@@ -26,7 +26,7 @@ var discovery = []mutant{
 		`deadline = deadline.Min(until(now, p))`, ``,
 	}, {
 		"leaving-late", "a beacon with port 0 of a known node disconnects it", "Engine.leaveDeadline",
-		`patience(grace, 2)`, `patience(20*grace, 2)`,
+		`scaledTimeout(grace, 2)`, `scaledTimeout(20*grace, 2)`,
 	}, {
 		"never-dead", "a node from which nothing is heard for some time is dead", "Engine.tickSilence",
 		`heard = now

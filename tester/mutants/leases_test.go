@@ -31,7 +31,7 @@ var leaseMutants = []scripted{
 		`case !promised || v.isSaved():`, `case !promised || true:`, "lease.TestVoterOnAFullDisk",
 	}, {
 		"lease-race-kept", "a lost race is given back", "lease/engine/Candidate.lose",
-		`all(Free, epoch, c.patience())`, ``, "lease/engine.TestALostRaceIsGivenBack",
+		`all(Free, epoch, c.roundTimeout())`, ``, "lease/engine.TestALostRaceIsGivenBack",
 	}, {
 		"lease-all-at-once", "candidates look at different moments", "lease/engine/Candidate.pause",
 		`return lookPause + time.Duration(c.rng.Int64N(int64(lookPause)))`, `return lookPause`, "lease/engine.TestCandidatesLookAtDifferentMoments",

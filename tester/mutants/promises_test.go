@@ -17,7 +17,7 @@ var sessions = []mutant{
 		`if … && in.Refused {`, `if false {`,
 	}, {
 		"reconnects-for-long", "a broken connection is EXIT within a second", "Engine.lostMailbox",
-		`now.Add(patience(timeout, trips))`, `now.Add(patience(5*timeout, trips))`,
+		`now.Add(scaledTimeout(timeout, trips))`, `now.Add(scaledTimeout(5*timeout, trips))`,
 	}, {
 		"stall-is-silence", "time in which this process did not run is not silence", "Engine.Step",
 		`late > slack {`, `late > 1000*slack {`,

@@ -22,12 +22,14 @@ const (
 	codeBusy    = 503
 )
 
-// inDoubt returns the failure of a call whose fate is unknown.
+// inDoubt returns the failure of a call whose outcome is unknown.
 func inDoubt(why string) error {
 	return &engine.Failure{Code: codeInDoubt, Text: why + ": the call may have run"}
 }
 
-func timeIsUp() error { return &engine.Failure{Code: engine.CodeTimeout, Text: "the deadline has passed"} }
+func timeIsUp() error {
+	return &engine.Failure{Code: engine.CodeTimeout, Text: "the deadline has passed"}
+}
 
 func tooLarge(what string, size, most int) error {
 	text := fmt.Sprintf("the %s has %d bytes, and the max_payload of the NATS server leaves %d", what, size, max(most, 0))
@@ -37,7 +39,7 @@ func tooLarge(what string, size, most int) error {
 // Full reports whether the driver has to wait for Effects.Wake before it calls Output again.
 func (r *Run) Full() bool { return len(r.pieces) > 1 }
 
-// Output takes a piece of the answer. A run that does not stream has only one.
+// Output accepts a chunk of the answer. A run that does not stream has only one.
 func (e *Engine) Output(now mono.Time, r *Run, piece []byte) {
 	if r.finished {
 		return
@@ -71,7 +73,7 @@ func (e *Engine) endLingering(now mono.Time) {
 	}
 }
 
-// Finish takes the result of the call in this mesh.
+// Finish accepts the result of the call in this mesh.
 func (e *Engine) Finish(now mono.Time, r *Run, err error) {
 	if r.finished {
 		return
@@ -84,7 +86,8 @@ func (e *Engine) Finish(now mono.Time, r *Run, err error) {
 	e.pump(now, r)
 }
 
-// verdict returns what the other site learns of an error. It hears BUSY only if the call has not begun.
+// verdict converts an error to the response for the other site. The response is BUSY only if the
+// call has not started.
 func verdict(err error, produced bool) error {
 	var failure *engine.Failure
 	refused := errors.Is(err, engine.ErrNoInstance) || errors.Is(err, engine.ErrBusy)
@@ -188,8 +191,8 @@ func (r *Run) message(verb string) Message {
 	return m
 }
 
-// failureMessage returns the answer for services.ErrBusy or a *services.Failure. Its text is cut
-// to what the server takes.
+// failureMessage returns the answer for services.ErrBusy or a *services.Failure. Its text is
+// truncated to the size that the server accepts.
 func (e *Engine) failureMessage(r *Run, err error) Message {
 	failure := &engine.Failure{Code: codeBusy, Text: "no instance is free"}
 	head := []string{"BUSY", r.id}
@@ -211,7 +214,7 @@ func (e *Engine) failureMessage(r *Run, err error) Message {
 	return m
 }
 
-// publishAnswer sends a message to the caller, if that wants an answer.
+// publishAnswer sends a message to the caller, if it expects an answer.
 func (e *Engine) publishAnswer(r *Run, m Message) {
 	if r.reply != "" {
 		e.fx.Publish = append(e.fx.Publish, m)

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
-// maxStops bounds the STOPs that wait for the link.
+// maxStops limits the STOPs that are queued while disconnected.
 const maxStops = 4096
 
 // Request is a call of this mesh to an imported service.
@@ -44,7 +44,7 @@ type Call struct {
 	err    error
 }
 
-// Call begins a call. The driver takes its pieces until it has a Result, and is woken for both.
+// Call begins a call. The driver reads its chunks until it has a Result, and is woken for both.
 func (e *Engine) Call(now mono.Time, req Request, ref any) *Call {
 	service, _, _ := engine.Split(req.Name)
 	c := &Call{Ref: ref, Request: req, service: e.imported(service)}
@@ -83,7 +83,7 @@ func (e *Engine) Taken(now mono.Time, c *Call, size int) {
 	e.fx.Publish = append(e.fx.Publish, newMessage(e.controlSubject(c), "MORE", c.id, strconv.Itoa(size)))
 }
 
-// Abandon ends a call whose caller does not wait anymore.
+// Abandon cancels a call whose caller has stopped waiting.
 func (e *Engine) Abandon(now mono.Time, c *Call) {
 	if !c.ended {
 		e.stop(c)
@@ -151,7 +151,7 @@ func (e *Engine) answer(now mono.Time, in *imported, c *Call, m *Message) {
 	}
 }
 
-// continues reports whether no piece is missing before m, as far as its sender tells.
+// continues reports whether no chunk is missing before m, according to its sender.
 func (c *Call) continues(m *Message) bool {
 	offset, err := m.number(offsetHeader)
 	return m.get(offsetHeader) == "" || err == nil && offset == c.received
@@ -214,8 +214,8 @@ func (e *Engine) checked(now mono.Time, c *Call, m *Message) {
 	}
 }
 
-// lose ends a call whose answer cannot arrive. One with a key continues at the other site, because
-// its caller may repeat it.
+// lose fails a call whose answer cannot arrive. One with a key continues at the other site, because
+// its caller may retry it.
 func (e *Engine) lose(now mono.Time, c *Call, why string) {
 	if c.Key == "" {
 		e.stop(c)
@@ -223,7 +223,7 @@ func (e *Engine) lose(now mono.Time, c *Call, why string) {
 	e.end(now, c, nil, inDoubt(why))
 }
 
-// stop ends a call at the other site, now or once the link is back.
+// stop cancels a call at the other site, now or after reconnecting.
 func (e *Engine) stop(c *Call) {
 	m := newMessage(e.controlSubject(c), "STOP", c.id)
 	if e.link {

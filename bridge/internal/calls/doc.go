@@ -2,6 +2,6 @@
 // exports and imports, and the calls in both directions. Package bridge/engine, on which it
 // builds, decides which shouts cross.
 //
-// It does no I/O. The driver passes it what the mesh and the NATS server say, performs its
+// It does no I/O. The driver passes it input from the mesh and the NATS server, performs its
 // Effects after every input, and calls Tick at the time that Next returns.
 package calls

@@ -12,21 +12,21 @@ import (
 )
 
 const (
-	roundTime = 2 * time.Second  // between two questions about services and calls
-	patience  = 3                // rounds after which a silent site or a missing service is given up or named
-	maxChecks = 16               // calls of each direction that one round asks about
-	drainTime = 30 * time.Second // standstill after which a closing bridge gives up a call
+	roundTime       = 2 * time.Second  // between two questions about services and calls
+	maxSilentRounds = 3                // rounds after which a silent site or a missing service is given up or named
+	maxChecks       = 16               // calls of each direction that one round asks about
+	drainTime       = 30 * time.Second // standstill after which a closing bridge gives up a call
 
-	// MaxCalls bounds the calls of other sites that run here. One site, and one service, may
+	// MaxCalls limits the calls of other sites that run here. One site, and one service, may
 	// have half of them.
 	MaxCalls = 4096
-	// Credit is how many bytes of an answer may be under way.
+	// Credit is the number of bytes of an answer that may be in flight.
 	Credit = 256 << 10
 
 	maxEndpoints = 256 // endpoints of one service
 )
 
-// Config is what an engine needs from its driver.
+// Config holds the settings that the driver passes to an engine.
 type Config struct {
 	ID                     zre.ID // this node
 	Site, Cluster          string
@@ -39,11 +39,11 @@ type Config struct {
 	MayServe func(peer zre.ID, service string) bool
 }
 
-// Effects is what the driver has to do. The effects on each side must keep this order.
+// Effects lists the actions that the driver must perform. The effects on each side must keep this order.
 type Effects struct {
 	// At the server. Subscriptions outlast the link, and messages are dropped with it.
 	Subscribe   []Subscription
-	Unsubscribe []string // The messages that are under way are still passed to Receive.
+	Unsubscribe []string // The messages that are in progress are still passed to Receive.
 	Publish     []Message
 	Ping        bool // send a PING, and call Confirmed with its answer
 
@@ -129,7 +129,7 @@ func New(now mono.Time, cfg Config) *Engine {
 
 func unique(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
 
-// Effects returns what is to be done since the last call of Effects.
+// Effects returns the actions accumulated since its last call.
 func (e *Engine) Effects() Effects {
 	e.takeShoutEffects()
 	fx := e.fx
@@ -145,7 +145,7 @@ func (e *Engine) Next() mono.Time {
 	return e.nextTick
 }
 
-// Tick does what is due.
+// Tick handles expired timers.
 func (e *Engine) Tick(now mono.Time) {
 	e.endLingering(now)
 	if now < e.nextTick {
@@ -172,7 +172,7 @@ func (e *Engine) Tick(now mono.Time) {
 	}
 }
 
-// round asks what services there are, and whether the other ends of silent calls still exist.
+// round queries the available services, and checks whether the other ends of silent calls still exist.
 func (e *Engine) round(now mono.Time) {
 	e.lastRound = now
 	e.keySites.expire(now)
@@ -187,7 +187,7 @@ func (e *Engine) round(now mono.Time) {
 	e.checkCalls(now)
 }
 
-// LinkUp notes a new connection to a server that takes messages of maxPayload bytes.
+// LinkUp records a new connection to a server that accepts messages of maxPayload bytes.
 func (e *Engine) LinkUp(now mono.Time, maxPayload int) {
 	e.link = true
 	e.Limit(maxPayload)
@@ -222,7 +222,7 @@ func (e *Engine) LinkDown(now mono.Time) {
 	}
 }
 
-// Limit notes how many bytes the server takes in one message.
+// Limit records how many bytes the server accepts in one message.
 func (e *Engine) Limit(maxPayload int) {
 	lowered := maxPayload < e.maxPayload
 	e.maxPayload = maxPayload
@@ -258,8 +258,8 @@ func (e *Engine) Receive(now mono.Time, m *Message) {
 	}
 }
 
-// Close begins the end of the bridge: new calls are refused, and new shouts of the mesh are
-// left to the other bridges. Calls under way continue while they move.
+// Close starts the shutdown of the bridge: new calls are refused, and new local shouts are left to
+// the other bridges. Running calls continue as long as they make progress.
 func (e *Engine) Close(now mono.Time) {
 	e.closing = e.closing.Min(now)
 	for _, x := range e.exports {
@@ -286,16 +286,16 @@ func (e *Engine) Leave(now mono.Time) (lost int) {
 	return lost
 }
 
-// Idle reports whether no call is under way.
+// Idle reports whether no call is in progress.
 func (e *Engine) Idle() bool { return len(e.runs.all)+len(e.calls) == 0 }
 
 // Unanswered returns how many finished answers a closing bridge has given up.
 func (e *Engine) Unanswered() int { return e.runs.unanswered }
 
-// GiveUp ends all calls of a closing bridge, which cannot wait anymore.
+// GiveUp cancels all calls of a closing bridge, which cannot wait any longer.
 func (e *Engine) GiveUp(now mono.Time) { e.giveUp(now, now) }
 
-// giveUp ends the calls that have not moved since the given time.
+// giveUp cancels the calls that have made no progress since the given time.
 func (e *Engine) giveUp(now, since mono.Time) {
 	for _, r := range e.runs.sorted() {
 		if r.moved > since {

@@ -23,7 +23,7 @@ const (
 	StatsVerb = "STATS"
 )
 
-// Description is what an instance of a NATS micro service says about itself.
+// Description is the self-description of an instance of a NATS micro service.
 type Description struct {
 	Name, ID  string
 	Site      string // "" unless it is a bridge
@@ -47,7 +47,7 @@ type Codec interface {
 	Decode(data []byte) (Description, error)
 }
 
-// Inspection tells the driver to ask an instance for its endpoints, and to call Inspected.
+// Inspection instructs the driver to ask an instance for its endpoints, and to call Inspected.
 type Inspection struct {
 	Service  string
 	Instance zre.ID
@@ -69,7 +69,7 @@ func (e *Engine) addExport(name string) {
 		Subscription{Subject: e.directSubject(name)})
 }
 
-// directSubject returns the subject on which only this bridge takes the calls of a service. No
+// directSubject returns the subject on which only this bridge receives the calls of a service. No
 // endpoint has such a name, and a user that may call all endpoints may use it.
 func (e *Engine) directSubject(name string) string {
 	return e.subject("call", name, "$"+e.cfg.ID.String())
@@ -93,7 +93,7 @@ func (x *export) endpoint(name string) *Endpoint {
 	return nil
 }
 
-// exportRound looks for new endpoints, and says when the service stays without an instance.
+// exportRound looks for new endpoints, and logs a notice if the service still has no instance.
 func (e *Engine) exportRound(x *export) {
 	if len(e.mesh.instances(x.name)) > 0 {
 		x.absent = 0
@@ -101,7 +101,7 @@ func (e *Engine) exportRound(x *export) {
 		return
 	}
 	x.absent++
-	if x.absent == patience+1 && e.imported(x.name) == nil {
+	if x.absent == maxSilentRounds+1 && e.imported(x.name) == nil {
 		e.notice(Warn, "export is waiting for a node in this mesh to offer the service", "service", x.name)
 	}
 }
@@ -135,7 +135,7 @@ func (e *Engine) inspect(x *export) {
 	e.fx.Inspect = append(e.fx.Inspect, Inspection{x.name, instances[x.inspected%len(instances)]})
 }
 
-// Inspected ends an Inspection. names are the full names of the endpoints, and may be none.
+// Inspected completes an Inspection. names are the full names of the endpoints, and may be empty.
 func (e *Engine) Inspected(service string, names []string) {
 	x := e.export(service)
 	x.inspecting = false
@@ -188,7 +188,7 @@ func (e *Engine) microSubjects(x *export) (subjects []string) {
 	return subjects
 }
 
-// describe answers a question of NATS micro, whose subject ends with question.
+// describe answers a NATS micro discovery request whose subject ends with question.
 func (e *Engine) describe(question, reply string) {
 	words := strings.Split(question, ".")
 	for _, x := range e.exports {

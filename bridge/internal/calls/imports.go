@@ -9,11 +9,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// maxRemotes bounds the instances of one service that are known at other sites.
+// maxRemotes limits the instances of one service that are known at other sites.
 const maxRemotes = 1024
 
-// Served tells the driver which endpoints of an imported service it has to offer in the mesh.
-// It is repeated in each round, so that an offer that has failed is tried again.
+// Served lists the endpoints of an imported service that the driver must offer in the mesh. It is
+// repeated in each round, so that a failed offer is retried.
 type Served struct {
 	Service string
 	Names   []string // full names, sorted
@@ -71,14 +71,14 @@ func (e *Engine) importRound(in *imported) {
 	}
 	in.asking = true
 	in.round++
-	in.remotes = slices.DeleteFunc(in.remotes, func(r *remote) bool { return in.round-r.round > patience })
+	in.remotes = slices.DeleteFunc(in.remotes, func(r *remote) bool { return in.round-r.round > maxSilentRounds })
 	e.fx.Publish = append(e.fx.Publish, Message{Subject: microPrefix + InfoVerb + "." + in.name, Reply: e.replySubject("info", in.name, 0)})
 	if len(in.remotes) > 0 {
 		return
 	}
 	in.absent++
 	switch {
-	case in.absent != patience+1:
+	case in.absent != maxSilentRounds+1:
 	case in.foreign:
 		e.notice(Warn, "import is waiting for a site of this cluster to export the service: only other clusters export it",
 			"service", in.name, "cluster", e.cfg.Cluster)
@@ -144,7 +144,7 @@ func (e *Engine) described(in *imported, m *Message) error {
 			e.fx.Publish = append(e.fx.Publish, newMessage(r.direct, "CHECK", "-"))
 		}
 	}
-	if in.absent > patience {
+	if in.absent > maxSilentRounds {
 		e.notice(Info, "another site exports the service", "service", in.name)
 	}
 	in.absent = 0

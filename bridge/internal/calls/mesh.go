@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// mesh knows who offers the services that cross.
+// mesh tracks which peers offer the bridged services.
 type mesh struct {
 	offers  map[string][]zre.ID // by service; sorted
 	bridges map[zre.ID][]string // with their groups of bridges
@@ -64,7 +64,7 @@ func (e *Engine) Exited(peer zre.ID) {
 	}
 }
 
-// instances returns the peers that offer a service, may serve it, and are no bridges.
+// instances returns the peers that offer a service, may serve it, and are not bridges.
 func (m *mesh) instances(name string) (ids []zre.ID) {
 	for _, id := range m.offers[name] {
 		if len(m.bridges[id]) == 0 && (m.mayServe == nil || m.mayServe(id, name)) {

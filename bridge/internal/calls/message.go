@@ -83,7 +83,7 @@ func (m *Message) head() (verb, id, argument string) {
 	return words[0], words[1], words[2]
 }
 
-// noResponders reports whether the server says that nobody got the request.
+// noResponders reports whether the server reported that the request had no subscribers.
 func (m *Message) noResponders() bool { return m.get(statusHeader) == "503" && len(m.Data) == 0 }
 
 // Size returns the bytes that count against the server's max_payload.
@@ -100,8 +100,7 @@ func (m *Message) Size() int {
 	return size
 }
 
-// room returns how many more bytes the server takes in a message. It is negative if the message
-// is too large.
+// room returns how many more bytes the server accepts in a message. It is negative if the message is too large.
 func (e *Engine) room(m *Message) int { return e.maxPayload - m.Size() }
 
 func (e *Engine) subject(words ...string) string { return e.prefix + strings.Join(words, ".") }
@@ -111,7 +110,7 @@ func (e *Engine) controlSubjectOf(service string) string {
 	return e.subject("ctl", engine.Encode(service))
 }
 
-// decodeName reads an encoded name. Its error says which name is wrong.
+// decodeName reads an encoded name. Its error identifies the invalid name.
 func decodeName(what, word string) (string, error) {
 	name, ok := engine.Decode(word)
 	if !ok {

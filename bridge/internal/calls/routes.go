@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// maxTries bounds the subjects on which one call is offered.
+// maxTries limits the subjects on which one call is offered.
 const maxTries = 8
 
 // route is where a call is sent.
@@ -54,7 +54,7 @@ func (e *Engine) choose(c *Call) (route, bool) {
 }
 
 // siteOfKey returns the only site that may get a call, or "" if any may. Sites do not know each
-// other's keys, so a repeated call must meet the first one.
+// other's keys, so a retry must go to the same site as the first attempt.
 func (e *Engine) siteOfKey(c *Call, remotes []*remote) string {
 	if c.Key == "" {
 		return ""
@@ -83,7 +83,7 @@ func (in *imported) missRoute(subject string) {
 		if r.direct != subject {
 			continue
 		}
-		if r.missed != 0 && r.round > r.missed && in.round-r.missed <= patience {
+		if r.missed != 0 && r.round > r.missed && in.round-r.missed <= maxSilentRounds {
 			r.direct = ""
 			r.missed = in.round - 1
 			continue

@@ -181,8 +181,8 @@ func (r *Run) readHeaders(m *Message) error {
 	return nil
 }
 
-// control handles what a caller says about a call. On the shared subject, other bridges get the
-// message too, and only one has the call.
+// control handles a caller's control message for a call. On the shared subject, other bridges get
+// the message too, and only one has the call.
 func (e *Engine) control(now mono.Time, m *Message) error {
 	verb, id, argument := m.head()
 	r := e.runs.byID[id]
@@ -205,9 +205,9 @@ func (e *Engine) control(now mono.Time, m *Message) error {
 	return nil
 }
 
-// checkRuns ends the answers whose time is up, and checks that the callers of silent runs exist:
-// the server answers if nobody listens for a call anymore. A run with a key is left to finish,
-// because its caller may repeat the call.
+// checkRuns fails the answers whose deadline has passed, and checks that the callers of silent runs
+// still exist: the server reports when a call no longer has a subscriber. A run with a key is left
+// to finish, because its caller may retry the call.
 func (e *Engine) checkRuns(now mono.Time) {
 	var silent []*Run
 	for _, r := range e.runs.sorted() {
@@ -228,7 +228,7 @@ func (e *Engine) checkRuns(now mono.Time) {
 	}
 }
 
-// dropRun ends a run whose answer nobody wants.
+// dropRun cancels a run whose answer is no longer needed.
 func (e *Engine) dropRun(r *Run) {
 	if !r.finished {
 		r.finished = true

@@ -18,7 +18,7 @@ const (
 	yieldHead   = engine.Magic + " YIELD"
 )
 
-// maxAgo bounds the times that a message names, so that they can be added.
+// maxAgo limits the durations in a message, so that adding them cannot overflow.
 const maxAgo = 10 * 365 * 24 * time.Hour
 
 func milliseconds(n int64) time.Duration {

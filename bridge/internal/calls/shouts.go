@@ -13,7 +13,7 @@ import (
 const (
 	// BusyGroup has the bridges that understand BusyMessage, also those without a link.
 	BusyGroup = naming.BusyBridges
-	// BusyMessage says that shouts of a bridge are on their way to the server.
+	// BusyMessage announces that a bridge has shouts in flight to the server.
 	BusyMessage = engine.Magic + " BUSY\n\n"
 )
 
@@ -36,8 +36,8 @@ func (e *Engine) Missed(now mono.Time) { e.shouts.Missed(now) }
 // all shouts before the answer.
 func (e *Engine) Confirmed(now, sent mono.Time) { e.shouts.Confirmed(now, sent) }
 
-// Carrying notes that a PING is under way on a link that seems to work. loaded means that data
-// delays the PING, and not only distance.
+// Carrying records that a PING is in flight on a link that seems to work. loaded means that queued
+// data is delaying the PING, not just latency.
 func (e *Engine) Carrying(now mono.Time, loaded bool) { e.shouts.Carrying(now, loaded) }
 
 // MeshTrip notes the longest round trip to another bridge of this mesh.
@@ -62,7 +62,7 @@ func (e *Engine) Gone(now mono.Time, peer zre.ID) {
 	e.shouts.Member(now, peer, "", false) // It may have been a bridge of another site.
 }
 
-// Heard handles a shout of the mesh.
+// Heard handles a shout from the local mesh.
 func (e *Engine) Heard(now mono.Time, s engine.Shout) {
 	switch {
 	case s.Group == BusyGroup:

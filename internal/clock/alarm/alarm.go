@@ -1,5 +1,5 @@
-// Package alarm has what the driver of an engine needs to keep time: the clock that it reads,
-// the alarm for the engine's next deadline, and the signal that wakes a waiting goroutine.
+// Package alarm provides timekeeping for the driver of an engine: the clock that it reads, the
+// alarm for the engine's next deadline, and the signal that wakes a waiting goroutine.
 package alarm
 
 import (
@@ -10,11 +10,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// A Clock is the monotonic time of one driver. On most systems it stands still while the
-// computer sleeps. Package bootclock has a clock that does not.
+// A Clock is the monotonic time of one driver. On most systems it stops while the host is
+// suspended. Package bootclock has a clock that does not.
 type Clock struct{ start time.Time }
 
-// StartClock returns a Clock whose epoch is the present.
+// StartClock returns a Clock whose epoch is the current time.
 func StartClock() Clock { return Clock{start: time.Now()} }
 
 // Now returns the present time.
@@ -31,19 +31,19 @@ func Wake(waiter chan<- struct{}) {
 	}
 }
 
-// Alarm calls back at the deadline of an engine. It is set again only when the
-// deadline comes closer. If the deadline moves away, the alarm is early, which costs a
-// call now and then instead of a timer operation for each message. The caller of each
-// method must hold the lock that the callback takes.
+// Alarm calls back at the deadline of an engine. It is reset only when the deadline moves earlier.
+// If the deadline moves later, the alarm fires early, which costs an occasional call instead of a
+// timer operation for each message. The caller of each method must hold the lock that the callback
+// acquires.
 type Alarm struct {
 	timer *time.Timer
 	armed atomic.Int64 // the mono.Time of the next ring; mono.Never if there is none
 	ended bool
-	rings *sync.WaitGroup // counts rings to come and those under way
+	rings *sync.WaitGroup // counts rings to come and those in progress
 }
 
-// New makes an Alarm that calls ring. It is not set. Each call, and one to come, counts
-// as one of rings. ring must call Set, also if it comes before the deadline by the driver's clock.
+// New returns an unset Alarm that calls ring. Each running or scheduled call is counted in rings.
+// ring must call Set, even if it is called before the deadline according to the driver's clock.
 func New(ring func(), rings *sync.WaitGroup) *Alarm {
 	a := &Alarm{rings: rings}
 	a.armed.Store(int64(mono.Never))
@@ -67,7 +67,7 @@ func (a *Alarm) Set(now, next mono.Time) {
 	}
 }
 
-// Stop ends the alarm; a ring under way is still counted in rings.
+// Stop cancels the alarm. A call of ring that is already running is still counted in rings.
 func (a *Alarm) Stop() {
 	a.ended = true
 	if a.timer.Stop() {

@@ -1,5 +1,5 @@
-// Package bootclock reads the time since the computer was started. Unlike Go's monotonic
-// clock it counts sleep, and it is the same in all programs of the computer.
+// Package bootclock reads the time since the host booted. Unlike Go's monotonic clock, it includes
+// time spent suspended, and it is the same in all processes on the host.
 package bootclock
 
 import (
@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
-// Now returns the time since this computer was started, sleep included. In a simulation it
+// Now returns the time since this host booted, including time spent suspended. In a simulation it
 // returns the virtual time.
 func Now() time.Duration {
 	if virtual.Active() {

@@ -13,7 +13,7 @@ var queryInterruptTime = windows.NewLazySystemDLL("api-ms-win-core-realtime-l1-1
 // hasInterruptTime reports whether the system has QueryInterruptTime. Wine 8 lacks it.
 var hasInterruptTime = sync.OnceValue(func() bool { return queryInterruptTime.Find() == nil })
 
-// bootTime is a clock that counts the time in which the computer sleeps.
+// bootTime is a clock that keeps running while the host is suspended.
 func bootTime() time.Duration {
 	if !hasInterruptTime() {
 		return windows.DurationSinceBoot() // the same time, in whole milliseconds

@@ -1,6 +1,6 @@
-// Package mismatch names the ways in which the security of two nodes keeps them apart, and what
-// to do about each. A node records them among its troubles. Node.Diagnose and the commands tell
-// them in the same words.
+// Package mismatch classifies the differences in security settings that prevent two nodes from
+// connecting, and gives advice for each. A node records them in its troubles. Node.Diagnose and the
+// commands describe them in the same words.
 package mismatch
 
 import (
@@ -27,7 +27,7 @@ const (
 	Plain           Kind = node.NotePlainBeacon
 )
 
-// Kinds has all kinds. A peer can show several, of which the first says the most.
+// Kinds lists all kinds, most informative first. A peer can match several.
 var Kinds = []Kind{OtherPassphrase, TheirPassphrase, OurPassphrase, OtherKey, Unlisted, Refused, Secure, Plain}
 
 // Setup is the security of this node.
@@ -68,7 +68,7 @@ func (s Setup) OfTrouble(text, info string) Kind {
 	return s.OfDial(info)
 }
 
-// Reason returns a clause that says why this node and the other side do not meet.
+// Reason returns a clause that explains why this node and the other side cannot connect.
 func (s Setup) Reason(k Kind) string {
 	switch {
 	case k == OtherPassphrase:
@@ -93,7 +93,7 @@ func (s Setup) Reason(k Kind) string {
 	return "this node is secure, and the other side is not"
 }
 
-// Advice returns sentences that say what to do.
+// Advice returns sentences that explain how to fix the mismatch.
 func (s Setup) Advice(k Kind) string {
 	if advice := rosterAdvice[k]; s.Roster && advice != "" {
 		return advice

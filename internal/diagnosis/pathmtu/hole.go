@@ -1,9 +1,9 @@
 // Package pathmtu detects MTU black holes: paths that deliver small packets and silently drop
 // large ones.
 //
-// On such a path, handshakes and heartbeats succeed, so the peer looks healthy. A connection
-// stalls at its first full-sized TCP segment, and every retry stalls at the same point. Timeouts
-// alone cannot tell that from an outage, so this package probes the path, but only on demand or
+// On such a path, handshakes and heartbeats succeed, so the peer looks healthy. A connection stalls
+// at its first full-sized TCP segment, and every retry stalls at the same point. Timeouts alone
+// cannot distinguish that from an outage, so this package probes the path, but only on demand or
 // after something has stalled. It costs a healthy node no traffic and no wake-ups.
 package pathmtu
 

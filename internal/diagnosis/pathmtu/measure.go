@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// A Verdict says what a path does with a packet.
+// A Verdict describes what a path does with a packet.
 type Verdict int
 
 // The verdicts.

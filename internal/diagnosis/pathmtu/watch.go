@@ -52,7 +52,7 @@ type Watch struct {
 	failures  chan zyre.Peer // receives the candidates whose sessions fail; nil without Guard
 }
 
-// path is what a Watch knows about the path to one peer. Watch.mu guards it.
+// path is a Watch's state for the path to one peer. Watch.mu guards it.
 type path struct {
 	peer        zyre.Peer // the latest known; its ID, name and endpoint are set
 	isPresent   bool

@@ -1,4 +1,4 @@
-// Package peerview is the format in which a node tells zyre doctor which peers it has.
+// Package peerview is the format in which a node reports its peers to zyre doctor.
 //
 // The doctor asks with a header of its HELLO, so other nodes never get a view, and no node
 // gets a message that it does not know. A view is a whisper of one frame: [Format], then for
@@ -53,7 +53,7 @@ func appendText(b []byte, text string) []byte {
 	return append(b, text[:size]...)
 }
 
-// Decode returns the peers of a view. It reports false if b is no valid view.
+// Decode returns the peers of a view. It reports false if b is not a valid view.
 func Decode(b []byte) (peers []Peer, ok bool) {
 	if b, ok = bytes.CutPrefix(b, []byte(Format)); !ok {
 		return nil, false

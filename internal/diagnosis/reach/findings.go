@@ -48,8 +48,8 @@ func FirewallCommands(inboxPorts string, beaconPort int) string {
 		"\nWindows:   " + strings.Join(windows, "\n           ")
 }
 
-// NATAdvice returns how to make a node behind NAT reachable. node names it, outside is the address
-// of the NAT, and port is the inbox port to publish.
+// NATAdvice returns how to make a node behind NAT reachable. node is its name, outside is the
+// address of the NAT, and port is the inbox port to publish.
 func NATAdvice(node, outside, port string) string {
 	return fmt.Sprintf("forward TCP port %[3]s from %[2]s to %[1]s (with Docker: -p %[3]s:%[3]s), and start it with --listen %[3]s --advertise %[2]s. "+
 		"A container can use the host's network instead (--network host), and a virtual machine a bridged network.", node, outside, port)
@@ -61,8 +61,8 @@ func OwnNATAdvice(outside, fixedPorts string) string {
 	return NATAdvice("this node", outside, port)
 }
 
-// IsolationAdvice says how to connect Wi-Fi clients that their access point isolates.
+// IsolationAdvice explains how to connect Wi-Fi clients that their access point isolates.
 const IsolationAdvice = `turn off "AP isolation" or "client isolation" in the access point, or move both hosts off the guest network.`
 
-// RelayAdvice says how to connect two nodes that have no direct path.
+// RelayAdvice explains how to connect two nodes that have no direct path.
 const RelayAdvice = "run a node with --relay on a host that both can reach"

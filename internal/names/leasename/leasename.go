@@ -1,4 +1,4 @@
-// Package leasename has the names of leases, for the library and for its commands.
+// Package leasename defines and validates lease names, for the library and for its commands.
 package leasename
 
 import (

@@ -1,4 +1,4 @@
-// Package naming has the beginnings of the names that the library gives its own services and
+// Package naming defines the prefixes of the names that the library gives its own services and
 // groups. They are part of the protocols, so none of them can change.
 package naming
 

@@ -1,8 +1,8 @@
 // Package errtext gives errors a text of their own.
 package errtext
 
-// New returns an error with this text that matches all of errs for errors.Is and
-// errors.As. fmt.Errorf with several %w would repeat what their texts have in common.
+// New returns an error with this text that matches all of errs for errors.Is and errors.As.
+// fmt.Errorf with several %w would repeat the text that they share.
 func New(text string, errs ...error) error { return &worded{text, errs} }
 
 type worded struct {

@@ -1,4 +1,4 @@
-// Package natsurl reads the URLs of NATS servers, whose passwords may have any character.
+// Package natsurl parses the URLs of NATS servers, whose passwords may contain any character.
 package natsurl
 
 import (
@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// ErrMalformed is returned for text that is no URL. It quotes nothing, because any part may be a password.
+// ErrMalformed is returned for text that is not a URL. It quotes nothing, because any part may be a password.
 var ErrMalformed = errors.New("expected a URL such as nats://hub:4222 or tls://user:password@hub:4222")
 
 var (

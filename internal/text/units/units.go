@@ -10,7 +10,7 @@ import (
 	"unicode"
 )
 
-// maxDuration bounds what Duration accepts: a hundred years.
+// maxDuration is the longest duration that Duration accepts: 100 years.
 const maxDuration = 100 * 365 * 24 * time.Hour
 
 var timeUnits = map[string]time.Duration{
@@ -24,7 +24,7 @@ var timeUnits = map[string]time.Duration{
 	"w": 7 * 24 * time.Hour, "week": 7 * 24 * time.Hour, "weeks": 7 * 24 * time.Hour,
 }
 
-// Duration reads a time such as 10s, 500ms, 1m30s, "1m 30s", 1.5h, 2d or 5sec. A number
+// Duration parses a duration such as 10s, 500ms, 1m30s, "1m 30s", 1.5h, 2d or 5sec. A number
 // without a unit is in seconds, and a comma may stand for the decimal point.
 func Duration(text string) (time.Duration, error) {
 	fail := fmt.Errorf("%q: expected a duration such as 10s, 500ms, 1m30s or 2d", text)

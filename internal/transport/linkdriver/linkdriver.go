@@ -1,4 +1,4 @@
-// Package linkdriver has what the drivers of gossip and FILEMQ do alike with their connections.
+// Package linkdriver contains the connection handling that the gossip and FILEMQ drivers share.
 // Each driver keeps its own lock, and its own order of deferred work.
 package linkdriver
 
@@ -12,7 +12,7 @@ import (
 const keepMsgs = 64
 
 // Parse appends the messages of a batch to msgs. Each must have one frame, or its error is
-// errFrames. Parse skips malformed messages, and returns what is wrong with each.
+// errFrames. Parse skips malformed messages, and returns an error for each.
 func Parse[M any](msgs []M, b *link.Batch, parse func([]byte) (M, error), errFrames error) (_ []M, bad []error) {
 	for i := range b.Len() {
 		frames := b.Message(i)
@@ -37,8 +37,7 @@ func Reuse[M any](msgs []M) []M {
 	return msgs[:0]
 }
 
-// Await waits until done is closed. If ctx ends before, it calls hurry, and returns the error of
-// ctx in the end.
+// Await waits until done is closed. If ctx is done first, it calls hurry, and eventually returns ctx's error.
 func Await(ctx context.Context, done <-chan struct{}, hurry func()) error {
 	select {
 	case <-done:

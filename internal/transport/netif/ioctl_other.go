@@ -4,5 +4,5 @@ package netif
 
 import "errors"
 
-// ioctlScan is of Linux alone: no other system forbids what package net asks.
+// ioctlScan is Linux-only: no other system forbids the calls that package net makes.
 func ioctlScan() ([]Interface, error) { return nil, errors.ErrUnsupported }

@@ -17,7 +17,7 @@ type Interface struct {
 	Addrs      []netip.Prefix // all families, in the system's order: primary first
 }
 
-// Loopback reports whether what is sent there stays on this host.
+// Loopback reports whether traffic sent there stays on this host.
 func (i Interface) Loopback() bool { return i.Flags&net.FlagLoopback != 0 }
 
 // Equal reports whether nothing differs between i and other.
@@ -102,7 +102,7 @@ func readLink(l *net.Interface) (Interface, error) {
 	return info, nil
 }
 
-// prefixOf turns what package net tells of an address into a netip.Prefix.
+// prefixOf converts an address from package net to a netip.Prefix.
 func prefixOf(a net.Addr) (netip.Prefix, bool) {
 	n, ok := a.(*net.IPNet)
 	if !ok {

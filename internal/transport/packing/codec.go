@@ -96,7 +96,7 @@ func (c *Codec) pack(dst, plain []byte) (packed []byte, waited, worked time.Dura
 }
 
 // Unpack unpacks a message into room, and returns the part that it has filled. The error matches
-// ErrDamaged, also if the message needs more than room, or more than MaxPlain bytes.
+// ErrDamaged, also if the message does not fit in room, or exceeds MaxPlain bytes.
 func (c *Codec) Unpack(room, packed []byte) (plain []byte, err error) {
 	limit := min(len(room), MaxPlain)
 	c.decoder.use(newDecoder, func(d *zstd.Decoder) {

@@ -2,13 +2,13 @@ package packing
 
 import "time"
 
-// A sender that packs can't see how fast its link is. So if the encoder takes much of its time,
-// it tries plain messages, and stays with them while they are faster.
+// A sender that compresses cannot see how fast its link is. If the encoder uses much of its time,
+// the sender therefore tries uncompressed messages, and keeps using them while they are faster.
 
 const (
 	// roundBytes is how many bytes of plain data one measurement covers.
 	roundBytes = 2 << 20
-	// busyRatio says when to try plain messages: if the encoder takes this part of the time.
+	// busyRatio is the fraction of time spent in the encoder above which uncompressed messages are tried.
 	busyRatio = 3
 	// maxPause is the most rounds between two such trials.
 	maxPause = 64
@@ -68,7 +68,7 @@ func (p *pace) beginRound(now time.Duration, plain bool) {
 // packed records how long a message has waited for the encoder, and how long that has worked.
 func (p *pace) packed(size int64, waited, worked time.Duration) {
 	perByte := float64(worked) / float64(size)
-	if p.busy == 0 || perByte < p.perByte { // each round measures anew, as the data may change
+	if p.busy == 0 || perByte < p.perByte { // each round measures again, as the data may change
 		p.perByte = perByte
 	}
 	p.busy += waited + time.Duration(p.perByte*float64(size))

@@ -8,7 +8,7 @@ import (
 const (
 	// minPlain is the smallest message that is worth packing, in bytes.
 	minPlain = 128
-	// minSaving says when a message has shrunk: by this part of its size, or more.
+	// minSaving is the fraction of its size by which a message must shrink for compression to count as useful.
 	minSaving = 32
 	// After data that does not shrink, a skipRatio-th as many bytes are sent without a try, up
 	// to maxSkip. So little is missed where the data changes its kind.
@@ -26,8 +26,8 @@ type Packer struct {
 	skip     int64 // bytes to send before the next try
 }
 
-// Packer returns a Packer for a connection between two addresses. It returns nil if both are of
-// this computer, which copies faster than it packs.
+// Packer returns a Packer for a connection between two addresses. It returns nil if both belong to
+// this host, where copying is faster than compressing.
 func (c *Codec) Packer(local, remote netip.AddrPort) *Packer {
 	if addr := remote.Addr(); addr.IsLoopback() || addr == local.Addr() {
 		return nil
@@ -44,8 +44,8 @@ func (p *Packer) NextFile() {
 }
 
 // Pack appends the packed form of a message to dst. If ok is false, the caller has to send plain
-// itself, and packed is only memory for the next call. Call Pack right before each message is
-// sent: the times of the calls tell the speed of the link.
+// itself, and packed is only memory for the next call. Call Pack right before each message is sent:
+// the link's throughput is estimated from the timing of the calls.
 func (p *Packer) Pack(dst, plain []byte) (packed []byte, ok bool) {
 	size := int64(len(plain))
 	if p == nil || size < minPlain || size > MaxPlain {

@@ -23,7 +23,7 @@ const (
 	macLabel   = "go-zyre preamble 1"
 )
 
-// Kind is what a preamble asks for.
+// Kind is the type of request in a preamble.
 type Kind byte
 
 // The kinds of preambles.

@@ -11,8 +11,7 @@ type Window struct {
 	seen []uint64 // the highest counters so far, in ascending order
 }
 
-// Accept records a counter. It reports false if the counter was used before, or is too old to
-// tell.
+// Accept records a counter. It reports false if the counter was used before, or is too old to check.
 func (w *Window) Accept(counter uint64) bool {
 	i, isReplay := slices.BinarySearch(w.seen, counter)
 	isTooOld := i == 0 && len(w.seen) == windowSize

@@ -33,7 +33,8 @@ type Peer struct {
 	Key  curve.Key // zero without security
 }
 
-// Mesh is what a Host needs from its node. The Host holds no lock while it calls these methods.
+// Mesh is the interface through which a Host uses its node. The Host holds no lock while it calls
+// these methods.
 type Mesh interface {
 	// Peer returns the peer with that ID if it has entered.
 	Peer(id zre.ID) (Peer, bool)
@@ -48,7 +49,7 @@ type Mesh interface {
 	// Open returns a connection to a peer's inbox that has accepted a stream preamble. The error
 	// is a preamble.Status if the inbox refuses, and errors.ErrUnsupported if it has no preambles.
 	Open(ctx context.Context, peer zre.ID) (net.Conn, error)
-	// Proofs returns what this node sends to show that it knows the passphrase of the mesh.
+	// Proofs returns the values that this node sends to show that it knows the passphrase of the mesh.
 	Proofs(peer curve.Key, server bool) []byte
 	// Authorize decides whether an authenticated peer may connect. server is true if it dialed.
 	Authorize(peer Peer, from netip.AddrPort, proofs []byte, server bool) error

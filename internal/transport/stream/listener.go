@@ -55,8 +55,8 @@ func (h *Host) listen(network, address string) (*listener, error) {
 	return l, nil
 }
 
-// mayListenAt reports whether host is a wildcard or names this node. It rejects loopback
-// addresses, because their user expects that other machines cannot connect.
+// mayListenAt reports whether host is a wildcard or names this node. It rejects loopback addresses,
+// because a caller that uses one expects that other machines cannot connect.
 func (h *Host) mayListenAt(host string) bool {
 	self := h.cfg.Self
 	if addr, err := netip.ParseAddr(host); err == nil {

@@ -50,8 +50,8 @@ func haveOneKey(nodes []Peer) bool {
 	return !key.IsZero() && !slices.ContainsFunc(nodes, func(p Peer) bool { return p.Key != key })
 }
 
-// siblings returns the nodes with key that host can stand for, except for those that were tried. The
-// name of a member stands for all its nodes, which may include peers that are still connecting.
+// siblings returns the nodes with key that host can refer to, except for those that were tried. The
+// name of a member refers to all its nodes, which may include peers that are still connecting.
 func (h *Host) siblings(ctx context.Context, host string, key curve.Key, tried []zre.ID) []Peer {
 	if key.IsZero() {
 		return nil

@@ -136,7 +136,7 @@ func (h *Host) advance(s *slot, to stage) {
 	h.slotChanged.broadcast()
 }
 
-// establish ends the handshake of c, unless that was interrupted. From then on, c frees its slot.
+// establish completes the handshake of c, unless that was interrupted. From then on, c frees its slot.
 func (h *Host) establish(c *Conn) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()

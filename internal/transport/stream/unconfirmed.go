@@ -6,7 +6,7 @@ import (
 )
 
 // unconfirmed returns how many written bytes the other host has not acknowledged, or 0 if the
-// socket cannot tell.
+// socket cannot report it.
 func unconfirmed(socket net.Conn) (n int) {
 	switch s := socket.(type) {
 	case interface{ Unconfirmed() int }: // of a simulated network

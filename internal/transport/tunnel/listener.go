@@ -61,7 +61,7 @@ func (l *Listener) AcceptFrom(socket net.Listener, admit func(net.Conn) net.Conn
 	})
 }
 
-// Deliver passes nc to a caller of Accept, or closes it if none takes it within timeout.
+// Deliver passes nc to a caller of Accept, or closes it if none accepts it within timeout.
 func (l *Listener) Deliver(nc net.Conn, timeout time.Duration) {
 	if !l.pass(arrival{conn: nc}, time.After(timeout)) {
 		nc.Close()

@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	// lookEvery bounds how late the end of a term is noticed after the computer has slept,
-	// because timers stand still meanwhile.
+	// lookEvery limits how late the end of a term is noticed after the host resumes, because timers
+	// do not run during suspend.
 	lookEvery = 100 * time.Millisecond
-	// stopMargin is what clocks that run too fast or too slow need before the promises end.
+	// stopMargin is a safety margin before the promises expire, which allows for clock drift.
 	stopMargin = 100 * time.Millisecond
 	// maxStrangers is how many voters that are not on the list are reported and remembered.
 	maxStrangers = 16
@@ -28,7 +28,7 @@ type Ask struct {
 	Made mono.Time // a promise counts from then, which is before the voter can give it
 }
 
-// An Outcome says how a request has ended.
+// An Outcome describes how a request ended.
 type Outcome uint8
 
 // The outcomes of a request.
@@ -42,7 +42,7 @@ const (
 	Uncounted                    // the rules of the roster do not let the answer count
 )
 
-// A Result is what has become of an Ask.
+// A Result is the result of an Ask.
 type Result struct {
 	Outcome Outcome
 	// Text is the answer (Replied), the names of the node's leases (NotVoting), the
@@ -50,7 +50,7 @@ type Result struct {
 	Text string
 }
 
-// CandidateEffects is what the driver has to do after an input.
+// CandidateEffects lists the actions that the driver must perform after an input.
 type CandidateEffects struct {
 	Asks      []Ask
 	Begin     Ticket   // if not zero, this wait ends with a term
@@ -79,7 +79,7 @@ type Candidate struct {
 	waits     []Ticket
 	term      termState
 	views     []view // one for each of voters
-	teller    teller
+	reporter  reporter
 	strangers []zre.ID
 }
 
@@ -96,13 +96,13 @@ func NewCandidate(id zre.ID, voters []zre.ID, seed uint64) *Candidate {
 // Wait begins a wait for the lease.
 func (c *Candidate) Wait(now mono.Time, ticket Ticket) CandidateEffects {
 	if len(c.waits) == 0 {
-		c.teller.restart(now)
+		c.reporter.restart(now)
 	}
 	c.waits = append(c.waits, ticket)
 	return c.Tick(now)
 }
 
-// GiveUp ends waits that have no term.
+// GiveUp cancels waits that have no term.
 func (c *Candidate) GiveUp(now mono.Time, tickets ...Ticket) CandidateEffects {
 	c.waits = slices.DeleteFunc(c.waits, func(t Ticket) bool { return slices.Contains(tickets, t) })
 	if len(c.waits) == 0 && c.term == noTerm {
@@ -116,12 +116,12 @@ func (c *Candidate) Release(now mono.Time) CandidateEffects {
 	if c.term != noTerm {
 		c.term = noTerm
 		c.withdraw(now)
-		c.teller.restart(now)
+		c.reporter.restart(now)
 	}
 	return c.Tick(now)
 }
 
-// withdraw frees all promises, and forgets what the voters have said.
+// withdraw releases all promises, and forgets the voters' responses.
 func (c *Candidate) withdraw(now mono.Time) {
 	c.rules.Release(now)
 	clear(c.views)
@@ -150,8 +150,8 @@ func (c *Candidate) Answered(now mono.Time, ask Ask, result Result) CandidateEff
 	return c.Tick(now)
 }
 
-// Voting tells the Candidate which peers vote on its lease. One that is not on the list shows
-// that another node has another list.
+// Voting informs the Candidate which peers vote on its lease. One that is not on the list shows
+// that another node uses a different list.
 func (c *Candidate) Voting(now mono.Time, peers []zre.ID) CandidateEffects {
 	fx := c.Tick(now)
 	for _, id := range peers {
@@ -164,7 +164,7 @@ func (c *Candidate) Voting(now mono.Time, peers []zre.ID) CandidateEffects {
 	return fx
 }
 
-// Tick does what is due. It may be called at any time.
+// Tick handles expired timers. It may be called at any time.
 func (c *Candidate) Tick(now mono.Time) CandidateEffects {
 	var fx CandidateEffects
 	c.now = now
@@ -177,7 +177,7 @@ func (c *Candidate) Tick(now mono.Time) CandidateEffects {
 		fx.Asks = append(fx.Asks, Ask{Ask: ask, Made: now})
 	}
 	if len(c.waits) > 0 {
-		fx.Waiting = c.teller.tell(now, c.Reason())
+		fx.Waiting = c.reporter.report(now, c.Reason())
 	}
 	return fx
 }
@@ -204,10 +204,10 @@ func (c *Candidate) Next() mono.Time {
 		next = next.Min(c.now.Add(lookEvery))
 	}
 	if len(c.waits) > 0 {
-		next = next.Min(c.teller.next(c.Reason()))
+		next = next.Min(c.reporter.next(c.Reason()))
 	}
 	return next
 }
 
-// Until returns when everything that belongs to the present term must have stopped.
+// Until returns when everything that belongs to the current term must have stopped.
 func (c *Candidate) Until() mono.Time { return c.rules.Limit().Add(-stopMargin) }

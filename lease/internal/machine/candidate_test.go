@@ -34,12 +34,12 @@ func TestAHolderChecksTheClockEvery100ms(t *testing.T) {
 }
 
 func TestReportsBackOffToOneAMinute(t *testing.T) {
-	var tl teller
+	var tl reporter
 	tl.restart(0)
 	for i, second := range []time.Duration{3, 6, 12, 24, 48, 96, 156, 216} {
 		reason := Reason{Text: strconv.Itoa(i)}
 		due := mono.Time(second * time.Second)
-		if tl.tell(due-1, reason) != nil || tl.tell(due, reason) == nil {
+		if tl.report(due-1, reason) != nil || tl.tell(due, reason) == nil {
 			t.Fatalf("report %d is not due at %v", i, due)
 		}
 	}

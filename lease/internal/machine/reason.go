@@ -12,20 +12,20 @@ import (
 )
 
 const (
-	// firstTell is how long a wait lasts before its reason is reported. Nodes meet meanwhile.
-	firstTell = 3 * time.Second
-	// maxTellGap bounds the time between two reports, which doubles while the reason changes.
-	maxTellGap = time.Minute
+	// firstReport is how long a wait lasts before its reason is reported. This gives nodes time to connect.
+	firstReport = 3 * time.Second
+	// maxReportGap is the maximum time between two reports. The gap doubles while the reason keeps changing.
+	maxReportGap = time.Minute
 )
 
-// A Reason says why a wait for the lease lasts.
+// A Reason explains why a candidate is still waiting for the lease.
 type Reason struct {
 	Text    string
 	Holder  zre.ID // if not zero, Text names this node by its ID
 	Trouble bool   // the wait does not end unless something is repaired
 }
 
-// A view is what a candidate knows about one voter.
+// A view is a candidate's view of one voter.
 type view struct {
 	asked    bool
 	promised bool   // a promise is running
@@ -54,7 +54,7 @@ func (v *view) update(ask Ask, result Result, state engine.State) {
 	}
 }
 
-// fault returns what keeps the voter from granting the lease.
+// fault returns the problem that prevents the voter from granting the lease.
 func (v *view) fault() fault {
 	if v.show != (fault{}) {
 		return v.show
@@ -159,33 +159,33 @@ func (c *Candidate) faults() string {
 	return strings.Join(clauses, "; ")
 }
 
-// A teller decides when the reason of a wait is reported: once for each change, and less
+// A reporter decides when the reason of a wait is reported: once for each change, and less
 // and less often.
-type teller struct {
-	told Reason
-	from mono.Time // the earliest time of the next report
-	gap  time.Duration
+type reporter struct {
+	reported Reason
+	from     mono.Time // the earliest time of the next report
+	gap      time.Duration
 }
 
-func (t *teller) restart(now mono.Time) {
-	*t = teller{from: now.Add(firstTell), gap: firstTell}
+func (t *reporter) restart(now mono.Time) {
+	*t = reporter{from: now.Add(firstReport), gap: firstReport}
 }
 
 // next returns when a reason is to be reported.
-func (t *teller) next(reason Reason) mono.Time {
-	if reason == t.told {
+func (t *reporter) next(reason Reason) mono.Time {
+	if reason == t.reported {
 		return mono.Never
 	}
 	return t.from
 }
 
-// tell returns the reason if it is to be reported now, and otherwise nil.
-func (t *teller) tell(now mono.Time, reason Reason) *Reason {
+// report returns the reason if it is due to be reported, and nil otherwise.
+func (t *reporter) report(now mono.Time, reason Reason) *Reason {
 	if now < t.next(reason) {
 		return nil
 	}
-	t.told = reason
+	t.reported = reason
 	t.from = now.Add(t.gap)
-	t.gap = min(2*t.gap, maxTellGap)
+	t.gap = min(2*t.gap, maxReportGap)
 	return &reason
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// A Key is the public key that a node has proved, or zero if keys do not count.
+// A Key is a node's authenticated public key, or zero if keys are not checked.
 type Key [32]byte
 
 // Seats keeps one key from answering for too many voters, whose IDs are only claims. The zero

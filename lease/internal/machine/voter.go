@@ -33,22 +33,22 @@ type Request struct {
 	Verb   engine.Verb
 	Body   string
 	Key    Key // key of the caller
-	// Refusal, if not empty, says why the rules of the roster do not allow the request.
+	// Refusal, if not empty, explains why the roster rules deny the request.
 	Refusal string
 }
 
-// An Answer ends a Request.
+// An Answer is the response to a Request.
 type Answer struct {
 	Ticket Ticket
 	Code   int // zero, or the code of a failure
 	Text   string
 }
 
-// VoterEffects is what the driver has to do after an input.
+// VoterEffects lists the actions that the driver must perform after an input.
 type VoterEffects struct {
 	Answers []Answer
-	// Save, if not nil, is what the file must contain. The driver writes it unless it is
-	// there, and then calls Saved. One save runs at a time.
+	// Save, if not nil, is the state that the file must contain. The driver writes it unless the
+	// file is up to date, and then calls Saved. One save runs at a time.
 	Save      *engine.Kept
 	Trouble   string // if not empty, the user should learn that this keeps the voter from saving
 	Recovered bool   // the voter saves again
@@ -197,7 +197,7 @@ func (v *Voter) Cancel(now mono.Time, ticket Ticket) VoterEffects {
 	return v.Tick(now)
 }
 
-// Tick does what is due. It may be called at any time.
+// Tick handles expired timers. It may be called at any time.
 func (v *Voter) Tick(now mono.Time) VoterEffects {
 	var fx VoterEffects
 	if now >= v.Next() {

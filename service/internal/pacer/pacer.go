@@ -18,16 +18,16 @@ import (
 )
 
 const (
-	// Line is the line of a CALL by which a caller announces that it takes pieces.
+	// Line is the line of a CALL by which a caller announces that it accepts pieces.
 	Line = "zsv-pieces"
 	// Small is the size in bytes up to which a request or a whole answer needs no Transfer.
 	Small = 2 << 10
 
 	announcement = Line + ": 1\n"
-	// probePrefix begins the id of a CALL that only asks whether a peer takes pieces.
+	// probePrefix begins the id of a CALL that only asks whether a peer accepts pieces.
 	probePrefix = Line + "-"
-	// A foreign peer may ignore a probe. So a request waits for at most probeTime, and for
-	// probeByteTime a byte, since a shorter one does less harm if it travels whole.
+	// A third-party peer may ignore a probe, so a request waits for at most probeTime, and for at
+	// most probeByteTime per byte: a shorter request does less harm if it is sent in one piece.
 	probeTime     = 3 * time.Second
 	probeByteTime = 20 * time.Microsecond
 	// recentTime is how long after its last call a peer is expected to make another one.
@@ -47,7 +47,7 @@ type Pacer struct {
 	fx         Effects
 }
 
-// Effects is what the driver has to do after a call of the Pacer.
+// Effects lists the actions that the driver must perform after calling the Pacer.
 type Effects struct {
 	Replies  []engine.Message // short, and nobody waits until they are sent
 	Wake     []*Transfer      // call Next again
@@ -55,7 +55,7 @@ type Effects struct {
 	Synced   bool             // call Synced again
 }
 
-// support says whether a peer takes pieces.
+// support records whether a peer accepts chunked messages.
 type support uint8
 
 const (
@@ -90,7 +90,7 @@ func New(run uint64, maxBody int) *Pacer {
 	return &Pacer{run: run, maxMessage: min(int64(maxBody), 1<<50) + wire.MaxHead, peers: map[zre.ID]*peer{}}
 }
 
-// Effects returns what is to be done since the last call of Effects.
+// Effects returns the actions accumulated since its last call.
 func (e *Pacer) Effects() Effects {
 	fx := e.fx
 	e.fx = Effects{}
@@ -139,7 +139,7 @@ func (e *Pacer) Announce(to zre.ID, call []byte) []byte {
 	return slices.Concat(call[:second], []byte(announcement), call[second:])
 }
 
-// probe asks a peer whether it takes pieces, by a call that is harmless if it does not.
+// probe asks a peer whether it accepts pieces, by a call that is harmless if it does not.
 func (e *Pacer) probe(now mono.Time, p *peer, name string) {
 	service, _, _ := engine.Split(name)
 	e.ping(p, service)
@@ -147,7 +147,7 @@ func (e *Pacer) probe(now mono.Time, p *peer, name string) {
 	p.probeEnd = now.Add(probeTime)
 }
 
-// ping sends the call of a probe. A peer that takes pieces answers it with SEEN 0 0.
+// ping sends the call of a probe. A peer that accepts pieces answers it with SEEN 0 0.
 func (e *Pacer) ping(p *peer, service string) {
 	e.numbers++
 	id := fmt.Sprintf("%s%x-%d", probePrefix, e.run, e.numbers)
@@ -176,7 +176,7 @@ func (e *Pacer) Synced() bool {
 	return true
 }
 
-// learn records whether a peer takes pieces.
+// learn records whether a peer accepts pieces.
 func (e *Pacer) learn(p *peer, s support) {
 	if p.support != s && p.support != takesPieces {
 		p.support = s

@@ -16,14 +16,14 @@ const (
 	// bytes, or by one message if that may be larger.
 	maxPeerHeld = 64 << 20
 	maxHeld     = 256 << 20
-	// maxPartials bounds the unfinished messages of one peer. It is above maxOpen, because a
+	// maxPartials limits the unfinished messages of one peer. It is above maxOpen, because a
 	// new message can overtake a DROP.
 	maxPartials = 4 * maxOpen
 	// growth is how many bytes of memory a peer can occupy with each byte that it has sent.
 	growth = 8
 	// staleTime is the time without a piece after which a message gives way to others.
 	staleTime = time.Minute
-	// maxID bounds the id in a refusal, in bytes.
+	// maxID limits the id in a refusal, in bytes.
 	maxID = 64
 )
 
@@ -33,7 +33,7 @@ const (
 	ofAnswer  = false
 )
 
-// A partial is a message of which some pieces have arrived.
+// A partial is a message that has been partly received.
 type partial struct {
 	data  []byte
 	total int64
@@ -210,8 +210,8 @@ func (e *Pacer) forget(p *peer, number int64) {
 	}
 }
 
-// refuse tells a peer that its message, which begins with start, is not accepted. For an
-// answer, it returns the FAIL that ends the call in the engine.
+// refuse notifies a peer that its message, which begins with start, is not accepted. For an answer,
+// it returns the FAIL that ends the call in the engine.
 func (e *Pacer) refuse(p *peer, start []byte, total int64) []byte {
 	id, request := subject(start)
 	if len(id) > maxID || !wire.IsWord(id) {

@@ -18,7 +18,7 @@ const (
 	maxOpenBytes = 56 << 20
 )
 
-// State says how far a Transfer is.
+// State is the progress of a Transfer.
 type State uint8
 
 // The states of a Transfer.
@@ -44,17 +44,17 @@ type Transfer struct {
 // State returns how far the transfer is.
 func (t *Transfer) State() State { return t.state }
 
-// Unsent returns the messages of which Next has not returned the end. Only their first line
-// and their length are intact.
+// Unsent returns the messages that Next has not returned completely. Only their first line and
+// their length are intact.
 func (t *Transfer) Unsent() [][]byte { return t.messages }
 
-// Send begins a transfer of at least one message, and owns the messages from now on. The
-// driver calls Next at once, and then until the state changes, or it calls Cancel.
+// Send begins a transfer of at least one message, and owns the messages from now on. The driver
+// calls Next immediately, and then until the state changes, or it calls Cancel.
 func (e *Pacer) Send(to zre.ID, messages [][]byte) *Transfer {
 	return &Transfer{peer: e.peers[to], messages: messages}
 }
 
-// Admit reports whether size bytes may be sent at once, without the cost of a Transfer. If so,
+// Admit reports whether size bytes may be sent immediately, without the cost of a Transfer. If so,
 // it counts them.
 func (e *Pacer) Admit(now mono.Time, to zre.ID, size int) bool {
 	p := e.peers[to]
@@ -101,8 +101,8 @@ func CountWhole(whispers [][]byte) (count int) {
 	return count
 }
 
-// awaitsProbe reports whether a large request has to wait until its peer says whether it
-// takes pieces.
+// awaitsProbe reports whether a large request must wait until its peer reports whether it accepts
+// chunked messages.
 func (e *Pacer) awaitsProbe(now mono.Time, t *Transfer) bool {
 	p := t.peer
 	first := t.messages[0]
@@ -126,7 +126,7 @@ func (e *Pacer) awaitsProbe(now mono.Time, t *Transfer) bool {
 	return now < p.probeEnd.Min(t.probeEnd)
 }
 
-// pace is Next for a peer that takes pieces.
+// pace is Next for a peer that accepts pieces.
 func (e *Pacer) pace(now mono.Time, t *Transfer) (whispers [][]byte, again mono.Time) {
 	p := t.peer
 	w := &p.window
@@ -273,8 +273,8 @@ func (t *Transfer) dequeue() {
 	}
 }
 
-// Cancel ends a transfer, also one whose last whispers could not be sent. The peer drops
-// what it has of an unfinished message.
+// Cancel aborts a transfer, even one whose last whispers could not be sent. The peer drops the part
+// that it received of an unfinished message.
 func (e *Pacer) Cancel(now mono.Time, t *Transfer) {
 	if t.peer == nil || t.state == Gone {
 		return
@@ -290,7 +290,7 @@ func (e *Pacer) Cancel(now mono.Time, t *Transfer) {
 	e.wakeNext(now, t.peer)
 }
 
-// unwanted ends the transfer of the request or the answer that a message refuses.
+// unwanted aborts the transfer of the request or the answer that a message refuses.
 func (e *Pacer) unwanted(now mono.Time, p *peer, refusal []byte, request bool) {
 	refused, _ := subject(refusal)
 	for _, t := range p.queue {

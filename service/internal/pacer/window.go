@@ -20,16 +20,16 @@ const (
 const (
 	// queueTime is how long data may wait on a fast and near link.
 	queueTime = 20 * time.Millisecond
-	// TCP needs some packets under way to notice a loss soon. So slackBytes may wait too, for
-	// at most slackTime.
+	// TCP needs some packets in flight to detect a loss quickly, so an extra slackBytes may be
+	// queued, for at most slackTime.
 	slackBytes = 16 << 10
 	slackTime  = 150 * time.Millisecond
 	// The delay of the empty link is measured again after baseTime, but at most once in
 	// baseTrips round trips, since it costs one.
 	baseTime  = 5 * time.Second
 	baseTrips = 40
-	// Pieces leave at most headroom times as fast as the link carries them. On a far link, a
-	// whole window at once would delay other messages by a round trip.
+	// Chunks are sent at most headroom times as fast as the link carries them. On a high-latency
+	// link, a burst of a whole window would delay other messages by a round trip.
 	headroom = 1.25
 	// idleTime is the shortest time without traffic that counts as a pause.
 	idleTime = time.Second
@@ -38,8 +38,8 @@ const (
 	repeatTime = 5 * time.Second
 )
 
-// A window bounds the bytes under way to one peer: what the link carries in a round trip,
-// and a short queue that keeps it busy.
+// A window limits the bytes in flight to one peer: the link's bandwidth-delay product, plus a short
+// queue that keeps the link busy.
 //
 // The rate comes from the times of arrival that the peer reports. The confirmations themselves
 // would mislead, since they wait behind the pieces of the other direction. Only differences
@@ -82,7 +82,7 @@ func (w *window) hasRoom(now mono.Time) bool {
 	return len(w.marks) == 0 || w.flight < w.size && now < w.rebase
 }
 
-// noticePause distrusts what was measured before a pause.
+// noticePause discounts the measurements taken before a pause.
 func (w *window) noticePause(now mono.Time) {
 	if len(w.marks) == 0 && now.Sub(w.active) > idleTime+2*w.rtt {
 		w.size = min(w.size, idleWindow)
@@ -125,8 +125,8 @@ func (w *window) mark(now mono.Time) int64 {
 	return w.serial
 }
 
-// confirm handles the news that a mark arrived when the peer's clock read arrived. It
-// reports whether the mark was under way.
+// confirm handles a report that a mark arrived when the peer's clock read arrived. It reports
+// whether the mark was in flight.
 func (w *window) confirm(now mono.Time, serial int64, arrived mono.Time) bool {
 	later := w.serial - serial
 	if later < 0 || later >= int64(len(w.marks)) {

@@ -47,7 +47,7 @@ func choose6Cases() []chooseCase {
 			"-wg0 10.9.0.2/24: point-to-point: does not support broadcast; use static peers or gossip instead",
 			"+wg0 fe80::9/64 > ff02::1%wg0"}},
 		{"Docker", "", []netif.Interface{ifc("docker0", ethernet, "fe80::2/64")}, []string{
-			"-docker0 fe80::2/64: left out by default: Docker bridge; name it to use it"}},
+			"-docker0 fe80::2/64: excluded by default: Docker bridge; select it by name to use it"}},
 		{"no host's address", "", []netif.Interface{ifc("eth0", ethernet, "::/64", "ff02::7/64")}, []string{
 			"-eth0 ::/64: not a host address in a subnet", "-eth0 ff02::7/64: not a host address in a subnet"}},
 	}

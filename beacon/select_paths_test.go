@@ -89,9 +89,9 @@ func chooseCases() []chooseCase {
 		{"two cards in one subnet", "", []netif.Interface{eth0, ifc("wlan0", ethernet, "192.168.1.6/24")}, []string{
 			"+eth0 192.168.1.5/24 > 192.168.1.255", "+wlan0 192.168.1.6/24 > 192.168.1.255"}},
 		{"Docker and VPN", "", []netif.Interface{docker, ifc("wg0", p2pFlags, "10.9.0.2/24"), ifc("zt7nnig", ethernet, "10.147.1.1/24")}, []string{
-			"-docker0 172.17.0.1/16: left out by default: Docker bridge; name it to use it",
+			"-docker0 172.17.0.1/16: excluded by default: Docker bridge; select it by name to use it",
 			"-wg0 10.9.0.2/24: point-to-point: does not support broadcast; use static peers or gossip instead",
-			"-zt7nnig 10.147.1.1/24: left out by default: ZeroTier VPN; name it to use it"}},
+			"-zt7nnig 10.147.1.1/24: excluded by default: ZeroTier VPN; select it by name to use it"}},
 		{"Docker by name", "docker0", []netif.Interface{lo, docker, eth0}, []string{
 			"-lo 127.0.0.1/8: not among the chosen interfaces", "+docker0 172.17.0.1/16 > 172.17.255.255",
 			"-eth0 192.168.1.5/24: not among the chosen interfaces"}},

@@ -92,7 +92,7 @@ func TestClustersKeepServicesApart(t *testing.T) {
 	url := startServer(t, 0).ClientURL()
 	startOffice(t, bridge.Config{URL: url, Cluster: "production", Site: "a"}, says("production"))
 	staging := startOffice(t, bridge.Config{URL: url, Cluster: "staging", Site: "b"}, nil)
-	staging.awaitLog(t, "only other clusters have it")
+	staging.awaitLog(t, "only other clusters export it")
 	ctx := servicetest.Context(t)
 	if answer, err := staging.Call(ctx, "print", nil, service.NoWait()); !errors.Is(err, service.ErrNoInstance) {
 		t.Fatalf("got %q, %v, want no instance", answer, err)

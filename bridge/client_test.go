@@ -35,7 +35,7 @@ func TestRevokedPasswordWarnsOnce(t *testing.T) {
 	retried, noteRetried := context.WithTimeout(t.Context(), time.Minute)
 	defer noteRetried()
 	log := lineWriter(func(line string) {
-		if strings.Contains(line, "refuses this user") {
+		if strings.Contains(line, "rejected the user") {
 			warnings.Add(1)
 			noteWarned()
 		}

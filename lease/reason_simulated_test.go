@@ -81,7 +81,7 @@ func TestVotersThatAreNotOnTheListAreLogged(t *testing.T) {
 		opts = lease.Options{Voters: opts.Voters[:1], Logger: log.logger()}
 		servicetest.Must(openJob(t, hosts[0], opts).Hold(t.Context()))
 		time.Sleep(time.Minute)
-		if strings.Count(log.String(), "is not on the list of voters") != 1 || !strings.Contains(log.String(), "name=bob") {
+		if strings.Count(log.String(), "is not in the voter list") != 1 || !strings.Contains(log.String(), "name=bob") {
 			t.Errorf("the log has:\n%s", &log)
 		}
 	})

@@ -55,7 +55,7 @@ func TestVoterOnAFullDisk(t *testing.T) {
 		w.wantTrouble(t, "no space left")
 		room.Store(true)
 		servicetest.Must(w.lease.Hold(within(t, time.Minute)))
-		if !strings.Contains(w.log.String(), "saves again") {
+		if !strings.Contains(w.log.String(), "can save its state again") {
 			t.Errorf("the log of the voter has:\n%s", &w.log)
 		}
 	})

@@ -22,7 +22,7 @@ func TestALargeOtherFileIsNotRead(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	_, err := openVoterFile(path)
 	runtime.ReadMemStats(&after)
-	if err == nil || !strings.Contains(err.Error(), "not the file of a voter") {
+	if err == nil || !strings.Contains(err.Error(), "not a voter state file") {
 		t.Errorf("opening returns %v", err)
 	}
 	if used := after.TotalAlloc - before.TotalAlloc; used > size/2 {
@@ -61,7 +61,7 @@ func TestAFileThatIsChangedWhileItsVoterRuns(t *testing.T) {
 		"removed":     {os.Remove, ""},
 		"emptied":     {write(""), ""},
 		"from backup": {write("3 3 " + kept.Holder.String()), ""},
-		"other kind":  {write("my notes"), "not the file of a voter"},
+		"other kind":  {write("my notes"), "not a voter state file"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := servicetest.Must(openVoterFile(filepath.Join(t.TempDir(), "votes")))

@@ -40,8 +40,8 @@ func TestParseEndpoint(t *testing.T) {
 
 func TestParseEndpointRefuses(t *testing.T) {
 	for _, c := range []struct{ text, says string }{
-		{"", "want tcp://host:port"},
-		{"127.0.0.1:49152", "want tcp://host:port"},
+		{"", "expected tcp://host:port"},
+		{"127.0.0.1:49152", "expected tcp://host:port"},
 		{"TCP://127.0.0.1:49152", `transport "TCP"`},
 		{"ipc:///var/run/node", `transport "ipc"`},
 		{"inproc://node", `transport "inproc"`},

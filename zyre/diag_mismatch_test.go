@@ -17,7 +17,7 @@ func TestAdviceFitsARoster(t *testing.T) {
 	}{
 		{errUnlisted, mismatch.Unlisted, Problem, "invite it"},
 		{&link.PeerError{Reason: "400"}, mismatch.Refused, Problem, "was removed"},
-		{errUnlisted, mismatch.TheirPassphrase, Remark, "An invitation under way"},
+		{errUnlisted, mismatch.TheirPassphrase, Remark, "An invitation in progress"},
 	} {
 		r := healthy()
 		r.setup = mismatch.Setup{Secure: true, Roster: true}

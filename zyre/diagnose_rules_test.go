@@ -123,7 +123,7 @@ func securityFindings() []findingCase {
 		}, []string{"C00000", "10.0.0.3", "uses no security"}},
 		{findStaleList, Warning, func(r *Report) {
 			r.Troubles = []Trouble{{Text: noteStaleAllow, Info: "friends: line 2: no key", Last: r.Time.Add(-keyringInterval)}}
-		}, []string{"friends: line 2", "old version"}},
+		}, []string{"friends: line 2", "previous version"}},
 		{"", "", func(r *Report) { // repaired
 			r.Troubles = []Trouble{{Text: noteStaleKnown, Last: r.Time.Add(-time.Minute)}}
 		}, nil},
@@ -166,7 +166,7 @@ func peerFindings() []findingCase {
 			p := unmet(stateUnreachable)
 			p.Dialling = 3 * time.Second
 			r.Peers = append(r.Peers, p)
-		}, []string{"its beacon is heard", "10.0.0.2, port 5000", "firewall on that host drops"}},
+		}, []string{"its beacons are received", "10.0.0.2, port 5000", "firewall on that host drops"}},
 		{reach.Blocked, Problem, func(r *Report) {
 			p := unmet(stateUnreachable)
 			p.ReachesUs = true
@@ -222,7 +222,7 @@ func peerFindings() []findingCase {
 			p := unmet(stateUnreachable)
 			p.Heard, p.Hinted = nil, []string{"tcp://10.0.0.2:5000"}
 			r.Peers = append(r.Peers, p)
-		}, []string{"gossip names it"}},
+		}, []string{"gossip announces it"}},
 		{findMechanism, Warning, func(r *Report) { r.Inbox.Mechanism = 2 }, []string{"2 connections"}},
 		{findFull, Warning, func(r *Report) { r.Inbox.Full, r.Inbox.AcceptErrors = 2, 1 }, []string{"Limits.Conns"}},
 		{findInterface, Remark, func(r *Report) { r.Inbox.Interface, r.Beacon.Selector = 1, "eth0" }, []string{`"eth0"`}},

@@ -94,7 +94,7 @@ func TestConfigErrors(t *testing.T) {
 		{"gossip bind to ipc", Config{GossipBind: []string{"ipc://x:1"}}, []string{"GossipBind[0]"}, nil},
 		{"gossip hub", Config{GossipConnect: []string{"h:1"}}, []string{"GossipConnect[0]", "tcp://host:port"}, zre.ErrEndpoint},
 		{"gossip hub with a key", Config{GossipConnect: []string{"tcp://h:1|abc"}}, []string{"GossipConnect[0]", "Security"}, nil},
-		{"nobody may join", Config{Security: &Security{}}, []string{"Security", "decide who may join"}, nil},
+		{"nobody may join", Config{Security: &Security{}}, []string{"Security", "control which nodes may join"}, nil},
 		{"certificate of another", Config{Security: &Security{Cert: other, Secret: "s"}}, []string{"Security.Cert", "secret key"}, nil},
 		{"list that is not there", Config{Security: &Security{Allow: "/nowhere/at all"}}, []string{"Security.Allow", "/nowhere/at all", "any"}, fs.ErrNotExist},
 		{"key as a header", Config{Headers: map[string]string{"X-PUBLICKEY": "x"}, Security: anybody}, []string{"X-PUBLICKEY", "Security"}, nil},

@@ -51,7 +51,7 @@ var badPrograms = map[string]struct {
 		_, err := zyre.Start(context.Background(), zyre.Config{Interface: "lo"})
 		return err
 	}},
-	"dial": {"opens a real socket to 127.0.0.1:0", func(ctx context.Context) error {
+	"dial": {"opened a real socket to 127.0.0.1:0", func(ctx context.Context) error {
 		_, err := new(net.Dialer).DialContext(ctx, "tcp", "127.0.0.1:0")
 		return err
 	}},
@@ -59,7 +59,7 @@ var badPrograms = map[string]struct {
 		_, err := http.Get("http://127.0.0.1:0/")
 		return err
 	}},
-	"unready": {"has failed and does not end", func(context.Context) error { return errors.New("not ready") }},
+	"unready": {"has failed but has not returned", func(context.Context) error { return errors.New("not ready") }},
 	"listen": {"by a host of [culprit]", func(ctx context.Context) error {
 		l := must(net.Listen("tcp", "127.0.0.1:0"))
 		<-ctx.Done()
@@ -69,14 +69,14 @@ var badPrograms = map[string]struct {
 		_, err := must(net.Listen("tcp", "127.0.0.1:0")).Accept()
 		return err
 	}},
-	"mutex": {"waits for a mutex", func(context.Context) error {
+	"mutex": {"is blocked on a mutex", func(context.Context) error {
 		var mu sync.Mutex
 		mu.Lock()
 		time.AfterFunc(time.Second, mu.Unlock)
 		mu.Lock()
 		return nil
 	}},
-	"spin": {"never waits", func(ctx context.Context) error {
+	"spin": {"busy loop", func(ctx context.Context) error {
 		for ctx.Err() == nil {
 			runtime.Gosched()
 		}

@@ -133,10 +133,10 @@ func TestPasswordsWithOddCharacters(t *testing.T) {
 	users := "authorization { users: [{user: a, password: '" + password + "'}] }"
 	_, address := startHubFile(t, users)
 	wantConnection(t, "--nats", "nats://a:"+password+"@"+address)
-	wantFailure(t, 1, "refuses this user or password", bridgeArgs(t, "--nats", "nats://a:"+password+"x@"+address)...)
-	wantFailure(t, 1, "refuses this user or password", bridgeArgs(t, "--json", "--nats", "secret/token@"+address)...)
+	wantFailure(t, 1, "rejected the user name or password", bridgeArgs(t, "--nats", "nats://a:"+password+"x@"+address)...)
+	wantFailure(t, 1, "rejected the user name or password", bridgeArgs(t, "--json", "--nats", "secret/token@"+address)...)
 	wantFailure(t, 1, "wrong, missing or expired", bridgeArgs(t, "--nats", address)...)
-	wantFailure(t, 2, "want a URL", bridgeArgs(t, "--nats", "nats://a:secret")...)
+	wantFailure(t, 2, "expected a URL", bridgeArgs(t, "--nats", "nats://a:secret")...)
 	wantFailure(t, 2, "no arguments", bridgeArgs(t, "nats://a:secret@"+address)...)
 	wantFailure(t, 2, "belongs to --nats", "bridge", "--hub", "nats://a:secret@"+address)
 }
@@ -144,7 +144,7 @@ func TestPasswordsWithOddCharacters(t *testing.T) {
 func TestOwnHubRefusesAWrongPassword(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "hub.log")
 	file := clitest.WriteFile(t, "hub.conf", fmt.Sprintf("listen: \"127.0.0.1:-1\"\ntrace: true\nlog_file: %q\nauthorization { user: a, password: right }\n", log))
-	wantFailure(t, 1, "refuses this user", bridgeArgs(t, "--hub", file, "--nats", `nats://a:x,secret"secret}secret@hub`)...)
+	wantFailure(t, 1, "rejected the user", bridgeArgs(t, "--hub", file, "--nats", `nats://a:x,secret"secret}secret@hub`)...)
 	text, err := os.ReadFile(log)
 	if err != nil || !strings.Contains(string(text), "[CONNECT]") || strings.Contains(string(text), "secret") {
 		t.Errorf("the trace is %s, %v", text, err)

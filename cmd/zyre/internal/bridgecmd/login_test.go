@@ -57,7 +57,7 @@ func TestCredentialsOfAnOperator(t *testing.T) {
 		wantConnection(t, "--nats", address, "--creds", clitest.WriteFile(t, "a.creds", save(newCreds(account))))
 	}
 	stranger := clitest.WriteFile(t, "b.creds", newCreds(must(nkeys.CreateAccount())))
-	wantFailure(t, 1, "refuses this user", bridgeArgs(t, "--nats", address, "--creds", stranger)...)
+	wantFailure(t, 1, "rejected the user", bridgeArgs(t, "--nats", address, "--creds", stranger)...)
 	t.Setenv("NATS_CREDS", clitest.WriteFile(t, "a.creds", newCreds(account)))
 	wantConnection(t, "--nats", address)
 	if strings.Contains(h.Stderr.String(), "anybody") {
@@ -72,7 +72,7 @@ func TestNkey(t *testing.T) {
 	file := clitest.WriteFile(t, "a.nk", savings["Notepad"](seed))
 	wantConnection(t, "--nats", address, "--nkey", file)
 	stranger := clitest.WriteFile(t, "b.nk", string(must(must(nkeys.CreateUser()).Seed())))
-	wantFailure(t, 1, "refuses this user", bridgeArgs(t, "--nats", address, "--nkey", stranger)...)
+	wantFailure(t, 1, "rejected the user", bridgeArgs(t, "--nats", address, "--nkey", stranger)...)
 	wantFailure(t, 2, "use --nkey", bridgeArgs(t, "--nats", address, "--creds", file)...)
 	wantFailure(t, 2, "not both", bridgeArgs(t, "--nats", address, "--creds", file, "--nkey", file)...)
 	wantFailure(t, 2, "begins with SU", bridgeArgs(t, "--nats", address, "--nkey", clitest.WriteFile(t, "c.nk", "secret"))...)

@@ -19,10 +19,10 @@ func TestMessagesAreForUsers(t *testing.T) {
 		err  error
 		want string
 	}{
-		{configError(nil, zyre.Config{Peers: []string{"h"}}.Check()), `--peer is "h": want tcp://host:port`},
-		{configError(nil, zyre.Config{GossipConnect: []string{"tcp://h"}}.Check()), `--gossip-connect is "tcp://h": no port: want tcp://host:port`},
+		{configError(nil, zyre.Config{Peers: []string{"h"}}.Check()), `--peer is "h": expected tcp://host:port`},
+		{configError(nil, zyre.Config{GossipConnect: []string{"tcp://h"}}.Check()), `--gossip-connect is "tcp://h": no port: expected tcp://host:port`},
 		{errors.New("zyre: Config.GossipBind: gossip: cannot listen at :1: link: bind: permission denied"), "--gossip-bind: cannot listen at :1: bind: permission denied"},
-		{fmt.Errorf("--allow: list: line 2: %w", noKey), "--allow: list: line 2: not a key: 3 characters, want 40 of Z85"},
+		{fmt.Errorf("--allow: list: line 2: %w", noKey), "--allow: list: line 2: not a key: 3 characters, expected 40 of Z85"},
 		{errors.New("a link: none"), "a link: none"},
 		{fmt.Errorf("zyre: stopped while waiting: %w", context.Canceled), "stopped while waiting: interrupted"},
 		{errors.New("zyre: Config.Seed: x"), "Config.Seed: x"},

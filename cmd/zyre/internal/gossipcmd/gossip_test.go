@@ -77,7 +77,7 @@ func TestWrongUsageOfGossip(t *testing.T) {
 	for _, tt := range []struct{ line, says string }{
 		{"listen --gossip-connect localhost", "--gossip-connect"},
 		{"listen --gossip-bind tcp://*", "--gossip-bind"},
-		{"listen --gossip-bind tcp://*:x", "want tcp://host:port, tcp://*:port"},
+		{"listen --gossip-bind tcp://*:x", "expected tcp://host:port, tcp://*:port"},
 		{"gossip", "wants serve or show"},
 		{"gossip sevre", `did you mean "serve"?`},
 		{"gossip serve extra", "takes no arguments"},
@@ -85,7 +85,7 @@ func TestWrongUsageOfGossip(t *testing.T) {
 		{"gossip serve --connect here", "--connect"},
 		{"gossip serve --for -1s", "must not be negative"},
 		{"gossip show", "expects ENDPOINT..."},
-		{"gossip show localhost", "want tcp://host:port"},
+		{"gossip show localhost", "expected tcp://host:port"},
 		{"gossip show tcp://localhost:1 --wait 0s", "--wait"},
 	} {
 		code, stdout, stderr := clitest.Execute(t, "", strings.Fields(tt.line)...)

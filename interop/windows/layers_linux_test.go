@@ -10,7 +10,7 @@ import (
 
 func TestDemo(t *testing.T) {
 	m := newMesh(t)
-	if out := m.run(windows, "demo"); !strings.Contains(out, "That was it") {
+	if out := m.run(windows, "demo"); !strings.Contains(out, "Next steps") {
 		t.Errorf("the demo has not reached its end:\n%s", out)
 	}
 }

@@ -17,10 +17,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// stepTimeout bounds how long the demo waits for one step.
+// stepTimeout limits how long the demo waits for one step.
 const stepTimeout = 5 * time.Second
 
-// processEnded is the kind of an observation that a process has ended.
+// processEnded is the observation kind that records a process's exit.
 const processEnded = "ENDED"
 
 // observation is an event that one of the nodes reported, and when.
@@ -28,7 +28,7 @@ type observation struct {
 	when     time.Time
 	node     string // who reported it
 	kind     string
-	peer     string // name
+	peer     string // the peer's name
 	group    string
 	text     string // of the first frame
 	reason   string
@@ -39,8 +39,8 @@ func (o *observation) at(node, kind, peer string) bool {
 	return o.node == node && o.kind == kind && (peer == "" || o.peer == peer)
 }
 
-// demo is the mesh and its observed events. One goroutine calls its methods; the nodes'
-// watchers write to seen.
+// demo holds the mesh and the events observed in it. Its methods are called from one goroutine;
+// each node's watcher sends to observed.
 type demo struct {
 	text    *textWriter
 	pace    time.Duration
@@ -51,14 +51,14 @@ type demo struct {
 	carol   *process.Child
 
 	observed chan observation
-	stop     context.CancelFunc // ends the watchers
+	stop     context.CancelFunc // stops the watchers
 	watching context.Context
 	watchers sync.WaitGroup
-	history  []observation // what was taken from seen since the last mark
+	history  []observation // received from observed since the last clearObserved
 }
 
-// newDemoCast prepares a mesh on a free port, where it meets no other nodes.
-func newDemoCast(ctx context.Context, out io.Writer, pace time.Duration) (*demo, error) {
+// newDemo prepares a mesh on an unused beacon port, so that it finds no other nodes.
+func newDemo(ctx context.Context, out io.Writer, pace time.Duration) (*demo, error) {
 	port, err := process.FreePort()
 	if err != nil {
 		return nil, err
@@ -101,8 +101,7 @@ func (d *demo) start(ctx context.Context, name string) error {
 	return nil
 }
 
-// startCarol starts a process of this program that listens on the mesh, and
-// watches what it prints.
+// startCarol runs "zyre listen" as a child process and watches its output.
 func (d *demo) startCarol(ctx context.Context) error {
 	c, err := process.StartChild(ctx, "listen", "--json", "--name", carol, "--interface", "lo", "--roster=",
 		"--port", strconv.Itoa(d.port), "--group", teaGroup, "--for", demoTimeout.String())
@@ -165,19 +164,19 @@ func (d *demo) await(what string, match func(observation) bool) (observation, er
 				return o, nil
 			}
 		case <-late.C:
-			return observation{}, fmt.Errorf("waited %v for %s, which did not happen", stepTimeout, what)
+			return observation{}, fmt.Errorf("timed out after %v waiting for %s", stepTimeout, what)
 		case <-d.watching.Done():
 			return observation{}, fmt.Errorf("stopped while waiting for %s: %w", what, d.watching.Err())
 		}
 	}
 }
 
-// both waits until a and b have each reported kind of the other, and returns
-// when the later did.
+// both waits until a and b have each reported an event of this kind about the other, and returns
+// the time of the later one.
 func (d *demo) both(a, b string, kind zyre.EventKind) (time.Time, error) {
 	var last time.Time
 	for _, pair := range [][2]string{{a, b}, {b, a}} {
-		o, err := d.await(fmt.Sprintf("%s to report %s of %s", pair[0], kind, pair[1]), func(o observation) bool {
+		o, err := d.await(fmt.Sprintf("%s to report %s for %s", pair[0], kind, pair[1]), func(o observation) bool {
 			return o.at(pair[0], kind.String(), pair[1])
 		})
 		if err != nil {
@@ -199,7 +198,7 @@ func (d *demo) sendWhisper(ctx context.Context, from, to, text string) error {
 	return d.nodes[from].Whisper(ctx, peer.ID, []byte(text))
 }
 
-// end closes what is open and waits for the watchers.
+// end stops all nodes and waits for the watchers.
 func (d *demo) end() {
 	var errs []error
 	for _, name := range []string{alice, bob} {
@@ -213,6 +212,6 @@ func (d *demo) end() {
 	d.stop()
 	d.watchers.Wait()
 	if err := errors.Join(errs...); err != nil && d.log != nil {
-		d.log.Warn("ending the demo", "err", err)
+		d.log.Warn("cannot shut down the demo cleanly", "err", err)
 	}
 }

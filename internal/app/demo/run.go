@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
-// demoTimeout bounds the whole demo, which takes a third of it at the default pace.
+// demoTimeout limits the duration of the whole demo, with ample room for the longest --pace.
 const demoTimeout = 30 * time.Second
 
 // Run plays the demo on loopback and narrates it to out, pausing for pace after each scene. It
@@ -19,7 +19,7 @@ const demoTimeout = 30 * time.Second
 func Run(ctx context.Context, out io.Writer, pace time.Duration, log *slog.Logger) error {
 	ctx, cancel := context.WithTimeout(ctx, demoTimeout)
 	defer cancel()
-	d, err := newDemoCast(ctx, out, pace)
+	d, err := newDemo(ctx, out, pace)
 	if err != nil {
 		return err
 	}
@@ -34,17 +34,16 @@ func (d *demo) play(ctx context.Context) error {
 		title string
 		act   func(context.Context) error
 	}{
-		{"Three nodes find each other", d.meet},
-		{"They form groups", d.group},
-		{"A whisper goes to one peer", d.whisper},
-		{"A shout goes to a group", d.shout},
-		{"A node crashes", d.crash},
-		{"It comes back", d.comeBack},
-		{"A polite goodbye", d.goodbye},
+		{"Discovery", d.meet},
+		{"Groups", d.group},
+		{"Whisper: a message to one peer", d.whisper},
+		{"Shout: a message to a group", d.shout},
+		{"Crash detection", d.crash},
+		{"Reconnection", d.comeBack},
+		{"Clean shutdown", d.goodbye},
 	}
-	d.text.para("This is a Zyre mesh: programs on one network that find each other " +
-		"without a server, a name service or any settings. Everything below happens now, " +
-		"on the loopback interface of this computer; the times are measured.")
+	d.text.para("In a Zyre mesh, programs on the same network discover each other without a server, a name service or " +
+		"any configuration. This demo runs a real mesh on your loopback interface. All times are measured live.")
 	began := time.Now()
 	for i, scene := range scenes {
 		d.text.title(fmt.Sprintf("%d. %s", i+1, scene.title))
@@ -55,9 +54,8 @@ func (d *demo) play(ctx context.Context) error {
 			return err
 		}
 	}
-	d.text.title("That was it")
-	d.text.para(fmt.Sprintf("It took %s. Now try it with people: run \"zyre chat\" in two "+
-		"terminals (with \"--interface lo\" to stay on this computer), or on two computers "+
-		"of one network.", console.FormatDuration(time.Since(began))))
+	d.text.title("Next steps")
+	d.text.para(fmt.Sprintf("The demo took %s. To try a mesh yourself, run \"zyre chat\" on two machines on the same "+
+		"network, or \"zyre chat --interface lo\" in two terminals on this one.", console.FormatDuration(time.Since(began))))
 	return d.text.err
 }

@@ -25,10 +25,9 @@ const (
 )
 
 func (d *demo) meet(ctx context.Context) error {
-	d.text.para("Alice and bob are nodes in this process, carol is one in a process of her own. " +
-		"Each shouts \"I am here\" in a small UDP broadcast, its beacon; who hears one connects " +
-		"over TCP and says HELLO, with its name, groups and headers. " +
-		"From ENTER on, a peer can be talked to.")
+	d.text.para("Alice and Bob are nodes in this process; Carol runs in a separate process. Each node broadcasts a " +
+		"small UDP beacon. A node that receives one connects over TCP and sends HELLO with its name, groups " +
+		"and headers. The application then gets an ENTER event and can send messages to the new peer.")
 	for _, name := range []string{alice, bob} {
 		if err := d.start(ctx, name); err != nil {
 			return err
@@ -38,7 +37,7 @@ func (d *demo) meet(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.text.fact("alice and bob met %s after bob's start", console.FormatDuration(met.Sub(d.started[bob])))
+	d.text.fact("alice and bob connected %s after bob started", console.FormatDuration(met.Sub(d.started[bob])))
 	return d.meetCarol(ctx)
 }
 
@@ -54,23 +53,22 @@ func (d *demo) meetCarol(ctx context.Context) error {
 		return err
 	}
 	if ready.kind == processEnded {
-		return errors.New("carol's process ended as soon as it was started")
+		return errors.New("carol's process exited immediately after starting")
 	}
-	d.text.fact("carol runs as process %d, on %s", d.carol.PID(), ready.endpoint)
+	d.text.fact("carol is running as process %d, listening on %s", d.carol.PID(), ready.endpoint)
 	for _, name := range []string{alice, bob} {
 		met, err := d.both(name, carol, zyre.Enter)
 		if err != nil {
 			return err
 		}
-		d.text.fact("%s and carol met %s after carol was ready", name, console.FormatDuration(met.Sub(ready.when)))
+		d.text.fact("%s and carol connected %s after carol was ready", name, console.FormatDuration(met.Sub(ready.when)))
 	}
 	return nil
 }
 
 func (d *demo) group(context.Context) error {
-	d.text.para("A group is a name. Joining tells every peer; nobody has to create it, and nobody " +
-		"owns it. Carol was started as a member of " + teaGroup + "; alice and bob join now, and bob " +
-		"joins " + workGroup + " and leaves it again.")
+	d.text.para("A group is just a name: nobody creates or owns it. When a node joins or leaves one, all of its peers " +
+		"are notified. Carol started as a member of " + teaGroup + ". Alice and Bob now join it too, and Bob briefly joins " + workGroup + ".")
 	asked := time.Now()
 	for _, name := range []string{alice, bob} {
 		if err := d.nodes[name].Join(teaGroup); err != nil {
@@ -104,79 +102,79 @@ func (d *demo) group(context.Context) error {
 }
 
 func (d *demo) whisper(ctx context.Context) error {
-	d.text.para("A message to one peer. It goes straight to it, arrives in order and once, and " +
-		"nothing is lost as long as the peer is there.")
-	const question, answer = "Two lumps or three?", "Three. It is Monday."
+	d.text.para("A whisper is sent directly to one peer. It is delivered once and in order, and is not lost as long as " +
+		"the peer stays connected.")
+	const question, answer = "Is the tea ready?", "In two minutes."
 	asked := time.Now()
 	if err := d.sendWhisper(ctx, alice, bob, question); err != nil {
 		return err
 	}
-	heard, err := d.await("bob to hear the whisper", func(o observation) bool {
+	heard, err := d.await("bob to receive the whisper", func(o observation) bool {
 		return o.at(bob, "WHISPER", alice) && o.text == question
 	})
 	if err != nil {
 		return err
 	}
-	d.text.fact("bob heard alice whisper %q after %s", heard.text, console.FormatDuration(heard.when.Sub(asked)))
+	d.text.fact("bob received %q from alice after %s", heard.text, console.FormatDuration(heard.when.Sub(asked)))
 	if err := d.sendWhisper(ctx, bob, alice, answer); err != nil {
 		return err
 	}
-	heard, err = d.await("alice to hear the answer", func(o observation) bool {
+	heard, err = d.await("alice to receive the reply", func(o observation) bool {
 		return o.at(alice, "WHISPER", bob) && o.text == answer
 	})
 	if err != nil {
 		return err
 	}
-	d.text.fact("alice had his answer, %q, %s after her question", heard.text, console.FormatDuration(heard.when.Sub(asked)))
+	d.text.fact("alice received the reply %q %s after asking", heard.text, console.FormatDuration(heard.when.Sub(asked)))
 	return nil
 }
 
 func (d *demo) shout(ctx context.Context) error {
-	d.text.para("A message to every member of a group.")
+	d.text.para("A shout is sent to every member of a group.")
 	const text = "The kettle is on!"
 	asked := time.Now()
 	if err := d.nodes[alice].Shout(ctx, teaGroup, []byte(text)); err != nil {
 		return err
 	}
 	for _, name := range []string{bob, carol} {
-		o, err := d.await(name+" to hear the shout", func(o observation) bool {
+		o, err := d.await(name+" to receive the shout", func(o observation) bool {
 			return o.at(name, "SHOUT", alice) && o.group == teaGroup && o.text == text
 		})
 		if err != nil {
 			return err
 		}
-		d.text.fact("%s heard alice shout %q to %s after %s", name, o.text, o.group, console.FormatDuration(o.when.Sub(asked)))
+		d.text.fact("%s received %q from alice in %s after %s", name, o.text, o.group, console.FormatDuration(o.when.Sub(asked)))
 	}
 	return nil
 }
 
 func (d *demo) crash(context.Context) error {
-	d.text.para("Carol's process is killed (kill -9): no goodbye, no clean-up. Her peers see the " +
-		"connection close, find that nobody answers where she was, and report EXIT with the reason.")
+	d.text.para("Carol's process is killed with kill -9, so it cannot notify its peers. They see the connection close, " +
+		"fail to reconnect, and report an EXIT event with the reason.")
 	d.clearObserved()
 	killed := time.Now()
 	if err := d.carol.Kill(); err != nil {
 		return fmt.Errorf("killing carol: %w", err)
 	}
-	if _, err := d.await("carol's process to end", func(o observation) bool { return o.at(carol, processEnded, "") }); err != nil {
+	if _, err := d.await("carol's process to exit", func(o observation) bool { return o.at(carol, processEnded, "") }); err != nil {
 		return err
 	}
 	for _, name := range []string{alice, bob} {
-		o, err := d.await(name+" to notice the crash", func(o observation) bool { return o.at(name, "EXIT", carol) })
+		o, err := d.await(name+" to detect the crash", func(o observation) bool { return o.at(name, "EXIT", carol) })
 		if err != nil {
 			return err
 		}
-		d.text.fact("%s noticed after %s: EXIT, reason %q", name, console.FormatDuration(o.when.Sub(killed)), o.reason)
+		d.text.fact("%s detected the crash after %s: EXIT, reason %q", name, console.FormatDuration(o.when.Sub(killed)), o.reason)
 		if o.reason == zyre.ReasonGoodbye {
-			return fmt.Errorf("%s took a crash for a goodbye", name)
+			return fmt.Errorf("%s reported the crash as a clean shutdown", name)
 		}
 	}
 	return nil
 }
 
 func (d *demo) comeBack(ctx context.Context) error {
-	d.text.para("Carol is started again. She has a new ID and a new port; nobody has to be told, " +
-		"her beacon does it.")
+	d.text.para("Carol is restarted with a new ID and a new port. Nothing needs to be reconfigured: the other nodes " +
+		"discover her from her beacon.")
 	d.clearObserved()
 	if err := d.meetCarol(ctx); err != nil {
 		return err
@@ -186,32 +184,31 @@ func (d *demo) comeBack(ctx context.Context) error {
 	if err := d.sendWhisper(ctx, bob, carol, text); err != nil {
 		return err
 	}
-	o, err := d.await("carol to hear the welcome", func(o observation) bool {
+	o, err := d.await("carol to receive the whisper", func(o observation) bool {
 		return o.at(carol, "WHISPER", bob) && o.text == text
 	})
 	if err != nil {
 		return err
 	}
-	d.text.fact("carol heard bob whisper %q after %s", o.text, console.FormatDuration(o.when.Sub(asked)))
+	d.text.fact("carol received %q from bob after %s", o.text, console.FormatDuration(o.when.Sub(asked)))
 	return nil
 }
 
 func (d *demo) goodbye(context.Context) error {
-	d.text.para("A node that is closed tells its peers, so that they need not wonder. What it sent " +
-		"before is delivered first.")
+	d.text.para("A node that shuts down cleanly first delivers the messages it has sent, and then notifies its peers.")
 	d.clearObserved()
 	asked := time.Now()
 	if err := lifecycle.Leave(d.nodes[bob]); err != nil {
 		return err
 	}
 	for _, name := range []string{alice, carol} {
-		o, err := d.await(name+" to see bob go", func(o observation) bool { return o.at(name, "EXIT", bob) })
+		o, err := d.await(name+" to see bob exit", func(o observation) bool { return o.at(name, "EXIT", bob) })
 		if err != nil {
 			return err
 		}
-		d.text.fact("%s saw bob go after %s: EXIT, reason %q", name, console.FormatDuration(o.when.Sub(asked)), o.reason)
+		d.text.fact("%s saw bob exit after %s: EXIT, reason %q", name, console.FormatDuration(o.when.Sub(asked)), o.reason)
 		if o.reason != zyre.ReasonGoodbye {
-			return fmt.Errorf("%s was given %q for a goodbye", name, o.reason)
+			return fmt.Errorf("%s reported the reason %q for a clean shutdown", name, o.reason)
 		}
 	}
 	return nil

@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// textWriter tells a story in lines that fit a narrow terminal. The first error
-// of the output sticks to it.
+// textWriter writes the narration, wrapped to the terminal's width. It keeps the first write error
+// in err.
 type textWriter struct {
 	out    io.Writer
 	width  int
@@ -26,17 +26,17 @@ func (n *textWriter) write(s string) {
 	}
 }
 
-// title starts a chapter.
+// title writes a heading.
 func (n *textWriter) title(s string) { n.write("\n" + n.colors.Strong(s) + "\n") }
 
-// para tells a paragraph.
+// para writes a paragraph.
 func (n *textWriter) para(s string) {
 	for _, line := range console.Wrap(s, n.width) {
 		n.write(line + "\n")
 	}
 }
 
-// fact tells one thing that happened.
+// fact writes a bullet point about an observed event.
 func (n *textWriter) fact(format string, args ...any) {
 	mark := "  " + n.colors.Good("*") + " "
 	for _, line := range console.Wrap(fmt.Sprintf(format, args...), n.width-4) {

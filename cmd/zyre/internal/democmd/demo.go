@@ -17,18 +17,19 @@ func New() *cobra.Command {
 	var logLevel string
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Show a mesh at work on this computer",
-		Long: `Start a small mesh on the loopback interface of this computer, on a port of its
-own, and let it do what a mesh does: find each other, form groups, whisper,
-shout, notice a crash, take the crashed node back, and part politely. Every step
-is explained and timed. It needs no network, meets nobody else, and ends by
-itself; the exit code is 1 if something did not happen as it should.`,
+		Short: "Run a demo mesh on this machine",
+		Long: `Run three nodes on the loopback interface and show them discovering each other,
+joining groups, exchanging messages, detecting a crash, reconnecting and
+shutting down. Each step is explained and timed.
+
+The demo needs no network and uses a private beacon port, so it does not connect
+to other nodes. It exits when it is done, with exit code 1 if a step failed.`,
 		Example: `  zyre demo
-  zyre demo --pace 0s   # without pauses for the reader`,
+  zyre demo --pace 0s   # do not pause between steps`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if pace < 0 || pace > 3*time.Second {
-				return console.Usagef("--pace %v: want 0s to 3s", pace)
+				return console.Usagef("--pace %v: must be between 0s and 3s", pace)
 			}
 			log, err := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
 			if err != nil {
@@ -37,7 +38,7 @@ itself; the exit code is 1 if something did not happen as it should.`,
 			return demo.Run(cmd.Context(), cmd.OutOrStdout(), pace, log)
 		},
 	}
-	cli.DurationVar(cmd.Flags(), &pace, "pace", 700*time.Millisecond, "`time` between the steps, for the reader")
-	cmd.Flags().StringVar(&logLevel, "log-level", "off", "`level` of the log on standard error: debug, info,\nwarn, error or off")
+	cli.DurationVar(cmd.Flags(), &pace, "pace", 700*time.Millisecond, "`time` to pause between steps")
+	cmd.Flags().StringVar(&logLevel, "log-level", "off", "`level` of the log on standard error: debug, info, warn, error or off")
 	return cmd
 }

@@ -17,14 +17,14 @@ func TestDemoRunsToItsEnd(t *testing.T) {
 		t.Fatalf("exit code %d, stderr %q, stdout\n%s", code, stderr, stdout)
 	}
 	for _, s := range []string{
-		"alice and bob met ", "carol runs as process ", "carol saw bob join TEA after ",
-		"alice saw bob leave WORK after ", `bob heard alice whisper "Two lumps or three?" after `,
-		`carol heard alice shout "The kettle is on!" to TEA after `,
-		`bob noticed after `, `EXIT, reason "refused"`, `carol heard bob whisper "Welcome back!" after `,
-		`carol saw bob go after `, `reason "goodbye"`, "That was it",
+		"alice and bob connected ", "carol is running as process ", "carol saw bob join TEA after ",
+		"alice saw bob leave WORK after ", `bob received "Is the tea ready?" from alice after `,
+		`carol received "The kettle is on!" from alice in TEA after `,
+		`bob detected the crash after `, `EXIT, reason "refused"`, `carol received "Welcome back!" from bob after `,
+		`carol saw bob exit after `, `reason "goodbye"`, "Next steps",
 	} {
 		if !strings.Contains(stdout, s) {
-			t.Errorf("the demo does not tell %q", s)
+			t.Errorf("the output does not contain %q", s)
 		}
 	}
 	for line := range strings.Lines(stdout) {
@@ -42,7 +42,7 @@ func TestDemoWithoutAChildFails(t *testing.T) {
 	ctx := clitest.Context(t)
 	stdout, stderr := clitest.NewOutput(), clitest.NewOutput()
 	code := clitest.Run(ctx, []string{"demo", "--pace", "0s"}, nil, stdout, stderr)
-	if code != cli.ExitFailure || !strings.Contains(stderr.String(), "ended as soon as it was started") {
+	if code != cli.ExitFailure || !strings.Contains(stderr.String(), "exited immediately after starting") {
 		t.Errorf("exit code %d, stderr %q; want %d and the step that failed", code, stderr, cli.ExitFailure)
 	}
 }

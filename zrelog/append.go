@@ -17,9 +17,9 @@ func (*Encoder) Append(dst []byte, r *Record) []byte {
 	return appendRecord(dst, &fitting)
 }
 
-// appendRecord appends a record that is within the limits. It writes the same map as
-// go-msgpack, with sorted keys: a test compares them. Reflection would take ten times as
-// long, and nodes write records all the time.
+// appendRecord appends a record that is already within the limits. It writes the same map as
+// go-msgpack with sorted keys, which a test verifies. It is hand-written because reflection takes
+// ten times as long, and this is a hot path.
 func appendRecord(dst []byte, r *Record) []byte {
 	dst = append(dst, signature[0], signature[1], idRecord, byte(r.Level), byte(r.Event), 0)
 	if r.Replayed {
@@ -29,39 +29,48 @@ func appendRecord(dst []byte, r *Record) []byte {
 	at, fields := len(dst), 2
 	dst = append(dst, 0)
 	if len(r.Attrs) > 0 {
-		dst, fields = appendMap(appendText(dst, "attrs"), r.Attrs), fields+1
+		dst = appendMap(appendText(dst, "attrs"), r.Attrs)
+		fields++
 	}
 	if r.Cut {
-		dst, fields = append(appendText(dst, "cut"), msgTrue), fields+1
+		dst = append(appendText(dst, "cut"), msgTrue)
+		fields++
 	}
 	dst = appendUint(appendText(dst, "event"), uint64(r.Event))
 	if r.Group != "" {
-		dst, fields = appendText(appendText(dst, "group"), r.Group), fields+1
+		dst = appendText(appendText(dst, "group"), r.Group)
+		fields++
 	}
 	dst = appendUint(appendText(dst, "level"), uint64(r.Level))
 	if r.Name != "" {
-		dst, fields = appendText(appendText(dst, "name"), r.Name), fields+1
+		dst = appendText(appendText(dst, "name"), r.Name)
+		fields++
 	}
 	if !r.Node.IsZero() {
-		dst, fields = append(append(appendText(dst, "node"), msgBin8, byte(len(r.Node))), r.Node[:]...), fields+1
+		dst = append(append(appendText(dst, "node"), msgBin8, byte(len(r.Node))), r.Node[:]...)
+		fields++
 	}
 	if !r.Peer.IsZero() {
-		dst, fields = append(append(appendText(dst, "peer"), msgBin8, byte(len(r.Peer))), r.Peer[:]...), fields+1
+		dst = append(append(appendText(dst, "peer"), msgBin8, byte(len(r.Peer))), r.Peer[:]...)
+		fields++
 	}
 	if r.Run != 0 {
-		dst, fields = appendInt(appendText(dst, "run"), r.Run), fields+1
+		dst = appendInt(appendText(dst, "run"), r.Run)
+		fields++
 	}
 	if r.Text != "" {
-		dst, fields = appendText(appendText(dst, "text"), r.Text), fields+1
+		dst = appendText(appendText(dst, "text"), r.Text)
+		fields++
 	}
 	if r.Time != 0 {
-		dst, fields = appendInt(appendText(dst, "time"), r.Time), fields+1
+		dst = appendInt(appendText(dst, "time"), r.Time)
+		fields++
 	}
 	dst[at] = msgFixMap | byte(fields)
 	return dst
 }
 
-// The first bytes of values in msgpack.
+// MessagePack type bytes.
 const (
 	msgFixMap   = 0x80
 	msgFixArray = 0x90
@@ -71,9 +80,9 @@ const (
 	msgTrue     = 0xc3
 	msgBin8     = 0xc4
 	msgFloat64  = 0xcb
-	msgUint8    = 0xcc // and of 2, 4 and 8 bytes
-	msgInt8     = 0xd0 // and of 2, 4 and 8 bytes
-	msgText8    = 0xd9 // and with lengths of 2 and 4 bytes
+	msgUint8    = 0xcc // followed by the 2-, 4- and 8-byte forms
+	msgInt8     = 0xd0 // followed by the 2-, 4- and 8-byte forms
+	msgText8    = 0xd9 // followed by the forms with 2- and 4-byte lengths
 	msgArray16  = 0xdc
 	msgMap16    = 0xde
 )
@@ -120,7 +129,7 @@ func appendMap(dst []byte, attrs map[string]any) []byte {
 	return dst
 }
 
-// appendCount appends the head of a map or an array of n, which is at most MaxValues.
+// appendCount appends the header of a map or array with n entries, where n is at most MaxValues.
 func appendCount(dst []byte, few, many byte, n int) []byte {
 	if n < 16 {
 		return append(dst, few|byte(n))

@@ -17,7 +17,7 @@ type budget struct{ values, bytes int }
 
 func newBudget() budget { return budget{values: MaxValues, bytes: MaxText} }
 
-// take reports whether one more value with text bytes is allowed.
+// take charges one value with text bytes of string data, and reports whether it fits.
 func (b *budget) take(text int) bool {
 	b.values--
 	b.bytes -= valueBytes + text
@@ -85,7 +85,8 @@ func cleaned(s string) string {
 func trim(s string, limit int) (text string, cut bool) {
 	if len(s) > limit {
 		// Truncate first: the replacement for a split character may be longer than its remaining bytes.
-		s, cut = s[:limit], true
+		s = s[:limit]
+		cut = true
 		for n := 1; n < utf8.UTFMax && n < len(s); n++ {
 			if c := s[len(s)-n]; utf8.RuneStart(c) {
 				if !utf8.FullRuneInString(s[len(s)-n:]) {
@@ -96,7 +97,8 @@ func trim(s string, limit int) (text string, cut bool) {
 		}
 	}
 	if s = cleaned(s); len(s) > limit {
-		s, cut = s[:limit], true
+		s = s[:limit]
+		cut = true
 		for !utf8.ValidString(s) {
 			s = s[:len(s)-1]
 		}
@@ -107,8 +109,8 @@ func trim(s string, limit int) (text string, cut bool) {
 	return s, cut
 }
 
-// trimAttrs returns attrs within the limits of Record, as a copy if it has to change
-// them. It drops excess values, the last names first.
+// trimAttrs returns attrs reduced to the limits of Record, copying it if it has to change. Excess
+// values are dropped in reverse order of their names.
 func trimAttrs(attrs map[string]any) (fitting map[string]any, cut bool) {
 	if len(attrs) == 0 || fits(attrs) {
 		return attrs, false

@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// addPeer starts to report to a new peer if it collects. It returns nil for other peers.
-// The caller must hold mu.
+// addPeer starts reporting to a new peer if it is a collector, and returns nil otherwise. The
+// caller must hold mu.
 func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 	header, ok := ev.Headers[Header]
 	if !ok {
@@ -27,7 +27,7 @@ func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 			return r.serve(next)
 		}
 		r.waiting = append(r.waiting, next)
-		err = fmt.Errorf("there are %d collectors already: see Options.Collectors", len(r.senders))
+		err = fmt.Errorf("already reporting to %d collectors: raise Options.Collectors", len(r.senders))
 	}
 	if err != nil {
 		peer, name := ev.Peer, ev.Name
@@ -87,7 +87,7 @@ func (r *Reporter) retire(o *recordSender) {
 	r.remove(o)
 }
 
-// remove ends a sender that no peer needs. The caller must hold mu.
+// remove stops a sender that no peer needs. The caller must hold mu.
 func (r *Reporter) remove(o *recordSender) {
 	r.senders = slices.DeleteFunc(r.senders, func(other *recordSender) bool { return other == o })
 	o.countMissed()
@@ -104,8 +104,7 @@ func (r *Reporter) serveWaiting() {
 	}
 }
 
-// giveWay replaces a sender whose collector can't be reached with that of a waiting
-// collector.
+// giveWay replaces the sender for an unreachable collector with one for a waiting collector.
 func (r *Reporter) giveWay(o *recordSender) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -158,17 +157,16 @@ func (r *Reporter) target(header string, ev *zyre.Event) (to target, err error) 
 		return to, nil
 	}
 	if to.key, err = curve.ParseKey(ev.Headers[zre.KeyHeader]); err != nil {
-		return to, fmt.Errorf("it has no key: %w", err)
+		return to, fmt.Errorf("the peer has no valid key: %w", err)
 	}
 	return to, nil
 }
 
-var errNoAddr = errors.New("no address that could be connected to")
+var errNoAddr = errors.New("no usable address")
 
-// candidates returns the endpoints to dial for a collector with that header: the one in
-// the header, and the same port at the host where the peer was reached. A header may name
-// loopback or an unspecified address if the peer does not know its own. This node must
-// not connect to itself then.
+// candidates returns the endpoints to dial for a collector: the one in its header, and the same
+// port on the host where the peer was reached. A peer that does not know its own address may
+// announce a loopback or unspecified one, which must not make this node dial itself.
 func candidates(header, reached string) ([]zre.Endpoint, error) {
 	said, err := zre.ParseEndpoint(header)
 	if said.Port == 0 {

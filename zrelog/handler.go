@@ -37,8 +37,8 @@ type handler struct {
 	scopes   []scope // open groups, the outermost first; never changed
 }
 
-// scope is what With or WithGroup has added: attributes for the open group, and the group
-// that they open.
+// scope is what one call of WithAttrs or WithGroup added: attributes for the current group, or a
+// new group.
 type scope struct {
 	attrs []slog.Attr
 	group string // empty: none is opened
@@ -49,7 +49,7 @@ func (h *handler) Enabled(_ context.Context, l slog.Level) bool {
 	return l >= h.opts.Level.Level() && uint32(levelOf(l)) <= h.reporter.level.Load() && h.reporter.On()
 }
 
-// levelOf converts a level of slog.
+// levelOf converts a slog level.
 func levelOf(l slog.Level) Level {
 	switch {
 	case l >= slog.LevelError:
@@ -87,7 +87,8 @@ func (h *handler) Handle(_ context.Context, line slog.Record) error {
 	d := drafts.Get().(*pendingRecord)
 	defer d.giveBack(h.reporter.opt.Tap != nil)
 	rec, root := &d.rec, d.attrs
-	rec.Level, rec.Text = levelOf(line.Level), line.Message
+	rec.Level = levelOf(line.Level)
+	rec.Text = line.Message
 	if !line.Time.IsZero() {
 		rec.Time = line.Time.Add(virtual.Skew(h.reporter.network)).UnixNano()
 	}
@@ -207,8 +208,8 @@ func valueOf(v slog.Value) any {
 	return v.String() // texts and durations
 }
 
-// textOf returns a value of any type as text, or nil. If a method of the value panics,
-// the program must not end because of a log line.
+// textOf formats a value of any type as a string, or returns nil for nil. It recovers from panics
+// in the value's methods, so that logging cannot crash the program.
 func textOf(v any) (text any) {
 	defer func() {
 		if p := recover(); p != nil {

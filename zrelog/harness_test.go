@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// patience bounds a wait that should end much sooner.
-const patience = time.Minute
+// waitTimeout limits a wait that should end much sooner.
+const waitTimeout = time.Minute
 
 // mesh returns the configuration of nodes on loopback that only meet each other.
 func mesh(t testing.TB) zyre.Config {
@@ -136,7 +136,7 @@ func (s *sub) record(t testing.TB) Record {
 func (s *sub) until(t testing.TB, what string, want func(*Record) bool) Record {
 	t.Helper()
 	var seen []string
-	timeout := time.After(patience)
+	timeout := time.After(waitTimeout)
 	for {
 		select {
 		case f := <-s.frames:
@@ -162,8 +162,8 @@ func wait[T any](t testing.TB, c <-chan T, what string) T {
 	select {
 	case v := <-c:
 		return v
-	case <-time.After(patience):
-		t.Fatalf("no %s within %s", what, patience)
+	case <-time.After(waitTimeout):
+		t.Fatalf("no %s within %s", what, waitTimeout)
 		panic("unreachable")
 	}
 }
@@ -171,9 +171,9 @@ func wait[T any](t testing.TB, c <-chan T, what string) T {
 // eventually waits until holds returns true.
 func eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(patience); !holds(); <-time.After(time.Millisecond) {
+	for end := time.Now().Add(waitTimeout); !holds(); <-time.After(time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("not within %s: %s", patience, what)
+			t.Fatalf("not within %s: %s", waitTimeout, what)
 		}
 	}
 }

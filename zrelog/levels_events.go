@@ -65,7 +65,7 @@ func ParseLevel(s string) (Level, error) {
 	}
 	l, ok := parseName(levelNames, s)
 	if !ok {
-		return 0, fmt.Errorf("zrelog: %.40q is not a level: want error, warning, info, debug or a number up to 255", s)
+		return 0, fmt.Errorf("zrelog: %.40q is not a level: expected error, warning, info, debug or a number up to 255", s)
 	}
 	return l, nil
 }
@@ -74,8 +74,8 @@ func ParseLevel(s string) (Level, error) {
 func ParseEvent(s string) (Event, error) {
 	e, ok := parseName(eventNames, s)
 	if !ok {
-		return 0, fmt.Errorf("zrelog: %.40q is not an event: want text, join, leave, enter, exit, send, recv, evasive, silent, leader, gap, status, heard "+
-			"or a number up to 255", s)
+		return 0, fmt.Errorf("zrelog: %.40q is not an event: expected text, join, leave, enter, exit, send, recv, "+
+			"evasive, silent, leader, gap, status, heard or a number up to 255", s)
 	}
 	return e, nil
 }

@@ -51,7 +51,7 @@ func printable(r rune) rune {
 // parseLog parses a LOG. It ignores bytes after the text.
 func parseLog(frame []byte, r *Record) error {
 	if len(frame) <= lengthAt || len(frame)-lengthAt-1 < int(frame[lengthAt]) {
-		return fmt.Errorf("%w: a LOG cut short", ErrMalformed)
+		return fmt.Errorf("%w: truncated LOG", ErrMalformed)
 	}
 	text := cleaned(string(frame[lengthAt+1:][:frame[lengthAt]]))
 	*r = Record{Level: Level(frame[3]), Event: Event(frame[4]), Attrs: map[string]any{

@@ -43,24 +43,25 @@ func (d *Decoder) Parse(frame []byte, r *Record) (err error) {
 // record parses a RECORD.
 func (d *Decoder) record(frame []byte, r *Record) error {
 	if len(frame) <= recordBytes || len(frame) > MaxFrame {
-		return fmt.Errorf("%w: a RECORD of %d bytes, want %d to %d", ErrMalformed, len(frame), recordBytes+1, MaxFrame)
+		return fmt.Errorf("%w: RECORD of %d bytes, expected %d to %d", ErrMalformed, len(frame), recordBytes+1, MaxFrame)
 	}
-	r.Seq, r.Replayed = binary.BigEndian.Uint64(frame[seqAt:]), frame[flagsAt]&flagReplayed != 0
+	r.Seq = binary.BigEndian.Uint64(frame[seqAt:])
+	r.Replayed = frame[flagsAt]&flagReplayed != 0
 	c := cursor{rest: frame[recordBytes:], values: 2*MaxValues + 2*maxFields, names: d.names[:]}
 	c.record(r)
 	switch {
 	case c.err != nil:
 		return c.err
 	case len(c.rest) > 0:
-		return fmt.Errorf("%w: bytes behind the map", ErrMalformed)
+		return fmt.Errorf("%w: trailing bytes after the map", ErrMalformed)
 	case byte(r.Level) != frame[3] || byte(r.Event) != frame[4]:
-		return fmt.Errorf("%w: level and event differ from those in front", ErrMalformed)
+		return fmt.Errorf("%w: level or event differs from the header", ErrMalformed)
 	case len(r.Name) > MaxName || len(r.Group) > MaxGroup || len(r.Text) > MaxText:
-		return fmt.Errorf("%w: a text over its limit", ErrMalformed)
+		return fmt.Errorf("%w: string exceeds its limit", ErrMalformed)
 	case !clean(r.Name) || !clean(r.Group) || !clean(r.Text):
-		return fmt.Errorf("%w: a text that is not UTF-8, or has a NUL", ErrMalformed)
+		return fmt.Errorf("%w: string is invalid UTF-8 or contains NUL", ErrMalformed)
 	case !fits(r.Attrs):
-		return fmt.Errorf("%w: attributes over a limit, or of another type", ErrMalformed)
+		return fmt.Errorf("%w: attributes exceed a limit or have an unsupported type", ErrMalformed)
 	}
 	return nil
 }
@@ -84,7 +85,7 @@ func (c *cursor) fail(what string) {
 // bytes reads n bytes. They share the memory of the frame.
 func (c *cursor) bytes(n int) []byte {
 	if n > len(c.rest) || c.err != nil {
-		c.fail("cut short")
+		c.fail("truncated")
 		return nil
 	}
 	b := c.rest[:n]
@@ -113,7 +114,7 @@ func (c *cursor) uint(width int) uint64 {
 
 // record reads the map of a RECORD. It skips unknown fields.
 func (c *cursor) record(r *Record) {
-	n := c.count(c.head(), msgFixMap, msgMap16, "no map")
+	n := c.count(c.head(), msgFixMap, msgMap16, "expected a map")
 	for ; n > 0 && c.err == nil; n-- {
 		switch string(c.textBytes()) {
 		case "attrs":
@@ -171,18 +172,18 @@ func (c *cursor) textOf(b byte) []byte {
 	case b >= msgText8 && b <= msgText8+2:
 		return c.bytes(int(min(c.uint(1<<(b-msgText8)), MaxFrame)))
 	}
-	c.fail("no text where one belongs")
+	c.fail("expected a string")
 	return nil
 }
 
 // id reads an ID. An empty binary is the zero ID.
 func (c *cursor) id() (id zre.ID) {
 	if c.head() != msgBin8 {
-		c.fail("no ID where one belongs")
+		c.fail("expected an ID")
 	}
 	b := c.bytes(int(c.uint(1)))
 	if len(b) != 0 && len(b) != len(id) {
-		c.fail("an ID that has not 16 bytes")
+		c.fail("ID is not 16 bytes long")
 	}
 	copy(id[:], b)
 	return id
@@ -192,7 +193,7 @@ func (c *cursor) id() (id zre.ID) {
 func (c *cursor) number() int64 {
 	v, ok := c.value(1).(int64)
 	if !ok {
-		c.fail("no number where one belongs")
+		c.fail("expected an integer")
 	}
 	return v
 }
@@ -201,7 +202,7 @@ func (c *cursor) number() int64 {
 func (c *cursor) small() byte {
 	v := c.number()
 	if v < 0 || v > math.MaxUint8 {
-		c.fail("a level or event over 255")
+		c.fail("level or event is out of range")
 	}
 	return byte(v)
 }
@@ -245,16 +246,16 @@ func (c *cursor) value(depth int) any {
 func (c *cursor) room(n, depth int) bool {
 	switch {
 	case depth == 0:
-		c.fail("nested too deep")
+		c.fail("nested too deeply")
 	case n > c.values || n > len(c.rest):
-		c.fail("more values announced than there can be")
+		c.fail("length exceeds the remaining input or the value limit")
 	}
 	return c.err == nil
 }
 
 // list reads an array whose first byte is b.
 func (c *cursor) list(b byte, depth int) []any {
-	n := c.count(b, msgFixArray, msgArray16, "no array")
+	n := c.count(b, msgFixArray, msgArray16, "expected an array")
 	if !c.room(n, depth) {
 		return nil
 	}
@@ -267,7 +268,7 @@ func (c *cursor) list(b byte, depth int) []any {
 
 // group reads a map whose first byte is b.
 func (c *cursor) group(b byte, depth int) map[string]any {
-	n := c.count(b, msgFixMap, msgMap16, "no map where one belongs")
+	n := c.count(b, msgFixMap, msgMap16, "expected a map")
 	if !c.room(2*n, depth) {
 		return nil
 	}

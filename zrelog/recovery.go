@@ -11,7 +11,7 @@ import (
 // event for a peer that responds again.
 const recoveryInterval = 200 * time.Millisecond
 
-// watchQuiet reports Heard when the peer of ev, which is Evasive or Silent, answers
+// watchQuiet arranges for a Heard record when the peer of ev, which is Evasive or Silent, responds
 // again.
 func (r *Reporter) watchQuiet(ev *zyre.Event) {
 	r.mu.Lock()
@@ -26,7 +26,7 @@ func (r *Reporter) watchQuiet(ev *zyre.Event) {
 	r.quiet[ev.Peer] = ev.Name
 }
 
-// watchRecovery reports quiet peers that answer again, until none is quiet or done is closed.
+// watchRecovery reports quiet peers that respond again, until none is left or done is closed.
 func (r *Reporter) watchRecovery(done <-chan struct{}) {
 	tick := time.NewTicker(recoveryInterval)
 	defer tick.Stop()
@@ -64,7 +64,7 @@ func (r *Reporter) quietPeers() map[zre.ID]string {
 	return peers
 }
 
-// forgetQuiet reports whether the peer was quiet, and is no longer.
+// forgetQuiet removes a peer from the quiet set, and reports whether it was there.
 func (r *Reporter) forgetQuiet(id zre.ID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -35,7 +35,7 @@ type Reporter struct {
 	level    atomic.Uint32 // a Level
 	work     sync.WaitGroup
 	layer    *hooks.Layer
-	// flushing ends when Node.Shutdown has no more time for the last records.
+	// flushing is canceled when Node.Shutdown runs out of time for the final flush.
 	flushing context.Context
 	endFlush context.CancelFunc
 	cutShort atomic.Bool // records were dropped for that reason
@@ -80,7 +80,7 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 	return r
 }
 
-// now reads the wall clock, in nanoseconds since 1970.
+// now reads the wall clock, in Unix nanoseconds.
 func (r *Reporter) now() int64 { return virtual.Now(r.network).UnixNano() }
 
 // Switch turns reporting on or off. While it is off, nothing is reported, and no collector is connected.
@@ -173,7 +173,10 @@ func (r *Reporter) report(rec *Record) {
 	if uint32(rec.Level) > r.level.Load() {
 		return
 	}
-	rec.Node, rec.Name, rec.Run, rec.Seq = r.id, r.name, r.run, 0
+	rec.Node = r.id
+	rec.Name = r.name
+	rec.Run = r.run
+	rec.Seq = 0
 	rec.limit()
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -200,8 +203,10 @@ func (r *Reporter) start() {
 		return
 	}
 	r.mu.Lock()
-	r.on, r.peers = true, map[zre.ID]*recordSender{}
-	r.quiet, r.done = nil, make(chan struct{})
+	r.on = true
+	r.peers = map[zre.ID]*recordSender{}
+	r.quiet = nil
+	r.done = make(chan struct{})
 	r.mu.Unlock()
 	if r.opt.Status > 0 {
 		quit := make(chan struct{})
@@ -235,7 +240,9 @@ func (r *Reporter) stopSenders(why error) {
 	if r.on {
 		close(r.done)
 	}
-	r.on, r.peers, r.waiting = false, nil, nil
+	r.on = false
+	r.peers = nil
+	r.waiting = nil
 	for _, o := range r.senders {
 		o.countMissed()
 		o.cancel(why)

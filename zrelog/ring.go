@@ -15,7 +15,7 @@ type ring struct {
 }
 
 const (
-	// firstFrames is the first capacity of a ring. Most nodes report little.
+	// firstFrames is a ring's initial capacity. It is small because most nodes log little.
 	firstFrames = 64
 	// firstBlock and lastBlock are the minimum and maximum size of a memory block for frames. Each block
 	// is twice the size of the previous one.
@@ -74,8 +74,8 @@ func (g *ring) grow(size int) {
 	}
 }
 
-// read fills buf with records from number from on, or from the oldest one on. It returns
-// their number, and the number of the first. The caller must not change them.
+// read fills buf with records, starting at sequence number from or at the oldest one. It returns
+// how many it read and the sequence number of the first. The caller must not modify them.
 func (g *ring) read(buf [][]byte, from uint64) (n int, at uint64) {
 	at = max(from, g.first)
 	for n < len(buf) && at+uint64(n) < g.next {

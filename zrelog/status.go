@@ -7,8 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// reportStatus reports the status of the node at intervals, until quit is closed or the
-// node has ended.
+// reportStatus periodically reports the node's status, until quit is closed or the node stops.
 func (r *Reporter) reportStatus(quit <-chan struct{}) {
 	tick := time.NewTicker(r.opt.Status)
 	defer tick.Stop()

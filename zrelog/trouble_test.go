@@ -214,7 +214,7 @@ func TestACollectorThatStalls(t *testing.T) {
 	if st.Held > 1024 || st.HeldBytes > 1<<20 || st.Connected != 1 {
 		t.Errorf("%+v", st)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	if err := node.Whisper(ctx, collector.ID(), []byte("hello")); err != nil {
 		t.Error(err)

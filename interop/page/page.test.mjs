@@ -115,7 +115,7 @@ test("a young node has no past, and the collector says what it is", async (t) =>
   await page.locator(".info").getByText(/^Since \d\d:\d\d:\d\d: connected for \d+\s(s|min)/).waitFor();
   const green = await page.locator(".info .strip .connected").getAttribute("width");
   assert.ok(Number(green) < 100, `${green} of 1000 are green`);
-  assert.equal(await page.getByText("connected all the time").count(), 0);
+  assert.equal(await page.getByText("connected throughout").count(), 0);
   await tile(page, "Serves this page").waitFor();
   await end(hans);
 });
@@ -131,9 +131,9 @@ test("the search finds a node and what happened to it", async (t) => {
   await page.waitForFunction(() => [...document.querySelectorAll(".feed summary")].every((e) => e.textContent.includes("dora")));
   assert.equal(await page.locator(".tile:not(.pale)").count(), 1);
   await page.getByRole("searchbox").fill("nothinglikethis");
-  await page.getByText("Nothing fits.").waitFor();
+  await page.getByText("No matches.").waitFor();
   await page.keyboard.press("Escape");
-  await happened(page, "came").waitFor();
+  await happened(page, "connected").waitFor();
   await end(dora);
 });
 
@@ -144,7 +144,7 @@ test("the time strip shows the past", async (t) => {
   await new Promise((r) => setTimeout(r, 4000));
   await end(eve, "SIGKILL");
   await tile(page, "eve", "missing").waitFor();
-  await page.getByLabel("How far back").selectOption({ label: "15 min" });
+  await page.getByLabel("Time range").selectOption({ label: "15 min" });
   const gone = Date.now();
   const strip = page.getByLabel("Time shown");
   for (const ago of [60, 50, 40, 30]) await strip.fill(String(-ago)); // as when a user drags it

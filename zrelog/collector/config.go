@@ -65,7 +65,7 @@ const (
 	DefaultBatch   = 4096
 )
 
-var errNoSink = errors.New("collector: Config.Sink is nil: want where records go")
+var errNoSink = errors.New("collector: Config.Sink is nil: set it to the store for the records")
 
 func (c Config) withDefaults() (Config, error) {
 	if c.Sink == nil {
@@ -77,7 +77,7 @@ func (c Config) withDefaults() (Config, error) {
 	c.Logger = cmp.Or(c.Logger, c.Node.Logger, slog.New(slog.DiscardHandler))
 	if c.Advertise != "" {
 		if _, err := zre.ParseEndpoint(c.Advertise); err != nil {
-			return c, fmt.Errorf("collector: Config.Advertise is %q: want tcp://host:port: %w", c.Advertise, err)
+			return c, fmt.Errorf("collector: Config.Advertise is %q: expected tcp://host:port: %w", c.Advertise, err)
 		}
 	}
 	return c, nil

@@ -13,7 +13,7 @@ const (
 	lastRetry  = 5 * time.Second
 )
 
-// now reads the wall clock, in nanoseconds since 1970.
+// now reads the wall clock, in Unix nanoseconds.
 func (c *Collector) now() int64 { return virtual.Now(c.cfg.Node.Network).UnixNano() }
 
 // feedSink passes records to the Sink until the queue is closed and empty.

@@ -23,8 +23,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience bounds a wait that should end much sooner.
-const patience = time.Minute
+// waitTimeout limits a wait that should end much sooner.
+const waitTimeout = time.Minute
 
 // memory is a Sink and Resumer in memory.
 type memory struct {
@@ -125,7 +125,7 @@ func collect(t testing.TB, mesh zyre.Config, cfg Config) *Collector {
 
 func stop(t testing.TB, c *Collector) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if err := c.Close(ctx); err != nil {
 		t.Error(err)
@@ -135,9 +135,9 @@ func stop(t testing.TB, c *Collector) {
 // eventually waits until holds returns true.
 func eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(patience); !holds(); <-time.After(time.Millisecond) {
+	for end := time.Now().Add(waitTimeout); !holds(); <-time.After(time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("not within %s: %s", patience, what)
+			t.Fatalf("not within %s: %s", waitTimeout, what)
 		}
 	}
 }

@@ -15,18 +15,18 @@ import (
 )
 
 const (
-	// unproved is appended to a member name that the Collector could not authenticate, because it has
+	// unverifiedSuffix is appended to a member name that the Collector could not authenticate, because it has
 	// not connected to that node.
-	unproved = "?"
-	// meetingWait is how long an Enter record waits for the Collector to connect to that peer too.
-	meetingWait = time.Second
-	// meetingPause is how long such waits are skipped for a reporter after one has timed out.
-	meetingPause = 10 * time.Second
+	unverifiedSuffix = "?"
+	// peerWaitTimeout is how long an Enter record waits for the Collector to connect to that peer too.
+	peerWaitTimeout = time.Second
+	// peerWaitBackoff is how long such waits are skipped for a reporter after one has timed out.
+	peerWaitBackoff = 10 * time.Second
 )
 
-// provedNames rewrites names in one reporter's records that belong to other keys, and adds the
+// nameAuthenticator rewrites names in one reporter's records that belong to other keys, and adds the
 // authenticated names. It is not safe for concurrent use.
-type provedNames struct {
+type nameAuthenticator struct {
 	guard *access.Guard // nil without security
 	key   curve.Key     // of the reporter
 
@@ -37,7 +37,7 @@ type provedNames struct {
 }
 
 // correct rewrites the names in r. It modifies r.Attrs.
-func (p *provedNames) correct(r *zrelog.Record) {
+func (p *nameAuthenticator) correct(r *zrelog.Record) {
 	if len(r.Attrs) > 0 { // Only a collector sets them.
 		delete(r.Attrs, zrelog.AttrMember)
 		delete(r.Attrs, zrelog.AttrPeerMember)
@@ -79,7 +79,7 @@ func shownName(policy *access.Policy, key curve.Key, claim string) string {
 	case shown == claim:
 		return claim
 	case key.IsZero():
-		return storable(claim) + unproved
+		return storable(claim) + unverifiedSuffix
 	}
 	return storable(shown)
 }
@@ -89,11 +89,11 @@ func memberName(policy *access.Policy, key curve.Key) string {
 	return storable(member.Name)
 }
 
-// storable sanitizes and truncates a name for a record, leaving room for the suffix unproved. This is
+// storable sanitizes and truncates a name for a record, leaving room for unverifiedSuffix. This is
 // needed because a keyring allows any name.
 func storable(name string) string {
 	name = safetext.Line(name)
-	return strings.ToValidUTF8(name[:min(len(name), zrelog.MaxName-len(unproved))], "")
+	return strings.ToValidUTF8(name[:min(len(name), zrelog.MaxName-len(unverifiedSuffix))], "")
 }
 
 func setAttr(r *zrelog.Record, name, value string) {
@@ -111,20 +111,20 @@ func setAttr(r *zrelog.Record, name, value string) {
 func (c *Collector) correctOwn(r *zrelog.Record) {
 	guard := hooks.Guard(c.node)
 	r.Attrs = maps.Clone(r.Attrs)
-	names := provedNames{guard: guard, key: guard.Self().Key}
+	names := nameAuthenticator{guard: guard, key: guard.Self().Key}
 	names.correct(r)
 }
 
 // awaitPeer briefly waits for the Collector's node to connect to a peer that a reporter saw first.
 func (in *reporterConn) awaitPeer(id zre.ID) {
 	guard := in.names.guard
-	isMet := func() bool { return !guard.Key(id).IsZero() }
-	if guard.Policy() == nil || isMet() || time.Now().Before(in.waitsAgain) {
+	isConnected := func() bool { return !guard.Key(id).IsZero() }
+	if guard.Policy() == nil || isConnected() || time.Now().Before(in.waitsAgain) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(in.c.ctx, meetingWait)
+	ctx, cancel := context.WithTimeout(in.c.ctx, peerWaitTimeout)
 	defer cancel()
-	if in.c.node.WaitFor(ctx, isMet) != nil {
-		in.waitsAgain = time.Now().Add(meetingPause)
+	if in.c.node.WaitFor(ctx, isConnected) != nil {
+		in.waitsAgain = time.Now().Add(peerWaitBackoff)
 	}
 }

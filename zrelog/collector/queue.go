@@ -10,13 +10,13 @@ import (
 // queue buffers the records waiting for the Sink.
 type queue struct {
 	maxRecords, maxBytes int
-	ready                chan struct{} // holds a token if there are records
+	ready                chan struct{} // signaled when there are records
 	closed               chan struct{}
 
 	mu    sync.Mutex
 	list  []zrelog.Record
 	bytes int
-	room  chan struct{} // closed when there is room; nil if no call waits
+	room  chan struct{} // closed when there is room; nil if no caller is waiting
 }
 
 func newQueue(records, bytes int) *queue {
@@ -69,8 +69,8 @@ func (q *queue) add(records []zrelog.Record, bytes int) {
 	}
 }
 
-// take waits for records and removes all of them. used is an old list whose memory it
-// reuses. It returns no records if the queue is closed and empty, or if ctx has ended.
+// take waits for records and removes all of them, reusing the memory of used. It returns nil if the
+// queue is closed and empty, or if ctx is done.
 func (q *queue) take(ctx context.Context, used []zrelog.Record) []zrelog.Record {
 	for {
 		select {
@@ -83,7 +83,8 @@ func (q *queue) take(ctx context.Context, used []zrelog.Record) []zrelog.Record 
 		list := q.list
 		if len(list) > 0 {
 			clear(used[:cap(used)])
-			q.list, q.bytes = used[:0], 0
+			q.list = used[:0]
+			q.bytes = 0
 			if q.room != nil {
 				close(q.room)
 				q.room = nil

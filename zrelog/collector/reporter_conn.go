@@ -25,14 +25,13 @@ const (
 )
 
 var (
-	errNotStarted = errors.New("collector: its node has not started")
-	errOther      = errors.New("collector: a connection reports for one node, and for one run of it")
-	errGap        = errors.New("collector: a GAP comes from collectors only")
-	errStranger   = errors.New("collector: it reports for a node that is not there, or has another key")
+	errNotStarted = errors.New("collector: the node has not started yet")
+	errOther      = errors.New("collector: a connection may only carry records from one run of one node")
+	errGap        = errors.New("collector: reporters must not send GAP records")
+	errStranger   = errors.New("collector: the record's node is not connected, or has a different key")
 )
 
-// reporterConn is the connection of one reporter. It receives the callbacks of the
-// connection.
+// reporterConn handles the callbacks of one reporter's connection.
 type reporterConn struct {
 	c    *Collector
 	conn *link.Conn
@@ -41,7 +40,7 @@ type reporterConn struct {
 	name string          // the name of from.node
 	list []zrelog.Record // scratch
 
-	names      provedNames
+	names      nameAuthenticator
 	waitsAgain time.Time // see awaitPeer
 }
 
@@ -55,7 +54,7 @@ func (c *Collector) accept(conn *link.Conn) {
 		conn.Close()
 		return
 	}
-	in := &reporterConn{c: c, conn: conn, names: provedNames{guard: hooks.Guard(n), key: conn.PeerKey()}}
+	in := &reporterConn{c: c, conn: conn, names: nameAuthenticator{guard: hooks.Guard(n), key: conn.PeerKey()}}
 	c.conns[in] = true
 	c.work.Add(1)
 	for _, prefix := range c.prefixes() {
@@ -133,8 +132,8 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 	clear(list)
 }
 
-// check returns an error if a record must not come over this connection. A connection
-// reports for one run of one node, whatever form its records have.
+// check returns an error if r is not allowed on this connection. All of a connection's records,
+// LOGs and RECORDs alike, must come from one run of one node.
 func (in *reporterConn) check(r *zrelog.Record) error {
 	if r.Event == zrelog.Gap {
 		return errGap
@@ -152,12 +151,13 @@ func (in *reporterConn) check(r *zrelog.Record) error {
 	if err := in.checkPeer(from.node); err != nil {
 		return err
 	}
-	in.from, in.name = from, r.Name
+	in.from = from
+	in.name = r.Name
 	return nil
 }
 
-// checkLog finds the nodes of a LOG by their hashes, and returns an error if the LOG must
-// not come over this connection.
+// checkLog resolves the node hashes of a LOG, and returns an error if it is not allowed on this
+// connection.
 func (in *reporterConn) checkLog(r *zrelog.Record) error {
 	hash, _ := r.Attrs[zrelog.AttrHash].(int64)
 	in.c.identify(r)
@@ -167,7 +167,8 @@ func (in *reporterConn) checkLog(r *zrelog.Record) error {
 	case hash != int64(zrelog.Hash(own)):
 		return errOther
 	default: // another node may have the same hash
-		r.Node, r.Name = own, in.name
+		r.Node = own
+		r.Name = in.name
 		if delete(r.Attrs, zrelog.AttrHash); len(r.Attrs) == 0 {
 			r.Attrs = nil
 		}
@@ -184,12 +185,12 @@ func (in *reporterConn) checkPeer(id zre.ID) error {
 	ctx, cancel := context.WithTimeout(in.c.ctx, entryTimeout)
 	defer cancel()
 	// The guard also knows peers that have left, as a short command may have by now.
-	isProved := func() bool { return hooks.Guard(n).Key(id) == in.conn.PeerKey() }
+	isAuthenticated := func() bool { return hooks.Guard(n).Key(id) == in.conn.PeerKey() }
 	_ = n.WaitFor(ctx, func() bool { // On timeout, the check below fails.
 		_, isHere := n.Peer(id)
-		return isHere || isProved()
+		return isHere || isAuthenticated()
 	})
-	if !isProved() {
+	if !isAuthenticated() {
 		return fmt.Errorf("%w: %s", errStranger, id)
 	}
 	return nil
@@ -218,8 +219,8 @@ func (in *reporterConn) Closed(conn *link.Conn, err error) {
 	c.mu.Unlock()
 }
 
-// identify finds the nodes of a LOG by their hashes, among the connected peers. It
-// ignores a hash that two peers have.
+// identify resolves the node hashes of a LOG among the connected peers. Ambiguous hashes are left
+// unresolved.
 func (c *Collector) identify(r *zrelog.Record) {
 	find := func(attr string) (p zyre.Peer) {
 		if hash, ok := r.Attrs[attr].(int64); ok {
@@ -230,7 +231,8 @@ func (c *Collector) identify(r *zrelog.Record) {
 		return p
 	}
 	node := find(zrelog.AttrHash)
-	r.Node, r.Name = node.ID, node.Name
+	r.Node = node.ID
+	r.Name = node.Name
 	r.Peer = find(zrelog.AttrPeerHash).ID
 	if len(r.Attrs) == 0 {
 		r.Attrs = nil
@@ -243,7 +245,7 @@ func (c *Collector) byHash(hash uint16) zyre.Peer {
 	found := c.hashes
 	if found == nil {
 		came := c.peerChanges
-		c.mu.Unlock() // the node's lock comes before c.mu
+		c.mu.Unlock() // Lock order: the node's lock, then c.mu.
 		found = c.hashPeers()
 		c.mu.Lock()
 		if c.peerChanges == came {

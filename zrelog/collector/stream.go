@@ -38,7 +38,7 @@ func (s *streams) set(from nodeRun, last uint64) {
 	s.last[from] = last
 }
 
-// has reports whether it knows a run.
+// has reports whether a run is being tracked.
 func (s *streams) has(from nodeRun) bool {
 	if _, ok := s.last[from]; ok {
 		return true
@@ -113,7 +113,8 @@ func (c *Collector) dedupe(ctx context.Context, list []zrelog.Record) []zrelog.R
 			c.counts.gaps.Add(1)
 			c.counts.lost.Add(missing)
 			if !own {
-				sorted, own = append(make([]zrelog.Record, 0, len(list)+1), sorted...), true
+				sorted = append(make([]zrelog.Record, 0, len(list)+1), sorted...)
+				own = true
 			}
 			sorted = append(sorted, gapRecord(r, missing))
 		}

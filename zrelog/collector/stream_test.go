@@ -24,7 +24,7 @@ func (s *silentResumer) Last(ctx context.Context, _ zre.ID, _ int64) (uint64, er
 }
 
 func TestCloseWhileTheSinkIsAsked(t *testing.T) {
-	asked, cancel := context.WithTimeout(t.Context(), patience)
+	asked, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	var log strings.Builder
 	c, err := Start(t.Context(), Config{Node: mesh(t), Sink: &silentResumer{asked: cancel}, Logger: slog.New(slog.NewTextHandler(&log, nil))})

@@ -59,7 +59,7 @@ func (p *pub) refused(t *testing.T) {
 	t.Helper()
 	select {
 	case <-p.closed:
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		t.Fatal("the connection was not closed")
 	}
 }
@@ -88,7 +88,7 @@ func TestWhatIsSubscribedTo(t *testing.T) {
 				if string(got) != w {
 					t.Errorf("level %s: subscription %d is %q, want %q", level, i, got, w)
 				}
-			case <-time.After(patience):
+			case <-time.After(waitTimeout):
 				t.Fatal("no subscription")
 			}
 		}
@@ -314,7 +314,7 @@ func TestOtherSocketsAreTurnedAway(t *testing.T) {
 		if conn, err := link.Dial(t.Context(), []zre.Endpoint{ep}, link.Config{Socket: socket}); err == nil {
 			select {
 			case <-started(conn):
-			case <-time.After(patience):
+			case <-time.After(waitTimeout):
 				t.Errorf("%s is let in", socket)
 			}
 		}

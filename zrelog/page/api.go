@@ -16,28 +16,27 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// The requests under /api/v1/, which are answered with JSON. Times are in milliseconds
-// since 1970-01-01 UTC.
+// The JSON API under /api/v1/. Times are in Unix milliseconds.
 //
-//	about                 what is stored
-//	mesh?at=              who was there at that time; now if there is none
+//	about                 summary of the stored log
+//	mesh?at=              the nodes and their states at that time (default: now)
 //	happenings?from=&to=&only=&text=
-//	                      what happened, one row a fact, newest first; only problems, or log
-//	health?from=&to=      when all was well
-//	views?at=             who sees whom
-//	shared                services and shared maps, now
-//	figures?from=&to=     round trips, messages and losses over time
+//	                      merged events, newest first; only is "problems" or "log"
+//	health?from=&to=      the overall state of the mesh over time
+//	views?at=             the connectivity matrix
+//	shared                current services and shared maps
+//	figures?from=&to=     latency, message rate and losses over time
 //	entries?since=&until=&before=&limit=&text=&level=&event=&status=&node=&peer=&group=
-//	                      what was logged in a time and behind a key, newest first;
-//	                      of no event in particular: without STATUS, unless status=1
+//	                      raw records, newest first; before is a pagination cursor;
+//	                      without event, STATUS records are omitted unless status=1
 //	series?from=&to=&steps=
-//	                      counts and round trips over time
-//	live?entries=0        server-sent events: mesh, and entries unless they are not wanted
+//	                      record counts and latency over time
+//	live?entries=0        server-sent events: mesh, and entries unless entries=0
 
-// queryTimeout bounds the time of one query to the store.
+// queryTimeout limits the duration of one query to the store.
 const queryTimeout = 20 * time.Second
 
-// badRequest is an error in a request.
+// badRequest marks an error that is caused by the request.
 type badRequest struct{ error }
 
 // answer runs ask and writes the result as JSON, or the error as a line of text.
@@ -51,19 +50,19 @@ func (p *Page) answer(w http.ResponseWriter, r *http.Request, ask func(context.C
 		w.Header().Set("Content-Type", "application/json")
 		b, err := json.Marshal(v)
 		if err == nil {
-			_, err = w.Write(append(safetext.JSON(b), '\n')) // people read it in a terminal too
+			_, err = w.Write(append(safetext.JSON(b), '\n')) // It may be printed in a terminal.
 		}
 		if err != nil {
-			p.opt.Log.Debug("page: answer not sent", "path", r.URL.Path, "error", err)
+			p.opt.Log.Debug("page: cannot send response", "path", r.URL.Path, "error", err)
 		}
-	case r.Context().Err() != nil: // the client has gone
+	case r.Context().Err() != nil: // the client has disconnected
 	case errors.As(err, &bad), errors.Is(err, store.ErrFilter):
 		http.Error(w, err.Error(), http.StatusBadRequest)
 	case errors.Is(err, context.DeadlineExceeded):
-		http.Error(w, fmt.Sprintf("the store has not answered within %v: ask for less", queryTimeout), http.StatusGatewayTimeout)
+		http.Error(w, fmt.Sprintf("the query timed out after %v: narrow the time range or filters", queryTimeout), http.StatusGatewayTimeout)
 	default:
-		p.opt.Log.Warn("page: the store does not answer", "path", r.URL.Path, "error", err)
-		http.Error(w, "the store does not answer: "+err.Error(), http.StatusInternalServerError)
+		p.opt.Log.Warn("page: store query failed", "path", r.URL.Path, "error", err)
+		http.Error(w, "store query failed: "+err.Error(), http.StatusInternalServerError)
 	}
 }
 
@@ -75,7 +74,7 @@ func timeOf(r *http.Request, name string) (time.Time, error) {
 	}
 	ms, err := strconv.ParseInt(s, 10, 64)
 	if err != nil || ms < 0 || ms > 1<<43 {
-		return time.Time{}, badRequest{fmt.Errorf("%s=%.40q: want milliseconds since 1970", name, s)}
+		return time.Time{}, badRequest{fmt.Errorf("%s=%.40q: expected Unix milliseconds", name, s)}
 	}
 	return time.UnixMilli(ms), nil
 }
@@ -145,10 +144,10 @@ func entryOf(e *store.Entry) entry {
 	return out
 }
 
-// maxEntries is the maximum number of entries in an answer.
+// maxEntries is the maximum number of entries in a response.
 const maxEntries = 1000
 
-// entries answers a search.
+// entries handles a search of the raw records.
 func (p *Page) entries(w http.ResponseWriter, r *http.Request) {
 	p.answer(w, r, func(ctx context.Context) (any, error) {
 		f, err := filterOf(r)
@@ -170,8 +169,7 @@ func (p *Page) entries(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// newsEvents has all events except Status, which would be most of the records of an idle
-// mesh.
+// newsEvents lists all events except Status, which makes up most of an idle mesh's log.
 var newsEvents = func() (all []zrelog.Event) {
 	for e := zrelog.Text; e < zrelog.Status; e++ {
 		all = append(all, e)
@@ -195,7 +193,7 @@ func filterOf(r *http.Request) (f store.Filter, err error) {
 	}
 	if s := r.FormValue("limit"); s != "" {
 		if f.Limit, err = strconv.Atoi(s); err != nil || f.Limit < 1 || f.Limit > maxEntries {
-			return bad(fmt.Errorf("limit=%.40q: want 1 to %d", s, maxEntries))
+			return bad(fmt.Errorf("limit=%.40q: expected 1 to %d", s, maxEntries))
 		}
 	}
 	if s := r.FormValue("level"); s != "" {

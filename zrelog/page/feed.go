@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	// updateInterval is the least time between two updates of a live page.
+	// updateInterval is the minimum time between updates of a live page.
 	updateInterval = 250 * time.Millisecond
 	// idleInterval is the time between two updates when nodes report nothing but their
 	// status.
 	idleInterval = 2 * time.Second
-	// settleInterval is the time between two updates while states change with time alone.
+	// settleInterval is the time between updates while states may still change without new records.
 	settleInterval = 500 * time.Millisecond
 	// pauseFactor limits the load: an update is followed by a pause of pauseFactor times
 	// its duration, up to idleInterval if it queries the store, otherwise settleInterval.
@@ -42,7 +42,7 @@ type feed struct {
 	cancel  context.CancelFunc
 
 	mu      sync.Mutex
-	news    int64                       // stored records that readers have not received; below 0 if they received them before they were counted
+	news    int64                       // stored records not yet sent to readers; negative if they were sent before being counted
 	rates   map[zre.ID]*[rateOver]int64 // by second
 	second  int64                       // the second of the newest column in rates
 	readers map[chan []byte]bool        // true: wants entries
@@ -59,8 +59,8 @@ func newFeed(opt Options, h *history) *feed {
 
 func (f *feed) stop() { f.cancel() }
 
-// Stored tells the page that records were appended to the store. It does not block. It
-// keeps only the attributes of Status records, which must not change.
+// Stored notifies the page that records were appended to the store. It does not block. It retains
+// the Attrs of Status records, which the caller must not modify afterwards.
 func (p *Page) Stored(records []zrelog.Record) {
 	p.metrics.count(records)
 	p.history.stored(records)
@@ -110,7 +110,7 @@ func (f *feed) advance(second int64) {
 	}
 }
 
-// rate returns the records of each node in a second, by the text of its ID.
+// rate returns each node's records per second, keyed by its ID.
 func (f *feed) rate() map[string]float64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -151,12 +151,12 @@ func (f *feed) leave(c chan []byte) {
 	delete(f.readers, c)
 }
 
-// serve serves one live stream. A slow reader misses messages. The next view is complete
-// again, and entries are in the store.
+// serve serves one live stream. A slow reader misses messages, which is harmless: every view is
+// complete, and the entries are in the store.
 func (f *feed) serve(w http.ResponseWriter, r *http.Request) {
 	c, ok := f.join(r.FormValue("entries") != "0")
 	if !ok {
-		http.Error(w, fmt.Sprintf("%d live pages are open, or the collector ends: try again later", maxReaders), http.StatusServiceUnavailable)
+		http.Error(w, fmt.Sprintf("the limit of %d live pages is reached, or the collector is shutting down: try again later", maxReaders), http.StatusServiceUnavailable)
 		return
 	}
 	defer f.leave(c)
@@ -208,7 +208,8 @@ func (f *feed) run() {
 		}
 		f.mu.Lock()
 		if len(f.readers) == 0 {
-			f.running, f.last = false, nil
+			f.running = false
+			f.last = nil
 			f.mu.Unlock()
 			return
 		}
@@ -216,8 +217,8 @@ func (f *feed) run() {
 	}
 }
 
-// sendUpdate sends the view of the mesh, and the entries that are not in known. It reports
-// whether the view will change with time alone.
+// sendUpdate sends the view of the mesh, and the entries that are not in known. It reports whether
+// the view may change without new records.
 func (f *feed) sendUpdate(known map[string]bool) (next map[string]bool, unsettled bool) {
 	ctx, cancel := context.WithTimeout(f.ctx, queryTimeout)
 	defer cancel()
@@ -288,7 +289,7 @@ func (f *feed) wantsEntries() bool {
 
 func (f *feed) trouble(err error) {
 	if f.ctx.Err() == nil {
-		f.opt.Log.Warn("page: the store does not answer", "path", "live", "error", err)
+		f.opt.Log.Warn("page: store query failed", "path", "live", "error", err)
 	}
 }
 

@@ -15,16 +15,15 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// policy lets the page use its own script and style and its own server, and nothing else.
+// policy is the Content-Security-Policy. It allows only resources from this server.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// guard sets the headers of all answers, and decides which requests are allowed.
+// guard sets security headers and authorizes requests.
 //
-// With a token, a request must have it in an Authorization header, in a cookie, or once
-// as ?token=, which is then replaced by a cookie. Without a token, the Host of the
-// request must be an address, a loopback name or one of hosts. Otherwise, a web site
-// could point its own name to this server and read the log.
+// If a token is configured, a request must present it in an Authorization header, in a cookie, or
+// as ?token=, which is then exchanged for a cookie. Otherwise the request's Host must be an IP
+// address, a loopback name or one of hosts, to prevent DNS rebinding.
 type guard struct {
 	token string
 	hosts []string
@@ -50,7 +49,8 @@ func (g *guard) handler() http.Handler {
 		said := r.URL.Query().Get("token")
 		switch {
 		case g.token == "" && !g.allows(r.Host):
-			http.Error(w, fmt.Sprintf("this page is not served as %.80q: open it by its address, or allow the name with --http-host", r.Host),
+			http.Error(w, fmt.Sprintf("host name %.80q is not allowed: open the page by its IP address, or allow the "+
+				"name with --http-host", r.Host),
 				http.StatusMisdirectedRequest)
 		case g.token == "":
 			g.next.ServeHTTP(w, r)

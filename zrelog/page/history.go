@@ -11,20 +11,20 @@ import (
 )
 
 const (
-	// remembered is the time for which the story is kept in memory, at least.
+	// remembered is the minimum period for which the story is kept in memory.
 	remembered = 24 * time.Hour
-	// maxChanges, maxLines and maxStatus limit the records that are read for it.
+	// maxChanges, maxLines and maxStatus limit how many records are loaded.
 	maxChanges = 200_000
 	maxLines   = 20_000
 	maxStatus  = 20_000
-	// maxPauses is the number of pauses of the collector that are read.
+	// maxPauses limits how many collector pauses are loaded.
 	maxPauses = 2000
-	// maxAddresses is the number of nodes whose address is looked up.
+	// maxAddresses limits how many nodes' addresses are looked up.
 	maxAddresses = 300
 )
 
-// history tells the story of the mesh. It reads the store once, for the first page that is
-// opened, and then follows what is stored.
+// history maintains the story.Story of the mesh. It reads the store once, when the first page is
+// opened, and then applies new records as they are stored.
 type history struct {
 	opt Options
 
@@ -34,7 +34,7 @@ type history struct {
 	archive *period // the last requested period of the past
 }
 
-// period is the story of a period.
+// period holds the story from a given time up to the present.
 type period struct {
 	from    time.Time
 	self    zre.ID
@@ -42,13 +42,14 @@ type period struct {
 	changes []story.Change
 	story   *story.Story
 
-	// The story up to an earlier time. It continues if a later time is requested.
+	// past is the story replayed up to an earlier time. A request for a later time continues from
+	// there.
 	past     *story.Story
 	pastNext int // index of the next change for past
 	pastTime int64
 }
 
-// stored handles stored records.
+// stored applies newly stored records.
 func (h *history) stored(records []zrelog.Record) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -59,7 +60,7 @@ func (h *history) stored(records []zrelog.Record) {
 	}
 }
 
-// SetCollector tells the page which node is its collector, so that it can say so.
+// SetCollector sets the ID of the collector's own node, so that the page can label it.
 func (p *Page) SetCollector(id zre.ID) {
 	h := p.history
 	h.mu.Lock()
@@ -94,11 +95,11 @@ func (p *period) add(records []zrelog.Record) *period {
 	return p
 }
 
-// catchUp is how long after a pause nodes may take to send what happened in it.
+// catchUp is how long after a pause nodes may take to send the records from that pause.
 const catchUp = 30 * time.Second
 
-// fillsPause reports whether a change is from the last pause of the collector. A story
-// can't go back, and would tell it as if it happened now.
+// fillsPause reports whether a change happened during the collector's last pause. A Story cannot go
+// back in time, so it would treat the change as current.
 func (p *period) fillsPause(c *story.Change, received int64) bool {
 	pauses := p.story.Pauses()
 	if len(pauses) == 0 {
@@ -108,7 +109,7 @@ func (p *period) fillsPause(c *story.Change, received int64) bool {
 	return c.At < min(end, received) && received-end < int64(catchUp)
 }
 
-// kept reports whether a change is needed to tell the story up to an earlier time.
+// kept reports whether a change is needed to replay the story up to an earlier time.
 func kept(c *story.Change) bool {
 	return c.Paused != 0 || c.Event != zrelog.Status && c.Event != zrelog.Text
 }
@@ -120,7 +121,7 @@ func (p *period) newStory() *story.Story {
 	return s
 }
 
-// begin starts a story that has got the primed changes.
+// begin starts a story to which the primed changes have been added.
 func (p *period) begin(s *story.Story) {
 	if p.primed > 0 {
 		s.Settle(p.from.UnixNano())

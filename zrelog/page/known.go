@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
-// longestWait is how long records may wait for the store before the page is out of date.
+// longestWait is how long a write to the store may be pending before the page is marked as stale.
 const longestWait = 5 * time.Second
 
 // withPauses returns the stretches with the pauses of the collector cut out of them, and
@@ -26,7 +26,7 @@ func withPauses(list, pauses []story.Stretch) []story.Stretch {
 	return out
 }
 
-// outside returns the parts of s that are in no pause.
+// outside returns the parts of s that do not overlap a pause.
 func outside(s story.Stretch, pauses []story.Stretch) (parts []story.Stretch) {
 	for _, p := range pauses {
 		if s.To != 0 && p.From >= s.To {
@@ -46,7 +46,7 @@ func outside(s story.Stretch, pauses []story.Stretch) (parts []story.Stretch) {
 	return parts
 }
 
-// observed returns the time between from and to in which the collector followed the mesh.
+// observed returns how long the collector was running between from and to.
 func observed(s *story.Story, from, to int64) time.Duration {
 	if s.Began() == 0 {
 		return 0
@@ -58,7 +58,7 @@ func observed(s *story.Story, from, to int64) time.Duration {
 	return time.Duration(sum)
 }
 
-// pauseAt returns the pause that has a time in it, which is in ms since 1970.
+// pauseAt returns the pause that contains at, in Unix milliseconds.
 func pauseAt(pauses []story.Stretch, at int64) (story.Stretch, bool) {
 	for _, p := range pauses {
 		if p.From/1e6 < at && at < p.To/1e6 {
@@ -68,29 +68,28 @@ func pauseAt(pauses []story.Stretch, at int64) (story.Stretch, bool) {
 	return story.Stretch{}, false
 }
 
-// doubtPause makes a view say that nothing is known, if its time is in a pause.
+// doubtPause marks a view as unknown if its time falls within a pause.
 func (v *meshView) doubtPause(pauses []story.Stretch) {
 	p, paused := pauseAt(pauses, v.At)
 	if !paused {
 		return
 	}
-	v.doubt("Nothing is known of this time",
-		fmt.Sprintf("The collector did not follow the mesh from {clock:%d} to {clock:%d}.", p.From/1e6, p.To/1e6))
+	v.doubt("No data for this time",
+		fmt.Sprintf("The collector was not running from {clock:%d} to {clock:%d}.", p.From/1e6, p.To/1e6))
 	v.Reporters = 0
 	for i := range v.Nodes {
 		v.Nodes[i].forget(p.From / 1e6)
 	}
 }
 
-// doubtStore makes a view say that it is out of date, if records have long waited for the
-// store.
+// doubtStore marks a view as stale if a write to the store has been pending for too long.
 func (v *meshView) doubtStore(waiting time.Time) {
 	if waiting.IsZero() || time.UnixMilli(v.At).Sub(waiting) < longestWait {
 		return
 	}
 	v.Stalled = waiting.UnixMilli()
 	v.doubt("The log cannot be stored",
-		fmt.Sprintf("The database has taken no report since {clock:%d}. Below is what was known then.", v.Stalled))
+		fmt.Sprintf("The database has not accepted any records since {clock:%d}. The page shows the state at that time.", v.Stalled))
 }
 
 // doubt replaces the verdict of a view.
@@ -100,7 +99,7 @@ func (v *meshView) doubt(title, detail string) {
 	v.Parts = min(v.Parts, 1)
 }
 
-// forget makes the state of a node unknown from a time on, unless it has said goodbye.
+// forget marks a node's state as unknown since the given time, unless it left cleanly.
 func (m *member) forget(since int64) {
 	if m.Is == story.Left {
 		return

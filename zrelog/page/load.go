@@ -55,7 +55,7 @@ type run struct {
 func readChanges(ctx context.Context, s store.Store, from, until time.Time) ([]story.Change, error) {
 	var changes []story.Change
 	replayed := map[int]int64{} // times of arrival, by index in changes
-	behind := map[run]int64{}   // the least time between a record's own time and its arrival
+	behind := map[run]int64{}   // the minimum delay between a record's own time and its arrival
 	for part, f := range []store.Filter{
 		{Limit: maxChanges, Events: append([]zrelog.Event{zrelog.Heard, zrelog.Gap}, store.Presences...)},
 		{Limit: maxLines, Events: []zrelog.Event{zrelog.Text}},
@@ -95,8 +95,8 @@ func readChanges(ctx context.Context, s store.Store, from, until time.Time) ([]s
 	return changes, nil
 }
 
-// dropUnconfirmed removes the nodes that have met no other since the last start of the
-// collector. They ended while it did not run, and only their own old reports show them.
+// dropUnconfirmed removes the nodes that have not connected to any other since the collector last
+// started. They exited while it was down, and appear only in their own old records.
 func dropUnconfirmed(ctx context.Context, s store.Store, snap *store.Snapshot) error {
 	starts, err := s.Query(ctx, store.Filter{Until: snap.At, Events: []zrelog.Event{zrelog.Status}, Text: pause.StartedText})
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
-// The states of a node in member.State and disagreement.State. The page itself uses
-// member.Is, which tells a goodbye from a silence.
+// The values of member.State and disagreement.State. The page itself uses member.Is, which
+// distinguishes a clean exit from a failure.
 const (
 	ready   = "ready"
 	evasive = "evasive"
@@ -42,7 +42,7 @@ func stretches(list []story.Stretch, since int64) []stretch {
 	return out
 }
 
-// member is a node on the page. Times are milliseconds since 1970.
+// member is a node on the page. Times are in Unix milliseconds.
 type member struct {
 	ID      string   `json:"id"`
 	Name    string   `json:"name"`
@@ -53,24 +53,24 @@ type member struct {
 	Reports bool     `json:"reports"`
 	Sees    int      `json:"sees"`
 	SeenBy  int      `json:"seenBy"`
-	Rate    float64  `json:"rate"` // records a second
+	Rate    float64  `json:"rate"` // records per second
 
 	Is      story.State `json:"is"`
 	Of      int         `json:"of"` // number of nodes that could see it
 	Host    string      `json:"host,omitempty"`
 	Address string      `json:"address,omitempty"`
-	Heard   int64       `json:"heard,omitempty"`     // about when it last answered, if it does not answer now
+	Heard   int64       `json:"heard,omitempty"`     // approximate time of its last response, if it is unresponsive
 	RTT     float64     `json:"rtt,omitempty"`       // ms, typical
 	RTTMax  float64     `json:"rttMax,omitempty"`    // ms
 	Queued  int64       `json:"queued,omitempty"`    // messages that wait to be sent
-	Part    int         `json:"part"`                // number of its part in a split mesh, from 0; otherwise -1
+	Part    int         `json:"part"`                // index of its partition, or -1
 	Past    []stretch   `json:"past"`                // periods in which it was not connected
 	Stays   int64       `json:"connected,omitempty"` // when it was connected
 
-	Title     string `json:"title"`            // Name for people
-	Member    string `json:"member,omitempty"` // the name that its key proves
+	Title     string `json:"title"`            // display name
+	Member    string `json:"member,omitempty"` // authenticated member name
 	Collector bool   `json:"collector,omitempty"`
-	Known     int64  `json:"known"`            // Past says nothing of the time before this
+	Known     int64  `json:"known"`            // Past does not cover earlier times
 	Status    int64  `json:"status,omitempty"` // when it reported RTT and Queued
 }
 
@@ -81,7 +81,7 @@ type disagreement struct {
 	State string `json:"state"`
 }
 
-// verdict is the overall state of the mesh. Detail has times as {clock:MS} and {ago:MS}.
+// verdict is the overall state of the mesh. Detail contains {clock:MS} and {ago:MS} placeholders.
 type verdict struct {
 	State  story.State `json:"state"`
 	Sign   string      `json:"sign"`
@@ -103,11 +103,11 @@ type meshView struct {
 	Row       int64          `json:"row"`               // ID of the latest happening
 	Lines     int64          `json:"lines"`             // number of log lines in the latest happenings
 	Lost      int64          `json:"lost"`              // messages lost in the last hour
-	Observed  int64          `json:"observed"`          // ms of the last hour in which the collector followed the mesh
+	Observed  int64          `json:"observed"`          // ms of the last hour during which the collector was running
 	Self      string         `json:"self,omitempty"`    // ID of the collector
-	Stalled   int64          `json:"stalled,omitempty"` // since when the store has taken no records
+	Stalled   int64          `json:"stalled,omitempty"` // since when writes to the store have been pending
 
-	unsettled bool // it will change with time alone
+	unsettled bool // may change without new records
 }
 
 // view returns the mesh at a time. The zero time means now.
@@ -168,13 +168,16 @@ func memberOf(n *story.Node, since int64) member {
 	}
 	switch n.State {
 	case story.Silent, story.Missing:
-		m.Heard, m.Sees = n.Heard/1e6, 0
+		m.Heard = n.Heard / 1e6
+		m.Sees = 0
 	case story.Unknown:
 		m.Sees = 0
 		m.Of = 0
 	case story.Connected, story.Quiet:
 		m.Status = n.Status.At / 1e6
-		m.RTT, m.RTTMax, m.Queued = float64(n.Status.RTT)/1e3, float64(n.Status.RTTMax)/1e3, n.Status.Queued
+		m.RTT = float64(n.Status.RTT) / 1e3
+		m.RTTMax = float64(n.Status.RTTMax) / 1e3
+		m.Queued = n.Status.Queued
 	}
 	return m
 }

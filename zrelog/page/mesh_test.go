@@ -208,7 +208,7 @@ func TestHappenings(t *testing.T) {
 	for _, h := range all.Happenings {
 		got = append(got, h.Who+h.What)
 	}
-	if want := "node-4 went missing, node-3 leads CHAT now, node-1 joined CHAT, 4 nodes came"; !strings.HasPrefix(strings.Join(got, ", "), "node-4 went missing, node-3 leads CHAT now") || !strings.HasSuffix(want, got[len(got)-1]) {
+	if want := "node-4 went missing, node-3 leads CHAT now, node-1 joined CHAT, 4 nodes connected"; !strings.HasPrefix(strings.Join(got, ", "), "node-4 went missing, node-3 leads CHAT now") || !strings.HasSuffix(want, got[len(got)-1]) {
 		t.Errorf("%q", got)
 	}
 	if few := ask[answer](s, "/api/v1/happenings?only=problems&from=0&to="+formatMilli(now)); len(few.Happenings) != 1 || few.Happenings[0].Lines != 3 {

@@ -12,11 +12,11 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// maxNodeSeries is the number of nodes that have their own series.
+// maxNodeSeries limits how many nodes get their own time series.
 const maxNodeSeries = 1000
 
-// meshMetrics has the metrics of the mesh for Prometheus: the nodes from the store, and
-// their figures from their last Status. It implements prometheus.Collector.
+// meshMetrics is a prometheus.Collector for the mesh. Node states come from the store, and per-node
+// values from each node's last Status record.
 type meshMetrics struct {
 	history *history
 
@@ -32,20 +32,21 @@ type status struct {
 }
 
 var (
-	descNodes   = desc("zyre_mesh_nodes", "Nodes of the mesh, by the state that most of their peers report.", "state")
-	descMembers = desc("zyre_mesh_group_members", "Nodes in a group.", "group")
-	descDoubts  = desc("zyre_mesh_doubts", "Views of one node on another that differ from what most report.")
+	descNodes   = desc("zyre_mesh_nodes", "Number of nodes in the mesh, by the state that most of their peers report.", "state")
+	descMembers = desc("zyre_mesh_group_members", "Number of nodes in a group.", "group")
+	descDoubts  = desc("zyre_mesh_doubts", "Number of node pairs in which one node's view of the other differs from the majority's.")
 	descRecords = desc("zyre_log_records_total", "Records stored since the collector started, by event.", "event")
-	descUp      = desc("zyre_mesh_store_up", "1 if the store has answered, 0 if not.")
+	descUp      = desc("zyre_mesh_store_up", "1 if the log store is responding, 0 otherwise.")
 	descStatus  = map[string]*prometheus.Desc{
-		zrelog.AttrPeers:    desc("zyre_mesh_node_peers", "Peers of a node, as it says.", "node", "name"),
-		zrelog.AttrSent:     desc("zyre_mesh_node_sent_messages_total", "ZRE messages a node has sent, as it says.", "node", "name"),
-		zrelog.AttrReceived: desc("zyre_mesh_node_received_messages_total", "ZRE messages a node has received, as it says.", "node", "name"),
-		zrelog.AttrQueued:   desc("zyre_mesh_node_queued_messages", "Messages that the network has not taken from a node, as it says.", "node", "name"),
-		zrelog.AttrWaiting:  desc("zyre_mesh_node_waiting_events", "Events that a node's application has not received.", "node", "name"),
-		zrelog.AttrDropped:  desc("zyre_mesh_node_dropped_records_total", "Records that a collector has not got from a node.", "node", "name"),
-		zrelog.AttrRTT:      desc("zyre_mesh_node_rtt_median_seconds", "Median of the last round trips to a node's peers.", "node", "name"),
-		zrelog.AttrRTTMax:   desc("zyre_mesh_node_rtt_max_seconds", "Longest of the last round trips to a node's peers.", "node", "name"),
+		zrelog.AttrPeers:    desc("zyre_mesh_node_peers", "Number of peers, as reported by the node.", "node", "name"),
+		zrelog.AttrSent:     desc("zyre_mesh_node_sent_messages_total", "ZRE messages sent, as reported by the node.", "node", "name"),
+		zrelog.AttrReceived: desc("zyre_mesh_node_received_messages_total", "ZRE messages received, as reported by the node.", "node", "name"),
+		zrelog.AttrQueued:   desc("zyre_mesh_node_queued_messages", "Messages in the node's send queues, as reported by the node.", "node", "name"),
+		zrelog.AttrWaiting:  desc("zyre_mesh_node_waiting_events", "Events that the node's application has not read yet.", "node", "name"),
+		zrelog.AttrDropped: desc("zyre_mesh_node_dropped_records_total", "Log records that the node dropped before a "+
+			"collector received them.", "node", "name"),
+		zrelog.AttrRTT:    desc("zyre_mesh_node_rtt_median_seconds", "Median of the latest round-trip times to the node's peers.", "node", "name"),
+		zrelog.AttrRTTMax: desc("zyre_mesh_node_rtt_max_seconds", "Maximum of the latest round-trip times to the node's peers.", "node", "name"),
 	}
 	totals = map[string]bool{zrelog.AttrSent: true, zrelog.AttrReceived: true, zrelog.AttrDropped: true}
 )
@@ -118,7 +119,7 @@ func (f *meshMetrics) Collect(c chan<- prometheus.Metric) {
 	}
 }
 
-// mesh reports the figures of a view.
+// mesh reports the gauges for a view.
 func mesh(p *meshView, gauge func(*prometheus.Desc, float64, ...string)) {
 	states := map[string]int{ready: 0, evasive: 0, silent: 0}
 	groups := map[string]int{}

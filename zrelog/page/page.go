@@ -20,35 +20,34 @@ import (
 //go:embed dist
 var dist embed.FS
 
-// Options is the configuration of a Page.
+// Options configures a Page.
 type Options struct {
-	// Store has the log. The Page does not close it.
+	// Store is the log to display. The Page does not close it.
 	Store store.Store
-	// Name is the title of the page, and Version that of the program.
+	// Name is the title of the page, and Version is the program version that it shows.
 	Name, Version string
-	// Hosts are additional host names under which the page may be opened without a token,
-	// such as that of a proxy.
+	// Hosts are additional host names at which the page can be opened without a token, such as a
+	// proxy's.
 	Hosts []string
-	// Token must be in each request. If empty, anybody may read the log, so the server
-	// should only listen on loopback.
+	// Token is required in every request. If it is empty, anyone can read the log, so the server
+	// should listen only on loopback.
 	Token string
-	// Shared asks nodes what they offer to each other. If nil, the page knows the names
-	// and members of services and shared maps, and no more of them.
+	// Shared queries nodes for their services and shared maps. If it is nil, the page shows only
+	// their names and members.
 	Shared func(context.Context) Shared
 	// Dropped returns the number of records that arrived too fast to be stored. It may be
 	// nil.
 	Dropped func() int64
-	// Waiting returns since when records have waited for the store, or the zero time if none
-	// wait. It may be nil.
+	// Waiting returns when the pending write to the store began, or the zero time if there is none.
+	// It may be nil.
 	Waiting func() time.Time
-	// Log receives queries that the store could not answer. If nil, it is slog.Default.
+	// Log receives errors from store queries. The default is slog.Default().
 	Log *slog.Logger
-	// Now is the clock of the collector. If nil, it is time.Now.
+	// Now returns the collector's current time. The default is time.Now.
 	Now func() time.Time
 }
 
-// Page is an http.Handler for the live page. No request changes anything. It is safe for
-// concurrent use.
+// Page is a read-only http.Handler for the live page. It is safe for concurrent use.
 type Page struct {
 	opt     Options
 	handler http.Handler
@@ -59,19 +58,20 @@ type Page struct {
 	end     func()
 }
 
-// New returns a Page. Close ends its goroutines.
+// New returns a Page. Call Close to stop its goroutines.
 func New(opt Options) *Page {
 	opt.Log = cmp.Or(opt.Log, slog.Default())
 	if opt.Now == nil {
 		opt.Now = time.Now
 	}
 	p := &Page{opt: opt, history: &history{opt: opt}}
-	p.feed, p.metrics = newFeed(opt, p.history), newMeshMetrics(p.history)
+	p.feed = newFeed(opt, p.history)
+	p.metrics = newMeshMetrics(p.history)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(p.metrics)
 	files, err := fs.Sub(dist, "dist")
 	if err != nil {
-		opt.Log.Error("page without files", "error", err) // impossible: dist is embedded
+		opt.Log.Error("page: cannot open the embedded files", "error", err) // impossible: dist is embedded
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /api/v1/about", p.about)
@@ -91,8 +91,8 @@ func New(opt Options) *Page {
 	return p
 }
 
-// ServeHTTP answers one request.
+// ServeHTTP implements http.Handler.
 func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) { p.handler.ServeHTTP(w, r) }
 
-// Close ends the live streams. The page still answers other requests.
+// Close terminates the live streams. The Page continues to serve other requests.
 func (p *Page) Close() { p.end() }

@@ -155,19 +155,19 @@ func TestThePageChangesNothing(t *testing.T) {
 func TestBadQuestionsAreAnswered(t *testing.T) {
 	s := serve(t, Options{})
 	for path, want := range map[string]string{
-		"/api/v1/mesh?at=noon":                    "milliseconds since 1970",
-		"/api/v1/mesh?at=-5":                      "milliseconds since 1970",
+		"/api/v1/mesh?at=noon":                    "expected Unix milliseconds",
+		"/api/v1/mesh?at=-5":                      "expected Unix milliseconds",
 		"/api/v1/entries?limit=0":                 "want 1 to 1000",
 		"/api/v1/entries?limit=100000":            "want 1 to 1000",
 		"/api/v1/entries?level=loud":              "is not a level",
 		"/api/v1/entries?event=party":             "is not an event",
 		"/api/v1/entries?node=bob":                "node",
 		"/api/v1/entries?before=xyz":              "is not a cursor",
-		"/api/v1/entries?text=%2A%2A":             "there is no word",
+		"/api/v1/entries?text=%2A%2A":             "contains no words",
 		"/api/v1/series?from=0&to=10000&steps=0":  "want 1 to 1000",
 		"/api/v1/series?from=5&to=5&steps=10":     "apart",
 		"/api/v1/series?from=9&to=5&steps=10":     "apart",
-		"/api/v1/series?from=0&to=zz&steps=10":    "milliseconds since 1970",
+		"/api/v1/series?from=0&to=zz&steps=10":    "expected Unix milliseconds",
 		"/api/v1/series?from=0&to=9999&steps=1e9": "want 1 to 1000",
 	} {
 		code, _, body := s.get(path)
@@ -183,7 +183,7 @@ func TestAStoreThatFailsIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, path := range []string{"/api/v1/about", "/api/v1/mesh", "/api/v1/entries", "/api/v1/series?from=0&to=10000&steps=5"} {
-		if code, _, body := s.get(path); code != http.StatusInternalServerError || !strings.Contains(body, "the store does not answer") {
+		if code, _, body := s.get(path); code != http.StatusInternalServerError || !strings.Contains(body, "store query failed") {
 			t.Errorf("%s: %d %s", path, code, body)
 		}
 	}

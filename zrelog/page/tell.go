@@ -32,7 +32,7 @@ type happening struct {
 	Events  []string   `json:"events"` // the events of its log lines
 }
 
-// eventsOf has the events of the log lines for each kind.
+// eventsOf maps each kind of row to the events of its records.
 var eventsOf = map[story.Kind][]zrelog.Event{
 	story.Came: {zrelog.Enter}, story.CameBack: {zrelog.Enter}, story.WentAway: {zrelog.Exit}, story.Restarted: {zrelog.Exit},
 	story.WentLost: {zrelog.Silent, zrelog.Exit}, story.NoAnswer: {zrelog.Silent, zrelog.Heard}, story.Visits: {zrelog.Enter, zrelog.Exit},
@@ -52,7 +52,7 @@ func happeningOf(r *story.Row) happening {
 }
 
 const (
-	// maxHappenings and maxHappeningNodes limit an answer.
+	// maxHappenings and maxHappeningNodes limit the size of a response.
 	maxHappenings     = 500
 	maxHappeningNodes = 50
 	// marks is the number of steps in which health counts log lines.
@@ -65,16 +65,15 @@ func span(r *http.Request) (from, to time.Time, err error) {
 		to, err = timeOf(r, "to")
 	}
 	if err == nil && !to.After(from) {
-		err = badRequest{fmt.Errorf("from=%.40q&to=%.40q: want a time and a later one", r.FormValue("from"), r.FormValue("to"))}
+		err = badRequest{fmt.Errorf("from=%.40q&to=%.40q: to must be later than from", r.FormValue("from"), r.FormValue("to"))}
 	}
 	return from, to, err
 }
 
-// plain returns text in lower case, with accents and widths stored in one way. The page does
-// the same with names.
+// plain lower-cases and NFKC-normalizes text. The page does the same with names.
 func plain(text string) string { return strings.ToLower(norm.NFKC.String(text)) }
 
-// happenings returns what happened, the newest first.
+// happenings serves the merged events, newest first.
 func (p *Page) happenings(w http.ResponseWriter, r *http.Request) {
 	p.answer(w, r, func(ctx context.Context) (any, error) {
 		from, to, err := span(r)
@@ -139,7 +138,7 @@ func (p *Page) views(w http.ResponseWriter, r *http.Request) {
 		}
 		out := struct {
 			Nodes []string `json:"nodes"`
-			Views []string `json:"views"` // a text for each node, with a letter for each other: 1 sees it, 0 does not, w gets no answer, - unknown
+			Views []string `json:"views"` // connectivity matrix; see story.Story.Views
 		}{}
 		err = p.history.ask(ctx, at, func(s *story.Story, now time.Time, pauses []story.Stretch) {
 			var ids []zre.ID
@@ -155,7 +154,7 @@ func (p *Page) views(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// figures returns round trips and messages over time.
+// figures serves latency and message rates over time.
 func (p *Page) figures(w http.ResponseWriter, r *http.Request) {
 	p.answer(w, r, func(ctx context.Context) (any, error) {
 		from, to, err := span(r)
@@ -165,7 +164,7 @@ func (p *Page) figures(w http.ResponseWriter, r *http.Request) {
 		steps := int64(marks)
 		if s := r.FormValue("steps"); s != "" {
 			if steps, err = strconv.ParseInt(s, 10, 64); err != nil || steps < 1 || steps > maxSteps {
-				return nil, badRequest{fmt.Errorf("steps=%.40q: want 1 to %d", s, maxSteps)}
+				return nil, badRequest{fmt.Errorf("steps=%.40q: expected 1 to %d", s, maxSteps)}
 			}
 		}
 		steps = max(1, min(steps, int64(to.Sub(from)/story.Step)))
@@ -174,9 +173,9 @@ func (p *Page) figures(w http.ResponseWriter, r *http.Request) {
 			Step     float64    `json:"step"`
 			RTT      []*float64 `json:"rtt"` // ms; null if unknown
 			RTTMax   []*float64 `json:"rttMax"`
-			Messages []*float64 `json:"messages"` // a second
+			Messages []*float64 `json:"messages"` // per second
 			Lost     []int64    `json:"lost"`
-			Observed int64      `json:"observed"` // ms of this time in which the collector followed the mesh
+			Observed int64      `json:"observed"` // ms of this period during which the collector was running
 		}{
 			From: from.UnixMilli(), Step: float64(to.Sub(from).Milliseconds()) / float64(steps), RTT: make([]*float64, steps),
 			RTTMax: make([]*float64, steps), Messages: make([]*float64, steps), Lost: make([]int64, steps),

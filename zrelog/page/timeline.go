@@ -12,10 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// maxSteps is the maximum number of steps in an answer.
+// maxSteps is the maximum number of steps in a response.
 const maxSteps = 1000
 
-// timeline has counts over time, in steps of the same length.
+// timeline contains counts over time, in equal steps.
 type timeline struct {
 	From   int64              `json:"from"`
 	Step   float64            `json:"step"`
@@ -24,7 +24,7 @@ type timeline struct {
 	Lost   []int64            `json:"lost"`
 }
 
-// rttSeries has round trips in milliseconds; nil if unknown.
+// rttSeries contains round-trip times in milliseconds; nil means unknown.
 type rttSeries struct {
 	Median []*float64 `json:"p50"`
 	Max    []*float64 `json:"max"`
@@ -42,7 +42,7 @@ func (p *Page) series(w http.ResponseWriter, r *http.Request) {
 		}
 		steps, err := strconv.Atoi(r.FormValue("steps"))
 		if err != nil || steps < 1 || steps > maxSteps {
-			return nil, badRequest{fmt.Errorf("steps=%.40q: want 1 to %d", r.FormValue("steps"), maxSteps)}
+			return nil, badRequest{fmt.Errorf("steps=%.40q: expected 1 to %d", r.FormValue("steps"), maxSteps)}
 		}
 		if to.Sub(from) < time.Duration(steps)*time.Millisecond {
 			return nil, badRequest{fmt.Errorf("from and to are less than %d ms apart", steps)}
@@ -102,7 +102,7 @@ func loadTimeline(ctx context.Context, s store.Store, from, to time.Time, steps 
 	return c, nil
 }
 
-// roundTrips returns the median of the medians that nodes report, and the longest.
+// roundTrips returns the median of the nodes' median round-trip times, and the maximum.
 func roundTrips(entries []store.Entry) (median, longest *float64) {
 	var medians, most []float64
 	for i := range entries {

@@ -1,14 +1,14 @@
-// Package skew is part of zrelog: it compares what two nodes have reported about each other, and
-// estimates the difference between their clocks.
+// Package skew is part of zrelog: it aligns what two nodes reported about each other, and estimates
+// the offset between their clocks.
 //
-// It pairs events with the same cause: ENTER with ENTER, EXIT with EXIT, SEND with RECV,
-// and a JOIN or LEAVE with the peer's report about it. If there are several candidates,
-// the time at which the collector received them decides.
+// It pairs events that have the same cause: ENTER with ENTER, EXIT with EXIT, SEND with RECV, and a
+// JOIN or LEAVE with the peer's record of it. Among several candidates, it picks the one that
+// reached the collector at the closest time.
 //
-// A message takes about the same time in both directions. The difference between the
-// clocks adds to it in one direction, and reduces it in the other. So half of the
-// difference between the two directions is that of the clocks. Without pairs in both
-// directions, the two ENTERs of each meeting are used, which are about a handshake apart.
+// As in NTP, latency is assumed to be symmetric. The clock offset increases the apparent latency in
+// one direction and decreases it in the other, so it is half the difference between them. If there
+// are no pairs in both directions, the two ENTERs of each connection are used instead; they are
+// about one handshake apart.
 package skew
 
 import (
@@ -24,29 +24,29 @@ import (
 // collector.
 const MaxApart = 10 * time.Second
 
-// Handshake is the assumed time between the two ENTERs of a meeting.
+// Handshake is the assumed time between the two ENTERs of a connection.
 const Handshake = 20 * time.Millisecond
 
-// Line has a record of A, a record of B, or a pair.
+// Line is a record from A, a record from B, or a matching pair.
 type Line struct {
 	A, B *zrelog.Record // nil on the side that reported nothing
-	At   int64          // the time by A's clock, in nanoseconds since 1970-01-01 UTC
+	At   int64          // the time on A's clock, in Unix nanoseconds
 }
 
-// Estimate is the estimated difference between two clocks.
+// Estimate is the estimated offset between two clocks.
 type Estimate struct {
 	// Ahead is how far B's clock is ahead of A's. It is negative if B's clock is behind.
 	Ahead time.Duration
-	// Within is the possible error of Ahead: half a round trip, or the difference between
-	// meetings, and at least Handshake.
+	// Within is the margin of error of Ahead. With BothWays, it is half the round-trip time.
+	// Otherwise it is the spread between connections, and at least Handshake.
 	Within time.Duration
-	// Pairs is the number of pairs used. If zero, nothing is known.
+	// Pairs is the number of pairs used. If it is zero, there is no estimate.
 	Pairs int
 	// BothWays is true if there were pairs in both directions.
 	BothWays bool
 }
 
-// kind has what the records of a pair have in common.
+// kind is what the two records of a pair have in common.
 type kind struct {
 	event zrelog.Event
 	doer  byte // 'a' or 'b' if one node did it and the other reported it; 0 if both saw it
@@ -54,9 +54,8 @@ type kind struct {
 	bytes int64
 }
 
-// Align pairs the records of node a with those of node b. It ignores records of other
-// nodes, and records about other nodes. The result is sorted by time, with B's times
-// corrected, and refers to records.
+// Align pairs the records of node a with those of node b, ignoring records from or about other
+// nodes. The lines are sorted by time on A's clock, and point into records.
 func Align(records []zrelog.Record, a, b zre.ID) ([]Line, Estimate) {
 	var lines []Line
 	open := map[kind][]int{} // lines of A without a record of B
@@ -114,11 +113,14 @@ func kindOf(r *zrelog.Record, a, b zre.ID) (k kind, ok bool) {
 		}
 		return k, true
 	case zrelog.Send:
-		k.doer, k.group = doer, r.Group
+		k.doer = doer
+		k.group = r.Group
 		k.bytes, _ = r.Attrs[zrelog.AttrBytes].(int64)
 		return k, !own
 	case zrelog.Recv:
-		k.event, k.doer, k.group = zrelog.Send, heard, r.Group
+		k.event = zrelog.Send
+		k.doer = heard
+		k.group = r.Group
 		k.bytes, _ = r.Attrs[zrelog.AttrBytes].(int64)
 		return k, !own
 	}
@@ -132,7 +134,8 @@ func nearest(lines []Line, of []int, r *zrelog.Record) int {
 	for _, i := range of {
 		d := receivedAt(r) - receivedAt(lines[i].A)
 		if d = max(d, -d); d < apart {
-			best, apart = i, d
+			best = i
+			apart = d
 		}
 	}
 	return best
@@ -147,7 +150,7 @@ func receivedAt(r *zrelog.Record) int64 {
 }
 
 func estimate(lines []Line, a, b zre.ID) Estimate {
-	var toB, toA, met []time.Duration // delays by the clock of the other node
+	var toB, toA, met []time.Duration // apparent delays, including the clock offset
 	for _, l := range lines {
 		if l.A == nil || l.B == nil {
 			continue
@@ -176,8 +179,8 @@ func estimate(lines []Line, a, b zre.ID) Estimate {
 	return e
 }
 
-// knewEachOther reports whether the two nodes were connected when r was reported. If not,
-// the other node learned of it later, when they met.
+// knewEachOther reports whether the two nodes were connected when r was reported. If not, the other
+// node learned of the event only when they connected.
 func knewEachOther(lines []Line, r *zrelog.Record) bool {
 	var last *zrelog.Record
 	for _, l := range lines {

@@ -5,9 +5,9 @@ import (
 	"iter"
 )
 
-// All yields all records that match f, page by page. If f.Limit is not zero, it is the
-// maximum number of records, and may be any number. Records that are appended behind the
-// present position of the loop are included. All ends after an error.
+// All iterates over all records that match f, fetching them page by page. If f.Limit is not zero,
+// it limits the total and may exceed MaxLimit. Records appended during the iteration are included
+// if they sort after the current position. The iteration stops after an error.
 func All(ctx context.Context, s Store, f Filter) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		left := f.Limit

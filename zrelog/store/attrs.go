@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// AppendAttrs appends the attributes of a record to dst as JSON, with sorted names.
-// ParseAttrs returns the same values: numbers with a point or an exponent are float64.
+// AppendAttrs appends a record's attributes to dst as JSON with sorted keys. The values round-trip
+// through ParseAttrs: a float64 is always written with a decimal point or an exponent.
 func AppendAttrs(dst []byte, attrs map[string]any) []byte { return appendValue(dst, attrs) }
 
 func appendValue(dst []byte, v any) []byte {
@@ -87,7 +87,7 @@ func ParseAttrs(text []byte) (map[string]any, error) {
 	return numbers(attrs).(map[string]any), nil
 }
 
-// numbers converts the numbers of JSON in v to those of a record, in place.
+// numbers converts the json.Number values in v to a record's number types, in place.
 func numbers(v any) any {
 	switch v := v.(type) {
 	case json.Number:

@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// Bin has the counts of one step of time.
+// Bin contains the counts for one time step.
 type Bin struct {
 	Events map[zrelog.Event]int64 // nil if there are no records
 	Lost   int64                  // missing records, according to Gaps
@@ -16,17 +16,18 @@ type Bin struct {
 const (
 	// MaxSteps is the maximum number of steps of Counts.
 	MaxSteps = 10_000
-	// Exactly is the number of records up to which Counts is exact. For more, it uses the
-	// count of each minute, and assumes that its records are evenly distributed.
+	// Exactly is the number of records up to which Counts is exact. Above it, Counts uses
+	// per-minute totals and assumes that records are evenly distributed within each minute.
 	Exactly = 1_000_000
-	// Coarse is the length of steps from which the counts of minutes are exact enough.
+	// Coarse is the step length from which Counts always uses per-minute totals.
 	Coarse = 10 * time.Minute
 )
 
-// CheckSteps checks the arguments of Counts. The error matches ErrFilter. Stores call it.
+// CheckSteps validates the arguments of Counts, for use by Store implementations. The error matches
+// ErrFilter.
 func CheckSteps(since, until time.Time, steps int) error {
 	if steps < 1 || steps > MaxSteps {
-		return fmt.Errorf("%w: %d steps, want 1 to %d", ErrFilter, steps, MaxSteps)
+		return fmt.Errorf("%w: %d steps, expected 1 to %d", ErrFilter, steps, MaxSteps)
 	}
 	if until.Sub(since) < time.Duration(steps)*time.Microsecond || until.Sub(since) >= maxSpan {
 		return fmt.Errorf("%w: %d steps from %s to %s", ErrFilter, steps, since.Format(time.RFC3339Nano), until.Format(time.RFC3339Nano))
@@ -34,17 +35,17 @@ func CheckSteps(since, until time.Time, steps int) error {
 	return nil
 }
 
-// maxSpan is the result of time.Time.Sub for all longer times.
+// maxSpan is the value at which time.Time.Sub saturates.
 const maxSpan = time.Duration(1<<63 - 1)
 
-// Minute has the counts of a minute.
+// Minute contains the counts of one event type in one minute.
 type Minute struct {
 	Minute        int64 // since 1970-01-01 UTC
 	Event         zrelog.Event
 	Records, Lost int64
 }
 
-// Spread distributes the counts of minutes over bins.
+// Spread distributes per-minute counts over steps bins between since and until.
 func Spread(since, until time.Time, steps int, minutes []Minute) []Bin {
 	bins := make([]Bin, steps)
 	step := int64(until.Sub(since)) / int64(steps)

@@ -1,10 +1,12 @@
-// Package store is part of zrelog: it stores the log of a mesh and answers queries. A collector
-// writes to a Store, and zyre log reads it. Package sqlite stores the log in a file, and package
-// postgres in a PostgreSQL server. Package storetest tests implementations.
+// Package store is part of zrelog: it defines how a mesh's log is stored and queried. A collector
+// writes to a Store, and "zyre log" reads from it. Package sqlite implements it with a file, and
+// package postgres with a PostgreSQL server. Package storetest is a conformance suite for
+// implementations.
 //
 // # Time
 //
-// A record is filed under the time of its node. If that is missing, or differs from the
-// collector's clock by more than MaxSkew, the record is filed under the collector's time.
-// Filters, order and age use that time. The record itself does not change. See Filed.
+// Each record is indexed by its filing time, which is normally the reporting node's timestamp. If
+// that is missing, or differs from the collector's clock by more than MaxSkew, the time of arrival
+// is used instead. Filters, ordering and retention all use the filing time; the record itself is
+// not modified. See Filed.
 package store

@@ -2,19 +2,19 @@ package store
 
 import "errors"
 
-// The errors of stores, for errors.Is.
+// Errors returned by stores. Test for them with errors.Is.
 var (
 	// ErrFilter means that a Filter is invalid.
 	ErrFilter = errors.New("bad filter")
-	// ErrMissing means that there is no database, and that Open should not create one.
+	// ErrMissing means that the database does not exist and Open was told not to create it.
 	ErrMissing = errors.New("no such database")
 	// ErrForeign means that a file or database is not a log.
-	ErrForeign = errors.New("not the database of a log")
-	// ErrNewer means that a later version of this program has changed the database.
-	ErrNewer = errors.New("the database is of a later version of zyre: use that version")
+	ErrForeign = errors.New("not a log database")
+	// ErrNewer means that the database was upgraded by a later version of this program.
+	ErrNewer = errors.New("the database was written by a later version of zyre: use that version")
 	// ErrCorrupt means that the stored data is damaged.
 	ErrCorrupt = errors.New("the database is damaged")
-	// ErrFull means that there is no room. Nothing of the batch was stored.
+	// ErrFull means that the disk or database is full. No part of the batch was stored.
 	ErrFull = errors.New("the disk or database is full: free some space, or keep fewer records")
 	// ErrReadOnly means that the database can be read, but not written.
 	ErrReadOnly = errors.New("the database cannot be written")

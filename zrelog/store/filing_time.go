@@ -6,14 +6,13 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// MaxSkew is the maximum difference between the clocks of a node and the collector with
-// which records are filed under the node's time. It is large because a reporter sends old
-// records after a break.
+// MaxSkew is the largest clock difference between a node and the collector for which records are
+// filed under the node's time. It is large because a reporter replays old records after an outage.
 const MaxSkew = 24 * time.Hour
 
-// Filed returns the time that r is filed under, in nanoseconds since 1970-01-01 UTC. So
-// records of a node with a wrong clock are neither removed at once because of their age,
-// nor the newest forever.
+// Filed returns the filing time of r in Unix nanoseconds. Falling back to the time of arrival keeps
+// records from a node with a wrong clock from being pruned immediately, or from staying the newest
+// forever.
 func Filed(r *zrelog.Record) int64 {
 	if r.Received == 0 {
 		return r.Time

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// Snapshot has the nodes that were present at one time, according to the reports until
+// Snapshot describes the nodes that were present at a given time, according to the records up to
 // then.
 type Snapshot struct {
 	At    time.Time
@@ -16,7 +16,7 @@ type Snapshot struct {
 	Links []Link     // sorted by Node, then Peer
 }
 
-// Presence is a node that was present: it had reported, or a peer saw it.
+// Presence is a node that was present: it had reported, or a peer had seen it.
 type Presence struct {
 	ID     zre.ID
 	Name   string
@@ -28,19 +28,18 @@ type Presence struct {
 type Link struct {
 	Node, Peer zre.ID
 	Since      time.Time // time of its Enter
-	// State is Enter, or Evasive or Silent if that was reported later. Nodes of earlier
-	// versions do not report that a peer answers again, so the peer may have been all
-	// right.
+	// State is Enter, or Evasive or Silent if one of them was reported later. Nodes of earlier
+	// versions do not report recoveries, so the peer may have been responding again.
 	State zrelog.Event
 }
 
-// Presences are the events in a Fact.
+// Presences are the events that can occur in a Fact.
 var Presences = []zrelog.Event{
 	zrelog.Join, zrelog.Leave, zrelog.Enter, zrelog.Exit, zrelog.Evasive, zrelog.Silent, zrelog.Leader,
 }
 
-// Fact is the last report of a node, before some time, about one peer or group. A store
-// has to find the Facts for Fold.
+// Fact is a node's last report about one peer or group before a given time. A Store implementation
+// collects the Facts and passes them to Fold.
 type Fact struct {
 	Node, Peer zre.ID // Peer is zero in a report of Node about itself
 	Group      string // empty for Enter, Exit, Evasive and Silent
@@ -50,7 +49,7 @@ type Fact struct {
 	Received   int64  // as in the record
 }
 
-// Witness is the last record of a node before some time, with any event.
+// Witness is a node's last record of any type before a given time.
 type Witness struct {
 	Node     zre.ID
 	Run      int64
@@ -69,13 +68,13 @@ type fold struct {
 	nodes   map[zre.ID]*Presence
 }
 
-// Fold makes a Snapshot from facts: the last Join, Leave or Leader of each node, peer and
-// group; and for each node and peer, the last Enter or Exit, and the last Evasive or
-// Silent. when returns the time of a place, and names has the names of nodes.
+// Fold builds a Snapshot from facts. These must be the last Join, Leave or Leader for each node,
+// peer and group, and for each node and peer the last Enter or Exit and the last Evasive or Silent.
+// when converts a Cursor to a time, and names maps IDs to node names.
 //
-// Reports from an earlier run of a node do not count, because it restarted without peers.
-// If a peer has reported the Exit of a node, and the node has reported nothing since, it
-// sees no peers.
+// Reports from a node's earlier runs are ignored, because a node restarts without peers. If a peer
+// has reported a node's Exit and the node has reported nothing since, the node is considered to
+// have no peers.
 func Fold(at time.Time, facts []Fact, witnesses []Witness, when func(Cursor) time.Time, names map[zre.ID]string) Snapshot {
 	f := fold{
 		witness: map[zre.ID]Witness{}, entered: map[pair]Fact{}, doubted: map[pair]Fact{},

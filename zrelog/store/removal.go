@@ -10,7 +10,7 @@ import (
 
 // Arrivals counts the records of one node that arrived in one hour.
 type Arrivals struct {
-	Node    int64 // the number that stands for the node in the store
+	Node    int64 // the node's row ID in the store
 	Hour    int64 // of the arrival, since 1970-01-01 UTC
 	Records int64
 }
@@ -23,12 +23,13 @@ func ArrivalHour(r *zrelog.Record) int64 {
 	return r.Received / int64(time.Hour)
 }
 
-// gapParts limits how much a pause without arrivals counts: keep/gapParts, or a day.
+// gapParts limits how much a period without arrivals counts toward the age of records:
+// keep/gapParts, and at most a day.
 const gapParts = 30
 
-// Cutoff returns the time before which records are older than keep. hours are those in
-// which records arrived, the latest first. A pause without arrivals counts as a day at
-// most, and as a thirtieth of keep: when a clock jumps ahead, nothing has become older.
+// Cutoff returns the time before which records are older than keep. hours lists the hours in which
+// records arrived, latest first. A period without arrivals counts as at most a day or a thirtieth
+// of keep, whichever is less, so that a forward clock jump does not expire the log.
 func Cutoff(now time.Time, keep time.Duration, hours []int64) time.Time {
 	at, pause := now, min(keep/gapParts, 24*time.Hour)
 	for _, h := range hours {
@@ -53,11 +54,11 @@ func Cutoff(now time.Time, keep time.Duration, hours []int64) time.Time {
 	return at.Add(-keep).UTC()
 }
 
-// Removal returns how many of its oldest records each node loses when a log has to
-// lose excess records. What arrived first goes first, but every node keeps its newest
-// records up to half of an equal part of what is left: a node that reports much, or
-// that dates its records ahead, cannot displace the records of all others. Stores call
-// it to prune by size.
+// Removal returns how many of its oldest records each node must lose to shrink the log by excess
+// records. Records are removed in order of arrival, but each node keeps its newest records, up to
+// half of an equal share of what remains. A noisy node, or one with timestamps in the future,
+// therefore cannot displace everyone else's records. Store implementations call it to prune by
+// size.
 func Removal(excess int64, held []Arrivals) map[int64]int64 {
 	var total int64
 	free := map[int64]int64{} // records that each node may lose

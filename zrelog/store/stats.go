@@ -17,8 +17,8 @@ type Stats struct {
 	// Oldest and Newest are the times of the first and the last record; zero if there is
 	// none.
 	Oldest, Newest time.Time
-	// Levels, Events and Nodes count records. They have no entries that are 0. In Nodes,
-	// the zero ID stands for records that arrived as LOGs.
+	// Levels, Events and Nodes count records, omitting zero counts. In Nodes, the zero ID stands
+	// for records that arrived as LOGs.
 	Levels map[zrelog.Level]int64
 	Events map[zrelog.Event]int64
 	Nodes  map[zre.ID]int64

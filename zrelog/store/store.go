@@ -11,19 +11,19 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// Store stores records. It is safe for concurrent use. Its errors match those of this
-// package with errors.Is. Errors of contexts are returned unchanged.
+// Store stores and queries log records. It is safe for concurrent use. Its errors match the ones in
+// this package with errors.Is; context errors are returned unchanged.
 type Store interface {
-	// Append stores all records or, if it returns an error, none. After it returns nil,
-	// they survive any end of the process. Records must be valid, as zrelog.Record
-	// describes. Append does not keep them. A batch of thousands costs little more than
-	// one record.
+	// Append stores records atomically: all of them, or none if it returns an error. Once it
+	// returns nil, they survive a crash of the process. The records must be valid as described for
+	// zrelog.Record, and are not retained. A batch of thousands costs little more than a single
+	// record.
 	Append(ctx context.Context, records []zrelog.Record) error
-	// Last returns the largest stored Seq of a node's run, or 0, also after Prune. A
-	// collector uses it to find duplicates and gaps.
+	// Last returns the largest Seq ever stored for a node's run, or 0, even after Prune. A
+	// collector uses it to detect duplicates and gaps.
 	Last(ctx context.Context, node zre.ID, run int64) (seq uint64, err error)
-	// Query returns the first records that match f, in its order. It finds everything
-	// that was appended before.
+	// Query returns the first page of records that match f. It sees every record appended before
+	// the call.
 	Query(ctx context.Context, f Filter) (Page, error)
 	// Nodes returns all nodes that are in the log, as reporters or as peers, sorted by
 	// ID.
@@ -33,14 +33,13 @@ type Store interface {
 	// Snapshot returns the nodes that were present at that time, according to the
 	// records.
 	Snapshot(ctx context.Context, at time.Time) (Snapshot, error)
-	// Counts divides the time from since to until into steps of the same length, and
-	// counts the records in each. There are 1 to MaxSteps steps, of at least a
-	// microsecond.
+	// Counts divides the time from since to until into equal steps, and counts the records in each.
+	// steps must be between 1 and MaxSteps, and each step must be at least a microsecond long.
 	Counts(ctx context.Context, since, until time.Time, steps int) ([]Bin, error)
-	// Prune removes old records until the rest satisfies r, and returns their number. It
-	// works in steps: others can read and append meanwhile, and if ctx ends, the removed
-	// records stay removed. For Last and Nodes, it keeps the newest MaxIdle runs and
-	// groups without records, and nodes without either.
+	// Prune removes old records until the log satisfies r, and returns how many it removed. It
+	// works incrementally, so reads and appends can proceed meanwhile, and cancellation does not
+	// undo earlier removals. For the sake of Last and Nodes, it keeps the newest MaxIdle runs,
+	// groups and nodes that no longer have records.
 	Prune(ctx context.Context, r Retention) (removed int64, err error)
 	// Close waits for running calls and closes the store.
 	Close() error
@@ -49,41 +48,41 @@ type Store interface {
 // Page is the result of Query.
 type Page struct {
 	Entries []Entry
-	// More is true if Filter.Limit ended the page. To get the next page, set Filter.After
-	// to the Place of the last entry.
+	// More reports that there are more matching records. To get the next page, set Filter.After to
+	// the Place of the last entry.
 	More bool
 }
 
-// Entry is a record with its place in the store.
+// Entry is a record and its position in the store.
 type Entry struct {
 	Place Cursor
 	zrelog.Record
 }
 
-// Retention says which records to keep. Zero fields keep all.
+// Retention specifies which records to keep. A zero field means no limit.
 type Retention struct {
 	// Before removes records filed under an earlier time.
 	Before time.Time
-	// Keep removes records that are older than this at the time Now. A jump of the clock
-	// does not make records older: see Cutoff.
+	// Keep removes records that are older than this at the time Now. Clock jumps do not age
+	// records; see Cutoff.
 	Keep time.Duration
 	Now  time.Time
-	// Bytes is the maximum of Stats.Bytes. Records that arrived first are removed first,
-	// but every node keeps its share: see Removal.
+	// Bytes limits Stats.Bytes. Records are removed in order of arrival, but every node keeps a
+	// share; see Removal.
 	Bytes int64
 }
 
 // MaxIdle is how many nodes, runs or groups without records a store keeps.
 const MaxIdle = 2000
 
-// Cursor is the place of a record in a store. It is only valid for that store. The zero
-// Cursor is no place.
+// Cursor is the position of a record in a store, and is valid only for that store. The zero Cursor
+// refers to no record.
 type Cursor struct{ At, Seq int64 }
 
 // cursorBytes is the size of an encoded Cursor. Its text has twice as many characters.
 const cursorBytes = 16
 
-// IsZero reports whether c is no place.
+// IsZero reports whether c is the zero Cursor.
 func (c Cursor) IsZero() bool { return c == Cursor{} }
 
 // String returns 32 hex digits, which ParseCursor reads.
@@ -92,14 +91,14 @@ func (c Cursor) String() string {
 	return hex.EncodeToString(binary.BigEndian.AppendUint64(b, uint64(c.Seq)))
 }
 
-// ParseCursor parses the result of String. An empty text is the zero Cursor.
+// ParseCursor parses the result of String. It returns the zero Cursor for "".
 func ParseCursor(s string) (Cursor, error) {
 	if s == "" {
 		return Cursor{}, nil
 	}
 	b, err := hex.DecodeString(s)
 	if err != nil || len(b) != cursorBytes {
-		return Cursor{}, fmt.Errorf("%w: %.40q is not a cursor: use one from an answer", ErrFilter, s)
+		return Cursor{}, fmt.Errorf("%w: %.40q is not a cursor: use one from an earlier response", ErrFilter, s)
 	}
 	return Cursor{int64(binary.BigEndian.Uint64(b)), int64(binary.BigEndian.Uint64(b[8:]))}, nil
 }

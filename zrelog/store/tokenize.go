@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// maxWord is the number of bytes of a word that are compared. The rest of a longer word
-// is ignored, in records and in searches, except in scripts without blanks.
+// maxWord is how many bytes of a word are compared. The rest is ignored in both records and
+// searches, except in scripts without spaces.
 const maxWord = 128
 
 // Term is one word of a search.
@@ -23,8 +23,8 @@ type Term struct {
 	Prefix bool   // also matches longer words that begin with Word
 }
 
-// Terms returns the words of a search in order. A word has letters, digits and the marks
-// on them. All other characters separate words, as in records.
+// Terms splits a search string into words. A word consists of letters, digits and combining marks;
+// all other characters are separators, as in records.
 func Terms(text string) []Term {
 	var terms []Term
 	text = normalize(text)
@@ -40,9 +40,9 @@ func Terms(text string) []Term {
 	return terms
 }
 
-// Index returns the words to look for in an index: a record matches if it has all words
-// of one of the lists. The first list is for records of this version, and the others are
-// for those of earlier releases.
+// Index returns the alternative lists of words to look up in an index; a record matches if it
+// contains all words of any list. The first list is for records written by this version, and the
+// others are for earlier releases.
 func (t Term) Index() [][]Term {
 	today, unspaced := t.split()
 	all := [][]Term{today}
@@ -55,8 +55,8 @@ func (t Term) Index() [][]Term {
 	return all
 }
 
-// split returns the words that AppendWords makes of t, and whether a part of it belongs to
-// a script without blanks.
+// split returns the words that AppendWords produces for t, and whether t contains a script without
+// spaces.
 func (t Term) split() (words []Term, unspaced bool) {
 	before := ""
 	for word := range strings.FieldsSeq(string(AppendWords(nil, t.Word))) {
@@ -90,7 +90,8 @@ func (t Term) In(words []byte) bool {
 	})
 }
 
-// Expression returns the search for all terms in the syntax of a database.
+// Expression builds a full-text query for all terms, using a database's operators and, or and its
+// quoting function word.
 func Expression(terms []Term, and, or string, word func(Term) string) string {
 	all := make([]string, len(terms))
 	for i, t := range terms {
@@ -107,16 +108,16 @@ func Expression(terms []Term, and, or string, word func(Term) string) string {
 	return strings.Join(all, and)
 }
 
-// SameWords reports whether two names have the same words. It ignores case, blanks,
-// punctuation and the encoding of accents.
+// SameWords reports whether two names consist of the same words, ignoring case, whitespace,
+// punctuation and Unicode normalization.
 func SameWords(a, b string) bool {
 	words := AppendWords(nil, a)
 	return len(words) > 0 && bytes.Equal(words, AppendWords(nil, b))
 }
 
-// AppendWords appends the words of text to dst, in lower case, each after a blank. All
-// databases split the result in the same way. In scripts without blanks between words,
-// every two neighboring characters are a word.
+// AppendWords appends the lower-cased words of text to dst, each preceded by a space, so that all
+// databases tokenize the result identically. Scripts without spaces between words are split into
+// bigrams.
 func AppendWords(dst []byte, text string) []byte {
 	text = normalize(text)
 	for text != "" {
@@ -130,9 +131,9 @@ func AppendWords(dst []byte, text string) []byte {
 	return dst
 }
 
-// appendPairs appends a word with characters of scripts without blanks.
+// appendPairs appends a word that contains a script without spaces, as bigrams.
 func appendPairs(dst []byte, word string) []byte {
-	spaced := false // the last character belongs to a script with blanks
+	spaced := false // the last character belongs to a script with spaces
 	for word != "" {
 		r, size := utf8.DecodeRuneInString(word)
 		word = word[size:]
@@ -140,10 +141,12 @@ func appendPairs(dst []byte, word string) []byte {
 			if !spaced {
 				dst = append(dst, ' ')
 			}
-			dst, spaced = utf8.AppendRune(dst, r), true
+			dst = utf8.AppendRune(dst, r)
+			spaced = true
 			continue
 		}
-		dst, spaced = utf8.AppendRune(append(dst, ' '), r), false
+		dst = utf8.AppendRune(append(dst, ' '), r)
+		spaced = false
 		if next, _ := utf8.DecodeRuneInString(word); isUnspaced(next) {
 			dst = utf8.AppendRune(dst, next)
 		}
@@ -151,8 +154,8 @@ func appendPairs(dst []byte, word string) []byte {
 	return dst
 }
 
-// unspaced has the scripts without blanks between words, and Korean, where particles are
-// attached to words.
+// unspaced lists the scripts without spaces between words, plus Korean, which attaches particles to
+// words.
 var unspaced = []*unicode.RangeTable{
 	unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar,
 }
@@ -162,8 +165,7 @@ func isUnspaced(r rune) bool {
 	return r >= 0xE00 && (r == longVowel || unicode.In(r, unspaced...))
 }
 
-// normalize returns text in one encoding: accents are part of their letter, and letters
-// have one width.
+// normalize applies NFKC, which composes accents and unifies full-width and half-width forms.
 func normalize(text string) string { return norm.NFKC.String(text) }
 
 // AppendRecord appends all words of r that Filter.Text searches: those of the text,

@@ -6,9 +6,9 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// Change has the fields of a record that a Story needs.
+// Change contains the fields of a record that a Story needs.
 type Change struct {
-	At       int64  // ns since 1970, by the collector's clock, or by the node's for old records
+	At       int64  // Unix ns on the collector's clock, or on the node's for replayed records
 	Node     zre.ID // the reporting node
 	Name     string // of Node
 	Run      int64  // of Node
@@ -20,7 +20,7 @@ type Change struct {
 	Reason   string // of an Exit
 	Endpoint string // of Peer, at an Enter
 	Lost     int64  // lost messages, or missing records of a Gap
-	RTT      int64  // Status: typical and slowest round trip in µs, 0 if not known
+	RTT      int64  // Status: median and maximum round-trip time in µs; 0 if unknown
 	RTTMax   int64
 	Queued   int64 // Status: messages that wait to be sent
 	Messages int64 // Status: sent and received since the node started
@@ -28,13 +28,14 @@ type Change struct {
 
 	Collector bool  // Enter: Peer is a collector
 	Paused    int64 // if not 0, the collector did not run from this time until At
-	Started   bool  // the pause has ended with a new start of the collector
+	Started   bool  // the pause ended with a restart of the collector
 
-	Member     string // the proved name of Node
-	PeerMember string // Enter: the proved name of Peer
+	Member     string // the authenticated name of Node
+	PeerMember string // Enter: the authenticated name of Peer
 }
 
-// ChangeOf returns what a Story needs of r. Records of messages change nothing.
+// ChangeOf converts r to a Change. ok is false for records that do not affect a Story, such as Send
+// and Recv.
 func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	if r.Event == zrelog.Send || r.Event == zrelog.Recv || r.Event > zrelog.Heard {
 		return c, false
@@ -43,7 +44,7 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 		return paused, true
 	}
 	at := r.Received
-	// As in a store, a time that is far off counts as that of a wrong clock.
+	// As in a store, a time that is far off is attributed to a wrong clock.
 	older := r.Time > 0 && r.Time < at && at-r.Time <= int64(store.MaxSkew)
 	if at == 0 || r.Replayed && older {
 		at = r.Time
@@ -62,7 +63,9 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	case zrelog.Exit:
 		c.Reason, _ = r.Attrs[zrelog.AttrReason].(string)
 	case zrelog.Status:
-		c.RTT, c.RTTMax, c.Queued = whole(r.Attrs[zrelog.AttrRTT]), whole(r.Attrs[zrelog.AttrRTTMax]), whole(r.Attrs[zrelog.AttrQueued])
+		c.RTT = whole(r.Attrs[zrelog.AttrRTT])
+		c.RTTMax = whole(r.Attrs[zrelog.AttrRTTMax])
+		c.Queued = whole(r.Attrs[zrelog.AttrQueued])
 		c.Peers = whole(r.Attrs[zrelog.AttrPeers])
 		c.Messages = whole(r.Attrs[zrelog.AttrSent]) + whole(r.Attrs[zrelog.AttrReceived])
 	}

@@ -1,7 +1,7 @@
-// Package story is part of zrelog: it interprets the log of a mesh. It tells whether everything is
-// all right, the state of each node, and what happened, with one row for each fact. If one of 40
-// nodes goes missing, the log has 80 lines about it, and a Story has one row.
+// Package story is part of zrelog: it interprets a mesh's log. It derives the overall health of the
+// mesh, the state of each node, and a timeline in which related records are merged. For example,
+// when one of 40 nodes goes offline, the log has 80 records about it, and a Story has one row.
 //
-// A Story gets changes in the order of time, and has no clock. The live page and zyre log
-// query --fold use it.
+// A Story is fed changes in chronological order, and does not read the clock. The live page and
+// "zyre log query --fold" use it.
 package story

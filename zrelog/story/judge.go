@@ -11,12 +11,14 @@ type tally struct {
 	connected, quiet, silent, missing, left int
 	earliest                                int64 // time of the first report that it is silent or missing
 	latest                                  int64 // time of the last report that it left
-	refused                                 bool  // its computer has refused a connection
+	refused                                 bool  // its host refused a connection
 }
 
-// judge finds the state of every node and of the mesh, and adds rows for changes.
+// judge determines the state of every node and of the mesh, and adds rows for changes.
 func (s *Story) judge() {
-	s.judged, s.dirty, s.unsettled = s.now, false, false
+	s.judged = s.now
+	s.dirty = false
+	s.unsettled = false
 	trusted := s.trusted()
 	counts := s.count(trusted)
 	witnesses := 0
@@ -45,9 +47,8 @@ func (s *Story) judge() {
 	s.retire()
 }
 
-// trusted returns the nodes whose reports count: those that report, unless others say
-// that they do not answer and they have reported nothing since. So the last view of a
-// frozen node does not count.
+// trusted returns the nodes whose reports count. It excludes nodes that others report as
+// unresponsive and that have reported nothing since, so a frozen node's last view is ignored.
 func (s *Story) trusted() map[*node]bool {
 	trusted := make(map[*node]bool, len(s.order))
 	for _, n := range s.order {
@@ -81,8 +82,8 @@ func (s *Story) trusted() map[*node]bool {
 	return trusted
 }
 
-// lasting returns how long a view counts. Nodes of earlier versions do not report that a
-// silent peer answers again. After a while, the peer has exited or answers.
+// lasting returns how long a view remains valid. Nodes of earlier versions do not report that a
+// silent peer has recovered, but after a while it has either recovered or exited.
 func (s *Story) lasting(v view) int64 {
 	if v.state == Silent || v.state == Quiet {
 		return int64(expired)
@@ -90,14 +91,15 @@ func (s *Story) lasting(v view) int64 {
 	return int64(2 * Expected)
 }
 
-// apart reports whether two nodes say of each other that they do not answer. So both
-// work, and the network between them does not.
+// apart reports whether two nodes report each other as unresponsive, which means that both are
+// running and the network between them is down.
 func (s *Story) apart(a, b *node) bool { return a != b && s.loses(a, b) && s.loses(b, a) }
 
-// here reports whether a node answers, if only after some seconds.
+// here reports whether a node is responding, possibly with a delay.
 func (n *node) here() bool { return n.state == Connected || n.state == Quiet }
 
-// loses reports whether n says that a peer does not answer, or has not met it for long.
+// loses reports whether n reports peer as unresponsive, or has failed to connect to it for a long
+// time.
 func (s *Story) loses(n, peer *node) bool {
 	v, met := n.sees[peer]
 	if !met {
@@ -155,7 +157,7 @@ func stateOf(n *node, t tally, reports bool) State {
 	case t.left > 0 && !reports && there <= t.left:
 		return Left
 	case reports && there+bad+t.left == 0, reports && bad > 0 && t.silent == 0:
-		return Connected // the node is alone, or the mesh is split
+		return Connected // the node is alone, or the mesh is partitioned
 	case there+bad+t.left == 0:
 		if n.state == Unknown {
 			return Unknown
@@ -178,7 +180,8 @@ func (s *Story) setState(n *node, state State, t tally) {
 	}
 	old, since := n.state, n.since
 	n.told = map[State]int{Connected: t.connected, Silent: t.silent, Missing: t.missing, Left: t.left}[state]
-	n.state, n.since = state, s.now
+	n.state = state
+	n.since = s.now
 	switch {
 	case state == Silent && t.earliest > 0, state == Missing && old != Silent && t.earliest > 0:
 		n.since = t.earliest
@@ -217,23 +220,22 @@ func (s *Story) setState(n *node, state State, t tally) {
 	}
 }
 
-// lastHeard estimates when a node that has stopped answering last answered. That is never
-// before it came.
+// lastHeard estimates when an unresponsive node last responded, which is never before it connected.
 func lastHeard(n *node, old State, t tally) int64 {
 	if old == Connected && t.refused {
-		return n.since // its connections worked until its process ended
+		return n.since // Its connections worked until its process exited.
 	}
 	return min(max(n.alive, n.came, n.since-int64(silence)), n.since)
 }
 
-// silence is the default time without an answer after which peers report a node as silent.
+// silence is the default time without a response after which peers report a node as silent.
 const silence = 6 * time.Second
 
 // maxStretches is the number of stretches kept for a node, and for the mesh.
 const maxStretches = 2000
 
-// divide finds the parts of a split mesh, the largest first. A node that sees all others,
-// such as a collector in two networks, belongs to none.
+// divide finds the partitions of the mesh, largest first. A node that sees all others, such as a
+// collector on two networks, belongs to none.
 func (s *Story) divide(trusted map[*node]bool) {
 	var here, torn []*node
 	pairs := 0
@@ -257,8 +259,7 @@ func (s *Story) divide(trusted map[*node]bool) {
 	for _, part := range s.parts {
 		possible += len(part) * (len(torn) - len(part))
 	}
-	// A few nodes, or a few pairs of them, are no split. A mesh that recovers does so pair
-	// by pair.
+	// A few nodes or pairs do not make a partition. A mesh heals one pair at a time.
 	if few := len(torn) <= 2*(len(here)-len(torn)) || 3*pairs < 2*possible; !few {
 		s.healing = 0
 	} else if s.healing = cmp.Or(s.healing, s.now); s.split == 0 || pairs == 0 || s.now-s.healing > int64(meeting) {
@@ -286,12 +287,13 @@ func (s *Story) divide(trusted map[*node]bool) {
 		s.partsChanged(true)
 	case len(s.parts) <= 1 && s.split != 0:
 		s.partsChanged(false)
-		s.split, s.healed = 0, s.now
+		s.split = 0
+		s.healed = s.now
 	}
 }
 
-// partsOf divides nodes: the one that is apart from the most others is in one part with
-// those that it sees.
+// partsOf groups nodes into partitions. It repeatedly takes the node that is cut off from the most
+// others, together with the nodes that it sees.
 func (s *Story) partsOf(nodes []*node) (parts [][]*node) {
 	for len(nodes) > 0 {
 		var with, without []*node
@@ -308,19 +310,20 @@ func (s *Story) partsOf(nodes []*node) (parts [][]*node) {
 				with, without = near, far
 			}
 		}
-		parts, nodes = append(parts, with), without
+		parts = append(parts, with)
+		nodes = without
 	}
 	return parts
 }
 
-// sees reports whether n has met a peer that has not exited since.
+// sees reports whether n is connected to peer, according to n.
 func sees(n, peer *node) bool {
 	v, ok := n.sees[peer]
 	return ok && v.state != Missing && v.state != Left
 }
 
-// doubt finds pairs of nodes that do not see each other although most others do. It does
-// nothing in a split mesh, which has too many.
+// doubt finds pairs of nodes that do not see each other although most others see them. It does
+// nothing during a partition, which would produce too many.
 func (s *Story) doubt(trusted map[*node]bool) {
 	s.doubts = nil
 	if len(s.parts) != 1 {
@@ -340,7 +343,8 @@ func (s *Story) doubt(trusted map[*node]bool) {
 			case !met && from.partial:
 				continue
 			case !met:
-				d.State, d.Since = Missing, max(from.first, to.first)
+				d.State = Missing
+				d.Since = max(from.first, to.first)
 			case v.state != Missing && (v.state != Silent || s.now-v.at >= s.lasting(v)):
 				continue
 			}

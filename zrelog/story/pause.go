@@ -14,8 +14,8 @@ func pauseOf(r *zrelog.Record) (Change, bool) {
 	return Change{At: p.To, Event: zrelog.Status, Paused: p.From, Started: p.Started}, ok
 }
 
-// pause handles a pause of the collector. After a new start, nobody may be left to report
-// the end of a node. So every node is unconfirmed until there is news of it.
+// pause handles a collector pause. After a restart, there may be nobody left to report that a node
+// has exited, so every node is unconfirmed until it shows a sign of life.
 func (s *Story) pause(c *Change) {
 	s.pauses = append(s.pauses, Stretch{From: c.Paused, To: c.At, State: Unknown})
 	if len(s.pauses) > maxStretches {
@@ -32,9 +32,9 @@ func (s *Story) pause(c *Change) {
 // unconfirmed reports whether all signs of life of n are older than the collector's start.
 func (s *Story) unconfirmed(n *node) bool { return n.alive < s.started }
 
-// Pauses returns the periods in which the collector did not run, the oldest first. States
-// in these periods are not known, whatever Health and Node.Past say.
+// Pauses returns the periods during which the collector was not running, oldest first. States
+// during these periods are unknown, regardless of what Health and Node.Past report.
 func (s *Story) Pauses() []Stretch { return s.pauses }
 
-// Began returns the time from which the Story knows the mesh, or 0 if it knows nothing.
+// Began returns the time from which the Story has data, or 0 if it has none.
 func (s *Story) Began() int64 { return s.began }

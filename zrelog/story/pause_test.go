@@ -26,7 +26,7 @@ func TestNodesEndWhileTheCollectorIsDown(t *testing.T) {
 	w.tell(5, 4, zrelog.Enter, Change{})
 	w.pass(time.Minute)
 	w.want(t, "with new nodes", Connected, "No known problem")
-	if d := w.Verdict(false).Detail; !strings.HasPrefix(d, "No news of n1, n2 and n3 since") {
+	if d := w.Verdict(false).Detail; !strings.HasPrefix(d, "No reports about n1, n2 and n3 since") {
 		t.Error(d)
 	}
 	w.pass(leftFor)
@@ -38,7 +38,7 @@ func TestNodesOutliveThePause(t *testing.T) {
 	w.restart(time.Hour)
 	w.pass(11 * time.Second)
 	w.want(t, "all have reported", Connected, "All is well")
-	if got := w.story(); got != "n1, n2 and n3 came; The log continues after a pause" {
+	if got := w.story(); got != "n1, n2 and n3 connected; The log resumed after a pause" {
 		t.Error(got)
 	}
 }
@@ -69,10 +69,10 @@ func TestPeersOutsideTheLog(t *testing.T) {
 		w.pass(10 * time.Second)
 	}
 	w.want(t, "pruned", Connected, "All is well")
-	if d := w.Verdict(false).Detail; !strings.HasPrefix(d, "4 nodes. Not all of them have reported whom they see.") {
+	if d := w.Verdict(false).Detail; !strings.HasPrefix(d, "4 nodes. Not all of them have reported which peers they see.") {
 		t.Error(d)
 	}
-	if got := w.story(); got != "4 nodes reported, and had come earlier" {
+	if got := w.story(); got != "4 nodes connected before the log begins" {
 		t.Error(got)
 	}
 	if views := w.Views([]zre.ID{id(1), id(2)}); views[0] != "--" {
@@ -85,7 +85,7 @@ func TestACollectorWithoutAName(t *testing.T) {
 	w.pass(time.Minute)
 	w.tell(1, 3, zrelog.Enter, Change{Text: "A00000", Collector: true})
 	w.pass(time.Second)
-	if got := w.story(); got != "n1 and n2 came; collector A00000 came" || w.Nodes()[2].Name != "A00000" {
+	if got := w.story(); got != "n1 and n2 connected; collector A00000 connected" || w.Nodes()[2].Name != "A00000" {
 		t.Error(got)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Node is the state of a node. Times are in ns since 1970.
+// Node is the state of a node. Times are in Unix nanoseconds.
 type Node struct {
 	ID       zre.ID
 	Name     string
@@ -15,8 +15,8 @@ type Node struct {
 	Host     string // of Endpoint
 	State    State
 	Since    int64 // when State began
-	Came     int64 // when it was connected last
-	Heard    int64 // about when it last answered, if it does not answer now
+	Came     int64 // when it last connected
+	Heard    int64 // approximate time of its last response, if it is unresponsive
 	Groups   []string
 	Leads    []string
 	Reports  bool
@@ -24,16 +24,16 @@ type Node struct {
 	Sees     int
 	Status   Change    // its last Status; At is 0 without one
 	Past     []Stretch // periods in which it was not connected
-	Part     int       // number of its part in a split mesh, from 0; otherwise -1
+	Part     int       // index of its partition, or -1
 
-	Title     string // Name for people: it tells that a node without a name is a collector
+	Title     string // display name; marks an unnamed node as a collector if it is one
 	Collector bool
-	Known     int64 // from when its states are known
+	Known     int64 // the time from which its states are known
 
-	Member string // the name that its key has in the collector's roster or keyring
+	Member string // its authenticated name in the collector's roster or keyring
 }
 
-// Nodes returns all nodes except those of short visits, sorted by ID.
+// Nodes returns all nodes except short-lived ones, sorted by ID.
 func (s *Story) Nodes() []Node {
 	part := map[*node]int{}
 	for i, members := range s.parts {
@@ -64,8 +64,7 @@ func (s *Story) Nodes() []Node {
 	return list
 }
 
-// allSee reports whether each node that answers has reported that it sees all others that
-// do.
+// allSee reports whether every responsive node has reported seeing all other responsive nodes.
 func (s *Story) allSee() bool {
 	for _, n := range s.order {
 		for _, peer := range s.order {
@@ -77,8 +76,9 @@ func (s *Story) allSee() bool {
 	return true
 }
 
-// Views returns a text for each of the nodes, with a letter for each of them: 1 if it
-// sees that node, 0 if not, w if it gets no answer, and - if that is unknown.
+// Views returns the connectivity matrix of the given nodes, as one string per node with one
+// character per peer: 1 if it sees the peer, 0 if it does not, w if the peer is not responding, and
+// - if that is unknown.
 func (s *Story) Views(ids []zre.ID) []string {
 	rows := make([]string, len(ids))
 	for i, id := range ids {
@@ -107,18 +107,18 @@ func (s *Story) Views(ids []zre.ID) []string {
 // Rows returns the rows, the oldest first. They may still change.
 func (s *Story) Rows() []*Row { return s.rows }
 
-// Doubts returns the nodes that do not see another one although most others do.
+// Doubts returns the pairs in which one node does not see another that most nodes see.
 func (s *Story) Doubts() []Doubt { return s.doubts }
 
-// Health returns the states of the mesh over time: Connected, Quiet for a small problem,
-// Missing for a problem, and Unknown without nodes.
+// Health returns the state of the mesh over time: Connected, Quiet for a minor problem, Missing for
+// a serious one, and Unknown if there are no nodes.
 func (s *Story) Health() []Stretch { return s.health }
 
-// Samples returns the figures over time.
+// Samples returns latency and traffic statistics over time.
 func (s *Story) Samples() []Sample { return s.samples.list }
 
 // Unsettled reports whether states may change soon without another report.
 func (s *Story) Unsettled() bool { return s.unsettled }
 
-// Parts returns the number of sets of nodes that see each other.
+// Parts returns the number of partitions, that is, sets of nodes that see each other.
 func (s *Story) Parts() int { return len(s.parts) }

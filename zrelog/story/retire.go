@@ -20,8 +20,8 @@ func (s *Story) retire() {
 	}
 }
 
-// replaced reports whether a program that has gone was started again with another ID. Its
-// new node has the same name and host. Collectors on one host need not have the same name.
+// replaced reports whether a departed node's program has restarted with another ID, which is
+// assumed if the new node has the same name and host. Collectors need only have the same host.
 func (s *Story) replaced(old *node) bool {
 	for _, n := range s.order {
 		if n.state != Connected || n.replaces || n.first <= max(old.came, old.last) || !alike(n, old) {
@@ -29,7 +29,8 @@ func (s *Story) replaced(old *node) bool {
 		}
 		n.replaces = true
 		if row := n.rowOfState; row != nil && row.Kind == Came && len(row.Nodes) == 1 {
-			row.Kind, row.Lasting = CameBack, time.Duration(max(n.came-old.since, 0))
+			row.Kind = CameBack
+			row.Lasting = time.Duration(max(n.came-old.since, 0))
 		}
 		return true
 	}

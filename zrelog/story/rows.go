@@ -14,11 +14,9 @@ import (
 const (
 	// maxRows is the number of rows that a Story keeps. The oldest are dropped first.
 	maxRows = 5000
-	// together is the maximum time between the same changes of several nodes that make
-	// one row.
+	// together is the window within which the same change in several nodes is merged into one row.
 	together = 3 * time.Second
-	// repeated is the maximum time between equal lines of an application that make one
-	// row.
+	// repeated is the window within which similar application log lines are merged into one row.
 	repeated = 10 * time.Minute
 )
 
@@ -35,15 +33,15 @@ const (
 	Restarted Kind = "restarted"
 	Visits    Kind = "visits"
 	SplitUp   Kind = "split"
-	Joined    Kind = "joined" // the mesh is whole again
+	Joined    Kind = "joined" // a partition has healed
 	InGroup   Kind = "group"
 	Leads     Kind = "leads"
 	Line      Kind = "line"
 	Lost      Kind = "gap"
-	Paused    Kind = "paused" // the collector did not follow the mesh
+	Paused    Kind = "paused" // the collector was not running
 )
 
-// Row is one fact. Its fields may change while reports about it arrive.
+// Row is one event, merged from all records about it. Its fields may change as more records arrive.
 type Row struct {
 	ID      int64 // later rows have larger IDs
 	At      int64 // ns: when it began
@@ -55,11 +53,11 @@ type Row struct {
 	Text    string
 	Level   zrelog.Level
 	Lines   int64         // number of log lines that it combines
-	Lasting time.Duration // how long the node was away or did not answer; 0 if unknown
+	Lasting time.Duration // how long the node was offline or unresponsive; 0 if unknown
 	Of      int           // number of nodes that could report it
-	Host    string        // host of the nodes, if there are several on one computer
-	over    bool          // the node answers again
-	found   bool          // the nodes came before the log begins
+	Host    string        // the nodes' host, if they share one
+	over    bool          // the node is responding again
+	found   bool          // the nodes connected before the log begins
 	subject *node
 }
 
@@ -72,7 +70,8 @@ type rowKey struct {
 }
 
 func (s *Story) row(r Row) *Row {
-	r.ID, r.Last = 1, max(r.Last, r.At)
+	r.ID = 1
+	r.Last = max(r.Last, r.At)
 	if k := len(s.rows); k > 0 {
 		r.ID = s.rows[k-1].ID + 1
 	}
@@ -100,7 +99,8 @@ func (s *Story) stateChanged(n *node, old State, since int64) {
 		switch row := n.rowOfState; {
 		case old == Quiet:
 		case old == Silent && row != nil:
-			row.over, row.Lasting = true, away
+			row.over = true
+			row.Lasting = away
 		case old == Unknown:
 			s.addNode(Came, n, 0)
 		default:
@@ -145,7 +145,7 @@ func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 	})
 }
 
-// visited turns the arrival of n into a short visit.
+// visited reclassifies the arrival of n as a short-lived connection.
 func (s *Story) visited(n *node) {
 	lines := int64(2)
 	if row := n.rowOfState; row != nil && (row.Kind == Came || row.Kind == CameBack) {
@@ -178,7 +178,7 @@ func (s *Story) restarted(peer *node) {
 	s.open[key] = s.row(Row{At: s.now, Kind: Restarted, Nodes: []zre.ID{peer.id}, Names: []string{peer.title()}})
 }
 
-// partsChanged adds a row about a split mesh, or about its end.
+// partsChanged adds a row for the start or end of a partition.
 func (s *Story) partsChanged(split bool) {
 	if !split {
 		s.row(Row{At: s.now, Kind: Joined, Lasting: time.Duration(s.now - s.split)})
@@ -196,13 +196,14 @@ func (s *Story) partsChanged(split bool) {
 			}
 		}
 	}
-	row.Text, row.Lines = sizes[0]+" nodes and "+strings.Join(sizes[1:], " and "), lines
+	row.Text = sizes[0] + " nodes and " + strings.Join(sizes[1:], " and ")
+	row.Lines = lines
 	for _, n := range slices.Concat(s.parts...) {
 		if k := len(n.past); k > 0 && n.past[k-1].State != Left && s.now-n.past[k-1].From < int64(2*expired) {
 			n.past = n.past[:k-1]
 		}
 	}
-	// Before the split was known, the nodes of one side seemed not to answer.
+	// Before the partition was detected, the nodes on one side appeared unresponsive.
 	s.rows = slices.DeleteFunc(s.rows, func(r *Row) bool {
 		return (r.Kind == NoAnswer || r.Kind == WentLost || r.Kind == CameBack) && s.now-r.At < int64(4*expired) &&
 			!slices.ContainsFunc(r.Nodes, func(id zre.ID) bool { return s.nodes[id] == nil || s.nodes[id].state != Connected })
@@ -227,7 +228,7 @@ func (s *Story) tell(n, about *node, c *Change) {
 	key := rowKey{node: about.id, group: c.Group}
 	within := expired
 	if strings.HasPrefix(c.Group, naming.ChatGroup) {
-		return // every chat is in this group, and its rooms tell more
+		return // Every chat is in this group; its rooms are more informative.
 	}
 	switch c.Event {
 	case zrelog.Join:
@@ -239,7 +240,8 @@ func (s *Story) tell(n, about *node, c *Change) {
 	case zrelog.Leave:
 		delete(about.groups, c.Group)
 		delete(about.leads, c.Group)
-		row.Kind, row.Text = InGroup, "left"
+		row.Kind = InGroup
+		row.Text = "left"
 	case zrelog.Leader:
 		row.Kind = Leads
 		known := about.leads[c.Group]
@@ -255,9 +257,12 @@ func (s *Story) tell(n, about *node, c *Change) {
 	case zrelog.Gap:
 		row.Kind, row.Lasting, row.Text = Lost, 0, fmt.Sprint(c.Lost)
 	case zrelog.Text:
-		row.Kind, row.Text, within = Line, c.Text, repeated
+		row.Kind = Line
+		row.Text = c.Text
+		within = repeated
 		row.Nodes, row.Names = []zre.ID{n.id}, []string{n.title()}
-		key.node, key.text = n.id, strings.Map(withoutDigits, c.Text)
+		key.node = n.id
+		key.text = strings.Map(withoutDigits, c.Text)
 	default:
 		return
 	}
@@ -267,7 +272,8 @@ func (s *Story) tell(n, about *node, c *Change) {
 	}
 	if old := s.open[key]; old != nil && s.now-old.Last < int64(within) {
 		old.Lines++
-		old.Last, old.Text = s.now, row.Text
+		old.Last = s.now
+		old.Text = row.Text
 		return
 	}
 	if len(s.open) > 2*maxRows {
@@ -276,7 +282,7 @@ func (s *Story) tell(n, about *node, c *Change) {
 	s.open[key] = s.row(row)
 }
 
-// withoutDigits makes lines equal that differ only in numbers.
+// withoutDigits masks digits, so that lines that differ only in their digits are merged.
 func withoutDigits(r rune) rune {
 	if '0' <= r && r <= '9' {
 		return '0'

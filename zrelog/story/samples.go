@@ -19,10 +19,10 @@ type Sample struct {
 	RTTMax   int64 // µs
 	Messages int64 // sent and received
 	Lost     int64
-	Counted  bool // Messages is known: a node has reported its counts for the second time
+	Counted  bool // Messages is known: a node has reported its counters twice
 }
 
-// samples are the figures over time.
+// samples is the time series of statistics.
 type samples struct {
 	list []Sample
 	rtts []int64 // of the last sample
@@ -31,7 +31,8 @@ type samples struct {
 func (s *samples) latest(now int64) *Sample {
 	at := now - now%int64(Step)
 	if k := len(s.list); k == 0 || s.list[k-1].At < at {
-		s.list, s.rtts = append(s.list, Sample{At: at}), s.rtts[:0]
+		s.list = append(s.list, Sample{At: at})
+		s.rtts = s.rtts[:0]
 		if len(s.list) > maxSamples+maxSamples/8 {
 			s.list = slices.Delete(s.list, 0, maxSamples/8)
 		}

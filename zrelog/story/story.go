@@ -12,26 +12,26 @@ import (
 )
 
 const (
-	// expired is the default time after which a silent peer exits. Reports about one fact
+	// expired is the default time after which a silent peer is dropped. All reports about one event
 	// arrive within this time.
 	expired = 30 * time.Second
 	// Expected is how long a missing node is expected to return.
 	Expected = 24 * time.Hour
-	// leftFor is how long a node that said goodbye is shown, and visitFor how long one of
-	// a short visit.
+	// leftFor is how long a short-lived node is remembered after a clean exit. A node is
+	// short-lived if it stayed for less than visitFor.
 	leftFor  = 10 * time.Minute
 	visitFor = time.Minute
-	// doubtAfter is how long a node must not see another one before it counts. When a node
-	// fails, the reports arrive one after the other.
+	// doubtAfter is how long a disagreement must last before it counts, because the reports of a
+	// failure arrive one by one.
 	doubtAfter = 500 * time.Millisecond
-	// meeting is how long two nodes may take to find each other.
+	// meeting is how long two nodes may take to discover each other.
 	meeting = 5 * time.Second
 	// reportDelay is how much later than the reports of its peers a node's own report may
 	// arrive.
 	reportDelay = 2 * time.Second
 	// nextReport is the maximum time between two reports of a working node.
 	nextReport = zrelog.DefaultStatus + reportDelay
-	// judgeEvery is the least time between two calls of judge.
+	// judgeEvery is the minimum time between calls of judge.
 	judgeEvery = int64(250 * time.Millisecond)
 	// MaxNodes is the number of nodes that a Story remembers. Those that left are
 	// forgotten first.
@@ -41,14 +41,14 @@ const (
 // State is the state of a node.
 type State uint8
 
-// The states of a node, the best first.
+// The states of a node.
 const (
 	Unknown   State = iota // there are no reports
-	Connected              // the node answers
-	Quiet                  // the node was silent for some seconds
-	Silent                 // the node does not answer
-	Missing                // the node has gone without a goodbye
-	Left                   // the node has said goodbye
+	Connected              // the node is responding
+	Quiet                  // the node has not responded for a few seconds
+	Silent                 // the node is not responding
+	Missing                // the node disappeared without a clean shutdown
+	Left                   // the node shut down cleanly
 )
 
 var stateNames = [...]string{"unknown", "connected", "quiet", "silent", "missing", "left"}
@@ -91,7 +91,7 @@ type node struct {
 	reports        bool
 	first, last    int64 // first and last report of the present session; last counts only its own
 	known          int64 // when its state was first known
-	alive          int64 // its latest sign of life: its own report, or a peer's that it answers
+	alive          int64 // its latest sign of life: its own report, or a peer's report that it responded
 	collector      bool
 	partial        bool // it has peers whose Enter is not in the log
 	status         Change
@@ -101,17 +101,17 @@ type node struct {
 
 	state      State
 	since      int64     // of state
-	came       int64     // when it was connected last
-	heard      int64     // about when it last answered, if it does not answer now
+	came       int64     // when it last connected
+	heard      int64     // approximate time of its last response, if it is unresponsive
 	past       []Stretch // in which it was not connected
 	seen, of   int       // numbers of nodes that see it and that could see it
 	told       int       // number of reports about its state
 	rowOfState *Row      // the row of its last change of state
-	replaces   bool      // it came in the place of a node that had gone
+	replaces   bool      // it replaced a departed node
 }
 
-// title returns the name of n for people. The default name is the beginning of the ID,
-// which does not tell that n is a collector.
+// title returns the display name of n. A collector with a default name (an ID prefix) is labeled as
+// such.
 func (n *node) title() string {
 	if n.collector && len(n.name) == defaultNameLen && strings.HasPrefix(n.id.String(), n.name) {
 		return "collector " + n.name
@@ -119,23 +119,23 @@ func (n *node) title() string {
 	return n.name
 }
 
-// defaultNameLen is the number of digits of its ID that name a node without a name.
+// defaultNameLen is the length of the ID prefix that serves as a node's default name.
 const defaultNameLen = 6
 
-// Story follows a mesh. It is not safe for concurrent use.
+// Story tracks the state of a mesh. It is not safe for concurrent use.
 type Story struct {
 	now    int64
 	judged int64
 	dirty  bool // there are new reports since the last judge
-	// unsettled is true if a state will change with time alone.
+	// unsettled is true if a state may change without new reports.
 	unsettled bool
 	nodes     map[zre.ID]*node
 	order     []*node // sorted by ID, so that results do not depend on maps
 	parts     [][]*node
 	doubts    []Doubt
 	health    []Stretch
-	split     int64 // when the mesh was split; 0 if it is not
-	healing   int64 // since when the mesh is not split, or no longer for the most part
+	split     int64 // when the partition began; 0 if there is none
+	healing   int64 // since when the mesh has been fully or mostly connected
 	healed    int64 // when the last split ended
 	rows      []*Row
 	open      map[rowKey]*Row
@@ -146,7 +146,7 @@ type Story struct {
 	started   int64 // the last start of the collector after a pause
 }
 
-// Doubt is a node that does not see another one although most others do.
+// Doubt records that From does not see To, although most other nodes do.
 type Doubt struct {
 	From, To zre.ID
 	State    State // Missing or Silent
@@ -158,8 +158,7 @@ func New() *Story {
 	return &Story{nodes: map[zre.ID]*node{}, open: map[rowKey]*Row{}}
 }
 
-// Add handles a change. If it is earlier than the last one, it counts as if it happened
-// now.
+// Add applies a change. A change that is older than the previous one is treated as happening now.
 func (s *Story) Add(c *Change) {
 	s.Advance(c.At)
 	if c.Paused != 0 {
@@ -211,8 +210,8 @@ func (s *Story) Add(c *Change) {
 	}
 }
 
-// checkPeers finds out from a Status whether the log lacks peers of n, as it does after old
-// records were removed.
+// checkPeers uses a Status to detect that the log lacks some of n's peers, which happens after old
+// records are pruned.
 func (n *node) checkPeers() {
 	var met int64
 	for peer := range n.sees {
@@ -247,7 +246,8 @@ func (s *Story) see(n, peer *node, c *Change) {
 	case zrelog.Silent:
 		v.state = Silent
 	case zrelog.Exit:
-		v.state, v.reason = Missing, c.Reason
+		v.state = Missing
+		v.reason = c.Reason
 		switch c.Reason {
 		case "goodbye":
 			v.state = Left
@@ -276,10 +276,13 @@ func (s *Story) MarkCollector(id zre.ID) {
 // Begin removes all rows, and keeps the states of the nodes.
 func (s *Story) Begin() {
 	s.judge()
-	s.rows, s.health, s.visits = nil, nil, nil
+	s.rows = nil
+	s.health = nil
+	s.visits = nil
 	clear(s.open)
 	for _, n := range s.order {
-		n.rowOfState, n.past = nil, nil
+		n.rowOfState = nil
+		n.past = nil
 		if n.known != 0 {
 			n.known = s.now
 			s.began = s.now
@@ -291,7 +294,7 @@ func (s *Story) Begin() {
 	s.setHealth()
 }
 
-// Advance sets the present time. Some states change with time alone.
+// Advance sets the current time. Some states change over time without new reports.
 func (s *Story) Advance(now int64) {
 	if now <= s.now {
 		return

@@ -107,7 +107,7 @@ func TestANodeThatIsKilled(t *testing.T) {
 	w.off[4] = false
 	w.each(zrelog.Enter, "", 4)
 	w.want(t, "back", Connected, "All is well")
-	if got := w.story(); got != "10 nodes came; n4 went missing; n4 came back" {
+	if got := w.story(); got != "10 nodes connected; n4 went missing; n4 reconnected" {
 		t.Error(got)
 	}
 }
@@ -178,7 +178,7 @@ func TestBackWithANewID(t *testing.T) {
 	w.want(t, "another of that name", Missing, "n5 is missing")
 	again(15, 5)
 	w.want(t, "both are back", Connected, "All is well")
-	if got := w.story(); got != "5 nodes came; n4 went missing; n5 went missing; n4 came back; n4 came; n5 came back" {
+	if got := w.story(); got != "5 nodes connected; n4 went missing; n5 went missing; n4 reconnected; n4 connected; n5 reconnected" {
 		t.Error(got)
 	}
 }
@@ -197,7 +197,7 @@ func TestGoodbye(t *testing.T) {
 	w.pass(8 * time.Minute)
 	w.off[5] = false
 	w.each(zrelog.Enter, "", 5)
-	if got := w.story(); got != "5 nodes came; n5 left; n5 came back" {
+	if got := w.story(); got != "5 nodes connected; n5 left; n5 reconnected" {
 		t.Error(got)
 	}
 }
@@ -211,7 +211,7 @@ func TestShortVisits(t *testing.T) {
 		w.each(zrelog.Exit, "goodbye", 100+i)
 		w.pass(10 * time.Second)
 	}
-	if got := w.story(); got != "4 nodes came; 3 short visits by commands" || len(w.Nodes()) != 4 {
+	if got := w.story(); got != "4 nodes connected; 3 brief connections from short-lived commands" || len(w.Nodes()) != 4 {
 		t.Errorf("%s; %d nodes", got, len(w.Nodes()))
 	}
 }
@@ -247,7 +247,7 @@ func TestSplit(t *testing.T) {
 		}
 	}
 	w.want(t, "whole again", Connected, "All is well")
-	if got := w.story(); got != "13 nodes came; The network split in two: 8 nodes and 4; The network is whole again" {
+	if got := w.story(); got != "13 nodes connected; The network split in two: 8 nodes and 4; The network partition healed" {
 		t.Error(got)
 	}
 }
@@ -279,7 +279,7 @@ func TestAPartGoesMissing(t *testing.T) {
 	w.pass(35 * time.Second)
 	w.each(zrelog.Exit, "expired", 9, 10, 11, 12)
 	w.want(t, "missing", Missing, "4 nodes went missing together")
-	if got := w.story(); got != "12 nodes came; 4 nodes went missing" {
+	if got := w.story(); got != "12 nodes connected; 4 nodes went missing" {
 		t.Error(got)
 	}
 }
@@ -290,7 +290,7 @@ func TestASingleViewIsMissing(t *testing.T) {
 	w.each(zrelog.Exit, "expired", 5)
 	w.pass(10 * time.Second)
 	w.want(t, "one way", Quiet, "n2 does not see n5")
-	if d := w.Verdict(false).Detail; d != "The other way works." {
+	if d := w.Verdict(false).Detail; d != "The opposite direction works." {
 		t.Error(d)
 	}
 }

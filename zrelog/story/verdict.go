@@ -13,13 +13,13 @@ type Verdict struct {
 	State State  // Connected: all is well; Quiet: a small problem; Missing: a problem; Unknown: no nodes
 	Sign  string // ok, one, split, off
 	Title string
-	// Detail has times as {clock:MS} and {ago:MS}, in ms since 1970, so that a page can
-	// keep them up to date.
+	// Detail contains {clock:MS} and {ago:MS} placeholders, with times in Unix milliseconds, so
+	// that a page can keep them up to date.
 	Detail string
-	Nodes  []zre.ID // the nodes that it is about, except for a split
+	Nodes  []zre.ID // the nodes concerned; empty for a partition
 }
 
-// Verdict returns the overall state. Set past if the Story is not at the present time.
+// Verdict returns the overall state. Set past to get its texts in the past tense.
 func (s *Story) Verdict(past bool) Verdict {
 	v := s.verdict(past)
 	var names []string
@@ -31,7 +31,7 @@ func (s *Story) Verdict(past bool) Verdict {
 	if len(names) == 0 {
 		return v
 	}
-	unknown := fmt.Sprintf("No news of %s since the collector started at {clock:%d}.", some(names), ms(s.started))
+	unknown := fmt.Sprintf("No reports about %s since the collector started at {clock:%d}.", some(names), ms(s.started))
 	switch v.State {
 	case Unknown:
 		v.Title = "No node has reported yet"
@@ -63,9 +63,11 @@ func (s *Story) verdict(past bool) Verdict {
 	}
 	switch {
 	case here+len(bad) == 0 && past:
-		return Verdict{State: Unknown, Sign: "off", Title: "No nodes are known at this time", Detail: "The log has no report of a node that was there."}
+		return Verdict{State: Unknown, Sign: "off", Title: "No nodes are known at this time", Detail: "The log has no record of any " +
+			"node being online."}
 	case here+len(bad) == 0:
-		return Verdict{State: Unknown, Sign: "off", Title: "No nodes yet", Detail: "The collector runs and waits for the first node to report."}
+		return Verdict{State: Unknown, Sign: "off", Title: "No nodes yet", Detail: "The collector is running and " +
+			"waiting for the first node to report."}
 	case s.split != 0:
 		return s.splitVerdict(past, is)
 	case len(bad) > 0:
@@ -76,9 +78,9 @@ func (s *Story) verdict(past bool) Verdict {
 	v := Verdict{State: Connected, Sign: "ok", Title: map[bool]string{false: "All is well", true: "All was well"}[past]}
 	switch {
 	case here == 1:
-		v.Detail = fmt.Sprintf("One node %s there, and no other.", is)
+		v.Detail = fmt.Sprintf("Only one node %s online.", is)
 	case !s.allSee():
-		v.Detail = fmt.Sprintf("%d nodes. Not all of them have reported whom they %s.", here, see)
+		v.Detail = fmt.Sprintf("%d nodes. Not all of them have reported which peers they %s.", here, see)
 	case here == 2:
 		v.Detail = fmt.Sprintf("2 nodes, and they %s each other.", see)
 	default:
@@ -108,9 +110,9 @@ func (s *Story) splitVerdict(past bool, is string) Verdict {
 	for _, part := range s.parts {
 		sizes = append(sizes, plural(len(part), "node"))
 	}
-	v.Detail = fmt.Sprintf("%s %s not see each other, since {clock:%d}.", join(sizes), map[bool]string{false: "do", true: "did"}[past], ms(s.split))
+	v.Detail = fmt.Sprintf("%s %s not see each other. The partition began at {clock:%d}.", join(sizes), map[bool]string{false: "do", true: "did"}[past], ms(s.split))
 	if !past {
-		v.Detail += " All sides still reach this page."
+		v.Detail += " All sides can still reach the collector."
 		if len(s.parts) == 2 {
 			v.Detail = strings.Replace(v.Detail, "All sides", "Both sides", 1)
 		}
@@ -135,7 +137,7 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 		v.Detail = fmt.Sprintf("Last heard about {clock:%d}, {ago:%[1]d}. %s", ms(n.heard), others)
 	case !silent && last-first < int64(together):
 		v.Title = plural(len(bad), "node") + " went missing together"
-		v.Detail = fmt.Sprintf("All at {clock:%d}: %s. A switch, an access point or a cable?", ms(first), some(names))
+		v.Detail = fmt.Sprintf("All at {clock:%d}: %s. Check for a failed switch, access point or cable.", ms(first), some(names))
 	default:
 		v.Title = fmt.Sprintf("%s %s %s", plural(len(bad), "node"), are, word)
 		v.Detail = fmt.Sprintf("%s. %s", some(names), others)
@@ -147,14 +149,14 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 func (s *Story) others(here int, is, are, see string) string {
 	switch here {
 	case 0:
-		return fmt.Sprintf("No other node %s there.", is)
+		return fmt.Sprintf("No other node %s online.", is)
 	case 1:
-		return fmt.Sprintf("The other node %s well.", is)
+		return fmt.Sprintf("The other node %s healthy.", is)
 	}
 	if !s.allSee() {
-		return fmt.Sprintf("The other %d nodes %s there.", here, are)
+		return fmt.Sprintf("The other %d nodes %s online.", here, are)
 	}
-	return fmt.Sprintf("The other %d nodes %s well and %s each other.", here, are, see)
+	return fmt.Sprintf("The other %d nodes %s healthy and %s each other.", here, are, see)
 }
 
 func (s *Story) doubtVerdict(past bool) Verdict {
@@ -165,14 +167,14 @@ func (s *Story) doubtVerdict(past bool) Verdict {
 	_, met := to.sees[from]
 	switch {
 	case sees(to, from):
-		v.Detail = map[bool]string{false: "The other way works.", true: "The other way worked."}[past]
+		v.Detail = map[bool]string{false: "The opposite direction works.", true: "The opposite direction worked."}[past]
 	case !met && (!to.reports || to.partial):
-		v.Detail = "The other way is not known."
+		v.Detail = "The opposite direction is unknown."
 	default:
-		v.Detail = "Nor the other way round."
+		v.Detail = "Both directions are affected."
 	}
 	if more := len(s.doubts) - 1; more > 0 && (more > 1 || sees(to, from)) {
-		v.Detail += fmt.Sprintf(" %s like this: Who sees whom has them.", plural(more, "more view"))
+		v.Detail += fmt.Sprintf(" %s affected; see \"Who sees whom\".", plural(more, "more link"))
 	}
 	return v
 }
@@ -185,7 +187,7 @@ func plural(n int, what string) string {
 	return fmt.Sprintf("%d %ss", n, what)
 }
 
-// join returns a text with all items of a list.
+// join formats a list as "a, b and c".
 func join(list []string) string {
 	if len(list) < 2 {
 		return strings.Join(list, "")
@@ -193,7 +195,7 @@ func join(list []string) string {
 	return strings.Join(list[:len(list)-1], ", ") + " and " + list[len(list)-1]
 }
 
-// some returns a text with the first few names.
+// some is like join, but abbreviates a long list.
 func some(names []string) string {
 	const most = 4
 	if len(names) > most+1 {

@@ -21,7 +21,7 @@ func (r *Row) Problem() bool {
 	return false
 }
 
-// Who returns what the row is about, to show before What.
+// Who returns the subject of the row's sentence.
 func (r *Row) Who() string {
 	switch {
 	case r.Kind == SplitUp:
@@ -30,29 +30,29 @@ func (r *Row) Who() string {
 		}
 		return "The network split"
 	case r.Kind == Joined:
-		return "The network is whole again"
+		return "The network partition healed"
 	case r.Kind == Paused:
 		return "The log"
 	case r.Kind == Visits:
-		return plural(len(r.Nodes), "short visit")
+		return plural(len(r.Nodes), "brief connection")
 	case len(r.Nodes) > 3 && r.Host != "" && (r.Kind == Came || r.Kind == CameBack):
-		return fmt.Sprintf("%d nodes of %s", len(r.Nodes), r.Host)
+		return fmt.Sprintf("%d nodes on %s", len(r.Nodes), r.Host)
 	case len(r.Nodes) > 3:
 		return fmt.Sprintf("%d nodes", len(r.Nodes))
 	}
 	return join(r.Names)
 }
 
-// What returns what has happened, to show after Who.
+// What returns the rest of the row's sentence, which follows Who.
 func (r *Row) What() string {
 	switch r.Kind {
 	case Came:
 		if r.found {
-			return " reported, and had come earlier"
+			return " connected before the log begins"
 		}
-		return " came"
+		return " connected"
 	case CameBack:
-		return " came back"
+		return " reconnected"
 	case WentAway:
 		return " left"
 	case WentLost:
@@ -66,11 +66,11 @@ func (r *Row) What() string {
 		}
 		return " is not answering"
 	case Paused:
-		return " continues after a pause"
+		return " resumed after a pause"
 	case Restarted:
-		return " started anew"
+		return " restarted"
 	case Visits:
-		return " by commands"
+		return " from short-lived commands"
 	case SplitUp:
 		return ": " + r.Text
 	case InGroup:
@@ -85,7 +85,8 @@ func (r *Row) What() string {
 	return ""
 }
 
-// groupWords tells of a group. Members of @NAME offer a service, those of @map/NAME share a map.
+// groupWords describes a change of group. Members of @NAME offer a service, and members of
+// @map/NAME share a map.
 func (r *Row) groupWords() string {
 	left := r.Text == "left"
 	if name, ok := strings.CutPrefix(r.Group, naming.MapGroup); ok {
@@ -95,7 +96,7 @@ func (r *Row) groupWords() string {
 		return " subscribed to topics"
 	}
 	if name, ok := strings.CutPrefix(r.Group, naming.ServiceGroup); ok {
-		return " offers " + name + map[bool]string{true: " no more"}[left]
+		return map[bool]string{true: " no longer offers ", false: " offers "}[left] + name
 	}
 	return map[bool]string{true: " left ", false: " joined "}[left] + r.Group
 }
@@ -129,13 +130,13 @@ func (r *Row) Detail() string {
 		if seen != "" {
 			seen = ". " + seen
 		}
-		return "It said goodbye" + seen
+		return "Clean shutdown" + seen
 	case Visits:
-		return "None longer than a minute"
+		return "Each lasted less than a minute"
 	case SplitUp:
-		return grouped(r.Lines) + " log lines in one"
+		return grouped(r.Lines) + " log records merged"
 	case Paused:
-		return "The collector did not follow the mesh for " + lasting(r.Lasting)
+		return "The collector was not running for " + lasting(r.Lasting)
 	case Joined:
 		return "After " + lasting(r.Lasting)
 	case Line:
@@ -155,7 +156,7 @@ func grouped(n int64) string {
 	return s
 }
 
-// lasting formats a duration for people.
+// lasting formats a duration for display.
 func lasting(d time.Duration) string {
 	switch s := int(d.Round(time.Second) / time.Second); {
 	case d < time.Second:

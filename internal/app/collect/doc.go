@@ -1,4 +1,4 @@
-// Package collect implements the storage of "zyre log collect". It adds rotation, retention,
-// batching and records of pauses to a log store, and queries nodes for the services and shared maps
-// on the live page.
+// Package collect implements the storage of "zyre log collect". It extends a log store with
+// rotation, retention, batching and records of collector downtime. It also queries nodes for the
+// services and shared maps shown on the live page.
 package collect

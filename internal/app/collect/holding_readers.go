@@ -18,14 +18,15 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// Other processes must not notice a holdingStore. Linux has two means for that which never touch a
-// disk. A reader connects to an abstract socket, which the collector closes when it has stored
-// everything. And the time of a file in memory tells the next collector when this one was killed.
+// The batching in holdingStore must be invisible to other processes. On Linux, two mechanisms
+// achieve that without touching the disk. A reader connects to an abstract socket, which the
+// collector closes once it has flushed. And the modification time of a file in shared memory tells
+// the next collector when this one was killed.
 const (
 	sharedMemoryDir = "/dev/shm"
 	// flushTimeout is how long a reader waits for the collector, which may be frozen.
 	flushTimeout = 2 * time.Second
-	// acceptRetry is the pause after a connection could not be accepted.
+	// acceptRetry is the delay after Accept fails.
 	acceptRetry = time.Second
 )
 
@@ -44,11 +45,12 @@ type sharedHolder struct {
 	*holdingStore
 	readers net.Listener
 	serving sync.WaitGroup
-	stamp   string    // the file in memory
-	killed  time.Time // its time at the start; zero if the last collector has removed it
+	stamp   string    // path of the file in shared memory
+	killed  time.Time // its modification time at startup; zero after a clean shutdown
 }
 
-// holdStatus returns a store that holds STATUS records. It returns s if readers could not ask for them.
+// holdStatus wraps s to batch STATUS records. It returns s itself if readers would have no way to
+// request a flush.
 func holdStatus(s store.Store, db string, log *slog.Logger) store.Store {
 	name := holderName(db)
 	if name == "" {
@@ -57,7 +59,7 @@ func holdStatus(s store.Store, db string, log *slog.Logger) store.Store {
 	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	readers, err := net.Listen("unix", "@"+name)
 	if err != nil {
-		log.Info("status records are stored one by one", "err", err)
+		log.Info("status records will not be batched", "err", err)
 		return s
 	}
 	h := &sharedHolder{readers: readers, stamp: filepath.Join(sharedMemoryDir, name)}
@@ -69,8 +71,8 @@ func holdStatus(s store.Store, db string, log *slog.Logger) store.Store {
 	return h
 }
 
-// renewStamp creates the file again, so it follows no link that another user has put there. If that
-// fails, a pause after a kill begins with the last stored record.
+// renewStamp recreates the file rather than touching it, so that it never follows a symlink planted
+// by another user. If that fails, the downtime after a kill is counted from the last stored record.
 func (h *sharedHolder) renewStamp() {
 	_ = os.Remove(h.stamp)
 	if f, err := os.OpenFile(h.stamp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err == nil {
@@ -98,12 +100,12 @@ func (h *sharedHolder) Close() error {
 	_ = h.readers.Close() // nothing was written
 	h.serving.Wait()
 	err := h.holdingStore.Close()
-	_ = os.Remove(h.stamp) // there is none if nothing was held
+	_ = os.Remove(h.stamp) // It does not exist if nothing was batched.
 	return err
 }
 
-// collectedUntil returns until when the collector before that of s ran, given its last stored
-// record. Both times are in ns since 1970.
+// collectedUntil returns when the previous collector stopped, given the time of its last stored
+// record. Both times are in Unix nanoseconds.
 func collectedUntil(s store.Store, stored int64) int64 {
 	h, ok := s.(*sharedHolder)
 	if !ok || h.killed.IsZero() {
@@ -126,6 +128,6 @@ func requestFlush(ctx context.Context, db string) {
 	}
 	defer func() { _ = collector.Close() }()
 	if collector.SetDeadline(time.Now().Add(flushTimeout)) == nil {
-		_, _ = collector.Read(make([]byte, 1)) // the end of the connection is the answer
+		_, _ = collector.Read(make([]byte, 1)) // EOF is the reply.
 	}
 }

@@ -29,14 +29,15 @@ type holdingStore struct {
 	store.Store
 	path string
 	log  *slog.Logger
-	// awake is called when records are held, which a later collector cannot see in the log.
+	// awake is called whenever records are batched, to leave a sign of life for the next collector,
+	// which will not find them in the log.
 	awake func()
 
 	mu      sync.Mutex
 	held    []zrelog.Record
 	bytes   int         // of held
 	timer   *time.Timer // runs while records are held
-	file    os.FileInfo // that was at path after the last write; nil if that failed
+	file    os.FileInfo // the file at path after the last write; nil if that failed
 	encoder zrelog.Encoder
 	frame   []byte
 }
@@ -48,7 +49,7 @@ func newHoldingStore(s store.Store, path string, awake func(), log *slog.Logger)
 	return h
 }
 
-// Append holds records if it may. Otherwise, it stores them after those that are held.
+// Append batches the records if possible. Otherwise it flushes the batch, followed by the records.
 func (h *holdingStore) Append(ctx context.Context, records []zrelog.Record) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -95,16 +96,16 @@ func (h *holdingStore) write(ctx context.Context, more []zrelog.Record) error {
 	h.held = nil
 	h.bytes = 0
 	h.timer.Stop()
-	h.file, _ = os.Stat(h.path) // without a file, the next records are not held
+	h.file, _ = os.Stat(h.path) // If the file is missing, the next records are not batched.
 	return nil
 }
 
-// release stores the held records. After an error they stay, and the next Append tries again.
+// release flushes the batch. On error the records are kept, and the next Append retries.
 func (h *holdingStore) release() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if err := h.write(context.Background(), nil); err != nil {
-		h.log.Warn("status records were not stored yet", "records", len(h.held), "err", err)
+		h.log.Warn("cannot store status records yet", "records", len(h.held), "err", err)
 	}
 }
 

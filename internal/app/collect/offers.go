@@ -26,20 +26,20 @@ type Offers struct {
 	maps map[string]*watchedMap
 }
 
-// watchedMap is the content of a shared map, which this node reads without being a
-// member.
+// watchedMap is a copy of a shared map that this node reads without joining it.
 type watchedMap struct {
 	content *engine.Map
-	full    bool // the map is larger than content may be
+	full    bool // the map exceeds the limits of content
 	members []zyre.ID
 }
 
 const (
 	// queryTimeout is how long the members of a map may take to answer, in addition to the round trips.
 	queryTimeout = 2 * time.Second
-	// mapKeys and mapBytes bound how much of a map is read to count it.
-	mapKeys, mapBytes = 100_000, 32 << 20
-	// maxMaps is how many maps are read. Peers choose their names.
+	// mapKeys and mapBytes limit how much of a map is read to count its keys.
+	mapKeys  = 100_000
+	mapBytes = 32 << 20
+	// maxMaps limits how many maps are read, because peers can announce any number.
 	maxMaps = 64
 	// propagationDelay is how long a change may take to reach all members.
 	propagationDelay = 2 * time.Second
@@ -91,7 +91,7 @@ func (o *Offers) Ask(ctx context.Context) page.Shared {
 	return out
 }
 
-// look reads the changes, and asks all members whether they have the last one.
+// look fetches the map's changes, and checks which members have the latest one.
 func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) page.SharedMap {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout+peerwait.ConnectTime(m.Node()))
 	defer cancel()

@@ -24,7 +24,7 @@ const (
 func MarkStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logger) {
 	newest, err := s.Query(ctx, store.Filter{})
 	if err != nil {
-		log.Warn("the start of the collector was not stored", "err", err)
+		log.Warn("cannot record the collector's start", "err", err)
 		return
 	}
 	var last int64
@@ -36,7 +36,7 @@ func MarkStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logg
 	}
 	p := pause.Pause{From: min(collectedUntil(s, last), now.UnixNano()), To: now.UnixNano(), Started: true}
 	if err := s.Append(ctx, []zrelog.Record{p.Record()}); err != nil {
-		log.Warn("the start of the collector was not stored", "err", err)
+		log.Warn("cannot record the collector's start", "err", err)
 	}
 }
 
@@ -57,7 +57,7 @@ func WatchPauses(ctx context.Context, s store.Store, shown *page.Page, log *slog
 			case <-tick.C:
 			}
 			if err := markSleep(ctx, s, shown, before, time.Now()); err != nil && ctx.Err() == nil {
-				log.Warn("a pause of the collector was not stored", "err", err)
+				log.Warn("cannot record a pause of the collector", "err", err)
 			}
 		}
 	}()

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// pruneInterval is the longest time between two removals of old records.
+// pruneInterval is the longest time between pruning runs.
 const pruneInterval = time.Minute
 
 // PrunedStore keeps a store within a size and an age limit. Append must not be called concurrently.
@@ -18,7 +18,7 @@ type PrunedStore struct {
 	bytes int64         // 0: no limit
 	age   time.Duration // 0: no limit
 
-	grown   chan struct{} // wakes run
+	grown   chan struct{} // wakes Run
 	added   int64         // bytes since it was last woken
 	encoder zrelog.Encoder
 	frame   []byte
@@ -63,7 +63,7 @@ func (s *PrunedStore) Run(ctx context.Context, log *slog.Logger) {
 		n, err := s.Prune(ctx, store.Retention{Bytes: s.bytes, Keep: s.age, Now: time.Now()})
 		switch {
 		case err != nil && ctx.Err() == nil:
-			log.Warn("old records were not removed", "err", err)
+			log.Warn("cannot delete old records", "err", err)
 		case n > 0:
 			log.Info("removed old records", "records", n)
 		}

@@ -16,10 +16,10 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
-// Windows cannot rename an open file. So "log rotate" creates a request beside the log. The
-// collector closes the log while that file exists, and then opens or creates the log again.
+// Windows cannot rename an open file, so "log rotate" creates a request file next to the log. The
+// collector keeps the log closed while that file exists, and then reopens or recreates it.
 const (
-	// requestSuffix ends the name of the request.
+	// requestSuffix is appended to the log's path to name the request file.
 	requestSuffix = "-rotate"
 	// rotateTimeout is how long Rotate waits for other programs to close the log.
 	rotateTimeout = 20 * time.Second
@@ -37,7 +37,7 @@ func Rotate(ctx context.Context, db, to string) (err error) {
 	if _, err := os.Stat(db); errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s: %w", db, store.ErrMissing)
 	}
-	db, err = savefile.Store(db) // a link stays, and leads to the new log
+	db, err = savefile.Store(db) // Keep a symlink in place, so that it points to the new log.
 	if err != nil {
 		return err
 	}
@@ -65,18 +65,19 @@ func Rotate(ctx context.Context, db, to string) (err error) {
 		select {
 		case <-retry.C:
 		case <-ctx.Done():
-			return fmt.Errorf("%s was not moved: %w: end the programs that read it, and try again", db, errLogOpen)
+			return fmt.Errorf("%s was not moved: %w: close the programs that are reading it, and try again", db, errLogOpen)
 		}
 	}
 }
 
-// checkNewName returns an error if a log would replace a file under that name, or be replaced.
+// checkNewName returns an error if moving the log to this name would overwrite data, or get it
+// overwritten.
 func checkNewName(db, to string) error {
 	if _, err := os.Lstat(to); err == nil {
 		return fmt.Errorf("%s exists: choose a new name for the log", to)
 	}
 	if wal, err := os.Stat(to + "-wal"); err == nil && wal.Size() > 0 {
-		return fmt.Errorf("%s-wal has records of another log: choose another name", to)
+		return fmt.Errorf("%s-wal contains records of another log: choose another name", to)
 	}
 	whole, err := savefile.Store(to)
 	if err != nil {
@@ -84,7 +85,7 @@ func checkNewName(db, to string) error {
 	}
 	for _, suffix := range []string{requestSuffix, "-wal", "-shm", "-journal"} {
 		if strings.EqualFold(whole, db+suffix) {
-			return fmt.Errorf("%s is the name of a temporary file of the log: choose another name", to)
+			return fmt.Errorf("%s is reserved for one of the log's temporary files: choose another name", to)
 		}
 	}
 	return nil
@@ -92,8 +93,8 @@ func checkNewName(db, to string) error {
 
 // moveClosedLog renames a log, unless another program has it open.
 func moveClosedLog(ctx context.Context, db, to string) error {
-	// The last program that closes a log moves the latest records from the -wal file into it,
-	// and removes that file. This also completes the log of a collector that was killed.
+	// The last program to close a log checkpoints the -wal file and removes it. This also recovers
+	// the log of a collector that was killed.
 	s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: true})
 	if err != nil {
 		return err

@@ -30,7 +30,7 @@ type rotatingStore struct {
 	file *sqlite.Store // guarded by mu
 }
 
-// openRotating opens or creates a log, and answers requests until it is closed.
+// openRotating opens or creates a log, and serves rotation requests until it is closed.
 func openRotating(ctx context.Context, path string, options sqlite.Options) (store.Store, error) {
 	file, err := sqlite.Open(ctx, path, options)
 	if err != nil {
@@ -78,18 +78,19 @@ func (s *rotatingStore) watch(ctx context.Context) {
 		answered = request
 		err := s.reopen(ctx, isNew)
 		if err != nil && !closed {
-			s.log.Error("the log cannot be opened after its rotation; trying again", "err", err)
+			s.log.Error("cannot reopen the log after rotation; retrying", "err", err)
 		}
 		closed = err != nil
 	}
 }
 
-// reopen closes the log, waits for the end of the request if there is one, and opens the log.
+// reopen closes the log, waits for the rotation to finish if one was requested, and opens the log
+// again.
 func (s *rotatingStore) reopen(ctx context.Context, requested bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.file.Close(); err != nil {
-		s.log.Warn("the log was not closed properly for its rotation", "err", err)
+		s.log.Warn("cannot close the log cleanly for rotation", "err", err)
 	}
 	if requested {
 		s.awaitRotation(ctx)
@@ -104,15 +105,15 @@ func (s *rotatingStore) reopen(ctx context.Context, requested bool) error {
 
 // awaitRotation waits until the request is gone, but no longer than "log rotate" would.
 func (s *rotatingStore) awaitRotation(ctx context.Context) {
-	patience := time.NewTimer(rotateTimeout)
-	defer patience.Stop()
+	timeout := time.NewTimer(rotateTimeout)
+	defer timeout.Stop()
 	retry := time.NewTicker(rotateRetry)
 	defer retry.Stop()
 	for !s.requested().IsZero() {
 		select {
 		case <-retry.C:
-		case <-patience.C:
-			s.log.Warn("zyre log rotate has not finished; the collector continues", "request", s.path+requestSuffix)
+		case <-timeout.C:
+			s.log.Warn("zyre log rotate did not finish; resuming collection", "request", s.path+requestSuffix)
 			return
 		case <-ctx.Done():
 			return

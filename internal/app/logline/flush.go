@@ -41,7 +41,8 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 		case stats.Connected > 0 && stats.Behind == 0:
 			return nil
 		case stats.Collectors > 0 && idle > max(wait, idleTimeout+peerwait.ConnectTime(node)):
-			return fmt.Errorf("a collector has accepted no records for %v: check it, and its port in the firewall", idle.Round(time.Second))
+			return fmt.Errorf("a collector has accepted no records for %v: check that it is running and that no "+
+				"firewall blocks its port", idle.Round(time.Second))
 		case stats.Collectors == 0 && !mayAppear:
 			return ErrNoCollector
 		case stats.Connected > 0:

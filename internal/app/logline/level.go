@@ -10,7 +10,7 @@ import (
 func ParseLevel(name string) (zrelog.Level, error) {
 	level, err := zrelog.ParseLevel(name)
 	if err != nil || level < zrelog.Error || level > zrelog.Debug {
-		return 0, fmt.Errorf("%.40q: want error, warning, info or debug", name)
+		return 0, fmt.Errorf("%.40q: expected error, warning, info or debug", name)
 	}
 	return level, nil
 }

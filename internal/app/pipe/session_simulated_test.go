@@ -82,7 +82,7 @@ func TestBadLinesGetErrors(t *testing.T) {
 			{"serve", `"service":"a","parallel":-1`, "want 1 to"},
 			{"map.get", `"map":"a b","key":"k"`, "want 1 to 64 letters"},
 			{"map.set", `"map":"m","key":"a b"`, "-32602"},
-			{"log", `"text":"a","level":"loud"`, "want error, warning"},
+			{"log", `"text":"a","level":"loud"`, "expected error, warning"},
 		} {
 			ann.ask(c[0], c[1], c[2])
 		}

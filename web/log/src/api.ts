@@ -1,9 +1,9 @@
-// What the collector answers. Times are milliseconds since 1970 by the
-// collector's clock, durations milliseconds.
+// The collector's API. Times are Unix milliseconds on the
+// collector's clock, and durations are in milliseconds.
 
 export type State = "unknown" | "connected" | "quiet" | "silent" | "missing" | "left";
 
-// Stretch is a time in one state; to is 0 while it lasts.
+// Stretch is a period in one state; to is 0 while it is ongoing.
 export interface Stretch {
   from: number;
   to: number;
@@ -13,15 +13,15 @@ export interface Stretch {
 export interface MeshNode {
   id: string; // 32 hex digits
   name: string;
-  title: string; // the name for people
-  member?: string; // the name that its key proves
+  title: string; // display name
+  member?: string; // authenticated member name
   collector?: boolean;
-  known: number; // nothing is known of its states before this
+  known: number; // its states are unknown before this time
   status?: number; // when it reported rtt and queued
   is: State;
   since: number; // of this state
   connected?: number; // since when
-  heard?: number; // about when, if it does not answer
+  heard?: number; // approximate time of its last response, if it is unresponsive
   groups: string[];
   offers: string[]; // services, map/NAME and lease/NAME
   leads?: string[];
@@ -34,7 +34,7 @@ export interface MeshNode {
   rtt?: number;
   rttMax?: number;
   queued?: number;
-  part: number; // of a split mesh; -1: none
+  part: number; // index of its partition, or -1
   past: Stretch[]; // in which it was not connected
 }
 
@@ -56,9 +56,9 @@ export interface Mesh {
   row: number;
   lines: number;
   lost: number;
-  observed: number; // how much of the last hour the collector has followed
+  observed: number; // how much of the last hour the collector was running
   self?: string; // the ID of the collector
-  stalled?: number; // since when the database has taken nothing
+  stalled?: number; // since when writes to the database have been pending
 }
 
 export interface Happening {
@@ -110,12 +110,12 @@ export interface Figures {
   rttMax: (number | null)[];
   messages: (number | null)[];
   lost: number[];
-  observed: number; // how much of this time the collector has followed
+  observed: number; // how much of this period the collector was running
 }
 
 export interface Views {
   nodes: string[];
-  views: string[]; // a letter for each node: 1 sees it, 0 does not, w gets no answer, - not known
+  views: string[]; // one character per node: 1 sees it, 0 does not, w gets no response, - unknown
 }
 
 export interface SharedMap {

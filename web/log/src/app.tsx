@@ -34,7 +34,7 @@ const empty: Mesh = {
   lines: 0,
   lost: 0,
   observed: 0,
-  verdict: { state: "unknown", sign: "off", title: "Connecting", detail: "The page asks the collector.", nodes: [] },
+  verdict: { state: "unknown", sign: "off", title: "Connecting", detail: "Waiting for the collector.", nodes: [] },
 };
 
 const leftFor = 600_000; // how long a node that said goodbye is shown
@@ -51,7 +51,7 @@ export function App() {
   const [kind, setKind] = useState("");
   const [forgotten, setForgotten] = useState<string[]>(stored<string[]>("forgotten") ?? []);
   const before = useAsked<Mesh>(at === null ? null : String(at), () => get("mesh", { at }));
-  const outdated = current?.stalled ?? (lost && lost + offset); // since when the page knows nothing new
+  const outdated = current?.stalled ?? (lost && lost + offset); // when the data became stale
   const live = outdated || Date.now() + offset;
   const past = at !== null && before !== undefined;
   const mesh = (past ? before : current) ?? empty;
@@ -143,7 +143,7 @@ export function App() {
                 onChange={(e) => setArrange(e.currentTarget.value)}
               >
                 <option value="name">By name</option>
-                {hostsOf(nodes) && <option value="host">By computer</option>}
+                {hostsOf(nodes) && <option value="host">By host</option>}
                 <option value="group">By group</option>
               </select>
             )}
@@ -163,7 +163,7 @@ export function App() {
   );
 }
 
-// judge adds to the server's answer what only the page knows.
+// judge adjusts the server's verdict with state that only the page knows.
 function judge(p: Page, lost: number, some: boolean, chosen: string, view: View, setView: (v: View) => void): Answer {
   const v: Answer = { ...p.mesh.verdict };
   if (lost && !p.past) {
@@ -171,7 +171,7 @@ function judge(p: Page, lost: number, some: boolean, chosen: string, view: View,
       state: "unknown",
       sign: "off",
       title: "No contact with the collector",
-      detail: `Since ${clock(lost)}. ${p.mesh.at ? "Below is what it said last. " : ""}Trying again every second.`,
+      detail: `Since ${clock(lost)}. ${p.mesh.at ? "Showing the last known state. " : ""}Retrying every second.`,
       nodes: [],
     };
   }
@@ -181,7 +181,7 @@ function judge(p: Page, lost: number, some: boolean, chosen: string, view: View,
       state: "connected",
       sign: "ok",
       title: "All is well",
-      detail: `${p.nodes.length} nodes. Those that are not expected back are left out.`,
+      detail: `${p.nodes.length} nodes. Nodes marked as not expected back are hidden.`,
       nodes: [],
     };
   }

@@ -6,7 +6,7 @@ import type { Page } from "./page";
 import { bad } from "./page";
 import { clock, count, plural } from "./words";
 
-// useViews asks who sees whom at the time that is shown.
+// useViews fetches the connectivity matrix for the displayed time.
 export const useViews = (p: Page, wanted = true) =>
   useAsked<Views>(
     wanted ? `${p.past ? p.now : `live ${p.mesh.row} ${p.mesh.lines} ${p.nodes.map((n) => n.sees).join()}`}` : null,
@@ -23,14 +23,14 @@ const says: Record<string, string> = {
   1: "sees",
   0: "does not see",
   w: "gets no answer from",
-  "-": "has not said whether it sees",
+  "-": "has not reported whether it sees",
 };
 const colors: Record<string, string> = { 1: "--seen", 0: "--blind", w: "--wait", "-": "--unknown" };
 
 export function Contact({ page: p }: { page: Page }) {
   const [ref, w, h] = useSize();
   const canvas = useRef<HTMLCanvasElement>(null);
-  const [read, setRead] = useState("Point at a square to read it. A row is who looks, a column who is seen.");
+  const [read, setRead] = useState("Hover over a square for details. Each row shows which nodes one node sees.");
   const views = useViews(p);
   const sees = sight(views);
   const order = [...p.nodes].sort((a, b) => a.part - b.part || 0);
@@ -92,18 +92,18 @@ export function Contact({ page: p }: { page: Page }) {
         <canvas
           ref={canvas}
           role="img"
-          aria-label="Who sees whom, as squares. The text beside it says the same."
+          aria-label="Connectivity matrix. The text next to it gives the same information."
           onPointerMove={point}
         />
         <div>
           <h3>
             {notes.length
-              ? "What stands out"
+              ? "Connectivity problems"
               : !pairs
-                ? "Nobody to see yet"
+                ? "No peers yet"
                 : seen === pairs
-                  ? "Everybody sees everybody"
-                  : "Not every view is known"}
+                  ? "All nodes see each other"
+                  : "Some links are unknown"}
           </h3>
           {notes.length ? (
             <ul>
@@ -118,8 +118,8 @@ export function Contact({ page: p }: { page: Page }) {
           ) : (
             pairs > 0 && (
               <p class="soft">
-                {there.length} nodes, {count(pairs)} views,{" "}
-                {seen === pairs ? "no exception" : `${count(pairs - seen)} of them not reported`}.
+                {there.length} nodes, {count(pairs)} links,{" "}
+                {seen === pairs ? "all working" : `${count(pairs - seen)} of them not reported`}.
               </p>
             )
           )}
@@ -131,7 +131,7 @@ export function Contact({ page: p }: { page: Page }) {
               ["--seen", "sees"],
               ["--wait", "gets no answer"],
               ["--blind", "does not see"],
-              ["--unknown", "not known"],
+              ["--unknown", "unknown"],
             ].map(([color, text]) => (
               <span key={text}>
                 <i style={{ background: `var(${color})` }} />
@@ -148,7 +148,7 @@ export function Contact({ page: p }: { page: Page }) {
 const some = (list: MeshNode[], p: Page) =>
   list.slice(0, 4).map(p.label).join(", ") + (list.length > 4 ? ` and ${list.length - 4} more` : "");
 
-// exceptions says in words what the squares show.
+// exceptions describes the problems in the matrix.
 function exceptions(p: Page, sees: (from: string, to: string) => string): [string, string][] {
   const out: [string, string][] = [];
   const parts = Array.from({ length: p.mesh.parts }, (_, i) => p.nodes.filter((n) => n.part === i));
@@ -160,8 +160,8 @@ function exceptions(p: Page, sees: (from: string, to: string) => string): [strin
   }
   for (const n of p.nodes.filter(bad))
     out.push([
-      `Nobody ${p.past ? "heard" : "hears"} ${p.label(n)}`,
-      `Last heard about ${clock(n.heard ?? n.since)}. What it sees is not known.`,
+      `${p.label(n)} ${p.past ? "was" : "is"} unreachable`,
+      `Last heard about ${clock(n.heard ?? n.since)}. Its view of the mesh is unknown.`,
     ]);
   if (p.mesh.parts > 1) return out;
   for (const to of p.nodes.filter((n) => n.is === "connected")) {
@@ -172,10 +172,10 @@ function exceptions(p: Page, sees: (from: string, to: string) => string): [strin
       out.push([
         `${some(blind, p)} ${blind.length === 1 ? "does" : "do"} not see ${p.label(to)}`,
         blind.every((from) => sees(to.id, from.id) === "1")
-          ? "The other way works."
+          ? "The opposite direction works."
           : blind.some((from) => sees(to.id, from.id) === "-")
-            ? "The other way is not known."
-            : "Nor the other way round.",
+            ? "The opposite direction is unknown."
+            : "Both directions are affected.",
       ]);
   }
   return out.slice(0, 30);

@@ -68,12 +68,12 @@ export function Events({
           />
         ))}
         {list && !rows.length && (
-          <p class="end">{p.find || kind ? "Nothing fits. Try another word, or All." : "Nothing yet."}</p>
+          <p class="end">{p.find || kind ? "No matches. Try another search, or select All." : "Nothing yet."}</p>
         )}
         {about && about.entries > 0 && (
           <p class="end">
-            Kept since {day(about.first)}, {clock(about.first, false)}: {count(about.entries)} log lines,{" "}
-            {bytes(about.bytes)}.{about.dropped > 0 && ` ${count(about.dropped)} came too fast to be stored.`}
+            Stored since {day(about.first)}, {clock(about.first, false)}: {count(about.entries)} log lines,{" "}
+            {bytes(about.bytes)}.{about.dropped > 0 && ` ${count(about.dropped)} arrived too fast to be stored.`}
           </p>
         )}
         <div class="foot">
@@ -113,7 +113,7 @@ function Row({ row: r, page: p, hot }: { row: Happening; page: Page; hot: boolea
   );
 }
 
-// Lines are lines of the log, the first five until all are wanted.
+// Lines shows raw log records: the first five, until the user asks for all.
 export function Lines({
   query,
   page: p,
@@ -141,7 +141,7 @@ export function Lines({
         </p>
       ))}
       {list && !list.entries.length && (
-        <p>No log line was found. It may have been removed, or be filed under a node's wrong clock.</p>
+        <p>No log lines found. They may have been pruned, or the node's clock may be wrong.</p>
       )}
       {list?.more && limit === 5 && (
         <button type="button" onClick={() => setLimit(500)}>

@@ -6,7 +6,7 @@ import { Seal } from "./signs";
 import { clock, fill, lasting, when } from "./words";
 
 const themes: [string, string, string][] = [
-  ["", "As the system", "M8 1.500a6.500 6.500 0 0 0 0 13zM8 1.500a6.500 6.500 0 0 1 0 13"],
+  ["", "System default", "M8 1.500a6.500 6.500 0 0 0 0 13zM8 1.500a6.500 6.500 0 0 1 0 13"],
   [
     "light",
     "Light",
@@ -96,7 +96,7 @@ export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answe
           type="search"
           value={p.find}
           placeholder={window.innerWidth < 720 && v.act ? "Find" : "Find a node or word"}
-          aria-label="Find a node, a group or a word of the log"
+          aria-label="Search for a node, a group or a word in the log"
           onInput={(e) => p.search(e.currentTarget.value)}
         />
         {/* biome-ignore lint/a11y/noAriaHiddenOnFocusable: kbd cannot take the focus */}

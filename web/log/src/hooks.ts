@@ -1,9 +1,8 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Mesh } from "./api";
 
-// useAsked asks again whenever key changes. While an answer is awaited only the latest key
-// is remembered, and no request is broken off: however fast the time moves, each answer is
-// shown.
+// useAsked refetches whenever key changes. While a request is pending, only the latest key is
+// remembered. Requests are never aborted, so the page keeps updating however fast the key changes.
 export function useAsked<T>(key: string | null, ask: () => Promise<T>): T | undefined {
   const [answer, setAnswer] = useState<{ key: string; value: T }>();
   const state = useRef({ busy: false, next: null as null | (() => Promise<T>), key: "", gone: false });
@@ -29,7 +28,7 @@ export function useAsked<T>(key: string | null, ask: () => Promise<T>): T | unde
           const value = await run();
           if (!s.gone) setAnswer({ key: asked, value });
         } catch {
-          await new Promise((done) => setTimeout(done, 1000)); // the head says that there is no contact
+          await new Promise((done) => setTimeout(done, 1000)); // the header reports the lost connection
         }
       }
       s.busy = false;
@@ -38,8 +37,8 @@ export function useAsked<T>(key: string | null, ask: () => Promise<T>): T | unde
   return key === null ? undefined : answer?.value;
 }
 
-// useLive follows the collector. A hidden tab gives its connection back: a browser has six
-// for one host.
+// useLive subscribes to the collector's updates. A hidden tab closes its connection, because
+// browsers allow only six per host.
 export function useLive(): { mesh?: Mesh; lost: number; offset: number } {
   const [mesh, setMesh] = useState<Mesh>();
   const [lost, setLost] = useState(0);
@@ -67,7 +66,7 @@ export function useLive(): { mesh?: Mesh; lost: number; offset: number } {
         retry = window.setTimeout(open, 1000);
       };
     };
-    // The server says something every five seconds at least.
+    // The server sends an update at least every five seconds.
     const watch = window.setInterval(() => {
       if (!document.hidden && Date.now() - heard > 15_000) down();
     }, 1000);
@@ -87,7 +86,7 @@ export function useLive(): { mesh?: Mesh; lost: number; offset: number } {
   return { mesh, lost, offset: offset.current };
 }
 
-// useTick has a component drawn every second.
+// useTick re-renders a component every second.
 export function useTick(): void {
   const [, set] = useState(0);
   useEffect(() => {
@@ -96,7 +95,7 @@ export function useTick(): void {
   }, []);
 }
 
-// useSize is the room in an element.
+// useSize tracks the size of an element.
 export function useSize(): [preact.RefObject<HTMLDivElement | null>, number, number] {
   const ref = useRef<HTMLDivElement>(null);
   const [size, set] = useState<[number, number]>([0, 0]);

@@ -17,9 +17,9 @@ function state(n: MeshNode, p: Page): string {
       return `Connected for ${sawItCome ? "" : "at least "}${lasting(p.now - since)}`;
     }
     case "unknown":
-      return `Nothing is known of it since ${when(n.since, p.live)}.`;
+      return `No data since ${when(n.since, p.live)}.`;
     case "silent":
-      return `No answer for ${lasting(p.now - (n.heard ?? n.since))}. It counts as missing once its peers give up.`;
+      return `No answer for ${lasting(p.now - (n.heard ?? n.since))}. It will be marked as missing when its peers time out.`;
     case "missing":
       return `Missing: no answer for ${lasting(p.now - (n.heard ?? n.since))}.`;
   }
@@ -48,14 +48,14 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
       : "none";
   const facts: [string, preact.ComponentChildren][] = [
     ...(n.collector
-      ? ([["Role", `${role(n, p)}. A collector stores what nodes report, and is a node itself.`]] as [string, string][])
+      ? ([["Role", `${role(n, p)}. A collector is a node that stores the mesh's log.`]] as [string, string][])
       : []),
-    ...(n.member ? ([["Member", `${n.member}, proved by its key`]] as [string, string][]) : []),
-    ["Address", n.address ?? "not known"],
+    ...(n.member ? ([["Member", `${n.member}, authenticated by its key`]] as [string, string][]) : []),
+    ["Address", n.address ?? "unknown"],
     ["Groups", chips(n.groups)],
     ...(n.offers.length ? ([["Offers", chips(n.offers)]] as [string, preact.ComponentChildren][]) : []),
-    ["Round trip", n.rtt ? `${n.rtt.toFixed(1)} ms, slowest ${(n.rttMax ?? n.rtt).toFixed(1)} ms` : "not known"],
-    ["Waiting to send", !n.status ? "not known" : n.queued ? `${n.queued} messages` : "nothing"],
+    ["Round trip", n.rtt ? `${n.rtt.toFixed(1)} ms, slowest ${(n.rttMax ?? n.rtt).toFixed(1)} ms` : "unknown"],
+    ["Send queue", !n.status ? "unknown" : n.queued ? `${n.queued} messages` : "empty"],
     ["ID", <code key="id">{n.id.slice(0, 12)}</code>],
   ];
   return (
@@ -77,11 +77,11 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
         {of.length > 0 ? (
           <Dots title="Sees" list={of} page={p} ok={(m) => sees(n.id, m.id) === "1"} />
         ) : (
-          <h3>Sees: not known {wrong && <small>since about {clock(n.heard ?? n.since)}</small>}</h3>
+          <h3>Sees: unknown {wrong && <small>since about {clock(n.heard ?? n.since)}</small>}</h3>
         )}
         {wrong && !p.past && (
           <p class="tip">
-            Is it switched on and on the network? On its computer, <code>zyre doctor</code> says what is wrong.
+            Check that it is running and online. To find the cause, run <code>zyre doctor</code> on its host.
           </p>
         )}
         <h3>{spanName(p)}</h3>
@@ -110,7 +110,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
             aria-pressed={log === "peer"}
             onClick={() => setLog(log === "peer" ? "" : "peer")}
           >
-            What others say of it
+            Reports about it
           </button>
           {n.is === "missing" && !p.past && (
             <button type="button" class="btn" onClick={forget}>
@@ -127,7 +127,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
 function Dots({ title, list, page: p, ok }: { title: string; list: MeshNode[]; page: Page; ok(m: MeshNode): boolean }) {
   const good = list.filter(ok).length;
   const text = !list.length
-    ? `${title}: not known`
+    ? `${title}: unknown`
     : good === list.length
       ? `${title} all ${good}`
       : `${title} ${good} of ${list.length}`;

@@ -15,10 +15,10 @@ const words: Record<string, string> = {
   silent: "not answering",
   missing: "missing",
   left: "left",
-  unknown: "not known",
+  unknown: "unknown",
 };
 
-// trouble says what is wrong with a node; short fits a tile.
+// trouble describes a node's problem; short makes it fit a tile.
 export function trouble(n: MeshNode, now: number, short = false): string {
   switch (n.is) {
     case "quiet":
@@ -29,12 +29,12 @@ export function trouble(n: MeshNode, now: number, short = false): string {
     case "left":
       return `left ${lasting(now - n.since, short)} ago`;
     case "unknown":
-      return `not known${short ? "," : " for"} ${lasting(now - n.since, short)}`;
+      return `unknown${short ? "," : " for"} ${lasting(now - n.since, short)}`;
   }
   return "";
 }
 
-// The first tile is the tab stop of all, unless one is chosen; arrows move between them.
+// Only one tile is a tab stop: the selected one, or else the first. Arrow keys move between tiles.
 let first = true;
 export const restart = () => {
   first = true;
@@ -103,10 +103,10 @@ interface Host {
   name: string;
   address: string;
   nodes: MeshNode[];
-  cut: number; // of the names, what the row says already
+  cut: number; // length of the common name prefix, which the row's heading shows
 }
 
-// hostsOf groups nodes by computer, if most computers have three or more.
+// hostsOf groups nodes by host, if hosts average three or more nodes.
 export function hostsOf(nodes: MeshNode[]): Host[] | null {
   const by = new Map<string, MeshNode[]>();
   for (const n of nodes) by.set(n.host ?? "", [...(by.get(n.host ?? "") ?? []), n]);
@@ -158,7 +158,7 @@ function Hosts({ hosts, page: p, width, height }: { hosts: Host[]; page: Page; w
   );
 }
 
-// fitting is the largest size at which so many tiles fit, or the smallest to be read.
+// fitting returns the largest tile size at which count tiles fit, or else the smallest legible one.
 function fitting(count: number, width: number, height: number): [Size, number] {
   const r = rem();
   const rows = (wide: number, gap: number) =>
@@ -212,7 +212,7 @@ export function Nodes({ page: p, arrange }: { page: Page; arrange: string }) {
     const none = p.nodes.filter((n) => !n.groups.length);
     inside = [
       ...groups.sort((a, b) => a[1].length - b[1].length),
-      ...(none.length ? [["in no group", none] as const] : []),
+      ...(none.length ? [["No group", none] as const] : []),
     ].map(([g, list]) => (
       <section class="group" key={g}>
         <h3>
@@ -263,9 +263,9 @@ function Split({
             {i > 0 && <div class="crack" aria-hidden="true" />}
             <section key={i}>
               <h3>
-                {side.length === 1 ? "1 node alone" : `${side.length} nodes that see each other`}
+                {side.length === 1 ? "1 isolated node" : `${side.length} nodes that see each other`}
                 <small>
-                  {side.some((n) => n.id === p.mesh.self) ? "With the collector" : "They still report to this page"}
+                  {side.some((n) => n.id === p.mesh.self) ? "With the collector" : "Still reporting to the collector"}
                 </small>
               </h3>
               {side.length > 0 &&
@@ -286,12 +286,12 @@ function Split({
 
 const Start = () => (
   <div class="start">
-    <h2>Start one</h2>
-    <p>In another terminal, on this computer or any other of this network:</p>
+    <h2>Start a node</h2>
+    <p>In another terminal, on this machine or any other on the network, run:</p>
     <pre>zyre chat</pre>
     <p>It shows up here within seconds.</p>
     <h2>Nothing shows up?</h2>
-    <p>On the computer that is missing, this says why:</p>
+    <p>To find out why, run this on the missing machine:</p>
     <pre>zyre doctor</pre>
     <h2>Your own program</h2>
     <p>

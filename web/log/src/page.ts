@@ -1,6 +1,6 @@
 import type { Mesh, MeshNode } from "./api";
 
-// Page is what the parts of the page share.
+// Page is the state that all components share.
 export interface Page {
   mesh: Mesh;
   nodes: MeshNode[]; // those that are shown, by name
@@ -17,14 +17,14 @@ export interface Page {
 
 export const bad = (n: MeshNode) => n.is === "silent" || n.is === "missing";
 
-// owner names the member of a node that has another name.
+// owner returns a node's member name if that differs from its node name.
 export const owner = (n: MeshNode) => (n.member && n.member !== n.name ? `Member ${n.member}` : "");
 
-// role says what a collector is there for.
+// role describes a collector.
 export const role = (n: MeshNode, p: Page) =>
   !n.collector ? "" : n.id === p.mesh.self ? "Serves this page" : "A log collector";
 
-// plain is text in lower case, with accents and widths stored in one way.
+// plain lower-cases and normalizes text for searching.
 const plain = (s: string) => s.normalize("NFKC").toLowerCase();
 
 export const fits = (n: MeshNode, text: string) =>
@@ -32,14 +32,14 @@ export const fits = (n: MeshNode, text: string) =>
     plain(s).includes(plain(text).trim()),
   );
 
-// offering parts the services of a node from its groups: who offers one is in the group @NAME.
+// offering separates a node's services from its groups: the providers of NAME are in the group @NAME.
 export const offering = (n: MeshNode): MeshNode => ({
   ...n,
   groups: n.groups.filter((g) => !g.startsWith("@")),
   offers: n.groups.filter((g) => g.startsWith("@")).map((g) => g.slice(1)),
 });
 
-// labels gives nodes of one name the first digits of their IDs.
+// labels appends an ID prefix to duplicate names.
 export function labels(nodes: MeshNode[]): (n: MeshNode) => string {
   const names = new Map<string, number>();
   for (const n of nodes) names.set(n.title, (names.get(n.title) ?? 0) + 1);
@@ -50,13 +50,13 @@ export function labels(nodes: MeshNode[]): (n: MeshNode) => string {
 const natural = new Intl.Collator("en", { numeric: true });
 export const byName = (a: MeshNode, b: MeshNode) => natural.compare(a.title, b.title) || (a.id < b.id ? -1 : 1);
 
-// stored keeps a choice in the browser.
+// stored reads or writes a setting in localStorage.
 export function stored<T>(name: string, value?: T): T | undefined {
   try {
     if (value !== undefined) localStorage.setItem(name, JSON.stringify(value));
     const text = localStorage.getItem(name);
     return text ? (JSON.parse(text) as T) : undefined;
   } catch {
-    return undefined; // the browser keeps nothing
+    return undefined; // storage is unavailable
   }
 }

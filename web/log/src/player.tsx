@@ -10,7 +10,7 @@ export const spans: [number, string][] = [
   [604_800, "7 days"],
 ];
 
-// Player shows when all was not well, and moves the page there.
+// Player shows the mesh's health over time, and lets the user jump to an earlier time.
 export function Player({
   page: p,
   health,
@@ -116,7 +116,7 @@ export function Player({
       </div>
       <select
         class="span"
-        aria-label="How far back"
+        aria-label="Time range"
         value={p.span / 1000}
         onChange={(e) => setSpan(Number(e.currentTarget.value) * 1000)}
       >

@@ -5,12 +5,12 @@ import { restart, Wall, walk } from "./nodes";
 import type { Page } from "./page";
 import { count, glue, plural, when } from "./words";
 
-// Who offers what follows from groups, of which the log tells at any time. How it does is
-// asked while this is looked at.
+// Providers are derived from group membership, which the log records for any time. Call statistics
+// are fetched only while this view is open.
 const kinds = [
-  ["", "Services", "what nodes do for others"],
-  ["map/", "Shared maps", "the same on every member"],
-  ["lease/", "Leases", "nodes that decide who holds one"],
+  ["", "Services", "calls that nodes can serve"],
+  ["map/", "Shared maps", "replicated to every member"],
+  ["lease/", "Leases", "the voters of each lease"],
 ] as const;
 
 export function Offers({ page: p }: { page: Page }) {
@@ -76,7 +76,7 @@ function figures(name: string, nodes: MeshNode[], told?: Shared): string {
   const alone = nodes.length === 1 ? "No other node offers it." : "";
   if (!all.length) return alone;
   if (!calls) return `Not called yet. ${alone}`;
-  return `${plural(calls, "call")}${errors ? `, ${count(errors)} failed` : ""}, ${took < 10 ? took.toFixed(1) : Math.round(took)} ms each. ${alone}`;
+  return `${plural(calls, "call")}${errors ? `, ${count(errors)} failed` : ""}, ${took < 10 ? took.toFixed(1) : Math.round(took)} ms on average. ${alone}`;
 }
 
 function changed(m: SharedMap, nodes: MeshNode[], p: Page): string {

@@ -2,7 +2,7 @@ import type { MeshNode, Stretch } from "./api";
 import type { Page } from "./page";
 import { lasting, when } from "./words";
 
-const thinnest = 5; // of 1000, so that a short time can be seen
+const thinnest = 5; // of 1000, so that short periods remain visible
 
 // Strip shows the states of a node on the axis of the time strip. It is gray where they are
 // not known: before the first report, in pauses of the collector, and after the time that is shown.
@@ -36,7 +36,7 @@ const spans: Record<number, string> = {
 };
 export const spanName = (p: Page) => spans[p.span / 1000] ?? "Last 7 days";
 
-// story says what the strip shows. It names the whole span only if the node is known that long.
+// story describes the strip in words. It names the whole span only if there is data for all of it.
 export function story(n: MeshNode, p: Page): string {
   const from = Math.max(n.known, p.live - p.span);
   const length = (s: Stretch) => Math.min(s.to || p.now, p.now) - Math.max(s.from, from);
@@ -44,7 +44,9 @@ export function story(n: MeshNode, p: Page): string {
   const unknown = within.filter((s) => s.is === "unknown").reduce((sum, s) => sum + length(s), 0);
   const list = within
     .filter((s) => s.is !== "unknown" && (length(s) >= 500 || !s.to))
-    .map((s) => `${s.is === "left" ? "away" : s.is === "silent" ? "no answer" : "missing"} for ${lasting(length(s))}`);
+    .map(
+      (s) => `${s.is === "left" ? "offline" : s.is === "silent" ? "no answer" : "missing"} for ${lasting(length(s))}`,
+    );
   const more = list.length - 2;
   const trouble = list.slice(-2).join(", ") + (more > 0 ? ` and ${more} more` : "");
   const whole = n.known <= p.live - p.span && !p.past;
@@ -54,6 +56,6 @@ export function story(n: MeshNode, p: Page): string {
       ? `${when(from, p.live)} to ${when(p.now, p.live)}`
       : `Since ${when(from, p.live)}`;
   if (unknown > 0)
-    return `${period}: ${trouble && `${trouble}, `}not known for ${lasting(unknown)}${trouble || unknown >= p.now - from ? "" : ", otherwise connected"}`;
-  return `${period}: ${trouble || (whole ? "connected all the time" : `connected for ${lasting(p.now - from)}`)}`;
+    return `${period}: ${trouble && `${trouble}, `}unknown for ${lasting(unknown)}${trouble || unknown >= p.now - from ? "" : ", otherwise connected"}`;
+  return `${period}: ${trouble || (whole ? "connected throughout" : `connected for ${lasting(p.now - from)}`)}`;
 }

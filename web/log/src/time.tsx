@@ -12,7 +12,7 @@ export function OverTime({ page: p, show }: { page: Page; show(at: number): void
   const lanes = p.nodes.length <= 12 ? p.nodes : p.nodes.filter((n) => interrupted(n, p)).slice(0, 40);
   const others = p.nodes.length - lanes.length;
   const from = p.live - p.span;
-  // A click into a bar or a curve shows that time. The keyboard has the strip below.
+  // Clicking a bar or a curve jumps to that time. Keyboard users have the slider below.
   const pick = (e: MouseEvent) => {
     const plot = (e.target as Element).closest("svg");
     if (!plot) return;
@@ -51,7 +51,7 @@ export function OverTime({ page: p, show }: { page: Page; show(at: number): void
             <span>
               {others} {lanes.length ? "others" : "nodes"}
             </span>
-            <span>no gap is known</span>
+            <span>no known gaps</span>
           </div>
         )}
         <hr />
@@ -61,7 +61,7 @@ export function OverTime({ page: p, show }: { page: Page; show(at: number): void
   );
 }
 
-// last is the present value. One that is older than a few steps is not.
+// last returns the current value, ignoring values more than a few steps old.
 const last = (v: (number | null)[]) => v.slice(-4).findLast((x) => x !== null) ?? null;
 const most = (v: (number | null)[]) => Math.max(0, ...v.map((x) => x ?? 0));
 
@@ -75,7 +75,7 @@ function Charts({ f, lost, span }: { f: Figures; lost: number; span: number }) {
       <Chart
         title="Round trip"
         now={rtt === null ? "–" : `${rtt.toFixed(1)}\u00a0ms`}
-        notes={["typical", slowest ? `slowest ${slowest.toFixed(1)}\u00a0ms` : "not known"]}
+        notes={["typical", slowest ? `slowest ${slowest.toFixed(1)}\u00a0ms` : "unknown"]}
       >
         <Curve values={f.rttMax} top={slowest} class="second" />
         <Curve values={f.rtt} top={slowest} />
@@ -84,8 +84,8 @@ function Charts({ f, lost, span }: { f: Figures; lost: number; span: number }) {
         title="Messages"
         now={messages === null ? "–" : count(Math.round(messages))}
         notes={[
-          "a second",
-          f.messages.every((x) => x === null) ? "not known" : `most ${count(Math.round(most(f.messages)))}`,
+          "per second",
+          f.messages.every((x) => x === null) ? "unknown" : `peak ${count(Math.round(most(f.messages)))}`,
         ]}
       >
         <Curve values={f.messages} top={most(f.messages)} />
@@ -94,8 +94,8 @@ function Charts({ f, lost, span }: { f: Figures; lost: number; span: number }) {
         title="Lost messages"
         now={f.observed ? count(lost) : "–"}
         notes={[
-          whole ? "in this time" : f.observed ? `in ${lasting(f.observed, true)} observed` : "not known",
-          lost ? `most ${count(most(f.lost))}` : "",
+          whole ? "in this period" : f.observed ? `in ${lasting(f.observed, true)} observed` : "unknown",
+          lost ? `peak ${count(most(f.lost))}` : "",
         ]}
       >
         {f.lost.map(
@@ -148,7 +148,7 @@ function Chart({
   );
 }
 
-// Curve carries the last value on over a step or two in which nobody said anything.
+// Curve draws a line, bridging up to three steps without data.
 function Curve({ values, top, class: name = "" }: { values: (number | null)[]; top: number; class?: string }) {
   let path = "";
   let quiet = 9;

@@ -1,4 +1,4 @@
-// How values are written for people. \u00a0 keeps a number and its unit in one line.
+// Formatting helpers. \u00a0 keeps a number and its unit in one line.
 
 const two = (n: number) => String(n).padStart(2, "0");
 
@@ -9,10 +9,10 @@ export function clock(ms: number, seconds = true): string {
 
 export const day = (ms: number) => new Date(ms).toLocaleDateString("en", { day: "numeric", month: "short" });
 
-// when is a clock time, with its day unless it is that of now.
+// when formats a time, with its date unless it is on the same day as now.
 export const when = (ms: number, now: number) => (day(ms) === day(now) ? clock(ms) : `${day(ms)}, ${clock(ms, false)}`);
 
-// lasting writes a duration; short has one unit, for a tile.
+// lasting formats a duration; short uses only one unit, to fit a tile.
 export function lasting(ms: number, short = false): string {
   const s = Math.max(0, Math.round(ms / 1000));
   const unit = (n: number, u: string) => `${n}\u00a0${u}`;
@@ -26,10 +26,10 @@ export function lasting(ms: number, short = false): string {
   return unit(Math.floor(s / 86_400), "days");
 }
 
-// fill puts the times into a text of the server.
+// fill expands the time placeholders in a text from the server.
 export const fill = (text: string, now: number, past: boolean) =>
   text.replace(/\{(clock|ago):(\d+)\}/g, (_, kind: string, ms: string) =>
-    kind === "clock" ? when(Number(ms), now) : `${lasting(now - Number(ms))} ${past ? "before" : "ago"}`,
+    kind === "clock" ? when(Number(ms), now) : `${lasting(now - Number(ms))} ${past ? "earlier" : "ago"}`,
   );
 
 export const count = (n: number) => n.toLocaleString("en");

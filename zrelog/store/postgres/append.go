@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
-// rowBytes is about what a record takes besides its texts.
+// rowBytes is the approximate size of a record, excluding its strings.
 const rowBytes = 400
 
 // batch is the columns of records to be inserted.
@@ -62,7 +62,7 @@ func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
 	}
 }
 
-// maxAttempts is how often a batch is stored again because its row numbers were removed.
+// maxAttempts limits how often a batch is retried because cached row IDs were deleted.
 const maxAttempts = 5
 
 // append stores a batch. It returns errForgotten if a number of s.ids is out of date.
@@ -115,7 +115,7 @@ func (s *Store) writable(ctx context.Context) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case s.readOnly:
-		return fmt.Errorf("postgres: %w: it was opened for reading", store.ErrReadOnly)
+		return fmt.Errorf("postgres: %w: it was opened read-only", store.ErrReadOnly)
 	}
 	return nil
 }

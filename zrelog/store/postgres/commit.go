@@ -13,20 +13,20 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// commitTime is how long a commit continues after its context has ended.
+// commitTime is how long a commit may continue after its context is done.
 const commitTime = 2 * time.Second
 
-// selectStored looks for a record that a transaction has made. The status of the transaction
-// proves nothing, because the server may use its number again after a crash.
+// selectStored looks for a record written by a given transaction. The transaction's status is not
+// reliable, because the server may reuse its ID after a crash.
 const selectStored = "SELECT EXISTS (SELECT 1 FROM records WHERE filed = $1 AND xmin::text::bigint = $2::bigint % 4294967296)"
 
-// doubt is a batch whose commit got no answer, so that it may be stored or not.
+// doubt is a batch whose commit got no reply, so it may or may not be stored.
 type doubt struct {
 	transaction int64
 	records     []recordKey
 }
 
-// recordKey tells a record from others.
+// recordKey identifies a record.
 type recordKey struct {
 	node                zre.ID
 	run, time, received int64
@@ -60,7 +60,7 @@ func (s *Store) commit(ctx context.Context, tx pgx.Tx, records []zrelog.Record) 
 	return err
 }
 
-// storedBefore reports whether the Append that failed last has stored these records after all.
+// storedBefore reports whether the last, failed Append did in fact store these records.
 func (s *Store) storedBefore(ctx context.Context, records []zrelog.Record) (bool, error) {
 	if s.doubt == nil || !slices.Equal(s.doubt.records, keysOf(records)) {
 		s.doubt = nil

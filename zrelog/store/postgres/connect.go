@@ -20,33 +20,33 @@ import (
 const (
 	connectTime = 10 * time.Second // the default of connect_timeout
 	pingTime    = 2 * time.Second  // An idle connection that takes longer to answer is replaced.
-	warnEvery   = time.Minute      // at most, of waiting for a lock
+	warnEvery   = time.Minute      // minimum time between warnings about a lock
 )
 
-// errSilent means that the server neither answers nor shows that it works.
-var errSilent = errors.New("the server has not answered")
+// errSilent means that the server is not responding and shows no activity for the session.
+var errSilent = errors.New("the server has not responded")
 
-// sessionSettings turns off the conversion of text, whatever the defaults of the user or the
-// database are. A log without the mark was written under those defaults, and needs them to be read.
-// The server is also told to notice a connection that was given up during an outage, because that
-// session may hold locks.
+// sessionSettings disables text encoding conversion, regardless of the user's or the database's
+// defaults. A log without the unconverted mark was written under those defaults, and must be read
+// with them. It also enables TCP keepalives, so that the server releases the locks of a session
+// that was abandoned during an outage.
 const sessionSettings = `SELECT set_config('client_encoding', current_setting('server_encoding'), false)
 WHERE to_regclass('version') IS NULL OR obj_description(to_regclass('version'), 'pg_class') = ` + unconverted + `;
 SET tcp_keepalives_idle = 15; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 6`
 
-// selectActivity tells whether a session works, as opposed to waiting for its client, and
-// whether it waits for a lock.
+// selectActivity reports whether a session is active rather than waiting for its client, and
+// whether it is waiting for a lock.
 const selectActivity = `SELECT coalesce(state, '') NOT LIKE 'idle%' AND coalesce(wait_event, '') NOT IN ('ClientRead', 'ClientWrite'),
 	coalesce(wait_event_type = 'Lock', false) FROM pg_stat_activity WHERE pid = $1`
 
-// parseDSN returns the configuration of a pool. Its error quotes nothing of dsn.
+// parseDSN returns a pool configuration. Its errors never quote dsn, which may contain a password.
 func parseDSN(dsn string) (*pgxpool.Config, error) {
 	cfg, err := pgxpool.ParseConfig(dsn)
 	if err == nil {
 		return cfg, nil
 	}
 	if file := (*fs.PathError)(nil); errors.As(err, &file) {
-		return nil, fmt.Errorf("postgres: a file of the DSN: %w", file)
+		return nil, fmt.Errorf("postgres: cannot read a file named in the DSN: %w", file)
 	}
 	reason := err.Error()
 	reason = reason[strings.LastIndex(reason, "`: ")+1:]
@@ -54,12 +54,12 @@ func parseDSN(dsn string) (*pgxpool.Config, error) {
 	if quote := strings.IndexAny(reason, "\"'`:"); quote >= 0 {
 		reason = reason[:quote]
 	}
-	return nil, fmt.Errorf("postgres: bad DSN (%s): want postgres://user:password@host:5432/database with special characters "+
-		"as %%XX, or host=... user=... password='...'", strings.TrimSpace(reason))
+	return nil, fmt.Errorf("postgres: bad DSN (%s): expected postgres://user:password@host:5432/database with special "+
+		"characters as %%XX, or host=... user=... password='...'", strings.TrimSpace(reason))
 }
 
-// hideSplitPassword replaces an error that may quote a part of the password. An "@" or "/" in the
-// password of a URL makes its rest a part of the host or of the database.
+// hideSplitPassword replaces an error that may quote part of the password. If the password in a URL
+// contains "@" or "/", the rest of it is parsed as the host or the database.
 func hideSplitPassword(cfg *pgconn.Config, err error) error {
 	failed := (*pgconn.ConnectError)(nil)
 	names := cfg.Host + cfg.Database
@@ -72,7 +72,7 @@ func hideSplitPassword(cfg *pgconn.Config, err error) error {
 	return err
 }
 
-// watchPool gives each connection of a pool a link, and bounds the waits of the pool itself.
+// watchPool gives each of a pool's connections a link, and sets the pool's own timeouts.
 func watchPool(cfg *pgxpool.Config, log *slog.Logger) {
 	cfg.ConnConfig.ConnectTimeout = cmp.Or(cfg.ConnConfig.ConnectTimeout, connectTime)
 	cfg.PingTimeout = cmp.Or(cfg.PingTimeout, pingTime)
@@ -98,21 +98,22 @@ func watchPool(cfg *pgxpool.Config, log *slog.Logger) {
 	}
 }
 
-// prober asks the server what a quiet session does, over a connection of its own.
+// prober uses a separate connection to ask the server what a silent session is doing.
 type prober struct {
 	cfg    *pgx.ConnConfig
 	log    *slog.Logger
 	warned atomic.Pointer[time.Time] // when a lock was last logged
 }
 
-// working reports whether the server of c works for the session with that process ID. If the
-// server refuses the question, such as for too many connections, it is alive and is trusted.
+// working reports whether c's server is busy with the session that has this process ID. If the
+// server rejects the probe, for example because it has too many connections, it is alive and is
+// assumed to be busy.
 func (p *prober) working(ctx context.Context, c *linkConn, pid uint32) bool {
 	l := newLink(p.cfg.DialFunc, 0)
 	defer l.end(net.ErrClosed)
 	cfg := p.cfg.Copy()
 	cfg.ValidateConnect = nil
-	cfg.ConnectTimeout = 0 // ctx bounds it
+	cfg.ConnectTimeout = 0 // ctx limits it
 	cfg.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return l.dial(ctx, c.network, c.address) // A DSN may name several servers.
 	}
@@ -135,5 +136,5 @@ func (p *prober) warnOfLock(pid uint32) {
 	}
 	now := time.Now()
 	p.warned.Store(&now)
-	p.log.Warn("waiting for a lock that another session of PostgreSQL holds", "see", fmt.Sprintf("SELECT pg_blocking_pids(%d)", pid))
+	p.log.Warn("waiting for a lock held by another PostgreSQL session", "see", fmt.Sprintf("SELECT pg_blocking_pids(%d)", pid))
 }

@@ -1,28 +1,28 @@
-// Package postgres is part of zrelog: it stores a log in a PostgreSQL database. Use it for more
-// records than one file can handle, or to run your own SQL queries from other computers. The server
-// must have version 12 or later.
+// Package postgres is part of zrelog: it stores a log in a PostgreSQL database. Use it when the log
+// outgrows a single file, or to run your own SQL queries from other hosts. It requires PostgreSQL
+// 12 or later.
 //
 // # Tables
 //
-// The tables are in the schema Options.Schema, by default zyre_log, and have the columns
-// of package sqlite. This package makes the tsvector of a record's words, and not the
-// server, so that all stores find the same records.
+// The tables are in the schema Options.Schema (zyre_log by default), and have the same columns as
+// in package sqlite. This package, rather than the server, builds the tsvector of each record, so
+// that a search finds the same records in every store.
 //
-// # Deadlines
+// # Timeouts
 //
-// A new connection has 10 seconds, or the connect_timeout of the DSN. A query may take any
-// time. When it has been quiet for 5 seconds, a second connection asks the server whether
-// it still works on it. Without such a sign in 10 more seconds, or a longer
-// connect_timeout, the query fails.
+// Connecting times out after 10 seconds, or the DSN's connect_timeout. Queries have no time limit.
+// If a query has been silent for 5 seconds, a second connection checks whether the server is still
+// executing it. The query fails if that cannot be confirmed within 10 more seconds, or
+// connect_timeout if that is longer.
 //
 // # Durability
 //
-// Append is one transaction. With the default setting synchronous_commit = on, stored
-// records survive a crash of this process, of the server and of its computer.
+// Each Append is one transaction. With the default synchronous_commit = on, stored records survive
+// a crash of this process, the server or its host.
 //
-// If the answer to a commit is lost, Append returns an error. When the next call has the
-// same records, it finds out whether they are stored, and does not store them twice.
+// If the reply to a commit is lost, Append returns an error. If the next call passes the same
+// records, it checks whether they were stored, and does not store them twice.
 //
-// Several collectors may use one schema. Each adds the records that it receives, so two
-// collectors of the same node store its records twice.
+// Several collectors can share a schema. Each stores the records that it receives, so a node that
+// reports to two of them has its records stored twice.
 package postgres

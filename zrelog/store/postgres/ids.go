@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
-// errForgotten means that another process has removed a row whose number is cached here.
-var errForgotten = errors.New("a row of nodes, sources or groups was removed meanwhile")
+// errForgotten means that another process has deleted a row whose ID is cached here.
+var errForgotten = errors.New("a node, source or group row was deleted concurrently")
 
 // lockAppend and lockPrune keep Prune from removing rows that a batch refers to while it
 // is stored. Several batches can be stored at the same time.
@@ -23,7 +23,7 @@ const (
 	lockPrune  = "SELECT pg_advisory_xact_lock(1514950471, hashtext($1))"
 )
 
-// lockRows checks that the rows that b refers to exist, and keeps them.
+// lockRows checks that the rows that b refers to exist, and prevents their deletion.
 func (s *Store) lockRows(ctx context.Context, tx pgx.Tx, b *batch) error {
 	if _, err := tx.Exec(ctx, lockAppend, s.schema); err != nil {
 		return err
@@ -49,7 +49,7 @@ func (s *Store) lockRows(ctx context.Context, tx pgx.Tx, b *batch) error {
 type registry struct{ s *Store }
 
 func (r registry) Node(ctx context.Context, id zre.ID, name string) (row tables.Node, err error) {
-	// Try SELECT first, because an INSERT uses up a number even if there is a conflict.
+	// Try SELECT first, because an INSERT consumes an ID even on conflict.
 	err = r.s.pool.QueryRow(ctx, "SELECT id, name FROM nodes WHERE uuid = $1", [16]byte(id)).Scan(&row.Number, &row.Name)
 	if errors.Is(err, pgx.ErrNoRows) || err == nil && name != "" && name != row.Name {
 		text := "UPDATE nodes SET name = $2 WHERE uuid = $1 RETURNING id, name"
@@ -90,8 +90,7 @@ func (r registry) number(ctx context.Context, table, where string, args ...any) 
 	return id, err
 }
 
-// breaksReference reports whether a row was to be removed that another refers to, or one to be
-// added that refers to none.
+// breaksReference reports whether err is a foreign key violation.
 func breaksReference(err error) bool {
 	var e *pgconn.PgError
 	return errors.As(err, &e) && e.Code == "23503"

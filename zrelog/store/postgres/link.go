@@ -12,32 +12,33 @@ import (
 )
 
 const (
-	quietTime = 5 * time.Second // of silence on a connection, before the server is asked why
-	askAgain  = time.Second     // after an answer that shows no work
-	closeTime = time.Second     // for a goodbye to the server, or for a request to cancel
-	writeSize = 16 << 10        // bytes of one write, so that a slow link shows progress
+	quietTime = 5 * time.Second // how long a connection may be silent before the server is probed
+	askAgain  = time.Second     // delay after a probe that shows no activity
+	closeTime = time.Second     // time allowed to close a session or cancel a query
+	writeSize = 16 << 10        // maximum size of a write, so that a slow link shows progress
 )
 
-// link is one session with the server: its connection, and those that cancel its queries.
-// It ends the session when the server is silent, but never because a query takes long.
+// link is one session with the server: its connection, plus those used to cancel its queries. It
+// terminates the session if the server stops responding, but never just because a query is slow.
 type link struct {
-	inner    pgconn.DialFunc
-	patience time.Duration   // after quietTime, for a sign that the server works
-	ctx      context.Context // closes all connections when it ends
-	end      context.CancelCauseFunc
-	moves    atomic.Uint64 // counts finished reads and writes
+	inner        pgconn.DialFunc
+	probeTimeout time.Duration   // how long to probe for activity after quietTime
+	ctx          context.Context // closes all connections when it ends
+	end          context.CancelCauseFunc
+	moves        atomic.Uint64 // counts finished reads and writes
 
-	// working reports whether the server works for this session. Nothing is watched until it is set.
+	// working reports whether the server is busy with this session. Monitoring starts when it is
+	// set.
 	working atomic.Pointer[func(context.Context) bool]
 }
 
-func newLink(inner pgconn.DialFunc, patience time.Duration) *link {
-	l := &link{inner: inner, patience: patience}
+func newLink(inner pgconn.DialFunc, probeTimeout time.Duration) *link {
+	l := &link{inner: inner, probeTimeout: probeTimeout}
 	l.ctx, l.end = context.WithCancelCause(context.Background())
 	return l
 }
 
-// dial makes a connection that ends with the link.
+// dial opens a connection that is closed when the link ends.
 func (l *link) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	if l.ctx.Err() != nil {
 		return nil, context.Cause(l.ctx)
@@ -69,13 +70,13 @@ func (l *link) wait(move func([]byte) (int, error), b []byte) (int, error) {
 	return n, err
 }
 
-// watch ends the link if no bytes move and the server shows no work. It returns when ctx ends.
-// moves is the count of quietTime ago.
+// watch ends the link if I/O makes no progress and the server shows no activity. It returns when
+// ctx is done. moves is the value of l.moves from quietTime ago.
 func (l *link) watch(ctx context.Context, moves uint64, working func(context.Context) bool) {
 	for {
 		stalled := l.moves.Load() == moves && !l.awaitWork(ctx, working)
 		if stalled && l.moves.Load() == moves && ctx.Err() == nil {
-			l.end(fmt.Errorf("%w for %v", errSilent, quietTime+l.patience))
+			l.end(fmt.Errorf("%w for %v", errSilent, quietTime+l.probeTimeout))
 			return
 		}
 		moves = l.moves.Load()
@@ -85,9 +86,9 @@ func (l *link) watch(ctx context.Context, moves uint64, working func(context.Con
 	}
 }
 
-// awaitWork reports whether the server shows work within the link's patience.
+// awaitWork reports whether the server shows activity within probeTimeout.
 func (l *link) awaitWork(ctx context.Context, working func(context.Context) bool) bool {
-	ctx, cancel := context.WithTimeout(ctx, l.patience)
+	ctx, cancel := context.WithTimeout(ctx, l.probeTimeout)
 	defer cancel()
 	for !working(ctx) {
 		if !pause(ctx, askAgain) {

@@ -24,7 +24,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
-// Options is the configuration of Open. With the zero value, Open creates missing tables.
+// Options configures Open. With the zero value, Open creates any missing tables.
 type Options struct {
 	// Schema is the schema of the tables. If empty, it is DefaultSchema.
 	Schema string
@@ -33,7 +33,8 @@ type Options struct {
 	// ReadOnly opens existing tables only for reading. Append and Prune return
 	// store.ErrReadOnly.
 	ReadOnly bool
-	// Logger receives warnings, such as of a long wait for a lock. If nil, nothing is logged.
+	// Logger receives warnings, for example about long waits for a lock. If it is nil, nothing is
+	// logged.
 	Logger *slog.Logger
 }
 
@@ -56,7 +57,7 @@ var _ store.Store = (*Store)(nil)
 // not contain the password.
 func Open(ctx context.Context, dsn string, o Options) (*Store, error) {
 	if virtual.Active() {
-		return nil, errors.New("postgres: a simulation has no real network: use the store of package sqlite")
+		return nil, errors.New("postgres: not available in a simulation, which has no real network: use package sqlite")
 	}
 	cfg, err := parseDSN(dsn)
 	if err != nil {
@@ -102,7 +103,7 @@ func openPool(ctx context.Context, cfg *pgxpool.Config, o Options) (_ *Store, er
 	return s, nil
 }
 
-// Close implements store.Store. It may be called again.
+// Close implements store.Store. It is safe to call more than once.
 func (s *Store) Close() error {
 	if !s.closed.Swap(true) {
 		s.pool.Close()
@@ -110,7 +111,7 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// errorsByState has the errors of package store by SQLSTATE or class.
+// errorsByState maps SQLSTATE codes to the errors of package store.
 var errorsByState = map[string]error{
 	"53100": store.ErrFull, "25006": store.ErrReadOnly, "42501": store.ErrReadOnly, "3D000": store.ErrMissing,
 	"42P01": store.ErrForeign, "42703": store.ErrForeign, "XX001": store.ErrCorrupt, "XX002": store.ErrCorrupt,
@@ -153,7 +154,8 @@ func isConnectTimeout(err error) bool {
 // timedOutStep matches the step of connecting at which the time ran out, such as "tls error".
 var timedOutStep = regexp.MustCompile(`\): .*timeout.*`)
 
-// connectTimeoutError names the addresses that have not answered. It leaves out the steps, which are not the cause.
+// connectTimeoutError lists the addresses that did not respond. It omits the step that timed out,
+// which is not the cause.
 type connectTimeoutError struct{ error }
 
 func (e connectTimeoutError) Error() string {

@@ -35,9 +35,9 @@ const removeOld = `gone AS (
 )
 SELECT count(*) FROM gone`
 
-// pruneUnused removes counts of zero, and rows that no record refers to, except the
-// newest of each table. So a peer that invents nodes can't fill the disk with their
-// names. A run is kept while its node has records, as it may have reported them.
+// pruneUnused deletes zero counts and unreferenced rows, except the newest of each table, so that a
+// peer cannot fill the disk with invented node names. A run is kept while its node has records,
+// because they may belong to it.
 var pruneUnused = []string{
 	"DELETE FROM minutes WHERE records <= 0",
 	"DELETE FROM arrivals WHERE records <= 0",
@@ -49,7 +49,7 @@ var pruneUnused = []string{
 		"NOT EXISTS (SELECT 1 FROM records r WHERE r.grp = g.id AND r.grp <> 0)", store.MaxIdle),
 }
 
-// Prune implements store.Store. The autovacuum of PostgreSQL makes the free space usable.
+// Prune implements store.Store. PostgreSQL's autovacuum reclaims the space.
 func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, err error) {
 	if err := s.writable(ctx); err != nil {
 		return 0, err

@@ -14,8 +14,8 @@ import (
 // DefaultSchema is the default of Options.Schema.
 const DefaultSchema = "zyre_log"
 
-// steps has the statements that upgrade the schema to each version. The table version has
-// the number of steps done. A released step never changes.
+// steps contains the migrations to each schema version. The table version records how many have
+// been applied. A released step must never change.
 var steps = []string{step1, step2}
 
 const step1 = `
@@ -104,21 +104,21 @@ func (s *Store) versionOf(ctx context.Context, tx pgx.Tx) (version int, err erro
 	case others == 0:
 		return 0, nil
 	case ours == 0:
-		return 0, fmt.Errorf("%w: schema %q has the tables of another program", store.ErrForeign, s.schema)
+		return 0, fmt.Errorf("%w: schema %q contains another program's tables", store.ErrForeign, s.schema)
 	case !usable:
-		return 0, fmt.Errorf("this user may not use schema %q: grant it USAGE on the schema, and SELECT on its tables", s.schema)
+		return 0, fmt.Errorf("this user has no access to schema %q: grant it USAGE on the schema, and SELECT on its tables", s.schema)
 	}
 	err = tx.QueryRow(ctx, "SELECT version FROM version").Scan(&version)
 	switch {
 	case errors.Is(err, pgx.ErrNoRows):
 		return 0, fmt.Errorf("%w: schema %q has no version", store.ErrForeign, s.schema)
 	case err == nil && version > len(steps):
-		return 0, fmt.Errorf("%w: its schema has version %d, this program knows %d", store.ErrNewer, version, len(steps))
+		return 0, fmt.Errorf("%w: its schema version is %d, but this program supports up to %d", store.ErrNewer, version, len(steps))
 	}
 	return version, err
 }
 
-// migrate upgrades the schema to the present version.
+// migrate upgrades the schema to the current version.
 func (s *Store) migrate(ctx context.Context, o Options) error {
 	return pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		if !o.ReadOnly {
@@ -135,9 +135,9 @@ func (s *Store) migrate(ctx context.Context, o Options) error {
 		case err != nil || version == len(steps):
 			return err
 		case version == 0 && (o.Existing || o.ReadOnly):
-			return fmt.Errorf("%w: no schema %q with a log", store.ErrMissing, s.schema)
+			return fmt.Errorf("%w: schema %q does not contain a log", store.ErrMissing, s.schema)
 		case o.ReadOnly:
-			return fmt.Errorf("%w: its schema is of an earlier version, to be brought up to date by opening it for writing", store.ErrReadOnly)
+			return fmt.Errorf("%w: its schema is from an earlier version; open it for writing once to upgrade it", store.ErrReadOnly)
 		}
 		if creates {
 			if err := s.createSchema(ctx, tx); err != nil {
@@ -174,9 +174,9 @@ FROM (SELECT) one LEFT JOIN pg_namespace n ON n.nspname = $1`
 	user = pgx.Identifier{user}.Sanitize()
 	switch {
 	case !allowed && exists:
-		return fmt.Errorf("%w: ask its administrator for: GRANT USAGE, CREATE ON SCHEMA %s TO %s", store.ErrReadOnly, schema, user)
+		return fmt.Errorf("%w: ask its administrator to run: GRANT USAGE, CREATE ON SCHEMA %s TO %s", store.ErrReadOnly, schema, user)
 	case !allowed:
-		return fmt.Errorf("%w: ask its administrator for: CREATE SCHEMA %s AUTHORIZATION %s", store.ErrReadOnly, schema, user)
+		return fmt.Errorf("%w: ask its administrator to run: CREATE SCHEMA %s AUTHORIZATION %s", store.ErrReadOnly, schema, user)
 	case exists:
 		return nil
 	}
@@ -184,9 +184,9 @@ FROM (SELECT) one LEFT JOIN pg_namespace n ON n.nspname = $1`
 	return err
 }
 
-// checkEncoding warns of a database that is not in UTF-8. Text is never converted, because no
-// other encoding has all characters. An encoding with one byte for each character accepts every
-// byte of UTF-8. The others do not, so they get no new log.
+// checkEncoding warns if the database is not in UTF-8. Text is never converted, because no other
+// encoding covers all characters. Single-byte encodings accept any UTF-8 byte sequence. Other
+// encodings do not, so no new log is created in them.
 func checkEncoding(ctx context.Context, tx pgx.Tx, creates bool, log *slog.Logger) error {
 	const selectEncoding = "SELECT getdatabaseencoding(), pg_encoding_max_length(pg_char_to_encoding(getdatabaseencoding()))"
 	const advice = "CREATE DATABASE log ENCODING 'UTF8' LC_COLLATE 'C' LC_CTYPE 'C' TEMPLATE template0"
@@ -198,16 +198,16 @@ func checkEncoding(ctx context.Context, tx pgx.Tx, creates bool, log *slog.Logge
 	client := tx.Conn().PgConn().ParameterStatus("client_encoding")
 	switch {
 	case client != encoding && encoding != "SQL_ASCII" && client != "SQL_ASCII":
-		log.Warn("this log keeps the conversion of text that it was made with, which garbles or refuses some characters: "+
-			"begin a new one in another schema", "client_encoding", client, "encoding", encoding)
+		log.Warn("this log keeps the text conversion that it was created with, which garbles or rejects some "+
+			"characters: start a new log in another schema", "client_encoding", client, "encoding", encoding)
 	case encoding == "UTF8", encoding == "SQL_ASCII":
 	case width == 1:
 		log.Warn("the database is not in UTF-8: zyre keeps every character, but other programs must read with client_encoding=SQL_ASCII",
 			"encoding", encoding)
 	case creates:
-		return fmt.Errorf("the database has the encoding %s, which cannot store every text: use one in UTF-8: %s", encoding, advice)
+		return fmt.Errorf("the database has the encoding %s, which cannot store all characters: use a UTF-8 database: %s", encoding, advice)
 	default:
-		log.Warn("the database cannot store text other than ASCII: use one in UTF-8", "encoding", encoding, "how", advice)
+		log.Warn("the database cannot store non-ASCII text: use a UTF-8 database", "encoding", encoding, "how", advice)
 	}
 	return nil
 }

@@ -16,9 +16,8 @@ import (
 )
 
 const (
-	// slots is the number of keys for a microsecond. If there are more records, they use
-	// the keys of the next microseconds, up to slack later, as happens with nodes that
-	// report milliseconds.
+	// slots is the number of keys per microsecond. Further records, which occur with nodes that
+	// report whole milliseconds, use the keys of later microseconds, up to maxKeyShift later.
 	slots       = 1024
 	maxKeyShift = 1_000_000
 	// maxMicros keeps keys within 63 bits: the year 2255.
@@ -108,7 +107,9 @@ func (w *writer) close() error {
 	if w.db != nil {
 		err = errors.Join(err, w.db.Close())
 	}
-	w.stmt, w.conn, w.db = nil, nil, nil
+	w.stmt = nil
+	w.conn = nil
+	w.db = nil
 	return err
 }
 
@@ -137,8 +138,8 @@ func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
 	return s.write(ctx, func(ctx context.Context, w *writer) error { return w.append(ctx, records) })
 }
 
-// write runs work in a transaction. Once it has begun, it ignores the end of ctx, because
-// the result of a canceled commit would be unknown.
+// write runs work in a transaction. Once started, it ignores the cancellation of ctx, because the
+// outcome of a canceled commit would be unknown.
 func (s *Store) write(ctx context.Context, work func(context.Context, *writer) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -148,12 +149,12 @@ func (s *Store) write(ctx context.Context, work func(context.Context, *writer) e
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case s.w == nil:
-		return fmt.Errorf("%s: %w: it was opened for reading", s.path, store.ErrReadOnly)
+		return fmt.Errorf("%s: %w: it was opened read-only", s.path, store.ErrReadOnly)
 	}
 	ctx = context.WithoutCancel(ctx)
 	if s.w.moved() {
 		if err := s.renew(ctx); err != nil {
-			return fmt.Errorf("%s: its file was moved, and there is no new one: %w", s.path, s.wrapError(err))
+			return fmt.Errorf("%s: the file was moved, and a new one cannot be opened: %w", s.path, s.wrapError(err))
 		}
 	}
 	if err := writeTx(ctx, s.w.conn, func() error { return work(ctx, s.w) }); err != nil {
@@ -234,7 +235,7 @@ func (w *writer) record(ctx context.Context, r *zrelog.Record, tally tables.Tall
 	return nil
 }
 
-// keysPerMinute are the keys of a minute.
+// keysPerMinute is the number of keys in a minute.
 const keysPerMinute = 60_000_000 * slots
 
 // freeKey returns the first unused key from key on.

@@ -1,18 +1,19 @@
-// Package sqlite is part of zrelog: it stores a log in one SQLite file, the default of collectors.
-// Other programs can read it with SQLite's own tools, best with the view log.
+// Package sqlite is part of zrelog: it stores a log in one SQLite file, which is the default for
+// collectors. Other programs can read the file with standard SQLite tools; the view named log is
+// the easiest way.
 //
 // # Tables
 //
-// The key of a record is its time in microseconds times 1024, plus a number that
-// distinguishes the records of one microsecond. So rows are in the order of time, and so
-// are the results of the full-text index. That index has the words of a record, and also
-// its node, peer, group, level and event as words that no text can have. A filter needs a
-// single search in it, whatever it combines. The only other index is for presences.
+// A record's key is its time in microseconds times 1024, plus a counter for records in the same
+// microsecond. Rows and full-text search results are therefore in chronological order. The
+// full-text index contains a record's words, plus its node, peer, group, level and event as special
+// tokens that cannot occur in text, so any filter needs only one index lookup. The only other index
+// is for presence events.
 //
 // # Durability
 //
-// The database is in WAL mode with synchronous=NORMAL: when Append returns, the operating
-// system has the data. If the process ends, even by kill -9, nothing is lost. A power
-// failure may lose the commits since the last checkpoint, but damages nothing. With
-// Options.Sync, Append waits for the disk.
+// The database uses WAL mode with synchronous=NORMAL: when Append returns, the data has been handed
+// to the operating system. Nothing is lost if the process exits, even by kill -9. A power failure
+// may lose the commits since the last checkpoint, but does not corrupt the file. With Options.Sync,
+// Append waits until the data is on disk.
 package sqlite

@@ -46,9 +46,8 @@ func (w *writer) number(ctx context.Context, find, insert string, args ...any) (
 	return 0, err
 }
 
-// Tags are words in the index that no text can have: tagSign is neither a letter nor a
-// digit, but the tokenizer of the index treats every non-ASCII character as a part of a
-// word.
+// Tags are index tokens that cannot occur in text: tagSign is neither a letter nor a digit, but the
+// FTS tokenizer treats every non-ASCII character as part of a word.
 const (
 	tagSign  = "¤"
 	tagNode  = tagSign + "n"

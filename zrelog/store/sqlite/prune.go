@@ -21,9 +21,9 @@ const (
 
 // Prune implements store.Store.
 //
-// For Retention.Bytes, it removes a part of the records that corresponds to the excess
-// size. The full-text index shrinks some time later, so after a single call, the file may
-// still be too large, or somewhat smaller than necessary.
+// For Retention.Bytes, it removes records in proportion to the excess size. The full-text index
+// shrinks with a delay, so after one call the file may still be too large, or somewhat smaller than
+// necessary.
 func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, err error) {
 	s.reading.RLock()
 	before, err := tables.Before(ctx, reader{s.read}, r)

@@ -10,18 +10,18 @@ import (
 // unusedStep is how many rows one transaction checks for records.
 const unusedStep = 500
 
-// unusedRows has the tables whose rows are only needed by records that refer to them, in
-// the order in which rows become unused.
+// unusedRows lists the tables whose rows are needed only while records refer to them, in the order
+// in which their rows become unused.
 var unusedRows = []struct{ table, unused string }{
-	// Keep a run while its node has records, as it may have reported them.
+	// Keep a run while its node has records, because they may belong to it.
 	{"sources", "node NOT IN (SELECT node FROM minutes)"},
 	{"nodes", "NOT EXISTS (SELECT 1 FROM sources s WHERE s.node = nodes.id) AND " +
 		"NOT EXISTS (SELECT 1 FROM words WHERE words MATCH '\"" + tagPeer + "' || nodes.id || '\"')"},
 	{"groups", "NOT EXISTS (SELECT 1 FROM words WHERE words MATCH '\"" + tagGroup + "' || groups.id || '\"')"},
 }
 
-// pruneUnused removes rows that no record refers to, except the newest of each table. So
-// a peer that invents nodes can't fill the disk with their names.
+// pruneUnused deletes unreferenced rows, except the newest of each table, so that a peer cannot
+// fill the disk with invented node names.
 func (s *Store) pruneUnused(ctx context.Context) error {
 	for _, t := range unusedRows {
 		last := int64(0)

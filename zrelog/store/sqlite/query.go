@@ -61,12 +61,12 @@ func (s *Store) query(ctx context.Context, f *store.Filter) (page store.Page, er
 	return page, rows.Err()
 }
 
-// shortPrefix is the length from which the full-text index is used for a prefix.
+// shortPrefix is the minimum prefix length for which the full-text index is used.
 const shortPrefix = 3
 
-// scanned divides the words of a search into those to look for in the records, and those
-// for the index. For a short prefix, the index would collect the places of all matching
-// words with each query, which is slow if most records match.
+// scanned splits the search terms into those matched by scanning records and those looked up in the
+// index. For a short prefix, the index would collect the positions of all matching words on every
+// query, which is slow if most records match.
 func scanned(f *store.Filter) (scan, index []store.Term) {
 	for _, t := range store.Terms(f.Text) {
 		short := slices.ContainsFunc(t.Index()[0], func(w store.Term) bool { return w.Prefix && (len(w.Word) < shortPrefix || f.Limit == store.MaxLimit) })
@@ -101,7 +101,7 @@ func statement(f *store.Filter, match string, all bool) (string, []any) {
 	if !f.Until.IsZero() {
 		where, args = append(where, "r.filed < ?"), append(args, f.Until.UnixNano())
 	}
-	if f.Level >= zrelog.Info { // below, match has it
+	if f.Level >= zrelog.Info { // More severe levels are handled by match.
 		where, args = append(where, "r.level <= ?"), append(args, f.Level)
 	}
 	order := " DESC"

@@ -19,13 +19,13 @@ import (
 // the log to start a new one, or has mounted another disk.
 func (w *writer) moved() bool { return savefile.Moved(w.path, w.file) }
 
-// renew completes the file that was moved, and continues in the file at the path, which
-// it creates if necessary. The caller must hold mu.
+// renew checkpoints the file that was moved, and continues in the file at the original path,
+// creating it if necessary. The caller must hold mu.
 func (s *Store) renew(ctx context.Context) error {
 	s.reading.Lock()
 	defer s.reading.Unlock()
-	// SQLite has the last commits in a file that it finds by the path. They must get into
-	// the database before another file uses that name.
+	// The latest commits are in the WAL file, which SQLite finds by path. They must be checkpointed
+	// before another database takes that path.
 	if s.w.db != nil {
 		var busy, pages, done int
 		err := s.read.Close()
@@ -51,11 +51,11 @@ func (s *Store) renew(ctx context.Context) error {
 	return err
 }
 
-var errBusyReader = errors.New("another program reads the file that was moved")
+var errBusyReader = errors.New("another program is reading the moved file")
 
-// setAside saves the last commits of a file that was moved away from path and whose writer
-// was then killed. SQLite would delete them when it creates another file there. Nothing
-// shows where the file is now, so a warning tells the user how to give them back.
+// setAside preserves the WAL file of a database that was moved away from path and whose writer was
+// then killed. SQLite would delete it when creating a new database there. The database's new
+// location is unknown, so a warning tells the user how to reunite the two.
 func setAside(path string, log *slog.Logger) error {
 	info, err := os.Stat(path)
 	gone := errors.Is(err, fs.ErrNotExist) || err == nil && info.Mode().IsRegular() && info.Size() == 0
@@ -70,7 +70,7 @@ func setAside(path string, log *slog.Logger) error {
 		return err
 	}
 	if log != nil {
-		log.Warn("the log was moved, and its collector killed: to add the last records to the moved file, run mv "+aside+" MOVED-wal", "moved", path)
+		log.Warn("the log was moved and its collector was killed: to add the last records to the moved file, run mv "+aside+" MOVED-wal", "moved", path)
 	}
 	return nil
 }

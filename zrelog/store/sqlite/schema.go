@@ -11,9 +11,8 @@ import (
 // applicationID identifies a log in the header of the file: "ZLOG".
 const applicationID = 0x5a4c4f47
 
-// steps has the statements that upgrade the schema to each version, the first from an
-// empty file. PRAGMA user_version is the number of steps done. A released step never
-// changes.
+// steps contains the migrations to each schema version, starting from an empty file. PRAGMA
+// user_version records how many have been applied. A released step must never change.
 var steps = []string{step1, step2, step3}
 
 const step1 = `
@@ -113,24 +112,25 @@ FROM records r JOIN nodes n ON n.id = r.node JOIN sources s ON s.id = r.source
 // state is the state of a file, from its header.
 type state struct{ id, version, tables int }
 
-// versionOf reads the state of a file. The error says if it belongs to another program.
+// versionOf reads the state of a file. It returns an error if the file belongs to another program
+// or a later version.
 func versionOf(ctx context.Context, conn *sql.Conn) (v state, err error) {
 	err = conn.QueryRowContext(ctx, "SELECT (SELECT application_id FROM pragma_application_id), "+
 		"(SELECT user_version FROM pragma_user_version), (SELECT count(*) FROM sqlite_schema)").Scan(&v.id, &v.version, &v.tables)
 	switch {
 	case err != nil:
 	case v.id == applicationID && v.version > len(steps):
-		err = fmt.Errorf("%w: its schema has version %d, this program knows %d", store.ErrNewer, v.version, len(steps))
+		err = fmt.Errorf("%w: its schema version is %d, but this program supports up to %d", store.ErrNewer, v.version, len(steps))
 	case v.id != applicationID && (v.tables > 0 || v.version > 0 || v.id != 0):
-		err = fmt.Errorf("%w: it has the tables of another program", store.ErrForeign)
+		err = fmt.Errorf("%w: it contains another program's tables", store.ErrForeign)
 	}
 	return v, err
 }
 
-// errEmpty means that a file should have a log and is empty.
+// errEmpty means that a file that should contain a log is empty.
 var errEmpty = fmt.Errorf("%w: it is empty", store.ErrForeign)
 
-// migrate upgrades the schema to the present version.
+// migrate upgrades the schema to the current version.
 func migrate(ctx context.Context, conn *sql.Conn) error {
 	v, err := versionOf(ctx, conn)
 	if err != nil || v.version == len(steps) {

@@ -17,8 +17,8 @@ import (
 // queries with exactly the same condition.
 const presences = "event IN (1,2,3,4,7,8,9,12)"
 
-// Snapshot implements store.Store. It does a few searches in the index of presences for
-// each pair of nodes that ever met, whatever the number of records.
+// Snapshot implements store.Store. It needs a few index lookups for each pair of nodes that was
+// ever connected, regardless of the number of records.
 func (s *Store) Snapshot(ctx context.Context, at time.Time) (store.Snapshot, error) {
 	s.reading.RLock()
 	defer s.reading.RUnlock()
@@ -143,7 +143,10 @@ func (l *snapshotReader) latest(ctx context.Context, p presenceKey, events ...zr
 		case err != nil:
 			return err
 		case key > last:
-			last, a.Event, a.Run, a.Received = key, e, run, received
+			last = key
+			a.Event = e
+			a.Run = run
+			a.Received = received
 		}
 	}
 	if last >= 0 {

@@ -19,28 +19,28 @@ import (
 )
 
 const (
-	// readers is how many queries run at a time. Others wait.
+	// readers limits the number of concurrent queries.
 	readers = 4
 	// busyTimeout is the pragma for how long a statement waits for other programs, in milliseconds.
 	busyTimeout = "busy_timeout(5000)"
 	// writerCache and readerCache are the cache sizes of a connection, in KiB.
-	writerCache, readerCache = 64 << 10, 16 << 10
-	// walPages is the number of 4 KiB pages in the write-ahead log at which they are
-	// written to the database.
+	writerCache = 64 << 10
+	readerCache = 16 << 10
+	// walPages is the size of the write-ahead log, in 4 KiB pages, that triggers a checkpoint.
 	walPages = 4000
 )
 
-// Options is the configuration of Open. With the zero value, Open creates a missing file.
+// Options configures Open. With the zero value, Open creates the file if it does not exist.
 type Options struct {
 	// Existing makes Open return store.ErrMissing if there is no file.
 	Existing bool
 	// ReadOnly opens an existing file only for reading: Append and Prune return
 	// store.ErrReadOnly. Another program may write to the file at the same time.
 	ReadOnly bool
-	// Sync makes Append wait for the disk, so that even a power failure loses nothing. It
-	// costs some milliseconds for each batch.
+	// Sync makes Append wait until the data is on disk, so that it also survives a power failure.
+	// This costs a few milliseconds per batch.
 	Sync bool
-	// Logger receives warnings; nil for none.
+	// Logger receives warnings. If it is nil, nothing is logged.
 	Logger *slog.Logger
 }
 
@@ -53,16 +53,16 @@ type Store struct {
 	mu sync.Mutex
 	w  *writer // guarded by mu; nil if the file may only be read
 
-	// reading is read-locked by each query, and locked while the file is replaced. It
-	// comes after mu.
+	// reading is read-locked by each query, and write-locked while the file is replaced. Lock
+	// order: mu, reading.
 	reading sync.RWMutex
 	read    *sql.DB // guarded by reading
 }
 
 var _ store.Store = (*Store)(nil)
 
-// Open opens the log in the file at path. It upgrades a file of an earlier version,
-// unless that is read-only.
+// Open opens the log in the file at path. Unless o.ReadOnly is set, it upgrades a file from an
+// earlier version.
 func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 	s := &Store{path: path, opt: o}
 	defer func() {
@@ -90,8 +90,8 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 	}
 	err = s.checkVersion(ctx)
 	if code := sqlitefile.Code(err); (code == sqlitefile.ReadOnly || code == sqlitefile.CannotOpen) && !pending(path) {
-		// SQLite can't create its files beside the database. No program writes to the
-		// database then, so it can be read without them.
+		// SQLite cannot create its auxiliary files next to the database. No program can be writing
+		// to it then, so it is safe to read without them.
 		_ = s.read.Close()
 		if err = s.openReaders(source + "&immutable=1"); err == nil {
 			err = s.checkVersion(ctx)
@@ -114,7 +114,7 @@ func (s *Store) openReaders(source string) (err error) {
 	return err
 }
 
-// pending reports whether commits wait beside the database. Readers leave an empty file there.
+// pending reports whether the WAL file contains commits. Readers leave an empty one behind.
 func pending(path string) bool {
 	path, err := savefile.Store(path) // SQLite has its files there too
 	if err != nil {
@@ -144,12 +144,12 @@ func (s *Store) checkVersion(ctx context.Context) error {
 	case v.version == 0:
 		return errEmpty
 	case v.version < len(steps):
-		return fmt.Errorf("%w: its schema is of an earlier version, to be brought up to date by opening it for writing", store.ErrReadOnly)
+		return fmt.Errorf("%w: its schema is from an earlier version; open it for writing once to upgrade it", store.ErrReadOnly)
 	}
 	return nil
 }
 
-// Close implements store.Store. It may be called again.
+// Close implements store.Store. It is safe to call more than once.
 func (s *Store) Close() error {
 	s.closed.Store(true)
 	s.mu.Lock()

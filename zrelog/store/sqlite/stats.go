@@ -57,7 +57,7 @@ func sizeOf(ctx context.Context, q queryer) (bytes int64, err error) {
 	return bytes, err
 }
 
-// readTx runs work in a transaction that always sees the same state.
+// readTx runs work in a transaction with a consistent snapshot.
 func (s *Store) readTx(ctx context.Context, work func(tx *sql.Tx) error) error {
 	tx, err := s.read.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
 	if err != nil {

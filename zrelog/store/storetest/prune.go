@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// pruneShare tests Prune with a node that reports much, one whose clock is a day ahead,
-// and one that reports a line every minute.
+// pruneShare tests Prune with a noisy node, one whose clock is a day ahead, and one that logs a
+// line per minute.
 func pruneShare(t *testing.T, s store.Store) {
 	const quiet, talker, ahead = 1, 2, 3
 	for minute := range 60 {

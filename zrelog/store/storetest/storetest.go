@@ -1,4 +1,5 @@
-// Package storetest is part of zrelog: it tests implementations of store.Store.
+// Package storetest is part of zrelog: it is a conformance suite for implementations of
+// store.Store.
 package storetest
 
 import (
@@ -17,7 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// Run runs the tests. open must return a new, empty store, and close it with the test.
+// Run runs the suite. open must return a new, empty store, and close it when the test ends.
 func Run(t *testing.T, open func(t *testing.T) store.Store) {
 	for _, test := range []struct {
 		name string
@@ -66,7 +67,9 @@ func id(n int) zre.ID {
 func at(after time.Duration, n int, r zrelog.Record) zrelog.Record {
 	r.Time = start.Add(after).UnixNano()
 	r.Received = r.Time + int64(time.Millisecond)
-	r.Node, r.Run, r.Seq = id(n), 1, 7
+	r.Node = id(n)
+	r.Run = 1
+	r.Seq = 7
 	if r.Name == "" {
 		r.Name = fmt.Sprint("node-", n)
 	}

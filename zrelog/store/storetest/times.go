@@ -179,7 +179,8 @@ func pruneSize(t *testing.T, s store.Store) {
 func last(t *testing.T, s store.Store) {
 	numbered := func(run int64, seq uint64, name string) zrelog.Record {
 		r := at(time.Duration(seq)*time.Second, 1, zrelog.Record{Name: name})
-		r.Run, r.Seq = run, seq
+		r.Run = run
+		r.Seq = seq
 		return r
 	}
 	appendAll(t, s, numbered(5, 1, "a"), numbered(5, 3, "a"), numbered(6, 9, "a"), numbered(5, 2, "b"))

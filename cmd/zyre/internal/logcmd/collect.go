@@ -28,16 +28,16 @@ func newLogCollect() *cobra.Command {
 	var c logCollect
 	cmd := &cobra.Command{
 		Use:   "collect",
-		Short: "Collect the log of the mesh in a database",
-		Long: `Join the mesh as a collector and store what its nodes report, until interrupted.
-The database is made if there is none. Several collectors may run side by side,
-each with a database of its own. A service of systemd that names no database
-uses $STATE_DIRECTORY/mesh.db.
+		Short: "Collect the mesh's log in a database",
+		Long: `Join the mesh as a collector and store the records that nodes report, until
+interrupted. The database is created if it does not exist. You can run several
+collectors, each with its own database. Under systemd, the default database is
+$STATE_DIRECTORY/mesh.db.
 
-Stored records survive a kill -9. After a restart, nodes send the records that
-they still have. Missing records are stored as a GAP.`,
+Stored records survive kill -9. After a restart, nodes resend the records that
+they still have buffered. Any missing records are marked with a GAP record.`,
 		Example: `  zyre log collect --db mesh.db --keep 30d --max-size 20GB
-  zyre log collect --db mesh.db --http :8080   # http://127.0.0.1:8080 shows it
+  zyre log collect --db mesh.db --http :8080   # open http://127.0.0.1:8080
   ZYRE_LOG_DSN=postgres://zyre@db.example/log zyre log collect`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -49,9 +49,10 @@ they still have. Missing records are stored as a GAP.`,
 	}
 	to.add(cmd)
 	fs := cmd.Flags()
-	fs.StringVar(&c.keep, "keep", "", "remove records that are older: a `span` like 12h or 30d\n(default: keep all)")
-	fs.StringVar(&c.maxSize, "max-size", defaultSize, "remove the oldest records when the database has this\n`size`, like 500M or 20GB; none: no limit")
-	fs.BoolVar(&c.sync, "sync", false, "wait for the disk at each batch, so that a power\nfailure loses nothing either (SQLite)")
+	fs.StringVar(&c.keep, "keep", "", "delete records older than this `duration`, such as 12h or 30d (default: keep all)")
+	fs.StringVar(&c.maxSize, "max-size", defaultSize, "delete the oldest records when the database reaches this "+
+		"`size`, such as 500M or 20GB; \"none\" disables the limit")
+	fs.BoolVar(&c.sync, "sync", false, "sync each batch to disk, so that stored records also survive a power failure (SQLite only)")
 	addLogListen(cmd, &c.listen)
 	c.page.add(cmd)
 	flags.Add(cmd)
@@ -65,8 +66,8 @@ type logCollect struct {
 	listen        string
 	page          pageFlags
 
-	age   time.Duration // 0: all
-	bytes int64         // 0: all
+	age   time.Duration // 0 means no limit
+	bytes int64         // 0 means no limit
 }
 
 func (c *logCollect) check() (err error) {
@@ -75,7 +76,7 @@ func (c *logCollect) check() (err error) {
 			return console.Usagef("--keep: %w", err)
 		}
 		if c.age < time.Minute {
-			return console.Usagef("--keep %s: at least 1m", c.keep)
+			return console.Usagef("--keep %s: must be at least 1m", c.keep)
 		}
 	}
 	if c.maxSize != "" && c.maxSize != "none" {
@@ -83,7 +84,7 @@ func (c *logCollect) check() (err error) {
 			return console.Usagef("--max-size: %w", err)
 		}
 		if c.bytes < 1<<20 {
-			return console.Usagef("--max-size %s: at least 1M", c.maxSize)
+			return console.Usagef("--max-size %s: must be at least 1M", c.maxSize)
 		}
 	}
 	if err := console.CheckValue("--log-listen", zyre.Config{Listen: c.listen}); err != nil {
@@ -111,7 +112,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	if !cmd.Flags().Changed("max-size") { // keep an existing larger log whole
+	if !cmd.Flags().Changed("max-size") { // The default must not prune an existing log that is larger.
 		st, err := s.Stats(ctx)
 		if err != nil {
 			return err
@@ -135,7 +136,8 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 		defer p.close()
 		shown = p.page
-		cfg.Sink, web = shownSink{pruned, shown, &waiting}, p.url
+		cfg.Sink = shownSink{pruned, shown, &waiting}
+		web = p.url
 	}
 	defer collect.WatchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)
@@ -159,20 +161,21 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	return errors.Join(err, closeCollector(out, pal, col))
 }
 
-// closeCollector ends a collector and prints how much it has stored.
+// closeCollector closes the collector and prints how much it has stored.
 func closeCollector(out *console.Printer, pal console.Palette, col *collector.Collector) error {
 	complete := lifecycle.CloseInTime(col) == nil
 	return printCollected(out, pal, col.Stats(), complete)
 }
 
-// printCollected prints the last line. It returns an error unless all that was received is stored.
+// printCollected prints the summary line. It returns an error if some received records may not have
+// been stored.
 func printCollected(out *console.Printer, pal console.Palette, st collector.Stats, complete bool) (err error) {
 	missing := fmt.Sprint(st.Lost)
 	if !complete {
-		// This is a bound, because a silent database does not tell which of them it has.
+		// This is an upper bound: an unresponsive database may have stored some of them.
 		unstored := st.Received + st.Gaps - st.Duplicates - st.Stored
 		missing = fmt.Sprint("up to ", st.Lost+unstored)
-		err = fmt.Errorf("up to %d of the last records are not stored: the database has not taken them within %v", unstored, lifecycle.CloseTimeout)
+		err = fmt.Errorf("up to %d of the last records are not stored: the database did not accept them within %v", unstored, lifecycle.CloseTimeout)
 	}
 	out.Object(jsonCollected{"COLLECTED", st.Stored, st.Lost})
 	out.Linef("%s stored %d records, %s more are missing", pal.Faint(out.Clock()), st.Stored, missing)
@@ -189,7 +192,7 @@ func printCollecting(out *console.Printer, pal console.Palette, col *collector.C
 	} else {
 		out.Linef("%s %s collects at %s", pal.Faint(out.Clock()), console.NameWithID(col.Node().Name(), col.Node().ID()), col.Endpoint())
 		if web != "" {
-			out.Linef("%s the mesh is shown at %s", pal.Faint(out.Clock()), web)
+			out.Linef("%s the live page is at %s", pal.Faint(out.Clock()), web)
 		}
 	}
 }

@@ -15,8 +15,8 @@ var recordColumns = []string{
 	"time", "received", "level", "event", "node", "name", "peer", "group", "text", "attrs", "run", "seq", "replayed", "cut",
 }
 
-// recordTable writes records as comma-separated values (RFC 4180), with a header. Text of
-// nodes is escaped, so that neither a spreadsheet nor a terminal interprets it.
+// recordTable writes records as CSV (RFC 4180) with a header row. Text from nodes is escaped so
+// that spreadsheets and terminals do not interpret it.
 type recordTable struct {
 	w    *csv.Writer
 	head bool
@@ -34,7 +34,7 @@ func (t *recordTable) record(r *zrelog.Record) {
 	t.row = append(t.row[:0], jsonTime(r.Time), jsonTime(r.Received), r.Level.String(), r.Event.String(), jsonID(r.Node), cell(r.Name),
 		jsonID(r.Peer), cell(r.Group), cell(r.Text), cell(attrs), strconv.FormatInt(r.Run, 10), strconv.FormatUint(r.Seq, 10),
 		strconv.FormatBool(r.Replayed), strconv.FormatBool(r.Cut))
-	_ = t.w.Write(t.row) // the error sticks to w
+	_ = t.w.Write(t.row) // flush reports the error.
 }
 
 func cell(s string) string { return safetext.Cell(safetext.Lines(s)) }

@@ -29,21 +29,24 @@ type filterFlags struct {
 func (f *filterFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.addTimes(cmd)
-	fs.StringArrayVar(&f.nodes, "node", nil, "reported by this `node`: a name, an ID or its\nbeginning; may be repeated")
-	fs.StringArrayVar(&f.peers, "peer", nil, "about this `peer`, named like a node; may be repeated")
-	fs.StringArrayVar(&f.groups, "group", nil, "about this `group`; may be repeated")
-	fs.StringSliceVar(&f.events, "event", nil, "one of these `events`: text, join, leave, enter, exit,\nsend, recv, evasive, silent, leader, gap, status,\nheard")
-	fs.StringVar(&f.level, "level", "", "as important as this `level` or more: error,\nwarning, info, debug")
-	fs.StringVar(&f.text, "text", "", "with all these `words` in the text or the attributes;\nconn* matches words that begin with conn")
+	fs.StringArrayVar(&f.nodes, "node", nil, "only records reported by this `node` (a name, ID or ID prefix); may be repeated")
+	fs.StringArrayVar(&f.peers, "peer", nil, "only records about this `peer` (a name, ID or ID prefix); may be repeated")
+	fs.StringArrayVar(&f.groups, "group", nil, "only records about this `group`; may be repeated")
+	fs.StringSliceVar(&f.events, "event", nil, "only these `events`: text, join, leave, enter, exit, send, recv, "+
+		"evasive, silent, leader, gap, status, heard")
+	fs.StringVar(&f.level, "level", "", "only records of this `level` or more severe: error, warning, info or debug")
+	fs.StringVar(&f.text, "text", "", "only records with all of these `words` in their text or attributes; conn* "+
+		"matches words that start with conn")
 }
 
 func (f *filterFlags) addTimes(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.StringVar(&f.since, "since", "", "from this `time` on: 90s, 3h, 2d ago, or as in\n2026-03-01T12:00:00Z, '2026-03-01 12:00', 12:00")
-	fs.StringVar(&f.until, "until", "", "before this `time`")
+	fs.StringVar(&f.since, "since", "", "only records since this `time`: an age (90s, 3h, 2d) or a timestamp "+
+		"(2026-03-01T12:00:00Z, '2026-03-01 12:00', 12:00)")
+	fs.StringVar(&f.until, "until", "", "only records before this `time`")
 }
 
-// filter returns the filter of the flags. It looks up the names of nodes in s.
+// filter converts the flags to a store filter, resolving node names in s.
 func (f *filterFlags) filter(ctx context.Context, s store.Store) (store.Filter, error) {
 	filter := store.Filter{Groups: f.groups, Text: f.text}
 	now := time.Now()
@@ -79,8 +82,8 @@ func (f *filterFlags) filter(ctx context.Context, s store.Store) (store.Filter, 
 	return filter, err
 }
 
-// findLogged returns the IDs of the nodes in whom. A name means all nodes that have it,
-// because a restarted node has a new ID.
+// findLogged resolves the names, IDs and ID prefixes in whom. A name matches every node that used
+// it, because a node gets a new ID when it restarts.
 func findLogged(all []store.Node, whom []string) (ids []zyre.ID, err error) {
 	for _, who := range whom {
 		if id, err := zyre.ParseID(who); err == nil {
@@ -103,7 +106,7 @@ func findLogged(all []store.Node, whom []string) (ids []zyre.ID, err error) {
 			}
 		}
 		if len(ids) == n {
-			return nil, fmt.Errorf("no node in the log is called %q, and no ID begins so; zyre log stats lists them", who)
+			return nil, fmt.Errorf("no node in the log has the name or ID prefix %q; run \"zyre log stats\" to list the nodes", who)
 		}
 	}
 	slices.SortFunc(ids, zyre.ID.Compare)
@@ -117,7 +120,7 @@ func beginsID(id zyre.ID, digits string) bool {
 // timeForms are the accepted formats of a time. Those without a zone are in local time.
 var timeForms = []string{time.RFC3339Nano, "2006-01-02T15:04:05", "2006-01-02 15:04:05", "2006-01-02 15:04", "2006-01-02"}
 
-// parseWhen reads a time, or a duration before now. An empty text is the zero time.
+// parseWhen parses a timestamp, or a duration before now. It returns the zero time for "".
 func parseWhen(s string, now time.Time) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
@@ -131,11 +134,12 @@ func parseWhen(s string, now time.Time) (time.Time, error) {
 			return t, nil
 		}
 	}
-	for _, form := range []string{"15:04", "15:04:05"} { // of today
+	for _, form := range []string{"15:04", "15:04:05"} { // today
 		if t, err := time.ParseInLocation(form, s, time.Local); err == nil {
 			y, m, d := now.Local().Date()
 			return time.Date(y, m, d, t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), time.Local), nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("want a span like 90s, 3h or 2d, or a time like 2026-03-01T12:00:00Z, \"2026-03-01 12:00\" or 12:00")
+	return time.Time{}, fmt.Errorf("expected an age such as 90s, 3h or 2d, or a time such as 2026-03-01T12:00:00Z, " +
+		"\"2026-03-01 12:00\" or 12:00")
 }

@@ -14,26 +14,27 @@ import (
 )
 
 func addFold(cmd *cobra.Command, fold *bool) {
-	cmd.Flags().BoolVar(fold, "fold", false, "print one line for each fact: if one of 40 nodes goes\nmissing, the log has 80 records about it")
+	cmd.Flags().BoolVar(fold, "fold", false, "merge related records into one line (when one of 40 nodes goes offline, "+
+		"the log has 80 records about it)")
 }
 
-// foldPrinter prints facts as the live page shows them.
+// foldPrinter prints merged records, as the live page shows them.
 type foldPrinter struct {
 	out  *console.Printer
 	pal  console.Palette
 	days recordPrinter
-	last int64             // the ID of the latest row printed
-	told map[int64]toldRow // the content of the latest rows when they were printed
+	last int64                // the ID of the latest row printed
+	told map[int64]printedRow // the content of the latest rows when they were printed
 }
 
-// toldRow is the printed content of a row.
-type toldRow struct {
+// printedRow is the printed content of a row.
+type printedRow struct {
 	kind  story.Kind
 	nodes int
 }
 
 func newFoldPrinter(out *console.Printer, pal console.Palette) *foldPrinter {
-	return &foldPrinter{out: out, pal: pal, days: recordPrinter{out: out, pal: pal}, told: map[int64]toldRow{}}
+	return &foldPrinter{out: out, pal: pal, days: recordPrinter{out: out, pal: pal}, told: map[int64]printedRow{}}
 }
 
 func (p *foldPrinter) row(r *story.Row) {
@@ -46,14 +47,15 @@ func (p *foldPrinter) row(r *story.Row) {
 	p.out.Linef("%s", line)
 }
 
-// settled prints the rows whose reports are complete, and those that have become worse.
+// settled prints the rows that are no longer receiving reports, and reprints those that have become
+// more severe.
 func (p *foldPrinter) settled(s *story.Story, now time.Time) (printed int) {
 	for _, r := range s.Rows() {
 		if r.ID > p.last && now.UnixNano()-r.Last < int64(foldDelay) {
 			break
 		}
 		before, told := p.told[r.ID]
-		if now := (toldRow{r.Kind, len(r.Nodes)}); r.ID > p.last || told && before != now && r.Kind != story.Visits {
+		if now := (printedRow{r.Kind, len(r.Nodes)}); r.ID > p.last || told && before != now && r.Kind != story.Visits {
 			p.row(r)
 			p.last, p.told[r.ID] = max(p.last, r.ID), now
 			printed++
@@ -67,25 +69,25 @@ func (p *foldPrinter) settled(s *story.Story, now time.Time) (printed int) {
 	return printed
 }
 
-// foldDelay is the time between the latest report of a fact and its line.
+// foldDelay is how long a row must go without new reports before it is printed.
 const foldDelay = time.Second
 
-// foldLog prints facts from the records that f selects: the first or the last limit
-// facts.
+// foldLog merges the records that match f into rows, and prints the first or last limit rows.
 func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, first bool, w io.Writer) error {
-	tale, end := story.New(), int64(0)
-	f.Oldest, f.Limit = true, 0
+	timeline, end := story.New(), int64(0)
+	f.Oldest = true
+	f.Limit = 0
 	for e, err := range store.All(ctx, s, f) {
 		if err != nil {
 			return err
 		}
 		if c, ok := story.ChangeOf(&e.Record); ok {
-			tale.Add(&c)
+			timeline.Add(&c)
 			end = max(end, c.At)
 		}
 	}
-	tale.Settle(end + int64(2*time.Second))
-	rows := tale.Rows()
+	timeline.Settle(end + int64(2*time.Second))
+	rows := timeline.Rows()
 	if n := len(rows) - limit; n > 0 && first {
 		rows = rows[:limit]
 	} else if n > 0 {
@@ -98,7 +100,7 @@ func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, firs
 	return p.out.Flush()
 }
 
-// fold makes the sink print facts instead of records, until ctx ends.
+// fold prints merged rows instead of individual records, until ctx is done.
 func (s *tailSink) fold(ctx context.Context) {
 	tick := time.NewTicker(foldDelay / 4)
 	defer tick.Stop()
@@ -108,8 +110,8 @@ func (s *tailSink) fold(ctx context.Context) {
 			return
 		case now := <-tick.C:
 			s.hold.Lock()
-			s.tale.Settle(now.UnixNano())
-			s.printed += s.facts.settled(s.tale, now)
+			s.timeline.Settle(now.UnixNano())
+			s.printed += s.facts.settled(s.timeline, now)
 			err := s.out.Flush()
 			if s.err == nil {
 				s.err = err
@@ -124,9 +126,9 @@ func (s *tailSink) fold(ctx context.Context) {
 	}
 }
 
-// learn adds a record to the facts. The caller must hold s.hold.
+// learn merges a record into the rows. The caller must hold s.hold.
 func (s *tailSink) learn(r *zrelog.Record) {
 	if c, ok := story.ChangeOf(r); ok {
-		s.tale.Add(&c)
+		s.timeline.Add(&c)
 	}
 }

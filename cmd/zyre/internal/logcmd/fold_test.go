@@ -48,9 +48,9 @@ func TestFold(t *testing.T) {
 		first bool
 		want  string
 	}{
-		{100, false, "-- 2026-03-01 --\n12:00:00 10 nodes came\n12:01:00 node-d went missing  Seen by all 9\n"},
+		{100, false, "-- 2026-03-01 --\n12:00:00 10 nodes connected\n12:01:00 node-d went missing  Seen by all 9\n"},
 		{1, false, "-- 2026-03-01 --\n12:01:00 node-d went missing  Seen by all 9\n"},
-		{1, true, "-- 2026-03-01 --\n12:00:00 10 nodes came\n"},
+		{1, true, "-- 2026-03-01 --\n12:00:00 10 nodes connected\n"},
 	} {
 		var out strings.Builder
 		if err := foldLog(t.Context(), s, store.Filter{}, c.limit, c.first, &out); err != nil || out.String() != c.want {

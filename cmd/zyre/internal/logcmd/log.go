@@ -12,15 +12,15 @@ import (
 func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "log",
-		Short: "Use the log of the mesh: events and lines of all nodes",
-		Long: `Nodes send their events, and the log lines of their applications, to all
-collectors of the mesh. So do the commands of zyre that join a mesh, unless
---report=false.`,
+		Short: "Collect, search and write the mesh-wide log",
+		Long: `Work with the mesh-wide log. Nodes send their events and their applications' log
+lines to every collector in the mesh. The zyre commands that join a mesh do so
+too, unless you pass --report=false.`,
 		Example: `  zyre log tail                   # print it live
   zyre log collect --db mesh.db   # store it
   zyre log query --db mesh.db --since 1h --level warning
   zyre log write "pump started"   # add a line
-  zyre listen --report=false      # a node that tells no collector`,
+  zyre listen --report=false      # run a node that does not report`,
 		Args: cli.NoSuchCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}

@@ -25,7 +25,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// pageFlags are the flags of the live page.
+// pageFlags holds the flags of the live page.
 type pageFlags struct {
 	addr      string
 	tokenFile string
@@ -33,25 +33,28 @@ type pageFlags struct {
 }
 
 func (f *pageFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.addr, "http", "", "serve the live page and /metrics at this `address`,\nhost:port; without a host: 127.0.0.1")
-	cli.PathVar(cmd.Flags(), &f.tokenFile, "http-token-file", "require the token in this `file` to open the page;\nneeded unless --http is a loopback address")
-	cmd.Flags().StringSliceVar(&f.hosts, "http-host", nil, "additional host `name` under which the page may be\nopened without a token, such as that of a proxy; may be\nrepeated")
+	cmd.Flags().StringVar(&f.addr, "http", "", "serve the live page and /metrics on this `address` (host:port; the "+
+		"default host is 127.0.0.1)")
+	cli.PathVar(cmd.Flags(), &f.tokenFile, "http-token-file", "require the token in this `file` to open the page; "+
+		"mandatory unless --http is a loopback address")
+	cmd.Flags().StringSliceVar(&f.hosts, "http-host", nil, "additional host `name` at which the page can be opened "+
+		"without a token, such as a proxy's; may be repeated")
 }
 
-// minToken is the shortest token in bytes: 16 random bytes are 32 hex digits.
+// minToken is the minimum token length in bytes. (16 random bytes give 32 hex digits.)
 const minToken = 16
 
-// check returns the address to listen at, and the token.
+// check validates the flags and returns the listen address and the token.
 func (f *pageFlags) check() (addr, token string, err error) {
 	if f.addr == "" {
 		if f.tokenFile != "" {
-			return "", "", console.Usagef("--http-token-file without --http: there is no page")
+			return "", "", console.Usagef("--http-token-file requires --http")
 		}
 		return "", "", nil
 	}
 	host, port, err := net.SplitHostPort(cli.CleanAddress(f.addr))
 	if _, badPort := strconv.ParseUint(port, 10, 16); err != nil || badPort != nil {
-		return "", "", console.Usagef("--http %q: want host:port, like 127.0.0.1:8080, or :8080", f.addr)
+		return "", "", console.Usagef("--http %q: expected host:port, such as 127.0.0.1:8080 or :8080", f.addr)
 	}
 	if host == "" {
 		host = "127.0.0.1"
@@ -63,8 +66,8 @@ func (f *pageFlags) check() (addr, token string, err error) {
 	}
 	ip, err := netip.ParseAddr(host)
 	if loopback := host == "localhost" || err == nil && ip.IsLoopback(); !loopback && token == "" {
-		return "", "", console.Usagef("--http %s can be reached by others: give a token that they must know with --http-token-file FILE,\n"+
-			"made for instance by: openssl rand -hex 16 >FILE", f.addr)
+		return "", "", console.Usagef("--http %s is reachable from other hosts: require a token with --http-token-file "+
+			"FILE\nto create one, run: openssl rand -hex 16 >FILE", f.addr)
 	}
 	return net.JoinHostPort(host, port), token, nil
 }
@@ -76,7 +79,7 @@ func readToken(file string) (string, error) {
 	}
 	token := strings.TrimSpace(text)
 	if len(token) < minToken {
-		return "", console.Usagef("--http-token-file %s: the token has %d bytes, want %d at least", file, len(token), minToken)
+		return "", console.Usagef("--http-token-file %s: the token is %d bytes long, but must be at least %d", file, len(token), minToken)
 	}
 	return token, nil
 }
@@ -84,7 +87,7 @@ func readToken(file string) (string, error) {
 // pageLimits leave most of the usual 1024 file descriptors to the collector's peers and database.
 var pageLimits = connlimit.Limits{Anonymous: 128, Admitted: 256, PerAddress: 128}
 
-// pageServer is the live page while it is served.
+// pageServer is the HTTP server of the live page.
 type pageServer struct {
 	page   *page.Page
 	server *http.Server
@@ -92,8 +95,8 @@ type pageServer struct {
 	url    string
 }
 
-// pageURL returns the URL of the page, with an address of this computer if the page is
-// served at all of them.
+// pageURL returns the URL of the page. For a wildcard listen address, it uses one of this host's
+// addresses.
 func pageURL(at net.Addr) string {
 	if tcp, ok := at.(*net.TCPAddr); ok && tcp.IP.IsUnspecified() {
 		return "http://" + net.JoinHostPort(ownAddress(), strconv.Itoa(tcp.Port)) + "/"
@@ -101,7 +104,8 @@ func pageURL(at net.Addr) string {
 	return "http://" + at.String() + "/"
 }
 
-// ownAddress returns an address at which other computers reach this one, or that of loopback.
+// ownAddress returns an address at which other hosts can reach this one, or else the loopback
+// address.
 func ownAddress() string {
 	ifaces, _ := netif.List()
 	for _, ifc := range ifaces {
@@ -114,7 +118,7 @@ func ownAddress() string {
 	return "127.0.0.1"
 }
 
-// servePage starts to serve; addr comes from check.
+// servePage starts serving the page on addr, as returned by check.
 func servePage(ctx context.Context, addr string, opt page.Options) (*pageServer, error) {
 	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", addr)
 	if err != nil {
@@ -132,7 +136,7 @@ func servePage(ctx context.Context, addr string, opt page.Options) (*pageServer,
 	go func() {
 		defer close(s.done)
 		if err := s.server.Serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {
-			opt.Log.Error("the page is not served anymore", "err", err)
+			opt.Log.Error("the live page's server has failed", "err", err)
 		}
 	}()
 	return s, nil
@@ -148,11 +152,10 @@ func (s *pageServer) close() {
 	<-s.done
 }
 
-// waitingSince is the time since which records have waited for the store. It is safe for
-// concurrent use.
+// waitingSince records when the pending write to the store began. It is safe for concurrent use.
 type waitingSince struct{ since atomic.Pointer[time.Time] }
 
-// get returns the zero time if no records wait.
+// get returns the zero time if no write is pending.
 func (w *waitingSince) get() time.Time {
 	if since := w.since.Load(); since != nil {
 		return *since
@@ -169,7 +172,7 @@ type shownSink struct {
 
 func (s shownSink) Append(ctx context.Context, records []zrelog.Record) error {
 	now := time.Now()
-	s.waiting.since.CompareAndSwap(nil, &now) // after a failure, the earlier time stays
+	s.waiting.since.CompareAndSwap(nil, &now) // A retry keeps the time of the first attempt.
 	err := s.Store.Append(ctx, records)
 	if err == nil {
 		s.waiting.since.Store(nil)

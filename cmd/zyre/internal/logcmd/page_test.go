@@ -21,7 +21,7 @@ func TestCollectServesThePage(t *testing.T) {
 	port := clitest.Port(t)
 	db := filepath.Join(t.TempDir(), "log.db")
 	c := clitest.Start(t, strings.NewReader(""), clitest.OnLoopback(port, "log", "collect", "--name", "col", "--db", db, "--http", "127.0.0.1:0")...)
-	c.Want("the mesh is shown at http://127.0.0.1:")
+	c.Want("the live page is at http://127.0.0.1:")
 	url := regexp.MustCompile(`http://127\.0\.0\.1:\d+/`).FindString(c.Stdout.String())
 	get := func(path string) string {
 		t.Helper()
@@ -77,11 +77,11 @@ func TestPageFlags(t *testing.T) {
 		{pageFlags{addr: "0.0.0.0:80", tokenFile: good}, "0.0.0.0:80", ""},
 		{pageFlags{addr: "0.0.0.0:80"}, "", "--http-token-file FILE"},
 		{pageFlags{addr: "host.example:80"}, "", "--http-token-file FILE"},
-		{pageFlags{addr: "8080"}, "", "want host:port"},
-		{pageFlags{addr: ":http"}, "", "want host:port"},
-		{pageFlags{addr: ":80", tokenFile: short}, "", "want 16 at least"},
+		{pageFlags{addr: "8080"}, "", "expected host:port"},
+		{pageFlags{addr: ":http"}, "", "expected host:port"},
+		{pageFlags{addr: ":80", tokenFile: short}, "", "must be at least 16"},
 		{pageFlags{addr: ":80", tokenFile: filepath.Join(dir, "none")}, "", syscall.ENOENT.Error()},
-		{pageFlags{tokenFile: good}, "", "there is no page"},
+		{pageFlags{tokenFile: good}, "", "requires --http"},
 	} {
 		addr, _, err := c.flags.check()
 		if addr != c.addr || (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {

@@ -25,9 +25,9 @@ func newLogQuery() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "query",
 		Short: "Search a stored log",
-		Long: `Print the records that match all flags, in the order of time: the last --limit
-of them, or the first with --first. If a flag is repeated, one of its values
-must match.`,
+		Long: `Print the records that match all filters, in chronological order. By default the
+last --limit records are printed; use --first for the first ones. A repeated
+filter matches any of its values.`,
 		Example: `  zyre log query --db mesh.db --since 1h --level warning
   zyre log query --db mesh.db --node alice --peer bob --event enter,exit
   zyre log query --db mesh.db --since 1d --fold
@@ -36,9 +36,9 @@ must match.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case limit < 1:
-				return console.Usagef("--limit %d: want 1 or more", limit)
+				return console.Usagef("--limit %d: must be at least 1", limit)
 			case form.json && form.csv:
-				return console.Usagef("--json or --csv, not both")
+				return console.Usagef("--json and --csv cannot be used together")
 			}
 			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
 				f, err := which.filter(ctx, s)
@@ -54,7 +54,7 @@ must match.`,
 					return err
 				}
 				if more {
-					_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "There are more: these are the %s %d; --limit has more of them.\n",
+					_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "Showing only the %s %d records; raise --limit to see more.\n",
 						map[bool]string{true: "first", false: "last"}[first], limit)
 				}
 				return nil
@@ -64,7 +64,7 @@ must match.`,
 	from.add(cmd)
 	which.add(cmd)
 	cmd.Flags().IntVar(&limit, "limit", store.DefaultLimit, "print at most `N` records")
-	cmd.Flags().BoolVar(&first, "first", false, "the first ones instead of the last")
+	cmd.Flags().BoolVar(&first, "first", false, "print the first matching records instead of the last")
 	addFold(cmd, &fold)
 	form.add(cmd)
 	return cmd
@@ -78,7 +78,8 @@ func upTo(ctx context.Context, s store.Store, f store.Filter, limit int, first b
 		if from, more, err = placeOf(ctx, s, f, limit); err != nil || from.IsZero() {
 			return false, err
 		}
-		f.Oldest, f.After = true, store.Cursor{At: from.At, Seq: from.Seq - 1}
+		f.Oldest = true
+		f.After = store.Cursor{At: from.At, Seq: from.Seq - 1}
 	}
 	n := 0
 	for e, err := range store.All(ctx, s, f) {
@@ -94,8 +95,8 @@ func upTo(ctx context.Context, s store.Store, f store.Filter, limit int, first b
 	return more, nil
 }
 
-// placeOf returns the place of the last record but limit, and whether there are more
-// before it. It keeps one record in memory.
+// placeOf returns the cursor of the oldest of the last limit records, and whether older ones exist.
+// It keeps only one record in memory.
 func placeOf(ctx context.Context, s store.Store, f store.Filter, limit int) (place store.Cursor, more bool, err error) {
 	f.Limit = limit + 1
 	n := 0
@@ -118,10 +119,11 @@ func newLogExport() *cobra.Command {
 	form := recordForm{json: true}
 	cmd := &cobra.Command{
 		Use:   "export [FILE]",
-		Short: "Export a stored log for other programs",
-		Long: `Write all records that match the flags, oldest first, to a file or to standard
-output: one JSON object per line, or CSV. Newer records that are stored
-meanwhile are included. A file is replaced once it is complete.`,
+		Short: "Export a stored log as JSON lines or CSV",
+		Long: `Write all records that match the filters, oldest first, to FILE or standard
+output, as one JSON object per line or as CSV. Newer records that are stored
+during the export are included. An existing FILE is replaced only when the
+export is complete.`,
 		Example: `  zyre log export --db mesh.db mesh.jsonl
   zyre log export --db mesh.db --csv --since 7d week.csv
   zyre log export --db mesh.db --event exit | jq -r .attrs.reason`,
@@ -162,7 +164,7 @@ type recordForm struct{ json, csv bool }
 
 func (f *recordForm) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
-	cmd.Flags().BoolVar(&f.csv, "csv", false, "print a table of comma-separated values")
+	cmd.Flags().BoolVar(&f.csv, "csv", false, "print CSV")
 }
 
 func (f *recordForm) printer(w io.Writer) *recordPrinter {
@@ -173,12 +175,12 @@ func (f *recordForm) printer(w io.Writer) *recordPrinter {
 	return p
 }
 
-// recordPrinter prints records in one of the forms.
+// recordPrinter prints records as text, JSON or CSV.
 type recordPrinter struct {
 	out   *console.Printer
 	pal   console.Palette
 	table *recordTable // nil if not CSV
-	day   string       // of the record before
+	day   string       // date of the previous record
 }
 
 func (p *recordPrinter) record(r *zrelog.Record) {
@@ -193,7 +195,7 @@ func (p *recordPrinter) record(r *zrelog.Record) {
 	}
 }
 
-// dayOf prints the date when a new day begins, because lines have only the time.
+// dayOf prints the date when it changes, because record lines show only the time.
 func (p *recordPrinter) dayOf(t time.Time) {
 	if day := t.Local().Format(time.DateOnly); day != p.day {
 		p.day = day

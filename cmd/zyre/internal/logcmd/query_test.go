@@ -87,7 +87,7 @@ func TestLogQuery(t *testing.T) {
 		if code != cli.ExitOK || strings.Join(got, " ") != want {
 			t.Errorf("%s: exit code %d, %q, want %q; stderr %q", line, code, got, want, stderr)
 		}
-		if more := strings.Contains(stderr, "There are more"); more != strings.Contains(line, "--limit 2") {
+		if more := strings.Contains(stderr, "raise --limit to see more"); more != strings.Contains(line, "--limit 2") {
 			t.Errorf("%s: stderr %q", line, stderr)
 		}
 	}
@@ -171,7 +171,7 @@ func TestLogStats(t *testing.T) {
 func TestLogTrace(t *testing.T) {
 	db := storedLog(t)
 	code, stdout, stderr := clitest.Execute(t, "", "log", "trace", "alice", "B0", "--db", db)
-	want := `The clock of bob B00000 is 2.0 s ± 20 ms ahead of that of alice A10000, by one meeting.
+	want := `The clock of bob B00000 is 2.0 s ± 20 ms ahead of that of alice A10000, based on one connection.
               alice A10000          bob B00000
 -- 2026-03-01 --
 12:00:00.000  ENTER                 ENTER  +0.0 ms
@@ -202,23 +202,23 @@ func TestLogOfNothingIsAnError(t *testing.T) {
 		says string
 	}{
 		{"query --db " + filepath.Join(dir, "none.db"), cli.ExitFailure, "none.db: no such database"},
-		{"stats --db " + text, cli.ExitFailure, "notes.txt: not the database of a log"},
-		{"export --db " + db + " --node dave", cli.ExitFailure, `no node in the log is called "dave"`},
+		{"stats --db " + text, cli.ExitFailure, "notes.txt: not a log database"},
+		{"export --db " + db + " --node dave", cli.ExitFailure, `no node in the log has the name or ID prefix "dave"`},
 		{"trace alice dave --db " + db, cli.ExitFailure, `"dave"`},
-		{"trace alice A1 --db " + db, cli.ExitUsage, "are one node"},
+		{"trace alice A1 --db " + db, cli.ExitUsage, "are the same node"},
 		{"trace alice --db " + db, cli.ExitUsage, "expects the two nodes"},
-		{"query", cli.ExitUsage, "want --db FILE"},
-		{"query --db a --dsn b", cli.ExitUsage, "not both"},
-		{"query --since yesterday --db " + db, cli.ExitUsage, "want a span"},
+		{"query", cli.ExitUsage, "pass --db FILE"},
+		{"query --db a --dsn b", cli.ExitUsage, "cannot be used together"},
+		{"query --since yesterday --db " + db, cli.ExitUsage, "expected an age"},
 		{"query --level loud --db " + db, cli.ExitUsage, "--level"},
 		{"query --event party --db " + db, cli.ExitUsage, "--event"},
 		{"query --text ?! --db " + db, cli.ExitUsage, "no word"},
 		{"query --limit 0 --db " + db, cli.ExitUsage, "--limit 0"},
-		{"query --json --csv --db " + db, cli.ExitUsage, "not both"},
+		{"query --json --csv --db " + db, cli.ExitUsage, "cannot be used together"},
 		{"collect --keep 1x --db " + db, cli.ExitUsage, "--keep"},
 		{"collect --keep 1s --db " + db, cli.ExitUsage, "at least 1m"},
 		{"collect --max-size much --db " + db, cli.ExitUsage, "--max-size"},
-		{"collect --interface lo --db " + text, cli.ExitFailure, "not the database of a log"},
+		{"collect --interface lo --db " + text, cli.ExitFailure, "not a log database"},
 		{"query --dsn postgres://nobody:s3cret@127.0.0.1:1/log", cli.ExitFailure, "postgres: "},
 	} {
 		code, stdout, stderr := clitest.Execute(t, "", append([]string{"log"}, strings.Fields(c.line)...)...)

@@ -40,7 +40,7 @@ func recordLine(r *zrelog.Record, pal console.Palette) string {
 	return line
 }
 
-// reporter returns the node that reports, or the hash of an unknown one.
+// reporter returns the name of the reporting node, or its hash if the node is unknown.
 func reporter(r *zrelog.Record) string {
 	if hash, ok := r.Attrs[zrelog.AttrHash].(int64); ok && r.Node.IsZero() {
 		return fmt.Sprintf("#%04X", hash)
@@ -48,7 +48,7 @@ func reporter(r *zrelog.Record) string {
 	return console.NameWithID(r.Name, r.Node) + console.OfMember(r.Name, textOf(r, zrelog.AttrMember))
 }
 
-// textOf returns an attribute that is text, or "".
+// textOf returns a string attribute, or "".
 func textOf(r *zrelog.Record, attr string) string {
 	text, _ := r.Attrs[attr].(string)
 	return text
@@ -66,14 +66,14 @@ func subject(r *zrelog.Record) string {
 	switch {
 	case !r.Peer.IsZero():
 		return console.NameWithID(r.Text, r.Peer) + console.OfMember(r.Text, textOf(r, zrelog.AttrPeerMember))
-	case r.Text == r.Name: // the node's own doings
+	case r.Text == r.Name: // an event about the node itself
 		return ""
 	}
 	return console.Escape(r.Text)
 }
 
-// attributes returns the attributes as name=value, sorted. Those of a group have its name
-// in front.
+// attributes formats the attributes as sorted name=value pairs. Nested attributes are prefixed with
+// their group's name.
 func attributes(r *zrelog.Record, pal console.Palette) string {
 	var list []string
 	var walk func(prefix string, attrs map[string]any)
@@ -93,7 +93,7 @@ func attributes(r *zrelog.Record, pal console.Palette) string {
 	return strings.Join(list, " ")
 }
 
-// value returns the value of an attribute, in quotes if it contains a blank.
+// value formats an attribute value, quoting it if it would be ambiguous.
 func value(v any) string {
 	text, ok := v.(string)
 	if !ok {

@@ -14,12 +14,12 @@ func newLogRotate() *cobra.Command {
 	var db string
 	cmd := &cobra.Command{
 		Use:   "rotate FILE",
-		Short: "Move a stored log to another file, and begin a new one",
-		Long: `Rename the SQLite file of a log to FILE, which must be a new name on the same
-disk. A collector that runs closes the log for a moment, and continues in a new
-file with the old name. Nodes keep their records meanwhile.
+		Short: "Move a stored log to another file and start a new one",
+		Long: `Rename a log's SQLite file to FILE, which must not exist and must be on the same
+file system. A running collector closes the log briefly and continues in a new
+file with the original name. Nodes buffer their records in the meantime.
 
-When the command has ended, FILE is complete and no program has it open.`,
+When the command exits, FILE is complete and no program has it open.`,
 		Example: "  zyre log rotate --db mesh.db monday.db",
 		Args:    cli.Paths(1, 1, "FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -27,14 +27,14 @@ When the command has ended, FILE is complete and no program has it open.`,
 				db = os.Getenv(envLogDB)
 			}
 			if db == "" {
-				return console.Usagef("which log? want --db FILE (or $%s)", envLogDB)
+				return console.Usagef("no log specified: pass --db FILE or set $%s", envLogDB)
 			}
 			if args[0] == "" {
-				return console.Usagef("the name of the file is empty")
+				return console.Usagef("the file name is empty")
 			}
 			return collect.Rotate(cmd.Context(), db, args[0])
 		},
 	}
-	cli.PathVar(cmd.Flags(), &db, "db", "the log is in this SQLite `file` (default: $"+envLogDB+")")
+	cli.PathVar(cmd.Flags(), &db, "db", "SQLite `file` that stores the log (default: $"+envLogDB+")")
 	return cmd
 }

@@ -59,9 +59,9 @@ func TestRotateRefusesBadNames(t *testing.T) {
 		}
 	}
 	for args, want := range map[string]string{
-		"old.db":                      "which log?",
+		"old.db":                      "no log specified",
 		"--db missing.db old.db":      "missing.db",
-		"--db notes old.db":           "not the database of a log",
+		"--db notes old.db":           "not a log database",
 		"--db mesh.db notes":          "notes exists",
 		"--db mesh.db mesh.db":        "mesh.db exists",
 		"--db mesh.db killed.db":      "records of another log",

@@ -9,24 +9,24 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
-// tailSink prints the records that it gets.
+// tailSink prints the records that it receives.
 type tailSink struct {
 	out    *console.Printer
 	pal    console.Palette
 	show   *recordFilter
-	enough func() // ends the command
-	most   int    // records; 0 for no end
+	enough func() // stops the command
+	most   int    // record limit; 0 means none
 
-	facts *foldPrinter // prints facts instead of records; nil without --fold
-	tale  *story.Story // guarded by hold
+	facts    *foldPrinter // prints merged rows instead of records; nil without --fold
+	timeline *story.Story // guarded by hold
 
-	hold    sync.Mutex // held while somebody else prints
+	hold    sync.Mutex // serializes output
 	printed int        // records printed; guarded by hold
-	err     error      // of out; guarded by hold
+	err     error      // first error from out; guarded by hold
 }
 
-// Append prints records. If printing fails, the command ends. Append still returns nil,
-// so that the records are not sent again.
+// Append prints records. If printing fails, it stops the command but still returns nil, so that the
+// records are not resent.
 func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
 	s.hold.Lock()
 	defer s.hold.Unlock()

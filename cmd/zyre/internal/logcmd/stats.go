@@ -26,8 +26,8 @@ func newLogStats() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "stats",
 		Short: "Summarize a stored log",
-		Long: `Print how many records a log has, by level, event and node, their period, the
-size of the log, and how many records are known to be missing.`,
+		Long: `Print the number of records in a log by level, event and node, the time range
+that they cover, the log's size, and how many records are known to be missing.`,
 		Example: `  zyre log stats --db mesh.db
   zyre log stats --db mesh.db --json | jq .records`,
 		Args: cli.Wants(0, 0, ""),
@@ -57,7 +57,7 @@ size of the log, and how many records are known to be missing.`,
 	return cmd
 }
 
-// jsonStats are the counts as --json prints them.
+// jsonStats is the --json output.
 type jsonStats struct {
 	Type    string           `json:"type"`
 	Records int64            `json:"records"`
@@ -70,7 +70,7 @@ type jsonStats struct {
 	Nodes   []jsonLogNode    `json:"nodes"`
 }
 
-// jsonLogNode is a node of a log. Node is empty for records that came as LOG messages.
+// jsonLogNode is a node in the log. Node is empty for records that arrived as LOG messages.
 type jsonLogNode struct {
 	Node    string `json:"node"`
 	Name    string `json:"name"`
@@ -105,8 +105,7 @@ func named[K interface {
 	return m
 }
 
-// writeStats prints the counts, and a table of the nodes, those with most records
-// first.
+// writeStats prints the totals and a table of nodes, sorted by descending record count.
 func writeStats(w io.Writer, st *store.Stats, nodes []store.Node) error {
 	_, _ = fmt.Fprintf(w, "%d records in %s", st.Records, console.SizeText(st.Bytes))
 	if st.Lost > 0 {
@@ -134,7 +133,7 @@ func writeStats(w io.Writer, st *store.Stats, nodes []store.Node) error {
 	return t.Flush()
 }
 
-// countsText returns the counts by name, in the order of their numbers.
+// countsText formats the counts in the numeric order of their keys.
 func countsText[K interface {
 	zrelog.Level | zrelog.Event
 	fmt.Stringer

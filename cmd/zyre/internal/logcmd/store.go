@@ -17,15 +17,15 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
-// These variables name the log if no flag does. A DSN may contain a password, which other
-// users of the computer could read on a command line.
+// These variables select the log if no flag does. A DSN may contain a password, which other local
+// users could read if it were on the command line.
 const (
 	envLogDB  = "ZYRE_LOG_DB"
 	envLogDSN = "ZYRE_LOG_DSN"
 )
 
-// envState is the variable in which systemd names the folders of a service. A collector keeps its
-// log there if nothing else names one.
+// envState is set by systemd to a service's state directories. A collector stores its log there by
+// default.
 const envState = "STATE_DIRECTORY"
 
 // storeFlags select the log.
@@ -36,9 +36,9 @@ type storeFlags struct {
 func (f *storeFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	cli.PathVar(fs, &f.db, "db", "the log is in this SQLite `file` (default: $"+envLogDB+")")
-	fs.StringVar(&f.dsn, "dsn", "", "the log is in this PostgreSQL database, a URL or\nkey=value pairs (default: $"+envLogDSN+")")
-	fs.StringVar(&f.schema, "schema", postgres.DefaultSchema, "with --dsn: the `schema` of the tables")
+	cli.PathVar(fs, &f.db, "db", "SQLite `file` that stores the log (default: $"+envLogDB+")")
+	fs.StringVar(&f.dsn, "dsn", "", "PostgreSQL database that stores the log, as a URL or key=value pairs (default: $"+envLogDSN+")")
+	fs.StringVar(&f.schema, "schema", postgres.DefaultSchema, "PostgreSQL `schema` of the log's tables (with --dsn)")
 }
 
 // openMode says how a log is opened.
@@ -47,18 +47,18 @@ type openMode struct {
 	log                 *slog.Logger
 }
 
-// open opens the log of the flags.
+// open opens the log that the flags select.
 func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) {
 	db, dsn := f.db, f.dsn
 	if db == "" && dsn == "" {
 		db, dsn = os.Getenv(envLogDB), os.Getenv(envLogDSN)
 	}
-	if folders := filepath.SplitList(os.Getenv(envState)); db == "" && dsn == "" && h.create && len(folders) > 0 {
-		db = filepath.Join(folders[0], "mesh.db")
+	if dirs := filepath.SplitList(os.Getenv(envState)); db == "" && dsn == "" && h.create && len(dirs) > 0 {
+		db = filepath.Join(dirs[0], "mesh.db")
 	}
 	switch {
 	case db != "" && dsn != "":
-		return nil, console.Usagef("there is one log: --db ($%s) or --dsn ($%s), not both", envLogDB, envLogDSN)
+		return nil, console.Usagef("--db ($%s) and --dsn ($%s) cannot be used together", envLogDB, envLogDSN)
 	case dsn != "":
 		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write, Logger: h.log})
 	case db != "" && h.create:
@@ -66,10 +66,10 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 	case db != "":
 		return collect.Open(ctx, db, sqlite.Options{ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
 	}
-	return nil, console.Usagef("which log? want --db FILE (or $%s) or --dsn DSN (or $%s)", envLogDB, envLogDSN)
+	return nil, console.Usagef("no log specified: pass --db FILE (or set $%s) or --dsn DSN (or set $%s)", envLogDB, envLogDSN)
 }
 
-// reading lets work read the log of the flags.
+// reading opens the log read-only, calls work and closes the log.
 func (f *storeFlags) reading(cmd *cobra.Command, work func(ctx context.Context, s store.Store) error) error {
 	log, err := cli.NewLogger(cmd.ErrOrStderr(), "warn")
 	if err != nil {

@@ -22,9 +22,10 @@ func newLogTail() *cobra.Command {
 	var tail logTail
 	cmd := &cobra.Command{
 		Use:   "tail",
-		Short: "Print the log of the mesh live",
-		Long: `Join the mesh as a collector, and print the reports of its nodes. Nothing is
-stored. With --history, earlier records that nodes still have are printed too.`,
+		Short: "Print the mesh's log in real time",
+		Long: `Join the mesh as a collector and print the records that nodes report, without
+storing them. With --history, also print earlier records that nodes still have
+buffered.`,
 		Example: `  zyre log tail
   zyre log tail --level warning
   zyre log tail --event exit --event evasive --node alice
@@ -41,19 +42,21 @@ stored. With --history, earlier records that nodes still have are printed too.`,
 	fs := cmd.Flags()
 	cli.DurationVar(fs, &tail.end.time, "for", 0, "stop after this `time` (default: never)")
 	fs.IntVar(&tail.end.count, "count", 0, "stop after `N` records (default: never)")
-	fs.StringVar(&tail.level, "level", "", "print this `level` and more important ones: error,\nwarning, info or debug (default: all)")
-	fs.StringArrayVar(&tail.events, "event", nil, "print only this `event`: text, join, leave, enter,\nexit, send, recv, evasive, silent, leader, gap,\nstatus, heard; may be repeated")
-	fs.StringArrayVar(&tail.nodes, "node", nil, "print only what this `node` reports: a name, an ID\nor its beginning; may be repeated")
-	fs.BoolVar(&tail.history, "history", false, "also print earlier records that nodes still have")
+	fs.StringVar(&tail.level, "level", "", "print only records of this `level` or more severe: error, warning, info or "+
+		"debug (default: all)")
+	fs.StringArrayVar(&tail.events, "event", nil, "print only this `event`: text, join, leave, enter, exit, send, recv, evasive, silent, leader, gap, status, heard; may be repeated")
+	fs.StringArrayVar(&tail.nodes, "node", nil, "print only records reported by this `node` (a name, ID or ID prefix); may be repeated")
+	fs.BoolVar(&tail.history, "history", false, "also print earlier records that nodes still have buffered")
 	addFold(cmd, &tail.fold)
 	addLogListen(cmd, &tail.listen)
 	flags.Add(cmd)
 	return cmd
 }
 
-// addLogListen adds the flag of every command that collects.
+// addLogListen adds the --log-listen flag, which all collecting commands share.
 func addLogListen(cmd *cobra.Command, listen *string) {
-	cmd.Flags().StringVar(listen, "log-listen", "", "`address` for nodes to report to: host:port, a port,\nor a range 41000-41010 (default: any free port)")
+	cmd.Flags().StringVar(listen, "log-listen", "", "`address` on which to receive records: host:port, a port, or a "+
+		"range such as 41000-41010 (default: any free port)")
 }
 
 // logTail is a collector without a store.
@@ -91,7 +94,8 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	sink := &tailSink{out: console.NewPrinter(cmd.OutOrStdout(), flags.JSON), show: show, enough: cancel, most: tail.end.count}
 	sink.pal = console.PaletteOf(cmd.OutOrStdout())
 	if tail.fold && !flags.JSON {
-		sink.facts, sink.tale = newFoldPrinter(sink.out, sink.pal), story.New()
+		sink.facts = newFoldPrinter(sink.out, sink.pal)
+		sink.timeline = story.New()
 	}
 	cfg.Sink = sink
 	sink.hold.Lock() // until READY is printed
@@ -99,7 +103,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	if err != nil {
 		sink.hold.Unlock()
 		if ctx.Err() != nil && cmd.Context().Err() == nil {
-			return nil // --for is over
+			return nil // --for has expired
 		}
 		return err
 	}

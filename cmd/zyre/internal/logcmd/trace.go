@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// traceLimit bounds the records that "zyre log trace" compares.
+// traceLimit limits the number of records that "zyre log trace" compares.
 const traceLimit = 20_000
 
 func newLogTrace() *cobra.Command {
@@ -27,13 +27,13 @@ func newLogTrace() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trace A B",
 		Short: "Compare what two nodes reported about each other",
-		Long: `Print the reports of node A about B beside those of B about A, and the groups
-that each joined and left. Events that belong together are on one line, such as
-the two ENTERs of a meeting. They also show the difference between the clocks:
-all times are by A's clock.
+		Long: `Print what node A reported about B side by side with what B reported about A,
+along with the groups that each joined and left. Matching events, such as the
+two ENTERs of one connection, share a line. They are also used to estimate the
+clock skew between the nodes; all times are shown on A's clock.
 
-An event that only one node reported has its own line, and often shows the
-problem.`,
+An event that only one node reported is on a line of its own, and often points
+to the problem.`,
 		Example: `  zyre log trace alice bob --db mesh.db --since 1h
   zyre log trace A0F1 27B4E3 --db mesh.db --json`,
 		Args: cli.Wants(2, 2, "the two nodes A and B"),
@@ -64,7 +64,7 @@ type logTrace struct {
 	a, b  tracedNode
 	lines []skew.Line
 	skew  skew.Estimate
-	cut   bool // there was more before
+	cut   bool // earlier records were omitted
 }
 
 type tracedNode struct {
@@ -87,7 +87,7 @@ func newTrace(ctx context.Context, s store.Store, which *filterFlags, whom []str
 		}
 	}
 	if t.a.id == t.b.id {
-		return t, console.Usagef("%q and %q are one node", whom[0], whom[1])
+		return t, console.Usagef("%q and %q are the same node", whom[0], whom[1])
 	}
 	var records []zrelog.Record
 	for _, f := range []store.Filter{
@@ -111,7 +111,7 @@ func newTrace(ctx context.Context, s store.Store, which *filterFlags, whom []str
 	return t, nil
 }
 
-// tracedOf returns the one node that who means.
+// tracedOf resolves who to exactly one node.
 func tracedOf(nodes []store.Node, who string) (tracedNode, error) {
 	ids, err := findLogged(nodes, []string{who})
 	if err != nil {
@@ -122,7 +122,7 @@ func tracedOf(nodes []store.Node, who string) (tracedNode, error) {
 		for _, id := range ids {
 			all = append(all, console.ShortID(id))
 		}
-		return tracedNode{}, fmt.Errorf("%q matches %d nodes of the log: use one of the IDs %s", who, len(ids), strings.Join(all, ", "))
+		return tracedNode{}, fmt.Errorf("%q matches %d nodes in the log: use one of the IDs %s", who, len(ids), strings.Join(all, ", "))
 	}
 	t := tracedNode{id: ids[0]}
 	for _, n := range nodes {
@@ -137,21 +137,21 @@ func (t *logTrace) write(out *console.Printer, pal console.Palette) {
 	a, b := console.NameWithID(t.a.name, t.a.id), console.NameWithID(t.b.name, t.b.id)
 	switch e := t.skew; {
 	case e.Pairs == 0:
-		out.Linef("The clocks of %s and %s cannot be compared: nothing that both saw is in the log.", pal.Name(a), pal.Name(b))
+		out.Linef("The clocks of %s and %s cannot be compared: the log contains no event that both reported.", pal.Name(a), pal.Name(b))
 	case e.Ahead.Abs() <= e.Within:
-		out.Linef("The clocks of %s and %s agree within %s, by %s.", pal.Name(a), pal.Name(b), console.FormatDuration(max(e.Within, e.Ahead.Abs())), t.drawnFrom())
+		out.Linef("The clocks of %s and %s agree within %s, based on %s.", pal.Name(a), pal.Name(b), console.FormatDuration(max(e.Within, e.Ahead.Abs())), t.drawnFrom())
 	default:
 		word := "ahead of"
 		if e.Ahead < 0 {
 			word = "behind"
 		}
-		out.Linef("The clock of %s is %s ± %s %s that of %s, by %s.", pal.Name(b), console.FormatDuration(e.Ahead.Abs()), console.FormatDuration(e.Within), word, pal.Name(a), t.drawnFrom())
+		out.Linef("The clock of %s is %s ± %s %s that of %s, based on %s.", pal.Name(b), console.FormatDuration(e.Ahead.Abs()), console.FormatDuration(e.Within), word, pal.Name(a), t.drawnFrom())
 	}
 	if t.cut {
-		out.Linef("%s", pal.Alarm(fmt.Sprintf("Only the last %d records of each are here: --since and --until choose others.", traceLimit)))
+		out.Linef("%s", pal.Alarm(fmt.Sprintf("Showing only the last %d records of each node; use --since and --until to see others.", traceLimit)))
 	}
 	if len(t.lines) == 0 {
-		out.Linef("They reported nothing of each other.")
+		out.Linef("Neither node reported anything about the other.")
 		return
 	}
 	left := make([]string, len(t.lines))
@@ -180,15 +180,15 @@ func (t *logTrace) write(out *console.Printer, pal console.Palette) {
 	}
 }
 
-// drawnFrom says how reliable the estimate is.
+// drawnFrom describes the evidence for the skew estimate.
 func (t *logTrace) drawnFrom() string {
 	switch {
 	case t.skew.BothWays:
-		return fmt.Sprintf("%d events that went both ways", t.skew.Pairs)
+		return fmt.Sprintf("%d events in both directions", t.skew.Pairs)
 	case t.skew.Pairs == 1:
-		return "one meeting"
+		return "one connection"
 	}
-	return fmt.Sprintf("%d meetings", t.skew.Pairs)
+	return fmt.Sprintf("%d connections", t.skew.Pairs)
 }
 
 func padded(s string, width int) string {
@@ -241,7 +241,8 @@ func (t *logTrace) writeJSON(out *console.Printer) {
 	head := jsonSkew{Type: "SKEW", A: t.a.id.String(), B: t.b.id.String(), Pairs: t.skew.Pairs, BothWays: t.skew.BothWays, Cut: t.cut}
 	if t.skew.Pairs > 0 {
 		ahead, within := t.skew.Ahead.Microseconds(), t.skew.Within.Microseconds()
-		head.AheadUS, head.WithinUS = &ahead, &within
+		head.AheadUS = &ahead
+		head.WithinUS = &within
 	}
 	out.Object(head)
 	for _, l := range t.lines {

@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// writeFlags are those of the command "log write".
+// writeFlags holds the flags of "log write".
 type writeFlags struct {
 	mesh  cli.MeshFlags
 	level string
@@ -29,12 +29,13 @@ func New() *cobra.Command {
 	f := writeFlags{mesh: cli.MeshFlags{Brief: true, Discard: true}}
 	cmd := &cobra.Command{
 		Use:   "write TEXT...|-",
-		Short: "Send a line to the collectors",
-		Long: `Send a line to the collectors of the mesh, and leave. The words of TEXT are
-joined by blanks. "-" alone sends each line of standard input as it comes. A
-line is cut at 24 KiB.
+		Short: "Send a log line to the collectors",
+		Long: `Send a log line to the mesh's collectors and exit. The words of TEXT are joined
+by spaces. With "-", each line of standard input is sent as it arrives. Lines
+are truncated to 24 KiB.
 
-While no collector is there, the command waits. After --wait, it exits with 1.`,
+If no collector is connected, the command waits for one. It exits with code 1 if
+none appears within --wait.`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
   journalctl -f -o cat | zyre log write --wait 1d -`,
@@ -57,13 +58,13 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 	case f.wait < 0:
 		return console.Usagef("--wait %v: must not be negative", f.wait)
 	case f.mesh.Reports().Off:
-		return console.Usagef("--report=false would keep the line from the collectors: leave it out")
+		return console.Usagef("--report=false cannot be used here: the line would not reach the collectors")
 	}
 	attrs := map[string]any{}
 	for _, attr := range f.attrs {
 		key, value, ok := strings.Cut(attr, "=")
 		if !ok || key == "" {
-			return console.Usagef("--attr %q: want key=value", attr)
+			return console.Usagef("--attr %q: expected key=value", attr)
 		}
 		attrs[key] = value
 	}

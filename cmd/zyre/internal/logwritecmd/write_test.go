@@ -47,11 +47,11 @@ func TestALineThatNobodyGetsIsAFailure(t *testing.T) {
 	for args, want := range map[string]string{
 		"hello --wait 0s":      "no collector is here",
 		"- --wait 0s":          "no collector is here",
-		"hello --level 9":      "want error, warning, info or debug",
-		"hello --attr x":       "want key=value",
-		"hello --attr =x":      "want key=value",
+		"hello --level 9":      "expected error, warning, info or debug",
+		"hello --attr x":       "expected key=value",
+		"hello --attr =x":      "expected key=value",
 		"hello --wait=-1ns":    "must not be negative",
-		"hello --report=false": "leave it out",
+		"hello --report=false": "cannot be used here",
 	} {
 		code, _, stderr := clitest.Execute(t, "hello", clitest.OnLoopback(clitest.Port(t), strings.Fields("log write "+args)...)...)
 		if code == cli.ExitOK || !strings.Contains(stderr, want) {

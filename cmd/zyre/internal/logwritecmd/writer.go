@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	// A writer lets its collectors catch up after this many lines or bytes, so that the reporter
-	// drops none.
+	// A writer waits for the collectors to catch up after this many lines or bytes, so that the
+	// reporter's buffer never overflows.
 	aheadLines = zrelog.DefaultRecords / 4
 	aheadBytes = zrelog.DefaultBytes / 4
 )
 
-// A writer gives lines to a reporter no faster than its collectors take them.
+// A writer passes lines to a reporter, with backpressure from the collectors.
 type writer struct {
 	node     *zyre.Node
 	reporter *zrelog.Reporter
@@ -28,14 +28,14 @@ type writer struct {
 	attrs    map[string]any
 	wait     time.Duration // for a collector
 
-	lines, bytes int // written since the collectors last had everything
+	lines, bytes int // written since the last flush
 }
 
-// copy writes the lines of r, until its end or that of ctx.
+// copy writes the lines of r until EOF or until ctx is done.
 func (w *writer) copy(ctx context.Context, r io.Reader) error {
 	lines := make(chan string)
 	ended := make(chan error, 1)
-	go func() { // It may read until the program ends.
+	go func() { // The read may block until the program exits.
 		ended <- console.Lines(r, zrelog.MaxText, func(line []byte, _ bool) bool {
 			select {
 			case lines <- string(line):
@@ -81,7 +81,7 @@ func (w *writer) flush(ctx context.Context) error {
 	w.bytes = 0
 	err := logline.Flush(ctx, w.node, w.reporter, w.wait)
 	if errors.Is(err, logline.ErrNoCollector) {
-		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or give a longer --wait", w.wait, err)
+		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or increase --wait", w.wait, err)
 	}
 	return err
 }

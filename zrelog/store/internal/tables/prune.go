@@ -12,7 +12,7 @@ import (
 // pruneStep is how many records one transaction removes. Between steps, others can write.
 const pruneStep = 5000
 
-// Before returns the time before which records are too old for r. It is zero if none are.
+// Before returns the cutoff time for r, or the zero time if r has no age limit.
 func Before(ctx context.Context, db Reader, r store.Retention) (time.Time, error) {
 	if r.Keep <= 0 {
 		return r.Before, nil
@@ -33,7 +33,7 @@ func Arrivals(ctx context.Context, db Reader) ([]store.Arrivals, error) {
 // A Step removes up to most of the oldest records of a selection, in one transaction.
 type Step func(most int64) (removed int64, err error)
 
-// Remove takes steps until most records are removed, or none is left.
+// Remove calls step until most records have been removed or none are left.
 func Remove(step Step, most int64) (removed int64, err error) {
 	for removed < most {
 		n, err := step(min(pruneStep, most-removed))
@@ -45,8 +45,8 @@ func Remove(step Step, most int64) (removed int64, err error) {
 	return removed, nil
 }
 
-// RemoveExcess removes the share of records by which size exceeds most. It divides the loss
-// fairly among the nodes in held. stepOf selects the records of a node.
+// RemoveExcess removes the fraction of records by which size exceeds most, shared fairly among the
+// nodes in held. stepOf returns the Step for a node's records.
 func RemoveExcess(held []store.Arrivals, records, size, most int64, stepOf func(node int64) Step) (removed int64, err error) {
 	lost := store.Removal(int64(float64(records)*float64(size-most)/float64(size))+1, held)
 	for _, node := range slices.Sorted(maps.Keys(lost)) {

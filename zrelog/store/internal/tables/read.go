@@ -26,8 +26,8 @@ func ScanEntry(db Reader, row Row, e *store.Entry, place ...any) (err error) {
 	return err
 }
 
-// Groups returns the numbers of groups with these names or, if there are none, with the same
-// words. byName selects the number and the name of the group that its argument names.
+// Groups returns the row IDs of the named groups, falling back to store.SameWords if a name has no
+// exact match. byName is the SQL that selects a group's ID and name by name.
 func Groups(ctx context.Context, db Reader, names []string, byName string) (found []int64, err error) {
 	for _, name := range names {
 		n := len(found)
@@ -50,13 +50,13 @@ func Groups(ctx context.Context, db Reader, names []string, byName string) (foun
 	return found, nil
 }
 
-// Nodes returns all nodes but the one with the zero ID, for which zero is the SQL.
+// Nodes returns all nodes except the one with the zero ID. zero is the SQL literal for that ID.
 func Nodes(ctx context.Context, db Reader, zero string) ([]store.Node, error) {
 	return Collect(ctx, db, func(n *store.Node) []any { return []any{db.ID(&n.ID), &n.Name, &n.Reporter} },
 		"SELECT uuid, name, EXISTS (SELECT 1 FROM sources s WHERE s.node = n.id) FROM nodes n WHERE uuid <> "+zero+" ORDER BY uuid")
 }
 
-// NewStats returns the figures of an empty store.
+// NewStats returns the statistics of an empty store.
 func NewStats() store.Stats {
 	return store.Stats{Levels: map[zrelog.Level]int64{}, Events: map[zrelog.Event]int64{}, Nodes: map[zre.ID]int64{}}
 }
@@ -81,8 +81,8 @@ func AddStats(ctx context.Context, db Reader, st *store.Stats, text string) erro
 	})
 }
 
-// Counting has the statements for Counts. Each selects a time, an event, a number of records, and
-// the number of lost ones.
+// Counting holds the SQL statements for Counts. Each selects a time, an event, a record count and a
+// count of lost records.
 type Counting struct {
 	// Minutes reads the table minutes, from its first argument to its second.
 	Minutes string
@@ -92,7 +92,7 @@ type Counting struct {
 	More    []any
 }
 
-// Counts does the work of store.Store's Counts, with arguments that are checked.
+// Counts implements store.Store.Counts. The arguments must already be validated.
 func Counts(ctx context.Context, db Reader, c Counting, since, until time.Time, steps int) ([]store.Bin, error) {
 	columns := func(m *store.Minute) []any { return []any{&m.Minute, &m.Event, &m.Records, &m.Lost} }
 	minutes, err := Collect(ctx, db, columns, c.Minutes, since.Unix()/60-1, until.Unix()/60+1)

@@ -1,5 +1,5 @@
-// Package tables is part of zrelog: it has what the SQL stores do alike with their tables. They
-// bring their own statements, transactions and locks. The package imports no driver.
+// Package tables is part of zrelog: it contains the logic that the SQL stores share. Each store
+// supplies its own statements, transactions and locks. The package imports no database driver.
 package tables
 
 import (

@@ -36,7 +36,7 @@ type Registry interface {
 	Group(ctx context.Context, name string) (int64, error)
 }
 
-// Numbers caches the numbers that stand for nodes, sources and groups in the rows of records.
+// Numbers caches the row IDs of nodes, sources and groups.
 type Numbers struct {
 	registry Registry
 	nodes    map[zre.ID]Node
@@ -56,7 +56,7 @@ func (n *Numbers) Forget() {
 	clear(n.groups)
 }
 
-// Columns has the columns of a record that are not fields of it.
+// Columns contains the columns of a record that are derived from its fields.
 type Columns struct {
 	Source, Node, Peer, Group int64 // zero for no peer or no group
 	Flags                     int16
@@ -142,7 +142,7 @@ func (m Minute) Compare(o Minute) int {
 	return cmp.Or(cmp.Compare(m.At, o.At), cmp.Compare(m.Node, o.Node), cmp.Compare(m.Level, o.Level), cmp.Compare(m.Event, o.Event))
 }
 
-// Sums has the other columns of the table minutes. Only PostgreSQL has Size.
+// Sums contains the value columns of the table minutes. Only PostgreSQL uses Size.
 type Sums struct{ Records, Lost, Size int64 }
 
 // An Hour is the key of a row of the table arrivals.
@@ -153,7 +153,7 @@ func (h Hour) Compare(o Hour) int {
 	return cmp.Or(cmp.Compare(h.At, o.At), cmp.Compare(h.Node, o.Node))
 }
 
-// A Tally has what a transaction changes in the tables minutes, arrivals and sources.
+// A Tally accumulates a transaction's changes to the tables minutes, arrivals and sources.
 type Tally struct {
 	Minutes  map[Minute]Sums
 	Arrivals map[Hour]int64

@@ -5,11 +5,11 @@ import (
 	"fmt"
 )
 
-// curveSlowdown divides the number of messages for the program of --against-curve, so that its
-// turn does not take most of the time.
+// curveSlowdown divides the message count for the --against-curve program, so that it does not
+// dominate the running time.
 const curveSlowdown = 8
 
-// contender is one of the programs that take turns in a round.
+// contender is one of the programs measured in each round.
 type contender struct {
 	name    string
 	measure func() (float64, error)

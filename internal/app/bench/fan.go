@@ -27,7 +27,7 @@ func Fan(ctx context.Context, out *console.Printer, progress io.Writer, nodes, c
 	if _, err := m.awaitAll(ctx, meshTime(all)); err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintf(progress, "%d nodes met; shouting %d messages of %d bytes\n", all, count, size)
+	_, _ = fmt.Fprintf(progress, "%d nodes connected; shouting %d messages of %d bytes\n", all, count, size)
 
 	sender := m.members[0].node
 	m.expectShouts(count)

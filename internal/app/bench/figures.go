@@ -17,14 +17,14 @@ import (
 // RoleHeader is the header in which a benchmark node announces its role, such as "sink" or "echo".
 const RoleHeader = "X-BENCH"
 
-// figure is one result. Value is a json.Number or a text.
+// figure is one result. Value is a json.Number or a string.
 type figure struct {
 	Name  string `json:"name"`
 	Value any    `json:"value"`
 	Unit  string `json:"unit"`
 }
 
-// number is the value, 0 if it is a text.
+// number returns the value, or 0 if it is a string.
 func (f figure) number() float64 {
 	switch v := f.Value.(type) {
 	case float64: // as encoding/json reads it
@@ -49,13 +49,14 @@ func printFigure(p *console.Printer, name, value, unit string) {
 	p.Object(f)
 }
 
-// printRate prints n per second of the duration in.
+// printRate prints the rate of n items over the duration in, per second.
 func printRate(p *console.Printer, name string, n float64, in time.Duration, unit string) {
 	perSecond := n / max(in, time.Microsecond).Seconds()
 	printFigure(p, name, fmt.Sprintf("%.0f", perSecond), unit)
 }
 
-// newLatencies returns a histogram of up to a minute in nanoseconds, with three significant digits.
+// newLatencies returns a histogram for durations of up to a minute, in nanoseconds, with three
+// significant digits.
 func newLatencies() *hdrhistogram.Histogram {
 	return hdrhistogram.New(1, int64(time.Minute), 3)
 }

@@ -59,7 +59,7 @@ func Files(ctx context.Context, out *console.Printer, progress io.Writer, dir st
 		}
 		all = append(all, c)
 	}
-	_, _ = fmt.Fprintf(progress, "%d nodes met; publishing %s\n", n+1, console.SizeText(size))
+	_, _ = fmt.Fprintf(progress, "%d nodes connected; publishing %s\n", n+1, console.SizeText(size))
 	began := time.Now()
 	if err := all[0].Publish(path, "file"); err != nil {
 		return err

@@ -29,12 +29,12 @@ func Floor(ctx context.Context, out *console.Printer, what string, count, size i
 		return err
 	}
 	defer func() { _ = other.Wait() }()
-	defer cancel() // so that reap cannot wait forever
+	defer cancel() // runs first, so that Wait cannot block forever
 
 	_ = l.(*net.TCPListener).SetDeadline(time.Now().Add(partnerTimeout))
 	conn, err := l.Accept()
 	if err != nil {
-		return fmt.Errorf("the second process did not connect: %w", err)
+		return fmt.Errorf("the child process did not connect: %w", err)
 	}
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
@@ -87,7 +87,7 @@ func floorRTT(conn net.Conn, out *console.Printer, count, size int) error {
 			}
 		}
 		if i >= warmUp {
-			_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // a minute is out of its range
+			_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
 		}
 	}
 	printLatencies(out, latencies)

@@ -9,15 +9,14 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// The bare-bones ZMTP of "bench floor": messages of two frames, the header of a
-// WHISPER and a body. It does what the bytes require and nothing else: the
-// sender encodes each message, the receiver takes each apart and looks whether
-// its first frame is a header. It has no queues, counters, timeouts or ownership.
+// The minimal ZMTP implementation of "bench floor". Each message has two frames: a WHISPER header
+// and a body. The sender encodes each message, and the receiver decodes it and checks the header.
+// There are no queues, counters, timeouts or buffer ownership rules.
 const (
-	floorHead   = 6         // bytes of the first frame
-	floorWrite  = 64 << 10  // bytes of a batched write
-	floorApart  = 16 << 10  // bytes of a body that is not copied to be written
-	floorRead   = 256 << 10 // bytes of a read
+	floorHead   = 6         // size of the first frame
+	floorWrite  = 64 << 10  // size of a batched write
+	floorApart  = 16 << 10  // bodies of this size or more are written without copying
+	floorRead   = 256 << 10 // size of a read
 	flagMore    = 0x01      // ZMTP 3.1, "Framing": another frame follows
 	flagLong    = 0x02      // the length has 8 bytes, not 1
 	maxShort    = 255       // the longest body with a 1-byte length
@@ -48,8 +47,8 @@ func newFloorWriter(w io.Writer, size int) *floorWriter {
 	return &floorWriter{w: w, buf: make([]byte, 0, floorWrite+2*(floorHead+maxFrameHdr)+floorApart), body: make([]byte, size)}
 }
 
-// message queues one message and writes when the batch is full. A large body is
-// written from where it is.
+// message queues one message, and flushes the batch when it is full. A large body is written
+// without copying.
 func (f *floorWriter) message() error {
 	f.seq++
 	f.buf = appendFrameHeader(f.buf, flagMore, floorHead)
@@ -77,11 +76,11 @@ func (f *floorWriter) flush() error {
 	return err
 }
 
-// floorReader reads in large pieces and takes apart the messages in them.
+// floorReader reads large chunks and decodes the messages in them.
 type floorReader struct {
 	r     io.Reader
 	buf   []byte
-	kept  int    // bytes at the start of buf that begin a message
+	kept  int    // length of the incomplete message at the start of buf
 	bytes uint64 // of all bodies
 }
 
@@ -119,7 +118,7 @@ func (f *floorReader) read() (messages int, err error) {
 	return messages, nil
 }
 
-// floorFrame takes the first frame off b, if all of it is there.
+// floorFrame splits the first frame off b, if it is complete.
 func floorFrame(b []byte) (flags byte, body, rest []byte, ok bool) {
 	if len(b) < 2 {
 		return 0, nil, nil, false

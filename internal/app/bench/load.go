@@ -44,10 +44,10 @@ func Load(ctx context.Context, out *console.Printer, progress io.Writer, name st
 	}
 	if troubled > 1 {
 		if err := peers.last().Freeze(); err != nil {
-			return fmt.Errorf("stopping a member's process: %w", err)
+			return fmt.Errorf("suspending a member's process: %w", err)
 		}
 	}
-	_, _ = fmt.Fprintf(progress, "%d members, %d in trouble, for %v\n", healthy+troubled, troubled, length)
+	_, _ = fmt.Fprintf(progress, "%d members, %d of them unhealthy, for %v\n", healthy+troubled, troubled, length)
 	working, stop := context.WithTimeout(ctx, length)
 	defer stop()
 	shouts := make(chan int, 1)
@@ -65,8 +65,8 @@ func Load(ctx context.Context, out *console.Printer, progress io.Writer, name st
 	return out.Flush()
 }
 
-// shoutOn shouts until ctx ends, and returns how many messages it sent: rate a second, or
-// without a rate as many as it can.
+// shoutOn shouts rate messages per second, or as fast as possible if rate is 0, until ctx is done.
+// It returns how many it sent.
 func shoutOn(ctx context.Context, node *zyre.Node, rate int) int {
 	frame := make([]byte, 64)
 	began := time.Now()
@@ -104,7 +104,7 @@ func whisperOn(ctx context.Context, node *zyre.Node, targets []zyre.ID) (*hdrhis
 		if err != nil {
 			return nil, err
 		}
-		_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // a minute is out of its range
+		_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
 	}
 }
 
@@ -114,7 +114,7 @@ func awaitLoad(ctx context.Context, node *zyre.Node, healthy, troubled int) (tar
 	joined := 0
 	for ev, err := range node.Events(ctx) {
 		if err != nil {
-			return nil, fmt.Errorf("%d of %d members have entered: %w", joined, healthy+troubled, err)
+			return nil, fmt.Errorf("only %d of %d members joined: %w", joined, healthy+troubled, err)
 		}
 		if ev.Kind != zyre.Join || ev.Group != loadGroup {
 			continue
@@ -153,7 +153,7 @@ func startLoadPeers(ctx context.Context, port, healthy, troubled int) (peers loa
 
 func (p loadPeers) last() *process.Child { return p[len(p)-1] }
 
-// end ends the processes. stop kills those that do not end on their own.
+// end shuts down the processes. stop kills any that are still running.
 func (p loadPeers) end(stop func()) {
 	for _, c := range p {
 		_ = c.In.Close()

@@ -12,15 +12,15 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// localMesh is many nodes in this process, on loopback and a port of their own.
+// localMesh is a set of nodes in this process, on loopback with a private beacon port.
 type localMesh struct {
 	members  []*member
 	stop     context.CancelFunc
 	readers  sync.WaitGroup
 	goal     atomic.Int64           // shouts that each member is to receive; 0 for none
-	met      atomic.Int64           // members that have met all others
+	met      atomic.Int64           // members that are connected to all others
 	received atomic.Int64           // members that have received goal shouts
-	change   chan struct{}          // holds one token when met or served has changed
+	change   chan struct{}          // signaled when met, received or lost changes
 	lost     atomic.Int64           // EXIT events
 	reason   atomic.Pointer[string] // of the first
 }
@@ -28,13 +28,13 @@ type localMesh struct {
 // member is a node and what its reader has counted.
 type member struct {
 	node   *zyre.Node
-	peers  int          // used by the reader alone
-	shouts int64        // used by the reader alone
-	last   atomic.Int64 // when the last expected shout came, Unix nanoseconds
+	peers  int          // used only by the reader
+	shouts int64        // used only by the reader
+	last   atomic.Int64 // when the last expected shout arrived, in Unix nanoseconds
 }
 
-// startMesh starts n nodes, members of group unless that is empty, each with a key
-// of its own if secure.
+// startMesh starts n nodes. They join group unless it is empty, and each gets its own key if secure
+// is set.
 func startMesh(ctx context.Context, n int, group string, secure bool) (*localMesh, error) {
 	port, err := process.FreePort()
 	if err != nil {
@@ -47,8 +47,8 @@ func startMesh(ctx context.Context, n int, group string, secure bool) (*localMes
 	return startPart(ctx, n, n, cfg, group)
 }
 
-// startPart starts n nodes of a mesh of all nodes; other processes start the rest. cfg
-// has the fields that they share.
+// startPart starts n of a mesh's all nodes, using cfg as a template. Other processes start the
+// rest.
 func startPart(ctx context.Context, n, all int, cfg zyre.Config, group string) (*localMesh, error) {
 	m := &localMesh{change: make(chan struct{}, 1)}
 	reading, quit := context.WithCancel(ctx)
@@ -129,7 +129,7 @@ func (m *localMesh) awaitAll(ctx context.Context, atMost time.Duration) (int, er
 		case <-m.change:
 		case <-late.C:
 			met := int(m.met.Load())
-			return met, fmt.Errorf("only %d of %d nodes have met all others within %v", met, len(m.members), atMost)
+			return met, fmt.Errorf("only %d of %d nodes connected to all others within %v", met, len(m.members), atMost)
 		case <-ctx.Done():
 			return int(m.met.Load()), ctx.Err()
 		}
@@ -144,8 +144,7 @@ func (m *localMesh) expectShouts(n int) {
 	m.lost.Store(0)
 }
 
-// awaitShouts waits until n members have received theirs, and returns when the last one
-// did.
+// awaitShouts waits until n members have received all shouts, and returns when the last one did.
 func (m *localMesh) awaitShouts(ctx context.Context, n int) (time.Time, error) {
 	for int(m.received.Load()) < n {
 		select {
@@ -154,7 +153,7 @@ func (m *localMesh) awaitShouts(ctx context.Context, n int) (time.Time, error) {
 			return time.Time{}, ctx.Err()
 		}
 		if lost := m.lost.Load(); lost > 0 && m.reason.Load() != nil {
-			return time.Time{}, fmt.Errorf("%d peers were lost on the way (%s)", lost, *m.reason.Load())
+			return time.Time{}, fmt.Errorf("%d peers disconnected during the run (%s)", lost, *m.reason.Load())
 		}
 	}
 	var last int64
@@ -169,7 +168,7 @@ func (m *localMesh) end() {
 	m.stop()
 	var closing sync.WaitGroup
 	for _, mb := range m.members {
-		closing.Go(func() { _ = lifecycle.Leave(mb.node) }) // the figures are taken already
+		closing.Go(func() { _ = lifecycle.Leave(mb.node) }) // The measurement is already complete.
 	}
 	closing.Wait()
 	m.readers.Wait()

@@ -16,7 +16,7 @@ type machine struct {
 	Host  string `json:"host"`
 	OS    string `json:"os"`
 	Arch  string `json:"arch"`
-	CPU   string `json:"cpu"` // its model, where the system tells
+	CPU   string `json:"cpu"` // the model name, if available
 	Cores int    `json:"cores"`
 }
 
@@ -45,7 +45,7 @@ func (m machine) String() string {
 	return fmt.Sprintf("%s (%s/%s, %d × %q)", m.Host, m.OS, m.Arch, m.Cores, m.CPU)
 }
 
-// maxBaseline bounds the figures of an earlier run in bytes.
+// maxBaseline limits the size of a --compare file in bytes.
 const maxBaseline = 1 << 20
 
 // readBaseline reads the results of an earlier "bench all --json" on this machine.
@@ -57,10 +57,11 @@ func (a *Suite) readBaseline(path string) error {
 	lines := bufio.NewScanner(strings.NewReader(text))
 	var first machineLine
 	if !lines.Scan() || json.Unmarshal(lines.Bytes(), &first) != nil || first.Machine.OS == "" {
-		return fmt.Errorf("--compare: %s is not what 'zyre bench all --json' prints: its first line names no machine", path)
+		return fmt.Errorf("--compare: %s is not output of 'zyre bench all --json': the first line does not identify a machine", path)
 	}
 	if first.Machine != a.machine {
-		return fmt.Errorf("--compare: the figures in %s are from %v, this is %v: they cannot be compared; measure both on one computer", path, first.Machine, a.machine)
+		return fmt.Errorf("--compare: the results in %s are from %v, but this is %v: they cannot be compared; run both "+
+			"on the same machine", path, first.Machine, a.machine)
 	}
 	a.before = map[string]float64{}
 	for lines.Scan() {

@@ -47,14 +47,14 @@ func Mesh(ctx context.Context, out *console.Printer, progress io.Writer, plan Me
 	return nil
 }
 
-// meshCost is what an idle mesh costs one process or several.
+// meshCost is the resource usage of an idle mesh, in one or more processes.
 type meshCost struct {
 	Resident   int64         // bytes
-	Processor  time.Duration // in Idle
+	CPU        time.Duration // CPU time used during Idle
 	Idle       time.Duration
 	Goroutines int
 	Files      int    // 0: unknown
-	Beacons    uint64 // heard by all nodes in Idle
+	Beacons    uint64 // received by all nodes during Idle
 }
 
 // idle leaves the mesh alone for a while and measures what it costs.
@@ -64,12 +64,12 @@ func (m *localMesh) idle(ctx context.Context, length time.Duration) (c meshCost,
 		return c, err
 	}
 	return meshCost{
-		Idle: time.Since(began), Processor: process.CPUTime() - before, Beacons: m.beacons() - heard,
+		Idle: time.Since(began), CPU: process.CPUTime() - before, Beacons: m.beacons() - heard,
 		Resident: residentBytes(), Goroutines: runtime.NumGoroutine(), Files: openFiles(),
 	}, nil
 }
 
-// beacons returns how many beacons all nodes have heard.
+// beacons returns how many beacons the nodes have received in total.
 func (m *localMesh) beacons() (heard uint64) {
 	for _, mb := range m.members {
 		heard += mb.node.Stats().Beacons
@@ -91,7 +91,7 @@ func printMeshReady(p *console.Printer, met, nodes int, took time.Duration) {
 func printMeshCost(p *console.Printer, c meshCost, plan MeshPlan) {
 	nodes := int64(plan.Nodes)
 	printFigure(p, "mesh_rss", fmt.Sprint(c.Resident/nodes>>10), "KiB/node")
-	printFigure(p, "mesh_idle_cpu", fmt.Sprintf("%.1f", 100*float64(c.Processor)/float64(c.Idle)), "%")
+	printFigure(p, "mesh_idle_cpu", fmt.Sprintf("%.1f", 100*float64(c.CPU)/float64(c.Idle)), "%")
 	if !plan.Detail {
 		return
 	}

@@ -28,14 +28,14 @@ func MeshInProcesses(ctx context.Context, out *console.Printer, progress io.Writ
 	parts := make([]*json.Decoder, plan.Processes)
 	children := make([]*process.Child, plan.Processes)
 	for i := range parts {
-		share := (plan.Nodes + i) / plan.Processes // the shares are plan.nodes together
+		share := (plan.Nodes + i) / plan.Processes // The shares add up to plan.Nodes.
 		c, err := process.StartChild(ctx, "bench", "mesh-part", strconv.Itoa(share), strconv.Itoa(plan.Nodes), strconv.Itoa(port),
 			fmt.Sprintf("--secure=%t", plan.Secure))
 		if err != nil {
 			return err
 		}
 		defer func() { _ = c.Wait() }()
-		defer cancel() // so that reap cannot wait forever
+		defer cancel() // runs first, so that Wait cannot block forever
 		children[i], parts[i] = c, json.NewDecoder(c.Out)
 	}
 	met, last := 0, began
@@ -51,7 +51,7 @@ func MeshInProcesses(ctx context.Context, out *console.Printer, progress io.Writ
 	}
 	printMeshReady(out, met, plan.Nodes, last.Sub(began))
 	if err := out.Flush(); err != nil || met < plan.Nodes {
-		return errors.Join(err, fmt.Errorf("only %d of %d nodes have met all others", met, plan.Nodes))
+		return errors.Join(err, fmt.Errorf("only %d of %d nodes connected to all others", met, plan.Nodes))
 	}
 	_, _ = fmt.Fprintf(progress, "idle for %v in %d processes\n", idle, plan.Processes)
 	sum, err := partCosts(children, parts, idle)
@@ -59,7 +59,7 @@ func MeshInProcesses(ctx context.Context, out *console.Printer, progress io.Writ
 	return err
 }
 
-// partCosts has all processes idle at the same time, and adds up their costs.
+// partCosts makes all processes idle concurrently, and adds up their costs.
 func partCosts(children []*process.Child, parts []*json.Decoder, idle time.Duration) (sum meshCost, err error) {
 	for _, c := range children {
 		if _, err := fmt.Fprintln(c.In, idle); err != nil {
@@ -73,7 +73,7 @@ func partCosts(children []*process.Child, parts []*json.Decoder, idle time.Durat
 		}
 		sum.Idle = max(sum.Idle, c.Idle)
 		sum.Resident += c.Resident
-		sum.Processor += c.Processor
+		sum.CPU += c.CPU
 		sum.Goroutines += c.Goroutines
 		sum.Files += c.Files
 		sum.Beacons += c.Beacons
@@ -83,7 +83,7 @@ func partCosts(children []*process.Child, parts []*json.Decoder, idle time.Durat
 
 // partReady is the first report of a part of a mesh.
 type partReady struct {
-	Met int // nodes that have met all others
+	Met int // nodes that are connected to all others
 	At  time.Time
 }
 

@@ -45,7 +45,7 @@ func Sink(ctx context.Context, node *zyre.Node, out *console.Printer, count int)
 	return nil
 }
 
-// Flood finds a Sink and sends it count whispers of size bytes, batch in each call.
+// Flood finds a Sink and sends it count whispers of size bytes, in batches of batch.
 func Flood(ctx context.Context, node *zyre.Node, progress io.Writer, count, size, batch int) error {
 	to, err := awaitPartner(ctx, node, "sink")
 	if err != nil {
@@ -72,7 +72,7 @@ func Flood(ctx context.Context, node *zyre.Node, progress io.Writer, count, size
 	return nil
 }
 
-// floodAll sends count messages, batch with each call, and returns how many it has sent.
+// floodAll sends count messages in batches of batch, and returns how many it sent.
 func floodAll(ctx context.Context, node *zyre.Node, to zyre.ID, count, size, batch int) (sent int, err error) {
 	frame := make([]byte, size)
 	if batch == 1 {
@@ -95,14 +95,14 @@ func floodAll(ctx context.Context, node *zyre.Node, to zyre.ID, count, size, bat
 	return sent, err
 }
 
-// watchExit ends a flood when its sink has gone. It returns when ctx ends.
+// watchExit calls gone if the sink disconnects. It returns when ctx is done.
 func watchExit(ctx context.Context, node *zyre.Node, sink zyre.ID, gone func(error)) {
 	for ev, err := range node.Events(ctx) {
 		if err != nil {
 			return
 		}
 		if ev.Kind == zyre.Exit && ev.Peer == sink {
-			gone(fmt.Errorf("the sink is gone (%s)", ev.Reason))
+			gone(fmt.Errorf("the sink disconnected (%s)", ev.Reason))
 		}
 	}
 }
@@ -132,8 +132,7 @@ func awaitPartner(ctx context.Context, node *zyre.Node, role string) (zyre.Peer,
 		return len(found) > 0
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		return zyre.Peer{}, fmt.Errorf("no %s within %v: start one with 'zyre bench %s', "+
-			"with the same --interface and --port", role, partnerTimeout, role)
+		return zyre.Peer{}, fmt.Errorf("no %s found within %v: start one with 'zyre bench %s', using the same --interface and --port", role, partnerTimeout, role)
 	}
 	if err != nil {
 		return zyre.Peer{}, err

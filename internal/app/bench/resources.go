@@ -7,8 +7,8 @@ import (
 	"strconv"
 )
 
-// residentBytes returns how much memory the process occupies: on Linux the kernel's
-// figure, elsewhere what the Go runtime has requested.
+// residentBytes returns the process's resident memory on Linux, and the memory that the Go runtime
+// has obtained from the OS elsewhere.
 func residentBytes() int64 {
 	if b, err := os.ReadFile("/proc/self/statm"); err == nil {
 		if fields := bytes.Fields(b); len(fields) > 1 {

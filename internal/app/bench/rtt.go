@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// warmUp is how many round trips come before those that count.
+// warmUp is the number of unmeasured round trips at the start.
 const warmUp = 200
 
 // RoundTrips finds an Echo node and prints the latency of count round trips of size bytes.
@@ -31,7 +31,7 @@ func RoundTrips(ctx context.Context, node *zyre.Node, out *console.Printer, prog
 			return fmt.Errorf("after %d of %d round trips: %w", max(i-warmUp, 0), count, err)
 		}
 		if i >= warmUp {
-			_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // a minute is out of its range
+			_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
 		}
 	}
 	printLatencies(out, latencies)
@@ -50,7 +50,7 @@ func awaitAnswer(ctx context.Context, node *zyre.Node, from zyre.ID) error {
 		case ev.Kind == zyre.Whisper:
 			return nil
 		case ev.Kind == zyre.Exit:
-			return fmt.Errorf("echo is gone (%s)", ev.Reason)
+			return fmt.Errorf("echo disconnected (%s)", ev.Reason)
 		}
 	}
 }

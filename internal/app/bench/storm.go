@@ -22,8 +22,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// stormSlice is the length of each storm and of each quiet time between two. They
-// alternate, so other load on the computer affects both alike.
+// stormSlice is the length of each logging phase and each quiet phase. They alternate, so that
+// other load on the machine affects both equally.
 const stormSlice = 500 * time.Millisecond
 
 // stormTick is the time between two bursts of log lines.
@@ -54,7 +54,7 @@ func Storm(ctx context.Context, out *console.Printer, progress io.Writer, lines 
 		return err
 	}
 	defer func() { _ = sink.Wait() }()
-	defer cancel() // so that reap cannot wait forever
+	defer cancel() // runs first, so that Wait cannot block forever
 	targets, err := awaitLoad(ctx, node, 1, 0)
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func Storm(ctx context.Context, out *console.Printer, progress io.Writer, lines 
 	if err := reached(ctx, report, func(s zrelog.Stats) bool { return s.Connected == 1 }); err != nil {
 		return fmt.Errorf("the collector has not subscribed: %w", err)
 	}
-	_, _ = fmt.Fprintf(progress, "%d lines a second, every other %v of %v\n", lines, stormSlice, length)
+	_, _ = fmt.Fprintf(progress, "logging %d lines per second, every other %v, for %v\n", lines, stormSlice, length)
 	quiet, storm, logged, err := measureStorm(ctx, node, targets[0], report, lines, length)
 	if err != nil {
 		return err
@@ -74,12 +74,12 @@ func Storm(ctx context.Context, out *console.Printer, progress io.Writer, lines 
 	printFigure(out, "storm_delay", fmt.Sprintf("%.2f", float64(storm.ValueAtQuantile(99))/float64(quiet.ValueAtQuantile(99))), "of quiet_p99")
 	printRate(out, "storm_lines", float64(logged), length/2, "lines/s")
 	if err := reached(ctx, report, func(s zrelog.Stats) bool { return s.Behind == 0 }); err != nil {
-		return fmt.Errorf("the collector does not catch up: %w", err)
+		return fmt.Errorf("the collector did not catch up: %w", err)
 	}
 	return stormEnd(out, report, sink)
 }
 
-// reached waits until the counts of a reporter satisfy want.
+// reached waits until the reporter's statistics satisfy want.
 func reached(ctx context.Context, report *zrelog.Reporter, want func(zrelog.Stats) bool) error {
 	for !want(report.Stats()) {
 		select {
@@ -91,8 +91,8 @@ func reached(ctx context.Context, report *zrelog.Reporter, want func(zrelog.Stat
 	return nil
 }
 
-// measureStorm whispers through quiet and storm in turn. It returns the round-trip times
-// of both, and how many lines were logged.
+// measureStorm whispers during alternating quiet and logging phases. It returns the round-trip
+// times of each, and how many lines were logged.
 func measureStorm(ctx context.Context, node *zyre.Node, to zre.ID, report *zrelog.Reporter, lines int, length time.Duration) (
 	quiet, storm *hdrhistogram.Histogram, logged int, err error) {
 	quiet, storm = newLatencies(), newLatencies()
@@ -130,12 +130,13 @@ func whisperFor(ctx context.Context, node *zyre.Node, to zre.ID, length time.Dur
 		if err := awaitAnswer(ctx, node, to); err != nil {
 			return err
 		}
-		_ = took.RecordValue(time.Since(began).Nanoseconds()) // a minute is out of its range
+		_ = took.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
 	}
 	return nil
 }
 
-// logOn logs lines a second until ctx ends, and returns how many it logged.
+// logOn logs the given number of lines per second until ctx is done, and returns how many it
+// logged.
 func logOn(ctx context.Context, log *slog.Logger, lines int) (n int) {
 	began := time.Now()
 	tick := time.NewTicker(stormTick)
@@ -152,8 +153,8 @@ func logOn(ctx context.Context, log *slog.Logger, lines int) (n int) {
 	}
 }
 
-// stormEnd stops reporting, so that the collector reads what is on its way, and prints
-// what it received.
+// stormEnd closes the reporter, lets the collector read the records in flight, and prints what it
+// received.
 func stormEnd(out *console.Printer, report *zrelog.Reporter, sink *process.Child) error {
 	report.Close()
 	_ = sink.In.Close()

@@ -17,12 +17,12 @@ import (
 // SuitePlan configures a Suite.
 type SuitePlan struct {
 	Rounds  int
-	Scale   int    // divides counts and times: for a quick look
-	Against string // a program that prints the figures of floor
+	Scale   int    // divides counts and durations, for a quick run
+	Against string // another program to measure; it prints results like Floor
 	Compare string
 
-	AgainstCurve string // the same as against, with CURVE
-	Encrypted    bool   // only the measurements with encryption
+	AgainstCurve string // like Against, for the encrypted benchmarks
+	Encrypted    bool   // run only the encrypted benchmarks
 }
 
 // NewSuite returns a suite that prints its results to out. It returns an error if plan.Compare is
@@ -39,7 +39,7 @@ func NewSuite(plan SuitePlan, out *console.Printer, progress io.Writer) (*Suite,
 type Suite struct {
 	plan     SuitePlan
 	machine  machine
-	before   map[string]float64 // the figures to compare with; nil if none
+	before   map[string]float64 // the results to compare with; nil if none
 	out      *console.Printer
 	progress io.Writer
 }
@@ -116,8 +116,8 @@ func (a *Suite) CompareWithFloor(ctx context.Context, suffix, name, what, count,
 	return nil
 }
 
-// pair measures a figure with two processes, which find each other. The process that
-// answers starts first. The options go to flood, and the flags to both processes.
+// pair runs a two-process benchmark and returns the named result. The partner (flood or echo)
+// starts first. options are passed to flood, and flags to both processes.
 func (a *Suite) pair(ctx context.Context, name, what, count, size string, options []string, flags ...string) (float64, error) {
 	port, err := process.FreePort()
 	if err != nil {
@@ -135,11 +135,11 @@ func (a *Suite) pair(ctx context.Context, name, what, count, size string, option
 		return 0, err
 	}
 	defer func() { _ = c.Wait() }()
-	defer cancel() // echo does not end on its own
+	defer cancel() // echo never exits by itself
 	return runSelf(ctx, name, append(measured, mesh...)...)
 }
 
-// runSelf runs this program and returns one of the figures that it prints.
+// runSelf runs this executable and returns the named result.
 func runSelf(ctx context.Context, name string, args ...string) (value float64, err error) {
 	c, err := process.StartChild(ctx, args...)
 	if err != nil {
@@ -148,7 +148,8 @@ func runSelf(ctx context.Context, name string, args ...string) (value float64, e
 	found := false
 	err = eachFigure(c, func(f figure) {
 		if f.Name == name {
-			value, found = f.number(), true
+			value = f.number()
+			found = true
 		}
 	})
 	if err == nil && !found {
@@ -160,7 +161,7 @@ func runSelf(ctx context.Context, name string, args ...string) (value float64, e
 	return value, err
 }
 
-// runOther runs another program, which prints text, and returns one of its figures.
+// runOther runs another program and returns the named result from its text output.
 func runOther(ctx context.Context, program, name string, args ...string) (float64, error) {
 	printed, err := exec.CommandContext(ctx, program, args...).Output()
 	if err != nil {
@@ -174,8 +175,8 @@ func runOther(ctx context.Context, program, name string, args ...string) (float6
 	return 0, fmt.Errorf("%s %s did not print %s", program, strings.Join(args, " "), name)
 }
 
-// runAlone runs a benchmark that has no floor and passes on its figures, with suffix at
-// the end of their names.
+// runAlone runs a benchmark that has no baseline and prints its results, with suffix appended to
+// their names.
 func (a *Suite) runAlone(ctx context.Context, suffix string, args ...string) error {
 	_, _ = fmt.Fprintln(a.progress, strings.Join(args, " "))
 	c, err := process.StartChild(ctx, append(args, "--json")...)
@@ -199,7 +200,7 @@ func (a *Suite) runAlone(ctx context.Context, suffix string, args ...string) err
 	return nil
 }
 
-// figure prints a figure and, if there is something to compare with, its change.
+// figure prints a result, and its change if there is an earlier one to compare with.
 func (a *Suite) figure(name string, value float64, digits int, unit string) {
 	printFigure(a.out, name, strconv.FormatFloat(value, 'f', digits, 64), unit)
 	if was, ok := a.before[name]; ok && was != 0 {
@@ -207,7 +208,7 @@ func (a *Suite) figure(name string, value float64, digits int, unit string) {
 	}
 }
 
-// median is the middle value; the lower one of two.
+// median returns the middle value, or the lower of the two middle values.
 func median(values []float64) float64 {
 	sorted := slices.Sorted(slices.Values(values))
 	return sorted[(len(sorted)-1)/2]

@@ -36,8 +36,8 @@ func TestBenchAllComparesOnOneComputerOnly(t *testing.T) {
 	other.CPU += " II"
 	for name, c := range map[string]struct{ lines, want string }{
 		"another computer": {machineText(t, other), "they cannot be compared"},
-		"no machine":       {`{"name":"rtt_p50_64","value":3,"unit":"us"}`, "names no machine"},
-		"empty":            {"", "names no machine"},
+		"no machine":       {`{"name":"rtt_p50_64","value":3,"unit":"us"}`, "does not identify a machine"},
+		"empty":            {"", "does not identify a machine"},
 		"text":             {machineText(t, thisMachine()) + "\nrtt_p50 3 us", "invalid character"},
 	} {
 		_, err := NewSuite(SuitePlan{Compare: saved(t, c.lines)}, nil, nil)

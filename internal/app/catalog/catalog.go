@@ -31,7 +31,7 @@ type Offered struct {
 	Label    string            `json:"-"` // the node's name and short ID
 }
 
-// stats is the part of an answer of $stats that is shown.
+// stats is the part of a $stats response that is displayed.
 type stats struct {
 	Version   string            `json:"version"`
 	Metadata  map[string]string `json:"metadata"`

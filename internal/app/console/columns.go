@@ -8,15 +8,15 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// Limits of a cell that can be cut, in columns of the terminal. A long text of a peer
-// must not make every row as wide; --json prints all of it.
+// Limits on the width of a truncatable cell, in terminal columns. One peer's long text must not
+// widen every row; --json prints it in full.
 const (
 	maxCell = 48
 	minCell = 12
 )
 
-// WriteTable writes rows with their columns aligned. It cuts the cells of the columns
-// in long, further if w is the output of a Printer on a narrow terminal.
+// WriteTable writes rows with aligned columns. The columns whose indexes are in long are truncated,
+// more so if w is a Printer's output on a narrow terminal.
 func WriteTable(w io.Writer, rows [][]string, long ...int) error {
 	var widths []int
 	for _, row := range rows {
@@ -48,8 +48,8 @@ func WriteTable(w io.Writer, rows [][]string, long ...int) error {
 	return err
 }
 
-// WithColumn inserts a column at index i into a table whose first row has the heads, unless all
-// its cells are empty.
+// WithColumn inserts a column at index i, unless all of its cells are empty. The first row contains
+// the headings.
 func WithColumn(rows [][]string, i int, head string, cells []string) [][]string {
 	if !slices.ContainsFunc(cells, func(cell string) bool { return cell != "" }) {
 		return rows
@@ -61,7 +61,7 @@ func WithColumn(rows [][]string, i int, head string, cells []string) [][]string 
 	return wider
 }
 
-// ColumnsOf returns the indexes of the heads that are among wanted.
+// ColumnsOf returns the indexes of the wanted headings.
 func ColumnsOf(heads []string, wanted ...string) (indexes []int) {
 	for i, head := range heads {
 		if slices.Contains(wanted, head) {
@@ -74,8 +74,8 @@ func ColumnsOf(heads []string, wanted ...string) (indexes []int) {
 // gap separates the columns of a table.
 const gap = "  "
 
-// narrow takes from the widest of the long columns until a row fits in limit, or all of
-// them have minCell.
+// narrow shrinks the widest of the long columns until a row fits in limit, or all are down to
+// minCell.
 func narrow(widths []int, long []int, limit int) {
 	total := len(gap) * (len(widths) - 1)
 	for _, width := range widths {
@@ -100,7 +100,8 @@ func Wrap(s string, width int) []string {
 		case line == "":
 			line = word
 		case ansi.StringWidth(line)+1+ansi.StringWidth(word) > width:
-			lines, line = append(lines, line), word
+			lines = append(lines, line)
+			line = word
 		default:
 			line += " " + word
 		}
@@ -108,10 +109,10 @@ func Wrap(s string, width int) []string {
 	return append(lines, line)
 }
 
-// Fit cuts the end of s if it takes more columns than width.
+// Fit truncates s to width columns.
 func Fit(s string, width int) string { return ansi.Truncate(s, width, "…") }
 
-// FitEnd is like Fit, but cuts the start: the end of a path tells more.
+// FitEnd is like Fit, but keeps the end of s, which is the more informative part of a path.
 func FitEnd(s string, width int) string {
 	if over := ansi.StringWidth(s) - width; over > 0 {
 		return ansi.TruncateLeft(s, over+1, "…")

@@ -4,5 +4,5 @@ package console
 
 import "os"
 
-// enableEscapes reports whether a terminal follows escape codes.
+// enableEscapes reports whether a terminal supports ANSI escape codes.
 func enableEscapes(*os.File) bool { return true }

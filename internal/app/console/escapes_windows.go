@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// enableEscapes makes a console follow escape codes, and reports whether it can: those
-// before Windows 10 print them.
+// enableEscapes turns on ANSI escape codes for a console, and reports whether that worked. Consoles
+// before Windows 10 do not support them.
 func enableEscapes(f *os.File) bool {
 	console := windows.Handle(f.Fd())
 	var mode uint32

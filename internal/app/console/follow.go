@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// ErrEnough ends Follow: the command needs no more events.
+// ErrEnough is returned by a Follow callback to stop without an error.
 var ErrEnough = errors.New("enough")
 
 // Follow calls see for every event until ctx is done, the node closes or see returns an error. It

@@ -22,7 +22,7 @@ func JSONLine(v any) []byte {
 	return safetext.JSON(line.Bytes())
 }
 
-// JSONTime returns a time that a peer has chosen, or the last one that JSON can hold.
+// JSONTime clamps a time received from a peer to the latest one that encoding/json can marshal.
 func JSONTime(t time.Time) time.Time {
 	if last := time.Date(9999, time.December, 30, 0, 0, 0, 0, time.UTC); t.After(last) {
 		return last
@@ -46,7 +46,7 @@ type JSONEvent struct {
 	Proof
 }
 
-// JSONReady returns the object that introduces a node.
+// JSONReady returns the READY object that describes the local node.
 func JSONReady(node *zyre.Node) JSONEvent {
 	endpoint := ""
 	if all := node.Endpoints(); len(all) > 0 {
@@ -56,7 +56,7 @@ func JSONReady(node *zyre.Node) JSONEvent {
 	return JSONEvent{Type: "READY", Peer: node.ID().String(), Name: node.Name(), Endpoint: &endpoint, Proof: self}
 }
 
-// JSONEventOf returns the object for an event of a peer that has given this proof.
+// JSONEventOf returns the object for an event, given the peer's authenticated identity.
 func JSONEventOf(ev *zyre.Event, proof Proof) JSONEvent {
 	j := JSONEvent{
 		Type: ev.Kind.String(), Peer: ev.Peer.String(), Name: ev.Name,
@@ -68,7 +68,8 @@ func JSONEventOf(ev *zyre.Event, proof Proof) JSONEvent {
 		if headers == nil {
 			headers = map[string]string{}
 		}
-		j.Headers, j.Endpoint = &headers, &ev.Endpoint
+		j.Headers = &headers
+		j.Endpoint = &ev.Endpoint
 	case zyre.Whisper, zyre.Shout:
 		j.setFrames(ev.Frames)
 	}
@@ -104,7 +105,7 @@ type JSONPeer struct {
 	Proof
 }
 
-// JSONPeerOf returns the object for a peer that has given this proof.
+// JSONPeerOf returns the object for a peer, given its authenticated identity.
 func JSONPeerOf(p zyre.Peer, proof Proof) JSONPeer {
 	j := JSONPeer{
 		Type: "PEER", Peer: p.ID.String(), Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint,

@@ -10,12 +10,12 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// MaxLine bounds a line of input, in bytes.
+// MaxLine limits a line of input, in bytes.
 const MaxLine = 1 << 20
 
-// Lines calls see for each line that has more than blanks, until it returns false. It reads text
-// as people save it: with any line ends, with a byte-order mark, and in UTF-16. Of a line with more
-// than limit bytes, see gets the beginning. It must not keep the slice.
+// Lines calls see for each non-blank line until see returns false. It accepts any line endings, a
+// byte-order mark and UTF-16. A line longer than limit bytes is truncated, with isWhole set to
+// false. see must not retain the slice.
 func Lines(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) error {
 	text := bufio.NewReader(decoded(bufio.NewReader(r)))
 	var line []byte
@@ -35,13 +35,13 @@ func Lines(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) err
 		}
 		line = line[:0]
 		if cap(line) > 2*MaxLine {
-			line = nil // One long line must not keep its memory.
+			line = nil // Release the memory of an unusually long line.
 		}
 	}
 }
 
-// decoded obeys a byte-order mark. The decoder waits for three bytes, so it is only used if the
-// first may begin a mark.
+// decoded decodes r according to its byte-order mark. The decoder blocks until it has three bytes,
+// so it is used only if the first byte could start a mark.
 func decoded(r *bufio.Reader) io.Reader {
 	if first, _ := r.Peek(1); len(first) == 0 || first[0] < 0xef {
 		return r

@@ -10,14 +10,14 @@ import (
 )
 
 var (
-	// packageNames matches what errors say to programmers: the packages that they come from.
+	// packageNames matches the package prefixes of errors, which mean nothing to users.
 	packageNames = regexp.MustCompile(`(^|: |; )(?:(?:zyre|zre|curve|beacon|link|gossip|swim|filemq|dirstore|content|pieces|zrelog|collector|history|remote|actor|netlab): )+`)
 	// configField matches a field of zyre.Config.
 	configField = regexp.MustCompile(`\bConfig\.([A-Z][A-Za-z.]*[A-Za-z])`)
 )
 
-// Message returns the text of err for users: with flags, not fields, and without the
-// names of packages. The text of another node stays as it is.
+// Message formats err for users: it replaces Config fields with flags and removes package prefixes.
+// Text from another node is left unchanged.
 func Message(err error) string {
 	ours, theirs := err.Error(), ""
 	if failure := (*service.Failure)(nil); errors.As(err, &failure) {
@@ -36,5 +36,5 @@ func Message(err error) string {
 	return WithoutPackages(text) + theirs
 }
 
-// WithoutPackages returns the text of an error without the names of packages.
+// WithoutPackages removes package prefixes from an error message.
 func WithoutPackages(text string) string { return packageNames.ReplaceAllString(text, "$1") }

@@ -13,9 +13,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Printer writes results, one a line, as text or as JSON objects. It buffers, so call
-// Flush after each batch. Flush returns the first error. Handlers of services print from
-// their own goroutines, so each line is written as a whole.
+// Printer writes one result per line, as text or JSON. Output is buffered: call Flush after each
+// batch, which also returns the first write error. Each line is written atomically, because service
+// handlers print from their own goroutines.
 type Printer struct {
 	W    *sharedBuffer
 	JSON bool
@@ -29,10 +29,10 @@ func NewPrinter(w io.Writer, asJSON bool) *Printer {
 	return &Printer{W: &sharedBuffer{w: bufio.NewWriter(w), columns: columnsOf(w), terminal: isAnyTerminal(w)}, JSON: asJSON, Now: time.Now}
 }
 
-// sharedBuffer is a buffer that goroutines may use at the same time.
+// sharedBuffer is a buffered writer that is safe for concurrent use.
 type sharedBuffer struct {
 	terminal bool
-	columns  int // of the terminal that it writes to, or 0
+	columns  int // width of the terminal, or 0
 
 	mu sync.Mutex
 	w  *bufio.Writer // guarded by mu
@@ -44,25 +44,24 @@ func (b *sharedBuffer) Write(p []byte) (int, error) {
 	return b.w.Write(p)
 }
 
-// Flush writes what is buffered and returns the first error of the output.
+// Flush writes any buffered data and returns the first write error.
 func (b *sharedBuffer) Flush() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.w.Flush()
 }
 
-// Flush writes what is buffered and returns the first error of the output.
+// Flush writes any buffered data and returns the first write error.
 func (p *Printer) Flush() error { return p.W.Flush() }
 
-// Linef prints a line of text, and nothing with --json.
+// Linef prints a line of text. It does nothing in JSON mode.
 func (p *Printer) Linef(format string, args ...any) {
 	if !p.JSON {
-		_, _ = fmt.Fprintf(p.W, format+"\n", args...) // the error sticks to w
+		_, _ = fmt.Fprintf(p.W, format+"\n", args...) // Flush reports the error.
 	}
 }
 
-// Paragraph prints text with indent before each line. Only a terminal gets more than one
-// line.
+// Paragraph prints indented text, wrapped if the output is a terminal.
 func (p *Printer) Paragraph(indent, text string) {
 	lines := []string{text}
 	if p.W.columns > 0 {
@@ -73,10 +72,10 @@ func (p *Printer) Paragraph(indent, text string) {
 	}
 }
 
-// Object prints a line of JSON, and nothing without --json.
+// Object prints a line of JSON. It does nothing in text mode.
 func (p *Printer) Object(v any) {
 	if p.JSON {
-		_, _ = p.W.Write(JSONLine(v)) // the error sticks to w
+		_, _ = p.W.Write(JSONLine(v)) // Flush reports the error.
 	}
 }
 
@@ -104,7 +103,7 @@ func (p *Printer) Event(ev *zyre.Event) {
 // Clock returns the time of day for the start of a line.
 func (p *Printer) Clock() string { return p.Now().Format("15:04:05.000") }
 
-// detail returns the text of an event after its kind and its peer.
+// detail returns the part of an event's line that follows the kind and the peer.
 func detail(ev *zyre.Event) string {
 	var b strings.Builder
 	if ev.Group != "" {

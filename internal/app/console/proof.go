@@ -17,7 +17,7 @@ type Proof struct {
 	Roles  []string `json:"roles,omitempty"`
 }
 
-// ProofOf returns what the roster or keyring of node says of key.
+// ProofOf looks up key in the node's roster or keyring.
 func ProofOf(node *zyre.Node, key curve.Key) Proof {
 	if key.IsZero() {
 		return Proof{}
@@ -29,7 +29,8 @@ func ProofOf(node *zyre.Node, key curve.Key) Proof {
 // PeerProof returns the authenticated identity of a peer of node.
 func PeerProof(node *zyre.Node, p zyre.Peer) Proof { return ProofOf(node, KeyOf(node, p.Headers)) }
 
-// Remark returns the member and its roles as text that follows the name and ID of a node, or "".
+// Remark formats the member and its roles as a suffix for a node's name and ID. It returns "" if
+// there is no member.
 func (p Proof) Remark() string {
 	switch {
 	case p.Member == "":
@@ -48,8 +49,8 @@ func OfMember(name, member string) string {
 	return Proof{Member: member}.Remark()
 }
 
-// eventKeys has the keys of peers as of the event that is being handled. The node itself may be
-// ahead: there, the ID of a peer that has left may belong to another key already.
+// eventKeys tracks the peers' keys as of the event being handled. The node's own state may be
+// further ahead, and a departed peer's ID may already belong to another key there.
 type eventKeys struct {
 	node *zyre.Node
 
@@ -58,14 +59,15 @@ type eventKeys struct {
 	exited zyre.ID // the peer of the last event, if that was an Exit
 }
 
-// TrackKeys makes p follow the keys of node's peers through the events that it gets.
+// TrackKeys makes p track the keys of node's peers from the events that it is given.
 func (p *Printer) TrackKeys(node *zyre.Node) {
 	if guard := hooks.Guard(node); guard != nil {
 		p.keys = &eventKeys{node: node, keys: map[zyre.ID]curve.Key{node.ID(): guard.Self().Key}}
 	}
 }
 
-// Track notes the next event of the node. Follow and Event call it, and twice does no harm.
+// Track records the node's next event. Follow and Event call it; calling it twice for one event is
+// harmless.
 func (p *Printer) Track(ev *zyre.Event) {
 	k := p.keys
 	if k == nil {

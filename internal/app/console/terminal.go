@@ -7,19 +7,19 @@ import (
 	"golang.org/x/term"
 )
 
-// IsTerminal reports whether w is a terminal that follows escape codes.
+// IsTerminal reports whether w is a terminal that supports ANSI escape codes.
 func IsTerminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	return ok && isAnyTerminal(w) && os.Getenv("TERM") != "dumb" && enableEscapes(f)
 }
 
-// isAnyTerminal reports whether w is a terminal, whatever it claims to understand.
+// isAnyTerminal reports whether w is a terminal, regardless of its capabilities.
 func isAnyTerminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// Lines for people are as wide as the terminal, within these bounds.
+// Prose is wrapped to the terminal's width, within these limits.
 const (
 	MinPageWidth = 20
 	PageWidth    = 80
@@ -33,7 +33,7 @@ func PageWidthOf(w io.Writer) int {
 	return PageWidth
 }
 
-// columnsOf returns the width of the terminal w, or 0 if it is none.
+// columnsOf returns the width of w, or 0 if it is not a terminal.
 func columnsOf(w io.Writer) int {
 	if f, ok := w.(*os.File); ok {
 		if width, _, err := term.GetSize(int(f.Fd())); err == nil {

@@ -13,10 +13,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Escape makes text of a peer safe for one line of a terminal.
+// Escape makes text from a peer safe to print on one line of a terminal.
 func Escape(s string) string { return safetext.Line(s) }
 
-// ShortID returns the first 6 digits of an ID, which are the name of a node without one.
+// ShortID returns the first 6 digits of an ID, which are also a node's default name.
 func ShortID(id zyre.ID) string { return id.String()[:6] }
 
 // NameWithID returns a node's name followed by its short ID, or the ID alone if that is
@@ -29,7 +29,7 @@ func NameWithID(name string, id zyre.ID) string {
 	return Escape(name) + " " + short
 }
 
-// Quoted returns a frame in quotes, cut if it is long.
+// Quoted returns a frame in quotes, truncated if it is long.
 func Quoted(frame []byte) string {
 	const most = 400
 	if len(frame) <= most {
@@ -38,8 +38,7 @@ func Quoted(frame []byte) string {
 	return fmt.Sprintf("%s… (%d bytes)", strconv.Quote(string(Truncate(frame, most))), len(frame))
 }
 
-// Truncate returns at most the first most bytes of text, without a part of a rune at the
-// end.
+// Truncate shortens text to at most the given number of bytes, without splitting a rune.
 func Truncate(text []byte, most int) []byte {
 	if len(text) <= most {
 		return text
@@ -51,7 +50,7 @@ func Truncate(text []byte, most int) []byte {
 	return text[:cut]
 }
 
-// FormatDuration returns a duration for people: 231 µs, 4.2 ms, 12 ms, 5.3 s.
+// FormatDuration formats a duration for display: 231 µs, 4.2 ms, 12 ms, 5.3 s.
 func FormatDuration(d time.Duration) string {
 	switch {
 	case d < time.Millisecond:
@@ -73,7 +72,7 @@ func Count(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// Cell returns s, or a mark for an empty cell.
+// Cell returns s, or "-" if s is empty.
 func Cell(s string) string {
 	if s == "" {
 		return "-"
@@ -81,18 +80,19 @@ func Cell(s string) string {
 	return s
 }
 
-// StateWord returns a state for people: ready, evasive or silent.
+// StateWord returns a state in lower case: ready, evasive or silent.
 func StateWord(s zyre.PeerState) string { return strings.ToLower(s.String()) }
 
-// fileGroups begins the names of the groups in which package content announces files.
+// fileGroups is the prefix of the groups in which package content announces files.
 const fileGroups = "X-FILEMQ"
 
-// TalkGroups returns the groups in which people talk.
+// TalkGroups returns groups without the internal ones.
 func TalkGroups(groups []string) []string {
 	return slices.DeleteFunc(slices.Clone(groups), func(g string) bool { return !IsTalk(g) })
 }
 
-// IsTalk reports whether a group is for messages, and not one that a layer uses internally.
+// IsTalk reports whether a group carries application messages, as opposed to being internal to a
+// layer.
 func IsTalk(group string) bool {
 	return !strings.HasPrefix(group, fileGroups) && !strings.HasPrefix(group, naming.ServiceGroup)
 }
@@ -106,12 +106,13 @@ func GroupList(groups []string) string {
 	return strings.Join(shown, ", ")
 }
 
-// SizeText returns a number of bytes for people.
+// SizeText formats a number of bytes for display, such as "1.5 MiB".
 func SizeText(n int64) string {
 	units := []string{"bytes", "KiB", "MiB", "GiB", "TiB"}
 	f, unit := float64(n), 0
 	for f >= 1024 && unit < len(units)-1 {
-		f, unit = f/1024, unit+1
+		f = f / 1024
+		unit++
 	}
 	if unit == 0 || f >= 100 {
 		return fmt.Sprintf("%.0f %s", f, units[unit])

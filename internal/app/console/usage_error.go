@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// UsageError is a mistake of the user on the command line.
+// UsageError reports an invalid command line.
 type UsageError struct{ Err error }
 
 func (e *UsageError) Error() string { return e.Err.Error() }
@@ -19,8 +19,8 @@ func Usagef(format string, args ...any) error {
 	return &UsageError{fmt.Errorf(format, args...)}
 }
 
-// CheckValue returns a UsageError if a field of cfg is wrong. name is the flag or
-// argument with that value.
+// CheckValue returns a UsageError if cfg is invalid. name is the flag or argument that supplied the
+// value.
 func CheckValue(name string, cfg zyre.Config) error {
 	if wrong := (*zyre.ConfigError)(nil); errors.As(cfg.Check(), &wrong) {
 		return Usagef("%s %w", name, wrong.Err)

@@ -10,19 +10,20 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// Value prints bytes of a peer that may be text or not, and may come in pieces. A file or a pipe
-// gets them unchanged, and a line's end after text that has none. A terminal gets control
-// characters as escapes.
+// Value prints text or binary data from a peer, which may arrive in pieces. A file or pipe receives
+// the bytes unchanged, plus a final newline if they are text and lack one. On a terminal, control
+// characters are escaped.
 type Value struct {
 	out *sharedBuffer
 	raw bool
 
-	unfinished []byte // the beginning of a character or of CR LF, from the last piece
+	unfinished []byte // incomplete character or CRLF at the end of the last piece
 	binary     bool
 	inLine     bool
 }
 
-// Value returns a printer of one value. If raw is true, that prints the bytes and nothing else.
+// Value returns a printer for one value. If raw is true, it prints exactly the bytes that it is
+// given.
 func (p *Printer) Value(raw bool) *Value { return &Value{out: p.W, raw: raw} }
 
 // Add prints the next piece.
@@ -32,7 +33,7 @@ func (v *Value) Add(piece []byte) error {
 	}
 	v.inLine = piece[len(piece)-1] != '\n'
 	if v.raw || !v.out.terminal {
-		_, _ = v.out.Write(piece) // the error sticks to out
+		_, _ = v.out.Write(piece) // Flush reports the error.
 	}
 	if !v.raw {
 		text := slices.Concat(v.unfinished, piece)
@@ -43,20 +44,20 @@ func (v *Value) Add(piece []byte) error {
 	return v.out.Flush()
 }
 
-// End prints what comes after the last piece.
+// End finishes the output after the last piece.
 func (v *Value) End() error {
 	v.read(v.unfinished)
 	if v.inLine && !v.raw && (v.out.terminal || !v.binary) {
-		_, _ = io.WriteString(v.out, "\n") // the error sticks to out
+		_, _ = io.WriteString(v.out, "\n") // Flush reports the error.
 	}
 	return v.out.Flush()
 }
 
-// read takes whole characters.
+// read processes text that ends on a character boundary.
 func (v *Value) read(text []byte) {
 	if v.out.terminal {
 		lines := strings.ReplaceAll(string(text), "\r\n", "\n")
-		_, _ = io.WriteString(v.out, safetext.Lines(lines)) // the error sticks to out
+		_, _ = io.WriteString(v.out, safetext.Lines(lines)) // Flush reports the error.
 		return
 	}
 	v.binary = v.binary || !IsText(text)
@@ -72,7 +73,7 @@ func isNeverInText(r rune) bool {
 	return r < ' ' && !strings.ContainsRune("\a\b\t\n\v\f\r\x1b", r)
 }
 
-// wholeLength returns the length of text without an end that the next piece may complete.
+// wholeLength returns the length of text, excluding a trailing partial character or CR.
 func wholeLength(text []byte) int {
 	if bytes.HasSuffix(text, []byte("\r")) {
 		return len(text) - 1

@@ -1,3 +1,3 @@
-// Package lifecycle handles the start and end of a program: signals, timeouts, and closing a node and
+// Package lifecycle handles program startup and shutdown: signals, timeouts, and closing a node and
 // its layers.
 package lifecycle

@@ -10,29 +10,31 @@ import (
 	"time"
 )
 
-// SignalGap is the time within which signals count as one, because the terminal and the
-// parent process may both pass on the same Ctrl-C.
+// SignalGap is the window within which repeated signals count as one, because both the terminal and
+// the parent process may forward the same Ctrl-C.
 const SignalGap = 200 * time.Millisecond
 
 // signals is the value of signalsKey in the context of Main.
 type signals struct {
 	incoming     chan os.Signal
-	first        os.Signal       // set before that context ends
+	first        os.Signal       // set before that context is canceled
 	echoesOver   chan struct{}   // closed when the next signal counts as the second
-	second       context.Context // ends with the second signal, if that is wanted
+	second       context.Context // canceled by the second signal, if secondWanted
 	secondWanted atomic.Bool
 }
 
 type signalsKey struct{}
 
-// UntilSignal returns a context that ends with SIGINT or SIGTERM. The next signal ends the process.
+// UntilSignal returns a context that is canceled by SIGINT or SIGTERM. A second signal terminates
+// the process.
 func UntilSignal() context.Context {
 	incoming := make(chan os.Signal, 1)
 	signal.Notify(incoming, os.Interrupt, syscall.SIGTERM)
 	return watchSignals(incoming, func() { signal.Stop(incoming) })
 }
 
-// watchSignals implements UntilSignal. It calls release when the next signal must end the process.
+// watchSignals implements UntilSignal. It calls release when the next signal should terminate the
+// process.
 func watchSignals(incoming chan os.Signal, release func()) context.Context {
 	second, endSecond := context.WithCancel(context.Background())
 	s := &signals{incoming: incoming, echoesOver: make(chan struct{}), second: second}
@@ -53,7 +55,7 @@ func watchSignals(incoming chan os.Signal, release func()) context.Context {
 	return first
 }
 
-// skipEchoes calls end, and drops the signals of the next SignalGap.
+// skipEchoes calls end, and then discards signals for SignalGap.
 func skipEchoes(incoming <-chan os.Signal, end func()) {
 	gap := time.After(SignalGap)
 	end()
@@ -66,7 +68,7 @@ func skipEchoes(incoming <-chan os.Signal, end func()) {
 	}
 }
 
-// FirstSignal returns the signal that has ended the context of a command.
+// FirstSignal returns the signal that canceled a command's context, or SIGTERM if there was none.
 func FirstSignal(ctx context.Context) os.Signal {
 	if s, ok := ctx.Value(signalsKey{}).(*signals); ok && s.first != nil {
 		return s.first
@@ -74,8 +76,8 @@ func FirstSignal(ctx context.Context) os.Signal {
 	return syscall.SIGTERM
 }
 
-// SecondSignal returns a context that ends with the second signal. It is then the third one that
-// ends the process. ctx is that of the command.
+// SecondSignal returns a context that is canceled by the second signal. After it is called, it
+// takes a third signal to terminate the process. ctx is the command's context.
 func SecondSignal(ctx context.Context) context.Context {
 	s, ok := ctx.Value(signalsKey{}).(*signals)
 	if !ok {
@@ -85,9 +87,9 @@ func SecondSignal(ctx context.Context) context.Context {
 	return s.second
 }
 
-// EchoesOver returns a channel that is closed SignalGap after the first signal. Only then may a
-// command ask for a second one, which would otherwise be dropped. ctx is that of the command, and
-// has ended.
+// EchoesOver returns a channel that is closed SignalGap after the first signal. A command must not
+// prompt for a second signal before then, because it would be discarded. ctx is the command's
+// context, which must already be done.
 func EchoesOver(ctx context.Context) <-chan struct{} {
 	if s, ok := ctx.Value(signalsKey{}).(*signals); ok {
 		return s.echoesOver
@@ -97,7 +99,8 @@ func EchoesOver(ctx context.Context) <-chan struct{} {
 	return over
 }
 
-// urgentSignals end a process at once, unless its command has called CatchUrgentSignals.
+// urgentSignals terminate the process immediately, unless the command has called
+// CatchUrgentSignals.
 var urgentSignals = []os.Signal{syscall.SIGHUP, syscall.SIGQUIT}
 
 // IsUrgent reports whether sig is SIGHUP or SIGQUIT.
@@ -114,17 +117,17 @@ func CatchUrgentSignals(ctx context.Context) {
 	}
 }
 
-// codeInterrupted is the exit code of a program that SIGINT has ended.
+// codeInterrupted is the exit code of a program killed by SIGINT.
 const codeInterrupted = 130
 
-// EndByInterrupt ends the process by SIGINT if that has ended both ctx and the user's program.
-// Only then does a shell leave its loop or script.
+// EndByInterrupt re-raises SIGINT if that signal canceled ctx and killed the user's program. A
+// shell aborts its loop or script only if the child dies from the signal.
 func EndByInterrupt(ctx context.Context, code int) {
 	if code != codeInterrupted || ctx.Err() == nil || FirstSignal(ctx) != os.Interrupt {
 		return
 	}
 	signal.Reset(os.Interrupt)
 	if self, err := os.FindProcess(os.Getpid()); err == nil && self.Signal(os.Interrupt) == nil {
-		time.Sleep(SignalGap) // Another thread takes the signal.
+		time.Sleep(SignalGap) // The signal may be delivered to another thread.
 	}
 }

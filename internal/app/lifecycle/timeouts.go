@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Pause waits for d, or until ctx ends. Then it returns the error of ctx.
+// Pause sleeps for d. It returns ctx.Err() if ctx is done first.
 func Pause(ctx context.Context, d time.Duration) error {
 	if d <= 0 {
 		return ctx.Err()

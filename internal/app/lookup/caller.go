@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// CallerName returns the name of the peer that had an ID and a key when its request arrived. If it
-// has left, that is the name of its member, because the ID may belong to another key by now.
+// CallerName returns the name of the peer that sent a request with this ID and key. If the peer has
+// left, it returns the member's name, because the ID may now belong to another key.
 func CallerName(node *zyre.Node, id zyre.ID, key curve.Key) string {
 	if peer, isHere := node.Peer(id); isHere && console.KeyOf(node, peer.Headers) == key {
 		return peer.Name
@@ -19,16 +19,17 @@ func CallerName(node *zyre.Node, id zyre.ID, key curve.Key) string {
 	return member.Name
 }
 
-// CheckOwnService refuses a name under which the rules of a roster would not guard a user's service.
+// CheckOwnService rejects reserved service names, which the roster's rules would not protect.
 func CheckOwnService(node *zyre.Node, name string) error {
 	if hooks.Guard(node).Policy().IsRoster() && servicerules.IsReserved(name) {
-		return console.Usagef("zyre uses the service %q itself, so the rules of the roster would not guard it: choose another name", name)
+		return console.Usagef("the service name %q is reserved by zyre, so the roster's rules would not protect it: "+
+			"choose another name", name)
 	}
 	return nil
 }
 
-// Servers returns the peers that offer a service and may serve a request, and the refusal of one
-// that may not.
+// Servers returns those of peers that are permitted to serve a request. If any is not, refusal
+// explains why for the first one.
 func Servers(node *zyre.Node, peers []zyre.Peer, name string, body []byte) (_ []zyre.Peer, refusal error) {
 	policy := hooks.Guard(node).Policy()
 	servers := FilterPeers(peers, func(p zyre.Peer) bool {

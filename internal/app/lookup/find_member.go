@@ -12,9 +12,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// FindNodes is like FindPeer for peers of node, and also knows the names in its roster or
-// keyring. Such a name means all nodes of that member, whatever they call themselves. It never
-// means another key, also if it looks like an ID.
+// FindNodes is like FindPeer, but also resolves names in the node's roster or keyring. Such a name
+// selects all of that member's nodes, whatever their node names. It never selects another key, even
+// if it looks like an ID.
 func FindNodes(node *zyre.Node, peers []zyre.Peer, who string) ([]zyre.Peer, error) {
 	policy := hooks.Guard(node).Policy()
 	if !policy.IsProved(who) {
@@ -31,8 +31,8 @@ func FindNodes(node *zyre.Node, peers []zyre.Peer, who string) ([]zyre.Peer, err
 	return found, nil
 }
 
-// FindNode is like FindNodes where one node of a member will do. It prefers a node that stays,
-// then one that answers, and then one that has the member's name.
+// FindNode is like FindNodes, but picks one node. It prefers long-running nodes, then responsive
+// ones, then one that has the member's name.
 func FindNode(node *zyre.Node, peers []zyre.Peer, who string) (zyre.Peer, error) {
 	found, err := FindNodes(node, peers, who)
 	if err != nil {
@@ -57,8 +57,8 @@ func FalseFirst(a, b bool) int {
 	return 1
 }
 
-// FindReaders returns the peers of node that a whisper to who goes to. Of a member's nodes, it
-// leaves out the commands that show no messages.
+// FindReaders returns the recipients of a whisper to who. If who is a member, it skips nodes run by
+// commands that do not display messages.
 func FindReaders(node *zyre.Node, who string) ([]zyre.Peer, error) {
 	found, err := FindNodes(node, node.Peers(), who)
 	if err != nil || !hooks.Guard(node).Policy().IsProved(who) {
@@ -69,13 +69,13 @@ func FindReaders(node *zyre.Node, who string) ([]zyre.Peer, error) {
 		return command == "" || command == "ping"
 	})
 	if len(readers) == 0 {
-		return nil, fmt.Errorf("%w: the member %q only runs commands that show no messages%s", ErrNoPeer, who, listPeers(found))
+		return nil, fmt.Errorf("%w: the member %q is only running commands that do not display messages%s", ErrNoPeer, who, listPeers(found))
 	}
 	return readers, nil
 }
 
 // errOtherKey means that a peer has left, and that its ID has passed to another key.
-var errOtherKey = errors.New("it has left, and another key has its ID")
+var errOtherKey = errors.New("the peer has left, and its ID now belongs to another key")
 
 // WhisperTo sends text to a peer that was found earlier, unless its ID has passed to another key.
 func WhisperTo(ctx context.Context, node *zyre.Node, peer zyre.Peer, text []byte) error {
@@ -85,6 +85,6 @@ func WhisperTo(ctx context.Context, node *zyre.Node, peer zyre.Peer, text []byte
 	return node.Whisper(ctx, peer.ID, text)
 }
 
-// BriefHeader is set by commands that only send or look, and then leave. Its value is the
-// name of the command. A chat does not announce them.
+// BriefHeader is set by short-lived commands that only send or observe. Its value is the command's
+// name. The chat does not announce such nodes.
 const BriefHeader = "X-BRIEF"

@@ -11,15 +11,15 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// MinPrefix is how many digits of an ID can stand for it.
+// MinPrefix is the minimum length of an ID prefix.
 const MinPrefix = 4
 
 // ErrNoPeer means that no peer with that name or ID has entered yet.
 var ErrNoPeer = errors.New("no such peer")
 
-// FindPeer returns the peer that who means: an ID in any form, a name, or the first
-// digits of an ID, tried in this order. It refuses a name that several peers have.
-// It knows no members: a command that takes a name from its user calls FindNode or FindNodes.
+// FindPeer resolves who as an ID in any format, a name, or an ID prefix, in that order. It returns
+// an error if several peers match. It ignores roster members, so commands must use FindNode or
+// FindNodes for names typed by users.
 func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 	if id, err := zyre.ParseID(who); err == nil {
 		for _, p := range peers {
@@ -27,7 +27,7 @@ func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 				return p, nil
 			}
 		}
-		return zyre.Peer{}, fmt.Errorf("%w: nobody has the ID %s", ErrNoPeer, id)
+		return zyre.Peer{}, fmt.Errorf("%w: no node has the ID %s", ErrNoPeer, id)
 	}
 	found := FilterPeers(peers, func(p zyre.Peer) bool { return p.Name == who })
 	if len(found) == 0 {
@@ -41,7 +41,7 @@ func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 	case 1:
 		return found[0], nil
 	case 0:
-		return zyre.Peer{}, fmt.Errorf("%w: nobody is called %q%s", ErrNoPeer, who, listPeers(peers))
+		return zyre.Peer{}, fmt.Errorf("%w: no node is named %q%s", ErrNoPeer, who, listPeers(peers))
 	}
 	var b strings.Builder
 	for _, p := range found {
@@ -50,9 +50,8 @@ func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 	return zyre.Peer{}, fmt.Errorf("%q matches %d peers: use one of their IDs:%s", who, len(found), b.String())
 }
 
-// SameName reports whether two names read the same. A letter and its accent can be one
-// character or two, which differs between systems. Blanks around a name, and repeated
-// blanks in it, are not visible, so they do not count.
+// SameName reports whether two names look the same. It ignores Unicode normalization, which differs
+// between systems, and leading, trailing and repeated whitespace.
 func SameName(a, b string) bool { return readable(a) == readable(b) && readable(a) != "" }
 
 func readable(name string) string { return norm.NFC.String(strings.Join(strings.Fields(name), " ")) }
@@ -68,7 +67,7 @@ func FilterPeers(peers []zyre.Peer, match func(zyre.Peer) bool) []zyre.Peer {
 	return found
 }
 
-// listPeers lists a few peers for the end of an error.
+// listPeers lists a few peers, as a suffix for an error message.
 func listPeers(peers []zyre.Peer) string {
 	const most = 8
 	if len(peers) == 0 {
@@ -81,5 +80,5 @@ func listPeers(peers []zyre.Peer) string {
 	if more := len(peers) - most; more > 0 {
 		names = append(names, fmt.Sprintf("%d more", more))
 	}
-	return "; here are: " + strings.Join(names, ", ")
+	return "; connected peers: " + strings.Join(names, ", ")
 }

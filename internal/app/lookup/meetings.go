@@ -17,11 +17,12 @@ const (
 	dialTrips = 5
 	// oneRepeat is enough time for a lost SYN or beacon to be sent again.
 	oneRepeat = 1200 * time.Millisecond
-	// detourTime and detourTrips bound the wait for a reverse or relayed connection, which starts
+	// detourTime and detourTrips limit the wait for a reverse or relayed connection, which starts
 	// only after the direct dial has had its head start.
 	detourTime  = 2500 * time.Millisecond
 	detourTrips = 15
-	// radioTrip is the round trip from which a network is expected to lose beacons.
+	// radioTrip is the round-trip time above which a network is assumed to be wireless, and to lose
+	// beacons.
 	radioTrip = 2 * time.Millisecond
 	// maxOvertime limits how long pending connections extend a wait.
 	maxOvertime = 10 * time.Second
@@ -34,7 +35,7 @@ const (
 func FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration, isSecure bool) {
 	dialTimeout := slowDial
 	if !isSecure {
-		dialTimeout -= time.Second // the handshake has one round trip less
+		dialTimeout -= time.Second // The plaintext handshake is one round trip shorter.
 	}
 	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isMeeting(r, dialTimeout) })
 }
@@ -114,7 +115,7 @@ func isMeeting(r *zyre.Report, timeout time.Duration) bool {
 	detour := detourTime + detourTrips*LongestTrip(r)
 	for _, p := range r.Peers {
 		halfMet := p.State == "WAITING" && (p.Reached || p.ReachesUs)
-		isProbed := p.Path != "" // it has entered, so a dial only looks for a better path
+		isProbed := p.Path != "" // It has entered, so a dial is only probing for a better path.
 		if halfMet || !isProbed && dialing(p.DialReport) || mayTakeDetour(&p, r.Uptime, detour) {
 			return true
 		}
@@ -124,7 +125,7 @@ func isMeeting(r *zyre.Report, timeout time.Duration) bool {
 			return true
 		}
 	}
-	// A hub names its peers one round trip after the dial.
+	// A hub lists its peers one round trip after the dial.
 	awaitsHub := slices.ContainsFunc(r.Hubs, func(h zyre.HubReport) bool { return !h.Own && h.Error == "" })
 	return awaitsHub && len(r.Peers) == 0 && r.Uptime < timeout
 }

@@ -24,8 +24,8 @@ func TestListsOfNodesAreShort(t *testing.T) {
 	for i, c := range [][2]string{
 		{ListNodes([]string{"a", "b", "c"}), "a, b, c"},
 		{ListNodes([]string{"a", "b", "c", "d"}), "a, b, c and 1 more"},
-		{listPeers(peers[:8]), "; here are: 000000" + strings.Repeat(", 000000", 7)},
-		{listPeers(peers), "; here are: " + strings.Repeat("000000, ", 8) + "1 more"},
+		{listPeers(peers[:8]), "; connected peers: 000000" + strings.Repeat(", 000000", 7)},
+		{listPeers(peers), "; connected peers: " + strings.Repeat("000000, ", 8) + "1 more"},
 		{Unreachable{}.Describe("r"), ""},
 		{Unreachable{Members: []string{"a"}, Unknown: []string{"b"}}.Describe("r"), "cannot reach a (r) and b (possibly r); " + RunDoctor},
 		{nodeLabel(&zyre.PeerReport{Hinted: []string{"tcp://h:1"}}), "node 000000 at h:1"},
@@ -136,7 +136,7 @@ func TestAwaitFindsWhatTheUserTyped(t *testing.T) {
 			t.Errorf("%q: got %q with %d members, %v", typed, group, len(members), err)
 		}
 	}
-	if _, _, err := AwaitMembers(ctx, node, out, "other", 0); err == nil || !strings.Contains(err.Error(), `waited 0s: nobody is in group "other"`) {
+	if _, _, err := AwaitMembers(ctx, node, out, "other", 0); err == nil || !strings.Contains(err.Error(), `waited 0s: group "other" has no members`) {
 		t.Errorf("an empty group: %v", err)
 	}
 	if _, err := AwaitMember(ctx, node, out, "other", "ann", 0); !errors.Is(err, ErrNoPeer) || !strings.HasPrefix(err.Error(), "waited 0s: ") {

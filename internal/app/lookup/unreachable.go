@@ -11,14 +11,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxListed is how many nodes a warning names.
+// maxListed limits how many nodes a warning lists.
 const maxListed = 3
 
-// RunDoctor ends the warnings and errors about nodes that cannot be reached.
+// RunDoctor is the advice appended to warnings and errors about unreachable nodes.
 const RunDoctor = "run zyre doctor to find the cause"
 
-// Unreachable has the labels of the nodes that a message would miss, because the network keeps them
-// from connecting. Nodes of other clusters, or with other security, are not among them.
+// Unreachable lists the nodes that a message would miss because the network prevents them from
+// connecting. It excludes nodes in other clusters or with different security settings.
 type Unreachable struct {
 	Members []string // their HELLO shows that the message is meant for them
 	Unknown []string // only a beacon, gossip or a relay has announced them, without their groups
@@ -45,7 +45,7 @@ func FindUnreachable(r *zyre.Report, isMember func(groups []string) bool) Unreac
 	return u
 }
 
-// nodeLabel names a node whose HELLO has not arrived.
+// nodeLabel describes a node whose HELLO has not arrived.
 func nodeLabel(p *zyre.PeerReport) string {
 	label := "node " + console.ShortID(p.ID)
 	if endpoints := slices.Concat(p.Targets, p.Hinted); len(endpoints) > 0 {

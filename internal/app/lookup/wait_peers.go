@@ -12,13 +12,12 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// QuietTime is how long no event may come before we assume that all peers have been
-// found, and have found us. The answers to a new node's first beacon take a few
-// milliseconds.
+// QuietTime is how long the mesh must be free of events before discovery is assumed to be complete
+// in both directions. Replies to a new node's first beacon take a few milliseconds.
 const QuietTime = 300 * time.Millisecond
 
-// AwaitPeer waits up to wait for the peer that who means to FindNode, and then until the
-// mesh has settled: a second peer of that name would make it ambiguous.
+// AwaitPeer waits up to wait for FindNode to resolve who, and then until the mesh has settled,
+// because a second peer with that name would make it ambiguous.
 func AwaitPeer(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) (zyre.Peer, error) {
 	find := func() (zyre.Peer, error) { return FindNode(node, node.Peers(), who) }
 	return awaitFound(ctx, node, out, wait, find, false)
@@ -52,8 +51,8 @@ func awaitFound[T any](ctx context.Context, node *zyre.Node, out *console.Printe
 	return found, err
 }
 
-// FindGroup returns the group of the peers that name means: the one with that exact name,
-// or the first that reads the same. If there is none, it returns name.
+// FindGroup returns the peers' group with exactly this name, or else the first that matches by
+// SameName. If there is none, it returns name.
 func FindGroup(node *zyre.Node, name string) string {
 	groups := node.PeerGroups()
 	if slices.Contains(groups, name) {
@@ -65,8 +64,8 @@ func FindGroup(node *zyre.Node, name string) string {
 	return name
 }
 
-// AwaitMembers waits up to wait for the first member of the group that name means, and
-// then until the mesh has settled. It returns the group as its members write it.
+// AwaitMembers waits up to wait for the first member of the named group, and then until the mesh
+// has settled. It returns the group's name as its members spell it.
 func AwaitMembers(ctx context.Context, node *zyre.Node, out *console.Printer, name string, wait time.Duration) (group string, members []zyre.Peer, err error) {
 	isHere := func() bool { return len(node.PeersByGroup(FindGroup(node, name))) > 0 }
 	if err := await(ctx, node, out, wait, isHere, true); err != nil {
@@ -78,15 +77,15 @@ func AwaitMembers(ctx context.Context, node *zyre.Node, out *console.Printer, na
 		if text := UnreachableMembers(node, group); text != "" {
 			return "", nil, fmt.Errorf("waited %v: no member is connected: %s", wait, text)
 		}
-		return "", nil, fmt.Errorf("waited %v: nobody is in group %q%s", wait, group, listPeers(node.Peers()))
+		return "", nil, fmt.Errorf("waited %v: group %q has no members%s", wait, group, listPeers(node.Peers()))
 	}
 	return group, members, nil
 }
 
-// await waits until isHere returns true and then until nothing has happened for
-// QuietTime, but no longer than wait and the meetings under way. If all is true, it also
-// waits for delayed peers. It prints the events afterwards. It returns the error of ctx or
-// of the output.
+// await waits until isHere returns true, and then until there have been no events for QuietTime. It
+// waits at most for wait plus the time that pending connections need. If all is true, it also waits
+// for delayed peers. It then prints the events. It returns an error only if ctx is done or printing
+// fails.
 func await(ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, isHere func() bool, all bool) error {
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
@@ -114,8 +113,8 @@ func await(ctx context.Context, node *zyre.Node, out *console.Printer, wait time
 	return nil
 }
 
-// awaitQuiet receives events until none has come for QuietTime, or until waiting has ended and none
-// is left. With --json, it prints them.
+// awaitQuiet receives events until none has arrived for QuietTime, or until waiting is done and the
+// queue is empty. With --json, it prints them.
 func awaitQuiet(ctx, waiting context.Context, node *zyre.Node, out *console.Printer) error {
 	buf := make([]zyre.Event, 64)
 	show := func(ev *zyre.Event) error {
@@ -127,7 +126,7 @@ func awaitQuiet(ctx, waiting context.Context, node *zyre.Node, out *console.Prin
 	for more := true; more; {
 		limit := waiting
 		if waiting.Err() != nil && node.Stats().Events > 0 {
-			limit = context.WithoutCancel(ctx) // there are some, so it will not wait
+			limit = context.WithoutCancel(ctx) // Events are queued, so this will not block.
 		}
 		round, cancel := context.WithTimeout(limit, QuietTime)
 		var err error

@@ -17,7 +17,8 @@ import (
 // maxIncludes limits the nesting depth of included files.
 const maxIncludes = 16
 
-// includeOrText matches an include, or a string or comment, in which that word means nothing.
+// includeOrText matches an include directive. It also matches strings and comments, to skip the
+// word "include" inside them.
 var includeOrText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'|(?:^|\s)(?:#|//).*|` +
 	`(?:^|[{,;])\s*((?i:include)\s+("[^"]*"|'[^']*'|[^\s,;}:={]+)\s*[,;]?)`)
 
@@ -28,7 +29,7 @@ type configText struct {
 	altered bool     // true if the server cannot read the files itself
 }
 
-// readConfig reads the configuration file of a NATS server. Its error quotes no value of the file.
+// readConfig reads a NATS server configuration file. Its errors never quote values from the file.
 func readConfig(path string) (*server.Options, error) {
 	var t configText
 	if err := t.add(path, 0); err != nil {
@@ -42,20 +43,20 @@ func readConfig(path string) (*server.Options, error) {
 	} else {
 		err = opts.ProcessConfigFile(path)
 	}
-	faults := []error{err}
+	problems := []error{err}
 	if list := interface{ Errors() []error }(nil); errors.As(err, &list) {
-		faults = list.Errors() // without warnings
+		problems = list.Errors() // without warnings
 	}
-	if err == nil || len(faults) == 0 {
+	if err == nil || len(problems) == 0 {
 		return opts, nil
 	}
-	return nil, t.explain(path, faults)
+	return nil, t.explain(path, problems)
 }
 
 // add appends a file and those that it includes.
 func (t *configText) add(path string, depth int) error {
 	if depth > maxIncludes {
-		return fmt.Errorf("%s: files include each other without end", path)
+		return fmt.Errorf("%s: include files are nested too deeply or form a cycle", path)
 	}
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -63,7 +64,7 @@ func (t *configText) add(path string, depth int) error {
 	}
 	text, err := textfile.Decode(data)
 	if err != nil {
-		text = string(data) // The server takes bytes, so an older encoding works.
+		text = string(data) // The server reads raw bytes, so legacy encodings work.
 	}
 	unix := []byte("\n")
 	same := bytes.Equal(bytes.ReplaceAll(data, []byte("\r\n"), unix), bytes.ReplaceAll([]byte(text), []byte("\r\n"), unix))

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// These match the errors of the server's parser, which quote the file. The rest of a password
-// that lacks its quotes can be in any of them, as a value, a field or a variable.
+// These match the errors of the server's parser, which quote the file. Any of them may contain part
+// of an unquoted password, parsed as a value, a field or a variable.
 var (
 	inInclude   = regexp.MustCompile(`(?s)^error parsing include file '([^']*)', (.*)`)
 	badSyntax   = regexp.MustCompile(`(?s)^Parse error on line (\d+): '(.*)'$`)
@@ -31,10 +31,10 @@ func withoutValues(text string) string {
 }
 
 // explain returns an error with the location and cause of each problem in a configuration file.
-func (t *configText) explain(path string, faults []error) error {
+func (t *configText) explain(path string, problems []error) error {
 	var lines []string
-	for _, fault := range faults {
-		place, line, reason := locate(path, fault.Error())
+	for _, problem := range problems {
+		place, line, reason := locate(path, problem.Error())
 		number, err := strconv.Atoi(line)
 		switch {
 		case err != nil:
@@ -43,7 +43,7 @@ func (t *configText) explain(path string, faults []error) error {
 		default:
 			place += ":" + line
 		}
-		if m := badField.FindStringSubmatch(fault.Error()); m != nil && t.beginsWith(place, m[1]) {
+		if m := badField.FindStringSubmatch(problem.Error()); m != nil && t.beginsWith(place, m[1]) {
 			reason = fmt.Sprintf("unknown field %q", m[1])
 		}
 		lines = append(lines, place+": "+reason)
@@ -52,15 +52,17 @@ func (t *configText) explain(path string, faults []error) error {
 	return errors.New(strings.Join(slices.Compact(lines), "; "))
 }
 
-// beginsWith reports whether the line at a place begins with a word, which is then no password.
+// beginsWith reports whether the line at place starts with word, in which case word is not part of
+// a password.
 func (t *configText) beginsWith(place, word string) bool {
 	i := slices.Index(t.places, place)
 	return i >= 0 && strings.HasPrefix(strings.TrimSpace(t.lines[i]), word)
 }
 
-// locate splits an error about a file. line is empty if the error names none.
+// locate splits a parser error into its location and reason. line is empty if the error has no line
+// number.
 func locate(path, text string) (file, line, reason string) {
-	const quoteIt = "; put a value with special characters in quotes"
+	const quoteIt = "; put values that contain special characters in quotes"
 	if m := inInclude.FindStringSubmatch(text); m != nil {
 		return locate(filepath.Join(filepath.Dir(path), m[1]), m[2])
 	}
@@ -69,7 +71,7 @@ func locate(path, text string) (file, line, reason string) {
 		return path, m[1], "syntax error: " + strings.TrimSuffix(expected, ".") + quoteIt
 	}
 	if m := badVariable.FindStringSubmatch(text); m != nil {
-		return path, m[1], "a $variable " + m[2] + ": set it in the environment of the hub" + quoteIt + ", also inside the variable"
+		return path, m[1], "a $variable " + m[2] + ": set it in the hub's environment" + quoteIt + ", even inside the variable"
 	}
 	if m := badEnd.FindStringSubmatch(text); m != nil {
 		return path, m[1], "syntax error: the last setting has no value"
@@ -77,7 +79,7 @@ func locate(path, text string) (file, line, reason string) {
 	if m := badSetting.FindStringSubmatch(text); m != nil {
 		reason = withoutValues(m[3])
 		if strings.HasPrefix(reason, "interface conversion") || strings.HasPrefix(reason, "runtime error") {
-			reason = "a value has the wrong type; put a password of digits in quotes"
+			reason = "a value has the wrong type; put numeric passwords in quotes"
 		}
 		return m[1], m[2], reason
 	}

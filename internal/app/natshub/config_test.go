@@ -80,7 +80,7 @@ func TestFaultsHaveAPlaceAndNoPassword(t *testing.T) {
 }
 
 func TestFilesThatIncludeEachOther(t *testing.T) {
-	if _, err := readConfig(writeFiles(t, "include users.conf\n", "include hub.conf\n")); err == nil || !strings.Contains(err.Error(), "without end") {
+	if _, err := readConfig(writeFiles(t, "include users.conf\n", "include hub.conf\n")); err == nil || !strings.Contains(err.Error(), "form a cycle") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -63,9 +63,9 @@ func Start(stderr io.Writer, at string) (*Hub, error) {
 	h.server.Start()
 	if !h.server.ReadyForConnections(startTimeout) {
 		h.Close()
-		return nil, fmt.Errorf("--hub %s: the NATS server does not start: is the port taken?", at)
+		return nil, fmt.Errorf("--hub %s: the NATS server did not start: is the port in use?", at)
 	}
-	fmt.Fprintf(stderr, "zyre: the NATS server listens at %s\n", h.server.ClientURL())
+	fmt.Fprintf(stderr, "zyre: the NATS server is listening at %s\n", h.server.ClientURL())
 	h.warnIfOpen(opts)
 	h.reloads.Go(h.reloadOnHangup)
 	return h, nil
@@ -84,14 +84,14 @@ func (h *Hub) Close() {
 }
 
 func parseAddress(at string) (*server.Options, error) {
-	const want = "want host:port, such as :4222, or a configuration file that exists"
+	const expected = "expected host:port, such as :4222, or an existing configuration file"
 	if strings.Contains(at, "@") || strings.Contains(at, "://") {
-		return nil, console.Usagef("%s; a URL or a user belongs to --nats", want)
+		return nil, console.Usagef("%s; pass a URL or user with --nats instead", expected)
 	}
 	host, port, err := net.SplitHostPort(at)
 	n, badPort := strconv.Atoi(port)
 	if err != nil || badPort != nil || n < 0 || n > math.MaxUint16 {
-		return nil, console.Usagef("%s, but got %q", want, at)
+		return nil, console.Usagef("%s, but got %q", expected, at)
 	}
 	return &server.Options{Host: host, Port: cmp.Or(n, server.RANDOM_PORT)}, nil
 }
@@ -99,14 +99,14 @@ func parseAddress(at string) (*server.Options, error) {
 func setDefaults(opts *server.Options) {
 	opts.NoSigs = true
 	opts.NoLog = true // The server must not replace the logger of setLogger.
-	// By default, the server drops clients whose link is slow or far.
+	// By default, the server drops clients on slow or high-latency links.
 	opts.WriteTimeout = cmp.Or(opts.WriteTimeout, server.WriteTimeoutPolicyRetry)
 	opts.TLSTimeout = cmp.Or(opts.TLSTimeout, loginTimeout.Seconds())
 	opts.AuthTimeout = cmp.Or(opts.AuthTimeout, opts.TLSTimeout+loginTimeout.Seconds())
 }
 
-// warnIfOpen warns if a client needs no credentials. The server must have seen opts: it adds a user
-// for such clients if only its system account has users.
+// warnIfOpen warns if clients can connect without credentials. Call it after the server has
+// processed opts, because the server adds an anonymous user if only its system account has users.
 func (h *Hub) warnIfOpen(opts *server.Options) {
 	hasUsers := opts.Users != nil || opts.Nkeys != nil || opts.Username != "" || opts.Authorization != ""
 	hasOperator := len(opts.TrustedOperators)+len(opts.TrustedKeys) > 0
@@ -118,17 +118,19 @@ func (h *Hub) warnIfOpen(opts *server.Options) {
 	switch {
 	case hasOperator || verifies:
 	case !hasUsers:
-		fmt.Fprintln(h.stderr, "zyre: it has no users: anybody who reaches this port may do everything; "+advice)
+		fmt.Fprintln(h.stderr, "zyre: the NATS server has no users: anyone who can reach this port has full access; "+advice)
 	case opts.NoAuthUser != "":
-		fmt.Fprintln(h.stderr, "zyre: anybody who reaches this port gets in without a password: it has a no_auth_user, or no users outside $SYS")
+		fmt.Fprintln(h.stderr, "zyre: anyone who can reach this port can connect without a password: the server has a "+
+			"no_auth_user, or no users outside $SYS")
 	}
 	for _, name := range withoutPassword(opts) {
-		fmt.Fprintf(h.stderr, "zyre: the user %q has no password: anybody may log in with that name; set one in %s, in quotes or in a variable that is not empty\n",
+		fmt.Fprintf(h.stderr, "zyre: the user %q has no password, so anyone can log in with that name; set one in %s, "+
+			"in quotes or in a non-empty variable\n",
 			name, console.Escape(h.file))
 	}
 }
 
-// withoutPassword returns the users whose name is enough to log in, except the no_auth_user.
+// withoutPassword returns the users who can log in without a password, except the no_auth_user.
 func withoutPassword(opts *server.Options) (names []string) {
 	if opts.TLSMap {
 		return nil
@@ -156,10 +158,10 @@ func (h *Hub) reloadOnHangup() {
 // reload applies the file to the running server.
 func (h *Hub) reload() error {
 	if h.file == "" {
-		return errors.New("it has no file to reload; see --hub FILE")
+		return errors.New("there is no file to reload; see --hub FILE")
 	}
 	if info, err := os.Stat(h.file); err == nil && (info.Size() == 0 || !info.Mode().IsRegular()) {
-		return fmt.Errorf("%s is empty, or no regular file", h.file)
+		return fmt.Errorf("%s is empty or not a regular file", h.file)
 	}
 	opts, err := readConfig(h.file)
 	if err != nil {

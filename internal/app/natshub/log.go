@@ -33,7 +33,7 @@ func openLog(opts *server.Options) (server.Logger, error) {
 	utc := logger.LogUTC(opts.LogtimeUTC)
 	switch {
 	case opts.LogFile != "":
-		// The logger would end the program if it could not open the file.
+		// The logger would exit the program if it could not open the file.
 		file, err := os.OpenFile(opts.LogFile, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o640)
 		if err != nil {
 			return nil, fmt.Errorf("log_file: %w", err)
@@ -56,14 +56,14 @@ func openLog(opts *server.Options) (server.Logger, error) {
 	return logger.NewStdLogger(opts.Logtime, opts.Debug, opts.Trace, colors, true, utc), nil
 }
 
-// loginLine matches the login of a client in a trace. The server itself hides a password only up
-// to its first comma, quote or brace.
+// loginLine matches a client's CONNECT message in a trace. The server's own redaction stops at the
+// first comma, quote or brace in a password.
 var loginLine = regexp.MustCompile(`(?is)\[CONNECT\s.*`)
 
-// filteredLog keeps passwords and a needless warning out of a log.
+// filteredLog removes passwords and a spurious error from a log.
 type filteredLog struct{ server.Logger }
 
-// Tracef logs a message of the protocol.
+// Tracef logs a protocol message, with credentials removed.
 func (l filteredLog) Tracef(format string, args ...any) {
 	l.Logger.Tracef("%s", loginLine.ReplaceAllString(fmt.Sprintf(format, args...), "[CONNECT]"))
 }
@@ -76,7 +76,7 @@ func (l filteredLog) Errorf(format string, args ...any) {
 	}
 }
 
-// Close closes the file of the log, if any. The server calls it when it gets another logger.
+// Close closes the log file, if any. The server calls it when its logger is replaced.
 func (l filteredLog) Close() error {
 	if file, ok := l.Logger.(io.Closer); ok {
 		return file.Close()
@@ -97,7 +97,7 @@ func (l *errorLog) Warnf(format string, args ...any) { l.print(format, args) }
 // Errorf prints an error.
 func (l *errorLog) Errorf(format string, args ...any) { l.print(format, args) }
 
-// Fatalf prints an error after which the server does not work. It does not end the program.
+// Fatalf prints a fatal server error. It does not exit the program.
 func (l *errorLog) Fatalf(format string, args ...any) { l.print(format, args) }
 
 func (l *errorLog) print(format string, args []any) {

@@ -20,7 +20,7 @@ type Child struct {
 	In     io.WriteCloser
 	Out    io.ReadCloser
 	Stderr bytes.Buffer // standard error; read it after Wait
-	Wait   func() error // waits for the end; safe to call twice
+	Wait   func() error // waits for the process to exit; safe to call twice
 }
 
 // StartChild runs this executable with args, and without the FlagVariables. The process is killed
@@ -48,7 +48,7 @@ func StartChild(ctx context.Context, args ...string) (*Child, error) {
 // PID returns the process ID.
 func (c *Child) PID() int { return c.cmd.Process.Pid }
 
-// Kill ends the process as kill -9 does. It returns nil if the process has already ended.
+// Kill terminates the process like kill -9. It returns nil if the process has already exited.
 func (c *Child) Kill() error {
 	err := c.cmd.Process.Kill()
 	if errors.Is(err, os.ErrProcessDone) {
@@ -57,7 +57,7 @@ func (c *Child) Kill() error {
 	return err
 }
 
-// EachLine calls see for every JSON line that the process prints, until it has ended.
+// EachLine calls see for every JSON line that the process prints, until it exits.
 func (c *Child) EachLine(see func(console.JSONEvent)) {
 	lines := bufio.NewScanner(c.Out)
 	for lines.Scan() {

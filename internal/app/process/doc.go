@@ -1,3 +1,3 @@
-// Package process starts child processes of the running executable, and reports the resources that
-// this process uses and may use.
+// Package process starts child processes of the running executable, and reports this process's
+// resource usage and limits.
 package process

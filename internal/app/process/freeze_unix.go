@@ -4,6 +4,5 @@ package process
 
 import "syscall"
 
-// Freeze stops the process without ending it: its connections stay open, and
-// nothing is read from them.
+// Freeze suspends the process: its connections stay open, but nothing is read from them.
 func (c *Child) Freeze() error { return c.cmd.Process.Signal(syscall.SIGSTOP) }

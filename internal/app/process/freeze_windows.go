@@ -2,5 +2,5 @@ package process
 
 import "errors"
 
-// Freeze fails: Windows has no signal that stops a process.
+// Freeze returns errors.ErrUnsupported: Windows has no signal that suspends a process.
 func (c *Child) Freeze() error { return errors.ErrUnsupported }

@@ -18,20 +18,18 @@ func CPUTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// EnoughFiles checks that n nodes can all be connected in this process: each
-// pair has a connection each way, and both ends of each are here.
+// EnoughFiles checks that the open file limit allows a full mesh of n nodes in this process. Each
+// pair has one connection in each direction, and both ends of each are local.
 func EnoughFiles(n int) error {
 	need := 2*n*(n-1) + 8*n + 64
 	limit := FileLimit()
 	if limit == 0 || limit >= need {
 		return nil
 	}
-	return fmt.Errorf("%d nodes need about %d file descriptors, but this process may have %d: "+
-		"raise the limit (ulimit -n) or take fewer nodes", n, need, limit)
+	return fmt.Errorf("%d nodes need about %d file descriptors, but the limit is %d: raise it (ulimit -n) or use fewer nodes", n, need, limit)
 }
 
-// FileLimit returns how many file descriptors this process may have, or 0 if that is
-// unknown.
+// FileLimit returns this process's open file limit, or 0 if it is unknown.
 func FileLimit() int {
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {

@@ -114,7 +114,7 @@ type snapshot struct {
 	at       time.Time
 	name     string
 	stats    zyre.Stats
-	sent     float64 // messages a second
+	sent     float64 // messages per second
 	received float64
 	beacons  float64
 	peers    []peerRow
@@ -126,8 +126,8 @@ type peerRow struct {
 	zyre.Peer
 	proof    console.Proof
 	path     string        // with the name of the relay
-	silence  time.Duration // since it was heard
-	messages float64       // a second, to us
+	silence  time.Duration // since it last sent anything
+	messages float64       // per second, to this node
 	bytes    float64
 	services []catalog.Offered
 }
@@ -233,7 +233,7 @@ func (l *snapshot) print(out *console.Printer) error {
 }
 
 func (l *snapshot) summary() string {
-	return fmt.Sprintf("%d peers, %d connections, %.0f msg/s out, %.0f msg/s in, %.1f beacons/s, %d events wait",
+	return fmt.Sprintf("%d peers, %d connections, %.0f msg/s out, %.0f msg/s in, %.1f beacons/s, %d events queued",
 		l.stats.Peers, l.stats.Connections, l.sent, l.received, l.beacons, l.stats.Events)
 }
 
@@ -271,7 +271,7 @@ func (p *peerRow) serviceLines() []string {
 	for i := range p.services {
 		o := &p.services[i]
 		calls, failed, average := o.Figures()
-		lines = append(lines, fmt.Sprintf("service %s: %s calls, %s failed, %s each", console.Escape(o.Service), calls, failed, average))
+		lines = append(lines, fmt.Sprintf("service %s: %s calls, %s failed, %s on average", console.Escape(o.Service), calls, failed, average))
 	}
 	return lines
 }

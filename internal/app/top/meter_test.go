@@ -68,7 +68,7 @@ func TestEveryFieldCanBeFilteredAndIsPrinted(t *testing.T) {
 	}
 	s := snapshot{peers: []peerRow{row}, stats: zyre.Stats{Peers: 1, Connections: 2, Events: 6}, sent: 3, received: 4, beacons: 5}
 	for asJSON, want := range map[bool]string{
-		false: "1 peers, 2 connections, 3 msg/s out, 4 msg/s in, 5.0 beacons/s, 6 events wait " +
+		false: "1 peers, 2 connections, 3 msg/s out, 4 msg/s in, 5.0 beacons/s, 6 events queued " +
 			"NAME MEMBER ID STATE RTT SILENCE MSG/S BYTES/S QUEUE PATH GROUPS ann owner 020000 quiet 3.0 ms 2.0 s 2.0 98 7 relay:gw CHAT",
 		true: `"member":"owner","roles":["admin"],"silence_ms":2000,"queued":7,"messages_per_s":2,"bytes_per_s":98}`,
 	} {

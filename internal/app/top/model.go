@@ -26,8 +26,8 @@ type model struct {
 	rows     []peerRow
 	table    table.Model
 	filter   textinput.Model
-	typing   bool // in filter
-	detail   bool // of the chosen peer
+	typing   bool // the filter is being edited
+	detail   bool // the selected peer's details are shown
 	paused   bool
 	order    int // in sortOrders
 	reverse  bool
@@ -41,12 +41,12 @@ const maxFilter = 255
 // tickMsg triggers a new sample.
 type tickMsg time.Time
 
-func newModel(meter *meter, every time.Duration, colour console.Palette) *model {
-	m := &model{meter: meter, every: every, color: colour, width: 80, height: 24}
+func newModel(meter *meter, every time.Duration, color console.Palette) *model {
+	m := &model{meter: meter, every: every, color: color, width: 80, height: 24}
 	styles := table.DefaultStyles()
 	styles.Header = lipgloss.NewStyle().Padding(0, 1)
 	styles.Selected = lipgloss.NewStyle().Reverse(true)
-	if colour.On {
+	if color.On {
 		styles.Header = styles.Header.Bold(true)
 	}
 	m.table = table.New(table.WithFocused(true), table.WithStyles(styles))
@@ -84,7 +84,7 @@ func (m *model) show(l *snapshot) {
 	m.layout()
 }
 
-// key handles a key.
+// key handles a key press.
 func (m *model) key(msg tea.KeyPressMsg) (cmd tea.Cmd) {
 	k := msg.String()
 	if k == "ctrl+c" {
@@ -185,7 +185,7 @@ func fitColumns(cells [][]string, width int) []table.Column {
 		columns[c].Width -= cut
 		left += cut
 	}
-	if isCrowded := len(names) > 1; isCrowded && left < least { // STATE tells of a long silence too.
+	if isCrowded := len(names) > 1; isCrowded && left < least { // STATE also shows a long silence.
 		silence := &columns[slices.Index(cells[0], "SILENCE")]
 		left += silence.Width + padding
 		silence.Width = 0
@@ -232,22 +232,22 @@ func (m *model) details() []string {
 func (m *model) View() tea.View {
 	title := m.color.Strong("zyre top") + "  " + m.snapshot.name + "  " + m.snapshot.at.Format("15:04:05")
 	if m.paused {
-		title += "  " + m.color.Alarm("stopped")
+		title += "  " + m.color.Alarm("paused")
 	}
 	by := sortOrders[m.order].name
 	if m.reverse {
 		by += ", reversed"
 	}
-	foot := m.color.Faint(fmt.Sprintf("by %s (s, r)  / filter  Enter details  space stop  q quit", by))
+	foot := m.color.Faint(fmt.Sprintf("by %s (s, r)  / filter  Enter details  space pause  q quit", by))
 	switch {
 	case m.typing:
 		foot = m.filter.View()
 	case m.filter.Value() != "":
-		foot = fmt.Sprintf("%d of %d have %q (Esc shows all)   ", len(m.rows), len(m.snapshot.peers), m.filter.Value()) + foot
+		foot = fmt.Sprintf("%d of %d match %q (Esc shows all)   ", len(m.rows), len(m.snapshot.peers), m.filter.Value()) + foot
 	}
 	lines := append([]string{title, m.snapshot.summary(), m.table.View()}, m.details()...)
 	if len(m.snapshot.peers) == 0 {
-		lines[1] += m.color.Faint("   no peer yet")
+		lines[1] += m.color.Faint("   no peers yet")
 	}
 	lines = append(lines, foot)
 	all := strings.Split(strings.Join(lines, "\n"), "\n")

@@ -124,12 +124,12 @@ func TestTopPicture(t *testing.T) {
 		t.Errorf("bob is no longer selected:\n%s", shown)
 	}
 	press(m, topKey('/'), topKey('c'), topKey('a'), topKey('r'), enter)
-	if shown = m.View().Content; strings.Contains(shown, "Alice") || !strings.Contains(shown, "1 of 3 have") {
+	if shown = m.View().Content; strings.Contains(shown, "Alice") || !strings.Contains(shown, "1 of 3 match") {
 		t.Errorf("the filter does not hold:\n%s", shown)
 	}
 	press(m, topKey('p'))
 	m.Update(tickMsg(time.Now()))
-	if shown = m.View().Content; !strings.Contains(shown, "carol") || !strings.Contains(shown, "stopped") {
+	if shown = m.View().Content; !strings.Contains(shown, "carol") || !strings.Contains(shown, "paused") {
 		t.Errorf("the stopped picture has changed:\n%s", shown)
 	}
 	press(m, topKey('p'))

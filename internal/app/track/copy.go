@@ -17,7 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// receiptsName is the file in DST with the digests of what was copied. Its receipts have no sender.
+// receiptsName is the file in DST that records the digests of copied files. Its receipts have no
+// sender.
 const receiptsName = ".filemq/receipts"
 
 // A trackedCopy is the destination directory. A copy that the user has modified is never lost: it
@@ -29,9 +30,9 @@ type trackedCopy struct {
 }
 
 func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
-	// The files are read at once, so that the client knows them when it subscribes.
+	// Read the files immediately, so that the client knows them when it subscribes.
 	cfg := dirstore.Config{Dir: dir, AllNames: true, Quiet: -time.Nanosecond, Logger: log}
-	first := map[string]filemq.SHA256{} // what the first releases copied, without receipts
+	first := map[string]filemq.SHA256{} // files copied by early releases, which wrote no receipts
 	if _, err := os.Stat(filepath.Join(dir, receiptsName)); errors.Is(err, fs.ErrNotExist) {
 		hooks.Of(&cfg).FirstDigests = first
 	}
@@ -62,8 +63,8 @@ func receiptOf(name string, digest filemq.SHA256) fileguard.Receipt {
 	return fileguard.Receipt{Name: name, SHA256: digest.String()}
 }
 
-// adopt gives receipts to the files that are the same in src, since they will not be copied.
-// It warns of copies that src, the folder dir, knows nothing about.
+// adopt writes receipts for files that are already identical in src, since they will not be copied.
+// It warns about copies of which src, the store for dir, has no record.
 func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source, dir string) error {
 	theirs, err := src.Snapshot(ctx)
 	if err != nil {
@@ -90,12 +91,12 @@ func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source, dir string) 
 		adopted = append(adopted, receiptOf(e.Path, e.SHA256))
 	}
 	if len(orphans) > 0 {
-		c.log.Warn("copies stay although the source lacks them, because it has no record of their deletion", "files", transfer.ShortList(orphans))
+		c.log.Warn("not deleting copies that are missing from the source, because it has no record of their deletion", "files", transfer.ShortList(orphans))
 	}
 	return c.receipts.Put(adopted...)
 }
 
-// isOrphan reports whether a file was copied, and is not in the folder dir.
+// isOrphan reports whether a file was copied earlier but is no longer in dir.
 func (c *trackedCopy) isOrphan(name, dir string) bool {
 	if r := c.receipts.Get(name); r.Digest().IsZero() {
 		return false
@@ -104,7 +105,7 @@ func (c *trackedCopy) isOrphan(name, dir string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// check is like that of the receipts, but protects only files that were copied.
+// check is like Receipts.Check, but protects only files that were copied.
 func (c *trackedCopy) check(ctx context.Context, name string, next filemq.SHA256) (filemq.SHA256, error) {
 	if c.receipts.Get(name).IsTombstone() {
 		return filemq.SHA256{}, nil
@@ -112,7 +113,8 @@ func (c *trackedCopy) check(ctx context.Context, name string, next filemq.SHA256
 	return c.receipts.Check(ctx, name, next, c.receipts.ReadDigest)
 }
 
-// Delete implements filemq.Store. A file that stays keeps its receipt, which protects it again.
+// Delete implements filemq.Store. A modified file is not deleted and keeps its receipt, so it
+// remains protected.
 func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) error {
 	guard := func(next filemq.SHA256) error {
 		_, err := c.check(ctx, name, next)
@@ -140,7 +142,7 @@ func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Par
 	return trackedPartial{p, c}, nil
 }
 
-// setAside gives a changed file the first free name NAME.changed-N.
+// setAside renames a modified file to the first unused name NAME.changed-N.
 func (c *trackedCopy) setAside(name string) error {
 	root := c.receipts.Root()
 	for n := 1; ; n++ {
@@ -158,12 +160,12 @@ func (c *trackedCopy) setAside(name string) error {
 		if err != nil {
 			return fmt.Errorf("%w, and cannot be renamed: %w", fileguard.ErrChanged, err)
 		}
-		c.log.Warn("a copy was changed here, and has been renamed to make room", "file", name, "to", aside)
+		c.log.Warn("renamed a locally modified copy to make room for the new version", "file", name, "to", aside)
 		return nil
 	}
 }
 
-// A trackedPartial is a file that arrives in a trackedCopy.
+// A trackedPartial is a file that is being received into a trackedCopy.
 type trackedPartial struct {
 	filemq.Partial
 	to *trackedCopy

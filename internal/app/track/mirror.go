@@ -41,7 +41,7 @@ func (t *Mirror) check() error {
 		return err
 	}
 	if !info.IsDir() {
-		return fmt.Errorf("%s is not a folder", t.Source)
+		return fmt.Errorf("%s is not a directory", t.Source)
 	}
 	if err := durable.MkdirAll(t.Dest, 0o777); err != nil {
 		return err
@@ -94,7 +94,7 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 			return err
 		}
 		if err != nil {
-			log.Warn("a folder was moved or replaced", "error", err)
+			log.Warn("a directory was moved or replaced", "error", err)
 		}
 		waiting, cancel := lifecycle.ForAtMost(ctx, deadline.Remaining())
 		err = t.awaitDirs(waiting, log)
@@ -128,7 +128,7 @@ func (t *Mirror) awaitDirs(ctx context.Context, log *slog.Logger) error {
 			return err
 		}
 		if !told {
-			log.Warn("nothing is copied until the folder is back", "error", err)
+			log.Warn("copying is paused until the directory exists again", "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -208,11 +208,11 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, work func(context.
 	return moved, err
 }
 
-// allowOnly admits only the owner of the keys: this program.
+// allowOnly admits only the holder of keys, which is this process.
 func allowOnly(keys *curve.Cert) *link.Curve {
 	return &link.Curve{Cert: keys, Authorize: func(c link.Candidate) error {
 		if c.Key != keys.PublicKey() {
-			return errors.New("somebody else")
+			return errors.New("unknown client key")
 		}
 		return nil
 	}}

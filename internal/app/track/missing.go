@@ -56,10 +56,10 @@ func (t *Mirror) missing(ctx context.Context, failed *failedCopies, src, dst fil
 		return ctx.Err()
 	})
 	if len(names) > 0 {
-		return fmt.Errorf("%d not copied to %s: %s; the FAILED lines and the warnings say why", len(names), t.Dest, transfer.ShortList(names))
+		return fmt.Errorf("%d not copied to %s: %s; see the FAILED lines and warnings for the reasons", len(names), t.Dest, transfer.ShortList(names))
 	}
 	if ctx.Err() != nil {
-		return nil // an interruption is no failure
+		return nil // An interruption is not a failure.
 	}
 	return err
 }

@@ -17,30 +17,31 @@ func newBenchAll() *cobra.Command {
 	var plan bench.SuitePlan
 	cmd := &cobra.Command{
 		Use:   "all",
-		Short: "Measure everything beside the floor",
-		Long: `Measure rate, round trip, fan-out, load, and meshes, in processes of this
-program on loopback. Rates and round trips are measured in turn with those of
-the floor, so that both see the same conditions. The results are the medians of
-several rounds, and the median ratio. It takes about four minutes, and needs a
-computer that is otherwise idle.
+		Short: "Run all benchmarks and compare them with raw TCP",
+		Long: `Measure throughput, round-trip latency, fan-out, latency under load and the cost
+of large meshes, using child processes on loopback. Throughput and latency runs
+alternate with runs of the raw TCP baseline ("floor"), so that both see the same
+conditions. The results are the medians of several rounds and the median ratio
+to the baseline. The suite takes about four minutes and needs an otherwise idle
+machine.
 
-Encrypted nodes are measured in turn with unencrypted ones, and with the floor
-over TLS. --encrypted runs only these measurements.
+Encrypted runs alternate with unencrypted runs and with the baseline over TLS.
+--encrypted runs only these benchmarks.
 
---against measures another program in the same turns: it is run with the
-arguments "rate COUNT SIZE" or "rtt COUNT SIZE" and prints the lines of floor.
---against-curve does the same for the encrypted measurements, with "curve" as
-a fourth argument.
+--against adds another program to each round. It is run with the arguments "rate
+COUNT SIZE" or "rtt COUNT SIZE" and must print the same lines as "zyre bench
+floor". --against-curve does the same for the encrypted benchmarks, and passes
+"curve" as a fourth argument.
 
---compare prints the change since an earlier run, whose --json output is in a
-file. Both runs must be from the same computer.`,
+--compare prints the differences from an earlier run, given a file with its
+--json output. Both runs must be from the same machine.`,
 		Example: `  zyre bench all
   zyre bench all --json > before.json
   zyre bench all --compare before.json`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if plan.Rounds < 1 || plan.Scale < 1 {
-				return console.Usagef("--rounds %d --scale %d: want 1 or more", plan.Rounds, plan.Scale)
+				return console.Usagef("--rounds %d --scale %d: both must be at least 1", plan.Rounds, plan.Scale)
 			}
 			if err := cmp.Or(findProgram("against", plan.Against), findProgram("against-curve", plan.AgainstCurve)); err != nil {
 				return err
@@ -55,11 +56,11 @@ file. Both runs must be from the same computer.`,
 	}
 	fs := cmd.Flags()
 	fs.IntVar(&plan.Rounds, "rounds", 5, "number of `rounds`; the results are their medians")
-	fs.IntVar(&plan.Scale, "scale", 1, "divide all counts by this `number`, for a quick look")
-	cli.PathVar(fs, &plan.Against, "against", "measure this `program` in the same turns")
-	cli.PathVar(fs, &plan.AgainstCurve, "against-curve", "measure this `program` in turn with encrypted nodes")
-	fs.BoolVar(&plan.Encrypted, "encrypted", false, "run only the measurements with encryption")
-	cli.PathVar(fs, &plan.Compare, "compare", "print the change since the run in this `file`")
+	fs.IntVar(&plan.Scale, "scale", 1, "divide all counts by this `number`, for a quick run")
+	cli.PathVar(fs, &plan.Against, "against", "also benchmark this `program` in each round")
+	cli.PathVar(fs, &plan.AgainstCurve, "against-curve", "also benchmark this `program` in each encrypted round")
+	fs.BoolVar(&plan.Encrypted, "encrypted", false, "run only the encryption benchmarks")
+	cli.PathVar(fs, &plan.Compare, "compare", "compare the results with an earlier run saved in this `file`")
 	fs.BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
 	return cmd
 }
@@ -70,7 +71,7 @@ func findProgram(flag, program string) error {
 		return nil
 	}
 	if _, err := exec.LookPath(program); err != nil {
-		return console.Usagef("--%s %s: want a program, by its path or one in PATH: %w", flag, program, err)
+		return console.Usagef("--%s %s: expected the path of a program or a name in PATH: %w", flag, program, err)
 	}
 	return nil
 }

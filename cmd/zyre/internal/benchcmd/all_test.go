@@ -16,17 +16,17 @@ import (
 
 func TestBenchAllFailsWithABadBaseline(t *testing.T) {
 	code, stdout, stderr := clitest.Execute(t, "", "bench", "all", "--compare", clitest.WriteFile(t, "before.json", "text"))
-	if code != cli.ExitFailure || stdout != "" || !strings.Contains(stderr, "names no machine") {
+	if code != cli.ExitFailure || stdout != "" || !strings.Contains(stderr, "does not identify a machine") {
 		t.Errorf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
 	}
 }
 
 func TestBenchAllWantsItsOptions(t *testing.T) {
 	for _, c := range [][]string{
-		{"want 1 or more", "--rounds", "0"},
-		{"want 1 or more", "--scale", "-1"},
-		{"want a program", "--against", "no-such-program"},
-		{"want a program", "--against-curve", "no-such-program"},
+		{"must be at least 1", "--rounds", "0"},
+		{"must be at least 1", "--scale", "-1"},
+		{"expected the path of a program", "--against", "no-such-program"},
+		{"expected the path of a program", "--against-curve", "no-such-program"},
 	} {
 		code, stdout, stderr := clitest.Execute(t, "", append([]string{"bench", "all"}, c[1:]...)...)
 		if code != cli.ExitUsage || stdout != "" || !strings.Contains(stderr, c[0]) {

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// Bounds of the benchmarks: larger values give no better figures.
+// Limits on benchmark arguments. Larger values would not improve the results.
 const (
 	maxCount   = 1_000_000_000
 	maxSize    = 32 << 20
@@ -22,19 +22,21 @@ const (
 func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench",
-		Short: "Measure rate, round trip, memory and idle cost",
-		Long: `Measure the mesh. Every figure is one line, "name value unit", on standard
-output; progress goes to standard error. Run sink and flood, or echo and rtt, in
-two terminals: they find each other. The other measurements need one command.
-floor moves the same frames over bare loopback TCP, for comparison. all measures
-everything, and the floor with it.`,
+		Short: "Measure throughput, latency, memory use and idle CPU",
+		Long: `Benchmark the mesh. Each result is printed to standard output as one line, "name
+value unit"; progress goes to standard error.
+
+Run sink and flood, or echo and rtt, in two terminals; they discover each other.
+The other benchmarks are single commands. "floor" is the baseline: it sends the
+same frames over raw loopback TCP. "all" runs the whole suite, including the
+baseline.`,
 		Example: `  zyre bench sink 1000000 --interface lo       # in one terminal
   zyre bench flood 1000000 64 --interface lo   # in another
   zyre bench floor rate 1000000 64
   zyre bench mesh 50 10`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return console.Usagef("%s wants one of all, sink, flood, echo, rtt, floor, mesh, fan, load, storm, files", cmd.CommandPath())
+				return console.Usagef("%s requires a subcommand: all, sink, flood, echo, rtt, floor, mesh, fan, load, storm or files", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -47,11 +49,12 @@ everything, and the floor with it.`,
 	return cmd
 }
 
-// number parses a positional argument within bounds; name is its name in the usage line.
+// number parses a positional argument in the range [least, most]. name is the argument's name in
+// the usage line.
 func number(name, s string, least, most int) (int, error) {
 	n, err := strconv.Atoi(s)
 	if err != nil || n < least || n > most {
-		return 0, console.Usagef("%s %q: want a number from %d to %d", name, s, least, most)
+		return 0, console.Usagef("%s %q: expected a number from %d to %d", name, s, least, most)
 	}
 	return n, nil
 }

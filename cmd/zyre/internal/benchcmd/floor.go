@@ -14,25 +14,26 @@ func newBenchFloor() *cobra.Command {
 	var asJSON, overTLS bool
 	cmd := &cobra.Command{
 		Use:   "floor rate|rtt COUNT SIZE",
-		Short: "Measure bare loopback TCP with the same frames",
-		Long: `Move messages of the same two frames, the 6-byte header of a WHISPER and a body
-of SIZE, between two processes over loopback TCP. One encodes each message into
-batched writes, the other decodes it and checks its header. No mesh, queue,
-event or further goroutine is involved. The figures have the same names as those
-of sink and rtt. With --tls, the connection is encrypted by crypto/tls.`,
+		Short: "Measure raw loopback TCP as a baseline",
+		Long: `Send messages between two processes over raw loopback TCP. Each message has the
+same two frames as a WHISPER: a 6-byte header and a body of SIZE bytes. One
+process encodes the messages and batches its writes; the other decodes them and
+checks their headers. No mesh, queues, events or extra goroutines are involved.
+The results have the same names as those of sink and rtt. With --tls, the
+connection is encrypted with crypto/tls.`,
 		Example: `  zyre bench floor rate 1000000 64
   zyre bench floor rtt 10000 64`,
 		Args: cli.Wants(3, 3, "rate|rtt COUNT SIZE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if args[0] != "rate" && args[0] != "rtt" {
-				return console.Usagef("%q: want rate or rtt", args[0])
+				return console.Usagef("%q: expected rate or rtt", args[0])
 			}
 			count, size, err := countAndSize(args[1:])
 			if err != nil {
 				return err
 			}
 			if args[0] == "rate" && count < 2 {
-				return console.Usagef("COUNT %d: a rate takes 2 messages or more", count)
+				return console.Usagef("COUNT %d: measuring throughput requires at least 2 messages", count)
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			return errors.Join(bench.Floor(cmd.Context(), out, args[0], count, size, overTLS), out.Flush())
@@ -43,12 +44,12 @@ of sink and rtt. With --tls, the connection is encrypted by crypto/tls.`,
 	return cmd
 }
 
-// newFloorPeer is the other process of floor.
+// newFloorPeer returns the hidden command that floor runs as its child process.
 func newFloorPeer() *cobra.Command {
 	var overTLS bool
 	cmd := &cobra.Command{
 		Use:    "floor-peer rate|rtt ADDRESS COUNT SIZE",
-		Short:  "The second process of floor",
+		Short:  "Run the child process of floor",
 		Hidden: true,
 		Args:   cli.Wants(4, 4, "rate|rtt ADDRESS COUNT SIZE"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -16,15 +16,15 @@ func newBenchLoad() *cobra.Command {
 	var rate int
 	cmd := &cobra.Command{
 		Use:   "load MEMBERS SECONDS",
-		Short: "Measure whispers while shouts saturate, with slow and dead peers",
-		Long: `Start a node here, and MEMBERS members of a group in other processes, which
-answer whispers. Shout 64 bytes to the group as fast as possible, whisper to one
-member after the other meanwhile, and print how long the answers take. Then
-repeat that with two more members that get the shouts: the application of one
-receives nothing, and the process of the other is stopped. --rate makes both
-measurements with the same number of shouts a second.
+		Short: "Measure latency under load, with slow and dead peers",
+		Long: `Start one node in this process, and MEMBERS group members in child processes.
+The node shouts 64-byte messages to the group as fast as possible. Meanwhile it
+whispers to each member in turn and measures how long the replies take.
 
-Without shouts, the result is the round trip of rtt.`,
+The benchmark is then repeated with two unhealthy members that also receive the
+shouts: one never reads its events, and the other's process is suspended. Use
+--rate to run both at the same number of shouts per second. Without shouts, the
+result is the round-trip latency that rtt measures.`,
 		Example: `  zyre bench load 10 5
   zyre bench load 10 5 --rate 5000`,
 		Args: cli.Wants(2, 2, "MEMBERS SECONDS"),
@@ -38,7 +38,7 @@ Without shouts, the result is the round trip of rtt.`,
 				return err
 			}
 			if rate < 0 || rate > maxShoutRate {
-				return console.Usagef("--rate %d: want a number from 0 to %d", rate, maxShoutRate)
+				return console.Usagef("--rate %d: expected a number from 0 to %d", rate, maxShoutRate)
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			length := time.Duration(seconds) * time.Second
@@ -53,15 +53,15 @@ Without shouts, the result is the round trip of rtt.`,
 	return cmd
 }
 
-// maxShoutRate is the most that --rate may ask for.
+// maxShoutRate is the largest value of --rate.
 const maxShoutRate = 1_000_000
 
-// newLoadPeers returns the command of a process with members. It ends when its standard
-// input does.
+// newLoadPeers returns the hidden command that runs group members in a child process. It exits when
+// its standard input is closed.
 func newLoadPeers() *cobra.Command {
 	return &cobra.Command{
 		Use:    "load-peers healthy|deaf NODES PORT",
-		Short:  "One of the processes of load",
+		Short:  "Run a child process of load",
 		Hidden: true,
 		Args:   cli.Wants(3, 3, "healthy|deaf NODES PORT"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -82,12 +82,12 @@ func newBenchStorm() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "storm LINES SECONDS",
-		Short: "Measure whispers while a node logs LINES lines a second",
-		Long: `Start a node here that reports its log, and in processes of their own a
-collector and a peer that answers whispers. For SECONDS, whisper to the peer,
-each time after the previous answer, and log LINES lines a second through slog
-every other half second. Print how long the answers take with and without log
-lines, and how many lines arrive.`,
+		Short: "Measure latency while a node logs LINES lines per second",
+		Long: `Start a node that reports its log, plus a collector and an echo peer in child
+processes. For SECONDS, whisper to the peer, waiting for each reply before
+sending the next. During every other half second, also log LINES lines per
+second through slog. Print the round-trip latency with and without logging, and
+how many lines reached the collector.`,
 		Example: "  zyre bench storm 100000 20",
 		Args:    cli.Wants(2, 2, "LINES SECONDS"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -108,12 +108,12 @@ lines, and how many lines arrive.`,
 	return cmd
 }
 
-// newStormSink returns the command of the collector's process. It ends when its standard
-// input does, and prints its Stats.
+// newStormSink returns the hidden command that runs the collector in a child process. When its
+// standard input is closed, it prints its Stats and exits.
 func newStormSink() *cobra.Command {
 	return &cobra.Command{
 		Use:    "storm-sink PORT",
-		Short:  "The collector of storm",
+		Short:  "Run the collector process of storm",
 		Hidden: true,
 		Args:   cli.Wants(1, 1, "PORT"),
 		RunE: func(cmd *cobra.Command, args []string) error {

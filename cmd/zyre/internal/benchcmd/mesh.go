@@ -16,10 +16,11 @@ func newBenchFan() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "fan NODES COUNT SIZE",
-		Short: "Shout to many members and measure the deliveries",
-		Long: `Start a sender and NODES members of a group in this process, on loopback and a
-port of their own; shout COUNT messages of SIZE bytes and print the deliveries a
-second, from the first shout until every member has received the last.`,
+		Short: "Measure the throughput of shouts to many members",
+		Long: `Start a sender and NODES group members in this process, on loopback with a
+private beacon port. Shout COUNT messages of SIZE bytes and print the deliveries
+per second, measured from the first shout until every member has received the
+last.`,
 		Example: "  zyre bench fan 20 10000 64",
 		Args:    cli.Wants(3, 3, "NODES COUNT SIZE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -44,11 +45,11 @@ func newBenchFiles() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "files RECEIVERS SIZE",
-		Short: "Publish a file to many and count who uploads what",
-		Long: `Start a node that publishes a file of SIZE bytes and RECEIVERS that receive it,
-in this process and on loopback. Print how many copies of the file the publisher
-uploads, how many the busiest receiver uploads, and how long it takes until all
-have the file. The disk needs room for all copies.`,
+		Short: "Measure the distribution of a file to many receivers",
+		Long: `Start a node that publishes a file of SIZE bytes and RECEIVERS nodes that
+receive it, all in this process and on loopback. Print how many copies of the
+file the publisher and the busiest receiver upload, and how long it takes until
+every receiver has the file. The disk must have room for all copies.`,
 		Example: "  zyre bench files 10 200000000",
 		Args:    cli.Wants(2, 2, "RECEIVERS SIZE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -69,11 +70,11 @@ have the file. The disk needs room for all copies.`,
 		},
 	}
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
-	cli.PathVar(cmd.Flags(), &dir, "dir", "keep the copies in this `folder` (default: where temporary files are)")
+	cli.PathVar(cmd.Flags(), &dir, "dir", "store the copies in this `directory` (default: the system's temporary directory)")
 	return cmd
 }
 
-// maxFileSize bounds what a benchmark writes to a disk, for each receiver.
+// maxFileSize limits how many bytes the benchmark writes to disk per receiver.
 const maxFileSize = 1 << 30
 
 func newBenchMesh() *cobra.Command {
@@ -81,15 +82,15 @@ func newBenchMesh() *cobra.Command {
 	var plan bench.MeshPlan
 	cmd := &cobra.Command{
 		Use:   "mesh NODES SECONDS",
-		Short: "Start many nodes here; measure start, memory and idle cost",
-		Long: `Start NODES nodes in this process, on loopback and a port of their own. Print
-how long it takes until all are connected. Then leave them idle for SECONDS, and
-print their memory use and CPU time. With --secure, each node
-has a key pair, and all connections are encrypted.
+		Short: "Measure a large mesh's startup time, memory and idle CPU",
+		Long: `Start NODES nodes in this process, on loopback with a private beacon port, and
+print how long they take to connect to each other. Then leave them idle for
+SECONDS, and print their memory use and CPU time. With --secure, each node has a
+key pair and all connections are encrypted.
 
-With --processes, the nodes are divided among several processes, because the
-limit on open files holds for each process. The time to meet includes the start
-of the processes; the memory does not include what they use without nodes.`,
+Use --processes to spread the nodes over several processes, since the open file
+limit applies per process. The connection time then includes process startup;
+the memory figure excludes what the processes use before they start any nodes.`,
 		Example: `  zyre bench mesh 50 10
   zyre bench mesh 50 10 --secure
   zyre bench mesh 200 10 --processes 8`,
@@ -102,7 +103,7 @@ of the processes; the memory does not include what they use without nodes.`,
 				return err
 			}
 			if plan.Processes < 1 || plan.Processes > plan.Nodes {
-				return console.Usagef("--processes %d: want a number from 1 to NODES", plan.Processes)
+				return console.Usagef("--processes %d: expected a number from 1 to NODES", plan.Processes)
 			}
 			run := bench.Mesh
 			if plan.Processes > 1 {
@@ -112,20 +113,20 @@ of the processes; the memory does not include what they use without nodes.`,
 			return errors.Join(run(cmd.Context(), out, cmd.ErrOrStderr(), plan), out.Flush())
 		},
 	}
-	cmd.Flags().BoolVar(&plan.Secure, "secure", false, "encrypt")
-	cmd.Flags().IntVar(&plan.Processes, "processes", 1, "divide the nodes among this number of `processes`")
-	cmd.Flags().BoolVar(&plan.Detail, "detail", false, "print goroutines, files and beacons too")
+	cmd.Flags().BoolVar(&plan.Secure, "secure", false, "encrypt all connections")
+	cmd.Flags().IntVar(&plan.Processes, "processes", 1, "spread the nodes over this many `processes`")
+	cmd.Flags().BoolVar(&plan.Detail, "detail", false, "also print the numbers of goroutines, open files and beacons")
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
 	return cmd
 }
 
-// newMeshPart returns the command of one process of "bench mesh --processes". It ends
-// when its standard input does.
+// newMeshPart returns the hidden command that "bench mesh --processes" runs in each child process.
+// It exits when its standard input is closed.
 func newMeshPart() *cobra.Command {
 	var secure bool
 	cmd := &cobra.Command{
 		Use:    "mesh-part NODES ALL PORT",
-		Short:  "One of the processes of mesh",
+		Short:  "Run a child process of mesh",
 		Hidden: true,
 		Args:   cli.Wants(3, 3, "NODES ALL PORT"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -143,6 +144,6 @@ func newMeshPart() *cobra.Command {
 			return bench.MeshPart(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), numbers[0], numbers[1], cfg)
 		},
 	}
-	cmd.Flags().BoolVar(&secure, "secure", false, "encrypt")
+	cmd.Flags().BoolVar(&secure, "secure", false, "encrypt all connections")
 	return cmd
 }

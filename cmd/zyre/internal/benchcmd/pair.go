@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// How many messages flood sends with a call.
+// The default and maximum number of messages that flood sends per call.
 const (
 	defaultBatch = 1000
 	maxBatch     = 1 << 16
@@ -23,8 +23,8 @@ func newBenchSink() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{
 		Use:     "sink COUNT",
-		Short:   "Receive whispers and print their rate",
-		Long:    "Wait for COUNT whispers, those of flood; print the rate from first to last.",
+		Short:   "Receive whispers from flood and print the throughput",
+		Long:    "Receive COUNT whispers from flood, and print the throughput from first to last.",
 		Example: "  zyre bench sink 1000000 --interface lo",
 		Args:    cli.Wants(1, 1, "COUNT"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -48,8 +48,9 @@ func newBenchFlood() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "flood COUNT SIZE",
 		Short: "Send whispers to the sink as fast as it accepts them",
-		Long: `Find the sink, within 10 s, and whisper COUNT messages of SIZE bytes to it, many
-with each call (WhisperBatch), or with --batch 1 each by itself (Whisper).`,
+		Long: `Wait up to 10 s for the sink, then whisper COUNT messages of SIZE bytes to it.
+Messages are sent in batches (WhisperBatch), or one per call (Whisper) with
+--batch 1.`,
 		Example: "  zyre bench flood 1000000 64 --interface lo",
 		Args:    cli.Wants(2, 2, "COUNT SIZE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -58,7 +59,7 @@ with each call (WhisperBatch), or with --batch 1 each by itself (Whisper).`,
 				return err
 			}
 			if batch < 1 || batch > maxBatch {
-				return console.Usagef("--batch %d: want 1 to %d", batch, maxBatch)
+				return console.Usagef("--batch %d: expected a number from 1 to %d", batch, maxBatch)
 			}
 			flags.ExtraHeaders = map[string]string{bench.RoleHeader: "flood"}
 			progress := cmd.ErrOrStderr()
@@ -68,7 +69,7 @@ with each call (WhisperBatch), or with --batch 1 each by itself (Whisper).`,
 		},
 	}
 	flags.Add(cmd)
-	cmd.Flags().IntVar(&batch, "batch", defaultBatch, "number of `messages` for each call")
+	cmd.Flags().IntVar(&batch, "batch", defaultBatch, "number of `messages` per call")
 	return cmd
 }
 
@@ -85,8 +86,8 @@ func newBenchEcho() *cobra.Command {
 	var end time.Duration
 	cmd := &cobra.Command{
 		Use:     "echo",
-		Short:   "Answer every whisper with its content",
-		Long:    "Send every whisper back to its sender, for rtt, until interrupted.",
+		Short:   "Send every whisper back to its sender",
+		Long:    "Send every whisper back to its sender until interrupted. Use it with rtt.",
 		Example: "  zyre bench echo --interface lo",
 		Args:    cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -110,9 +111,10 @@ func newBenchRTT() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{
 		Use:   "rtt COUNT SIZE",
-		Short: "Measure round trips to echo",
-		Long: `Find echo, within 10 s, and whisper COUNT messages of SIZE bytes to it, each
-after the previous answer. Print the median and the 99th percentile.`,
+		Short: "Measure the round-trip latency to echo",
+		Long: `Wait up to 10 s for echo, then whisper COUNT messages of SIZE bytes to it,
+waiting for each reply before sending the next. Print the median and the 99th
+percentile of the round-trip latency.`,
 		Example: "  zyre bench rtt 10000 64 --interface lo",
 		Args:    cli.Wants(2, 2, "COUNT SIZE"),
 		RunE: func(cmd *cobra.Command, args []string) error {

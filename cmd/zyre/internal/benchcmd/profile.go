@@ -10,12 +10,11 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 )
 
-// profiled gives the benchmarks below cmd a flag that writes a profile of the
-// processor time of this process.
+// profiled adds the --cpu-profile flag to cmd and its subcommands.
 func profiled(cmd *cobra.Command) {
 	var path string
 	var file *os.File
-	cli.PathVar(cmd.PersistentFlags(), &path, "cpu-profile", "write a profile for 'go tool pprof' to `file`")
+	cli.PathVar(cmd.PersistentFlags(), &path, "cpu-profile", "write a CPU profile for 'go tool pprof' to this `file`")
 	cmd.PersistentPreRunE = func(*cobra.Command, []string) (err error) {
 		if path == "" {
 			return nil

@@ -1,4 +1,4 @@
-// Package bridgecmd defines the command "bridge", which joins the meshes of several sites.
+// Package bridgecmd defines the command "bridge", which connects the meshes of several sites.
 package bridgecmd
 
 import (
@@ -19,7 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// command has the flags of "bridge".
+// command holds the flags of "bridge".
 type command struct {
 	flags cli.MeshFlags
 	cfg   bridge.Config
@@ -32,41 +32,43 @@ func New() *cobra.Command {
 	c := &command{}
 	cmd := &cobra.Command{
 		Use:   "bridge --site NAME --group G... --nats URL",
-		Short: "Join the meshes of several sites over a NATS server",
-		Long: `Pass the shouts of each --group, and the calls of services that are exported and
-imported, between this mesh and those of other sites. Everything else stays
-local. Run two bridges at each site: one acts, and the other takes over. A
-bridge waits for a server that is not up yet.
+		Short: "Connect the meshes of several sites through a NATS server",
+		Long: `Forward shouts in each --group, and calls to exported and imported services,
+between this mesh and the meshes of other sites. All other traffic stays local.
+For failover, run two bridges at each site: one is active and the other is a
+standby. If the NATS server is not up yet, the bridge waits for it.
 
-With --hub, this command runs the NATS server too: at an address, where anybody
-may do everything, or with the configuration file of a NATS server, which can
-have a user for each site. Without --site it does nothing else. SIGHUP reloads
-the file.
+--hub also runs an embedded NATS server. Pass an address to run it without any
+authentication, or a NATS configuration file, which can define a user for each
+site. SIGHUP reloads that file. Without --site, only the server runs.
 
-The URL may have a user and a password: tls://berlin:PASSWORD@hub:4222. Put it
-into the environment variable NATS_URL to keep it out of the list of processes.`,
-		Example: `  zyre bridge --hub :4222     # on a host that all sites reach
+The URL may include a user and password: tls://berlin:PASSWORD@hub:4222. Set it
+in the NATS_URL environment variable to keep it out of the process list.`,
+		Example: `  zyre bridge --hub :4222     # on a host that all sites can reach
   zyre bridge --site berlin --group CHAT --nats nats://hub:4222
   zyre bridge --site hamburg --group CHAT --import print --nats nats://hub:4222`,
 		Args: noArguments,
 		RunE: c.run,
 	}
 	fs := cmd.Flags()
-	fs.StringVar(&c.cfg.Site, "site", "", "`name` of this mesh; no other site may have it")
-	fs.StringVar(&c.cfg.Cluster, "site-cluster", "", "exchange shouts and calls only with sites that give this\n`name`; --cluster concerns the own mesh alone")
+	fs.StringVar(&c.cfg.Site, "site", "", "`name` of this site; must be unique among the sites")
+	fs.StringVar(&c.cfg.Cluster, "site-cluster", "", "exchange shouts and calls only with sites that use the same "+
+		"`name`; --cluster applies only to the local mesh")
 	fs.StringArrayVar(&c.cfg.Export, "export", nil, "let other sites call this `service`; may be repeated")
-	fs.StringArrayVar(&c.cfg.Import, "import", nil, "call this `service` at other sites while this mesh has\nnone; may be repeated")
+	fs.StringArrayVar(&c.cfg.Import, "import", nil, "call this `service` at other sites when no local node provides "+
+		"it; may be repeated")
 	fs.StringVar(&c.cfg.URL, "nats", "", "`URL` of the NATS server (default: $NATS_URL)")
-	cli.PathVar(fs, &c.hub, "hub", "run a NATS server at this `address`, host:port, or with\nthis configuration file")
+	cli.PathVar(fs, &c.hub, "hub", "run a NATS server on this `address` (host:port), or with this configuration file")
 	c.login.add(fs)
 	c.flags.Add(cmd)
 	return cmd
 }
 
-// noArguments refuses arguments without quoting them, because they may be a URL or a part of a password.
+// noArguments rejects positional arguments without echoing them, because they may contain a URL or
+// part of a password.
 func noArguments(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return console.Usagef("%s takes no arguments: put the URL behind --nats, and in quotes", cmd.CommandPath())
+		return console.Usagef("%s takes no arguments: pass the URL with --nats, in quotes", cmd.CommandPath())
 	}
 	return nil
 }
@@ -91,7 +93,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	} else {
 		defer surviveHangups(cmd)()
 	}
-	c.flags.Groups = nil // The bridge joins them once it has its server.
+	c.flags.Groups = nil // The bridge joins them once it is connected to the server.
 	c.flags.Limits.EventMsgs = maxWaiting
 	return c.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) (err error) {
 		if c.cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel); err != nil {
@@ -99,7 +101,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		}
 		br, err := c.connect(ctx, cmd, node, out)
 		if ctx.Err() != nil && err != nil {
-			return nil // It was interrupted before it began.
+			return nil // interrupted before the bridge started
 		}
 		if err != nil {
 			return err
@@ -108,19 +110,19 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	})
 }
 
-// check checks the flags, and reads the files of the login.
+// check validates the flags and reads the credential files.
 func (c *command) check(cmd *cobra.Command) error {
 	cfg := &c.cfg
 	switch {
 	case cfg.Site == "" && c.hub != "" && len(cfg.Groups)+len(cfg.Export)+len(cfg.Import) == 0:
 		if flag := c.login.anyFlag(); flag != "" {
-			return console.Usagef("--%s is for the bridge of a --site: the hub has its users and certificates in --hub FILE", flag)
+			return console.Usagef("--%s applies only to a bridge with --site: configure the hub's users and certificates in --hub FILE", flag)
 		}
 		return nil
 	case cfg.Site == "":
-		return console.Usagef("want --site and the name of this mesh")
+		return console.Usagef("--site is required: pass a name for this site")
 	case cfg.URL == "" && c.hub == "":
-		return console.Usagef("want --nats and the URL of the NATS server, or --hub")
+		return console.Usagef("--nats or --hub is required: pass the URL of a NATS server, or run one")
 	}
 	servers, err := natsurl.Parse(cfg.URL)
 	if err != nil {
@@ -129,19 +131,19 @@ func (c *command) check(cmd *cobra.Command) error {
 	if err := cfg.Check(); err != nil {
 		return &console.UsageError{Err: err}
 	}
-	// The client's own lookup of a name cannot be interrupted.
+	// The NATS client's own DNS lookup cannot be interrupted.
 	cfg.Options = []nats.Option{nats.SkipHostLookup()}
 	return c.login.load(cmd, servers.HasUser)
 }
 
-// maxWaiting is how many shouts of the mesh may wait for the bridge. They delay those of
-// others when a member sends more than can cross.
+// maxWaiting limits how many shouts can be queued for the bridge. If one member sends more than the
+// link can carry, its backlog delays everyone else's shouts.
 const maxWaiting = 2048
 
 // watchTime is how often the command checks whether its bridge is active.
 const watchTime = 100 * time.Millisecond
 
-// watch prints whether the bridge acts until ctx ends, and closes it.
+// watch reports changes between active and standby until ctx is done, then closes the bridge.
 func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site string) error {
 	say(out, site, "STANDBY")
 	acting := false
@@ -162,7 +164,7 @@ func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site st
 }
 
 func say(out *console.Printer, site, state string) {
-	words := map[string]string{"ACTING": "this bridge passes the shouts of", "STANDBY": "this bridge stands by for"}
+	words := map[string]string{"ACTING": "this bridge is active for site", "STANDBY": "this bridge is on standby for site"}
 	out.Linef("%s %s %s", out.Clock(), words[state], console.Escape(site))
 	out.Object(struct {
 		Type string `json:"type"`

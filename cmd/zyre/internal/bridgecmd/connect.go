@@ -20,18 +20,19 @@ import (
 )
 
 const (
-	redialTime = 500 * time.Millisecond // between attempts to reach a server that is not up
-	remindTime = time.Minute            // between lines that say so
+	redialTime = 500 * time.Millisecond // between attempts to reach a server that is down
+	remindTime = time.Minute            // between "waiting" messages
 )
 
-// jsonWaiting is the line of --json for a server that cannot be reached yet.
+// jsonWaiting is the --json output for a server that is not reachable yet.
 type jsonWaiting struct {
 	Type   string `json:"type"`
 	Site   string `json:"site"`
 	Reason string `json:"reason"`
 }
 
-// connect starts the bridge. It waits for a server that is not up, but not for one that refuses it.
+// connect starts the bridge. It retries while the server is down, but fails if the server rejects
+// the connection.
 func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.Node, out *console.Printer) (*bridge.Bridge, error) {
 	var told time.Time
 	for {
@@ -55,7 +56,7 @@ func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.No
 			out.Object(jsonWaiting{Type: "WAITING", Site: cfg.Site, Reason: reason})
 			_ = out.Flush() // reported at the end
 		}
-		// Events that nobody receives would pile up, and delay other nodes.
+		// Drain events while waiting, or they would pile up and slow down other nodes.
 		pause, cancel := context.WithTimeout(ctx, redialTime)
 		err = console.Follow(pause, node, out, func(*zyre.Event) error { return nil })
 		<-pause.Done()
@@ -66,36 +67,36 @@ func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.No
 	}
 }
 
-// lacks says what a server does not offer.
+// lacks describes the server feature that err reports as missing.
 func lacks(err error) string {
 	if errors.Is(err, nats.ErrSecureConnWanted) {
-		return "the NATS server has no TLS; a URL with tls:// insists on it"
+		return "the NATS server does not support TLS; use a tls:// URL to require it"
 	}
-	return "the NATS server has no users with NKeys"
+	return "the NATS server has no NKey users"
 }
 
-// isDown reports whether err may pass by itself, because the server, its name or the network is not
-// up. A proxy in front of such a server accepts a connection, and ends it.
+// isDown reports whether err may be temporary because the server, DNS or the network is down. A
+// proxy in front of a stopped server accepts the connection and then closes it.
 func isDown(err error) bool {
 	if network := (*net.OpError)(nil); errors.As(err, &network) {
 		malformed := (*net.AddrError)(nil)
-		isAlert := network.Op == "remote error" || network.Op == "local error" // of TLS
+		isAlert := network.Op == "remote error" || network.Op == "local error" // TLS alerts
 		return !isAlert && !errors.As(err, &malformed)
 	}
 	passing := []error{nats.ErrNoServers, nats.ErrTimeout, nats.ErrMaxConnectionsExceeded, io.EOF, io.ErrUnexpectedEOF}
 	return slices.ContainsFunc(passing, func(target error) bool { return errors.Is(err, target) })
 }
 
-// withAdvice names the flags that can mend an error.
+// withAdvice adds the flags that can fix err to its message.
 func withAdvice(err error) error {
 	text := err.Error()
 	switch {
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return fmt.Errorf("%w; name the authority of the server's certificate with --tlsca", err)
+		return fmt.Errorf("%w; pass the CA certificate of the server with --tlsca", err)
 	case strings.Contains(text, "remote error: tls: ") && strings.Contains(text, "certificate"):
-		return fmt.Errorf("%w; give --tlscert and --tlskey that the server accepts", err)
+		return fmt.Errorf("%w; pass a client certificate that the server accepts with --tlscert and --tlskey", err)
 	case errors.Is(err, nats.ErrSecureConnWanted):
-		return errors.New("the NATS server has no TLS: set it up there, or use nats:// without --tlsca and --tlscert")
+		return errors.New("the NATS server does not support TLS: enable it on the server, or use nats:// without --tlsca and --tlscert")
 	case errors.Is(err, nats.ErrAuthorization):
 		return fmt.Errorf("%w; check user:password@ in the URL, --creds or --nkey", err)
 	}

@@ -18,7 +18,7 @@ import (
 )
 
 // connected is what a bridge prints once it has its server.
-const connected = "stands by for a"
+const connected = "is on standby for site a"
 
 // bridgeArgs returns the command line of a bridge in a mesh of its own.
 func bridgeArgs(t *testing.T, args ...string) []string {
@@ -138,7 +138,7 @@ func TestPasswordsWithOddCharacters(t *testing.T) {
 	wantFailure(t, 1, "wrong, missing or expired", bridgeArgs(t, "--nats", address)...)
 	wantFailure(t, 2, "expected a URL", bridgeArgs(t, "--nats", "nats://a:secret")...)
 	wantFailure(t, 2, "no arguments", bridgeArgs(t, "nats://a:secret@"+address)...)
-	wantFailure(t, 2, "belongs to --nats", "bridge", "--hub", "nats://a:secret@"+address)
+	wantFailure(t, 2, "with --nats instead", "bridge", "--hub", "nats://a:secret@"+address)
 }
 
 func TestOwnHubRefusesAWrongPassword(t *testing.T) {

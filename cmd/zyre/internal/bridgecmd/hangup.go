@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// surviveHangups keeps a bridge without a hub running at SIGHUP, until stop is called. In a terminal
-// it does nothing: there the signal may mean that the terminal closes, which must end the bridge.
+// surviveHangups makes a bridge without a hub ignore SIGHUP until stop is called. It does nothing
+// in a terminal, where SIGHUP may mean that the terminal was closed and the bridge must exit.
 func surviveHangups(cmd *cobra.Command) (stop func()) {
 	if hasTerminal() {
 		return func() {}

@@ -31,7 +31,7 @@ func TestOpenHubWarns(t *testing.T) {
 			nc.Close()
 		}
 		h.Interrupt()
-		warned := strings.Contains(h.Stderr.String(), "anybody")
+		warned := strings.Contains(h.Stderr.String(), "anyone")
 		if warned != (err == nil) || !strings.Contains(h.Stderr.String(), want) {
 			t.Errorf("%s: a stranger gets %v, and the hub says %s", settings, err, h.Stderr)
 		}

@@ -21,33 +21,33 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// login has the files with which a bridge and its server prove who they are. The flags and
-// variables are those of the command nats.
+// login holds the credential and certificate files that the bridge and its server authenticate
+// with. The flags and environment variables match those of the nats CLI.
 type login struct {
 	creds, nkey, ca, cert, key loginFile
 
 	publicKey string // of nkey
 }
 
-// loginFile is a file that a flag or a variable names.
+// loginFile is a file specified by a flag or an environment variable.
 type loginFile struct {
 	flag, variable string
 	path           string
-	inherited      bool   // true if the variable names it, which may be meant for another server
-	piped          []byte // the text of a file that can be read only once
+	inherited      bool   // set by the variable, which may be meant for another server
+	piped          []byte // cached content of a file that can be read only once
 }
 
 var (
-	// secretText matches a seed, a JWT or a key that was given instead of the name of its file.
+	// secretText matches a seed, JWT or key that was passed instead of a file name.
 	secretText = regexp.MustCompile(`S[A-Z2-7]{50}|eyJ|---`)
 	padding    = regexp.MustCompile(`(?m)^[ \t]+|[ \t]+$`)
 )
 
 func (l *login) add(flags *pflag.FlagSet) {
-	l.creds.add(flags, "creds", "NATS_CREDS", "log in with this credentials `file`, as nsc makes it\n")
+	l.creds.add(flags, "creds", "NATS_CREDS", "log in with this credentials `file`, as created by nsc ")
 	l.nkey.add(flags, "nkey", "NATS_NKEY", "log in with the NKey seed in this `file` ")
-	l.ca.add(flags, "tlsca", "NATS_CA", "trust the certificate authorities in this `file`\n")
-	l.cert.add(flags, "tlscert", "NATS_CERT", "show the server the certificate in this `file`\n")
+	l.ca.add(flags, "tlsca", "NATS_CA", "trust the certificate authorities in this `file` ")
+	l.cert.add(flags, "tlscert", "NATS_CERT", "present the client certificate in this `file` ")
 	l.key.add(flags, "tlskey", "NATS_KEY", "`file` with the private key of --tlscert ")
 }
 
@@ -76,14 +76,14 @@ func (f *loginFile) inherit() {
 	}
 }
 
-// load reads the variables and checks the files. The server may not need the file of a variable,
-// so a bad one is only a warning.
+// load reads the environment variables and validates the files. A bad file from a variable only
+// causes a warning, because this server may not need it.
 func (l *login) load(cmd *cobra.Command, urlHasUser bool) error {
 	switch {
 	case l.creds.isFlag() && l.nkey.isFlag():
-		return console.Usagef("want --creds or --nkey, not both")
+		return console.Usagef("--creds and --nkey cannot be used together")
 	case l.nkey.isFlag() && urlHasUser:
-		return console.Usagef("want --nkey or a user in the URL, not both")
+		return console.Usagef("--nkey cannot be used together with a user in the URL")
 	case !l.creds.isFlag() && !l.nkey.isFlag() && !urlHasUser:
 		l.creds.inherit()
 		if l.creds.path == "" {
@@ -118,8 +118,8 @@ func (l *login) load(cmd *cobra.Command, urlHasUser bool) error {
 	return nil
 }
 
-// options returns the options of a client. It reads the files for each connection, so they can
-// be renewed.
+// options returns the NATS client options. The files are reread for each connection, so they can be
+// rotated.
 func (l *login) options() []nats.Option {
 	var options []nats.Option
 	if l.creds.path != "" {
@@ -142,8 +142,8 @@ func (l *login) options() []nats.Option {
 	return options
 }
 
-// dropUnwanted forgets the variables that the server has no use for, according to an error of
-// connecting. It returns their names. A flag is never dropped.
+// dropUnwanted discards the environment variables that the connection error err shows the server
+// does not support, and returns their names. Flags are never discarded.
 func (l *login) dropUnwanted(err error) (variables []string) {
 	var files []*loginFile
 	switch {
@@ -171,12 +171,12 @@ func (f *loginFile) String() string {
 		source = f.variable
 	}
 	if secretText.MatchString(f.path) {
-		return source + " (want the name of a file, not its content)"
+		return source + " (expected a file name, not the file's content)"
 	}
 	return source + " " + f.path
 }
 
-// read returns the text of the file, however an editor has saved it.
+// read returns the file's text, with encoding and surrounding whitespace normalized.
 func (f *loginFile) read() ([]byte, error) {
 	if f.piped != nil {
 		return f.piped, nil
@@ -188,7 +188,7 @@ func (f *loginFile) read() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%v: %w", f, err)
 	}
-	if text, err := textfile.Decode(data); err == nil { // Otherwise, the odd bytes may be in a comment.
+	if text, err := textfile.Decode(data); err == nil { // On error, keep the raw bytes: the invalid ones may be in a comment.
 		data = []byte(padding.ReplaceAllString(text, "") + "\n")
 	}
 	if !isRegular(f.path) {
@@ -210,7 +210,7 @@ func (f *loginFile) seed() (nkeys.KeyPair, error) {
 	}
 	keys, err := nkeys.ParseDecoratedUserNKey(data)
 	if err != nil {
-		return nil, fmt.Errorf("%v: want the seed of a user in it, which begins with SU: %w", f, err)
+		return nil, fmt.Errorf("%v: expected a user seed, which starts with SU: %w", f, err)
 	}
 	return keys, nil
 }
@@ -249,12 +249,13 @@ func (l *login) jwt() (string, error) {
 	}
 	token, err := nkeys.ParseDecoratedJWT(data)
 	if err != nil || !strings.HasPrefix(token, "eyJ") || strings.Contains(token, "\n") {
-		return "", fmt.Errorf("%v: want the JWT and the seed of a user in it; for a seed alone, use --nkey", &l.creds)
+		return "", fmt.Errorf("%v: expected a user JWT and seed; for a seed alone, use --nkey", &l.creds)
 	}
 	return token, nil
 }
 
-// authorities returns the authorities of --tlsca alone, or those of NATS_CA and of the system.
+// authorities returns the trusted CAs: only those in --tlsca, or those in NATS_CA plus the
+// system's.
 func (l *login) authorities() (*x509.CertPool, error) {
 	data, err := l.ca.read()
 	if err != nil {
@@ -267,14 +268,15 @@ func (l *login) authorities() (*x509.CertPool, error) {
 		}
 	}
 	if !pool.AppendCertsFromPEM(data) {
-		return nil, fmt.Errorf("%v: want a certificate in PEM, which begins with BEGIN CERTIFICATE", &l.ca)
+		return nil, fmt.Errorf("%v: expected a PEM certificate, which starts with BEGIN CERTIFICATE", &l.ca)
 	}
 	return pool, nil
 }
 
 func (l *login) certificate() (tls.Certificate, error) {
 	if l.cert.path == "" || l.key.path == "" {
-		return tls.Certificate{}, errors.New("half of a client certificate: want both --tlscert (NATS_CERT) and --tlskey (NATS_KEY)")
+		return tls.Certificate{}, errors.New("incomplete client certificate: both --tlscert (NATS_CERT) and --tlskey " +
+			"(NATS_KEY) are required")
 	}
 	cert, err := l.cert.read()
 	if err != nil {

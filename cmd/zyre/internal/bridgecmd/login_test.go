@@ -60,7 +60,7 @@ func TestCredentialsOfAnOperator(t *testing.T) {
 	wantFailure(t, 1, "rejected the user", bridgeArgs(t, "--nats", address, "--creds", stranger)...)
 	t.Setenv("NATS_CREDS", clitest.WriteFile(t, "a.creds", newCreds(account)))
 	wantConnection(t, "--nats", address)
-	if strings.Contains(h.Stderr.String(), "anybody") {
+	if strings.Contains(h.Stderr.String(), "anyone") {
 		t.Errorf("got %s", h.Stderr)
 	}
 }
@@ -74,9 +74,9 @@ func TestNkey(t *testing.T) {
 	stranger := clitest.WriteFile(t, "b.nk", string(must(must(nkeys.CreateUser()).Seed())))
 	wantFailure(t, 1, "rejected the user", bridgeArgs(t, "--nats", address, "--nkey", stranger)...)
 	wantFailure(t, 2, "use --nkey", bridgeArgs(t, "--nats", address, "--creds", file)...)
-	wantFailure(t, 2, "not both", bridgeArgs(t, "--nats", address, "--creds", file, "--nkey", file)...)
-	wantFailure(t, 2, "begins with SU", bridgeArgs(t, "--nats", address, "--nkey", clitest.WriteFile(t, "c.nk", "secret"))...)
-	wantFailure(t, 2, "not its content", bridgeArgs(t, "--nats", address, "--nkey", seed+"secret")...)
+	wantFailure(t, 2, "cannot be used together", bridgeArgs(t, "--nats", address, "--creds", file, "--nkey", file)...)
+	wantFailure(t, 2, "starts with SU", bridgeArgs(t, "--nats", address, "--nkey", clitest.WriteFile(t, "c.nk", "secret"))...)
+	wantFailure(t, 2, "not the file's content", bridgeArgs(t, "--nats", address, "--nkey", seed+"secret")...)
 	t.Setenv("NATS_NKEY", file)
 	wantConnection(t, "--nats", address)
 }
@@ -104,10 +104,10 @@ func TestPrivateAuthorityAndClientCertificate(t *testing.T) {
 	key := clitest.WriteFile(t, "site.key", savings["pasted"](siteKey))
 	wantConnection(t, "--nats", address, "--tlsca", ca, "--tlscert", cert, "--tlskey", key)
 	wantFailure(t, 1, "with --tlsca", bridgeArgs(t, "--nats", address)...)
-	wantFailure(t, 1, "give --tlscert", bridgeArgs(t, "--nats", address, "--tlsca", ca)...)
-	wantFailure(t, 2, "want both", bridgeArgs(t, "--nats", address, "--tlscert", cert)...)
-	wantFailure(t, 2, "in PEM", bridgeArgs(t, "--nats", address, "--tlsca", key)...)
-	wantFailure(t, 2, "for the bridge of a --site", "bridge", "--hub", "127.0.0.1:0", "--tlscert", cert)
+	wantFailure(t, 1, "with --tlscert and --tlskey", bridgeArgs(t, "--nats", address, "--tlsca", ca)...)
+	wantFailure(t, 2, "both --tlscert (NATS_CERT) and --tlskey (NATS_KEY) are required", bridgeArgs(t, "--nats", address, "--tlscert", cert)...)
+	wantFailure(t, 2, "expected a PEM certificate", bridgeArgs(t, "--nats", address, "--tlsca", key)...)
+	wantFailure(t, 2, "only to a bridge with --site", "bridge", "--hub", "127.0.0.1:0", "--tlscert", cert)
 	t.Setenv("NATS_CA", ca)
 	t.Setenv("NATS_CERT", cert)
 	t.Setenv("NATS_KEY", key)
@@ -124,6 +124,6 @@ func TestVariablesForAnotherServerDoNoHarm(t *testing.T) {
 	if stderr := wantConnection(t, "--nats", address); strings.Count(stderr, "zyre: ignoring") != 3 {
 		t.Errorf("got %s", stderr)
 	}
-	wantFailure(t, 1, "has no TLS", bridgeArgs(t, "--nats", "tls://"+address)...)
-	wantFailure(t, 1, "has no TLS", bridgeArgs(t, "--nats", address, "--tlsca", ca)...)
+	wantFailure(t, 1, "does not support TLS", bridgeArgs(t, "--nats", "tls://"+address)...)
+	wantFailure(t, 1, "does not support TLS", bridgeArgs(t, "--nats", address, "--tlsca", ca)...)
 }

@@ -15,7 +15,7 @@ import (
 // hubOf waits until a command has started its NATS server, and returns the URL.
 func hubOf(t *testing.T, r *clitest.Command) string {
 	t.Helper()
-	if !r.Stderr.Await("listens at ") || !r.Stderr.Await("\n") {
+	if !r.Stderr.Await("is listening at ") || !r.Stderr.Await("\n") {
 		t.Fatalf("no server: %s", r.Stderr)
 	}
 	return regexp.MustCompile(`(nats|tls)://\S+`).FindString(r.Stderr.String())
@@ -27,8 +27,8 @@ func TestBridgeJoinsTwoMeshes(t *testing.T) {
 	hub := clitest.Start(t, nil, clitest.OnLoopback(berlin, "bridge", "--site", "berlin", "--group", "CHAT", "--hub", "127.0.0.1:0")...)
 	other := clitest.Start(t, nil, clitest.OnLoopback(hamburg, "bridge", "--site", "hamburg", "--group", "CHAT", "--nats", hubOf(t, hub))...)
 	listen, _ := clitest.StartListen(t, hamburg, "bob", "--group", "CHAT")
-	hub.Want("passes the shouts of berlin")
-	other.Want("passes the shouts of hamburg")
+	hub.Want("is active for site berlin")
+	other.Want("is active for site hamburg")
 	if code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(berlin, "shout", "CHAT", "hello")...); code != 0 {
 		t.Fatalf("exit code %d: %s", code, stderr)
 	}
@@ -52,7 +52,7 @@ func TestSiteClustersAreApart(t *testing.T) {
 	}
 	port := clitest.Port(t)
 	args := clitest.OnLoopback(port, "bridge", "--site", "berlin", "--site-cluster", "staging", "--group", "CHAT", "--nats", url)
-	clitest.Start(t, nil, args...).Want("passes the shouts of berlin")
+	clitest.Start(t, nil, args...).Want("is active for site berlin")
 	clitest.Execute(t, "", clitest.OnLoopback(port, "shout", "CHAT", "hello")...)
 	if m, err := shouts.NextMsgWithContext(clitest.Context(t)); err != nil || m.Subject != "zyre.staging.shout.berlin.CHAT" {
 		t.Errorf("got %+v, %v", m, err)
@@ -75,7 +75,7 @@ func TestUsersHaveTheirSite(t *testing.T) {
 	port := clitest.Port(t)
 	t.Setenv("NATS_URL", strings.Replace(url, "//", "//berlin:one@", 1))
 	b := clitest.Start(t, nil, clitest.OnLoopback(port, "bridge", "--site", "berlin", "--group", "CHAT", "--export", "print")...)
-	b.Want("passes the shouts of berlin")
+	b.Want("is active for site berlin")
 	if log := b.Stderr.String(); strings.Contains(log, "ermission") {
 		t.Errorf("the bridge lacks permissions: %s", log)
 	}

@@ -11,8 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// allowList has the keys of the clients that a server admits: those that a file or folder
-// lists now.
+// allowList admits the clients whose keys are currently listed in a file or directory.
 type allowList struct {
 	path  string
 	conns link.Conns
@@ -21,9 +20,8 @@ type allowList struct {
 	accepted map[curve.Key]bool // guarded by mu; keys that were admitted and not revoked since
 }
 
-var errNotAllowed = errors.New("not on the list of --allow")
+var errNotAllowed = errors.New("key is not in the --allow list")
 
-// load reads the list.
 func (a *allowList) load() (map[curve.Key]bool, error) {
 	list, err := curve.LoadKeys(a.path)
 	keys := make(map[curve.Key]bool, len(list))
@@ -49,10 +47,10 @@ func (a *allowList) authorize(who link.Candidate) error {
 	return nil
 }
 
-// allowInterval is the time between two looks at the list.
+// allowInterval is how often the list is reloaded.
 const allowInterval = time.Second
 
-// watch closes the connections of clients whose keys are no longer listed, until ctx ends.
+// watch disconnects clients whose keys have been removed from the list, until ctx is done.
 func (a *allowList) watch(ctx context.Context, log *slog.Logger) {
 	tick := time.NewTicker(allowInterval)
 	defer tick.Stop()
@@ -64,7 +62,7 @@ func (a *allowList) watch(ctx context.Context, log *slog.Logger) {
 		}
 		keys, err := a.load()
 		if err != nil && readable {
-			log.Warn("the list of keys cannot be read: connected clients stay, and others are refused", "error", err)
+			log.Warn("cannot read the allow list: connected clients stay connected, new ones are refused", "error", err)
 		}
 		if readable = err == nil; readable {
 			a.revoke(keys)

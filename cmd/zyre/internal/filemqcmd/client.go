@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// filemqClient are the flags of "zyre filemq client".
+// filemqClient holds the flags of "zyre filemq client".
 type filemqClient struct {
 	connect   string
 	subscribe []string
@@ -31,14 +31,14 @@ func newFilemqClient() *cobra.Command {
 	var f filemqClient
 	cmd := &cobra.Command{
 		Use:   "client",
-		Short: "Receive the folders of a server",
-		Long: `Connect to a FILEMQ server, and copy the files below a path to a folder, with
-every later change and deletion. Files that the folder already has are not sent
-again, and an interrupted transfer resumes. The command runs until interrupted,
-and reconnects when the server returns.`,
+		Short: "Mirror directories from a FILEMQ server",
+		Long: `Connect to a FILEMQ server and mirror the files under a path into a local
+directory, including later changes and deletions. Files that are already in the
+directory are not sent again, and interrupted transfers resume. The command runs
+until interrupted, and reconnects automatically.`,
 		Example: `  zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in
   zyre filemq client --connect tcp://server:5670 --subscribe /photos \
-    --inbox photos --idle 2s                          # fetch, and end
+    --inbox photos --idle 2s                          # fetch, then exit
   zyre filemq client --connect 'tcp://server:5670|<key>' --subscribe / \
     --inbox in --cert me                              # encrypted`,
 		Args: cli.Wants(0, 0, ""),
@@ -46,19 +46,19 @@ and reconnects when the server returns.`,
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringVar(&f.connect, "connect", "", "the server's `endpoint`: tcp://host:port, or 'tcp://host:port|key'\nto encrypt")
-	fs.StringArrayVar(&f.subscribe, "subscribe", nil, "receive the files below this `path`; may be repeated, each\nwith an --inbox")
-	fs.StringArrayVar(&f.inbox, "inbox", nil, "`folder` for the files of --subscribe")
-	f.keys.addCert(fs, "encrypt with this certificate `file`: see zyre keygen\n(default: a new key pair)")
-	cli.DurationVar(fs, &f.idle, "idle", 0, "end when nothing has arrived for this `time`")
-	cli.DurationVar(fs, &f.limit, "for", 0, "end after this `time`")
+	fs.StringVar(&f.connect, "connect", "", "the server's `endpoint`: tcp://host:port, or 'tcp://host:port|key' to encrypt")
+	fs.StringArrayVar(&f.subscribe, "subscribe", nil, "receive the files under this `path`; may be repeated, with one --inbox each")
+	fs.StringArrayVar(&f.inbox, "inbox", nil, "`directory` in which to store the files from --subscribe")
+	f.keys.addCert(fs, "encrypt with this certificate `file`: see zyre keygen (default: a new key pair)")
+	cli.DurationVar(fs, &f.idle, "idle", 0, "exit when nothing has arrived for this `time`")
+	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
 	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
-	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info,\nwarn, error or off")
+	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info, warn, error or off")
 	cli.BindVariables(cmd, "cert")
 	return cmd
 }
 
-// config checks the flags and makes a configuration of them.
+// config validates the flags and converts them to a client configuration.
 func (f *filemqClient) config(cmd *cobra.Command) (filemq.ClientConfig, error) {
 	var cfg filemq.ClientConfig
 	at, key, _ := strings.Cut(f.connect, "|")
@@ -67,9 +67,9 @@ func (f *filemqClient) config(cmd *cobra.Command) (filemq.ClientConfig, error) {
 	}
 	switch {
 	case len(f.subscribe) == 0:
-		return cfg, console.Usagef("want --subscribe PATH and --inbox FOLDER")
+		return cfg, console.Usagef("--subscribe PATH and --inbox DIR are required")
 	case len(f.subscribe) != len(f.inbox):
-		return cfg, console.Usagef("--subscribe is given %d times and --inbox %d times: want an --inbox for each path", len(f.subscribe), len(f.inbox))
+		return cfg, console.Usagef("got %d --subscribe and %d --inbox flags: each path needs its own --inbox", len(f.subscribe), len(f.inbox))
 	case f.limit < 0:
 		return cfg, console.Usagef("--for %v: must not be negative", f.limit)
 	case f.idle < 0:
@@ -96,7 +96,7 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	feed.client = c
-	open := folders{log: cfg.Logger}
+	open := storeSet{log: cfg.Logger}
 	err = f.subscribeAll(c, &open)
 	if err == nil {
 		err = f.follow(cmd, feed)
@@ -106,7 +106,7 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 	return errors.Join(err, lifecycle.CloseInTime(c), open.close())
 }
 
-func (f *filemqClient) subscribeAll(c *filemq.Client, open *folders) error {
+func (f *filemqClient) subscribeAll(c *filemq.Client, open *storeSet) error {
 	for i, path := range f.subscribe {
 		inbox, err := open.inbox(console.ExpandHome(f.inbox[i]))
 		if err != nil {
@@ -141,7 +141,7 @@ func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
 	out.clear()
 	err = errors.Join(err, out.Flush())
 	if err == nil && !subscribed && cmd.Context().Err() == nil {
-		return fmt.Errorf("no subscription at %s: %s", f.connect, why)
+		return fmt.Errorf("could not subscribe at %s: %s", f.connect, why)
 	}
 	return err
 }

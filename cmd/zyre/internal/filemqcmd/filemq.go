@@ -18,15 +18,15 @@ import (
 func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "filemq server|client",
-		Short: "Publish and receive folders by FILEMQ, without a mesh",
-		Long: `A FILEMQ server publishes folders. A client receives all files in them, and
-every later change. It needs no mesh, only the address of the server. The
-commands work with servers and clients in C (filemq 2.0).`,
+		Short: "Publish and mirror directories over FILEMQ, without a mesh",
+		Long: `Run a FILEMQ server, which publishes directories, or a client, which receives
+their files and all later changes. The client needs only the server's address,
+not a mesh. Both interoperate with the C implementation (filemq 2.0).`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return console.Usagef("%s wants server or client", cmd.CommandPath())
+				return console.Usagef("%s requires a subcommand: server or client", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -36,14 +36,14 @@ commands work with servers and clients in C (filemq 2.0).`,
 	return cmd
 }
 
-// filemqKeys are the flags of encryption.
+// filemqKeys holds the encryption flags.
 type filemqKeys struct {
 	cert  string
 	allow string
 	flags *pflag.FlagSet
 }
 
-// certificate returns nil if no file is named.
+// certificate loads --cert. It returns nil if the flag is not set.
 func (f *filemqKeys) certificate() (*curve.Cert, error) {
 	if f.cert == "" {
 		return nil, nil
@@ -53,7 +53,7 @@ func (f *filemqKeys) certificate() (*curve.Cert, error) {
 		return nil, console.Usagef("%s: %w", f.source("cert"), err)
 	}
 	if !cert.HasSecret() {
-		return nil, console.Usagef("%s %s: want a certificate with its secret key", f.source("cert"), f.cert)
+		return nil, console.Usagef("%s %s: expected a certificate that includes its secret key", f.source("cert"), f.cert)
 	}
 	return cert, nil
 }
@@ -65,8 +65,8 @@ func (f *filemqKeys) addCert(fs *pflag.FlagSet, usage string) {
 
 func (f *filemqKeys) source(flag string) string { return cli.Source(f.flags, flag) }
 
-// server returns the encryption of a server, nil for none, and the list of clients that
-// it admits, nil for all.
+// server returns the server's encryption settings (nil for plaintext) and its allow list (nil to
+// admit everyone).
 func (f *filemqKeys) server() (*link.Curve, *allowList, error) {
 	cert, err := f.certificate()
 	switch {
@@ -77,7 +77,7 @@ func (f *filemqKeys) server() (*link.Curve, *allowList, error) {
 	case cert == nil:
 		return nil, nil, nil
 	case f.allow == "":
-		return nil, nil, console.Usagef("%s needs --allow, which decides who may connect: a list of keys, or any", f.source("cert"))
+		return nil, nil, console.Usagef("%s needs --allow to decide who may connect: pass a list of keys, or \"any\"", f.source("cert"))
 	}
 	c := &link.Curve{Cert: cert}
 	if f.allow == zyre.AllowAny {
@@ -91,12 +91,13 @@ func (f *filemqKeys) server() (*link.Curve, *allowList, error) {
 	return c, list, nil
 }
 
-// client returns the encryption of a client that connects to the owner of key, nil for
-// none. Without a key, it ignores a certificate that the environment names.
+// client returns the encryption settings for connecting to the server with the given public key. If
+// key is empty, it returns nil and ignores any certificate set in the environment.
 func (f *filemqKeys) client(key string) (*link.Curve, curve.Key, error) {
 	if key == "" {
 		if f.flags.Changed("cert") {
-			return nil, curve.Key{}, console.Usagef("--cert: to encrypt, the server's public key has to be known: --connect 'tcp://host:port|key'")
+			return nil, curve.Key{}, console.Usagef("--cert: encryption requires the server's public key: use " +
+				"--connect 'tcp://host:port|key'")
 		}
 		return nil, curve.Key{}, nil
 	}
@@ -110,7 +111,7 @@ func (f *filemqKeys) client(key string) (*link.Curve, curve.Key, error) {
 	}
 	if cert == nil {
 		if cert, err = curve.Generate(); err != nil {
-			return nil, curve.Key{}, fmt.Errorf("cannot make a key pair: %w", err)
+			return nil, curve.Key{}, fmt.Errorf("cannot generate a key pair: %w", err)
 		}
 	}
 	return &link.Curve{Cert: cert}, peer, nil

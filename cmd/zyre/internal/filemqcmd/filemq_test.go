@@ -114,7 +114,7 @@ func TestFilemqEncrypts(t *testing.T) {
 		return clitest.Execute(t, "", append([]string{"filemq", "client", "--subscribe", "/", "--inbox", "in", "--idle", "300ms", "--for", "2s", "--connect"}, more...)...)
 	}
 	for _, who := range [][]string{{at}, {at + "|" + certificate.PublicKey().String()}, {at + "|" + certificate.PublicKey().String(), "--cert", "mallory"}} {
-		if code, stdout, stderr := fetch(who...); code != cli.ExitFailure || !strings.Contains(stderr, "no subscription at ") {
+		if code, stdout, stderr := fetch(who...); code != cli.ExitFailure || !strings.Contains(stderr, "could not subscribe at ") {
 			t.Errorf("%q: exit code %d\n%s%s", who, code, stdout, stderr)
 		}
 	}
@@ -161,7 +161,7 @@ func TestFilemqServerClosesARevokedClient(t *testing.T) {
 
 func TestIdleClientGivesUpAServerThatIsNotThere(t *testing.T) {
 	r := clitest.Start(t, nil, "filemq", "client", "--connect", "tcp://127.0.0.1:1", "--subscribe", "/", "--inbox", t.TempDir(), "--idle", "300ms")
-	if code := r.Exit(); code != cli.ExitFailure || !strings.Contains(r.Stderr.String(), "no subscription at tcp://127.0.0.1:1: ") {
+	if code := r.Exit(); code != cli.ExitFailure || !strings.Contains(r.Stderr.String(), "could not subscribe at tcp://127.0.0.1:1: ") {
 		t.Errorf("exit code %d, stderr %q", code, r.Stderr)
 	}
 }
@@ -169,18 +169,18 @@ func TestIdleClientGivesUpAServerThatIsNotThere(t *testing.T) {
 func TestWrongUsageOfFilemq(t *testing.T) {
 	dir := t.TempDir()
 	for _, tt := range []struct{ line, says string }{
-		{"filemq", "wants server or client"},
+		{"filemq", "requires a subcommand: server or client"},
 		{"filemq sever", `did you mean "server"?`},
-		{"filemq server", "want --publish DIR:ALIAS"},
+		{"filemq server", "--publish DIR:ALIAS is required"},
 		{"filemq server --bind 127.0.0.1:1 --publish " + dir, "--bind"},
 		{"filemq server --publish " + dir + ":/a//b", "--publish"},
-		{"filemq server --publish :/a", "want DIR or DIR:/ALIAS"},
+		{"filemq server --publish :/a", "expected DIR or DIR:/ALIAS"},
 		{"filemq server --publish " + dir + " --for -1s", "--for"},
 		{"filemq server --publish " + dir + " --allow any", "--allow needs --cert"},
 		{"filemq server --publish " + dir + " --log-level loud", "--log-level"},
 		{"filemq client --connect localhost:1 --subscribe / --inbox x", "--connect"},
-		{"filemq client --connect tcp://localhost:1", "want --subscribe"},
-		{"filemq client --connect tcp://localhost:1 --subscribe /", "an --inbox for each path"},
+		{"filemq client --connect tcp://localhost:1", "--subscribe PATH and --inbox DIR are required"},
+		{"filemq client --connect tcp://localhost:1 --subscribe /", "each path needs its own --inbox"},
 		{"filemq client --connect tcp://localhost:1 --subscribe photos --inbox " + dir, "does not begin with a slash"},
 		{"filemq client --connect tcp://localhost:1 --subscribe / --inbox " + dir + " --subscribe /a --inbox " + dir, "overlap"},
 		{"filemq client --connect tcp://localhost:1 --subscribe / --inbox " + dir + " --idle -1s", "--idle"},

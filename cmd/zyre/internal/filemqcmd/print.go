@@ -28,21 +28,21 @@ type jsonFile struct {
 	Reason   string `json:"reason,omitempty"`
 }
 
-// filePrinter prints the events of files. On a terminal, the last line is a progress bar,
-// which disappears when something else is printed.
+// filePrinter prints file events. On a terminal, the last line is a progress bar, which is erased
+// before anything else is printed.
 type filePrinter struct {
 	*console.Printer
 	server       bool
-	bar          io.Writer // nil: no terminal
-	shown        bool      // a bar is on the terminal
+	bar          io.Writer // nil unless the output is a terminal
+	shown        bool      // the bar is currently displayed
 	lastProgress time.Time // when progress was last printed
 
-	path  string // of the file under way
+	path  string // of the file being transferred
 	began time.Time
 	from  int64
 }
 
-// newFilePrinter makes a printer, with a bar if out is a terminal.
+// newFilePrinter returns a printer that shows a progress bar if out is a terminal.
 func newFilePrinter(out io.Writer, asJSON, server bool) *filePrinter {
 	p := &filePrinter{Printer: console.NewPrinter(out, asJSON), server: server}
 	if console.IsTerminal(out) && !asJSON {
@@ -108,7 +108,7 @@ func (p *filePrinter) text(ev *filemq.Event, j *jsonFile) string {
 	case j.Size != nil:
 		words = append(words, console.SizeText(*j.Size))
 		if ev.Offset > 0 {
-			words = append(words, "of which "+console.SizeText(ev.Offset)+" were there")
+			words = append(words, "resumed at "+console.SizeText(ev.Offset))
 		}
 	case j.Files != nil:
 		words = append(words, fmt.Sprintf("has %d files", *j.Files))
@@ -119,11 +119,13 @@ func (p *filePrinter) text(ev *filemq.Event, j *jsonFile) string {
 	return strings.Join(strings.Fields(strings.Join(words, " ")), " ")
 }
 
-// progress prints the progress of a file, at most once in ProgressInterval.
+// progress prints a file's progress, at most once per ProgressInterval.
 func (p *filePrinter) progress(ev *filemq.Event) error {
 	now := p.Now()
 	if ev.Path != p.path || ev.Offset < p.from {
-		p.path, p.began, p.from = ev.Path, now, ev.Offset
+		p.path = ev.Path
+		p.began = now
+		p.from = ev.Offset
 	}
 	if now.Sub(p.lastProgress) < transfer.ProgressInterval {
 		return nil
@@ -138,7 +140,7 @@ func (p *filePrinter) progress(ev *filemq.Event) error {
 	if p.bar != nil {
 		p.shown = true
 		rate := float64(ev.Offset-p.from) / max(now.Sub(p.began).Seconds(), 0.001)
-		_, _ = io.WriteString(p.W, "\r"+transfer.BarText(ev, int64(rate), console.PageWidthOf(p.bar))+"\x1b[K") // the error sticks to w
+		_, _ = io.WriteString(p.W, "\r"+transfer.BarText(ev, int64(rate), console.PageWidthOf(p.bar))+"\x1b[K") // Flush reports the error.
 	}
 	return p.Flush()
 }
@@ -146,7 +148,7 @@ func (p *filePrinter) progress(ev *filemq.Event) error {
 // clear removes the bar.
 func (p *filePrinter) clear() {
 	if p.shown {
-		_, _ = io.WriteString(p.W, "\r\x1b[K") // the error sticks to w
+		_, _ = io.WriteString(p.W, "\r\x1b[K") // Flush reports the error.
 		p.shown = false
 	}
 }
@@ -154,7 +156,7 @@ func (p *filePrinter) clear() {
 // fileFeed passes events from a server or client to the printer.
 type fileFeed struct {
 	client *filemq.Client // nil for a server
-	moved  int64          // bytes that its connection had moved at the last look
+	moved  int64          // bytes transferred as of the last check
 	events chan filemq.Event
 	ended  chan struct{}
 }
@@ -163,7 +165,7 @@ func newFileFeed() *fileFeed {
 	return &fileFeed{events: make(chan filemq.Event, 64), ended: make(chan struct{})}
 }
 
-// notify waits until the event is taken, or the printer has ended.
+// notify blocks until the printer receives the event or stops.
 func (f *fileFeed) notify(ev filemq.Event) {
 	select {
 	case f.events <- ev:
@@ -171,22 +173,22 @@ func (f *fileFeed) notify(ev filemq.Event) {
 	}
 }
 
-// end makes notify return at once. The printer calls it when it ends.
+// end unblocks notify. The printer calls it when it stops.
 func (f *fileFeed) end() { close(f.ended) }
 
-// follow hands every event to see, until ctx ends, nothing has happened for idle, or see
-// returns an error.
+// follow calls see for each event until ctx is done, the idle timeout expires, or see returns an
+// error.
 func (f *fileFeed) follow(ctx context.Context, idle time.Duration, see func(*filemq.Event) error) error {
 	defer f.end()
-	var quiet <-chan time.Time // nil: forever
+	var quiet <-chan time.Time // nil means no timeout
 	for {
 		select {
 		case ev := <-f.events:
 			if err := see(&ev); err != nil {
 				return err
 			}
-			// A server that cannot be reached has this time too, but failed attempts do
-			// not restart it.
+			// The timeout also applies to an unreachable server, so failed connection attempts do
+			// not reset it.
 			if idle > 0 && (quiet == nil || ev.Kind != filemq.Disconnected) {
 				quiet = time.After(idle)
 				f.movedSince()
@@ -202,14 +204,15 @@ func (f *fileFeed) follow(ctx context.Context, idle time.Duration, see func(*fil
 	}
 }
 
-// A client is not idle while a long message moves: minMoved bytes more than heartbeats
-// explain, which take less than heartbeatRate bytes a second.
+// A client that is still receiving a long message is not idle. It counts as active if it
+// transferred minMoved bytes beyond heartbeat traffic, which is under heartbeatRate bytes per
+// second.
 const (
 	minMoved      = 1 << 10
 	heartbeatRate = 32
 )
 
-// movedSince returns how many bytes the client has moved since the last call.
+// movedSince returns how many bytes the client has transferred since the last call.
 func (f *fileFeed) movedSince() int64 {
 	before := f.moved
 	in, out := f.client.Moved()

@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// filemqServer are the flags of "zyre filemq server".
+// filemqServer holds the flags of "zyre filemq server".
 type filemqServer struct {
 	bind     string
 	publish  []string
@@ -33,11 +33,11 @@ func newFilemqServer() *cobra.Command {
 	var f filemqServer
 	cmd := &cobra.Command{
 		Use:   "server",
-		Short: "Publish folders",
-		Long: `Publish each folder under its alias, a path that begins with a slash, to
-whoever connects and subscribes. A file is published once it has not changed
-for --quiet. In each folder a folder .filemq remembers digests and deletions,
-unless it is --read-only. It runs until interrupted.`,
+		Short: "Publish directories to FILEMQ clients",
+		Long: `Publish each directory under its alias, a path that starts with a slash, to any
+client that subscribes. A file is published once it has been unchanged for the
+time given by --quiet. Unless --read-only is set, digests and deletions are
+recorded in a .filemq subdirectory. The command runs until interrupted.`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq server --bind tcp://127.0.0.1:5670 --publish a:/a --publish b:/b
   zyre filemq server --publish a:/a --cert server --allow friends # see keygen`,
@@ -46,16 +46,18 @@ unless it is --read-only. It runs until interrupted.`,
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringVar(&f.bind, "bind", "tcp://*:5670", "listen at this `endpoint`")
+	fs.StringVar(&f.bind, "bind", "tcp://*:5670", "listen on this `endpoint`")
 	fs.StringArrayVar(&f.publish, "publish", nil, "publish this `DIR:ALIAS`; may be repeated")
-	fs.StringArrayVar(&f.links, "links", nil, "publish NAME.ln as the file that its first line names,\nif that is in this `folder`; may be repeated")
-	fs.BoolVar(&f.readOnly, "read-only", false, "write nothing to the folders; deletions are forgotten with\nthe process")
-	cli.DurationVar(fs, &f.quiet, "quiet", dirstore.DefaultQuiet, "`time` for which a file must not change before it is published")
+	fs.StringArrayVar(&f.links, "links", nil, "treat NAME.ln as a link to the file named on its first line, if that "+
+		"file is in this `directory`; may be repeated")
+	fs.BoolVar(&f.readOnly, "read-only", false, "do not write to the directories; deletions are forgotten when the server exits")
+	cli.DurationVar(fs, &f.quiet, "quiet", dirstore.DefaultQuiet, "`time` a file must stay unchanged before it is published")
 	f.keys.addCert(fs, "encrypt with this certificate `file`: see zyre keygen")
-	cli.PathVar(fs, &f.keys.allow, "allow", "accept only these clients: a `file` or folder of public keys,\nor any;\na client whose key is removed is disconnected")
-	cli.DurationVar(fs, &f.limit, "for", 0, "end after this `time`")
+	cli.PathVar(fs, &f.keys.allow, "allow", "accept only these clients: a `file` or directory of public keys, or "+
+		"\"any\"; a client is disconnected when its key is removed")
+	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
 	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
-	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info,\nwarn, error or off")
+	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info, warn, error or off")
 	cli.BindVariables(cmd, "cert", "allow")
 	return cmd
 }
@@ -77,13 +79,13 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 	}
 	switch {
 	case len(f.publish) == 0:
-		return console.Usagef("want --publish DIR:ALIAS")
+		return console.Usagef("--publish DIR:ALIAS is required")
 	case f.limit < 0:
 		return console.Usagef("--for %v: must not be negative", f.limit)
 	case f.quiet < 0:
 		return console.Usagef("--quiet %v: must not be negative", f.quiet)
 	}
-	open := folders{log: log}
+	open := storeSet{log: log}
 	for _, p := range f.publish {
 		dir, alias, err := splitPublish(p)
 		if err != nil {
@@ -118,6 +120,6 @@ func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fi
 	if err == nil {
 		err = feed.follow(ctx, 0, out.file)
 	}
-	_ = lifecycle.CloseInTime(s) // clients that were too slow for the rest resume with the next server
+	_ = lifecycle.CloseInTime(s) // Clients that have not finished resume when the server restarts.
 	return err
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
-// splitPublish reads DIR:/ALIAS, or DIR alone, which is published as /. The slash may be
-// missing if there is no folder of the whole name.
+// splitPublish parses DIR:/ALIAS, or DIR alone, which is published as /. The slash may be omitted
+// unless the whole string is an existing path.
 func splitPublish(s string) (dir, alias string, err error) {
 	dir, alias = s, "/"
 	least := -1
@@ -34,36 +34,36 @@ func splitPublish(s string) (dir, alias string, err error) {
 	}
 	dir = console.ExpandHome(dir)
 	if dir == "" {
-		return "", "", fmt.Errorf("want DIR or DIR:/ALIAS")
+		return "", "", fmt.Errorf("expected DIR or DIR:/ALIAS")
 	}
 	return dir, alias, engine.CheckPath(alias)
 }
 
-// folders has the open stores of a command, by their folders.
-type folders struct {
+// storeSet holds a command's open stores, keyed by directory.
+type storeSet struct {
 	log  *slog.Logger
 	open map[string]*dirstore.Store
 }
 
-// published opens a folder to publish from.
-func (f *folders) published(dir string, cfg dirstore.Config) (*dirstore.Store, error) {
+// published opens a directory to publish.
+func (f *storeSet) published(dir string, cfg dirstore.Config) (*dirstore.Store, error) {
 	cfg.Dir = dir
-	for i, folder := range cfg.Links {
-		cfg.Links[i] = console.ExpandHome(folder)
+	for i, link := range cfg.Links {
+		cfg.Links[i] = console.ExpandHome(link)
 	}
 	return f.get(cfg)
 }
 
-// inbox opens a folder to deliver to, and creates it if necessary.
-func (f *folders) inbox(dir string) (*dirstore.Store, error) {
+// inbox opens a destination directory, creating it if necessary.
+func (f *storeSet) inbox(dir string) (*dirstore.Store, error) {
 	if err := durable.MkdirAll(dir, 0o777); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}
-	// Only this program writes there, so changes are complete at once.
+	// Only this program writes there, so there is no need to wait for files to settle.
 	return f.get(dirstore.Config{Dir: dir, Quiet: -time.Nanosecond})
 }
 
-func (f *folders) get(cfg dirstore.Config) (*dirstore.Store, error) {
+func (f *storeSet) get(cfg dirstore.Config) (*dirstore.Store, error) {
 	name, err := filepath.Abs(cfg.Dir)
 	if err != nil {
 		return nil, err
@@ -83,8 +83,7 @@ func (f *folders) get(cfg dirstore.Config) (*dirstore.Store, error) {
 	return s, nil
 }
 
-// close closes all of them.
-func (f *folders) close() error {
+func (f *storeSet) close() error {
 	var errs []error
 	for _, s := range f.open {
 		errs = append(errs, s.Close())

@@ -15,17 +15,17 @@ import (
 func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "gossip serve|show",
-		Short: "Connect nodes where beacons do not reach",
-		Long: `Gossip is how nodes find each other without UDP: they connect to a hub, with
---gossip-connect, and learn from it where the others are. Any node is a hub
-with --gossip-bind; "serve" is one that takes no other part in the mesh. Hubs
-and nodes of CZMQ and Zyre in C work with these.`,
+		Short: "Discover nodes on networks without UDP broadcast",
+		Long: `Use gossip to discover nodes without UDP beacons. Nodes connect to a hub with
+--gossip-connect and learn each other's addresses from it. Any node becomes a
+hub with --gossip-bind; "serve" runs a standalone hub. Gossip interoperates with
+the hubs and nodes of CZMQ and C Zyre.`,
 		Example: `  zyre gossip serve                                      # on the server
   zyre chat --gossip-connect tcp://server.example:5670   # anywhere
-  zyre gossip show tcp://server.example:5670             # what does it know?`,
+  zyre gossip show tcp://server.example:5670             # list known nodes`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return console.Usagef("%s wants serve or show", cmd.CommandPath())
+				return console.Usagef("%s requires a subcommand: serve or show", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -43,7 +43,7 @@ type jsonFind struct {
 	Key      string `json:"key,omitempty"`
 }
 
-// printFind prints a node that a hub has heard of.
+// printFind prints a node that the hub has discovered or lost.
 func printFind(p *console.Printer, f *zyre.GossipFind) {
 	j := jsonFind{Type: "FOUND", Peer: f.ID.String(), Endpoint: f.Endpoint.String(), Key: f.Key}
 	if f.Gone {

@@ -78,7 +78,7 @@ func TestWrongUsageOfGossip(t *testing.T) {
 		{"listen --gossip-connect localhost", "--gossip-connect"},
 		{"listen --gossip-bind tcp://*", "--gossip-bind"},
 		{"listen --gossip-bind tcp://*:x", "expected tcp://host:port, tcp://*:port"},
-		{"gossip", "wants serve or show"},
+		{"gossip", "requires a subcommand: serve or show"},
 		{"gossip sevre", `did you mean "serve"?`},
 		{"gossip serve extra", "takes no arguments"},
 		{"gossip serve --bind here", "--bind"},

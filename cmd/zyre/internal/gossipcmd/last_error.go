@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// lastLogRecord is a log handler that keeps the details of its last record: the reason
-// why a hub cannot be reached.
+// lastLogRecord is a log handler that remembers the details of the last record, which explain why a
+// hub is unreachable.
 type lastLogRecord struct {
 	mu   sync.Mutex
 	info string

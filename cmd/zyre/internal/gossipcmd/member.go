@@ -20,7 +20,7 @@ type server interface {
 // memberHub is a hub with a roster. It is a node, because only nodes exchange rosters.
 type memberHub struct {
 	node    *zyre.Node
-	watcher *zyre.GossipHub // connects to the node, and reports its finds
+	watcher *zyre.GossipHub // connects to the node and reports what it discovers
 }
 
 // serveAsMember is like zyre.ServeGossip for a configuration with a roster.
@@ -39,7 +39,7 @@ func serveAsMember(ctx context.Context, cfg zyre.Config, found func(zyre.GossipF
 	return &memberHub{node, watcher}, nil
 }
 
-// ownHub returns where this process can reach the first hub of node.
+// ownHub returns an endpoint at which this process can reach node's first hub.
 func ownHub(node *zyre.Node) string {
 	hub := node.GossipEndpoints()[0]
 	host := "127.0.0.1"

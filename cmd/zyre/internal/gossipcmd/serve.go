@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// hubFlags are the flags of "zyre gossip serve".
+// hubFlags holds the flags of "zyre gossip serve".
 type hubFlags struct {
 	bind     []string
 	connect  []string
@@ -30,10 +30,10 @@ func newGossipServe() *cobra.Command {
 	var f hubFlags
 	cmd := &cobra.Command{
 		Use:   "serve",
-		Short: "Run a gossip hub without a node",
-		Long: `Accept nodes that use --gossip-connect, and tell them of each other. The hub is
-not a peer of theirs, unless it has a roster. It prints the nodes that appear
-and leave, and runs until interrupted.`,
+		Short: "Run a standalone gossip hub",
+		Long: `Accept connections from nodes that use --gossip-connect, and tell each node
+about the others. The hub is not itself a peer unless it has a roster. It prints
+nodes as they appear and leave, and runs until interrupted.`,
 		Example: `  zyre gossip serve
   zyre gossip serve --bind tcp://10.0.0.5:9999
   zyre gossip serve --connect tcp://other.example:5670   # two hubs, one mesh`,
@@ -42,18 +42,18 @@ and leave, and runs until interrupted.`,
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringArrayVar(&f.bind, "bind", []string{"tcp://*:5670"}, "listen at this `endpoint`; may be repeated")
-	fs.StringArrayVar(&f.connect, "connect", nil, "share with the hub at this `endpoint`; may be repeated")
-	fs.StringVarP(&f.iface, "interface", "i", "", "serve only these `interfaces`, as for other commands")
-	cli.DurationVar(fs, &f.limit, "for", 0, "end after this `time`")
+	fs.StringArrayVar(&f.bind, "bind", []string{"tcp://*:5670"}, "listen on this `endpoint`; may be repeated")
+	fs.StringArrayVar(&f.connect, "connect", nil, "exchange nodes with the hub at this `endpoint`; may be repeated")
+	fs.StringVarP(&f.iface, "interface", "i", "", "listen only on these `interfaces` (same syntax as for other commands)")
+	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
 	f.security.Add(cmd)
 	f.paths.Add(cmd)
-	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info,\nwarn, error or off")
+	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info, warn, error or off")
 	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
 	return cmd
 }
 
-// config checks the flags and makes a configuration of them.
+// config validates the flags and converts them to a hub configuration.
 func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
 	for _, list := range [][]string{f.bind, f.connect} {
 		for i := range list {
@@ -74,7 +74,8 @@ func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
 	}
 	for _, name := range cli.PathFlagNames {
 		if cmd.Flags().Changed(name) && f.security.UsedRoster() == "" {
-			return cfg, console.Usagef("--%s needs a node, and a hub without a roster has none: use zyre listen --gossip-bind ENDPOINT --%[1]s", name)
+			return cfg, console.Usagef("--%s needs a node, but a hub without a roster does not run one: use zyre "+
+				"listen --gossip-bind ENDPOINT --%[1]s", name)
 		}
 	}
 	if err := f.paths.Apply(&cfg); err != nil {
@@ -124,12 +125,10 @@ func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
 	return errors.Join(err, lifecycle.CloseInTime(hub))
 }
 
-// printTimeout bounds how long the command waits at its end for a reader of standard
-// output.
+// printTimeout limits how long a blocked standard output can delay the command's exit.
 const printTimeout = 1 * time.Second
 
-// waitPrinted waits until everything is printed, or until printTimeout after the end of
-// ctx.
+// waitPrinted waits until everything is printed, but at most printTimeout after ctx is done.
 func waitPrinted(ctx context.Context, printed <-chan error) error {
 	select {
 	case err := <-printed:

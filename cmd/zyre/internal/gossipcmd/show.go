@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// showQuiet is how long a hub must be quiet before its list is complete: less than
-	// the time between two answers to our PINGs.
+	// showQuiet is how long a hub must be silent before its list is considered complete. It must be
+	// shorter than the interval between replies to our PINGs.
 	showQuiet = 300 * time.Millisecond
 	showPoll  = 20 * time.Millisecond
 )
@@ -28,15 +28,15 @@ func newGossipShow() *cobra.Command {
 	var secure cli.SecurityFlags
 	cmd := &cobra.Command{
 		Use:   "show ENDPOINT...",
-		Short: "Print what gossip hubs know",
-		Long: `Connect to each hub, and print the nodes that it tells new nodes about. A listed
-node may no longer run. The command publishes nothing.`,
+		Short: "List the nodes that gossip hubs know about",
+		Long: `Connect to each hub and print the nodes that it advertises. A listed node may no
+longer be running. The command does not advertise anything itself.`,
 		Example: `  zyre gossip show tcp://server.example:5670
   zyre gossip show tcp://127.0.0.1:5670 --json | jq -r .value`,
 		Args: cli.Wants(1, -1, "ENDPOINT..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if wait <= 0 {
-				return console.Usagef("--wait %v: want a time over 0", wait)
+				return console.Usagef("--wait %v: must be positive", wait)
 			}
 			security, err := secure.Security()
 			if err != nil {
@@ -68,8 +68,8 @@ type shownTuple struct {
 	Value string `json:"value"`
 }
 
-// showGossip asks the hubs one after the other: connected to several at once, it would
-// pass tuples between them.
+// showGossip queries the hubs one at a time. If it connected to several at once, it would forward
+// tuples between them.
 func showGossip(ctx context.Context, out *console.Printer, hubs []string, security *zyre.Security) error {
 	var all []shownTuple
 	var failed []string
@@ -102,8 +102,8 @@ func showGossip(ctx context.Context, out *console.Printer, hubs []string, securi
 	return nil
 }
 
-// tuplesOf returns the tuples of a hub, read until it is quiet or ctx ends. why is empty
-// if the hub was reached.
+// tuplesOf reads a hub's tuples until the hub goes silent or ctx is done. If the hub was
+// unreachable, why gives the reason.
 func tuplesOf(ctx context.Context, hub string, security *zyre.Security) (tuples []zyre.GossipTuple, why string, err error) {
 	last := &lastLogRecord{}
 	looker, err := zyre.ServeGossip(ctx, zyre.Config{GossipConnect: []string{hub}, Security: security, Logger: slog.New(last)}, nil)
@@ -118,7 +118,8 @@ func tuplesOf(ctx context.Context, hub string, security *zyre.Security) (tuples 
 		s := looker.Stats()
 		reached = reached || s.Hubs > 0
 		if s.Received != received || !reached {
-			received, since = s.Received, time.Now()
+			received = s.Received
+			since = time.Now()
 		}
 		if reached && time.Since(since) >= showQuiet {
 			return looker.Tuples(), "", nil
@@ -134,7 +135,6 @@ func tuplesOf(ctx context.Context, hub string, security *zyre.Security) (tuples 
 	}
 }
 
-// writeTuples prints the table.
 func writeTuples(w io.Writer, all []shownTuple, several bool) error {
 	rows := [][]string{{"HUB", "KEY", "VALUE"}}
 	for _, s := range all {

@@ -22,15 +22,15 @@ func NewKeygen() *cobra.Command {
 	var asJSON, passphrase bool
 	cmd := &cobra.Command{
 		Use:   "keygen FILE | keygen --passphrase [FILE]",
-		Short: "Make a key pair for a secure node",
-		Long: `Make a CURVE key pair. FILE gets the public key, which you give to others, and
-FILE_secret gets both keys, and can only be read by you. Existing files are not
-replaced. The files are CZMQ certificates.
+		Short: "Generate a key pair or passphrase for a secure mesh",
+		Long: `Generate a CURVE key pair. The public key, which you give to others, is written
+to FILE. Both keys are written to FILE_secret, which only you can read. Both
+files are CZMQ certificates. Existing files are never overwritten.
 
-With --passphrase, make a random passphrase for the --secret-file of every node.
-It is printed, or written to FILE, which can only be read by you.`,
-		Example: `  zyre keygen alice                   # makes alice and alice_secret
-  zyre keyring allow friends bob      # bob is the file that bob has made
+With --passphrase, generate a random passphrase to use as the --secret-file of
+every node. It is printed, or written to FILE, which only you can read.`,
+		Example: `  zyre keygen alice                   # creates alice and alice_secret
+  zyre keyring allow friends bob      # bob is Bob's public certificate
   zyre chat --cert alice --allow friends
   zyre keygen --passphrase mesh.secret`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -42,7 +42,7 @@ It is printed, or written to FILE, which can only be read by you.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if passphrase {
 				if name != "" || asJSON {
-					return console.Usagef("--passphrase: want neither --name nor --json")
+					return console.Usagef("--passphrase cannot be used with --name or --json")
 				}
 				return writePassphrase(cmd.OutOrStdout(), args)
 			}
@@ -65,7 +65,7 @@ It is printed, or written to FILE, which can only be read by you.`,
 		},
 	}
 	cmd.Flags().StringVar(&name, "name", "", "`name` of the owner, to store in the certificate")
-	cmd.Flags().BoolVar(&passphrase, "passphrase", false, "make a passphrase, not a key pair")
+	cmd.Flags().BoolVar(&passphrase, "passphrase", false, "generate a passphrase instead of a key pair")
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
 	return cmd
 }
@@ -77,8 +77,8 @@ type jsonKey struct {
 	Name string `json:"name,omitempty"`
 }
 
-// writePassphrase writes a new passphrase to a new file, or to w. It has 130 random bits,
-// in groups that people can read out.
+// writePassphrase writes a new passphrase to a new file, or to w if files is empty. The passphrase
+// has 130 random bits, in groups that are easy to read aloud.
 func writePassphrase(w io.Writer, files []string) error {
 	groups := slices.Collect(slices.Chunk([]byte(strings.ToLower(rand.Text())), 5))
 	text := append(bytes.Join(groups, []byte("-")), '\n')

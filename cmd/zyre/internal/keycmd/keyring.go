@@ -21,17 +21,17 @@ func NewKeyring() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "keyring list|allow|revoke",
 		Short: "Manage the list of nodes that may join a secure mesh",
-		Long: `A keyring is the list of public keys that --allow takes: a text file with a key,
-and perhaps a name, in each line, or a folder of such files and of certificates.
-Nodes check it every second: allowed keys can join, and revoked ones are
-disconnected.`,
+		Long: `Manage a keyring, the list of public keys that you pass to --allow. A keyring is
+a text file with one key and an optional name per line, or a directory of such
+files and certificates. Nodes reload it every second, so newly allowed keys can
+join and revoked keys are disconnected without a restart.`,
 		Example: `  zyre keyring allow friends bob       # the certificate that bob sent
   zyre keyring allow friends 'K3HW^WVq.zo69t)(umF>:XvwTj:QGN^yKlWaVH(S' carol
   zyre keyring list friends
   zyre keyring revoke friends carol`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return console.Usagef("%s wants list, allow or revoke", cmd.CommandPath())
+				return console.Usagef("%s requires a subcommand: list, allow or revoke", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -39,7 +39,7 @@ disconnected.`,
 	}
 	list := &cobra.Command{
 		Use: "list KEYRING", Short: "Print the allowed keys", Args: cli.Paths(1, 1, "KEYRING"),
-		Long:    "Print the keys of a file or folder, with their names, a line each.",
+		Long:    "Print the keys in a keyring file or directory, one per line, with their names.",
 		Example: "  zyre keyring list friends",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			all, err := curve.LoadKeys(args[0])
@@ -62,9 +62,10 @@ disconnected.`,
 func newKeyringAllow() *cobra.Command {
 	return &cobra.Command{
 		Use: "allow KEYRING KEY|CERTIFICATE [NAME]", Short: "Allow a key",
-		Args: cli.Wants(2, 3, "KEYRING, a key or a certificate, and perhaps a NAME"),
-		Long: `Add a public key to a keyring: 40 characters, or the file that has it. A missing
-keyring is created as a file. A key that is already on it does not change.`,
+		Args: cli.Wants(2, 3, "KEYRING, a key or a certificate, and an optional NAME"),
+		Long: `Add a public key to a keyring. Pass the 40-character key or a certificate file.
+If the keyring does not exist, it is created as a file. A key that is already
+listed is left unchanged.`,
 		Example: `  zyre keyring allow friends bob
   zyre keyring allow friends 'K3HW^WVq.zo69t)(umF>:XvwTj:QGN^yKlWaVH(S' carol`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -89,10 +90,10 @@ func newKeyringRevoke() *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke KEYRING KEY|CERTIFICATE|NAME", Short: "Revoke a key",
 		Args: cli.Wants(2, 2, "KEYRING and a key, a certificate or a name"),
-		Long: `Remove a public key from a keyring, or all keys of a name. If there is a file
-of that name too, its key is removed as well. Nodes that use the keyring close
-their connections with the owner of the key within two seconds, unless the owner
-knows their passphrase.`,
+		Long: `Remove a public key, or all keys with a given name, from a keyring. If the name
+is also a certificate file, its key is removed too. Nodes that use the keyring
+disconnect the key's owner within two seconds, unless the owner knows their
+passphrase.`,
 		Example: "  zyre keyring revoke friends carol",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			who, err := keyOf(args[1])
@@ -101,7 +102,7 @@ knows their passphrase.`,
 				return isKey && l.Key == who.Key || lookup.SameName(l.Name, args[1])
 			})
 			if err == nil && len(revoked) == 0 {
-				err = fmt.Errorf("%s has neither a key nor a name %q", args[0], args[1])
+				err = fmt.Errorf("%s contains no key or name %q", args[0], args[1])
 			}
 			if len(revoked) > 1 {
 				for _, l := range revoked {
@@ -113,7 +114,7 @@ knows their passphrase.`,
 	}
 }
 
-// keyOf reads a key, or the certificate in a file.
+// keyOf parses text as a key, or else loads it as a certificate file.
 func keyOf(text string) (curve.Listed, error) {
 	key, err := curve.ParseKey(text)
 	if err == nil {

@@ -15,10 +15,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// keyringFile is the path of a keyring: a file of keys, or a folder.
+// keyringFile is the path of a keyring: a file of keys, or a directory.
 type keyringFile string
 
-func (r keyringFile) isFolder() bool {
+func (r keyringFile) isDir() bool {
 	info, err := os.Stat(string(r))
 	return err == nil && info.IsDir()
 }
@@ -26,7 +26,7 @@ func (r keyringFile) isFolder() bool {
 // allow adds who, and returns false if the key is already listed.
 func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 	if strings.ContainsFunc(who.Name, func(c rune) bool { return c < ' ' || c == 0x7f }) {
-		return false, console.Usagef("name %q: want no control characters", who.Name)
+		return false, console.Usagef("name %q: must not contain control characters", who.Name)
 	}
 	all, err := curve.LoadKeys(string(r))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -37,7 +37,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 			return false, nil
 		}
 	}
-	if !r.isFolder() {
+	if !r.isDir() {
 		text, err := r.lines()
 		if err != nil {
 			return false, err
@@ -49,7 +49,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 		name = hex.EncodeToString(who.Key[:8])
 	}
 	if name != filepath.Base(name) || name[0] == '.' || strings.HasSuffix(name, "_secret") {
-		return false, console.Usagef("name %q: it becomes the name of a file in %s; want another", name, r)
+		return false, console.Usagef("name %q cannot be used as a file name in %s: choose another", name, r)
 	}
 	c := curve.FromPublic(who.Key)
 	if who.Name != "" {
@@ -60,7 +60,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 	return true, c.SavePublic(filepath.Join(string(r), name))
 }
 
-// lines returns the lines of a file. A certificate is returned as the line of a list.
+// lines returns the lines of the file. A certificate is converted to a single keyring line.
 func (r keyringFile) lines() ([]string, error) {
 	text, err := textfile.Read(string(r), maxKeyring, textfile.Anyone)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -75,14 +75,14 @@ func (r keyringFile) lines() ([]string, error) {
 	return strings.Split(strings.TrimRight(text, "\n"), "\n"), nil
 }
 
-// maxKeyring bounds a file of keys in bytes, as curve.LoadKeys does.
+// maxKeyring limits the size of a key file in bytes, like curve.LoadKeys.
 const maxKeyring = 8 << 20
 
-// revoke removes the keys for which is returns true, and returns them. An empty list
-// stays, because nodes keep using the last content of a deleted one. In a folder, the
-// file of the key is removed.
+// revoke removes and returns the keys that match is. A keyring file is kept even if it becomes
+// empty, because nodes keep using the last content of a deleted keyring. In a directory, files that
+// become empty are removed.
 func (r keyringFile) revoke(is func(curve.Listed) bool) (revoked []curve.Listed, err error) {
-	if !r.isFolder() {
+	if !r.isDir() {
 		return r.revokeIn(string(r), is, false)
 	}
 	files, err := os.ReadDir(string(r))

@@ -64,7 +64,7 @@ func TestKeyringFilesAndFolders(t *testing.T) {
 			t.Errorf("after all were revoked: %s", got)
 		}
 		code, _, stderr := clitest.Execute(t, "", "keyring", "revoke", ring, public["alice"])
-		if code != cli.ExitFailure || !strings.Contains(stderr, "has neither") {
+		if code != cli.ExitFailure || !strings.Contains(stderr, "contains no key or name") {
 			t.Errorf("revoked twice: exit code %d, %s", code, stderr)
 		}
 	}
@@ -151,8 +151,8 @@ func TestKeyMistakes(t *testing.T) {
 		{cli.ExitFailure, "exists", []string{"keygen", alice}},
 		{cli.ExitUsage, "--name", []string{"keygen", filepath.Join(dir, "new"), "--name", "two\nlines"}},
 		{cli.ExitUsage, "neither a file nor a key", []string{"keyring", "allow", "ring", "nobody"}},
-		{cli.ExitUsage, "wants list, allow or revoke", []string{"keyring"}},
-		{cli.ExitUsage, "name of a file", []string{"keyring", "allow", folder, alice, "../alice"}},
+		{cli.ExitUsage, "requires a subcommand: list, allow or revoke", []string{"keyring"}},
+		{cli.ExitUsage, "cannot be used as a file name", []string{"keyring", "allow", folder, alice, "../alice"}},
 		{cli.ExitUsage, "control", []string{"keyring", "allow", filepath.Join(dir, "ring"), alice, "a\nb"}},
 		{cli.ExitFailure, syscall.ENOENT.Error(), []string{"keyring", "list", filepath.Join(dir, "none")}},
 		{cli.ExitFailure, "line 1", []string{"keyring", "allow", writeFile(t, "junk", 0o600), alice}},

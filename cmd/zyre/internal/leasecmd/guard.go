@@ -18,9 +18,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
-// newGuard returns the command with which "lease hold" of release 0.1.0 starts its job. A standby
-// of that release calls it in this program after an update has replaced its file. Standard input
-// has the end of the term by the boot clock, a line for each renewal.
+// newGuard returns the hidden command that "lease hold" in release 0.1.0 uses to start its job. A
+// 0.1.0 standby that is still running invokes it after an upgrade has replaced the executable. Each
+// line of standard input is the term's new expiry on the boot clock.
 func newGuard() *cobra.Command {
 	return &cobra.Command{
 		Use:    "guard -- COMMAND...",
@@ -42,7 +42,7 @@ func runGuard(cmd *cobra.Command, args []string) error {
 		return err == nil
 	}
 	if !read() {
-		return errors.New("lease guard is started by lease hold")
+		return errors.New("lease guard is for internal use by lease hold")
 	}
 	signals := make(chan os.Signal, 2)
 	go func() {

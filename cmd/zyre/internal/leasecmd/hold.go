@@ -27,35 +27,37 @@ type holder struct {
 	name    string
 	command []string
 	jobs    *execute.Supervisor
-	again   context.Context // ends with the second signal
-	ran     bool            // the command has been started in some term
+	again   context.Context // canceled by the second signal
+	ran     bool            // the command has been started at least once
 }
 
 func newHold() *cobra.Command {
 	var h holder
 	h.cmd = &cobra.Command{
 		Use:   "hold NAME --voter ID... -- COMMAND...",
-		Short: "Run a command while this node, and no other, holds the lease",
-		Long: `Wait for the lease, and run COMMAND while this node holds it. If a majority of
-the voters does not answer for 4 seconds, COMMAND gets SIGTERM, half a second
-later SIGKILL, and is started again with the next term. Its environment has
-ZYRE_LEASE_EPOCH, a number that grows with each term: have the storage refuse
-writes with a lower one than the highest it has seen.
+		Short: "Run a command only while this node holds the lease",
+		Long: `Wait to acquire the lease, and run COMMAND while this node holds it. All nodes
+must list the same three or five voters, using the IDs that "zyre lease vote"
+prints. While waiting, zyre reports the reason on standard error.
 
-COMMAND has zyre's standard input, output and terminal. When it ends, all that
-it has started is stopped, the lease is given back, and its exit code is that of
-zyre. Ctrl-C or SIGTERM is passed on to it; a second signal kills it.
+If a quorum of voters is unreachable for 4 seconds, COMMAND receives SIGTERM,
+then SIGKILL half a second later. It is restarted when the lease is reacquired.
+ZYRE_LEASE_EPOCH in its environment is a fencing token that increases with each
+term: make your storage reject writes with a lower epoch than the highest it has
+seen.
 
-All nodes must name the same voters: three or five IDs, as "zyre lease vote"
-prints them.
+COMMAND inherits standard input, standard output and the terminal. When it
+exits, zyre stops any processes that it started, releases the lease and exits
+with the same code. Ctrl-C and SIGTERM are forwarded to COMMAND; a second signal
+kills it.
 
-While it waits, zyre says why on standard error. If it gives up or is stopped
-before COMMAND has run, the exit code is 1. So it is if no rule of the roster
-lets this member hold the lease, which also stops a running COMMAND.`,
+The exit code is 1 if zyre times out or is stopped before COMMAND has run. It is
+also 1 if the roster does not allow this member to hold the lease; in that case
+a running COMMAND is stopped.`,
 		Example: `  zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.ArgsLenAtDash() != 1 {
-				return console.Usagef("want one NAME, --, and the command")
+				return console.Usagef("expected one NAME, then --, then the command")
 			}
 			if err := checkName(args[0]); err != nil {
 				return err
@@ -69,28 +71,28 @@ lets this member hold the lease, which also stops a running COMMAND.`,
 		},
 	}
 	fs := h.cmd.Flags()
-	fs.StringArrayVar(&h.voters, "voter", nil, "`ID` of a node that votes; repeat it for each")
-	cli.DurationVar(fs, &h.wait, "wait", 0, "give up after waiting this `time` for a term\n(default: never)")
+	fs.StringArrayVar(&h.voters, "voter", nil, "`ID` of a voter; repeat for each voter")
+	cli.DurationVar(fs, &h.wait, "wait", 0, "give up if the lease is not acquired within this `time` (default: never)")
 	h.flags.Add(h.cmd)
 	return h.cmd
 }
 
-// options checks the flags, and makes the options of the lease of them.
+// options validates the flags and converts them to lease options.
 func (h *holder) options() (opts lease.Options, err error) {
 	for _, v := range h.voters {
 		id, err := zyre.ParseID(v)
 		if err != nil {
-			return opts, console.Usagef("--voter %q: want an ID of 32 hex digits", v)
+			return opts, console.Usagef("--voter %q: expected an ID of 32 hex digits", v)
 		}
 		opts.Voters = append(opts.Voters, id)
 	}
 	if len(opts.Voters) == 0 {
-		return opts, console.Usagef("want the --voter of each node that votes: three or five IDs")
+		return opts, console.Usagef("--voter is required: pass three or five voter IDs")
 	}
 	if h.wait < 0 {
 		return opts, console.Usagef("--wait %v: must not be negative", h.wait)
 	}
-	level := "info" // a user also wants to know who holds the lease
+	level := "info" // so that the user sees who holds the lease
 	if h.cmd.Flags().Changed("log-level") {
 		level = h.flags.LogLevel
 	}
@@ -118,7 +120,7 @@ func (h *holder) run() error {
 	})
 }
 
-// runInTerms runs the command in each term, until the command ends or ctx does.
+// runInTerms restarts the command in each term, until it exits or ctx is done.
 func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *console.Printer) error {
 	for {
 		waiting, cancel := lifecycle.ForAtMost(ctx, h.wait)
@@ -157,34 +159,35 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *console.Pr
 	}
 }
 
-// endOfWait returns the result of a run that gets no further term, because of err.
+// endOfWait explains err, which ended the wait for the next term.
 func (h *holder) endOfWait(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil && h.ran:
-		return fmt.Errorf("stopped before the command has run to its end: %w", err)
+		return fmt.Errorf("stopped before the command finished: %w", err)
 	case ctx.Err() != nil:
-		return fmt.Errorf("stopped before the command has run: %w", err)
+		return fmt.Errorf("stopped before the command started: %w", err)
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("no term within %v: %w", h.wait, err)
+		return fmt.Errorf("lease not acquired within %v: %w", h.wait, err)
 	}
 	return err
 }
 
-// sayings are the lines for people, by the type of their JSON objects.
-var sayings = map[string]string{
+// termMessages maps the types of --json output to their human-readable messages.
+var termMessages = map[string]string{
 	"HOLD": "this node holds",
-	"END":  "the command has ended: this node gives back",
-	"LOST": "no majority has renewed it in time: this node has lost",
+	"END":  "the command has exited: this node releases",
+	"LOST": "a quorum did not renew the lease in time: this node has lost",
 }
 
-// say tells what has happened to a term. Without --json, standard output is the command's alone.
+// say reports a change in a term. Without --json it writes to standard error, which leaves standard
+// output to the command.
 func (h *holder) say(out *console.Printer, what string, term *lease.Term) {
-	saying := sayings[what]
+	message := termMessages[what]
 	if what == "LOST" && errors.Is(context.Cause(term.Context()), access.ErrDenied) {
-		saying = "the rules of the roster have changed: this node has lost"
+		message = "the roster's rules have changed: this node has lost"
 	}
 	if !out.JSON {
-		h.cmd.PrintErrf("%s %s %s, epoch %d\n", out.Clock(), saying, h.name, term.Epoch())
+		h.cmd.PrintErrf("%s %s %s, epoch %d\n", out.Clock(), message, h.name, term.Epoch())
 	}
 	out.Object(struct {
 		Type  string `json:"type"`

@@ -39,7 +39,7 @@ func TestBadNamesAreRefused(t *testing.T) {
 
 func TestHoldGivesUp(t *testing.T) {
 	code, _, stderr := clitest.Execute(t, "", holdArgs(t, clitest.Port(t), "job", "--voter", nobody, "--wait", "100ms")...)
-	if code != cli.ExitFailure || !strings.Contains(stderr, "no term within 100ms") {
+	if code != cli.ExitFailure || !strings.Contains(stderr, "lease not acquired within 100ms") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 }
@@ -55,7 +55,7 @@ func TestHoldSaysWhyItWaitsAndFailsIfStopped(t *testing.T) {
 	if !h.Stderr.Await("votes on a different lease name: job") {
 		t.Errorf("standard error has:\n%s", h.Stderr)
 	}
-	if code := h.Interrupt(); code != cli.ExitFailure || !strings.Contains(h.Stderr.String(), "before the command has run") {
+	if code := h.Interrupt(); code != cli.ExitFailure || !strings.Contains(h.Stderr.String(), "before the command started") {
 		t.Errorf("exit code %d, %s", code, h.Stderr)
 	}
 

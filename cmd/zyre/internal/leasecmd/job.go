@@ -12,10 +12,11 @@ import (
 	"github.com/zyremesh/go-zyre/lease"
 )
 
-// errNotBegun means that a signal has come between the beginning of a term and that of its job.
-var errNotBegun = errors.New("the command has not begun")
+// errNotBegun means that a signal arrived after a term began but before its job started.
+var errNotBegun = errors.New("the command was not started")
 
-// runJob runs the command in a term. When it returns, none of the command's processes is left.
+// runJob runs the command for one term. When it returns, all of the command's processes have
+// exited.
 func (h *holder) runJob(ctx context.Context, term *lease.Term) error {
 	if ctx.Err() != nil {
 		return errNotBegun
@@ -38,8 +39,8 @@ func (h *holder) runJob(ctx context.Context, term *lease.Term) error {
 	})
 }
 
-// passSignals sends the job the signal that ends ctx, and then os.Kill for the second one. If
-// the terminal has closed, it stops the job.
+// passSignals forwards the signal that canceled ctx to the job, and sends os.Kill on a second
+// signal. If the terminal was closed, it stops the job.
 func (h *holder) passSignals(ctx, running context.Context, signals chan<- os.Signal) {
 	select {
 	case <-ctx.Done():
@@ -56,7 +57,7 @@ func (h *holder) passSignals(ctx, running context.Context, signals chan<- os.Sig
 		select {
 		case <-slow:
 			slow = nil
-			h.cmd.PrintErrln("zyre: waiting for the command to end; another Ctrl-C or SIGTERM kills it")
+			h.cmd.PrintErrln("zyre: waiting for the command to exit; another Ctrl-C or SIGTERM kills it")
 		case <-h.again.Done():
 			signals <- os.Kill
 			return

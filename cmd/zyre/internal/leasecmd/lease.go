@@ -13,10 +13,11 @@ import (
 func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lease",
-		Short: "Let only one node at a time do a job",
-		Long: `A lease has one holder at a time, also while the network is split. Three or five
-nodes vote; a majority of them grants it. Two machines are not enough: add any
-third device as a voter.`,
+		Short: "Run a job on only one node at a time",
+		Long: `Coordinate nodes with a lease, a distributed lock with an expiry. A lease has at
+most one holder, even during a network partition. It is granted by a quorum of
+three or five voters. Two machines are not enough: add any third device as a
+voter.`,
 		Example: `  zyre lease vote backup                                  # on three devices
   zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
 		Args: cli.NoSuchCommand,
@@ -26,7 +27,7 @@ third device as a voter.`,
 	return cmd
 }
 
-// checkName returns a usage error if no lease can have a name.
+// checkName returns a usage error if name is not a valid lease name.
 func checkName(name string) error {
 	if err := leasename.Check(name); err != nil {
 		return &console.UsageError{Err: err}

@@ -21,13 +21,15 @@ func newVote() *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
 		Use:   "vote NAME",
-		Short: "Vote on who holds a lease",
-		Long: `Grant a lease to one node at a time. The promises are kept in a file, and this
-node's ID beside it: both can move to another computer together, but must never
-run twice. Never restore them from a backup.
+		Short: "Run a voter for a lease",
+		Long: `Vote to grant a lease to one node at a time. The voter stores its promises in a
+file, and its node ID in a second file next to it. You can move both files to
+another machine together, but never run two voters from them, and never restore
+them from a backup.
 
-The exit code is 1 if no rule of the roster lets this member vote. A voter that
-loses the right later warns, and promises nothing until it has it again.`,
+The exit code is 1 if the roster does not allow this member to vote. A running
+voter that loses this permission logs a warning and stops voting until the
+permission is restored.`,
 		Example: `  zyre lease vote backup`,
 		Args:    cli.Wants(1, 1, "NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -39,7 +41,8 @@ loses the right later warns, and promises nothing until it has it again.`,
 				file = name + ".lease"
 			}
 			if exists(file+".id") && !exists(file) {
-				cmd.PrintErrf("%s is missing, though this node has voted before: epochs may repeat. If it is lost, stop all voters and holders, and copy the file with the greatest first number among the other voters.\n", file)
+				cmd.PrintErrf("%s is missing, though this node has voted before: epochs may repeat. If the file is "+
+					"lost, stop all voters and holders, then copy it from the voter whose file starts with the highest number.\n", file)
 			}
 			flags.Discard = true
 			flags.DefaultIDFile(file + ".id")
@@ -57,13 +60,13 @@ loses the right later warns, and promises nothing until it has it again.`,
 			})
 		},
 	}
-	cli.PathVar(cmd.Flags(), &file, "file", "keep the promises in this `file` (default: NAME.lease)")
+	cli.PathVar(cmd.Flags(), &file, "file", "store the voter's promises in this `file` (default: NAME.lease)")
 	flags.Add(cmd)
 	return cmd
 }
 
-// awaitEnd waits until ctx ends. It returns a refusal earlier if the roster that the node has
-// started with was out of date.
+// awaitEnd waits until ctx is done. It returns early with an error if the node started with an
+// outdated roster and the current one does not allow it to vote.
 func awaitEnd(ctx context.Context, guard *access.Guard, name string) error {
 	if guard != nil {
 		select {

@@ -24,16 +24,17 @@ func NewListen() *cobra.Command {
 	var on []string
 	cmd := &cobra.Command{
 		Use:   "listen [--on EVENT -- COMMAND...]",
-		Short: "Print every event of the mesh",
-		Long: `Join the mesh and print what happens: who enters and leaves, who joins which
-group, and the messages this node gets. Shouts are seen only for groups that
---group joins.
+		Short: "Print mesh events as they happen",
+		Long: `Join the mesh and print its events: peers entering and exiting, peers joining
+and leaving groups, and the messages that this node receives. Shouts are
+received only for the groups given with --group.
 
-With --on, run COMMAND for each event of a kind, one after the other: enter,
-exit, join, leave, whisper, shout, leader, evasive or silent. Its environment
-has ZYRE_TYPE, ZYRE_PEER, ZYRE_PEER_NAME, ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON
-and ZYRE_TEXT, which is up to 64 KiB of a message's first frame, without zero
-bytes. Standard input has that frame byte for byte.
+With --on, run COMMAND for each event of the given type, one at a time: enter,
+exit, join, leave, whisper, shout, leader, evasive or silent. The event is
+passed in the environment variables ZYRE_TYPE, ZYRE_PEER, ZYRE_PEER_NAME,
+ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON and ZYRE_TEXT. ZYRE_TEXT contains up to
+64 KiB of the message's first frame, with NUL bytes removed. The unmodified
+frame is on standard input.
 
 ZYRE_PEER and ZYRE_PEER_NAME are not verified. ZYRE_PEER_KEY, ZYRE_PEER_MEMBER
 and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
@@ -46,7 +47,7 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 				return cli.Wants(0, 0, "")(cmd, args)
 			}
 			if cmd.ArgsLenAtDash() != 0 {
-				return console.Usagef("--on wants the command after --")
+				return console.Usagef("--on requires a command after --")
 			}
 			return execute.Check(args)
 		},
@@ -64,14 +65,13 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &until.time, "for", 0, "stop after this `time` (default: never)")
-	cmd.Flags().StringArrayVar(&on, "on", nil, "run the command after -- for each `event` of this kind;\nmay be repeated")
+	cmd.Flags().StringArrayVar(&on, "on", nil, "run the command after -- for each `event` of this type; may be repeated")
 	cmd.Flags().IntVar(&until.count, "count", 0, "stop after `N` events (default: never)")
 	flags.Add(cmd)
 	return cmd
 }
 
-// listenEnd has the limits of "listen", where zero means none, and a function that is
-// called for each event.
+// listenEnd holds the limits of "listen" (zero means none) and the callback for each event.
 type listenEnd struct {
 	time  time.Duration
 	count int
@@ -104,6 +104,6 @@ func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console
 	if err != nil || (until.count > 0 && seen >= until.count) {
 		return err
 	}
-	// Print the events until the end, with STOP.
+	// Print the remaining events, up to and including STOP.
 	return errors.Join(lifecycle.Leave(node), console.Follow(context.Background(), node, out, show))
 }

@@ -90,7 +90,7 @@ func TestWhisperToNobody(t *testing.T) {
 	port := clitest.Port(t)
 	_, _ = clitest.StartListen(t, port, "bob")
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "whisper", "carol", "x", "--wait", "500ms")...)
-	if code != cli.ExitFailure || !strings.Contains(stderr, `nobody is called "carol"; here are: bob`) {
+	if code != cli.ExitFailure || !strings.Contains(stderr, `no node is named "carol"; connected peers: bob`) {
 		t.Errorf("exit code %d, stderr %q", code, stderr)
 	}
 }
@@ -127,7 +127,7 @@ func TestShoutReachesEveryMember(t *testing.T) {
 		t.Errorf("want READY, 3 ENTER, 2 JOIN and 2 SENT, got\n%s", stdout)
 	}
 	code, _, stderr = clitest.Execute(t, "", clitest.OnLoopback(port, "shout", "EMPTY", "hello", "--wait", "400ms")...)
-	if code != cli.ExitFailure || !strings.Contains(stderr, `nobody is in group "EMPTY"`) {
+	if code != cli.ExitFailure || !strings.Contains(stderr, `group "EMPTY" has no members`) {
 		t.Errorf("empty group: exit code %d, stderr %q", code, stderr)
 	}
 }
@@ -147,7 +147,7 @@ func TestPeersTable(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	code, stdout, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "peers", "--wait", "50ms")...)
-	if code != cli.ExitOK || stdout != "No peer was heard within 50ms.\n" {
+	if code != cli.ExitOK || stdout != "No peers found within 50ms.\n" {
 		t.Errorf("alone: exit code %d, stdout %q", code, stdout)
 	}
 	_, id := clitest.StartListen(t, port, "Ann\x1bLee", "--group", "A", "--group", "B", "--header", "X-ROLE=cook")

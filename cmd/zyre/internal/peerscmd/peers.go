@@ -23,11 +23,13 @@ func NewPeers() *cobra.Command {
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "peers",
-		Short: "List the peers of the mesh",
-		Long: `Join the mesh, wait --wait for peers to be heard, and print a table of them.
-RTT is the round trip of the last PING or of the handshake. NAME is a claim.
-MEMBER and ROLES are what the roster or keyring says of the peer's key.
-PATH is direct, reverse (only one side can dial the other), or relay:NAME.`,
+		Short: "List the peers in the mesh",
+		Long: `Join the mesh, discover peers for the time given by --wait, and list them.
+
+RTT is the round-trip time of the last PING or of the handshake. NAME is chosen
+by the peer and is not verified. MEMBER and ROLES come from the roster or
+keyring entry for the peer's key. PATH is direct, reverse (only one side can
+dial the other) or relay:NAME.`,
 		Example: `  zyre peers
   zyre peers --wait 500ms --interface lo
   zyre peers --json | jq -r 'select(.type == "PEER").name'`,
@@ -52,11 +54,11 @@ PATH is direct, reverse (only one side can dial the other), or relay:NAME.`,
 					return nil
 				}
 				if len(peers) == 0 && ctx.Err() != nil {
-					out.Linef("No peer has been heard yet.")
+					out.Linef("No peers found yet.")
 					return nil
 				}
 				if len(peers) == 0 {
-					out.Linef("No peer was heard within %v.", wait)
+					out.Linef("No peers found within %v.", wait)
 					return nil
 				}
 				return writePeers(out.W, node, peers)
@@ -68,7 +70,6 @@ PATH is direct, reverse (only one side can dial the other), or relay:NAME.`,
 	return cmd
 }
 
-// writePeers prints the table.
 func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 	rows := [][]string{{"ID", "NAME", "ENDPOINT", "GROUPS", "HEADERS", "STATE", "RTT", "PATH"}}
 	var members, roles []string
@@ -78,7 +79,7 @@ func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 		roles = append(roles, console.Escape(strings.Join(proof.Roles, ",")))
 		headers := make([]string, 0, len(p.Headers))
 		for _, k := range slices.Sorted(maps.Keys(p.Headers)) {
-			// A member's name says more than the headers that every member has.
+			// Every roster member has these headers, so they add nothing to its name.
 			isImplied := proof.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader || k == access.FixedPortHeader)
 			if !isImplied {
 				headers = append(headers, console.Escape(k)+"="+console.Escape(p.Headers[k]))

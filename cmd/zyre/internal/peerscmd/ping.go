@@ -23,17 +23,18 @@ func NewPing() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "ping",
 		Aliases: []string{"zpinger"},
-		Short:   "Measure the round trip to every peer",
-		Long: `Join the mesh, greet every peer with a whisper, once when it enters and then
-every --every, answer those who greet us, and print the round trip. Peers that
-do not run this command hear the greeting and need not answer.`,
+		Short:   "Measure the round-trip time to every peer",
+		Long: `Join the mesh and whisper a ping to each peer, first when it connects and then
+at the interval given by --every. Print the round-trip time of each reply, and
+reply to pings from others. Peers that are not running this command receive the
+ping as an ordinary whisper and may not reply.`,
 		Example: `  zyre ping
   zyre ping --for 3s --interface lo
-  zyre zpinger                        # the name the C tools know`,
+  zyre zpinger                        # alias, named after the C tool`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if end < 0 || every < 10*time.Millisecond {
-				return console.Usagef("--for must not be negative, --every not under 10ms")
+				return console.Usagef("--for must not be negative, and --every must be at least 10ms")
 			}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				ctx, cancel := lifecycle.ForAtMost(ctx, end)
@@ -44,35 +45,34 @@ do not run this command hear the greeting and need not answer.`,
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &end, "for", 0, "stop after this `time` (default: never)")
-	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between greetings of one peer")
+	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between pings to each peer")
 	flags.Add(cmd)
 	return cmd
 }
 
-// The texts of greetings. Each is one frame, because some implementations allow no more,
-// and is readable in the chat of another program.
+// The ping and reply texts. Each is a single frame, because some implementations accept only one,
+// and is human-readable, because it may show up in another program's chat.
 const (
 	greeting = "Hello, ping "
 	answer   = "Hello, pong "
 )
 
-// maxOpenGreetings is how many unanswered greetings to one peer are remembered. A round trip
-// may be much longer than the time between greetings.
+// maxOpenGreetings limits how many unanswered pings are tracked per peer. The round-trip time may
+// be much longer than the ping interval.
 const maxOpenGreetings = 256
 
-// openGreeting is a greeting that has no answer yet.
+// openGreeting is a ping that has not been answered yet.
 type openGreeting struct {
 	number int
 	sent   time.Time
 }
 
-// greetingState has the greetings to one peer.
+// greetingState tracks the pings sent to one peer.
 type greetingState struct {
 	open     []openGreeting // the oldest first
 	answered bool           // its own greeting has been answered
 }
 
-// add remembers a greeting.
 func (q *greetingState) add(number int, sent time.Time) {
 	if len(q.open) == maxOpenGreetings {
 		q.open = q.open[1:]
@@ -94,7 +94,7 @@ func (q *greetingState) take(number int) (sent time.Time, ok bool) {
 	return time.Time{}, false
 }
 
-// pinger greets and answers. Only one goroutine may use it.
+// pinger sends and answers pings. It is not safe for concurrent use.
 type pinger struct {
 	node    *zyre.Node
 	out     *console.Printer
@@ -196,7 +196,7 @@ func (p *pinger) whisper(ctx context.Context, peer zyre.ID, text string) {
 	defer cancel()
 	err := p.node.Whisper(ctx, peer, []byte(text))
 	if errors.Is(err, zyre.ErrSlowPeer) {
-		p.out.Linef("%s %-7s %s accepts no messages at the moment", p.out.Clock(), "SLOW", console.ShortID(peer))
+		p.out.Linef("%s %-7s %s is not accepting messages", p.out.Clock(), "SLOW", console.ShortID(peer))
 	}
 }
 

@@ -21,16 +21,16 @@ type reaction struct {
 	commands *execute.Supervisor
 	kinds    []zyre.EventKind
 	args     []string
-	missed   int // events whose command was stopped or not begun
+	missed   int // events whose command was interrupted or never started
 }
 
-// newReaction returns the reaction to the kinds in on, which must be closed.
+// newReaction returns a reaction to the event kinds listed in on. The caller must close it.
 func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
 	r := &reaction{cmd: cmd, args: args}
 	for _, word := range on {
 		i := slices.IndexFunc(allKinds, func(k zyre.EventKind) bool { return strings.EqualFold(k.String(), word) })
 		if i < 0 {
-			return nil, console.Usagef("--on %q: want enter, exit, join, leave, whisper, shout, leader, evasive or silent", word)
+			return nil, console.Usagef("--on %q: expected enter, exit, join, leave, whisper, shout, leader, evasive or silent", word)
 		}
 		r.kinds = append(r.kinds, allKinds[i])
 	}
@@ -41,7 +41,8 @@ func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
 	return r, nil
 }
 
-// run runs the command for an event of its kinds. proof returns the variables about the peer's key.
+// run runs the command if ev is of a selected kind. proof returns the environment variables that
+// describe the peer's authenticated identity.
 func (r *reaction) run(ctx context.Context, ev *zyre.Event, proof func() []string) error {
 	if !slices.Contains(r.kinds, ev.Kind) {
 		return nil
@@ -71,7 +72,7 @@ func (r *reaction) run(ctx context.Context, ev *zyre.Event, proof func() []strin
 func (r *reaction) close() {
 	r.commands.Close()
 	if r.missed > 0 {
-		r.cmd.PrintErrf("zyre: %s: events that it has not finished: %d\n", r.args[0], r.missed)
+		r.cmd.PrintErrf("zyre: %s: events left unprocessed: %d\n", r.args[0], r.missed)
 	}
 }
 
@@ -96,6 +97,5 @@ func environment(ev *zyre.Event) []string {
 	}
 }
 
-// maxVariable bounds the text of a message in the environment: Linux refuses more than
-// 128 KiB in one variable.
+// maxVariable limits the size of ZYRE_TEXT. Linux rejects variables larger than 128 KiB.
 const maxVariable = 64 << 10

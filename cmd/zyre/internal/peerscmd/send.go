@@ -20,14 +20,15 @@ func NewWhisper() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "whisper PEER TEXT...",
 		Short: "Send one message to one peer",
-		Long: `Wait for a peer, send it one message of one frame, and leave. PEER is an ID in
-any form, a name, or the first digits of an ID; a name that several peers have
-is refused with their IDs. The words of TEXT are joined by blanks; "-" alone
-sends what standard input holds, byte for byte.
+		Long: `Wait for a peer, send it a single-frame message, and exit. PEER is a name, an ID
+in any format, or an ID prefix. If several peers share the name, the command
+fails and lists their IDs. The words of TEXT are joined by spaces; "-" sends
+standard input unchanged.
 
-A name in the roster or keyring means all nodes of that member, whatever they
-call themselves, and no others. Commands that only look or send, such as peers
-and top, are left out. Others, such as serve, accept a whisper and drop it.`,
+A name from the roster or keyring selects all of that member's nodes, whatever
+their node names, and no others. Commands that only observe or send, such as
+peers and top, are skipped. Others, such as serve, accept the whisper and
+discard it.`,
 		Example: `  zyre whisper bob "the door is open"
   zyre whisper 3F2A1B9C hello --wait 10s
   date | zyre whisper bob -`,
@@ -69,12 +70,12 @@ func NewShout() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shout GROUP TEXT...",
 		Short: "Send one message to a group",
-		Long: `Wait for members of a group, send them one message of one frame, and leave. The
-command does not join the group. The words of TEXT are joined by blanks; "-"
-alone sends what standard input holds, byte for byte.
+		Long: `Wait for members of a group, send them a single-frame message, and exit. The
+command does not join the group. The words of TEXT are joined by spaces; "-"
+sends standard input unchanged.
 
-If a node that may be a member cannot be reached, the command sends to the
-others and warns on standard error.`,
+If a node that may be a member is unreachable, the command sends to the others
+and prints a warning on standard error.`,
 		Example: `  zyre shout CHAT "lunch is ready"
   zyre shout SENSORS - < reading.json`,
 		Args: cli.Wants(2, -1, "GROUP TEXT..."),
@@ -113,7 +114,7 @@ others and warns on standard error.`,
 	return cmd
 }
 
-// jsonSent is the line of --json for each peer that a message was sent to.
+// jsonSent is the --json output for each recipient.
 type jsonSent struct {
 	Type  string `json:"type"`
 	Peer  string `json:"peer"`
@@ -122,7 +123,7 @@ type jsonSent struct {
 	console.Proof
 }
 
-// content returns the message that words ask for.
+// content validates --wait and returns the message to send.
 func content(cmd *cobra.Command, words []string, wait time.Duration) ([]byte, error) {
 	if wait < 0 {
 		return nil, console.Usagef("--wait %v: must not be negative", wait)

@@ -45,7 +45,7 @@ func TestPubFailsWithoutASubscriber(t *testing.T) {
 	other := clitest.Start(t, nil, clitest.OnLoopback(port, "sub", "garden/#")...)
 	other.Want("READY")
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "pub", "home", "x", "--wait", "300ms")...)
-	if code != 1 || !strings.Contains(stderr, `nobody subscribes to "home"`) {
+	if code != 1 || !strings.Contains(stderr, `"home" has no subscribers`) {
 		t.Errorf("exit code %d: %s", code, stderr)
 	}
 	if code := other.Interrupt(); code != 0 {

@@ -30,7 +30,7 @@ func NewSub() *cobra.Command {
 	var s subscriber
 	cmd := &cobra.Command{
 		Use:   "sub FILTER...",
-		Short: "Print the messages of topics",
+		Short: "Subscribe to topics and print their messages",
 		Long: `Subscribe to topics, and print each message once, even if several filters match.
 In a filter, + matches one level and a final # any number of levels. Quote #,
 because shells treat it as a comment. Long messages are abbreviated; --json
@@ -91,7 +91,7 @@ func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Prin
 	printed := 0
 	for m, err := range sub.Messages(ctx) {
 		if err != nil {
-			break // the time is up, or the user has interrupted
+			break // --for expired, or the user interrupted the command
 		}
 		s.print(node, out, &m)
 		printed++

@@ -22,17 +22,21 @@ func New() *cobra.Command {
 	var count int
 	cmd := &cobra.Command{
 		Use:   "top",
-		Short: "Watch the peers live: state, round trip, rates, queues",
-		Long: `Join the mesh and watch its peers: how well each answers, its round trip, its
-path, what is queued to it, and what it sends to this node: its whispers, and
-the shouts in every --group.
+		Short: "Monitor peers: state, latency, throughput and queues",
+		Long: `Join the mesh and show a live table of its peers: each peer's state, round-trip
+time and path, the messages queued for it, and the traffic that it sends to this
+node (whispers, and shouts in each --group).
 
-Keys: arrows choose a peer, Enter shows all of it; s chooses what to sort by, r
-reverses; / filters by name, member, role, ID, endpoint, path, group or header;
-space stops the picture; q leaves.
+Keys:
+  Up, Down   select a peer
+  Enter      show or hide its details
+  s, r       change or reverse the sort order
+  /          filter by name, member, role, ID, endpoint, path, group or header
+  Space      pause or resume
+  q          quit
 
 If standard output is not a terminal, top prints a table at the interval set by
---every, --count times. With --json, it prints one object for each peer instead.`,
+--every, --count times. With --json, it prints one object per peer instead.`,
 		Example: `  zyre top
   zyre top --group CHAT --every 500ms
   zyre top --json --count 1 | jq -r 'select(.rtt_us > 9000).name'`,
@@ -40,20 +44,20 @@ If standard output is not a terminal, top prints a table at the interval set by
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case every < minTopInterval:
-				return console.Usagef("--every %v: at least %v", every, minTopInterval)
+				return console.Usagef("--every %v: must be at least %v", every, minTopInterval)
 			case count < 0:
 				return console.Usagef("--count %d: must not be negative", count)
 			}
 			in, inOK := cmd.InOrStdin().(*os.File)
 			onTerminal := inOK && term.IsTerminal(int(in.Fd())) && console.IsTerminal(cmd.OutOrStdout()) && !flags.JSON
 			if onTerminal && !cmd.Flags().Changed("log-level") {
-				flags.LogLevel = "off" // log lines would spoil the screen
+				flags.LogLevel = "off" // Log lines would corrupt the screen.
 			}
 			return runTop(cmd, &flags, onTerminal && count == 0, every, count)
 		},
 	}
-	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between two updates")
-	cmd.Flags().IntVar(&count, "count", 0, "end after this `number` of tables (default: never)")
+	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between updates")
+	cmd.Flags().IntVar(&count, "count", 0, "exit after printing this `number` of tables (default: never)")
 	flags.Add(cmd)
 	return cmd
 }

@@ -17,26 +17,24 @@ func New() *cobra.Command {
 	var logLevel string
 	cmd := &cobra.Command{
 		Use:   "track SRC DST",
-		Short: "Keep a copy of a folder up to date",
-		Long: `Copy the folder SRC to the folder DST, which is created if missing, and then
-every change and deletion as it happens. A file appears in DST under its name
-when it is complete and verified. Other files in DST stay. So does a copy that
-you have changed: if SRC replaces it, it gets the name NAME.changed-1.
+		Short: "Keep a copy of a directory up to date",
+		Long: `Mirror the directory SRC to DST, which is created if necessary, and then copy
+every change and deletion as it happens, until interrupted. Hidden files are
+included. A file appears in DST only when it is complete and verified. A file
+that changes constantly, such as a log, is copied in periodic snapshots.
 
-Hidden files are copied too. A file that is written to all the time, such as a
-log, is copied as far as it has got, again and again.
+Other files in DST are left alone. A copy that you have modified is never lost:
+if the source file changes, your version is renamed to NAME.changed-1. A copy
+that you delete is restored when its source changes or the command restarts.
 
-It runs until interrupted. Started again, it copies what has changed meanwhile,
-deletes what was deleted, and resumes a file that was interrupted. For that it
-keeps a journal in the folder .filemq of both; with --read-only, not in SRC. If
-SRC or DST is moved or replaced, or a disk is mounted there, it continues with
-the folder that is there now. Copies of files that this SRC never had stay.
-A copy that you delete comes back at its next change or the next start.
+After a restart, the command catches up on changes and deletions, and resumes
+interrupted transfers. For this it keeps a journal in a .filemq subdirectory of
+SRC and DST (with --read-only, only DST). If SRC or DST is moved, replaced or
+mounted over, it continues with the directory that is now at that path. Copies
+of files that the new SRC never contained are not deleted.
 
-At the end of --for, the exit code is 1 if files could not be copied.
-
-The two are a server and a client of FILEMQ on this computer, encrypted, which
-talk to nobody else.`,
+When --for expires, the exit code is 1 if any files could not be copied. The
+transfer uses a private, encrypted FILEMQ connection on loopback.`,
 		Example: `  zyre track photos /mnt/backup/photos
   zyre track --read-only /srv/reports reports --for 1h`,
 		Args: cli.Paths(2, 2, "SRC DST"),
@@ -52,9 +50,9 @@ talk to nobody else.`,
 		},
 	}
 	fs := cmd.Flags()
-	fs.BoolVar(&t.ReadOnly, "read-only", false, "write nothing to SRC: what is deleted while\nnobody tracks stays in DST")
+	fs.BoolVar(&t.ReadOnly, "read-only", false, "do not write to SRC; files deleted while the command is not running remain in DST")
 	cli.DurationVar(fs, &t.Limit, "for", 0, "stop after this `time` (default: never)")
-	fs.StringVar(&logLevel, "log-level", "warn", "`level` of the log on standard error: debug, info,\nwarn, error or off")
+	fs.StringVar(&logLevel, "log-level", "warn", "`level` of the log on standard error: debug, info, warn, error or off")
 	fs.BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
 	return cmd
 }

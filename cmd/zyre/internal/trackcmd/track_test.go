@@ -139,7 +139,7 @@ func TestTrackRefuses(t *testing.T) {
 		says string
 	}{
 		{[]string{filepath.Join(dir, "none"), t.TempDir()}, cli.ExitFailure, "none"},
-		{[]string{file, t.TempDir()}, cli.ExitFailure, "is not a folder"},
+		{[]string{file, t.TempDir()}, cli.ExitFailure, "is not a directory"},
 		{[]string{t.TempDir(), file}, cli.ExitFailure, file},
 		{[]string{dir, inner}, cli.ExitUsage, "must not be inside each other"},
 		{[]string{inner, dir}, cli.ExitUsage, "must not be inside each other"},

@@ -27,7 +27,7 @@ GOBIN=$work go install "$cyclonedx"
 build() { go build -buildvcs=true -ldflags='-s -w' -o "$2" "./cmd/$1"; }
 
 # licenses NAME prints the licenses of Go, of each module in a program for a target, and of the
-# packages in the page's script.
+# packages in the scripts of the web pages.
 licenses() {
 	local module dir
 	{
@@ -40,11 +40,13 @@ licenses() {
 		xargs -d '\n' cat <"$work/found"
 	done
 	[[ $1 == zyre ]] || return 0
-	printf '\n==== zrelog/page\n\n'
-	cat zrelog/page/dist/licenses.md
+	for dir in zrelog/page internal/app/chat/web; do
+		printf '\n==== %s\n\n' "$dir"
+		cat "$dir/dist/licenses.md"
+	done
 }
 
-# archive PROGRAM FOLDER adds a program to a folder of $work, and writes the folder's archive and SBOM.
+# archive PROGRAM DIRECTORY adds a program to a directory in $work, and writes its archive and SBOM.
 archive() {
 	local name=$2 folder=$work/$2 file=$work/$2/$1
 	echo "$name"

@@ -106,10 +106,11 @@ func checkCommand(t *testing.T, at, line string) {
 
 // TestPlansAreValid parses the test plans.
 func TestPlansAreValid(t *testing.T) {
+	const homeAssistant = "mqtt:\n" // the start of the only YAML block that is not a plan
 	found := 0
 	for _, page := range pages(t) {
 		for _, b := range blocksOf(t, page) {
-			if b.language != "yaml" {
+			if b.language != "yaml" || strings.HasPrefix(b.text, homeAssistant) {
 				continue
 			}
 			found++

@@ -25,7 +25,7 @@ var userPages = []string{
 
 var (
 	// joins matches commands that join a mesh. The tests give them another port.
-	joins = regexp.MustCompile(`\bzyre (chat|listen|ping|whisper|shout|pub|sub|publish|receive|peers|top|doctor|log collect|log tail|serve|call|services|map [a-z]+|post|inbox|pipe|mqtt|roster [a-z]+) `)
+	joins = regexp.MustCompile(`\bzyre (chat|listen|ping|whisper|shout|pub|sub|publish|receive|inventory|peers|top|doctor|log collect|log tail|serve|call|services|map [a-z]+|post|inbox|pipe|mqtt|roster [a-z]+) `)
 	// serves matches commands that run until they are interrupted.
 	serves = regexp.MustCompile(`^zyre (listen|ping|receive|top|track|log collect|log tail|gossip serve|filemq server|serve|map keep|inbox|mqtt) `)
 	bounds = regexp.MustCompile(` --(for|count) `)

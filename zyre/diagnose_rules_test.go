@@ -112,7 +112,7 @@ func securityFindings() []findingCase {
 			p := unmet(stateUnreachable)
 			p.fail(fmt.Errorf("%w: %w, K", link.ErrUnauthorized, errOtherKey))
 			r.Peers = append(r.Peers, p)
-		}, []string{"is refused", "another key, K", "--known"}},
+		}, []string{"is refused", "a different key, K", "--known"}},
 		{findUnauthorized, Problem, func(r *Report) {
 			p := unmet(stateUnreachable)
 			p.fail(&link.PeerError{Reason: "400"})

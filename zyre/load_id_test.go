@@ -58,7 +58,7 @@ func TestLoadIDRefuses(t *testing.T) {
 		"":                                 "is empty",
 		"alice":                            "remove it",
 		"0123456789ABCDEF0123456789ABCDE":  "32 hex digits",
-		"00000000000000000000000000000000": "zeros",
+		"00000000000000000000000000000000": "all-zero",
 		strings.Repeat("0", 1<<20):         "more than 256 bytes",
 		"0123456789ABCDEF0123456789ABCDEF 0123456789ABCDEF0123456789ABCDEF": "remove it",
 	} {

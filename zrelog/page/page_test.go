@@ -157,18 +157,18 @@ func TestBadQuestionsAreAnswered(t *testing.T) {
 	for path, want := range map[string]string{
 		"/api/v1/mesh?at=noon":                    "expected Unix milliseconds",
 		"/api/v1/mesh?at=-5":                      "expected Unix milliseconds",
-		"/api/v1/entries?limit=0":                 "want 1 to 1000",
-		"/api/v1/entries?limit=100000":            "want 1 to 1000",
+		"/api/v1/entries?limit=0":                 "expected 1 to 1000",
+		"/api/v1/entries?limit=100000":            "expected 1 to 1000",
 		"/api/v1/entries?level=loud":              "is not a level",
 		"/api/v1/entries?event=party":             "is not an event",
 		"/api/v1/entries?node=bob":                "node",
 		"/api/v1/entries?before=xyz":              "is not a cursor",
 		"/api/v1/entries?text=%2A%2A":             "contains no words",
-		"/api/v1/series?from=0&to=10000&steps=0":  "want 1 to 1000",
+		"/api/v1/series?from=0&to=10000&steps=0":  "expected 1 to 1000",
 		"/api/v1/series?from=5&to=5&steps=10":     "apart",
 		"/api/v1/series?from=9&to=5&steps=10":     "apart",
 		"/api/v1/series?from=0&to=zz&steps=10":    "expected Unix milliseconds",
-		"/api/v1/series?from=0&to=9999&steps=1e9": "want 1 to 1000",
+		"/api/v1/series?from=0&to=9999&steps=1e9": "expected 1 to 1000",
 	} {
 		code, _, body := s.get(path)
 		if code != http.StatusBadRequest || !strings.Contains(body, want) {

@@ -34,12 +34,12 @@ func TestAHolderChecksTheClockEvery100ms(t *testing.T) {
 }
 
 func TestReportsBackOffToOneAMinute(t *testing.T) {
-	var tl reporter
-	tl.restart(0)
+	var reports reporter
+	reports.restart(0)
 	for i, second := range []time.Duration{3, 6, 12, 24, 48, 96, 156, 216} {
 		reason := Reason{Text: strconv.Itoa(i)}
 		due := mono.Time(second * time.Second)
-		if tl.report(due-1, reason) != nil || tl.tell(due, reason) == nil {
+		if reports.report(due-1, reason) != nil || reports.report(due, reason) == nil {
 			t.Fatalf("report %d is not due at %v", i, due)
 		}
 	}

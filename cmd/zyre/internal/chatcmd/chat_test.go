@@ -61,7 +61,7 @@ func TestChatCommandsExplainThemselves(t *testing.T) {
 		{"/w", "* write /w NAME TEXT"},
 		{"/w bob", "* write /w NAME TEXT"},
 		{`/w "Ann Lee`, "quote after /w is not closed"},
-		{"/w carol hello", `no node is named "carol"; no peer is here`},
+		{"/w carol hello", `nobody is called "carol"; no peer is here`},
 		{"/join", "* Which group? /join GROUP"},
 		{"/join " + strings.Repeat("g", 256), "* Not joined: "},
 		{"for the boss", "* You are in no group."},

@@ -116,7 +116,7 @@ func TestReceiveGoesOn(t *testing.T) {
 	dir := t.TempDir()
 	p := clitest.Start(t, nil, clitest.OnLoopback(port, "publish", path, "--stay")...)
 	r := receiver(t, port, dir, "r")
-	r.Want(`{"type":"PROGRESS"`)
+	r.Want(`"file":"big"`) // PROGRESS, or DELIVERED if the transfer ends before the first report
 	r.Interrupt()
 	if _, err := os.Stat(filepath.Join(dir, "big")); err == nil {
 		t.Skip("it was faster than its interruption")

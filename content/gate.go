@@ -2,10 +2,12 @@ package content
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -58,7 +60,11 @@ func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, 
 	arrival := hooks.Arrival{Peer: peer.ID, PeerName: peer.Name, Key: b.rights.key, Headers: peer.Headers, IsCommit: isCommit}
 	arrival.File.SHA256 = digest.String()
 	arrival.File.Group, arrival.File.Name = splitPath(name)
+	policy := c.guard.Policy()
 	if err := c.gate.admit(ctx, &arrival); err != nil {
+		if errors.Is(err, access.ErrDenied) {
+			b.rights.refusedBy.CompareAndSwap(nil, policy)
+		}
 		return fmt.Errorf("content: %w", err)
 	}
 	return nil

@@ -41,7 +41,8 @@ type ContentOptions struct {
 
 // A Gate returns nil if a file may be received. It is called before the transfer if the digest is
 // known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
-// final, and any other is retried.
+// final, and any other is retried. If it also matches access.ErrDenied, the file is requested again
+// when the policy changes.
 type Gate func(context.Context, *Arrival) error
 
 // Arrival describes a file that a peer is sending.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/queue"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
@@ -56,7 +57,7 @@ func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *ord
 	}
 	body, err = r.mesh.Call(ctx, servicerules.Results, body, onlyTo(tally.Identity{ID: a.Peer, Key: a.Key})...)
 	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeForbidden {
-		return nil, errtext.New(failure.Text, filemq.ErrDeclined)
+		return nil, errtext.New(failure.Text, filemq.ErrDeclined, access.ErrDenied)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot get the number of the publication: %w", err)

@@ -250,6 +250,41 @@ func TestARoleGetsTheFileEvenIfItComesLater(t *testing.T) {
 	})
 }
 
+func TestADeviceLosesItsRoleAndRegainsIt(t *testing.T) {
+	roster := rostertest.New(t, "gw publish *", "gw", "lamp light", "spot light")
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := (&device{cfg: roster.Config("lamp"), command: succeed}).start(lan)
+		spot := (&device{cfg: roster.Config("spot"), command: succeed}).start(lan)
+		gw := startPublisher(lan, roster.Config("gw"), Plan{Stay: true, Role: "light"})
+		setRoles := func(roles ...string) {
+			for _, h := range []*host{&lamp.host, &gw.host} {
+				withMembers(h, func(all []access.Member) []access.Member {
+					all[0].Roles = roles
+					return all
+				}, &lamp.host, &spot.host, &gw.host)
+			}
+		}
+		gw.publish(t, "fw", "v1")
+		gw.expectVerdicts(t, "CONFIRMED lamp", "CONFIRMED spot")
+
+		// The lamp is still subscribed, so it is sent small files, even before the tracker has their digests.
+		setRoles()
+		gw.run(time.Second)
+		gw.news = nil
+		gw.tracker.Note(&content.Event{Kind: content.Sent, Peer: lamp.mesh.Node().ID()})
+		time.Sleep(time.Second)
+		gw.publish(t, "fw", "v2")
+		gw.run(time.Minute)
+		expectReports(t, gw.news, "CONFIRMED spot")
+		lamp.expectRuns(t, "v1")
+
+		setRoles("light")
+		gw.run(10 * time.Second)
+		gw.expectVerdicts(t, "CONFIRMED lamp", "CONFIRMED spot")
+		lamp.expectRuns(t, "v1 v2")
+	})
+}
+
 func TestTheInventoryListsWhatTheCallerMayPublish(t *testing.T) {
 	roster := rostertest.New(t, "gw publish *\ndesk publish fw", "gw", "desk", "lamp")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {

@@ -151,6 +151,10 @@ func (t *Tracker) Stop() {
 // Note records the end of a transfer: an event of the kind Sent or Failed.
 func (t *Tracker) Note(ev *content.Event) {
 	peer := tally.Identity{ID: ev.Peer, Key: hooks.Guard(t.node).Key(ev.Peer)}
+	if !hasRole(t.node, peer.Key, t.plan.Role) {
+		// It subscribed before it lost the role. A query would give it the offer, and so admit the file.
+		return
+	}
 	t.apply(func() {
 		if ev.Kind == content.Failed {
 			t.engine.TransferFailed(time.Now(), peer, fileOf(ev), console.WithoutPackages(ev.Reason))

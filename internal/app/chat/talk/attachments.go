@@ -99,7 +99,7 @@ func (c *Chat) ensureStored(ctx context.Context, m Message, progress func(int64)
 		return "", err
 	}
 	defer store.downloads.release()
-	defer store.pruneIfFull()
+	defer store.pruneIfFull(m.File)
 	space, err := store.reserve(path+partSuffix, m.File.Size, true)
 	if err != nil {
 		return "", err

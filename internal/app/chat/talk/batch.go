@@ -68,6 +68,11 @@ func (s *Seat) SendTo(ctx context.Context, to Who, uploads ...*Upload) error {
 	if p.Plain {
 		return fmt.Errorf("%s runs a program that does not support attachments: try zyre publish --to", p.Name)
 	}
+	if p.Node != s.chat.node.ID() {
+		if err := s.chat.checkOutbox(s.address(), len(uploads)); err != nil {
+			return err
+		}
+	}
 	return s.sendBatch(ctx, uploads, func(r record) error { return s.whisper(ctx, to, r) })
 }
 
@@ -75,23 +80,21 @@ func (s *Seat) sendBatch(ctx context.Context, uploads []*Upload, send func(recor
 	if err := s.checkBatch(uploads); err != nil {
 		return err
 	}
-	defer s.chat.files.pruneIfFull()
-	records := make([]record, len(uploads))
+	files := make([]File, len(uploads))
+	defer s.chat.files.pruneIfFull(files...) // the loop below fills the slice
 	for i, u := range uploads {
 		var err error
-		if records[i].File, err = u.commit(ctx); err != nil {
+		if files[i], err = u.commit(ctx); err != nil {
 			return err
 		}
 	}
-	if len(records) == 1 {
-		return send(records[0])
+	if len(files) == 1 {
+		return send(record{File: files[0]})
 	}
 	at := s.chat.nextBatchTime()
-	for i, r := range records {
-		r.Text = batchCaption(i, len(records))
-		r.Time = at
-		if err := send(r); err != nil {
-			return fmt.Errorf("file %d of %d: %w", i+1, len(records), err)
+	for i, file := range files {
+		if err := send(record{File: file, Text: batchCaption(i, len(files)), Time: at}); err != nil {
+			return fmt.Errorf("file %d of %d: %w", i+1, len(files), err)
 		}
 	}
 	return nil

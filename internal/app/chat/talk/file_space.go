@@ -271,12 +271,18 @@ func (s *fileStore) evict(files []storedFile, enough int64) (freed int64) {
 	return freed
 }
 
-// prune deletes unreferenced files, and then the oldest files until the rest fit in the quota.
-func (s *fileStore) prune() {
+// prune deletes unreferenced files, and then the oldest files until the rest fit in the quota. It spares the
+// files that have just been added, which might otherwise be the first to go.
+func (s *fileStore) prune(added ...File) {
 	s.accounting.Lock()
 	defer s.accounting.Unlock()
 	files := s.list()
 	total := totalSize(files)
+	isAdded := map[string]bool{}
+	for _, f := range added {
+		isAdded[f.SHA256] = true
+	}
+	files = slices.DeleteFunc(files, func(f storedFile) bool { return isAdded[f.Name()] })
 	total -= s.evict(files, total-s.quota)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -284,12 +290,12 @@ func (s *fileStore) prune() {
 }
 
 // pruneIfFull is like prune, but does not read the directory unless the quota may be exceeded.
-func (s *fileStore) pruneIfFull() {
+func (s *fileStore) pruneIfFull(added ...File) {
 	s.mu.Lock()
 	isFull := s.used > s.quota
 	s.mu.Unlock()
 	if isFull {
-		s.prune()
+		s.prune(added...)
 	}
 }
 

@@ -82,14 +82,22 @@ func (c *Chat) openBox() {
 	c.box = box
 }
 
+// checkOutbox returns an error unless a seat may queue count more whispers.
+func (c *Chat) checkOutbox(from Address, count int) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	waiting := c.outbox.count(func(e *entry) bool { return e.From == from })
+	if waiting+count > maxWaiting {
+		return fmt.Errorf("%d of your whispers are undelivered, and the limit is %d: wait until some have arrived", waiting, maxWaiting)
+	}
+	return nil
+}
+
 // postWhisper queues a whisper to another chat. isPersistent means that the receiver keeps its ID across
 // restarts.
 func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) error {
-	c.mu.Lock()
-	waiting := c.outbox.count(func(other *entry) bool { return other.From == e.From })
-	c.mu.Unlock()
-	if waiting >= maxWaiting {
-		return fmt.Errorf("%d of your whispers are undelivered: wait until some have arrived", waiting)
+	if err := c.checkOutbox(e.From, 1); err != nil {
+		return err
 	}
 	life := transientLifetime
 	if isPersistent {

@@ -121,6 +121,8 @@ func (s *fileStore) register(u *Upload) error {
 		return errEnded
 	case st != nil && len(st.uploads) >= MaxBatch:
 		return fmt.Errorf("%w: send up to %d files at a time", ErrNoSpace, MaxBatch)
+	case guest == "" && st.bytes()+u.size > s.quota:
+		return fmt.Errorf("%w: send up to %s at a time, or use zyre publish", ErrNoSpace, sizeText(s.quota))
 	case guest == "":
 	case st.bytes()+u.size > s.limits.guestQuota():
 		return fmt.Errorf("%w: a guest can upload up to %s at a time", ErrNoSpace, sizeText(s.limits.guestQuota()))

@@ -270,8 +270,9 @@ func TestPruningSparesPinnedAndStagedFiles(t *testing.T) {
 	f.files.prune()
 	wantEqual(t, "upload of an earlier run", f.files.exists("left"+uploadSuffix), false)
 
-	f.files.quota = 0
 	f.must(f.host.Attach(t.Context(), FirstRoom, "evicted", strings.NewReader("c")))
+	f.files.quota = 0
+	f.files.prune()
 	wantEqual(t, "files", len(f.storedNames()), 2)
 	wantEqual(t, "kept", f.files.exists(pinned.SHA256) && f.files.exists(u.ID()+uploadSuffix), true)
 	_, err = f.Pin(f.want(FirstRoom, "", "")[1].File)

@@ -181,8 +181,16 @@ test("ann invites a guest, and gets a hint on her own guest link", async () => {
   await close(own);
   await own.getByText("Mia has joined as your guest.").waitFor();
   await shootBoth("notice");
-  await button(own, "Hide this notice").click();
+  const sam = await visit(browser, guestLink, android);
+  await join(sam, "Sam");
   await own.getByText("Mia has joined as your guest.").waitFor({ state: "detached" });
+  await sam.close();
+  await button(own, "Hide this notice").click();
+  await own.getByText("Sam has joined as your guest.").waitFor({ state: "detached" });
+  await tool(own, "Guests");
+  await button(own, "Dismiss Sam").click();
+  await button(own, "Dismiss Sam").waitFor({ state: "detached" });
+  await close(own);
 });
 
 test("ann's phone chats as ann, but manages nothing", async () => {

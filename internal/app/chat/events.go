@@ -39,7 +39,7 @@ func (c *Session) handleEvent(ev *talk.Event) {
 	case talk.Recalled:
 		c.onRecalled(ev.Room, ev.Messages)
 	case talk.Notice:
-		c.notify(ev.Text)
+		c.onNotice(ev)
 	case talk.Taken:
 		c.onTaken(ev)
 	case talk.OfNode:

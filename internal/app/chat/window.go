@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
@@ -68,6 +69,16 @@ func (c *Session) notify(text string) {
 	}
 }
 
+// onNotice shows a notice from the conversation.
+func (c *Session) onNotice(ev *talk.Event) {
+	if !ev.IsRoutine || c.window == nil {
+		c.notify(ev.Text)
+		return
+	}
+	c.display.Note(console.Escape(ev.Text))
+	c.window.NotifyRoutine(ev.Text)
+}
+
 // controls implements web.Controls. It runs each change on the session's event loop.
 type controls struct {
 	session *Session
@@ -94,7 +105,7 @@ func (w *controls) Join(room string) (string, error) {
 		if c.hasRoom(room) {
 			return nil
 		}
-		if err := c.talk.Join(room); err != nil {
+		if err := c.talk.AddRoom(room); err != nil {
 			return err
 		}
 		if c.room == "" && !c.isPiped {

@@ -285,7 +285,7 @@ func (c *Chat) historyDir() string {
 	return c.Dir()
 }
 
-// Rooms returns the rooms of the chat, most recently joined first.
+// Rooms returns the rooms of the chat, starting with the one that was last passed to Join.
 func (c *Chat) Rooms() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -293,7 +293,13 @@ func (c *Chat) Rooms() []string {
 }
 
 // Join enters a room, and makes it the first of Rooms.
-func (c *Chat) Join(room string) error {
+func (c *Chat) Join(room string) error { return c.join(room, true) }
+
+// AddRoom is like Join, but does not change which room is first. New guests start in the first room, and so
+// does the terminal after a restart.
+func (c *Chat) AddRoom(room string) error { return c.join(room, false) }
+
+func (c *Chat) join(room string, makeFirst bool) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isNew := !slices.Contains(c.joined, room)
@@ -303,7 +309,10 @@ func (c *Chat) Join(room string) error {
 	if err := c.node.Join(room); err != nil {
 		return err
 	}
-	c.joined = unique(append([]string{room}, c.joined...))
+	if makeFirst {
+		c.joined = slices.Insert(slices.Clone(c.joined), 0, room)
+	}
+	c.joined = unique(append(c.joined, room))
 	c.profileChanged()
 	c.emit(Event{Kind: PeopleChanged})
 	if isNew {

@@ -96,3 +96,12 @@ func TestAGuestOfAnEarlierReleaseKeepsTheirBrowser(t *testing.T) {
 	wantEqual(t, "seat", seat.Self().Name, "Mia")
 	wantEqual(t, "devices", len(f.devices), 1)
 }
+
+func TestANewGuestIsRoutineButANewDeviceIsNot(t *testing.T) {
+	f := newFixture(t)
+	f.admit(miaID, "Mia")
+	f.must(f.host.AddDevice(deviceID(0), "Safari on iPhone"))
+	notices := f.take(Notice)
+	wantEqual(t, "notice", notices[0].Text, "Mia has joined as your guest.")
+	wantEqual(t, "routine", [2]bool{notices[0].IsRoutine, notices[1].IsRoutine}, [2]bool{true, false})
+}

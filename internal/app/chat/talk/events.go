@@ -43,6 +43,8 @@ type Event struct {
 	Who      Who
 	Node     *zyre.Event
 	ToInbox  bool // for Taken: their inbox has fetched it
+
+	IsRoutine bool // for Notice: it is frequent, and requires no action
 }
 
 // maxQueued is the capacity of a Watcher. When it is reached, the host's watcher applies backpressure, and

@@ -121,7 +121,7 @@ func (c *Chat) Admit(id, name string) (*Seat, error) {
 	}
 	c.guests[id] = s
 	c.link(Device{ID: id, Guest: id, Added: c.now()})
-	c.notice("%s has joined as your guest.", s.name)
+	c.emitToHost(Event{Kind: Notice, Text: s.name + " has joined as your guest.", IsRoutine: true})
 	return s, nil
 }
 

@@ -103,3 +103,19 @@ func TestReadingInTheWindowClearsTheHostsMarks(t *testing.T) {
 	wantEqual(t, "unread from Tom", summaries[tom.self.Conversation].Unread, 0)
 	wantEqual(t, "unread from Mia", summaries[mia.self.Conversation].Unread, 1)
 }
+
+func TestRoutineNoticesDisplaceNoWarning(t *testing.T) {
+	w, _ := startWindow(t, startServer(t))
+	ann := openWindow(t, w)
+	for _, text := range []string{"a", "b", "c"} {
+		w.Notify(text)
+		w.NotifyRoutine(text + "\x1b")
+	}
+	ann.await(func(f frame) bool {
+		return f.Presence != nil && strings.Join(f.Presence.Owner.Notices, " ") == `a b c c\x1b`
+	})
+	ann.must("dismissNotice", "b")
+	wantEqual(t, "notices", strings.Join(w.view().Notices, " "), `a c c\x1b`)
+	ann.must("dismissNotice", `c\x1b`)
+	wantEqual(t, "notices", strings.Join(w.view().Notices, " "), "a c")
+}

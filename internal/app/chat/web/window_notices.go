@@ -12,14 +12,25 @@ const maxNotices = 3
 
 // A noticeLog holds the notices that the host has not dismissed, oldest first.
 type noticeLog struct {
-	mu    sync.Mutex
-	texts []string
+	mu      sync.Mutex
+	texts   []string
+	routine string // the latest routine notice, which is kept apart so that it displaces no warning
 }
 
 func (l *noticeLog) list() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Clone(l.texts)
+	texts := slices.Clone(l.texts)
+	if l.routine != "" {
+		texts = append(texts, l.routine)
+	}
+	return texts
+}
+
+func (l *noticeLog) setRoutine(text string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.routine = text
 }
 
 func (l *noticeLog) add(text string) {
@@ -34,11 +45,20 @@ func (l *noticeLog) remove(text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.texts = slices.DeleteFunc(l.texts, func(other string) bool { return other == text })
+	if l.routine == text {
+		l.routine = ""
+	}
 }
 
 // Notify shows a notice in the window until the host dismisses it.
 func (w *Window) Notify(text string) {
 	w.notices.add(safetext.Line(text))
+	w.Refresh()
+}
+
+// NotifyRoutine is like Notify, but replaces the previous routine notice, and no other.
+func (w *Window) NotifyRoutine(text string) {
+	w.notices.setRoutine(safetext.Line(text))
 	w.Refresh()
 }
 

@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -40,6 +41,9 @@ func stage(seat *talk.Seat, specs []fileSpec) (*transfer, error) {
 		u, err := seat.Stage(spec.Name, spec.Size)
 		if err != nil {
 			t.discard()
+			if len(t.uploads) > 0 && errors.Is(err, talk.ErrNoSpace) {
+				err = fmt.Errorf("only %d of the %d files would fit: %w", len(t.uploads), len(specs), err)
+			}
 			return nil, err
 		}
 		t.uploads = append(t.uploads, u)

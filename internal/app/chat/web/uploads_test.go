@@ -225,3 +225,11 @@ func TestRetriesDoNotRestartATransfer(t *testing.T) {
 	b.do("GET", "/api/uploads/k", "").want(http.StatusTooManyRequests, "many files")
 	b.do("GET", "/api/batches/0", "").want(http.StatusTooManyRequests, "many files")
 }
+
+func TestARefusalSaysHowManyFilesWouldFit(t *testing.T) {
+	b := joined(t, startServer(t), "Mia")
+	b.announce("first", make([]fileSpec, talk.MaxBatch-1)...).want(http.StatusOK, "offsets")
+	b.announce("k", make([]fileSpec, 2)...).want(http.StatusInsufficientStorage, "Only 1 of the 2 files would fit: not enough space")
+	b.announce("last", fileSpec{}).want(http.StatusOK, "offsets")
+	b.announce("k", make([]fileSpec, 2)...).want(http.StatusInsufficientStorage, "Not enough space")
+}

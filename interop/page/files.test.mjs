@@ -121,11 +121,14 @@ test("an album of 30 photos costs under 2 MB, and is saved without locations", a
 test("a folder is one card, whether it is picked or dropped", async () => {
   const scans = Array.from({ length: 150 }, (_, i) => `Move/scans/page ${i + 1}.txt`);
   const names = ["Move/empty.txt", "Move/plan für März.txt", ...scans];
-  for (const name of [...names, "Move/.DS_Store"]) write(name, name.includes("empty") ? "" : name);
+  for (const name of [...names, "Move/.DS_Store", "Move/.git/config"]) write(name, name.includes("empty") ? "" : name);
   await say(mia, "Here are the papers.");
   await button(mia, "Folder and photo options").click();
   await shoot(mia, "options");
   await pick(mia, path.join(dir, "Move"), "Send a folder");
+  await mia.getByText("Hidden files are left out, such as Move/.git/config.").waitFor();
+  await shoot(mia, "hidden");
+  await button(mia, /^OK$/).click();
   await sees(bob, "152 files");
   await bob.reload();
   await sees(bob, "152 files");
@@ -138,7 +141,9 @@ test("a folder is one card, whether it is picked or dropped", async () => {
 
   write("Keys/door/list.txt", "third floor");
   write("Keys/spare.txt", "drawer");
+  write("Keys/door/.env", "secret");
   await drop(bob, [path.join(dir, "Keys")]);
+  await bob.getByText("Hidden files are left out, such as Keys/door/.env.").waitFor();
   await row(mia, "Keys").getByText("2 files").waitFor();
   await drop(bob, [write("a.jpg", photos[0]), write("b.jpg", photos[1]), write("Budget.xlsx", "numbers")]);
   await until(async () => (await loaded(row(mia, "Budget.xlsx").locator("img"))) === 2, () => "a mixed set");

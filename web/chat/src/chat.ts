@@ -131,6 +131,7 @@ export class Chat {
   attach(selection: Selection) {
     const conversation = this.prepareToSend();
     if (conversation) {
+      this.outbox.setHidden(selection.hidden);
       this.outbox.addFiles(conversation, selection.files, objectionTo(selection, this.presence?.maxFile ?? 0));
     }
   }

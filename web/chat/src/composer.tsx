@@ -3,7 +3,7 @@ import { isWhisper, type Presence } from "./api";
 import type { Chat } from "./chat";
 import { useMedia } from "./hooks";
 import { Icon } from "./icon";
-import { FilePicker, LocationNotice, Pasted } from "./picker";
+import { FilePicker, HiddenNotice, LocationNotice, Pasted } from "./picker";
 import { readSelection, type Selection, selectionOf } from "./picking";
 import { isWhisperCommand } from "./words";
 
@@ -73,6 +73,7 @@ export function Composer(props: Props) {
       {isTooLong && <TooLong {...props} text={text} onDone={() => setText("")} />}
       {longPaste !== "" && <TooLong {...props} text={longPaste} onDone={() => setLongPaste("")} />}
       <LocationNotice chat={chat} />
+      <HiddenNotice chat={chat} />
       <form onSubmit={send}>
         <FilePicker chat={chat} />
         <textarea

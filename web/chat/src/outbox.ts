@@ -32,6 +32,8 @@ export class Outbox {
   textDelay?: string;
   /** keepsLocation is deliberately forgotten with the page, so that nobody leaves it on by mistake. */
   keepsLocation = false;
+  /** hidden is an example of what the latest selection has left out, until the user dismisses it. */
+  hidden?: string;
   private isSendingTexts = false;
   private isSendingFiles = false;
   /** wake ends the delay before the next attempt to send files. */
@@ -81,6 +83,11 @@ export class Outbox {
         transfer.location = "remove";
       }
     }
+    this.onChange();
+  }
+
+  setHidden(path?: string) {
+    this.hidden = path;
     this.onChange();
   }
 

@@ -6,6 +6,7 @@ import { Dialog } from "./dialog";
 import { Icon, IconButton } from "./icon";
 import { type Selection, selectionOf } from "./picking";
 import { summarize } from "./summary";
+import { escaped } from "./words";
 
 export function FilePicker({ chat }: { chat: Chat }) {
   const files = useRef<HTMLInputElement>(null);
@@ -60,6 +61,21 @@ export function LocationNotice({ chat }: { chat: Chat }) {
       <p>Photos keep their location.</p>
       <button type="button" class="button" onClick={() => chat.outbox.keepLocation(false)}>
         Remove it
+      </button>
+    </div>
+  ) : null;
+}
+
+/** HiddenNotice reports that a folder is sent without its hidden files. */
+export function HiddenNotice({ chat }: { chat: Chat }) {
+  const { hidden } = chat.outbox;
+  return hidden ? (
+    <div class="objection located" role="status">
+      <p>
+        Hidden files are left out, such as <bdi>{escaped(hidden)}</bdi>.
+      </p>
+      <button type="button" class="button" onClick={() => chat.outbox.setHidden(undefined)}>
+        OK
       </button>
     </div>
   ) : null;

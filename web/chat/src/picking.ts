@@ -7,51 +7,65 @@ export const maxBatch = 1000;
 export type Picked = { path: string; file: File };
 
 /** A Selection is the result of one action. With a failure, it cannot be sent. */
-export type Selection = { files: Picked[]; failure?: string };
+export type Selection = {
+  files: Picked[];
+  failure?: string;
+  /** hidden is the path of one of the hidden files or folders that were left out. */
+  hidden?: string;
+};
 
 /** clutter matches the files that file managers create and hide. */
 const clutter = /\/(\.DS_Store|Thumbs\.db|desktop\.ini)$/;
+
+/** isHidden reports whether a path is hidden within the chosen folder. Such files, like .env, often contain secrets. */
+const isHidden = (path: string) => path.includes("/.") && !clutter.test(path);
 
 const byPath = new Intl.Collator(undefined, { numeric: true });
 
 /** arranged sorts the content of folders, which browsers list in no fixed order. Loose files keep the user's order. */
 function arranged(files: Picked[]): Picked[] {
   const hasFolder = files.some(({ path }) => path.includes("/"));
-  const wanted = files.filter(({ path }) => !clutter.test(path));
+  const wanted = files.filter(({ path }) => !clutter.test(path) && !isHidden(path));
   return hasFolder ? wanted.sort((a, b) => byPath.compare(a.path, b.path)) : wanted;
 }
 
 export function selectionOf(files: Iterable<File>): Selection {
-  return { files: arranged([...files].map((file) => ({ path: file.webkitRelativePath || file.name, file }))) };
+  const picked = [...files].map((file) => ({ path: file.webkitRelativePath || file.name, file }));
+  return { files: arranged(picked), hidden: picked.map(({ path }) => path).find(isHidden) };
 }
 
 /** readSelection lists dropped or pasted files and folders. Call it during the event, after which data is empty. */
 export async function readSelection(data: DataTransfer): Promise<Selection> {
   const items = [...data.items].filter((item) => item.kind === "file");
   const roots = items.map((item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }));
-  const files: Picked[] = [];
+  const selection: Selection = { files: [] };
   try {
     for (const { entry, file } of roots) {
       if (entry?.isDirectory) {
-        await collect(entry, files);
+        await collect(entry, selection);
       } else if (file) {
-        files.push({ path: file.name, file });
+        selection.files.push({ path: file.name, file });
       }
     }
   } catch {
-    return { files, failure: "The browser cannot read everything in this folder." };
+    return { ...selection, failure: "The browser cannot read everything in this folder." };
   }
-  return { files: arranged(files) };
+  return { ...selection, files: arranged(selection.files) };
 }
 
 /** collect adds the files below an entry. It stops once there are too many, because the tree may be a whole disk. */
-async function collect(entry: FileSystemEntry, files: Picked[]) {
-  if (files.length > maxBatch || clutter.test(entry.fullPath)) {
+async function collect(entry: FileSystemEntry, selection: Selection) {
+  const path = entry.fullPath.slice(1);
+  if (selection.files.length > maxBatch || clutter.test(path)) {
+    return;
+  }
+  if (isHidden(path)) {
+    selection.hidden ??= path;
     return;
   }
   if (entry.isFile) {
     const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject));
-    files.push({ path: entry.fullPath.slice(1), file });
+    selection.files.push({ path, file });
     return;
   }
   const reader = (entry as FileSystemDirectoryEntry).createReader();
@@ -61,7 +75,7 @@ async function collect(entry: FileSystemEntry, files: Picked[]) {
       return;
     }
     for (const child of children) {
-      await collect(child, files);
+      await collect(child, selection);
     }
   }
 }

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Tests the live page of a collector and the page of a chat in a browser. Needs Go, node, npm,
-# Chromium and tmux. If one of the last two is missing, root on Debian installs it.
+# Chromium, tmux and unzip. If one of the last three is missing, root on Debian installs it.
 #   interop/page/run.sh            tests
 #   SCREENSHOTS=DIR interop/page/run.sh
-#   NODES="5 40 150" interop/page/run.sh   with 150 real nodes too, which need an idle computer
+#   NODES="5 40 150" interop/page/run.sh   with 150 real nodes too, which need an idle machine
 #   OFFLINE=60 interop/page/run.sh chat    only the chat, with a guest who is offline for 60 s
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -19,7 +19,7 @@ install() {
 	apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
 }
 
-[[ ${1:-chat} == chat ]] || fail "$1: want no argument, or chat"
+[[ ${1:-chat} == chat ]] || fail "unknown argument $1: pass chat, or nothing"
 for tool in go node npm; do
 	command -v "$tool" >/dev/null || fail "$tool is missing: install it first"
 done

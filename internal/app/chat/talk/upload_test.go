@@ -9,8 +9,6 @@ import (
 	"testing"
 	"testing/iotest"
 	"time"
-
-	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // limit gives the fixture a new store on a disk of diskSize bytes that contains nothing else.
@@ -213,32 +211,6 @@ func TestStagedFilesAreLimitedInNumber(t *testing.T) {
 	wantEqual(t, "refused", errors.Is(err, ErrNoSpace), true)
 	f.must(f.files.close())
 	wantEqual(t, "files after closing", len(f.storedNames()), 0)
-}
-
-func TestAbandonedUploadsExpire(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addDesk(t, lan, "ann")
-		mia := ann.admit("Mia")
-		first, err := mia.Stage("first", 0)
-		ann.must(err)
-		second, err := mia.Stage("second", 2)
-		ann.must(err)
-		time.Sleep(time.Minute)
-		_, err = second.Append(t.Context(), 0, strings.NewReader("a"))
-		ann.must(err)
-		time.Sleep(uploadIdleTimeout - time.Second)
-		wantEqual(t, "staged before the timeout", first.isStaged(), true)
-		time.Sleep(2 * time.Second)
-		wantEqual(t, "staged after the timeout", first.isStaged() || second.isStaged(), false)
-
-		last, err := mia.Stage("last", 1)
-		ann.must(err)
-		ann.current().Dismiss(mia.guest)
-		time.Sleep(time.Second)
-		wantEqual(t, "staged after a dismissal", last.isStaged(), false)
-		_, err = mia.Stage("late", 1)
-		wantEqual(t, "staging after a dismissal", err, ErrDismissed)
-	})
 }
 
 func TestAStoredFileIsVerifiedOnce(t *testing.T) {

@@ -186,7 +186,7 @@ func TestKnownFilesThatAreRefused(t *testing.T) {
 		{good[:40], "line 1"},
 		{id + "\n", "line 1"},
 		{"\x00\x01\x02", "odd number of bytes"},
-		{good + id + " " + key + " Jos\xe9\n", "line 2 has the byte 0xe9"},
+		{good + id + " " + key + " Jos\xe9\n", "line 2 contains the byte 0xe9"},
 		{strings.Repeat("#", maxKnownFile+1), "more than 4194304 bytes"},
 	} {
 		file := filepath.Join(t.TempDir(), "known")

@@ -1,6 +1,5 @@
-// Package savefile writes files whose path a user chose. It changes the content
-// and leaves alone what the user set up around it: links, mode, owner, devices
-// and named pipes.
+// Package savefile writes files at paths that a user chose. It replaces the content, but preserves what
+// the user set up: symbolic links, mode, owner, devices and named pipes.
 package savefile
 
 import (
@@ -18,21 +17,21 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
-// tempPrefix begins the name of the file that becomes the new content. Programs that
-// read a folder of keys skip names that begin with a dot.
+// tempPrefix begins the name of the temporary file for the new content. The leading dot makes programs
+// that read a key directory skip it.
 const tempPrefix = ".zyre-save-"
 
-// maxLinks is how many symbolic links in a row are followed.
+// maxLinks is the maximum length of a chain of symbolic links.
 const maxLinks = 40
 
-// Write gives the file at path the content that write produces.
+// Write replaces the content of the file at path with the output of write.
 //
-//   - A symbolic link stays, and the file that it leads to is written.
-//   - A regular file keeps its mode and owner. Readers see the old content or the
-//     new one, never a part, and after an error the old content is still there.
-//   - Where a file can't be replaced, because its folder is read-only, its owner is
-//     another user or it is mounted by itself, the new content is copied into it.
-//   - A device, a named pipe or a descriptor such as /dev/stdout gets the content
+//   - A symbolic link is preserved, and its target is written.
+//   - A regular file keeps its mode and owner. The replacement is atomic, and after
+//     an error the old content is intact.
+//   - If the file can't be replaced, because its directory is read-only, it belongs to
+//     another user or it is a mount point, it is overwritten in place.
+//   - A device, a named pipe or a descriptor such as /dev/stdout receives the content
 //     as it is produced.
 //   - A new file gets the mode perm before umask.
 //
@@ -41,7 +40,7 @@ func Write(path string, perm fs.FileMode, write func(io.Writer) error) error {
 	info, err := os.Stat(path)
 	switch {
 	case err == nil && info.IsDir():
-		return &fs.PathError{Op: "write", Path: path, Err: errors.New("it is a folder: want a file")}
+		return &fs.PathError{Op: "write", Path: path, Err: errors.New("it is a directory: expected a file")}
 	case err == nil && !info.Mode().IsRegular():
 		return stream(path, os.O_WRONLY, write)
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
@@ -65,10 +64,9 @@ func Bytes(path string, perm fs.FileMode, content []byte) error {
 	})
 }
 
-// Create makes a file with the mode perm before umask: all of it or nothing, and only
-// once if several processes try. If there is one, it stays, and the error matches
-// fs.ErrExist. A symbolic link that leads to no file stays too, and the file is made
-// where it leads.
+// Create atomically creates a file with the mode perm before umask. If several processes try, only one
+// succeeds. An existing file is left unchanged, and the error matches fs.ErrExist. If path is a
+// dangling symbolic link, Create creates its target.
 func Create(path string, perm fs.FileMode, content []byte) error {
 	target, err := follow(path)
 	if err != nil {
@@ -78,9 +76,9 @@ func Create(path string, perm fs.FileMode, content []byte) error {
 	if err != nil {
 		return &fs.PathError{Op: "create", Path: path, Err: errors.Unwrap(err)}
 	}
-	defer os.Remove(temp.Name()) // the content has another name by now
+	defer os.Remove(temp.Name()) // on success, the content is linked under its final name
 	if err := finish(temp, content); err != nil {
-		return named(err, temp.Name(), path)
+		return withPath(err, temp.Name(), path)
 	}
 	err = os.Link(temp.Name(), target)
 	if errors.Is(err, fs.ErrExist) {
@@ -89,8 +87,8 @@ func Create(path string, perm fs.FileMode, content []byte) error {
 	if err == nil {
 		return FlushName(target)
 	}
-	// A file system without hard links. A rename would replace a file that another
-	// process has created meanwhile.
+	// The file system has no hard links. A rename is not safe, because it would replace a file that
+	// another process has just created.
 	f, err := os.OpenFile(target, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err
@@ -101,14 +99,14 @@ func Create(path string, perm fs.FileMode, content []byte) error {
 	return FlushName(target)
 }
 
-// finish gives a new file its content and closes it.
+// finish writes, syncs and closes a new file.
 func finish(f *os.File, content []byte) error {
 	_, err := f.Write(content)
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-// Check returns an error if Write can't write to path now, for a program that has its
-// content much later. It changes nothing.
+// Check returns an error if Write would fail for path. It lets a program fail early, before it has
+// produced the content. It changes nothing.
 func Check(path string) error {
 	info, err := os.Stat(path)
 	if err == nil && !info.Mode().IsRegular() && !info.IsDir() {
@@ -132,7 +130,7 @@ func Check(path string) error {
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
 
-// stream writes straight into what is at path.
+// stream writes directly to path, without a temporary file.
 func stream(path string, flag int, write func(io.Writer) error) error {
 	f, err := os.OpenFile(path, flag, 0)
 	if err != nil {
@@ -141,13 +139,13 @@ func stream(path string, flag int, write func(io.Writer) error) error {
 	return errors.Join(fill(f, write), f.Close())
 }
 
-// follow returns the path that symbolic links lead to, whether a file is there or
-// not. The links of a process's descriptors are not followed.
+// follow resolves symbolic links, even if the final target does not exist. It does not follow the links
+// that represent a process's file descriptors.
 func follow(path string) (string, error) {
 	for range maxLinks {
 		to, err := os.Readlink(path)
 		if err != nil || isDescriptor(path) {
-			return path, nil // no link, or nothing there
+			return path, nil // not a link, or missing
 		}
 		if !filepath.IsAbs(to) {
 			// Not filepath.Join: it would drop "x/..", which differs if x is a link.
@@ -159,22 +157,22 @@ func follow(path string) (string, error) {
 }
 
 // Replaces reports whether a second Write to path replaces the first. A device, a named pipe or a
-// descriptor would get both.
+// descriptor would receive both.
 func Replaces(path string) bool {
 	target, err := Store(path)
 	return err == nil && !isDescriptor(target)
 }
 
-// isDescriptor reports whether path stands for an open file of a process.
+// isDescriptor reports whether path refers to a process's file descriptor.
 func isDescriptor(path string) bool {
 	return strings.HasPrefix(path, "/proc/") || strings.HasPrefix(path, "/dev/fd/")
 }
 
-// replace writes the new content beside the file and renames it, or copies it into
-// the file if that is not possible. old is nil if there is no file yet.
+// replace writes the new content to a temporary file and renames that to path, or overwrites path in
+// place if renaming is not possible. old is nil if the file does not exist yet.
 func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Writer) error) error {
 	if old != nil {
-		perm = 0o600 // until like: the old content may be secret
+		perm = 0o600 // until copyOwnerAndMode runs, because the content may be secret
 	}
 	temp, err := createTemp(filepath.Dir(path), perm)
 	beside := err == nil
@@ -186,9 +184,9 @@ func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Write
 	}
 	err = errors.Join(fill(temp, write), temp.Close())
 	if err != nil {
-		return errors.Join(named(err, temp.Name(), path), os.Remove(temp.Name()))
+		return errors.Join(withPath(err, temp.Name(), path), os.Remove(temp.Name()))
 	}
-	if beside && like(temp.Name(), old) == nil && os.Rename(temp.Name(), path) == nil {
+	if beside && copyOwnerAndMode(temp.Name(), old) == nil && os.Rename(temp.Name(), path) == nil {
 		return FlushName(path)
 	}
 	return copyInto(path, temp.Name())
@@ -199,8 +197,8 @@ func createTemp(dir string, perm fs.FileMode) (*os.File, error) {
 	return os.OpenFile(filepath.Join(dir, tempPrefix+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 }
 
-// named lets an error about the file temp name path, which the user knows.
-func named(err error, temp, path string) error {
+// withPath replaces the temporary file's name in an error with path, which the user knows.
+func withPath(err error, temp, path string) error {
 	if failed := (*fs.PathError)(nil); errors.As(err, &failed) && failed.Path == temp {
 		failed.Path = path
 	}
@@ -219,21 +217,20 @@ func fill(f *os.File, write func(io.Writer) error) error {
 	return f.Sync()
 }
 
-// like gives a new file the owner and the mode of the one that it replaces, or nothing if
-// old is nil.
-func like(path string, old fs.FileInfo) error {
+// copyOwnerAndMode gives a new file the owner and mode of old. It does nothing if old is nil.
+func copyOwnerAndMode(path string, old fs.FileInfo) error {
 	if old == nil {
 		return nil
 	}
-	// The owner comes first: a change of owner clears bits of the mode.
+	// Set the owner first, because chown clears mode bits.
 	if err := takeOwner(path, old); err != nil {
 		return err
 	}
 	return os.Chmod(path, old.Mode())
 }
 
-// copyInto overwrites the file at path with the content of temp and removes temp. If
-// that fails halfway, temp stays and the error names it.
+// copyInto overwrites the file at path with the content of temp, and removes temp. If the copy fails
+// partway, temp is kept and the error includes its path.
 func copyInto(path, temp string) error {
 	to, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {
@@ -248,13 +245,13 @@ func copyInto(path, temp string) error {
 		err = to.Truncate(size)
 	}
 	if err = errors.Join(err, to.Sync(), to.Close(), from.Close()); err != nil {
-		return fmt.Errorf("%s is written in part, and its new content is in %s: %w", path, temp, err)
+		return fmt.Errorf("%s was only partly written, and its new content is in %s: %w", path, temp, err)
 	}
 	return os.Remove(temp)
 }
 
-// FlushName makes the name of a file survive a power cut. It reports only a failing disk, because
-// network and FUSE file systems reject the flush of a directory with all kinds of errors.
+// FlushName syncs the directory entry of a file, so that it survives a power failure. It reports only
+// I/O errors, because network and FUSE file systems reject a directory sync with all kinds of errors.
 func FlushName(path string) error {
 	if err := durable.FlushDir(filepath.Dir(path)); errors.Is(err, syscall.EIO) {
 		return fmt.Errorf("%s was written, but may be lost in a power cut: %w", path, err)

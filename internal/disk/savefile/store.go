@@ -8,14 +8,14 @@ import (
 	"path/filepath"
 )
 
-// Store returns the absolute path of the file in which a program keeps its state, behind all symbolic
-// links: files beside it, such as a lock, belong there. The file may be missing. Anything
-// but a regular file is an error.
+// Store returns the absolute path of a program's state file, with symbolic links followed, so that
+// related files such as a lock can be placed next to it. The file need not exist, but if it does, it
+// must be a regular file.
 func Store(path string) (string, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return "", fmt.Errorf("%s is not a regular file: want one, or the name of a new one", path)
+		return "", fmt.Errorf("%s is not a regular file: expected an existing file or the name of a new one", path)
 	}
-	path, err := filepath.Abs(path) // the program may change its working folder
+	path, err := filepath.Abs(path) // the program may change its working directory
 	if err != nil {
 		return "", err
 	}
@@ -40,8 +40,8 @@ func Database(path string) (string, error) {
 	return path, f.Close()
 }
 
-// Moved reports whether path no longer names an open file: a user has moved, removed or
-// replaced it, or has mounted another disk.
+// Moved reports whether path no longer refers to an open file, because the file was moved, removed or
+// replaced, or another disk was mounted.
 func Moved(path string, open fs.FileInfo) bool {
 	now, err := os.Stat(path)
 	return errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(now, open)

@@ -18,12 +18,12 @@ var ErrEncoding = errors.New("not a text file in UTF-8")
 // ErrZeros is returned for a file that a power cut has filled with zeros. It matches ErrEncoding.
 var ErrZeros = errtext.New("the file is damaged (it contains zeros, as after a power cut): restore it from a backup", ErrEncoding)
 
-// mark is the byte-order mark. It says nothing about the text, wherever it is:
-// joining two files leaves one in the middle.
+// mark is the byte-order mark. It is ignored anywhere in the text, because concatenating two files
+// leaves one in the middle.
 const mark = "\ufeff"
 
-// Decode returns the text of a file as UTF-8, with "\n" for every line end and
-// without byte-order marks. The error matches ErrEncoding and quotes nothing.
+// Decode converts the content of a file to UTF-8, normalizes line endings to "\n", and removes
+// byte-order marks. An error matches ErrEncoding, and never quotes the text.
 func Decode(data []byte) (string, error) {
 	text, err := toUTF8(data)
 	if err != nil {
@@ -39,8 +39,8 @@ func Decode(data []byte) (string, error) {
 // in UTF-16 or UTF-32 has shorter runs.
 const minZeros = 8
 
-// HasZeroEnd reports whether data begins or ends with a run of zeros, as a file does whose size
-// was stored before a power cut while its blocks were not.
+// HasZeroEnd reports whether data begins or ends with a run of zeros. That happens if a file's size
+// reached the disk before a power failure, but its blocks did not.
 func HasZeroEnd(data []byte) bool {
 	zeros := make([]byte, min(len(data), minZeros))
 	hasRun := bytes.HasPrefix(data, zeros) || bytes.HasSuffix(data, zeros)
@@ -55,18 +55,18 @@ func toUTF8(data []byte) (string, error) {
 		return fromUTF16(data, order)
 	}
 	if i := bytes.IndexByte(data, 0); i >= 0 {
-		return "", fmt.Errorf("%w: line %d has a zero byte: save the file as UTF-8", ErrEncoding, lineAt(data, i))
+		return "", fmt.Errorf("%w: line %d contains a zero byte: save the file as UTF-8", ErrEncoding, lineAt(data, i))
 	}
 	if i := invalidAt(data); i >= 0 {
-		return "", fmt.Errorf("%w: line %d has the byte %#x, as older Windows encodings do: save the file as UTF-8",
+		return "", fmt.Errorf("%w: line %d contains the byte %#x, which suggests a legacy Windows encoding: save the file as UTF-8",
 			ErrEncoding, lineAt(data, i), data[i])
 	}
 	return string(data), nil
 }
 
-// utf16Order returns the byte order of UTF-16, and nil for other encodings. Text
-// without a mark is UTF-16 if one byte of its first character is zero. The mark of
-// UTF-32, which no editor writes by default, ends with two zero bytes.
+// utf16Order returns the byte order if data is UTF-16, and nil otherwise. Text without a byte-order
+// mark is treated as UTF-16 if one byte of its first character is zero. UTF-32, which no editor writes
+// by default, is excluded by the two zero bytes that end its mark.
 func utf16Order(data []byte) binary.ByteOrder {
 	if len(data) < 2 || len(data) >= 4 && data[2] == 0 && data[3] == 0 {
 		return nil
@@ -90,7 +90,7 @@ func fromUTF16(data []byte, order binary.ByteOrder) (string, error) {
 	}
 	text := string(utf16.Decode(units))
 	if strings.ContainsAny(text, "\x00\ufffd") {
-		return "", fmt.Errorf("%w: it looks like UTF-16 but has characters that do not exist: save the file as UTF-8", ErrEncoding)
+		return "", fmt.Errorf("%w: it looks like UTF-16 but contains invalid characters: save the file as UTF-8", ErrEncoding)
 	}
 	return text, nil
 }
@@ -107,5 +107,5 @@ func invalidAt(data []byte) int {
 	return -1
 }
 
-// lineAt returns the number of the line that has the byte at index i.
+// lineAt returns the number of the line that contains the byte at index i.
 func lineAt(data []byte, i int) int { return 1 + bytes.Count(data[:i], []byte("\n")) }

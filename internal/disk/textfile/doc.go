@@ -1,10 +1,9 @@
-// Package textfile reads the text files that people write and save: keys,
-// certificates, IDs, known peers, passphrases, tokens, plans and results.
+// Package textfile reads text files that users edit: keys, certificates, IDs, known peers, passphrases,
+// tokens, plans and results.
 //
-// Editors and shells save the same words in different bytes. Decode accepts
-// UTF-8 with or without a byte-order mark, and UTF-16 as Windows PowerShell and
-// Notepad write it, and it turns every line end into "\n". An encoding that it
-// cannot tell for sure is an error that names the fault and the remedy.
+// Editors and shells encode the same text differently. Decode accepts UTF-8 with or without a
+// byte-order mark, and UTF-16 as written by Windows PowerShell and Notepad, and it normalizes line
+// endings to "\n". If the encoding is ambiguous, the error describes the problem and how to fix it.
 //
 // Decode and Passphrase are pure. Only read.go opens files.
 package textfile

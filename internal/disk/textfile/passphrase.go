@@ -7,11 +7,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Passphrase returns the words of a passphrase in the one form that all ways to
-// type and save them share: UTF-8 in composed characters (NFC), with one blank
-// between words and none around them. Text that is not Unicode is read as Windows-1252,
-// which older editors save in Western Europe and America, and which includes Latin-1.
-// Bytes that are no text stay as they are.
+// Passphrase returns the canonical form of a passphrase, which does not depend on how it was typed or
+// saved: UTF-8 in NFC, trimmed, with single spaces between words. Text that is not Unicode is decoded
+// as Windows-1252, a superset of Latin-1 that older editors use in Western Europe and America. Binary
+// data is returned unchanged.
 func Passphrase(raw string) string {
 	text, _, ok := decodePassphrase(raw)
 	if !ok {
@@ -20,8 +19,7 @@ func Passphrase(raw string) string {
 	return norm.NFC.String(strings.Join(strings.Fields(text), " "))
 }
 
-// Token returns what a token has in common with the same words typed or saved in another
-// way: see Passphrase. A token without words stays as it is.
+// Token normalizes a token like Passphrase, but returns it unchanged if the result would be empty.
 func Token(raw string) string {
 	if words := Passphrase(raw); words != "" {
 		return words
@@ -35,9 +33,9 @@ func IsLegacy(raw string) bool {
 	return legacy
 }
 
-// decodePassphrase returns false for bytes that are no text.
+// decodePassphrase decodes raw. ok is false for binary data.
 func decodePassphrase(raw string) (text string, legacy, ok bool) {
-	for _, end := range []string{"", "\n"} { // UTF-16 may lack its last byte, which looked like a line end
+	for _, end := range []string{"", "\n"} { // UTF-16 may have lost its last byte, which looked like a line ending
 		if text, err := Decode([]byte(raw + end)); err == nil {
 			return text, false, true
 		}
@@ -65,7 +63,7 @@ func decodeWindows1252(raw string) string {
 	return text.String()
 }
 
-// isBinary reports whether a character shows that bytes are no text.
+// isBinary reports whether a character indicates binary data.
 func isBinary(r rune) bool {
 	return r == unicode.ReplacementChar || unicode.IsControl(r) && !unicode.IsSpace(r)
 }

@@ -15,34 +15,33 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// What is wrong with a file, for errors.Is.
+// Errors for use with errors.Is.
 var (
-	// ErrMode is returned if other users can read or write a file and must not.
+	// ErrMode means that a file's permissions give other users too much access.
 	ErrMode = errors.New("open to other users")
-	// ErrSize is returned for a file that is larger than its kind ever is.
+	// ErrSize means that a file exceeds its size limit.
 	ErrSize = errors.New("file too large")
 )
 
-// Access says what other users of the computer must not be able to do with a
-// regular file.
+// Access is the set of permission bits that a regular file must not have.
 type Access fs.FileMode
 
 // The kinds of Access.
 const (
 	Anyone      Access = 0     // a plan or a result
-	OwnerWrites Access = 0o022 // a record that this user alone keeps
+	OwnerWrites Access = 0o022 // a record that only this user maintains
 	GroupWrites Access = 0o002 // a list that administrators share
 	OwnerReads  Access = 0o077 // a secret
 )
 
-// Bytes reads a file of at most limit bytes. Errors name the file.
+// Bytes reads a file of at most limit bytes. Errors include the file's path.
 func Bytes(path string, limit int, access Access) ([]byte, error) {
 	// Without O_NONBLOCK, opening a named pipe would wait for a writer.
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close() // only read
+	defer f.Close() // read-only, so the error does not matter
 	info, err := f.Stat()
 	if err != nil {
 		return nil, err
@@ -55,7 +54,7 @@ func Bytes(path string, limit int, access Access) ([]byte, error) {
 		return nil, err
 	}
 	if len(data) > limit {
-		return nil, errtext.New(fmt.Sprintf("%s has more than %d bytes", path, limit), ErrSize)
+		return nil, errtext.New(fmt.Sprintf("%s is larger than %d bytes", path, limit), ErrSize)
 	}
 	return data, nil
 }
@@ -74,21 +73,21 @@ func Read(path string, limit int, access Access) (string, error) {
 	return text, nil
 }
 
-// leftovers are the ends of names that editors and systems give to files of their own.
+// leftovers are the suffixes of backup and metadata files that editors and systems create.
 var leftovers = []string{"~", ".bak", ".old", ".orig", ".rej", ".swp", ".swo", ".tmp", ".part", ".crdownload", ".dpkg-old",
 	".dpkg-dist", ".rpmsave", ".rpmnew", "thumbs.db", "desktop.ini", "ehthumbs.db"}
 
-// IsLeftover reports whether a file of this name in a folder of text files is none of
-// them: it is hidden, the backup of an editor, or a file of the system.
+// IsLeftover reports whether a file should be skipped when reading a directory of text files, because
+// it is hidden, an editor's backup, or a system file.
 func IsLeftover(name string) bool {
 	lower := strings.ToLower(name)
 	return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "#") && strings.HasSuffix(name, "#") ||
 		slices.ContainsFunc(leftovers, func(end string) bool { return strings.HasSuffix(lower, end) })
 }
 
-// Check returns an error that matches ErrMode if the mode of a regular file or a
-// folder allows others more than access does. Windows has no such modes. It accepts the credentials
-// of a systemd service.
+// Check returns an error that matches ErrMode if a regular file or directory has any of the permission
+// bits in access. It accepts the credentials of a systemd service, and accepts everything on Windows,
+// which has no such modes.
 func Check(path string, info fs.FileInfo, access Access) error {
 	open := info.Mode().Perm() & fs.FileMode(access)
 	if open == 0 || !info.Mode().IsRegular() && !info.IsDir() || runtime.GOOS == "windows" {
@@ -106,7 +105,7 @@ func Check(path string, info fs.FileInfo, access Access) error {
 	}
 	text := fmt.Sprintf("%s has mode %#o, and others can %s it: run chmod %s %[1]s", path, info.Mode().Perm(), verb, remedy)
 	if info.Mode().Perm() == fs.ModePerm && info.Mode().IsRegular() {
-		text += ", or mount its disk with umask=077 if that has no modes, as FAT and exFAT"
+		text += ", or mount the disk with umask=077 if its file system has no permissions (FAT, exFAT)"
 	}
 	return errtext.New(text, ErrMode)
 }

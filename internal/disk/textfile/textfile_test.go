@@ -37,10 +37,10 @@ func TestDecodeReadsWhatEditorsSave(t *testing.T) {
 
 func TestDecodeNamesWhatItCannotRead(t *testing.T) {
 	for name, c := range map[string]struct{ data, want string }{
-		"a Windows code page": {"one\nw\xf6rds", "line 2 has the byte 0xf6, as older Windows encodings do: save the file as UTF-8"},
-		"a zero byte":         {"one\ntwo\x00", "line 2 has a zero byte"},
+		"a Windows code page": {"one\nw\xf6rds", "line 2 contains the byte 0xf6, which suggests a legacy Windows encoding: save the file as UTF-8"},
+		"a zero byte":         {"one\ntwo\x00", "line 2 contains a zero byte"},
 		"half a character":    {encode16(binary.LittleEndian, mark+"one") + "x", "odd number of bytes"},
-		"half a pair":         {"\xff\xfe\x00\xd8", "characters that do not exist"},
+		"half a pair":         {"\xff\xfe\x00\xd8", "invalid characters"},
 		"UTF-32":              {"\xff\xfe\x00\x00a\x00\x00\x00", "zero byte"},
 	} {
 		got, err := Decode([]byte(c.data))
@@ -90,7 +90,7 @@ func TestReadChecksSizeAndMode(t *testing.T) {
 	if got, err := Read(path, 10, OwnerReads); err != nil || got != "words\n" {
 		t.Errorf("%q, %v", got, err)
 	}
-	if _, err := Read(path, 9, OwnerReads); err == nil || !strings.Contains(err.Error(), path+" has more than 9 bytes") {
+	if _, err := Read(path, 9, OwnerReads); err == nil || !strings.Contains(err.Error(), path+" is larger than 9 bytes") {
 		t.Errorf("too long: %v", err)
 	}
 	if runtime.GOOS == "windows" {
@@ -104,7 +104,7 @@ func TestReadChecksSizeAndMode(t *testing.T) {
 		{0o640, OwnerReads, "others can read it: run chmod 600 " + path},
 		{0o620, OwnerWrites, "others can write to it: run chmod 600 " + path},
 		{0o602, GroupWrites, "others can write to it: run chmod o-w " + path},
-		{0o777, OwnerReads, "chmod 600 " + path + ", or mount its disk with umask=077"},
+		{0o777, OwnerReads, "chmod 600 " + path + ", or mount the disk with umask=077"},
 		{0o644, OwnerWrites, ""},
 		{0o664, GroupWrites, ""},
 		{0o666, Anyone, ""},

@@ -4,12 +4,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
 
-// look applies a newer roster from the directory, or rewrites the directory's roster if that is
+// checkDir applies a newer roster from the directory, or rewrites the directory's roster if that is
 // outdated. It returns the error of that write.
-func (x *exchanger) look() error {
+func (x *exchanger) checkDir() error {
 	policy, err := x.Reload()
 	if err != nil {
-		x.warn("the roster in the folder cannot be used: the node keeps the one that it has", "error", err)
+		x.warn("the roster in the directory cannot be used: the node keeps its current roster", "error", err)
 	}
 	if policy != nil {
 		return x.apply()
@@ -36,7 +36,7 @@ func (x *exchanger) takeTexts() {
 			taken, err = x.take(r)
 		}
 		if err != nil {
-			x.warn("a peer has sent a false roster", "peer", x.memberOf(a.from), "error", err)
+			x.warn("a peer sent an invalid roster", "peer", x.memberOf(a.from), "error", err)
 		}
 		if taken {
 			_ = x.apply() // the error is logged, and saving is retried
@@ -63,7 +63,7 @@ func (x *exchanger) apply() error {
 		x.warnConflict("folder", string(x.folder))
 	}
 	if back, gone := r.Undoes(x.current); back != nil || gone != nil {
-		x.warnLocked("the new roster undoes changes, so the owner has signed it on an old one: check zyre roster list", "back", back, "gone", gone)
+		x.warnLocked("the new roster undoes earlier changes, because the owner based it on an outdated one: check zyre roster list", "back", back, "gone", gone)
 	}
 	x.announce(err)
 	return err
@@ -79,7 +79,7 @@ func (x *exchanger) announce(saveError error) {
 func (x *exchanger) saveOrWarn() error {
 	err := x.save()
 	if err != nil {
-		x.warn("the roster cannot be saved: the node uses it until it stops", "serial", x.newest.Serial, "error", err)
+		x.warn("the roster cannot be saved: it stays in effect only until the node stops", "serial", x.newest.Serial, "error", err)
 	}
 	return err
 }

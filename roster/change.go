@@ -40,7 +40,7 @@ func Add(ownerDir, memberDir, name string, roles ...string) error {
 		return err
 	}
 	if err := member.Enter(r); err != nil {
-		return fmt.Errorf("%q is in the roster, but its folder is not complete: %w; add it again with the same folder", name, err)
+		return fmt.Errorf("%q was added to the roster, but its directory is incomplete: %w; add it again with the same directory", name, err)
 	}
 	return nil
 }

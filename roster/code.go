@@ -62,7 +62,7 @@ func parseCode(code string) (secret string, err error) {
 	}, code)
 	for _, r := range clean {
 		if !strings.ContainsRune(alphabet, r) {
-			return "", fmt.Errorf("%w: no code has a %q", ErrCode, r)
+			return "", fmt.Errorf("%w: a code never contains %q", ErrCode, r)
 		}
 	}
 	if len(clean) != secretChars+checkChars {
@@ -70,7 +70,7 @@ func parseCode(code string) (secret string, err error) {
 	}
 	secret = clean[:secretChars]
 	if checkOf(secret) != clean[secretChars:] {
-		return "", fmt.Errorf("%w: compare it with the one that the owner's computer shows", ErrCode)
+		return "", fmt.Errorf("%w: compare it with the code shown on the owner's host", ErrCode)
 	}
 	return secret, nil
 }

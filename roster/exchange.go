@@ -23,14 +23,14 @@ type exchanger struct {
 	store // used only by run
 
 	// Set by Attach.
-	node    *zyre.Node
-	guard   *access.Guard
-	log     *slog.Logger
-	clock   alarm.Clock
-	wake    chan struct{}
-	looks   chan chan<- error // Sync asks run to check the directory, and receives the save error
-	ctx     context.Context   // ends with the node
-	senders sync.WaitGroup
+	node      *zyre.Node
+	guard     *access.Guard
+	log       *slog.Logger
+	clock     alarm.Clock
+	wake      chan struct{}
+	dirChecks chan chan<- error // Sync asks run to check the directory, and receives the save error
+	ctx       context.Context   // ends with the node
+	senders   sync.WaitGroup
 
 	// mu guards the fields below. It is locked after the node's lock.
 	mu       sync.Mutex
@@ -62,7 +62,7 @@ func (x *exchanger) Attach(ref hooks.Ref[zyre.Node], guard *access.Guard) (func(
 	x.log = node.Logger()
 	x.clock = alarm.StartClock()
 	x.wake = make(chan struct{}, 1)
-	x.looks = make(chan chan<- error)
+	x.dirChecks = make(chan chan<- error)
 	x.current = x.newest
 	x.engine = exchange.New(0, versionOf(x.current), len(x.current.Text))
 	x.outboxes = map[zyre.ID]*outbox{}
@@ -163,9 +163,9 @@ func (x *exchanger) run(stop <-chan struct{}) {
 		case <-x.wake:
 		case <-deadline.C:
 		case <-poll:
-			_ = x.look() // the error is logged
-		case result := <-x.looks:
-			result <- x.look()
+			_ = x.checkDir() // the error is logged
+		case result := <-x.dirChecks:
+			result <- x.checkDir()
 		}
 		x.takeTexts()
 		x.confirmMet()

@@ -197,7 +197,7 @@ func TestAMemberCannotForgeARoster(t *testing.T) {
 			must(t, s1.node.Whisper(t.Context(), gw.node.ID(), []byte(exchange.Text), text))
 			time.Sleep(time.Second)
 		}
-		gw.wantLog(t, "false roster")
+		gw.wantLog(t, "invalid roster")
 		if got := serialOf(t, mesh.Dir("gw")); got != genuine.Serial {
 			t.Errorf("the folder has roster %d", got)
 		}

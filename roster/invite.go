@@ -185,7 +185,7 @@ func (in *inviter) await(ctx context.Context, withdraw func()) ([]string, error)
 	case <-ctx.Done():
 		ended = ctx.Err()
 	case <-time.After(InviteTime):
-		ended = errtext.New(fmt.Sprintf("the code was good for %v", InviteTime), context.DeadlineExceeded)
+		ended = errtext.New(fmt.Sprintf("the code expired after %v", InviteTime), context.DeadlineExceeded)
 	}
 	withdraw() // no request runs after this
 	device, failure := in.state()
@@ -193,9 +193,9 @@ func (in *inviter) await(ctx context.Context, withdraw func()) ([]string, error)
 	case failure != nil:
 		return nil, failure
 	case device.IsZero():
-		return nil, fmt.Errorf("no device has joined, and the code is no longer good: %w", ended)
+		return nil, fmt.Errorf("no device has joined, and the code is no longer valid: %w", ended)
 	case ended != nil && len(in.joined) == 0:
-		return nil, fmt.Errorf("%q is in the roster, but has not confirmed that. If its join has failed, invite it again: %w", in.name, ended)
+		return nil, fmt.Errorf("%q was added to the roster but has not confirmed; if it failed to join, invite it again: %w", in.name, ended)
 	}
 	members := append(in.sync(context.WithoutCancel(ctx)), in.name)
 	slices.Sort(members)

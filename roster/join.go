@@ -12,10 +12,11 @@ import (
 )
 
 const (
-	// lookTime is how long Join searches for the inviter. It allows for a round-trip time of one second.
-	lookTime = 12 * time.Second
-	// joinPatience is the idle timeout of a request to the inviter.
-	joinPatience = 30 * time.Second
+	// searchTimeout is how long Join searches for the inviter. It allows for a round-trip time of one
+	// second.
+	searchTimeout = 12 * time.Second
+	// joinTimeout is the idle timeout of a request to the inviter.
+	joinTimeout = 30 * time.Second
 )
 
 // ErrNoInvitation means that the code passed to [Join] has been used or has expired, or that the inviter
@@ -53,10 +54,10 @@ func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity
 	}
 	self, listed := r.Policy.Member(cert.PublicKey())
 	if !listed {
-		return zyre.Identity{}, errors.New("the owner has removed this device again")
+		return zyre.Identity{}, errors.New("the owner has already removed this device")
 	}
 	if err := folder.Enter(r); err != nil {
-		return zyre.Identity{}, fmt.Errorf("the roster cannot be saved: %w; join again while the invitation waits", err)
+		return zyre.Identity{}, fmt.Errorf("the roster cannot be saved: %w; join again while the invitation is still open", err)
 	}
 	// If this is lost, the member's first connection to the owner serves as confirmation.
 	_, _ = mesh.Call(ctx, joinService, []byte(confirm), service.NoWait(), service.Patience(closeTime))
@@ -65,14 +66,14 @@ func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity
 
 // ask finds the inviter, and requests the roster.
 func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
-	looking, cancel := context.WithTimeout(ctx, lookTime)
+	looking, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	if err := mesh.Node().WaitFor(looking, func() bool { return len(mesh.Instances(joinService)) > 0 }); err != nil {
-		err := fmt.Errorf("%w answers: it was used, it has ended, or the owner's computer cannot be reached; "+
-			"where beacons don't reach, use the command with --peer that the invitation shows", ErrNoInvitation)
+		err := fmt.Errorf("%w was found: the code was already used or has expired, or the owner's host is unreachable; "+
+			"if beacons cannot reach it, use the command with --peer that the invitation shows", ErrNoInvitation)
 		return nil, errors.Join(err, ctx.Err())
 	}
-	text, err := mesh.Call(ctx, joinService, []byte(askRoster), service.NoWait(), service.Patience(joinPatience))
+	text, err := mesh.Call(ctx, joinService, []byte(askRoster), service.NoWait(), service.Patience(joinTimeout))
 	failure, isFailure := errors.AsType[*service.Failure](err)
 	switch {
 	case isFailure && failure.Code == codeUsed:
@@ -80,13 +81,13 @@ func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
 	case ctx.Err() != nil && err != nil:
 		return nil, ctx.Err()
 	case isFailure && failure.Code == codeNotSigned:
-		return nil, fmt.Errorf("the owner's computer cannot add this device: %s", failure.Text)
+		return nil, fmt.Errorf("the owner's host cannot add this device: %s", failure.Text)
 	case err != nil:
-		return nil, fmt.Errorf("%w is open: it has ended meanwhile; ask the owner for a new one", ErrNoInvitation)
+		return nil, fmt.Errorf("%w is open: it was closed during the request; ask the owner for a new code", ErrNoInvitation)
 	}
 	r, err := rosterfile.Parse(text)
 	if err != nil {
-		return nil, fmt.Errorf("the roster of the inviter cannot be used: %w", err)
+		return nil, fmt.Errorf("the inviter's roster cannot be used: %w", err)
 	}
 	return r, nil
 }

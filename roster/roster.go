@@ -25,7 +25,7 @@ func Start(ctx context.Context, dir string, cfg zyre.Config) (*zyre.Node, error)
 	}
 	if own := cfg.Security; own != nil {
 		if own.Cert != nil || own.Secret != "" || own.Allow != "" {
-			return nil, errors.New("roster: Config.Security has Cert, Secret or Allow, which the roster replaces")
+			return nil, errors.New("roster: Config.Security must not set Cert, Secret or Allow, because the roster replaces them")
 		}
 		security.Known = own.Known
 		security.Authorize = own.Authorize

@@ -26,7 +26,7 @@ func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
 	if !ok {
 		return nil, errors.New("roster: the node has no roster: start it with roster.Start")
 	}
-	if err := x.lookNow(ctx); err != nil {
+	if err := x.checkDirNow(ctx); err != nil {
 		return []string{x.guard.Self().Name}, err
 	}
 	for {
@@ -37,25 +37,25 @@ func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
 		members = x.names(append(holders.Have, x.guard.Self().Key))
 		if len(holders.Lack) == 0 {
 			if len(holders.Unsaved) > 0 {
-				x.warn("members cannot save the roster, and have it only until they stop", "members", x.names(holders.Unsaved))
+				x.warn("some members cannot save the roster, and will lose it when they stop", "members", x.names(holders.Unsaved))
 			}
-			return members, x.lookNow(context.WithoutCancel(ctx))
+			return members, x.checkDirNow(context.WithoutCancel(ctx))
 		}
 		select {
 		case <-changed:
 		case <-x.ctx.Done():
 			return members, zyre.ErrClosed
 		case <-ctx.Done():
-			return members, fmt.Errorf("no answer about the roster from %s: %w", strings.Join(x.names(holders.Lack), ", "), ctx.Err())
+			return members, fmt.Errorf("no response about the roster from %s: %w", strings.Join(x.names(holders.Lack), ", "), ctx.Err())
 		}
 	}
 }
 
-// lookNow makes run check the directory, and returns the error of saving.
-func (x *exchanger) lookNow(ctx context.Context) error {
+// checkDirNow makes run check the directory, and returns the error of saving.
+func (x *exchanger) checkDirNow(ctx context.Context) error {
 	result := make(chan error, 1)
 	select {
-	case x.looks <- result:
+	case x.dirChecks <- result:
 		return <-result
 	case <-x.ctx.Done():
 		return zyre.ErrClosed

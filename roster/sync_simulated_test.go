@@ -53,7 +53,7 @@ func TestDangerousChangesAreLogged(t *testing.T) {
 	must(t, errors.Join(roster.SetRules(backup, "gw call a"), roster.SetRules(backup, "gw call b")))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		lost := addDevice(lan, "lost", mesh.Config("lost"))
-		for _, step := range []struct{ from, warning string }{{mesh.Dir("owner"), "was removed"}, {backup, "undoes changes"}} {
+		for _, step := range []struct{ from, warning string }{{mesh.Dir("owner"), "was removed"}, {backup, "undoes earlier changes"}} {
 			text, err := os.ReadFile(filepath.Join(step.from, "roster"))
 			must(t, err)
 			must(t, os.WriteFile(filepath.Join(mesh.Dir("lost"), "roster"), text, 0o600))

@@ -5,8 +5,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// FixedPortHeader is set by a member whose inbox will have the same port after a restart. Only
-// such nodes are remembered. The number of a port does not show whether it is ephemeral.
+// FixedPortHeader is set by a member whose inbox keeps its port across restarts. Only the addresses of
+// such nodes are remembered. A header is needed because a port number does not show whether it is
+// ephemeral.
 const FixedPortHeader = "X-ZYRE-FIXED-PORT"
 
 // Address is an endpoint at which a member was dialed successfully.
@@ -18,8 +19,8 @@ type Address struct {
 	Endpoint   zre.Endpoint
 }
 
-// AddressBook stores where other members were reached. Its methods are safe for concurrent use,
-// also by several processes, and may wait for the disk.
+// AddressBook stores the addresses at which other members were reached. Its methods are safe for
+// concurrent use, even by several processes, and may block on disk I/O.
 type AddressBook interface {
 	// Addresses returns the stored addresses. With an error, it returns those that are intact.
 	Addresses() ([]Address, error)

@@ -1,8 +1,7 @@
-// Package access answers two questions about the peers of a secure node: who is this, and
-// may it do that?
+// Package access maps the keys of a secure node's peers to members, and enforces their permissions.
 //
-// A [Policy] has the members and rules of a keyring or a roster at one moment. A [Guard]
-// belongs to one node, knows the key of each peer, and applies the current policy. Layers
-// get it from [Of], and ask [Guard.Check]. A node without security has a nil guard, which
-// allows everything.
+// A [Policy] is an immutable snapshot of the members and rules of a keyring or roster. A [Guard]
+// belongs to one node, tracks the key of each peer, and applies the current policy. Layers obtain it
+// from hooks.Guard, and call [Guard.Check]. A node without security has a nil guard, which allows
+// everything.
 package access

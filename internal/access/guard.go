@@ -11,16 +11,17 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// maxDeparted is how many peers a guard still knows after their exit. Their messages may wait
-// for the application.
+// maxDeparted is the number of exited peers whose keys a guard remembers, because their messages may
+// still be queued for the application.
 const maxDeparted = 4096
 
-// refusalBurst is how many refusals of one member and verb are logged at once.
+// refusalBurst is the number of denials per member and verb that are logged before rate limiting
+// starts.
 const refusalBurst = 3
 
-// Guard applies the current policy of one node. Its methods are safe for concurrent use, and
-// never call the node. So they work in the functions of Node.Handle and of an Observer, except
-// for CheckOwn and OnChange. The methods that layers use accept a nil Guard.
+// Guard applies the current policy of one node. Its methods are safe for concurrent use and never call
+// the node, so all but CheckOwn and OnChange can be used in the callbacks of Node.Handle and Observer.
+// The methods that layers use accept a nil Guard.
 type Guard struct {
 	self    curve.Key
 	policy  atomic.Pointer[Policy]
@@ -31,7 +32,7 @@ type Guard struct {
 
 	mu       sync.RWMutex
 	peers    map[zre.ID]peerKey
-	departed []departure // the oldest first
+	departed []departure // oldest first
 	exits    uint64      // counts departures
 	refusals loglimit.Limiter[refusalKind]
 
@@ -42,7 +43,7 @@ type Guard struct {
 
 type peerKey struct {
 	key  curve.Key
-	exit uint64 // the number of its departure; 0 while the peer is there
+	exit uint64 // sequence number of the peer's departure; 0 while it is connected
 }
 
 type departure struct {
@@ -63,7 +64,8 @@ func NewGuard(id zre.ID, self curve.Key, policy *Policy, roster Roster) *Guard {
 	return g
 }
 
-// SetLogger sets the log of refusals, which must never block. Call it before the first peer.
+// SetLogger sets the logger for denials, which must never block. Call it before the first peer
+// connects.
 func (g *Guard) SetLogger(log *slog.Logger) { g.log = log }
 
 // Policy returns the current policy, which is nil without a keyring or roster.
@@ -84,8 +86,8 @@ func (g *Guard) SetPolicy(p *Policy) {
 	}
 }
 
-// OnChange calls f after each change of the policy, until stop returns. f may call the node,
-// but must not wait for a peer or a disk. The caller of stop must hold no lock that f needs.
+// OnChange calls f after each policy change, until stop returns. f may call the node, but must not
+// block on a peer or the disk. The caller of stop must not hold a lock that f needs.
 func (g *Guard) OnChange(f func()) (stop func()) {
 	if g == nil {
 		return func() {}
@@ -108,7 +110,7 @@ func (g *Guard) Settle() { g.settle() }
 // g must not be nil.
 func (g *Guard) Settled() <-chan struct{} { return g.settled }
 
-// Self returns the member that this node belongs to.
+// Self returns the member that runs this node.
 func (g *Guard) Self() Member {
 	if g == nil {
 		return Member{}
@@ -117,11 +119,11 @@ func (g *Guard) Self() Member {
 	return m
 }
 
-// Key returns the key that a peer has proved, or the node's own for its own ID. It returns the
-// zero key for an unknown ID, which a roster allows nothing.
+// Key returns a peer's authenticated key, or the node's own key for its own ID. For an unknown ID it
+// returns the zero key, which has no permissions under a roster.
 //
-// An ID can pass to another key after its peer has left. So take the key when a message
-// arrives, and keep it with the message.
+// After a peer has left, a peer with another key can reuse its ID. Look up the key when a message
+// arrives, and store it with the message.
 func (g *Guard) Key(id zre.ID) curve.Key {
 	if g == nil {
 		return curve.Key{}
@@ -131,14 +133,15 @@ func (g *Guard) Key(id zre.ID) curve.Key {
 	return g.peers[id].key
 }
 
-// Entered records the key of a peer, before any layer learns of the peer.
+// Entered records the key of a peer. It is called before any layer sees the peer.
 func (g *Guard) Entered(id zre.ID, key curve.Key) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.peers[id] = peerKey{key: key}
 }
 
-// Exited records that a peer has left, and forgets the oldest beyond maxDeparted.
+// Exited records that a peer has left, and forgets the oldest departed peer once there are more than
+// maxDeparted.
 func (g *Guard) Exited(id zre.ID) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -31,7 +31,7 @@ func Malformed(verb Verb, object string) string {
 	return malformedName(object, "/")
 }
 
-// foreignSyntax finds quotes, separators and comments that rules do not have.
+// foreignSyntax detects quotes, separators and comment styles that the rule syntax does not support.
 func foreignSyntax(object string) string {
 	words := strings.Fields(object)
 	name := strings.TrimPrefix(object, TopicPrefix)
@@ -62,7 +62,7 @@ func malformedFile(object string) string {
 	case isPath:
 		return "a file is published under a relative name with forward slashes, such as firmware/app.bin"
 	case strings.HasSuffix(object, "/"):
-		return "no file name ends with a slash; add * for the files of a directory"
+		return "a file name cannot end with a slash; add * to match the files in a directory"
 	}
 	return ""
 }
@@ -70,7 +70,7 @@ func malformedFile(object string) string {
 func malformedKey(object string) string {
 	name, key, hasKey := strings.Cut(object, "/")
 	if name == "" || hasKey && key == "" {
-		return "it needs the form map, map/key or map/*"
+		return "it must have the form map, map/key or map/*"
 	}
 	// A wildcard can extend into the key, which may contain any character.
 	name, _, _ = strings.Cut(name, Any)
@@ -109,7 +109,7 @@ func Ineffective(verb Verb, object string) string {
 	case isPort && !CanMatchPort(object):
 		return "a port is a number from 1 to 65535 without leading zeros, and only * is a wildcard"
 	case isNameAlone && strings.Contains(object, "/"):
-		return fmt.Sprintf("%s takes a name without a slash", verb)
+		return fmt.Sprintf("%s requires a name without a slash", verb)
 	case isForServices && strings.ContainsAny(object[:1]+object[len(object)-1:], "/."):
 		return "the name of a service cannot begin or end with a slash or a dot"
 	}

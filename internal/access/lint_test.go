@@ -28,7 +28,7 @@ func TestRulesThatCannotMatchAreExplained(t *testing.T) {
 		{"call a|b, a?, é", "cannot contain", true},
 		{"hold a.b", "cannot contain '.'", true},
 		{`publish /a, ./a, a\b`, "relative name", true},
-		{"publish a/", "ends with a slash", true},
+		{"publish a/", "cannot end with a slash", true},
 		{"call topic:a", "verb for topics", false},
 		{"write topic:a/+", "already includes", false},
 		{"write a/#, a/+, a/+/b", "wildcard in rules is *", false},

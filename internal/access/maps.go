@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-// MapRights says what the owner of one key may do with one shared map, by one policy. The
-// name of a map has no slash, so no key of one map passes for a key of another.
+// MapRights describes one key's permissions on one shared map under one policy. Map names cannot
+// contain a slash, so a key of one map is never mistaken for a key of another.
 type MapRights struct {
 	policy *Policy
 	key    curve.Key
@@ -23,7 +23,7 @@ func (p *Policy) OnMap(key curve.Key, name string) MapRights {
 	return MapRights{policy: p, key: key, name: name, keeps: p.Allows(key, Keep, name)}
 }
 
-// Keeps reports whether the member may keep the map, which allows every key.
+// Keeps reports whether the member has the keep permission, which covers every key of the map.
 func (r MapRights) Keeps() bool { return r.keeps }
 
 // Writes reports whether the member may write a key of the map.
@@ -42,8 +42,8 @@ func (r MapRights) Refusal(key string) error {
 	return &Refusal{Member: m.String(), Verb: Write, Object: r.name + "/" + key}
 }
 
-// Summary returns a short word that changes when the rights do, and is the same at all nodes
-// with the same rules.
+// Summary returns a short fingerprint of the rights. It changes when they do, and is the same on all
+// nodes that have the same rules.
 func (r MapRights) Summary() string {
 	switch {
 	case r.keeps:

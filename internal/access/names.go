@@ -11,11 +11,11 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// MaxWord bounds a name or a role in a roster, in bytes.
+// MaxWord is the maximum length of a name or role in a roster, in bytes.
 const MaxWord = 64
 
-// Fold returns the form in which people compare names: without case, blanks and invisible
-// characters, and with one encoding for each letter.
+// Fold normalizes a name for comparison. It folds case, removes white space and invisible characters,
+// and applies Unicode NFKC.
 func Fold(name string) string {
 	visible := strings.Map(func(r rune) rune {
 		if isInvisible(r) {
@@ -32,21 +32,22 @@ func isInvisible(r rune) bool {
 		unicode.In(r, unicode.Cc, unicode.Cf, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector)
 }
 
-// CheckWord returns why word can't be a name or a role in a roster, or nil.
+// CheckWord returns an error if word is not a valid name or role. The error's text is meant to follow
+// the word in a sentence.
 func CheckWord(word string) error {
 	switch {
 	case word == "":
 		return errors.New("is empty")
 	case len(word) > MaxWord:
-		return fmt.Errorf("has %d bytes: want %d at most", len(word), MaxWord)
+		return fmt.Errorf("is %d bytes long: the limit is %d", len(word), MaxWord)
 	case !utf8.ValidString(word):
 		return errors.New("is not UTF-8")
 	case strings.ContainsFunc(word, isInvisible):
-		return errors.New("has a blank or an invisible character: use - or _ instead")
+		return errors.New("contains a space or an invisible character: use - or _ instead")
 	case strings.ContainsAny(Fold(word), `/\*,{}#`):
-		return errors.New(`has one of / \ * , { } #, which rules use`)
+		return errors.New(`contains one of / \ * , { } #, which are reserved for rules`)
 	case word[0] == '-' || strings.Trim(word, ".") == "":
-		return errors.New("begins with a hyphen, or has only dots")
+		return errors.New("begins with a hyphen, or consists only of dots")
 	}
 	return nil
 }

@@ -13,11 +13,11 @@ import (
 // Member is the owner of a key. Its Roles are shared, and must not be changed.
 type Member struct {
 	Key   curve.Key
-	Name  string // empty if no list names the key
+	Name  string // empty if the key is not listed with a name
 	Roles []string
 }
 
-// String returns the name, or the first digits of the key if there is no name.
+// String returns the member's name, or a prefix of its key if it has no name.
 func (m Member) String() string {
 	if m.Name != "" {
 		return m.Name
@@ -25,12 +25,12 @@ func (m Member) String() string {
 	return "key-" + hex.EncodeToString(m.Key[:4])
 }
 
-// Policy has the members and rules of a keyring or a roster. It never changes. A nil Policy
-// has no members and no rules.
+// Policy holds the members and rules of a keyring or roster. It is immutable. A nil Policy has no
+// members and no rules.
 type Policy struct {
 	roster  bool
 	members map[curve.Key]*member
-	names   map[string][]owner // by folded name; without owners for the name of a former member
+	names   map[string][]owner // by folded name; a former member's name has no owners
 	roles   map[string]bool    // folded
 	grants  map[grantee][]pattern
 }
@@ -46,14 +46,14 @@ type owner struct {
 	name string
 }
 
-// grantee is the first two words of rules: a folded name or role or Any, and a verb.
+// grantee is the first two columns of a rule: a folded name or role (or Any), and a verb.
 type grantee struct {
 	who  string
 	verb Verb
 }
 
-// OfKeyring returns the policy of a list of keys. A name may have several keys, and a key
-// several names, of which Member has the first.
+// OfKeyring returns the policy for a list of keys. A name may have several keys, and a key may have
+// several names, in which case Member returns the first.
 func OfKeyring(list []curve.Listed) *Policy {
 	p := &Policy{members: make(map[curve.Key]*member, len(list)), names: map[string][]owner{}}
 	for _, l := range list {
@@ -67,7 +67,7 @@ func OfKeyring(list []curve.Listed) *Policy {
 	return p
 }
 
-// OfRoster returns the policy of a roster. Nobody can use the names in former.
+// OfRoster returns the policy for a roster. The names in former are reserved: no key can use them.
 func OfRoster(members []Member, former []string, rules []Rule) *Policy {
 	p := &Policy{
 		roster: true, members: make(map[curve.Key]*member, len(members)), names: make(map[string][]owner, len(members)),
@@ -108,10 +108,10 @@ func (p *Policy) grant(rule Rule) {
 	}
 }
 
-// IsRoster reports whether the policy is that of a roster, in which every key has a name.
+// IsRoster reports whether the policy comes from a roster, in which every key has a name.
 func (p *Policy) IsRoster() bool { return p != nil && p.roster }
 
-// HasRules reports whether the policy may refuse an action.
+// HasRules reports whether the policy has rules, and so may deny an action.
 func (p *Policy) HasRules() bool { return p != nil && len(p.grants) > 0 }
 
 // Member returns the owner of key, and whether the key is listed.
@@ -122,7 +122,8 @@ func (p *Policy) Member(key curve.Key) (Member, bool) {
 	return Member{Key: key}, false
 }
 
-// IsProved reports whether only certain keys may use name: it is or was the name of a member.
+// IsProved reports whether name is reserved for specific keys, because it belongs or belonged to a
+// member.
 func (p *Policy) IsProved(name string) bool {
 	if p == nil || len(p.names) == 0 {
 		return false
@@ -131,11 +132,11 @@ func (p *Policy) IsProved(name string) bool {
 	return ok
 }
 
-// IsRole reports whether a member has that role.
+// IsRole reports whether any member has the role.
 func (p *Policy) IsRole(role string) bool { return p.IsRoster() && p.roles[Fold(role)] }
 
-// HasName reports whether the list gives key that name. If a keyring has names that differ
-// only in their spelling, the exact one counts.
+// HasName reports whether key is listed under name. If several names in a keyring fold to the same
+// form, an exact match takes precedence.
 func (p *Policy) HasName(key curve.Key, name string) bool {
 	if p == nil {
 		return false
@@ -187,8 +188,8 @@ func (p *Policy) WithRole(role string) (members []Member) {
 // HasNames reports whether any key is listed with a name.
 func (p *Policy) HasNames() bool { return p != nil && len(p.names) > 0 }
 
-// ShownName returns the name of a node that has key and claims a name: the claim, unless
-// that is a name or role of other keys.
+// ShownName returns the display name of a node that has key and announces the name claim. That is
+// claim, unless it is a name or role that belongs to other keys.
 func (p *Policy) ShownName(key curve.Key, claim string) string {
 	if p == nil || len(p.names) == 0 {
 		return claim
@@ -201,9 +202,9 @@ func (p *Policy) ShownName(key curve.Key, claim string) string {
 	return m.String()
 }
 
-// Allows reports whether the owner of key may do verb with object. A roster allows nothing to
-// a key that it does not list. Keep on a map also allows Write on all its keys, but the caller
-// has to ask for that itself.
+// Allows reports whether the owner of key may perform verb on object. A roster denies everything to
+// unlisted keys. Keep on a map implies Write on all its keys, but the caller must check that
+// separately.
 func (p *Policy) Allows(key curve.Key, verb Verb, object string) bool {
 	return p.search(key, verb, object, (*pattern).matches)
 }

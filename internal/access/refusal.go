@@ -12,7 +12,7 @@ import (
 // ErrDenied is matched by every Refusal.
 var ErrDenied = denial.ErrDenied
 
-// maxShown bounds the object in a line of the log, in bytes.
+// maxShown is the maximum length of an object in a log line or error, in bytes.
 const maxShown = 200
 
 // Refusal is the error of an action that no rule allows.
@@ -29,20 +29,20 @@ func (r *Refusal) Error() string {
 // Is makes the error match ErrDenied.
 func (r *Refusal) Is(target error) bool { return target == ErrDenied }
 
-// refusalKind groups the lines of the log that count as repetitions.
+// refusalKind groups similar log lines for rate limiting.
 type refusalKind struct {
 	key  curve.Key
 	verb Verb
 }
 
-// Allows reports whether the owner of key may do verb with object. It logs nothing, so it
-// serves to choose among peers.
+// Allows reports whether the owner of key may perform verb on object. It does not log, so it is
+// suitable for choosing among peers.
 func (g *Guard) Allows(key curve.Key, verb Verb, object string) bool {
 	return g.Policy().Allows(key, verb, object)
 }
 
-// Check returns a *Refusal unless the owner of key may do verb with object. It logs refusals
-// at a bounded rate.
+// Check returns a *Refusal unless the owner of key may perform verb on object. It logs denials, with
+// rate limiting.
 func (g *Guard) Check(key curve.Key, verb Verb, object string) error {
 	policy := g.Policy()
 	if policy.Allows(key, verb, object) {
@@ -67,10 +67,10 @@ func (g *Guard) refuse(policy *Policy, key curve.Key, verb Verb, object string) 
 	return &Refusal{m.String(), verb, object}
 }
 
-// CheckOwn returns a *Refusal unless this node may do verb with object. It logs nothing,
-// because the caller gets the error. Before it refuses, it waits for Settled or for the end of
-// ctx: the rules may have changed while no node of this member ran. So it must not be called
-// while the node waits.
+// CheckOwn returns a *Refusal unless this node may perform verb on object. It does not log, because the
+// caller receives the error. Before denying, it waits for Settled or for ctx to end, since the rules
+// may have changed while this member was offline. It must therefore not be called from a callback that
+// blocks the node.
 func (g *Guard) CheckOwn(ctx context.Context, verb Verb, object string) error {
 	if g.Allows(g.Self().Key, verb, object) {
 		return nil

@@ -11,13 +11,13 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Verb is a kind of action that rules guard.
+// Verb is a kind of action that rules control.
 type Verb string
 
 // The verbs, and their objects.
 const (
-	Call    Verb = "call"    // a service, also of letters
-	Serve   Verb = "serve"   // a service, also of letters
+	Call    Verb = "call"    // a service, including its letters
+	Serve   Verb = "serve"   // a service, including its letters
 	Write   Verb = "write"   // map/key
 	Keep    Verb = "keep"    // a map
 	Publish Verb = "publish" // the name of a file
@@ -25,27 +25,27 @@ const (
 	Vote    Verb = "vote"    // a lease
 )
 
-// Any stands for every member, verb or text in a rule.
+// Any is the wildcard that matches every member, verb or text in a rule.
 const Any = "*"
 
-// ownName stands for the name of the acting member in an object.
+// ownName is the placeholder in an object for the name of the acting member.
 const ownName = "{name}"
 
-// maxObject bounds one object of a rule, in bytes.
+// maxObject is the maximum length of one object of a rule, in bytes.
 const maxObject = 1024
 
 var verbs = []Verb{Call, Serve, Write, Keep, Publish, Hold, Vote}
 
-// Rule is one line of rules.
+// Rule is one line of the access rules.
 type Rule struct {
-	Line    int      // counts from 1
+	Line    int      // starts at 1
 	Who     string   // a name, a role or Any
 	Verb    Verb     // may be Any
 	Objects []string // patterns with Any and {name}
 }
 
-// ParseRules reads rules from text whose lines end with "\n". It does not check that Who
-// is known. The error names the line.
+// ParseRules parses rules from text with "\n" line endings. It does not check that Who exists. An error
+// includes the line number.
 func ParseRules(text string) ([]Rule, error) {
 	var rules []Rule
 	number := 0
@@ -67,7 +67,7 @@ func ParseRules(text string) ([]Rule, error) {
 func parseRule(line string) (rule Rule, ok bool, err error) {
 	isControl := func(r rune) bool { return unicode.IsControl(r) && r != '\t' && r != '\n' }
 	if !utf8.ValidString(line) || strings.ContainsFunc(line, isControl) {
-		return Rule{}, false, errors.New("has a control character or is not UTF-8: save the rules as plain text")
+		return Rule{}, false, errors.New("contains a control character or is not UTF-8: save the rules as plain text")
 	}
 	who, rest := cutWord(withoutComment(line))
 	verb, rest := cutWord(rest)
@@ -75,11 +75,11 @@ func parseRule(line string) (rule Rule, ok bool, err error) {
 	case who == "":
 		return Rule{}, false, nil
 	case rest == "":
-		return Rule{}, false, errors.New(`want who, a verb and what, such as "gateway call reboot"`)
+		return Rule{}, false, errors.New(`expected a member or role, a verb and an object, such as "gateway call reboot"`)
 	}
 	rule = Rule{Who: who, Verb: Verb(strings.ToLower(verb))}
 	if rule.Verb != Any && !slices.Contains(verbs, rule.Verb) {
-		return Rule{}, false, fmt.Errorf("%.40q is no verb: want call, serve, write, keep, publish, hold, vote or *", verb)
+		return Rule{}, false, fmt.Errorf("unknown verb %.40q: expected call, serve, write, keep, publish, hold, vote or *", verb)
 	}
 	for object := range strings.SplitSeq(rest, ",") {
 		object = norm.NFC.String(strings.TrimSpace(object))
@@ -91,7 +91,7 @@ func parseRule(line string) (rule Rule, ok bool, err error) {
 	return rule, true, nil
 }
 
-// withoutComment cuts a line at a # that begins a word.
+// withoutComment removes a comment, which starts with a # at the beginning of a word.
 func withoutComment(line string) string {
 	previous := ' '
 	for i, r := range line {
@@ -103,7 +103,7 @@ func withoutComment(line string) string {
 	return line
 }
 
-// cutWord returns the first word of text and the rest, both without blanks around them.
+// cutWord returns the first word of text and the rest, both trimmed of white space.
 func cutWord(text string) (word, rest string) {
 	text = strings.TrimSpace(text)
 	end := strings.IndexFunc(text, unicode.IsSpace)
@@ -117,13 +117,13 @@ func checkObject(verb Verb, object string) error {
 	mayHaveBlanks := verb == Write || verb == Publish || verb == Any
 	switch {
 	case object == "":
-		return errors.New("nothing stands before or after a comma")
+		return errors.New("a name is missing before or after a comma")
 	case len(object) > maxObject:
-		return fmt.Errorf("%.40q… has more than %d bytes", object, maxObject)
+		return fmt.Errorf("%.40q… is longer than %d bytes", object, maxObject)
 	case !mayHaveBlanks && strings.ContainsFunc(object, unicode.IsSpace):
-		return fmt.Errorf("%.80q has a blank: put commas between several names", object)
+		return fmt.Errorf("%.80q contains a space: separate names with commas", object)
 	case strings.ContainsAny(strings.ReplaceAll(object, ownName, ""), "{}"):
-		return fmt.Errorf("%.80q has braces: only %s is known", object, ownName)
+		return fmt.Errorf("%.80q contains braces: the only placeholder is %s", object, ownName)
 	}
 	return nil
 }
@@ -131,12 +131,12 @@ func checkObject(verb Verb, object string) error {
 // pattern is an object of a rule, split at each Any.
 type pattern struct {
 	parts   []string
-	hasName bool // a part has ownName
+	hasName bool // a part contains ownName
 }
 
 func newPattern(verb Verb, object string) pattern {
 	if verb == Write && !strings.Contains(object, "/") {
-		object += "/" + Any // the name of a map stands for all its keys
+		object += "/" + Any // a bare map name covers all its keys
 	}
 	return pattern{parts: strings.Split(object, Any), hasName: strings.Contains(object, ownName)}
 }

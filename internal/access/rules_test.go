@@ -54,14 +54,14 @@ func TestWhatRulesAllow(t *testing.T) {
 
 func TestBadRulesNameTheirLine(t *testing.T) {
 	for line, want := range map[string]string{
-		"gw run reboot":           `"run" is no verb`,
-		"gw call":                 "want who, a verb and what",
-		"gw call a b":             "put commas",
+		"gw run reboot":           `unknown verb "run"`,
+		"gw call":                 "expected a member or role, a verb and an object",
+		"gw call a b":             "separate names with commas",
 		"gw call a,":              "comma",
-		"gw write r/{Name}/*":     "only {name}",
+		"gw write r/{Name}/*":     "only placeholder is {name}",
 		"gw call \x1b[2J":         "control character",
 		"gw publish caf\xe9":      "not UTF-8",
-		"gw call " + longObject(): "more than",
+		"gw call " + longObject(): "longer than",
 	} {
 		_, err := ParseRules("# rules\n\n" + line + "\n")
 		if err == nil || !strings.HasPrefix(err.Error(), "line 3: ") || !strings.Contains(err.Error(), want) {

@@ -11,8 +11,8 @@ import (
 // of a removed member.
 func (p *Policy) IsCurrent(name string) bool { return p != nil && len(p.names[Fold(name)]) > 0 }
 
-// AllowsEndpoint reports whether a line that has a dot in its object covers an endpoint of a
-// service for the owner of key.
+// AllowsEndpoint reports whether a rule with a dot in its object grants the owner of key any endpoint
+// of a service.
 func (p *Policy) AllowsEndpoint(key curve.Key, verb Verb, service string) bool {
 	hasDot := func(part string) bool { return strings.Contains(part, ".") }
 	return p.search(key, verb, service+".", func(object *pattern, name, prefix string) bool {

@@ -1,13 +1,12 @@
 package access
 
-// RosterHeader is the header of a node that exchanges rosters. Its value is the version of the
-// protocol.
+// RosterHeader is set by a node that exchanges rosters. Its value is the protocol version.
 const RosterHeader = "X-ZYRE-ROSTER"
 
-// Source is a keyring or the folder of a roster. One goroutine uses it at a time.
+// Source is a keyring or a roster directory. It is not safe for concurrent use.
 type Source interface {
-	// Reload returns the policy at the first call and after each change, and otherwise nil.
-	// After an error, the next call tries again.
+	// Reload returns the policy on the first call and whenever it has changed, and nil otherwise. After
+	// an error, the next call tries again.
 	Reload() (*Policy, error)
 }
 

@@ -1,6 +1,6 @@
 package access
 
-// OwnRefusal is like CheckOwn, but never waits. It serves a node whose action is under way.
+// OwnRefusal is like CheckOwn, but never waits. Use it to recheck an action that is in progress.
 func (g *Guard) OwnRefusal(verb Verb, object string) error {
 	self := g.Self()
 	if g.Allows(self.Key, verb, object) {
@@ -9,7 +9,7 @@ func (g *Guard) OwnRefusal(verb Verb, object string) error {
 	return &Refusal{self.String(), verb, object}
 }
 
-// CountAllowed returns how many members may do verb with object.
+// CountAllowed returns the number of members that may perform verb on object.
 func (p *Policy) CountAllowed(verb Verb, object string) int {
 	if p == nil {
 		return 0

@@ -1,5 +1,5 @@
-// Package denial has the form of a refusal by the rules in the protocol of services. Unlike package
-// servicerules, it is pure.
+// Package denial defines how the service protocol represents a call that the roster's rules deny.
+// Unlike package servicerules, it is pure.
 package denial
 
 import (
@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// Code is that of a FAIL by which the rules refuse a call.
+// Code is the code of the FAIL response to a denied call.
 const Code = 403
 
-// The verbs of services.
+// The verbs that apply to services.
 const (
 	Call  = "call"
 	Serve = "serve"
@@ -19,8 +19,8 @@ const (
 // ErrDenied is matched by every refusal, whether it was made locally or by a peer.
 var ErrDenied = errors.New("the rules of the roster do not allow it")
 
-// RefusedVerb returns the verb if a FAIL is a refusal by the rules, and otherwise "". A handler
-// may use the same code for reasons of its own, so the text decides.
+// RefusedVerb returns the denied verb if a FAIL response was caused by the rules, and "" otherwise. It
+// checks the text, because a handler may use the same code for its own reasons.
 func RefusedVerb(code int, text string) string {
 	if code != Code || !strings.HasSuffix(text, `": no rule of the roster allows it`) {
 		return ""

@@ -25,7 +25,7 @@ const (
 	addressMagic   = "zyre-addresses "
 	addressVersion = 1
 
-	// maxAddresses limits the entries of the file, and with them the dials of a starting node.
+	// maxAddresses limits the entries in the file, and therefore the dials of a starting node.
 	maxAddresses = 64
 	// maxAddressesPerMember allows for a member that is reached on several networks or ports.
 	maxAddressesPerMember = 4
@@ -68,7 +68,7 @@ func (f Folder) Remember(reached []access.Address, policy *access.Policy) error 
 	if _, changed, err := f.mergeAddresses(reached, policy); err != nil || !changed {
 		return err
 	}
-	return f.locked(nodePatience, func() error {
+	return f.locked(nodeLockTimeout, func() error {
 		merged, changed, err := f.mergeAddresses(reached, policy)
 		if err != nil || !changed {
 			return err
@@ -77,7 +77,7 @@ func (f Folder) Remember(reached []access.Address, policy *access.Policy) error 
 	})
 }
 
-// mergeAddresses returns the next content of the file, and whether it has to be written.
+// mergeAddresses returns the new content of the file, and whether it needs to be written.
 func (f Folder) mergeAddresses(reached []access.Address, policy *access.Policy) (merged []access.Address, changed bool, err error) {
 	stored, err := f.Addresses()
 	damaged := errors.Is(err, errDamagedAddresses)

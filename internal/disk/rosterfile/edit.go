@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// Draft returns a copy of the content with the next serial number, for changes.
+// Draft returns an editable copy of the content, with the next serial number.
 func (r *Roster) Draft() *Content {
 	c := r.Content
 	c.Serial++
@@ -23,10 +23,10 @@ func (r *Roster) Draft() *Content {
 	return &c
 }
 
-// checkMembers checks that keys are unique, and that names and roles are one set of words.
+// checkMembers checks that keys and names are unique, and that no role is also a name.
 func (c *Content) checkMembers() error {
 	if len(c.Members) == 0 || len(c.Members) > MaxMembers {
-		return fmt.Errorf("a roster has 1 to %d members", MaxMembers)
+		return fmt.Errorf("a roster must have 1 to %d members", MaxMembers)
 	}
 	keys := make(map[curve.Key]string, len(c.Members))
 	names := make(map[string]string, len(c.Members))
@@ -54,14 +54,14 @@ func (c *Content) checkMembers() error {
 
 func checkRoles(roles []string, names map[string]string) error {
 	if len(roles) > MaxRoles {
-		return fmt.Errorf("a member has %d roles at most", MaxRoles)
+		return fmt.Errorf("a member can have at most %d roles", MaxRoles)
 	}
 	for _, role := range roles {
 		if err := access.CheckWord(role); err != nil {
 			return fmt.Errorf("the role %.80q %w", role, err)
 		}
 		if _, taken := names[access.Fold(role)]; taken {
-			return fmt.Errorf("%q can't be both a name and a role, because rules use them alike", role)
+			return fmt.Errorf("%q can't be both a name and a role, because rules do not distinguish them", role)
 		}
 	}
 	return nil
@@ -76,12 +76,12 @@ func (c *Content) Find(name string) int {
 func (c *Content) mustFind(name string) (int, error) {
 	i := c.Find(name)
 	if i < 0 {
-		return 0, fmt.Errorf("no member is called %.80q: zyre roster list shows the members", name)
+		return 0, fmt.Errorf("no member is named %.80q: zyre roster list shows the members", name)
 	}
 	return i, nil
 }
 
-// Add adds a member. If the key has that name already, only its roles are set.
+// Add adds a member. If the key already has that name, Add only sets its roles.
 func (c *Content) Add(key curve.Key, name string, roles []string) error {
 	if i := c.Find(name); i > 0 && c.Members[i].Key == key {
 		return c.SetRoles(name, roles)
@@ -116,7 +116,7 @@ func (c *Content) SetRoles(name string, roles []string) error {
 	return c.checkMembers()
 }
 
-// cleanRoles returns roles without repetitions, each in one encoding.
+// cleanRoles removes duplicate roles, and normalizes the rest to NFC.
 func cleanRoles(roles []string) []string {
 	var clean []string
 	seen := map[string]bool{}
@@ -129,11 +129,11 @@ func cleanRoles(roles []string) []string {
 	return clean
 }
 
-// SetRules replaces the rules with the content of a file, in any encoding that editors use. Each
-// line must be about a member or a role that exists, or that the rules have named before.
+// SetRules replaces the rules with the content of a file, in any encoding that textfile.Decode accepts.
+// Each rule must refer to an existing member or role, or to one that the current rules mention.
 func (c *Content) SetRules(file string) error {
 	if len(file) > 2*MaxSize {
-		return errors.New("the rules are larger than a roster may be")
+		return errors.New("the rules exceed the maximum size of a roster")
 	}
 	text, err := textfile.Decode([]byte(file))
 	if err != nil {
@@ -157,7 +157,7 @@ func (c *Content) SetRules(file string) error {
 	return nil
 }
 
-// words returns what can begin a rule, folded.
+// words returns the folded names and roles that may appear in the first column of a rule.
 func (c *Content) words() map[string]bool {
 	known := map[string]bool{access.Any: true}
 	for _, m := range c.Members {
@@ -166,8 +166,9 @@ func (c *Content) words() map[string]bool {
 			known[access.Fold(role)] = true
 		}
 	}
-	// A line for a role without members stays valid, so that removing a member breaks no file.
-	present, _ := access.ParseRules(c.Rules) // they were checked when they were set
+	// A rule for a role without members stays valid, so that removing a member does not invalidate the
+	// user's rules file.
+	present, _ := access.ParseRules(c.Rules) // already validated by SetRules
 	for _, rule := range present {
 		known[access.Fold(rule.Who)] = true
 	}

@@ -13,14 +13,14 @@ func TestNamesAndRolesAreOneSetOfWords(t *testing.T) {
 	r := sample(t)
 	for name, want := range map[string]string{
 		"OFFICE": "belongs to the member", "ku\u0308che": "belongs to the member", "Sensor": "both a name and a role",
-		"": "is empty", "a b": "blank", "a\u200b": "invisible", "a/b": "rules use", "a*": "rules use", "a,b": "rules use", "#a": "rules use",
-		"{name}": "rules use", "..": "only dots", "\xff": "UTF-8", strings.Repeat("x", 65): "64 at most",
+		"": "is empty", "a b": "contains a space", "a\u200b": "invisible", "a/b": "reserved for rules", "a*": "reserved for rules", "a,b": "reserved for rules", "#a": "reserved for rules",
+		"{name}": "reserved for rules", "..": "only of dots", "\xff": "UTF-8", strings.Repeat("x", 65): "the limit is 64",
 	} {
 		wantError(t, r.Draft().Add(curve.Key{9}, name, nil), want)
 	}
 	wantError(t, r.Draft().Add(curve.Key{2}, "second", nil), "the key of")
 	wantError(t, r.Draft().SetRoles("office", []string{"K\u00dcCHE"}), "both a name and a role")
-	wantError(t, r.Draft().SetRoles("nobody", nil), "no member is called")
+	wantError(t, r.Draft().SetRoles("nobody", nil), "no member is named")
 	wantError(t, r.Draft().Remove("office"), "is the owner")
 	if roles := r.Members[1].Roles; !slices.Equal(roles, []string{"sensor", "lamp"}) {
 		t.Errorf("after all drafts, the roles are %q", roles)
@@ -76,7 +76,7 @@ func TestRoles(t *testing.T) {
 		roles[i] = fmt.Sprint("r", i)
 	}
 	must(t, c.Add(curve.Key{2}, "lamp", roles[:32]))
-	wantError(t, c.SetRoles("lamp", roles), "32 roles at most")
+	wantError(t, c.SetRoles("lamp", roles), "at most 32 roles")
 	wantError(t, c.SetRoles("lamp", []string{"two words"}), "the role")
 
 	// Adding a member again only sets its roles.
@@ -84,12 +84,12 @@ func TestRoles(t *testing.T) {
 	if len(c.Members) != 2 || !slices.Equal(c.Members[1].Roles, []string{"light"}) {
 		t.Errorf("the members are %v", c.Members)
 	}
-	wantError(t, c.Remove("door"), "no member is called")
+	wantError(t, c.Remove("door"), "no member is named")
 }
 
 func TestBadRulesChangeNothing(t *testing.T) {
 	c := &Content{Rules: "* publish *\n"}
-	wantError(t, c.SetRules(strings.Repeat("\n", 2*MaxSize+1)), "larger than a roster")
+	wantError(t, c.SetRules(strings.Repeat("\n", 2*MaxSize+1)), "exceed the maximum size of a roster")
 	if err := c.SetRules("* juggle *"); err == nil || c.Rules != "* publish *\n" {
 		t.Errorf("got %v, and the rules %q", err, c.Rules)
 	}

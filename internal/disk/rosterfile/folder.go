@@ -16,61 +16,61 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-var errNoName = errors.New("the folder of the roster has no name: give its path, such as zyre/roster in the user's configuration")
+var errNoName = errors.New("the roster directory is not set: specify its path, such as zyre/roster in the user's configuration directory")
 
-// The files of a folder.
+// The files in a member's directory.
 const (
 	rosterFile      = "roster"
 	ownerFile       = "owner"      // the public key of the owner that this member trusts
 	certFile        = "key"        // the member's CURVE certificate
-	secretFile      = "key_secret" // the same with the secret key
+	secretFile      = "key_secret" // the certificate including the secret key
 	lockFile        = "roster.lock"
-	signingFile     = "signing.key" // only the owner has it
+	signingFile     = "signing.key" // exists only in the owner's directory
 	unconfirmedFile = "unconfirmed" // the owner's list of keys that have not confirmed an invitation
 )
 
 const (
-	// ownerPatience is how long a change waits for another program that writes to the folder.
-	ownerPatience = 30 * time.Second
-	// nodePatience is the same for a node, which tries again later.
-	nodePatience = 500 * time.Millisecond
-	lockPoll     = 5 * time.Millisecond
-	// maxFile bounds the file of a roster, which an editor may have saved in UTF-16.
+	// ownerLockTimeout is how long a change waits for another program that is writing to the directory.
+	ownerLockTimeout = 30 * time.Second
+	// nodeLockTimeout is the shorter timeout for a node, which retries later.
+	nodeLockTimeout = 500 * time.Millisecond
+	lockPoll        = 5 * time.Millisecond
+	// maxFile limits the size of the roster file, allowing for an editor that saved it as UTF-16.
 	maxFile = 2*MaxSize + MaxSize/4
-	// maxKeyFile bounds the files that have one key.
+	// maxKeyFile limits the size of a file that contains one key.
 	maxKeyFile = 4 << 10
 )
 
-// remedy repairs a damaged roster.
-const remedy = `copy the file "roster" from the folder of another member`
+// remedy tells the user how to repair a damaged roster.
+const remedy = `copy the file "roster" from another member's directory`
 
-// Folder is the path of a member's folder. Several programs may use it at once.
+// Folder is the path of a member's directory. Several programs may use it concurrently.
 type Folder string
 
 func (f Folder) path(file string) string { return filepath.Join(string(f), file) }
 
-// has reports whether a file is there, or may be.
+// has reports whether a file exists, or might exist but is inaccessible.
 func (f Folder) has(file string) bool {
 	_, err := os.Lstat(f.path(file))
 	return err == nil || errors.Is(err, fs.ErrPermission)
 }
 
-// IsMember reports whether the folder belongs to a mesh, even if it is damaged.
+// IsMember reports whether the directory belongs to a mesh, even if it is damaged.
 func (f Folder) IsMember() bool { return f.has(rosterFile) || f.has(ownerFile) }
 
-// IsOwner reports whether the folder has a signing key.
+// IsOwner reports whether the directory contains a signing key.
 func (f Folder) IsOwner() bool { return f.has(signingFile) }
 
-// Stat describes the file of the roster.
+// Stat returns the FileInfo of the roster file.
 func (f Folder) Stat() (fs.FileInfo, error) { return os.Stat(f.path(rosterFile)) }
 
-// Load returns the roster of the folder. The error matches fs.ErrNotExist if there is none.
+// Load returns the stored roster. The error matches fs.ErrNotExist if there is none.
 func (f Folder) Load() (*Roster, error) {
 	if f == "" {
 		return nil, errNoName
 	}
 	if !f.IsMember() {
-		text := fmt.Sprintf("%s has no roster: found a mesh with zyre roster init, or join one with zyre roster join", f)
+		text := fmt.Sprintf("%s has no roster: create a mesh with zyre roster init, or join one with zyre roster join", f)
 		return nil, errtext.New(text, fs.ErrNotExist)
 	}
 	data, err := textfile.Bytes(f.path(rosterFile), maxFile, textfile.Anyone)
@@ -78,7 +78,7 @@ func (f Folder) Load() (*Roster, error) {
 		return nil, err
 	}
 	if errors.Is(err, textfile.ErrSize) {
-		return nil, fmt.Errorf("%s is larger than a roster may be; %s", f.path(rosterFile), remedy)
+		return nil, fmt.Errorf("%s exceeds the maximum size of a roster; %s", f.path(rosterFile), remedy)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w; %s", err, remedy)
@@ -89,11 +89,11 @@ func (f Folder) Load() (*Roster, error) {
 	}
 	owner, err := f.readKey(ownerFile, textfile.GroupWrites)
 	switch {
-	case errors.Is(err, fs.ErrNotExist): // the program that made the folder was killed before its last step
+	case errors.Is(err, fs.ErrNotExist): // the program that created the directory was killed before its last step
 	case err != nil:
 		return nil, err
 	case !r.Owner.Equal(ed25519.PublicKey(owner)):
-		return nil, fmt.Errorf("%s has another owner than the mesh of this folder; %s", f.path(rosterFile), remedy)
+		return nil, fmt.Errorf("%s was signed by a different owner than this directory trusts; %s", f.path(rosterFile), remedy)
 	}
 	return r, nil
 }
@@ -109,7 +109,7 @@ func (f Folder) Open() (*Roster, *curve.Cert, error) {
 		return nil, nil, err
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("the key of this member is lost: %s; restore it, or run zyre roster leave and join again", err.Error())
+		return nil, nil, fmt.Errorf("cannot load this member's key: %s; restore it, or run zyre roster leave and join again", err.Error())
 	}
 	if _, listed := r.Policy.Member(cert.PublicKey()); !listed {
 		return nil, nil, fmt.Errorf("the roster in %s does not list this device: if it is too old, %s; "+
@@ -126,7 +126,7 @@ func (f Folder) loadCert() (*curve.Cert, error) {
 	return cert, err
 }
 
-// readKey reads a file with 32 bytes in hex.
+// readKey reads a file that contains 32 hex-encoded bytes.
 func (f Folder) readKey(file string, access textfile.Access) ([]byte, error) {
 	text, err := textfile.Read(f.path(file), maxKeyFile, access)
 	if err != nil {
@@ -143,9 +143,9 @@ func (f Folder) writeKey(file string, key []byte) error {
 	return savefile.Bytes(f.path(file), 0o600, fmt.Appendf(nil, "%x\n", key))
 }
 
-// locked calls work while no other program writes to the folder.
-func (f Folder) locked(patience time.Duration, work func() error) error {
-	for end := time.Now().Add(patience); ; time.Sleep(lockPoll) {
+// locked calls work with the directory's write lock held.
+func (f Folder) locked(timeout time.Duration, work func() error) error {
+	for end := time.Now().Add(timeout); ; time.Sleep(lockPoll) {
 		lock, err := filelock.Beside(f.path(rosterFile))
 		if err == nil {
 			defer lock.Close()
@@ -157,17 +157,18 @@ func (f Folder) locked(patience time.Duration, work func() error) error {
 	}
 }
 
-// Save stores r, unless the folder has it or a newer roster. It replaces a damaged file.
+// Save stores r, unless the directory already contains it or a newer roster. It replaces a damaged
+// file.
 func (f Folder) Save(r *Roster) error {
 	if !f.IsMember() {
 		return fmt.Errorf("%s has left the mesh", f)
 	}
-	return f.locked(nodePatience, func() error {
+	return f.locked(nodeLockTimeout, func() error {
 		stored, err := f.Load()
 		if err == nil && r.Owner.Equal(stored.Owner) && !r.Supersedes(stored) {
 			return nil
 		}
-		owner, _ := f.readKey(ownerFile, textfile.GroupWrites) // without it, the stored roster tells
+		owner, _ := f.readKey(ownerFile, textfile.GroupWrites) // only a fallback: a valid stored roster identifies the owner
 		if err == nil {
 			owner = stored.Owner
 		}

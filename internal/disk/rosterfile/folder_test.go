@@ -61,15 +61,15 @@ func TestADamagedFolderSaysWhatToDo(t *testing.T) {
 	good, err := f.Load()
 	must(t, err)
 	for want, text := range map[string][]byte{
-		"its end is missing": good.Text[:len(good.Text)-len("signature \n")-128],
-		"not a roster":       nil,
-		"another owner":      sample(t).Text,
-		"larger than":        make([]byte, maxFile+1),
+		"it was truncated":         good.Text[:len(good.Text)-len("signature \n")-128],
+		"not a roster":             nil,
+		"a different owner":        sample(t).Text,
+		"exceeds the maximum size": make([]byte, maxFile+1),
 	} {
 		must(t, os.WriteFile(f.path(rosterFile), text, 0o600))
 		_, _, err := f.Open()
 		wantError(t, err, want)
-		wantError(t, err, "from the folder of another member")
+		wantError(t, err, "from another member's directory")
 		if err := f.Found("again"); !errors.Is(err, fs.ErrExist) {
 			t.Errorf("%s: Found returns %v", want, err)
 		}
@@ -82,7 +82,7 @@ func TestADamagedFolderSaysWhatToDo(t *testing.T) {
 func TestAFolderIsPrivateAndItsOwn(t *testing.T) {
 	f := Folder(t.TempDir())
 	must(t, os.WriteFile(f.path("letter.txt"), nil, 0o600))
-	wantError(t, f.Found("office"), "has other files")
+	wantError(t, f.Found("office"), "contains other files")
 	must(t, os.Remove(f.path("letter.txt")))
 	must(t, os.Chmod(string(f), 0o755))
 	must(t, f.Found("office"))

@@ -15,11 +15,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// allFiles are in the order of their removal: the folder stops being a member before it loses a key.
+// allFiles is in deletion order: the directory stops being a member before it loses any key.
 var allFiles = []string{rosterFile, ownerFile, addressFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
 
-// CheckVacant returns an error unless the folder is missing, empty, or left over from an
-// attempt to join. The error matches fs.ErrExist if the folder belongs to a mesh.
+// CheckVacant returns an error unless the directory is missing, empty, or left over from a failed join.
+// The error matches fs.ErrExist if the directory belongs to a mesh.
 func (f Folder) CheckVacant() error {
 	if f == "" {
 		return errNoName
@@ -32,20 +32,20 @@ func (f Folder) CheckVacant() error {
 		return err
 	}
 	if f.has(rosterFile) || f.has(ownerFile) && f.IsOwner() {
-		text := fmt.Sprintf("%s is the folder of a member already: choose another, or first run: zyre roster leave --roster '%[1]s'", f)
+		text := fmt.Sprintf("%s already belongs to a member: choose another directory, or first run: zyre roster leave --roster '%[1]s'", f)
 		return errtext.New(text, fs.ErrExist)
 	}
 	for _, entry := range entries {
 		name := entry.Name()
 		if !slices.Contains(allFiles, name) && !textfile.IsLeftover(name) && name != "lost+found" {
-			return fmt.Errorf("%s has other files, such as %q: choose a new or empty folder", f, name)
+			return fmt.Errorf("%s contains other files, such as %q: choose a new or empty directory", f, name)
 		}
 	}
 	return nil
 }
 
-// Prepare makes a vacant folder with a key pair. After an attempt that failed, it returns the
-// same pair.
+// Prepare creates a vacant directory with a key pair. If an earlier attempt left a key pair there, it
+// returns that one.
 func (f Folder) Prepare() (cert *curve.Cert, err error) {
 	if err := f.CheckVacant(); err != nil {
 		return nil, err
@@ -53,8 +53,8 @@ func (f Folder) Prepare() (cert *curve.Cert, err error) {
 	if err := durable.MkdirAll(string(f), 0o700); err != nil {
 		return nil, err
 	}
-	_ = os.Chmod(string(f), 0o700) // some file systems have no modes; the secret files are checked themselves
-	err = f.locked(ownerPatience, func() error {
+	_ = os.Chmod(string(f), 0o700) // some file systems have no modes; the secret files are checked separately
+	err = f.locked(ownerLockTimeout, func() error {
 		if cert, err = f.loadCert(); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -67,12 +67,12 @@ func (f Folder) Prepare() (cert *curve.Cert, err error) {
 	return cert, err
 }
 
-// Enter gives a prepared folder its first roster, and makes it trust that owner.
+// Enter stores the first roster in a prepared directory, and pins the roster's owner.
 func (f Folder) Enter(r *Roster) error { return f.enter(r, nil) }
 
 // enter is like Enter. The owner passes its signing key.
 func (f Folder) enter(r *Roster, signing ed25519.PrivateKey) error {
-	return f.locked(ownerPatience, func() error {
+	return f.locked(ownerLockTimeout, func() error {
 		if err := f.CheckVacant(); err != nil {
 			return err
 		}
@@ -94,7 +94,7 @@ func (f Folder) enter(r *Roster, signing ed25519.PrivateKey) error {
 	})
 }
 
-// Found makes the folder that of the owner of a new mesh, and its first member.
+// Found creates a mesh. The directory becomes that of its owner, who is also the first member.
 func (f Folder) Found(name string) error {
 	if err := (&Content{}).Add(curve.Key{}, name, nil); err != nil {
 		return err
@@ -118,7 +118,7 @@ func (f Folder) Found(name string) error {
 	return f.enter(r, signing)
 }
 
-// Leave deletes the files of a member, and the folder if nothing else is in it.
+// Leave deletes a member's files, and the directory if it is then empty.
 func (f Folder) Leave() error {
 	if f == "" || !f.IsMember() {
 		_, err := f.Load()
@@ -126,7 +126,7 @@ func (f Folder) Leave() error {
 	}
 	// The lock can't be removed while it is open on Windows.
 	last := len(allFiles) - 1
-	if err := f.locked(ownerPatience, func() error { return f.remove(allFiles[:last]...) }); err != nil {
+	if err := f.locked(ownerLockTimeout, func() error { return f.remove(allFiles[:last]...) }); err != nil {
 		return err
 	}
 	os.Remove(f.path(lockFile))
@@ -145,7 +145,7 @@ func (f Folder) remove(files ...string) error {
 	return durable.FlushDir(string(f))
 }
 
-// PreparedKey returns the key that an earlier Prepare has made, or the zero key.
+// PreparedKey returns the key that an earlier Prepare generated, or the zero key.
 func (f Folder) PreparedKey() curve.Key {
 	cert, err := f.loadCert()
 	if err != nil {

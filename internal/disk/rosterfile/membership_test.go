@@ -97,10 +97,10 @@ func TestOnlyTheOwnersSigningKeyChangesTheRoster(t *testing.T) {
 	wantError(t, err, "is not the key of this roster's owner")
 	must(t, os.WriteFile(owner.path(signingFile), []byte("00ff\n"), 0o600))
 	_, err = owner.Change(noChange)
-	wantError(t, err, "want 64 hex digits")
+	wantError(t, err, "expected 64 hex digits")
 	must(t, os.Remove(owner.path(signingFile)))
 	_, err = owner.Change(noChange)
-	wantError(t, err, "is missing, which signs the roster")
+	wantError(t, err, "is missing, and is needed to sign the roster")
 }
 
 func TestOpenNeedsAListedKey(t *testing.T) {
@@ -125,7 +125,7 @@ func TestTheOwnerFileMayBeMissingButNotDamaged(t *testing.T) {
 	f := founded(t)
 	must(t, os.WriteFile(f.path(ownerFile), []byte("00ff\n"), 0o600))
 	_, err := f.Load()
-	wantError(t, err, "want 64 hex digits")
+	wantError(t, err, "expected 64 hex digits")
 	must(t, os.Remove(f.path(ownerFile)))
 	_, err = f.Load()
 	must(t, err)

@@ -12,10 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// Edit is a change of a roster's content.
+// Edit modifies the content of a roster.
 type Edit func(*Content) error
 
-// Try returns the roster that Change would store now, and stores nothing.
+// Try returns the roster that Change would store, without storing it.
 func (f Folder) Try(edit Edit) (*Roster, error) {
 	r, err := f.Load()
 	if err != nil {
@@ -23,10 +23,10 @@ func (f Folder) Try(edit Edit) (*Roster, error) {
 	}
 	seed, err := f.readKey(signingFile, textfile.OwnerReads)
 	if errors.Is(err, fs.ErrNotExist) && f.PreparedKey() == r.Members[0].Key {
-		return nil, fmt.Errorf("%s is missing, which signs the roster: restore it from a backup, or connect the drive that stores it", f.path(signingFile))
+		return nil, fmt.Errorf("%s is missing, and is needed to sign the roster: restore it from a backup, or connect the drive that stores it", f.path(signingFile))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("only the owner can change the roster: run this on the computer of %q", r.Members[0].Name)
+		return nil, fmt.Errorf("only the owner can change the roster: run this on the host of %q", r.Members[0].Name)
 	}
 	if err != nil {
 		return nil, err
@@ -42,12 +42,12 @@ func (f Folder) Try(edit Edit) (*Roster, error) {
 	return draft.Sign(signing)
 }
 
-// Change signs and stores the next roster of the owner's folder.
+// Change applies edit, then signs the new roster and stores it in the owner's directory.
 func (f Folder) Change(edit Edit) (r *Roster, err error) {
 	if !f.IsOwner() {
-		return f.Try(edit) // says what is missing
+		return f.Try(edit) // returns an error that says what is missing
 	}
-	err = f.locked(ownerPatience, func() error {
+	err = f.locked(ownerLockTimeout, func() error {
 		if r, err = f.Try(edit); err != nil {
 			return err
 		}
@@ -56,8 +56,8 @@ func (f Folder) Change(edit Edit) (r *Roster, err error) {
 	return r, err
 }
 
-// Invitee returns the edit that adds an invited device. It replaces an unconfirmed member of that
-// name, because that one may not have got its roster.
+// Invitee returns the edit that adds an invited device. The edit replaces an unconfirmed member with
+// the same name, which may never have received its roster.
 func (f Folder) Invitee(key curve.Key, name string, roles []string) Edit {
 	return func(c *Content) error {
 		unconfirmed, err := f.unconfirmed()
@@ -73,8 +73,8 @@ func (f Folder) Invitee(key curve.Key, name string, roles []string) Edit {
 	}
 }
 
-// CheckInvitation returns why Admit would fail now. replaces says that the name is that of an
-// unconfirmed member.
+// CheckInvitation returns the error that Admit would return now. replaces reports that the name belongs
+// to an unconfirmed member.
 func (f Folder) CheckInvitation(name string, roles []string) (replaces bool, err error) {
 	r, err := f.Try(func(c *Content) error {
 		replaces = c.Find(name) >= 0
@@ -83,11 +83,11 @@ func (f Folder) CheckInvitation(name string, roles []string) (replaces bool, err
 	if err != nil {
 		return false, err
 	}
-	// Writing a file again shows a full or read-only disk.
-	return replaces, f.locked(ownerPatience, func() error { return f.writeKey(ownerFile, r.Owner) })
+	// Rewriting a file detects a full or read-only disk.
+	return replaces, f.locked(ownerLockTimeout, func() error { return f.writeKey(ownerFile, r.Owner) })
 }
 
-// Admit is Change for Invitee. The key counts as unconfirmed until Confirm.
+// Admit calls Change with the edit of Invitee. The key is unconfirmed until Confirm is called.
 func (f Folder) Admit(key curve.Key, name string, roles []string) (*Roster, error) {
 	return f.Change(func(c *Content) error {
 		if err := f.Invitee(key, name, roles)(c); err != nil {
@@ -97,12 +97,13 @@ func (f Folder) Admit(key curve.Key, name string, roles []string) (*Roster, erro
 	})
 }
 
-// Confirm records that the owner of key has its roster. It writes only if that is news.
+// Confirm records that the member with key has received its roster. It writes only if the key was
+// unconfirmed.
 func (f Folder) Confirm(key curve.Key) error {
 	if keys, err := f.unconfirmed(); !slices.Contains(keys, key) {
 		return err
 	}
-	return f.locked(ownerPatience, func() error { return f.setUnconfirmed(key, false) })
+	return f.locked(ownerLockTimeout, func() error { return f.setUnconfirmed(key, false) })
 }
 
 func (f Folder) unconfirmed() ([]curve.Key, error) {

@@ -1,5 +1,5 @@
-// Package rosterfile has the signed text of a roster, the changes that its owner can make, and
-// the folder in which a member keeps it. docs/protocols/roster.md describes the formats.
+// Package rosterfile implements the signed roster format, the edits that the owner can make, and the
+// directory in which a member stores its roster. docs/protocols/roster.md describes the formats.
 package rosterfile
 
 import (
@@ -20,8 +20,8 @@ import (
 const (
 	MaxSize    = 2 << 20 // bytes of the signed text
 	MaxMembers = 10_000
-	MaxRoles   = 32   // of one member
-	maxFormer  = 1000 // removed members; the names of the oldest become free again
+	MaxRoles   = 32   // per member
+	maxFormer  = 1000 // removed members; older names become available again
 )
 
 const (
@@ -33,12 +33,12 @@ const (
 type Content struct {
 	Owner   ed25519.PublicKey
 	Serial  uint64
-	Members []access.Member // the first is the owner's
-	Former  []access.Member // removed members without their roles, the oldest first
-	Rules   string          // lines that end with "\n", and have no blanks before that
+	Members []access.Member // the owner first
+	Former  []access.Member // removed members, oldest first, without their roles
+	Rules   string          // lines that end with "\n", without trailing white space
 }
 
-// Roster is a Content with a good signature. It never changes.
+// Roster is a Content with a verified signature. It is immutable.
 type Roster struct {
 	Content
 	Text   []byte
@@ -54,8 +54,8 @@ func (r *Roster) Supersedes(other *Roster) bool {
 	return string(r.Hash[:]) > string(other.Hash[:])
 }
 
-// Undoes returns the members whose removal or admission in an older roster r undoes. That happens
-// if the owner has signed r on a backup.
+// Undoes compares r with an older roster. It returns the removed members that r brings back, and the
+// admitted members that r lacks. That happens if the owner based r on a restored backup.
 func (r *Roster) Undoes(older *Roster) (back, gone []string) {
 	removed := map[curve.Key]bool{}
 	for _, m := range r.Former {
@@ -90,20 +90,20 @@ func (c *Content) body() []byte {
 	return text
 }
 
-// Sign returns the roster with this content, or what is wrong with the content.
+// Sign validates and signs the content.
 func (c *Content) Sign(key ed25519.PrivateKey) (*Roster, error) {
 	body := c.body()
 	return c.seal(body, ed25519.Sign(key, body))
 }
 
-// seal checks the content and its signature.
+// seal validates the content, verifies its signature, and builds the Roster.
 func (c *Content) seal(body, signature []byte) (*Roster, error) {
 	if len(c.Owner) != ed25519.PublicKeySize || !ed25519.Verify(c.Owner, body, signature) {
-		return nil, errors.New("its signature does not fit: it was edited or damaged")
+		return nil, errors.New("its signature is invalid: it was edited or damaged")
 	}
 	text := fmt.Appendf(body, "signature %x\n", signature)
 	if len(text) > MaxSize {
-		return nil, fmt.Errorf("a roster has %d bytes at most, and this one has %d", MaxSize, len(text))
+		return nil, fmt.Errorf("a roster is limited to %d bytes, and this one has %d", MaxSize, len(text))
 	}
 	if err := c.checkMembers(); err != nil {
 		return nil, err
@@ -119,8 +119,8 @@ func (c *Content) seal(body, signature []byte) (*Roster, error) {
 	return &Roster{*c, text, sha256.Sum256(text), access.OfRoster(c.Members, reserved, rules)}, nil
 }
 
-// Parse reads a roster and checks its signature. It accepts the encodings, line ends and extra
-// blanks that editors leave. The caller must compare the owner.
+// Parse parses a roster and verifies its signature. It tolerates the encodings, line endings and extra
+// white space that editors introduce. The caller must check that the owner is the expected one.
 func Parse(data []byte) (*Roster, error) {
 	text, err := textfile.Decode(data)
 	if err != nil {
@@ -142,7 +142,7 @@ func Parse(data []byte) (*Roster, error) {
 		}
 	}
 	if p.signature == nil {
-		return nil, errors.New("it has no signature: its end is missing")
+		return nil, errors.New("it has no signature: it was truncated")
 	}
 	p.Rules = p.rules.String()
 	return p.seal(p.body(), p.signature)
@@ -159,7 +159,7 @@ func (p *parser) line(line string) (err error) {
 	switch {
 	case line == "":
 	case p.signature != nil:
-		return errors.New("text stands after the signature")
+		return errors.New("unexpected text after the signature")
 	case kind == "owner":
 		p.Owner, err = parseHex(rest, ed25519.PublicKeySize)
 	case kind == "serial":
@@ -175,7 +175,7 @@ func (p *parser) line(line string) (err error) {
 	case kind == "signature":
 		p.signature, err = parseHex(rest, ed25519.SignatureSize)
 	default:
-		return fmt.Errorf("%.20q begins no line of a roster", kind)
+		return fmt.Errorf("unknown keyword %.20q", kind)
 	}
 	return err
 }
@@ -192,7 +192,7 @@ func appendMember(members []access.Member, line string) ([]access.Member, error)
 func parseHex(text string, size int) ([]byte, error) {
 	data, err := hex.DecodeString(strings.TrimSpace(text))
 	if err != nil || len(data) != size {
-		return nil, fmt.Errorf("it is cut or damaged: want %d hex digits", 2*size)
+		return nil, fmt.Errorf("it is truncated or damaged: expected %d hex digits", 2*size)
 	}
 	return data, nil
 }

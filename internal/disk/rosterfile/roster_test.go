@@ -122,7 +122,7 @@ func TestLimitsOfARoster(t *testing.T) {
 	c = sample(t).Draft()
 	must(t, c.SetRules(strings.Repeat("# "+strings.Repeat("x", 1000)+"\n", MaxSize/1000)))
 	_, err = c.Sign(signing)
-	wantError(t, err, "2097152 bytes at most")
+	wantError(t, err, "limited to 2097152 bytes")
 }
 
 func FuzzRoster(f *testing.F) {

@@ -1,4 +1,4 @@
-// Package rostertest makes the folders of a mesh with a roster, for tests.
+// Package rostertest creates the member directories of a mesh with a roster, for tests.
 package rostertest
 
 import (
@@ -16,14 +16,14 @@ import (
 // Owner is the name of the first member.
 const Owner = "owner"
 
-// Mesh has one folder for each member.
+// Mesh is a set of roster directories, one per member.
 type Mesh struct {
 	t    testing.TB
 	root string
 }
 
-// New makes a mesh with these rules. Each of members is a name, and roles after blanks. All
-// folders have the newest roster.
+// New creates a mesh with the given rules. Each element of members is a name, optionally followed by
+// space-separated roles. All directories receive the newest roster.
 func New(t testing.TB, rules string, members ...string) *Mesh {
 	t.Helper()
 	m := &Mesh{t, t.TempDir()}
@@ -36,7 +36,7 @@ func New(t testing.TB, rules string, members ...string) *Mesh {
 	return m
 }
 
-// Dir returns the folder of a member.
+// Dir returns the directory of a member.
 func (m *Mesh) Dir(name string) string { return filepath.Join(m.root, name) }
 
 // Config returns the configuration of a member's node.
@@ -47,28 +47,28 @@ func (m *Mesh) Config(name string) zyre.Config {
 	return zyre.Config{Security: security}
 }
 
-// Unchecked returns the configuration of a node that has a member's key and name, accepts every
-// key, and knows no rules: an older or changed program.
+// Unchecked returns the configuration of a node that has a member's key and name, but accepts every key
+// and ignores the rules. It simulates an older or modified program.
 func (m *Mesh) Unchecked(name string) zyre.Config {
 	m.t.Helper()
 	return zyre.Config{Name: name, Security: &zyre.Security{Cert: m.Config(name).Security.Cert, Allow: zyre.AllowAny}}
 }
 
-// SetRules changes the rules in all folders. Nodes that run have them within a second.
+// SetRules changes the rules in all directories. Running nodes apply them within a second.
 func (m *Mesh) SetRules(rules string) {
 	m.t.Helper()
 	m.must(roster.SetRules(m.Dir(Owner), rules))
 	m.Distribute()
 }
 
-// Distribute copies the owner's roster to the folders of its members.
+// Distribute copies the owner's roster to every member's directory.
 func (m *Mesh) Distribute() {
 	m.t.Helper()
 	r, err := rosterfile.Folder(m.Dir(Owner)).Load()
 	m.must(err)
 	for _, member := range r.Members {
 		folder := rosterfile.Folder(m.Dir(member.Name))
-		// A node may hold the lock of the folder for long on a busy machine.
+		// On a busy machine, a node may hold the directory's lock for a long time.
 		for err = folder.Save(r); errors.Is(err, filelock.ErrInUse); {
 			err = folder.Save(r)
 		}

@@ -1,5 +1,5 @@
-// Package exchange decides which member a node asks for a newer roster, and when it gives its
-// own. It is part of package roster, and pure: the driver checks signatures and saves files.
+// Package exchange decides which member a node asks for a newer roster, and when it sends its own. It
+// is the pure part of package roster: the driver verifies signatures and saves files.
 package exchange
 
 import (
@@ -12,51 +12,51 @@ import (
 )
 
 const (
-	// askTime is how long a member has for its answer before another is asked as well. The time
-	// for a roster of the present size at slowRate is added.
+	// askTime is how long to wait for a member's response before also asking another. It is extended by
+	// the time needed to transfer the current roster at slowRate.
 	askTime  = 250 * time.Millisecond
-	slowRate = 64 << 10 // bytes a second
+	slowRate = 64 << 10 // bytes per second
 	// aloneTime is how long a new node waits for its first peer before it relies on its roster.
 	aloneTime = 2 * time.Second
-	// behindTime is the same while the node is meeting a peer, or a peer announces a newer roster
-	// and does not send it.
+	// behindTime replaces aloneTime while a peer is connecting, or has announced a newer roster without
+	// sending it.
 	behindTime = 10 * time.Second
-	// meetingTime is how long a node waits before it looks again at a meeting under way.
+	// meetingTime is the polling interval while a peer is connecting.
 	meetingTime = 500 * time.Millisecond
 )
 
-// Effects is what the driver has to do after an input.
+// Effects lists what the driver must do after an input.
 type Effects struct {
-	Tell     []zre.ID // peers that get a Have with the present version
-	Ask      []zre.ID // peers that get a Want
-	Give     []zre.ID // peers that get the text
-	Conflict []zre.ID // peers that have another roster with the same serial number
-	Settled  bool     // the node's roster is as new as it can know; set once
+	Tell     []zre.ID // peers to send a Have with the current version
+	Ask      []zre.ID // peers to send a Want
+	Give     []zre.ID // peers to send the roster's text
+	Conflict []zre.ID // peers that have a different roster with the same serial number
+	Settled  bool     // the node's roster is up to date as far as it can tell; set only once
 }
 
-// Engine has the versions of one node and its peers.
+// Engine tracks the roster versions of one node and its peers.
 type Engine struct {
-	own      Version
-	patience time.Duration
-	peers    []*peer                 // in the order of their entry
-	lastAsk  map[curve.Key]mono.Time // of the members that were asked since own changed
-	nextAsk  mono.Time
-	started  mono.Time
-	aloneAt  mono.Time // when a node without peers stops waiting for one
-	compared bool      // a peer has told its version
-	settled  bool
+	own        Version
+	askTimeout time.Duration
+	peers      []*peer                 // in the order in which they entered
+	lastAsk    map[curve.Key]mono.Time // when each member was last asked, since own changed
+	nextAsk    mono.Time
+	started    mono.Time
+	aloneAt    mono.Time // when a node without peers stops waiting for one
+	compared   bool      // a peer has announced its version
+	settled    bool
 }
 
 type peer struct {
 	id      zre.ID
 	key     curve.Key
-	has     Version // zero until it has told
-	unsaved bool    // it could not save what it has
-	asked   Version // what it had when it was last asked
-	awaited bool    // its answer is missing
+	has     Version // zero until the peer announces a version
+	unsaved bool    // the peer could not save its roster
+	asked   Version // its version when it was last asked
+	awaited bool    // its response is outstanding
 }
 
-// New returns the engine of a node whose roster has that version and size in bytes.
+// New returns the engine for a node whose roster has the given version and size in bytes.
 func New(now mono.Time, own Version, size int) *Engine {
 	e := &Engine{started: now, aloneAt: now.Add(aloneTime)}
 	e.adopt(own, size)
@@ -65,7 +65,7 @@ func New(now mono.Time, own Version, size int) *Engine {
 
 func (e *Engine) adopt(own Version, size int) {
 	e.own = own
-	e.patience = askTime + time.Duration(size)*time.Second/slowRate
+	e.askTimeout = askTime + time.Duration(size)*time.Second/slowRate
 	e.lastAsk = map[curve.Key]mono.Time{}
 	e.nextAsk = 0
 }
@@ -92,7 +92,7 @@ func (e *Engine) Exited(now mono.Time, id zre.ID) Effects {
 	return e.advance(now, Effects{})
 }
 
-// Have handles the version that a peer tells.
+// Have handles a version that a peer announces.
 func (e *Engine) Have(now mono.Time, id zre.ID, v Version, unsaved bool) Effects {
 	p := e.find(id)
 	if p == nil {
@@ -111,7 +111,7 @@ func (e *Engine) Have(now mono.Time, id zre.ID, v Version, unsaved bool) Effects
 	return e.advance(now, fx)
 }
 
-// Want handles a peer's request. Each gets an answer, because the peer asks no second time.
+// Want handles a peer's request. Every request gets a response, because peers do not retry.
 func (e *Engine) Want(id zre.ID) Effects {
 	if e.find(id) == nil {
 		return Effects{}
@@ -119,8 +119,8 @@ func (e *Engine) Want(id zre.ID) Effects {
 	return Effects{Give: []zre.ID{id}}
 }
 
-// Accepts reports whether the driver should check a text that a peer has sent. It is true
-// once for each request.
+// Accepts reports whether the driver should verify a roster that a peer has sent. It returns true once
+// per request.
 func (e *Engine) Accepts(id zre.ID) bool {
 	p := e.find(id)
 	if p == nil || !p.awaited {
@@ -130,14 +130,14 @@ func (e *Engine) Accepts(id zre.ID) bool {
 	return true
 }
 
-// Rejected handles a text that was false, or not newer than the node's.
+// Rejected handles a received roster that was invalid, or not newer than the node's.
 func (e *Engine) Rejected(now mono.Time) Effects {
 	e.nextAsk = now
 	return e.advance(now, Effects{})
 }
 
-// Changed handles a newer roster of the node, from a peer or from its folder. The driver also calls
-// it when it has saved its roster late.
+// Changed handles a newer roster that the node has adopted from a peer or from its directory. The
+// driver also calls it when saving succeeds after an earlier failure.
 func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
 	e.adopt(own, size)
 	var fx Effects
@@ -147,7 +147,7 @@ func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
 	return e.advance(now, fx)
 }
 
-// Tick handles the deadline that Next returns. meeting says that a peer is about to enter.
+// Tick handles the deadline that Next returned. meeting reports that a peer is about to enter.
 func (e *Engine) Tick(now mono.Time, meeting bool) Effects {
 	if meeting && now >= e.aloneAt {
 		e.aloneAt = min(now.Add(meetingTime), e.started.Add(behindTime))
@@ -172,7 +172,7 @@ func (e *Engine) advance(now mono.Time, fx Effects) Effects {
 		p.asked = p.has
 		p.awaited = true
 		e.lastAsk[p.key] = now
-		e.nextAsk = now.Add(e.patience)
+		e.nextAsk = now.Add(e.askTimeout)
 		fx.Ask = append(fx.Ask, p.id)
 	}
 	if !e.settled && now >= e.settleAt() {
@@ -182,8 +182,8 @@ func (e *Engine) advance(now mono.Time, fx Effects) Effects {
 	return fx
 }
 
-// source returns the peer to ask next, or nil. Members take turns, so that one with many nodes
-// can't hold up a change by announcing rosters that it never sends.
+// source returns the peer to ask next, or nil. Members are asked in turn, so that a member with many
+// nodes cannot delay a change by announcing rosters that it never sends.
 func (e *Engine) source() *peer {
 	var best *peer
 	bestAsk := mono.Never
@@ -209,17 +209,18 @@ func (e *Engine) settleAt() mono.Time {
 		return e.started.Add(behindTime)
 	case e.compared:
 		return e.started
-	case len(e.peers) > 0: // their versions are on the way
+	case len(e.peers) > 0: // their versions will arrive soon
 		return e.started.Add(behindTime)
 	}
 	return e.aloneAt
 }
 
-// Holders sorts the keys of the peers by the worst of their nodes. Each key is in one list.
+// Holders groups the peers' keys by roster state. Each key appears in one list, determined by its least
+// up-to-date node.
 type Holders struct {
-	Have    []curve.Key // has the node's roster on its disk
+	Have    []curve.Key // has saved the node's roster
 	Unsaved []curve.Key // has it in memory only
-	Lack    []curve.Key // has another, or has not told yet
+	Lack    []curve.Key // has a different roster, or has not announced a version yet
 }
 
 // Holders returns which members have the node's roster.

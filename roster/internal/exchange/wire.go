@@ -5,11 +5,11 @@ import (
 	"encoding/binary"
 )
 
-// Prefix begins the first frame of each message. A word for its kind follows.
+// Prefix begins the first frame of every message, and is followed by the message type.
 const Prefix = "ZRST1 "
 
-// The first frames of the messages. A second frame has the version or the text, and is empty
-// in a Want.
+// The first frames of the messages. The second frame contains the version or the roster's text, and is
+// empty in a Want.
 const (
 	Have = Prefix + "HAVE"
 	Want = Prefix + "WANT"
@@ -34,7 +34,7 @@ func (v Version) Frame() []byte {
 	return append(binary.BigEndian.AppendUint64(frame, v.Serial), v.Hash[:]...)
 }
 
-// ParseVersion is the inverse of Frame. It ignores further bytes.
+// ParseVersion is the inverse of Frame. It ignores trailing bytes.
 func ParseVersion(frame []byte) (v Version, ok bool) {
 	if len(frame) < 8+sha256.Size {
 		return Version{}, false

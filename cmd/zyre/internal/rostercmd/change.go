@@ -11,48 +11,50 @@ import (
 )
 
 func newAdd() *cobra.Command {
-	var m meeting
+	var m syncFlags
 	var roles []string
 	var to string
 	cmd := &cobra.Command{
 		Use:   "add NAME --out DIR",
-		Short: "Write the folder of a new member, for the image of a device",
-		Long: `Add the member NAME without an invitation. DIR gets its secret key and the
-roster. Move it to the device, as zyre/roster in the user's configuration or
-for --roster, and keep the modes of its files.`,
+		Short: "Create a member's directory, to provision a device image",
+		Long: `Add the member NAME without an invitation, and write its secret key and the
+roster to DIR. Move that directory to the device, preserving the file modes.
+Either install it as zyre/roster in the user's configuration directory, or pass
+its path with --roster.`,
 		Example: "  zyre roster add s1 --role sensor --out image/root/.config/zyre/roster",
 		Args:    cli.Wants(1, 1, "a NAME for the new member"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if to == "" {
-				return console.Usagef("%s needs --out, the folder for the new member", cmd.CommandPath())
+				return console.Usagef("%s requires --out, the directory for the new member", cmd.CommandPath())
 			}
 			roles := splitRoles(roles)
 			return m.run(cmd, func(ctx context.Context, s *session) error {
 				if err := roster.Add(s.dir, to, args[0], roles...); err != nil {
 					return err
 				}
-				s.out.Linef("%s is a member. Its folder is %s", withRoles(args[0], roles), console.Escape(to))
+				s.out.Linef("%s is now a member. Its directory is %s", withRoles(args[0], roles), console.Escape(to))
 				list, err := roster.Read(to)
 				if err != nil {
 					return err
 				}
-				return s.spread(ctx, list.Self)
+				return s.distribute(ctx, list.Self)
 			})
 		},
 	}
-	cli.PathVar(cmd.Flags(), &to, "out", "new or empty `folder` for the member")
+	cli.PathVar(cmd.Flags(), &to, "out", "new or empty `directory` for the member")
 	addRoleFlag(cmd, &roles)
 	m.add(cmd)
 	return cmd
 }
 
 func newRemove() *cobra.Command {
-	var m meeting
+	var m syncFlags
 	cmd := &cobra.Command{
 		Use:   "remove NAME",
-		Short: "Take a member out of the mesh",
-		Long: `Remove a member. Each node disconnects it as soon as it has the new roster. A
-device that is off trusts the removed member until it meets another one.`,
+		Short: "Remove a member from the mesh",
+		Long: `Remove a member. Each node disconnects the member as soon as it receives the new
+roster. A device that is offline keeps trusting the removed member until it
+receives the new roster from another member.`,
 		Example: "  zyre roster remove s1",
 		Args:    cli.Wants(1, 1, "the NAME of a member"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -60,8 +62,8 @@ device that is off trusts the removed member until it meets another one.`,
 				if err := roster.Remove(s.dir, args[0]); err != nil {
 					return err
 				}
-				s.out.Linef("%s is removed.", console.Escape(args[0]))
-				return spreadWithDoubts(ctx, s)
+				s.out.Linef("%s was removed.", console.Escape(args[0]))
+				return warnAndDistribute(ctx, s)
 			})
 		},
 	}
@@ -70,11 +72,11 @@ device that is off trusts the removed member until it meets another one.`,
 }
 
 func newRoles() *cobra.Command {
-	var m meeting
+	var m syncFlags
 	cmd := &cobra.Command{
 		Use:   "roles NAME [ROLE...]",
 		Short: "Set the roles of a member",
-		Long:  "Replace the roles of a member. Without a ROLE, it has none afterwards.",
+		Long:  "Replace the roles of a member. If no ROLE is given, all its roles are removed.",
 		Example: `  zyre roster roles office admin
   zyre roster roles gw gateway backup`,
 		Args: cli.Wants(1, -1, "the NAME of a member, and its roles"),
@@ -89,7 +91,7 @@ func newRoles() *cobra.Command {
 				} else {
 					s.out.Linef("The roles of %s are: %s.", console.Escape(args[0]), listNames(roles))
 				}
-				return spreadWithDoubts(ctx, s)
+				return warnAndDistribute(ctx, s)
 			})
 		},
 	}

@@ -30,10 +30,10 @@ func newInvite() *cobra.Command {
 	var roles []string
 	cmd := &cobra.Command{
 		Use:   "invite NAME",
-		Short: "Print a code with which one device can join",
-		Long: `Print a code, and wait until a device has joined with it as the member NAME.
-The code is good for one device while this command waits, ten minutes at most.
-Anybody who has it can join, so pass it on in private.`,
+		Short: "Print a single-use code that lets a device join",
+		Long: `Print an invitation code, and wait until a device uses it to join as the member
+NAME. The code admits one device. It is valid while this command is running, for
+up to ten minutes. Anyone who knows the code can join, so share it privately.`,
 		Example: "  zyre roster invite gw --role gateway",
 		Args:    cli.Wants(1, 1, "a NAME for the new member"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -51,7 +51,7 @@ func invite(cmd *cobra.Command, flags *cli.MeshFlags, name string, roles []strin
 	if err != nil {
 		return err
 	}
-	cfg.Security = nil // Invite opens the folder itself
+	cfg.Security = nil // Invite opens the directory itself
 	dir, err := flags.RosterDir()
 	if err != nil {
 		return err
@@ -62,12 +62,12 @@ func invite(cmd *cobra.Command, flags *cli.MeshFlags, name string, roles []strin
 	have, err := roster.Invite(ctx, dir, cfg, name, roles, func(in roster.Invitation) {
 		out.Object(jsonInvite{"INVITE", in.Code, name, append([]string{}, in.Peers...)})
 		if in.Replaces {
-			cmd.PrintErrf("zyre: the new device replaces the earlier %s, which has never confirmed its invitation\n", console.Escape(name))
+			cmd.PrintErrf("zyre: the new device will replace the existing member %s, which never confirmed its invitation\n", console.Escape(name))
 		}
 		printInvitation(out, in, flags.Port)
-		out.Linef("Waiting for %s, %.0f minutes at most.", withRoles(name, roles), roster.InviteTime.Minutes())
+		out.Linef("Waiting for %s, for up to %.0f minutes.", withRoles(name, roles), roster.InviteTime.Minutes())
 		if out.Flush() != nil {
-			cancel() // nobody has the code
+			cancel() // the code could not be printed
 		}
 	})
 	if err != nil {
@@ -106,9 +106,9 @@ func printInvitation(out *console.Printer, in roster.Invitation, port int) {
 	out.Linef("")
 }
 
-// peersToPrint selects the entries of a nonempty Invitation.Peers that are worth a line. Link-local
-// and loopback addresses are the last resort, and one address is enough for each IPv6 network,
-// in which a host often has several temporary ones.
+// peersToPrint selects the useful entries of a nonempty Invitation.Peers. Link-local and loopback
+// addresses are the last resort. One address per IPv6 network is enough, because a host often has
+// several temporary ones.
 func peersToPrint(all []string) (peers []string) {
 	const ipv6NetworkBits = 64
 	seen := map[netip.Prefix]bool{}
@@ -129,7 +129,7 @@ func peersToPrint(all []string) (peers []string) {
 	return peers
 }
 
-// withoutContext drops the words of package context from the end of an error.
+// withoutContext removes the suffix ": context canceled" from an error's text.
 func withoutContext(err error) error {
 	return errors.New(strings.TrimSuffix(err.Error(), ": "+context.Canceled.Error()))
 }
@@ -138,10 +138,11 @@ func newJoin() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{
 		Use:   "join [CODE|-]",
-		Short: "Join a mesh with the code of an invitation",
-		Long: `Make this host a member of the mesh whose owner runs zyre roster invite. Case,
-spaces and hyphens in the code are ignored. Without CODE, or with -, the code is
-read from standard input, which keeps it out of the process list.`,
+		Short: "Join a mesh with an invitation code",
+		Long: `Make this host a member of a mesh, using the code that "zyre roster invite"
+printed on the owner's host. Case, spaces and hyphens in the code are ignored.
+If CODE is omitted or is "-", the code is read from standard input, which keeps
+it out of the process list.`,
 		Example: "  zyre roster join 7GQ2-M4XD-9KWB-T1RE-5HZN-8CVA\n  zyre roster join - < code.txt",
 		Args:    cli.Wants(0, -1, "the CODE that zyre roster invite prints"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -168,11 +169,11 @@ func join(cmd *cobra.Command, flags *cli.MeshFlags, code string) error {
 	if err != nil {
 		return err
 	}
-	notice := time.AfterFunc(quietTime, func() { cmd.PrintErrln("zyre: waiting for the computer that has printed the code") })
+	notice := time.AfterFunc(quietTime, func() { cmd.PrintErrln("zyre: waiting for the host that printed the code") })
 	self, err := roster.Join(cmd.Context(), dir, code, cfg)
 	notice.Stop()
 	if err != nil && cmd.Context().Err() != nil {
-		return errors.New("the command was interrupted: run it again while the invitation waits")
+		return errors.New("the command was interrupted: run it again while the invitation is still open")
 	}
 	withoutBeacons := len(cfg.Peers) > 0 || flags.Port < 0
 	if errors.Is(err, roster.ErrNoInvitation) && withoutBeacons {
@@ -183,7 +184,7 @@ func join(cmd *cobra.Command, flags *cli.MeshFlags, code string) error {
 		return err
 	}
 	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
-	out.Linef("This computer has joined as %s.", withRoles(self.Name, self.Roles))
+	out.Linef("This host has joined as %s.", withRoles(self.Name, self.Roles))
 	if err := welcome(cmd, out, dir); err != nil {
 		return err
 	}

@@ -12,13 +12,13 @@ import (
 )
 
 func newList() *cobra.Command {
-	var m meeting
+	var m syncFlags
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "Print the members, and who is away",
-		Long: `Print the members with their roles. A member is here if one of its commands or
-programs runs and can be reached, and away otherwise. Like every command, this
-one exchanges the newest roster with those that are here.`,
+		Short: "List the members and whether they are online",
+		Long: `List the members with their roles. A member's state is "here" if one of its
+commands or programs is running and reachable, and "away" otherwise. Like every
+command, this one synchronizes the roster with the members that are online.`,
 		Example: `  zyre roster list
   zyre roster list --json | jq -r 'select(.present == false).name'`,
 		Args: cli.Wants(0, 0, ""),
@@ -57,7 +57,7 @@ func stateOf(m jsonMember) string {
 	state := "away"
 	switch {
 	case m.Self:
-		state = "this computer"
+		state = "this host"
 	case m.Present:
 		state = "here"
 	}

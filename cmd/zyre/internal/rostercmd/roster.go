@@ -15,12 +15,13 @@ import (
 func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "roster",
-		Short: "Found a secure mesh, invite devices, and say who may do what",
-		Long: `A roster is the signed list of a mesh's members and rules. One computer founds
-the mesh and owns the roster; the members pass its changes on to each other.
-After init or join, every command on that computer is secure without a flag.`,
-		Example: `  zyre roster init office               # on your computer
-  zyre roster invite gw --role gateway  # there too: prints a code, and waits
+		Short: "Create a secure mesh, invite devices and set permissions",
+		Long: `Manage the roster: the signed list of a mesh's members and access rules. One
+host creates the mesh and owns the roster, and the members forward its changes
+to each other. After init or join, every command on that host is secure by
+default.`,
+		Example: `  zyre roster init office               # on your host
+  zyre roster invite gw --role gateway  # same host: prints a code and waits
   zyre roster join CODE                 # on the new device
   zyre roster list
   zyre roster rules rules.txt
@@ -47,7 +48,7 @@ func memberJSON(m zyre.Identity) jsonMember {
 	return jsonMember{Type: "MEMBER", Name: m.Name, Key: m.Key.String(), Roles: append([]string{}, m.Roles...)}
 }
 
-// splitRoles lets one argument have several roles, with commas between them.
+// splitRoles splits comma-separated arguments into roles.
 func splitRoles(args []string) []string {
 	var roles []string
 	for _, arg := range args {
@@ -60,7 +61,7 @@ func splitRoles(args []string) []string {
 	return roles
 }
 
-// withRoles returns the name of a member, and its roles if it has some.
+// withRoles formats the name of a member, followed by its roles, if any.
 func withRoles(name string, roles []string) string {
 	if len(roles) == 0 {
 		return console.Escape(name)
@@ -69,5 +70,5 @@ func withRoles(name string, roles []string) string {
 }
 
 func addRoleFlag(cmd *cobra.Command, roles *[]string) {
-	cmd.Flags().StringArrayVar(roles, "role", nil, "give the member this `role`; may be repeated")
+	cmd.Flags().StringArrayVar(roles, "role", nil, "assign this `role` to the member; may be repeated")
 }

@@ -63,7 +63,7 @@ func TestTheLifeOfAMember(t *testing.T) {
 	n.want(cli.ExitOK, "Roster 3 is at: gw, office", office, "roles", "gw", "lamp", "--wait", "1m")
 	n.want(cli.ExitFailure, "only the owner", gw, "roles", "gw", "admin", "--wait", "50ms")
 	n.want(cli.ExitFailure, "add --force", office, "leave")
-	n.want(cli.ExitOK, "gw is removed", office, "remove", "gw", "--wait", "1m")
+	n.want(cli.ExitOK, "gw was removed", office, "remove", "gw", "--wait", "1m")
 	listener.Interrupt()
 	n.want(cli.ExitOK, "zyre roster remove gw", gw, "leave")
 	n.want(cli.ExitFailure, "has no roster", gw, "list")
@@ -78,7 +78,7 @@ func TestRulesGoThereAndBack(t *testing.T) {
 		text, pattern string
 		code          int
 	}{
-		{"owner call a\r\nowner run b\r\n", `rules.txt: line 2: "run" is no verb`, cli.ExitFailure},
+		{"owner call a\r\nowner run b\r\n", `rules.txt: line 2: unknown verb "run"`, cli.ExitFailure},
 		{"sensor call a\n", `rules.txt: line 1: no member has the name or role "sensor"`, cli.ExitFailure},
 		{"owner keep readings/*\n", "line 1 of the rules: readings/. allows nothing", cli.ExitOK},
 		{"owner serve port:80, port:90*\nowner call port:http\n", "line 2 of the rules: port:http allows nothing", cli.ExitOK},

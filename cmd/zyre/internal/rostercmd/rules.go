@@ -19,13 +19,14 @@ import (
 const noRules = "There are no rules: every member may do everything."
 
 func newRules() *cobra.Command {
-	var m meeting
+	var m syncFlags
 	cmd := &cobra.Command{
 		Use:   "rules [FILE]",
-		Short: "Print the rules, or replace them",
-		Long: `Print the rules, or replace them with those of FILE; - is standard input.
-Without rules, every member may do everything. With rules, what no line allows
-is refused, also to the owner. Every member can always read, whisper and shout.
+		Short: "Print or replace the access rules",
+		Long: `Print the access rules, or replace them with FILE (- for standard input).
+Without rules, every member may do everything. With rules, anything that is
+not allowed is denied, even to the owner. Reading, whispering and shouting are
+always allowed.
 
   # who    may      what
   admin    *        *
@@ -34,11 +35,12 @@ is refused, also to the owner. Every member can always read, whisper and shout.
   gateway  call     reboot
   *        serve    reboot
 
-Who is a name, a role or *. {name} is the member's own name; * is any text.
+"who" is a member name, a role or *. In "what", {name} is the member's own name
+and * matches any text. Each verb applies to one kind of object:
 
   call, serve   a service, including its letters; or port:80 for streams
-  write         map/key, or topic:TOPIC with everything below it
-  keep          a map: to pass on what others have written
+  write         map/key, or topic:TOPIC and its subtopics
+  keep          a map; allows relaying entries that others have written
   publish       the name of a file
   hold, vote    a lease`,
 		Example: `  zyre roster rules > rules.txt
@@ -59,7 +61,7 @@ Who is a name, a role or *. {name} is the member's own name; * is any text.
 	return cmd
 }
 
-// readRules reads a file or a pipe. It stops beyond what SetRules accepts.
+// readRules reads a file or a pipe. It stops once the input exceeds the size that SetRules accepts.
 func readRules(cmd *cobra.Command, path string) (string, error) {
 	in := cmd.InOrStdin()
 	if path != "-" {
@@ -73,7 +75,7 @@ func readRules(cmd *cobra.Command, path string) (string, error) {
 	text, err := io.ReadAll(io.LimitReader(in, 2*rosterfile.MaxSize+1))
 	// An empty file usually means that the program that should have written it has failed.
 	if decoded, notText := textfile.Decode(text); err == nil && notText == nil && strings.TrimSpace(decoded) == "" {
-		return "", fmt.Errorf(`%s is empty: to remove all rules, and so allow everything, give a comment such as "# none"`, sourceName(path))
+		return "", fmt.Errorf(`%s is empty: to remove all rules and allow everything, use a comment such as "# none"`, sourceName(path))
 	}
 	return string(text), err
 }
@@ -104,19 +106,19 @@ func setRules(ctx context.Context, s *session, path, text string) error {
 		return err
 	}
 	s.out.Linef("%s", describeRules(list))
-	return spreadWithDoubts(ctx, s)
+	return warnAndDistribute(ctx, s)
 }
 
-// describeRules says in one sentence what the rules mean.
+// describeRules summarizes the rules in one sentence.
 func describeRules(list *roster.List) string {
-	rules, _ := access.ParseRules(list.Rules) // those of a roster are valid
+	rules, _ := access.ParseRules(list.Rules) // a signed roster's rules always parse
 	switch len(rules) {
 	case 0:
 		return noRules
 	case 1:
-		return "There is 1 rule: what it does not allow is refused."
+		return "There is 1 rule: anything that it does not allow is denied."
 	}
-	return fmt.Sprintf("There are %d rules: what none of them allows is refused.", len(rules))
+	return fmt.Sprintf("There are %d rules: anything that they do not allow is denied.", len(rules))
 }
 
 func printRules(_ context.Context, s *session) error {
@@ -133,7 +135,7 @@ func printRules(_ context.Context, s *session) error {
 		s.out.Linef("# %s", noRules)
 	}
 	for line := range strings.Lines(list.Rules) {
-		s.out.Linef("%s", strings.TrimSuffix(line, "\n")) // rules have no control characters but tabs
+		s.out.Linef("%s", strings.TrimSuffix(line, "\n")) // tabs are the only control characters in rules
 	}
 	return nil
 }

@@ -15,11 +15,11 @@ func newInit() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{
 		Use:   "init NAME",
-		Short: "Found a mesh, as its owner",
-		Long: `Found a mesh whose owner and first member is this computer, called NAME. Only
-the owner can change the roster, so keep a backup of the folder.`,
+		Short: "Create a mesh and become its owner",
+		Long: `Create a mesh. This host becomes its owner and first member, named NAME. Only
+the owner can change the roster, so keep a backup of the roster directory.`,
 		Example: "  zyre roster init office",
-		Args:    cli.Wants(1, 1, "a NAME for this computer"),
+		Args:    cli.Wants(1, 1, "a NAME for this host"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir, err := flags.RosterDir()
 			if err != nil {
@@ -42,7 +42,7 @@ the owner can change the roster, so keep a backup of the folder.`,
 	return cmd
 }
 
-// welcome tells a new member how its commands find the folder.
+// welcome tells a new member how other commands find the roster directory.
 func welcome(cmd *cobra.Command, out *console.Printer, dir string) error {
 	list, err := roster.Read(dir)
 	if err != nil {
@@ -59,11 +59,11 @@ func welcome(cmd *cobra.Command, out *console.Printer, dir string) error {
 	}
 	switch variable := cli.OverridingVariable(); {
 	case cmd.Flags().Changed("roster") && dir != cli.DefaultRoster():
-		out.Linef("Give each command --roster with this folder, or set ZYRE_ROSTER.")
+		out.Linef("Pass this directory to each command with --roster, or set ZYRE_ROSTER.")
 	case variable != "":
-		cmd.PrintErrf("zyre: %s is set, and keeps other commands from using the roster: unset it\n", variable)
+		cmd.PrintErrf("zyre: %s is set, which keeps other commands from using the roster: unset it\n", variable)
 	default:
-		out.Linef("Commands that you start from now on are secure, and meet members only.")
+		out.Linef("From now on, new commands are secure and connect only to members.")
 	}
 	return nil
 }
@@ -73,9 +73,10 @@ func newLeave() *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
 		Use:   "leave",
-		Short: "Delete this computer's key and roster",
-		Long: `Delete the key and the roster of this member. Commands that you start afterwards
-are not secure. The owner's roster has the member until zyre roster remove.`,
+		Short: "Delete this host's key and roster",
+		Long: `Delete this member's key and roster. Commands that you start afterwards run
+without security. The member stays in the owner's roster until the owner runs
+"zyre roster remove".`,
 		Example: "  zyre roster leave",
 		Args:    cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -84,23 +85,23 @@ are not secure. The owner's roster has the member until zyre roster remove.`,
 				return err
 			}
 			isOwner := rosterfile.Folder(dir).IsOwner()
-			list, unreadable := roster.Read(dir) // a damaged folder can be left too
+			list, unreadable := roster.Read(dir) // leaving must work even if the directory is damaged
 			if isOwner && !force && (unreadable != nil || len(list.Members) > 1) {
-				return fmt.Errorf("%s has the owner's key, without which the roster can never change again: add --force to delete it", dir)
+				return fmt.Errorf("%s contains the owner's key, without which the roster can never be changed again: add --force to delete it", dir)
 			}
 			if err := roster.Leave(dir); err != nil {
 				return err
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 			out.Object(map[string]string{"type": "LEFT"})
-			out.Linef("This computer has left the mesh. Commands that still run stay in it until they end.")
+			out.Linef("This host has left the mesh. Commands that are still running stay in the mesh until they exit.")
 			if unreadable == nil && !isOwner {
-				out.Linef("To free its name, run on %s: zyre roster remove %s", console.Escape(list.Members[0].Name), console.Escape(list.Self))
+				out.Linef("To free its name, run this on %s: zyre roster remove %s", console.Escape(list.Members[0].Name), console.Escape(list.Self))
 			}
 			return out.Flush()
 		},
 	}
-	cmd.Flags().BoolVar(&force, "force", false, "also delete the owner's key of a mesh that has members")
+	cmd.Flags().BoolVar(&force, "force", false, "delete the owner's key even if the mesh has other members")
 	flags.AddForRoster(cmd, cli.RosterNew)
 	cli.HideMeshFlags(cmd)
 	return cmd

@@ -18,23 +18,26 @@ import (
 )
 
 const (
-	// answerTime is how long members may take to answer about a small roster.
-	answerTime = 3 * time.Second
-	// slowRate gives the time that is added for the bytes of the roster, in bytes a second.
+	// responseTimeout is how long members may take to respond if the roster is small.
+	responseTimeout = 3 * time.Second
+	// slowRate is the throughput, in bytes per second, that is assumed when extending the timeout for a
+	// large roster.
 	slowRate = 4 << 10
-	// memberSize is about the size of a member's line in bytes.
+	// memberSize is the approximate size of a member's line in bytes.
 	memberSize = 64
-	// maxListed bounds the names in one sentence.
+	// maxListed limits the number of names in one sentence.
 	maxListed = 20
 )
 
-// meeting has the flags of a command that meets the members before it reads or changes the roster.
-type meeting struct {
+// syncFlags holds the flags of a command that synchronizes with the members before it reads or changes
+// the roster.
+type syncFlags struct {
 	flags cli.MeshFlags
 	wait  time.Duration
 }
 
-// session is the node of such a command, whose folder has the newest roster of those who are there.
+// session is the running node of such a command. Its directory has the newest roster among the
+// connected members.
 type session struct {
 	cmd     *cobra.Command
 	node    *zyre.Node
@@ -44,22 +47,22 @@ type session struct {
 	warning string // the last one that was printed
 }
 
-func (m *meeting) add(cmd *cobra.Command) {
-	cli.DurationVar(cmd.Flags(), &m.wait, "wait", time.Second, "`time` to look for other members")
+func (m *syncFlags) add(cmd *cobra.Command) {
+	cli.DurationVar(cmd.Flags(), &m.wait, "wait", time.Second, "`time` to wait for other members to connect")
 	m.flags.Brief = true
 	m.flags.Discard = true
 	m.flags.AddForRoster(cmd, cli.RosterOnly)
 }
 
-// run meets the members, and then calls work.
-func (m *meeting) run(cmd *cobra.Command, work func(ctx context.Context, s *session) error) error {
+// run synchronizes the roster with the members that are online, and then calls work.
+func (m *syncFlags) run(cmd *cobra.Command, work func(ctx context.Context, s *session) error) error {
 	dir, err := m.flags.RosterDir()
 	if err != nil {
 		return err
 	}
 	return m.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 		s := &session{cmd: cmd, node: node, out: out, dir: dir, wait: m.wait}
-		// A newer roster can have members that this node has refused so far.
+		// A newer roster may list members that this node has rejected so far.
 		for serial := uint64(0); ; {
 			list, err := roster.Read(dir)
 			if err != nil {
@@ -77,14 +80,14 @@ func (m *meeting) run(cmd *cobra.Command, work func(ctx context.Context, s *sess
 			}
 		}
 		if ctx.Err() != nil {
-			return errors.New("the command was interrupted, and has changed nothing")
+			return errors.New("the command was interrupted before it changed anything")
 		}
 		return work(ctx, s)
 	})
 }
 
-// gather waits until all members are there, or no more seem to come.
-func (m *meeting) gather(ctx context.Context, node *zyre.Node, list *roster.List) error {
+// gather waits until all members are connected, or until no new ones appear.
+func (m *syncFlags) gather(ctx context.Context, node *zyre.Node, list *roster.List) error {
 	others := func() int { return len(present(node)) - 1 }
 	if len(list.Members) == 1 {
 		return nil
@@ -98,7 +101,7 @@ func (m *meeting) gather(ctx context.Context, node *zyre.Node, list *roster.List
 			return nil
 		}
 		quiet, cancel := context.WithTimeout(ctx, lookup.QuietTime)
-		_ = node.WaitFor(quiet, func() bool { return others() > met }) // ends with the quiet time
+		_ = node.WaitFor(quiet, func() bool { return others() > met }) // a timeout ends the loop
 		cancel()
 	}
 	lookup.AwaitOthers(ctx, node, m.wait)
@@ -116,14 +119,17 @@ func present(node *zyre.Node) map[string]bool {
 	return names
 }
 
-// sync exchanges the roster with the members that are there, and returns those that have it. It
-// has the patience for that many copies on a slow link. It only warns of members that don't answer,
-// so that none can hold up its own removal. The error says that the folder cannot be written.
+// sync exchanges the roster with the connected members, and returns the names of those that have it.
+// Its timeout allows for sending that many copies over a slow link. An unresponsive member causes only
+// a warning, so that it cannot block its own removal. An error means that the directory cannot be
+// written.
 func (s *session) sync(ctx context.Context, list *roster.List, copies int) ([]string, error) {
 	size := time.Duration(copies * (len(list.Members)*memberSize + len(list.Rules)))
-	ctx, cancel := context.WithTimeout(ctx, max(s.wait, answerTime+size*time.Second/slowRate))
+	ctx, cancel := context.WithTimeout(ctx, max(s.wait, responseTimeout+size*time.Second/slowRate))
 	defer cancel()
-	notice := time.AfterFunc(answerTime, func() { s.cmd.PrintErrln("zyre: waiting for members that have another roster; Ctrl-C gives up") })
+	notice := time.AfterFunc(responseTimeout, func() {
+		s.cmd.PrintErrln("zyre: waiting for members that have a different roster; press Ctrl-C to stop waiting")
+	})
 	have, err := roster.Sync(ctx, s.node)
 	notice.Stop()
 	if err == nil || !errors.Is(err, ctx.Err()) {
@@ -136,8 +142,9 @@ func (s *session) sync(ctx context.Context, list *roster.List, copies int) ([]st
 	return have, nil
 }
 
-// spread passes a change on, and prints who has it. The members in also have it without that.
-func (s *session) spread(ctx context.Context, also ...string) error {
+// distribute sends a change to the connected members, and prints which members have it. The members in
+// also are known to have it already.
+func (s *session) distribute(ctx context.Context, also ...string) error {
 	list, err := roster.Read(s.dir)
 	if err != nil {
 		return err
@@ -149,7 +156,7 @@ func (s *session) spread(ctx context.Context, also ...string) error {
 	return printHolders(s.out, s.dir, append(have, also...))
 }
 
-// jsonRoster says which members have a roster, as --json prints it.
+// jsonRoster lists the members that have and lack a roster, as --json prints it.
 type jsonRoster struct {
 	Type    string   `json:"type"`
 	Serial  uint64   `json:"serial"`
@@ -176,9 +183,9 @@ func printHolders(out *console.Printer, dir string, have []string) error {
 	switch {
 	case len(missing) == 0:
 	case len(have) == 1:
-		out.Paragraph("", "Not yet at: "+listNames(missing)+". They get it when they meet a command of this computer, such as zyre roster list.")
+		out.Paragraph("", "Not yet at: "+listNames(missing)+". They receive it when they connect to a command on this host, such as zyre roster list.")
 	default:
-		out.Paragraph("", "Not yet at: "+listNames(missing)+". They get it when they meet a member that has it.")
+		out.Paragraph("", "Not yet at: "+listNames(missing)+". They receive it when they connect to a member that has it.")
 	}
 	return out.Flush()
 }

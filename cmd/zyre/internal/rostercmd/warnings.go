@@ -10,11 +10,11 @@ import (
 	"github.com/zyremesh/go-zyre/roster"
 )
 
-// maxDoubts bounds the warnings about rules.
-const maxDoubts = 5
+// maxWarnings limits the number of warnings about rules that are printed.
+const maxWarnings = 5
 
-// spreadWithDoubts is like spread, after warnings about rules that allow nothing.
-func spreadWithDoubts(ctx context.Context, s *session) error {
+// warnAndDistribute warns about rules that allow nothing, and then calls distribute.
+func warnAndDistribute(ctx context.Context, s *session) error {
 	list, err := roster.Read(s.dir)
 	if err != nil {
 		return err
@@ -22,18 +22,18 @@ func spreadWithDoubts(ctx context.Context, s *session) error {
 	if err := s.out.Flush(); err != nil {
 		return err
 	}
-	all := doubts(list)
-	for _, doubt := range all[:min(len(all), maxDoubts)] {
-		s.cmd.PrintErrf("zyre: %s\n", console.Escape(doubt))
+	all := ruleWarnings(list)
+	for _, warning := range all[:min(len(all), maxWarnings)] {
+		s.cmd.PrintErrf("zyre: %s\n", console.Escape(warning))
 	}
-	if len(all) > maxDoubts {
-		s.cmd.PrintErrf("zyre: and %d more such rules\n", len(all)-maxDoubts)
+	if len(all) > maxWarnings {
+		s.cmd.PrintErrf("zyre: and %d more such rules\n", len(all)-maxWarnings)
 	}
-	return s.spread(ctx)
+	return s.distribute(ctx)
 }
 
-// doubts returns a sentence for each rule that is valid, and most likely not what its author means.
-func doubts(list *roster.List) []string {
+// ruleWarnings returns a warning for each rule that is valid but probably a mistake.
+func ruleWarnings(list *roster.List) []string {
 	words := map[string]bool{access.Any: true}
 	for _, m := range list.Members {
 		for _, word := range append([]string{m.Name}, m.Roles...) {
@@ -41,10 +41,10 @@ func doubts(list *roster.List) []string {
 		}
 	}
 	var all []string
-	rules, _ := access.ParseRules(list.Rules) // those of a roster are valid
+	rules, _ := access.ParseRules(list.Rules) // a signed roster's rules always parse
 	for _, rule := range rules {
 		if !words[access.Fold(rule.Who)] {
-			all = append(all, fmt.Sprintf("line %d of the rules names %q, a name or role that no member has; it applies to the next member that gets it", rule.Line, rule.Who))
+			all = append(all, fmt.Sprintf("line %d of the rules refers to %q, but no member has that name or role; the rule will apply to the next member that gets it", rule.Line, rule.Who))
 		}
 		for _, object := range rule.Objects {
 			if why := access.Ineffective(rule.Verb, object); why != "" {
@@ -63,7 +63,7 @@ func checkNewRules(current, file string) error {
 		object string
 	}
 	known := map[grant]bool{}
-	old, _ := access.ParseRules(current) // those of a roster are valid
+	old, _ := access.ParseRules(current) // a signed roster's rules always parse
 	for _, rule := range old {
 		for _, object := range rule.Objects {
 			known[grant{rule.Verb, object}] = true

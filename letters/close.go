@@ -25,7 +25,7 @@ const (
 )
 
 // errInTransaction rejects a write that would deadlock on its caller's own transaction.
-var errInTransaction = errors.New("the handler has called Delivery.Begin, so the box can write nothing else until it returns: " +
+var errInTransaction = errors.New("the handler has called Delivery.Begin, which blocks other writes to the box until the handler returns: " +
 	"call this before Begin")
 
 // Close stops sending and receiving. It waits for running handlers until ctx ends, and then cancels
@@ -85,7 +85,7 @@ func (b *Box) shutDown() {
 	b.work.Wait()
 	var receiptsErr error
 	if err != nil && len(last.Receipts) > 0 {
-		receiptsErr = fmt.Errorf("%d letters were handled without a receipt, and may come again: %w", len(last.Receipts), err)
+		receiptsErr = fmt.Errorf("%d letters were handled without saving a receipt, and may be delivered again: %w", len(last.Receipts), err)
 	}
 	b.closeErr = errors.Join(handlersErr, receiptsErr, closeFile(), b.lock.Close())
 }

@@ -323,7 +323,7 @@ func TestBadFiles(t *testing.T) {
 	if err := os.WriteFile(path, []byte(strings.Repeat("no database ", 500)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := letters.NodeID(path); err == nil || !strings.Contains(err.Error(), "not a box of letters: choose another file") {
+	if _, err := letters.NodeID(path); err == nil || !strings.Contains(err.Error(), "not a letter box: choose another file") {
 		t.Errorf("a text file: %v", err)
 	}
 	other := filepath.Join(t.TempDir(), "other.db")

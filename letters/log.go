@@ -80,11 +80,11 @@ func (l *logger) report(r box.Report) func() {
 	about := func(message string) lineKind { return lineKind{message, r.Peer, r.Service} }
 	switch r.Kind {
 	case box.NoReceiver:
-		return l.line(slog.LevelInfo, about("a letter waits until its receiver is connected and takes letters"), "key", r.Key)
+		return l.line(slog.LevelInfo, about("a letter is waiting for its receiver to connect and accept letters"), "key", r.Key)
 	case box.Held:
-		return l.line(slog.LevelWarn, about("a letter waits until a peer that may have handled it takes letters again, or exits"), "key", r.Key)
+		return l.line(slog.LevelWarn, about("a letter is waiting until a peer that may have handled it accepts letters again or exits"), "key", r.Key)
 	case box.Barred:
-		return l.line(slog.LevelWarn, about("a letter waits for a receiver that may get it"), "key", r.Key, "reason", r.Text)
+		return l.line(slog.LevelWarn, about("a letter is waiting for an authorized receiver"), "key", r.Key, "reason", r.Text)
 	case box.TryFailed:
 		return l.line(slog.LevelWarn, about("a letter was not acknowledged, and will be sent again"), "key", r.Key, "error", r.Text)
 	case box.Refused:
@@ -92,10 +92,10 @@ func (l *logger) report(r box.Report) func() {
 	case box.AnswerLost:
 		return l.line(slog.LevelWarn, about(answerLost), "key", r.Key, "error", r.Text)
 	case box.NewID:
-		return l.line(slog.LevelWarn, about("a name has changed to a new ID: letters that wait for the old ID stay with that"),
+		return l.line(slog.LevelWarn, about("a name now refers to a new ID: pending letters remain addressed to the old ID"),
 			"name", r.Text, "old", r.Former)
 	}
-	return l.line(slog.LevelWarn, about("another node takes letters under a name that is in use: write to it by its ID"),
+	return l.line(slog.LevelWarn, about("another node receives letters under a name that is already in use: address it by its ID"),
 		"name", r.Text, "holder", r.Former)
 }
 
@@ -113,16 +113,16 @@ func (l *logger) expired(all []boxfile.Ended) {
 }
 
 func (l *logger) handlerFailed(r *service.Request, err error) {
-	message := "the handler of a letter has failed"
+	message := "a letter handler failed"
 	if box.Refusal(err) != nil {
-		message = "the handler has refused a letter"
+		message = "a letter handler refused a letter"
 	}
 	l.warn(lineKind{message, r.Caller, r.Name}, "key", r.Key, "error", err)
 }
 
-// panicked logs the panic of a handler with the present stack, and returns it as an error.
+// panicked logs a handler's panic with the current stack, and returns it as an error.
 func (l *logger) panicked(p any) error {
-	l.Error("the handler of a letter panicked", "panic", p, "stack", string(debug.Stack()))
+	l.Error("a letter handler panicked", "panic", p, "stack", string(debug.Stack()))
 	return fmt.Errorf("the handler panicked: %v", p)
 }
 
@@ -136,7 +136,7 @@ func (l *logger) fileError(err error) {
 	l.mu.Unlock()
 	if ok {
 		l.failing.Store(true)
-		l.Error("the box of letters cannot be read or written", "error", err)
+		l.Error("the letter box cannot be read or written", "error", err)
 	}
 }
 
@@ -144,6 +144,6 @@ func (l *logger) fileError(err error) {
 func (l *logger) fileResult(err error) {
 	l.fileError(err)
 	if err == nil && l.failing.Load() && l.failing.Swap(false) {
-		l.Info("the box of letters can be written again")
+		l.Info("the letter box is writable again")
 	}
 }

@@ -89,7 +89,7 @@ func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
 		}
 	}
 	if !isKnown() {
-		return fmt.Errorf("letter: no member is called %.80q: want a name from the roster or keyring of this node", l.Member)
+		return fmt.Errorf("letter: no member is named %.80q: expected a name from this node's roster or keyring", l.Member)
 	}
 	return nil
 }
@@ -105,5 +105,5 @@ func (b *Box) whyBarred(r box.Report) string {
 		return servicerules.Refusal(policy, key, access.Serve, r.Service).Error()
 	}
 	member, _ := policy.Member(key)
-	return fmt.Sprintf("the node with the receiver's ID belongs to %s, for whom the letter is not meant", member)
+	return fmt.Sprintf("the node with the receiver's ID belongs to %s, who is not the intended receiver", member)
 }

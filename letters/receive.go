@@ -105,7 +105,7 @@ func (b *Box) Receive(name string, h Handler) error {
 		return err
 	}
 	if h == nil {
-		return fmt.Errorf("letters for %s: want a handler", name)
+		return fmt.Errorf("letters for %s: the handler must not be nil", name)
 	}
 	deliver := func(ctx context.Context, r *service.Request) ([]byte, error) { return b.deliver(ctx, r, h) }
 	s, err := b.mesh.Serve(name, deliver, keysPerMember)
@@ -152,7 +152,7 @@ func (b *Box) takeTurn(ctx context.Context, lane string) (done func(), err error
 func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byte, error) {
 	lane, number, ok := box.ParseKey(r.Key)
 	if !ok {
-		return nil, service.Fail(400, "this service takes letters: a call needs a key of 32 hex digits, - and a number")
+		return nil, service.Fail(400, "this service accepts only letters: the call needs a key of 32 hex digits, a hyphen and a number")
 	}
 	// A call with a key outlives its caller, so a handler that hangs would block its lane.
 	ctx, cancel := context.WithTimeout(ctx, box.AnswerTime)

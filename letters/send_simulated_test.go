@@ -202,6 +202,6 @@ func TestANameMeansTheNodeThatTakesLetters(t *testing.T) {
 		wantID(first)
 		namesake(zyre.ID{2}, "@inbox")
 		wantID(zyre.ID{2})
-		ann.wantLog("a name has changed to a new ID", first.String())
+		ann.wantLog("a name now refers to a new ID", first.String())
 	})
 }

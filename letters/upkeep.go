@@ -78,10 +78,10 @@ func (b *Box) write(c *box.Chore) (written, error) {
 		return written{}, err
 	}
 	if c.Jump != 0 {
-		b.log.Info("the clock has jumped: letters keep the time that they had left", "by", time.Duration(c.Jump)*time.Millisecond)
+		b.log.Info("the clock has jumped: letters keep their remaining lifetime", "by", time.Duration(c.Jump)*time.Millisecond)
 	}
 	if w.redated > 0 {
-		b.log.Warn("letters have dates far from the clock, which was wrong then or is wrong now: their life begins again", "letters", w.redated)
+		b.log.Warn("the timestamps of some letters are far from the current time, so the clock was or is wrong: their lifetime restarts", "letters", w.redated)
 	}
 	b.log.expired(w.expired)
 	return w, nil

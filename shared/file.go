@@ -162,13 +162,13 @@ func (s *file) parse(data []byte) member.File {
 func (s *file) foreign(data []byte) error {
 	first, _, _ := bytes.Cut(data, []byte("\n"))
 	if s.isZeroedHead(data) {
-		return fmt.Errorf("%s begins with zeros: if it is this map's file after a power cut, move it away, and otherwise choose another file", s.path)
+		return fmt.Errorf("%s begins with zeros: if this is the map's file after a power cut, move it away; otherwise choose another file", s.path)
 	}
 	version := 0
 	if _, err := fmt.Sscanf(string(first), "zyre map %d ", &version); err == nil && version > fileVersion {
-		return fmt.Errorf("%s has version %d, and this program knows up to %d: use a newer go-zyre", s.path, version, fileVersion)
+		return fmt.Errorf("%s has version %d, but this program supports only up to %d: use a newer go-zyre", s.path, version, fileVersion)
 	}
-	return fmt.Errorf("%s begins with %.30q, and the file of this map with %q: choose another file", s.path, first, bytes.TrimSpace(s.head))
+	return fmt.Errorf("%s begins with %.30q, but this map's file must begin with %q: choose another file", s.path, first, bytes.TrimSpace(s.head))
 }
 
 func appendRecord(b, message []byte) []byte {
@@ -247,7 +247,7 @@ func (s *file) rewrite(w *member.Write) error {
 	exists := err == nil
 	isForeign := exists && (savefile.Moved(s.path, s.info) || info.Size() > 0 && s.seal.isBroken(s.f))
 	if isForeign {
-		return fmt.Errorf("%s is another file now, and stays as it is: remove it, or open the map again to read it", s.path)
+		return fmt.Errorf("%s was replaced by another file, which is left unchanged: remove it, or reopen the map to read it", s.path)
 	}
 	if exists {
 		if err := s.keepDamaged(); err != nil {

@@ -79,7 +79,7 @@ func TestAFullDiskIsReported(t *testing.T) {
 			s.Errorf("Set returns %v", err)
 		}
 		s.want("during", "v", m)
-		s.wantLog("cannot be kept on disk")
+		s.wantLog("cannot be saved to disk")
 		time.Sleep(11 * time.Second) // The map tries again, with a new file.
 		s.wantLog("complete again")
 		m = s.restart(h, 0)
@@ -137,7 +137,7 @@ func TestAWriteForAPeerNeedsOneKeeper(t *testing.T) {
 			s.Error("a write is confirmed before it is flushed")
 		}
 		s.must(writeFor(script, bob, "second"))
-		s.wantLog("cannot be kept on disk")
+		s.wantLog("cannot be saved to disk")
 		disk.full.Store(true)
 		if err := writeFor(script, bob, "third"); err == nil {
 			s.Error("a write is confirmed that no keeper has saved")
@@ -161,7 +161,7 @@ func TestASlowDiskSilencesNobody(t *testing.T) {
 				s.Fatalf("the keeper is %v", p.State)
 			}
 		}
-		s.wantLog("has not answered")
+		s.wantLog("has not responded")
 		ctx, cancel := context.WithTimeout(s.Context(), time.Second)
 		defer cancel()
 		began := time.Now()
@@ -193,7 +193,7 @@ func TestAFileThatIsMoved(t *testing.T) {
 		}
 		s.must(errors.Join(os.Rename(path, path+".2"), os.WriteFile(path, []byte("a backup"), 0o600)))
 		for _, err := range []error{writeFor(script, h, "third"), m.Set(s.Context(), "fourth", nil), m.Close(s.Context())} {
-			if err == nil || !strings.Contains(err.Error(), "another file now") {
+			if err == nil || !strings.Contains(err.Error(), "replaced by another file") {
 				s.Errorf("got %v", err)
 			}
 		}

@@ -33,7 +33,7 @@ const maxFlushInterval = 365 * 24 * time.Hour
 // online, Open returns with the entries that the connected members are allowed to write.
 func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map, error) {
 	if service.CheckName(naming.MapService+name+".sync") != nil {
-		return nil, fmt.Errorf("map %q: want a name of 1 to 64 letters, digits, - and _", name)
+		return nil, fmt.Errorf("map %q: expected a name of 1 to 64 letters, digits, - and _", name)
 	}
 	sm := newMap(m, name, opts)
 	err := ctx.Err()
@@ -121,7 +121,7 @@ func (sm *Map) load(path string, batchTime time.Duration) error {
 	}
 	f.damaged = true
 	log := sm.log.With("map", sm.name, "file", f.path)
-	log.Warn("the file of a shared map is damaged: its intact entries were read, and the file is kept", "copy", f.path+damagedSuffix)
+	log.Warn("the file of a shared map is damaged: its intact entries were loaded, and a copy of the file is kept", "copy", f.path+damagedSuffix)
 	if err := f.keepDamaged(); err != nil {
 		log.Error("the damaged file of a shared map cannot be copied, and stays in use", "error", err)
 	}
@@ -184,7 +184,7 @@ func (sm *Map) Close(ctx context.Context) error {
 	}
 	sm.done.Wait()
 	if lack := sm.machine.Err(); lack != nil {
-		return errors.Join(err, fmt.Errorf("map %q: the file lacks entries: %w", sm.name, lack))
+		return errors.Join(err, fmt.Errorf("map %q: some entries were not saved to the file: %w", sm.name, lack))
 	}
 	return err
 }

@@ -203,7 +203,7 @@ func TestOnlyAKeeperOrAllWritersCompleteAMap(t *testing.T) {
 func TestChangedRulesApplyToRunningMembers(t *testing.T) {
 	simulateRules(t, sensorRules, func(s *ruledScene) {
 		gw := s.keep(s.member("gw"))
-		s.wantLog("lacks the right to keep")
+		s.wantLog("lacks the keep permission")
 		s1 := s.open(s.member("s1"))
 		s.set(s1, "s1/temp", "21")
 		s.must(s1.Close(s.Context()))

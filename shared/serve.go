@@ -237,7 +237,7 @@ func (sm *Map) servePut(ctx context.Context, r *service.Request) ([]byte, error)
 	var refused error
 	for rest := r.Body; len(rest) > 0; {
 		if len(rest) < lengthSize || int64(binary.BigEndian.Uint32(rest)) > int64(len(rest)-lengthSize) {
-			return nil, service.Fail(400, "want entries, each after 4 bytes with its length")
+			return nil, service.Fail(400, "malformed request: expected entries, each prefixed with a 4-byte length")
 		}
 		end := lengthSize + int(binary.BigEndian.Uint32(rest))
 		sm.input(func(now mono.Time) {

@@ -136,7 +136,7 @@ func (w *watcher) remove(place *list.Element) engine.Change {
 	return *c
 }
 
-// next removes the next changes. get returns the present entry of a key.
+// next removes and returns up to limit changes. get returns the current entry of a key.
 func (w *watcher) next(get func(key string) *engine.Entry, limit int) (changes []engine.Change, ready bool) {
 	w.batch = w.batch[:0]
 	for len(w.first) > 0 && len(w.batch) < limit {

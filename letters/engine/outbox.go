@@ -1,10 +1,9 @@
-// Package engine is part of letters: it decides when each letter is sent, and to whom. It has no
-// clock, file, goroutine or lock. It is the part of the rules of package letters that a program
-// with a store of its own can drive.
+// Package engine is part of letters: it decides when each letter is sent, and to which peer. Programs
+// that have their own storage can drive it directly. It uses no clocks, files, goroutines or locks.
 //
-// Letters that have to arrive in order are a chain, of which the first is on its way at
-// most. What is not settled is tried again with growing pauses, and at once when a
-// receiver appears.
+// Letters that must arrive in order form a chain, and only the first letter of a chain can be in
+// flight. A letter that is not settled is retried with exponential backoff, and immediately when a
+// receiver connects.
 package engine
 
 import (
@@ -13,39 +12,39 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Parallel is how many letters are under way at once to one service of one peer.
+// Parallel is the maximum number of letters in flight to one service of one peer.
 const Parallel = box.Parallel
 
-// Letter is the first of its chain that is not settled.
+// Letter is the first unsettled letter of a chain.
 type Letter struct {
-	Seq     int64  // its number in the store
+	Seq     int64  // its sequence number in the store
 	To      zre.ID // zero: any instance of Service
 	Service string
-	Last    zre.ID // the peer that had it before; zero if none did
+	Last    zre.ID // the peer to which it was last sent, or zero
 	Size    int
 }
 
-// Chain is letters that arrive in order.
+// Chain is a sequence of letters that arrive in order.
 type Chain struct {
 	Name   string
 	Letter Letter
-	Peer   zre.ID // the peer that is to get Letter
+	Peer   zre.ID // the peer to send Letter to
 	state  *box.Chain
 }
 
-// Outbox is the letters of one sender.
+// Outbox schedules the letters of one sender. It is not safe for concurrent use.
 type Outbox struct {
 	state *box.Outbox
-	now   mono.Time // time of the latest call that had one
+	now   mono.Time // the most recent time passed to Ready
 }
 
-// New returns an outbox without letters.
+// New returns an empty outbox.
 func New(id zre.ID, seed uint64) *Outbox { return &Outbox{state: box.NewOutbox(seed, 0)} }
 
 // Has reports whether a chain has a letter.
 func (o *Outbox) Has(chain string) bool { return o.state.Has(chain) }
 
-// First sets the first letter of a chain that is not settled.
+// First sets the first unsettled letter of a chain.
 func (o *Outbox) First(now mono.Time, chain string, l Letter) {
 	head := box.Letter{Seq: l.Seq, To: l.To, Service: l.Service, Size: l.Size}
 	if !l.Last.IsZero() {
@@ -57,12 +56,11 @@ func (o *Outbox) First(now mono.Time, chain string, l Letter) {
 // Empty reports that a chain has no letters left.
 func (o *Outbox) Empty(chain string) { o.state.Empty(chain) }
 
-// Joined reports that a peer receives letters for a service. Waiting letters are sent at
-// once.
+// Joined reports that a peer receives letters for a service. Pending letters become ready immediately.
 func (o *Outbox) Joined(now mono.Time, id zre.ID, service string) { o.state.Joined(now, id, service) }
 
-// Left reports that a peer no longer receives letters for a service, or with "" for any
-// service.
+// Left reports that a peer no longer receives letters for a service. The empty string means all
+// services.
 func (o *Outbox) Left(id zre.ID, service string) {
 	if service == "" {
 		o.state.Exited(o.now, id)
@@ -71,7 +69,7 @@ func (o *Outbox) Left(id zre.ID, service string) {
 	o.state.Left(id, service)
 }
 
-// Ready returns a chain whose letter has to be sent now, or nil.
+// Ready returns a chain whose letter must be sent now, or nil.
 func (o *Outbox) Ready(now mono.Time) *Chain {
 	o.now = now
 	c := o.state.Ready(now)
@@ -85,7 +83,7 @@ func (o *Outbox) Ready(now mono.Time) *Chain {
 	return &Chain{Name: c.Name, Letter: l, Peer: c.Peer, state: c}
 }
 
-// Next returns when Ready may have something.
+// Next returns the time at which Ready should be called again.
 func (o *Outbox) Next() mono.Time {
 	if o.state.Freed() {
 		return o.now
@@ -93,11 +91,10 @@ func (o *Outbox) Next() mono.Time {
 	return o.state.Next()
 }
 
-// Settled reports that a sent letter is settled, on disk too. Call First or Empty next.
+// Settled reports that a sent letter is settled, and that its state is saved. Call First or Empty next.
 func (o *Outbox) Settled(c *Chain) { o.state.Settled(c.state) }
 
-// Again reports that the result of a letter is unknown, or that the letter was refused
-// for now.
+// Again schedules a retry of a letter whose result is unknown, or that was rejected temporarily.
 func (o *Outbox) Again(now mono.Time, c *Chain) {
 	c.Letter.Last = c.Peer
 	c.state.Judge(box.InDoubt)

@@ -8,32 +8,33 @@ import (
 )
 
 const (
-	// maxAhead is how far a stamp may be ahead of the time of the map, and still be believed.
+	// maxAhead is how far a stamp may be ahead of the map's time and still be trusted.
 	maxAhead = 10 * time.Minute
-	// A clock before the year 1990 has never been set. One after the year 6429 leaves too
-	// little room in a stamp.
+	// A clock before the year 1990 has never been set. One after the year 6429 leaves too little
+	// headroom in a stamp.
 	firstMillis = 631_152_000_000
 	lastMillis  = 1<<47 - 1
 )
 
-// time is the time of the map: the median of the members' clocks.
+// time returns the map's time, which is the median of the members' clocks.
 func (m *Map) time(now int64) int64 { return now + m.ahead }
 
-// Clock notes what a member's clock says. If now is a steady clock, which keeps a TTL exact
-// when the wall clock jumps, then pass the wall clock here with this member's own ID.
+// Clock records a reading of a member's clock. If now comes from a monotonic clock, which keeps TTLs
+// exact when the wall clock jumps, also pass the local wall clock here with this member's own ID.
 func (m *Map) Clock(now int64, member zre.ID, says int64) {
 	m.clocks[member] = says - now
 	m.setTime(now)
 }
 
-// TrustClocks lets only the clocks of these members count. This member's own also counts while
-// none of them is set. From then on, the stamp of one key does not raise those of other keys.
+// TrustClocks restricts the map's time to the clocks of these members. The local clock is also used
+// while none of them is set. After this call, a received stamp no longer raises the stamps of other
+// keys.
 func (m *Map) TrustClocks(now int64, members []zre.ID) {
 	m.trusted = append([]zre.ID{}, members...)
 	m.setTime(now)
 }
 
-// votes returns the clocks that count and are set.
+// votes returns the offsets of the clocks that are trusted and set.
 func (m *Map) votes(now int64) (votes []int64) {
 	for id, ahead := range m.clocks { // in any order
 		if id != m.id && (m.trusted == nil || slices.Contains(m.trusted, id)) {
@@ -49,8 +50,9 @@ func (m *Map) votes(now int64) (votes []int64) {
 	return votes
 }
 
-// setTime takes the median of the clocks that are set. Between two in the middle, it stays as
-// close to this member's clock as it can. If no clock is set, the time runs on.
+// setTime sets the map's time to the median of the usable clocks. With an even number of them, it picks
+// the time between the middle two that is closest to the local clock. Without any, it keeps the current
+// offset.
 func (m *Map) setTime(now int64) {
 	own := m.clocks[m.id]
 	votes := m.votes(now)
@@ -62,8 +64,8 @@ func (m *Map) setTime(now int64) {
 	m.dropHighestAhead(now)
 }
 
-// isAhead reports whether the time of a stamp is too far in the future. A member that does not
-// know the time believes every stamp.
+// isAhead reports whether a stamp is too far in the future. A member whose time is not set trusts every
+// stamp.
 func (m *Map) isAhead(now int64, stampTime uint64) bool {
 	return m.time(now) >= firstMillis && int64(stampTime>>16) > m.time(now)+maxAhead.Milliseconds()
 }
@@ -75,8 +77,8 @@ func (m *Map) dropHighestAhead(now int64) {
 	}
 }
 
-// nextStamp returns the stamp of a write over some entries. It is greater than theirs, whatever
-// the clocks say.
+// nextStamp returns the stamp for a write that overwrites the entries in over. It is greater than their
+// stamps, regardless of the clocks.
 func (m *Map) nextStamp(now int64, writer zre.ID, over []*Entry) Stamp {
 	m.dropHighestAhead(now)
 	next := max(uint64(max(m.time(now), 0))<<16, m.highest+1)
@@ -87,15 +89,16 @@ func (m *Map) nextStamp(now int64, writer zre.ID, over []*Entry) Stamp {
 		next = max(next, e.Stamp.Time+1)
 	}
 	if writer != m.id {
-		// Two members that write for one peer at the same time must not make the same stamp.
+		// Two members that write concurrently on behalf of the same peer must not produce the same
+		// stamp.
 		next += m.offset
 	}
 	m.saw(now, next)
 	return Stamp{next, writer}
 }
 
-// saw makes later stamps greater than this one, unless it is too far ahead or may come from
-// a clock that does not count.
+// saw ensures that later stamps are greater than this one, unless it is too far ahead or may come from
+// an untrusted clock.
 func (m *Map) saw(now int64, stampTime uint64) {
 	if m.trusted == nil && !m.isAhead(now, stampTime) {
 		m.highest = max(m.highest, stampTime)

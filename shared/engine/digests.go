@@ -7,7 +7,7 @@ import (
 	"fmt"
 )
 
-// countAll adds the entries to the digests that these lack.
+// countAll adds the entries that are not yet included in the digests.
 func (m *Map) countAll() {
 	if !m.uncounted {
 		return
@@ -25,10 +25,10 @@ func (m *Map) countAll() {
 	}
 }
 
-// digestSize is the length of a request of sync that has digests.
+// digestSize is the length of a sync request that contains digests.
 const digestSize = 256 * 8
 
-// Digests returns the request of sync: nothing if the map is empty.
+// Digests returns the body of a sync request, which is empty if the map is.
 func (m *Map) Digests() []byte {
 	if m.count+m.deleted == 0 {
 		return nil
@@ -41,11 +41,11 @@ func (m *Map) Digests() []byte {
 	return b
 }
 
-// Differing answers a request of sync: the entries bound to this member, and those of the
-// buckets that differ, in the order of their stamps.
+// Differing returns the response to a sync request: the entries bound to this member, and then the
+// entries of the buckets whose digests differ, each in stamp order.
 func (m *Map) Differing(request []byte) ([]*Entry, error) {
 	if len(request) != 0 && len(request) != digestSize {
-		return nil, fmt.Errorf("want no request, or one of %d bytes", digestSize)
+		return nil, fmt.Errorf("malformed request: expected 0 or %d bytes", digestSize)
 	}
 	own := m.owners[m.id].sorted()
 	if len(request) == 0 {

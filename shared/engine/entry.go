@@ -18,18 +18,18 @@ import (
 // Magic begins every message of this protocol.
 const Magic = "ZKV1"
 
-// Stamp says when an entry was written, and by whom. The greater stamp wins.
+// Stamp identifies when and by whom an entry was written. The greater stamp wins.
 type Stamp struct {
-	Time   uint64 // 48 bits of milliseconds since 1970, 16 of a count
+	Time   uint64 // 48 bits of Unix milliseconds, followed by a 16-bit counter
 	Writer zre.ID
 }
 
 const stampSize = 16 + 1 + 32
 
-// Millis returns the time of a stamp in milliseconds since 1970.
+// Millis returns the time of a stamp in Unix milliseconds.
 func (s Stamp) Millis() int64 { return int64(s.Time >> 16) }
 
-// Compare orders stamps as their texts.
+// Compare compares stamps, in the same order as their text forms.
 func (s Stamp) Compare(t Stamp) int {
 	return cmp.Or(cmp.Compare(s.Time, t.Time), bytes.Compare(s.Writer[:], t.Writer[:]))
 }
@@ -56,30 +56,30 @@ func parseStamp(b []byte) (s Stamp, ok bool) {
 	return s, err == nil && err2 == nil
 }
 
-// Entry is one version of the value of a key. It must not be changed.
+// Entry is one version of a key's value. It must not be modified.
 type Entry struct {
 	Key   string
 	Value []byte
 	Stamp Stamp
-	Bound bool // there while its writer is
+	Bound bool // the entry exists only while its writer is a member
 
 	deleted bool
 	bucket  uint8
-	message []byte // carries the entry; Value is its end
+	message []byte // the encoded entry; Value is its suffix
 	seen    []Stamp
-	ends    int64           // by the stamp until a map takes the entry, and then by its member's clock; 0: never
-	counted uint64          // what it adds to the digest of its bucket; 0: not yet counted
-	place   indexheap.Place // its place in the heap of entries that end
+	ends    int64           // expiry, or 0; based on the stamp until the entry is merged, then on the local clock
+	counted uint64          // its contribution to its bucket's digest; 0 if not yet counted
+	place   indexheap.Place // its position in the expiry heap
 }
 
-// Deleted reports whether the entry says that the key has no value.
+// Deleted reports whether the entry is a tombstone or nil.
 func (e *Entry) Deleted() bool { return e == nil || e.deleted }
 
-// Message returns the message that tells others of an entry. It must not be changed.
+// Message returns the wire encoding of the entry. It must not be modified.
 func (e *Entry) Message() []byte { return e.message }
 
-// Ends returns when the TTL of a value is over, by the clock of the member that holds it; false
-// if there is no TTL.
+// Ends returns when the entry's TTL expires, on the clock of the member that holds it. ok is false if
+// it has no TTL.
 func (e *Entry) Ends() (now int64, ok bool) { return e.ends, e.ends > 0 && !e.deleted }
 
 func (e *Entry) size() int64 { return int64(len(e.message)) }
@@ -87,25 +87,25 @@ func (e *Entry) size() int64 { return int64(len(e.message)) }
 const (
 	maxKey   = 255
 	maxSeen  = 8
-	headSize = 100 // bytes of the head of most entries, without the key
+	headSize = 100 // header size of a typical entry, excluding the key
 	maxTTL   = 10 * 365 * 24 * time.Hour
 )
 
-// Errors of messages that are refused.
+// Errors for malformed messages.
 var (
-	errVerb  = errors.New("want SET or DEL and a key")
-	errStamp = errors.New("want a stamp of 49 bytes")
+	errVerb  = errors.New("expected SET or DEL and a key")
+	errStamp = errors.New("expected a stamp of 49 bytes")
 )
 
-// CheckKey returns an error if a key can't be used.
+// CheckKey returns an error if a key is invalid.
 func CheckKey(key string) error {
 	if !wire.IsWord(key) {
-		return fmt.Errorf("key %q: want 1 to %d bytes without spaces and control characters", key, maxKey)
+		return fmt.Errorf("key %q: expected 1 to %d bytes without spaces or control characters", key, maxKey)
 	}
 	return nil
 }
 
-// parse reads an entry. Its memory is its own.
+// parse decodes an entry. The result does not alias data.
 func parse(data []byte) (*Entry, error) {
 	m, err := wire.Parse(Magic, data)
 	if err != nil {
@@ -140,7 +140,7 @@ func parse(data []byte) (*Entry, error) {
 	return e, nil
 }
 
-// setMessage takes the message that carries an entry. Its last bytes are the value.
+// setMessage sets the encoding of an entry. Its last value bytes are the entry's value.
 func (e *Entry) setMessage(message []byte, value int) {
 	head := len(message) - value
 	if e.deleted {
@@ -161,7 +161,7 @@ func parseSeen(text []byte) (all []Stamp) {
 	return all
 }
 
-// newEntry makes an entry that this member writes over those that it holds.
+// newEntry creates a local write that overwrites the entries in over.
 func newEntry(u update, stamp Stamp, over []*Entry) *Entry {
 	e := &Entry{Stamp: stamp, Key: u.key, Bound: u.bound, deleted: u.deleted, seen: seenBy(stamp.Writer, over)}
 	verb := "SET"
@@ -190,7 +190,7 @@ func newEntry(u update, stamp Stamp, over []*Entry) *Entry {
 	return e
 }
 
-// seenBy returns what a write over these entries has seen: the newest stamp of each other
+// seenBy returns the stamps that a write over these entries has seen: the newest one of each other
 // writer, newest first.
 func seenBy(writer zre.ID, over []*Entry) (seen []Stamp) {
 	var all []Stamp

@@ -2,13 +2,13 @@ package engine
 
 import "github.com/zyremesh/go-zyre/internal/indexheap"
 
-// newExpiries returns a heap for the entries that end by themselves, the earliest first.
+// newExpiries returns a heap of the entries that have a TTL, ordered by expiry.
 func newExpiries() *indexheap.Heap[Entry] {
 	earlier := func(a, b *Entry) bool { return a.ends < b.ends }
 	return indexheap.New(earlier, func(e *Entry) *indexheap.Place { return &e.place })
 }
 
-// Next returns when Tick has to be called, by this member's clock; false if never.
+// Next returns when Tick must be called, on this member's clock. ok is false if nothing will expire.
 func (m *Map) Next() (now int64, ok bool) {
 	if e := m.expiry.First(); e != nil {
 		return e.ends, true
@@ -16,8 +16,8 @@ func (m *Map) Next() (now int64, ok bool) {
 	return 0, false
 }
 
-// Tick ends entries whose time is over. Each member does so by itself: the entry keeps
-// its stamp, and nobody has to be told.
+// Tick expires the entries whose TTL has passed. Each member does this independently: the entry keeps
+// its stamp, and no message is sent.
 func (m *Map) Tick(now int64) {
 	for e := m.expiry.First(); e != nil && e.ends <= now; e = m.expiry.First() {
 		ended := *e
@@ -26,10 +26,10 @@ func (m *Map) Tick(now int64) {
 	}
 }
 
-// ttl returns the TTL in milliseconds of an entry that no map has taken yet.
+// ttl returns the TTL in milliseconds of an entry that has not been merged yet.
 func (e *Entry) ttl() int64 { return e.ends - e.Stamp.Millis() }
 
-// endAfter lets an entry end some milliseconds from now, whatever other clocks say later.
+// endAfter makes an entry expire left milliseconds from now, regardless of later clock readings.
 func (e *Entry) endAfter(now, left int64) {
 	e.ends = max(now+left, 1)
 	if left <= 0 {
@@ -37,7 +37,7 @@ func (e *Entry) endAfter(now, left int64) {
 	}
 }
 
-// expire makes an entry a deleted one with the same stamp.
+// expire turns an entry into a tombstone with the same stamp.
 func (e *Entry) expire() {
 	rest := e.message[len(Magic+" SET") : len(e.message)-len(e.Value)]
 	e.deleted = true

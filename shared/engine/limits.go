@@ -5,14 +5,14 @@ import (
 	"errors"
 )
 
-// Limits bound a map. Zero fields mean the defaults named here.
+// Limits restrict the size of a map. A zero field selects its default.
 type Limits struct {
-	Entries    int   // entries of the map; default 1 000 000
-	Bytes      int64 // bytes of these entries; default 256 MiB
-	Value      int   // bytes of one value; default 1 MiB
-	Deleted    int   // deleted entries that are remembered; default 100 000
-	Bound      int   // bound entries of one member; default 10 000
-	BoundBytes int64 // bytes of these entries; default 16 MiB
+	Entries    int   // number of entries; default 1 000 000
+	Bytes      int64 // total size of the entries; default 256 MiB
+	Value      int   // size of one value in bytes; default 1 MiB
+	Deleted    int   // number of tombstones (remembered deletions); default 100 000
+	Bound      int   // number of bound entries per member; default 10 000
+	BoundBytes int64 // total size of one member's bound entries; default 16 MiB
 }
 
 func (l Limits) withDefaults() Limits {
@@ -26,20 +26,21 @@ func (l Limits) withDefaults() Limits {
 	}
 }
 
-// Errors of writes.
+// Errors returned by writes.
 var (
 	ErrFull     = errors.New("the shared map is full")
 	ErrTooLarge = errors.New("the value is too large for a shared map")
 )
 
-// A member writes up to its limits, and takes entries of others up to twice as much.
+// A member's own writes may fill the map up to its limits. Entries from other members are accepted up
+// to twice the limits.
 const (
 	ownRoom    = 1
 	othersRoom = 2
 )
 
-// makeRoom reports whether the map can take e within its limits, multiplied by times. Deleted
-// bound entries give way to a new one.
+// makeRoom reports whether e fits within the limits multiplied by times. It evicts bound tombstones to
+// make room for a bound entry.
 func (m *Map) makeRoom(e *Entry, times int) bool {
 	if e.deleted || m.fits(e, times) {
 		return true
@@ -50,7 +51,7 @@ func (m *Map) makeRoom(e *Entry, times int) bool {
 	return m.fits(e, times)
 }
 
-// fits reports whether the map is within its limits, multiplied by times, after taking e.
+// fits reports whether the map stays within its limits multiplied by times if e is added.
 func (m *Map) fits(e *Entry, times int) bool {
 	freeEntries := times*m.limits.Entries - m.count
 	freeBytes := int64(times)*m.limits.Bytes - m.bytes
@@ -71,8 +72,8 @@ func (m *Map) fits(e *Entry, times int) bool {
 	return freeEntries > 0 && e.size() <= freeBytes
 }
 
-// forgetDeleted forgets the oldest deleted entries of the kind of e once there are too many.
-// The newest shared ones stay, up to the limit.
+// forgetDeleted evicts tombstones of the same kind as e (bound or shared) once there are too many. It
+// keeps the newest shared ones, up to the limit.
 func (m *Map) forgetDeleted(e *Entry) {
 	if e.Bound {
 		if o := m.owner(e.Stamp.Writer); len(o.entries) >= m.limits.Bound {
@@ -80,7 +81,7 @@ func (m *Map) forgetDeleted(e *Entry) {
 		}
 		return
 	}
-	// A tenth more are tolerated, so that the search is rare.
+	// Tolerate 10% more, so that the scan is rare.
 	if m.deleted <= m.limits.Deleted+m.limits.Deleted/10 {
 		return
 	}

@@ -11,24 +11,24 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Map is the content of a shared map at one member. Its methods must not be called at the
-// same time. now is the member's clock in milliseconds since 1970.
+// Map is one member's replica of a shared map. It is not safe for concurrent use. In its methods, now
+// is the member's clock in Unix milliseconds.
 type Map struct {
 	id      zre.ID
 	limits  Limits
 	items   map[string]*item
-	highest uint64           // time and count of the greatest stamp written or taken, unless that is far ahead
+	highest uint64           // Time of the greatest stamp written or received, unless that is far ahead
 	clocks  map[zre.ID]int64 // milliseconds by which each member's clock is ahead of ours
-	trusted []zre.ID         // the members whose clocks count; nil: all
-	ahead   int64            // the time of the map, in the same measure
-	offset  uint64           // added to the stamps that this member makes for others
+	trusted []zre.ID         // the members whose clocks are trusted; nil means all
+	ahead   int64            // milliseconds by which the map's time is ahead of our clock
+	offset  uint64           // added to the stamps of writes on behalf of other peers
 	owners  map[zre.ID]*owner
 	expiry  *indexheap.Heap[Entry]
 
 	count, deleted int
 	bytes          int64
 	digests        [256]uint64
-	uncounted      bool // a shared entry may be missing in digests
+	uncounted      bool // a shared entry may be missing from digests
 
 	changes output[Change]
 	shouts  output[*Entry]
@@ -36,7 +36,7 @@ type Map struct {
 	stored  []*Entry
 }
 
-// item is a key with its shared entry, and with the entries that are bound to members.
+// item holds the shared entry and the bound entries of one key.
 type item struct {
 	shared *Entry
 	bound  []*Entry
@@ -48,7 +48,7 @@ type owner struct {
 	bytes   int64
 }
 
-// Change is what happened to a key. Old and New are nil where there is no value.
+// Change describes an update of a key. Old or New is nil if the key has no value at that point.
 type Change struct {
 	Key       string
 	Old, New  *Entry
@@ -72,23 +72,23 @@ func NewMap(id zre.ID, limits Limits) *Map {
 // Changes returns what has changed since the last call.
 func (m *Map) Changes() []Change { return m.changes.take() }
 
-// Shouts returns the entries that this member has to tell all others, in order.
+// Shouts returns the entries that this member must send to all others, in order.
 func (m *Map) Shouts() []*Entry { return m.shouts.take() }
 
-// Keep makes Stored return what is to be kept on disk.
+// Keep enables persistence: from now on, Stored returns the entries to save.
 func (m *Map) Keep() { m.keep = true }
 
-// Stored returns the shared entries that were taken or written since the last call.
+// Stored returns the shared entries that were received or written since the last call.
 func (m *Map) Stored() []*Entry {
 	all := m.stored
 	m.stored = nil
 	return all
 }
 
-// Shared returns all shared entries, deleted ones too, in the order of their stamps.
+// Shared returns all shared entries, including tombstones, in stamp order.
 func (m *Map) Shared() []*Entry { return m.entries(func(*Entry) bool { return true }) }
 
-// entries returns the shared entries that which selects, in the order of their stamps.
+// entries returns the shared entries for which the predicate is true, in stamp order.
 func (m *Map) entries(which func(*Entry) bool) (all []*Entry) {
 	for _, it := range m.items { // in any order
 		if it.shared != nil && which(it.shared) {
@@ -98,7 +98,7 @@ func (m *Map) entries(which func(*Entry) bool) (all []*Entry) {
 	return sortByStamp(all)
 }
 
-// sorted returns the entries of an owner, which may be nil, in the order of their stamps.
+// sorted returns an owner's entries in stamp order. o may be nil.
 func (o *owner) sorted() (all []*Entry) {
 	if o == nil {
 		return nil
@@ -109,8 +109,8 @@ func (o *owner) sorted() (all []*Entry) {
 	return sortByStamp(all)
 }
 
-// sortByStamp sorts entries. It compares copies of their times, because following a million
-// pointers again and again takes seconds.
+// sortByStamp sorts entries by stamp. It compares copies of their times, because repeatedly
+// dereferencing a million pointers takes seconds.
 func sortByStamp(all []*Entry) []*Entry {
 	type timed struct {
 		time  uint64
@@ -135,10 +135,10 @@ func sortByStamp(all []*Entry) []*Entry {
 // Bytes returns the size of all shared entries.
 func (m *Map) Bytes() int64 { return m.bytes }
 
-// Get returns the entry of a key: the greatest of the shared and the bound ones.
+// Get returns the newest of a key's shared and bound entries, or nil if the key has no value.
 func (m *Map) Get(key string) *Entry { return m.items[key].best() }
 
-// Newest returns the greatest stamp of a key, also if that is deleted; zero if there is none.
+// Newest returns the greatest stamp of a key, including tombstones, or zero if there is none.
 func (m *Map) Newest(key string) (newest Stamp) {
 	for _, e := range m.items[key].all() {
 		if e.Stamp.Compare(newest) > 0 {
@@ -175,7 +175,7 @@ func (it *item) all() []*Entry {
 	return append(slices.Clip(it.bound), it.shared)
 }
 
-// held returns the entry that e replaces; nil if there is none.
+// held returns the entry that e would replace, or nil.
 func (it *item) held(e *Entry) *Entry {
 	switch {
 	case it == nil:
@@ -216,10 +216,10 @@ func (m *Map) owner(id zre.ID) *owner {
 	return o
 }
 
-// notOverruled tells replace that no other member has overwritten a write of this one.
+// notOverruled tells replace that the change is not a write conflict.
 const notOverruled = false
 
-// replace puts e in the place of old, and notes what that changes. Either may be nil.
+// replace replaces old with e, and records the resulting change. One of them may be nil.
 func (m *Map) replace(old, e *Entry, overruled bool) {
 	key := cmp.Or(old, e).Key
 	it := m.items[key]
@@ -289,7 +289,7 @@ func (m *Map) release(it *item, e *Entry) {
 	m.digests[e.bucket] ^= e.counted
 }
 
-// Exited forgets what was bound to a member, and its clock.
+// Exited removes a member's bound entries and its clock.
 func (m *Map) Exited(now int64, id zre.ID) {
 	if id == m.id {
 		return

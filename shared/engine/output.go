@@ -3,7 +3,7 @@ package engine
 // outputChunk is how many results share one allocation.
 const outputChunk = 8
 
-// output gathers results for the driver, which mostly takes one at a time.
+// output collects results for the driver, which usually takes one at a time.
 type output[T any] []T
 
 func (o *output[T]) add(v T) {

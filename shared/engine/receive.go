@@ -10,9 +10,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Receive takes an entry that came from a peer, by a shout or in an answer of sync. Its stamp
-// says when its TTL began. A stamp that is far ahead is refused unless the peer has told its
-// clock: a member may hold such entries, and refusing them would lose writes.
+// Receive merges an entry that a peer sent in a shout or a sync response. The TTL counts from the
+// entry's stamp. A stamp far in the future is rejected unless the peer has reported its clock: a member
+// may legitimately hold such entries, and rejecting them would lose writes.
 func (m *Map) Receive(now int64, from zre.ID, data []byte) error {
 	e, err := parse(data)
 	if err != nil {
@@ -20,7 +20,7 @@ func (m *Map) Receive(now int64, from zre.ID, data []byte) error {
 	}
 	_, isMember := m.clocks[from]
 	if !isMember && m.isAhead(now, e.Stamp.Time) {
-		return fmt.Errorf("an entry written by %s is %v ahead of the clocks of most members: set the clock of that computer",
+		return fmt.Errorf("an entry written by %s is %v ahead of the clocks of most members: set the clock of that host",
 			e.Stamp.Writer, describeLead(e.Stamp.Millis()-m.time(now)))
 	}
 	return m.merge(now, from, e, e.ends-m.time(now))
@@ -36,9 +36,9 @@ func describeLead(millis int64) string {
 	return (time.Duration(millis) * time.Millisecond).Round(time.Second).String()
 }
 
-// Take is like Receive for an entry that a member holds, and believes its stamp. left is how
-// long the entry lasts there, if it has a TTL. If left is negative, the clocks decide. An entry
-// from this member itself was kept on disk, and is taken beyond the limits.
+// Take is like Receive for an entry that a member holds, but trusts its stamp. left is the entry's
+// remaining TTL at that member, if it has one. If left is negative, it is estimated from the clocks. If
+// from is this member itself, the entry came from disk, and the limits do not apply.
 func (m *Map) Take(now int64, from zre.ID, data []byte, left time.Duration) error {
 	e, err := parse(data)
 	if err != nil {
@@ -50,7 +50,7 @@ func (m *Map) Take(now int64, from zre.ID, data []byte, left time.Duration) erro
 	return m.merge(now, from, e, left.Milliseconds())
 }
 
-// Load takes an entry that was kept on disk.
+// Load merges an entry that was read from disk.
 func (m *Map) Load(now int64, data []byte) error {
 	e, err := parse(data)
 	if err != nil || e.Bound {
@@ -59,7 +59,7 @@ func (m *Map) Load(now int64, data []byte) error {
 	return m.merge(now, m.id, e, e.ends-m.time(now))
 }
 
-// leftAt estimates for how many milliseconds a member keeps an entry. It errs on the long side.
+// leftAt estimates an entry's remaining TTL at a member, in milliseconds. It errs on the long side.
 func (m *Map) leftAt(now int64, member zre.ID, e *Entry) int64 {
 	left := e.ends - min(m.time(now), now+m.clocks[member])
 	if left < -time.Minute.Milliseconds() {
@@ -68,13 +68,14 @@ func (m *Map) leftAt(now int64, member zre.ID, e *Entry) int64 {
 	return left
 }
 
-// merge takes an entry if it is the greatest of its kind. One with a TTL ends in left milliseconds.
+// merge stores e if it is newer than the entry that it would replace. If e has a TTL, it expires in
+// left milliseconds.
 func (m *Map) merge(now int64, from zre.ID, e *Entry, left int64) error {
 	held := m.items[e.Key].held(e)
 	isStored := from == m.id
 	switch {
 	case e.Bound && e.Stamp.Writer != from:
-		return errors.New("an entry is bound to another member than the one that sent it")
+		return errors.New("an entry is bound to a member other than its sender")
 	case e.Stamp.Millis() > lastMillis:
 		return errStamp
 	case len(e.Value) > m.limits.Value && !isStored:
@@ -82,7 +83,7 @@ func (m *Map) merge(now int64, from zre.ID, e *Entry, left int64) error {
 	case held != nil && held.Stamp.Compare(e.Stamp) >= 0:
 		return nil
 	case !isStored && !m.makeRoom(e, othersRoom):
-		return fmt.Errorf("%w: it has twice as much as Limits allow here: set the same Limits at all members", ErrFull)
+		return fmt.Errorf("%w: it has reached twice this member's Limits: set the same Limits on all members", ErrFull)
 	}
 	if e.Bound {
 		held = m.items[e.Key].held(e) // makeRoom may have forgotten it.
@@ -91,7 +92,7 @@ func (m *Map) merge(now int64, from zre.ID, e *Entry, left int64) error {
 	return nil
 }
 
-// take replaces the entry held, which may be nil, by a greater one.
+// take replaces held, which may be nil, with the newer entry e.
 func (m *Map) take(now int64, held, e *Entry, left int64) {
 	m.saw(now, e.Stamp.Time)
 	if e.ends > 0 {
@@ -100,7 +101,8 @@ func (m *Map) take(now int64, held, e *Entry, left int64) {
 	m.replace(held, e, m.overrulesOwnWrite(held, e))
 }
 
-// overrulesOwnWrite reports whether e changes what this member wrote, without having seen it.
+// overrulesOwnWrite reports whether e changes a value that this member wrote, and that e's writer had
+// not seen.
 func (m *Map) overrulesOwnWrite(held, e *Entry) bool {
 	if held == nil || held.Stamp.Writer != m.id || e.Stamp.Writer == m.id {
 		return false

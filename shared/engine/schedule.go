@@ -10,17 +10,17 @@ import (
 )
 
 const (
-	afterExit = time.Second      // what a dying writer told only some is asked for
-	askAgain  = 10 * time.Second // a member that was busy or silent
-	askAny    = time.Minute      // brings what comes from peers that this member cannot reach
+	afterExit = time.Second      // delay before fetching what a crashed writer sent to only some members
+	askAgain  = 10 * time.Second // retry interval for a member that was busy or silent
+	askAny    = time.Minute      // periodic sync, which brings entries from peers that this member cannot reach
 )
 
-// Schedule decides which member to ask for its entries, one at a time.
+// Schedule decides which member to sync with next, one at a time.
 type Schedule struct {
 	rng     *rand.Rand
 	members []zre.ID
 	ask     []question
-	any     mono.Time // when one drawn at random is asked
+	any     mono.Time // when a random member is asked
 	asking  bool
 }
 
@@ -60,10 +60,10 @@ func (s *Schedule) Left(now mono.Time, id zre.ID) {
 	}
 }
 
-// Members returns how many other members there are.
+// Members returns the number of other members.
 func (s *Schedule) Members() int { return len(s.members) }
 
-// Ask returns a member to ask now, if there is one. Done has to follow.
+// Ask returns a member to ask now, if there is one. In that case, the caller must call Done.
 func (s *Schedule) Ask(now mono.Time) (id zre.ID, ok bool) {
 	if s.asking {
 		return id, false
@@ -82,7 +82,7 @@ func (s *Schedule) Ask(now mono.Time) (id zre.ID, ok bool) {
 	return s.members[s.rng.IntN(len(s.members))], true
 }
 
-// Done reports whether the member has answered. If not, it is asked again later.
+// Done reports whether the member responded. If it did not, it is asked again later.
 func (s *Schedule) Done(now mono.Time, id zre.ID, answered bool) {
 	s.asking = false
 	if !answered {
@@ -90,7 +90,7 @@ func (s *Schedule) Done(now mono.Time, id zre.ID, answered bool) {
 	}
 }
 
-// Retry has a member asked again later, because its answer has failed after Done.
+// Retry schedules a member to be asked again, because its response failed after Done was called.
 func (s *Schedule) Retry(now mono.Time, id zre.ID) {
 	planned := slices.ContainsFunc(s.ask, func(q question) bool { return q.id == id })
 	if !planned && slices.Contains(s.members, id) {

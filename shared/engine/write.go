@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// update is a write before it has a stamp.
+// update is a write that has no stamp yet.
 type update struct {
 	writer  zre.ID
 	key     string
@@ -20,18 +20,18 @@ type update struct {
 	bound   bool
 }
 
-var errTTL = errors.New("want 1 ms to 10 years")
+var errTTL = errors.New("expected 1 ms to 10 years")
 
-// Set writes a value. With a ttl, the entry ends that long after now.
+// Set writes a value. If ttl is positive, the entry expires that long after now.
 func (m *Map) Set(now int64, key string, value []byte, ttl time.Duration, bound bool) error {
 	return m.write(now, update{writer: m.id, key: key, value: value, ttl: ttl, bound: bound})
 }
 
-// Delete removes a value. If this member has bound an entry to itself, that goes too.
+// Delete removes a value, including this member's own bound entry for the key.
 func (m *Map) Delete(now int64, key string) error { return m.delete(now, m.id, key) }
 
-// WriteFor performs a request of the endpoint write: SET or DEL without a stamp. The entry has
-// the time of this member, and names the caller as its writer.
+// WriteFor performs a request to the write endpoint: a SET or DEL without a stamp. The entry is stamped
+// with this member's time and the caller's ID.
 func (m *Map) WriteFor(now int64, caller zre.ID, request []byte) error {
 	r, err := wire.Parse(Magic, request)
 	if err != nil {
@@ -41,7 +41,7 @@ func (m *Map) WriteFor(now int64, caller zre.ID, request []byte) error {
 	_, bound := r.Line("bound")
 	switch verb := string(r.Verb); {
 	case bound:
-		return errors.New("an entry of somebody else cannot be bound to this member")
+		return errors.New("an entry written for another peer cannot be bound to this member")
 	case ttl > maxTTL.Milliseconds():
 		return fmt.Errorf("ttl of %d ms: %w", ttl, errTTL)
 	case verb == "SET":
@@ -49,11 +49,11 @@ func (m *Map) WriteFor(now int64, caller zre.ID, request []byte) error {
 	case verb == "DEL":
 		return m.delete(now, caller, r.Word(0))
 	default:
-		return fmt.Errorf("want SET or DEL, not %q", verb)
+		return fmt.Errorf("expected SET or DEL, not %q", verb)
 	}
 }
 
-// delete also removes the values that a bound entry hides, which would return when its owner leaves.
+// delete also removes the values that a bound entry hides, which would reappear when its owner leaves.
 func (m *Map) delete(now int64, writer zre.ID, key string) error {
 	it := m.items[key]
 	if it == nil {
@@ -98,7 +98,7 @@ func (m *Map) write(now int64, u update) error {
 	return nil
 }
 
-// full returns the error that names the limit which an entry exceeds.
+// full returns the error for an entry that does not fit, with the current usage.
 func (m *Map) full(e *Entry) error {
 	if e.Bound {
 		o := m.owner(e.Stamp.Writer)

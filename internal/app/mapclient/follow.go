@@ -17,31 +17,31 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// pollShare bounds the time in which a follower reads members of an older release: it pauses
-// this many times as long as the reading took.
+// pollShare limits the share of time that a follower spends polling members of an older release: after
+// each poll, it pauses this many times as long as the poll took.
 const pollShare = 4
 
-// A follower tells the content of a map, and then its changes. It follows one member at a time, or
-// all writers while no member may keep the map.
+// A follower emits the content of a map, and then its changes. It follows one member at a time, or all
+// writers if no member has the keep permission.
 type follower struct {
 	Client
-	tell        func(Record) error
-	told        map[string]Record
+	emit        func(Record) error
+	emitted     map[string]Record
 	ready       bool
 	lacksKeeper bool  // the last entries came from writers
-	err         error // of tell
+	err         error // the error returned by emit
 }
 
-// run returns when ctx ends, or with an error that will not pass.
+// run returns when ctx ends, or on a permanent error.
 func (f *follower) run(ctx context.Context) error {
-	f.told = map[string]Record{}
+	f.emitted = map[string]Record{}
 	f.onlyFinds = true
 	err := lookup.AwaitFirst(ctx, f.Mesh.Node(), memberWait, f.hasMember)
 	f.awaitRoster(ctx)
 	for f.err == nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrClosed) {
 		var pause time.Duration
 		pause, err = f.step(ctx)
-		_ = lifecycle.Pause(ctx, pause) // The loop looks at ctx.
+		_ = lifecycle.Pause(ctx, pause) // The loop condition checks ctx.
 	}
 	if ctx.Err() != nil {
 		return nil
@@ -72,11 +72,11 @@ func (f *follower) step(ctx context.Context) (pause time.Duration, err error) {
 	default:
 		f.follow(ctx, s)
 	}
-	return againTime, err
+	return retryInterval, err
 }
 
-// follow tells what some members read, until one of them leaves or falls silent. If they are
-// writers, it also ends when another source joins.
+// follow emits the records that the snapshot's sources stream, until one of them leaves or goes silent.
+// If the sources are writers, it also returns when another source joins.
 func (f *follower) follow(ctx context.Context, s snapshot) {
 	sources := s.writers
 	if sources == nil {
@@ -87,7 +87,7 @@ func (f *follower) follow(ctx context.Context, s snapshot) {
 	stop := f.Mesh.Node().Observe(zyre.Observer{Present: true, Event: func(ev *zyre.Event) {
 		isFollowed := slices.ContainsFunc(sources, func(p source) bool { return p.ID == ev.Peer })
 		isNew := s.writers != nil && ev.Kind == zyre.Join && ev.Group == f.group() && !s.asked[ev.Peer]
-		if ev.Kind == zyre.Silent && isFollowed || isNew && f.believes(f.rightsOf(ev.Peer)) {
+		if ev.Kind == zyre.Silent && isFollowed || isNew && f.trusts(f.rightsOf(ev.Peer)) {
 			cancel()
 		}
 	}})
@@ -107,7 +107,7 @@ func (f *follower) follow(ctx context.Context, s snapshot) {
 	streams.Wait()
 }
 
-// combine takes a record of one view, and tells what it changes once all views are ready. It
+// combine applies a record to one view and, once all views are ready, emits the resulting change. It
 // reports whether to continue.
 func (f *follower) combine(v *views, from int, rec Record, writers []source) bool {
 	v.mu.Lock()
@@ -124,8 +124,8 @@ func (f *follower) combine(v *views, from int, rec Record, writers []source) boo
 	return f.err == nil
 }
 
-// awaitMember says why the map cannot be read, and waits for a member. Bound entries end with
-// the last one. The others stay, since a member may return with them.
+// awaitMember reports why the map cannot be read, and waits for a member. Bound entries disappear with
+// the last member. Other entries are kept, because a member may reconnect with them.
 func (f *follower) awaitMember(ctx context.Context, why error) {
 	fmt.Fprintf(f.Notes, "waiting for map %s: %s\n", f.Name, console.Escape(why.Error()))
 	if f.hasMember() {
@@ -133,17 +133,17 @@ func (f *follower) awaitMember(ctx context.Context, why error) {
 	}
 	f.replace(nil, []source{})
 	if f.err == nil {
-		_ = f.Mesh.Node().WaitFor(ctx, f.hasMember) // The next read has the same error.
+		_ = f.Mesh.Node().WaitFor(ctx, f.hasMember) // The next read returns the same error.
 	}
 }
 
-// replace tells how entries differ from what was told. If writers is not nil, the entries say
-// nothing about a shared key that none of them may write.
+// replace emits the differences between entries and what was emitted before. If writers is not nil, a
+// missing shared key counts as deleted only if one of them may write it.
 func (f *follower) replace(entries map[string]Record, writers []source) {
-	for _, key := range slices.Sorted(maps.Keys(f.told)) {
+	for _, key := range slices.Sorted(maps.Keys(f.emitted)) {
 		_, stays := entries[key]
 		isKnown := writers == nil || slices.ContainsFunc(writers, func(p source) bool { return p.rights.Writes(key) })
-		if !stays && (isKnown || f.told[key].bound) {
+		if !stays && (isKnown || f.emitted[key].bound) {
 			f.change(Record{Key: key, Deleted: true})
 		}
 	}
@@ -152,27 +152,27 @@ func (f *follower) replace(entries map[string]Record, writers []source) {
 	}
 	if !f.ready && f.err == nil {
 		f.ready = true
-		f.err = f.tell(Record{Ready: true})
+		f.err = f.emit(Record{Ready: true})
 	}
 }
 
 func (f *follower) change(rec Record) {
-	old, had := f.told[rec.Key]
+	old, had := f.emitted[rec.Key]
 	isKnown := rec.Deleted && !had || !rec.Deleted && had && old.Stamp == rec.Stamp
 	if isKnown || f.err != nil {
 		return
 	}
 	if rec.Deleted {
-		delete(f.told, rec.Key)
+		delete(f.emitted, rec.Key)
 	} else {
-		f.told[rec.Key] = Record{Key: rec.Key, Stamp: rec.Stamp, bound: rec.bound}
+		f.emitted[rec.Key] = Record{Key: rec.Key, Stamp: rec.Stamp, bound: rec.bound}
 	}
-	f.err = f.tell(rec)
+	f.err = f.emit(rec)
 }
 
-// Follow calls tell for every existing entry, then with a Ready record, and then for every change,
-// until ctx is done or tell fails. It waits while no member has the map.
-func (r *Client) Follow(ctx context.Context, tell func(Record) error) error {
-	f := &follower{Client: *r, tell: tell}
+// Follow calls emit for every existing entry, then with a Ready record, and then for every change,
+// until ctx is done or emit fails. It waits while no member has the map.
+func (r *Client) Follow(ctx context.Context, emit func(Record) error) error {
+	f := &follower{Client: *r, emit: emit}
 	return f.run(ctx)
 }

@@ -21,23 +21,23 @@ import (
 )
 
 const (
-	memberWait  = 3 * time.Second        // for the first member of the map
-	othersWait  = 300 * time.Millisecond // for further members, if each has to be asked
-	againTime   = 100 * time.Millisecond // between two rounds of asking
-	explainTime = 3 * time.Second        // after which a command says that members are not ready
-	maxTries    = 8                      // members that get one write
-	// A member gets shortPatience at first, so that a stuck one delays little. If none answers,
-	// each gets longPatience, which outlasts the outages that a session survives.
-	shortPatience = 2 * time.Second
-	longPatience  = 45 * time.Second
-	// wholePatience is the time for a value of 1 MiB that does not travel in pieces, at 64 kbit/s.
-	wholePatience = 3 * time.Minute
+	memberWait    = 3 * time.Second        // timeout for the first member to connect
+	othersWait    = 300 * time.Millisecond // wait for more members, if all must be queried
+	retryInterval = 100 * time.Millisecond // pause between two rounds of queries
+	explainTime   = 3 * time.Second        // delay before reporting that members are not ready
+	maxTries      = 8                      // members to try for one write
+	// The first round uses shortTimeout, so that a stuck member causes little delay. If no member
+	// responds, later rounds use longTimeout, which exceeds the outages that a session survives.
+	shortTimeout = 2 * time.Second
+	longTimeout  = 45 * time.Second
+	// unsplitTimeout allows for an unfragmented 1 MiB value at 64 kbit/s.
+	unsplitTimeout = 3 * time.Minute
 )
 
 var (
 	errNoMember = errors.New("no node has this map: start \"zyre map keep\" first")
-	errNotReady = errors.New("the members of the map are still getting its content")
-	errNoRead   = errors.New("the member has no endpoint read")
+	errNotReady = errors.New("the members of the map are still synchronizing")
+	errNoRead   = errors.New("the member does not offer the read endpoint")
 )
 
 // A Client reads and writes a map without being a member. It needs neither a correct clock nor the
@@ -46,22 +46,23 @@ type Client struct {
 	Mesh   *service.Mesh
 	Name   string
 	Prefix string
-	Exact  bool // prefix is the whole key
-	// onlyFinds makes read return a member that has the endpoint read without its entries.
+	Exact  bool // Prefix is the whole key
+	// onlyFinds makes read find a member that offers the read endpoint, without fetching entries.
 	onlyFinds bool
-	// writes makes read return a member of an older release without entries, too.
+	// writes also makes read accept a member of an older release, without fetching entries.
 	writes bool
 	Notes  io.Writer
 
-	hasWaited bool // for a member that may keep the map
+	hasWaited bool // the wait for a member with the keep permission is over
 }
 
-// A snapshot is what a map had at one time.
+// A snapshot is the content of a map at one time.
 type snapshot struct {
 	entries map[string]Record
-	from    source // a member that has answered
-	merged  bool   // a member lacks the endpoint read, so the entries came from all of them
-	// writers have answered in place of a member that may keep the map. They give only their own keys.
+	from    source // a member that responded
+	merged  bool   // a member lacks the read endpoint, so all members were queried
+	// writers are the members that responded because none had the keep permission. Each provides only
+	// the keys that it may write.
 	writers []source
 	asked   map[zyre.ID]bool // the writers, and the peers among them that only listen
 }
@@ -77,29 +78,29 @@ func (r *Client) first(ctx context.Context) (snapshot, error) {
 	return r.read(ctx)
 }
 
-// read returns the entries as a complete member has them. It never returns a part of them.
+// read returns the entries of a fully synchronized member. It never returns a partial result.
 func (r *Client) read(ctx context.Context) (snapshot, error) {
 	began := time.Now()
-	patience := shortPatience
+	timeout := shortTimeout
 	explained := false
 	var cut error
 	for {
-		s, err := r.round(ctx, patience)
+		s, err := r.round(ctx, timeout)
 		isStalled := errors.Is(err, context.DeadlineExceeded)
 		switch {
 		case err == nil || ctx.Err() != nil:
 			return s, cmp.Or(ctx.Err(), err)
 		case errors.Is(err, errNoMember) && cut != nil:
-			return s, fmt.Errorf("the last member has left before its answer was complete: %w", cut)
+			return s, fmt.Errorf("the last member left before its response was complete: %w", cut)
 		case errors.Is(err, errNoMember):
-			return s, r.whyNobody()
+			return s, r.noSourceError()
 		case errors.Is(err, zyre.ErrClosed):
 			return s, err
 		case errors.Is(err, errNotReady):
-		case isStalled && patience == shortPatience:
-			patience = longPatience
-		case isStalled || time.Since(began) > longPatience:
-			return s, fmt.Errorf("no member of the map answers: %w", err)
+		case isStalled && timeout == shortTimeout:
+			timeout = longTimeout
+		case isStalled || time.Since(began) > longTimeout:
+			return s, fmt.Errorf("no member of the map responds: %w", err)
 		default:
 			cut = err
 		}
@@ -107,7 +108,7 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 			explained = true
 			fmt.Fprintf(r.Notes, "waiting for map %s: %s\n", r.Name, console.Escape(err.Error()))
 		}
-		if err := lifecycle.Pause(ctx, againTime); err != nil {
+		if err := lifecycle.Pause(ctx, retryInterval); err != nil {
 			return s, err
 		}
 	}
@@ -123,7 +124,7 @@ func (r Client) Write(ctx context.Context, request []byte) error {
 	}
 	s, err := r.first(ctx)
 	for tries := 1; err == nil; tries++ {
-		_, err = r.Mesh.Call(ctx, r.endpoint("write"), request, service.To(s.from.ID), service.NoWait(), service.Patience(longPatience))
+		_, err = r.Mesh.Call(ctx, r.endpoint("write"), request, service.To(s.from.ID), service.NoWait(), service.Patience(longTimeout))
 		if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code != 404 {
 			return errors.New(console.Escape(failure.Text))
 		}
@@ -140,15 +141,15 @@ func (r Client) Write(ctx context.Context, request []byte) error {
 	return err
 }
 
-// round asks one member after the other, until one has answered.
-func (r *Client) round(ctx context.Context, patience time.Duration) (snapshot, error) {
+// round queries the members in turn until one responds.
+func (r *Client) round(ctx context.Context, timeout time.Duration) (snapshot, error) {
 	failed := errNoMember
 	var old *source
 	for _, p := range r.members() {
 		if !r.Exact && !p.rights.Keeps() {
 			continue
 		}
-		entries, err := r.readFrom(ctx, p, service.Patience(patience))
+		entries, err := r.readFrom(ctx, p, service.Patience(timeout))
 		switch {
 		case err == nil:
 			return snapshot{entries: entries, from: p}, nil
@@ -160,22 +161,22 @@ func (r *Client) round(ctx context.Context, patience time.Duration) (snapshot, e
 	}
 	switch {
 	case old == nil && errors.Is(failed, errNoMember):
-		return r.gather(ctx, patience)
+		return r.gather(ctx, timeout)
 	case old == nil:
 		return snapshot{}, failed
 	case r.writes:
 		return snapshot{from: *old}, nil
 	}
-	return r.merge(ctx, patience)
+	return r.merge(ctx, timeout)
 }
 
-// readFrom returns what one member reads.
-func (r *Client) readFrom(ctx context.Context, p source, patience service.CallOption) (map[string]Record, error) {
+// readFrom fetches the entries from one member.
+func (r *Client) readFrom(ctx context.Context, p source, timeout service.CallOption) (map[string]Record, error) {
 	entries := map[string]Record{}
 	request := r.Prefix
-	options := []service.CallOption{patience}
+	options := []service.CallOption{timeout}
 	if r.onlyFinds {
-		request = "" // No key is empty.
+		request = "" // The empty key matches no entry.
 	}
 	if r.Exact || r.onlyFinds {
 		options = append(options, service.Line("exact", "1"))
@@ -189,15 +190,15 @@ func (r *Client) readFrom(ctx context.Context, p source, patience service.CallOp
 		}
 		entries[rec.Key] = rec
 	}
-	return nil, errNoRead // A script may answer every call with nothing.
+	return nil, errNoRead // A script may respond to every call with an empty body.
 }
 
-// stream yields the answer of a member's endpoint read.
+// stream yields the response of a member's read endpoint.
 func (r *Client) stream(ctx context.Context, p source, request string, options ...service.CallOption) iter.Seq2[Record, error] {
 	return r.records(ctx, p, "read", []byte(request), options)
 }
 
-// records yields the messages of an answer, without the keys that the member may not give.
+// records yields the records of a response, skipping keys that the member is not allowed to provide.
 func (r *Client) records(ctx context.Context, p source, endpoint string, request []byte, options []service.CallOption) iter.Seq2[Record, error] {
 	options = append(options, service.To(p.ID), service.NoWait())
 	return func(yield func(Record, error) bool) {
@@ -207,8 +208,8 @@ func (r *Client) records(ctx context.Context, p source, endpoint string, request
 				return
 			}
 			rec, ok := parseRecord(piece)
-			isBelieved := ok && (rec.Ready || p.rights.Writes(rec.Key))
-			if isBelieved && !yield(rec, nil) {
+			isTrusted := ok && (rec.Ready || p.rights.Writes(rec.Key))
+			if isTrusted && !yield(rec, nil) {
 				return
 			}
 		}
@@ -228,9 +229,9 @@ func explain(err error) error {
 	return err
 }
 
-// merge reads members of an older release. They do not say whether they are complete, and each
-// tells only its own bound entries, so all of them are asked.
-func (r *Client) merge(ctx context.Context, patience time.Duration) (snapshot, error) {
+// merge reads from members of an older release. They do not report whether they are synchronized, and
+// each sends only its own bound entries, so all of them are queried.
+func (r *Client) merge(ctx context.Context, timeout time.Duration) (snapshot, error) {
 	if err := lifecycle.Pause(ctx, othersWait); err != nil {
 		return snapshot{}, err
 	}
@@ -238,7 +239,7 @@ func (r *Client) merge(ctx context.Context, patience time.Duration) (snapshot, e
 	s := snapshot{entries: map[string]Record{}, merged: true}
 	var stuck error
 	for _, p := range r.members() {
-		_, err := r.Mesh.Call(ctx, r.endpoint("$ping"), nil, service.To(p.ID), service.NoWait(), service.Patience(patience))
+		_, err := r.Mesh.Call(ctx, r.endpoint("$ping"), nil, service.To(p.ID), service.NoWait(), service.Patience(timeout))
 		if errors.Is(err, context.DeadlineExceeded) {
 			stuck = err
 		}
@@ -262,9 +263,9 @@ func (r *Client) merge(ctx context.Context, patience time.Duration) (snapshot, e
 }
 
 func (r *Client) mergeFrom(ctx context.Context, p source, entries map[string]Record) error {
-	for rec, err := range r.records(ctx, p, "sync", nil, []service.CallOption{service.Patience(wholePatience)}) {
+	for rec, err := range r.records(ctx, p, "sync", nil, []service.CallOption{service.Patience(unsplitTimeout)}) {
 		if errors.Is(err, errNoMember) {
-			return fmt.Errorf("member %s takes no more calls", p.ID)
+			return fmt.Errorf("member %s no longer accepts calls", p.ID)
 		}
 		if err != nil {
 			return err
@@ -287,7 +288,8 @@ func (r *Client) Get(ctx context.Context) (Record, error) {
 	return rec, err
 }
 
-// List returns the entries with the prefix, by key. It may return some together with an error.
+// List returns the entries whose keys begin with Prefix, indexed by key. It may return entries along
+// with an error.
 func (r *Client) List(ctx context.Context) (map[string]Record, error) {
 	s, err := r.first(ctx)
 	if s.writers != nil {

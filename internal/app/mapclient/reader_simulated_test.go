@@ -131,9 +131,9 @@ func TestPeersThatHaveNoMapHoldUpNoCommand(t *testing.T) {
 
 func TestAFollowerOutlivesMembers(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		var told []string
-		f := &follower{Client: *readerOn(servicetest.AddHost(lan, "watcher")), tell: func(rec Record) error {
-			told = append(told, rec.Key+"="+string(rec.Value))
+		var emitted []string
+		f := &follower{Client: *readerOn(servicetest.AddHost(lan, "watcher")), emit: func(rec Record) error {
+			emitted = append(emitted, rec.Key+"="+string(rec.Value))
 			return nil
 		}}
 		ctx, cancel := context.WithCancel(t.Context())
@@ -159,7 +159,7 @@ func TestAFollowerOutlivesMembers(t *testing.T) {
 			time.Sleep(2 * time.Second)
 		}
 		wait.Wait()
-		if got, want := strings.Join(told, " "), "= color=blue ann=here ann= bob=here bob= color=red"; got != want {
+		if got, want := strings.Join(emitted, " "), "= color=blue ann=here ann= bob=here bob= color=red"; got != want {
 			t.Errorf("told %q, want %q", got, want)
 		}
 	})

@@ -11,10 +11,10 @@ import (
 type Record struct {
 	Key     string
 	Value   []byte
-	Stamp   string // the greater one wins, compared as text
+	Stamp   string // the greater stamp wins; compared as text
 	Deleted bool
 	bound   bool
-	Ready   bool // all existing keys were told; such a record has no key
+	Ready   bool // marks the end of the initial entries; such a record has no key
 }
 
 // parseRecord returns false for a message of another kind.

@@ -18,11 +18,11 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// keeperWait is how long a command waits for a member that may keep the map, before it does
-// with writers.
+// keeperWait is how long a command waits for a member with the keep permission before it falls back to
+// the writers.
 const keeperWait = 2 * time.Second
 
-// A source is a member whose word counts for some of the keys that a reader wants.
+// A source is a member that is allowed to provide some of the requested keys.
 type source struct {
 	zyre.Peer
 	rights access.MapRights
@@ -39,18 +39,18 @@ func (r *Client) rightsOf(id zyre.ID) access.MapRights {
 	return g.Policy().OnMap(g.Key(id), r.Name)
 }
 
-// believes reports whether a member with these rights may give a key that the reader wants.
-func (r *Client) believes(rights access.MapRights) bool {
+// trusts reports whether a member with these rights may provide any requested key.
+func (r *Client) trusts(rights access.MapRights) bool {
 	if r.Exact {
 		return rights.Writes(r.Prefix)
 	}
 	return rights.WritesBelow(r.Prefix)
 }
 
-// members returns the sources: responsive ones first, then those that may keep the map, then the nearest.
+// members returns the sources, sorted by responsiveness, then by keep permission, then by latency.
 func (r *Client) members() (sources []source) {
 	for _, p := range r.Mesh.Node().PeersByGroup(r.group()) {
-		if rights := r.rightsOf(p.ID); r.believes(rights) {
+		if rights := r.rightsOf(p.ID); r.trusts(rights) {
 			sources = append(sources, source{p, rights})
 		}
 	}
@@ -93,26 +93,26 @@ func (r *Client) CheckWrite(ctx context.Context) error {
 	return r.rightsOf(r.Mesh.Node().ID()).Refusal(r.Prefix)
 }
 
-// noSource is errNoMember under rules.
+// noSource replaces errNoMember if the roster has rules.
 type noSource string
 
 func (e noSource) Error() string { return string(e) }
 
 func (noSource) Is(target error) bool { return target == errNoMember }
 
-// whyNobody returns the error for a map without a source.
-func (r *Client) whyNobody() error {
+// noSourceError returns the error for a map that has no source.
+func (r *Client) noSourceError() error {
 	if !r.guard().Policy().HasRules() {
 		return errNoMember
 	}
 	what := "no node has this map"
 	if len(r.Mesh.Node().PeersByGroup(r.group())) > 0 {
-		what = "no node that has this map may pass on these keys"
+		what = "no node that has this map is allowed to provide these keys"
 		if r.Exact {
-			what = fmt.Sprintf("no node that has this map may pass on key %q", r.Prefix)
+			what = fmt.Sprintf("no node that has this map is allowed to provide key %q", r.Prefix)
 		}
 	}
-	const form = `%s: the map needs a member with "keep": start "zyre map keep %s" on one for which the rules say "keep %s"`
+	const form = `%s: the map needs a member with "keep": run "zyre map keep %s" on a member that the rules allow to "keep %s"`
 	return noSource(fmt.Sprintf(form, what, r.Name, r.Name))
 }
 
@@ -122,11 +122,11 @@ func (r *Client) CheckSource() error {
 	if r.hasMember() {
 		return nil
 	}
-	return r.whyNobody()
+	return r.noSourceError()
 }
 
-// gather reads all writers, which stand in for a member that may keep the map.
-func (r *Client) gather(ctx context.Context, patience time.Duration) (snapshot, error) {
+// gather reads from all writers, as a fallback when no member has the keep permission.
+func (r *Client) gather(ctx context.Context, timeout time.Duration) (snapshot, error) {
 	if r.Exact || !slices.ContainsFunc(r.members(), func(p source) bool { return !p.keeps() }) {
 		return snapshot{}, errNoMember
 	}
@@ -135,16 +135,16 @@ func (r *Client) gather(ctx context.Context, patience time.Duration) (snapshot, 
 		if err := lookup.AwaitFirst(ctx, r.Mesh.Node(), keeperWait, r.hasKeeper); err != nil {
 			return snapshot{}, err
 		}
-		return r.round(ctx, patience)
+		return r.round(ctx, timeout)
 	}
 	s := snapshot{entries: map[string]Record{}, asked: map[zyre.ID]bool{}}
 	for _, p := range r.members() {
 		s.asked[p.ID] = true
-		entries, err := r.readFrom(ctx, p, service.Patience(patience))
+		entries, err := r.readFrom(ctx, p, service.Patience(timeout))
 		switch {
 		case errors.Is(err, errNoMember):
 		case errors.Is(err, errNoRead):
-			return r.merge(ctx, patience)
+			return r.merge(ctx, timeout)
 		case err != nil:
 			return snapshot{}, err
 		case p.keeps():
@@ -168,7 +168,7 @@ func (r *Client) WarnWithoutKeeper() {
 }
 
 func (r *Client) noteWriters() {
-	fmt.Fprintf(r.Notes, "map %s has no member with \"keep\": the keys of writers that are away are missing\n", r.Name)
+	fmt.Fprintf(r.Notes, "map %s has no member with \"keep\": the keys of offline writers are missing\n", r.Name)
 }
 
 // WarnUnlessKeeper writes a warning to notes whenever the node loses the permission to keep a map,
@@ -188,7 +188,7 @@ func WarnUnlessKeeper(node *zyre.Node, name string, notes io.Writer) (stop func(
 	})
 	var done sync.WaitGroup
 	done.Go(func() {
-		_ = g.CheckOwn(ctx, access.Keep, name) // This waits for the roster of the peers.
+		_ = g.CheckOwn(ctx, access.Keep, name) // Called only to wait for the peers' roster.
 		for kept := true; ctx.Err() == nil; {
 			keeps := g.Allows(g.Self().Key, access.Keep, name)
 			if keeps != kept {
@@ -212,7 +212,7 @@ func keeperNote(member, name string, keeps bool) string {
 	if keeps {
 		return fmt.Sprintf("%s may keep %q from now on", member, name)
 	}
-	const form = `%s may not keep %q: this node holds a copy, but others get from it only the keys that %s may write. ` +
-		`To make the map last, add the rule "%s keep %s" with "zyre roster rules"`
+	const form = `%s may not keep %q: this node holds a copy, but other members accept from it only the keys that %s may write. ` +
+		`To make the map persist, add the rule "%s keep %s" with "zyre roster rules"`
 	return fmt.Sprintf(form, member, name, member, member, name)
 }

@@ -102,9 +102,9 @@ func TestAReaderBelievesOnlyMembersThatMayGiveAKey(t *testing.T) {
 
 func TestAFollowerFollowsWritersUntilAKeeperComes(t *testing.T) {
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
-		var told []string
-		f := &follower{Client: *readerOn(lan.host("viewer")), tell: func(rec Record) error {
-			told = append(told, rec.Key+"="+string(rec.Value))
+		var emitted []string
+		f := &follower{Client: *readerOn(lan.host("viewer")), emit: func(rec Record) error {
+			emitted = append(emitted, rec.Key+"="+string(rec.Value))
 			return nil
 		}}
 		ctx, cancel := context.WithCancel(t.Context())
@@ -132,7 +132,7 @@ func TestAFollowerFollowsWritersUntilAKeeperComes(t *testing.T) {
 		}
 		wait.Wait()
 		want := "s1/temp=21 = s2/here=yes s2/temp=22 s2/here= s1/temp= s2/temp= color=blue s1/temp=23"
-		if got := strings.Join(told, " "); got != want {
+		if got := strings.Join(emitted, " "); got != want {
 			t.Errorf("told %q, want %q", got, want)
 		}
 	})

@@ -2,7 +2,7 @@ package mapclient
 
 import "sync"
 
-// views has what each of the members that a follower follows reads.
+// views holds the entries of each member that a follower follows.
 type views struct {
 	mu      sync.Mutex // also guards the follower
 	entries []map[string]Record
@@ -17,10 +17,10 @@ func newViews(members int) *views {
 	return v
 }
 
-// isReady reports whether all members have told their existing keys.
+// isReady reports whether all members have sent their initial entries.
 func (v *views) isReady() bool { return len(v.ready) == len(v.entries) }
 
-// collect notes a record of the member with that index.
+// collect applies a record to the view with index from.
 func (v *views) collect(from int, rec Record) {
 	switch {
 	case rec.Ready:
@@ -32,7 +32,8 @@ func (v *views) collect(from int, rec Record) {
 	}
 }
 
-// take returns the greatest entry of each key. A single view is not needed afterwards.
+// take returns the newest entry of each key. If there is only one view, it is no longer needed and is
+// released.
 func (v *views) take() map[string]Record {
 	all := map[string]Record{}
 	for _, entries := range v.entries {
@@ -44,7 +45,7 @@ func (v *views) take() map[string]Record {
 	return all
 }
 
-// change notes a record that follows take, and returns what its key has then.
+// change applies a record that arrives after take, and returns the newest entry of its key.
 func (v *views) change(from int, rec Record) Record {
 	if len(v.entries) == 1 {
 		return rec
@@ -59,7 +60,7 @@ func (v *views) change(from int, rec Record) Record {
 	return best
 }
 
-// addGreater adds to all those entries that are greater than what it has.
+// addGreater merges entries into all, keeping the greater stamp for each key.
 func addGreater(all, entries map[string]Record) {
 	for key, rec := range entries {
 		if old, ok := all[key]; !ok || rec.Stamp > old.Stamp {

@@ -82,7 +82,7 @@ func TestInvalidDeviceRequests(t *testing.T) {
 			{"post", `"text":"a"`, "peer is missing"},
 			{"post", `"peer":"a","to":"b"`, "only one"},
 			{"post", `"peer":"@a","service":"b"`, "different services"},
-			{"post", `"service":"inbox"`, "would be anybody"},
+			{"post", `"service":"inbox"`, "would match any node"},
 			{"post", `"peer":"a","service":"a.b"`, "a.b"},
 			{"post", `"peer":"a","body64":"?"`, "base64"},
 			{"inbox", `"service":"a.b"`, "a.b"},
@@ -235,7 +235,7 @@ func TestAMissingKeyIsNullOnlyIfAMemberMayProvideIt(t *testing.T) {
 		s2.ask("map.watch", `"map":"m"`, `"result":{}`)
 		s2.wantWarning(`no member with "keep"`)
 		s2.ask("map.keep", `"map":"m",`+file, "already open")
-		s1.ask("map.get", `"map":"m","key":"limit"`, `"code":-32001,"message":"no node that has this map may pass on key`)
+		s1.ask("map.get", `"map":"m","key":"limit"`, `"code":-32001,"message":"no node that has this map is allowed to provide key`)
 		s1.ask("map.get", `"map":"m","key":"s2"`, `"result":null`)
 
 		gateway := startClient(t, lan, "gw", roster.Config("gw"))

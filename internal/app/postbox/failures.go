@@ -18,7 +18,7 @@ const (
 type Failures struct {
 	Limit int // attempts per letter; 0 for no limit
 	byKey map[string]failure
-	keys  []string // the oldest first
+	keys  []string // oldest first
 }
 
 type failure struct {

@@ -23,22 +23,24 @@ const PollTime = 20 * time.Millisecond
 // ErrPosting means that a "zyre post" has the box open, and will close it soon.
 var ErrPosting = errors.New("another post has the box open")
 
-// Path returns path, or if that is empty the default box, whose directory it creates.
+// Path returns path unless it is empty. Otherwise it returns the path of the default box, and creates
+// its directory.
 func Path(path string) (string, error) {
 	if path != "" {
 		return path, nil
 	}
 	dir, err := os.UserConfigDir()
 	if err != nil {
-		return "", console.Usagef("want --box FILE: %w", err)
+		return "", console.Usagef("--box FILE is required: %w", err)
 	}
 	dir = filepath.Join(dir, "zyre")
 	return filepath.Join(dir, "letters.db"), durable.MkdirAll(dir, 0o700)
 }
 
-// TakeTurn acquires the lock that ensures that only one node at a time has the ID of a box. A post
-// holds it while its node runs, and a long-running program until it has opened the box. The error is
-// ErrPosting, or matches letters.ErrInUse if a long-running program has the box open.
+// TakeTurn acquires the lock that keeps two nodes from using a box's ID concurrently. A post holds the
+// lock while its node runs. A long-running program holds it only until it has opened the box. If the
+// box is busy, the error is ErrPosting, or it matches letters.ErrInUse if a long-running program has
+// the box open.
 func TakeTurn(path string) (*os.File, error) {
 	target, err := savefile.Store(path)
 	if err != nil {
@@ -61,7 +63,8 @@ func TakeTurn(path string) (*os.File, error) {
 	return turn, nil
 }
 
-// AwaitTurn is like TakeTurn, but waits for posts. After a second, it reports that to stderr.
+// AwaitTurn is like TakeTurn, but waits for running posts to finish. After a second, it writes a notice
+// to stderr.
 func AwaitTurn(ctx context.Context, path string, stderr io.Writer) (*os.File, error) {
 	for polls := 1; ; polls++ {
 		turn, err := TakeTurn(path)

@@ -19,7 +19,7 @@ func Address(l *letters.Letter, to string) (name string, _ error) {
 	id, notID := zyre.ParseID(to)
 	switch {
 	case to == "@inbox":
-		return "", console.Usagef("@inbox would be anybody: want the name or ID of the receiver")
+		return "", console.Usagef("@inbox would match any node: expected the name or ID of the receiver")
 	case isService:
 		l.Service = service
 		if err := boxfile.CheckService(service); err != nil {
@@ -30,7 +30,7 @@ func Address(l *letters.Letter, to string) (name string, _ error) {
 		l.To = id
 		return "", nil
 	case notID == nil || to == "" || len(to) > maxName:
-		return "", console.Usagef("no node can be called %q: want a name of 1 to %d bytes, an ID, or @SERVICE", to, maxName)
+		return "", console.Usagef("invalid receiver %q: expected a name of 1 to %d bytes, an ID, or @SERVICE", to, maxName)
 	}
 	return to, nil
 }

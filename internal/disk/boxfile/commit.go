@@ -15,22 +15,22 @@ import (
 )
 
 const (
-	// maxBatch bounds the changes that share a transaction.
+	// maxBatch is the maximum number of changes in one transaction.
 	maxBatch = 512
-	// lockPatience is how long a write waits for another program that commits nothing.
-	lockPatience = 10 * time.Second
-	// heldPatience is how long a write waits for one transaction of a handler.
-	heldPatience = time.Minute
-	// slowTime is the length of a transaction that is reported.
+	// lockTimeout is how long a write waits for another program that holds the lock without committing.
+	lockTimeout = 10 * time.Second
+	// heldTimeout is how long a write waits for a handler's transaction.
+	heldTimeout = time.Minute
+	// slowTime is the duration after which a transaction is reported as slow.
 	slowTime = 5 * time.Second
-	// lockPoll is the longest time between two attempts to get the lock of the file.
+	// lockPoll is the maximum interval between two attempts to lock the file.
 	lockPoll = 20 * time.Millisecond
 )
 
 var (
 	errSlow = fmt.Errorf("a transaction has taken %v: "+
 		"the disk is slow, another program locks the file, or a handler is slow after Begin", slowTime)
-	errHeld = fmt.Errorf("a handler has kept the transaction of Delivery.Begin for %v", heldPatience)
+	errHeld = fmt.Errorf("a handler has kept its Delivery.Begin transaction open for %v", heldTimeout)
 )
 
 // A Tx is a transaction.
@@ -42,16 +42,16 @@ type Tx struct {
 	counted bool // tally includes what other programs have written
 }
 
-// A change is a part of a transaction.
+// A change is one caller's part of a transaction.
 type change struct {
 	do    func(*Tx) error
 	taken atomic.Bool // set by the writer, or by a caller that gives up
 	done  chan error
 }
 
-// Commit calls do in a transaction, and returns when that is on disk. Changes that gather while
-// the disk is busy share a transaction, so do may be called again if another change fails.
-// If ctx ends before do is called, Commit returns its error, and nothing is written.
+// Commit calls do in a transaction, and returns once the transaction is on disk. Changes that queue up
+// while the disk is busy are batched into one transaction, so do may be called again if another change
+// fails. If ctx ends before do is called, Commit writes nothing and returns the context's error.
 func (f *File) Commit(ctx context.Context, do func(*Tx) error) error {
 	c := &change{do: do, done: make(chan error, 1)}
 	f.mu.Lock()
@@ -73,7 +73,7 @@ func (f *File) Commit(ctx context.Context, do func(*Tx) error) error {
 	if c.taken.CompareAndSwap(false, true) {
 		return fmt.Errorf("waiting for another transaction in %s: %w", f.path, ctx.Err())
 	}
-	return <-c.done // The caller has to know what is on disk.
+	return <-c.done // The write has started, so the caller must learn its result.
 }
 
 // run writes the changes until the file is closed.
@@ -118,7 +118,7 @@ func (f *File) writeBatch(batch []*change) {
 	}
 }
 
-// begin takes the turn and starts a transaction. After an error, the caller has neither.
+// begin acquires the write connection and starts a transaction. On error, it releases the connection.
 func (f *File) begin(ctx context.Context) (*Tx, error) {
 	if err := f.takeTurn(ctx); err != nil {
 		return nil, err
@@ -149,8 +149,8 @@ func (f *File) takeTurn(ctx context.Context) error {
 	default:
 	}
 	var late <-chan time.Time
-	if isWriter := ctx == f.ctx; isWriter { // A handler may wait for the writer in a way that nothing shows.
-		late = time.After(heldPatience)
+	if isWriter := ctx == f.ctx; isWriter { // Time out, because a handler may be waiting for the writer indirectly.
+		late = time.After(heldTimeout)
 	}
 	select {
 	case f.turn <- struct{}{}:
@@ -168,8 +168,8 @@ func (f *File) giveTurn() {
 	<-f.turn
 }
 
-// whileBusy repeats try while another program locks the file. It gives up only if the other
-// programs commit nothing for lockPatience.
+// whileBusy retries try while another program has the file locked. It fails only if the other programs
+// commit nothing for lockTimeout.
 func (f *File) whileBusy(ctx context.Context, try func() error) error {
 	var commits int64
 	moved := time.Now()
@@ -179,12 +179,12 @@ func (f *File) whileBusy(ctx context.Context, try func() error) error {
 			return err
 		}
 		before := commits
-		_ = f.write.QueryRow("PRAGMA data_version").Scan(&commits) // A failure shows no progress.
+		_ = f.write.QueryRow("PRAGMA data_version").Scan(&commits) // An error counts as no progress.
 		if commits != before {
 			moved = time.Now()
 		}
-		if time.Since(moved) > lockPatience {
-			return fmt.Errorf("another program has locked the file for %v: %w", lockPatience, err)
+		if time.Since(moved) > lockTimeout {
+			return fmt.Errorf("another program has locked the file for %v: %w", lockTimeout, err)
 		}
 		select {
 		case <-time.After(pause):
@@ -194,7 +194,7 @@ func (f *File) whileBusy(ctx context.Context, try func() error) error {
 	}
 }
 
-// finish makes changes, commits them, and gives up the turn.
+// finish applies and commits changes, and releases the write connection.
 func (t *Tx) finish(changes ...*change) error {
 	defer t.file.giveTurn()
 	for _, c := range changes {
@@ -210,7 +210,7 @@ func (t *Tx) finish(changes ...*change) error {
 	return nil
 }
 
-// stmt returns a prepared statement of the writing connection.
+// stmt returns a prepared statement for the write connection.
 func (t *Tx) stmt(text string) *sql.Stmt {
 	if t.stmts[text] == nil {
 		t.stmts[text] = t.tx.Stmt(t.file.hot[text])
@@ -228,7 +228,7 @@ func (t *Tx) affected(text string, args ...any) (int, error) {
 	return int(n), err
 }
 
-// A Held is the transaction of a handler. All other writes wait for its end.
+// A Held is a handler's transaction. It blocks all other writes.
 type Held struct {
 	tx     *Tx
 	ctx    context.Context
@@ -266,10 +266,10 @@ func (f *File) InHold() bool { return f.holds.Load() > 0 }
 // SQL returns the transaction for the handler's own statements.
 func (h *Held) SQL() *sql.Tx { return h.tx.tx }
 
-// Open reports whether the transaction has not ended.
+// Open reports whether the transaction is still open.
 func (h *Held) Open() bool { return h.ctx.Err() == nil }
 
-// Commit calls do, and commits the transaction. After an error, none of it is on disk.
+// Commit calls do, and commits the transaction. On error, nothing is written.
 func (h *Held) Commit(do func(*Tx) error) error {
 	err := errors.New("the transaction was rolled back when its context ended")
 	h.once.Do(func() {
@@ -280,10 +280,10 @@ func (h *Held) Commit(do func(*Tx) error) error {
 	return err
 }
 
-// Rollback undoes the transaction, unless it has ended.
+// Rollback rolls back the transaction, unless it has already ended.
 func (h *Held) Rollback() {
 	h.once.Do(func() {
-		_ = h.tx.tx.Rollback() // Nothing of it counts in any case.
+		_ = h.tx.tx.Rollback() // Nothing is committed even if this fails.
 		h.tx.file.giveTurn()
 	})
 	h.cancel()

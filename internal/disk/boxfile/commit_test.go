@@ -116,7 +116,7 @@ func TestWritesTimeOutBehindAHandlerOrAnotherProgram(t *testing.T) {
 func TestOpenChecksTheKindAndVersionOfAFile(t *testing.T) {
 	for change, want := range map[string]string{
 		"PRAGMA user_version = 2":   "has version 2",
-		"PRAGMA application_id = 1": "database of another program",
+		"PRAGMA application_id = 1": "database belongs to another program",
 		"DROP TABLE names_ranks":    "", // is created again
 	} {
 		b := newBox(t)
@@ -131,7 +131,7 @@ func TestOpenChecksTheKindAndVersionOfAFile(t *testing.T) {
 	}
 	path := filepath.Join(t.TempDir(), "notes.txt")
 	expect(t, os.WriteFile(path, []byte(strings.Repeat("text\n", 200)), 0o600), nil)
-	if _, err := OpenWhole(t.Context(), path, nil); err == nil || !strings.Contains(err.Error(), "not a box of letters") {
+	if _, err := OpenWhole(t.Context(), path, nil); err == nil || !strings.Contains(err.Error(), "not a letter box") {
 		t.Errorf("a text file: %v", err)
 	}
 }

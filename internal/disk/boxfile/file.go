@@ -1,5 +1,5 @@
-// Package boxfile reads and writes the SQLite file of a box of letters. Package letters and the
-// commands share it. Several programs may use one file at once, but only one sends its letters.
+// Package boxfile reads and writes the SQLite file of a letter box, for package letters and for the
+// commands. Several programs may use one file concurrently, but only one sends its letters.
 //
 // Package letters registers the driver "sqlite".
 package boxfile
@@ -24,27 +24,27 @@ import (
 // ErrClosed is returned by writes after Close.
 var ErrClosed = errors.New("the file is closed")
 
-// readers is the number of connections that read.
+// readers is the number of read connections.
 const readers = 4
 
-// A File is an open box. Its methods may be called from any goroutine.
+// A File is an open box. It is safe for concurrent use.
 type File struct {
 	path  string
-	info  os.FileInfo // what path named at the start
+	info  os.FileInfo // the file that path referred to when it was opened
 	write *sql.DB     // one connection
 	read  *sql.DB
 	hot   map[string]*sql.Stmt // prepared statements, by their text
 	ctx   context.Context      // ends with Close
 	end   context.CancelCauseFunc
-	ended chan struct{} // closed when the writer has ended
+	ended chan struct{} // closed when the writer goroutine has exited
 	watch func(error)
 
 	role    role
-	wasAway atomic.Bool // the owner has tried to make a spare
+	wasAway atomic.Bool // the owner has tried to make a spare copy
 	spare   spare       // guarded by turn
 
-	turn  chan struct{} // has an element while the writing connection is in use
-	slow  *time.Timer   // runs while the writing connection is in use
+	turn  chan struct{} // holds an element while the write connection is in use
+	slow  *time.Timer   // runs while the write connection is in use
 	holds atomic.Int32  // number of open Held transactions
 	tally tally         // guarded by turn
 
@@ -54,7 +54,7 @@ type File struct {
 	closed bool
 }
 
-// role says whether this program has the lock of the box.
+// role indicates whether this program holds the box's lock.
 type role int
 
 const (
@@ -62,8 +62,8 @@ const (
 	owner
 )
 
-// Open opens a file, and creates it if there is none. Unless watch is nil, it is called with the
-// result of each transaction, and with an error if one is slow.
+// Open opens a file, creating it if necessary. If watch is not nil, it is called with the result of
+// each transaction, and with an error when a transaction is slow.
 func Open(ctx context.Context, path string, watch func(error)) (*File, error) {
 	return openAs(ctx, path, watch, guest)
 }
@@ -101,7 +101,7 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 	return f, nil
 }
 
-// find sets the path and the identity of the file, which it creates if there is none.
+// find sets the file's path and identity, creating the file if necessary.
 func (f *File) find(path string) (err error) {
 	if f.path, err = savefile.Store(path); err != nil {
 		return err
@@ -120,7 +120,7 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 	if err := f.find(path); err != nil {
 		return err
 	}
-	// On macOS, only fullfsync empties the cache of the disk. The writer waits for locks in whileBusy.
+	// On macOS, only fullfsync flushes the disk's cache. The writer waits for locks in whileBusy.
 	writer := sqlitefile.Source(f.path, "rw", "busy_timeout(0)", "synchronous(FULL)", "fullfsync(1)")
 	if f.write, err = f.pool(writer + "&_txlock=immediate"); err != nil {
 		return err
@@ -135,19 +135,19 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 		return err
 	}
 	for _, text := range []string{insertLetter, countNew, markSent, markNext, settleOne, noteWaited, insertReceipt} {
-		if err := f.whileBusy(ctx, func() error { return f.heat(f.write, text) }); err != nil {
+		if err := f.whileBusy(ctx, func() error { return f.cacheStatement(f.write, text) }); err != nil {
 			return err
 		}
 	}
 	for _, text := range []string{selectView, selectHead, selectContent, selectReceipt} {
-		if err := f.heat(f.read, text); err != nil {
+		if err := f.cacheStatement(f.read, text); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (f *File) heat(db *sql.DB, text string) (err error) {
+func (f *File) cacheStatement(db *sql.DB, text string) (err error) {
 	f.hot[text], err = db.Prepare(text)
 	return err
 }
@@ -159,8 +159,8 @@ func readSource(path string) string {
 // Path returns the absolute path of the file.
 func (f *File) Path() string { return f.path }
 
-// Close fails the writes that have not begun, rolls back a Held transaction, and closes the file.
-// It must be called once.
+// Close fails the writes that have not started, rolls back a Held transaction, and closes the file. It
+// must be called exactly once.
 func (f *File) Close() error {
 	f.mu.Lock()
 	f.closed = true
@@ -187,7 +187,7 @@ func (f *File) closeDatabases() (err error) {
 	return err
 }
 
-// Use calls do with a file that is open only for that.
+// Use opens the file, calls do, and closes it.
 func Use(ctx context.Context, path string, do func(*File) error) error {
 	f, err := Open(ctx, path, nil)
 	if err != nil {
@@ -196,7 +196,7 @@ func Use(ctx context.Context, path string, do func(*File) error) error {
 	return errors.Join(do(f), f.Close())
 }
 
-// collect reads all rows, each into the places that scan returns for it.
+// collect scans all rows, each into the destinations that scan returns for it.
 func collect[T any](rows *sql.Rows, err error, scan func(*T) []any) (all []T, _ error) {
 	if err != nil {
 		return nil, err
@@ -209,7 +209,7 @@ func collect[T any](rows *sql.Rows, err error, scan func(*T) []any) (all []T, _ 
 	return all, errors.Join(err, rows.Err(), rows.Close())
 }
 
-// formatIDs joins IDs with blanks. The zero ID is the empty text.
+// formatIDs joins IDs with spaces, omitting zero IDs.
 func formatIDs(ids ...zre.ID) string {
 	var words []string
 	for _, id := range ids {
@@ -225,7 +225,7 @@ type idColumn struct{ id *zre.ID }
 
 func (c idColumn) Scan(value any) error {
 	text, _ := value.(string)
-	*c.id, _ = zre.ParseID(text) // The empty text is the zero ID.
+	*c.id, _ = zre.ParseID(text) // The empty string yields the zero ID.
 	return nil
 }
 

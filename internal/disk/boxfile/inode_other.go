@@ -4,5 +4,5 @@ package boxfile
 
 import "os"
 
-// inode returns no text, because Windows lets nobody move an open database.
+// inode returns "", because Windows does not allow an open database to be moved.
 func inode(os.FileInfo) string { return "" }

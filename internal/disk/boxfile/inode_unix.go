@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// inode returns a text that tells a file from the others in its folder.
+// inode returns the file's inode number, which distinguishes it from other files in its directory.
 func inode(info os.FileInfo) string {
 	if stat, ok := info.Sys().(*syscall.Stat_t); ok {
 		return fmt.Sprint(stat.Ino)

@@ -8,12 +8,13 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// AnyNode is stored as the receiver of a letter for any node of a member. A program that knows no
-// members then waits for a node with this ID, and does not send the letter to just any instance.
+// AnyNode is stored as the receiver of a letter that is addressed to any node of a member. An older
+// program that does not support members then waits for a node with this ID, instead of sending the
+// letter to an arbitrary instance.
 var AnyNode = zre.ID(bytes.Repeat([]byte{0xff}, len(zre.ID{})))
 
-// Destination returns the word that stands for the service in the name of a chain. It also has
-// the member that the letters are for, if there is one.
+// Destination returns the service part of a chain's name. It includes the member that the letters are
+// addressed to, if any.
 func Destination(service, member string) string {
 	if member == "" {
 		return service
@@ -36,8 +37,8 @@ func (s *Status) readMember() {
 	}
 }
 
-// An Owner is the member whose key a node had when the box learned its name. It is stored as
-// the setting "owner ID".
+// An Owner maps a node ID to the member whose key the node had when the box learned its name. It is
+// stored as the setting "owner ID".
 type Owner struct {
 	Peer   zre.ID
 	Member string
@@ -57,7 +58,7 @@ func (t *Tx) PutOwner(o Owner) error {
 	return err
 }
 
-// ForgetOwners deletes the owners of IDs that no name means and no letter has.
+// ForgetOwners deletes the owners of IDs that no name or letter refers to.
 func (t *Tx) ForgetOwners() error {
 	_, err := t.tx.Exec("DELETE FROM settings WHERE " + isOwner +
 		" AND substr(name, 7) NOT IN (SELECT peer FROM names UNION SELECT peer FROM letters)")

@@ -16,15 +16,15 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
-// SQLite finds the log of a database, NAME-wal, by the path. Any other database at that path would
-// use the same log, and destroy the commits in it. So the owner of a box, which is the program that
-// has its lock, writes the inode of its file into the lock file, and the others compare that.
+// SQLite locates a database's write-ahead log, NAME-wal, by path. Another database at the same path
+// would use that log and destroy the commits in it. To prevent that, the box's owner (the program that
+// holds its lock) writes the file's inode number to the lock file, and other programs compare it.
 
-// placeTries is how often CheckPlace looks before it believes that a lock belongs to an owner
-// whose file is away. A program that is starting, or that tests the lock, has it too.
+// placeTries is how many times CheckPlace checks before it concludes that the lock is held by an owner
+// whose file was moved. A program that is starting, or testing the lock, also holds it briefly.
 const placeTries = 10
 
-// CheckPlace returns an error if opening or creating a database at path would harm a box that was
+// CheckPlace returns an error if opening or creating a database at path would damage a box that was
 // moved, removed or replaced.
 func CheckPlace(path string) error {
 	path, err := savefile.Store(path)
@@ -34,10 +34,10 @@ func CheckPlace(path string) error {
 	return err
 }
 
-// checkPlace is like CheckPlace, and returns the file that it has seen, or nil if there is none.
+// checkPlace is like CheckPlace, and also returns the file's info, or nil if it does not exist.
 func checkPlace(path string, as role) (os.FileInfo, error) {
 	for try := 1; ; try++ {
-		// A new box gets its file first, so these are read before that.
+		// A new box creates its database before these two files, so read them first to avoid a race.
 		owned, _ := os.ReadFile(path + ".lock") // Without an inode, only a missing file is noticed.
 		log, _ := os.Stat(path + "-wal")
 		info, err := os.Stat(path)
@@ -54,8 +54,8 @@ func checkPlace(path string, as role) (os.FileInfo, error) {
 			return nil, errors.New("another program has this box open, but its file was moved, removed or replaced: " +
 				"move the file back, or stop that program")
 		case missing && log != nil && log.Size() > 0:
-			return nil, fmt.Errorf("the file is missing, but %s-wal has its last letters: "+
-				"move the file back, or remove that log to begin a new box", path)
+			return nil, fmt.Errorf("the file is missing, but %s-wal contains its latest letters: "+
+				"move the file back, or remove that log to start a new box", path)
 		default:
 			return info, nil
 		}
@@ -70,12 +70,12 @@ func isLocked(path string) bool {
 	return errors.Is(err, filelock.ErrInUse)
 }
 
-// noteInode tells other programs which file the owner has open. The empty text means none.
+// noteInode records for other programs which file the owner has open. The empty string means none.
 func noteInode(path, inode string) {
 	_ = os.WriteFile(path+".lock", []byte(inode), 0o600) // A box on a full disk must still open.
 }
 
-// A connector opens connections to a file, but none while that is away.
+// A connector opens connections to a file, but refuses to while the file is moved.
 type connector struct {
 	file   *File
 	driver driver.Driver
@@ -93,14 +93,14 @@ func (c connector) Connect(context.Context) (driver.Conn, error) {
 
 // pool returns a pool of connections to the file.
 func (f *File) pool(source string) (*sql.DB, error) {
-	plain, err := sql.Open("sqlite", source) // connects to nothing yet
+	plain, err := sql.Open("sqlite", source) // does not connect yet
 	if err != nil {
 		return nil, err
 	}
 	return sql.OpenDB(connector{f, plain.Driver(), source}), plain.Close()
 }
 
-// CheckPath returns an error while the path does not name the open file.
+// CheckPath returns an error while the path does not refer to the open file.
 func (f *File) CheckPath() error {
 	moved := savefile.Moved(f.path, f.info)
 	if !moved && !f.wasAway.Load() {
@@ -122,15 +122,16 @@ func (f *File) errMoved() error {
 	return fmt.Errorf("%s was moved, removed or replaced: move it back, or open the box again", f.path)
 }
 
-// A spare is a copy of a box whose file is away. Nothing shows whether that file still has a
-// name: a move to another disk copies it without its log, and removes it.
+// A spare is a backup of a box whose file was moved. It is needed because the file may no longer exist:
+// a move to another disk copies it without its log, and then deletes it.
 type spare struct {
 	path string // empty if there is no copy
 	err  error
 }
 
-// completeMoved writes the last commits into a moved file, and empties the log. The owner makes a
-// spare first. It returns an error that says what has happened. The caller must have the turn.
+// completeMoved checkpoints the latest commits into a moved file, and truncates the log. The owner
+// makes a spare copy first. It always returns an error that describes what happened. The caller must
+// hold the write connection.
 func (f *File) completeMoved() error {
 	if f.role == owner && !f.wasAway.Load() {
 		f.wasAway.Store(true)
@@ -138,17 +139,18 @@ func (f *File) completeMoved() error {
 	}
 	moved := f.errMoved()
 	if f.spare.path != "" {
-		moved = fmt.Errorf("%w; a copy with all its letters is %s", moved, f.spare.path)
+		moved = fmt.Errorf("%w; a copy with all its letters was saved as %s", moved, f.spare.path)
 	}
 	var err error
-	// Without a spare, the log stays beside a file at the path, which may be a copy that needs it.
+	// Without a spare, keep the log if a file exists at the path, because that may be a copy that needs
+	// it.
 	if _, missing := os.Stat(f.path); missing != nil || f.spare.path != "" {
 		_, err = f.write.Exec("PRAGMA wal_checkpoint(TRUNCATE)")
 	}
 	return errors.Join(moved, f.spare.err, err)
 }
 
-// copyAside writes all of the box into a new file, and returns its path.
+// copyAside copies the whole box to a new file, and returns its path.
 func (f *File) copyAside() (string, error) {
 	empty, err := os.CreateTemp(filepath.Dir(f.path), filepath.Base(f.path)+".saved-")
 	if err != nil {
@@ -167,7 +169,7 @@ func (f *File) copyAside() (string, error) {
 	return path, nil
 }
 
-// useLog gives a database the journal mode of a box, and flushes it.
+// useLog switches a database to WAL mode, and flushes it.
 func useLog(path string) error {
 	db, err := sql.Open("sqlite", sqlitefile.Source(path, "rw", "synchronous(FULL)", "fullfsync(1)"))
 	if err != nil {
@@ -177,14 +179,14 @@ func useLog(path string) error {
 	return errors.Join(err, db.Close())
 }
 
-// checkTurn is like CheckPath for a caller that has the turn. It removes the spare of a file that
-// is back.
+// checkTurn is like CheckPath, for a caller that holds the write connection. It removes the spare once
+// the file has been moved back.
 func (f *File) checkTurn() error {
 	if savefile.Moved(f.path, f.info) {
 		return f.completeMoved()
 	}
 	if f.spare.path != "" {
-		_ = os.Remove(f.spare.path) // The user may have taken it.
+		_ = os.Remove(f.spare.path) // The user may have moved or removed it.
 	}
 	f.spare = spare{}
 	f.wasAway.Store(false)

@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// A Letter is a new row of the table letters. Its times are milliseconds since 1970.
+// A Letter is a new row of the letters table. Its times are Unix milliseconds.
 type Letter struct {
 	Key, Chain      string
 	To              zre.ID
@@ -15,17 +15,17 @@ type Letter struct {
 	Body            []byte
 }
 
-// Load is the number and the size of the letters that wait.
+// Load is the number and total size of the pending letters.
 type Load struct {
 	Letters int
 	Bytes   int64
 }
 
-// A tally is the load of the letters up to a number. It spares each Post a count of the table.
+// A tally caches the load of the letters up to a sequence number, so that Post need not scan the table.
 type tally struct {
 	Load
 	upTo    int64
-	cancels int64 // the mark of other programs' cancellations that the load includes
+	cancels int64 // the value of the setting "cancels" that the load reflects
 }
 
 const insertLetter = "INSERT INTO letters(key, chain, peer, service, posted, expires, state, size, body)" +
@@ -51,7 +51,7 @@ const (
 		" FROM letters NOT INDEXED WHERE seq > ? AND " + unsettled
 )
 
-// Load returns the exact load. The first call on a File reads the whole table.
+// Load returns the exact load. The first call on a File scans the whole table.
 func (t *Tx) Load() (Load, error) {
 	for !t.counted {
 		var more tally
@@ -71,20 +71,20 @@ func (t *Tx) Load() (Load, error) {
 	return t.tally.Load, nil
 }
 
-// RoughLoad quickly returns a load that is at least the exact one.
+// RoughLoad quickly returns an upper bound of the load.
 func (t *Tx) RoughLoad() (l Load, err error) {
 	err = t.tx.QueryRow("SELECT "+newest+" - (SELECT coalesce(min(seq), 1) FROM letters) + 1, "+
 		"(SELECT page_count FROM pragma_page_count) * (SELECT page_size FROM pragma_page_size)").Scan(&l.Letters, &l.Bytes)
 	return l, err
 }
 
-// MarkAdded tells the program that has the box open to look for new letters.
+// MarkAdded signals the program that has the box open to check for new letters.
 func (t *Tx) MarkAdded() error {
 	_, err := t.tx.Exec("INSERT OR REPLACE INTO settings VALUES ('added', " + newest + ")")
 	return err
 }
 
-// Limits are the limits with which the box was opened last. Zero fields stand for defaults.
+// Limits are the limits with which the box was last opened. A zero field selects the default.
 type Limits struct {
 	Letters int
 	Bytes   int64

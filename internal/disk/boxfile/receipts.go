@@ -5,7 +5,7 @@ import (
 	"errors"
 )
 
-// A Receipt is a row of the table lanes.
+// A Receipt is a row of the lanes table.
 type Receipt struct {
 	Lane   string
 	Number int64 // zero if the lane is new
@@ -40,7 +40,7 @@ func (t *Tx) PutReceipt(r Receipt) error {
 	return err
 }
 
-// ForgetLanes deletes the lanes that have been unused for longest.
+// ForgetLanes deletes the least recently used lanes.
 func (t *Tx) ForgetLanes(count int) error {
 	_, err := t.tx.Exec("DELETE FROM lanes WHERE lane IN (SELECT lane FROM lanes ORDER BY used LIMIT ?)", count)
 	return err

@@ -29,8 +29,9 @@ const readAll = "SELECT (SELECT count(size) FROM letters NOT INDEXED)" +
 	" + (SELECT count(used) FROM lanes) + (SELECT count(value) FROM settings) + (SELECT count(peer) FROM names)" +
 	" + (SELECT count(error) FROM letters_notes) + (SELECT count(rank) FROM names_ranks)"
 
-// OpenWhole is like Open for the program that has the lock of the box. It reads all of the file.
-// It moves a damaged file aside, and copies the intact letters into a new one.
+// OpenWhole is like Open, for the program that holds the box's lock. It checks the file by reading its
+// tables and indexes. If the file is damaged, it copies the intact letters to a new file, and moves the
+// damaged one aside.
 func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, error) {
 	path, err := savefile.Store(path)
 	if err != nil {
@@ -49,12 +50,12 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 		return nil, err
 	}
 	if err := rescueFile(ctx, path); err != nil {
-		return nil, fmt.Errorf("%s is damaged, and its intact letters cannot be saved: %w", path, err)
+		return nil, fmt.Errorf("%s is damaged, and its intact letters cannot be recovered: %w", path, err)
 	}
 	return openAs(ctx, path, watch, owner)
 }
 
-// rescueFile moves a damaged file aside once a new one has what is whole.
+// rescueFile copies the intact data to a new file, and then replaces the damaged file with it.
 func rescueFile(ctx context.Context, path string) error {
 	fresh := path + ".new"
 	aside := path + ".damaged"
@@ -81,17 +82,17 @@ func rescueFile(ctx context.Context, path string) error {
 	return savefile.FlushName(path)
 }
 
-// chunk is how many letters are copied together. If one of them cannot be read, each is
-// copied by itself.
+// chunk is the number of letters that are copied together. If one of them is unreadable, they are
+// copied individually.
 const chunk = 1000
 
-// rescue copies what can be read of a damaged file.
+// rescue copies the readable rows of a damaged file.
 func (f *File) rescue(ctx context.Context, path string) error {
 	old, err := sql.Open("sqlite", readSource(path))
 	if err != nil {
 		return err
 	}
-	defer func() { _ = old.Close() }() // it was only read
+	defer func() { _ = old.Close() }() // read-only, so the error does not matter
 	return f.Commit(ctx, func(t *Tx) error {
 		tx := t.tx
 		lost := 0
@@ -146,8 +147,8 @@ func copyRows(tx *sql.Tx, old *sql.DB, table, where string, args ...any) error {
 	return errors.Join(err, rows.Err(), rows.Close())
 }
 
-// TakeLost reports once that the file has replaced a damaged one, with the number of rows and
-// ranges that could not be read.
+// TakeLost reports whether the file has replaced a damaged one, and how many rows and ranges were
+// unreadable. It then clears that record.
 func (f *File) TakeLost(ctx context.Context) (lost int, rescued bool, err error) {
 	err = f.read.QueryRow("SELECT value FROM settings WHERE name = 'lost'").Scan(&lost)
 	if errors.Is(err, sql.ErrNoRows) {

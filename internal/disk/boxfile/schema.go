@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
-// version is that of the schema. applicationID marks the file: "ZLTR".
+// version is the schema version. applicationID ("ZLTR") identifies the file type.
 const (
 	version       = 1
 	applicationID = 0x5a4c5452
@@ -43,8 +43,8 @@ CREATE TABLE settings(name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;
 CREATE TABLE names(seq INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT NOT NULL UNIQUE, peer TEXT NOT NULL);
 `
 
-// sideTables say more about some rows. A program that doesn't know them can use the file, so
-// any of their rows may be missing or out of date.
+// sideTables store additional data about some rows. Older programs can use the file without updating
+// them, so any of their rows may be missing or out of date.
 const sideTables = `
 CREATE TABLE IF NOT EXISTS letters_notes(
 	seq INTEGER PRIMARY KEY,
@@ -61,16 +61,16 @@ CREATE TABLE IF NOT EXISTS names_ranks(
 ) WITHOUT ROWID;
 `
 
-var errNotBox = errors.New("this is not a box of letters: choose another file")
+var errNotBox = errors.New("this file is not a letter box: choose another file")
 
-// unsettled selects letters that are still to be sent, or may be under way.
+// unsettled selects the letters that are waiting or may be in flight.
 const unsettled = "state IN ('waiting', 'sent')"
 
 const describe = "SELECT (SELECT application_id FROM pragma_application_id), (SELECT user_version FROM pragma_user_version)," +
 	" (SELECT count(*) FROM sqlite_schema), (SELECT count(*) FROM sqlite_schema WHERE name IN ('letters_notes', 'names_ranks'))"
 
-// missing returns the statements that create what a file lacks. It refuses a file of another
-// kind or version. row is the result of describe.
+// missing returns the statements that create a file's missing tables. It rejects a file of another type
+// or a newer version. row is the result of describe.
 func missing(row *sql.Row) (string, error) {
 	var id, found, tables, sides int
 	err := row.Scan(&id, &found, &tables, &sides)
@@ -82,16 +82,16 @@ func missing(row *sql.Row) (string, error) {
 	case tables == 0:
 		return schema + sideTables + fmt.Sprintf("PRAGMA application_id = %d; PRAGMA user_version = %d", applicationID, version), nil
 	case id != applicationID:
-		return "", errors.New("this is a database of another program: choose another file")
+		return "", errors.New("this database belongs to another program: choose another file")
 	case found > version:
-		return "", fmt.Errorf("this file has version %d, and this program knows up to %d: use a newer go-zyre", found, version)
+		return "", fmt.Errorf("this file has version %d, but this program supports only up to %d: use a newer go-zyre", found, version)
 	case sides < 2:
 		return sideTables, nil
 	}
 	return "", nil
 }
 
-// prepare creates the tables that the file lacks. Other programs may do the same at once.
+// prepare creates the missing tables. Other programs may be doing the same concurrently.
 func (f *File) prepare(ctx context.Context) error {
 	script, err := missing(f.write.QueryRow(describe))
 	if err != nil || script == "" {

@@ -18,16 +18,16 @@ const (
 	Canceled = "canceled"
 )
 
-// Errors about a letter that is asked for by its key.
+// Errors for operations on a letter's key.
 var (
 	ErrUnknown = errors.New("the box has no letter with this key")
-	ErrSettled = errors.New("the letter is settled already")
+	ErrSettled = errors.New("the letter is already settled")
 )
 
-// Waits reports whether a letter in a state is not settled.
+// Waits reports whether a letter in the given state is still pending.
 func Waits(state string) bool { return state == Waiting || state == Sent }
 
-// Content is what a sender needs of a letter.
+// Content is the data needed to send a letter.
 type Content struct {
 	Key, State string
 	Last       zre.ID
@@ -37,7 +37,7 @@ type Content struct {
 
 const selectContent = "SELECT key, state, last, expires, body FROM letters WHERE seq = ?"
 
-// Content reads a letter. One that is missing has no state.
+// Content reads a letter. If the letter does not exist, its State is empty.
 func (f *File) Content(seq int64) (c Content, err error) {
 	err = f.hot[selectContent].QueryRow(seq).Scan(&c.Key, &c.State, idColumn{&c.Last}, &c.Expires, &c.Body)
 	if errors.Is(err, sql.ErrNoRows) {
@@ -48,7 +48,7 @@ func (f *File) Content(seq int64) (c Content, err error) {
 
 const markSent = "UPDATE letters SET state = 'sent', last = ? WHERE seq = ? AND " + unsettled
 
-// MarkSent records that a letter goes to a peer, and which others may have handled it. It
+// MarkSent records that a letter is being sent to a peer, and which other peers may have handled it. It
 // reports false if the letter is settled.
 func (t *Tx) MarkSent(seq int64, to zre.ID, doubts []zre.ID) (bool, error) {
 	r, err := t.stmt(markSent).Exec(formatIDs(to), seq)
@@ -66,8 +66,8 @@ func (t *Tx) MarkSent(seq int64, to zre.ID, doubts []zre.ID) (bool, error) {
 const markNext = "UPDATE letters SET state = 'sent', last = ? WHERE state = 'waiting' AND seq = " +
 	"(SELECT seq FROM letters WHERE " + unsettled + " AND chain = ? ORDER BY seq LIMIT 1) RETURNING seq"
 
-// MarkNext is like MarkSent for the head of a chain, if that has never been sent. It returns the
-// number of that letter, or zero.
+// MarkNext is like MarkSent for the head of a chain, provided that it has never been sent. It returns
+// that letter's sequence number, or zero.
 func (t *Tx) MarkNext(chain string, to zre.ID) (seq int64, err error) {
 	err = t.stmt(markNext).QueryRow(formatIDs(to), chain).Scan(&seq)
 	if errors.Is(err, sql.ErrNoRows) {
@@ -76,7 +76,7 @@ func (t *Tx) MarkNext(chain string, to zre.ID) (seq int64, err error) {
 	return seq, err
 }
 
-// NoteFailure records a try that has failed, and all peers that may have handled the letter.
+// NoteFailure records a failed attempt, and all peers that may have handled the letter.
 func (t *Tx) NoteFailure(seq int64, text string, doubts []zre.ID) error {
 	last := doubts[max(0, len(doubts)-1):]
 	n, err := t.affected("UPDATE letters SET last = ? WHERE seq = ? AND "+unsettled, formatIDs(last...), seq)
@@ -88,8 +88,8 @@ func (t *Tx) NoteFailure(seq int64, text string, doubts []zre.ID) error {
 	return err
 }
 
-// NoteCrowded records that letters wait for other large ones. The record is an empty note, which
-// no other letter has before it is sent.
+// NoteCrowded records that letters are waiting for other large ones. The record is an empty row in
+// letters_notes, which unsent letters otherwise do not have.
 func (t *Tx) NoteCrowded(seqs []int64) error {
 	for _, seq := range seqs {
 		if _, err := t.tx.Exec("INSERT OR IGNORE INTO letters_notes(seq) VALUES (?)", seq); err != nil {
@@ -99,13 +99,14 @@ func (t *Tx) NoteCrowded(seqs []int64) error {
 	return nil
 }
 
-// An Ending is what becomes of letters.
+// An Ending describes how letters are settled.
 type Ending struct {
 	State  string
-	Reason string // why the receiver has refused the letter
+	Reason string // why the receiver rejected the letter
 	Answer []byte
-	Wall   int64 // now
-	// Promptly is the wait in milliseconds up to which the time of the ending is not stored.
+	Wall   int64 // the current time
+	// Promptly is a duration in milliseconds. The settlement time is stored only for letters that
+	// waited longer.
 	Promptly int64
 }
 
@@ -125,13 +126,13 @@ const (
 	settleOne  = settle + "seq = ?4" + returning
 )
 
-// Settle ends a letter, unless it is settled.
+// Settle settles a letter, unless it is already settled.
 func (t *Tx) Settle(seq int64, end *Ending) ([]Ended, error) {
 	rows, err := t.stmt(settleOne).Query(end.State, end.Answer, end.Reason, seq)
 	return t.ended(rows, err, end)
 }
 
-// Expire ends up to limit letters that are due at end.Wall.
+// Expire settles up to limit letters that have expired by end.Wall.
 func (t *Tx) Expire(end *Ending, limit int) ([]Ended, error) {
 	const due = "seq IN (SELECT seq FROM letters WHERE " + unsettled + " AND expires <= ?4 ORDER BY expires LIMIT ?5)"
 	rows, err := t.tx.Query(settle+due+returning, Expired, nil, "", end.Wall, limit)
@@ -156,7 +157,7 @@ func (t *Tx) ended(rows *sql.Rows, err error, end *Ending) ([]Ended, error) {
 
 const markCanceled = "INSERT OR REPLACE INTO settings VALUES ('cancels', " + cancels + " + 1)"
 
-// Withdraw cancels a letter that has never been sent, and reports whether it was one.
+// Withdraw cancels a letter if it has never been sent, and reports whether it did.
 func (f *File) Withdraw(ctx context.Context, key string) (withdrawn bool, err error) {
 	err = f.Commit(ctx, func(t *Tx) error {
 		n, err := t.affected(settle+"state = 'waiting' AND key = ?4", Canceled, nil, "", key)
@@ -169,8 +170,8 @@ func (f *File) Withdraw(ctx context.Context, key string) (withdrawn bool, err er
 	return withdrawn, err
 }
 
-// Cancel ends a letter at the time wall. It returns ErrUnknown or ErrSettled if no such letter
-// waits. If another program has the box open, it notices the end within a second.
+// Cancel cancels a letter at the time wall. It returns ErrUnknown or ErrSettled if the letter is not
+// pending. If another program has the box open, that program notices within a second.
 func (f *File) Cancel(ctx context.Context, key string, wall int64) (Ended, error) {
 	var ended []Ended
 	err := f.Commit(ctx, func(t *Tx) error {

@@ -12,37 +12,37 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// pageSize is the number of letters that List reads at once.
+// pageSize is the number of letters that List reads per query.
 const pageSize = 500
 
-// MeetingTime is how long a box waits for a node that may have handled a letter for a service,
-// once it has met another node with that service.
+// MeetingTime is how long a box waits for a node that may have handled a letter for a service, after
+// another instance of that service has connected.
 const MeetingTime = 5 * time.Second
 
-// CheckService returns an error if letters can't go to a service. Only services are announced,
-// so a sender could not find the nodes that have an endpoint.
+// CheckService returns an error if letters can't be addressed to the service. Endpoints are rejected
+// because only services are announced, so a sender could not find the nodes that offer one.
 func CheckService(name string) error {
 	if _, endpoint, ok := engine.Split(name); !ok || endpoint != "" {
-		return fmt.Errorf("service %q takes no letters: want 1 to 64 letters, digits, - and _, without an endpoint", name)
+		return fmt.Errorf("service %q cannot receive letters: expected 1 to 64 letters, digits, - and _, without an endpoint", name)
 	}
 	return nil
 }
 
-// Status is a letter without its content. Its times are milliseconds since 1970.
+// Status is a letter without its body. Its times are Unix milliseconds.
 type Status struct {
 	Seq             int64
 	Key, Chain      string
 	State, Reason   string
 	To              zre.ID
-	Member          string // whose key the receiver must have; "" for any
+	Member          string // the member that must receive it; "" for any
 	Service         string
 	Posted, Expires int64
 	Size            int
-	Last            zre.ID   // the peer to which it was sent last, unless that has reported a failure
+	Last            zre.ID   // the peer to which it was last sent, unless that peer reported a failure
 	Doubts          []zre.ID // other peers that may have handled it
 	Failures        int
-	Error           string // error of the last try that failed
-	Behind          bool   // an earlier letter of its chain waits
+	Error           string // error of the last failed attempt
+	Behind          bool   // an earlier letter in its chain is pending
 	Crowded         bool   // see NoteCrowded
 }
 
@@ -62,7 +62,7 @@ func (s *Status) columns() []any {
 	}
 }
 
-// Tries returns how often the letter is known to have been sent.
+// Tries returns the number of known delivery attempts.
 func (s *Status) Tries() int {
 	switch {
 	case s.State == Done || s.State == Failed:
@@ -73,7 +73,7 @@ func (s *Status) Tries() int {
 	return s.Failures
 }
 
-// Why returns why a letter waits, or why it has ended without an answer.
+// Why explains why a letter is pending, or why it was settled without a response.
 func (s *Status) Why() string {
 	switch {
 	case !Waits(s.State):
@@ -94,7 +94,7 @@ func (s *Status) Why() string {
 	return "the receiver has not been reached, or takes no letters for " + s.Service
 }
 
-// Head returns the first letter of a chain that waits, or nil.
+// Head returns the first pending letter of a chain, or nil.
 func (f *File) Head(chain string) (*Status, error) {
 	var s Status
 	err := f.hot[selectHead].QueryRow(chain).Scan(s.columns()...)
@@ -115,7 +115,7 @@ func (f *File) Status(key string) (s Status, err error) {
 	return s, err
 }
 
-// Outcome returns the state of a letter with its reason and its answer, or ErrUnknown.
+// Outcome returns a letter's state, reason and response, or ErrUnknown.
 func (f *File) Outcome(key string) (state, reason string, answer []byte, err error) {
 	err = f.read.QueryRow("SELECT state, reason, answer FROM letters WHERE key = ?", key).Scan(&state, &reason, &answer)
 	if errors.Is(err, sql.ErrNoRows) {
@@ -124,7 +124,7 @@ func (f *File) Outcome(key string) (state, reason string, answer []byte, err err
 	return state, reason, answer, err
 }
 
-// Refusal returns the failure that the reason of a refused letter describes.
+// Refusal parses the stored reason of a rejected letter into a failure.
 func Refusal(reason string) *engine.Failure {
 	f := &engine.Failure{}
 	code, text, _ := strings.Cut(reason, " ")
@@ -134,7 +134,7 @@ func Refusal(reason string) *engine.Failure {
 	return f
 }
 
-// List yields all letters, the oldest first. It holds no connection while the caller runs.
+// List yields all letters, oldest first. It does not hold a connection while the loop body runs.
 func (f *File) List() iter.Seq2[Status, error] {
 	return func(yield func(Status, error) bool) {
 		for last := int64(0); ; {

@@ -2,9 +2,10 @@ package boxfile
 
 import "math"
 
-// A View is what changes in a file without the doing of the program that has it open.
+// A View holds the values that the program with the box open polls, because they can change without its
+// involvement.
 type View struct {
-	Newest  int64 // the highest number of a letter
+	Newest  int64 // the highest sequence number
 	Added   int64 // changes when another program adds a letter
 	Cancels int64 // changes when another program cancels a letter
 	Due     int64 // when the next letter expires
@@ -13,7 +14,7 @@ type View struct {
 const selectView = "SELECT " + newest + ", " + added + ", " + cancels +
 	", coalesce((SELECT min(expires) FROM letters WHERE " + unsettled + "), ?)"
 
-// View reads a view. It fails while the file is moved.
+// View reads the current view. It fails while the file is moved.
 func (f *File) View() (v View, err error) {
 	if err := f.CheckPath(); err != nil {
 		return v, err
@@ -22,21 +23,21 @@ func (f *File) View() (v View, err error) {
 	return v, err
 }
 
-// Chains returns the chains that have a waiting letter whose number is above after.
+// Chains returns the chains that have a pending letter with a sequence number above after.
 func (f *File) Chains(after int64) ([]string, error) {
 	table := "letters"
 	if after > 0 {
-		table += " NOT INDEXED" // The new letters are few.
+		table += " NOT INDEXED" // There are few new letters, so a range scan is faster.
 	}
 	rows, err := f.read.Query("SELECT DISTINCT chain FROM "+table+" WHERE seq > ? AND "+unsettled, after)
 	return collect(rows, err, func(chain *string) []any { return []any{chain} })
 }
 
-// postAt begins a statement that gives letters the time of posting ?1, and keeps their life.
+// postAt begins a statement that sets the posting time of letters to ?1, preserving their lifetime.
 const postAt = "UPDATE letters SET posted = ?1, expires = ?1 + expires - posted WHERE "
 
-// Shift moves the times of the letters up to known by jump, but not past wall. Later letters
-// count as posted at wall. It returns the highest number of a letter.
+// Shift adds jump to the times of the letters up to sequence number known, without moving a posting
+// time past wall. Later letters are treated as posted at wall. It returns the highest sequence number.
 func (t *Tx) Shift(wall, jump, known int64) (highest int64, err error) {
 	const posted = "CASE WHEN seq <= ?3 THEN min(posted + ?2, ?1) ELSE ?1 END"
 	if _, err := t.tx.Exec("UPDATE letters SET posted = "+posted+", expires = "+posted+" + expires - posted", wall, jump, known); err != nil {
@@ -46,20 +47,21 @@ func (t *Tx) Shift(wall, jump, known int64) (highest int64, err error) {
 	return highest, err
 }
 
-// RedateOverdue lets the waiting letters count as posted at wall that are overdue by more than
-// margin. It returns their number.
+// RedateOverdue resets the posting time to wall for pending letters that are overdue by more than
+// margin. It returns how many it changed.
 func (t *Tx) RedateOverdue(wall, margin int64) (int, error) {
 	return t.affected(postAt+unsettled+" AND expires < ?2", wall, wall-margin)
 }
 
-// RedateAll is like RedateOverdue for all letters, and for those in the far future too. A letter
-// is in the far future if a return to its time would make it overdue by more than margin.
+// RedateAll is like RedateOverdue, but also covers settled letters and letters dated in the far future.
+// A letter is in the far future if, reposted at wall, it would be overdue by more than margin at its
+// original posting time.
 func (t *Tx) RedateAll(wall, margin int64) (int, error) {
 	return t.affected(postAt+"expires < ?1 - ?2 OR posted > ?1 + ?2 + expires - posted", wall, margin)
 }
 
-// Forget deletes the letters that were settled before a time. None counts as settled more than
-// margin after the end of its life.
+// Forget deletes the letters that were settled before the given time. A letter's settlement time is
+// capped at margin after its expiry.
 func (t *Tx) Forget(before, margin int64) error {
 	n, err := t.affected("DELETE FROM letters WHERE NOT "+unsettled+" AND (state <> 'expired' OR expires < ?1)"+
 		" AND min(posted + coalesce((SELECT waited FROM letters_notes n WHERE n.seq = letters.seq), 0), expires + ?2) < ?1", before, margin)

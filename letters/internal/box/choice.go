@@ -9,33 +9,34 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Codes by which a receiver says that its box can't be used.
+// Failure codes with which a receiver reports that its box is unusable.
 const (
-	// CodeInDoubt says that the handler may have run. Senders stay with this receiver.
+	// CodeInDoubt means that the handler may have run. The sender keeps retrying with the same
+	// receiver.
 	CodeInDoubt = engine.CodeTimeout
-	// CodeNoStorage says that the handler was not called this time.
+	// CodeNoStorage means that the handler was not called for this attempt.
 	CodeNoStorage = 507
 )
 
-// maxDoubts bounds the peers of which a letter remembers that they may have handled it.
+// maxDoubts limits how many peers are recorded as possibly having handled a letter.
 const maxDoubts = 8
 
 // serviceEnded is the text of the failure that a service sends while its handler still runs.
 const serviceEnded = "the service has ended"
 
-// A Verdict says what a try without a final answer has shown about its receiver.
+// A Verdict is what an attempt without a final response reveals about the receiver.
 type Verdict uint8
 
 // Verdicts.
 const (
 	InDoubt       Verdict = iota // The receiver may have handled the letter.
-	NotBegun                     // This try had no effect, but an earlier one may have had.
-	HandlerFailed                // The handler was called, so there is no receipt, and it failed.
+	NotBegun                     // This attempt had no effect, but an earlier one may have.
+	HandlerFailed                // The handler ran and failed, so the receiver has no receipt.
 )
 
-// Refusal returns the answer by which a receiver refuses a letter for good. It returns nil
-// for any other error, after which the letter is sent again. An inbox that may not serve does not
-// decide about a letter.
+// Refusal returns the failure in err if it rejects a letter permanently. It returns nil for any other
+// error, after which the letter is retried. A receiver that lacks the serve permission cannot reject a
+// letter.
 func Refusal(err error) *engine.Failure {
 	var f *engine.Failure
 	if errors.As(err, &f) && f.Code >= 400 && f.Code < 500 && f.Code != engine.CodeTimeout && !f.Is(engine.ErrNoInstance) {
@@ -44,7 +45,7 @@ func Refusal(err error) *engine.Failure {
 	return nil
 }
 
-// verdictOf interprets the error of a call that is no refusal.
+// verdictOf classifies the error of a call that is not a permanent rejection.
 func verdictOf(err error) Verdict {
 	var f *engine.Failure
 	switch {
@@ -60,8 +61,8 @@ func verdictOf(err error) Verdict {
 	return HandlerFailed
 }
 
-// HandlerError returns what a sender is told about the error of a handler. An error that the
-// sender would take for a signal of the box becomes a plain failure.
+// HandlerError returns the error to send for a handler's error. If the sender would mistake it for a
+// status of the box itself, it is converted to a plain failure.
 func HandlerError(err error) error {
 	f, isFailure := errors.AsType[*engine.Failure](err)
 	if !isFailure {
@@ -73,7 +74,7 @@ func HandlerError(err error) error {
 	return &engine.Failure{Code: engine.CodeFailed, Text: "the handler has failed: " + err.Error()}
 }
 
-// Judge records what the try of the letter under way has shown.
+// Judge records the verdict of the current attempt.
 func (c *Chain) Judge(v Verdict) {
 	c.failed = append(c.failed, c.Peer)
 	switch v {
@@ -89,7 +90,7 @@ func (l *Letter) doubt(peer zre.ID) {
 	l.Doubts = all[max(0, len(all)-maxDoubts):]
 }
 
-// without returns a copy of ids that lacks some.
+// without returns a copy of ids with the elements of some removed.
 func without(ids []zre.ID, some ...zre.ID) []zre.ID {
 	return slices.DeleteFunc(slices.Clone(ids), func(id zre.ID) bool { return slices.Contains(some, id) })
 }
@@ -101,8 +102,8 @@ func (o *Outbox) instancesOf(service string) []zre.ID {
 	return nil
 }
 
-// bound returns the only peer that may get a letter, or zero if any instance may. A peer that
-// may have handled the letter keeps it for as long as it is connected and may get it.
+// bound returns the only peer that may receive a letter, or zero if any instance may. A letter sticks
+// to a peer that may have handled it, as long as that peer is connected and authorized.
 func (o *Outbox) bound(l *Letter) zre.ID {
 	if !l.To.IsZero() {
 		return l.To
@@ -116,8 +117,8 @@ func (o *Outbox) bound(l *Letter) zre.ID {
 	return zre.ID{}
 }
 
-// mayMoveOn reports whether an instance that has not been tried since the last pause may get
-// the head of a chain.
+// mayMoveOn reports whether the head of a chain can go to an instance that has not been tried since the
+// last backoff.
 func (o *Outbox) mayMoveOn(c *Chain) bool {
 	here := o.receivers(&c.Letter)
 	if peer := o.bound(&c.Letter); !peer.IsZero() {
@@ -126,8 +127,8 @@ func (o *Outbox) mayMoveOn(c *Chain) bool {
 	return len(without(here, c.failed...)) > 0 && len(c.failed) <= len(here)
 }
 
-// dispatch chooses the receiver for an idle chain, and reports whether its head leaves now.
-// Otherwise, it lets the chain wait for what it lacks.
+// dispatch chooses the receiver for an idle chain, and reports whether its head is sent now. If not, it
+// leaves the chain waiting for a receiver, a deadline or capacity.
 func (o *Outbox) dispatch(now mono.Time, c *Chain) bool {
 	l := &c.Letter
 	here := o.receivers(l)
@@ -143,7 +144,7 @@ func (o *Outbox) dispatch(now mono.Time, c *Chain) bool {
 		}
 		peer = o.pick(c, here)
 		if peer.IsZero() && len(here) < len(o.instancesOf(l.Service)) {
-			peer = here[0] // Room at the other instances is of no use, so it waits for this one.
+			peer = here[0] // The other instances are not authorized, so wait for capacity at this one.
 		}
 	}
 	taken := routes(l, peer)
@@ -161,8 +162,8 @@ func (o *Outbox) dispatch(now mono.Time, c *Chain) bool {
 	return true
 }
 
-// pick returns the best of the instances for the head of a chain, or zero if all are full.
-// Among equally good ones it chooses at random.
+// pick returns the best instance for the head of a chain, or zero if all are at capacity. It breaks
+// ties at random.
 func (o *Outbox) pick(c *Chain, here []zre.ID) zre.ID {
 	var best zre.ID
 	least := 0
@@ -180,7 +181,7 @@ func (o *Outbox) pick(c *Chain, here []zre.ID) zre.ID {
 	return best
 }
 
-// cost rates an instance for the head of a chain. Less is better.
+// cost rates an instance for the head of a chain. Lower is better.
 func (o *Outbox) cost(c *Chain, id zre.ID) int {
 	underWay := o.busy[route{id, c.Letter.Service}]
 	switch {

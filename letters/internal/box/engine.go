@@ -1,8 +1,8 @@
-// Package box has the rules of a box of letters as a state machine. It has no clock, file,
-// goroutine or lock. Package letters drives it, and performs its effects after every input.
+// Package box implements the logic of a letter box as a state machine. It uses no clocks, files,
+// goroutines or locks. Package letters drives it, and performs its effects after every input.
 //
-// The letters are in the box's file. Letters that must arrive in order are a chain, and the
-// engine knows only the first letter of each chain that is not settled: its head.
+// The letters are stored in the box's file. Letters that must arrive in order form a chain. The engine
+// tracks only the first unsettled letter of each chain, called its head.
 package box
 
 import (
@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Millis is a reading of the wall clock in milliseconds since 1970, as the file has it.
+// Millis is a wall clock time in Unix milliseconds, as stored in the file.
 type Millis = int64
 
 // Config is what an engine needs from its driver.
@@ -22,21 +22,21 @@ type Config struct {
 	Grace time.Duration // see NewOutbox
 	Lanes int           // number of senders' lanes to remember
 
-	Members Members // nil in an open mesh
+	Members Members // nil in a mesh without security
 
 	// The other fields describe the moment at which the box was opened, which is time zero.
 	View      View
 	KeptLanes int
 	LastUsed  Millis            // the latest time of a receipt
-	Names     []Name            // the oldest first
-	Owners    map[zre.ID]string // the members that IDs belong to; the engine adds to it
+	Names     []Name            // oldest first
+	Owners    map[zre.ID]string // the member that owns each ID; the engine adds to it
 }
 
-// Effects is what the driver has to do. The comments name the input that reports the result.
+// Effects lists what the driver must do. Each field's comment names the input that reports the result.
 type Effects struct {
 	Read    []string // read the head of each chain: Head or Unread
 	Send    []Send   // Answered, Gone or Unsent
-	Stop    []int64  // cancel the Send of these letters, which still reports its result
+	Stop    []int64  // cancel the Send of these letters; it still reports its result
 	Save    []Result // Saved
 	Crowded []int64  // record that these letters wait for other large ones
 	Look    bool     // read a View: Looked or LookFailed
@@ -44,7 +44,7 @@ type Effects struct {
 	Reports []Report // for the log
 }
 
-// A Report is something that the owner of the box should learn.
+// A Report is an event for the box's log.
 type Report struct {
 	Kind    ReportKind
 	Key     string // key of the letter
@@ -54,30 +54,30 @@ type Report struct {
 	Text    string // an error, or the name of Peer
 }
 
-// ReportKind says what a Report is about.
+// ReportKind is the type of a Report.
 type ReportKind uint8
 
 // Kinds of reports.
 const (
 	NoReceiver ReportKind = iota // the receiver of a letter is not connected
-	Held                         // Peer may have handled a letter, and has stopped taking letters
-	TryFailed                    // a letter will be sent again
-	Refused                      // Peer has refused a letter
-	NewID                        // a name has passed from Former to Peer
-	Namesake                     // Peer takes letters under the name of Former, which is here too
-	AnswerLost                   // Peer has handled a letter, and the answer was too long
-	Barred                       // Peer offers the service of a letter, and may not get it
+	Held                         // Peer may have handled a letter, but no longer accepts letters
+	TryFailed                    // a letter will be retried
+	Refused                      // Peer rejected a letter
+	NewID                        // a name has moved from Former to Peer
+	Namesake                     // Peer accepts letters under the name of Former, which is also connected
+	AnswerLost                   // Peer handled a letter, but the response was too long
+	Barred                       // Peer offers a letter's service, but is not authorized to receive it
 )
 
-// Engine is the state of one opening of a box. Its methods must not be called at the same time.
+// Engine is the state of an open box. It is not safe for concurrent use.
 type Engine struct {
 	fx     Effects
 	closed bool
 
 	outbox  *Outbox
 	reading map[string]news   // chains whose head is being read
-	flights map[int64]*flight // by the number of the letter
-	marked  map[string]int64  // by chain: a head that the file calls sent before it has left
+	flights map[int64]*flight // by sequence number
+	marked  map[string]int64  // by chain: a head that the file marks as sent before it is
 
 	upkeep   upkeep
 	receipts receipts
@@ -86,7 +86,7 @@ type Engine struct {
 	identities identities
 }
 
-// New returns an engine. Its first deadline is at once.
+// New returns an engine. Its first deadline is due immediately.
 func New(cfg Config) *Engine {
 	e := &Engine{
 		outbox:   NewOutbox(cfg.Seed, cfg.Grace),
@@ -106,7 +106,7 @@ func New(cfg Config) *Engine {
 	return e
 }
 
-// Effects returns what is to be done since the last call, with all that is due at now.
+// Effects returns the work that has accumulated since the last call, including everything due at now.
 func (e *Engine) Effects(now mono.Time) Effects {
 	if !e.closed {
 		e.startLook(now)
@@ -117,7 +117,7 @@ func (e *Engine) Effects(now mono.Time) Effects {
 	return fx
 }
 
-// Next returns when Effects has to be called without an input.
+// Next returns when Effects must be called if no input arrives.
 func (e *Engine) Next() mono.Time {
 	if e.closed {
 		return mono.Never
@@ -128,8 +128,7 @@ func (e *Engine) Next() mono.Time {
 	return e.outbox.Next().Min(e.upkeep.nextLook)
 }
 
-// Close stops all letters that are under way, and starts nothing more. Answers that still
-// arrive are saved.
+// Close cancels all letters in flight, and starts no new work. Responses that still arrive are saved.
 func (e *Engine) Close() {
 	e.closed = true
 	for _, f := range e.sortedFlights() {
@@ -138,7 +137,7 @@ func (e *Engine) Close() {
 	e.saveAgain()
 }
 
-// LastChore returns what is still to be written when the box closes.
+// LastChore returns what remains to be written when the box closes.
 func (e *Engine) LastChore(now mono.Time, wall Millis) *Chore {
 	c := &Chore{Wall: wall, Receipts: e.receipts.pending(), Names: e.pendingNames(mono.Never)}
 	e.upkeep.checkClock(now, c)
@@ -159,13 +158,13 @@ func (e *Engine) Joined(now mono.Time, id zre.ID, service string) {
 		return
 	}
 	e.names.shows(id, TakesLetters)
-	e.upkeep.nextLook = now // Another program may wait for this name.
+	e.upkeep.nextLook = now // Another program may be waiting for this name.
 }
 
 // Left reports that a peer has stopped offering a service.
 func (e *Engine) Left(id zre.ID, service string) { e.outbox.Left(id, service) }
 
-// Exited reports that a peer is gone.
+// Exited reports that a peer has disconnected.
 func (e *Engine) Exited(now mono.Time, id zre.ID) {
 	e.outbox.Exited(now, id)
 	e.names.exited(id)

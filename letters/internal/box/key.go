@@ -16,11 +16,13 @@ const (
 	Unordered = "*"
 	// unorderedChains is the number of chains over which such letters are spread.
 	unorderedChains = 16
-	// maxNumbered bounds the lanes that Numbers keeps. A chain may get a new lane at any time.
+	// maxNumbered limits the lanes that Numbers tracks. It is safe to give a chain a new lane at any
+	// time.
 	maxNumbered = 10_000
 )
 
-// Key returns the key of a letter: its lane, which is 16 random bytes, and its number there.
+// Key returns the key of a letter, which consists of its lane (16 random bytes) and its sequence number
+// in that lane.
 func Key(lane [16]byte, number int64) string { return fmt.Sprintf("%x-%d", lane, number) }
 
 // ParseKey splits a key into its lane and number.
@@ -35,8 +37,8 @@ func ParseKey(key string) (lane string, number int64, ok bool) {
 	return lane, number, err == nil && number > 0
 }
 
-// Numbers gives letters their chains and keys. Each opening of a file has its own Numbers, and
-// so new lanes. Otherwise, a restored copy of the file would use numbers again.
+// Numbers assigns chains and keys to letters. Each time a file is opened, it gets a new Numbers and
+// therefore new lanes. Otherwise a restored copy of the file would reuse sequence numbers.
 type Numbers struct {
 	draw  func(purpose string) [16]byte
 	lanes map[string]*numbered // by chain

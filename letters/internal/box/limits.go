@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Inbox is the service that takes the letters for a node itself.
+// Inbox is the service that receives letters addressed to a node itself.
 const Inbox = "inbox"
 
 const (
@@ -19,17 +19,17 @@ const (
 	maxLife = 10 * 365 * day
 )
 
-// Errors of letters that a box does not take.
+// Errors for letters that a box does not accept.
 var (
 	ErrFull     = errors.New("the box is full")
-	ErrTooLarge = errors.New("the letter is too large: publish the file with package content, and name it in the letter")
+	ErrTooLarge = errors.New("the letter is too large: publish the file with package content, and send its name in the letter")
 )
 
-// Limits bound the letters that wait in a box.
+// Limits restrict the pending letters in a box.
 type Limits struct {
 	Letters int
 	Bytes   int64
-	Life    time.Duration // life of a letter without a time of its own
+	Life    time.Duration // lifetime of a letter without an expiry time
 }
 
 // WithDefaults returns the limits with defaults for zero fields.
@@ -37,10 +37,10 @@ func (l Limits) WithDefaults() Limits {
 	return Limits{Letters: cmp.Or(l.Letters, 1_000_000), Bytes: cmp.Or(l.Bytes, 4<<30), Life: cmp.Or(l.Life, 30*day)}
 }
 
-// Room returns ErrFull unless a letter of size bytes fits beside those that wait.
+// Room returns ErrFull unless a letter of size bytes fits alongside the pending ones.
 func (l Limits) Room(letters int, bytes int64, size int) error {
 	if letters >= l.Letters || bytes+int64(size) > l.Bytes {
-		return fmt.Errorf("%w: %d letters with %d bytes wait, and it takes %d letters with %d bytes", ErrFull, letters, bytes, l.Letters, l.Bytes)
+		return fmt.Errorf("%w: %d letters with %d bytes are pending, and the limit is %d letters with %d bytes", ErrFull, letters, bytes, l.Letters, l.Bytes)
 	}
 	return nil
 }
@@ -51,28 +51,28 @@ type Draft struct {
 	Service string
 	Lane    string
 	Size    int
-	Now     time.Time // the wall clock when the letter was handed in
-	Expires time.Time // zero for the life that Limits has
+	Now     time.Time // the wall clock when the letter was submitted
+	Expires time.Time // zero selects Limits.Life
 }
 
-// Check returns an error if no box takes the letter.
+// Check returns an error if the letter is invalid, regardless of the box's limits.
 func (d *Draft) Check() error {
 	life := d.Expires.Sub(d.Now)
 	switch {
 	case d.To.IsZero() && d.Service == Inbox:
-		return errors.New("letter: want the ID of a receiver, or a service other than inbox")
+		return errors.New("letter: expected a receiver ID, or a service other than inbox")
 	case d.Size > maxBody:
 		return fmt.Errorf("%w: %d bytes, and at most %d are accepted", ErrTooLarge, d.Size, maxBody)
 	case len(d.Lane) > maxLane:
-		return fmt.Errorf("letter: the name of the lane has %d bytes, and at most %d are accepted", len(d.Lane), maxLane)
+		return fmt.Errorf("letter: the lane name is %d bytes long, and the limit is %d", len(d.Lane), maxLane)
 	case !d.Expires.IsZero() && (life <= 0 || life > maxLife):
-		return fmt.Errorf("letter: expires %v: want a time in the next ten years", d.Expires.Round(0))
+		return fmt.Errorf("letter: expires %v: expected a time in the next ten years", d.Expires.Round(0))
 	}
 	return nil
 }
 
-// End returns when the letter expires if it is stored at posted. If the clock has jumped since
-// the letter was handed in, the letter keeps the length of its life.
+// End returns when the letter expires if it is stored at the time posted. If the clock has jumped since
+// the letter was submitted, its lifetime is preserved.
 func (d *Draft) End(posted Millis, limits Limits) Millis {
 	if d.Expires.IsZero() {
 		return posted + limits.Life.Milliseconds()

@@ -8,30 +8,30 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Members is what the roster or keyring of a secure node says at the moment.
+// Members provides the current state of a secure node's roster or keyring.
 type Members interface {
-	// NameOf returns the member that has key, or "".
+	// NameOf returns the name of the member with key, or "".
 	NameOf(key curve.Key) string
-	// HasName reports whether key is one of that member.
+	// HasName reports whether key belongs to member.
 	HasName(key curve.Key, member string) bool
-	// IsProved reports whether name is or was that of a member.
+	// IsProved reports whether name belongs or belonged to a member.
 	IsProved(name string) bool
-	// MayServe reports whether the owner of key may take letters for a service.
+	// MayServe reports whether the owner of key may receive letters for a service.
 	MayServe(key curve.Key, service string) bool
 }
 
-// identities knows whose nodes the peers are. An ID is only a claim, so the first member under
-// whose key the box has learned a name for it stays its owner.
+// identities maps peers to members. IDs are not authenticated, so an ID is pinned to the member whose
+// key it had when the box first learned a name for it.
 type identities struct {
-	members Members              // nil in an open mesh
+	members Members              // nil in a mesh without security
 	keys    map[zre.ID]curve.Key // keys of this node and the connected peers
 	owners  map[zre.ID]string
 }
 
-// Proved reports the key of this node, or that of a peer before Entered.
+// Proved reports the authenticated key of this node or of a peer. For a peer, call it before Entered.
 func (e *Engine) Proved(id zre.ID, key curve.Key) { e.identities.keys[id] = key }
 
-// MembersChanged reports that other peers may get letters now.
+// MembersChanged reports that the set of authorized receivers may have changed.
 func (e *Engine) MembersChanged(now mono.Time) {
 	for _, c := range e.outbox.chains { // in any order
 		if c.phase != sending {
@@ -40,7 +40,7 @@ func (e *Engine) MembersChanged(now mono.Time) {
 	}
 }
 
-// ownerOf returns the member that an ID belongs to, or "". A name of another mesh does not count.
+// ownerOf returns the member that owns an ID, or "". It ignores a name stored in another mesh.
 func (ids *identities) ownerOf(id zre.ID) string {
 	owner := ids.owners[id]
 	if owner == "" || ids.members == nil || !ids.members.IsProved(owner) {
@@ -49,13 +49,13 @@ func (ids *identities) ownerOf(id zre.ID) string {
 	return owner
 }
 
-// isFalse reports whether a node with key uses the ID of another member.
-func (ids *identities) isFalse(id zre.ID, key curve.Key) bool {
+// isImpostor reports whether a node with key is using another member's ID.
+func (ids *identities) isImpostor(id zre.ID, key curve.Key) bool {
 	owner := ids.ownerOf(id)
 	return owner != "" && !ids.members.HasName(key, owner)
 }
 
-// adopt returns the owner of an ID, which becomes the member with key if there is none.
+// adopt returns the owner of an ID. If there is none, it assigns the ID to the member with key.
 func (ids *identities) adopt(id zre.ID, key curve.Key) string {
 	if owner := ids.ownerOf(id); owner != "" || ids.members == nil {
 		return owner
@@ -67,8 +67,8 @@ func (ids *identities) adopt(id zre.ID, key curve.Key) string {
 	return member
 }
 
-// trimOwners forgets the owners of IDs that no name means and no letter waits for, once there are
-// too many.
+// trimOwners forgets the owners of IDs that no name or pending letter refers to, once there are too
+// many.
 func (e *Engine) trimOwners() {
 	owners := e.identities.owners
 	if len(owners) <= 2*maxNames+len(e.outbox.chains) {
@@ -88,7 +88,7 @@ func (e *Engine) trimOwners() {
 	}
 }
 
-// admits reports whether a peer may get a letter.
+// admits reports whether a peer is authorized to receive a letter.
 func (ids *identities) admits(l *Letter, id zre.ID) bool {
 	if ids.members == nil {
 		return l.Member == ""
@@ -100,10 +100,10 @@ func (ids *identities) admits(l *Letter, id zre.ID) bool {
 	case l.Member != "":
 		return ids.members.HasName(key, l.Member)
 	}
-	return l.To.IsZero() || !ids.isFalse(id, key)
+	return l.To.IsZero() || !ids.isImpostor(id, key)
 }
 
-// receivers returns the instances that may get a letter.
+// receivers returns the instances that are authorized to receive a letter.
 func (o *Outbox) receivers(l *Letter) []zre.ID {
 	all := o.instancesOf(l.Service)
 	isBarred := func(id zre.ID) bool { return !o.admits(l, id) }
@@ -113,7 +113,7 @@ func (o *Outbox) receivers(l *Letter) []zre.ID {
 	return slices.DeleteFunc(slices.Clone(all), isBarred)
 }
 
-// barredPeer returns an instance that would get a letter if its key allowed that, or zero.
+// barredPeer returns an instance that matches a letter but is not authorized to receive it, or zero.
 func (o *Outbox) barredPeer(l *Letter) zre.ID {
 	for _, id := range o.instancesOf(l.Service) {
 		isMeant := l.To == id || l.To.IsZero() && l.Member == ""

@@ -11,17 +11,17 @@ import (
 )
 
 const (
-	// maxNames bounds the names that a box remembers, because peers choose them.
+	// maxNames limits the names that a box remembers, because peers choose them.
 	maxNames = 10_000
-	// meetTime is how long after the opening a name stays with a peer that has not been met.
+	// meetTime is how long after opening the box a name stays with a peer that has not connected yet.
 	meetTime = 500 * time.Millisecond
 )
 
-// A Rank says what a peer has shown that it can do. Many commands run under the name of one
-// person, and the name means the peer with the highest rank.
+// A Rank is the capability that a peer has shown. Many commands run under the same user's name, and
+// that name resolves to the peer with the highest rank.
 type Rank int
 
-// Ranks. The file has their numbers.
+// Ranks. Their values are stored in the file.
 const (
 	Present      Rank = iota // It was connected.
 	Serves                   // It offered a service.
@@ -29,21 +29,21 @@ const (
 	TakesLetters             // It offered the service inbox.
 )
 
-// A Name is the peer that a name means.
+// A Name maps a name to a peer.
 type Name struct {
 	Name   string
 	Peer   zre.ID // zero if the name is to be forgotten
 	Rank   Rank
-	Former zre.ID // the box that the name meant before, or zero
+	Former zre.ID // the peer with a box that had the name before, or zero
 	Owner  string // the member to be stored as the owner of Peer, or ""
 }
 
-// names maps names to peers, also while these are away.
+// names maps names to peers, even while the peers are offline.
 type names struct {
 	known   map[string]*knownName
 	learned int                 // counts the additions to known
 	peers   map[zre.ID]*claim   // the connected peers
-	claims  map[string][]*claim // the same by name, in the order of their arrival
+	claims  map[string][]*claim // the connected peers by name, in order of arrival
 	open    map[string]bool     // names whose claims have changed
 	unsaved map[string]Name
 }
@@ -57,7 +57,7 @@ type knownName struct {
 type claim struct {
 	Name
 	key    curve.Key
-	warned bool // a report has said that another peer has the name
+	warned bool // the name conflict has been reported
 }
 
 func newNames(stored []Name) names {
@@ -93,7 +93,7 @@ func (n *names) shows(id zre.ID, rank Rank) {
 	}
 }
 
-// exited keeps the claim of a peer until the next look, so that a short meeting counts.
+// exited keeps a peer's claim until the next poll, so that even a brief connection is recorded.
 func (n *names) exited(id zre.ID) {
 	c := n.peers[id]
 	if c == nil {
@@ -116,7 +116,7 @@ func (n *names) of(id zre.ID) string {
 
 func (n *names) isHere(c *claim) bool { return n.peers[c.Peer] == c }
 
-// dropGone forgets the claims to a name of peers that have exited.
+// dropGone removes the claims that exited peers have on a name.
 func (n *names) dropGone(name string) {
 	n.claims[name] = slices.DeleteFunc(n.claims[name], func(c *claim) bool { return !n.isHere(c) })
 	if len(n.claims[name]) == 0 {
@@ -125,7 +125,8 @@ func (n *names) dropGone(name string) {
 	}
 }
 
-// pendingNames decides what names mean, and returns the changes that are not on disk.
+// pendingNames resolves the names whose claims have changed, and returns the changes that are not saved
+// yet.
 func (e *Engine) pendingNames(now mono.Time) []Name {
 	n := &e.names
 	var open []string
@@ -149,14 +150,14 @@ func (e *Engine) pendingNames(now mono.Time) []Name {
 	return changes
 }
 
-// decide gives a name to the best claim, and reports false if it is too early for that.
+// decide assigns a name to the best claim. It reports false if it is too early to decide.
 func (e *Engine) decide(now mono.Time, name string) bool {
 	n := &e.names
 	var old Name
 	if k := n.known[name]; k != nil {
 		old = k.Name
 	}
-	claims := slices.DeleteFunc(slices.Clone(n.claims[name]), func(c *claim) bool { return e.identities.isFalse(c.Peer, c.key) })
+	claims := slices.DeleteFunc(slices.Clone(n.claims[name]), func(c *claim) bool { return e.identities.isImpostor(c.Peer, c.key) })
 	best := n.best(name, old, claims)
 	if best.Peer != old.Peer && !old.Peer.IsZero() {
 		if met := mono.Time(meetTime); now < met {
@@ -185,8 +186,8 @@ func (e *Engine) decide(now mono.Time, name string) bool {
 	return true
 }
 
-// best returns what a name should mean that has meant old. A higher rank wins. Among equals,
-// the first peer that is connected wins, and otherwise the last one that was.
+// best returns the new mapping for a name whose current mapping is old. The highest rank wins. Among
+// equal ranks, the first connected peer wins, or the last one seen if none is connected.
 func (n *names) best(name string, old Name, claims []*claim) Name {
 	best := old
 	for _, c := range claims {
@@ -205,7 +206,7 @@ func (n *names) best(name string, old Name, claims []*claim) Name {
 	return best
 }
 
-// trim forgets names while there are too many: the lowest ranks first, and of these the oldest.
+// trim evicts names once there are too many, by lowest rank and then by age.
 func (n *names) trim() {
 	if len(n.known) <= maxNames {
 		return
@@ -220,7 +221,7 @@ func (n *names) trim() {
 		delete(n.known, name)
 		n.unsaved[name] = Name{Name: name}
 		if len(n.unsaved) > 2*maxNames {
-			delete(n.unsaved, name) // The file takes nothing. The next opening trims it.
+			delete(n.unsaved, name) // The file is not writable. It is trimmed when it is next opened.
 		}
 	}
 }

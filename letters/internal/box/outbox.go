@@ -12,41 +12,41 @@ import (
 )
 
 const (
-	firstPause = time.Second
-	lastPause  = 5 * time.Minute
-	// large is the size above which the bytes of a letter count, because they occupy memory on
-	// both sides.
+	minBackoff = time.Second
+	maxBackoff = 5 * time.Minute
+	// large is the size above which letters in flight are also limited by their bytes, because they
+	// occupy memory on both sides.
 	large = 64 << 10
-	// largeBytes is the sum of large letters under way to one peer at which the next one waits. So
-	// they stay below the 64 MiB that a node takes from another.
+	// largeBytes is the total size of large letters in flight to one peer at which the next one must
+	// wait. It keeps them below the 64 MiB that a node accepts from one peer.
 	largeBytes = 64<<20 - maxBody
-	// Parallel is the number of letters that may be under way to one service of one peer.
+	// Parallel is the maximum number of letters in flight to one service of one peer.
 	Parallel = 64
 )
 
 // A Letter is the head of a chain.
 type Letter struct {
-	Seq     int64 // its number in the file
+	Seq     int64 // its sequence number in the file
 	Key     string
 	To      zre.ID // zero for any instance of Service
-	Member  string // whose key the receiver must have; "" for any
+	Member  string // the member that must receive it; "" for any
 	Service string
 	Size    int
-	Doubts  []zre.ID // peers that may have handled it, the latest last
-	Prefer  zre.ID   // the peer that answered the letter before it, or zero
+	Doubts  []zre.ID // peers that may have handled it, most recent last
+	Prefer  zre.ID   // the peer that acknowledged the previous letter, or zero
 
 	crowded bool // it has waited for other large letters
 }
 
-// A Chain is a row of letters that arrive in order.
+// A Chain is a sequence of letters that arrive in order.
 type Chain struct {
 	Name   string
 	Letter Letter
-	Peer   zre.ID // the peer that got Letter last
+	Peer   zre.ID // the peer to which Letter was last sent
 
 	phase  phase
 	pause  time.Duration
-	failed []zre.ID // instances that have not taken Letter since the last pause
+	failed []zre.ID // instances that have failed since the last backoff
 
 	at      mono.Time // when a queued chain is due
 	inQueue indexheap.Place
@@ -58,20 +58,20 @@ type Chain struct {
 type phase uint8
 
 const (
-	idle    phase = iota // The chain waits for a peer to come or go.
-	queued               // The chain waits for its time.
-	parked               // The chain waits for the end of other letters.
+	idle    phase = iota // The chain waits for a peer to connect or leave.
+	queued               // The chain waits for its deadline.
+	parked               // The chain waits for other letters to finish.
 	sending              // The chain waits for Settled or Again.
 )
 
-// A route is a way that only some letters may take at once. Without a peer, it stands for all
-// instances of the service. Without a service, it stands for the large letters to the peer.
+// A route is a destination with a limit on the letters in flight. If peer is zero, it covers all
+// instances of the service. If service is empty, it covers the large letters to the peer.
 type route struct {
 	peer    zre.ID
 	service string
 }
 
-// load returns how much of the route a letter takes.
+// load returns how much of the route's capacity a letter uses.
 func (r route) load(l *Letter) int {
 	if r.isForLarge() {
 		return l.Size
@@ -85,17 +85,17 @@ func (r route) isForLarge() bool { return r.service == "" }
 type Outbox struct {
 	rng   *rand.Rand
 	grace time.Duration
-	idle  func(c *Chain, holder zre.ID) // is told when a chain finds no receiver
+	idle  func(c *Chain, holder zre.ID) // called when a chain has no receiver
 
-	admits func(l *Letter, peer zre.ID) bool // reports whether the key of a peer allows it to get a letter
+	admits func(l *Letter, peer zre.ID) bool // reports whether a peer is authorized to receive a letter
 	nameOf func(peer zre.ID) string          // needed only for letters to members
 
-	crowded    func(c *Chain) // is told when a chain waits for other large letters
+	crowded    func(c *Chain) // called when a chain waits for other large letters
 	largeBytes int
 
 	chains map[string]*Chain
 	queue  *indexheap.Heap[Chain]
-	busy   map[route]int // letters under way, or the bytes of large ones
+	busy   map[route]int // letters in flight, or the bytes of large ones
 	parked map[route]*list.List
 	freed  []route // routes that may have room for parked chains
 
@@ -109,9 +109,9 @@ type instances struct {
 	since mono.Time // when the first of them joined
 }
 
-// NewOutbox returns an outbox without letters. After a start or an outage, peers appear in any
-// order. So a letter waits for grace after the first instance of its service has appeared,
-// before it gives up on an instance that may have handled it. Large letters go to a peer one at a time.
+// NewOutbox returns an empty outbox. After a start or an outage, peers connect in any order. A letter
+// therefore waits for an instance that may have handled it until grace has passed since the first
+// instance of its service appeared. By default, large letters are sent to a peer one at a time.
 func NewOutbox(seed uint64, grace time.Duration) *Outbox {
 	return &Outbox{
 		rng:        rand.New(rand.NewPCG(seed, 2)),
@@ -132,7 +132,7 @@ func NewOutbox(seed uint64, grace time.Duration) *Outbox {
 // Has reports whether a chain has a letter.
 func (o *Outbox) Has(chain string) bool { return o.chains[chain] != nil }
 
-// First sets the head of a chain, unless a letter of the chain is under way.
+// First sets the head of a chain, unless a letter of the chain is in flight.
 func (o *Outbox) First(now mono.Time, chain string, l Letter) {
 	c := o.chains[chain]
 	if c == nil {
@@ -146,7 +146,7 @@ func (o *Outbox) First(now mono.Time, chain string, l Letter) {
 	o.tryAtOnce(now, c)
 }
 
-// Empty forgets a chain, unless a letter of the chain is under way.
+// Empty forgets a chain, unless a letter of the chain is in flight.
 func (o *Outbox) Empty(chain string) {
 	if c := o.chains[chain]; c != nil && c.phase != sending {
 		o.dequeue(c)
@@ -157,7 +157,7 @@ func (o *Outbox) Empty(chain string) {
 // Entered reports that a peer is connected.
 func (o *Outbox) Entered(id zre.ID) { o.present[id] = true }
 
-// Joined reports that a peer offers a service. The letters that it could take are sent at once.
+// Joined reports that a peer offers a service. Letters that it could receive are tried immediately.
 func (o *Outbox) Joined(now mono.Time, id zre.ID, service string) {
 	in := o.services[service]
 	if in == nil {
@@ -187,7 +187,8 @@ func (o *Outbox) Left(id zre.ID, service string) {
 	}
 }
 
-// Exited reports that a peer is gone. Letters that it held back may go to other instances.
+// Exited reports that a peer has disconnected. Letters that were waiting for it may go to other
+// instances.
 func (o *Outbox) Exited(now mono.Time, id zre.ID) {
 	delete(o.present, id)
 	for service := range o.services { // in any order
@@ -211,7 +212,7 @@ func (o *Outbox) Ready(now mono.Time) *Chain {
 	return nil
 }
 
-// due returns the next chain that is worth a try, or nil.
+// due returns the next chain to try, or nil.
 func (o *Outbox) due(now mono.Time) *Chain {
 	for len(o.freed) > 0 {
 		r := o.freed[0]
@@ -226,7 +227,7 @@ func (o *Outbox) due(now mono.Time) *Chain {
 	return nil
 }
 
-// Next returns when Ready may have something. Ready must have returned nil.
+// Next returns when Ready should be called again. The last call of Ready must have returned nil.
 func (o *Outbox) Next() mono.Time {
 	if c := o.queue.First(); c != nil {
 		return c.at
@@ -234,12 +235,12 @@ func (o *Outbox) Next() mono.Time {
 	return mono.Never
 }
 
-// Freed reports whether a letter has ended for which another one waits.
+// Freed reports whether a finished letter has freed capacity that another one is waiting for.
 func (o *Outbox) Freed() bool {
 	return slices.ContainsFunc(o.freed, func(r route) bool { return o.parked[r] != nil })
 }
 
-// hasRoom reports whether another letter may take a route.
+// hasRoom reports whether a route has capacity for another letter.
 func (o *Outbox) hasRoom(r route) bool {
 	switch {
 	case r.isForLarge():
@@ -251,7 +252,7 @@ func (o *Outbox) hasRoom(r route) bool {
 	return o.busy[r] < Parallel
 }
 
-// routes returns the routes that a letter takes to a peer.
+// routes returns the routes that a letter to peer occupies.
 func routes(l *Letter, peer zre.ID) []route {
 	if l.Size > large {
 		return []route{{peer, l.Service}, {peer: peer}}
@@ -259,7 +260,7 @@ func routes(l *Letter, peer zre.ID) []route {
 	return []route{{peer, l.Service}}
 }
 
-// Settled reports that the letter under way needs no other try. Call First or Empty next.
+// Settled reports that the letter in flight needs no retry. Call First or Empty next.
 func (o *Outbox) Settled(c *Chain) {
 	c.phase = idle
 	for _, r := range routes(&c.Letter, c.Peer) {
@@ -272,8 +273,8 @@ func (o *Outbox) Settled(c *Chain) {
 	o.freed = append(o.freed, route{service: c.Letter.Service})
 }
 
-// Again schedules another try of the letter under way. Call Judge first. The try follows at once
-// if another instance may take the letter, and otherwise after a pause that grows.
+// Again schedules a retry of the letter in flight. Call Judge first. The retry is immediate if another
+// instance may receive the letter, and otherwise uses exponential backoff.
 func (o *Outbox) Again(now mono.Time, c *Chain) {
 	o.Settled(c)
 	if o.mayMoveOn(c) {
@@ -281,7 +282,7 @@ func (o *Outbox) Again(now mono.Time, c *Chain) {
 		return
 	}
 	c.failed = nil
-	c.pause = min(max(2*c.pause, firstPause), lastPause)
+	c.pause = min(max(2*c.pause, minBackoff), maxBackoff)
 	o.enqueue(c, now.Add(c.pause))
 }
 
@@ -310,7 +311,7 @@ func (o *Outbox) park(c *Chain, r route) {
 	}
 }
 
-// dequeue makes a chain idle that is not sending.
+// dequeue makes a chain idle. The chain must not be sending.
 func (o *Outbox) dequeue(c *Chain) {
 	switch c.phase {
 	case queued:
@@ -325,7 +326,7 @@ func (o *Outbox) dequeue(c *Chain) {
 	c.phase = idle
 }
 
-// newQueue returns a heap that has the next chain to try first.
+// newQueue returns a heap of chains, ordered by when they are due.
 func newQueue() *indexheap.Heap[Chain] {
 	sooner := func(a, b *Chain) bool { return a.at < b.at || a.at == b.at && a.Letter.Seq < b.Letter.Seq }
 	return indexheap.New(sooner, func(c *Chain) *indexheap.Place { return &c.inQueue })

@@ -10,14 +10,16 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// MaxAnswer is the size of the largest answer that a receipt keeps.
+// MaxAnswer is the maximum size of a response that a receipt stores.
 const MaxAnswer = 64 << 10
 
-// answerLost begins the text of the failure that takes the place of a longer answer.
+// answerLost begins the text of the failure that replaces a longer response. Senders match this text,
+// so it must not change.
 const answerLost = "the handler has run, but its answer is over 64 KiB and is lost"
 
-// LostAnswer returns what a receipt keeps in place of an answer that is too long: the text of
-// a failure, padded to a length that no answer has. undone says that the handler had a transaction.
+// LostAnswer returns what a receipt stores in place of an oversized response: the text of a failure,
+// padded to a length that no real response can have. undone reports that the handler's transaction was
+// rolled back.
 func LostAnswer(undone bool) []byte {
 	text := answerLost + "; what it has done stands"
 	if undone {
@@ -28,7 +30,7 @@ func LostAnswer(undone bool) []byte {
 	return kept
 }
 
-// Reply returns what a sender is told about a letter whose receipt keeps an answer.
+// Reply converts the response stored in a receipt into the result for the sender.
 func Reply(kept []byte) ([]byte, error) {
 	if len(kept) > MaxAnswer {
 		return nil, &engine.Failure{Code: engine.CodeTooLarge, Text: string(bytes.TrimRight(kept, "\x00"))}
@@ -40,7 +42,7 @@ func isLostAnswer(f *engine.Failure) bool {
 	return f.Code == engine.CodeTooLarge && strings.HasPrefix(f.Text, answerLost)
 }
 
-// A Receipt is what a receiver remembers of a lane: its last letter, and the answer to that.
+// A Receipt is the receiver's state for one lane: the number of the last letter, and its response.
 type Receipt struct {
 	Lane   string
 	Number int64 // zero if the lane is new
@@ -48,8 +50,8 @@ type Receipt struct {
 	Used   Millis
 }
 
-// Repeats reports whether a letter has been handled already, and what to answer. Senders
-// have settled all letters before the last one, so nobody needs the answers to these.
+// Repeats reports whether a letter is a duplicate, and returns the response to send. Only the last
+// letter's response is kept, because the sender has settled all earlier ones.
 func (r *Receipt) Repeats(number int64) (answer []byte, repeats bool) {
 	if number == r.Number {
 		return r.Answer, true
@@ -65,22 +67,22 @@ type receipts struct {
 	unsaved map[string]Receipt // by lane; no handler starts while there is one
 }
 
-// Owes reports whether a letter of a lane has been handled, and its receipt is not on disk.
-// The lane then gets no final answer. The driver asks before it reads the lane from the file.
+// Owes reports whether a letter of a lane was handled but its receipt is not saved yet. Until it is,
+// the lane gets no final response. The driver calls Owes before it reads the lane from the file.
 func (e *Engine) Owes(lane string) bool {
 	_, owes := e.receipts.unsaved[lane]
 	return owes
 }
 
-// Accepts reports whether a handler may start for a letter from a peer. None does while the
-// file takes no receipts.
+// Accepts reports whether a handler may start for a letter from a peer. It returns false while receipts
+// cannot be saved.
 func (e *Engine) Accepts(from zre.ID) bool {
 	e.names.shows(from, HasBox)
 	return len(e.receipts.unsaved) == 0
 }
 
-// Handled returns the receipt that follows last. Its time never goes back, so that a wrong clock
-// does not make the newest lanes the first to be forgotten.
+// Handled returns the receipt that follows last. Its timestamp is monotonic, so that a wrong clock does
+// not cause the newest lanes to be evicted first.
 func (e *Engine) Handled(wall Millis, last Receipt, number int64, answer []byte) Receipt {
 	r := &e.receipts
 	r.used = max(r.used+1, wall)
@@ -90,11 +92,11 @@ func (e *Engine) Handled(wall Millis, last Receipt, number int64, answer []byte)
 	return Receipt{Lane: last.Lane, Number: number, Answer: answer, Used: r.used}
 }
 
-// ReceiptFailed reports that a receipt is not on disk, although its letter has had its effect.
-// Each look tries to write it.
+// ReceiptFailed reports that a letter was handled, but its receipt could not be saved. Each poll
+// retries the write.
 func (e *Engine) ReceiptFailed(r Receipt) { e.receipts.unsaved[r.Lane] = r }
 
-// RolledBack reports that the receipt after last was undone with the effect of its letter.
+// RolledBack reports that the receipt after last was rolled back along with the handler's effect.
 func (e *Engine) RolledBack(last Receipt) {
 	if last.Number == 0 {
 		e.receipts.kept--
@@ -110,8 +112,8 @@ func (r *receipts) pending() []Receipt {
 	return all
 }
 
-// surplus returns the number of lanes to forget. Senders begin new lanes whenever they start.
-// A tenth goes at once, because the search takes long.
+// surplus returns the number of lanes to evict. Lanes accumulate because senders start new ones on
+// every restart. At least a tenth of the limit is evicted each time, because the query is slow.
 func (r *receipts) surplus() int {
 	if r.kept <= r.limit {
 		return 0

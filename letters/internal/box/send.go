@@ -13,20 +13,20 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// AnswerTime is how long a handler may take. A sender waits as long without progress.
+// AnswerTime is the timeout of a handler, and the idle timeout of the sender's call.
 const AnswerTime = time.Hour
 
-// Send asks the driver to record in the file that a letter goes to Peer, and then to send it.
+// Send asks the driver to record in the file that a letter is going to Peer, and then to send it.
 type Send struct {
 	Seq     int64
 	Service string
 	Peer    zre.ID
-	PeerKey curve.Key // the key that Peer must have; zero in an open mesh
+	PeerKey curve.Key // the key that Peer must have; zero in a mesh without security
 	Doubts  []zre.ID  // to be recorded too
-	Wall    Millis    // A letter that has expired by then must not leave.
+	Wall    Millis    // A letter that has expired by this time must not be sent.
 }
 
-// A Result is what a try has brought.
+// A Result is the result of a delivery attempt.
 type Result struct {
 	Seq     int64
 	Outcome Outcome
@@ -46,21 +46,21 @@ const (
 	Postponed
 )
 
-// A flight is a letter from its Send until its result is on disk.
+// A flight tracks a letter from its Send until its result is saved.
 type flight struct {
 	chain   *Chain
 	stopped bool
 	result  Result
-	unsaved bool // the file has not taken the result
+	unsaved bool // the result could not be saved
 }
 
-// news is what has happened to a chain since the driver began to read its head.
+// news records how a chain has changed since the driver began to read its head.
 type news uint8
 
 const (
 	nothing news = iota
 	grown        // The chain has a new letter, so it is not empty.
-	changed      // The head may have ended.
+	changed      // The head may have been settled.
 )
 
 // Posted reports that the file has a new letter in a chain.
@@ -72,7 +72,7 @@ func (e *Engine) Posted(chain string) {
 	}
 }
 
-// Changed reports that a chain may have another head, because a letter has ended.
+// Changed reports that a chain may have a new head, because a letter was settled.
 func (e *Engine) Changed(chain string) {
 	if _, reading := e.reading[chain]; reading {
 		e.reading[chain] = changed
@@ -82,8 +82,8 @@ func (e *Engine) Changed(chain string) {
 	}
 }
 
-// Head reports the head of a chain, or nil if it has none. last is the peer to which the file
-// says that the letter was sent.
+// Head reports the head of a chain, or nil if it has none. last is the peer to which the letter was
+// last sent, according to the file.
 func (e *Engine) Head(now mono.Time, chain string, head *Letter, last zre.ID) {
 	since := e.reading[chain]
 	delete(e.reading, chain)
@@ -112,7 +112,7 @@ func (e *Engine) Head(now mono.Time, chain string, head *Letter, last zre.ID) {
 	e.outbox.First(now, chain, l)
 }
 
-// Unread reports that the head of a chain could not be read. The next look reads all heads.
+// Unread reports that the head of a chain could not be read. The next poll reads all heads.
 func (e *Engine) Unread(chain string) {
 	delete(e.reading, chain)
 	delete(e.marked, chain)
@@ -136,7 +136,7 @@ func (e *Engine) stop(f *flight) {
 	}
 }
 
-// Gone reports that a letter was not sent because it is settled already.
+// Gone reports that a letter was not sent because it is already settled.
 func (e *Engine) Gone(seq int64) {
 	c := e.flights[seq].chain
 	delete(e.flights, seq)
@@ -145,7 +145,7 @@ func (e *Engine) Gone(seq int64) {
 	e.Changed(c.Name)
 }
 
-// Unsent reports that a letter was not sent because of the file, or because it is about to expire.
+// Unsent reports that a letter was not sent because of a file error, or because it is about to expire.
 func (e *Engine) Unsent(now mono.Time, seq int64) {
 	f := e.flights[seq]
 	f.chain.Judge(NotBegun)
@@ -162,7 +162,7 @@ func (e *Engine) again(now mono.Time, f *flight) {
 	e.outbox.Again(now, f.chain)
 }
 
-// Answered reports how the call of a letter has ended.
+// Answered reports the result of a letter's call.
 func (e *Engine) Answered(seq int64, answer []byte, err error) {
 	f := e.flights[seq]
 	c := f.chain
@@ -195,7 +195,7 @@ func (e *Engine) Answered(seq int64, answer []byte, err error) {
 	}
 }
 
-// describe returns the receiver's own words if it has answered, and otherwise the whole error.
+// describe returns only the receiver's failure if it responded, and the whole error otherwise.
 func describe(err error) string {
 	var f *engine.Failure
 	if errors.As(err, &f) {
@@ -204,9 +204,8 @@ func describe(err error) string {
 	return err.Error()
 }
 
-// Saved reports whether a result is on disk. To spare a transaction, the driver may have
-// recorded with it that the next letter of the chain goes to the same peer. marked is the number
-// of that letter, or zero.
+// Saved reports whether a result was saved. To save a transaction, the driver may also have marked the
+// chain's next letter as sent to the same peer. marked is that letter's sequence number, or zero.
 func (e *Engine) Saved(now mono.Time, seq int64, ok bool, marked int64) {
 	f := e.flights[seq]
 	switch {
@@ -220,7 +219,7 @@ func (e *Engine) Saved(now mono.Time, seq int64, ok bool, marked int64) {
 	}
 }
 
-// saveAgain repeats the results that the file has not taken.
+// saveAgain retries the results that could not be saved.
 func (e *Engine) saveAgain() {
 	for _, f := range e.sortedFlights() {
 		if f.unsaved {
@@ -239,7 +238,7 @@ func (e *Engine) sortedFlights() []*flight {
 	return all
 }
 
-// reportIdle says why a chain waits. peer is the only one that may get its head, or zero.
+// reportIdle reports why a chain is waiting. peer is the only one that may receive its head, or zero.
 func (e *Engine) reportIdle(c *Chain, peer zre.ID) {
 	kind := NoReceiver
 	if c.Letter.To.IsZero() && !peer.IsZero() && len(e.outbox.receivers(&c.Letter)) > 0 {
@@ -251,7 +250,8 @@ func (e *Engine) reportIdle(c *Chain, peer zre.ID) {
 	e.report(Report{Kind: kind, Key: c.Letter.Key, Service: c.Letter.Service, Peer: peer})
 }
 
-// noteCrowded has the file record once that the head of a chain waits for other large letters.
+// noteCrowded asks the driver, once per letter, to record that a chain's head is waiting for other
+// large letters.
 func (e *Engine) noteCrowded(c *Chain) {
 	if !c.Letter.crowded {
 		c.Letter.crowded = true

@@ -8,56 +8,57 @@ import (
 )
 
 const (
-	// lookEvery is the time between two looks at the file and the wall clock.
-	lookEvery = time.Second
-	// tidyEvery is the time between two searches for letters to forget.
+	// pollInterval is the interval between polls of the file and the wall clock.
+	pollInterval = time.Second
+	// tidyEvery is the interval between purges of old settled letters.
 	tidyEvery = time.Hour
 	// keepTime is how long a settled letter stays in the file.
 	keepTime = 30 * day
-	// Promptly is the wait up to which the file need not record when a letter was settled.
+	// Promptly is the delivery time up to which the file does not record when a letter was settled.
 	Promptly = time.Minute
-	// maxStep is the largest step of the wall clock that counts as time that has passed.
+	// maxStep is the largest wall clock step that counts as elapsed time rather than a jump.
 	maxStep = 5 * time.Second
-	// misdated is how long a letter may be overdue before that counts as a sign of a wrong
-	// clock. A closed box cannot tell a jump of the clock from time that has passed.
+	// misdated is how long a letter may be overdue before the clock is assumed to be wrong. While a box
+	// is closed, it cannot distinguish a clock jump from elapsed time.
 	misdated = 180 * day
-	// ExpireAtOnce bounds the letters that expire in one transaction.
+	// ExpireAtOnce is the maximum number of letters that expire in one transaction.
 	ExpireAtOnce = 10_000
 )
 
-// A View is what the driver reads at each look. It reads the wall clock last.
+// A View is what the driver reads on each poll. It must read the wall clock last.
 type View struct {
-	Newest  int64  // the highest number of a letter
+	Newest  int64  // the highest sequence number
 	Added   int64  // changes when another program adds a letter
 	Cancels int64  // changes when another program cancels a letter
 	Due     Millis // when the next letter expires
 	Wall    Millis
 }
 
-// A Chore is one transaction of upkeep, with the steps in the order of the fields. The search
-// for chains follows it, also if it has failed.
+// A Chore is one maintenance transaction. Its steps run in the order of the fields. The scan for chains
+// runs afterwards, even if the transaction fails.
 type Chore struct {
 	Wall     Millis
 	Receipts []Receipt
 	Names    []Name
 
-	// Jump is how far the wall clock has jumped. The times of the letters up to Known move with
-	// it, but not past Wall. Later letters are new, and count as posted at Wall.
+	// Jump is how far the wall clock has jumped. The times of the letters up to Known are shifted by
+	// it, but not past Wall. Later letters are new, and are treated as posted at Wall.
 	Jump  Millis
 	Known int64
 
-	// Letters that are overdue by more than Misdated count as posted at Wall. With Expire that
-	// applies to those that wait, and then others that are due expire. With Tidy it applies to
-	// all, and to those as far in the future. Then letters settled before Forget are deleted.
+	// Letters that are overdue by more than Misdated are treated as posted at Wall. With Expire, that
+	// applies to pending letters, and the remaining overdue ones then expire. With Tidy, it applies to
+	// all letters, including those dated equally far in the future, and letters settled before Forget
+	// are then deleted.
 	Misdated Millis
 	Expire   bool
 	Tidy     bool
 	Forget   Millis
 
-	ForgetLanes int // number of lanes to delete, the longest unused first
+	ForgetLanes int // number of lanes to delete, least recently used first
 
-	Scan  bool  // find the chains that have a waiting letter whose number is above After
-	After int64 // zero if letters may also have ended without the engine's knowledge
+	Scan  bool  // find the chains with a pending letter whose sequence number is above After
+	After int64 // zero if letters may also have been settled without the engine's knowledge
 }
 
 // Writes reports whether the chore needs a transaction.
@@ -68,23 +69,23 @@ func (c *Chore) Writes() bool {
 // Done is the result of a chore.
 type Done struct {
 	Written bool  // the transaction is on disk, or there was none
-	Newest  int64 // the highest number of a letter in a transaction with a Jump
+	Newest  int64 // the highest sequence number, if the transaction had a Jump
 	Expired int
 	Scanned bool
-	Chains  []string // those that the search has found
+	Chains  []string // the chains that the scan found
 }
 
-// upkeep is the state of the looks at the file.
+// upkeep is the state of polling and maintenance.
 type upkeep struct {
-	busy     bool // a look or its chore is under way
+	busy     bool // a poll or its chore is in progress
 	nextLook mono.Time
 	nextTidy mono.Time
-	offset   Millis // the wall clock at time zero, as the times in the file have it
-	known    int64  // letters up to this number have times that fit offset
-	seen     View   // the view at the last successful search
+	offset   Millis // the wall clock at time zero, on the scale of the file's timestamps
+	known    int64  // letters up to this number have times consistent with offset
+	seen     View   // the view at the last successful scan
 	scanAll  bool
 
-	view View      // the view of the chore under way
+	view View      // the view of the chore in progress
 	at   mono.Time // when view was taken
 }
 
@@ -95,7 +96,7 @@ func isJump(step Millis) bool { return max(step, -step) > maxStep.Milliseconds()
 // wall returns the time on the scale of the file.
 func (u *upkeep) wall(now mono.Time) Millis { return u.offset + millis(now) }
 
-// checkClock has a chore follow a jump of the wall clock.
+// checkClock makes a chore compensate for a jump of the wall clock.
 func (u *upkeep) checkClock(now mono.Time, c *Chore) {
 	if step := c.Wall - u.wall(now); isJump(step) {
 		c.Jump = step
@@ -107,7 +108,7 @@ func (e *Engine) startLook(now mono.Time) {
 	u := &e.upkeep
 	if !u.busy && now >= u.nextLook {
 		u.busy = true
-		u.nextLook = now.Add(lookEvery)
+		u.nextLook = now.Add(pollInterval)
 		e.fx.Look = true
 	}
 }
@@ -150,7 +151,7 @@ func (e *Engine) Looked(now mono.Time, v View) {
 	e.fx.Chore = c
 }
 
-// Did reports the result of a chore. What has failed is part of the next one.
+// Did reports the result of a chore. Failed steps are retried in the next one.
 func (e *Engine) Did(now mono.Time, c *Chore, d Done) {
 	u := &e.upkeep
 	u.busy = false

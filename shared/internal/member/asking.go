@@ -9,22 +9,23 @@ import (
 )
 
 const (
-	// silentTime and silentTrips round trips are how long a member may send nothing before
-	// the next one is asked too.
+	// A member may be silent for silentTime plus silentTrips round trips before the next one is also
+	// asked.
 	silentTime  = 2 * time.Second
 	silentTrips = 4
-	// writerTime is how long the answer of a member without keep may hold up others, even if it moves.
+	// writerTime is how long a response from a member without the keep permission may block others,
+	// even if it makes progress.
 	writerTime = 10 * time.Second
-	// lookTime is the time between two looks at the node's connections.
+	// lookTime is the interval between polls of the node's connections.
 	lookTime = 250 * time.Millisecond
 )
 
-// asking has this member's calls of sync.
+// asking is the state of this member's outgoing sync calls.
 type asking struct {
 	keepers *engine.Schedule // all members, if there are no rules
 	writers *engine.Schedule // the members that may write, but not keep
-	syncs   []*Call          // under way
-	repeats int              // at least the number of members that are to be asked again
+	syncs   []*Call          // in progress
+	repeats int              // upper bound of the number of members to ask again
 	lookAt  mono.Time
 	looking bool
 
@@ -49,13 +50,14 @@ func (a *asking) scheduleOf(p *member) *engine.Schedule {
 	return a.writers
 }
 
-func (a *asking) enschedule(now mono.Time, p *member) {
+func (a *asking) addToSchedule(now mono.Time, p *member) {
 	if p.gives() {
 		a.scheduleOf(p).Joined(now, p.id)
 	}
 }
 
-// unschedule also has a keeper asked soon, which may have what a dying writer told only some.
+// unschedule removes a member from the schedules. It also schedules an early sync with a keeper, which
+// may have entries that a crashed writer sent to only some members.
 func (a *asking) unschedule(now mono.Time, p *member) {
 	if p.gives() {
 		a.writers.Left(now, p.id)
@@ -64,26 +66,26 @@ func (a *asking) unschedule(now mono.Time, p *member) {
 	}
 }
 
-// progress is what a Call has brought.
+// progress tracks the response to a Call.
 type progress struct {
 	began   mono.Time
-	moved   mono.Time // when the call began, or its last piece came
-	state   string    // "" if the member has told none
+	moved   mono.Time // when the call began, or its last piece arrived
+	state   string    // "" if the member has not reported a state
 	entries int
 	silent  bool
 	tooLong bool // it has lasted for writerTime
 
 	tally        *tally // nil without rules
 	refusedBound bool
-	outdated     bool // the answer follows other rights than the member has here
+	outdated     bool // the response assumes different rights than this member's roster grants
 
 	probed  bool
 	probeAt mono.Time
 	heardAt mono.Time // when the peer was first seen to be alive after the probe; zero if never
 }
 
-// hasTurn reports whether a call keeps other members from being asked. Several answers at once
-// would carry the same entries.
+// hasTurn reports whether a call blocks syncing with other members. Concurrent responses would carry
+// the same entries.
 func (c *Call) hasTurn() bool { return !c.isStuck() && c.state != stateWaiting }
 
 func (c *Call) isStuck() bool { return c.silent || c.tooLong }
@@ -91,12 +93,12 @@ func (c *Call) isStuck() bool { return c.silent || c.tooLong }
 // hasBegun reports whether the member is known to have content for this call.
 func (c *Call) hasBegun() bool { return c.entries > 0 || c.state == stateComplete }
 
-// needsLook reports whether the silence of the member would change something.
+// needsLook reports whether it matters if the member has gone silent.
 func (c *Call) needsLook() bool { return c.hasTurn() || !c.member.responds && !c.member.listens }
 
 func (m *Machine) mayAsk() bool { return m.started && (m.phase == Opening || m.phase == Open) }
 
-// tickAsking begins the calls of sync that are due.
+// tickAsking starts the sync calls that are due.
 func (m *Machine) tickAsking(now mono.Time) {
 	if !m.mayAsk() {
 		return
@@ -115,7 +117,8 @@ func (m *Machine) tickAsking(now mono.Time) {
 	m.look(now)
 }
 
-// askTheRest asks all members at once, since they have little more than their bound entries to add.
+// askTheRest asks all remaining members concurrently, since they have little to add besides their bound
+// entries.
 func (m *Machine) askTheRest(now mono.Time) {
 	for _, p := range m.order {
 		if !p.asked && p.gives() {
@@ -136,13 +139,13 @@ func (m *Machine) nextInTurn(now mono.Time) *member {
 		if !ok {
 			return m.nextAgain()
 		}
-		schedule.Done(now, id, true) // hasTurn keeps the calls apart.
+		schedule.Done(now, id, true) // hasTurn serializes the calls instead.
 		switch p := m.members[id]; {
 		case p.early:
 			p.early = false
 		case p.sync != nil || now < p.shunnedUntil:
 		case p.answered && p.serving > 0:
-			schedule.Retry(now, id) // It would send back what it is getting.
+			schedule.Retry(now, id) // It would send back the entries that it is still receiving.
 		default:
 			return p
 		}
@@ -187,7 +190,8 @@ func (m *Machine) ask(now mono.Time, p *member) {
 	m.fx.Calls = append(m.fx.Calls, c)
 }
 
-// Piece takes a piece of the answer to a call of sync. Entries count even if the answer breaks off.
+// Piece handles one piece of a sync response. Its entries are kept even if the response is interrupted
+// later.
 func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 	if m.phase >= Stopped || len(piece) == 0 {
 		return
@@ -197,7 +201,7 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 	c.member.responded()
 	if c.entries == 0 {
 		if s, ok := parseState(piece); ok {
-			m.stateTold(now, c, s)
+			m.handleState(now, c, s)
 			return
 		}
 	}
@@ -207,11 +211,11 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 	c.entries++
 	left := byClocks
 	entry, told, hasLine := cutLeft(piece)
-	if hasLine && c.state != "" { // Another member may have passed on the line of an old file.
+	if hasLine && c.state != "" { // A member that reports no state may just be forwarding the line from an old file.
 		left = duration(told.millis)
 	}
 	if left == 0 && m.content.Get(keyOf(entry)) == nil {
-		return // The key is overdue at the member, and there is no older value to end.
+		return // The key is overdue at the member, and there is no older value to expire.
 	}
 	if c.tally != nil && left != 0 {
 		c.tally.add(entry)
@@ -219,16 +223,16 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 	m.takeAnswered(now, c, entry, left)
 }
 
-func (m *Machine) stateTold(now mono.Time, c *Call, s state) {
+func (m *Machine) handleState(now mono.Time, c *Call, s state) {
 	p := c.member
 	c.state = s.word
 	p.waits = s.word == stateWaiting
 	p.hasFile = s.hasFile
 	if !p.gone {
-		m.toldClock(now, p, s.clock)
+		m.recordClock(now, p, s.clock)
 	}
 	if !p.rights.Keeps() {
-		return // Its word says nothing about the keys of others.
+		return // Its state says nothing about the keys of other members.
 	}
 	if s.word == stateCut {
 		m.heardOfCut(now, duration(s.waited))
@@ -259,7 +263,7 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 			m.cutAt = now
 		}
 	case c.state == stateWaiting:
-		m.askAgain(p) // The end of the call says that the member has something to tell.
+		m.askAgain(p) // The call ends once the member has something to send.
 	case c.outdated:
 		p.failed = true
 		m.recheck(now, p)
@@ -277,7 +281,7 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 	}
 }
 
-// look asks for a view of the node while the map opens or waits for an answer.
+// look requests a View of the node while the map is opening or waiting for a response.
 func (m *Machine) look(now mono.Time) {
 	isWanted := m.phase == Opening || slices.ContainsFunc(m.syncs, (*Call).needsLook)
 	switch {
@@ -295,7 +299,7 @@ func (m *Machine) look(now mono.Time) {
 	}
 }
 
-// Looked takes the answer to a Look.
+// Looked handles the result of a Look.
 func (m *Machine) Looked(now mono.Time, v View) {
 	m.looking = false
 	if m.phase == Opening {
@@ -310,21 +314,22 @@ func (m *Machine) Looked(now mono.Time, v View) {
 	}
 }
 
-// judge decides whether a member is silent. It then loses its turn, but its answer still counts:
-// it may be sorting a large map, or serving other newcomers.
+// judge decides whether a member is silent. A silent member loses its turn, but its response is still
+// accepted, because it may be sorting a large map or serving other new members.
 func (m *Machine) judge(now mono.Time, c *Call, peer Peer) {
 	p := c.member
 	limit := silentTime + silentTrips*peer.RTT
 	silence := now.Sub(c.moved)
 	if p.responds {
-		silence = min(silence, peer.Silence) // A large entry may be on its way.
+		silence = min(silence, peer.Silence) // A large entry may be in transit.
 	}
 	c.silent = c.silent || silence > limit
 	c.tooLong = !p.rights.Keeps() && now.Sub(c.began) > writerTime
 	if !c.silent || p.responds || p.listens || p.gone {
 		return
 	}
-	// A peer that is alive and answers no call at all only listens. A frozen one may have entries.
+	// A peer that is alive but responds to no call is only listening to the group. A frozen peer, in
+	// contrast, may have entries.
 	switch {
 	case !c.probed:
 		c.probed = true

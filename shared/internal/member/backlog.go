@@ -7,15 +7,15 @@ import (
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
-// backlog has the entries that one member has not confirmed: the newest of each slot, in the
-// order in which the slots began to wait. The zero value is empty.
+// backlog holds the entries that one member has not acknowledged: the newest of each slot, in the order
+// in which the slots were queued. The zero value is empty.
 type backlog struct {
-	order list.List // has *content.Entry
+	order list.List // of *engine.Entry
 	slots map[string]*list.Element
 	bytes int
 }
 
-// put adds an entry in the place of an older one.
+// put adds an entry, replacing an older one in the same slot.
 func (b *backlog) put(e *engine.Entry) {
 	b.bytes += len(e.Message())
 	if place := b.slots[Slot(e)]; place != nil {
@@ -29,7 +29,7 @@ func (b *backlog) put(e *engine.Entry) {
 	b.slots[Slot(e)] = b.order.PushBack(e)
 }
 
-// has reports whether this very entry waits.
+// has reports whether this exact entry is queued.
 func (b *backlog) has(e *engine.Entry) bool {
 	place := b.slots[Slot(e)]
 	return place != nil && place.Value == e
@@ -43,7 +43,7 @@ func (b *backlog) remove(name string) {
 	}
 }
 
-// removeUnless keeps only the entries of some keys.
+// removeUnless removes the entries for whose keys stays returns false.
 func (b *backlog) removeUnless(stays func(key string) bool) {
 	for _, e := range b.first(math.MaxInt) {
 		if !stays(e.Key) {
@@ -52,7 +52,7 @@ func (b *backlog) removeUnless(stays func(key string) bool) {
 	}
 }
 
-// first returns the first entry, and those after it that fit into limit bytes with it.
+// first returns the leading entries that fit into limit bytes, but always at least one.
 func (b *backlog) first(limit int) (entries []*engine.Entry) {
 	for place := b.order.Front(); place != nil; place = place.Next() {
 		e := place.Value.(*engine.Entry)
@@ -65,7 +65,8 @@ func (b *backlog) first(limit int) (entries []*engine.Entry) {
 	return entries
 }
 
-// confirm removes entries that have arrived. A slot that was written meanwhile waits again.
+// confirm removes acknowledged entries. A slot that was overwritten in the meantime moves to the back
+// of the queue.
 func (b *backlog) confirm(entries []*engine.Entry) {
 	for _, e := range entries {
 		if b.has(e) {

@@ -12,24 +12,25 @@ import (
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
-// Under rules, two members can differ for good: one has entries that the other may not take from
-// it. So the caller of sync remembers the XOR of both digests after an answer, and adds it to its
-// next request. An entry that both get later changes neither side of that comparison.
+// With rules, two members can differ permanently, because one has entries that the other may not accept
+// from it. The caller of sync therefore remembers the XOR of both members' digests after a response,
+// and applies it to its next request. An entry that both receive later does not affect that difference.
 
 const (
 	buckets    = 256
 	digestSize = 8
 
-	// A member that has answered by other rules is asked again after a time that doubles.
+	// A member that responded under different rules is asked again with exponential backoff.
 	firstRecheck = 250 * time.Millisecond
 	lastRecheck  = time.Minute
 
-	// shunTime is the pause after an answer with a refused bound entry, which every answer would repeat.
+	// shunTime is the pause after a response with a denied bound entry, which every response would
+	// repeat.
 	shunTime   = time.Hour
-	resendTime = 6 * time.Hour // after which a caller without a roster gets the same answer again
+	resendTime = 6 * time.Hour // delay before a caller without a roster is sent the same response again
 )
 
-// digests has the form of a request of sync.
+// digests has the format of a sync request.
 type digests [buckets * digestSize]byte
 
 func (d *digests) bucket(i int) []byte { return d[i*digestSize : (i+1)*digestSize] }
@@ -40,13 +41,14 @@ func (m *Machine) ownDigests() *digests {
 	return d
 }
 
-// tally has the digests of a member, as far as its answer shows them.
+// tally holds a member's digests, as far as its response reveals them.
 type tally struct {
 	digests digests
 	known   [buckets]bool
 }
 
-// add counts a shared entry. An answer has all entries of a bucket, or none, or ends with WITHHELD.
+// add counts a shared entry. A response contains either all or none of a bucket's entries, unless it
+// ends with WITHHELD.
 func (t *tally) add(message []byte) {
 	parsed, err := wire.Parse(engine.Magic, message)
 	if err != nil {
@@ -63,7 +65,7 @@ func (t *tally) add(message []byte) {
 	t.known[i] = true
 }
 
-// request returns the digests that a member has if it has nothing new for this one.
+// request returns the digests that a member would have if it had nothing new for this one.
 func (m *Machine) request(p *member) []byte {
 	if p.difference == nil {
 		return m.content.Digests()
@@ -73,7 +75,7 @@ func (m *Machine) request(p *member) []byte {
 	return d[:]
 }
 
-// rememberDifference notes what remains after a complete answer.
+// rememberDifference records the difference that remains after a complete response.
 func (m *Machine) rememberDifference(c *Call) {
 	if c.tally == nil || !slices.Contains(c.tally.known[:], true) {
 		return
@@ -93,8 +95,8 @@ func (m *Machine) rememberDifference(c *Call) {
 	}
 }
 
-// unanswered returns the request of a caller without a roster, which remembers no difference.
-// Buckets that differ just as they did at the last complete answer count as equal.
+// unanswered adjusts the request of a caller without a roster, which does not track differences.
+// Buckets that differ exactly as they did at the last complete response are treated as equal.
 func (m *Machine) unanswered(q *Question) []byte {
 	if m.rules == nil || q.HasRules || q.member == nil || len(q.Digests) != len(digests{}) {
 		return q.Digests
@@ -114,7 +116,8 @@ func (m *Machine) unanswered(q *Question) []byte {
 	return request[:]
 }
 
-// forgetSent lets a caller without a roster have an answer again, in case it has lost its end.
+// forgetSent periodically allows a response to be resent to a caller without a roster, in case the end
+// of the last one was lost.
 func (p *member) forgetSent(now mono.Time) {
 	if now >= p.sentUntil {
 		p.sentFor = nil
@@ -124,8 +127,8 @@ func (p *member) forgetSent(now mono.Time) {
 
 const withheldStart = engine.Magic + " WITHHELD "
 
-// withhold removes the entries from an answer that the caller would refuse. A caller without a
-// roster refuses none, and would take the rest for the whole map.
+// withhold removes the entries that the caller would reject from a response. It removes none for a
+// caller without a roster, which rejects nothing and would mistake the rest for the whole map.
 func (m *Machine) withhold(q *Question, entries []*engine.Entry) []*engine.Entry {
 	if !q.HasRules || m.own.Keeps() {
 		return entries
@@ -137,7 +140,7 @@ func (m *Machine) withhold(q *Question, entries []*engine.Entry) []*engine.Entry
 	return allowed
 }
 
-// heardWithheld takes the piece WITHHELD, and reports whether it is one.
+// heardWithheld handles a WITHHELD piece, and reports whether piece was one.
 func (c *Call) heardWithheld(piece []byte) bool {
 	if !bytes.HasPrefix(piece, []byte(withheldStart)) {
 		return false
@@ -156,7 +159,7 @@ func (c *Call) heardWithheld(piece []byte) bool {
 	return true
 }
 
-// recheck has a member asked again when both probably have the same roster.
+// recheck schedules another sync with a member, by which time both probably have the same roster.
 func (m *Machine) recheck(now mono.Time, p *member) {
 	p.differs = true
 	if m.recheckAt == mono.Never {

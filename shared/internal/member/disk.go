@@ -10,33 +10,33 @@ import (
 )
 
 const (
-	flushTime    = time.Second           // a record may wait before it is on the disk itself
-	retryTime    = 10 * time.Second      // between two rewrites, and two tries to write to a full disk
-	retryShare   = 10                    // a writer causes another try after this many times the duration of the last
-	quickTime    = 10 * time.Millisecond // within which a fast disk takes a write
-	slowTime     = 5 * time.Second       // after which the log says that the disk is slow
-	rewriteAbove = 1 << 20               // bytes of old records that a file may always have
-	maxQueue     = 16 << 20              // bytes of entries that wait; beyond that, the file is rewritten instead
+	flushTime    = time.Second           // maximum time before a written record is flushed
+	retryTime    = 10 * time.Second      // interval between rewrites, and between retries on a full disk
+	retryShare   = 10                    // a writer triggers a retry after this multiple of the last attempt's duration
+	quickTime    = 10 * time.Millisecond // maximum duration of a write to a fast disk
+	slowTime     = 5 * time.Second       // delay before a slow disk is logged
+	rewriteAbove = 1 << 20               // bytes of obsolete records that are always tolerated
+	maxQueue     = 16 << 20              // maximum bytes of queued entries; beyond that, the file is rewritten instead
 )
 
 var errStopped = errors.New("the member has left the map")
 
-// ErrOverwritten is the result of a Write that appends, if another program has changed the file.
+// ErrOverwritten is the result of an appending Write if another program has changed the file.
 var ErrOverwritten = errors.New("another program has changed the file")
 
-// A Write adds entries to the file, or replaces its content.
+// A Write appends entries to the file, or replaces its content.
 type Write struct {
 	Entries []*engine.Entry
 	Whole   bool     // the entries replace the content, and are flushed
-	Kept    [][]byte // messages of the old file that a whole one includes
+	Kept    [][]byte // records of the old file that a rewrite must preserve
 	At      Moment
-	// Quick means that the disk was fast at the last write. A writer that waits for this one
-	// may then perform it itself, which takes half the time.
+	// Quick means that the last write was fast. A writer that is waiting for this one may then perform
+	// it on its own goroutine, which halves the latency.
 	Quick bool
 
 	upTo   int64           // disk.queued when the write began
-	queue  []*engine.Entry // what waited then
-	needed bool            // the file lacks more than that
+	queue  []*engine.Entry // the entries that were queued then
+	needed bool            // the file is missing more than those entries
 	began  mono.Time
 }
 
@@ -48,7 +48,7 @@ type Wait struct {
 	flush bool
 }
 
-// disk decides what is written to the file when. One write and one flush may be under way.
+// disk decides what to write to the file, and when. At most one write and one flush are in progress.
 type disk struct {
 	queue []*engine.Entry
 	bytes int // size of queue
@@ -58,7 +58,7 @@ type disk struct {
 	batchTime time.Duration // how long queued entries may wait for more; see holdsBatch
 	batchEnd  mono.Time
 
-	// These count entries: all that there were, those in the file, and those on the disk itself.
+	// These count the entries that were queued, written to the file, and flushed to disk.
 	queued, written, flushed int64
 
 	write    *Write
@@ -68,21 +68,20 @@ type disk struct {
 	flushAt  mono.Time
 	slowAt   mono.Time
 
-	needsRewrite bool // the file lacks entries that are not in queue
+	needsRewrite bool // the file is missing entries that are not in queue
 	wantsRewrite bool
-	rewriteAt    mono.Time // not before, unless it is needed
-	rewriteDue   bool      // no flush begins, so that the rewrite gets its turn
+	rewriteAt    mono.Time // earliest time of an optional rewrite
+	rewriteDue   bool      // blocks new flushes, so that the rewrite can start
 	rewriteFails bool
 
-	err       error     // why the last write or flush has failed
+	err       error     // why the last write or flush failed
 	retryAt   mono.Time // when to try again
-	demandAt  mono.Time // from when a waiting writer causes a try
+	demandAt  mono.Time // earliest time at which a waiting writer triggers a retry
 	finishing bool
 }
 
-// AwaitFile returns a Wait that will be among Effects.Saved when all entries up to now are in the
-// file, or cannot be written. With flush, they must be on the disk itself. It returns nil if
-// there is no file.
+// AwaitFile returns a Wait that appears in Effects.Saved once all entries so far are written, or have
+// failed. If flush is true, they must also be flushed to disk. It returns nil if there is no file.
 func (m *Machine) AwaitFile(flush bool) *Wait {
 	if m.disk == nil {
 		return nil
@@ -131,7 +130,7 @@ func (d *disk) rewriteSoon(now mono.Time) {
 	d.rewriteAt = now
 }
 
-// finish gives everything that is missing one more try.
+// finish makes one last attempt to save everything that is missing.
 func (d *disk) finish(now mono.Time) {
 	d.finishing = true
 	d.retryAt = now
@@ -139,10 +138,10 @@ func (d *disk) finish(now mono.Time) {
 	d.flushAt = now
 }
 
-// isIdle reports whether nothing is under way. d may be nil.
+// isIdle reports whether no write or flush is in progress. d may be nil.
 func (d *disk) isIdle() bool { return d == nil || d.write == nil && !d.flushing }
 
-// lack returns why the file lacks entries; nil if it has all. d may be nil.
+// lack returns why the file is missing entries, or nil if it is complete. d may be nil.
 func (d *disk) lack() error {
 	if d == nil {
 		return nil
@@ -150,7 +149,7 @@ func (d *disk) lack() error {
 	return d.err
 }
 
-// tickDisk begins the write and the flush that are due, and ends waits.
+// tickDisk starts the write and flush that are due, and completes waits.
 func (m *Machine) tickDisk(now mono.Time) {
 	d := m.disk
 	m.queueStored()
@@ -195,8 +194,8 @@ func (d *disk) mayFlush() bool {
 	return !d.flushing && !isRewriting
 }
 
-// isFlushDue is also true once in flushTime for a file at rest, since a flush finds out whether
-// the file was moved.
+// isFlushDue reports whether to flush. Even an idle file is flushed every flushTime, because a flush
+// detects whether the file was moved.
 func (d *disk) isFlushDue(now mono.Time) bool {
 	isAwaited := func(w *Wait) bool { return w.flush && w.upTo <= d.written }
 	return now >= d.flushAt || d.written > d.flushed && (d.finishing || slices.ContainsFunc(d.waits, isAwaited))
@@ -220,13 +219,13 @@ func (m *Machine) noteSlowness(now mono.Time) {
 		return
 	}
 	if !d.isIdle() {
-		m.note(Note{Level: Warning, Text: "the disk of a shared map has not answered for " + slowTime.String()})
+		m.note(Note{Level: Warning, Text: "the disk of a shared map has not responded for " + slowTime.String()})
 	}
 	d.slowAt = mono.Never
 }
 
-// endWaits ends the waits whose entries are saved. If err is not nil, it also ends those whose
-// entries are not in the file.
+// endWaits completes the waits whose entries are saved. If err is not nil, it also fails those whose
+// entries have not been written.
 func (m *Machine) endWaits(err error) {
 	d := m.disk
 	d.waits = slices.DeleteFunc(d.waits, func(w *Wait) bool {
@@ -243,7 +242,7 @@ func (m *Machine) endWaits(err error) {
 	})
 }
 
-// Written notes the end of a Write, after which the file has size bytes.
+// Written reports the result of a Write, and the file's new size in bytes.
 func (m *Machine) Written(now mono.Time, size int64, err error) {
 	d := m.disk
 	w := d.write
@@ -289,18 +288,18 @@ func (m *Machine) writeFailed(now mono.Time, w *Write, err error) {
 	}
 }
 
-// fail reports that the file lacks entries.
+// fail reports that the file is missing entries.
 func (m *Machine) fail(now mono.Time, err error) {
 	d := m.disk
 	if d.err == nil {
-		m.note(Note{Level: Error, Text: "a shared map cannot be kept on disk", Err: err})
+		m.note(Note{Level: Error, Text: "a shared map cannot be saved to disk", Err: err})
 	}
 	d.err = err
 	d.retryAt = now.Add(retryTime)
 	m.endWaits(err)
 }
 
-// Flushed notes the end of a flush. moved means that the path no longer names the file, or
+// Flushed reports the result of a flush. moved means that the path no longer refers to the file, or
 // that another program has changed it.
 func (m *Machine) Flushed(now mono.Time, moved bool, err error) {
 	d := m.disk
@@ -321,7 +320,7 @@ func (m *Machine) lostFile() {
 	m.note(Note{Level: Warning, Text: "the file of a shared map was moved, removed or replaced"})
 }
 
-// distrust lets no entry count as saved until the file is rewritten.
+// distrust treats all entries as unsaved until the file is rewritten.
 func (d *disk) distrust() {
 	d.written = 0
 	d.flushed = 0
@@ -329,7 +328,7 @@ func (d *disk) distrust() {
 	d.takeQueue()
 }
 
-// next returns the deadline. What waits for the write or the flush under way needs none.
+// next returns the next deadline. Work that waits for a write or flush in progress does not need one.
 func (d *disk) next() mono.Time {
 	next := d.slowAt
 	if d.isIdle() && d.err != nil {

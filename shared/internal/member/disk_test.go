@@ -36,7 +36,7 @@ func TestAwaitFile(t *testing.T) {
 func TestASlowWriteIsReportedOnce(t *testing.T) {
 	s := withFile(t, "moved")
 	s.want("wait 4999ms", "")
-	s.want("wait 1m", "log: the disk of a shared map has not answered for 5s")
+	s.want("wait 1m", "log: the disk of a shared map has not responded for 5s")
 }
 
 func TestTheQueueIsLimited(t *testing.T) {
@@ -79,7 +79,7 @@ func TestAFailingRewriteIsRetriedAndReportedOnce(t *testing.T) {
 
 func TestANeededRewriteThatFailsIsAnError(t *testing.T) {
 	s := withFile(t, "set a v | written | wait 1.5s | moved | await written")
-	s.want("written disk full", "not saved: disk full | log: a shared map cannot be kept on disk: disk full")
+	s.want("written disk full", "not saved: disk full | log: a shared map cannot be saved to disk: disk full")
 	wantEqual(t, "deadline", s.m.disk.next(), s.now+10*second)
 	s.want("wait 10s | written", "rewrite with a=v@2s | log: the file of a shared map is complete again")
 	s.want("stop | effects", "phase stopped | phase closed")

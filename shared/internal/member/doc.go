@@ -1,7 +1,7 @@
-// Package member has the rules by which a member of a shared map deals with other members and
-// with its file. The rules of the content are in package shared/engine, on which it builds.
+// Package member implements how a member of a shared map synchronizes with other members and persists
+// to its file. It builds on package shared/engine, which implements the merge rules.
 //
-// A Machine has no clock, socket, goroutine or lock. Its driver gives it an input, calls
-// Effects, and performs the result. It also calls Effects at the time that Next returns.
-// The scripts in testdata show each rule.
+// A Machine uses no clocks, sockets, goroutines or locks. After each input, its driver calls Effects
+// and performs the result. The driver also calls Effects at the time that Next returns. The scripts in
+// testdata demonstrate each rule.
 package member

@@ -7,48 +7,48 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Effects is what a Machine wants done.
+// Effects lists what the driver must do.
 type Effects struct {
 	Changes []engine.Change // for watchers
 	Shouts  []*engine.Entry // for the group, in this order
 	Measure bool            // the next write waits for Pace
 
-	Calls    []*Call     // calls to begin; Ended follows for each
-	Cancels  []*Call     // calls to end early
-	Released []*Question // held questions that continue
+	Calls    []*Call     // calls to start; Ended follows for each
+	Cancels  []*Call     // calls to cancel
+	Released []*Question // delayed sync requests that may now continue
 	Look     *Look       // Looked follows
 
 	Write *Write  // Written follows
 	Flush bool    // Flushed follows
-	Saved []*Wait // waits for the file that are over
+	Saved []*Wait // completed waits for the file
 
-	Refusals []Refusal // for the log of the node
+	Refusals []Refusal // for the node's log
 
 	Phase Phase // the phase that has begun; zero if there is no change
 	Notes []Note
 }
 
-// Phase is a part of the life of a map. A map that ends early skips Open.
+// Phase is a stage in the lifecycle of a map. A map that ends early skips Open.
 type Phase int
 
-// The phases, in their order.
+// The phases, in order.
 const (
-	Opening Phase = iota // the map gets what the members have
+	Opening Phase = iota // the map is synchronizing with the members
 	Failed               // the map cannot become complete; Err says why
 	Open                 // the map is complete
-	Closing              // writes are refused, and large values are still under way
-	Sent                 // nothing waits for a member
-	Stopped              // the map has left its group, and completes its file
-	Closed               // Err says whether the file lacks something
+	Closing              // writes are rejected, and large values are still being sent
+	Sent                 // nothing remains to be sent
+	Stopped              // the map has left its group, and is finishing its file
+	Closed               // Err reports whether the file is missing entries
 )
 
-// Verb says what a Call is for.
+// Verb is the type of a Call.
 type Verb int
 
 // The verbs of calls.
 const (
-	Sync  Verb = iota // get entries; each piece of the answer goes to Piece
-	Probe             // find out whether the peer answers calls at all
+	Sync  Verb = iota // fetch entries; each piece of the response is passed to Piece
+	Probe             // check whether the peer responds to calls at all
 	Put               // send large entries
 )
 
@@ -57,35 +57,35 @@ type Call struct {
 	Verb    Verb
 	To      zre.ID
 	Digests []byte          // for Sync: the request
-	Clock   int64           // for Sync: the wall clock in milliseconds since 1970
+	Clock   int64           // for Sync: the wall clock in Unix milliseconds
 	Entries []*engine.Entry // for Put: the request
 
 	member *member
 	progress
 }
 
-// Result says how a Call has ended.
+// Result is the outcome of a Call.
 type Result int
 
 // The results of calls.
 const (
-	Done    Result = iota // the answer is complete
+	Done    Result = iota // the response is complete
 	Refused               // the peer is busy, or has no such endpoint
-	Stalled               // nothing has moved for too long
+	Stalled               // the idle timeout expired
 	Broken                // any other failure
 )
 
-// A Look asks for facts about the node that cause no events.
+// A Look requests node state for which there are no events.
 type Look struct {
 	Peers     []zre.ID
-	Discovery bool // Meeting and DialsHub are wanted
+	Discovery bool // also fill in Meeting and DialsHub
 }
 
-// A View answers a Look.
+// A View is the result of a Look.
 type View struct {
 	Peers    []Peer
-	Meeting  bool // the node is connecting with a peer that has not entered yet
-	DialsHub bool // the first dial of a gossip hub is under way
+	Meeting  bool // the node is connecting to a peer that has not entered yet
+	DialsHub bool // the first dial of a gossip hub is in progress
 }
 
 // Peer is what the node knows about the link to a member.
@@ -93,10 +93,10 @@ type Peer struct {
 	ID      zre.ID
 	RTT     time.Duration
 	Silence time.Duration // time since its last message
-	Queued  int           // messages that wait for it
+	Queued  int           // messages queued for it
 }
 
-// Level says how serious a Note is.
+// Level is the severity of a Note.
 type Level int
 
 // The levels have the values of log/slog.
@@ -110,6 +110,6 @@ const (
 type Note struct {
 	Level Level
 	Text  string
-	Peer  zre.ID // zero if the note is about no peer
+	Peer  zre.ID // zero if the note is not about a peer
 	Err   error
 }

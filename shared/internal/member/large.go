@@ -9,13 +9,13 @@ import (
 )
 
 const (
-	largeValue = 16 << 10        // bytes above which a value travels by put, and so in pieces
-	maxPut     = 1 << 20         // bytes of entries in one call, unless it has only one
-	maxBacklog = 256 << 20       // bytes that wait for one member, which gets further entries by sync
-	greetTime  = 5 * time.Second // large entries wait for a new member to announce put
+	largeValue = 16 << 10        // size above which a value is sent by put, which fragments it
+	maxPut     = 1 << 20         // maximum bytes of entries in one call, unless it has only one
+	maxBacklog = 256 << 20       // maximum bytes queued for one member; it gets further entries by sync
+	greetTime  = 5 * time.Second // how long large entries wait for a new member to announce put
 
-	// After a put of at least fastSample bytes at fastRate bytes a second, the link counts as
-	// fast for fastTime. A shout then delays little, and costs less than a put.
+	// After a put of at least fastSample bytes at fastRate bytes per second, the link is considered
+	// fast for fastTime. A shout then causes little delay, and is cheaper than a put.
 	fastSample = 256 << 10
 	fastRate   = 50_000_000
 	fastTime   = time.Second
@@ -38,7 +38,7 @@ func (m *Machine) route(now mono.Time, e *engine.Entry) {
 	}
 }
 
-// shoutInstead shouts an entry, and removes from the backlogs what that makes needless.
+// shoutInstead shouts an entry, and removes the entries that it supersedes from the backlogs.
 func (m *Machine) shoutInstead(e *engine.Entry) {
 	if m.senders > 0 {
 		for _, p := range m.order {
@@ -48,8 +48,8 @@ func (m *Machine) shoutInstead(e *engine.Entry) {
 	m.shout(e)
 }
 
-// prefersPut reports whether a link may be slow, and all members may take put. A shout for one
-// member would reach the others too.
+// prefersPut reports whether any link may be slow, and all members may accept put. It must be all of
+// them, because a shout for one member would also reach the others.
 func (m *Machine) prefersPut(now mono.Time) bool {
 	slow := false
 	for _, p := range m.order {
@@ -64,7 +64,7 @@ func (m *Machine) prefersPut(now mono.Time) bool {
 // mayGreet reports whether a new member may still announce put.
 func (p *member) mayGreet(now mono.Time) bool { return !p.greeted && now < p.joined.Add(greetTime) }
 
-// tickLarge empties the backlogs, with one put at a time for each member.
+// tickLarge drains the backlogs, with one put at a time for each member.
 func (m *Machine) tickLarge(now mono.Time) {
 	if m.senders > 0 {
 		for _, p := range m.order {
@@ -111,7 +111,7 @@ func (m *Machine) putEnded(now mono.Time, c *Call, result Result) {
 	}
 }
 
-// shoutBacklog leaves to the node what put cannot bring to a member.
+// shoutBacklog shouts the entries that put cannot deliver to a member.
 func (m *Machine) shoutBacklog(p *member) {
 	for _, e := range p.large.first(math.MaxInt) {
 		if !e.Bound || m.phase < Closing {

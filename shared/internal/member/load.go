@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
-// A wall clock that advances by more than maxDowntime between two runs was set meanwhile.
+// maxDowntime is the longest plausible gap between two runs. A longer one means that the clock was set.
 const maxDowntime = 15 * 365 * 24 * 3_600_000 // milliseconds
 
 // A File is the content of a member's file.
@@ -20,7 +20,8 @@ type File struct {
 	BatchTime time.Duration
 }
 
-// Load gives the member a file, before any other input. It returns how many messages are no entries.
+// Load gives the member a file. It must precede all other inputs. It returns the number of messages
+// that are not valid entries.
 func (m *Machine) Load(now mono.Time, f File) (invalid int) {
 	m.disk = &disk{size: f.Size, flushAt: now.Add(flushTime), slowAt: mono.Never, batchTime: f.BatchTime, batchEnd: mono.Never}
 	for _, message := range f.Messages {
@@ -39,7 +40,7 @@ func (m *Machine) Load(now mono.Time, f File) (invalid int) {
 		if m.load(now, message) != nil {
 			invalid++
 		}
-		m.content.Changes() // Nobody watches yet.
+		m.content.Changes() // There are no watchers yet.
 	}
 	m.content.Keep()
 	m.plausible = len(f.Messages) > invalid
@@ -49,7 +50,7 @@ func (m *Machine) Load(now mono.Time, f File) (invalid int) {
 	return invalid
 }
 
-// seemsOver reports whether the TTL of a record has ended, if the wall clock is right.
+// seemsOver reports whether a record's TTL has expired, assuming that the wall clock is correct.
 func (m *Machine) seemsOver(now mono.Time, message []byte) bool {
 	_, left, hasLine := cutLeft(message)
 	return hasLine && m.leftNow(now, left) <= 0
@@ -63,8 +64,8 @@ func keyOf(message []byte) string {
 	return m.Word(0)
 }
 
-// leftNow returns the milliseconds that remain of a stored TTL. If the clock has been set or
-// has fallen back, the time between the runs is unknown, and does not count.
+// leftNow returns the remaining milliseconds of a stored TTL. If the clock was set or went backwards,
+// the downtime is unknown and is not subtracted.
 func (m *Machine) leftNow(now mono.Time, left remainder) int64 {
 	downtime := m.wall(now) - left.wall
 	if downtime < 0 || downtime > maxDowntime {

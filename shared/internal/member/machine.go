@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// jumpTime is how far the wall clock must move against the steady one to count as set.
+// jumpTime is how far the wall clock must deviate from the monotonic clock to count as a jump.
 const jumpTime = time.Second
 
 // Config describes a member.
@@ -18,10 +18,10 @@ type Config struct {
 	Key    curve.Key // needed with rules
 	Limits engine.Limits
 	Seed   uint64
-	Wall   int64 // milliseconds since 1970 at the time zero
+	Wall   int64 // Unix milliseconds at time zero
 }
 
-// A Machine is one member of one map. Its methods must not be called at the same time.
+// A Machine is one member of one map. It is not safe for concurrent use.
 type Machine struct {
 	id      zre.ID
 	content *engine.Map
@@ -33,8 +33,8 @@ type Machine struct {
 	rules Rules // nil without a roster
 	own   Rights
 
-	epoch int64 // the steady clock at the time zero, in milliseconds since 1970
-	skew  int64 // milliseconds by which the wall clock is ahead of the steady one
+	epoch int64 // the monotonic clock at time zero, in Unix milliseconds
+	skew  int64 // milliseconds by which the wall clock is ahead of the monotonic one
 
 	members map[zre.ID]*member
 	order   []*member       // the members in the order of joining
@@ -65,25 +65,25 @@ func New(cfg Config) *Machine {
 	}
 }
 
-// Phase returns the present phase.
+// Phase returns the current phase.
 func (m *Machine) Phase() Phase { return m.phase }
 
 // Err returns the error of the phases Failed and Closed.
 func (m *Machine) Err() error { return m.err }
 
-// Get returns the entry of a key; nil if it has no value.
+// Get returns the entry of a key, or nil if it has no value.
 func (m *Machine) Get(key string) *engine.Entry { return m.content.Get(key) }
 
 // Keys returns the keys that have a value and begin with prefix, sorted.
 func (m *Machine) Keys(prefix string) []string { return m.content.Keys(prefix) }
 
-// steady returns the clock of the content, which never jumps.
+// steady returns the monotonic clock that the content uses.
 func (m *Machine) steady(now mono.Time) int64 { return m.epoch + now.Sub(0).Milliseconds() }
 
 func (m *Machine) wall(now mono.Time) int64 { return m.steady(now) + m.skew }
 
-// Clock notes what the wall clock says. Call it before a write, and at each deadline. A jump
-// changes the stamps of later writes, but no TTL.
+// Clock records a reading of the wall clock. Call it before a write, and at each deadline. A jump
+// affects the stamps of later writes, but not TTLs.
 func (m *Machine) Clock(now mono.Time, wall int64) {
 	wall = max(wall, 0)
 	jump := wall - m.wall(now)
@@ -93,18 +93,18 @@ func (m *Machine) Clock(now mono.Time, wall int64) {
 	m.skew += jump
 	m.content.Clock(m.steady(now), m.id, wall)
 	for _, p := range m.order {
-		m.askAgain(p) // The call tells the new clock.
+		m.askAgain(p) // The call reports the new clock.
 	}
 	if _, hasTTL := m.content.Next(); hasTTL && m.disk != nil {
-		m.disk.rewriteSoon(now) // The records count their TTL from the old clock.
+		m.disk.rewriteSoon(now) // The stored TTLs are relative to the old clock.
 	}
 }
 
-// Effects returns what follows from the inputs since the last call, and from the time. The
-// slice Shouts is valid until the next input.
+// Effects returns the work caused by the inputs since the last call, and by expired deadlines. The
+// Shouts slice is valid until the next input.
 func (m *Machine) Effects(now mono.Time) Effects {
 	if m.phase < Stopped {
-		// The steady clock is rounded down, so its present millisecond is not over.
+		// The monotonic clock is rounded down, so its current millisecond is not over yet.
 		m.content.Tick(m.steady(now) - 1)
 		m.tickOpening(now)
 		m.tickOverdue(now, atDeadline)
@@ -125,7 +125,7 @@ func (m *Machine) Effects(now mono.Time) Effects {
 	return fx
 }
 
-// Next returns when Effects has to be called without an input.
+// Next returns when Effects must be called if no input arrives.
 func (m *Machine) Next() mono.Time {
 	next := mono.Never
 	if m.disk != nil && m.phase < Closed {
@@ -150,14 +150,14 @@ func (m *Machine) enter(phase Phase) {
 
 func (m *Machine) note(n Note) { m.fx.Notes = append(m.fx.Notes, n) }
 
-// Close begins to end the map. The phase Sent follows when the large values under way have arrived.
+// Close starts closing the map. The phase Sent follows once the large values in flight have arrived.
 func (m *Machine) Close() {
 	if m.phase < Closing {
 		m.enter(Closing)
 	}
 }
 
-// Stop ends all calls, after the node has left the group. The phase Closed follows when the
+// Stop cancels all calls. Call it after the node has left the group. The phase Closed follows once the
 // file is as complete as it can be.
 func (m *Machine) Stop(now mono.Time) {
 	if m.phase >= Stopped {
@@ -178,14 +178,14 @@ func (m *Machine) Stop(now mono.Time) {
 	m.enter(Stopped)
 }
 
-// cancel ends a call, which may be nil.
+// cancel cancels a call, which may be nil.
 func (m *Machine) cancel(c *Call) {
 	if c != nil {
 		m.fx.Cancels = append(m.fx.Cancels, c)
 	}
 }
 
-// Ended notes the end of a call.
+// Ended reports the result of a call.
 func (m *Machine) Ended(now mono.Time, c *Call, result Result) {
 	if m.phase >= Stopped {
 		return

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// member is another peer in the group of the map.
+// member is another peer in the map's group.
 type member struct {
 	id     zre.ID
 	key    curve.Key
@@ -20,42 +20,42 @@ type member struct {
 	gone   bool // it has left the group
 
 	greeted  bool // it has called sync
-	responds bool // it has called sync or answered a call
+	responds bool // it has called sync or responded to a call
 	listens  bool // it only listens to the group, as far as this member can tell
 	takesPut bool // it has announced the endpoint put
 	hasFile  bool // it has announced a file
-	hasClock bool // it has told its clock
+	hasClock bool // it has reported its clock
 	owns     bool // it has sent a bound entry
 
-	sync     *Call // our call of sync under way
+	sync     *Call // our sync call in progress
 	probe    *Call
-	asked    bool // there was a call of sync
+	asked    bool // we have called its sync endpoint
 	early    bool // that call was made before its turn in the schedule
 	again    bool // it is to be asked again soon
-	waits    bool // the last state that it has told is stateWaiting
+	waits    bool // its last reported state is stateWaiting
 	answered bool // it has sent all its entries
-	failed   bool // a call of sync has failed
+	failed   bool // a sync call has failed
 
-	differs      bool      // its last answer followed other rules than this member has
-	difference   *digests  // what has remained after its answers; nil if nothing
-	sentFor      *digests  // the difference at the last answer to it, if it has no roster
-	shunnedUntil mono.Time // until when its turns in the schedule pass
+	differs      bool      // its last response assumed different rules than this member has
+	difference   *digests  // the difference that remains after its responses; nil if none
+	sentFor      *digests  // the difference at our last response to it, if it has no roster
+	shunnedUntil mono.Time // its scheduled syncs are skipped until then
 	sentUntil    mono.Time
 
-	serving int  // its calls of sync under way
-	served  bool // one such call was complete
+	serving int  // number of its sync calls in progress
+	served  bool // one such call has completed
 
 	queue     queue
 	large     backlog
 	sending   bool // it is counted in Machine.senders
 	put       *Call
-	fastUntil mono.Time // until when its link counts as fast
+	fastUntil mono.Time // its link is considered fast until then
 }
 
-// Members returns how many other members there are.
+// Members returns the number of other members.
 func (m *Machine) Members() int { return len(m.order) }
 
-// Keepers returns the other members that have a file, and may pass on a key.
+// Keepers returns the other members that have a file, and are allowed to relay the key.
 func (m *Machine) Keepers(key string) (ids []zre.ID) {
 	for _, p := range m.order {
 		if p.hasFile && p.rights.Writes(key) {
@@ -65,7 +65,7 @@ func (m *Machine) Keepers(key string) (ids []zre.ID) {
 	return ids
 }
 
-// Joined notes that a peer has joined the group.
+// Joined reports that a peer has joined the group.
 func (m *Machine) Joined(now mono.Time, peer Sender) {
 	id := peer.ID
 	if m.phase >= Stopped || m.members[id] != nil {
@@ -75,10 +75,10 @@ func (m *Machine) Joined(now mono.Time, peer Sender) {
 	m.members[id] = p
 	m.order = append(m.order, p)
 	delete(m.former, id)
-	m.enschedule(now, p)
+	m.addToSchedule(now, p)
 }
 
-// Left notes that a peer has left the group, or has exited.
+// Left reports that a peer has left the group, or has exited.
 func (m *Machine) Left(now mono.Time, id zre.ID, exited bool) {
 	if m.phase >= Stopped {
 		return
@@ -105,15 +105,15 @@ func (m *Machine) remove(p *member) {
 	m.dropBacklog(p)
 	m.cancel(p.probe)
 	if !m.trusted && !p.listens && p.sync != nil && p.sync.silent {
-		m.note(Note{Level: Warning, Text: "a member of a shared map has gone without sending its entries", Peer: p.id})
+		m.note(Note{Level: Warning, Text: "a member of a shared map left without sending its entries", Peer: p.id})
 	}
-	// A member that closes still finishes the answers that it has begun.
+	// A closing member still finishes the responses that it has started.
 	if p.sync != nil && !p.sync.hasBegun() {
 		m.cancel(p.sync)
 	}
 }
 
-// Receive takes an entry that a peer has shouted. It returns an error if the rules forbid that.
+// Receive merges an entry that a peer has shouted. It returns an error if the rules deny the entry.
 func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 	if m.phase >= Stopped {
 		return nil
@@ -133,7 +133,7 @@ func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 	case p != nil && !p.listens:
 		m.report(p.id, m.take(now, p, message, justWritten))
 	case m.former[from.ID] && isBound(message):
-		// The entry has ended with the membership of its writer.
+		// The entry ended when its writer left the map.
 	default:
 		m.defendOverdue(now, message)
 		m.report(from.ID, m.content.Receive(m.steady(now), from.ID, message))
@@ -141,7 +141,7 @@ func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 	return nil
 }
 
-// memberOf returns nil for a peer that is no member, also if a member has its ID by now.
+// memberOf returns nil for a peer that is not a member, even if a member now has the same ID.
 func (m *Machine) memberOf(peer Sender) *member {
 	if p := m.members[peer.ID]; p != nil && p.key == peer.Key {
 		return p
@@ -149,7 +149,7 @@ func (m *Machine) memberOf(peer Sender) *member {
 	return nil
 }
 
-// ReceivePut is like Receive for an entry of a call of put.
+// ReceivePut is like Receive, for an entry in a put call.
 func (m *Machine) ReceivePut(now mono.Time, from Sender, message []byte) error {
 	if m.memberOf(from) == nil && isBound(message) {
 		return nil
@@ -157,7 +157,7 @@ func (m *Machine) ReceivePut(now mono.Time, from Sender, message []byte) error {
 	return m.Receive(now, from, message)
 }
 
-// takeAnswered takes an entry of an answer, if the rules allow it.
+// takeAnswered merges an entry from a sync response, if the rules allow it.
 func (m *Machine) takeAnswered(now mono.Time, c *Call, message []byte, left time.Duration) {
 	p := c.member
 	var err error
@@ -175,7 +175,7 @@ func (m *Machine) takeAnswered(now mono.Time, c *Call, message []byte, left time
 	}
 }
 
-// take takes an entry of a member, where its TTL lasts for the time left.
+// take merges an entry from a member, at which its remaining TTL is left.
 func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Duration) error {
 	if mayBeBound(message) && isBound(message) {
 		if p.gone {
@@ -191,12 +191,12 @@ func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Durat
 func (m *Machine) report(from zre.ID, err error) {
 	if err != nil && !m.warned[from] {
 		m.warned[from] = true
-		m.note(Note{Level: Warning, Text: "an entry of a shared map was refused, and is missing here", Peer: from, Err: err})
+		m.note(Note{Level: Warning, Text: "an entry of a shared map was refused, and is missing from this replica", Peer: from, Err: err})
 	}
 }
 
-// Slot names what a newer entry of the same writer replaces: a key has a shared entry and a
-// bound one. Keys have no spaces.
+// Slot returns the name under which a newer entry from the same writer replaces e. Each key has one
+// shared and one bound slot. The names cannot collide, because keys contain no spaces.
 func Slot(e *engine.Entry) string {
 	if e.Bound {
 		return e.Key + " bound"

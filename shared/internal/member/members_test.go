@@ -217,7 +217,7 @@ func TestEachKeyWithAKnownClockHasOneVote(t *testing.T) {
 	for commands, want := range map[string]bool{"effects": true, "leaves ANN": false} {
 		s := opened(t, "joins ANN | sends ANN a=v | "+commands)
 		c := s.call("sync", "ANN")
-		s.m.stateTold(s.now, c, state{word: stateComplete, clock: epoch})
+		s.m.handleState(s.now, c, state{word: stateComplete, clock: epoch})
 		wantEqual(t, commands, c.member.hasClock, want)
 	}
 }

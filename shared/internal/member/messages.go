@@ -12,26 +12,26 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// How long the TTL of an entry lasts, where no number is known.
+// Special values for the remaining TTL of an entry, used if the exact value is unknown.
 const (
-	justWritten = time.Duration(math.MaxInt64) // all of it
+	justWritten = time.Duration(math.MaxInt64) // the full TTL
 	byClocks    = time.Duration(-1)
 )
 
-// The states that a member tells before its entries.
+// The states that a member reports before its entries.
 const (
-	stateComplete = "complete" // it has all that the map has
-	stateNew      = "new"      // it has all that its members have, and none of them is complete
-	stateWaiting  = "waiting"  // it has not heard all its members
-	stateCut      = "cut"      // it has only a part of what a member had
+	stateComplete = "complete" // it has the whole map
+	stateNew      = "new"      // it has everything that its members have, but none of them is complete
+	stateWaiting  = "waiting"  // it has not heard from all its members
+	stateCut      = "cut"      // it has only part of a member's entries, because a response was interrupted
 )
 
-// state is the message STATE.
+// state is the STATE message.
 type state struct {
 	word    string
 	clock   int64
 	hasFile bool
-	waited  int64    // for stateCut: milliseconds since the answer broke off
+	waited  int64    // for stateCut: milliseconds since the response was interrupted
 	owners  []zre.ID // other members that have bound entries
 }
 
@@ -68,7 +68,7 @@ func parseState(message []byte) (s state, ok bool) {
 	return s, true
 }
 
-// mayBeBound is a quick test that every bound entry passes.
+// mayBeBound is a fast prefilter for isBound. It has no false negatives.
 func mayBeBound(message []byte) bool {
 	return bytes.Contains(message[:min(len(message), wire.MaxHead)], []byte("bound: "))
 }
@@ -82,24 +82,24 @@ func isBound(message []byte) bool {
 	return bound == "yes"
 }
 
-// A Moment is a time on both clocks of a member, in milliseconds since 1970.
+// A Moment is a reading of a member's monotonic and wall clocks, in Unix milliseconds.
 type Moment struct {
 	steady int64
 	wall   int64
 }
 
-// leftLine begins the line that says how long a TTL lasts, and at which wall clock that was so.
-// It is the second line of a message, and no part of the entry.
+// leftLine begins the header line with the remaining TTL and the wall clock time at which it was
+// measured. It is the second line of a message, and is not part of the entry.
 const leftLine = "left: "
 
-// Message returns the message of an entry. If the entry has a TTL, the message says how much of
-// that is left at this moment. The result must not be changed.
+// Message returns the encoding of an entry. If the entry has a TTL, the message includes the time that
+// remains at this moment. The result must not be modified.
 func (at Moment) Message(e *engine.Entry) []byte {
 	ends, hasTTL := e.Ends()
 	if !hasTTL {
 		return e.Message()
 	}
-	left := max(ends-at.steady, 0) + 1 // It is rounded up, so that no entry ends early.
+	left := max(ends-at.steady, 0) + 1 // Round up, so that no entry expires early.
 	return withLeft(e.Message(), remainder{millis: left, wall: at.wall})
 }
 
@@ -109,13 +109,13 @@ func withLeft(message []byte, left remainder) []byte {
 	return slices.Concat(message[:second], []byte(line), message[second:])
 }
 
-// remainder is the content of the line left.
+// remainder is the content of the "left" line.
 type remainder struct {
 	millis int64
 	wall   int64
 }
 
-// cutLeft returns a message without its line left. ok is false if there is no such line.
+// cutLeft removes the "left" line from a message. ok is false if there is no such line.
 func cutLeft(message []byte) (entry []byte, left remainder, ok bool) {
 	second := bytes.IndexByte(message, '\n') + 1
 	rest, found := bytes.CutPrefix(message[second:], []byte(leftLine))
@@ -129,7 +129,7 @@ func cutLeft(message []byte) (entry []byte, left remainder, ok bool) {
 	return slices.Concat(message[:second], rest), left, ok
 }
 
-// duration converts the milliseconds that are left of a TTL.
+// duration converts a remaining TTL from milliseconds, clamping it to the valid range.
 func duration(millis int64) time.Duration {
 	return time.Duration(min(max(millis, 0), justWritten.Milliseconds())) * time.Millisecond
 }

@@ -11,37 +11,37 @@ import (
 )
 
 const (
-	aloneTime   = 2 * time.Second // a newcomer waits for members to appear
-	meetingTime = 8 * time.Second // the same while the node is connecting with peers
-	cutTime     = 5 * time.Minute // a newcomer waits for the rest of an answer that broke off
-	explainTime = 5 * time.Second // after which the log says what a newcomer waits for
-	maxExpected = 4096            // owners of bound entries that a newcomer waits to meet
+	aloneTime   = 2 * time.Second // how long a new member waits for others to appear
+	meetingTime = 8 * time.Second // replaces aloneTime while the node is connecting to peers
+	cutTime     = 5 * time.Minute // how long it waits for the rest of an interrupted response
+	explainTime = 5 * time.Second // delay before logging what it is waiting for
+	maxExpected = 4096            // maximum owners of bound entries that it waits for
 )
 
 var errCut = errors.New("a member left before it had sent all entries, and no other member has them")
 
-// opening is what a newcomer knows about the completeness of its content.
+// opening tracks whether a new member's content is complete.
 type opening struct {
 	started   bool
 	startedAt mono.Time
-	searching mono.Time // since when the node can hear of peers
-	searched  bool      // no more members are to be expected
+	searching mono.Time // when the node became able to discover peers
+	searched  bool      // no more members are expected
 	trusted   bool      // a complete member has sent all its entries, or the map has opened
-	plausible bool      // the content came from a file, or from a member that tells no state
-	cut       bool      // an answer broke off, here or at a member that has said so
+	plausible bool      // the content came from a file, or from a member that reports no state
+	cut       bool      // a response was interrupted, here or at a member that reported it
 	cutAt     mono.Time
-	expected  []zre.ID // owners of bound entries that a complete member has named
+	expected  []zre.ID // owners of bound entries, as listed by a complete member
 	explained bool
 }
 
-// Start notes that the member has joined the group. It asks nobody before.
+// Start reports that the member has joined the group. It makes no calls before that.
 func (m *Machine) Start(now mono.Time) {
 	m.started = true
 	m.startedAt = now
 	m.searching = now
 }
 
-// searchedUntil notes what the node's discovery is doing.
+// searchedUntil updates the search for members from the node's discovery state.
 func (m *Machine) searchedUntil(now mono.Time, v View) {
 	if v.DialsHub && now.Sub(m.startedAt) < meetingTime {
 		m.searching = now
@@ -77,7 +77,7 @@ func (m *Machine) tickOpening(now mono.Time) {
 	}
 }
 
-// Incomplete says what a map in the phase Opening waits for.
+// Incomplete returns an error that describes what an opening map is waiting for.
 func (m *Machine) Incomplete() error {
 	if id, ok := m.awaited(); ok {
 		return fmt.Errorf("member %s has not sent all its entries", id)
@@ -85,14 +85,14 @@ func (m *Machine) Incomplete() error {
 	if m.isPartial() {
 		return errCut
 	}
-	return errors.New("the search for members has not ended")
+	return errors.New("the search for members is still in progress")
 }
 
-// isPartial reports whether the content is known to be a part of what a member had.
+// isPartial reports whether the content is known to be only part of what a member had.
 func (m *Machine) isPartial() bool { return m.cut && !m.trusted && !m.plausible }
 
-// awaited returns a member whose answer a newcomer needs. Once a complete member has answered,
-// only bound entries can be missing, and these are not worth waiting for a stuck member.
+// awaited returns a member whose response is still needed for opening. Once a complete member has
+// responded, only bound entries can be missing, and those do not justify waiting for a stuck member.
 func (m *Machine) awaited() (id zre.ID, ok bool) {
 	for _, p := range m.order {
 		isStuck := p.failed || p.sync != nil && p.sync.isStuck()
@@ -107,11 +107,11 @@ func (m *Machine) awaited() (id zre.ID, ok bool) {
 	return id, false
 }
 
-// outlastsMember reports whether a keeper has left in the middle of this answer.
+// outlastsMember reports whether a keeper has left in the middle of this response.
 func (c *Call) outlastsMember() bool { return c.member.gone && c.member.rights.Keeps() && c.hasBegun() }
 
-// heardOfCut takes over the wait of a member that was cut off. Both fail at the same time, so that
-// members that are restarted do not keep each other waiting forever.
+// heardOfCut adopts the deadline of a member whose sync was interrupted. Both then fail at the same
+// time, so that restarted members do not keep each other waiting forever.
 func (m *Machine) heardOfCut(now mono.Time, waited time.Duration) {
 	if !m.cut {
 		m.cut = true
@@ -125,8 +125,8 @@ func (m *Machine) awaitsStranger() bool {
 	return !m.searched && (!m.trusted || slices.ContainsFunc(m.expected, isStranger))
 }
 
-// stateFor returns the state to tell a caller. Newcomers cannot wait for each other in a circle,
-// because each tells a state at once, and that is all that the others wait for here.
+// stateFor returns the state to report to a caller. New members cannot deadlock, because each reports a
+// state immediately, and that is all that the others wait for here.
 func (m *Machine) stateFor(caller zre.ID) string {
 	if m.trusted {
 		return stateComplete

@@ -9,26 +9,26 @@ import (
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
-// maxOverdue is how many overdue keys an open map remembers.
+// maxOverdue is the maximum number of overdue keys that an open map tracks.
 const maxOverdue = 100_000
 
-// overdue has the keys of the file whose TTL has ended between two runs, if the wall clock is
-// right. They stay out of the content and its digests, so a member that still has one sends it.
-// A key becomes a deleted one when that is needed to defeat an older value, or when it has ended
-// by any clock.
+// overdue holds the stored keys whose TTL expired between two runs, assuming that the wall clock is
+// correct. They are kept out of the content and its digests, so a member that still has such a key
+// sends it. A key becomes a tombstone when that is needed to override an older value, or once it has
+// expired regardless of the clock.
 type overdue struct {
 	keys    map[string]*overdueKey
 	bytes   int64     // size of the records
-	certain mono.Time // when all have ended, even if no time has passed between the runs
+	certain mono.Time // when all will have expired, even if no time passed between the runs
 }
 
 type overdueKey struct {
-	record   []byte        // as it is in the file
-	ended    *engine.Entry // the deleted entry that it becomes
+	record   []byte        // as stored in the file
+	ended    *engine.Entry // the tombstone that it becomes
 	hasOlder bool          // an older value has arrived while the map was opening
 }
 
-// setAside makes a record of the file an overdue key.
+// setAside turns a stored record into an overdue key.
 func (m *Machine) setAside(now mono.Time, record []byte) {
 	entry, left, _ := cutLeft(record)
 	apart := engine.NewMap(m.id, engine.Limits{})
@@ -59,7 +59,7 @@ func (o *overdue) sorted() (all []*overdueKey) {
 	return all
 }
 
-// records returns what a rewritten file has to keep.
+// records returns the records that a rewrite of the file must preserve.
 func (o *overdue) records() (all [][]byte) {
 	for _, k := range o.sorted() {
 		all = append(all, k.record)
@@ -75,7 +75,7 @@ func (o *overdue) next() mono.Time {
 	return o.certain
 }
 
-// endOverdue makes a key a deleted one, if it is overdue.
+// endOverdue turns a key into a tombstone if it is overdue.
 func (m *Machine) endOverdue(now mono.Time, key string) {
 	if k := m.overdue.keys[key]; k != nil {
 		m.overdue.remove(key)
@@ -83,13 +83,14 @@ func (m *Machine) endOverdue(now mono.Time, key string) {
 	}
 }
 
-// The occasions of tickOverdue.
+// Values for the opens parameter of tickOverdue.
 const (
 	atOpening  = true
 	atDeadline = false
 )
 
-// tickOverdue ends the overdue keys that cannot wait. A newcomer first hears its members.
+// tickOverdue expires the overdue keys that cannot wait any longer. It does nothing until the map has
+// synchronized.
 func (m *Machine) tickOverdue(now mono.Time, opens bool) {
 	endsAll := now >= m.overdue.next() || len(m.overdue.keys) > maxOverdue
 	if m.phase != Open || !endsAll && !opens {
@@ -102,7 +103,7 @@ func (m *Machine) tickOverdue(now mono.Time, opens bool) {
 	}
 }
 
-// defendOverdue keeps a message that is about to be taken from bringing back an older value.
+// defendOverdue keeps an incoming message from resurrecting an older value of an overdue key.
 func (m *Machine) defendOverdue(now mono.Time, message []byte) {
 	if len(m.overdue.keys) == 0 {
 		return
@@ -122,7 +123,7 @@ func (m *Machine) defendOverdue(now mono.Time, message []byte) {
 	}
 }
 
-// queueStored gives the new entries of the content to the disk. They replace overdue keys.
+// queueStored queues the new entries for writing. They supersede overdue keys.
 func (m *Machine) queueStored() {
 	entries := m.content.Stored()
 	for _, e := range entries {
@@ -133,8 +134,8 @@ func (m *Machine) queueStored() {
 	m.disk.add(entries)
 }
 
-// Overdue returns the pieces that precede the entries in the first answer to a caller, which may
-// hold older values of overdue keys.
+// Overdue returns the tombstones to send before the entries in the first response to a caller, which
+// may hold older values of overdue keys.
 func (m *Machine) Overdue(q *Question) (pieces [][]byte) {
 	if len(q.Digests) == 0 || q.waited || q.member != nil && q.member.served {
 		return nil

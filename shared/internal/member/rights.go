@@ -11,25 +11,26 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// A member without keep cannot use up the stamps of a key, which would make its entry final.
+// These limits keep a member without the keep permission from exhausting a key's stamps, which would
+// make its entry impossible to overwrite.
 const (
 	lastWriterStamp = 1 << 62 // in the year 4199
-	maxStep         = 1 << 24 // most by which a later stamp may exceed the newest one of its key
+	maxStep         = 1 << 24 // how far a stamp beyond that may exceed the newest one of its key
 )
 
-// Rights are what a roster allows one key on this map.
+// Rights are the permissions that a roster grants to one public key on this map.
 type Rights interface {
-	Keeps() bool // it may write every key, and its answer makes a member complete
+	Keeps() bool // it may write every key, and its response makes a member complete
 	Writes(key string) bool
 	WritesBelow(prefix string) bool
 	Refusal(key string) error
 	Summary() string // equal for equal rights
 }
 
-// Rules return the rights of a key. A machine without a roster has none.
+// Rules returns the rights of a public key. It is nil in a machine without a roster.
 type Rules func(curve.Key) Rights
 
-// A Sender is a peer with the key that its connection has proved.
+// A Sender is a peer with the authenticated key of its connection.
 type Sender struct {
 	ID  zre.ID
 	Key curve.Key
@@ -41,7 +42,7 @@ type Refusal struct {
 	Key  string
 }
 
-// everything are the rights of all peers in a mesh without a roster.
+// everything implements the rights of all peers in a mesh without a roster.
 type everything struct{}
 
 func (everything) Keeps() bool             { return true }
@@ -57,7 +58,7 @@ func (m *Machine) rightsOf(key curve.Key) Rights {
 	return m.rules(key)
 }
 
-// SetRules applies the rules of a roster from now on. Stored entries stay.
+// SetRules applies a roster's rules from now on. Existing entries are kept.
 func (m *Machine) SetRules(now mono.Time, rules Rules) {
 	if m.phase >= Stopped {
 		return
@@ -66,7 +67,7 @@ func (m *Machine) SetRules(now mono.Time, rules Rules) {
 	kept := m.own.Keeps()
 	m.own = rules(m.key)
 	if kept && !m.own.Keeps() && m.disk != nil {
-		const text = "this member lacks the right to keep a shared map: others get from its file only the keys that it may write"
+		const text = "this member lacks the keep permission for a shared map: other members accept from its file only the keys that it may write"
 		m.note(Note{Level: Info, Text: text})
 	}
 	m.recheckTime = firstRecheck
@@ -89,7 +90,7 @@ func (m *Machine) SetRules(now mono.Time, rules Rules) {
 	m.countClocks(now)
 }
 
-// regrade forgets what a member has answered with its former rights, and asks it again.
+// regrade discards the sync state from a member's former rights, and asks it again.
 func (m *Machine) regrade(now mono.Time, p *member, rights Rights) {
 	m.unschedule(now, p)
 	p.rights = rights
@@ -102,16 +103,17 @@ func (m *Machine) regrade(now mono.Time, p *member, rights Rights) {
 		p.sync.outdated = true
 	}
 	delete(m.warned, p.id)
-	m.enschedule(now, p)
+	m.addToSchedule(now, p)
 	if p.gives() {
 		m.askAgain(p)
 	}
 }
 
-// gives reports whether a member may have an entry that this one takes. No other is asked.
+// gives reports whether a member may have an entry that this one would accept. Other members are never
+// asked.
 func (p *member) gives() bool { return p.rights.WritesBelow("") }
 
-// admit returns an error unless this member may take a message from the owner of key.
+// admit returns an error unless this member may accept a message from the owner of key.
 func (m *Machine) admit(key curve.Key, rights Rights, message []byte) error {
 	if rights.Keeps() {
 		return nil
@@ -126,7 +128,7 @@ func (m *Machine) admit(key curve.Key, rights Rights, message []byte) error {
 	}
 	newest := m.content.Newest(name).Time
 	if stampTime(&parsed) > max(lastWriterStamp, newest+maxStep) {
-		return fmt.Errorf("the time of key %q is after the year 4199: set the clock of its writer", name)
+		return fmt.Errorf("the timestamp of key %q is after the year 4199: set the clock of its writer", name)
 	}
 	return nil
 }
@@ -136,7 +138,7 @@ func (m *Machine) refuse(from curve.Key, rights Rights, key string) error {
 	return rights.Refusal(key)
 }
 
-// stampTime returns the time and count of a stamp. It is zero for one that the content refuses.
+// stampTime returns the time and counter of a message's stamp, or zero if the stamp is malformed.
 func stampTime(message *wire.Message) uint64 {
 	const digits = 16
 	stamp, _ := message.Line("stamp")
@@ -144,8 +146,8 @@ func stampTime(message *wire.Message) uint64 {
 	return time
 }
 
-// isNeedless reports whether a piece of an answer is not allowed, but would change nothing either.
-// A member that does not know the rules sends such copies, and they are not worth a warning.
+// isNeedless reports whether a piece of a response is denied, but would change nothing anyway. A member
+// that does not know the rules sends such copies, and they do not deserve a warning.
 func (m *Machine) isNeedless(p *member, message []byte) bool {
 	if p.rights.Keeps() {
 		return false
@@ -158,8 +160,8 @@ func (m *Machine) isNeedless(p *member, message []byte) bool {
 	return stamp <= m.content.Newest(parsed.Word(0)).String()
 }
 
-// toldClock notes the wall clock of a member.
-func (m *Machine) toldClock(now mono.Time, p *member, clock int64) {
+// recordClock records the wall clock of a member.
+func (m *Machine) recordClock(now mono.Time, p *member, clock int64) {
 	m.content.Clock(m.steady(now), p.id, clock)
 	if !p.hasClock {
 		p.hasClock = true
@@ -167,7 +169,8 @@ func (m *Machine) toldClock(now mono.Time, p *member, clock int64) {
 	}
 }
 
-// countClocks chooses the clocks that give the time of the map: one for each key that may keep it.
+// countClocks selects the clocks that determine the map's time: one for each public key with the keep
+// permission.
 func (m *Machine) countClocks(now mono.Time) {
 	if m.rules == nil {
 		return

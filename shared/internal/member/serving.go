@@ -8,29 +8,30 @@ import (
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
-// ErrNeverComplete is the answer of a member that ends before its map has opened.
+// ErrNeverComplete is the response of a member that closes before its map has opened.
 var ErrNeverComplete = errors.New("this member has never had the whole map")
 
-// A Question is another peer's call of sync.
+// A Question is an incoming sync call.
 type Question struct {
 	Caller     Sender
 	Digests    []byte
-	Clock      int64 // the caller's wall clock in milliseconds since 1970
+	Clock      int64 // the caller's wall clock in Unix milliseconds
 	HasClock   bool
 	TakesPut   bool
-	TakesState bool // the caller understands STATE and the line left
+	TakesState bool // the caller understands STATE and the "left" line
 	HasFile    bool
 	HasRules   bool // the caller has a roster, and understands WITHHELD
 
 	Last []byte // set by Answer: the piece that follows the entries, if there is one
 
-	member     *member  // nil if the caller is no member
+	member     *member  // nil if the caller is not a member
 	waited     bool     // the caller was told stateWaiting
-	difference *digests // between the request and this member, if the answer is to be remembered
+	difference *digests // between the request and this member's digests, if it is to be remembered
 }
 
-// Asked begins the answer to a question, which Served has to end. It returns the first piece, if
-// there is one. If held is true, Answer has to wait until the question is among Effects.Released.
+// Asked starts the response to a question, which the driver must end with Served. It returns the first
+// piece, if there is one. If held is true, the driver must not call Answer until the question appears
+// in Effects.Released.
 func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 	q.member = m.memberOf(q.Caller)
 	if p := q.member; p != nil {
@@ -41,7 +42,7 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 		p.serving++
 		p.forgetSent(now)
 		if q.HasClock {
-			m.toldClock(now, p, q.Clock)
+			m.recordClock(now, p, q.Clock)
 		}
 	}
 	held = m.holds(q)
@@ -62,8 +63,9 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 	return s.encode(), held
 }
 
-// holds reports whether an answer would mislead its caller. A caller that takes no state believes
-// every answer, so it also waits for the end of the search for members.
+// holds reports whether a response must be delayed because it would mislead the caller. A caller that
+// does not understand STATE trusts every response, so it must also wait until the search for members is
+// over.
 func (m *Machine) holds(q *Question) bool {
 	if m.phase != Opening {
 		return false
@@ -73,7 +75,7 @@ func (m *Machine) holds(q *Question) bool {
 	return state == stateWaiting || mayLack && !q.TakesState
 }
 
-// release lets the questions continue that need not be held anymore.
+// release resumes the questions that no longer need to be delayed.
 func (m *Machine) release() {
 	m.held = slices.DeleteFunc(m.held, func(q *Question) bool {
 		if m.holds(q) {
@@ -96,19 +98,19 @@ func (m *Machine) Answer(q *Question) (entries []*engine.Entry, err error) {
 	entries, err = m.content.Differing(m.unanswered(q))
 	entries = m.withhold(q, entries)
 	if p := q.member; p != nil && p.served && p.large.bytes > 0 {
-		entries = slices.DeleteFunc(entries, p.large.has) // These are on their way by put.
-		q.Last = nil                                      // Its digests count them.
+		entries = slices.DeleteFunc(entries, p.large.has) // These are being sent by put.
+		q.Last = nil                                      // The digests in WITHHELD include them.
 		q.difference = nil
 	}
 	return entries, err
 }
 
-// Moment returns the present time for the messages of entries.
+// Moment returns the current time, for encoding entries.
 func (m *Machine) Moment(now mono.Time) Moment {
 	return Moment{steady: m.steady(now), wall: m.wall(now)}
 }
 
-// Served ends the answer to a question.
+// Served ends the response to a question.
 func (m *Machine) Served(q *Question, complete bool) {
 	m.held = slices.DeleteFunc(m.held, func(other *Question) bool { return other == q })
 	if p := q.member; p != nil {

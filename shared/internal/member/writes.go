@@ -11,17 +11,18 @@ import (
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
-// A member whose queue is full misses entries until its next sync. A fast writer waits a little,
-// so that this does not happen to members that read.
+// A member whose queue is full misses entries until its next sync. Brief backpressure on a fast writer
+// prevents that for members that are still reading.
 const (
-	paceEvery = 1024                   // shouts between looks at the members' queues
-	paceAbove = 16_384                 // messages that wait for one member
-	paceTime  = time.Millisecond       // between two looks while a writer waits
-	stuckTime = 100 * time.Millisecond // time without progress after which no writer waits for a member
+	paceEvery = 1024                   // shouts between checks of the members' queues
+	paceAbove = 16_384                 // queue length above which a writer waits
+	paceTime  = time.Millisecond       // interval between checks while a writer waits
+	stuckTime = 100 * time.Millisecond // time without progress after which writers stop waiting for a member
 )
 
-// ErrAskAnother is the answer to a write that another member may pass on, and this one may not.
-var ErrAskAnother = errors.New("another member has to take this write")
+// ErrAskAnother is the response to a write that this member is not allowed to relay, but another one
+// is.
+var ErrAskAnother = errors.New("another member must accept this write")
 
 // Set writes a value. The phase must be Open.
 func (m *Machine) Set(now mono.Time, key string, value []byte, ttl time.Duration, bound bool) error {
@@ -48,7 +49,7 @@ func (m *Machine) checkOwn(key string) error {
 	return m.own.Refusal(key)
 }
 
-// checkFor returns an error unless the caller may write a key, and this member may pass it on.
+// checkFor returns an error unless the caller may write a key, and this member may relay it.
 func (m *Machine) checkFor(caller Sender, key string) error {
 	if rights := m.rightsOf(caller.Key); !rights.Writes(key) {
 		return m.refuse(caller.Key, rights, key)
@@ -59,12 +60,12 @@ func (m *Machine) checkFor(caller Sender, key string) error {
 	case slices.ContainsFunc(m.order, func(p *member) bool { return !p.listens && p.rights.Writes(key) }):
 		return ErrAskAnother
 	default:
-		return fmt.Errorf(`the map needs a member with "keep", since none that is there may pass on this write: %w`, err)
+		return fmt.Errorf(`the map needs a member with "keep", because no connected member is allowed to relay this write: %w`, err)
 	}
 }
 
-// WriteFor performs a request of the endpoint write, and returns the shared entry that results;
-// nil if the request changes nothing. The phase must be Open.
+// WriteFor performs a request to the write endpoint. It returns the resulting shared entry, or nil if
+// nothing changed. The phase must be Open.
 func (m *Machine) WriteFor(now mono.Time, caller Sender, request []byte) (written *engine.Entry, err error) {
 	parsed, err := wire.Parse(engine.Magic, request)
 	if err != nil {
@@ -100,15 +101,15 @@ func (m *Machine) shout(e *engine.Entry) {
 	}
 }
 
-// queue is what a writer knows about the messages that wait for a member.
+// queue tracks the send queue of a member, for backpressure.
 type queue struct {
-	length int       // at the last look; zero if no writer waits for the member
+	length int       // at the last check; zero if no writer is waiting for the member
 	moved  mono.Time // when it last became shorter
 	stuck  bool
 }
 
-// Pace takes the lengths of the members' queues. It returns how long the writer waits before it
-// calls Pace again; zero if it may write.
+// Pace applies backpressure based on the members' queue lengths. It returns how long the writer must
+// wait before calling Pace again, or zero if it may proceed.
 func (m *Machine) Pace(now mono.Time, peers []Peer) (wait time.Duration) {
 	for _, peer := range peers {
 		p := m.members[peer.ID]

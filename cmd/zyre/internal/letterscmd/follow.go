@@ -16,24 +16,25 @@ import (
 
 const unacknowledged = "the receiver has not acknowledged the letter yet: it waits in the box"
 
-// follow adds the letter to a box that another program has open, and waits for its outcome. It
-// returns the turn if the box becomes free before that. stays says that the program is no post.
-func (p *poster) follow(ctx context.Context, stays bool) (*os.File, error) {
+// follow adds the letter to a box that another program has open, and waits for its outcome. If the box
+// becomes free first, follow returns the turn lock. longRunning is true if the other program is not a
+// "zyre post".
+func (p *poster) follow(ctx context.Context, longRunning bool) (*os.File, error) {
 	p.out = console.NewPrinter(p.cmd.OutOrStdout(), p.flags.JSON)
 	if p.key == "" {
 		if err := p.consultFlags(); err != nil {
 			return nil, err
 		}
 	}
-	var ahead int64 // the number of the letter that goes next
+	var ahead int64 // sequence number of the next letter to be sent
 	announced := false
 	for {
 		if err := p.add(ctx); err != nil {
 			return nil, err
 		}
-		if stays && p.key != "" && !announced {
+		if longRunning && p.key != "" && !announced {
 			announced = true
-			p.out.Linef("in the box: the program that has it open sends it")
+			p.out.Linef("queued in the box: the program that has the box open will send it")
 			if !p.cmd.Flags().Changed("wait") {
 				return nil, p.leave()
 			}
@@ -43,29 +44,29 @@ func (p *poster) follow(ctx context.Context, stays bool) (*os.File, error) {
 			return nil, err
 		}
 		if p.key != "" && head == nil {
-			return nil, p.tell(unacknowledged)
+			return nil, p.printOutcome(unacknowledged)
 		}
 		turn, err := postbox.TakeTurn(p.path)
-		stays = errors.Is(err, letters.ErrInUse)
-		if !stays && !errors.Is(err, postbox.ErrPosting) {
+		longRunning = errors.Is(err, letters.ErrInUse)
+		if !longRunning && !errors.Is(err, postbox.ErrPosting) {
 			return turn, err
 		}
-		// Another post may close the box at any time, so a letter that moves is not left to it.
-		if head != nil && !stays && (head.Seq != ahead || head.State == boxfile.Sent && head.Error == "") {
+		// Another post may close the box at any time, so keep waiting while the letters make progress.
+		if head != nil && !longRunning && (head.Seq != ahead || head.State == boxfile.Sent && head.Error == "") {
 			ahead = head.Seq
-			p.moved = time.Now()
+			p.lastProgress = time.Now()
 		}
-		if time.Since(p.moved) < p.patience(stays) && lifecycle.Pause(ctx, postbox.PollTime) == nil {
+		if time.Since(p.lastProgress) < p.idleTimeout(longRunning) && lifecycle.Pause(ctx, postbox.PollTime) == nil {
 			continue
 		}
 		if p.key == "" {
-			return nil, fmt.Errorf("waited %v: the program that has the box open has met no node called %q that takes letters; use the ID", p.wait, p.name)
+			return nil, fmt.Errorf("waited %v: the program that has the box open has not seen a node named %q that receives letters; use the receiver's ID", p.wait, p.name)
 		}
-		return nil, p.tell(unacknowledged)
+		return nil, p.printOutcome(unacknowledged)
 	}
 }
 
-// leave ends a post that does not wait for the outcome.
+// leave reports the letter as queued, without waiting for its outcome.
 func (p *poster) leave() error {
 	obstacle := p.obstacle()
 	if obstacle != "" {
@@ -83,7 +84,7 @@ func (p *poster) add(ctx context.Context) error {
 	return p.post(ctx)
 }
 
-// pending returns the letter that goes next in the chain, or nil unless the post's letter waits.
+// pending returns the head of the letter's chain, or nil if the letter is not pending.
 func (p *poster) pending() (*boxfile.Status, error) {
 	if p.key == "" {
 		return nil, nil
@@ -95,10 +96,10 @@ func (p *poster) pending() (*boxfile.Status, error) {
 	return p.file.Head(own.Chain)
 }
 
-// patience returns how long follow waits without progress. stays says that the program that has
-// the box open is no post.
-func (p *poster) patience(stays bool) time.Duration {
-	if stays {
+// idleTimeout returns how long follow waits without progress. longRunning is true if the program that
+// has the box open is not a "zyre post".
+func (p *poster) idleTimeout(longRunning bool) time.Duration {
+	if longRunning {
 		return p.wait
 	}
 	return p.wait + min(p.wait, noticeTime)

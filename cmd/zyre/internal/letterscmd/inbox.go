@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// inbox has the flags of the command "inbox".
+// inbox holds the flags of the command "inbox".
 type inbox struct {
 	flags   cli.MeshFlags
 	drain   execute.Drain
@@ -28,24 +28,28 @@ func NewInbox() *cobra.Command {
 	in := &inbox{flags: cli.MeshFlags{Discard: true}}
 	cmd := &cobra.Command{
 		Use:   "inbox [-- COMMAND...]",
-		Short: "Receive letters, and send waiting ones",
-		Long: `Receive the letters for this node, and send those that wait in its box. Without
-a COMMAND, each letter is printed. Otherwise, COMMAND gets the letters on
-standard input, one after the other, and prints the answer. Exit code 0
-acknowledges the letter. After another exit code, both sides log the failure,
-and the letter is sent again. ZYRE_PEER and ZYRE_PEER_NAME are the sender, and
-ZYRE_KEY is the key of the letter, which stays the same if it is repeated.
-ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the sender's
-authenticated identity.
+		Short: "Receive letters and send the pending ones",
+		Long: `Receive the letters addressed to this node, and send the letters that are
+pending in its box (the file that stores them). Without COMMAND, each letter is
+printed.
 
-A command that prints more than 64 KiB is stopped, and its letter is refused.
-At Ctrl-C or SIGTERM, zyre waits for the running command. A second signal stops
-that, and its letter comes again.`,
+With COMMAND, the command runs once per letter, one letter at a time. It reads
+the letter from standard input, and its output is the response. Exit code 0
+acknowledges the letter. After any other exit code, both sides log the failure
+and the letter is retried. If the command prints more than 64 KiB, it is stopped
+and the letter is rejected.
+
+ZYRE_PEER and ZYRE_PEER_NAME contain the sender's ID and name. ZYRE_PEER_KEY,
+ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain its authenticated identity.
+ZYRE_KEY identifies the letter and is the same in every retry.
+
+On Ctrl-C or SIGTERM, zyre waits for the running command to finish. A second
+signal stops the command, and its letter is delivered again later.`,
 		Example: `  zyre inbox
   zyre inbox --service print --tries 3 -- lp`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.ArgsLenAtDash() > 0 || cmd.ArgsLenAtDash() < 0 && len(args) > 0 {
-				return console.Usagef("want the command after --")
+				return console.Usagef("the command must follow --")
 			}
 			if len(args) == 0 {
 				return nil
@@ -55,8 +59,8 @@ that, and its letter comes again.`,
 		RunE: in.run,
 	}
 	addBox(cmd, &in.box)
-	cmd.Flags().StringVar(&in.service, "service", "inbox", "receive letters for this `name`")
-	cmd.Flags().IntVar(&in.tries, "tries", 0, "refuse a letter after this `number` of failures of\nCOMMAND (default: never)")
+	cmd.Flags().StringVar(&in.service, "service", "inbox", "receive letters for the service with this `name`")
+	cmd.Flags().IntVar(&in.tries, "tries", 0, "reject a letter after COMMAND has failed this `number` of times (default: no limit)")
 	cli.DrainVar(cmd.Flags(), &in.drain.Limit)
 	in.flags.Add(cmd)
 	return cmd
@@ -67,7 +71,7 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 		return &console.UsageError{Err: err}
 	}
 	if in.tries < 0 {
-		return console.Usagef("--tries %d: want 1 or more, or 0 for no limit", in.tries)
+		return console.Usagef("--tries %d: expected 1 or more, or 0 for no limit", in.tries)
 	}
 	if err := in.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
 		return err
@@ -84,7 +88,7 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	commands := execute.NewSupervisor()
 	defer commands.Close()
 	return withBox(cmd, &in.flags, path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
-		_ = turn.Close() // Posts see from this that the box stays open.
+		_ = turn.Close() // Releasing the lock tells posts that a long-running program has the box.
 		if err := in.flags.AwaitServeRule(ctx, cmd, m.Node(), in.service); err != nil {
 			return err
 		}
@@ -93,10 +97,10 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 		}
 		r := &reader{node: m.Node(), service: in.service, out: out, stderr: cmd.ErrOrStderr(), commands: commands, args: args, open: ctx}
 		r.failures.Limit = in.tries
-		if err := b.Receive(in.service, r.take); err != nil {
+		if err := b.Receive(in.service, r.handle); err != nil {
 			return err
 		}
-		out.Linef("%s takes letters for %s", console.NameWithID(m.Node().Name(), m.Node().ID()), in.service)
+		out.Linef("%s receives letters for %s", console.NameWithID(m.Node().Name(), m.Node().ID()), in.service)
 		if err := out.Flush(); err != nil {
 			return err
 		}

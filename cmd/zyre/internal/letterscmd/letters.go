@@ -24,9 +24,10 @@ const tableRows = 1000
 func NewLetters() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "letters",
-		Short: "Show and cancel the letters that wait in a box",
-		Long: `Show and cancel the letters that were posted in a box. These commands join no
-mesh, and work while another program has the box open.`,
+		Short: "List and cancel pending letters",
+		Long: `List and cancel the letters that were posted to a box (the file that stores
+them). These commands do not join a mesh, and they work even while another
+program has the box open.`,
 		Example: `  zyre letters ls
   zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
 		Args: cli.NoSuchCommand,
@@ -36,8 +37,8 @@ mesh, and work while another program has the box open.`,
 	return cmd
 }
 
-// onBox completes a command that works on the file of a box. The file is nil if the default box
-// does not exist.
+// onBox adds the flags and RunE of a command that works on a box's file. work receives a nil file if
+// the default box does not exist.
 func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *console.Printer, args []string) error) *cobra.Command {
 	var box string
 	var asJSON bool
@@ -57,7 +58,7 @@ func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *console.Printer, 
 			err = work(nil, out, args)
 		}
 		if boxfile.Damaged(err) {
-			err = fmt.Errorf("%s is damaged: stop any program that has it open, and start \"zyre inbox\" with it, which saves the intact letters: %w", path, err)
+			err = fmt.Errorf("%s is damaged: stop any program that has it open, then run \"zyre inbox\" on it to recover the intact letters: %w", path, err)
 		}
 		return errors.Join(err, out.Flush())
 	}
@@ -70,10 +71,11 @@ func newList() *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "ls",
-		Short: "List the letters that have not arrived",
-		Long: `List the letters that wait, and those that were refused or have expired in the
-last 30 days. Each has its key, its receiver, when it was posted, when it
-expires, how often it was sent, and why it has not arrived.`,
+		Short: "List undelivered letters",
+		Long: `List the pending letters, and those that were rejected or expired in the last 30
+days. Each row shows the letter's key, receiver and state, when it was posted,
+when it expires, the number of delivery attempts, and why it has not been
+delivered.`,
 		Example: `  zyre letters ls
   zyre letters ls --all --json`,
 		Args: cli.Wants(0, 0, ""),
@@ -87,7 +89,7 @@ expires, how often it was sent, and why it has not arrived.`,
 			}
 		}
 		if l.count == 0 {
-			out.Linef("no letter waits")
+			out.Linef("no pending letters")
 		}
 		return l.flush()
 	})
@@ -200,8 +202,9 @@ func newCancel() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cancel KEY",
 		Short: "Stop sending a letter",
-		Long: `Stop sending a letter, so that the next one to its receiver can go. The keys
-are in "zyre letters ls". A letter that was sent before may have been handled.`,
+		Long: `Stop sending a letter, which unblocks the next letter to the same receiver.
+"zyre letters ls" lists the keys. If the letter has already been sent, the
+receiver may still have handled it.`,
 		Example: `  zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
 		Args:    cli.Wants(1, 1, "KEY"),
 	}

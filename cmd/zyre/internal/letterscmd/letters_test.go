@@ -16,7 +16,7 @@ func TestListAndCancelInABoxInUse(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
 	m.inbox("bob", "bob")
-	m.want(cli.ExitOK, "no letter waits", "letters ls", "bob")
+	m.want(cli.ExitOK, "no pending letters", "letters ls", "bob")
 	m.want(cli.ExitOK, `"state":"waiting"`, "post", "bob", "@print", "first", "--json")
 	m.want(cli.ExitOK, "in the box", "post", "bob", "@print", "second")
 	m.want(cli.ExitOK, "in the box", "post", "bob", nobody, "brief", "--expires", "1s")
@@ -43,7 +43,7 @@ func TestListingNeedsABox(t *testing.T) {
 		t.Error("the file was created")
 	}
 	os.WriteFile(m.box("text"), []byte(strings.Repeat("a shopping list ", 100)), 0o600)
-	m.want(cli.ExitFailure, "not a box of letters", "letters ls", "text")
+	m.want(cli.ExitFailure, "not a letter box", "letters ls", "text")
 }
 
 func TestListingAnOverdueLetterAndADamagedBox(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// addressMember addresses the letter to a member, if the user has named one. The names and IDs of
-// nodes then do not matter.
+// addressMember addresses the letter to a member if the user typed a member's name. Node names and IDs
+// are then ignored.
 func (p *poster) addressMember(policy *access.Policy) {
 	if p.key != "" || p.letter.Service != "" || !policy.IsProved(p.typed) {
 		return
@@ -35,15 +35,15 @@ func (p *poster) consultFlags() error {
 		return servicerules.Refusal(policy, own, access.Call, p.service())
 	}
 	if p.letter.Member != "" && !policy.IsCurrent(p.letter.Member) {
-		return fmt.Errorf("%q is not a member anymore: see \"zyre roster list\"", p.letter.Member)
+		return fmt.Errorf("%q is no longer a member: see \"zyre roster list\"", p.letter.Member)
 	}
 	return nil
 }
 
 func (p *poster) service() string { return cmp.Or(p.letter.Service, "inbox") }
 
-// receivers returns the peers that the letter is meant for and that may get it, and the refusal of
-// one that may not.
+// receivers returns the matching peers that are allowed to receive the letter, and the permission error
+// of one that is not.
 func (s *sender) receivers() (_ []zyre.Peer, refusal error) {
 	policy := hooks.Guard(s.node).Policy()
 	meant := lookup.FilterPeers(s.node.PeersByGroup(naming.ServiceGroup+s.service()), func(p zyre.Peer) bool {
@@ -55,13 +55,13 @@ func (s *sender) receivers() (_ []zyre.Peer, refusal error) {
 	return lookup.Servers(s.node, meant, s.service(), s.letter.Body)
 }
 
-// absence says why no receiver is there.
+// absence explains why no receiver is available.
 func (s *sender) absence() string {
 	if _, refusal := s.receivers(); refusal != nil {
 		return console.Escape(refusal.Error())
 	}
 	if _, err := lookup.FindNode(s.node, s.node.Peers(), s.letter.Member); s.letter.Member != "" && err == nil {
-		return console.Escape(s.letter.Member) + " is here, but takes no letters"
+		return console.Escape(s.letter.Member) + " is here, but does not receive letters"
 	}
 	return "the receiver is not connected"
 }

@@ -32,7 +32,7 @@ func (m *mesh) start(command, name, box string, args ...string) *clitest.Command
 func (m *mesh) inbox(name, box string, args ...string) *clitest.Command {
 	m.t.Helper()
 	c := m.start("inbox", name, box, args...)
-	c.Want("takes letters")
+	c.Want("receives letters")
 	return c
 }
 

@@ -22,10 +22,10 @@ import (
 )
 
 const (
-	// noticeTime is how long a program that has a box open may take to notice a new letter.
+	// noticeTime is the maximum time that a program with the box open needs to notice a new letter.
 	noticeTime = time.Second
-	// leastWait is how long a post waits at least when it takes over a box, unless --wait is less.
-	leastWait = time.Second
+	// minWait is the minimum time that a post waits after taking over a box, unless --wait is shorter.
+	minWait = time.Second
 )
 
 // NewPost returns the command "post".
@@ -34,17 +34,20 @@ func NewPost() *cobra.Command {
 	var box string
 	cmd := &cobra.Command{
 		Use:   "post PEER|@SERVICE TEXT...",
-		Short: "Send a letter, which waits until its receiver is there",
-		Long: `Keep a letter on disk until its receiver has it. PEER is an ID, or the name of a
-node that takes letters and is here, or that this box has met. The name of a
-member of the roster or keyring means a node with that member's key, whatever
-it is called. @SERVICE is any node that takes letters for it. The words of TEXT
-are joined by blanks; "-" alone sends what standard input holds.
+		Short: "Send a letter, even if the receiver is offline",
+		Long: `Send a letter: a store-and-forward message that stays on disk, in a file called
+the box, until the receiver acknowledges it. The words of TEXT are joined with
+spaces. If TEXT is "-", the letter is read from standard input.
 
-If the receiver is not there, the letter waits in the box. It is sent as soon as
-both are there and a program has the box open: "zyre inbox", or the next "zyre
-post". "zyre letters ls" shows what waits. If "zyre inbox" has the box open,
-this command waits for the answer only with --wait.`,
+PEER is a node's ID or name. A name works if the node is online and receives
+letters, or if this box has seen it before. The name of a member of the roster
+or keyring addresses a node with that member's key, regardless of the node's own
+name. @SERVICE addresses any node that receives letters for that service.
+
+If the receiver is offline, the letter stays in the box. It is sent once the
+receiver is reachable while a program has the box open: "zyre inbox", or the
+next "zyre post". "zyre letters ls" lists the pending letters. If "zyre inbox"
+has the box open, this command waits for the response only with --wait.`,
 		Example: `  zyre post ann "dinner at eight"
   zyre post @print - < page.txt`,
 		Args: cli.Wants(2, -1, "PEER|@SERVICE TEXT..."),
@@ -64,24 +67,24 @@ this command waits for the answer only with --wait.`,
 		},
 	}
 	addBox(cmd, &box)
-	cli.DurationVar(cmd.Flags(), &p.wait, "wait", 3*time.Second, "`time` to wait for the receiver before the letter is left in the box")
-	cli.DurationVar(cmd.Flags(), &p.expires, "expires", 0, "give up after this `time` (default: 30 days)")
+	cli.DurationVar(cmd.Flags(), &p.wait, "wait", 3*time.Second, "`time` to wait for the receiver before leaving the letter in the box")
+	cli.DurationVar(cmd.Flags(), &p.expires, "expires", 0, "let the letter expire after this `time` (default: 30 days)")
 	p.flags.Add(cmd)
 	p.flags.CompleteFirst(cmd, cli.PeerNames)
 	return cmd
 }
 
-// A poster posts one letter, and follows it for a while.
+// A poster posts one letter, and waits a limited time for its outcome.
 type poster struct {
 	cmd           *cobra.Command
 	flags         *cli.MeshFlags
 	path          string
 	wait, expires time.Duration
 	letter        letters.Letter
-	typed         string    // the receiver as the user has written it
-	name          string    // of the receiver, if the box decides what that means
+	typed         string    // the receiver as the user typed it
+	name          string    // the receiver's name, if the box has to resolve it
 	key           string    // empty until the letter is in the box
-	moved         time.Time // when the letter, or one before it, last made progress
+	lastProgress  time.Time // when this letter or an earlier one last made progress
 
 	// These change when the post takes over the box.
 	file *boxfile.File
@@ -93,19 +96,19 @@ func (p *poster) addressed() bool {
 	return p.letter.Service != "" || p.letter.Member != "" || !p.letter.To.IsZero()
 }
 
-// run leaves the letter to the program that has the box open. If there is none, or when that
+// run hands the letter to the program that has the box open. If there is no such program, or once it
 // closes the box, run opens the box itself.
 func (p *poster) run(ctx context.Context) error {
 	if _, err := letters.NodeID(p.path); err != nil { // creates the file, or repairs it
 		return err
 	}
-	p.moved = time.Now()
+	p.lastProgress = time.Now()
 	for {
 		turn, err := postbox.TakeTurn(p.path)
-		if stays := errors.Is(err, letters.ErrInUse); err != nil {
+		if longRunning := errors.Is(err, letters.ErrInUse); err != nil {
 			err = boxfile.Use(ctx, p.path, func(f *boxfile.File) (err error) {
 				p.file = f
-				turn, err = p.follow(ctx, stays)
+				turn, err = p.follow(ctx, longRunning)
 				return err
 			})
 		}
@@ -113,7 +116,7 @@ func (p *poster) run(ctx context.Context) error {
 			return err
 		}
 		err = errors.Join(err, p.takeOver(), turn.Close())
-		if !errors.Is(err, letters.ErrInUse) { // Otherwise, another program was quicker.
+		if !errors.Is(err, letters.ErrInUse) { // Otherwise another program opened the box first.
 			return err
 		}
 	}
@@ -121,7 +124,7 @@ func (p *poster) run(ctx context.Context) error {
 
 // takeOver opens the box, and sends the letter.
 func (p *poster) takeOver() error {
-	wait := max(p.wait-time.Since(p.moved).Truncate(leastWait), min(p.wait, leastWait))
+	wait := max(p.wait-time.Since(p.lastProgress).Truncate(minWait), min(p.wait, minWait))
 	opened := false
 	err := withBox(p.cmd, p.flags, p.path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
 		opened = true
@@ -154,13 +157,13 @@ func (p *poster) post(ctx context.Context) (err error) {
 		p.key, err = letters.Add(ctx, p.path, p.letter)
 	}
 	if errors.Is(err, letters.ErrTooLarge) {
-		return fmt.Errorf("the letter is too large: it has %d bytes, and at most 16 MiB are accepted; share the file with \"zyre publish\", and name it in the letter", len(p.letter.Body))
+		return fmt.Errorf("the letter is too large: it is %d bytes and the limit is 16 MiB; share the file with \"zyre publish\" and send its name in the letter", len(p.letter.Body))
 	}
 	return err
 }
 
-// followName addresses the letter to the node that the box knows under the receiver's name. If
-// that changes before the letter has been sent, it posts the letter again.
+// followName addresses the letter to the node that the box associates with the receiver's name. If the
+// name moves to another node before the letter is sent, it posts the letter again.
 func (p *poster) followName(ctx context.Context) error {
 	if p.name == "" {
 		return nil
@@ -171,8 +174,8 @@ func (p *poster) followName(ctx context.Context) error {
 	}
 	former := cmp.Or(p.letter.To, known.Former)
 	if !former.IsZero() {
-		p.cmd.PrintErrf("the ID of %s has changed from %s to %s: earlier letters wait for the old one, see \"zyre letters ls\"\n", console.Escape(p.name), former, known.Peer)
-		_ = p.file.Commit(ctx, func(tx *boxfile.Tx) error { return tx.ForgetFormer(known) }) // At worst, the next post says it again.
+		p.cmd.PrintErrf("the ID of %s has changed from %s to %s: earlier letters remain addressed to the old ID; see \"zyre letters ls\"\n", console.Escape(p.name), former, known.Peer)
+		_ = p.file.Commit(ctx, func(tx *boxfile.Tx) error { return tx.ForgetFormer(known) }) // At worst, the next post repeats the warning.
 	}
 	if p.key == "" {
 		p.letter.To = known.Peer
@@ -187,7 +190,7 @@ func (p *poster) followName(ctx context.Context) error {
 	return p.post(ctx)
 }
 
-// result is what has become of a letter, as --json prints it.
+// result is the outcome of a letter, as --json prints it.
 type result struct {
 	Type   string `json:"type"`
 	Key    string `json:"key"`
@@ -195,8 +198,8 @@ type result struct {
 	Reason string `json:"reason,omitempty"`
 }
 
-// tell prints what has become of the letter. waiting is the text for a letter that still waits.
-func (p *poster) tell(waiting string) error {
+// printOutcome prints the outcome of the letter. waiting is the text to print if it is still pending.
+func (p *poster) printOutcome(waiting string) error {
 	state, reason, answer, err := p.file.Outcome(p.key)
 	if err != nil {
 		return err
@@ -221,7 +224,7 @@ func (p *poster) tell(waiting string) error {
 	return errors.Join(err, p.out.Flush())
 }
 
-// obstacle returns the failure that holds up the letter, or "".
+// obstacle returns the failure that is blocking the letter, or "".
 func (p *poster) obstacle() string {
 	head, err := p.pending()
 	switch {

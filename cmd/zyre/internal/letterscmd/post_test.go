@@ -26,7 +26,7 @@ func TestLetters(t *testing.T) {
 		return out + errs
 	}
 	bob := clitest.Start(t, nil, clitest.OnLoopback(port, "inbox", "--box", box("bob"), "--name", "bob")...)
-	bob.Want("takes letters")
+	bob.Want("receives letters")
 	if text := post("dinner at eight", "20s"); !strings.Contains(text, "delivered") {
 		t.Errorf("bob is there: %s", text)
 	}
@@ -36,10 +36,10 @@ func TestLetters(t *testing.T) {
 		t.Errorf("bob is away: %s", text)
 	}
 	ann := clitest.Start(t, nil, clitest.OnLoopback(port, "inbox", "--box", box("ann"), "--name", "ann")...)
-	ann.Want("takes letters")
+	ann.Want("receives letters")
 	bob = clitest.Start(t, nil, clitest.OnLoopback(port, "inbox", "--box", box("bob"), "--name", "bob")...)
 	bob.Want("are you there?")
-	if text := post("the box is in use", "1s"); !strings.Contains(text, "the program that has it open sends it") {
+	if text := post("the box is in use", "1s"); !strings.Contains(text, "the program that has the box open will send it") {
 		t.Errorf("a box in use: %s", text)
 	}
 	bob.Want("the box is in use")
@@ -85,7 +85,7 @@ func TestAnInboxWaitsForAPostButNotForAnInbox(t *testing.T) {
 	inbox := m.start("inbox", "bob", "bob")
 	inbox.Stderr.Await("waiting for")
 	post.Interrupt()
-	inbox.Want("takes letters")
+	inbox.Want("receives letters")
 	m.want(cli.ExitFailure, "another program has this box open", "inbox", "bob")
 }
 
@@ -93,7 +93,7 @@ func TestANameMeansTheNodeThatTakesLetters(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
 	m.inbox("ann", "printer", "--service", "print")
-	m.want(cli.ExitFailure, "takes", "post", "bob", "ann", "too early", "--wait", "500ms")
+	m.want(cli.ExitFailure, "receive letters", "post", "bob", "ann", "too early", "--wait", "500ms")
 	ann := m.inbox("ann", "ann")
 	m.want(cli.ExitOK, "delivered", "post", "bob", "ann", "first", "--wait", "1m")
 	ann.Interrupt()
@@ -119,7 +119,7 @@ func TestImpossibleReceiversAreRefused(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
 	for _, to := range []string{"@print.color", "@", "@inbox", "", strings.Repeat("0", 32), strings.Repeat("x", 256)} {
-		m.want(cli.ExitUsage, "want", "post", "bob", to, "hello")
+		m.want(cli.ExitUsage, "expected", "post", "bob", to, "hello")
 	}
 	m.want(cli.ExitUsage, "without an endpoint", "inbox", "bob", "--service", "print.color")
 	m.want(cli.ExitUsage, "--tries", "inbox", "bob", "--tries", "-1")

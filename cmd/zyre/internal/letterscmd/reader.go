@@ -30,7 +30,7 @@ type reader struct {
 	stderr   io.Writer
 	commands *execute.Supervisor
 	args     []string
-	open     context.Context // ends when no further command may begin
+	open     context.Context // canceled when no more commands may start
 
 	mu       sync.Mutex // one letter at a time
 	failures postbox.Failures
@@ -46,7 +46,7 @@ type letter struct {
 	Body64 []byte  `json:"body64,omitempty"`
 }
 
-func (r *reader) take(ctx context.Context, d *letters.Delivery) ([]byte, error) {
+func (r *reader) handle(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	// The rules may have changed while the letter waited for the lock.
@@ -70,27 +70,27 @@ func (r *reader) take(ctx context.Context, d *letters.Delivery) ([]byte, error) 
 	r.out.Object(l)
 	r.out.Linef("%s %s: %s", time.Now().Format(time.DateTime), console.NameWithID(from, d.From), console.Escape(strings.TrimSuffix(string(d.Body), "\n")))
 	if err := r.out.Flush(); err != nil && len(r.args) == 0 {
-		return nil, err // Printing is the effect of the letter.
+		return nil, err // Without a command, an unprinted letter has not been handled.
 	}
 	return answer, nil
 }
 
-// maxOutput is the size of the largest answer that a box keeps.
+// maxOutput is the maximum size of a response that a box stores.
 const maxOutput = 64 << 10
 
 var (
 	errTooMuchOutput = service.Fail(413, "the command was stopped, because it has printed more than the 64 KiB of an answer")
-	errEnding        = fmt.Errorf("the inbox ends: %w", service.ErrBusy)
+	errShuttingDown  = fmt.Errorf("the inbox ends: %w", service.ErrBusy)
 )
 
-// run gives a letter to the command, and returns its output.
+// run passes a letter to the command, and returns the command's output.
 func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([]byte, error) {
 	counted := d.Key + servicerules.Scope(hooks.Guard(r.node).Policy(), d.FromKey)
 	if refusal := r.failures.Refusal(counted); refusal != nil {
-		return nil, refusal // The sender has missed it.
+		return nil, refusal // The sender missed the earlier rejection.
 	}
 	if r.open.Err() != nil {
-		return nil, errEnding
+		return nil, errShuttingDown
 	}
 	var answer []byte
 	stderr := &execute.LastLine{W: r.stderr}

@@ -20,7 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// renameTime is how long a post waits for its box to decide on a name that a new node has.
+// renameTime is how long a post waits for its box to reassign a name that a new node is using.
 const renameTime = 2 * time.Second
 
 // A sender is a post that has the box open itself.
@@ -30,14 +30,14 @@ type sender struct {
 	mtu  *pathmtu.Watch
 }
 
-// send posts the letter if it is not in the box yet, and waits for its answer. wait is the time
-// that the receiver has to appear.
+// send posts the letter if it is not in the box yet, and waits for the response. wait is the timeout
+// for the receiver to connect.
 func (s *sender) send(ctx context.Context, wait time.Duration) error {
 	if err := servicerules.CheckOwn(ctx, hooks.Guard(s.node), access.Call, s.service(), s.letter.Body); err != nil && s.key == "" {
 		return err
 	}
 	if !s.addressed() {
-		if err := s.meet(ctx, wait); err != nil {
+		if err := s.resolveName(ctx, wait); err != nil {
 			return err
 		}
 	}
@@ -46,8 +46,8 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 			return err
 		}
 	}
-	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isThere() || s.hasNamesake() }) // The letter waits in any case.
-	for began := time.Now(); !s.isThere() && s.hasNamesake() && time.Since(began) < renameTime; {
+	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isConnected() || s.hasNamesake() }) // On a timeout, the letter stays in the box.
+	for began := time.Now(); !s.isConnected() && s.hasNamesake() && time.Since(began) < renameTime; {
 		if lifecycle.Pause(ctx, postbox.PollTime) != nil {
 			break
 		}
@@ -55,14 +55,14 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 			return err
 		}
 	}
-	if !s.isThere() {
-		return s.tell(s.absence() + ": the letter waits in the box")
+	if !s.isConnected() {
+		return s.printOutcome(s.absence() + ": the letter waits in the box")
 	}
 	if err := s.awaitAnswer(ctx); err != nil {
 		return err
 	}
 	s.checkPath(ctx)
-	return s.tell(unacknowledged)
+	return s.printOutcome(unacknowledged)
 }
 
 // checkPath looks for an MTU black hole if a large letter is still unacknowledged. The letter
@@ -70,7 +70,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 func (s *sender) checkPath(ctx context.Context) {
 	head, err := s.pending()
 	if err != nil || head == nil || head.Size < pathmtu.LargeMessage {
-		return // tell reports the error
+		return // printOutcome reports the error
 	}
 	peers, _ := s.receivers()
 	if peer, ok := s.node.Peer(s.letter.To); ok {
@@ -80,7 +80,7 @@ func (s *sender) checkPath(ctx context.Context) {
 	s.mtu.Finish(ctx)
 }
 
-// awaitAnswer waits until the letter is settled, or until it and those before it stand still.
+// awaitAnswer waits until the letter is settled, or until its chain stops making progress.
 func (s *sender) awaitAnswer(ctx context.Context) error {
 	for ahead := int64(0); ctx.Err() == nil; {
 		head, err := s.pending()
@@ -95,11 +95,12 @@ func (s *sender) awaitAnswer(ctx context.Context) error {
 	return nil
 }
 
-// inboxes returns the peers that take letters.
+// inboxes returns the peers that receive letters.
 func (s *sender) inboxes() []zyre.Peer { return s.node.PeersByGroup(naming.ServiceGroup + "inbox") }
 
-// meet addresses the letter to the peer that takes letters under a name that the box does not know.
-func (s *sender) meet(ctx context.Context, wait time.Duration) error {
+// resolveName looks up a name that the box does not know among the peers that receive letters, and
+// addresses the letter to the match.
+func (s *sender) resolveName(ctx context.Context, wait time.Duration) error {
 	isHere := func() bool {
 		_, err := lookup.FindNode(s.node, s.inboxes(), s.name)
 		return err == nil
@@ -110,7 +111,7 @@ func (s *sender) meet(ctx context.Context, wait time.Duration) error {
 	if err := lifecycle.Pause(ctx, min(wait, lookup.QuietTime)); err != nil { // A second peer would make the name ambiguous.
 		return fmt.Errorf("stopped while waiting for %s: %w", console.Escape(s.name), err)
 	}
-	s.addressMember(hooks.Guard(s.node).Policy()) // A peer may have brought a newer roster.
+	s.addressMember(hooks.Guard(s.node).Policy()) // A peer may have sent a newer roster.
 	if s.addressed() {
 		return nil
 	}
@@ -121,12 +122,12 @@ func (s *sender) meet(ctx context.Context, wait time.Duration) error {
 		return nil
 	}
 	if other, missing := lookup.FindPeer(s.node.Peers(), s.name); missing == nil {
-		return fmt.Errorf("%s is here, but takes no letters: start \"zyre inbox\" there, or write to the ID %s", console.Escape(other.Name), other.ID)
+		return fmt.Errorf("%s is here, but does not receive letters: start \"zyre inbox\" on that host, or post to the ID %s", console.Escape(other.Name), other.ID)
 	}
-	return fmt.Errorf("waited %v for a node that takes letters: %w; use the ID for a receiver that this box has never met", wait, err)
+	return fmt.Errorf("waited %v for a node that can receive letters: %w; use the ID for a receiver that this box has never seen", wait, err)
 }
 
-func (s *sender) isThere() bool {
+func (s *sender) isConnected() bool {
 	if peers, refusal := s.receivers(); s.letter.To.IsZero() || refusal != nil {
 		return len(peers) > 0
 	}
@@ -134,12 +135,12 @@ func (s *sender) isThere() bool {
 	return there
 }
 
-// hasNamesake reports whether a peer takes letters under the receiver's name.
+// hasNamesake reports whether a peer with the receiver's name receives letters.
 func (s *sender) hasNamesake() bool {
 	return s.name != "" && slices.ContainsFunc(s.inboxes(), func(p zyre.Peer) bool { return p.Name == s.name })
 }
 
-// meetingTime returns how long the box may wait for a node that may have had a letter.
+// meetingTime returns how long the box may wait for a node that may already have handled the letter.
 func (s *sender) meetingTime(head *boxfile.Status) time.Duration {
 	if !head.To.IsZero() {
 		return 0
@@ -152,12 +153,12 @@ func (s *sender) meetingTime(head *boxfile.Status) time.Duration {
 	return 0
 }
 
-// whileSending returns a context that ends after wait, not counting the time in which the
-// pieces of a letter of size bytes leave. Repetitions of the letter do not prolong it forever.
+// whileSending returns a context with an idle timeout of wait. Outgoing messages reset the timeout
+// until about size bytes have been sent, so retries of the letter cannot extend it forever.
 func whileSending(ctx context.Context, node *zyre.Node, size int, wait time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	timer := time.AfterFunc(wait, cancel)
-	left := size + size/8 // Each piece has a head.
+	left := size + size/8 // allows for the header of each fragment
 	stop := node.Observe(zyre.Observer{Message: func(m zyre.Message) {
 		if m.Sent && left > 0 {
 			left -= m.Bytes

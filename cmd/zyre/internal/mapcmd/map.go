@@ -29,9 +29,10 @@ const maxTTL = 10 * 365 * 24 * time.Hour
 func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "map",
-		Short: "Read and write state that all nodes share",
-		Long: `A shared map is a set of keys and values that all its members hold. It lasts as
-long as one of them is there: let one node keep it.`,
+		Short: "Read and write a replicated key-value store",
+		Long: `Read and write a shared map: a key-value store that is replicated to all of its
+members. A map exists only while at least one member is running, so run "zyre
+map keep" on a host that stays online.`,
 		Example: `  zyre map keep lobby --file lobby.map   # on a machine that is always on
   zyre map set lobby color blue
   zyre map get lobby color
@@ -43,9 +44,9 @@ long as one of them is there: let one node keep it.`,
 	return cmd
 }
 
-// visiting returns a command that works on a map without becoming a member. Its arguments are
-// the map and a key or, unless exact is true, a prefix.
-func visiting(c *cobra.Command, exact bool, work func(context.Context, *mapclient.Client, *console.Printer) error) *cobra.Command {
+// withClient completes a command that accesses a map without becoming a member. The command's arguments
+// are the map and either a key (if exact is true) or a prefix.
+func withClient(c *cobra.Command, exact bool, work func(context.Context, *mapclient.Client, *console.Printer) error) *cobra.Command {
 	flags := &cli.MeshFlags{Discard: true, Brief: true}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		r := &mapclient.Client{Name: args[0], Exact: exact, Notes: cmd.ErrOrStderr()}
@@ -70,7 +71,7 @@ func visiting(c *cobra.Command, exact bool, work func(context.Context, *mapclien
 
 func checkMap(name string) error {
 	if service.CheckName(naming.MapService+name+".sync") != nil {
-		return console.Usagef("map %q: want 1 to 64 letters, digits, - and _", name)
+		return console.Usagef("map %q: expected 1 to 64 letters, digits, - and _", name)
 	}
 	return nil
 }
@@ -80,19 +81,20 @@ func newGet() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "get MAP KEY",
 		Short: "Print the value of a key",
-		Long: `Print the value of a key. Text gets a line's end if it has none, and a terminal
-gets control characters as escapes. --raw does neither.`,
+		Long: `Print the value of a key. A newline is added to text that does not end with one,
+and control characters are escaped if the output is a terminal. --raw disables
+both.`,
 		Args:    cli.Wants(2, 2, "MAP KEY"),
 		Example: "  zyre map get lobby color",
 	}
 	c.Args = cobra.MatchAll(c.Args, func(cmd *cobra.Command, _ []string) error {
 		if asJSON, _ := cmd.Flags().GetBool("json"); raw && asJSON {
-			return console.Usagef("--raw and --json exclude each other")
+			return console.Usagef("--raw and --json cannot be used together")
 		}
 		return nil
 	})
-	c.Flags().BoolVar(&raw, "raw", false, "print the bytes of the value, and nothing else")
-	return visiting(c, true, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
+	c.Flags().BoolVar(&raw, "raw", false, "print the exact bytes of the value")
+	return withClient(c, true, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
 		rec, err := r.Get(ctx)
 		if err != nil {
 			return err
@@ -113,21 +115,22 @@ func newSet() *cobra.Command {
 	var ttl time.Duration
 	c := &cobra.Command{
 		Use:   "set MAP KEY VALUE...",
-		Short: "Write the value of a key",
+		Short: "Set the value of a key",
 		Args:  cli.Wants(3, -1, "MAP KEY VALUE..."),
-		Long: `Write the value of a key, and tell all members. The words of VALUE are joined by
-blanks; "-" alone takes what standard input holds. If members keep the map in
-files, it is an error if none of them has saved the value.`,
+		Long: `Set the value of a key and replicate it to all members. The words of VALUE are
+joined with spaces. If VALUE is "-", the value is read from standard input. If
+any members store the map in a file, the command fails unless at least one of
+them has saved the value.`,
 		Example: "  zyre map set lobby color blue\n  zyre map set lobby sensor/attic 21.5 --ttl 10m",
 	}
 	c.Args = cobra.MatchAll(c.Args, func(*cobra.Command, []string) error {
 		if ttl != 0 && (ttl < time.Millisecond || ttl > maxTTL) {
-			return console.Usagef("--ttl %v: want 1ms to 10 years", ttl)
+			return console.Usagef("--ttl %v: expected 1ms to 10 years", ttl)
 		}
 		return nil
 	})
-	cli.DurationVar(c.Flags(), &ttl, "ttl", 0, "end the entry after this `time` (default: never)")
-	return visiting(c, true, func(ctx context.Context, r *mapclient.Client, _ *console.Printer) error {
+	cli.DurationVar(c.Flags(), &ttl, "ttl", 0, "let the entry expire after this `time` (default: never)")
+	return withClient(c, true, func(ctx context.Context, r *mapclient.Client, _ *console.Printer) error {
 		value, err := cli.Content(c, c.Flags().Args()[2:])
 		if err != nil {
 			return err
@@ -144,11 +147,11 @@ func newDelete() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "del MAP KEY",
 		Short:   "Delete a key",
-		Long:    "Delete a key, and tell all members. It is an error if the map has no such key.",
+		Long:    "Delete a key on all members. The command fails if the key does not exist.",
 		Args:    cli.Wants(2, 2, "MAP KEY"),
 		Example: "  zyre map del lobby color",
 	}
-	return visiting(c, true, func(ctx context.Context, r *mapclient.Client, _ *console.Printer) error {
+	return withClient(c, true, func(ctx context.Context, r *mapclient.Client, _ *console.Printer) error {
 		if err := r.CheckWrite(ctx); err != nil {
 			return err
 		}
@@ -163,11 +166,11 @@ func newList() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "ls MAP [PREFIX]",
 		Short:   "List keys and values",
-		Long:    "List the keys that begin with PREFIX, sorted, with their values.",
+		Long:    "List the keys that begin with PREFIX and their values, sorted by key.",
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map ls lobby\n  zyre map ls lobby sensor/",
 	}
-	return visiting(c, false, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
+	return withClient(c, false, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
 		entries, err := r.List(ctx)
 		for _, key := range slices.Sorted(maps.Keys(entries)) {
 			rec := entries[key]
@@ -182,13 +185,13 @@ func newWatch() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "watch MAP [PREFIX]",
 		Short: "Print keys and values, and then every change",
-		Long: `Print the keys that begin with PREFIX, with their values, and then every change
-until interrupted. This command does not keep the map: it waits while no node
-has it.`,
+		Long: `Print the keys that begin with PREFIX and their values, then print every change
+until interrupted. This command is not a replica: if no member of the map is
+online, it waits for one.`,
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map watch lobby",
 	}
-	return visiting(c, false, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
+	return withClient(c, false, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
 		return r.Follow(ctx, func(rec mapclient.Record) error { return printChange(out, rec) })
 	})
 }
@@ -212,13 +215,14 @@ func newKeep() *cobra.Command {
 	flags := &cli.MeshFlags{Discard: true}
 	c := &cobra.Command{
 		Use:   "keep MAP",
-		Short: "Stay as a member, and remember the map",
+		Short: "Run a persistent replica of a map",
 		Args:  cli.Wants(1, 1, "MAP"),
 		Long: `Run a replica of a map, so that the map persists while all other members are
-offline. With --file it also survives a restart, and --flush batches the writes
-to that file, which spares an SD card. If the roster has rules, this member
-needs the permission "keep": without it, others get only the keys that it may
-write.`,
+offline. With --file, the map also survives a restart. --flush batches the
+writes to that file, which reduces wear on an SD card.
+
+If the roster has rules, this member needs the "keep" permission. Without it,
+other members accept from this one only the keys that it is allowed to write.`,
 		Example: "  zyre map keep lobby --file lobby.map\n  zyre map keep readings --file readings.map --flush 5m",
 	}
 	c.RunE = func(cmd *cobra.Command, args []string) (err error) {
@@ -240,9 +244,9 @@ write.`,
 			return keep(ctx, m, args[0], opts, out)
 		})
 	}
-	cli.PathVar(c.Flags(), &opts.File, "file", "keep the map in this `file`")
+	cli.PathVar(c.Flags(), &opts.File, "file", "store the map in this `file`")
 	cli.DurationVar(c.Flags(), &opts.FlushInterval, "flush", 0,
-		"write members' changes to the file at most once in\nthis `time`; \"map set\" is still saved immediately")
+		"write members' changes to the file at most once per `time`; \"map set\" is still saved immediately")
 	flags.Add(c)
 	flags.CompleteFirst(c, cli.MapNames)
 	return c

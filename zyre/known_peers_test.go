@@ -187,7 +187,7 @@ func TestKnownFilesThatAreRefused(t *testing.T) {
 		{id + "\n", "line 1"},
 		{"\x00\x01\x02", "odd number of bytes"},
 		{good + id + " " + key + " Jos\xe9\n", "line 2 contains the byte 0xe9"},
-		{strings.Repeat("#", maxKnownFile+1), "more than 4194304 bytes"},
+		{strings.Repeat("#", maxKnownFile+1), "larger than 4194304 bytes"},
 	} {
 		file := filepath.Join(t.TempDir(), "known")
 		send(t, os.WriteFile(file, []byte(tt.text), 0o600))

@@ -58,8 +58,8 @@ func TestLoadIDRefuses(t *testing.T) {
 		"":                                 "is empty",
 		"alice":                            "remove it",
 		"0123456789ABCDEF0123456789ABCDE":  "32 hex digits",
-		"00000000000000000000000000000000": "all-zero",
-		strings.Repeat("0", 1<<20):         "more than 256 bytes",
+		"00000000000000000000000000000000": "all-zero ID",
+		strings.Repeat("0", 1<<20):         "larger than 256 bytes",
 		"0123456789ABCDEF0123456789ABCDEF 0123456789ABCDEF0123456789ABCDEF": "remove it",
 	} {
 		file := filepath.Join(t.TempDir(), "node.id")

@@ -162,7 +162,7 @@ func TestKeyMistakes(t *testing.T) {
 		{cli.ExitUsage, "--allow", []string{"peers", "--allow", filepath.Join(dir, "none")}},
 		{cli.ExitUsage, "--secret-file", []string{"peers", "--secret-file", filepath.Join(dir, "none")}},
 		{cli.ExitUsage, "is empty", []string{"peers", "--secret-file", writeFile(t, "\n", 0o600)}},
-		{cli.ExitUsage, "more than 4096", []string{"peers", "--secret-file", writeFile(t, strings.Repeat("x", 5000), 0o600)}},
+		{cli.ExitUsage, "larger than 4096", []string{"peers", "--secret-file", writeFile(t, strings.Repeat("x", 5000), 0o600)}},
 		{cli.ExitUsage, "|key", []string{"peers", "--allow", "any", "--peer", "tcp://h:1"}},
 		{cli.ExitUsage, "no Security", []string{"peers", "--peer", "tcp://h:1|key"}},
 		{cli.ExitUsage, "40", []string{"peers", "--allow", "any", "--peer", "tcp://h:1|key"}},

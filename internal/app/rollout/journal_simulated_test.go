@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/queue"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -76,6 +77,25 @@ func TestAReleasedJournalWithATornLineIsContinuedAsTheReleaseDoes(t *testing.T) 
 		if got, want := released(t, lamp.journal(t)), released(t, sample(t, "continued.results-1")); got != want {
 			t.Errorf("got\n%swant\n%s", got, want)
 		}
+	})
+}
+
+func TestACrashAfterTheRepairOfTheJournalDoesNotRepeatACommand(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := (&device{command: slowly(0, errors.New("bad image"))}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{})
+		gw.publish(t, "fw", "v1")
+		gw.finish(t)
+		gw.Stop()
+		lamp.Stop()
+		damaged := `{"file":".","state":"held"}` + "\n" + strings.Repeat("\x00", 300)
+		check(t, os.WriteFile(filepath.Join(lamp.dir, JournalName), []byte(damaged), 0o600))
+		repaired, err := jsonlog.Open[queue.Entry](lamp.dir, JournalName, nil)
+		check(t, err)
+		check(t, repaired.Close())
+		lamp.Start()
+		time.Sleep(10 * time.Second)
+		lamp.expectRuns(t, "v1")
 	})
 }
 

@@ -35,6 +35,12 @@ type Record interface {
 	IsTombstone() bool
 }
 
+// A Seal is a Record that can vouch for the completeness of the others. Open removes such records
+// from a damaged file as it repairs it, so that a crash after the repair cannot hide the loss.
+type Seal interface {
+	IsSeal() bool
+}
+
 // A Log is a table of records and the file that stores it. It is safe for concurrent use, but
 // the caller must ensure that no other Log has the same file open.
 type Log[R Record] struct {
@@ -77,6 +83,12 @@ func Open[R Record](dir, name string, upgrade func(R) R) (*Log[R], error) {
 func (l *Log[R]) load(upgrade func(R) R) error {
 	if err := l.read(l.noteDamage); err != nil {
 		return err
+	}
+	if l.damage.Bytes > 0 {
+		maps.DeleteFunc(l.records, func(_ string, r R) bool {
+			seal, ok := any(r).(Seal)
+			return ok && seal.IsSeal()
+		})
 	}
 	if upgrade != nil {
 		for key, r := range l.records {

@@ -48,6 +48,9 @@ func (e Entry) Key() string { return e.Path }
 // IsTombstone reports whether the entry only deletes earlier ones.
 func (e Entry) IsTombstone() bool { return e.Stage == "" }
 
+// IsSeal reports whether the entry is the marker of the baseline, which a damaged journal loses.
+func (e Entry) IsSeal() bool { return e.Path == BaselinePath }
+
 // Delivery is a file that the inbox received before the receiver started.
 type Delivery struct {
 	File   status.File
